@@ -189,6 +189,21 @@ test('what the caller takes over is left, and the rest is done', () => {
   expect(linesOf(log.entries)).toContain('19000 team/webhook[0] first notification');
 });
 
+test('entries that follow each other without a pause delay no notification', () => {
+  const log = new FoldedLog();
+  const leader = leaderOf(log, delivering());
+  log.append(1_000, [APPLIED, PUSHED]);
+  leader.start(1_000);
+  for (let at = 5_900; at < 6_500; at += COMMIT_MS) {
+    leader.advanceTo(at);
+    log.append(at, [PUSHED]);
+  }
+  const [deliveredAt] = timesByText(linesOf(log.entries)).get(
+    'team/webhook[0] delivered 1 delivered 200',
+  ) ?? [Infinity];
+  expect(deliveredAt).toBeLessThanOrEqual(CONFIG.route.groupWaitMs + SYNCS_MS);
+});
+
 test('a leader that would never end is stopped', () => {
   const log = new FoldedLog();
   const leader = leaderOf(log, delivering(), 5);

@@ -114,8 +114,8 @@ export class VirtualLeader {
   /** The state at which nothing was left to append, and when the leader saw that. */
   #settled: State | null = null;
   #settledAt = 0;
-  /** When the leader acts on the last entry. */
-  #actsAt = 0;
+  /** When the leader acts on the first entry that it has not seen yet. */
+  #actsAt = -Infinity;
   /** The attempts that it waits for, in the order in which they end. */
   #underWay: readonly Under[] = [];
   /** Outcomes that are not appended yet, and when the first of them came. */
@@ -184,6 +184,9 @@ export class VirtualLeader {
   /** Notices what the caller has appended since the last call, which was for the time of that entry. */
   #noteEntries(): void {
     if (this.#modules.log.state === this.#settled) return;
+    // A node acts when an entry is applied, although later ones are under way. A leader that waited for those too
+    // would never act in a busy log.
+    if (this.#settled === null && this.#actsAt >= this.#now) return;
     this.#settled = null;
     this.#actsAt = Math.max(this.#actsAt, this.#now + (this.#options.commitMs ?? 0));
   }
