@@ -25,6 +25,7 @@ import { entries } from '../../src/projections/table.ts';
 import type { Transition } from '../../src/projections/transitions.ts';
 import { witness } from '../sim/cluster-by-hand.ts';
 import { check, config, interval, matchers, receiver, route } from '../support/scenario-config.ts';
+import { thorough } from '../support/thorough.ts';
 
 const NODE = 'n1';
 /** What the simulated disk and the simulated receivers take. */
@@ -72,10 +73,7 @@ interface Input {
 }
 
 const series = fc.constantFrom('servers.a.cpu', 'servers.b.cpu', 'servers.c.cpu');
-const reading = fc.tuple(series, fc.constantFrom(50, 95)).map(([name, value]): Command => {
-  const ids = Int32Array.of(-1);
-  return { kind: 'observe', source: 'test', names: [name], ids, values: Float64Array.of(value) };
-});
+const reading = fc.tuple(series, fc.constantFrom(50, 95)).map((pair) => observed(...pair));
 const push = fc
   .constantFrom('Pushed', 'Other')
   .chain((name) => fc.constantFrom('a', 'b').map((host) => pushed(name, host)));
@@ -88,10 +86,11 @@ const silence = fc
     return { kind: 'silence', id: '', freshId, matchers: about, startsAt, endsAt, ...said };
   });
 /** Another order of routes, which moves alerts to other groups. */
-const reload = fc.constantFrom(APPLIED, {
+const REORDERED: Command = {
   ...APPLIED,
   config: { ...CONFIG, route: { ...CONFIG.route, routes: CONFIG.route.routes.toReversed() } },
-});
+};
+const reload = fc.constantFrom(APPLIED, REORDERED);
 const atMs = fc.integer({ min: 0, max: PLAY_MS - 1 });
 const inputs = fc
   .array(
@@ -130,18 +129,31 @@ test(
         fc.option(outage, { nil: undefined }),
         kill,
         async (given, down, killMs) => {
-          const real = await simulated(given, { down, killMs });
+          const real = beforeRace(await simulated(given, { down, killMs }));
           const lines = linesOf(real.entries);
           expect(apart(lines, replayed(real))).toEqual([]);
           count += lines.length;
         },
       ),
       // Each run takes half a second: to shrink a counterexample would take minutes.
-      { numRuns: 10, endOnFailure: true },
+      { numRuns: thorough(300, 20), endOnFailure: true },
     );
     expect(count).toBeGreaterThan(100);
   },
 );
+
+test('an input that a node has not applied yet counts for a virtual decision only', async () => {
+  const given = [
+    { atMs: 0, command: observed('servers.a.cpu', 50) },
+    { atMs: 100_000, command: REORDERED },
+    { atMs: 100_002, command: observed('servers.a.cpu', 50) },
+  ];
+  const real = await simulated(given, { down: undefined, killMs: undefined });
+  expect(apart(linesOf(real.entries), replayed(real)).join()).toContain('all alerts resolved');
+  const before = beforeRace(real);
+  expect(linesOf(before.entries).join()).toContain('delivered');
+  expect(apart(linesOf(before.entries), replayed(before))).toEqual([]);
+});
 
 test('an attempt that a leader left behind is unknown, and its notification is sent again', () => {
   const log = new FoldedLog();
@@ -240,6 +252,11 @@ interface SimulatedRun {
   readonly endAt: number;
 }
 
+function observed(name: string, value: number): Command {
+  const ids = Int32Array.of(-1);
+  return { kind: 'observe', source: 'test', names: [name], ids, values: Float64Array.of(value) };
+}
+
 function pushed(alertname: string, host: string): Command {
   const labels = labelsFrom(Object.entries({ alertname, host }));
   const alert = { labels, annotations: [], startsAt: 0, endsAt: 0, generatorUrl: '' };
@@ -301,6 +318,26 @@ async function simulated(
 }
 
 const OF_LEADER: ReadonlySet<Command['kind']> = new Set(['flush', 'attempt', 'outcome', 'clock']);
+
+/**
+ * The run up to the first decision with an input between its tick and its entry. The log does not say whether the
+ * node had applied that input when it decided. Both orders are correct, and they lead to different runs.
+ */
+function beforeRace(run: SimulatedRun): SimulatedRun {
+  const commands = run.entries.flatMap(({ batch }) =>
+    batch.commands.map((command) => ({ at: batch.at, command })),
+  );
+  const inputTimes = commands
+    .filter(({ command }) => !OF_LEADER.has(command.kind))
+    .map(({ at }) => at);
+  for (const { at, command } of commands) {
+    if (command.kind !== 'flush') continue;
+    const endAt = Math.max(command.tick, at - SYNCS_MS);
+    if (!inputTimes.some((input) => input === at || (input > endAt && input < at))) continue;
+    return { ...run, endAt, entries: run.entries.filter(({ batch }) => batch.at < endAt) };
+  }
+  return run;
+}
 
 /** What the virtual leader makes of the commands that others appended. */
 function replayed({ endAt, entries: given, killedAt, outages }: SimulatedRun): readonly string[] {
