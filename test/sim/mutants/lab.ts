@@ -1,8 +1,8 @@
 /**
  * Applies a mutant to a copy of the node and finds the seed at which the simulator catches it.
  *
- * Promise: src/ is only read. A mutant runs in a process of its own with a time limit. A mutant that
- * does not end counts as caught, because a test would fail, too.
+ * Promise: src/ is only read. A mutant runs in a process of its own with a time limit for each seed. A seed
+ * that does not end counts as caught, because a test would fail, too.
  */
 
 import { spawn } from 'node:child_process';
@@ -24,8 +24,8 @@ import type { Detection } from './trial.ts';
 
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
 const TRIAL = 'test/sim/mutants/trial.ts';
-/** The unchanged node needs less for all its seeds on an idle machine. */
-const TRIAL_MS_MAX = 600_000;
+/** The unchanged node needs a few seconds for a seed. */
+const SEED_MS_MAX = 120_000;
 
 export class Lab {
   readonly #folder = mkdtempSync(path.join(tmpdir(), 'tocsin-node-mutants-'));
@@ -86,13 +86,19 @@ function put(folder: string, file: string, text: string): void {
 
 function runTrial(command: readonly string[]): Promise<Detection | null> {
   return new Promise((resolve, reject) => {
-    const child = spawn(process.execPath, command, { timeout: TRIAL_MS_MAX });
+    const child = spawn(process.execPath, command);
+    const limit = setTimeout(() => child.kill('SIGKILL'), SEED_MS_MAX);
     let [answer, errorText] = ['', ''];
-    child.stdout.on('data', (data) => (answer += String(data)));
+    child.stdout.on('data', (data) => {
+      answer += String(data);
+      limit.refresh();
+    });
     child.stderr.on('data', (data) => (errorText += String(data)));
     child.on('close', (code, signal) => {
-      if (signal !== null) resolve({ seed: 0, reason: 'does not come to an end' });
-      else if (code === 0) resolve(JSON.parse(answer) as Detection | null);
+      clearTimeout(limit);
+      const last = answer.trimEnd().split('\n').at(-1) ?? '';
+      if (signal !== null) resolve({ seed: Number(last), reason: 'does not come to an end' });
+      else if (code === 0) resolve(JSON.parse(last) as Detection | null);
       else reject(new Error(errorText));
     });
   });

@@ -1,10 +1,11 @@
 /**
  * Runs inside a copy of the sources, with or without a mutant: `trial.js SEEDS ATTACK` runs one seed
- * after the other until one fails, and prints it with its problem as JSON, or null. The attack is
- * `faults` (of machines and networks) or `frames` (hostile ones). A program of its own, because a mutant
+ * after the other until one fails, prints a line for each, and then the problem as JSON, or null. The attack
+ * is `faults` (of machines and networks) or `frames` (hostile ones). A program of its own, because a mutant
  * may hang.
  */
 
+import { writeSync } from 'node:fs';
 import { freezeStates } from '../../../src/projections/transaction.ts';
 import { problemOfSeed } from '../frame-attack.ts';
 import { runCluster } from '../runs.ts';
@@ -22,6 +23,8 @@ process.stdout.write(JSON.stringify(await firstDetection(Number(seeds))));
 async function firstDetection(seedMax: number): Promise<Detection | null> {
   freezeStates(false);
   for (let seed = 1; seed <= seedMax; seed++) {
+    // The lab ends a process that begins no new seed for too long.
+    writeSync(1, `${seed}\n`);
     const problem =
       attack === 'frames' ? await problemOfSeed(seed) : (await runCluster({ seed })).problem;
     if (problem !== null) return { seed, reason: problem.split('\n')[0] ?? '' };
