@@ -37,6 +37,7 @@ export default defineConfig({
       { extends: true, test: { name: 'pure', include: PURE, isolate: false } },
       { extends: true, test: { name: 'world', include: ['test/**/*.test.ts'], exclude: PURE } },
     ],
+    setupFiles: ['test/support/seed.ts'],
     pool: 'forks',
     server: { deps: { external: [/\/dist\/(?!ui\/).*\.js$/] } },
     // A test of a cluster mostly waits, so that each core can take a file.

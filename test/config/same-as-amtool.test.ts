@@ -125,8 +125,7 @@ describe.skipIf(!hasAmtool)('amtool check-config and this reader agree', PATIENC
   });
 
   test('on URLs', () => {
-    const seed = Number(process.env['TOCSIN_TEST_SEED'] ?? 1);
-    const urls = [...URLS, ...fc.sample(someUrl, { seed, numRuns: 1_000 })];
+    const urls = [...URLS, ...fc.sample(someUrl, 1_000)];
     const cases = URL_FIELDS.flatMap(([field, sourceOf], i) =>
       urls
         .filter((_, j) => j < URLS.length || j % URL_FIELDS.length === i)

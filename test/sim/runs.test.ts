@@ -1,12 +1,13 @@
 /**
  * Whole clusters of the production node run under faults of every kind, and keep their promises. Some
- * runs are always the same; some are new each time, and print their first seed.
+ * runs are always the same; others follow from the seed of the tests, and print their first seed.
  */
 
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { FIRST_ACTIONS } from '../../src/io/sim/schedule.ts';
 import { Coverage } from '../../src/io/sim/coverage.ts';
 import { freezeStates } from '../../src/projections/transaction.ts';
+import { SEED } from '../support/seed.ts';
 import { thorough } from '../support/thorough.ts';
 import { runCluster } from './runs.ts';
 import { campaign } from './main.ts';
@@ -65,7 +66,7 @@ describe('a cluster under random faults', () => {
   });
 
   test('does so with new seeds', { timeout: RUN_MS_MAX }, async () => {
-    const first = 1_000 + Math.floor(Math.random() * 1e9);
+    const first = 1_000 + Math.abs(SEED) * NEW_SEEDS;
     console.log(`new seeds: npm run sim -- --seed ${first} --seeds ${NEW_SEEDS}`);
     const lines: string[] = [];
     const { broken } = await campaign({
