@@ -56,12 +56,19 @@ export function alertView(
     endsAt: alert.endsAt,
     updatedAt: alert.updatedAt,
     receivers: [...new Set(groups.map((group) => group.receiver))].sort(),
-    causes: suppressions.inAllOf(
-      fingerprint,
-      alert.labels,
-      groups.map(({ route }) => route),
-    ),
+    causes: causesOf(state, fingerprint, alert, suppressions),
   };
+}
+
+/** Why an alert is muted in every group that it is in; none if it is not. */
+export function causesOf(
+  state: State,
+  fingerprint: string,
+  { groups, labels }: Alert,
+  suppressions: Suppressions,
+): readonly Cause[] {
+  const routes = groups.map((key) => existing(state.groups, key).route);
+  return suppressions.inAllOf(fingerprint, labels, routes);
 }
 
 export function textsOf({ annotations, labels, origin }: Alert): AlertTexts {

@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { reloadEventSchema } from '../../src/io/api/events.ts';
 import { HTTP_LIMITS } from '../../src/io/http/limits.ts';
 import { EventReader } from '../support/event-reader.ts';
+import { inhibit, interval, route } from '../support/scenario-config.ts';
 import { NOON, openDesk, type Desk } from './harness.ts';
 
 const listen = (desk: Desk, query = '', headers: Readonly<Record<string, string>> = {}) =>
@@ -174,5 +175,59 @@ describe('GET /tocsin/v1/events', () => {
     const head = await desk.request('/tocsin/v1/events', { method: 'HEAD' });
     expect(head).toMatchObject({ status: 200, text: '' });
     expect(await streamsOf(desk)).toBe(HTTP_LIMITS.eventClients - 1);
+  });
+});
+
+describe('an alert whose row stays the same is named', () => {
+  /** A page that opens while one alert fires. The result moves the clock until an event names that alert. */
+  async function watching(desk: Desk) {
+    await desk.post('/api/v2/alerts', [{ ...down('a'), endsAt: new Date(NOON + 3_600_000) }]);
+    const [alert] = (await desk.get('/api/v2/alerts')).json() as { fingerprint: string }[];
+    const page = await listen(desk);
+    await page.applied();
+    return async () => {
+      for (let beat = 0; beat < 40; beat++) {
+        desk.clock.advance(HTTP_LIMITS.heartbeatMs);
+        // The answer has its turn after the search that the clock has begun.
+        await desk.get('/api/v2/alerts');
+        const { changed } = await page.applied();
+        if (changed.alerts?.includes(alert?.fingerprint ?? '') === true) return changed;
+      }
+      return null;
+    };
+  }
+
+  it('when a silence begins and when it ends, with the silence', async () => {
+    const desk = await openDesk();
+    await desk.post('/api/v2/silences', {
+      matchers: [{ name: 'alertname', value: 'Down', isRegex: false }],
+      startsAt: new Date(NOON + 60_000),
+      endsAt: new Date(NOON + 120_000),
+      createdBy: 'ann',
+      comment: 'maintenance',
+    });
+    const changed = await watching(desk);
+    expect((await changed())?.silences).toHaveLength(1);
+    expect((await changed())?.silences).toHaveLength(1);
+    expect(await changed()).toBeNull();
+  });
+
+  it('when a time interval begins and when it ends', async () => {
+    const timeIntervals = [interval('lunch', { times: [[721, 722]] })];
+    const routes = [route({ when: ['alertname=Down'], mute: ['lunch'] })];
+    const changed = await watching(await openDesk({}, { timeIntervals, route: route({ routes }) }));
+    expect(await changed()).not.toBeNull();
+    expect(await changed()).not.toBeNull();
+    expect(await changed()).toBeNull();
+  });
+
+  it('when another alert inhibits it', async () => {
+    const desk = await openDesk(
+      {},
+      { inhibitRules: [inhibit('alertname=Rack', 'alertname=Down')] },
+    );
+    const changed = await watching(desk);
+    await desk.post('/api/v2/alerts', [{ labels: { alertname: 'Rack' } }]);
+    expect((await changed())?.alerts).toHaveLength(1);
   });
 });

@@ -40,7 +40,9 @@ export const appliedEventSchema = z
     silences: z.number(),
     notifications: z.number(),
     failing: z.number().describe('Integrations whose last attempts have failed.'),
-    changed: changedSchema,
+    changed: changedSchema.describe(
+      'Changes of muting by time or inhibition follow some seconds later, and only on an open stream.',
+    ),
     events: z
       .array(eventLineSchema)
       .readonly()

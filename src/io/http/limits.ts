@@ -116,6 +116,9 @@ export const HTTP_LIMITS = {
    * once.
    */
   collectMs: 1_000,
+  /** The pause between two searches for changes of muting; it grows with the time that a search takes. */
+  mutingPauseMsMin: 2_000,
+  mutingPauseMsMax: 30_000,
   /** Transitions that one event has as text; there may be thousands. */
   eventLines: 32,
   /**

@@ -26,6 +26,7 @@ import { pageRoutes } from './page.ts';
 import { cleanPaths, pathReader } from './paths.ts';
 import { rarely } from './rarely.ts';
 import { ReadLimit } from './read-limit.ts';
+import { RequestWork } from './request-work.ts';
 import { requestWork } from './work-middleware.ts';
 import { EventStreams } from './tocsin/events.ts';
 import { tocsinRoutes } from './tocsin/routes.ts';
@@ -50,14 +51,15 @@ export async function createHttpServer(
   options: HttpOptions,
   modules: HttpModules,
 ): Promise<HttpServer> {
-  const events = new EventStreams(modules);
+  const work = new RequestWork(modules.counters);
+  const events = new EventStreams(modules, work);
   const trusted = new TrustedProxies(options.trustedProxies ?? []);
   const warn = rarely(modules);
   const { clock, counters } = modules;
   const limits = { ...HTTP_LIMITS, ...options.connectionLimits };
   const connections = new Connections(limits, { clock, counters, trusted, warn });
   const access = new Access(modules, trusted);
-  const app = routesOf(options, modules, { access, connections, events });
+  const app = routesOf(options, modules, { access, connections, events, work });
   const settings = options.web ?? OPEN;
   access.use(settings);
   const isUrgent = urgentUnder(normalPrefix(options.prefix));
@@ -88,16 +90,19 @@ interface RouteParts {
   readonly access: Access;
   readonly connections: Connections;
   readonly events: EventStreams;
+  readonly work: RequestWork;
 }
 
 /** Each `METHOD /path` of the server: each route with its own handler needs a scope. */
 export function routeList(options: HttpOptions, modules: HttpModules): readonly string[] {
   const { clock, counters } = modules;
   const trusted = new TrustedProxies([]);
+  const work = new RequestWork(counters);
   const parts = {
     access: new Access(modules, trusted),
     connections: new Connections(HTTP_LIMITS, { clock, counters, trusted, warn: () => undefined }),
-    events: new EventStreams(modules),
+    events: new EventStreams(modules, work),
+    work,
   };
   const { routes } = routesOf(options, modules, parts);
   parts.events.close();
@@ -108,7 +113,7 @@ export function routeList(options: HttpOptions, modules: HttpModules): readonly 
 function routesOf(
   options: HttpOptions,
   modules: HttpModules,
-  { access, connections, events }: RouteParts,
+  { access, connections, events, work }: RouteParts,
 ): Hono<HttpEnv> {
   const { clock, logger } = modules;
   const reads = new ReadLimit(HTTP_LIMITS.concurrentGets, clock, connections);
@@ -121,7 +126,7 @@ function routesOf(
   app.use(origins(options));
   app.use(cleanPaths(apiRoot));
   app.use(access.guard(prefix));
-  app.use(requestWork(modules.counters, connections));
+  app.use(requestWork(work, connections));
   app.onError((error, c) => {
     const { method, path } = c.req;
     logger.error('request failed', { method, path, error: error.stack ?? error.message });

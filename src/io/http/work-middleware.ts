@@ -4,17 +4,15 @@ import type { Context } from 'hono';
 import { createMiddleware } from 'hono/factory';
 import { isOverLimit } from '../../projections/expressions.ts';
 import type { Connections } from './connections.ts';
-import type { HttpCounters } from './counters.ts';
 import type { HttpEnv } from './env.ts';
 import { HTTP_LIMITS } from './limits.ts';
-import { RequestWork } from './request-work.ts';
+import type { RequestWork } from './request-work.ts';
 
 /** Gives all requests of a server the same {@link RequestWork}. */
 export function requestWork(
-  counters: HttpCounters,
+  work: RequestWork,
   connections: Pick<Connections, 'exchangeOf'>,
 ): ReturnType<typeof createMiddleware<HttpEnv>> {
-  const work = new RequestWork(counters);
   return createMiddleware<HttpEnv>((c, next) => {
     c.set('work', work);
     c.set('exchange', connections.exchangeOf(c.env.outgoing));

@@ -91,6 +91,11 @@ export class EventFeed {
     this.#collect();
   }
 
+  /** Publishes changes that no entry has made, with those that are pending. */
+  add(changed: Partial<Changed>): void {
+    this.#collect({ ...NO_CHANGE, ...changed });
+  }
+
   /** The present state, for a new client. */
   present(): Uint8Array {
     return this.#event({ index: this.#seen.index, changed: NO_CHANGE, lines: [], omitted: 0 });
@@ -140,15 +145,15 @@ export class EventFeed {
   }
 
   /** Makes one event of all changes; false if there were none. */
-  #collect(): boolean {
+  #collect(more = NO_CHANGE): boolean {
     const { node } = this.#modules;
     const before = this.#seen;
     this.#seen = node.view();
     const members = this.#members();
-    const changed = {
+    const changed = bothChanges(more, {
       ...stateChanges(before.state, this.#seen.state),
       members: members !== this.#seenMembers || before.state.members !== this.#seen.state.members,
-    };
+    });
     this.#seenMembers = members;
     // A node that has just started: the transitions of its log before that are not known here.
     if (before.index === 0) this.#keptFrom = this.#seen.index;

@@ -1,7 +1,7 @@
 /**
  * `GET events`: server-sent events, with the index of the log as `id:`, for web pages and programs.
  *
- * Promise: a client that reconnects with its last index misses nothing, at any member. A slow
+ * Promise: a client that reconnects with its last index misses no entry, at any member. A slow
  * client has a bounded queue and is then disconnected; a stream without events has heartbeats; all
  * streams end when the server closes, and the stream of a client ends when its credentials are
  * removed.
@@ -13,7 +13,9 @@ import { problem } from '../answers.ts';
 import type { HttpEnv } from '../env.ts';
 import { HTTP_LIMITS } from '../limits.ts';
 import type { HttpModules } from '../modules.ts';
+import type { RequestWork } from '../request-work.ts';
 import { EventFeed } from './event-feed.ts';
+import { MutingWatch } from './muting-watch.ts';
 
 interface Client {
   /** Null until its stream has begun. */
@@ -28,12 +30,14 @@ export class EventStreams {
   readonly #modules: Pick<HttpModules, 'clock' | 'counters' | 'node'>;
   readonly #clients = new Set<Client>();
   readonly #feed: EventFeed;
+  readonly #muting: MutingWatch;
 
-  constructor(modules: Pick<HttpModules, 'clock' | 'counters' | 'node'>) {
+  constructor(modules: HttpModules, work: RequestWork) {
     this.#modules = modules;
     this.#feed = new EventFeed(modules, (event, index) => {
       for (const client of this.#clients) this.#give(client, event, index);
     });
+    this.#muting = new MutingWatch(modules, work, (changes) => this.#feed.add(changes));
   }
 
   open(c: Context<HttpEnv>): Response {
@@ -55,6 +59,7 @@ export class EventStreams {
   close(): void {
     this.#feed.close();
     for (const client of this.#clients) this.#end(client);
+    this.#muting.close();
   }
 
   /**
@@ -129,6 +134,7 @@ export class EventStreams {
     const { size } = this.#clients;
     this.#modules.counters.eventStreams(size);
     this.#feed.setHasClients(size > 0);
+    this.#muting.setHasClients(size > 0);
   }
 }
 

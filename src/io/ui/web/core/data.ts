@@ -23,8 +23,8 @@ export interface Data<T> {
 }
 
 const CALM_MS = 1_000;
-/** After a patch everything is read once more: an alert that changed may inhibit others. */
-const SETTLE_MS = 30_000;
+/** After a patch everything is read once more: the server does not report muting that lasted for a moment only. */
+const SETTLE_MS = 600_000;
 /** A failed request is repeated after this time. */
 const RETRY_MS = 3_000;
 
@@ -159,7 +159,7 @@ class Reader {
     if (signal.aborted) return;
     if (!isGood) {
       // Data that could not be read must still be read.
-      this.#changed = joined(changed, this.#changed ?? changed);
+      this.#changed = this.#changed === undefined ? changed : joined(changed, this.#changed);
       this.#begin(RETRY_MS);
     } else if (this.#changed !== undefined) this.#begin(CALM_MS);
   }

@@ -46,6 +46,8 @@ export function onChange(listener: Listener): () => void {
 }
 
 let source: AbortController | null = null;
+/** Whether an event has come on the present connection. */
+let hasHeard = false;
 let silence: ReturnType<typeof setTimeout> | undefined;
 let hiding: ReturnType<typeof setTimeout> | undefined;
 
@@ -70,6 +72,7 @@ async function connect(): Promise<void> {
   disconnect();
   const own = new AbortController();
   source = own;
+  hasHeard = false;
   expectMore();
   const path = withQuery('tocsin/v1/events', { after: last.peek()?.index });
   try {
@@ -105,13 +108,16 @@ function reconnect(): void {
 
 function hear(next: AppliedEvent): void {
   const before = last.peek();
+  const isResumed = before !== null && !hasHeard;
+  hasHeard = true;
   last.value = next;
   heardAt.value = Date.now();
   state.value = 'live';
   expectMore();
   // Data of another cluster at the same address replaces all earlier data.
   const isOther = before !== null && before.clusterId !== next.clusterId;
-  announce(isOther ? null : next.changed);
+  // A silence may have ended while no stream was open, and no entry says so.
+  announce(isOther || isResumed ? null : next.changed);
 }
 
 function announce(changed: Changed | null): void {

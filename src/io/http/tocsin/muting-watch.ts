@@ -1,0 +1,121 @@
+/**
+ * Finds alerts and silences whose status changes although their rows do not: a silence or a time interval begins or
+ * ends, or another alert begins or ceases to inhibit.
+ *
+ * Promise: it asks the same suppressors as the lists do, so it needs no rule for each kind of cause. It works in
+ * turns, once for all clients, and only while it is started.
+ */
+
+import { hash } from 'node:crypto';
+import { causeText } from '../../../commands/causes.ts';
+import { silenceStatus } from '../../../projections/silences.ts';
+import type { Steps } from '../../../projections/steps.ts';
+import { Suppressions } from '../../../projections/suppressions.ts';
+import type { StateAtTime } from '../../../projections/suppressors/suppressor.ts';
+import { entries } from '../../../projections/table.ts';
+import { causesOf } from '../../../projections/views.ts';
+import type { Changed } from '../../api/events.ts';
+import { HTTP_LIMITS } from '../limits.ts';
+import { localTimeOf, readingTime, type HttpModules } from '../modules.ts';
+import type { RequestWork } from '../request-work.ts';
+
+export type StatusChanges = Pick<Changed, 'alerts' | 'silences'>;
+
+/**
+ * The status of each silence that has not expired, and a hash of the causes of each muted alert, which may be
+ * thousands.
+ */
+type Statuses = Readonly<Record<keyof StatusChanges, ReadonlyMap<string, string>>>;
+
+/** A pause is this many times as long as the search before it, so that searches take 2 % of a core. */
+const PAUSE_FACTOR = 50;
+
+export class MutingWatch {
+  readonly #modules: HttpModules;
+  readonly #work: RequestWork;
+  readonly #report: (changes: StatusChanges) => void;
+  #isWatched = false;
+  /** Whether a search runs or is planned. Clients that come and go therefore cause no additional ones. */
+  #isRunning = false;
+  #cancelPause: () => void = () => undefined;
+
+  constructor(modules: HttpModules, work: RequestWork, report: (changes: StatusChanges) => void) {
+    this.#modules = modules;
+    this.#work = work;
+    this.#report = report;
+  }
+
+  /** Starts the searches, or lets them end after the next pause. */
+  setHasClients(hasClients: boolean): void {
+    this.#isWatched = hasClients;
+    if (!this.#isRunning) void this.#search(null);
+  }
+
+  close(): void {
+    this.#isWatched = false;
+    this.#cancelPause();
+  }
+
+  async #search(before: Statuses | null): Promise<void> {
+    this.#isRunning = this.#isWatched;
+    if (!this.#isRunning) return;
+    const { clock, logger, node } = this.#modules;
+    const beganMs = clock.monotonicMs();
+    const localTimeIn = localTimeOf(this.#modules);
+    const moment = { state: node.view().state, now: readingTime(node), localTimeIn };
+    const after = await this.#work.steps(this.#compare(before, moment)).catch((error: unknown) => {
+      logger.error('search for changes of muting failed', { error });
+      return before;
+    });
+    this.#isRunning = this.#isWatched;
+    if (!this.#isRunning) return;
+    const { mutingPauseMsMax, mutingPauseMsMin } = HTTP_LIMITS;
+    const pauseMs = Math.max(mutingPauseMsMin, PAUSE_FACTOR * (clock.monotonicMs() - beganMs));
+    const next = (): void => void this.#search(after);
+    this.#cancelPause = clock.after(Math.min(pauseMs, mutingPauseMsMax), next);
+  }
+
+  *#compare(before: Statuses | null, moment: StateAtTime): Steps<Statuses> {
+    const after = yield* statusesAt(moment);
+    if (before === null) return after;
+    const alerts = yield* differingKeys(before.alerts, after.alerts);
+    const silences = yield* differingKeys(before.silences, after.silences);
+    if (alerts?.length !== 0 || silences?.length !== 0) this.#report({ alerts, silences });
+    return after;
+  }
+}
+
+function* statusesAt(moment: StateAtTime): Steps<Statuses> {
+  const { now, state } = moment;
+  const [alerts, silences] = [new Map<string, string>(), new Map<string, string>()];
+  for (const [id, silence] of entries(state.silences)) {
+    const status = silenceStatus(silence, now);
+    if (status !== 'expired') silences.set(id, status);
+    yield;
+  }
+  const suppressions = yield* Suppressions.at(moment);
+  for (const [fingerprint, alert] of entries(state.alerts)) {
+    yield* suppressions.lookInto(alert.labels);
+    const causes = causesOf(state, fingerprint, alert, suppressions);
+    if (causes.length > 0)
+      alerts.set(fingerprint, hash('sha256', causes.map(causeText).join('\n')));
+    yield;
+  }
+  return { alerts, silences };
+}
+
+/** Null if they are too many to name. */
+function* differingKeys(
+  before: ReadonlyMap<string, string>,
+  after: ReadonlyMap<string, string>,
+): Steps<readonly string[] | null> {
+  const keys = new Set<string>();
+  for (const statuses of [before, after]) {
+    for (const key of statuses.keys()) {
+      if (before.get(key) !== after.get(key)) keys.add(key);
+      if (keys.size > HTTP_LIMITS.changesNamed) return null;
+      yield;
+    }
+  }
+  return [...keys];
+}
