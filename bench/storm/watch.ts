@@ -2,13 +2,13 @@
  * Runs inside a measured node, by `node --import`: finds stalls of its event loop and what ran in them.
  *
  * A timer fires every 10 ms. What it is late by, less the time for which the kernel let the thread wait
- * for a core (other work of the machine), is a stall. While the timer does not fire, a worker pauses the
- * thread for a moment and notes its stack. Both write JSON lines to a file of the process in the folder
+ * for a core (other work of the machine), is a stall. While the timer does not fire, a worker notes the
+ * stack of the thread. Both write JSON lines to a file of the process in the folder
  * `TOCSIN_BENCH_WATCH`; `stalls.ts` reads them.
  */
 
 import { appendFileSync, openSync, readSync } from 'node:fs';
-import { Session, type Debugger } from 'node:inspector';
+import { Session } from 'node:inspector';
 import path from 'node:path';
 import { PerformanceObserver } from 'node:perf_hooks';
 import { fileURLToPath } from 'node:url';
@@ -84,7 +84,7 @@ function coreTimes(): () => { readonly ranMs: number; readonly waitedMs: number 
   };
 }
 
-/** Notes one stack of each stall: a thread that is paused is late for that alone. */
+/** Notes one stack of each stall. */
 function watchStacks({ watches, file }: WatcherData): void {
   const times = coreTimes();
   let count = -1;
@@ -101,27 +101,30 @@ function watchStacks({ watches, file }: WatcherData): void {
   }, EVERY_MS);
 }
 
-/** The main thread acts on requests of an inspector in the middle of what it runs. */
+const STACK_NOW = `(() => {
+  const { stackTraceLimit } = Error;
+  Error.stackTraceLimit = ${FRAMES + 2};
+  const { stack } = new Error();
+  Error.stackTraceLimit = stackTraceLimit;
+  return stack;
+})()`;
+
+/**
+ * The main thread evaluates for an inspector in the middle of what it runs. A debugger would give the stack too, but
+ * it first reads all scripts, which is a stall of 100 ms or more by itself.
+ */
 function noteStack(file: string): void {
   const session = new Session();
   session.connectToMainThread();
-  const urls = new Map<string, string>();
-  session.on('Debugger.scriptParsed', ({ params }) => urls.set(params.scriptId, params.url));
-  session.on('Debugger.paused', ({ params }) => {
-    const stack = params.callFrames.slice(0, FRAMES).map((frame) => frameText(frame, urls));
-    session.post('Debugger.resume');
-    session.post('Debugger.disable', () => session.disconnect());
-    appendFileSync(file, `${JSON.stringify({ at: now(), stack })}\n`);
+  const at = now();
+  session.post('Runtime.evaluate', { expression: STACK_NOW }, (error, answer) => {
+    session.disconnect();
+    if (error !== null) return;
+    // The first lines are the name of the error and the two frames of the expression.
+    const frames = String(answer.result.value).split('\n').slice(3);
+    const stack = frames.map((frame) =>
+      frame.replace(/^\s*at |file:\S*\/(?=dist\/|node_modules\/)/g, ''),
+    );
+    appendFileSync(file, `${JSON.stringify({ at, stack })}\n`);
   });
-  session.post('Debugger.enable');
-  session.post('Debugger.pause');
-}
-
-function frameText(
-  { functionName, location }: Debugger.CallFrame,
-  urls: ReadonlyMap<string, string>,
-): string {
-  const url = urls.get(location.scriptId) ?? '';
-  const name = functionName === '' ? '(anonymous)' : functionName;
-  return `${name} ${url.replace(/^.*\/(?=dist\/|node_modules\/)/, '')}:${location.lineNumber + 1}`;
 }
