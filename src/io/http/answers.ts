@@ -84,16 +84,23 @@ export function refused(c: Context<HttpEnv>, refusal: RefusedProposal): Response
  * A JSON list. Null and undefined are rows that were not selected, or pauses in long work: they add
  * nothing to the list.
  */
-export function jsonList(c: Context<HttpEnv>, rows: Iterable<object | null | void>): Response {
+export function jsonList(
+  c: Context<HttpEnv>,
+  rows: Iterable<object | null | void>,
+): Promise<Response> {
   return jsonText(c, listText(rows));
 }
 
 /** The parts of a JSON text, in order; undefined is a pause in long work. */
 export type TextParts = Iterable<string | void>;
 
-/** JSON that comes as text. */
-export function jsonText(c: Context<HttpEnv>, parts: TextParts): Response {
-  return jsonStream(c, chunksOf(c.get('work'), parts));
+/** JSON that comes as text. A short one is sent without a stream, which costs more than the text does. */
+export async function jsonText(c: Context<HttpEnv>, parts: TextParts): Promise<Response> {
+  const [work, iterator] = [c.get('work'), parts[Symbol.iterator]()];
+  const first = await nextSlice(work, iterator);
+  if (!first.isLast) return jsonStream(c, chunksFrom(work, iterator, first));
+  c.header('Content-Type', 'application/json');
+  return c.body(first.text);
 }
 
 export function jsonStream(c: Context<HttpEnv>, chunks: AsyncIterable<Uint8Array>): Response {
@@ -121,25 +128,42 @@ const utf8 = new TextEncoder();
  * A text as bytes, {@link HTTP_LIMITS.writeBytes} at most in each chunk. All concurrent ones share
  * the turns of {@link RequestWork}.
  */
-export async function* chunksOf(work: RequestWork, parts: TextParts): AsyncGenerator<Uint8Array> {
-  const iterator = parts[Symbol.iterator]();
-  for (let isDone = false; !isDone;) {
-    const text = await work.turn(Infinity, () => {
-      // Appending each part to a text takes longer than joining them.
-      const slice: string[] = [];
-      let length = 0;
-      const isOver = pieceOfWork();
-      do {
-        const next = iterator.next();
-        isDone = next.done === true;
-        if (next.done === true || next.value === undefined) continue;
-        slice.push(next.value);
-        length += next.value.length;
-      } while (!isDone && length < HTTP_LIMITS.writeBytes && !isOver());
-      return slice.join('');
-    });
-    if (text !== '') yield* writes(text);
+export function chunksOf(work: RequestWork, parts: TextParts): AsyncGenerator<Uint8Array> {
+  return chunksFrom(work, parts[Symbol.iterator](), { text: '', isLast: false });
+}
+
+interface Slice {
+  readonly text: string;
+  readonly isLast: boolean;
+}
+
+async function* chunksFrom(
+  work: RequestWork,
+  rest: Iterator<string | void>,
+  first: Slice,
+): AsyncGenerator<Uint8Array> {
+  for (let slice = first; ; slice = await nextSlice(work, rest)) {
+    yield* writes(slice.text);
+    if (slice.isLast) return;
   }
+}
+
+/** The parts of one turn. The last slice has fewer than {@link HTTP_LIMITS.writeBytes} characters. */
+function nextSlice(work: RequestWork, parts: Iterator<string | void>): Promise<Slice> {
+  return work.turn(Infinity, () => {
+    // Appending each part to a text takes longer than joining them.
+    const slice: string[] = [];
+    let length = 0;
+    const isOver = pieceOfWork();
+    do {
+      const next = parts.next();
+      if (next.done === true) return { text: slice.join(''), isLast: true };
+      if (next.value === undefined) continue;
+      slice.push(next.value);
+      length += next.value.length;
+    } while (length < HTTP_LIMITS.writeBytes && !isOver());
+    return { text: slice.join(''), isLast: false };
+  });
 }
 
 /** A row may hold a megabyte, and the progress of a client shows in the writes that it has taken. */

@@ -248,7 +248,7 @@ async function getNotifications(c: Context<HttpEnv>, { node }: HttpModules): Pro
 }
 
 /** Selected alerts, for a web page that reads them again after a change. */
-function getAlerts(c: Context<HttpEnv>, modules: HttpModules): Response {
+async function getAlerts(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {
   const asked = new QueryText(c.req.url);
   const fingerprints = asked.all('fingerprint');
   const first = Number(asked.last('first'));
@@ -261,7 +261,7 @@ function getAlerts(c: Context<HttpEnv>, modules: HttpModules): Response {
       `fingerprint=… once for each alert, 1 to ${max}, or first=N, up to ${max}`,
     );
   }
-  const query = alertQuery(c, modules);
+  const query = await expressionTurn(c, () => alertQuery(c, modules));
   if (!query.ok) return problem(c, 400, query.message);
   const moment = stateAtTime(modules);
   if (first > 0) return jsonText(c, urgentList(moment, query.value, first));
