@@ -6,6 +6,7 @@
 import { useId, useRef, useState } from 'preact/hooks';
 import { faultOf, filterText, isSame, parseFilters, type Filter } from '../core/filters.ts';
 import { useKeys } from '../core/keys.ts';
+import { mostFrequent, type Counts } from '../core/lists.ts';
 import { Icon } from './icon.tsx';
 
 interface FilterBarProps {
@@ -13,8 +14,8 @@ interface FilterBarProps {
   /** The words of the full-text search. */
   readonly text: string;
   readonly onChange: (filters: readonly Filter[], text: string) => void;
-  /** Values by label name, the most frequent first. */
-  readonly known: ReadonlyMap<string, readonly string[]>;
+  /** Values by label name. */
+  readonly known: ReadonlyMap<string, Counts>;
   /** Why the filters cannot be applied; null when they can. */
   readonly problem: string | null;
   readonly placeholder: string;
@@ -168,28 +169,25 @@ function isBlamed(filter: Filter, problem: string | null): boolean {
   return problem !== null && (problem.includes(filterText(filter)) || faultOf(filter) === problem);
 }
 
-function offersFor(
-  typed: string,
-  known: ReadonlyMap<string, readonly string[]>,
-): readonly string[] {
+function offersFor(typed: string, known: ReadonlyMap<string, Counts>): readonly string[] {
   const [, name = '', operator = '=', begun = ''] = PARTIAL.exec(typed) ?? [];
   if (name !== '') {
-    const values = (known.get(name) ?? []).filter((value) => isPart(begun, value));
-    return values
-      .slice(0, OFFERED_MAX)
-      .map((value) => filterText({ name, operator: operator as Filter['operator'], value }));
+    return mostFrequent(known.get(name) ?? new Map(), OFFERED_MAX, containing(begun)).map(
+      ([value]) => filterText({ name, operator: operator as Filter['operator'], value }),
+    );
   }
   const word = typed.trim();
   if (word === '') return [];
-  const names = [...known.keys()].filter((each) => isPart(word, each)).map((each) => `${each}=`);
+  const names = [...known.keys()].filter(containing(word)).map((each) => `${each}=`);
   const pairs: string[] = [];
   for (const [each, values] of known) {
-    const found = values.find((value) => isPart(word, value));
+    const found = mostFrequent(values, 1, containing(word))[0]?.[0];
     if (found !== undefined) pairs.push(filterText({ name: each, operator: '=', value: found }));
   }
   return [...names, ...pairs].slice(0, OFFERED_MAX);
 }
 
-function isPart(part: string, whole: string): boolean {
-  return whole.toLowerCase().includes(part.toLowerCase());
+function containing(part: string): (whole: string) => boolean {
+  const lower = part.toLowerCase();
+  return (whole) => whole.toLowerCase().includes(lower);
 }

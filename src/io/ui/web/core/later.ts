@@ -2,7 +2,8 @@
 
 import { useEffect, useRef, useState } from 'preact/hooks';
 
-const PAUSE_MS = 80;
+/** Longer than the time between two keys of a word. */
+const PAUSE_MS = 250;
 
 /**
  * The result of `compute` for `input`. A small input is computed at once; for a large one the last

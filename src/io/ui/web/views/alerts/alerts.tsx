@@ -52,7 +52,7 @@ export function Alerts({ path, query }: Route) {
 
   // Sorted before filtering, because a filter keeps the order, and each typed key then needs only
   // one pass.
-  const before = useRef<Sorted>({ rows: NO_ROWS, sort });
+  const before = useRef<Sorted>({ given: NO_ROWS, rows: NO_ROWS, sort });
   const { rows: sorted } = useMemo(
     () => (before.current = ordered(before.current, rows ?? NO_ROWS, sort)),
     [rows, sort],
@@ -61,7 +61,7 @@ export function Alerts({ path, query }: Route) {
   useEffect(() => prepareSearch(sorted), [sorted]);
   const ofAll = useMemo(() => new Facets(), []);
   const ofShown = useMemo(() => new Facets(), []);
-  const counted = useLater(sorted, COUNTED_AT_ONCE_MAX, (each) => ofAll.of(each));
+  const counted = useLater(rows ?? NO_ROWS, COUNTED_AT_ONCE_MAX, (each) => ofAll.of(each));
   const some = useLater(shown === sorted ? NO_ROWS : shown, COUNTED_AT_ONCE_MAX, (each) =>
     ofShown.of(each),
   );
@@ -72,7 +72,7 @@ export function Alerts({ path, query }: Route) {
     () => counted ?? new Facets().of(sorted.slice(0, COUNTED_AT_ONCE_MAX)),
     [counted, isCounted || sorted],
   );
-  const known = useMemo(() => valuesByName(all), [all]);
+  const known = useMemo(() => new Map(all.map(({ name, values }) => [name, values])), [all]);
   // The same array as long as its content is the same.
   const order = telling(all).join('\n');
   const labelOrder = useMemo(() => order.split('\n'), [order]);
@@ -266,9 +266,5 @@ function Nothing({
 /** Names of labels, first those that distinguish alerts. */
 function telling(all: readonly Facet[]): readonly string[] {
   const labels = all.filter(({ name }) => !name.startsWith('@'));
-  return labels.toSorted((a, b) => b.values.length - a.values.length).map(({ name }) => name);
-}
-
-function valuesByName(all: readonly Facet[]): ReadonlyMap<string, readonly string[]> {
-  return new Map(all.map(({ name, values }) => [name, values.map(([value]) => value)]));
+  return labels.toSorted((a, b) => b.values.size - a.values.size).map(({ name }) => name);
 }

@@ -10,7 +10,6 @@ interface BreakdownProps {
   readonly onPick: (name: string, value: string) => void;
 }
 
-const VALUES_MAX = 5;
 const FACETS_MAX = 10;
 
 export function Breakdown({ facets, filters, total, onPick }: BreakdownProps) {
@@ -18,18 +17,18 @@ export function Breakdown({ facets, filters, total, onPick }: BreakdownProps) {
     filters.some((each) => isSame(each, { name, operator: '=', value }));
   // Counts of a label that differs for each alert are useless.
   const telling = facets.filter(
-    ({ name, values }) =>
+    ({ first, name, values }) =>
       name.startsWith('@') ||
       name === 'severity' ||
-      values.some(([value, count]) => isChosen(name, value) || (count > 1 && values.length > 1)),
+      first.some(([value, count]) => isChosen(name, value) || (count > 1 && values.size > 1)),
   );
   return (
     <aside class="breakdown" aria-label="Counts by label">
-      {telling.slice(0, FACETS_MAX).map(({ name, values }) => (
+      {telling.slice(0, FACETS_MAX).map(({ first, name, values }) => (
         <section key={name}>
           <h2>{name.replace('@', '')}</h2>
           <ul>
-            {values.slice(0, VALUES_MAX).map(([value, count]) => (
+            {first.map(([value, count]) => (
               <li key={value}>
                 <button
                   type="button"
@@ -43,8 +42,8 @@ export function Breakdown({ facets, filters, total, onPick }: BreakdownProps) {
               </li>
             ))}
           </ul>
-          {values.length > VALUES_MAX && (
-            <p class="soft small">and {values.length - VALUES_MAX} more</p>
+          {values.size > first.length && (
+            <p class="soft small">and {values.size - first.length} more</p>
           )}
         </section>
       ))}

@@ -4,39 +4,39 @@
  * Promise: after a change only the changed alerts are counted, for any number of alerts.
  */
 
+import { difference, mostFrequent, type Counted, type Counts } from '../../core/lists.ts';
 import type { Row } from './rows.ts';
 
 export interface Facet {
   readonly name: string;
-  /** The most frequent first. */
-  readonly values: readonly (readonly [value: string, count: number])[];
+  /** Valid until the next list is counted. */
+  readonly values: Counts;
+  /** The most frequent values. */
+  readonly first: readonly Counted[];
 }
 
-type Counts = Map<string, Map<string, number>>;
+const FIRST_MAX = 5;
 
 /** These are listed first. */
-function noCounts(): Counts {
+function noCounts(): Map<string, Map<string, number>> {
   return new Map(['@state', 'severity', '@receiver'].map((name) => [name, new Map()]));
 }
 
 /** Counts one list after another. */
 export class Facets {
   #counts = noCounts();
-  #counted: ReadonlySet<Row> = new Set();
+  #counted: readonly Row[] = [];
 
   of(rows: readonly Row[]): readonly Facet[] {
-    const next = new Set(rows);
-    const gone = [...this.#counted].filter((row) => !next.has(row));
-    if (gone.length > next.size) {
-      // For a short list a new count is faster.
-      this.#counts = noCounts();
-      this.#counted = new Set();
-    } else for (const row of gone) this.#count(row, -1);
-    for (const row of next) if (!this.#counted.has(row)) this.#count(row, 1);
-    this.#counted = next;
+    const { added, removed } = difference(this.#counted, rows);
+    const isAnew = added.length + removed.size > rows.length;
+    if (isAnew) this.#counts = noCounts();
+    else for (const row of removed) this.#count(row, -1);
+    for (const row of isAnew ? rows : added) this.#count(row, 1);
+    this.#counted = rows;
     return [...this.#counts]
       .filter(([, values]) => values.size > 0)
-      .map(([name, values]) => ({ name, values: [...values].toSorted((a, b) => b[1] - a[1]) }));
+      .map(([name, values]) => ({ name, values, first: mostFrequent(values, FIRST_MAX) }));
   }
 
   #count({ alert, state }: Row, by: 1 | -1): void {

@@ -4,6 +4,7 @@ import type { AlertAnswer } from '../../../../api/alertmanager.ts';
 import { SEVERITY_RANKS, severityOf, type Severity } from '../../../../api/severity.ts';
 import type { Tone } from '../../components/mark.tsx';
 import { needsServer, selects, type Filter } from '../../core/filters.ts';
+import { difference } from '../../core/lists.ts';
 
 export type AlertState = 'active' | 'silenced' | 'inhibited' | 'muted' | 'unprocessed';
 
@@ -15,6 +16,8 @@ export interface Row {
   readonly state: AlertState;
   /** Epoch milliseconds. */
   readonly since: number;
+  /** The searchable text, once it was needed. */
+  text: string | null;
 }
 
 const TONES: Readonly<Record<Severity, Tone>> = {
@@ -34,6 +37,7 @@ export function rowOf(alert: AlertAnswer): Row {
     tone: TONES[severityOf(severity)],
     state: stateOf(alert),
     since: Date.parse(startsAt),
+    text: null,
   };
 }
 
@@ -60,12 +64,11 @@ export function wanted(
     .toLowerCase()
     .split(/\s+/)
     .filter((word) => word !== '');
-  if (exact.length === 0 && words.length === 0) return rows;
-  return rows.filter(
-    (row) =>
-      exact.every((filter) => selects(filter, valuesOf(row, filter.name))) &&
-      words.every((word) => textOf(row).includes(word)),
-  );
+  let found = rows;
+  for (const each of exact) found = found.filter((row) => selects(each, valuesOf(row, each.name)));
+  for (const word of words) found = found.filter((row) => textOf(row).includes(word));
+  // The same list is not counted again.
+  return found.length === rows.length ? rows : found;
 }
 
 /** The values of a name: a label has one, and `@receiver` may have several. */
@@ -84,7 +87,7 @@ const TEXTS_AT_ONCE = 200;
  * Returns a function that stops it.
  */
 export function prepareSearch(all: readonly Row[]): () => void {
-  const rows = all.filter(({ alert }) => !texts.has(alert));
+  const rows = all.filter(({ text }) => text === null);
   // After a change only a few texts are missing, which does not delay typing.
   if (rows.length < TEXTS_AT_ONCE) return () => undefined;
   let at = 0;
@@ -98,18 +101,14 @@ export function prepareSearch(all: readonly Row[]): () => void {
   return () => clearTimeout(timer);
 }
 
-const texts = new WeakMap<AlertAnswer, string>();
-
 /** The searchable text, in lower case. */
-function textOf({ alert }: Row): string {
-  const known = texts.get(alert);
-  if (known !== undefined) return known;
-  const { annotations, labels, receivers } = alert;
+function textOf(row: Row): string {
+  if (row.text !== null) return row.text;
+  const { annotations, labels, receivers } = row.alert;
   const names = receivers.map(({ name }) => name);
   const all = [...Object.values(labels), ...Object.values(annotations), ...names];
-  const text = all.join('\n').toLowerCase();
-  texts.set(alert, text);
-  return text;
+  row.text = all.join('\n').toLowerCase();
+  return row.text;
 }
 
 /**
@@ -121,6 +120,8 @@ export type Order = string;
 const byText = new Intl.Collator('en', { numeric: true }).compare;
 
 export interface Sorted {
+  /** The same rows in the order in which they came. */
+  readonly given: readonly Row[];
   readonly rows: readonly Row[];
   /** An {@link Order}; a `-` before it reverses it. */
   readonly sort: string;
@@ -134,17 +135,13 @@ const CHANGED_SHARE = 20;
  */
 export function ordered(before: Sorted, rows: readonly Row[], sort: string): Sorted {
   const compare = comparisonBy(sort);
-  const changed = new Set(rows);
-  const kept = before.sort === sort ? before.rows.filter((row) => changed.delete(row)) : [];
-  if (changed.size > rows.length / CHANGED_SHARE) return { rows: rows.toSorted(compare), sort };
-  const merged: Row[] = [];
-  let from = 0;
-  for (const row of [...changed].toSorted(compare)) {
-    const to = placeFor(row, kept, compare);
-    for (; from < to; from++) merged.push(kept[from] ?? row);
-    merged.push(row);
+  const { added, removed } = difference(before.given, rows);
+  if (before.sort !== sort || added.length > rows.length / CHANGED_SHARE) {
+    return { given: rows, rows: rows.toSorted(compare), sort };
   }
-  return { rows: [...merged, ...kept.slice(from)], sort };
+  const merged = before.rows.filter((row) => !removed.has(row));
+  for (const row of added) merged.splice(placeFor(row, merged, compare), 0, row);
+  return { given: rows, rows: merged, sort };
 }
 
 function rankOf({ severity }: Row): number {
