@@ -103,6 +103,32 @@ describe.skipIf(CHROMIUM === '')('alerts in a browser', () => {
     await page.getByRole('heading', { name: 'Cluster' }).waitFor();
   });
 
+  it('does not say that all is quiet when a filter of the server matches nothing', async () => {
+    await open(`#/alerts?filter=${encodeURIComponent('{alertname=~"None.*"}')}`);
+    expect(await page.getByText(/No alert matches|All quiet/).innerText()).toBe('No alert matches');
+    await page.getByRole('combobox', { name: 'Filter' }).fill('nothing');
+    await page.getByRole('button', { name: 'Show all' }).click();
+    await page.getByRole('button', { name: 'DatabaseDown' }).waitFor();
+    expect(await page.getByRole('combobox', { name: 'Filter' }).inputValue()).toBe('');
+  });
+
+  it('does not show the reasons of one alert for the next one that is opened', async () => {
+    await open('#/alerts');
+    await page.getByRole('button', { name: 'DatabaseDown' }).click();
+    const why = page.getByRole('region', { name: 'Why' });
+    await why.getByText('database-pager').waitFor();
+    let answer = (): void => undefined;
+    const held = new Promise<void>((resolve) => {
+      answer = resolve;
+    });
+    await page.route(/explain\?/, (route) => held.then(() => route.continue()));
+    await page.locator('button.open[aria-expanded=false]').first().click();
+    const shown = await why.innerText();
+    answer();
+    await page.unrouteAll({ behavior: 'wait' });
+    expect(shown).not.toContain('database-pager');
+  });
+
   it('says that the alert of an old link has ended', async () => {
     await open('#/alerts/0123456789abcdef');
     await page.getByText('The alert of this link does not fire.').waitFor();
@@ -152,6 +178,35 @@ describe.skipIf(CHROMIUM === '')('alerts in a browser', () => {
     await page.getByRole('button', { name: 'DatabaseDown' }).waitFor();
     expect(await page.getByText('This is the past').count()).toBe(0);
   });
+
+  it('scrolls to the alert of a link, however long the list is', async () => {
+    const alerts = Array.from({ length: 100 }, (_, n) => ({ labels: { alertname: `Zone${n}` } }));
+    const headers = { 'Content-Type': 'application/json' };
+    await fetch(`${night.url}/api/v2/alerts`, {
+      method: 'POST',
+      headers,
+      body: JSON.stringify(alerts),
+    });
+    const found = await fetch(`${night.url}/api/v2/alerts?filter=alertname=Zone80`);
+    const [alert] = (await found.json()) as { fingerprint: string }[];
+    await page.goto('about:blank');
+    await open(`#/alerts/${alert?.fingerprint}?sort=name`);
+    await page.getByRole('heading', { name: /active alerts/ }).waitFor();
+    await page.getByRole('region', { name: 'Why' }).waitFor();
+  });
+
+  it.each([360, 1280])(
+    'shows the last alert at the end of that list, on %i pixels',
+    async (width) => {
+      await page.setViewportSize({ width, height: 800 });
+      await page.goto('about:blank');
+      await open('#/alerts?sort=name');
+      await page.getByRole('heading', { name: /active alerts/ }).waitFor();
+      expect(await rows()).not.toContain('Zone99');
+      await page.evaluate('scrollTo(0, document.documentElement.scrollHeight)');
+      await page.getByRole('button', { name: 'Zone99' }).waitFor();
+    },
+  );
 
   it('made no error in all of this', () => {
     // The browser reports the answers to the filter that is wrong, and to the time before the log.

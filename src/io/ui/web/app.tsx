@@ -153,7 +153,8 @@ function Leaderless() {
   if (applied.value === null || applied.value.leader !== null) return null;
   return (
     <p class="stale" role="alert">
-      The cluster has no leader: nobody is notified until it has one.
+      {applied.value.member} has no leader. Either it is cut off and what you see is old, or nobody
+      is notified until the cluster has one.
     </p>
   );
 }

@@ -3,7 +3,7 @@
  * filter. Names and values are completed from the existing alerts.
  */
 
-import { useId, useRef, useState } from 'preact/hooks';
+import { useId, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { faultOf, filterText, isSame, parseFilters, type Filter } from '../core/filters.ts';
 import { useKeys } from '../core/keys.ts';
 import { mostFrequent, type Counts } from '../core/lists.ts';
@@ -43,6 +43,8 @@ export function FilterBar({
   const list = useId();
   const hint = useId();
   useKeys('Filter', [{ keys: '/', does: 'Filter', run: () => input.current?.focus() }]);
+  // The address also changes by links and by the history of the browser.
+  useLayoutEffect(() => setTyped((now) => (searchIn(now) === text ? now : text)), [text]);
 
   const offers = isOpen ? offersFor(typed, known) : [];
   const change = (value: string): void => {
@@ -50,8 +52,7 @@ export function FilterBar({
     setChosen(-1);
     setOpen(true);
     setFault(null);
-    // An incomplete filter is not used as search text.
-    const search = LIKE_FILTER.test(value) ? '' : value;
+    const search = searchIn(value);
     if (search !== text) onChange(filters, search);
   };
   const add = (value: string): void => {
@@ -162,6 +163,11 @@ export function FilterBar({
       )}
     </search>
   );
+}
+
+/** An incomplete filter is not used as search text. */
+function searchIn(typed: string): string {
+  return LIKE_FILTER.test(typed) ? '' : typed;
 }
 
 /** The message of the server names the refused filter, so this shows it. */

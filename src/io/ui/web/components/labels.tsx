@@ -13,7 +13,7 @@ interface LabelsProps {
 const SHOWN_MAX = 120;
 
 export function Labels({ labels, without = [], order, onPick }: LabelsProps) {
-  const all = order?.filter((name) => name in labels) ?? Object.keys(labels);
+  const all = order?.filter((name) => Object.hasOwn(labels, name)) ?? Object.keys(labels);
   const names = all.filter((name) => !without.includes(name));
   return (
     <span class="labels">

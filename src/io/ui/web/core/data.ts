@@ -27,6 +27,7 @@ const CALM_MS = 1_000;
 const SETTLE_MS = 600_000;
 /** A failed request is repeated after this time. */
 const RETRY_MS = 3_000;
+const POLL_MS = 5_000;
 
 interface Held<T> {
   readonly path: string | null;
@@ -88,6 +89,16 @@ export function useData<T>(
   }, [path, about]);
   const refresh = (): void => reader.current?.ask(null, true);
   return { value: held.value, problem: held.problem, isOld: held.path !== path, refresh };
+}
+
+/** Reads data again at intervals, for changes that no event names. A hidden page does not. */
+export function usePolling(refresh: Data<unknown>['refresh'], isWanted = true): void {
+  useEffect(() => {
+    const timer = setInterval(() => {
+      if (isWanted && !document.hidden) refresh();
+    }, POLL_MS);
+    return () => clearInterval(timer);
+  }, [isWanted]);
 }
 
 /** The message of a failure, for users. */

@@ -14,6 +14,8 @@ import { silenceLink } from './silence-link.ts';
 
 interface AlertListProps {
   readonly rows: readonly Row[];
+  /** False while only the most urgent alerts have arrived. */
+  readonly isWhole: boolean;
   /** The name by which rows are grouped; empty for a flat list. */
   readonly by: string;
   readonly columns: readonly string[];
@@ -52,6 +54,8 @@ const OPEN_ROWS_MAX = 60;
 /** Heights of `.alert-table tbody tr` in alerts.css. */
 const ROW_HEIGHT = 46;
 const PHONE_ROW_HEIGHT = 84;
+/** Pixels between an edge of the window and a row that the page scrolls to. */
+const MARGIN = 140;
 const phone = matchMedia('(max-width: 720px)');
 
 export function AlertList(props: AlertListProps) {
@@ -124,6 +128,12 @@ export function AlertList(props: AlertListProps) {
     const button = body.current?.querySelector<HTMLElement>('tr.current button.open');
     button?.focus({ preventScroll: true });
   }, [cursor]);
+  // A link may name an alert far down the list, where no row is rendered.
+  useEffect(() => {
+    const isUnseen = openIndex >= 0 && (openIndex < sight.from || openIndex >= sight.to);
+    const top = body.current?.getBoundingClientRect().top ?? 0;
+    if (isUnseen) scrollBy({ top: top + openIndex * rowHeight - MARGIN });
+  }, [open, openIndex >= 0, props.isWhole]);
 
   const above = spaceAbove(sight.from, rowHeight, openIndex, openHeight);
   const below =
@@ -258,7 +268,9 @@ function groupItems(rows: readonly Row[], by: string, toggled: ReadonlySet<strin
 }
 
 function Space({ height }: { readonly height: number }) {
-  return height === 0 ? null : <tr class="space" aria-hidden="true" style={{ height }} />;
+  return height === 0 ? null : (
+    <tr class="space" aria-hidden="true" style={{ height: `${height}px` }} />
+  );
 }
 
 function spaceAbove(index: number, rowHeight: number, open: number, openHeight: number): number {
@@ -283,7 +295,7 @@ function OpenPart({ row, span, onHeight }: OpenPartProps) {
   return (
     <tr ref={part} class="open-part" id="open-alert">
       <td colSpan={span}>
-        <AlertDetail row={row} />
+        <AlertDetail key={row.alert.fingerprint} row={row} />
       </td>
     </tr>
   );
@@ -292,9 +304,8 @@ function OpenPart({ row, span, onHeight }: OpenPartProps) {
 /** Scrolls until the row at `y` within the list is visible. */
 function reveal(list: HTMLElement | null, y: number): void {
   const top = (list?.getBoundingClientRect().top ?? 0) + y;
-  const margin = 140;
-  if (top < margin) scrollBy({ top: top - margin });
-  else if (top > innerHeight - margin) scrollBy({ top: top - innerHeight + margin });
+  if (top < MARGIN) scrollBy({ top: top - MARGIN });
+  else if (top > innerHeight - MARGIN) scrollBy({ top: top - innerHeight + MARGIN });
 }
 
 function usePhone(): boolean {

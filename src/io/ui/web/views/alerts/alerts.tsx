@@ -46,7 +46,7 @@ export function Alerts({ path, query }: Route) {
   const text = query.get('q') ?? '';
   const sort = query.get('sort') ?? 'urgency';
   const by = query.get('by') ?? '';
-  const { isWhole, rows, problem, refusal, refresh } = useAlerts(filters);
+  const { isOld, isWhole, rows, problem, refusal, refresh } = useAlerts(filters);
   const [selected, setSelected] = useState<ReadonlySet<string>>(new Set());
   const [isChoosing, setChoosing] = useState(false);
 
@@ -99,7 +99,7 @@ export function Alerts({ path, query }: Route) {
     selected.size === 0 ? NO_ROWS : shown.filter(({ alert }) => selected.has(alert.fingerprint));
   const linked = path[0];
   const isGone =
-    isWhole &&
+    !isOld &&
     linked !== undefined &&
     !filters.some(needsServer) &&
     rows.every(({ alert }) => alert.fingerprint !== linked);
@@ -170,13 +170,17 @@ export function Alerts({ path, query }: Route) {
         {breakdown.value === 'open' && (
           <Breakdown facets={counts} filters={filters} total={shown.length} onPick={pick} />
         )}
-        {shown.length === 0 && !isWhole ? (
-          <Loading />
+        {shown.length === 0 && isOld ? (
+          (problem ?? refusal) === null && <Loading />
         ) : shown.length === 0 ? (
-          <Nothing isFiltered={rows.length > 0} onClear={() => change({ filter: '', q: '' })} />
+          <Nothing
+            isFiltered={rows.length > 0 || filters.some(needsServer)}
+            onClear={() => change({ filter: '', q: '' })}
+          />
         ) : (
           <AlertList
             rows={shown}
+            isWhole={isWhole}
             by={by}
             columns={chosenColumns}
             labelOrder={labelOrder}
@@ -257,7 +261,7 @@ function Nothing({
   }
   return (
     <Empty title="No alert matches">
-      <p>Other alerts are firing.</p>
+      <p>The filter hides all other alerts.</p>
       <Button onClick={onClear}>Show all</Button>
     </Empty>
   );

@@ -13,6 +13,8 @@ export interface AlertsData {
   readonly rows: readonly Row[] | null;
   /** Whether these are all alerts: of thousands, the most urgent are loaded first. */
   readonly isWhole: boolean;
+  /** Whether the rows are still those of other filters. */
+  readonly isOld: boolean;
   /** The error if newer data could not be read. */
   readonly problem: string | null;
   /** Why the server does not accept the filters. */
@@ -30,7 +32,7 @@ export function useAlerts(filters: readonly Filter[]): AlertsData {
   const hasAll = useRef(false);
   const first = useData<AlertAnswers>(hasAll.current ? null : firstPath);
   const isBegun = first.value !== null || first.problem !== null;
-  const { value, problem, refresh } = useData<AlertAnswers>(
+  const { value, isOld, problem, refresh } = useData<AlertAnswers>(
     isBegun ? withQuery('api/v2/alerts', { filter }) : null,
     topics,
     (before, changed) => (before.length < PATCHED_FROM ? null : patchFor(changed, filter)),
@@ -43,6 +45,7 @@ export function useAlerts(filters: readonly Filter[]): AlertsData {
   return {
     rows,
     isWhole: value !== null,
+    isOld,
     problem: isRefusal ? null : problem,
     refusal: isRefusal ? problem : null,
     refresh,

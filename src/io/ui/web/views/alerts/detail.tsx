@@ -7,7 +7,8 @@ import { Labels } from '../../components/labels.tsx';
 import { say } from '../../components/messages.tsx';
 import { Time } from '../../components/time.tsx';
 import { safeUrl, withQuery } from '../../core/address.ts';
-import { useData } from '../../core/data.ts';
+import { useData, usePolling } from '../../core/data.ts';
+import { asked } from '../../core/past.ts';
 import { linkTo } from '../../core/router.ts';
 import './detail.css';
 import { History } from './history.tsx';
@@ -24,6 +25,8 @@ export function AlertDetail({ row }: { readonly row: Row }) {
     withQuery('tocsin/v1/explain', { alert: fingerprint }),
     ['alerts', 'notifications', 'silences', 'config'],
   );
+  // A decision that notifies nobody changes none of these topics.
+  usePolling(explanation.refresh, asked === null);
   const origin = explanation.value?.alerts[0]?.origin ?? null;
   return (
     <div class="detail">

@@ -3,7 +3,6 @@
  * configuration.
  */
 
-import { useEffect } from 'preact/hooks';
 import type { NodeStatusAnswer } from '../../../../api/status.ts';
 import { Button } from '../../components/button.tsx';
 import { Icon } from '../../components/icon.tsx';
@@ -12,7 +11,7 @@ import { Time } from '../../components/time.tsx';
 import { safeUrl } from '../../core/address.ts';
 import { access } from '../../core/access.ts';
 import { signOut } from '../../core/credentials.ts';
-import { useData } from '../../core/data.ts';
+import { useData, usePolling } from '../../core/data.ts';
 import { asked } from '../../core/past.ts';
 import type { Route } from '../../core/router.ts';
 import { bytesText } from '../../core/sizes.ts';
@@ -22,25 +21,22 @@ import { Elections } from './elections.tsx';
 import { isSilent, Members } from './members.tsx';
 import './cluster.css';
 
-const ASK_MS = 5_000;
-
 export function Cluster({ path, query }: Route) {
   const { value, problem, refresh } = useData<NodeStatusAnswer>('tocsin/v1/status', [
     'members',
     'config',
   ]);
   // A member that stops answering does not change the state, so the server sends no event about it.
-  useEffect(() => {
-    const timer = setInterval(refresh, ASK_MS);
-    return () => clearInterval(timer);
-  }, []);
+  usePolling(refresh);
   if (value === null) return problem === null ? <Loading /> : <Problem message={problem} />;
   return (
     <div class="page">
       <h1>Cluster</h1>
       <Problem message={problem} onRetry={refresh} />
       {asked !== null && (
-        <p class="soft">Members are shown as they are now; configurations and deeds, as of then.</p>
+        <p class="soft">
+          Members are shown as they are now; configurations and actions, as of then.
+        </p>
       )}
       <Health {...value} />
       <Members status={value} onChanged={refresh} />

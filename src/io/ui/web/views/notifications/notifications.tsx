@@ -64,7 +64,7 @@ export function Notifications({ path, query }: Route) {
       {value === null && problem === null && <Loading />}
       {value?.length === 0 && !isOld && (
         <Empty title="None">
-          {tab.name === 'latest'
+          {tab.name === 'latest' && integration === null
             ? 'Nobody was notified in the last 24 hours.'
             : 'No notification of the last 24 hours is like that.'}
         </Empty>

@@ -101,7 +101,8 @@ function Form({ title, draft }: FormProps) {
         comment,
       });
       if (draft.id === undefined) author.value = createdBy;
-      say(draft.id === undefined ? 'The silence is in force.' : 'The silence is changed.');
+      const state = (span.startsAt ?? now) > now ? 'planned' : 'in force';
+      say(`The silence is ${draft.id === undefined ? state : 'changed'}.`);
       go(linkTo(['silences', id]), { replace: true });
     } catch (error) {
       setProblem(messageOf(error));

@@ -125,7 +125,7 @@ function NoSilence({ tab, isSearched }: { readonly tab: Tab; readonly isSearched
   if (isSearched) return <Empty title="Nothing found">No silence here has all these words.</Empty>;
   switch (tab) {
     case 'active':
-      return <Empty title="Nothing is silenced">Every alert reaches its receivers.</Empty>;
+      return <Empty title="Nothing is silenced" />;
     case 'pending':
       return <Empty title="No silence is planned" />;
     case 'expired':
