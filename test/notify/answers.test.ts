@@ -47,6 +47,16 @@ describe('an answer', () => {
     }
   });
 
+  test.each(TYPES)('of %s that redirects takes no secret to another host', async (type) => {
+    const location = 'https://other.example.com/';
+    const { requests } = await sendThrough(type, ITEMS[type], ({ url }) =>
+      url === location ? { status: 200, body: OK } : { status: 307, body: '', location },
+    );
+    const redirected = JSON.stringify(requests.filter(({ url }) => url === location));
+    expect(redirected).not.toContain(SECRET);
+    expect(redirected).not.toContain('authorization');
+  });
+
   test.each(TYPES)('of %s that never comes leaves the outcome unknown', async (type) => {
     const isAsked = /gettoken|\/search/;
     const { result } = await sendThrough(type, ITEMS[type], ({ url }) =>

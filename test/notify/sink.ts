@@ -53,7 +53,7 @@ const OF_THE_CONNECTION =
 /** The answer of the provider; null closes the connection instead. */
 export type Answer = (
   request: SunkRequest,
-) => { readonly status: number; readonly body: string } | null;
+) => { readonly status: number; readonly body: string; readonly location?: string } | null;
 
 export async function startSink(
   answer: Answer = (request) => ({ status: 200, body: answerTo(request) }),
@@ -80,7 +80,8 @@ export async function startSink(
         request.socket.destroy();
         return;
       }
-      const { status, body: text } = answered;
+      const { status, body: text, location } = answered;
+      if (location !== undefined) response.setHeader('location', location);
       response.writeHead(status, { 'content-type': 'application/json' }).end(text);
     };
   const plain = http.createServer((...both) => void handle('http')(...both));

@@ -52,7 +52,7 @@ export interface HttpMessage {
   /** Names in lower case. The User-Agent is added. */
   readonly headers: Headers;
   readonly body: Uint8Array | null;
-  /** Secrets of the headers and the body, which no detail may show. */
+  /** Secrets of the headers and the body, which no detail may show and no other host may get. */
   readonly secrets?: readonly string[];
   /** Whether it is only a query: it notifies nobody, so it may always be repeated. */
   readonly isQuestion?: boolean;
@@ -282,6 +282,7 @@ function requestOf(
     body,
     headers: { 'user-agent': `Tocsin/${version}`, ...message.headers },
     privateHeaders: { ...http.headers, ...authorizationOf(url) },
+    holdsSecret: message.secrets?.some((secret) => secret !== '') ?? false,
     followRedirects: settings.http_config.follow_redirects ?? true,
     secrets: [
       ...secretsOfUrl(home),

@@ -26,6 +26,8 @@ export interface Post {
   readonly headers: Headers;
   /** Only for the host of `url`. */
   readonly privateHeaders: Headers;
+  /** Whether `headers` or `body` may hold a credential, such as the key of an API. */
+  readonly holdsSecret: boolean;
   readonly followRedirects: boolean;
   /** Texts that no detail may show. */
   readonly secrets: readonly string[];
@@ -164,14 +166,15 @@ function redirectOf(exchanged: Exchanged, base: URL): URL | null {
 /** Why a redirect is not followed, or null. */
 function refusalOf(
   target: URL,
-  { url, privateHeaders, secrets }: Post,
+  { url, holdsSecret, privateHeaders, secrets }: Post,
   { tls }: HttpSettings['route'],
 ): { readonly detail: string } | null {
   const to = blankOut(target.host, secrets);
   if (url.protocol === 'https:' && target.protocol === 'http:') {
     return { detail: `redirects to ${to} without TLS, which is not followed` };
   }
-  const hasCredentials = Object.keys(privateHeaders).length > 0 || tls.cert !== undefined;
+  const hasCredentials =
+    holdsSecret || Object.keys(privateHeaders).length > 0 || tls.cert !== undefined;
   if (!hasCredentials || isSameHost(target, url)) return null;
   return { detail: `redirects to ${to}, which is not followed with credentials: use its URL` };
 }

@@ -123,6 +123,7 @@ async function fromContainer(aws: AwsModules): Promise<AwsCredentials | null> {
       method: 'GET',
       headers,
       body: null,
+      secrets: [token],
       isQuestion: true,
     });
     return fromJson(answer.body);
@@ -192,7 +193,7 @@ async function askSts(
     headers: own === null ? headers : signed({ method: 'POST', url, headers, body }, own, scope),
     body,
     isQuestion: true,
-    secrets: own === null ? [] : [own.secretKey, own.sessionToken],
+    secrets: own === null ? [query['WebIdentityToken'] ?? ''] : [own.secretKey, own.sessionToken],
   });
   if (answer.status !== 200) {
     throw new UnusableSetting(`sigv4: AWS refuses the role: ${answer.status} ${answer.detail}`);
