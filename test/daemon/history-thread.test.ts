@@ -11,7 +11,7 @@ import { InstantNode } from '../support/instant-node.ts';
 
 /**
  * A thread that answers `/fine`, never answers `/hangs`, exits at `/dies` and fails in the middle
- * at `/breaks`.
+ * at `/breaks`. At `/stalls` it sends only the head.
  */
 const PROGRAM = `
 import { parentPort } from 'node:worker_threads';
@@ -26,6 +26,7 @@ parentPort.on('message', (message) => {
     return;
   }
   if (ask === undefined || ask.question.url === '/hangs') return;
+  if (ask.question.url === '/stalls') return;
   if (ask.question.url === '/breaks') process.exit(1);
   parentPort.postMessage({ kind: 'piece', bytes: new TextEncoder().encode(ask.question.url) });
   parentPort.postMessage({ kind: 'end' });
@@ -109,6 +110,13 @@ describe('a history thread', () => {
     await new Promise((resolve) => setTimeout(resolve, 50));
     clock.advance(HISTORY_LIMITS.idleMs);
     expect(await textOf(await ask('/fine'))).toBe('/fine');
+  });
+
+  it('that reaches its time limit in an answer does not let the answer look complete', async () => {
+    const { ask, clock } = open();
+    const begun = await ask('/stalls');
+    clock.advance(HISTORY_LIMITS.questionMs);
+    await expect(textOf(begun)).rejects.toThrow('ask for a shorter range');
   });
 
   it('has a bounded queue with a time limit', async () => {

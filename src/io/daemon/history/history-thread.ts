@@ -146,6 +146,7 @@ export class HistoryThread implements History {
       case 'end':
         job.cancelTimer();
         this.#running = null;
+        closeBody(job);
         this.#end(job, refusal(503, 'it gave no answer'));
         this.#next();
     }
@@ -170,20 +171,18 @@ export class HistoryThread implements History {
   }
 
   /** The job has ended: its answer is complete, refused or cancelled. */
-  #end(job: Job, answer: HistoryAnswer): void {
+  #end(job: Job, answer: Refusal): void {
     if (job.isOver) return;
     job.isOver = true;
     job.cancelTimer();
+    const isWanted = !answer.message.endsWith(NOBODY);
     if (job.resolve !== null) {
-      const isWanted = answer.ok || !answer.message.endsWith(NOBODY);
       this.#modules.counters.historyAsked(isWanted ? 'refused' : 'given up');
       job.resolve(answer);
     }
-    try {
-      job.body?.close();
-    } catch {
-      // Its client has disconnected.
-    }
+    // An answer that has begun must not look complete.
+    if (isWanted) job.body?.error(new Error(answer.message));
+    else closeBody(job);
     this.#waiting = this.#waiting.filter((each) => each !== job);
     if (job !== this.#running) return;
     Atomics.store(job.cancelled, 0, 1);
@@ -208,11 +207,6 @@ export class HistoryThread implements History {
     this.#thread = null;
     const job = this.#running;
     if (job === null) return;
-    // An answer that has begun must not look complete.
-    if (job.resolve === null && !job.isOver) {
-      job.body?.error(new Error(why));
-      job.body = null;
-    }
     this.#running = null;
     this.#end(job, refusal(503, why));
     this.#next();
@@ -221,6 +215,17 @@ export class HistoryThread implements History {
 
 const NOBODY = 'nobody waits for it';
 
-function refusal(status: 429 | 503, why: string): HistoryAnswer {
+function closeBody(job: Job): void {
+  try {
+    job.body?.close();
+  } catch {
+    // Its client has disconnected.
+  }
+  job.body = null;
+}
+
+type Refusal = Extract<HistoryAnswer, { readonly ok: false }>;
+
+function refusal(status: 429 | 503, why: string): Refusal {
   return { ok: false, status, message: `the history was not read: ${why}` };
 }
