@@ -7,6 +7,7 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { readsEmptyAnnotations, readsImported } from '../../projections/reducers.ts';
+import { finished } from '../../projections/steps.ts';
 import { clientTime } from '../http/modules.ts';
 import { proposeInTurn } from '../http/proposals.ts';
 import { importCommands } from '../http/tocsin/import.ts';
@@ -42,7 +43,7 @@ export async function takeOver(
     over: () => undefined,
     now: clientTime(node),
   };
-  const { commands, response } = importCommands(stored, rules, state);
+  const { commands, response } = finished(importCommands(stored, rules, state));
   const { groups, refused, silences } = response;
   for (const { id, reason } of refused) {
     logger.error('silence not taken over from Alertmanager', { silence: id, reason });

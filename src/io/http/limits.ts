@@ -29,6 +29,8 @@ export const HTTP_LIMITS = {
   itemBytes: 4 * 1024 * 1024,
   /** Values in one item of a list, or in a document: 256 labels and 256 annotations are 516. */
   itemValues: 2_048,
+  /** Values in an import, which lists each notified alert: more than fit into its bytes. */
+  importValues: 65_536,
   /** Nesting depth in one item of a list: an alert has two levels. */
   nesting: 16,
   /** Characters of a number or a word outside quotes. */

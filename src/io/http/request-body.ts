@@ -41,15 +41,18 @@ export function refusedBody(c: Context<HttpEnv>, { status, message }: RefusedBod
 }
 
 /** A body with one value that is not a long list. */
-export async function jsonBody(c: Context<HttpEnv>): Promise<Body<unknown>> {
-  const { documentBytes, itemValues, sliceBytes } = HTTP_LIMITS;
+export async function jsonBody(
+  c: Context<HttpEnv>,
+  valuesMax: number = HTTP_LIMITS.itemValues,
+): Promise<Body<unknown>> {
+  const { documentBytes, sliceBytes } = HTTP_LIMITS;
   const read = await bytesBody(c, documentBytes);
   if (!read.ok) return read;
   const { bytes, size } = read.value;
   // Parsed as a list of one item, so that the same limits apply.
   const list = Buffer.concat([bytes, Buffer.from(']')]);
   let value: unknown;
-  const shape = { itemsMax: Infinity, valuesPerItemMax: itemValues, sliceBytes };
+  const shape = { itemsMax: Infinity, valuesPerItemMax: valuesMax, sliceBytes };
   const done = await inTurns(c, size, jsonSlices(list, 0, shape), {
     use: ({ items }) => {
       const [item, second] = items;

@@ -10,11 +10,13 @@ import type { Command } from '../../../commands/command.ts';
 import type { Imported } from '../../../commands/imported.ts';
 import { readsEmptyAnnotations, readsImported } from '../../../projections/reducers.ts';
 import type { State } from '../../../projections/state.ts';
+import type { Steps } from '../../../projections/steps.ts';
 import { get } from '../../../projections/table.ts';
 import { importSchema, type ImportAnswer, type ImportRequest } from '../../api/import.ts';
 import { readPostedSilence, type PostedSilenceRules } from '../alertmanager/posted-silence.ts';
 import { problem, refused } from '../answers.ts';
 import type { HttpEnv } from '../env.ts';
+import { HTTP_LIMITS } from '../limits.ts';
 import { clientTime, type HttpModules, type HttpOptions } from '../modules.ts';
 import { proposeInTurn } from '../proposals.ts';
 import { jsonBody, refusedBody } from '../request-body.ts';
@@ -24,35 +26,49 @@ export async function postImport(
   { classicNames }: Pick<HttpOptions, 'classicNames'>,
   { node }: HttpModules,
 ): Promise<Response> {
-  const body = await jsonBody(c);
+  const body = await jsonBody(c, HTTP_LIMITS.importValues);
   if (!body.ok) return refusedBody(c, body);
-  const parsed = importSchema.safeParse(body.value);
-  if (!parsed.success) {
-    const [issue] = parsed.error.issues;
-    return problem(c, 400, `${issue?.path.join('.') ?? ''}: ${issue?.message ?? 'not readable'}`);
-  }
+  const work = c.get('work');
+  const request = await work.steps(readImport(body.value));
+  if (typeof request === 'string') return problem(c, 400, request);
   const { state } = node.view();
-  if (parsed.data.notifications.length > 0 && !readsImported(state)) {
+  if (request.notifications.length > 0 && !readsImported(state)) {
     const message = 'sent notifications can be imported once all members run this build';
     return problem(c, 409, message);
   }
   const rules = {
     classicNames,
     keepsEmptyAnnotations: readsEmptyAnnotations(state),
-    over: (limit) => c.get('work').over(limit),
+    over: (limit) => work.over(limit),
     now: clientTime(node),
   } satisfies PostedSilenceRules;
-  const { commands, response } = importCommands(parsed.data, rules, state);
+  const { commands, response } = await work.steps(importCommands(request, rules, state));
   const proposed = await proposeInTurn(node, commands);
   return proposed?.ok === false ? refused(c, proposed) : c.json(response);
 }
 
+/** The import, or its first problem. Item by item, because describing all problems takes long. */
+function* readImport(body: unknown): Steps<ImportRequest | string> {
+  for (const list of ['silences', 'notifications'] as const) {
+    const items = (Object(body) as Readonly<Record<string, unknown>>)[list];
+    if (!Array.isArray(items)) continue;
+    for (const [place, item] of items.entries()) {
+      const [issue] = importSchema.safeParse({ [list]: [item] }).error?.issues ?? [];
+      if (issue !== undefined) return `${issue.path.with(1, place).join('.')}: ${issue.message}`;
+      yield;
+    }
+  }
+  const { data, error } = importSchema.safeParse(body);
+  const [issue] = error?.issues ?? [];
+  return data ?? `${issue?.path.join('.') ?? ''}: ${issue?.message ?? 'not readable'}`;
+}
+
 /** The commands of an import, and what to answer once they are committed. */
-export function importCommands(
+export function* importCommands(
   { notifications, silences }: ImportRequest,
   rules: PostedSilenceRules,
   state: Pick<State, 'silences'>,
-): { readonly commands: readonly Command[]; readonly response: ImportAnswer } {
+): Steps<{ readonly commands: readonly Command[]; readonly response: ImportAnswer }> {
   const commands: Command[] = [];
   const refusals: { id: string; reason: string }[] = [];
   let ended = 0;
@@ -71,6 +87,8 @@ export function importCommands(
     const read = readPostedSilence({ ...silence, id: '' }, rules);
     if (read.ok) commands.push({ kind: 'silence', ...read.value, freshId: id });
     else refusals.push({ id, reason: read.message });
+    // Compiling the expressions of one silence may take some ten milliseconds.
+    yield;
   }
   const stored = commands.length;
   const groups = groupsOf(notifications, rules.now);
