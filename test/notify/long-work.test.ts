@@ -48,5 +48,5 @@ it('pauses after each alert, in the data and in the body of a webhook', () => {
   const [bodyPauses, body] = count(webhookPayload(about, data, 0));
   expect(Math.min(dataPauses, bodyPauses)).toBeGreaterThanOrEqual(alerts.length);
   expect(data.CommonLabels).toEqual({ alertname: 'A' });
-  expect((JSON.parse(body) as { alerts: unknown[] }).alerts).toHaveLength(alerts.length);
+  expect((JSON.parse(body.toString()) as { alerts: unknown[] }).alerts).toHaveLength(alerts.length);
 });

@@ -8,13 +8,23 @@ import { alert, notification, STARTED } from './notifications.ts';
 function payload(others: Partial<Notification>, alertsMax = 0) {
   const sent = notification(others);
   const data = templateData(sent, 'http://tocsin.example.com');
-  const text = finished(webhookPayload(sent, data, alertsMax));
+  const text = finished(webhookPayload(sent, data, alertsMax)).toString();
   return JSON.parse(text) as Record<string, unknown> & {
     readonly alerts: readonly Record<string, unknown>[];
   };
 }
 
 describe('the body of a webhook', () => {
+  it('of a large group is complete, and is held outside the heap', () => {
+    const annotations = ['text', '€<'.repeat(5_000)];
+    const alerts = Array.from({ length: 10 }, (_, i) => alert({ host: `h${i}` }, { annotations }));
+    const sent = notification({ alerts });
+    expect(Buffer.isBuffer(finished(webhookPayload(sent, templateData(sent, ''), 0)))).toBe(true);
+    expect(payload({ alerts }).alerts).toMatchObject(
+      alerts.map((_, i) => ({ labels: { host: `h${i}` }, annotations: { text: annotations[1] } })),
+    );
+  });
+
   it('is what Alertmanager sends, key by key', () => {
     const annotations = ['summary', 'CPU of web'];
     const [a, b] = [

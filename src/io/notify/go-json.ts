@@ -7,27 +7,49 @@
  */
 
 import { byCodePoint } from '../../commands/labels.ts';
+import type { Steps } from '../../projections/steps.ts';
 
 /** The document with its line break. Pure. */
 export function goJson(value: unknown): string {
   return `${valueText(value)}\n`;
 }
 
-/** A value that is written already: long lists are, a few items at a time. */
-export class WrittenJson {
-  readonly text: string;
+/** Characters that are collected before they are encoded. */
+const PIECE_LENGTH = 64 * 1024;
 
-  constructor(text: string) {
-    this.text = text;
+/**
+ * The bytes of a struct with a long list between other members, in steps. The whole is never one
+ * text: escapes can make it six times as large as its values, which may not fit into the heap.
+ */
+export function* goJsonWithList(
+  before: object,
+  [name, items]: readonly [name: string, items: Iterable<unknown>],
+  after: object,
+): Steps<Buffer> {
+  const pieces: Buffer[] = [];
+  let text = `${valueText(before).slice(0, -1)},${stringText(name)}:[`;
+  let separator = '';
+  for (const item of items) {
+    text += separator + valueText(item);
+    separator = ',';
+    if (text.length >= PIECE_LENGTH) {
+      pieces.push(Buffer.from(text));
+      text = '';
+    }
+    yield;
   }
+  const last = Buffer.from(`${text}],${goJson(after).slice(1)}`);
+  return pieces.length === 0 ? last : yield* joined([...pieces, last]);
+}
 
-  static of(value: unknown): WrittenJson {
-    return new WrittenJson(valueText(value));
+function* joined(pieces: readonly Buffer[]): Steps<Buffer> {
+  const whole = Buffer.allocUnsafe(pieces.reduce((sum, { length }) => sum + length, 0));
+  let at = 0;
+  for (const piece of pieces) {
+    at += piece.copy(whole, at);
+    yield;
   }
-
-  static list(items: readonly WrittenJson[]): WrittenJson {
-    return new WrittenJson(`[${items.map(({ text }) => text).join(',')}]`);
-  }
+  return whole;
 }
 
 /** The value, or undefined where Go leaves out a key with `omitempty`. */
@@ -55,7 +77,6 @@ export function goMap<T>(entries: Readonly<Record<string, T>>): ReadonlyMap<stri
 
 function valueText(value: unknown): string {
   if (typeof value === 'string') return stringText(value);
-  if (value instanceof WrittenJson) return value.text;
   if (Array.isArray(value)) return `[${value.map(valueText).join(',')}]`;
   if (value instanceof Map) {
     const entries = [...(value as ReadonlyMap<string, unknown>)];

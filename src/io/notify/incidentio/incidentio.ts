@@ -39,7 +39,7 @@ async function bodyOf(
   data: TemplateData,
   alertsMax: number,
 ): Promise<Buffer> {
-  const whole = Buffer.from(await inParts(webhookPayload(notification, data, alertsMax, '1')));
+  const whole = await inParts(webhookPayload(notification, data, alertsMax, '1'));
   if (whole.length <= BODY_BYTES_MAX) return whole;
-  return Buffer.from(await inParts(webhookPayload(notification, data, 1, '1')));
+  return inParts(webhookPayload(notification, data, 1, '1'));
 }

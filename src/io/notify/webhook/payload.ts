@@ -7,7 +7,7 @@
 
 import type { Notification } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/steps.ts';
-import { goJson, goMap, goTime, WrittenJson } from '../go-json.ts';
+import { goJsonWithList, goMap, goTime } from '../go-json.ts';
 import type { TemplateAlert, TemplateData } from '../../template/data.ts';
 import { templateDataInSteps } from '../template-data.ts';
 
@@ -20,22 +20,15 @@ export function* webhookPayload(
   whole: TemplateData,
   alertsMax: number,
   version = '4',
-): Steps<string> {
+): Steps<Buffer> {
   const { alerts: all } = notification;
   const isWhole = alertsMax === 0 || alertsMax >= all.length;
   const alerts = isWhole ? all : all.slice(0, alertsMax);
   const data = isWhole
     ? whole
     : yield* templateDataInSteps(notification, whole.ExternalURL, alerts);
-  const bodies: WrittenJson[] = [];
-  for (const alert of data.Alerts) {
-    bodies.push(WrittenJson.of(alertBody(alert)));
-    yield;
-  }
-  return goJson({
-    receiver: data.Receiver,
-    status: data.Status,
-    alerts: WrittenJson.list(bodies),
+  const first = { receiver: data.Receiver, status: data.Status };
+  return yield* goJsonWithList(first, ['alerts', alertBodies(data.Alerts)], {
     notification_reason: data.NotificationReason,
     groupLabels: goMap(data.GroupLabels),
     commonLabels: goMap(data.CommonLabels),
@@ -46,6 +39,10 @@ export function* webhookPayload(
     groupKey: notification.groupText,
     truncatedAlerts: all.length - alerts.length,
   });
+}
+
+function* alertBodies(alerts: readonly TemplateAlert[]): Generator<object> {
+  for (const alert of alerts) yield alertBody(alert);
 }
 
 function alertBody(alert: TemplateAlert) {

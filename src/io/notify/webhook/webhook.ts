@@ -31,11 +31,10 @@ export const webhook = httpIntegration({
       'tocsin-attempt': String(attempt),
       ...(notification.uncertain ? { 'tocsin-possible-duplicate': '1' } : {}),
     },
-    body: Buffer.from(
+    body:
       settings.payload === undefined
         ? await inParts(webhookPayload(notification, data, settings.max_alerts))
-        : goJson(renderedTree(settings.payload, text)),
-    ),
+        : Buffer.from(goJson(renderedTree(settings.payload, text))),
   }),
   judge: judgeByStatus,
 });
