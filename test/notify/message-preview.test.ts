@@ -46,6 +46,15 @@ describe('the message of a notification', () => {
     expect(message?.messages[0]?.text).toContain('[FIRING:1]');
   });
 
+  it('that is large is cut before it is parsed', async () => {
+    const payload = `{text: '${'{{ "<" | printf "%1000s" }}'.repeat(300)}'}`;
+    const message = await sent(
+      `webhook_configs: [{url: 'https://a.example', payload: ${payload}}]`,
+    );
+    expect(message?.messages[0]?.text.slice(0, 12)).toBe('{"text":"   ');
+    expect(message?.messages[0]?.text).toHaveLength(64 * 1024);
+  });
+
   it('is the text of a mail', async () => {
     const mail = `email_configs: [{to: a@example.com, from: t@example.com, smarthost: 'mail.example:25'}]`;
     const message = await sent(mail);

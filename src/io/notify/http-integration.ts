@@ -156,15 +156,19 @@ const SHOWN_MAX = 64 * 1024;
 
 function renderedMessage(message: HttpMessage, home: URL): RenderedMessage {
   const { body, secrets = [], url = home } = message;
-  const text = readableBody(body === null ? '' : Buffer.from(body).toString());
+  const text = body === null ? '' : readableBody(body);
   const hidden = [...secretsOfUrl(home), ...secretsOfUrl(url), ...secrets];
   const isCut = text.length > SHOWN_MAX;
   const shown = isCut ? blankOutCut(text.slice(0, SHOWN_MAX), hidden) : blankOut(text, hidden);
   return { to: url.host, text: shown.toWellFormed() };
 }
 
-/** JSON over several lines; everything else as it is. */
-function readableBody(text: string): string {
+/** Bytes of a body that are read for people: more than {@link SHOWN_MAX} characters take. */
+const READ_BYTES_MAX = 4 * SHOWN_MAX;
+
+/** JSON over several lines; everything else, and the start of a large body, as it is. */
+function readableBody(body: Uint8Array): string {
+  const text = Buffer.from(body.subarray(0, READ_BYTES_MAX)).toString();
   try {
     return JSON.stringify(JSON.parse(text), null, 2);
   } catch {

@@ -9,8 +9,10 @@ import { integrationKey } from '../../commands/config.ts';
 import { notifiedAlert } from '../../projections/flushes.ts';
 import { receiptFor } from '../../projections/notifications.ts';
 import type { Notification, NotifiedAlert, State } from '../../projections/state.ts';
+import type { Steps } from '../../projections/steps.ts';
 import { get } from '../../projections/table.ts';
 import type { Delivery, Notifier, RenderedMessage } from '../ports.ts';
+import { inParts } from './long-work.ts';
 
 export interface PreviewOptions {
   /** The id of the notification. */
@@ -50,7 +52,7 @@ export async function previewMessage(
   if (integration === undefined) {
     return unknown(`${row.integration} is no longer part of the configuration`);
   }
-  const alerts = row.alerts.length > 0 ? row.alerts : alertsNow(state, row);
+  const alerts = row.alerts.length > 0 ? row.alerts : await inParts(alertsNow(state, row));
   const missing = new Set([...row.firing, ...row.resolved]).size - alerts.length;
   if (alerts.length === 0) return unknown('its alerts are forgotten');
   const delivery: Delivery = {
@@ -85,10 +87,16 @@ function unknown(problem: string): MessagePreview {
 }
 
 /** A notification that has ended names its alerts and no longer holds them. */
-function alertsNow(state: State, { firing, resolved }: Notification): readonly NotifiedAlert[] {
+function* alertsNow(
+  state: State,
+  { firing, resolved }: Notification,
+): Steps<readonly NotifiedAlert[]> {
   const ended = new Set(resolved);
-  return [...firing, ...resolved].flatMap((fingerprint): NotifiedAlert[] => {
+  const alerts: NotifiedAlert[] = [];
+  for (const fingerprint of [...firing, ...resolved]) {
     const alert = get(state.alerts, fingerprint);
-    return alert === undefined ? [] : [notifiedAlert(fingerprint, alert, ended.has(fingerprint))];
-  });
+    if (alert !== undefined) alerts.push(notifiedAlert(fingerprint, alert, ended.has(fingerprint)));
+    yield;
+  }
+  return alerts;
 }

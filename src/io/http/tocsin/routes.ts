@@ -99,11 +99,7 @@ export function tocsinRoutes(
   app.post('/import', (c) => postImport(c, options, modules));
   silenceRoutes(app, modules);
   app.get('/notifications', (c) => getNotifications(c, modules));
-  app.get('/notifications/:id/message', async (c) => {
-    const id = c.req.param('id');
-    const message = await modules.previewMessage(modules.node.view().state, id);
-    return message === null ? problem(c, 404, `notification not found: ${id}`) : c.json(message);
-  });
+  app.get('/notifications/:id/message', messageRoute(modules));
   app.get('/integrations', (c) => jsonList(c, integrationRows(modules.node.view().state)));
   app.get('/alerts', (c) => getAlerts(c, modules));
   app.get('/explain', (c) => getExplanation(c, options, modules));
@@ -244,7 +240,24 @@ async function getNotifications(c: Context<HttpEnv>, { node }: HttpModules): Pro
   c.header('Tocsin-Known-Since', notificationsSince(readingTime(node)) ?? undefined);
   const integration = c.req.query('integration');
   const query = { statuses, integration, countMax: limit };
-  return c.json(await c.get('work').steps(notificationRows(view.state, query)));
+  return jsonList(c, await c.get('work').steps(notificationRows(view.state, query)));
+}
+
+/** Renders one message at a time, because that of a large group takes much memory. */
+export function messageRoute(
+  modules: Pick<HttpModules, 'node' | 'previewMessage'>,
+): (c: Context<HttpEnv>) => Promise<Response> {
+  let last: Promise<unknown> = Promise.resolve();
+  return async (c) => {
+    const id = c.req.param('id') ?? '';
+    const { signal } = c.req.raw;
+    const rendered = last.then(() =>
+      signal.aborted ? null : modules.previewMessage(modules.node.view().state, id),
+    );
+    last = rendered.catch(() => undefined);
+    const message = await rendered;
+    return message === null ? problem(c, 404, `notification not found: ${id}`) : c.json(message);
+  };
 }
 
 /** Selected alerts, for a web page that reads them again after a change. */
@@ -285,7 +298,20 @@ async function getExplanation(
   const steps = explain({ state, now, localTimeIn }, asked.value, dataDirectory);
   const explanation = await c.get('work').steps(steps);
   const answer: ExplanationAnswer = { index, term, now: timeOrNull(now), ...explanation };
-  return c.json(answer);
+  return jsonText(c, explanationText(answer));
+}
+
+/** In parts, because each notification of each alert lists all alerts of its group. */
+function* explanationText({ alerts, ...rest }: ExplanationAnswer): Generator<string> {
+  const unclosed = (value: object): string => JSON.stringify(value).slice(0, -1);
+  const comma = (place: number): string => (place === 0 ? '' : ',');
+  yield `${unclosed(rest)},"alerts":[`;
+  for (const [place, { notifications, ...alert }] of alerts.entries()) {
+    yield `${comma(place)}${unclosed(alert)},"notifications":[`;
+    for (const [i, each] of notifications.entries()) yield comma(i) + JSON.stringify(each);
+    yield ']}';
+  }
+  yield ']}';
 }
 
 function readSelector(
