@@ -18,11 +18,17 @@ import type { TextTree } from '../config/fields.ts';
 /** A longer text stays text, unless it is JSON. */
 const YAML_LENGTH_MAX = 64 * 1024;
 
+/** So does a text with more characters of syntax: each may cost a node or an error of the parser. */
+const MARKS_MAX = 1_024;
+const MARK = /[-?:,[\]{}#&*!|>'"%@`\\\t\r\n]/g;
+
 /** Collections that begin on one line, such as `- - - a`: each is a level, and levels take stack. */
 const LEVELS_MAX = 100;
 
 const OPTIONS: ParseOptions & SchemaOptions & DocumentOptions & ToJSOptions = {
   logLevel: 'error',
+  // Each error would copy its line.
+  prettyErrors: false,
   maxAliasCount: 100,
   intAsBigInt: true,
   mapAsMap: true,
@@ -64,7 +70,7 @@ export function renderedTree(tree: TextTree, text: (template: string) => string)
 function valueOf(text: string): unknown {
   if (text === '') return null;
   // JSON is YAML, and read faster; its large numbers are left to the reader that keeps their digits.
-  if (/^\s*[[{]/.test(text) && !/\d{16}/.test(text)) {
+  if (/^\s*[[{]/.test(text) && !/[:,[]\s*-?\d{16}/.test(text)) {
     try {
       return withMaps(JSON.parse(text));
     } catch {
@@ -72,6 +78,7 @@ function valueOf(text: string): unknown {
     }
   }
   if (text.length > YAML_LENGTH_MAX || isTooDeep(text)) return text;
+  if ((text.match(MARK)?.length ?? 0) > MARKS_MAX) return text;
   try {
     const value: unknown = parse(text, OPTIONS);
     return typeof value === 'string' ? text : withMaps(value);
@@ -90,13 +97,15 @@ function isTooDeep(text: string): boolean {
 }
 
 /** Objects as maps, without the keys that are no text: YAML 1.1 reads `y` as true. */
-function withMaps(value: unknown): unknown {
-  if (Array.isArray(value)) return value.map(withMaps);
+function withMaps(value: unknown, level = 0): unknown {
+  // JSON may have any depth, and an alias of YAML may refer to its own collection.
+  if (level > LEVELS_MAX) throw new RangeError(`it has over ${LEVELS_MAX} levels`);
+  if (Array.isArray(value)) return value.map((each) => withMaps(each, level + 1));
   if (typeof value !== 'object' || value === null) return value;
   const entries = value instanceof Map ? [...value] : Object.entries(value);
   return new Map(
     entries
       .filter(([key]) => typeof key === 'string')
-      .map(([key, each]) => [key as string, withMaps(each)]),
+      .map(([key, each]) => [key as string, withMaps(each, level + 1)]),
   );
 }
