@@ -60,7 +60,8 @@ export class Past {
     const written = parsePoint(text, { now: now + offsetMs, zone: null });
     if (!written.ok) return refused(400, `at=${text}: ${written.message} (hint: ${written.hint})`);
     const { value } = written;
-    if (value.kind === 'time' && value.at > now) {
+    // `now` in the query is the time of the clock, which may be ahead of log time.
+    if (value.kind === 'time' && value.at > Math.max(now, now + offsetMs)) {
       return refused(400, `at=${text} is still to come: it is ${timeText(now)}`);
     }
     const key = JSON.stringify(value);
