@@ -3,6 +3,7 @@
  * limit.
  */
 
+import { setImmediate } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 import type { Command } from '../../src/commands/command.ts';
 import type { StateLimits } from '../../src/commands/config.ts';
@@ -12,12 +13,15 @@ import type { MemoryPressure } from '../../src/io/node/memory-watch.ts';
 import { StateAdmission } from '../../src/io/node/state-admission.ts';
 import type { LostReadings } from '../../src/io/ports.ts';
 import { rowsOf } from '../../src/projections/pages.ts';
+import { HandClock } from '../support/hand-clock.ts';
 import { config } from '../support/scenario-config.ts';
 import { Desk } from '../support/scenario.ts';
 
 class World {
   readonly desk: Desk;
   memory: MemoryPressure = 'ample';
+  isCutting = false;
+  readonly clock = new HandClock(0);
   readonly proposed: Command[] = [];
   readonly offered: Observe[] = [];
   readonly lost: LostReadings[] = [];
@@ -30,7 +34,8 @@ class World {
       state: () => this.desk.state,
       seriesId: (name) => this.#idOf(name),
       memory: () => this.memory,
-      isCutting: () => false,
+      isCutting: () => this.isCutting,
+      clock: this.clock,
       propose: (commands) => {
         this.proposed.push(...commands);
         return Promise.resolve({ ok: true, index: 1, at: 1 });
@@ -42,6 +47,13 @@ class World {
 
   offer(...names: readonly string[]): boolean {
     return this.admission.offer(readingsOf(names), (lost) => this.lost.push(lost));
+  }
+
+  async pass(ms: number): Promise<void> {
+    for (let passed = 0; passed < ms; passed += 10) {
+      this.clock.advance(10);
+      await setImmediate();
+    }
   }
 
   #idOf(wanted: string): number {
@@ -67,6 +79,28 @@ const alert = (name: string): Command => ({
       endsAt: 0,
     },
   ],
+});
+
+describe('while history is dropped for --retention', () => {
+  it('alerts wait until that ends, and later ones do not overtake them', async () => {
+    const world = new World({});
+    world.isCutting = true;
+    void world.admission.propose([alert('First')]);
+    await world.pass(100);
+    expect(world.proposed).toEqual([]);
+    world.isCutting = false;
+    void world.admission.propose([alert('Second')]);
+    await world.pass(100);
+    expect(world.proposed).toEqual([alert('First'), alert('Second')]);
+  });
+
+  it('alerts are accepted within a second, however long it takes', async () => {
+    const world = new World({});
+    world.isCutting = true;
+    void world.admission.propose([alert('First')]);
+    await world.pass(1_000);
+    expect(world.proposed).toEqual([alert('First')]);
+  });
 });
 
 describe('max_series', () => {

@@ -143,6 +143,7 @@ export function makeParts(
     send: (to, frame, channel) => peers.send(to, frame, channel),
   });
   const admission = new StateAdmission({
+    clock,
     state,
     seriesId: (series) => machine.seriesId(series),
     memory: () => memory.pressure,

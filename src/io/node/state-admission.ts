@@ -16,7 +16,7 @@ import { seriesTotal } from '../../projections/series-ids.ts';
 import { stateLimitsOf } from '../../projections/state-limits.ts';
 import type { State } from '../../projections/state.ts';
 import { get } from '../../projections/table.ts';
-import type { OnReadingsLost, Proposed, StateLimitName } from '../ports.ts';
+import type { Clock, OnReadingsLost, Proposed, StateLimitName } from '../ports.ts';
 import type { MemoryPressure } from './memory-watch.ts';
 import { inParts } from './reading-parts.ts';
 import { onlyReadings } from './valid-readings.ts';
@@ -24,6 +24,7 @@ import { onlyReadings } from './valid-readings.ts';
 type Refusal = Extract<Proposed, { readonly ok: false }>;
 
 export interface StateAdmissionModules {
+  readonly clock: Pick<Clock, 'after'>;
   readonly state: () => State;
   readonly seriesId: (name: string) => number;
   readonly memory: () => MemoryPressure;
@@ -41,15 +42,21 @@ interface Admitted {
   readonly refusal: Refusal | null;
 }
 
-/** Only readings are refused, because they are most of the history; alerts and silences are few. */
+/** Only readings are refused: the next ones replace them, and nothing may replace an alert. */
 const CUTTING: Refusal = {
   ok: false,
   code: 'busy',
   message: 'old history must go first: --retention is exceeded',
 };
 
+/** Alerts wait so long at most while history is dropped, which slows their senders down. */
+const HELD_MS_MAX = 800;
+const HELD_CHECK_MS = 20;
+
 export class StateAdmission {
   readonly #modules: StateAdmissionModules;
+  /** All alerts wait for the same promise, so that they keep their order. */
+  #held: Promise<void> | null = null;
 
   constructor(modules: StateAdmissionModules) {
     this.#modules = modules;
@@ -57,6 +64,10 @@ export class StateAdmission {
 
   /** Proposes the accepted part; if that is not all, the answer is the refusal of the rest. */
   async propose(commands: readonly Command[]): Promise<Proposed> {
+    if (commands.some(({ kind }) => kind === 'alerts')) {
+      if (this.#modules.isCutting()) this.#held ??= this.#hold();
+      if (this.#held !== null) await this.#held;
+    }
     const all = commands.map((command) => this.#admit(command));
     const refusal = all.find((each) => each.refusal !== null)?.refusal ?? null;
     if (refusal === null) return this.#modules.propose(commands);
@@ -79,6 +90,15 @@ export class StateAdmission {
     const refused = count - (known?.ids.length ?? 0);
     if (refused > 0) lost({ code, count: refused, sample });
     return known !== null && this.#modules.offer(known, lost);
+  }
+
+  async #hold(): Promise<void> {
+    const { clock, isCutting } = this.#modules;
+    for (let heldMs = 0; heldMs < HELD_MS_MAX; heldMs += HELD_CHECK_MS) {
+      await new Promise<void>((resolve) => clock.after(HELD_CHECK_MS, resolve));
+      if (!isCutting()) break;
+    }
+    this.#held = null;
   }
 
   /** Known series first, and new names a few at a time. */
