@@ -127,6 +127,11 @@ describe('templates: no template holds the event loop or fills the memory', () =
       'steps',
     ],
     [
+      'JSON of texts that are all escapes',
+      `{{ range 500 }}{{ $x := toJson "${'<'.repeat(1_000)}" }}{{ end }}`,
+      'steps',
+    ],
+    [
       'times of many days in a time zone',
       '{{ $t := now }}{{ range 9999 }}{{ $t = $t.AddDate 0 0 1 }}{{ $x := $t.Local.Hour }}{{ end }}',
       'steps',

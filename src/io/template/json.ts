@@ -17,9 +17,13 @@ export function jsonText(value: GoValue, run: GoRun): string {
       return String(value);
     case 'number':
       return numberText(value);
-    case 'string':
+    case 'string': {
       run.spend(value.length / 2);
-      return stringText(value);
+      const text = stringText(value);
+      // An escape adds five characters, and takes as long as two or three steps.
+      run.spend((text.length - value.length - 2) / 2);
+      return text;
+    }
     default:
       return value === null ? 'null' : objectText(value, run);
   }
