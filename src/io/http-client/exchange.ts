@@ -115,9 +115,9 @@ async function exchangeOn(
   const keeps = connections?.mayKeep(receiver) === true;
   let isKept = false;
   try {
-    const bytes = bytesOf(request, line.connection, keeps);
+    const pieces = piecesOf(request, line.connection, keeps);
     const current = new Exchange(line, request, options, clock);
-    const exchanged = await current.run(bytes, signal);
+    const exchanged = await current.run(pieces, signal);
     if (keeps && current.isComplete) {
       isKept = true;
       connections.keep(receiver, line);
@@ -130,11 +130,14 @@ async function exchangeOn(
   }
 }
 
-function bytesOf(
+type Pieces = readonly [Uint8Array, ...Uint8Array[]];
+
+/** Only the first piece is a copy, because a body may have a hundred megabytes. */
+function piecesOf(
   { url, method, headers, body }: HttpRequest,
   connection: Connection,
   keeps: boolean,
-): Buffer {
+): Pieces {
   const target = connection.targetPrefix + url.pathname + url.search;
   const head = headText(`${method} ${target} HTTP/1.1`, {
     host: url.host,
@@ -143,7 +146,13 @@ function bytesOf(
     connection: keeps ? 'keep-alive' : 'close',
     ...(body === null ? {} : { 'content-length': String(body.length) }),
   });
-  return body === null ? head : Buffer.concat([head, body]);
+  if (body === null) return [head];
+  const room = Math.max(0, PIECE_BYTES - head.length);
+  const rest: Uint8Array[] = [];
+  for (let from = room; from < body.length; from += PIECE_BYTES) {
+    rest.push(body.subarray(from, from + PIECE_BYTES));
+  }
+  return [Buffer.concat([head, body.subarray(0, room)]), ...rest];
 }
 
 class Exchange implements LineUser {
@@ -174,7 +183,7 @@ class Exchange implements LineUser {
    * Null when the connection was closed before anything was written. Rejects only when nothing was
    * written.
    */
-  async run(bytes: Buffer, signal: AbortSignal): Promise<Exchanged | null> {
+  async run(pieces: Pieces, signal: AbortSignal): Promise<Exchanged | null> {
     let onAbort = (): void => undefined;
     const ended = new Promise<Exchanged | null>((resolve, reject) => {
       this.#resolve = resolve;
@@ -183,7 +192,7 @@ class Exchange implements LineUser {
         this.#isOver = true;
         reject(signal.reason as Error);
       };
-      this.#begin(bytes).catch(reject);
+      this.#begin(pieces).catch(reject);
     });
     signal.addEventListener('abort', onAbort);
     try {
@@ -195,7 +204,7 @@ class Exchange implements LineUser {
     }
   }
 
-  async #begin(bytes: Buffer): Promise<void> {
+  async #begin([bytes, ...rest]: Pieces): Promise<void> {
     // The other side may have closed a kept connection, and the process has not read it yet: one
     // turn of the event loop reads it.
     if (this.#clock.monotonicMs() - this.#line.usedAtMs > RECENT_MS)
@@ -209,25 +218,25 @@ class Exchange implements LineUser {
     // No await between this check and the write.
     if (confirmation?.isFresh() === false) throw new HttpClientError(STALE);
     this.#hasBegun = true;
-    if (bytes.length <= PIECE_BYTES) {
+    if (rest.length === 0) {
       this.#isWritten = true;
       this.#line.write(bytes);
       this.#line.listen(this);
       return;
     }
-    const first = this.#write(bytes.subarray(0, PIECE_BYTES));
+    const first = this.#write(bytes);
     this.#line.listen(this);
-    await this.#writeRest(bytes, first, confirmation);
+    await this.#writeRest(rest, first, confirmation);
   }
 
   async #writeRest(
-    bytes: Buffer,
+    rest: readonly Uint8Array[],
     first: Promise<void>,
     confirmation: Confirmation | null,
   ): Promise<void> {
     let written = first;
     let leave = confirmation;
-    for (let from = PIECE_BYTES; from < bytes.length; from += PIECE_BYTES) {
+    for (const bytes of rest) {
       await written;
       // Received bytes are read first: they may be the response to the part that was sent, and a
       // write to a connection that was reset would lose them.
@@ -238,13 +247,13 @@ class Exchange implements LineUser {
         this.ended(STALE);
         return;
       }
-      written = this.#write(bytes.subarray(from, from + PIECE_BYTES));
+      written = this.#write(bytes);
     }
     this.#isWritten = true;
   }
 
   /** Resolves when the system has accepted the data, or will not. */
-  #write(bytes: Buffer): Promise<void> {
+  #write(bytes: Uint8Array): Promise<void> {
     return new Promise((resolve) => {
       this.#line.write(bytes, resolve);
     });

@@ -47,7 +47,7 @@ export class Line implements KeptConnection {
   }
 
   /** `onWritten` is called when the system has accepted the data, or will not. */
-  write(bytes: Buffer, onWritten?: () => void): void {
+  write(bytes: Uint8Array, onWritten?: () => void): void {
     this.#socket.write(bytes, onWritten);
   }
 
