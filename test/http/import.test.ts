@@ -43,6 +43,12 @@ describe('an import', () => {
     expect(answers).toMatchObject([{ silences: 200 }, { groups: 200 }]);
   });
 
+  it('takes groups that are too large for one request together', async () => {
+    const notifications = Array.from({ length: 12 }, (_, i) => notification(i, 5_000));
+    const answers = (await answersTo({ silences: [], notifications })) as { groups: number }[];
+    expect(answers.reduce((sum, { groups }) => sum + groups, 0)).toBe(12);
+  });
+
   it('takes a group of thousands of alerts', async () => {
     const answers = await answersTo({ silences: [], notifications: [notification(0, 5_000)] });
     expect(answers).toMatchObject([{ groups: 1 }]);

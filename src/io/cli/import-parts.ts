@@ -12,8 +12,9 @@ import { EXIT, type ExitCode } from '../daemon/exit.ts';
 import { askNode, refusal, type NodeFlags } from './ask-node.ts';
 import type { Terminals } from './command-io.ts';
 
-/** Items of one request: their JSON stays far below the limit of a node. */
+/** Items and bytes of one request, which stay below the limits of a node. */
 const ITEMS_PER_REQUEST = 200;
+const BYTES_PER_REQUEST = 256 * 1024;
 
 /** Two lines for the user, and the exit code. */
 export interface Imported {
@@ -54,9 +55,7 @@ export async function importParts(
  * the group.
  */
 export function* partsOf({ notifications, silences }: ImportRequest): Generator<ImportRequest> {
-  for (let i = 0; i < silences.length; i += ITEMS_PER_REQUEST) {
-    yield { silences: silences.slice(i, i + ITEMS_PER_REQUEST), notifications: [] };
-  }
+  for (const part of packed(silences)) yield { silences: part, notifications: [] };
   const byGroup = new Map<string, ImportedNotification[]>();
   for (const notification of notifications) {
     const key = JSON.stringify([notification.receiver, notification.group]);
@@ -64,12 +63,21 @@ export function* partsOf({ notifications, silences }: ImportRequest): Generator<
     if (before === undefined) byGroup.set(key, [notification]);
     else before.push(notification);
   }
-  let part: ImportRequest['notifications'] = [];
-  for (const group of byGroup.values()) {
-    part = [...part, ...group];
-    if (part.length < ITEMS_PER_REQUEST) continue;
-    yield { silences: [], notifications: part };
-    part = [];
+  for (const part of packed(byGroup.values())) yield { silences: [], notifications: part.flat() };
+}
+
+/** An item that is larger than a request should be has one of its own. */
+function* packed<Item>(items: Iterable<Item>): Generator<Item[]> {
+  let part: Item[] = [];
+  let bytes = 0;
+  for (const item of items) {
+    const more = Buffer.byteLength(JSON.stringify(item));
+    if (part.length === ITEMS_PER_REQUEST || (bytes > 0 && bytes + more > BYTES_PER_REQUEST)) {
+      yield part;
+      [part, bytes] = [[], 0];
+    }
+    part.push(item);
+    bytes += more;
   }
-  if (part.length > 0) yield { silences: [], notifications: part };
+  if (part.length > 0) yield part;
 }
