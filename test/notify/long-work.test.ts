@@ -1,7 +1,9 @@
 /** A notification about thousands of alerts is made in parts, and other work runs between them. */
 
 import { expect, it } from 'vitest';
+import { timeZones } from '../../src/io/daemon/time-zones.ts';
 import { inParts } from '../../src/io/notify/long-work.ts';
+import { preparedTexts } from '../../src/io/notify/notification-texts.ts';
 import { templateDataInSteps } from '../../src/io/notify/template-data.ts';
 import { webhookPayload } from '../../src/io/notify/webhook/payload.ts';
 import type { Steps } from '../../src/projections/steps.ts';
@@ -33,6 +35,21 @@ it('shares its time: a hundred short works at once do not hold the event loop', 
   await Promise.all(Array.from({ length: 100 }, () => inParts(millisecond())));
   clearInterval(timer);
   expect(turns.size).toBeGreaterThan(10);
+});
+
+it('lets other work run between the slow templates of notifications that begin at once', async () => {
+  let turn = 0;
+  const timer = setInterval(() => turn++, 0);
+  const delivery = { notification: notification({}), externalUrl: 'http://tocsin' };
+  const render = async (): Promise<number> => {
+    await preparedTexts(delivery, { clock: { now: () => 0 }, zones: timeZones });
+    const endMs = performance.now() + 15;
+    while (performance.now() < endMs);
+    return turn;
+  };
+  const turns = await Promise.all(Array.from({ length: 10 }, render));
+  clearInterval(timer);
+  expect(new Set(turns).size).toBe(turns.length);
 });
 
 it('pauses after each alert, in the data and in the body of a webhook', () => {

@@ -12,6 +12,7 @@ import type { HttpConfig } from '../config/http-config.ts';
 import { basicAuthorization, CONNECT_MS_MAX, type Route } from '../http-client/connection.ts';
 import { proxyUrls } from '../http-client/proxy.ts';
 import { secretsOfUser } from './redaction.ts';
+import { turnToRender } from './long-work.ts';
 
 type TlsConfig = NonNullable<HttpConfig['tls_config']>;
 
@@ -52,7 +53,10 @@ export async function readHttpSettings(config: HttpConfig): Promise<HttpSettings
 /** The text of a file without the blanks around it, as Prometheus reads secrets. */
 export async function readSecretFile(setting: string, file: string): Promise<string> {
   try {
-    return (await readFile(file, 'utf8')).trim();
+    const text = await readFile(file, 'utf8');
+    // The files of many notifications arrive at once, and their texts are rendered next.
+    await turnToRender();
+    return text.trim();
   } catch (error) {
     const code = (error as NodeJS.ErrnoException).code ?? 'unreadable';
     throw new UnusableSetting(`${setting}: cannot read ${file} (${code})`, { cause: error });

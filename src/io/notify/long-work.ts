@@ -56,3 +56,24 @@ function nextPart(): void {
     if (!work(endMs)) waiting.push(work);
   }
 }
+
+/** How long callers of {@link turnToRender} may begin in one turn of the event loop. */
+const RENDER_MS = 10;
+let renderEndMs: number | null = null;
+
+/**
+ * Waits before work that cannot pause, such as a template. Each caller resumes in a task of its own, so its work is
+ * done, and counted, before the next one resumes.
+ */
+export function turnToRender(): Promise<void> {
+  return new Promise((resolve) => {
+    setImmediate(function resume(): void {
+      if (renderEndMs === null) {
+        renderEndMs = performance.now() + RENDER_MS;
+        setImmediate(() => (renderEndMs = null));
+      }
+      if (performance.now() < renderEndMs) resolve();
+      else setImmediate(resume);
+    });
+  });
+}

@@ -11,7 +11,7 @@ import { TemplateError } from '../template/errors.ts';
 import { TEMPLATE_LIMITS } from '../template/limits.ts';
 import { htmlEscaped } from '../template/quoting.ts';
 import type { GoValue, Zones } from '../template/values.ts';
-import { inParts } from './long-work.ts';
+import { inParts, turnToRender } from './long-work.ts';
 import { templateData, templateDataInSteps } from './template-data.ts';
 import { DEFAULTS, templatesOf } from './template-set.ts';
 
@@ -53,6 +53,7 @@ export async function preparedTexts(
   const data = await inParts(templateDataInSteps(notification, externalUrl));
   const isLarge = notification.alerts.length > SHOWN_MAX;
   const value = isLarge ? await inParts(dataValueInSteps(data)) : undefined;
+  await turnToRender();
   return notificationTexts(delivery, modules, data, value);
 }
 
