@@ -107,9 +107,9 @@ describe('after an incident', { timeout: 120_000 }, () => {
         stderr: expect.not.stringMatching(/^error/m),
         isEmpty: false,
       });
-      expect(code, `${real}: ${stderr}`).toBeLessThanOrEqual(
-        /--(?:without|set) /.test(real) ? 1 : 0,
-      );
+      // The alert still fires, so the log may end before the longer `for` does.
+      const without = real.includes('--without ') ? [0, 1] : [0];
+      expect(real.includes('--set ') ? [1, 3] : without, `${real}: ${stderr}`).toContain(code);
     }
 
     const hot = await tocsin('explain', 'series=servers.web-07.cpu', '--data', dataDir);

@@ -34,7 +34,7 @@ function configOf(source: string): Config {
 }
 
 /** A desk whose log has the text of its configuration, as that of a node has. */
-function deskWith(source = FILE): Desk {
+export function deskWith(source = FILE): Desk {
   const desk = new Desk({ config: null, reducers: 4 });
   return desk.append({
     kind: 'config',

@@ -6,7 +6,7 @@ import { beforeEach, describe, expect, test } from 'vitest';
 import { whatIfSchema } from '../../src/io/api/what-if.ts';
 import { replayCommand } from '../../src/io/cli/replay.ts';
 import { Captured } from '../cli/recording.ts';
-import { ask, FILE, incident, recorded } from './incident.ts';
+import { ask, deskWith, FILE, incident, recorded } from './incident.ts';
 
 let folder = '';
 
@@ -275,3 +275,26 @@ describe('an invalid change is an error, and never an answer', () => {
     expect([code, lines]).toEqual([2, []]);
   });
 });
+
+describe.for(['checks.HighCpu.for=1h', 'route.group_wait=1h'])(
+  'a wait beyond the log: %s',
+  (set) => {
+    test('an alert that ended meanwhile is lost', async () => {
+      const { code, lines } = await ask(replayCommand, folder, '--set', set, '--fail-if-lost');
+
+      expect(lines.at(-1)).toContain('1 of A about alerts of which nobody would be notified');
+      expect(code).toBe(1);
+    });
+
+    test.for([[], ['--fail-if-lost']])('one that still fires gives no answer %s', async (flags) => {
+      const firing = await recorded(deskWith().reading('servers.a.cpu', 95).at('3:00'));
+
+      const { code, lines } = await ask(replayCommand, firing, '--set', set, ...flags);
+
+      expect(lines.at(-1)).toBe(
+        'notifications: 1 in A, 0 in B; 1 would come later on one side, or never',
+      );
+      expect(code).toBe(3);
+    });
+  },
+);

@@ -121,11 +121,20 @@ async function compared(
     const problem = receiverProblem(receiver, [run.replay.state, run.stateOfB]);
     if (problem !== null) return refused(talk, { message: problem, hint: '' });
   }
+  const overdue = differences.overdue.filter(({ a, b }) => {
+    const message = a ?? b;
+    return (
+      receiver === undefined || receiver === message?.receiver || receiver === message?.integration
+    );
+  }).length;
   await talk.lines(proofLines(document));
-  await new Output(terminals.stdout).lines(reportLines(document, format));
+  await new Output(terminals.stdout).lines(reportLines(document, format, overdue));
   await talk.lines(run.replay.damages.map((damage) => `damaged: ${damage}`));
   await talk.lines(document.unknown.map((each) => `note: ${each}`));
-  return exitOf(run, document, { start, end, isStrict: flags.failIfLost !== true });
+  const isStrict = flags.failIfLost !== true;
+  const exit = exitOf(run, document, { start, end, isStrict });
+  const isOpen = isStrict ? overdue > 0 : differences.mayLose;
+  return exit === EXIT.ok && isOpen ? EXIT.unknown : exit;
 }
 
 const FAULT_HINT =

@@ -211,6 +211,7 @@ the other is B.
 Exit codes, the first that applies: 2 wrong usage; 70 the proof of a what-if failed; 5 stored data is damaged; 1 the replay differs from
 a snapshot, or cannot be done; 3 part of the range is not known, because entries are not in the log
 and no snapshot stands for them; 1 with --against or a what-if: both are known, and decided differently;
+3 with a what-if: one side still waits at the end for a notification that the other has sent;
 0 the replay is what happened, and with --against or a what-if both decided the same.
 
 Examples:

@@ -35,7 +35,12 @@ export function proofLines({ change, proof }: WhatIfDocument): readonly string[]
   ];
 }
 
-export function reportLines(document: WhatIfDocument, format: Format): readonly string[] {
+/** `overdue` counts the notifications for which one side still waits at the end. */
+export function reportLines(
+  document: WhatIfDocument,
+  format: Format,
+  overdue: number,
+): readonly string[] {
   switch (format) {
     case 'json':
       return [JSON.stringify(document, null, 2)];
@@ -53,7 +58,7 @@ export function reportLines(document: WhatIfDocument, format: Format): readonly 
           ? []
           : [...tableLines(RECEIVERS, document.receivers), '']),
         ...(document.pages.length === 0 ? [] : [...pages, '']),
-        verdict(document),
+        verdict(document, overdue),
       ];
     }
   }
@@ -134,11 +139,13 @@ function becauseText({ a, b, because, deltaMs }: Page): string {
   return sentences.join('; ');
 }
 
-function verdict({ lost, outcomes, pages, receivers }: WhatIfDocument): string {
+function verdict({ lost, outcomes, pages, receivers }: WhatIfDocument, overdue: number): string {
   const sum = (side: 'a' | 'b'): number => receivers.reduce((total, each) => total + each[side], 0);
   const parts = [
     `notifications: ${sum('a')} in A, ${sum('b')} in B`,
-    pages.length === 0 ? 'nothing would differ' : `${pages.length} would differ`,
+    ...(pages.length + overdue === 0 ? ['nothing would differ'] : []),
+    ...(pages.length === 0 ? [] : [`${pages.length} would differ`]),
+    ...(overdue === 0 ? [] : [`${overdue} would come later on one side, or never`]),
     ...(lost.length === 0
       ? []
       : [`${lost.length} of A about alerts of which nobody would be notified`]),

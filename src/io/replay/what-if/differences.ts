@@ -59,6 +59,10 @@ export interface Differences {
   readonly same: number;
   /** Messages near the end of the log of which one side has not decided yet. */
   readonly undecided: number;
+  /** Those of them for which the other side waits longer than the tolerance: they come later there, or never. */
+  readonly overdue: readonly MessageDifference[];
+  /** Whether one of these is about an alert without any notification in B so far. */
+  readonly mayLose: boolean;
   /** In the order of time. */
   readonly differences: readonly MessageDifference[];
   /** Messages of A about alerts without any notification in B. */
@@ -83,6 +87,7 @@ export function differencesOf(
   const counts = new Map<string, ReceiverCounts>();
   const [inA, inB] = [byIntegration(a), byIntegration(b)];
   const differences: MessageDifference[] = [];
+  const overdue: MessageDifference[] = [];
   let [same, undecided] = [0, 0];
   for (const name of [...new Set([...inA.keys(), ...inB.keys()])].sort()) {
     const count = { name, a: 0, b: 0, onlyA: 0, onlyB: 0, earlierB: 0, laterB: 0 };
@@ -97,6 +102,7 @@ export function differencesOf(
       }
       if (mayFollow(pair, scope.endsAt)) {
         undecided++;
+        if (isOverdue(difference, scope.toleranceMs)) overdue.push(difference);
         continue;
       }
       differences.push(difference);
@@ -108,6 +114,8 @@ export function differencesOf(
     receivers: [...counts.values()],
     same,
     undecided,
+    overdue,
+    mayLose: lostOf(overdue, b).length > 0,
     differences: differences.sort((one, other) => one.at - other.at),
     lost: lostOf(differences, b),
   };
@@ -116,7 +124,15 @@ export function differencesOf(
 /** Whether the log ends before one side has said what the other one has. */
 function mayFollow([a, b]: Pair, endsAt: number): boolean {
   if (a !== null && b !== null) return isUnderWay(a) || isUnderWay(b);
-  return ((a ?? b)?.because?.waitsUntil ?? 0) >= endsAt;
+  const { because, firing, lives } = (a ?? b) as Message;
+  // A wait leads to no notification of alerts that have ended meanwhile.
+  const haveEnded = firing.length > 0 && lives.every(({ to }) => to <= endsAt);
+  return !haveEnded && (because?.waitsUntil ?? 0) >= endsAt;
+}
+
+function isOverdue({ a, at, b }: MessageDifference, toleranceMs: number): boolean {
+  if (a !== null && b !== null) return false;
+  return ((a ?? b)?.because?.waitsUntil ?? 0) - at > toleranceMs;
 }
 
 /** One that failed until the end was not delivered; of the others nobody knows. */
