@@ -298,3 +298,13 @@ describe.for(['checks.HighCpu.for=1h', 'route.group_wait=1h'])(
     });
   },
 );
+
+test('an alert is lost also where the rest of its group is notified', async () => {
+  const desk = deskWith().readings({ 'servers.a.cpu': 99, 'servers.b.cpu': 92 });
+  const flags = ['--set', 'checks.HighCpu.above=95', '--fail-if-lost'];
+
+  const { code, lines } = await ask(replayCommand, await recorded(desk.at('3:00')), ...flags);
+
+  expect(lines.at(-1)).toContain('1 of A about alerts of which nobody would be notified');
+  expect(code).toBe(1);
+});

@@ -206,10 +206,10 @@ function lostOf(
   differences: readonly MessageDifference[],
   b: readonly Message[],
 ): readonly Message[] {
-  const onlyInA = differences.flatMap(({ a, what }) =>
-    a !== null && (what === 'only A' || what === 'never sent B') ? [a] : [],
-  );
-  if (onlyInA.length === 0) return [];
+  // A message with a counterpart counts too: the counterpart may lack one of its alerts.
+  const delivered = differences.flatMap(({ a }) => (a?.end === 'delivered' ? [a] : []));
+  const counterparts = new Map(differences.map((each) => [each.a, each.b]));
+  if (delivered.length === 0) return [];
   const told = new Map<string, Message[]>();
   for (const message of b) {
     if (message.end !== 'delivered') continue;
@@ -219,9 +219,11 @@ function lostOf(
       else known.push(message);
     }
   }
-  return onlyInA.filter((message) =>
+  return delivered.filter((message) =>
     message.firing.some((fingerprint) => {
-      return !(told.get(fingerprint) ?? []).some((other) => isOfSameLife(message, other, 0));
+      return !(told.get(fingerprint) ?? []).some(
+        (other) => other === counterparts.get(message) || isOfSameLife(message, other, 0),
+      );
     }),
   );
 }
