@@ -89,3 +89,14 @@ describe('tocsin bisect', () => {
     expect(code).toBe(1);
   });
 });
+
+test('bisect prints no secret of the edit that it finds', async () => {
+  const after = FILE.replace(/name: web-pager, .*/, 'name: web-pager}');
+  const files = [await file('a.yml', FILE), await file('b.yml', after)];
+
+  const { lines } = await ask(bisectCommand, folder, ...files, '--expect', 'to=web-pager');
+
+  expect(lines.slice(1)).toEqual([
+    ' | receivers.web-pager.webhook_configs: [{"url":"<secret>"}] → nothing',
+  ]);
+});

@@ -18,6 +18,7 @@ import { readConfigFile } from '../config/file.ts';
 import { bad, good, type Parsed } from '../config/parsed.ts';
 import { problemText } from '../config/problems.ts';
 import { readConfig } from '../config/read.ts';
+import { redactSecrets, SECRET } from '../config/redact.ts';
 import { parseYaml, type Fields } from '../config/yaml.ts';
 import { EXIT, type ExitCode } from '../daemon/exit.ts';
 import { parseStrictly } from '../replay/alert-filter.ts';
@@ -164,11 +165,15 @@ async function found(
     },
     PROBES_MAX,
   );
+  const shown = differencesBetween(
+    sectionsOf(redactSecrets(before.source)),
+    sectionsOf(redactSecrets(after.source)),
+  );
   const what = inB ? `${args.b} adds` : `${args.b} loses`;
   return [
     `${what} the notification ${args.text} by ${changes.length} of ${differences.length} edits (${probes + 2} what-ifs):`,
     ...changes.map(
-      ({ after: to, before: from, name }) => `  ${name}: ${valueText(from)} → ${valueText(to)}`,
+      ({ name }) => `  ${name}: ${editText(shown.find((each) => each.name === name))}`,
     ),
   ];
 }
@@ -184,9 +189,13 @@ async function read(file: string): Promise<ReadFile> {
   const config = await readConfigFile({ file }, 'the command line');
   if (!config.ok) throw new Refused(EXIT.usage, config.problems.map(problemText).join('\n'));
   const { source } = config.command;
-  const { root } = parseYaml(source);
-  const sections = isFields(root) ? root : {};
+  const sections = sectionsOf(source);
   return { file, source, sections, command: { kind: 'config', ...config.command } };
+}
+
+function sectionsOf(source: string): Fields {
+  const { root } = parseYaml(source);
+  return isFields(root) ? root : {};
 }
 
 /** The first file with some of the edits; null if they cannot be combined. */
@@ -227,6 +236,11 @@ async function isNotified(
 function isExpected({ alerts, end, receiver }: Message, { matchers, to }: Expected): boolean {
   if (end !== 'delivered' || (to !== '' && receiver !== to)) return false;
   return alerts.some(({ labels, resolved }) => !resolved && matchesAll(matchers, labels));
+}
+
+/** An edit that the redacted files do not have changes only secrets. */
+function editText(edit: Difference | undefined): string {
+  return edit === undefined ? SECRET : `${valueText(edit.before)} → ${valueText(edit.after)}`;
 }
 
 /** A whole section may be new. */
