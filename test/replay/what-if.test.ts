@@ -308,3 +308,13 @@ test('an alert is lost also where the rest of its group is notified', async () =
   expect(lines.at(-1)).toContain('1 of A about alerts of which nobody would be notified');
   expect(code).toBe(1);
 });
+
+test('a what-if that changes only the outcomes has its proof', async () => {
+  const desk = incident();
+  const whole = await recorded(desk, [desk.log.length]);
+
+  for (const model of ['ideal', 'down:web-pager@2026-01-05T00:01:00Z..2026-01-05T00:04:00Z']) {
+    const { talk } = await ask(replayCommand, whole, '--outcomes', model);
+    expect(talk).toContain('B without the change is the record: 1 of 1 roots');
+  }
+});

@@ -46,6 +46,11 @@ export class RecordedReceivers implements ReceiversOfB {
     this.#outages = outages;
   }
 
+  /** Whether they answer differently from the record. */
+  get isChanged(): boolean {
+    return this.#outages.length > 0;
+  }
+
   /** Records the outcomes of recorded attempts. */
   take(at: number, transitions: readonly Transition[]): void {
     for (const fact of transitions) {
@@ -106,6 +111,10 @@ export class RecordedReceivers implements ReceiversOfB {
 
 /** Receivers that accept everything at once, as those of a shadow. */
 export class IdealReceivers extends RecordedReceivers {
+  override get isChanged(): boolean {
+    return true;
+  }
+
   override keeps(): boolean {
     return false;
   }

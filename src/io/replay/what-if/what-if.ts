@@ -209,7 +209,7 @@ export class WhatIf {
     );
     this.#second = second;
     const isProvable = this.#recording.manifests.some((manifest) => manifest.index > index);
-    if (isProvable && this.proof.compared === 0 && wanted.length > 0) {
+    if (isProvable && this.proof.compared === 0 && (wanted.length > 0 || receivers.isChanged)) {
       this.#unchanged = this.#unchangedFrom({ at, index, state });
     }
     return second;
