@@ -318,3 +318,15 @@ test('a what-if that changes only the outcomes has its proof', async () => {
     expect(talk).toContain('B without the change is the record: 1 of 1 roots');
   }
 });
+
+test('the warm-up covers a `for` that --set makes longer', async () => {
+  const desk = deskWith(FILE.replace('repeat_interval: 1h', 'repeat_interval: 2m'));
+  const firing = desk.at('1:00').reading('servers.a.cpu', 95).at('2:00').log.length;
+  desk.at('15:00').reading('servers.a.cpu', 5).at('17:00');
+  const flags = ['--set', 'checks.HighCpu.for=20m', '--from', '2026-01-05T00:10:00Z'];
+
+  const { code, lines } = await ask(replayCommand, await recorded(desk, [firing]), ...flags);
+
+  expect(lines.at(-1)).toContain(' 0 in B');
+  expect(code).toBe(1);
+});

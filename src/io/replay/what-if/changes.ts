@@ -142,10 +142,16 @@ class Configurations {
   }
 
   #edited(command: ApplyConfig): ApplyConfig {
-    let edited = command;
-    for (const each of this.#wanted) if (each.kind === 'edit') edited = each.edit(edited);
-    return edited;
+    return edited(command, this.#wanted);
   }
+}
+
+/** A configuration with all requested edits; throws {@link ChangeRefused}. */
+export function edited(command: ApplyConfig, wanted: readonly Wanted[]): ApplyConfig {
+  return wanted.reduce(
+    (before, each) => (each.kind === 'edit' ? each.edit(before) : before),
+    command,
+  );
 }
 
 class Silences {

@@ -3,7 +3,7 @@
 import type { Config, Route } from '../../../commands/config.ts';
 import { PageHashes } from '../../snapshots/root.ts';
 import { recordedState, type Recording } from '../recording.ts';
-import type { Wanted } from './changes.ts';
+import { edited, type Wanted } from './changes.ts';
 
 const WARM_UP_MS_MAX = 4 * 3_600_000;
 /** Where the configuration is not known: a usual `for` and a group that waits. */
@@ -23,9 +23,11 @@ export async function warmUpOf(
   const state =
     manifest === undefined ? null : await recordedState(recording, manifest, new PageHashes());
   const recorded = state === null || typeof state === 'string' ? null : state.config;
+  const commands = wanted.flatMap((each) => (each.kind === 'config' ? [each.command] : []));
+  if (recorded !== null) commands.push({ kind: 'config', ...recorded.command });
   const longest = [
     recorded === null ? WARM_UP_MS : longestWait(recorded.command.config),
-    ...wanted.map((each) => (each.kind === 'config' ? longestWait(each.command.config) : 0)),
+    ...commands.map((command) => longestWait(edited(command, wanted).config)),
   ];
   return Math.min(WARM_UP_MS_MAX, Math.max(...longest));
 }
