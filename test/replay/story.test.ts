@@ -215,3 +215,28 @@ describe('the story of an alert', () => {
     expect(answers[1]).toMatch(/ no route leads there: the alert goes to web$/);
   });
 });
+
+describe('why not', () => {
+  test('goes by the routes under which the alert fired, not by a later roll-back', async () => {
+    const desk = new Desk({ config: { ...WEB, route: route({ to: 'chat', wait: '1s' }) } });
+    desk.reading('servers.a.cpu', 99).at('1:00').reading('servers.a.cpu', 5);
+    desk.at('2:00').config(WEB).at('3:00');
+    const { lines } = await explained(desk, 'HighCpu', '--why-not', 'web');
+    expect(lines.at(-1)).toBe('why not web: no route leads there: the alert goes to chat');
+  });
+
+  test('knows of a notification before the range', async () => {
+    const desk = new Desk({ config: WEB }).reading('servers.a.cpu', 99).at('2:00');
+    const { lines } = await explained(
+      desk,
+      'HighCpu',
+      '--why-not',
+      'web',
+      '--from',
+      '2026-01-05T00:01:00Z',
+    );
+    expect(lines.at(-1)).toBe(
+      'why not web: it was notified before the range, at 2026-01-05T00:00:12.000Z',
+    );
+  });
+});

@@ -44,13 +44,23 @@ export class AlertStory {
   #check: string | null = null;
   #texts: Pick<Story, 'annotations' | 'generatorUrl'> = { annotations: {}, generatorUrl: '' };
   #receivers: readonly string[] = [];
+  /** The receivers at the time when it last ended: a later configuration says nothing about that firing. */
+  #receiversAtEnd: readonly string[] | null = null;
+  /** When receivers and integrations were last notified of it before its first event. */
+  readonly #notifiedBefore = new Map<string, number>();
 
   constructor(fingerprint: string, labels: Labels, state: State | null) {
     this.fingerprint = fingerprint;
     this.#labels = labels;
     this.#receivers = this.#receiversIn(state);
     const row = state === null ? undefined : get(state.alerts, fingerprint);
-    if (row === undefined) return;
+    if (state === null || row === undefined) return;
+    for (const group of row.groups.flatMap((key) => get(state.groups, key) ?? [])) {
+      for (const [integration, { at, firing }] of Object.entries(group.told)) {
+        if (at < row.startsAt || !firing.includes(fingerprint)) continue;
+        this.#notifiedBefore.set(integration, at).set(group.receiver, at);
+      }
+    }
     this.#state = row.resolved ? 'resolved' : 'firing';
     this.#check = row.origin?.check ?? null;
     const { annotations, generatorUrl, labels: own, origin } = row;
@@ -92,6 +102,7 @@ export class AlertStory {
     this.#firedAt ??= at;
     this.#lastFiredAt = at;
     this.#resolvedAt = null;
+    this.#receiversAtEnd = null;
     this.#state = 'firing';
     this.#check = check;
     this.#texts = { annotations: alertTexts({ annotations, labels, value }), generatorUrl };
@@ -104,6 +115,7 @@ export class AlertStory {
   resolved(event: EventOf<'resolved'>): void {
     const { at, cause } = event;
     this.#resolvedAt = at;
+    this.#receiversAtEnd = this.#receivers;
     this.#state = 'resolved';
     this.#lines.add(event, { what: 'resolved', text: `resolved: ${cause}` });
     this.#end(
@@ -253,7 +265,10 @@ export class AlertStory {
     const knownAt = lines.find(({ at }) => at > 0)?.at ?? 0;
     const about = {
       isFiring: this.#firings > 0 || this.#state !== 'pending',
-      receivers: this.#receivers,
+      receivers: this.#receiversAtEnd ?? this.#receivers,
+      resolvedAt: this.#resolvedAt,
+      // A firing that begins in the range needs a notification of its own.
+      notifiedAt: why === null || this.#firings > 0 ? undefined : this.#notifiedBefore.get(why),
     };
     return {
       fingerprint: this.fingerprint,

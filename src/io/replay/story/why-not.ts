@@ -1,6 +1,7 @@
 /** Why a receiver was not notified of an alert: the first stage that stopped it. */
 
 import type { Story } from '../../api/stories.ts';
+import { timeText } from '../time-text.ts';
 import type { StageClock } from './stage-clock.ts';
 import type { Line } from './story-lines.ts';
 
@@ -29,10 +30,18 @@ const STAGES = {
   owed: 'waiting',
 } as const satisfies Partial<Record<Line['what'], Answer['stage']>>;
 
+interface About {
+  readonly isFiring: boolean;
+  readonly receivers: readonly string[];
+  readonly resolvedAt: number | null;
+  /** When the receiver was notified before the range. */
+  readonly notifiedAt: number | undefined;
+}
+
 export function whyNot(
   receiver: string,
   lines: readonly Line[],
-  { isFiring, receivers }: { readonly isFiring: boolean; readonly receivers: readonly string[] },
+  { isFiring, notifiedAt, receivers, resolvedAt }: About,
 ): Answer {
   const own = lines.filter(
     (line) => line.receiver === receiver || line.receiver.startsWith(`${receiver}/`),
@@ -42,18 +51,27 @@ export function whyNot(
     const why = notified.text.replace(/^notified: /, '');
     return { stage: 'notified', text: `it was notified, with entry ${notified.index} (${why})` };
   }
+  if (notifiedAt !== undefined && !lines.some(({ what }) => what === 'not known')) {
+    return {
+      stage: 'notified',
+      text: `it was notified before the range, at ${timeText(notifiedAt)}`,
+    };
+  }
   const unknown = lines.find(({ what }) => what === 'not known');
   if (unknown !== undefined) {
     return { stage: 'not known', text: `it may have been: ${unknown.text}` };
   }
   if (!isFiring) return { stage: 'not firing', text: 'the alert never fired' };
+  const isRouted = receivers.some((name) => receiver === name || receiver.startsWith(`${name}/`));
   for (const line of own) {
+    // A reload also routes an alert that has ended; the missing route stopped it before that.
+    if (!isRouted && line.at > (resolvedAt ?? Infinity)) continue;
     const stage = Object.hasOwn(STAGES, line.what)
       ? STAGES[line.what as keyof typeof STAGES]
       : null;
     if (stage !== null) return { stage, text: line.text.replace(/^not notified: /, '') };
   }
-  if (!receivers.includes(receiver)) {
+  if (!isRouted) {
     return {
       stage: 'no route',
       text: `no route leads there: the alert goes to ${receivers.join(', ')}`,
