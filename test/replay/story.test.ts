@@ -240,3 +240,11 @@ describe('why not', () => {
     );
   });
 });
+
+test('an alert that fires throughout a range without events has a story', async () => {
+  const desk = new Desk({ config: WEB }).reading('servers.a.cpu', 99).at('2:00');
+  const range = ['--from', '2026-01-05T00:01:03Z', '--to', '2026-01-05T00:01:09Z'];
+  const { exit, lines } = await explained(desk, 'HighCpu', ...range);
+  expect(lines[0]).toContain('fired before the range, still fires');
+  expect(exit).toBe(0);
+});

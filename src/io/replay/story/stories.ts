@@ -4,6 +4,7 @@
  */
 
 import { fingerprint, type Labels } from '../../../commands/labels.ts';
+import { get } from '../../../projections/table.ts';
 import type { Stories } from '../../api/stories.ts';
 import { AlertFilter, type AlertQuery } from '../alert-filter.ts';
 import type { Range } from '../point.ts';
@@ -42,6 +43,7 @@ export async function explain(
   const run = new Replay(recording, { range, alertFilter, onProgress });
   const teller = new StoryTeller(alertFilter);
   for await (const event of run.events()) teller.take(event, run);
+  teller.addFiring(run);
   const { firstAt, firstIndex, lastAt, lastIndex } = run.tally;
   const stories: Stories = {
     schema: 'tocsin.explain/1',
@@ -127,6 +129,14 @@ export class StoryTeller {
       case 'interval':
       case 'ignored':
       case 'snapshot':
+    }
+  }
+
+  /** Adds the alerts that fire at the end of a known range and had no event in it. */
+  addFiring({ state, unknown }: Replay): void {
+    if (state === null || unknown.length > 0) return;
+    for (const [key, labels] of this.#filter.alerts) {
+      if (get(state.alerts, key)?.resolved === false) this.#storyOf(key, labels, state);
     }
   }
 
