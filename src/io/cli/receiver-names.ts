@@ -1,5 +1,6 @@
 /** A receiver that a flag names: a misspelt name must not look like a receiver without events. */
 
+import { integrationKey } from '../../commands/config.ts';
 import type { State } from '../../projections/state.ts';
 
 /**
@@ -9,7 +10,15 @@ import type { State } from '../../projections/state.ts';
 export function receiverProblem(asked: string, states: readonly (State | null)[]): string | null {
   const configs = states.flatMap((state) => state?.config?.command.config ?? []);
   const names = new Set(configs.flatMap(({ receivers }) => receivers.map(({ name }) => name)));
-  const isKnown = [...names].some((name) => asked === name || asked.startsWith(`${name}/`));
-  if (isKnown || configs.length === 0) return null;
+  if (names.has(asked) || configs.length === 0) return null;
+  const keys = new Set(
+    configs
+      .flatMap(({ receivers }) => receivers)
+      .filter(({ name }) => asked.startsWith(`${name}/`))
+      .flatMap(({ integrations, name }) => integrations.map((each) => integrationKey(name, each))),
+  );
+  if (keys.has(asked)) return null;
+  if (keys.size > 0)
+    return `there is no integration ${asked} (hint: there are ${[...keys].join(', ')})`;
   return `there is no receiver ${asked} (hint: there are ${[...names].join(', ')})`;
 }

@@ -111,7 +111,9 @@ async function compared(
     unknown: [...unknownOf(run, receivers, start), ...undecidedOf(differences)],
   });
   for (const { receiver } of asked.outages) {
-    const isNotified = whole.receivers.some(({ name }) => name.startsWith(`${receiver}/`));
+    const isNotified = whole.receivers.some(
+      ({ name }) => name === receiver || name.startsWith(`${receiver}/`),
+    );
     const problem = receiverProblem(receiver, [run.replay.state, run.stateOfB]);
     if (!isNotified && problem !== null) return refused(talk, { message: problem, hint: '' });
   }
