@@ -5,9 +5,11 @@ import path from 'node:path';
 import fc from 'fast-check';
 import { beforeAll, describe, expect, test } from 'vitest';
 import type { ApplyConfig } from '../../src/commands/config.ts';
+import { exportCommand } from '../../src/io/cli/export.ts';
 import { testCommand } from '../../src/io/cli/test.ts';
 import { readConfigFile } from '../../src/io/config/file.ts';
 import { Captured, record, temporaryFolder } from '../cli/recording.ts';
+import { ask, recorded as stored } from '../replay/incident.ts';
 import { Desk } from '../support/scenario.ts';
 
 async function run(...args: readonly string[]) {
@@ -209,4 +211,21 @@ receivers:
     expect(await run('--record', folder, file)).toMatchObject({ code: 1 });
     expect(await readdir(folder)).toEqual([]);
   });
+});
+
+test('an export is recorded from its first entry', async () => {
+  const out = path.join(await temporaryFolder(), 'export');
+  await ask(
+    exportCommand,
+    await stored(incident()),
+    '--from',
+    '2026-01-05T00:05:00Z',
+    '--out',
+    out,
+  );
+
+  const { code, talk } = await run('--record', out, `${out}.yml`);
+
+  expect(talk).toMatch(/note: ([1-9]\d*) of \1 notifications/);
+  expect(code).toBe(0);
 });

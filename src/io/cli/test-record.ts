@@ -24,7 +24,7 @@ import { shareableConfig } from '../pipeline-test/shareable-config.ts';
 import { testOfIncident } from '../pipeline-test/test-of-incident.ts';
 import { testText } from '../pipeline-test/test-text.ts';
 import type { Point, Range } from '../replay/point.ts';
-import { entryUpTo } from '../replay/range.ts';
+import { earliestKnown, entryUpTo } from '../replay/range.ts';
 import type { Recording } from '../replay/recording.ts';
 import { timeText } from '../replay/time-text.ts';
 import type { ReadRange } from '../replay/written-range.ts';
@@ -67,7 +67,12 @@ async function timesOf(
   const last: Point = { kind: 'index', index: Number.MAX_SAFE_INTEGER };
   const timeOf = async (point: Point): Promise<number> =>
     point.kind === 'time' ? point.at : ((await entryUpTo(recording, point))?.at ?? 0);
-  return { from: from === null ? 0 : await timeOf(from), to: await timeOf(to ?? last) };
+  // An export begins late on purpose.
+  const first = recording.exportedFrom === null ? null : await earliestKnown(recording);
+  return {
+    from: from === null ? (first?.at ?? 0) : await timeOf(from),
+    to: await timeOf(to ?? last),
+  };
 }
 
 /** Writes the files; returns the text to print. If one cannot be written or used, none is left. */

@@ -20,7 +20,7 @@ import { bad, good, type Parsed } from '../config/parsed.ts';
 import { COMMANDS, Fold } from '../replay/fold.ts';
 import { entryUpTo } from '../replay/range.ts';
 import type { Recording } from '../replay/recording.ts';
-import { stateAt, type StateAt } from '../replay/state-at.ts';
+import { stateAt, stateBeforeLog, type StateAt } from '../replay/state-at.ts';
 
 /** All times are epoch milliseconds. */
 export interface Incident {
@@ -117,7 +117,8 @@ async function beginningOf(
   from: number,
 ): Promise<Pick<StateAt, 'state' | 'index' | 'at'> | null> {
   const begin = await stateAt(recording, { kind: 'time', at: from - 1 });
-  if (begin !== null || recording.segments[0] !== 1) return begin;
+  if (begin !== null) return begin;
+  if (recording.segments[0] !== 1) return stateBeforeLog(recording, from);
   for await (const item of recording.read({})) {
     if (item.kind !== 'entry') return null;
     if (item.entry.type !== COMMANDS) continue;

@@ -1,9 +1,10 @@
 /** The state as it was after an entry: the nearest snapshot before it, and the fold from there. */
 
 import type { State } from '../../projections/state.ts';
+import { PageHashes } from '../snapshots/root.ts';
 import { isBefore, type Point } from './point.ts';
 import { earliestKnown, entryUpTo } from './range.ts';
-import type { Recording } from './recording.ts';
+import { recordedState, type Recording } from './recording.ts';
 import { Replay } from './run.ts';
 import { timeText } from './time-text.ts';
 
@@ -42,6 +43,18 @@ export async function stateAt(
     return null;
   }
   return { state, root, index: tally.lastIndex, term: entry.term, at: tally.lastAt, replay };
+}
+
+/** The snapshot directly before a log that begins late, as an export has it, where `from` lies between both. */
+export async function stateBeforeLog(
+  recording: Recording,
+  from: number,
+): Promise<Pick<StateAt, 'state' | 'index' | 'at'> | null> {
+  const manifest = recording.manifests.find(({ index }) => index + 1 === recording.segments[0]);
+  if (manifest === undefined || manifest.at > from) return null;
+  if ((await entryUpTo(recording, { kind: 'time', at: from - 1 })) !== null) return null;
+  const state = await recordedState(recording, manifest, new PageHashes());
+  return typeof state === 'string' ? null : { state, index: manifest.index, at: manifest.at };
 }
 
 /** Why {@link stateAt} gives none, as the end of a sentence. */
