@@ -38,14 +38,19 @@ export class Lab {
     for (const file of reachedFrom(TRIAL)) put(this.#unchanged, file, readSource(file));
   }
 
-  /** The first seed that catches this mutant, or null. A null mutant is the unchanged node. */
-  async tryMutant(mutant: Mutant | null, seeds: number): Promise<Detection | null> {
+  /** The first seed that catches this mutant, or null. Throws if the unchanged node fails with that seed, too. */
+  async tryMutant(mutant: Mutant, seeds: number): Promise<Detection | null> {
+    const trial = (folder: string, first: number, last: number): Promise<Detection | null> => {
+      const program = path.join(folder, TRIAL.replace(/\.ts$/, '.js'));
+      return runTrial([program, String(first), String(last), mutant.attack ?? 'faults']);
+    };
     const copy = mkdtempSync(path.join(this.#folder, 'mutant-'));
     cpSync(this.#unchanged, copy, { recursive: true });
-    if (mutant !== null) for (const [file, text] of this.apply(mutant)) put(copy, file, text);
-    const program = path.join(copy, TRIAL.replace(/\.ts$/, '.js'));
-    const found = await runTrial([program, String(seeds), mutant?.attack ?? 'faults']);
+    for (const [file, text] of this.apply(mutant)) put(copy, file, text);
+    const found = await trial(copy, 1, seeds);
     rmSync(copy, { recursive: true, force: true });
+    const own = found === null ? null : await trial(this.#unchanged, found.seed, found.seed);
+    if (own !== null) throw new Error(`seed ${own.seed} fails without a mutant: ${own.reason}`);
     return found;
   }
 

@@ -1,5 +1,5 @@
 /**
- * Runs inside a copy of the sources, with or without a mutant: `trial.js SEEDS ATTACK` runs one seed
+ * Runs inside a copy of the sources, with or without a mutant: `trial.js FIRST LAST ATTACK` runs one seed
  * after the other until one fails, prints a line for each, and then the problem as JSON, or null. The attack
  * is `faults` (of machines and networks) or `frames` (hostile ones). A program of its own, because a mutant
  * may hang.
@@ -16,13 +16,13 @@ export interface Detection {
   readonly reason: string;
 }
 
-const [, , seeds = '200', attack = 'faults'] = process.argv;
+const [, , first = '1', last = '200', attack = 'faults'] = process.argv;
 
-process.stdout.write(JSON.stringify(await firstDetection(Number(seeds))));
+process.stdout.write(JSON.stringify(await firstDetection()));
 
-async function firstDetection(seedMax: number): Promise<Detection | null> {
+async function firstDetection(): Promise<Detection | null> {
   freezeStates(false);
-  for (let seed = 1; seed <= seedMax; seed++) {
+  for (let seed = Number(first); seed <= Number(last); seed++) {
     // The lab ends a process that begins no new seed for too long.
     writeSync(1, `${seed}\n`);
     const problem =
