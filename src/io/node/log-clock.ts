@@ -19,6 +19,8 @@ import { LOG_TIME_LIMIT } from './wire.ts';
 const BELIEF_MS = 30_000;
 /** Measurements of other clocks contain the network delay. */
 const TOLERANCE_MS = 500;
+/** A leader sends its time once a second, so the next frame confirms one. */
+const CONFIRMED_MS = 500;
 /** How log time approaches the believed wall clock. */
 interface Manner {
   /** By how much faster it goes while it is behind, and slower while it is ahead. */
@@ -50,6 +52,18 @@ export interface LogClockModules {
   readonly knowsSteps: () => boolean;
 }
 
+/** A difference to the monotonic clock, and since when it has held (monotonic milliseconds). */
+interface Candidate {
+  readonly difference: number;
+  readonly sinceMs: number;
+}
+
+/** The same candidate if `difference` confirms it, and otherwise a new one. */
+function candidateAfter(before: Candidate | null, difference: number, nowMs: number): Candidate {
+  const holds = before !== null && Math.abs(difference - before.difference) <= TOLERANCE_MS;
+  return holds ? before : { difference, sinceMs: nowMs };
+}
+
 export class LogClock implements Clock {
   readonly #modules: LogClockModules;
   /** With fractions, so that many short steps add up. */
@@ -59,8 +73,10 @@ export class LogClock implements Clock {
   #floor: number;
   /** The believed wall clock, as its difference to the monotonic one. */
   #believed: number;
-  /** A difference that has held since then (monotonic milliseconds). */
-  #candidate: { readonly difference: number; readonly sinceMs: number } | null = null;
+  /** Of the wall clock, before it is believed. */
+  #candidate: Candidate | null = null;
+  /** Of a leader whose time is behind this one, before it is followed. */
+  #behind: Candidate | null = null;
   #leads = false;
   /** Until there is a leader, only the wall clock counts. */
   #isSettled = false;
@@ -156,9 +172,14 @@ export class LogClock implements Clock {
    */
   follow(at: number, offsetMs: number): void {
     const now = this.now();
-    this.#isSettled = true;
-    if (at > now || now - at > TOLERANCE_MS) this.#time = Math.max(at, this.#floor);
     const believed = at + offsetMs - this.#readAtMs;
+    const isBehind = now - at > TOLERANCE_MS;
+    // Frames that waited while this process was stopped are behind too, but they arrive all at once.
+    this.#behind =
+      isBehind && this.#isSettled ? candidateAfter(this.#behind, believed, this.#readAtMs) : null;
+    if (this.#behind !== null && this.#readAtMs - this.#behind.sinceMs < CONFIRMED_MS) return;
+    this.#isSettled = true;
+    if (at > now || isBehind) this.#time = Math.max(at, this.#floor);
     if (Math.abs(believed - this.#believed) > TOLERANCE_MS) this.#believed = believed;
   }
 
@@ -181,12 +202,10 @@ export class LogClock implements Clock {
     if (!this.#isSettled) this.#believed = difference;
     if (Math.abs(difference - this.#believed) <= TOLERANCE_MS) {
       this.#candidate = null;
-    } else if (
-      this.#candidate === null ||
-      Math.abs(difference - this.#candidate.difference) > TOLERANCE_MS
-    ) {
-      this.#candidate = { difference, sinceMs: nowMs };
-    } else if (nowMs - this.#candidate.sinceMs >= BELIEF_MS) {
+      return;
+    }
+    this.#candidate = candidateAfter(this.#candidate, difference, nowMs);
+    if (nowMs - this.#candidate.sinceMs >= BELIEF_MS) {
       this.#believed = difference;
       this.#candidate = null;
     }
