@@ -335,3 +335,19 @@ test('the warm-up covers a `for` that --set makes longer', async () => {
   expect(lines.at(-1)).toContain(' 0 in B');
   expect(code).toBe(1);
 });
+
+test.for([1, 40])(
+  'a second firing is lost beside %i alerts that fire throughout',
+  async (count) => {
+    const desk = deskWith();
+    for (let i = 0; i < count; i++) desk.reading(`servers.long-${i}.cpu`, 99);
+    desk.at('1:00').reading('servers.b.cpu', 99).at('3:00').reading('servers.b.cpu', 5);
+    desk.at('5:00').reading('servers.b.cpu', 92).at('7:00').reading('servers.b.cpu', 5);
+    const flags = ['--set', 'checks.HighCpu.above=95', '--fail-if-lost'];
+
+    const { code, lines } = await ask(replayCommand, await recorded(desk.at('9:00')), ...flags);
+
+    expect(lines.at(-1)).toContain('1 of A about alerts of which nobody would be notified');
+    expect(code).toBe(1);
+  },
+);

@@ -9,7 +9,7 @@
  */
 
 import type { Span } from '../compare.ts';
-import { isSameLife } from './lives.ts';
+import { isSameLife, type Life } from './lives.ts';
 import type { Message } from './messages.ts';
 import type { OtherSide } from './other-side.ts';
 
@@ -124,9 +124,9 @@ export function differencesOf(
 /** Whether the log ends before one side has said what the other one has. */
 function mayFollow([a, b]: Pair, endsAt: number): boolean {
   if (a !== null && b !== null) return isUnderWay(a) || isUnderWay(b);
-  const { because, firing, lives } = (a ?? b) as Message;
+  const { because, firingLives } = (a ?? b) as Message;
   // A wait leads to no notification of alerts that have ended meanwhile.
-  const haveEnded = firing.length > 0 && lives.every(({ to }) => to <= endsAt);
+  const haveEnded = firingLives.length > 0 && firingLives.every(({ to }) => to <= endsAt);
   return !haveEnded && (because?.waitsUntil ?? 0) >= endsAt;
 }
 
@@ -201,31 +201,39 @@ function becauseOf(a: Message | null, b: Message | null): readonly Because[] {
   return because;
 }
 
-/** Messages of A with the first notification of an alert that has none in B. */
+/** Messages of A about a firing of an alert that has no notification in B. */
 function lostOf(
   differences: readonly MessageDifference[],
   b: readonly Message[],
 ): readonly Message[] {
   // A message with a counterpart counts too: the counterpart may lack one of its alerts.
   const delivered = differences.flatMap(({ a }) => (a?.end === 'delivered' ? [a] : []));
-  const counterparts = new Map(differences.map((each) => [each.a, each.b]));
   if (delivered.length === 0) return [];
-  const told = new Map<string, Message[]>();
-  for (const message of b) {
-    if (message.end !== 'delivered') continue;
-    for (const fingerprint of message.firing) {
-      const known = told.get(fingerprint);
-      if (known === undefined) told.set(fingerprint, [message]);
-      else known.push(message);
-    }
-  }
-  return delivered.filter((message) =>
-    message.firing.some((fingerprint) => {
-      return !(told.get(fingerprint) ?? []).some(
-        (other) => other === counterparts.get(message) || isOfSameLife(message, other, 0),
-      );
+  const notified = notifiedLives(b);
+  return delivered.filter(({ firing, firingLives }) =>
+    firing.some((fingerprint, i) => {
+      const life = firingLives[i] as Life;
+      const others = notified.get(fingerprint) ?? [];
+      const other = others[firstFrom(others, life.from, ({ to }) => to)];
+      return other === undefined || !isSameLife(life, other, 0);
     }),
   );
+}
+
+/** The lives of which a receiver was notified, by fingerprint and in the order of time. */
+function notifiedLives(messages: readonly Message[]): ReadonlyMap<string, readonly Life[]> {
+  const all = new Map<string, Life[]>();
+  for (const { end, firing, firingLives } of messages) {
+    if (end !== 'delivered') continue;
+    for (const [i, fingerprint] of firing.entries()) {
+      const life = firingLives[i] as Life;
+      const known = all.get(fingerprint);
+      if (known === undefined) all.set(fingerprint, [life]);
+      else if (known.at(-1) !== life) known.push(life);
+    }
+  }
+  for (const lives of all.values()) lives.sort((one, other) => one.from - other.from);
+  return all;
 }
 
 /** A repeat is not paired with a notification of something new, however near it is. */
@@ -330,7 +338,7 @@ function neighboursOf(
 ): readonly Candidate[] {
   return namesOf(a).flatMap((name) => {
     const list = named.get(name) ?? [];
-    const behind = firstFrom(list, gotAt(a));
+    const behind = firstFrom(list, gotAt(a), gotAt);
     return [list[behind - 1], list[behind]].flatMap((b) => {
       if (b === undefined || !isOfSameLife(a, b, toleranceMs)) return [];
       return [{ a, b, awayMs: Math.abs(gotAt(b) - gotAt(a)) }];
@@ -338,12 +346,12 @@ function neighboursOf(
   });
 }
 
-/** The place of the first message that came at `at` or later, by halves. */
-function firstFrom(messages: readonly Message[], at: number): number {
-  let [low, high] = [0, messages.length];
+/** The place of the first item whose time is `at` or later, by halves. */
+function firstFrom<Item>(items: readonly Item[], at: number, time: (item: Item) => number): number {
+  let [low, high] = [0, items.length];
   while (low < high) {
     const middle = (low + high) >>> 1;
-    if (gotAt(messages[middle] as Message) < at) low = middle + 1;
+    if (time(items[middle] as Item) < at) low = middle + 1;
     else high = middle;
   }
   return low;

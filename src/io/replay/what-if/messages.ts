@@ -30,7 +30,9 @@ export interface Message {
   firing: readonly string[];
   resolved: readonly string[];
   alerts: readonly NotifiedAlert[];
-  /** The lives of its alerts: a message can only be paired with one about the same lives. */
+  /** The life of each alert of `firing`, in the same order. */
+  firingLives: readonly Life[];
+  /** The lives of its first alerts: a message can only be paired with one about the same lives. */
   readonly lives: readonly Life[];
   end: MessageEnd;
   /** When it was delivered, or came to another end; 0 while it waits. */
@@ -161,6 +163,7 @@ export class Messages {
       firing,
       resolved,
       alerts: row.alerts,
+      firingLives: this.#firingLives(row),
       lives: lives.map((fingerprint) => this.#lives.of(fingerprint, row.decidedAt)),
       end: 'waiting',
       endedAt: 0,
@@ -181,6 +184,11 @@ export class Messages {
     message.firing = row.firing;
     message.resolved = row.resolved;
     message.alerts = row.alerts;
+    message.firingLives = this.#firingLives(row);
+  }
+
+  #firingLives({ decidedAt, firing }: Notification): readonly Life[] {
+    return firing.map((fingerprint) => this.#lives.of(fingerprint, decidedAt));
   }
 
   #givenUp(
