@@ -5,7 +5,7 @@ import path from 'node:path';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { bisectCommand } from '../../src/io/cli/bisect.ts';
 import { tuneCommand } from '../../src/io/cli/tune.ts';
-import { ask, FILE, incident, recorded } from './incident.ts';
+import { ask, deskWith, FILE, incident, recorded } from './incident.ts';
 
 let folder = '';
 
@@ -99,4 +99,36 @@ test('bisect prints no secret of the edit that it finds', async () => {
   expect(lines.slice(1)).toEqual([
     ' | receivers.web-pager.webhook_configs: [{"url":"<secret>"}] → nothing',
   ]);
+});
+
+describe('a wait that is open at the end of the log', () => {
+  beforeEach(async () => {
+    folder = await recorded(deskWith().reading('servers.a.cpu', 95).at('3:00'));
+  });
+
+  test.for(['--for', '--group-wait'])('tune %s names the value', async (flag) => {
+    const { code, talk } = await ask(tuneCommand, folder, '--check', 'HighCpu', flag, '20s,1h');
+
+    expect(talk).toContain('unknown: with 1h, a notification still waits');
+    expect(code).toBe(3);
+  });
+
+  test.for([
+    ['10s', '1h', 'delays or loses'],
+    ['1h', '10s', 'adds or sends earlier'],
+    ['1h', '2h', 'neither file leads to the notification to=chat so far'],
+  ] as const)('bisect between %s and %s', async ([a, b, sentence]) => {
+    // The record has no notification of this receiver.
+    const source = FILE.replace('receiver: web-pager', 'receiver: chat');
+    const files = [
+      await file('a.yml', source.replace('10s', a)),
+      await file('b.yml', source.replace('10s', b)),
+    ];
+
+    const { code, lines, talk } = await ask(bisectCommand, folder, ...files, '--expect', 'to=chat');
+
+    expect(lines[0] ?? talk).toContain(sentence);
+    expect(talk).toContain('still waits');
+    expect(code).toBe(3);
+  });
 });

@@ -5,9 +5,11 @@
  */
 
 import { Command } from 'commander';
-import type { ApplyConfig } from '../../commands/config.ts';
+import { integrationKey, type ApplyConfig } from '../../commands/config.ts';
 import type { Matcher } from '../../commands/matchers.ts';
 import { matchesAll } from '../../projections/matching.ts';
+import { integrationsOf, routesOf, routingOf } from '../../projections/routing.ts';
+import type { NotifiedAlert } from '../../projections/state.ts';
 import {
   differencesBetween,
   withDifferences,
@@ -25,6 +27,7 @@ import { parseStrictly } from '../replay/alert-filter.ts';
 import type { Recording } from '../replay/recording.ts';
 import type { Message } from '../replay/what-if/messages.ts';
 import { smallestWithEffect, type Probe } from '../replay/what-if/smallest.ts';
+import type { WhatIf } from '../replay/what-if/what-if.ts';
 import type { WrittenRange } from '../replay/written-range.ts';
 import type { CommandIo, Terminals } from './command-io.ts';
 import { POINT_HELP, rangeOf, rangeOptions, sentenceOf, type RangeFlags } from './range-options.ts';
@@ -32,7 +35,14 @@ import { inRecording } from './recorded-range.ts';
 import { Output } from './render-output.ts';
 import { Progress } from './replay-progress.ts';
 import { worstOf } from './replay-summary.ts';
-import { knowledgeOf, NOT_WHOLE, spanOf, whatIfOver, type Span } from './what-if-run.ts';
+import {
+  knowledgeOf,
+  NOT_WHOLE,
+  spanOf,
+  STILL_WAITS,
+  whatIfOver,
+  type Span,
+} from './what-if-run.ts';
 
 interface Flags extends RangeFlags {
   readonly expect: string;
@@ -73,7 +83,8 @@ Both files are tried on the range. Where only one of them leads to such a notifi
 differences are tried, until the smallest is found that decides it.
 
 Exit codes: 0 found; 1 both files lead to it, or neither does, or they say the same; 2 wrong
-usage; 3 part of the range is not known; 5 stored data is damaged; 70 the proof of a what-if failed.
+usage; 3 part of the range is not known, or the notification still waits at its end; 5 stored data is
+damaged; 70 the proof of a what-if failed.
 
 Example:
   tocsin bisect /var/lib/tocsin before.yml after.yml --expect 'to=db-pager alertname=DiskLow' --from -2h`;
@@ -122,10 +133,15 @@ function bisect(args: BisectArgs, terminals: Terminals): Promise<ExitCode> {
       const span = await spanOf(recording, args);
       if (!span.ok) throw new Refused(EXIT.usage, sentenceOf(span));
       const known: ExitCode[] = [];
-      const lines = await found(recording, { ...args, ...span.value, known }, terminals);
+      const { isOpen, lines } = await found(
+        recording,
+        { ...args, ...span.value, known },
+        terminals,
+      );
       await new Output(terminals.stdout).lines(lines);
       if (worstOf(known) !== EXIT.ok) await talk.lines([NOT_WHOLE]);
-      return worstOf(known);
+      if (isOpen) await talk.lines([`unknown: with one file, ${STILL_WAITS}`]);
+      return worstOf([...known, isOpen ? EXIT.unknown : EXIT.ok]);
     } catch (error) {
       if (!(error instanceof Refused)) throw error;
       await talk.lines([`error: ${error.message}`]);
@@ -143,16 +159,22 @@ async function found(
   recording: Recording,
   args: Search,
   terminals: Terminals,
-): Promise<readonly string[]> {
+): Promise<{ readonly lines: readonly string[]; readonly isOpen: boolean }> {
   const [before, after] = [await read(args.a), await read(args.b)];
   const differences = differencesBetween(before.sections, after.sections);
   if (differences.length === 0) throw new Refused(EXIT.refused, 'both files say the same');
-  const probe = (command: ApplyConfig): Promise<boolean> =>
-    isNotified(recording, command, args, terminals);
-  const [inA, inB] = [await probe(before.command), await probe(after.command)];
+  const probe = (command: ApplyConfig): Promise<WhatIf> =>
+    runWith(recording, command, args, terminals);
+  const { inA, inB, isOpen } = verdictOf(
+    await probe(before.command),
+    await probe(after.command),
+    args,
+  );
   if (inA === inB) {
     const both = `${inA ? 'both files lead' : 'neither file leads'} to the notification ${args.text}`;
     const known = worstOf(args.known);
+    if (known === EXIT.ok && isOpen)
+      throw new Refused(EXIT.unknown, `${both} so far; ${STILL_WAITS}`);
     if (known === EXIT.ok) throw new Refused(EXIT.refused, both);
     throw new Refused(known, `${both} in what is known; part of the range is not`);
   }
@@ -161,7 +183,7 @@ async function found(
     async (some): Promise<Probe> => {
       const command = withSome(before, some);
       if (command === null) return 'unresolved';
-      return (await probe(command)) === inB ? 'effect' : 'none';
+      return isNotified(await probe(command), args) === inB ? 'effect' : 'none';
     },
     PROBES_MAX,
   );
@@ -169,13 +191,57 @@ async function found(
     sectionsOf(redactSecrets(before.source)),
     sectionsOf(redactSecrets(after.source)),
   );
-  const what = inB ? `${args.b} adds` : `${args.b} loses`;
-  return [
+  const [adds, loses] = isOpen ? ['adds or sends earlier', 'delays or loses'] : ['adds', 'loses'];
+  const what = `${args.b} ${inB ? adds : loses}`;
+  const lines = [
     `${what} the notification ${args.text} by ${changes.length} of ${differences.length} edits (${probes + 2} what-ifs):`,
     ...changes.map(
       ({ name }) => `  ${name}: ${editText(shown.find((each) => each.name === name))}`,
     ),
   ];
+  return { lines, isOpen };
+}
+
+/** Which files lead to the notification, and whether one that does not still waits for it. */
+function verdictOf(a: WhatIf, b: WhatIf, search: Search) {
+  const alerts = stillFiring([...a.messages.a, ...a.messages.b, ...b.messages.b], search);
+  const isOpen = [a, b].some(
+    (run) =>
+      !isNotified(run, search) && alerts.some((alert) => waitsFor(run, alert, search.expected)),
+  );
+  return { inA: isNotified(a, search), inB: isNotified(b, search), isOpen };
+}
+
+/** Alerts for which a wait is looked up; each look-up may read a whole group. */
+const WAITS_ASKED = 100;
+
+/** The expected alerts of these messages that began by the end of the range, and have not ended. */
+function stillFiring(
+  messages: readonly Message[],
+  { end, expected }: Search,
+): readonly NotifiedAlert[] {
+  const all = new Map<string, NotifiedAlert>();
+  for (const { alerts, decidedAt, firing, firingLives } of messages) {
+    if (decidedAt > end) continue;
+    const open = new Set(firing.filter((_, i) => firingLives[i]?.to === Infinity));
+    for (const alert of alerts) {
+      if (open.has(alert.fingerprint) && matchesAll(expected.matchers, alert.labels))
+        all.set(alert.fingerprint, alert);
+    }
+  }
+  return [...all.values()].slice(-WAITS_ASKED);
+}
+
+function waitsFor(run: WhatIf, alert: NotifiedAlert, { to }: Expected): boolean {
+  const config = run.stateOfB?.config?.command.config;
+  if (config === undefined) return false;
+  const routing = routingOf(config);
+  return routesOf(routing, alert.labels).some(({ route: { receiver } }) => {
+    if (to !== '' && receiver !== to) return false;
+    return integrationsOf(routing, receiver).some((each) =>
+      run.waitsFor({ alerts: [alert], integration: integrationKey(receiver, each), receiver }),
+    );
+  });
 }
 
 interface ReadFile {
@@ -209,12 +275,12 @@ function withSome(
   return { kind: 'config', ...edited.command, ...(templates === undefined ? {} : { templates }) };
 }
 
-async function isNotified(
+async function runWith(
   recording: Recording,
   command: ApplyConfig,
-  { end, expected, known, start }: Search,
+  { end, known, start }: Search,
   { stderr }: Terminals,
-): Promise<boolean> {
+): Promise<WhatIf> {
   const progress = new Progress(stderr, recording.segments);
   const { run } = await whatIfOver(recording, {
     wanted: [{ kind: 'config', command, from: null, text: command.origin }],
@@ -228,6 +294,10 @@ async function isNotified(
     throw new Refused(EXIT.fault, `the proof failed, so there is no answer: ${run.fault}`);
   }
   known.push(knowledgeOf(run, { start, end }));
+  return run;
+}
+
+function isNotified(run: WhatIf, { end, expected, start }: Search): boolean {
   return run.messages.b.some((message) => {
     return message.endedAt >= start && message.endedAt <= end && isExpected(message, expected);
   });

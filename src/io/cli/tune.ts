@@ -20,7 +20,14 @@ import { Output } from './render-output.ts';
 import { listLines, outputOption, type Column, type Format } from './render-table.ts';
 import { Progress } from './replay-progress.ts';
 import { settingOf } from './what-if-edits.ts';
-import { knowledgeOf, NOT_WHOLE, spanOf, whatIfOver, type Span } from './what-if-run.ts';
+import {
+  knowledgeOf,
+  NOT_WHOLE,
+  spanOf,
+  STILL_WAITS,
+  whatIfOver,
+  type Span,
+} from './what-if-run.ts';
 
 /** What can be tuned: the flag, the place in the file, and the value that is in force. */
 interface Knob {
@@ -104,8 +111,8 @@ Each value is one what-if over the range (tocsin replay --set). NOT-FIRED counts
 they had lasted for \`for\`, and LONGEST is the longest of them. DELAY is the median time from a breach to the
 first notification of it.
 
-Exit codes: 0 shown; 2 wrong usage; 1 the directory cannot be used; 3 part of the range is not known; 5 stored
-data is damaged; 70 the proof of a what-if failed.
+Exit codes: 0 shown; 2 wrong usage; 1 the directory cannot be used; 3 part of the range is not known, or a
+notification still waits at its end; 5 stored data is damaged; 70 the proof of a what-if failed.
 
 Examples:
   tocsin tune /var/lib/tocsin --check Latency --for 5s,10s,15s,30s --from -1d
@@ -135,13 +142,15 @@ function tune(args: TuneArgs, terminals: Terminals): Promise<ExitCode> {
         await talk.lines([`error: ${tried}`]);
         return EXIT.fault;
       }
-      const { known, rows } = tried;
+      const { known, rows, waiting } = tried;
       if (known !== EXIT.ok) await talk.lines([NOT_WHOLE]);
       if (rows.length === 0) return known;
       await new Output(terminals.stdout).lines(
         listLines('values', columnsOf(args.knob), rows, args.format),
       );
-      return known;
+      if (waiting.length === 0) return known;
+      await talk.lines([`unknown: with ${waiting.join(' and ')}, ${STILL_WAITS}`]);
+      return known === EXIT.ok ? EXIT.unknown : known;
     } catch (error) {
       if (!(error instanceof ChangeRefused)) throw error;
       await talk.lines([`error: ${error.message}`]);
@@ -154,6 +163,8 @@ interface Tried {
   readonly rows: readonly Row[];
   /** The exit code of a range that is not wholly known. */
   readonly known: ExitCode;
+  /** The values with which a recorded notification still waits at the end. */
+  readonly waiting: readonly string[];
 }
 
 /** The present value first, then each given value; a sentence if a proof failed. */
@@ -164,6 +175,7 @@ async function rowsOf(
 ): Promise<Tried | string> {
   const { check, knob, values } = args;
   const rows: Row[] = [];
+  const waiting: string[] = [];
   const inForce = new Set<string>();
   let known: ExitCode = EXIT.ok;
   for (const value of [null, ...values]) {
@@ -173,7 +185,7 @@ async function rowsOf(
     const wanted: readonly Wanted[] = setting === null ? [] : [setting.value.wanted];
     const counts = new CheckCounts(check);
     const { start, end } = args;
-    const { run } = await whatIfOver(recording, {
+    const { differences, run } = await whatIfOver(recording, {
       wanted,
       start,
       end,
@@ -193,11 +205,13 @@ async function rowsOf(
     progress.clear();
     if (run.fault !== null) return `the proof failed, so there is no answer: ${run.fault}`;
     known = knowledgeOf(run, args);
-    if (run.stateOfB === null) return { known, rows: [] };
+    if (run.stateOfB === null) return { known, rows: [], waiting };
     const config = run.stateOfB.config?.command.config;
     const isThere = config?.checks.some(({ name }) => name === check) === true;
     if (!isThere) throw new ChangeRefused(`there is no check ${check} at the end of the range`);
     const messages = run.messages.b.filter((message) => isAbout(message, check, args));
+    const isOpen = differences.overdue.some(({ a }) => a !== null && isAbout(a, check, args));
+    if (value !== null && isOpen) waiting.push(value);
     rows.push({
       value: value ?? knob.valueOf(config, check),
       isNow: value === null,
@@ -214,7 +228,7 @@ async function rowsOf(
       `note: the value changed in the range: the first row is what happened with ${all}`,
     ]);
   }
-  return { known, rows };
+  return { known, rows, waiting };
 }
 
 function isAbout({ alerts, end, endedAt }: Message, check: string, span: Span): boolean {

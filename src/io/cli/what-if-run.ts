@@ -64,6 +64,9 @@ export async function whatIfOver(recording: Recording, asked: WhatIfRun): Promis
 export const NOT_WHOLE =
   'unknown: part of the range is not known, and nothing is counted there: tocsin replay says which';
 
+export const STILL_WAITS =
+  'a notification still waits (for, group_wait) at the end: it comes later, or never';
+
 /** `ok` if all of the range was read and is known; otherwise the exit code. */
 export function knowledgeOf({ replay }: WhatIf, { end, start }: Span): ExitCode {
   if (replay.damages.length > 0) return EXIT.corrupt;

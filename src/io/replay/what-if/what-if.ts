@@ -22,7 +22,7 @@ import { NO_CHANGE, type Place } from './change.ts';
 import { differencesOf, type Differences } from './differences.ts';
 import { Lives } from './lives.ts';
 import { isCarried, Messages, type EntryOfSide, type Message, type Owed } from './messages.ts';
-import { otherSideOf, type Side as SideState } from './other-side.ts';
+import { otherSideOf, type Asked, type Side as SideState } from './other-side.ts';
 import type { RecordedReceivers } from './receivers.ts';
 import { SecondFold, type FirstDifference, type OwnEntry } from './second-fold.ts';
 
@@ -156,6 +156,14 @@ export class WhatIf {
     const { from, to } = this.#options;
     const isWithin = ({ decidedAt }: Message): boolean => decidedAt >= from && decidedAt <= to;
     return this.#a.messages.all.filter((each) => isWithin(each) && isCarried(each)).length;
+  }
+
+  /** Whether B, after the last entry, waits for `for` or for a group before it decides this message. */
+  waitsFor(message: Asked): boolean {
+    const second = this.#second;
+    if (second === null) return false;
+    const seriesId = (name: string): number => second.seriesId(name);
+    return otherSideOf({ state: second.state, seriesId }, message).waitsUntil !== undefined;
   }
 
   /** How many requests of people came shortly behind these times. */
