@@ -25,7 +25,7 @@ import { parseYaml, type Fields } from '../config/yaml.ts';
 import { EXIT, type ExitCode } from '../daemon/exit.ts';
 import { parseStrictly } from '../replay/alert-filter.ts';
 import type { Recording } from '../replay/recording.ts';
-import type { Message } from '../replay/what-if/messages.ts';
+import { TooManyMessages, type Message } from '../replay/what-if/messages.ts';
 import { smallestWithEffect, type Probe } from '../replay/what-if/smallest.ts';
 import type { WhatIf } from '../replay/what-if/what-if.ts';
 import type { WrittenRange } from '../replay/written-range.ts';
@@ -143,9 +143,9 @@ function bisect(args: BisectArgs, terminals: Terminals): Promise<ExitCode> {
       if (isOpen) await talk.lines([`unknown: with one file, ${STILL_WAITS}`]);
       return worstOf([...known, isOpen ? EXIT.unknown : EXIT.ok]);
     } catch (error) {
-      if (!(error instanceof Refused)) throw error;
+      if (!(error instanceof Refused) && !(error instanceof TooManyMessages)) throw error;
       await talk.lines([`error: ${error.message}`]);
-      return error.code;
+      return error instanceof Refused ? error.code : EXIT.usage;
     }
   });
 }

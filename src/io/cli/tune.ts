@@ -11,7 +11,7 @@ import { EXIT, type ExitCode } from '../daemon/exit.ts';
 import type { Recording } from '../replay/recording.ts';
 import { ChangeRefused, type Wanted } from '../replay/what-if/changes.ts';
 import { CheckCounts } from '../replay/what-if/check-counts.ts';
-import type { Message } from '../replay/what-if/messages.ts';
+import { TooManyMessages, type Message } from '../replay/what-if/messages.ts';
 import type { WrittenRange } from '../replay/written-range.ts';
 import type { CommandIo, Terminals } from './command-io.ts';
 import { POINT_HELP, rangeOf, rangeOptions, sentenceOf, type RangeFlags } from './range-options.ts';
@@ -152,7 +152,7 @@ function tune(args: TuneArgs, terminals: Terminals): Promise<ExitCode> {
       await talk.lines([`unknown: with ${waiting.join(' and ')}, ${STILL_WAITS}`]);
       return known === EXIT.ok ? EXIT.unknown : known;
     } catch (error) {
-      if (!(error instanceof ChangeRefused)) throw error;
+      if (!(error instanceof ChangeRefused) && !(error instanceof TooManyMessages)) throw error;
       await talk.lines([`error: ${error.message}`]);
       return EXIT.usage;
     }
