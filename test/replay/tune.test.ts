@@ -42,6 +42,7 @@ describe('tocsin tune', () => {
 
   test.for([
     [['--check', 'HighCpu'], 'name one thing to try'],
+    [['--check', 'HighCpu', '--for', ','], '--for names no value'],
     [['--check', 'Nobody', '--for', '5s'], 'there is no check Nobody'],
     [['--check', 'HighCpu', '--for', 'soon'], '"soon" is not a duration'],
   ] as const)('refuses %s', async ([flags, message]) => {

@@ -11,6 +11,7 @@ import { EXIT, type ExitCode } from '../daemon/exit.ts';
 import { VERSION } from '../daemon/version.ts';
 import type { Clock } from '../replay/point.ts';
 import type { Recording } from '../replay/recording.ts';
+import { timeText } from '../replay/time-text.ts';
 import { ChangeRefused } from '../replay/what-if/changes.ts';
 import { documentOf } from '../replay/what-if/document.ts';
 import { TooManyMessages } from '../replay/what-if/messages.ts';
@@ -94,6 +95,13 @@ async function compared(
       `error: no configuration of the range has what is to be changed: ${texts.join(', ')}`,
     ]);
     return EXIT.usage;
+  }
+  const { endedAt } = run.replay;
+  const last = Math.min(end, endedAt);
+  const isLate = asked.wanted.some((each) => each.kind === 'config' && (each.from ?? 0) > last);
+  if (isLate && knowledgeOf(run, args) === EXIT.ok) {
+    const message = `--what-if begins after the end of the ${end < endedAt ? 'range' : 'log'}`;
+    return refused(talk, { message, hint: `name a point up to ${timeText(last)}` });
   }
   const whole = documentOf(run, differences, {
     build: VERSION,

@@ -23,6 +23,7 @@ import { replayAgainst, TOLERANCE_MS_MAX } from './replay-against.ts';
 import {
   isNeverHidden,
   isShown,
+  parseCause,
   parseEventKinds,
   type EventFilter,
 } from '../replay/event-filter.ts';
@@ -102,6 +103,7 @@ export function replayCommand(io: CommandIo): Command {
     .option(
       '--by <cause>',
       'with this cause: silence, silence:ID, inhibited, interval:NAME, reload, …',
+      (text) => valueOf(parseCause(text)),
     )
     .option('--text <word>', 'with this word in a label, a name or a detail')
     .option('--failed', 'attempts that did not deliver, and notifications that were given up')

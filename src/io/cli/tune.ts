@@ -95,6 +95,11 @@ export function tuneCommand(io: CommandIo): Command {
       const names = KNOBS.map(({ flag }) => `--${flag}`).join(', ');
       return command.error(`error: name one thing to try: ${names}`);
     }
+    if (chosen.values.length === 0) {
+      command.error(
+        `error: --${chosen.knob.flag} names no value (hint: separate values by commas)`,
+      );
+    }
     if (chosen.values.length > VALUES_MAX) {
       command.error(`error: at most ${VALUES_MAX} values can be tried at once`);
     }

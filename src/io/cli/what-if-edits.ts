@@ -45,7 +45,7 @@ export function settingOf(text: string): Parsed<WantedEdit> {
 /** Reads `inhibition:2`, `interval:nights`, `receiver:team` and `check:HighCpu`. */
 export function leavingOut(text: string): Parsed<WantedEdit> {
   const [, kind = '', name = ''] = /^(\w+):(.+)$/.exec(text) ?? [];
-  const without = WITHOUT[kind];
+  const without = Object.hasOwn(WITHOUT, kind) ? WITHOUT[kind] : undefined;
   if (without === undefined) {
     const kinds = ['silence:ID', 'config:N', ...Object.keys(WITHOUT).map((each) => `${each}:NAME`)];
     return bad(`"${text}" names nothing to leave out`, `write one of ${kinds.join(', ')}`);

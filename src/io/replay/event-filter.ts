@@ -38,6 +38,33 @@ export function parseEventKinds(text: string): Parsed<ReadonlySet<TimelineEvent[
   return bad(`"${wrong}" is no kind of event`, `write some of ${EVENT_KINDS.join(', ')}`);
 }
 
+/** Causes that may name their subject after a colon. */
+const MUTES = ['silence', 'inhibited', 'interval'];
+
+type Cause = Extract<TimelineEvent, { readonly what: 'resolved' | 'replaced' | 'gap' }>['cause'];
+
+const CAUSES = Object.keys({
+  recovered: true,
+  pushed: true,
+  expired: true,
+  'check changed': true,
+  'series forgotten': true,
+  'newer decision': true,
+  reload: true,
+  'group gone': true,
+  'integration gone': true,
+  'nobody listened': true,
+  'before the log': true,
+  'entries missing': true,
+  'entry unreadable': true,
+  'after the log': true,
+} satisfies Record<Cause, true>);
+
+export function parseCause(text: string): Parsed<string> {
+  if (CAUSES.includes(text) || MUTES.some((kind) => isCause(text, kind))) return good(text);
+  return bad(`"${text}" is no cause`, `write one of ${[...MUTES, ...CAUSES].join(', ')}`);
+}
+
 const ALWAYS: ReadonlySet<TimelineEvent['what']> = new Set(['damage', 'unreadable', 'snapshot']);
 
 /** Shown with every filter. */
