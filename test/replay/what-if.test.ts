@@ -351,3 +351,27 @@ test.for([1, 40])(
     expect(code).toBe(1);
   },
 );
+
+describe('filters of a what-if', () => {
+  test.for([
+    ['series=servers.a.cpu', 0],
+    ['series=servers.b.cpu', 1],
+    ['Nobody', 2],
+  ] as const)('--alert %s', async ([alert, expected]) => {
+    const desk = deskWith().readings({ 'servers.a.cpu': 99, 'servers.b.cpu': 92 }).at('3:00');
+    const flags = ['--set', 'checks.HighCpu.above=95', '--fail-if-lost', '--alert', alert];
+
+    expect((await ask(replayCommand, await recorded(desk), ...flags)).code).toBe(expected);
+  });
+
+  test.for([
+    ['--receiver', 'chat'],
+    ['--alert', 'InstanceDown'],
+  ])('%s leaves out what others lose', async (filter) => {
+    const flags = ['--without', 'check:HighCpu', '--fail-if-lost', ...filter];
+
+    const { code, lines } = await ask(replayCommand, folder, ...flags);
+
+    expect([code, lines]).toEqual([0, ['notifications: 0 in A, 0 in B; nothing would differ']]);
+  });
+});

@@ -9,12 +9,13 @@
 import type { WhatIfDocument } from '../api/what-if.ts';
 import { EXIT, type ExitCode } from '../daemon/exit.ts';
 import { VERSION } from '../daemon/version.ts';
+import { AlertFilter } from '../replay/alert-filter.ts';
 import type { Clock } from '../replay/point.ts';
 import type { Recording } from '../replay/recording.ts';
 import { timeText } from '../replay/time-text.ts';
 import { ChangeRefused } from '../replay/what-if/changes.ts';
 import { documentOf } from '../replay/what-if/document.ts';
-import { TooManyMessages } from '../replay/what-if/messages.ts';
+import { isTo, TooManyMessages } from '../replay/what-if/messages.ts';
 import type { WhatIf } from '../replay/what-if/what-if.ts';
 import type { WrittenRange } from '../replay/written-range.ts';
 import type { Terminals } from './command-io.ts';
@@ -73,6 +74,7 @@ async function compared(
   const { asked, end, flags, format, start, toleranceMs } = args;
   const talk = new Output(terminals.stderr);
   const progress = new Progress(terminals.stderr, recording.segments);
+  const alertFilter = flags.alert === undefined ? undefined : new AlertFilter(flags.alert);
   const { differences, receivers, run } = await whatIfOver(recording, {
     wanted: asked.wanted,
     outcomes: asked,
@@ -81,6 +83,8 @@ async function compared(
     warmUpMs: flags.warmUp,
     toleranceMs,
     isEverySender: flags.senders === 'all',
+    receiver: flags.receiver,
+    alertFilter,
     onProgress: (index) => progress.at(index),
   });
   progress.clear();
@@ -119,24 +123,21 @@ async function compared(
     unknown: [...unknownOf(run, receivers, start), ...undecidedOf(differences)],
   });
   for (const { receiver } of asked.outages) {
-    const isNotified = whole.receivers.some(
-      ({ name }) => name === receiver || name.startsWith(`${receiver}/`),
-    );
+    const isNotified = [...run.messages.a, ...run.messages.b].some((each) => isTo(each, receiver));
     const problem = receiverProblem(receiver, [run.replay.state, run.stateOfB]);
     if (!isNotified && problem !== null) return refused(talk, { message: problem, hint: '' });
   }
-  const document = filtered(whole, flags);
+  const document = filtered(whole, flags.text);
   const { receiver } = flags;
   if (receiver !== undefined && document.receivers.length === 0) {
     const problem = receiverProblem(receiver, [run.replay.state, run.stateOfB]);
     if (problem !== null) return refused(talk, { message: problem, hint: '' });
   }
-  const overdue = differences.overdue.filter(({ a, b }) => {
-    const message = a ?? b;
-    return (
-      receiver === undefined || receiver === message?.receiver || receiver === message?.integration
-    );
-  }).length;
+  if (alertFilter?.size === 0 && knowledgeOf(run, args) === EXIT.ok) {
+    const message = 'no alert that --alert names fired in A or in B';
+    return refused(talk, { message, hint: 'tocsin replay --what firing lists those of A' });
+  }
+  const overdue = differences.overdue.length;
   await talk.lines(proofLines(document));
   await new Output(terminals.stdout).lines(reportLines(document, format, overdue));
   await talk.lines(run.replay.damages.map((damage) => `damaged: ${damage}`));

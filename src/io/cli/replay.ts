@@ -162,8 +162,8 @@ function filterOf(flags: Flags): EventFilter | null {
   return isAny ? { by, isFailed: failed, isUncertain: uncertain, receiver, text, what } : null;
 }
 
-/** Filters of events: a what-if shows notifications, by `--receiver` and `--text`. */
-const NOT_IN_WHAT_IF = ['alert', 'what', 'by', 'failed', 'uncertain'] as const;
+/** Filters of events: a what-if shows notifications, by `--alert`, `--receiver` and `--text`. */
+const NOT_IN_WHAT_IF = ['what', 'by', 'failed', 'uncertain'] as const;
 
 const TOLERANCE_MS = 30_000;
 

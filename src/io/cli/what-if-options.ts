@@ -6,6 +6,7 @@ import type { ApplyConfig } from '../../commands/config.ts';
 import { parseMatchers } from '../config/matcher-text.ts';
 import { bad, good, type Parsed } from '../config/parsed.ts';
 import { problemText } from '../config/problems.ts';
+import type { AlertQuery } from '../replay/alert-filter.ts';
 import { configurationsOf } from '../replay/configurations.ts';
 import type { Outage } from '../replay/outcome-models.ts';
 import { parsePoint, type Clock, type Point } from '../replay/point.ts';
@@ -30,6 +31,7 @@ export interface WhatIfFlags {
   /** Only notifications of this receiver, and those with this word in an alert, a group or a reason. */
   readonly receiver?: string;
   readonly text?: string;
+  readonly alert?: AlertQuery;
 }
 
 const several = (text: string, before: readonly string[] = []): readonly string[] => [

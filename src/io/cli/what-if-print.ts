@@ -64,24 +64,11 @@ export function reportLines(
   }
 }
 
-/** The document with the notifications of one receiver, or with a word in their description. */
-export function filtered(
-  document: WhatIfDocument,
-  {
-    receiver,
-    text,
-  }: { readonly receiver?: string | undefined; readonly text?: string | undefined },
-): WhatIfDocument {
-  const isOf = (integration: string): boolean =>
-    receiver === undefined || integration === receiver || integration.startsWith(`${receiver}/`);
-  const word = text?.toLowerCase() ?? '';
-  return {
-    ...document,
-    receivers: document.receivers.filter(({ name }) => isOf(name)),
-    pages: document.pages.filter((page) => {
-      return isOf(page.integration) && JSON.stringify(page).toLowerCase().includes(word);
-    }),
-  };
+/** The document with the notifications that have a word in their description. */
+export function filtered(document: WhatIfDocument, text = ''): WhatIfDocument {
+  const word = text.toLowerCase();
+  const pages = document.pages.filter((page) => JSON.stringify(page).toLowerCase().includes(word));
+  return { ...document, pages };
 }
 
 const count = (value: number): string => (value === 0 ? '·' : String(value));

@@ -5,6 +5,7 @@ import { good, type Parsed } from '../config/parsed.ts';
 import { EXIT, type ExitCode } from '../daemon/exit.ts';
 import { localTimeIn } from '../daemon/local-time.ts';
 import type { Transition } from '../../projections/transitions.ts';
+import type { AlertFilter } from '../replay/alert-filter.ts';
 import type { Recording } from '../replay/recording.ts';
 import { touches } from '../replay/unknown.ts';
 import type { Wanted } from '../replay/what-if/changes.ts';
@@ -30,6 +31,9 @@ export interface WhatIfRun extends Span {
   readonly warmUpMs?: number | undefined;
   readonly toleranceMs: number;
   readonly isEverySender?: boolean;
+  /** Only notifications to this receiver, and about these alerts, are compared. */
+  readonly receiver?: string | undefined;
+  readonly alertFilter?: AlertFilter | undefined;
   readonly onProgress: (index: number) => void;
   /** Called with what each entry of B did. */
   readonly onFacts?: (at: number, facts: readonly Transition[]) => void;
@@ -54,6 +58,8 @@ export async function whatIfOver(recording: Recording, asked: WhatIfRun): Promis
       warmUpMs: asked.warmUpMs ?? (await warmUpOf(recording, start, wanted)),
       toleranceMs,
       senders: asked.isEverySender === true ? new AllSenders() : INTEGRATION_TYPES,
+      receiver: asked.receiver,
+      alertFilter: asked.alertFilter,
       onProgress,
     },
     { localTimeIn, receivers, ...(onFacts === undefined ? {} : { onFacts }) },

@@ -11,6 +11,7 @@ import type { Matcher } from '../../commands/matchers.ts';
 import { matchesAll } from '../../projections/matching.ts';
 import type { State } from '../../projections/state.ts';
 import { entries } from '../../projections/table.ts';
+import type { Transition } from '../../projections/transitions.ts';
 import { parseMatchers } from '../config/matcher-text.ts';
 import { bad, good, type Parsed } from '../config/parsed.ts';
 import type { TimelineEvent } from './timeline-event.ts';
@@ -123,6 +124,12 @@ export class AlertFilter {
   /** Records the alerts of a state from a snapshot. */
   begin(state: State): void {
     for (const [key, { labels }] of entries(state.alerts)) this.#isOurs(key, labels);
+  }
+
+  /** Records the alerts that an entry fires, for callers without a time line. */
+  take(facts: readonly Transition[]): void {
+    for (const fact of facts)
+      if (fact.kind === 'firing') this.#isOurs(fact.fingerprint, fact.labels);
   }
 
   includes(moment: TimelineEvent): boolean {

@@ -10,7 +10,7 @@
 
 import type { Span } from '../compare.ts';
 import { isSameLife, type Life } from './lives.ts';
-import type { Message } from './messages.ts';
+import { isTo, type Message } from './messages.ts';
 import type { OtherSide } from './other-side.ts';
 
 export type DifferenceKind =
@@ -75,6 +75,10 @@ export interface DifferenceScope {
   readonly range: Span;
   /** What is no further apart came at the same time. */
   readonly toleranceMs: number;
+  /** Only the messages to this receiver or integration count. */
+  readonly receiver?: string | undefined;
+  /** Only the messages about these alerts count; by fingerprint. */
+  readonly alerts?: ReadonlyMap<string, unknown> | undefined;
 }
 
 type Pair = readonly [a: Message | null, b: Message | null];
@@ -92,7 +96,7 @@ export function differencesOf(
   for (const name of [...new Set([...inA.keys(), ...inB.keys()])].sort()) {
     const count = { name, a: 0, b: 0, onlyA: 0, onlyB: 0, earlierB: 0, laterB: 0 };
     for (const pair of paired(inA.get(name) ?? [], inB.get(name) ?? [], scope.toleranceMs)) {
-      if (!isIn(pair, scope.range)) continue;
+      if (!isIn(pair, scope.range) || !pair.some((each) => isSelected(each, scope))) continue;
       if (pair[0]?.end === 'delivered') count.a++;
       if (pair[1]?.end === 'delivered') count.b++;
       const difference = differenceOf(pair, scope.toleranceMs);
@@ -115,10 +119,18 @@ export function differencesOf(
     same,
     undecided,
     overdue,
-    mayLose: lostOf(overdue, b).length > 0,
+    mayLose: lostOf(overdue, b, scope).length > 0,
     differences: differences.sort((one, other) => one.at - other.at),
-    lost: lostOf(differences, b),
+    lost: lostOf(differences, b, scope),
   };
+}
+
+function isSelected(message: Message | null, { alerts, receiver }: DifferenceScope): boolean {
+  if (message === null) return false;
+  if (receiver !== undefined && !isTo(message, receiver)) return false;
+  return (
+    alerts === undefined || [...message.firing, ...message.resolved].some((key) => alerts.has(key))
+  );
 }
 
 /** Whether the log ends before one side has said what the other one has. */
@@ -205,6 +217,7 @@ function becauseOf(a: Message | null, b: Message | null): readonly Because[] {
 function lostOf(
   differences: readonly MessageDifference[],
   b: readonly Message[],
+  { alerts }: DifferenceScope,
 ): readonly Message[] {
   // A message with a counterpart counts too: the counterpart may lack one of its alerts.
   const delivered = differences.flatMap(({ a }) => (a?.end === 'delivered' ? [a] : []));
@@ -212,6 +225,7 @@ function lostOf(
   const notified = notifiedLives(b);
   return delivered.filter(({ firing, firingLives }) =>
     firing.some((fingerprint, i) => {
+      if (alerts?.has(fingerprint) === false) return false;
       const life = firingLives[i] as Life;
       const others = notified.get(fingerprint) ?? [];
       const other = others[firstFrom(others, life.from, ({ to }) => to)];

@@ -56,6 +56,11 @@ export function isCarried({ lives }: Message): boolean {
   return lives.some((life) => life.isCarried);
 }
 
+/** Whether it goes to the receiver or integration of this name. */
+export function isTo({ integration, receiver }: Message, name: string): boolean {
+  return name === receiver || name === integration;
+}
+
 /** More of them say nothing more of when a receiver was back. */
 const TRIES_KEPT = 1_000;
 /** Alerts whose lives are looked at: a message of a storm has thousands that began together. */

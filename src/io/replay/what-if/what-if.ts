@@ -12,6 +12,7 @@ import type { LocalTimeIn } from '../../../projections/muting.ts';
 import type { State } from '../../../projections/state.ts';
 import type { Transition } from '../../../projections/transitions.ts';
 import { PageHashes, rootOf } from '../../snapshots/root.ts';
+import type { AlertFilter } from '../alert-filter.ts';
 import type { Span } from '../compare.ts';
 import type { Folded } from '../fold.ts';
 import type { Recording } from '../recording.ts';
@@ -37,6 +38,9 @@ export interface WhatIfOptions {
   readonly toleranceMs: number;
   /** Integration types that B can send. */
   readonly senders: ReadonlySet<string>;
+  /** Only notifications to this receiver, and about these alerts, are compared. */
+  readonly receiver?: string | undefined;
+  readonly alertFilter?: AlertFilter | undefined;
   readonly onProgress: (index: number) => void;
 }
 
@@ -186,12 +190,14 @@ export class WhatIf {
     this.#prove(Infinity);
     this.#second?.finish(Math.min(this.#options.to, this.#last.at));
     this.#explainB();
-    const { from, to, toleranceMs } = this.#options;
+    const { alertFilter, from, receiver, to, toleranceMs } = this.#options;
     const range = { from, to };
     return differencesOf(this.#a.messages.all, this.#b.messages.all, {
       endsAt: this.#last.at,
       range,
       toleranceMs,
+      receiver,
+      alerts: alertFilter?.alerts,
     });
   }
 
@@ -199,6 +205,7 @@ export class WhatIf {
     const { senders, wanted } = this.#options;
     const { localTimeIn, receivers } = this.#modules;
     this.#last = { at, index };
+    this.#options.alertFilter?.begin(state);
     this.#a.begin(state);
     this.#b.begin(state);
     const change = changeOf(wanted, { at, index, state });
@@ -252,6 +259,7 @@ export class WhatIf {
     if (++this.#unchangedEntries > PROOF_ENTRIES_MAX) this.#unchanged = null;
     this.#last = { index, at: batch.at };
     this.#note(batch);
+    this.#options.alertFilter?.take(transitions);
     const owed = this.#a.take({ at: batch.at, index, transitions, isModelled: false });
     this.#modules.receivers.take(batch.at, transitions);
     for (const { id, message } of owed) {
@@ -272,6 +280,7 @@ export class WhatIf {
   }
 
   #ownEntry({ at, index, isRecorded, transitions }: OwnEntry): void {
+    this.#options.alertFilter?.take(transitions);
     this.#modules.onFacts?.(at, transitions);
     const entry = { at, index: Math.floor(index), transitions, isModelled: !isRecorded };
     this.#owedByB.push(...this.#b.take(entry));
