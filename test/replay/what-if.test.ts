@@ -375,3 +375,12 @@ describe('filters of a what-if', () => {
     expect([code, lines]).toEqual([0, ['notifications: 0 in A, 0 in B; nothing would differ']]);
   });
 });
+
+test('the table has the times of --tz', async () => {
+  const flags = ['--set', 'checks.HighCpu.for=15s', '--tz', 'Europe/Berlin'];
+
+  const { lines, talk } = await ask(replayCommand, folder, ...flags);
+
+  expect(lines[4]).toMatch(/^2026-01-05T01:01:15.000\+01:00 .* at 2026-01-05T01:01:20.000\+01:00$/);
+  expect(talk).toMatch(/first difference at \d+, \S+\+01:00/);
+});

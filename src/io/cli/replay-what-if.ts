@@ -25,7 +25,14 @@ import { inRecording } from './recorded-range.ts';
 import { Output } from './render-output.ts';
 import type { Format } from './render-table.ts';
 import { Progress } from './replay-progress.ts';
-import { filtered, proofLines, reportLines, undecidedOf, unknownOf } from './what-if-print.ts';
+import {
+  filtered,
+  inZone,
+  proofLines,
+  reportLines,
+  undecidedOf,
+  unknownOf,
+} from './what-if-print.ts';
 import { askedIn, type Asked, type WhatIfFlags } from './what-if-options.ts';
 import { knowledgeOf, spanOf, whatIfOver, type Span } from './what-if-run.ts';
 
@@ -138,10 +145,11 @@ async function compared(
     return refused(talk, { message, hint: 'tocsin replay --what firing lists those of A' });
   }
   const overdue = differences.overdue.length;
-  await talk.lines(proofLines(document));
-  await new Output(terminals.stdout).lines(reportLines(document, format, overdue));
+  const { zone } = args.clock;
+  await talk.lines(proofLines(document).map((line) => inZone(line, zone)));
+  await new Output(terminals.stdout).lines(reportLines(document, { format, zone, overdue }));
   await talk.lines(run.replay.damages.map((damage) => `damaged: ${damage}`));
-  await talk.lines(document.unknown.map((each) => `note: ${each}`));
+  await talk.lines(document.unknown.map((each) => `note: ${inZone(each, zone)}`));
   const isStrict = flags.failIfLost !== true;
   const exit = exitOf(run, document, { start, end, isStrict });
   const isOpen = isStrict ? overdue > 0 : differences.mayLose;

@@ -1,7 +1,7 @@
 /** What a what-if prints: its proof, one line for each receiver, and one for each message that would differ. */
 
 import type { WhatIfDocument } from '../api/what-if.ts';
-import { spanText, timeText } from '../replay/time-text.ts';
+import { spanText, timeText, timeTextIn } from '../replay/time-text.ts';
 import type { Differences } from '../replay/what-if/differences.ts';
 import type { RecordedReceivers } from '../replay/what-if/receivers.ts';
 import type { WhatIf } from '../replay/what-if/what-if.ts';
@@ -35,12 +35,24 @@ export function proofLines({ change, proof }: WhatIfDocument): readonly string[]
   ];
 }
 
-/** `overdue` counts the notifications for which one side still waits at the end. */
-export function reportLines(
-  document: WhatIfDocument,
-  format: Format,
-  overdue: number,
-): readonly string[] {
+/** A sentence of the document, whose times are UTC, with the times of a zone. */
+export function inZone(sentence: string, zone: string | null): string {
+  return sentence.replace(/\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z/g, (time) => {
+    const at = Date.parse(time);
+    return at > 0 ? timeTextIn(at, zone) : time;
+  });
+}
+
+interface Shown {
+  readonly format: Format;
+  /** Of the times in tables; null is UTC. */
+  readonly zone: string | null;
+  /** The number of notifications for which one side still waits at the end. */
+  readonly overdue: number;
+}
+
+export function reportLines(document: WhatIfDocument, shown: Shown): readonly string[] {
+  const { format, zone } = shown;
   switch (format) {
     case 'json':
       return [JSON.stringify(document, null, 2)];
@@ -48,17 +60,17 @@ export function reportLines(
       return document.pages.map((page) => JSON.stringify(page));
     case 'csv':
     case 'md':
-      return cellLines(PAGES, document.pages, format);
+      return cellLines(pageColumns(zone), document.pages, format);
     case 'table':
     case 'wide': {
       const width = format === 'table' ? terminalWidth() : undefined;
-      const pages = terminalLines(PAGES, document.pages, width);
+      const pages = terminalLines(pageColumns(zone), document.pages, width);
       return [
         ...(document.receivers.length === 0
           ? []
           : [...tableLines(RECEIVERS, document.receivers), '']),
         ...(document.pages.length === 0 ? [] : [...pages, '']),
-        verdict(document, overdue),
+        verdict(document, shown),
       ];
     }
   }
@@ -83,12 +95,12 @@ const RECEIVERS: readonly Column<ReceiverLine>[] = [
   { title: 'LATER-B', text: ({ laterB }) => count(laterB) },
 ];
 
-const PAGES: readonly Column<Page>[] = [
-  { title: 'TIME', text: ({ at }) => at },
+const pageColumns = (zone: string | null): readonly Column<Page>[] => [
+  { title: 'TIME', text: ({ at }) => inZone(at, zone) },
   { title: 'WHAT', text: ({ what }) => what },
   { title: 'WHO', text: ({ integration }) => integration },
   { title: 'ALERTS', text: alertsText },
-  { title: 'BECAUSE', text: becauseText },
+  { title: 'BECAUSE', text: (page) => inZone(becauseText(page), zone) },
 ];
 
 /** Alerts that a line names: the first ones identify the rest. */
@@ -126,7 +138,7 @@ function becauseText({ a, b, because, deltaMs }: Page): string {
   return sentences.join('; ');
 }
 
-function verdict({ lost, outcomes, pages, receivers }: WhatIfDocument, overdue: number): string {
+function verdict({ lost, outcomes, pages, receivers }: WhatIfDocument, { overdue }: Shown): string {
   const sum = (side: 'a' | 'b'): number => receivers.reduce((total, each) => total + each[side], 0);
   const parts = [
     `notifications: ${sum('a')} in A, ${sum('b')} in B`,
