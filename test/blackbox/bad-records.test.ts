@@ -337,9 +337,9 @@ const RANGES: Readonly<Record<string, Omit<Input, 'make'> & { readonly flags: st
   'is before its beginning': {
     flags: '--to 2020-01-01T00:00:00Z',
     exit: 3,
-    // These need a configuration to change.
-    but: { 'what-if': 2, tune: 2 },
-    says: /the log begins at|holds no entry|^error: /m,
+    // It needs a configuration to change.
+    but: { tune: 2 },
+    says: /the log begins at|holds no entry|ends before what is known|^error: /m,
   },
 };
 

@@ -384,3 +384,18 @@ test('the table has the times of --tz', async () => {
   expect(lines[4]).toMatch(/^2026-01-05T01:01:15.000\+01:00 .* at 2026-01-05T01:01:20.000\+01:00$/);
   expect(talk).toMatch(/first difference at \d+, \S+\+01:00/);
 });
+
+test.for([
+  ['--to', '2026-01-04T00:00:00Z', 'ends before'],
+  ['--to', '2026-01-04T23:59:00Z', 'ends before'],
+  ['--from', '2026-01-05T00:30:00Z', 'begins after'],
+] as const)('a range outside of the log has no answer: %s %s', async ([flag, time, where]) => {
+  const flags = ['--set', 'checks.HighCpu.for=15s', flag, time];
+
+  const { code, lines, talk } = await ask(replayCommand, folder, ...flags);
+
+  expect(code).toBe(3);
+  expect(lines[0]).toContain('0 in B; whether anything would differ is not known');
+  expect(talk).toContain(`the range ${where} what is known`);
+  expect(talk).not.toContain('entry 0');
+});

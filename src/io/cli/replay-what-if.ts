@@ -99,8 +99,10 @@ async function compared(
     await talk.lines([`error: the proof failed, so there is no answer: ${run.fault}`, FAULT_HINT]);
     return EXIT.fault;
   }
+  const isKnown = knowledgeOf(run, args) === EXIT.ok;
   const unused = asked.edits.filter(({ hasApplied }) => !hasApplied());
-  if (unused.length > 0) {
+  // A range before the log has no configuration at all.
+  if (unused.length > 0 && end >= run.replay.beganAt) {
     const texts = unused.map(({ wanted }) => (wanted.kind === 'edit' ? wanted.text : ''));
     await talk.lines([
       `error: no configuration of the range has what is to be changed: ${texts.join(', ')}`,
@@ -110,7 +112,7 @@ async function compared(
   const { endedAt } = run.replay;
   const last = Math.min(end, endedAt);
   const isLate = asked.wanted.some((each) => each.kind === 'config' && (each.from ?? 0) > last);
-  if (isLate && knowledgeOf(run, args) === EXIT.ok) {
+  if (isLate && isKnown) {
     const message = `--what-if begins after the end of the ${end < endedAt ? 'range' : 'log'}`;
     return refused(talk, { message, hint: `name a point up to ${timeText(last)}` });
   }
@@ -127,7 +129,7 @@ async function compared(
     outages: asked.outages,
     modelled: receivers.modelled,
     assumed: receivers.assumed,
-    unknown: [...unknownOf(run, receivers, start), ...undecidedOf(differences)],
+    unknown: [...unknownOf(run, receivers, args), ...undecidedOf(differences)],
   });
   for (const { receiver } of asked.outages) {
     const isNotified = [...run.messages.a, ...run.messages.b].some((each) => isTo(each, receiver));
@@ -140,14 +142,16 @@ async function compared(
     const problem = receiverProblem(receiver, [run.replay.state, run.stateOfB]);
     if (problem !== null) return refused(talk, { message: problem, hint: '' });
   }
-  if (alertFilter?.size === 0 && knowledgeOf(run, args) === EXIT.ok) {
+  if (alertFilter?.size === 0 && isKnown) {
     const message = 'no alert that --alert names fired in A or in B';
     return refused(talk, { message, hint: 'tocsin replay --what firing lists those of A' });
   }
   const overdue = differences.overdue.length;
   const { zone } = args.clock;
   await talk.lines(proofLines(document).map((line) => inZone(line, zone)));
-  await new Output(terminals.stdout).lines(reportLines(document, { format, zone, overdue }));
+  await new Output(terminals.stdout).lines(
+    reportLines(document, { format, zone, overdue, isKnown }),
+  );
   await talk.lines(run.replay.damages.map((damage) => `damaged: ${damage}`));
   await talk.lines(document.unknown.map((each) => `note: ${inZone(each, zone)}`));
   const isStrict = flags.failIfLost !== true;

@@ -13,6 +13,7 @@ import {
   type Column,
   type Format,
 } from './render-table.ts';
+import type { Span } from './what-if-run.ts';
 
 type Page = WhatIfDocument['pages'][number];
 type ReceiverLine = WhatIfDocument['receivers'][number];
@@ -49,6 +50,8 @@ interface Shown {
   readonly zone: string | null;
   /** The number of notifications for which one side still waits at the end. */
   readonly overdue: number;
+  /** Whether all of the range is known. */
+  readonly isKnown: boolean;
 }
 
 export function reportLines(document: WhatIfDocument, shown: Shown): readonly string[] {
@@ -138,11 +141,15 @@ function becauseText({ a, b, because, deltaMs }: Page): string {
   return sentences.join('; ');
 }
 
-function verdict({ lost, outcomes, pages, receivers }: WhatIfDocument, { overdue }: Shown): string {
+function verdict(
+  { lost, outcomes, pages, receivers }: WhatIfDocument,
+  { isKnown, overdue }: Shown,
+): string {
   const sum = (side: 'a' | 'b'): number => receivers.reduce((total, each) => total + each[side], 0);
+  const none = isKnown ? 'nothing would differ' : 'whether anything would differ is not known';
   const parts = [
     `notifications: ${sum('a')} in A, ${sum('b')} in B`,
-    ...(pages.length + overdue === 0 ? ['nothing would differ'] : []),
+    ...(pages.length + overdue === 0 ? [none] : []),
     ...(pages.length === 0 ? [] : [`${pages.length} would differ`]),
     ...(overdue === 0 ? [] : [`${overdue} would come later on one side, or never`]),
     ...(lost.length === 0
@@ -169,12 +176,24 @@ export function undecidedOf({ undecided }: Differences): readonly string[] {
 export function unknownOf(
   { carried, replay, rootOfB, stateOfB }: WhatIf,
   receivers: RecordedReceivers,
-  from: number,
+  { end, start: from }: Span,
 ): readonly string[] {
-  const sentences = replay.unknownOfAll.map((each) => {
+  // The time before the first entry of a cluster has no entries to name.
+  const parts = replay.unknownOfAll.filter(({ to }) => to !== 0);
+  const sentences = parts.map((each) => {
     const until = each.to === null ? 'on' : `to ${each.to}`;
     return `the state is not known from entry ${each.from} ${until} (${each.cause}): nothing is compared there`;
   });
+  if (end < replay.beganAt) {
+    sentences.push(
+      `the range ends before what is known, which begins at ${timeText(replay.beganAt)}`,
+    );
+  }
+  if (from > replay.endedAt) {
+    sentences.push(
+      `the range begins after what is known, which ends at ${timeText(replay.endedAt)}`,
+    );
+  }
   if (from !== -Infinity && replay.beganAt > from) {
     sentences.push(`B begins at ${timeText(replay.beganAt)}, where the state is known first`);
   }
