@@ -91,6 +91,8 @@ describe('tocsin verify', () => {
     const { exit, stdout } = await run(a);
     expect(exit).toBe(5);
     expect(stdout).toMatch(/missing: .* lacks entries \d+ to \d+/);
+    expect(stdout).toContain('1 directory, 1 damaged: the record is not proven');
+    expect(stdout).not.toContain('one record');
   });
 });
 

@@ -175,13 +175,19 @@ function storeLines(store: StoreReport): readonly string[] {
   ];
 }
 
-function verdict({ clusterIds, common, stores }: Verification): string {
+function verdict(verification: Verification): string {
+  const { clusterIds, common, stores } = verification;
   const what = stores.length === 1 ? '1 directory' : `${stores.length} directories`;
   const parting = stores.flatMap(({ isUncommitted, partsAt }) =>
     partsAt === null || isUncommitted ? [] : [partsAt],
   );
   if (parting.length > 0)
     return `${what}, not one record: entry ${Math.min(...parting)} is the first that differs`;
+  const [differing] = differingRoots(verification);
+  if (differing !== undefined)
+    return `${what}, not one record: the states at ${differing.index} differ`;
+  const damaged = stores.filter(isDamaged).length;
+  if (damaged > 0) return `${what}, ${damaged} damaged: the record is not proven`;
   if (common === null) return `${what} without an entry in common: nothing can be compared`;
   const clusters = clusterIds.length > 1 ? `, of clusters ${clusterIds.join(' and ')}` : '';
   return `${what}, one record${clusters}: entries ${common.from} to ${common.to}, chain ${common.chain}`;
