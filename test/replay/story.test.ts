@@ -248,3 +248,31 @@ test('an alert that fires throughout a range without events has a story', async 
   expect(lines[0]).toContain('fired before the range, still fires');
   expect(exit).toBe(0);
 });
+
+test.for([
+  { hasSnapshot: true, value: 5, heading: '15.000Z, resolved' },
+  { hasSnapshot: true, value: 99, heading: '15.000Z, still fires' },
+  { hasSnapshot: false, value: 5, heading: '15.000Z, whether it still fires is not known' },
+])('an alert after missing entries: $heading', async ({ hasSnapshot, heading, value }) => {
+  const desk = new Desk({ config: WEB }).at('0:05').reading('servers.a.cpu', 99).at('0:30');
+  const fill = (): void => {
+    for (let i = 0; i < 30; i++) desk.reading(`other.${i}`, i);
+  };
+  fill();
+  desk.reading('servers.a.cpu', value);
+  const changedAt = desk.log.length;
+  fill();
+  const folder = await temporaryFolder();
+  const snapshotsAt = hasSnapshot ? [desk.log.length] : [];
+  await record(folder, { batches: desk.log, snapshotsAt, segmentBytesMax: 1_000 });
+  const segments = (await readdir(path.join(folder, 'log'))).filter((name) =>
+    name.endsWith('.log'),
+  );
+  const missing = segments.sort().findLast((name) => Number(name.split(/[-.]/)[1]) <= changedAt);
+  await rm(path.join(folder, 'log', missing ?? ''));
+
+  const { exit, lines } = await explainedIn(folder, 'HighCpu');
+
+  expect(lines[0]).toContain(heading);
+  expect(exit).toBe(5);
+});

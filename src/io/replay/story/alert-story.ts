@@ -18,7 +18,7 @@ import { lostText } from '../timeline-event-text.ts';
 import { timeText } from '../time-text.ts';
 import { causeName, ID_CHARACTERS, integrationName, receiverOf } from './names.ts';
 import { StageClock } from './stage-clock.ts';
-import { StoryLines, type Line, type Said } from './story-lines.ts';
+import { END_NOT_KNOWN, StoryLines, type Line, type Said } from './story-lines.ts';
 import { whyNot, type Way } from './why-not.ts';
 
 type EventOf<What extends TimelineEvent['what']> = Extract<TimelineEvent, { readonly what: What }>;
@@ -240,6 +240,24 @@ export class AlertStory {
     this.#lines.add(event, { what: 'not known', text });
     this.#ways.clear();
     this.#clock = null;
+  }
+
+  /** A snapshot gives the state after a gap, in which the alert may have begun or ended. */
+  resumed(event: EventOf<'snapshot'>, state: State): void {
+    const row = get(state.alerts, this.fingerprint);
+    const isFiring = row?.resolved === false;
+    if (isFiring === (this.#state === 'firing')) return;
+    this.#state = isFiring ? 'firing' : 'resolved';
+    this.#resolvedAt = isFiring ? null : (row?.endsAt ?? null);
+    this.#receiversAtEnd = isFiring ? null : this.#receivers;
+    const text = `${isFiring ? 'fired' : 'resolved'} in the part that is not known`;
+    this.#lines.add(event, { what: this.#state, text });
+  }
+
+  /** The range ends in a gap. */
+  endsUnknown(place: Pick<TimelineEvent, 'at' | 'index'>): void {
+    if (this.#state === 'firing')
+      this.#lines.add(place, { what: 'not known', text: END_NOT_KNOWN });
   }
 
   /** A decision was recorded where the state is not known. */

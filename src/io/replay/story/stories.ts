@@ -63,6 +63,8 @@ export class StoryTeller {
   readonly #others = new Set<string>();
   /** The last part that is not known. */
   #gap: { readonly event: TimelineEvent; readonly text: string } | null = null;
+  /** The gap that no snapshot has ended yet. */
+  #openGap: TimelineEvent | null = null;
 
   constructor(filter: AlertFilter) {
     this.#filter = filter;
@@ -117,6 +119,7 @@ export class StoryTeller {
         if (event.what === 'gap' && event.cause === 'nobody listened') return;
         const text = detailText(event);
         this.unknown.push(text);
+        if (event.what === 'gap') this.#openGap = event;
         this.#gap = { event, text };
         for (const story of this.#stories.values()) story.unknown(event, text);
         return;
@@ -125,10 +128,13 @@ export class StoryTeller {
       case 'expired':
         for (const story of this.#stories.values()) story.silenced(event);
         return;
+      case 'snapshot':
+        this.#openGap = null;
+        if (state !== null) for (const story of this.#stories.values()) story.resumed(event, state);
+        return;
       case 'admin':
       case 'interval':
       case 'ignored':
-      case 'snapshot':
     }
   }
 
@@ -141,6 +147,8 @@ export class StoryTeller {
   }
 
   told(whyNot: string | null, { state }: Replay): Pick<Stories, 'stories' | 'more'> {
+    const gap = this.#openGap;
+    if (gap !== null) for (const story of this.#stories.values()) story.endsUnknown(gap);
     const stories = [...this.#stories.values()].map((story) => story.told(whyNot, state));
     return { stories, more: this.#others.size };
   }

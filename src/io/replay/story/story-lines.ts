@@ -140,3 +140,6 @@ function longestIn({ text }: Foldable): number {
   const longest = parseDuration(/, for (\S+) at most/.exec(text)?.[1] ?? '');
   return longest.ok ? longest.value : 0;
 }
+
+/** A line of an alert that fired before a gap, where the range ends in that gap. */
+export const END_NOT_KNOWN = 'whether it still fires is not known';

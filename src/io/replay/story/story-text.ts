@@ -4,7 +4,7 @@ import type { Latency, Stories, Story, StoryLine } from '../../api/stories.ts';
 import { labelsFrom } from '../../../commands/labels.ts';
 import { timeTextIn } from '../time-text.ts';
 import { alertName } from './names.ts';
-import { folded } from './story-lines.ts';
+import { END_NOT_KNOWN, folded } from './story-lines.ts';
 
 /** Lines of one story that fit on a screen, with its heading. */
 const LINES_SHOWN = 20;
@@ -52,7 +52,7 @@ export function overviewRows({ stories }: Stories): readonly Readonly<Record<str
     return {
       fingerprint: story.fingerprint,
       alert: nameOf(story),
-      state: story.state,
+      state: isEndUnknown(story) ? 'not known' : story.state,
       firings: String(story.firings),
       last: story.lastFiredAt ?? '',
       notified: [...new Set(notified.map(({ receiver }) => receiver))].join(', '),
@@ -84,10 +84,14 @@ function headingOf(story: Story, { zone }: TextOptions): string {
   const ended =
     resolvedAt === null
       ? state === 'firing'
-        ? ', still fires'
+        ? `, ${isEndUnknown(story) ? END_NOT_KNOWN : 'still fires'}`
         : ''
       : `, resolved ${time(resolvedAt)}`;
   return `${nameOf(story)}  ${fired}${ended}  [${story.fingerprint}]`;
+}
+
+function isEndUnknown({ lines }: Story): boolean {
+  return lines.some(({ text }) => text === END_NOT_KNOWN);
 }
 
 function nameOf({ labels }: Story): string {
