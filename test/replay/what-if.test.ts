@@ -399,3 +399,12 @@ test.for([
   expect(talk).toContain(`the range ${where} what is known`);
   expect(talk).not.toContain('entry 0');
 });
+
+test('a notification that is never sent has a reason', async () => {
+  const desk = deskWith().reading('servers.a.cpu', 95).at('3:00');
+  const down = 'down:web-pager@2026-01-05T00:00:00Z..2026-01-05T01:00:00Z';
+
+  const { lines } = await ask(replayCommand, await recorded(desk), '--outcomes', down);
+
+  expect(lines[4]).toMatch(/never sent B .*B: not delivered by the end, after \d+ tries$/);
+});

@@ -192,8 +192,11 @@ function differenceOf([a, b]: Pair, toleranceMs: number): MessageDifference | nu
   if (a === null) return { what: 'only B', at, a, b, deltaMs: null, because: becauseOf(a, b) };
   if (b === null) return { what: 'only A', at, a, b, deltaMs: null, because: becauseOf(a, b) };
   const because = becauseOf(a, b);
-  if (!isInA) return { what: 'never sent A', at, a, b, deltaMs: null, because };
-  if (!isInB) return { what: 'never sent B', at, a, b, deltaMs: null, because };
+  if (!isInA || !isInB) {
+    const end: Because = { stage: 'receiver', a: failureOf(a), b: failureOf(b) };
+    const what = isInA ? 'never sent B' : 'never sent A';
+    return { what, at, a, b, deltaMs: null, because: [...because, end] };
+  }
   const deltaMs = b.endedAt - a.endedAt;
   if (Math.abs(deltaMs) > toleranceMs) {
     return { what: deltaMs < 0 ? 'earlier B' : 'later B', at, a, b, deltaMs, because };
@@ -201,6 +204,18 @@ function differenceOf([a, b]: Pair, toleranceMs: number): MessageDifference | nu
   return contentOf(a) === contentOf(b)
     ? null
     : { what: 'other alerts', at, a, b, deltaMs, because };
+}
+
+const FAILURES = {
+  rejected: 'refused by the receiver',
+  'given up': 'given up',
+  waiting: 'not delivered by the end',
+} as const;
+
+/** Why a message was not delivered; null where it was. */
+function failureOf({ end, tries }: Message): string | null {
+  if (end === 'delivered') return null;
+  return `${FAILURES[end]}, after ${tries} ${tries === 1 ? 'try' : 'tries'}`;
 }
 
 function becauseOf(a: Message | null, b: Message | null): readonly Because[] {
