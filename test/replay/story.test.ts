@@ -276,3 +276,12 @@ test.for([
   expect(lines[0]).toContain(heading);
   expect(exit).toBe(5);
 });
+
+test('the only integration of a receiver can be named', async () => {
+  const desk = new Desk({ config: WEB }).reading('servers.a.cpu', 99).at('2:00');
+  const asked = (...flags: readonly string[]) => explained(desk, 'HighCpu', ...flags);
+  expect((await asked('--why-not', 'web/webhook[0]')).text).toContain('[0]: it was notified');
+  expect((await asked('--why-not', 'chat/webhook[0]')).text).toContain('no route leads there');
+  expect((await asked('--receiver', 'web/webhook[0]')).text).toContain('web notified');
+  expect((await asked('--why-not', 'web/webhook[1]')).talk).toContain('there is no integration');
+});

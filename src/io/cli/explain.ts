@@ -11,11 +11,12 @@ import type { Stories, Story } from '../api/stories.ts';
 import { parseAlertQuery, type AlertQuery } from '../replay/alert-filter.ts';
 import type { Range } from '../replay/point.ts';
 import type { Recording } from '../replay/recording.ts';
-import type { Replay } from '../replay/run.ts';
+import { integrationName } from '../replay/story/names.ts';
 import { explain } from '../replay/story/stories.ts';
 import { overviewRows, storyMarkdown, storyText } from '../replay/story/story-text.ts';
 import type { CommandIo, Terminals } from './command-io.ts';
 import { POINT_HELP, rangeOf, rangeOptions, sentenceOf, type RangeFlags } from './range-options.ts';
+import { receiverProblem } from './receiver-names.ts';
 import { inRange } from './recorded-range.ts';
 import { Output } from './render-output.ts';
 import { wrapped } from './render-cells.ts';
@@ -100,14 +101,16 @@ async function explainRecording(
   progress.clear();
   const talk = new Output(io.stderr);
   const asked = args.whyNot ?? args.receiver;
-  if (asked !== undefined && stories.stories.length > 0 && !isReceiver(asked, stories, run)) {
-    const names = run.state?.config?.command.config.receivers.map(({ name }) => name) ?? [];
-    await talk.lines([
-      `error: there is no receiver ${asked} (hint: there are ${names.join(', ')})`,
-    ]);
+  const isDoubtful =
+    asked !== undefined && stories.stories.length > 0 && !isNamedIn(stories, asked);
+  const problem = isDoubtful ? receiverProblem(asked, [run.state]) : null;
+  if (problem !== null) {
+    await talk.lines([`error: ${problem}`]);
     return EXIT.usage;
   }
-  await new Output(io.stdout).lines(linesOf(stories, args));
+  const only =
+    args.receiver === undefined ? {} : { receiver: integrationName(args.receiver, run.state) };
+  await new Output(io.stdout).lines(linesOf(stories, { ...args, ...only }));
   await talk.lines(closingLines(run, performance.now() - began));
   if (stories.more > 0) {
     await talk.lines([`error: ${stories.more} more alerts match (hint: add matchers or a range)`]);
@@ -119,15 +122,10 @@ async function explainRecording(
   return EXIT.refused;
 }
 
-/** Whether a receiver has this name now, or had it when something was sent to it. */
-function isReceiver(name: string, { stories }: Stories, { state }: Replay): boolean {
-  const receivers = state?.config?.command.config.receivers;
+/** Whether a receiver had this name when something was sent to it. */
+function isNamedIn({ stories }: Stories, name: string): boolean {
   const isNamed = (other: string): boolean => other === name || other.startsWith(`${name}/`);
-  return (
-    receivers === undefined ||
-    receivers.some((receiver) => isNamed(receiver.name)) ||
-    stories.some(({ lines }) => lines.some(({ receiver }) => isNamed(receiver)))
-  );
+  return stories.some(({ lines }) => lines.some(({ receiver }) => isNamed(receiver)));
 }
 
 /** More stories than this are a list. */

@@ -304,7 +304,10 @@ export class AlertStory {
         at: timeText(line.at === 0 ? knownAt : line.at),
         until: timeText(line.until === 0 ? knownAt : line.until),
       })),
-      whyNot: why === null ? null : { receiver: why, ...whyNot(why, lines, about) },
+      whyNot:
+        why === null
+          ? null
+          : { receiver: why, ...whyNot(integrationName(why, state), lines, about) },
     };
   }
 

@@ -3,6 +3,7 @@
  * integration.
  */
 
+import { integrationKey } from '../../../commands/config.ts';
 import { labelPairs, labelsText, labelValue, type Labels } from '../../../commands/labels.ts';
 import { routingOf } from '../../../projections/routing.ts';
 import type { State } from '../../../projections/state.ts';
@@ -48,11 +49,12 @@ export function receiverOf(integration: string): string {
   return end < 0 ? integration : integration.slice(0, end);
 }
 
-/** An integration by the name of its receiver, where that has only one. */
+/** An integration by the name of its receiver, where it is the only one; other names stay. */
 export function integrationName(integration: string, state: State | null): string {
   const receiver = receiverOf(integration);
   const config = state?.config?.command.config;
   if (config === undefined) return integration;
   const integrations = routingOf(config).receivers.get(receiver)?.integrations ?? [];
-  return integrations.length === 1 ? receiver : integration;
+  const keys = integrations.map((each) => integrationKey(receiver, each));
+  return keys.length === 1 && keys[0] === integration ? receiver : integration;
 }
