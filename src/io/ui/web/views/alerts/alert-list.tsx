@@ -63,12 +63,17 @@ export function AlertList(props: AlertListProps) {
     props;
   const [toggled, setToggled] = useState<ReadonlySet<string>>(new Set());
   const [openHeight, setOpenHeight] = useState(0);
-  const [cursor, setCursor] = useState(-1);
+  // A key, because places change whenever an alert begins or ends.
+  const [cursorKey, setCursorKey] = useState<string | null>(null);
   const rowHeight = usePhone() ? PHONE_ROW_HEIGHT : ROW_HEIGHT;
   const body = useRef<HTMLTableSectionElement>(null);
 
   const items = useMemo(() => itemsOf(rows, by, toggled), [rows, by, toggled]);
   const openIndex = useMemo(() => (open === null ? -1 : items.indexOf(open)), [items, open]);
+  const cursor = useMemo(
+    () => (cursorKey === null ? -1 : items.placeOf(cursorKey)),
+    [items, cursorKey],
+  );
   const sight = useSight(body, {
     count: items.count,
     rowHeight,
@@ -101,7 +106,7 @@ export function AlertList(props: AlertListProps) {
     item === undefined ? [] : item.kind === 'alert' ? [item.row] : item.rows;
   const move = (step: number): void => {
     const next = Math.max(0, Math.min(items.count - 1, cursor + step));
-    setCursor(next);
+    setCursorKey(items.at(next)?.key ?? null);
     reveal(body.current, next * rowHeight + (openIndex >= 0 && next > openIndex ? openHeight : 0));
   };
   useKeys('Alerts', [
@@ -127,7 +132,7 @@ export function AlertList(props: AlertListProps) {
   useEffect(() => {
     const button = body.current?.querySelector<HTMLElement>('tr.current button.open');
     button?.focus({ preventScroll: true });
-  }, [cursor]);
+  }, [cursorKey]);
   // A link may name an alert far down the list, where no row is rendered.
   useEffect(() => {
     const isUnseen = openIndex >= 0 && (openIndex < sight.from || openIndex >= sight.to);
@@ -218,20 +223,26 @@ interface Items {
   readonly at: (index: number) => Item | undefined;
   /** The place of an alert, or -1. */
   readonly indexOf: (fingerprint: string) => number;
+  /** The place of the item with this key, or -1. */
+  readonly placeOf: (key: string) => number;
 }
 
 function itemsOf(rows: readonly Row[], by: string, toggled: ReadonlySet<string>): Items {
   if (by === '') {
+    const indexOf = (fingerprint: string): number =>
+      rows.findIndex(({ alert }) => alert.fingerprint === fingerprint);
     return {
       count: rows.length,
       at: (index) => rows[index] && alertItem(rows[index]),
-      indexOf: (fingerprint) => rows.findIndex(({ alert }) => alert.fingerprint === fingerprint),
+      indexOf,
+      placeOf: indexOf,
     };
   }
   const items = groupItems(rows, by, toggled);
   return {
     count: items.length,
     at: (index) => items[index],
+    placeOf: (key) => items.findIndex((item) => item.key === key),
     indexOf: (fingerprint) =>
       items.findIndex(
         (item) => item.kind === 'alert' && item.row.alert.fingerprint === fingerprint,
@@ -251,7 +262,9 @@ function alertItem(row: Row): Item {
 function groupItems(rows: readonly Row[], by: string, toggled: ReadonlySet<string>): Item[] {
   return grouped(rows, by).flatMap(({ value, rows: members }): Item[] => {
     const [only] = members;
-    if (members.length === 1 && only !== undefined) return [alertItem(only)];
+    if (members.length === 1 && only !== undefined) {
+      return [{ ...alertItem(only), key: `${value}\0${only.alert.fingerprint}` }];
+    }
     const isOpen = rows.length <= OPEN_ROWS_MAX !== toggled.has(value);
     const head: Item = { kind: 'group', key: value, value, rows: members, isOpen };
     if (!isOpen) return [head];

@@ -1,0 +1,46 @@
+/** The web interface with lists that are longer than the screen and change while somebody works. */
+
+import path from 'node:path';
+import type { Browser, Page } from 'playwright-core';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { CHROMIUM, openBrowser, openPage } from './browser.ts';
+import { startNight, type Night } from './night.ts';
+
+describe.skipIf(CHROMIUM === '')('a busy night in a browser', () => {
+  let night: Night;
+  let browser: Browser;
+  let page: Page;
+  const fire = async (alertname: string, length: number): Promise<void> => {
+    const data = Array.from({ length }, (_, n) => ({ labels: { alertname, instance: `h${n}` } }));
+    await page.request.post(`${night.url}/api/v2/alerts`, { data, failOnStatusCode: true });
+  };
+  const open = async (address: string): Promise<void> => {
+    await page.goto('about:blank');
+    await page.goto(`${night.url}/${address}`);
+    await page
+      .getByRole('heading', { level: 1, name: /active alert|silence|Notifications/ })
+      .waitFor();
+    // Keys work once the effects of the view have run, after the next frame.
+    await page.evaluate('new Promise((done) => requestAnimationFrame(() => setTimeout(done)))');
+  };
+  beforeAll(async () => {
+    browser = await openBrowser();
+    night = await startNight(path.resolve(import.meta.dirname, '../..'));
+    ({ page } = await openPage(browser, 'about:blank'));
+    await fire('Load', 200);
+  });
+  afterAll(async () => {
+    await browser.close();
+    await night.close();
+  });
+
+  it('silences the alert of the cursor after another one arrives above it', async () => {
+    await fire('CursorB', 1);
+    await open('#/alerts?sort=name&q=Cursor');
+    await page.keyboard.press('j');
+    await fire('CursorA', 1);
+    await page.getByRole('button', { name: 'CursorA', exact: true }).waitFor();
+    await page.keyboard.press('s');
+    expect(await page.getByLabel('Value 1').inputValue()).toBe('CursorB');
+  });
+});
