@@ -43,4 +43,9 @@ describe.skipIf(CHROMIUM === '')('a busy night in a browser', () => {
     await page.keyboard.press('s');
     expect(await page.getByLabel('Value 1').inputValue()).toBe('CursorB');
   });
+
+  it('filters by an expression with a backslash', async () => {
+    await open(`#/alerts?filter=${encodeURIComponent(String.raw`alertname=Load,instance=~"h\d"`)}`);
+    expect(await page.getByRole('heading', { level: 1 }).innerText()).toBe('10 active alerts');
+  });
 });

@@ -59,9 +59,12 @@ export function parseFilters(text: string): ParsedFilters {
   return { ok: true, filters };
 }
 
+/** As in Alertmanager, a backslash that escapes nothing stays: `"\d+"` matches digits. */
 function unquoted(text: string): string {
   if (!text.startsWith('"')) return text;
-  return text.slice(1, -1).replace(/\\(.)/g, (_, each: string) => (each === 'n' ? '\n' : each));
+  return text
+    .slice(1, -1)
+    .replace(/\\(["\\n])/g, (_, each: string) => (each === 'n' ? '\n' : each));
 }
 
 /** A filter as it is written in a silence: `severity="critical"`. */
