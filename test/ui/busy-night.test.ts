@@ -48,4 +48,12 @@ describe.skipIf(CHROMIUM === '')('a busy night in a browser', () => {
     await open(`#/alerts?filter=${encodeURIComponent(String.raw`alertname=Load,instance=~"h\d"`)}`);
     expect(await page.getByRole('heading', { level: 1 }).innerText()).toBe('10 active alerts');
   });
+
+  it('says why the filter of a link is refused', async () => {
+    await page.goto('about:blank');
+    await page.goto(`${night.url}/#/alerts?filter={a=~"("}`);
+    await page.getByText(/bad matcher|error parsing regexp|missing/i).waitFor();
+    await page.getByRole('button', { name: 'Show all' }).click();
+    await page.getByRole('button', { name: 'DatabaseDown' }).waitFor();
+  });
 });

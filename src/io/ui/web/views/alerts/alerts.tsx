@@ -94,6 +94,14 @@ export function Alerts({ path, query }: Route) {
     change({ filter: filtersText(next) });
   };
 
+  if (rows === null && refusal !== null) {
+    return (
+      <>
+        <Problem message={refusal} />
+        <Button onClick={() => change({ filter: '' })}>Show all</Button>
+      </>
+    );
+  }
   if (rows === null) return problem === null ? <Loading /> : <Problem message={problem} />;
   const chosen =
     selected.size === 0 ? NO_ROWS : shown.filter(({ alert }) => selected.has(alert.fingerprint));
