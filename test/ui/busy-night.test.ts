@@ -56,4 +56,12 @@ describe.skipIf(CHROMIUM === '')('a busy night in a browser', () => {
     await page.getByRole('button', { name: 'Show all' }).click();
     await page.getByRole('button', { name: 'DatabaseDown' }).waitFor();
   });
+
+  it('counts the duration of a silence that has begun from now', async () => {
+    await open('#/silences/new');
+    await page.getByRole('button', { name: 'now', exact: true }).click();
+    await page.getByLabel('From').fill('2020-01-01T00:00');
+    await page.getByRole('button', { name: '1h', exact: true }).click();
+    expect(await page.getByLabel('Until').inputValue()).not.toMatch(/^2020/);
+  });
 });

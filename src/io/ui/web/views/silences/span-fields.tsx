@@ -10,8 +10,9 @@ export type Span = { readonly startsAt: number | null } & (
   | { readonly endsAt: number }
 );
 
+/** The duration of a silence that has begun counts from now. */
 export function endOf(span: Span, nowMs: number): number {
-  return 'ms' in span ? (span.startsAt ?? nowMs) + span.ms : span.endsAt;
+  return 'ms' in span ? Math.max(span.startsAt ?? nowMs, nowMs) + span.ms : span.endsAt;
 }
 
 const HOUR_MS = 3_600_000;
