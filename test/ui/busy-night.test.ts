@@ -64,4 +64,11 @@ describe.skipIf(CHROMIUM === '')('a busy night in a browser', () => {
     await page.getByRole('button', { name: '1h', exact: true }).click();
     expect(await page.getByLabel('Until').inputValue()).not.toMatch(/^2020/);
   });
+
+  it('lets the end of a silence be typed', async () => {
+    await open('#/silences/new');
+    await page.getByLabel('Until').pressSequentially('01012099');
+    expect(await page.getByLabel('Until').inputValue()).toMatch(/^2099-01-01/);
+    await page.getByText('Ends 2099-01-01').waitFor();
+  });
 });

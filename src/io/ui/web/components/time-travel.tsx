@@ -3,11 +3,12 @@
 import { signal } from '@preact/signals';
 import { useState } from 'preact/hooks';
 import { asked, earliest, pastUrl, shownAt, travel } from '../core/past.ts';
-import { inputText, inputTime } from '../core/time-input.ts';
+import { inputText } from '../core/time-input.ts';
 import { dateTimeText, spanText, zoneName } from '../core/time.ts';
 import { Button } from './button.tsx';
 import { Dialog } from './dialog.tsx';
 import { Icon } from './icon.tsx';
+import { TimeField } from './time-field.tsx';
 
 const MINUTE_MS = 60_000;
 const STEPS = [-60, -10, -1, 1, 10, 60];
@@ -92,15 +93,7 @@ function Travel({ onClose }: { readonly onClose: () => void }) {
         </div>
         <label class="field">
           <span>Date and time ({zoneName()})</span>
-          <input
-            class="input"
-            type="datetime-local"
-            step={1}
-            required
-            max={inputText(now)}
-            value={inputText(at)}
-            onChange={({ currentTarget }) => setAt(inputTime(currentTarget.value) ?? at)}
-          />
+          <TimeField step={1} max={inputText(now)} at={at} onChange={setAt} />
         </label>
         <div class="actions">
           {asked !== null && <Button onClick={() => travel(null)}>Back to now</Button>}

@@ -1,7 +1,7 @@
 /** The duration of a silence: buttons for the usual durations, a field for others. */
 
 import { useId, useState } from 'preact/hooks';
-import { inputText, inputTime } from '../../core/time-input.ts';
+import { TimeField } from '../../components/time-field.tsx';
 import { dateTimeText, now, spanText, zoneName } from '../../core/time.ts';
 
 /** A start of null is the time at which the silence is stored. */
@@ -55,15 +55,7 @@ export function SpanFields({ span, onChange }: SpanFieldsProps) {
         {isLater ? (
           <label class="field">
             <span>From</span>
-            <input
-              class="input"
-              type="datetime-local"
-              value={inputText(startsAt)}
-              onChange={({ currentTarget }) => {
-                const at = inputTime(currentTarget.value);
-                if (at !== null) onChange({ ...span, startsAt: at });
-              }}
-            />
+            <TimeField at={startsAt} onChange={(at) => onChange({ ...span, startsAt: at })} />
           </label>
         ) : (
           <div class="field">
@@ -80,16 +72,11 @@ export function SpanFields({ span, onChange }: SpanFieldsProps) {
         )}
         <label class="field">
           <span>Until</span>
-          <input
-            class="input"
-            type="datetime-local"
+          <TimeField
             aria-describedby={hint}
             aria-invalid={endsAt <= startsAt}
-            value={inputText(endsAt)}
-            onChange={({ currentTarget }) => {
-              const at = inputTime(currentTarget.value);
-              if (at !== null) onChange({ startsAt: span.startsAt, endsAt: at });
-            }}
+            at={endsAt}
+            onChange={(at) => onChange({ startsAt: span.startsAt, endsAt: at })}
           />
         </label>
       </div>
