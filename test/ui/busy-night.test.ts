@@ -71,4 +71,11 @@ describe.skipIf(CHROMIUM === '')('a busy night in a browser', () => {
     expect(await page.getByLabel('Until').inputValue()).toMatch(/^2099-01-01/);
     await page.getByText('Ends 2099-01-01').waitFor();
   });
+
+  it('keeps the view on the way back from the past', async () => {
+    await open(`?at=${new Date().toISOString()}#/alerts`);
+    await page.getByRole('link', { name: 'Silences' }).click();
+    await page.getByRole('heading', { name: 'Silences' }).waitFor();
+    expect(await page.getByText('Back to now').getAttribute('href')).toBe('/#/silences');
+  });
 });

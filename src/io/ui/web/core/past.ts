@@ -7,6 +7,7 @@
  */
 
 import { signal } from '@preact/signals';
+import { hash } from './router.ts';
 
 /** The requested point: a time, or an index of the log; null for the present. */
 export const asked = new URLSearchParams(location.search).get('at') || null;
@@ -29,7 +30,7 @@ export const earliest = signal<number | null>(null);
 /** The address of this page at another time; null for the present. */
 export function pastUrl(at: number | null): string {
   const query = at === null ? '' : `?at=${new Date(at).toISOString()}`;
-  return `${location.pathname}${query}${location.hash}`;
+  return `${location.pathname}${query}${hash.value}`;
 }
 
 export function travel(at: number | null): void {

@@ -12,7 +12,8 @@ export interface Route {
   readonly query: URLSearchParams;
 }
 
-const hash = signal(location.hash);
+/** The address from its `#`. Change it with {@link go}. */
+export const hash = signal(location.hash);
 addEventListener('hashchange', () => {
   hash.value = location.hash;
 });
