@@ -78,4 +78,11 @@ describe.skipIf(CHROMIUM === '')('a busy night in a browser', () => {
     await page.getByRole('heading', { name: 'Silences' }).waitFor();
     expect(await page.getByText('Back to now').getAttribute('href')).toBe('/#/silences');
   });
+
+  it('opens the group of the alert of a link', async () => {
+    await open('#/alerts?q=h150');
+    await page.getByRole('button', { name: 'Load', exact: true }).click();
+    await open(new URL(page.url()).hash.replace('q=h150', 'by=alertname'));
+    await page.getByRole('region', { name: 'Why' }).waitFor();
+  });
 });

@@ -48,6 +48,9 @@ type Item =
       readonly isOpen: boolean;
     };
 
+/** Whether a group is open, for those that were opened or closed. */
+type Toggled = ReadonlyMap<string, boolean>;
+
 /** Up to this number of rows, groups are open at first. */
 const OPEN_ROWS_MAX = 60;
 
@@ -61,7 +64,7 @@ const phone = matchMedia('(max-width: 720px)');
 export function AlertList(props: AlertListProps) {
   const { rows, by, columns, labelOrder, sort, open, selected, onSelect, onSort, onOpen, onPick } =
     props;
-  const [toggled, setToggled] = useState<ReadonlySet<string>>(new Set());
+  const [toggled, setToggled] = useState<Toggled>(new Map());
   const [openHeight, setOpenHeight] = useState(0);
   // A key, because places change whenever an alert begins or ends.
   const [cursorKey, setCursorKey] = useState<string | null>(null);
@@ -81,13 +84,19 @@ export function AlertList(props: AlertListProps) {
     openHeight: openIndex < 0 ? 0 : openHeight,
   });
 
-  const toggle = (key: string): void => {
-    const next = new Set(toggled);
-    if (!next.delete(key)) next.add(key);
-    setToggled(next);
-  };
+  const toggle = (key: string, isOpen: boolean): void =>
+    setToggled(new Map(toggled).set(key, isOpen));
+  // A link may name an alert in a closed group.
+  useEffect(() => {
+    if (open === null || by === '' || openIndex >= 0) return;
+    const [group] = grouped(
+      rows.filter(({ alert }) => alert.fingerprint === open),
+      by,
+    );
+    if (group !== undefined) toggle(group.value, true);
+  }, [open, by, props.isWhole, rows.length <= OPEN_ROWS_MAX]);
   const act = (item: Item | undefined): void => {
-    if (item?.kind === 'group') toggle(item.key);
+    if (item?.kind === 'group') toggle(item.key, !item.isOpen);
     else if (item !== undefined) {
       const { fingerprint } = item.row.alert;
       onOpen(fingerprint === open ? null : fingerprint);
@@ -227,7 +236,7 @@ interface Items {
   readonly placeOf: (key: string) => number;
 }
 
-function itemsOf(rows: readonly Row[], by: string, toggled: ReadonlySet<string>): Items {
+function itemsOf(rows: readonly Row[], by: string, toggled: Toggled): Items {
   if (by === '') {
     const indexOf = (fingerprint: string): number =>
       rows.findIndex(({ alert }) => alert.fingerprint === fingerprint);
@@ -259,13 +268,13 @@ function alertItem(row: Row): Item {
 }
 
 /** A group with one alert is shown as that alert. */
-function groupItems(rows: readonly Row[], by: string, toggled: ReadonlySet<string>): Item[] {
+function groupItems(rows: readonly Row[], by: string, toggled: Toggled): Item[] {
   return grouped(rows, by).flatMap(({ value, rows: members }): Item[] => {
     const [only] = members;
     if (members.length === 1 && only !== undefined) {
       return [{ ...alertItem(only), key: `${value}\0${only.alert.fingerprint}` }];
     }
-    const isOpen = rows.length <= OPEN_ROWS_MAX !== toggled.has(value);
+    const isOpen = toggled.get(value) ?? rows.length <= OPEN_ROWS_MAX;
     const head: Item = { kind: 'group', key: value, value, rows: members, isOpen };
     if (!isOpen) return [head];
     return [
