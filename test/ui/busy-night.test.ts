@@ -85,4 +85,13 @@ describe.skipIf(CHROMIUM === '')('a busy night in a browser', () => {
     await open(new URL(page.url()).hash.replace('q=h150', 'by=alertname'));
     await page.getByRole('region', { name: 'Why' }).waitFor();
   });
+
+  it('moves the cursor among the rows to which the user has scrolled', async () => {
+    await open('#/alerts');
+    await page.evaluate('scrollTo(0, 5000)');
+    await page.keyboard.press('j');
+    expect(Number(await page.locator('tr.current').getAttribute('aria-rowindex'))).toBeGreaterThan(
+      90,
+    );
+  });
 });

@@ -47,19 +47,18 @@ export function useSight(container: RefObject<HTMLElement | null>, list: List): 
   return { from: Math.min(sight.from, count), to: Math.min(sight.to, count) };
 }
 
+/** The row at `y` pixels from the top of the list. */
+export function rowAt({ rowHeight, open, openHeight }: List, y: number): number {
+  const below = (open + 1) * rowHeight;
+  if (open < 0 || y <= below) return Math.floor(y / rowHeight);
+  return Math.max(open, Math.floor((y - openHeight) / rowHeight));
+}
+
 /** The rows between `top` and `top + height`, both in pixels from the top of the list. */
-export function sightOf(
-  { count, rowHeight, open, openHeight }: List,
-  top: number,
-  height: number,
-): Sight {
-  const rowAt = (y: number): number => {
-    const below = (open + 1) * rowHeight;
-    if (open < 0 || y <= below) return Math.floor(y / rowHeight);
-    return Math.max(open, Math.floor((y - openHeight) / rowHeight));
-  };
+export function sightOf(list: List, top: number, height: number): Sight {
+  const { count } = list;
   const step = SPARE / 2;
-  const from = Math.floor((rowAt(top) - step) / step) * step;
-  const to = Math.ceil((rowAt(top + height) + step) / step) * step;
+  const from = Math.floor((rowAt(list, top) - step) / step) * step;
+  const to = Math.ceil((rowAt(list, top + height) + step) / step) * step;
   return { from: Math.max(0, Math.min(from, count)), to: Math.max(0, Math.min(to, count)) };
 }

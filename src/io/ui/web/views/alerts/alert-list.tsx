@@ -6,7 +6,7 @@
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { useKeys } from '../../core/keys.ts';
 import { go } from '../../core/router.ts';
-import { useSight, type Sight } from '../../core/windowed.ts';
+import { rowAt, useSight, type Sight } from '../../core/windowed.ts';
 import { AlertDetail } from './detail.tsx';
 import { AlertRow, GroupRow } from './list-rows.tsx';
 import { grouped, type Row } from './rows.ts';
@@ -77,12 +77,13 @@ export function AlertList(props: AlertListProps) {
     () => (cursorKey === null ? -1 : items.placeOf(cursorKey)),
     [items, cursorKey],
   );
-  const sight = useSight(body, {
+  const list = {
     count: items.count,
     rowHeight,
     open: openIndex,
     openHeight: openIndex < 0 ? 0 : openHeight,
-  });
+  };
+  const sight = useSight(body, list);
 
   const toggle = (key: string, isOpen: boolean): void =>
     setToggled(new Map(toggled).set(key, isOpen));
@@ -96,6 +97,7 @@ export function AlertList(props: AlertListProps) {
     if (group !== undefined) toggle(group.value, true);
   }, [open, by, props.isWhole, rows.length <= OPEN_ROWS_MAX]);
   const act = (item: Item | undefined): void => {
+    setCursorKey(item?.key ?? null);
     if (item?.kind === 'group') toggle(item.key, !item.isOpen);
     else if (item !== undefined) {
       const { fingerprint } = item.row.alert;
@@ -114,7 +116,12 @@ export function AlertList(props: AlertListProps) {
   const alertsAt = (item: Item | undefined): readonly Row[] =>
     item === undefined ? [] : item.kind === 'alert' ? [item.row] : item.rows;
   const move = (step: number): void => {
-    const next = Math.max(0, Math.min(items.count - 1, cursor + step));
+    const top = body.current?.getBoundingClientRect().top ?? 0;
+    const y = top + spaceAbove(cursor, rowHeight, openIndex, openHeight);
+    const isSeen =
+      cursor >= 0 && y < innerHeight && y + (cursor === openIndex ? openHeight : 0) > 0;
+    const wanted = isSeen ? cursor + step : top > 0 ? 0 : rowAt(list, MARGIN - top);
+    const next = Math.max(0, Math.min(items.count - 1, wanted));
     setCursorKey(items.at(next)?.key ?? null);
     reveal(body.current, next * rowHeight + (openIndex >= 0 && next > openIndex ? openHeight : 0));
   };
