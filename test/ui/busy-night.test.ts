@@ -94,4 +94,11 @@ describe.skipIf(CHROMIUM === '')('a busy night in a browser', () => {
       90,
     );
   });
+
+  it('silences by key what the mouse has selected', async () => {
+    await open('#/alerts');
+    await page.getByRole('checkbox', { name: 'Select DatabaseDown' }).check();
+    await page.keyboard.press('s');
+    await page.getByRole('heading', { name: 'New silence' }).waitFor();
+  });
 });
