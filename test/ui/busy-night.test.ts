@@ -101,4 +101,13 @@ describe.skipIf(CHROMIUM === '')('a busy night in a browser', () => {
     await page.keyboard.press('s');
     await page.getByRole('heading', { name: 'New silence' }).waitFor();
   });
+
+  it('keeps the open alert on the screen while many arrive above it', async () => {
+    await open('#/alerts?sort=name');
+    await page.evaluate('scrollTo(0, 5000)');
+    await page.locator('tr[aria-rowindex="112"] button.open').click();
+    await page.getByRole('region', { name: 'Why' }).waitFor();
+    await fire('Burst', 50);
+    await page.locator('tr.is-open[aria-rowindex="162"]').waitFor();
+  });
 });

@@ -3,6 +3,7 @@
  * ten; one row at a time can be open and shows all details of its alert.
  */
 
+import type { RefObject } from 'preact';
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { useKeys } from '../../core/keys.ts';
 import { go } from '../../core/router.ts';
@@ -155,6 +156,7 @@ export function AlertList(props: AlertListProps) {
     const top = body.current?.getBoundingClientRect().top ?? 0;
     if (isUnseen) scrollBy({ top: top + openIndex * rowHeight - MARGIN });
   }, [open, openIndex >= 0, props.isWhole]);
+  useKeptInPlace(body, open, openIndex, rowHeight);
 
   const above = spaceAbove(sight.from, rowHeight, openIndex, openHeight);
   const below =
@@ -335,6 +337,34 @@ function reveal(list: HTMLElement | null, y: number): void {
   const top = (list?.getBoundingClientRect().top ?? 0) + y;
   if (top < MARGIN) scrollBy({ top: top - MARGIN });
   else if (top > innerHeight - MARGIN) scrollBy({ top: top - innerHeight + MARGIN });
+}
+
+/**
+ * Keeps the open alert where the user reads it while rows above it come and go. A browser does so
+ * only as long as the row remains rendered.
+ */
+function useKeptInPlace(
+  body: RefObject<HTMLElement | null>,
+  open: string | null,
+  index: number,
+  rowHeight: number,
+): void {
+  const before = useRef({ open, index });
+  const isSame = before.current.open === open && before.current.index >= 0 && index >= 0;
+  const moved = isSame ? index - before.current.index : 0;
+  // Measured before the rows change.
+  const target = moved !== 0 && isReadBelowTop(body.current) ? scrollY + moved * rowHeight : null;
+  useLayoutEffect(() => {
+    before.current = { open, index };
+    if (target !== null) scrollTo({ top: target });
+  });
+}
+
+/** Whether the open alert is on the screen and the beginning of the list is not. */
+function isReadBelowTop(list: HTMLElement | null): boolean {
+  const part = list?.querySelector('.open-part')?.getBoundingClientRect();
+  if (list === null || part === undefined) return false;
+  return list.getBoundingClientRect().top < 0 && part.bottom > 0 && part.top < innerHeight;
 }
 
 function usePhone(): boolean {
