@@ -110,4 +110,13 @@ describe.skipIf(CHROMIUM === '')('a busy night in a browser', () => {
     await fire('Burst', 50);
     await page.locator('tr.is-open[aria-rowindex="162"]').waitFor();
   });
+
+  it('scrolls to the notification of a link', async () => {
+    await page.setViewportSize({ width: 1280, height: 300 });
+    await open('#/notifications?show=delivered');
+    await page.locator('.notification > button').last().click();
+    await open(new URL(page.url()).hash);
+    await page.locator('.notification.open').waitFor();
+    expect(await page.evaluate('scrollY')).toBeGreaterThan(0);
+  });
 });

@@ -1,5 +1,6 @@
 /** One notification: a line, and on request its attempts and the message itself. */
 
+import { useLayoutEffect, useRef } from 'preact/hooks';
 import type { MessageAnswer, NotificationAnswer } from '../../../../api/notifications.ts';
 import { Icon } from '../../components/icon.tsx';
 import { Labels } from '../../components/labels.tsx';
@@ -21,13 +22,18 @@ interface ItemProps {
 export function Item({ isOpen, notification }: ItemProps) {
   const { decidedAt, firing, groupLabels, id, integration, reason, receiver, resolved } =
     notification;
+  const line = useRef<HTMLButtonElement>(null);
+  // A link may name a notification far down the list.
+  useLayoutEffect(() => {
+    if (isOpen) line.current?.scrollIntoView({ block: 'center' });
+  }, []);
   const toggle = (): void => {
     const { query } = route.peek();
     go(linkTo(isOpen ? ['notifications'] : ['notifications', id], query), { replace: true });
   };
   return (
     <li class={isOpen ? 'notification open' : 'notification'}>
-      <button type="button" aria-expanded={isOpen} onClick={toggle}>
+      <button ref={line} type="button" aria-expanded={isOpen} onClick={toggle}>
         <span class="when">
           <Icon name={isOpen ? 'down' : 'right'} />
           <Time at={decidedAt} />
