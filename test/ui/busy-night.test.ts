@@ -111,6 +111,13 @@ describe.skipIf(CHROMIUM === '')('a busy night in a browser', () => {
     await page.locator('tr.is-open[aria-rowindex="162"]').waitFor();
   });
 
+  it('scrolls to the alert of a link that is just below the screen', async () => {
+    await open('#/alerts');
+    await page.locator('tr[aria-rowindex="20"] button.open').click();
+    await open(new URL(page.url()).hash);
+    await expect.poll(() => page.evaluate('scrollY'), { timeout: 10_000 }).toBeGreaterThan(0);
+  });
+
   it('scrolls to the notification of a link', async () => {
     await page.setViewportSize({ width: 1280, height: 300 });
     await open('#/notifications?show=delivered');

@@ -152,9 +152,9 @@ export function AlertList(props: AlertListProps) {
   }, [cursorKey]);
   // A link may name an alert far down the list, where no row is rendered.
   useEffect(() => {
-    const isUnseen = openIndex >= 0 && (openIndex < sight.from || openIndex >= sight.to);
-    const top = body.current?.getBoundingClientRect().top ?? 0;
-    if (isUnseen) scrollBy({ top: top + openIndex * rowHeight - MARGIN });
+    if (openIndex < 0) return;
+    const y = (body.current?.getBoundingClientRect().top ?? 0) + openIndex * rowHeight;
+    if (y < 0 || y + rowHeight > innerHeight) scrollBy({ top: y - MARGIN });
   }, [open, openIndex >= 0, props.isWhole]);
   useKeptInPlace(body, open, openIndex, rowHeight);
 
