@@ -81,14 +81,16 @@ export class IncomingFrames {
     incarnation: number,
     messages: readonly Message[],
   ): FrameProblem | null {
-    const { leadership, logTime, peers, raft, rollbackCheck } = this.#modules;
+    const { leadership, logTime, machine, peers, raft, rollbackCheck } = this.#modules;
     for (const message of messages) {
       if (!rollbackCheck.admits(from, message)) continue;
       const problem = this.#problemOf(message);
       if (problem !== null) return peers.refuse(problem, true);
       if (message.type === 'snapshot' && !this.#hasContent(message.snapshot)) continue;
+      // A member that wins an election while it stops sends heartbeats, and never takes input.
+      const hasBegun = machine.commandTerm === leadership.term;
       // For a short time, a node that has given up leadership still counts as the leader.
-      if (from === leadership.leader && isOfLeader(message)) logTime.gaps.noteLeader();
+      if (hasBegun && from === leadership.leader && isOfLeader(message)) logTime.gaps.noteLeader();
       const refused = raft.deliver(message);
       if (refused !== null) return peers.refuse(refused.problem, refused.kind === 'absurd');
       rollbackCheck.heard(from, incarnation, message);

@@ -37,6 +37,7 @@ export class StateMachine {
   #projection: Projection;
   #appliedIndex: number;
   #appliedTerm: number;
+  #commandTerm: number;
   #appliedAt: number;
   /** Entries that a leader sent, decoded when they came and not folded yet. */
   readonly #batches = new WeakMap<Uint8Array, Batch>();
@@ -51,6 +52,7 @@ export class StateMachine {
     this.#projection = start.projection;
     this.#appliedIndex = start.appliedIndex;
     this.#appliedTerm = start.restored.snapshot?.term ?? 0;
+    this.#commandTerm = this.#appliedTerm;
     this.#appliedAt = start.appliedAt;
   }
 
@@ -65,6 +67,11 @@ export class StateMachine {
   /** Epoch milliseconds of the last entry; 0 before there is one. */
   get appliedAt(): number {
     return this.#appliedAt;
+  }
+
+  /** The term of the last entry with commands, or of the snapshot that contains it. */
+  get commandTerm(): number {
+    return this.#commandTerm;
   }
 
   seriesId(name: string): number {
@@ -118,6 +125,7 @@ export class StateMachine {
     const decoded = this.#batches.get(entry.data) ?? decodeBatch(entry.data);
     this.#batches.delete(entry.data);
     const { batch, transitions } = yield* this.#projection.foldInSteps(entry.index, decoded);
+    this.#commandTerm = entry.term;
     this.#appliedAt = batch.at;
     this.#modules.advanceTo(batch.at);
     this.#modules.observer.applied({ index: entry.index, batch, transitions });
@@ -137,6 +145,7 @@ export class StateMachine {
     this.#projection = new Projection(state, this.#build, ids);
     this.#appliedIndex = index;
     this.#appliedTerm = term;
+    this.#commandTerm = term;
     this.#appliedAt = at;
     // The transitions up to the snapshot are not known here.
     this.#omitted++;
