@@ -31,8 +31,13 @@ export function matches(matcher: Matcher, value: string): boolean {
 
 interface Expression {
   readonly compiled: RE2JS;
+  /** Each value that matches begins with this; to compare it is much faster than to start the engine. */
+  readonly prefix: string;
   readonly answers: Map<string, boolean>;
 }
+
+/** Literal characters before `.` or a class, in an expression without alternatives: `web-` of `web-.*`. */
+const PREFIX = /^[\w:/-]+(?=[.[][^|]*$)/;
 
 const expressions = new WeakMap<Matcher, Expression>();
 
@@ -45,7 +50,8 @@ const LONG_VALUE = 256;
 const ANSWERS_KEPT = 256;
 
 function meets(matcher: Matcher, value: string): boolean {
-  const { answers, compiled } = expressionOf(matcher);
+  const { answers, compiled, prefix } = expressionOf(matcher);
+  if (!value.startsWith(prefix)) return false;
   if (value.length < LONG_VALUE) return compiled.testExact(value);
   const known = answers.get(value);
   if (known !== undefined) return known;
@@ -60,6 +66,7 @@ function expressionOf(matcher: Matcher): Expression {
   if (known !== undefined) return known;
   const expression = {
     compiled: compiledExpression(matcher.value),
+    prefix: PREFIX.exec(matcher.value)?.[0] ?? '',
     answers: new Map<string, boolean>(),
   };
   expressions.set(matcher, expression);
