@@ -1,11 +1,13 @@
 /** The files of the web interface: what a browser loads first, its size, and its permissions. */
 
+import { readdirSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { openDesk, type Desk } from './harness.ts';
 
 /** Bytes of gzip that a first visit may cost. */
 const FIRST_LOAD_MAX = 45_000;
+const CHART_MAX = 25_000;
 
 /** What a document loads by itself, as paths from `/`. */
 async function loadedBy(desk: Desk, document: string): Promise<readonly string[]> {
@@ -66,6 +68,16 @@ describe('the web interface', () => {
       bytes += gzipSync((await desk.get(file)).text).length;
     }
     expect(bytes).toBeLessThanOrEqual(FIRST_LOAD_MAX);
+  });
+
+  it(`costs at most ${CHART_MAX} bytes more with a chart`, async () => {
+    const desk = await openDesk();
+    const names = readdirSync(new URL('../../dist/ui/assets', import.meta.url));
+    const chart = names.filter((name) => /^plot-.*\.(?:js|css)$/.test(name));
+    expect(chart).toHaveLength(2);
+    let bytes = 0;
+    for (const name of chart) bytes += gzipSync((await desk.get(`/ui/assets/${name}`)).text).length;
+    expect(bytes).toBeLessThanOrEqual(CHART_MAX);
   });
 
   it('is sent compressed to clients that accept it', async () => {

@@ -166,7 +166,7 @@ describe.skipIf(CHROMIUM === '')('alerts in a browser', () => {
     await page.getByText(/^then [\d.,]+, from/).waitFor();
     await page.locator('.readings canvas').waitFor();
     await page.getByRole('link', { name: 'Back to now' }).click();
-    await page.getByText(/^now [\d.,]+, from/).waitFor();
+    await page.getByText(/^latest [\d.,]+, from/).waitFor();
   });
 
   it('says since when the past is known', async () => {

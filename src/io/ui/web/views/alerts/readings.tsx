@@ -61,7 +61,7 @@ function wordsOf({ last, max, min }: ReadingsAnswer): string {
   const [least, greatest] = [min, max].map((all, index) =>
     all.reduce((a, b) => (index === 0 ? Math.min(a, b) : Math.max(a, b))),
   );
-  return `${asked === null ? 'now' : 'then'} ${number(last.at(-1) ?? 0)}, from ${number(least ?? 0)} to ${number(greatest ?? 0)}`;
+  return `${asked === null ? 'latest' : 'then'} ${number(last.at(-1) ?? 0)}, from ${number(least ?? 0)} to ${number(greatest ?? 0)}`;
 }
 
 function linesOf({ limits }: Origin): readonly Line[] {
