@@ -35,8 +35,10 @@ export class TrustedProxies {
   clientOf(incoming: Pick<IncomingMessage, 'headers' | 'socket'>): string {
     let client = withoutMapping(incoming.socket.remoteAddress ?? '');
     if (client === '') return 'unknown';
+    const forwarded = incoming.headers['x-forwarded-for'];
+    if (forwarded === undefined) return client;
     // Each proxy appends the address of its client, so the last entry comes from the nearest proxy.
-    const hops = [incoming.headers['x-forwarded-for'] ?? ''].flat().join(',').split(',');
+    const hops = [forwarded].flat().join(',').split(',');
     while (this.has(client)) {
       const before = addressIn(hops.pop()?.trim() ?? '');
       if (before === null) break;
