@@ -123,8 +123,15 @@ async function measureServer(cluster: Cluster, url: string): Promise<void> {
   report(what, (followed - alone) * 100, 10, null, '% of a core');
 }
 
+/** The median of some rounds, because the snapshot of each minute falls into one of them. */
+async function serverShare(cluster: Cluster, url: string): Promise<number> {
+  const shares: number[] = [];
+  for (let round = 0; round < ROUNDS; round++) shares.push(await shareOfRound(cluster, url));
+  return percentile(shares, 0.5);
+}
+
 /** The share of a core that the node uses while alerts change. */
-async function serverShare({ members }: Cluster, url: string): Promise<number> {
+async function shareOfRound({ members }: Cluster, url: string): Promise<number> {
   const used = (): number => members.reduce((sum, { child }) => sum + cpuSeconds(child), 0);
   const [beganAt, before] = [performance.now(), used()];
   for (let change = 0; performance.now() - beganAt < MEASURE_MS; change++) {
