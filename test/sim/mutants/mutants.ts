@@ -7,8 +7,8 @@ import type { Edit } from '../../support/broken-copy.ts';
 
 export interface Mutant {
   readonly name: string;
-  /** What shows it: faults of machines and networks, unless hostile frames do. */
-  readonly attack?: 'frames';
+  /** What shows it: faults of machines and networks, unless hostile frames or aimed stops do. */
+  readonly attack?: 'frames' | 'stops';
   readonly edits: readonly (Edit & { readonly file: string })[];
 }
 
@@ -41,6 +41,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'a confirmation of leadership does not grow old',
+    attack: 'stops',
     edits: [
       {
         file: LEADERSHIP,

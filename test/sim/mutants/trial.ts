@@ -1,14 +1,15 @@
 /**
  * Runs inside a copy of the sources, with or without a mutant: `trial.js FIRST LAST ATTACK` runs one seed
  * after the other until one fails, prints a line for each, and then the problem as JSON, or null. The attack
- * is `faults` (of machines and networks) or `frames` (hostile ones). A program of its own, because a mutant
- * may hang.
+ * is `faults` (of machines and networks), `frames` (hostile ones) or `stops` (of a leader that sends). A program
+ * of its own, because a mutant may hang.
  */
 
 import { writeSync } from 'node:fs';
 import { freezeStates } from '../../../src/projections/transaction.ts';
 import { problemOfSeed } from '../frame-attack.ts';
 import { runCluster } from '../runs.ts';
+import { problemOfStop } from '../stopped-leader.ts';
 
 /** The seed that caught the mutant, and the first line of its problem. */
 export interface Detection {
@@ -25,9 +26,13 @@ async function firstDetection(): Promise<Detection | null> {
   for (let seed = Number(first); seed <= Number(last); seed++) {
     // The lab ends a process that begins no new seed for too long.
     writeSync(1, `${seed}\n`);
-    const problem =
-      attack === 'frames' ? await problemOfSeed(seed) : (await runCluster({ seed })).problem;
+    const problem = await problemOf(seed);
     if (problem !== null) return { seed, reason: problem.split('\n')[0] ?? '' };
   }
   return null;
+}
+
+async function problemOf(seed: number): Promise<string | null> {
+  if (attack === 'frames') return problemOfSeed(seed);
+  return attack === 'stops' ? problemOfStop(seed) : (await runCluster({ seed })).problem;
 }
