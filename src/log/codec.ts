@@ -18,7 +18,7 @@ import {
 import { LIMITS } from '../commands/limits.ts';
 import { MalformedCommand, type Wire } from '../commands/schema.ts';
 import { EncodedList, EncodedRows, pack } from './pack.ts';
-import { tokenBytes, tokenProblem } from './tokens.ts';
+import { tokenBytes, tokenProblem, withMarksDoubled } from './tokens.ts';
 
 const packr = new Packr({
   useRecords: false,
@@ -113,10 +113,11 @@ export function decodeCanonical(bytes: Uint8Array): unknown {
 }
 
 function unpack(bytes: Uint8Array): unknown {
-  const problem = tokenProblem(bytes);
+  const marked: number[] = [];
+  const problem = tokenProblem(bytes, marked);
   if (problem !== null) throw new MalformedCommand('bytes', problem);
   try {
-    return packr.unpack(bytes);
+    return packr.unpack(marked.length === 0 ? bytes : withMarksDoubled(bytes, marked));
   } catch (error) {
     // For example a map in the place of a key.
     throw new MalformedCommand('bytes', `are not msgpack: ${(error as Error).message}`);

@@ -13,8 +13,11 @@ const DEPTH_MAX = 128;
 /** Bytes of each token whose length it says itself, with its content; 0 for all others. */
 const SIZES = Uint8Array.from({ length: 256 }, (_, token) => sizeOf(token));
 
-/** Why the bytes are refused, or null when they are fine. */
-export function tokenProblem(bytes: Uint8Array): string | null {
+/**
+ * Why the bytes are refused, or null when they are fine. Adds to `marked` the place of each text for
+ * {@link withMarksDoubled}.
+ */
+export function tokenProblem(bytes: Uint8Array, marked: number[]): string | null {
   /** Of each list and map around the place, how many items come after the one that is being read. */
   const left: number[] = [];
   let items = 1;
@@ -34,6 +37,8 @@ export function tokenProblem(bytes: Uint8Array): string | null {
       const length = lengthBytes === 0 ? token & 0x0f : uint(bytes, at, lengthBytes);
       at += 1 + lengthBytes;
       if (isContent(token)) {
+        const isLongText = token >= 0xd9 && length > EXACT_TEXT_BYTES_MAX;
+        if (isLongText && hasMarkAt(bytes, at)) marked.push(at - 1 - lengthBytes);
         at += length;
         continue;
       }
@@ -54,6 +59,37 @@ export function tokenProblem(bytes: Uint8Array): string | null {
     : at < bytes.length
       ? 'go on after their end'
       : endProblem(bytes, at);
+}
+
+/** msgpackr reads longer texts with a TextDecoder that removes a byte order mark from their start. */
+const EXACT_TEXT_BYTES_MAX = 64;
+/** U+FEFF in UTF-8. */
+const MARK = [0xef, 0xbb, 0xbf] as const;
+const TEXT_32 = 0xdb;
+const TEXT_32_BYTES = 5;
+
+function hasMarkAt(bytes: Uint8Array, at: number): boolean {
+  return bytes[at] === MARK[0] && bytes[at + 1] === MARK[1] && bytes[at + 2] === MARK[2];
+}
+
+/** A copy in which the texts at these places have one more byte order mark, so that msgpackr reads them exactly. */
+export function withMarksDoubled(bytes: Uint8Array, marked: readonly number[]): Uint8Array {
+  const copy = new Uint8Array(bytes.length + marked.length * (TEXT_32_BYTES + MARK.length));
+  const view = new DataView(copy.buffer);
+  let from = 0;
+  let to = 0;
+  for (const at of marked) {
+    copy.set(bytes.subarray(from, at), to);
+    to += at - from;
+    const lengthBytes = lengthBytesOf(bytes[at] as number);
+    copy[to] = TEXT_32;
+    view.setUint32(to + 1, uint(bytes, at, lengthBytes) + MARK.length);
+    copy.set(MARK, to + TEXT_32_BYTES);
+    to += TEXT_32_BYTES + MARK.length;
+    from = at + 1 + lengthBytes;
+  }
+  copy.set(bytes.subarray(from), to);
+  return copy.subarray(0, to + bytes.length - from);
 }
 
 /** The bytes of the token at a place, without the items of a list or map, in bytes that have no problem. */

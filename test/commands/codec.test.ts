@@ -17,6 +17,21 @@ import { batches, commandsOf, KINDS } from './arbitraries.ts';
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
 const clock: Command = { kind: 'clock' };
 
+describe('a text', () => {
+  // The decoder has another way to read for each range of lengths.
+  const lengths = [...Array.from({ length: 300 }, (_, i) => i), 4_095, 4_096, 65_532, 65_536];
+
+  it.each(['\uFEFF', '\uFEFF\uFEFF', '\uFFFE', '\uFFFD', '\0', '\u0080', 'ÿ', '😀'])(
+    'of any length with %j at both ends is read as it was written, also as a key',
+    (end) => {
+      const texts = lengths.map((length) => end + 'a'.repeat(length) + end);
+      const bytes = new TextEncoder().encode(texts[100]);
+      const value = [texts, bytes, Object.fromEntries(texts.map((text) => [text, 1]))];
+      expect(decodeCanonical(encodeCanonical(value))).toEqual(value);
+    },
+  );
+});
+
 describe('a batch', () => {
   it('supports every kind of command', () => {
     expect([...COMMAND_KINDS].sort()).toEqual([...KINDS].sort());

@@ -6,7 +6,7 @@
 const BYTE_SURROGATE = 0xdc00;
 
 const encoder = new TextEncoder();
-const decoder = new TextDecoder();
+const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
 
 // oxlint-disable-next-line no-control-regex -- ASCII is what one byte a character means.
 const ASCII = /^[\x00-\x7f]*$/;
