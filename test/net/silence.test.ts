@@ -49,6 +49,22 @@ describe('a peer that does not answer', () => {
     await until(() => one.isConnected('node-2'));
   });
 
+  it('loses its network: the channel of entries is dialled again as early as the control channel', async () => {
+    const clock = new StandingClock();
+    const one = await member('one', { clock });
+    const channels: string[] = [];
+    const cutOff = await pretender((socket, hello) => {
+      if (hello.kind === 'peer') channels.push(hello.channel);
+      socket.write(welcome);
+      socket.pause();
+    });
+    one.transport.setPeers([{ nodeId: 'node-2', address: cutOff.address }]);
+    await until(() => one.isConnected('node-2'));
+    await seconds(clock, 6);
+    await until(() => channels.length === 4);
+    expect(channels.toSorted()).toEqual(['bulk', 'bulk', 'control', 'control']);
+  });
+
   it('answers every heartbeat: the connection is kept for hours', async () => {
     const clock = new StandingClock();
     const one = await member('one', { clock });

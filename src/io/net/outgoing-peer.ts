@@ -44,6 +44,7 @@ export class OutgoingPeer {
   readonly #links: Readonly<Record<Channel, Link>>;
   #toldAtMs = -Infinity;
   #lastProblem = '';
+  #wasControlOpen = false;
 
   constructor(options: OutgoingPeerOptions, modules: OutgoingPeerModules) {
     this.#options = options;
@@ -104,7 +105,7 @@ export class OutgoingPeer {
         traffic: this.#options.traffic[channel],
         nextWay,
         onOpen: ({ address }, name) => this.#opened(channel, address, name),
-        onBroken: ({ address }, failure) => this.#broken(address, failure),
+        onBroken: ({ address }, failure) => this.#broken(channel, address, failure),
       },
       this.#modules,
     );
@@ -113,10 +114,18 @@ export class OutgoingPeer {
   #opened(channel: Channel, address: string, name: string): void {
     this.#lastProblem = '';
     if (channel !== 'control') return;
+    this.#wasControlOpen = true;
+    // Entries need the other connection, whose pause may last two seconds longer.
+    this.#links.bulk.nudge();
     this.#modules.logger.info('peer connected', { peer: this.#options.nodeId, name, address });
   }
 
-  #broken(address: string, failure: Failure): void {
+  #broken(channel: Channel, address: string, failure: Failure): void {
+    if (channel === 'control' && this.#wasControlOpen) {
+      this.#wasControlOpen = false;
+      // Both take the same way, and the other connection needs longer to notice that it is cut.
+      if (this.#links.bulk.open) this.#links.bulk.move();
+    }
     this.#log(address, failure);
     if (failure.code === 'outdated') this.#options.onOutdated();
     const nowMs = this.#modules.clock.monotonicMs();

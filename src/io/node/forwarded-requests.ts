@@ -17,6 +17,8 @@ export interface ForwardedRequest {
   readonly bytes: number;
 }
 
+/** Counted for each request in addition to its commands, which bounds the number of small ones. */
+export const REQUEST_BYTES = 4_096;
 const WAITING_BYTES_MAX = 64 * 1024 * 1024;
 /** Forwarded requests in one entry, each with a command that names it. */
 const FORWARDED_PER_ENTRY = 64;

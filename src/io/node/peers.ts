@@ -18,11 +18,6 @@ export interface PeersModules {
   readonly isKnown: (node: string) => boolean;
 }
 
-/**
- * A message with more bytes of entries is sent on the other channel, so that heartbeats never wait
- * behind it.
- */
-export const CONTROL_BYTES_MAX = 4_096;
 /** How old a reading of another node's clock may be. */
 const CLOCK_READING_MS_MAX = 5_000;
 
@@ -53,12 +48,15 @@ export class Peers {
     transport.send(to, encodeFrame(this.#self, to, clock.now(), frame), channel);
   }
 
-  /** Sends messages of consensus: those without many entries at once, the others one by one. */
+  /**
+   * Sends messages of consensus. Appends use the bulk channel, so that heartbeats never wait behind them. Small ones
+   * do so too: one that overtakes a large one is refused, and the leader then sends both again.
+   */
   sendMessages(messages: readonly Message[]): void {
     const urgent = new Map<string, Message[]>();
     for (const message of messages) {
       const { to } = message;
-      if (isBulk(message)) {
+      if (message.type === 'append') {
         this.send(to, { kind: 'raft', messages: [message] }, 'bulk');
         continue;
       }
@@ -105,11 +103,4 @@ export class Peers {
     const ageMs = this.#modules.clock.monotonicMs() - reading.takenAtMs;
     return ageMs <= CLOCK_READING_MS_MAX ? reading.offsetMs : null;
   }
-}
-
-function isBulk(message: Message): boolean {
-  if (message.type !== 'append') return false;
-  let bytes = 0;
-  for (const { data } of message.entries) bytes += data.length;
-  return bytes > CONTROL_BYTES_MAX;
 }

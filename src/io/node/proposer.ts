@@ -32,8 +32,7 @@ import {
 } from './entry-outcome.ts';
 import { requireFoldable } from './foldable.ts';
 import type { GapDetector } from './gap-detector.ts';
-import { ForwardedRequests, type ForwardedRequest } from './forwarded-requests.ts';
-import { CONTROL_BYTES_MAX } from './peers.ts';
+import { ForwardedRequests, REQUEST_BYTES, type ForwardedRequest } from './forwarded-requests.ts';
 import { ProposalQueue, settleProposal, type Proposal } from './proposals.ts';
 import { Requests, type Request } from './requests.ts';
 import type { Frame } from './wire.ts';
@@ -188,7 +187,7 @@ export class Proposer {
     }
     try {
       const encoded = decodeCommands(batch);
-      const bytes = batch.length + CONTROL_BYTES_MAX;
+      const bytes = batch.length + REQUEST_BYTES;
       const request = { from, incarnation, sequence, settledBelow, encoded, bytes };
       if (this.#forwarded.add(request)) this.flushSoon();
       else this.#answerForward(request, { result: 'busy' });
@@ -449,8 +448,8 @@ export class Proposer {
       this.#requests.markSent(request, to, this.#modules.leadership.tick());
       const { sequence } = request;
       const { settledBelow } = this.#requests;
-      const channel = batch.length > CONTROL_BYTES_MAX ? 'bulk' : 'control';
-      this.#modules.send(to, { kind: 'forward', sequence, settledBelow, batch }, channel);
+      // One channel for all sizes keeps the readings of a series in their order.
+      this.#modules.send(to, { kind: 'forward', sequence, settledBelow, batch }, 'bulk');
     } catch (error) {
       if (!(error instanceof MalformedCommand)) throw error;
       this.#refuseRequest(request, error.message);

@@ -19,6 +19,8 @@ export interface Weather {
   /** Of all frames, from 0 to 1. */
   readonly lossShare: number;
   readonly doubledShare: number;
+  /** Added to the delay on the bulk channel, as if its frames waited behind a large one. */
+  readonly bulkDelayMs?: number;
 }
 
 export const FAIR_WEATHER: Weather = {
@@ -127,7 +129,7 @@ export class SimulatedNetwork {
     this.#cuts.clear();
   }
 
-  #send(sender: Sender, to: string, frame: Uint8Array, _channel: Channel): void {
+  #send(sender: Sender, to: string, frame: Uint8Array, channel: Channel): void {
     const from = sender.nodeId;
     this.counts.sent++;
     this.onSent(to, frame, from);
@@ -139,14 +141,14 @@ export class SimulatedNetwork {
       this.counts.dropped++;
       return;
     }
-    this.#deliver(sender, to, frame);
+    this.#deliver(sender, to, frame, channel);
     if (this.#random.next() < this.weather.doubledShare) {
       this.counts.doubled++;
-      this.#deliver(sender, to, frame);
+      this.#deliver(sender, to, frame, channel);
     }
   }
 
-  #deliver(sender: Sender, to: string, frame: Uint8Array): void {
+  #deliver(sender: Sender, to: string, frame: Uint8Array, channel: Channel): void {
     const { incarnation, nodeId } = sender;
     const endpoint = this.#endpoints.get(to);
     if (endpoint === undefined) return;
@@ -154,8 +156,9 @@ export class SimulatedNetwork {
     if (endpoint.framesLevel < FRAMES_LEVEL && Number(numberIn(frame)) > FRAMES_TAKEN_UNSAID) {
       throw new Error(`${nodeId} sends ${to} a kind of frame that its build does not read`);
     }
-    const { delayMsMin, delayMsMax } = this.weather;
-    const delayMs = delayMsMin + this.#random.next() * (delayMsMax - delayMsMin);
+    const { bulkDelayMs = 0, delayMsMin, delayMsMax } = this.weather;
+    const waitMs = channel === 'bulk' ? bulkDelayMs : 0;
+    const delayMs = waitMs + delayMsMin + this.#random.next() * (delayMsMax - delayMsMin);
     // The receiver owns the bytes, so a duplicated frame is a copy.
     const copy = frame.slice();
     endpoint.clock.whenAwake(delayMs, () => {
