@@ -226,7 +226,11 @@ function measureLength(length: number, compacts: boolean): { entries: Spent; tic
 /** Entries go through the whole group, so whatever remains in a core after long use is there. */
 function grow(length: number, compacts: boolean): Group {
   const windowBytesMax = length * ENTRY_BYTES;
-  const group = new Group(3, compacts, compacts ? {} : { windowBytesMax });
+  const group = new Group(
+    3,
+    compacts,
+    compacts ? {} : { windowBytesMax, doneBytesMax: windowBytesMax },
+  );
   group.commit(length, LENGTH_BATCH);
   const { firstIndex, windowBytes } = group.leader.raft.status();
   const isAsMeant = compacts

@@ -48,6 +48,19 @@ export function onApplied(state: RaftState, index: number): void {
   }
   state.applied = Math.max(state.applied, index);
   state.applyInflight = state.applyInflight.filter((handed) => handed.last > index);
+  evictDone(state);
+}
+
+/**
+ * Entries that stay in memory for seconds reach the old generation, and V8 collects all of that after each 64 MB of them.
+ * A peer that needs one after all gets it from the disk.
+ */
+function evictDone({ applied, limits, log, peers }: RaftState): void {
+  let upTo = applied;
+  for (const peer of peers.values()) {
+    if (peer.state === 'replicate') upTo = Math.min(upTo, peer.match);
+  }
+  log.shrinkWindow(limits.doneBytesMax, upTo);
 }
 
 function emitSnapshot(state: RaftState): void {

@@ -17,6 +17,7 @@ const DEFAULT_LIMITS: Limits = {
   applyBytesMax: MIB,
   applyInflightBytesMax: 8 * MIB,
   windowBytesMax: 32 * MIB,
+  doneBytesMax: MIB / 4,
   readsMax: 4096,
   promoteLagMax: 64,
   snapshotStallTicks: 50,

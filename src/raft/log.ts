@@ -168,9 +168,9 @@ export class LogView {
     });
   }
 
-  /** Evicts the oldest entries over the bound; what is not durable has no other home and stays. */
-  shrinkWindow(): void {
-    while (this.windowBytes > this.#windowBytesMax && this.windowFirst <= this.durableIndex) {
+  /** Evicts the oldest entries over a bound, up to an index; what is not durable is nowhere else and stays. */
+  shrinkWindow(bytesMax = this.#windowBytesMax, upTo = this.lastIndex): void {
+    while (this.windowBytes > bytesMax && this.windowFirst <= Math.min(upTo, this.durableIndex)) {
       this.#dropOldest();
     }
   }

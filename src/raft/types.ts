@@ -372,6 +372,8 @@ export interface Limits {
   readonly applyInflightBytesMax: number;
   /** Recent entries kept in memory for peers; older ones are read by the host. */
   readonly windowBytesMax: number;
+  /** The window shrinks to this while its oldest entries are applied, and every peer that follows has them. */
+  readonly doneBytesMax: number;
   /** Reads that may await a quorum. */
   readonly readsMax: number;
   /** A learner in `promote` is promoted when at most this many entries behind. */

@@ -96,6 +96,7 @@ class Chaos {
         applyBytesMax: 100,
         applyInflightBytesMax: 200,
         windowBytesMax: 300,
+        doneBytesMax: 100,
         readsMax: 6,
         promoteLagMax: 2,
         snapshotStallTicks: 4,
