@@ -29,7 +29,8 @@ export function changedPages<Row>(
   changes: Iterable<readonly [id: number, row: Row | null]>,
 ): Pages<Row> {
   const copies = new Map<number, Record<number, Row>>();
-  const shrunk = new Set<number>();
+  /** By page, the last row that was put into it. */
+  const put = new Map<number, number>();
   for (const [id, row] of changes) {
     const place = id >>> PAGE_BITS;
     const local = id & LOCAL_MASK;
@@ -42,15 +43,16 @@ export function changedPages<Row>(
     }
     if (row === null) {
       delete page[local];
-      shrunk.add(place);
     } else {
       page[local] = row;
+      put.set(place, local);
     }
   }
   const emptied = new Set<number>();
-  // V8 collects all keys of a page to find out whether it has any, so only pages that lost a row
-  // are tested.
-  for (const place of shrunk) if (isEmpty(copies.get(place) ?? {})) emptied.add(place);
+  // V8 collects all keys of a page to find out whether it has any, so a likely row is tried first.
+  for (const [place, page] of copies) {
+    if (page[put.get(place) ?? 0] === undefined && isEmpty(page)) emptied.add(place);
+  }
   return withPages(pages, copies, emptied);
 }
 
@@ -80,24 +82,27 @@ export function withPages<AnyPage extends object>(
   const all: Record<number, Readonly<Record<number, AnyPage>>> = { ...directories };
   for (const [high, directory] of copies) all[high] = directory;
   if (emptied.size === 0) return all;
+  const gone = new Set<number>();
   for (const high of new Set([...emptied].map((place) => place >>> DIRECTORY_BITS))) {
-    all[high] = kept(all[high] ?? {}, (low) => !emptied.has((high << DIRECTORY_BITS) | low));
+    const left = kept(all[high] ?? {}, (low) => !emptied.has((high << DIRECTORY_BITS) | low));
+    if (left === null) gone.add(high);
+    else all[high] = left;
   }
-  return kept(all, (high) => !isEmpty(all[high] ?? {}));
+  return gone.size === 0 ? all : (kept(all, (high) => !gone.has(high)) ?? {});
 }
 
 /**
- * The items whose numbers are kept. `delete` can turn an object into a dictionary, and once a place in the program
+ * The items whose numbers are kept; null for none. `delete` can turn an object into a dictionary, and once a place in the program
  * has copied one dictionary with `{...}`, V8 takes a hundred times as long there for every other object.
  */
 function kept<Item>(
   items: Readonly<Record<number, Item>>,
   isKept: (place: number) => boolean,
-): Readonly<Record<number, Item>> {
-  const left: Record<number, Item> = {};
+): Readonly<Record<number, Item>> | null {
+  let left: Record<number, Item> | null = null;
   for (const key in items) {
     const place = Number(key);
-    if (isKept(place)) left[place] = items[place] as Item;
+    if (isKept(place)) (left ??= {})[place] = items[place] as Item;
   }
   return left;
 }

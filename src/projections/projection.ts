@@ -16,6 +16,7 @@ import { resumeListening } from './gaps.ts';
 import { postponeGroups } from './groups.ts';
 import { forgetMember, setMember } from './members.ts';
 import { attempt, notificationDue, outcome } from './notifications.ts';
+import { IdSet } from './id-set.ts';
 import { NameIndex } from './name-index.ts';
 import { rowsOf } from './pages.ts';
 import { setReducers, THIS_BUILD, type Build } from './reducers.ts';
@@ -26,7 +27,7 @@ import { missingDue, observe, pendingDue } from './series.ts';
 import { expireSilence, postponeSilences, setSilence, silenceDue } from './silences.ts';
 import type { State } from './state.ts';
 import { finished, type Steps } from './steps.ts';
-import { allDue, nextTimer } from './timers.ts';
+import { allDue, hasDue } from './timers.ts';
 import { Transaction, type SeriesIndex } from './transaction.ts';
 import type { Transition } from './transitions.ts';
 
@@ -65,7 +66,7 @@ export class Projection {
   ) {
     this.#state = state;
     this.#build = build;
-    this.#series = { ids, watchers: new WeakMap() };
+    this.#series = { ids, watchers: new WeakMap(), withoutBreach: new IdSet() };
   }
 
   get state(): State {
@@ -133,7 +134,7 @@ function* reduceFrom(
 
 /** All deadlines up to the entry's time take effect, in the order of their times. */
 function* fireTimers(tx: Transaction): Steps<void> {
-  if (nextTimer(tx.base.foldTimers) > tx.at) return;
+  if (!hasDue(tx.base.foldTimers, tx.at)) return;
   for (const { key, at } of yield* allDue(tx.base.foldTimers, tx.at)) {
     yield;
     tx.clearTimer('foldTimers', key, at);

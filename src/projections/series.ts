@@ -38,7 +38,11 @@ const NAMES_PER_STEP = 2_048;
 
 /** Folds readings: interns new names, then judges each value against the checks of its series. */
 export function* observe(tx: Transaction, command: Observe): Steps<void> {
-  const newIds = yield* internAll(tx, command);
+  judgeAll(tx, command, yield* internAll(tx, command));
+}
+
+/** Apart from the generator, in which V8 compiles this loop several times and less well. */
+function judgeAll(tx: Transaction, command: Observe, newIds: readonly number[]): void {
   const checks = checksOf(tx.config, tx.facts);
   if (checks.all.length === 0) return;
   const { generation = 0, ids, values } = command;

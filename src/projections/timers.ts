@@ -82,7 +82,7 @@ export function changedTimers(timers: Timers, changes: Iterable<TimerChange>): T
 
 /** Timers with `at <= now`, earliest first and then by key, at most `countMax` of them. */
 export function dueTimers(timers: Timers, now: number, countMax: number): readonly Timer[] {
-  if (nextTimer(timers) > now) return [];
+  if (!hasDue(timers, now)) return [];
   const due: Timer[] = [];
   for (const [slot, directories] of Object.entries(timers)) {
     if (Number(slot) * MINUTE_MS > now) continue;
@@ -100,13 +100,23 @@ export function* allDue(timers: Timers, now: number): Steps<readonly Timer[]> {
   for (const [slot, directories] of Object.entries(timers)) {
     if (Number(slot) * MINUTE_MS > now) continue;
     for (const directory of Object.values(directories)) {
-      for (const page of Object.values(directory)) {
-        addDue(due, page, now);
-      }
+      addDueOfDirectory(due, directory, now);
       yield;
     }
   }
   return yield* sorted(due, byTimeThenKey);
+}
+
+/** Reads only pages with a due timer: a minute may have a hundred thousand that are not due yet. */
+function addDueOfDirectory(
+  due: Timer[],
+  directory: Directories<number>[number],
+  now: number,
+): void {
+  if (earliestIn(directory, 1) > now) return;
+  for (const page of Object.values(directory)) {
+    if (earliestIn(page, 0) <= now) addDue(due, page, now);
+  }
 }
 
 function addDue(due: Timer[], { keys, rows }: TimersPage, now: number): void {
@@ -124,30 +134,36 @@ function addDue(due: Timer[], { keys, rows }: TimersPage, now: number): void {
  * timers.
  */
 export function someDue(timers: Timers, now: number, countMax: number): readonly Timer[] {
-  if (nextTimer(timers) > now) return [];
+  if (!hasDue(timers, now)) return [];
   const due: Timer[] = [];
   // Keys that are whole numbers come in their order.
   for (const [slot, directories] of Object.entries(timers)) {
     if (Number(slot) * MINUTE_MS > now || due.length >= countMax) break;
     for (const directory of Object.values(directories)) {
       if (due.length >= countMax) break;
-      if (earliestIn(directory, 1) > now) continue;
-      for (const page of Object.values(directory)) {
-        if (earliestIn(page, 0) > now) continue;
-        addDue(due, page, now);
-      }
+      addDueOfDirectory(due, directory, now);
     }
   }
   return due.sort(byTimeThenKey).slice(0, countMax);
+}
+
+/** Whether a timer has `at <= now`. Reads no page while all timers are of later minutes. */
+export function hasDue(timers: Timers, now: number): boolean {
+  if (!earliest.has(timers) && firstMinute(timers) * MINUTE_MS > now) return false;
+  return nextTimer(timers) <= now;
+}
+
+function firstMinute(timers: Timers): number {
+  let first = Infinity;
+  for (const slot in timers) first = Math.min(first, Number(slot));
+  return first;
 }
 
 /** The earliest time in the index, or Infinity. */
 export function nextTimer(timers: Timers): number {
   const known = earliest.get(timers);
   if (known !== undefined) return known;
-  let firstSlot = Infinity;
-  for (const slot in timers) firstSlot = Math.min(firstSlot, Number(slot));
-  const minute = timers[firstSlot];
+  const minute = timers[firstMinute(timers)];
   const next = minute === undefined ? Infinity : earliestIn(minute, 2);
   earliest.set(timers, next);
   return next;
@@ -158,15 +174,16 @@ export function nextTimer(timers: Timers): number {
  * since the last call.
  */
 function earliestIn(node: object, levels: number): number {
-  const known = earliest.get(node);
-  if (known !== undefined) return known;
   let next = Infinity;
+  // To read a page costs less than an entry of a WeakMap, which each garbage collection visits.
   if (levels === 0) {
     for (const at of (node as TimersPage).rows) next = Math.min(next, at);
-  } else {
-    for (const child of Object.values(node)) {
-      next = Math.min(next, earliestIn(child as object, levels - 1));
-    }
+    return next;
+  }
+  const known = earliest.get(node);
+  if (known !== undefined) return known;
+  for (const child of Object.values(node)) {
+    next = Math.min(next, earliestIn(child as object, levels - 1));
   }
   earliest.set(node, next);
   return next;

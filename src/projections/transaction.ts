@@ -8,6 +8,7 @@
 
 import { produce, setAutoFreeze, type Draft } from 'immer';
 import type { Checks, Watchers } from './checks.ts';
+import type { IdSet } from './id-set.ts';
 import type { NameIndex } from './name-index.ts';
 import { changedPages, rowAt, rowsOf, type Pages } from './pages.ts';
 import type { AppliedConfig, Facts } from './state.ts';
@@ -39,6 +40,8 @@ const TIMERS = namesOf('timers');
 export interface SeriesIndex {
   readonly ids: NameIndex;
   readonly watchers: WeakMap<Checks, Watchers>;
+  /** Series that certainly have no breach, as nearly all. One that is not in it may have none either. */
+  readonly withoutBreach: IdSet;
 }
 
 /**
@@ -169,15 +172,19 @@ export class Transaction {
 
   /** As `rowAt` for breaches, which every reading asks for: without a look-up by name. */
   breachesAt(id: number): NumberedRow<'breaches'> | undefined {
-    if (this.#breaches.size > 0) {
-      const written = this.#breaches.get(id);
-      if (written !== undefined) return written ?? undefined;
-    }
-    return rowAt(this.base.breaches, id);
+    const { withoutBreach } = this.series;
+    if (withoutBreach.has(id)) return undefined;
+    const written = this.#breaches.get(id);
+    if (written !== undefined) return written ?? undefined;
+    const row = rowAt(this.base.breaches, id);
+    // Only the state before the entry adds to the set, which thus stays true if the fold is interrupted.
+    if (row === undefined) withoutBreach.add(id);
+    return row;
   }
 
   setRow<Name extends NumberedName>(pages: Name, id: number, row: NumberedRow<Name>): void {
     visitRow();
+    if (pages === 'breaches') this.series.withoutBreach.delete(id);
     this.#writtenIn(pages).set(id, row);
   }
 

@@ -2,6 +2,7 @@
 
 import { describe, expect, it, test } from 'vitest';
 import { INITIAL_STATE } from '../../src/projections/initial.ts';
+import { IdSet } from '../../src/projections/id-set.ts';
 import { NameIndex } from '../../src/projections/name-index.ts';
 import { rowsOfPage } from '../../src/projections/page-rows.ts';
 import { changedPages } from '../../src/projections/pages.ts';
@@ -59,7 +60,11 @@ describe('a recipe', () => {
     members: changedTable(emptyTable<typeof member>(), [['node-1', member]]),
   };
   const begin = (): Transaction =>
-    new Transaction(base, { ids: new NameIndex(), watchers: new WeakMap() }, { index: 2, at: 2 });
+    new Transaction(
+      base,
+      { ids: new NameIndex(), watchers: new WeakMap(), withoutBreach: new IdSet() },
+      { index: 2, at: 2 },
+    );
 
   test('changes one row, and the same entry reads the change', () => {
     const tx = begin();

@@ -2,18 +2,30 @@
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
+import { finished } from '../../src/projections/steps.ts';
 import {
+  allDue,
   changedTimers,
   dueTimers,
+  hasDue,
   nextTimer,
   type Timer,
   type Timers,
 } from '../../src/projections/timers.ts';
+import { rowsVisited } from '../../src/projections/visited.ts';
 
 const key = fc.constantFrom('alert:1', 'alert:2', 'pending:1:7', 'constructor', '12.0', '7');
 /** Around the borders of minutes, and far away. */
 const at = fc.oneof(fc.nat(200_000), fc.constantFrom(0, 59_999, 60_000, 60_001, 4e14));
 const step = fc.record({ set: fc.boolean(), key, at });
+
+it('20,000 alerts end within one minute: an entry does not read those that end later', () => {
+  const all = Array.from({ length: 20_000 }, (_, i) => ({ key: `alert:${i}`, at: i, set: true }));
+  const timers = changedTimers({}, all);
+  const before = rowsVisited();
+  expect(finished(allDue(timers, 9))).toHaveLength(10);
+  expect(rowsVisited() - before).toBeLessThan(200);
+});
 
 it('answers as a sorted list does, in any order of setting and clearing', () => {
   fc.assert(
@@ -28,6 +40,8 @@ it('answers as a sorted list does, in any order of setting and clearing', () => 
       expect(dueTimers(timers, Infinity, Infinity)).toEqual(sorted(list));
       expect(changedTimers({}, steps)).toEqual(timers);
       const due = sorted(list).filter((timer) => timer.at <= now);
+      expect(hasDue(changedTimers({}, steps), now)).toBe(due.length > 0);
+      expect(finished(allDue(timers, now))).toEqual(due);
       expect(dueTimers(timers, now, countMax)).toEqual(due.slice(0, countMax));
     }),
   );
