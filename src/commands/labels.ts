@@ -81,57 +81,48 @@ export function sameLabels(a: Labels, b: Labels): boolean {
 /**
  * The fingerprint of a label set: 64-bit FNV-1a over each name, 0xFF, value, 0xFF in the order of
  * names, as 16 hexadecimal digits. It is Prometheus' `LabelSet.Fingerprint`, so that tools which
- * compare fingerprints find the same values. The 64 bits are kept as four 16-bit limbs because a
+ * compare fingerprints find the same values. The 64 bits are kept as two 32-bit limbs because a
  * JavaScript number holds only 53 and BigInt costs twenty times as much.
  */
 export function fingerprint(labels: Labels): string {
-  let a = 0x2325;
-  let b = 0x8422;
-  let c = 0x9ce4;
-  let d = 0xcbf2;
-  const mix = (byte: number): void => {
-    a ^= byte;
-    // The prime is 2^40 + 0x1b3: limb-wise product with 0x1b3, plus the low limbs shifted by 40.
-    const a0 = a * 0x1b3;
-    const b0 = b * 0x1b3 + (a0 >>> 16);
-    const c0 = c * 0x1b3 + (b0 >>> 16) + ((a & 0xff) << 8);
-    const d0 = d * 0x1b3 + (c0 >>> 16) + ((b & 0xff) << 8) + (a >>> 8);
-    a = a0 & 0xffff;
-    b = b0 & 0xffff;
-    c = c0 & 0xffff;
-    d = d0 & 0xffff;
-  };
+  let low = 0x84222325 | 0;
+  let high = 0xcbf29ce4 | 0;
   for (const part of labels) {
-    for (let i = 0; i < part.length; i++) {
-      const unit = part.charCodeAt(i);
-      if (unit < 0x80) {
-        mix(unit);
-      } else {
-        // The rest of the part is not ASCII: its bytes are those of its UTF-8 form.
-        for (const byte of encoder.encode(part.slice(i))) mix(byte);
-        break;
+    let bytes: Uint8Array | null = null;
+    let { length } = part;
+    for (let i = 0; i <= length; i++) {
+      let byte = i === length ? 0xff : bytes === null ? part.charCodeAt(i) : (bytes[i] as number);
+      if (byte >= 0x80 && bytes === null && i < length) {
+        // Up to here the text is ASCII, so the place is the same in its UTF-8 form.
+        bytes = encoder.encode(part);
+        ({ length } = bytes);
+        byte = bytes[i] as number;
       }
+      low ^= byte;
+      // The prime is 2^40 + 0x1b3; `carry` is the part of low × 0x1b3 above 32 bits.
+      const carry = ((low >>> 16) * 0x1b3 + (((low & 0xffff) * 0x1b3) >>> 16)) >>> 16;
+      high = (Math.imul(high, 0x1b3) + carry + (low << 8)) | 0;
+      low = Math.imul(low, 0x1b3);
     }
-    mix(0xff);
   }
-  // One call for the whole text: joining four texts takes six times as long.
+  // One call for the whole text: joining several texts takes six times as long.
   return String.fromCharCode(
-    digit(d, 12),
-    digit(d, 8),
-    digit(d, 4),
-    digit(d, 0),
-    digit(c, 12),
-    digit(c, 8),
-    digit(c, 4),
-    digit(c, 0),
-    digit(b, 12),
-    digit(b, 8),
-    digit(b, 4),
-    digit(b, 0),
-    digit(a, 12),
-    digit(a, 8),
-    digit(a, 4),
-    digit(a, 0),
+    digit(high, 28),
+    digit(high, 24),
+    digit(high, 20),
+    digit(high, 16),
+    digit(high, 12),
+    digit(high, 8),
+    digit(high, 4),
+    digit(high, 0),
+    digit(low, 28),
+    digit(low, 24),
+    digit(low, 20),
+    digit(low, 16),
+    digit(low, 12),
+    digit(low, 8),
+    digit(low, 4),
+    digit(low, 0),
   );
 }
 

@@ -13,14 +13,15 @@
 export const SECTOR_BYTES = 512;
 
 const MASK = xorshift32(0x746f6373, SECTOR_BYTES);
-const MASK_WORDS = new Uint32Array(MASK.buffer);
+/** Signed, because V8 allocates for each number over 31 bits until it has compiled the loop. */
+const MASK_WORDS = new Int32Array(MASK.buffer);
 /** They are a power of two, so that a place is found without a division. */
 const LAST_WORD = MASK_WORDS.length - 1;
 
 /** Masks or unmasks `bytes` in place; they begin at `fileOffset`, a multiple of 4. */
 export function applyMask(bytes: Uint8Array, fileOffset: number): void {
   const aligned = bytes.byteOffset % 4 === 0 ? bytes.length - (bytes.length % 4) : 0;
-  const words = new Uint32Array(bytes.buffer, aligned === 0 ? 0 : bytes.byteOffset, aligned / 4);
+  const words = new Int32Array(bytes.buffer, aligned === 0 ? 0 : bytes.byteOffset, aligned / 4);
   const first = (fileOffset % SECTOR_BYTES) / 4;
   // Every byte of the log comes by here, so nothing in the loop may cost more than a load.
   for (let i = 0; i < words.length; i++) {

@@ -63,5 +63,6 @@ function readPairs(
     }
     pairs.push(name, value as string);
   }
-  return pairs;
+  // A list that has grown has room for up to twice its items, and this one stays in the state.
+  return pairs.slice();
 }

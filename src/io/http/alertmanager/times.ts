@@ -48,6 +48,21 @@ const FORM =
 export function readTime(value: unknown): number | null {
   if (value === undefined || value === null || value === '') return 0;
   if (typeof value !== 'string') return null;
+  if (value.length > KNOWN_LENGTH_MAX) return parsedTime(value);
+  let epochMs = known.get(value);
+  if (epochMs === undefined) {
+    if (known.size >= KNOWN_MAX) known.clear();
+    known.set(value, (epochMs = parsedTime(value)));
+  }
+  return epochMs;
+}
+
+/** Texts that were read lately: the alerts of one evaluation of a rule have the same end, and mostly the same start. */
+const known = new Map<string, number | null>();
+const KNOWN_MAX = 64;
+const KNOWN_LENGTH_MAX = '2024-01-31T12:00:00.000000000+01:00'.length;
+
+function parsedTime(value: string): number | null {
   const match = FORM.exec(value);
   if (match === null) return null;
   const [, year, month, day, separator, hour, minute, second, fraction = '', zone = ''] = match;
