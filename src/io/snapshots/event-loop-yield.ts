@@ -1,7 +1,7 @@
 /** Long work cut into slices, so that a node that takes a snapshot still answers in time. */
 
 import { performance } from 'node:perf_hooks';
-import { setImmediate } from 'node:timers/promises';
+import { setImmediate, setTimeout } from 'node:timers/promises';
 
 /** The functions that a slice needs; injected so that a test can stop work at any point. */
 export interface Pace {
@@ -13,8 +13,21 @@ export interface Pace {
 
 export const realPace: Pace = {
   monotonicMs: () => performance.now(),
-  pause: () => setImmediate(),
+  pause: async () => {
+    const beganMs = performance.now();
+    await setImmediate();
+    const othersMs = performance.now() - beganMs;
+    if (othersMs >= BUSY_MS && othersMs < BUSY_PAUSE_MS) await setTimeout(BUSY_PAUSE_MS - othersMs);
+  },
 };
+
+/** A process is busy if so much other work has waited for one slice. */
+const BUSY_MS = 1;
+/**
+ * From one slice to the next in a busy process. A notification needs some twenty turns of the event loops of the members,
+ * and would otherwise wait for a slice in each.
+ */
+const BUSY_PAUSE_MS = 15;
 
 /** A tenth of the shortest heartbeat interval, so that heartbeats are not late. */
 const SLICE_MS_MAX = 5;
