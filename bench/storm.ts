@@ -16,9 +16,10 @@ import type { ChildProcess } from 'node:child_process';
 import { mkdir, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { CarbonSenders } from './cluster/carbon-senders.ts';
 import { Cluster } from './cluster/members.ts';
 import { startAlertmanager } from './cluster/peers.ts';
-import { cpuSeconds, inScratch, kill, mainThreadMs, progress } from './cluster/process.ts';
+import { cpuSeconds, inScratch, kill, mainThreadMs, pause, progress } from './cluster/process.ts';
 import { Receiver } from './storm/receiver.ts';
 import { STORMS, type Storm, type StormFigures, type System } from './storm/rows.ts';
 import { stallsSince, type Stalls } from './storm/stalls.ts';
@@ -28,6 +29,8 @@ const STALL_MS_MAX = 100;
 const PART_MS_MAX = 45_000;
 /** After this no row begins, and the one that runs is ended. */
 const ALL_MS_MAX = 340_000;
+/** Until a load that begins is steady. */
+const SETTLE_MS = 2_000;
 
 const only = process.argv.find((arg) => arg.startsWith('--only='))?.slice('--only='.length);
 const isAlone = process.argv.includes('--alone');
@@ -96,6 +99,7 @@ async function onCluster(folder: string, storm: Storm): Promise<ClusterFigures> 
   const config = storm.config(receiver.url);
   const cluster = await Cluster.start(folder, config, [`--import=${watch}`], storm.members);
   const urls = cluster.members.map(({ url }) => url);
+  let senders: CarbonSenders | undefined;
   const system: System = {
     urls,
     carbon: cluster.members.map(({ addresses }) => addresses.carbon),
@@ -106,6 +110,12 @@ async function onCluster(folder: string, storm: Storm): Promise<ClusterFigures> 
       await writeFile(path.join(folder, 'tocsin.yml'), next);
       await reload(urls[0] ?? '');
     },
+    sendReadings: async (series, perSecond) => {
+      senders = await CarbonSenders.start(cluster, series);
+      await senders.teach();
+      senders.steady(perSecond);
+      await pause(SETTLE_MS);
+    },
   };
   try {
     await inTime('the preparation', storm.prepare?.(system));
@@ -115,6 +125,7 @@ async function onCluster(folder: string, storm: Storm): Promise<ClusterFigures> 
     const elections = (await termOf(cluster)) - term;
     return { ...figures, elections, stalls: stallsSince(notes, startedAt) };
   } finally {
+    await senders?.stop();
     await cluster.stop();
     receiver.stop();
   }
@@ -169,6 +180,7 @@ async function onAlertmanager(folder: string, storm: Storm): Promise<Measured | 
       await writeFile(config, next);
       await reload(url);
     },
+    sendReadings: () => Promise.reject(new Error('it takes no readings')),
   };
   try {
     await inTime('the preparation', storm.prepare?.(system));

@@ -1,6 +1,6 @@
 /**
- * How long a reading that fires takes to its webhook, while nothing else happens and while new names of series
- * arrive as fast as they are learnt.
+ * How long a reading that fires takes to its webhook, while nothing else happens, behind other readings, and while
+ * new names of series arrive as fast as they are learnt.
  */
 
 import { once } from 'node:events';
@@ -15,28 +15,63 @@ const LATE_MS = 15_000;
 const NAMES_UNDER_WAY = 20_000;
 const NAMES_PER_WRITE = 500;
 
-export async function whileNamesArrive(system: System, probes: number): Promise<StormFigures> {
-  const {
-    carbon: [address = ''],
-    urls: [url = ''],
-  } = system;
-  const [host, port] = address.split(':');
-  const [firing, learning] = [0, 1].map(() => connect(Number(port), host)) as [Socket, Socket];
-  await Promise.all([once(firing, 'connect'), once(learning, 'connect')]);
-  // All probes are known, and none fires: what is measured is not the learning of their names.
-  for (let i = 0; i < 2 * probes; i++) firing.write(`probe.n${i} 1 -1\n`);
-  await until(async () => (await seriesOf(url)) >= 2 * probes);
+/** The 99th percentile of `probes` readings that fire while at most `namesMax` new names arrive, and before that. */
+export async function whileNamesArrive(
+  system: System,
+  probes: number,
+  namesMax = Infinity,
+): Promise<StormFigures> {
+  const [firing, learning] = await Promise.all([probing(system, 2 * probes), carbonOf(system)]);
   const calm = await fire(firing, system, 0, probes);
   let isOver = false;
-  const learnt = learn(learning, url, () => isOver);
+  const learnt = learn(learning, system, (sent) => isOver || sent >= namesMax);
   const storm = await fire(firing, system, probes, 2 * probes);
   isOver = true;
   progress(`${await learnt} names were learnt`);
   firing.destroy();
   learning.destroy();
+  return figuresOf(storm, calm, probes);
+}
+
+/** The same while `load` goes on, and before it begins. */
+export async function underLoad(
+  system: System,
+  probes: number,
+  load: () => Promise<void>,
+): Promise<StormFigures> {
+  const firing = await probing(system, 2 * probes);
+  const calm = await fire(firing, system, 0, probes);
+  await load();
+  const storm = await fire(firing, system, probes, 2 * probes);
+  firing.destroy();
+  return figuresOf(storm, calm, probes);
+}
+
+/** To the last member, which is a follower if there are several: its readings have the longer way. */
+async function carbonOf({ carbon }: System): Promise<Socket> {
+  const [host, port] = (carbon.at(-1) ?? '').split(':');
+  const socket = connect(Number(port), host).setNoDelay();
+  await once(socket, 'connect');
+  return socket;
+}
+
+/** All probes are known, and none fires: what is measured is not the learning of their names. */
+async function probing(system: System, probes: number): Promise<Socket> {
+  const [socket, before] = await Promise.all([carbonOf(system), seriesOf(system)]);
+  for (let i = 0; i < probes; i++) socket.write(`probe.n${i} 1 -1\n`);
+  await until(async () => (await seriesOf(system)) >= before + probes);
+  return socket;
+}
+
+function figuresOf(storm: readonly Way[], calm: readonly Way[], probes: number): StormFigures {
   const [ms, coreMs] = slowestOf(storm);
   const [calmMs, calmCoreMs] = slowestOf(calm);
-  return { ms, done: storm.length, of: probes, calmMs, coreMs, calmCoreMs };
+  const medianMs = percentile(
+    storm.map((way) => way.ms),
+    0.5,
+  );
+  progress(`the median is ${medianMs.toFixed(0)} ms`);
+  return { ms, medianMs, done: storm.length, of: probes, calmMs, coreMs, calmCoreMs };
 }
 
 /** Of a reading until its webhook. */
@@ -77,10 +112,14 @@ async function fire(
 }
 
 /** Sends new names until it is over; gives how many were learnt. */
-async function learn(socket: Socket, url: string, isOver: () => boolean): Promise<number> {
-  const before = await seriesOf(url);
+async function learn(
+  socket: Socket,
+  system: System,
+  isOver: (sent: number) => boolean,
+): Promise<number> {
+  const before = await seriesOf(system);
   let [sent, learnt] = [0, 0];
-  while (!isOver()) {
+  while (!isOver(sent)) {
     while (sent < learnt + NAMES_UNDER_WAY) {
       const lines = Array.from(
         { length: NAMES_PER_WRITE },
@@ -89,12 +128,12 @@ async function learn(socket: Socket, url: string, isOver: () => boolean): Promis
       socket.write(lines.join(''));
     }
     await pause(100);
-    learnt = (await seriesOf(url)) - before;
+    learnt = (await seriesOf(system)) - before;
   }
   return learnt;
 }
 
-async function seriesOf(url: string): Promise<number> {
+async function seriesOf({ urls: [url] }: System): Promise<number> {
   const text = await (await fetch(`${url}/metrics`)).text();
   return Number(/^tocsin_series (\d+)/m.exec(text)?.[1] ?? 0);
 }

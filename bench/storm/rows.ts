@@ -2,7 +2,7 @@
 
 import { Pool } from 'undici';
 import { pause } from '../cluster/process.ts';
-import { whileNamesArrive } from './names.ts';
+import { underLoad, whileNamesArrive } from './names.ts';
 import { postSilences, pushAlerts, scaled, type StormAlerts } from './load.ts';
 import { SLOW_PATH, type Receiver } from './receiver.ts';
 
@@ -16,6 +16,8 @@ export interface System {
   readonly coreMs: () => number;
   /** Replaces the configuration file and has it applied. */
   readonly reload: (config: string) => Promise<void>;
+  /** Has so many series learnt, and then sends readings of them to all members until the storm ends. */
+  readonly sendReadings: (series: number, perSecond: number) => Promise<void>;
 }
 
 export interface StormFigures {
@@ -24,6 +26,8 @@ export interface StormFigures {
   /** What was done, and what should have been: groups that were notified, lists that were read. */
   readonly done: number;
   readonly of: number;
+  /** Where `ms` is a percentile. */
+  readonly medianMs?: number;
   /** The same without the storm, where that is what it is compared with. */
   readonly calmMs?: number;
   /** What the main thread computed meanwhile, which hardly depends on other work; with and without the storm. */
@@ -51,6 +55,8 @@ const GROUP_WAIT_MS = 1_000;
 const GIVE_UP_MS = 40_000;
 
 const NOTIFIED = 'last accepted push to last webhook, less group_wait';
+const PROBED = 'from the reading to the webhook, p99';
+const PROBES = 150;
 
 export const STORMS: Readonly<Record<string, Storm>> = {
   'silences-apart': {
@@ -133,18 +139,51 @@ receivers:
   },
   names: {
     what: '150 readings fire on one node, while new names of series arrive as fast as they are learnt',
-    measures: 'from the reading to the webhook, p99',
+    measures: PROBED,
     msMax: 100,
     isOursAlone: true,
     members: 1,
-    config: (webhook) => `
-route: {receiver: team, group_by: [series], group_wait: 0s, group_interval: 5m}
-receivers: [{name: team, webhook_configs: [{url: '${webhook}'}]}]
-checks: [{name: Probe, series: 'probe.*', above: 100}]
-`,
-    run: (system) => whileNamesArrive(system, 150),
+    config: probed,
+    run: (system) => whileNamesArrive(system, PROBES),
+  },
+  readings: {
+    what: '150 readings fire among 800,000 a second, 1,001 checks',
+    measures: PROBED,
+    msMax: 100,
+    isOursAlone: true,
+    config: probed,
+    run: (system) => underLoad(system, PROBES, () => bulkReadings(system)),
+  },
+  'readings-names': {
+    what: 'the same, while 100,000 new names are learnt',
+    measures: PROBED,
+    msMax: 100,
+    isOursAlone: true,
+    config: probed,
+    prepare: bulkReadings,
+    run: (system) => whileNamesArrive(system, PROBES, scaled(100_000)),
   },
 };
+
+function bulkReadings({ sendReadings }: System): Promise<void> {
+  return sendReadings(scaled(100_000), scaled(800_000));
+}
+
+/** Only probes fire. One of a hundred other readings begins or ends a breach. */
+function probed(webhook: string): string {
+  const others = Array.from(
+    { length: 999 },
+    (_, n) => `  - {name: Host${n}, series: 'dc.host${n}.cpu.*', above: 100}`,
+  );
+  return `
+route: {receiver: team, group_by: [series], group_wait: 0s, group_interval: 5m}
+receivers: [{name: team, webhook_configs: [{url: '${webhook}'}]}]
+checks:
+  - {name: Probe, series: 'probe.*', above: 100}
+  - {name: Busy, series: 'servers.*.cpu.*', above: 90, for: 1h}
+${others.join('\n')}
+`;
+}
 
 function notifying(webhook: string): string {
   return `
