@@ -57,3 +57,23 @@ test('what fires is notified within three folds of new names, and names are lear
   expect(Math.max(...tookMs)).toBeLessThan(140);
   expect(learnt).toBeGreaterThan(10 * endMs);
 }, 120_000);
+
+test('a new series is good twice behind thousands of names, and bad once it is known: it stays in breach', async () => {
+  // given
+  const world = await new World({
+    config: config({ checks: [check({ series: 'probe', above: 100, for: '1h' })] }),
+  }).start();
+  world.trouble({ takesMs: ({ kind }) => (kind === 'sync' ? SYNC_MS : 0) });
+  const offer = (values: Readonly<Record<string, number>>): void =>
+    void world.node.offer(observed(world.node, values), () => undefined);
+  offer({ probe: 1 });
+  offer(Object.fromEntries(Array.from({ length: 5_000 }, (_, i) => [`dc.host${i}`, 1])));
+  offer({ probe: 2 });
+  // when
+  while (world.node.seriesId('probe') < 0) await world.time.run(1);
+  offer({ probe: 200 });
+  await world.time.run(2_000);
+  // then
+  expect(world.state.facts.seriesCount).toBe(5_001);
+  expect(world.state.breaches).not.toEqual({});
+});

@@ -64,8 +64,7 @@ export class ReadingBatch {
 
   /** Adds a reading of a series by its name; returns its id, or -1 when it has none yet. */
   addNamed(name: string, value: number): number {
-    this.renew();
-    const id = this.#modules.intake.seriesId(name);
+    const id = this.#idOf(name);
     this.add(id >= 0 ? id : -1 - this.#placeOf(name), value);
     return id;
   }
@@ -86,13 +85,19 @@ export class ReadingBatch {
    * id, or -1 when it has none yet.
    */
   mention(name: string): number {
-    this.renew();
-    const id = this.#modules.intake.seriesId(name);
+    const id = this.#idOf(name);
     if (id < 0) {
       this.#placeOf(name);
       if (this.#cancelFlush === null) this.#flushSoon();
     }
     return id;
+  }
+
+  /** A name of this command keeps its position: a reading with its id would be proposed before the earlier ones. */
+  #idOf(name: string): number {
+    this.renew();
+    const id = this.#modules.intake.seriesId(name);
+    return id >= 0 && this.#places.has(name) ? -1 : id;
   }
 
   #growOrFlush(): void {

@@ -148,7 +148,7 @@ export class Node implements NodeHandle, PeerReceiver {
   // The interface for adapters
 
   seriesId(name: string): number {
-    return this.#parts.machine.seriesId(name);
+    return this.#parts.waitingNames.seriesId(name);
   }
 
   seriesGeneration(): number {

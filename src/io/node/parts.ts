@@ -36,6 +36,7 @@ import { Sender } from './sender.ts';
 import { SeriesExpiry } from './series-expiry.ts';
 import { StateAdmission } from './state-admission.ts';
 import { StateMachine } from './state-machine.ts';
+import { WaitingNames } from './waiting-names.ts';
 import type { Frame } from './wire.ts';
 
 /** The phase of the node, as its parts need it. */
@@ -67,6 +68,7 @@ export interface NodeParts {
   readonly incoming: IncomingFrames;
   readonly seriesExpiry: SeriesExpiry;
   readonly memory: MemoryWatch;
+  readonly waitingNames: WaitingNames;
   readonly admission: StateAdmission;
 }
 
@@ -142,6 +144,11 @@ export function makeParts(
     newRef: () => raft.newRef(),
     send: (to, frame, channel) => peers.send(to, frame, channel),
   });
+  const waitingNames = new WaitingNames({
+    seriesId: (series) => machine.seriesId(series),
+    seriesGeneration: () => machine.seriesGeneration(),
+    offer: (readings, lost, settled) => proposer.offer(readings, lost, settled),
+  });
   const admission = new StateAdmission({
     clock,
     state,
@@ -149,7 +156,7 @@ export function makeParts(
     memory: () => memory.pressure,
     isCutting: () => housekeeping.isCutting(),
     propose: (commands) => proposer.propose(readableCommands(machine.state, commands)),
-    offer: (readings, lost) => proposer.offer(readings, lost),
+    offer: (readings, lost) => waitingNames.offer(readings, lost),
     onRefused: (limit, count) => modules.observer.refused?.(limit, count),
   });
   const propose = admission.propose.bind(admission);
@@ -327,6 +334,7 @@ export function makeParts(
     incoming,
     seriesExpiry,
     memory,
+    waitingNames,
     admission,
   };
 }

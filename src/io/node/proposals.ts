@@ -28,14 +28,18 @@ export interface Proposal {
 export interface Offered {
   readonly readings: Observe;
   readonly lost: OnReadingsLost;
+  /** Called when they are folded here, or lost. */
+  readonly settled?: (() => void) | undefined;
 }
 
-/** Answers the proposer with the outcome. Offered readings are reported only when they are lost. */
+/** Answers the proposer with the outcome. */
 export function settleProposal({ offered, settle }: Proposal, result: Proposed): void {
   settle?.(result);
-  if (offered === undefined || result.ok) return;
-  const { code, message: sample } = result;
-  offered.lost({ code, count: offered.readings.ids.length, sample });
+  if (!result.ok) {
+    const { code, message: sample } = result;
+    offered?.lost({ code, count: offered.readings.ids.length, sample });
+  }
+  offered?.settled?.();
 }
 
 /** Bytes that may wait: about a second of the fastest input. */

@@ -152,9 +152,9 @@ export class Proposer {
   }
 
   /** Readings that nobody waits for; false when they are not taken. All that is lost is reported. */
-  offer(readings: Observe, lost: OnReadingsLost): boolean {
+  offer(readings: Observe, lost: OnReadingsLost, settled?: () => void): boolean {
     const refusal = this.#modules.leadership.refusal();
-    if (refusal === null && this.#queue.addOffered({ readings, lost }, this.#nowMs())) {
+    if (refusal === null && this.#queue.addOffered({ readings, lost, settled }, this.#nowMs())) {
       this.flushSoon();
       return true;
     }

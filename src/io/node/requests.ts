@@ -180,11 +180,18 @@ export class Requests {
       return true;
     }
     if (proposal?.offered === undefined) return false;
-    const { lost, readings } = proposal.offered;
+    const { lost, readings, settled } = proposal.offered;
     const { badCount, sample, sound } = separateInvalid(readings);
     if (sound.length === 0) return false;
     if (badCount > 0) lost({ code: 'malformed', count: badCount, sample });
-    const parts = sound.map((part) => offeredProposal({ readings: part, lost }, proposal.since));
+    const parts = sound.map((part) => {
+      const offered = {
+        readings: part,
+        lost,
+        settled: part === sound.at(-1) ? settled : undefined,
+      };
+      return offeredProposal(offered, proposal.since);
+    });
     this.replace(request, parts);
     return true;
   }
