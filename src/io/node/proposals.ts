@@ -116,6 +116,10 @@ export class ProposalQueue {
     return this.#own.length === 0 && this.#inputs.isEmpty && this.#names.isEmpty;
   }
 
+  get hasOwn(): boolean {
+    return this.#own.length > 0;
+  }
+
   /** Queues what the node itself proposes. */
   addOwn(commands: readonly Command[], since: number, settle: (result: Proposed) => void): void {
     this.#own.push({ commands, bytes: bytesOf(commands), since, settle });

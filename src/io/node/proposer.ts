@@ -78,8 +78,8 @@ export interface Self {
   readonly incarnation: number;
 }
 
-/** Entries that may await their commit, beside one with new names: one is written while the next is filled. */
-const ENTRIES_IN_FLIGHT_MAX = 2;
+/** Entries that may await their commit, beside one with new names: inputs leave a place for decisions. */
+const IN_FLIGHT_MAX = { input: 1, own: 2 } as const;
 /** Each proposal is answered within this, whatever the cluster does. */
 const PATIENCE_MS = 10_000;
 const QUEUE_FULL: Refusal = {
@@ -332,7 +332,8 @@ export class Proposer {
   #mayPropose(): boolean {
     const { leadership } = this.#modules;
     if (this.#refusedAtTick === leadership.tick()) return false;
-    const countMax = ENTRIES_IN_FLIGHT_MAX + this.#requests.namedCount;
+    const countMax =
+      IN_FLIGHT_MAX[this.#queue.hasOwn ? 'own' : 'input'] + this.#requests.namedCount;
     return leadership.isLeading() && this.#inFlight() < countMax;
   }
 
