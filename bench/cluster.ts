@@ -30,8 +30,9 @@ const only = process.argv.find((arg) => arg.startsWith('--only='))?.slice('--onl
 
 const SERIES = isShort ? [1_000, 100_000] : [1_000, 100_000, 1_000_000];
 const MEASURE_MS = isShort ? 4_000 : 10_000;
-const SETTLE_MS = 25_000;
-const IDLE_MS = 20_000;
+/** At the first, V8 has given back the memory of the start; at the second, it has compiled what an idle node runs. */
+const IDLE_AGES_MS = isShort ? [45_000] : [45_000, 360_000];
+const IDLE_MS = isShort ? 20_000 : 60_000;
 const KILLS = isShort ? 5 : 25;
 const RESTART_ENTRIES = isShort ? 100_000 : 1_000_000;
 const SYNCOBJ = isShort ? { tries: 3, seconds: 3 } : { tries: 6, seconds: 5 };
@@ -161,20 +162,30 @@ async function failover(): Promise<void> {
 }
 
 async function idle(): Promise<void> {
-  await withCluster(PUSHED, async (cluster) => {
-    // By then joining and its snapshots are over, and V8 has given back what the start took.
-    await pause(SETTLE_MS);
-    const leader = await cluster.leader();
-    const before = cluster.members.map(({ child }) => cpuSeconds(child));
-    await pause(IDLE_MS);
-    row('IDLE', 'OF A CORE');
-    for (const [i, member] of cluster.members.entries()) {
-      const share = (cpuSeconds(member.child) - (before[i] ?? 0)) / (IDLE_MS / 1_000);
-      const role = member === leader ? 'leader' : 'follower';
-      row(role, percent(share));
-      json({ part: 'idle', role, share });
-    }
-  });
+  await withCluster(PUSHED, (cluster) =>
+    inScratch(async (folder) => {
+      const single = await Cluster.start(folder, PUSHED, [], 1);
+      const leader = await cluster.leader();
+      const members = [
+        leader,
+        ...cluster.members.filter((each) => each !== leader),
+        ...single.members,
+      ];
+      const beganMs = performance.now();
+      row('IDLE, OF A CORE', 'LEADER', 'FOLLOWER', 'FOLLOWER', 'SINGLE');
+      for (const ageMs of IDLE_AGES_MS) {
+        await pause(beganMs + ageMs - performance.now());
+        const before = members.map(({ child }) => cpuSeconds(child));
+        await pause(IDLE_MS);
+        const shares = members.map(
+          ({ child }, i) => (cpuSeconds(child) - (before[i] ?? 0)) / (IDLE_MS / 1_000),
+        );
+        row(`after ${ageMs / 1_000} s`, ...shares.map((share) => `${(100 * share).toFixed(2)} %`));
+        json({ part: 'idle', ageMs, shares });
+      }
+      await single.stop();
+    }),
+  );
   console.log();
 }
 

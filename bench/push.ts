@@ -1,7 +1,7 @@
 /**
  * Alerts pushed over API v2 as Prometheus sends them, each request answered after its entry is on the disks of a
  * majority and folded: accepted a second, and processor time for one alert, new and refreshed. Beside it, in the same
- * run, Alertmanager, which keeps them in memory; it is skipped where it does not start.
+ * run, one and three Alertmanagers, which keep them in memory; they are skipped where they do not start.
  *
  * Then once more with a profile of the main thread of each member: what each stage of the path takes of the leader and
  * of a follower. `--alone` leaves out Alertmanager, `--short` pushes a quarter of the alerts. Prints tables and JSON
@@ -10,6 +10,7 @@
 
 import type { ChildProcess } from 'node:child_process';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtemp } from 'node:fs/promises';
 import type { Profiler } from 'node:inspector';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -36,10 +37,12 @@ type Phase = (typeof PHASES)[number];
 console.log('WHAT                       ALERTS     ALERTS/S   CPU US AN ALERT, OF EACH PROCESS');
 for (const size of [1, 3] as const) {
   await withCluster(size, [], (cluster) =>
-    measure(size === 1 ? 'tocsin, on disk' : 'tocsin, on 3 disks', cluster.members),
+    measure(size === 1 ? 'tocsin, on disk' : 'tocsin, on 3 disks', [cluster.members]),
   );
 }
-if (!isAlone) await inScratch(measureAlertmanager);
+for (const size of isAlone ? [] : ([1, 3] as const)) {
+  await inScratch((folder) => measureAlertmanagers(folder, size));
+}
 for (const size of [1, 3] as const) await inScratch((folder) => profileStages(folder, size));
 
 interface Server {
@@ -47,9 +50,12 @@ interface Server {
   readonly child: ChildProcess;
 }
 
-async function measure(name: string, servers: readonly Server[]): Promise<void> {
-  const children = servers.map(({ child }) => child);
-  await eachPhase(servers, async (phase, push) => {
+/** Each of them gets every alert, at one of its servers. */
+type Targets = readonly (readonly Server[])[];
+
+async function measure(name: string, targets: Targets): Promise<void> {
+  const children = targets.flat().map(({ child }) => child);
+  await eachPhase(targets, async (phase, push) => {
     const [before, startedAtMs] = [children.map(cpuSeconds), performance.now()];
     const count = await push();
     const perSecond = (count * 1_000) / (performance.now() - startedAtMs);
@@ -63,29 +69,39 @@ async function measure(name: string, servers: readonly Server[]): Promise<void> 
 
 /** Calls `use` with the work of each phase, after a push of other alerts that lets V8 and Go compile and grow. */
 async function eachPhase(
-  servers: readonly Server[],
+  targets: Targets,
   use: (phase: Phase, push: () => Promise<number>) => Promise<void>,
 ): Promise<void> {
-  const pushes = new Pushes(servers.map(({ url }) => url));
-  pushes.prepare({ from: 0, count: ALERTS });
-  await pushes.push({ from: ALERTS, count: ALERTS / 2 });
-  await use('new', () => pushes.push({ from: 0, count: ALERTS }));
+  const clients = targets.map((servers) => new Pushes(servers.map(({ url }) => url)));
+  const push = async (from: number, count: number): Promise<number> =>
+    Math.min(...(await Promise.all(clients.map((client) => client.push({ from, count })))));
+  for (const client of clients) client.prepare({ from: 0, count: ALERTS });
+  await push(ALERTS, ALERTS / 2);
+  await use('new', () => push(0, ALERTS));
   await use('refreshed', async () => {
     let count = 0;
-    for (let i = 0; i < REFRESHES; i++) count += await pushes.push({ from: 0, count: ALERTS });
+    for (let i = 0; i < REFRESHES; i++) count += await push(0, ALERTS);
     return count;
   });
-  await pushes.close();
+  await Promise.all(clients.map((client) => client.close()));
 }
 
-async function measureAlertmanager(folder: string): Promise<void> {
-  const alertmanager = await startAlertmanager(folder, CONFIG);
-  if (alertmanager === null) {
-    console.log('alertmanager               skipped: it is not here, or does not start');
-    return;
+async function measureAlertmanagers(folder: string, size: 1 | 3): Promise<void> {
+  const servers: Server[] = [];
+  while (servers.length < size) {
+    const server = await startAlertmanager(await mkdtemp(path.join(folder, 'one-')), CONFIG);
+    if (server === null) break;
+    servers.push(server);
   }
-  await measure('alertmanager, in memory', [alertmanager]);
-  await kill(alertmanager.child);
+  const name = size === 1 ? 'alertmanager, in memory' : '3 alertmanagers, in memory';
+  // They do not pass alerts on, so Prometheus pushes each alert to all of them.
+  if (servers.length === size)
+    await measure(
+      name,
+      servers.map((server) => [server]),
+    );
+  else console.log(`${name.padEnd(26)} skipped: it is not here, or does not start`);
+  await Promise.all(servers.map(({ child }) => kill(child)));
 }
 
 async function profileStages(folder: string, size: 1 | 3): Promise<void> {
@@ -96,7 +112,7 @@ async function profileStages(folder: string, size: 1 | 3): Promise<void> {
     const leader = await cluster.leader();
     const others = members.filter((member) => member !== leader);
     const columns = new Map<string, ReadonlyMap<string, number>>();
-    await eachPhase(members, async (phase, push) => {
+    await eachPhase([members], async (phase, push) => {
       const shown = [leader, ...others.slice(0, 1)];
       for (const { child } of shown) child.kill('SIGUSR2');
       // To begin a profile takes some hundred milliseconds, which are no part of what is measured.
