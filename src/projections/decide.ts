@@ -28,11 +28,13 @@ export interface DecideOptions {
   readonly senders: ReadonlySet<string>;
   /** The most groups at once, so that one entry stays small. */
   readonly groupsMax: number;
+  /** Only groups whose tick had come by this time; `now` when left out. */
+  readonly dueBy?: number;
   /**
-   * Called after each group: whether to return the decisions so far; without it all of them are
-   * made.
+   * Called before the first group, when what all groups share is prepared. Its result is called after
+   * each group: whether to return the decisions so far. Without it all of them are made.
    */
-  readonly isEnough?: () => boolean;
+  readonly startBudget?: () => () => boolean;
 }
 
 /** The decisions that are due at `now`, those of the longest-waiting groups first. */
@@ -41,7 +43,7 @@ export function* decide(
   now: number,
   options: DecideOptions,
 ): Steps<readonly Flush[]> {
-  const due = someDue(state.flushTimers, now, options.groupsMax);
+  const due = someDue(state.flushTimers, options.dueBy ?? now, options.groupsMax);
   return yield* decideGroups(
     state,
     now,
@@ -55,16 +57,17 @@ export function* decideGroups(
   state: State,
   now: number,
   keys: readonly string[],
-  options: Omit<DecideOptions, 'groupsMax'>,
+  options: Omit<DecideOptions, 'groupsMax' | 'dueBy'>,
 ): Steps<readonly Flush[]> {
   if (keys.length === 0) return [];
   const suppressions = yield* Suppressions.at({ state, now, localTimeIn: options.localTimeIn });
+  const isEnough = options.startBudget?.();
   const flushes: Flush[] = [];
   for (const key of keys) {
     const group = get(state.groups, key);
     if (group === undefined) continue;
     flushes.push(yield* flushOf(state, now, key, group, suppressions, options));
-    if (options.isEnough?.() === true) break;
+    if (isEnough?.() === true) break;
     yield;
   }
   return flushes;

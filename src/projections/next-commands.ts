@@ -9,7 +9,7 @@
 import type { Command } from '../commands/command.ts';
 import { AttemptQueue, type SendLimits } from './attempt-queue.ts';
 import type { Attempt } from '../commands/delivery.ts';
-import { decide } from './decide.ts';
+import { decide, type DecideOptions } from './decide.ts';
 import { hasPending } from './gaps.ts';
 import type { LocalTimeIn } from './muting.ts';
 import type { State } from './state.ts';
@@ -43,7 +43,7 @@ export function sendLimits(
  */
 const SIGN_OF_LIFE_MS = 10_000;
 
-export interface NextOptions {
+export interface NextOptions extends Pick<DecideOptions, 'startBudget'> {
   /** The name of the node, which the attempts carry. */
   readonly node: string;
   /** Integration types that this build can send. */
@@ -58,22 +58,28 @@ export interface NextOptions {
   readonly appliedAt: number;
   /** No flush before this time. */
   readonly holdUntil: number;
-  /** Whether enough time has passed to append the decisions so far; never when left out. */
-  readonly isEnough?: () => boolean;
 }
 
-/** Timers first, because decisions need a state in which every deadline has taken effect. */
+/**
+ * Timers first, because a decision needs a state in which every deadline up to its tick has taken
+ * effect. What was due at the last entry does not wait for later deadlines: when many alerts end,
+ * another one passes during each commit.
+ */
 export function* nextCommandsInSteps(
   state: State,
   now: number,
   options: NextOptions,
 ): Steps<readonly Command[]> {
-  if (nextTimer(state.foldTimers) <= now || owesSignOfLife(state, now, options.appliedAt)) {
-    return [{ kind: 'clock' }];
-  }
+  const { appliedAt, holdUntil } = options;
+  const deadline = nextTimer(state.foldTimers);
+  const needsClock = deadline <= now || owesSignOfLife(state, now, appliedAt);
+  const dueBy = needsClock ? Math.min(appliedAt, deadline - 1) : now;
   const flushes =
-    now < options.holdUntil ? [] : yield* decide(state, now, { ...options, groupsMax: GROUPS_MAX });
-  return [...flushes, ...(yield* dueAttempts(state, now, options))];
+    dueBy < holdUntil
+      ? []
+      : yield* decide(state, now, { ...options, dueBy, groupsMax: GROUPS_MAX });
+  const commands = [...flushes, ...(yield* dueAttempts(state, dueBy, options))];
+  return needsClock ? [{ kind: 'clock' }, ...commands] : commands;
 }
 
 function* dueAttempts(

@@ -21,7 +21,7 @@ import type { State } from '../../projections/state.ts';
 import type { Steps } from '../../projections/steps.ts';
 import type { Clock, Logger, Proposed } from '../ports.ts';
 import type { Sender } from './sender.ts';
-import { turnOf, Turns } from './turns.ts';
+import { budgetAfterPreparing, Turns } from './turns.ts';
 
 /** Longest sleep: a timer may not be set much further ahead, and waking is free. */
 const SLEEP_MS_MAX = 3_600_000;
@@ -57,6 +57,8 @@ export class Decider {
   readonly #modules: DeciderModules;
   #phase: 'waiting' | 'running' | 'stopped' = 'waiting';
   #isProposing = false;
+  /** Whether it was woken since the current run read the state. */
+  #wasWoken = false;
   readonly #queue = new AttemptQueue();
   readonly #turns: Turns;
   /** No flush before this time. */
@@ -93,6 +95,7 @@ export class Decider {
 
   /** Proposes what is due: called after every applied entry, and by its own timer. */
   wake(): void {
+    this.#wasWoken = true;
     if (this.#phase !== 'running' || this.#isProposing || this.#turns.isBusy) return;
     this.#cancelSleep();
     this.#turns.start(this.#decide());
@@ -101,14 +104,13 @@ export class Decider {
   /** The decisions of a turn are appended at its end, so that they are not made again. */
   *#decide(): Steps<void> {
     const { clock, now, state } = this.#modules;
-    const options = { ...this.#nextOptions(), isEnough: turnOf(clock) };
-    this.#decided(yield* nextCommandsInSteps(state(), now(), options));
-  }
-
-  #decided(commands: readonly Command[]): void {
+    const options = { ...this.#nextOptions(), startBudget: budgetAfterPreparing(clock) };
+    const [seen, seenAt] = [state(), now()];
+    this.#wasWoken = false;
+    const commands = yield* nextCommandsInSteps(seen, seenAt, options);
     if (commands.length > 0) return void this.#propose(commands);
-    const now = this.#modules.now();
-    this.#sleep(nextWakeAt(this.#modules.state(), now, this.#nextOptions()) - now);
+    // From the time of the search: what fell due since then was not found.
+    this.#sleep(this.#wasWoken ? 0 : Math.max(0, nextWakeAt(seen, seenAt, options) - now()));
   }
 
   /** Called with every tick, which wakes the process anyway. */

@@ -26,10 +26,18 @@ function nowOf(clock: TurnClock): number {
   return clock.computedMs?.() ?? clock.monotonicMs();
 }
 
-/** Begins to measure a turn; the returned function says whether its time is over. */
-export function turnOf(clock: TurnClock): () => boolean {
-  const endMs = nowOf(clock) + TURN_MS;
-  return () => nowOf(clock) >= endMs;
+/**
+ * Begins to measure the preparation of some work. The result begins the budget of the work itself,
+ * and gives a function that says whether it is used up. The budget is one turn, or as long as the
+ * preparation took, which therefore takes at most half of the time if it is repeated.
+ */
+export function budgetAfterPreparing(clock: TurnClock): () => () => boolean {
+  const preparingMs = nowOf(clock);
+  return () => {
+    const startMs = nowOf(clock);
+    const endMs = startMs + Math.max(TURN_MS, startMs - preparingMs);
+    return () => nowOf(clock) >= endMs;
+  };
 }
 
 /**
