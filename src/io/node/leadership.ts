@@ -8,6 +8,7 @@
 
 import type { Command } from '../../commands/command.ts';
 import type { Outcome } from '../../commands/delivery.ts';
+import { ENTRY_COMMANDS } from '../../commands/entry-size.ts';
 import type { SetReducers } from '../../commands/membership.ts';
 import { readableCommands } from '../../projections/readable-commands.ts';
 import type { Build } from '../../projections/reducers.ts';
@@ -280,8 +281,10 @@ export class Leadership {
   }
 
   /** A leader acts only after this entry: it is proposed again until it is accepted. */
-  #proposeLeaderStart(orphans: readonly Outcome[]): void {
-    const { announcement, logTime, machine, proposer } = this.#modules;
+  #proposeLeaderStart(all: readonly Outcome[]): void {
+    const { announcement, logTime, machine, proposer, sender } = this.#modules;
+    // More attempts may be open than one entry holds.
+    const orphans = all.slice(0, ENTRY_COMMANDS);
     const term = this.#term;
     const rules = this.#foundingRules();
     const commands: readonly Command[] = [
@@ -293,7 +296,10 @@ export class Leadership {
       ),
       ...orphans,
     ];
-    proposer.proposeFirst(commands, (result) => this.#onLeaderStart(result, term));
+    proposer.proposeFirst(commands, (result) => {
+      if (result.ok) sender.report(all.slice(orphans.length));
+      this.#onLeaderStart(result, term);
+    });
   }
 
   /**

@@ -108,6 +108,11 @@ export class Sender {
       }));
   }
 
+  /** Proposes outcomes of {@link orphans} like those of its own attempts. */
+  report(outcomes: readonly Outcome[]): void {
+    if (outcomes.length > 0) this.#modules.report(outcomes);
+  }
+
   /** Sends the notification of a committed attempt, unless the fold ignored the attempt. */
   start(attempt: Attempt): void {
     const id = attempt.notification;
