@@ -19,6 +19,7 @@ import {
 } from './client-time.ts';
 import { lostSince } from './gaps.ts';
 import { joinGroups, joinToEnd } from './groups.ts';
+import { alertsPerStep } from './routing.ts';
 import { seriesName } from './series-ids.ts';
 import type { Alert } from './state.ts';
 import type { Steps } from './steps.ts';
@@ -28,14 +29,12 @@ import type { ResolvedCause, Transition } from './transitions.ts';
 /** How long a resolved alert is kept after no group needs it any more. */
 export const RESOLVED_KEEP_MS = 15 * 60_000;
 
-/** Alerts that are folded between two pauses: a millisecond. */
-const ALERTS_PER_STEP = 64;
-
 /** Folds pushed alerts. */
 export function* pushAlerts(tx: Transaction, command: PushAlerts): Steps<void> {
   const clock = byClientClock(tx.reducers.version < 2 ? 0 : command.offsetMs);
+  const perStep = alertsPerStep(tx);
   for (const [i, alert] of command.alerts.entries()) {
-    if (i > 0 && i % ALERTS_PER_STEP === 0) yield;
+    if (i > 0 && i % perStep === 0) yield;
     pushAlert(tx, alert, clock, command.source);
   }
 }

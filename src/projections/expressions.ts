@@ -66,22 +66,13 @@ export interface CombinedExpressions {
 /** The memory limit of the automaton of combined expressions; beyond it they run without one. */
 const COMBINED_BYTES_MAX = 1024 * 1024;
 
-const COMBINED_KEPT_MAX = 64;
-const lastCombined = new Map<string, CombinedExpressions>();
-
-/**
- * Compiles them together; the last ones are cached, because a new index is made for every silence.
- */
+/** Compiles them together. */
 export function combinedExpressions(expressions: readonly string[]): CombinedExpressions {
-  const key = JSON.stringify(expressions);
-  const known = lastCombined.get(key);
-  if (known !== undefined) return known;
   const set = new RE2Set(RE2Set.ANCHOR_BOTH, 0, COMBINED_BYTES_MAX);
-  for (const expression of expressions) set.add(`(?:${expression})`);
+  // Each exactly as it was checked: in parentheses, `\Qa` would not compile.
+  for (const expression of expressions) set.add(expression);
   set.compile();
-  const combined = { matching: (text: string) => set.match(text) };
-  keep(lastCombined, key, combined, COMBINED_KEPT_MAX);
-  return combined;
+  return { matching: (text) => set.match(text) };
 }
 
 /** Adds an entry, and drops the oldest one where there are too many. */

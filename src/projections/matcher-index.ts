@@ -3,44 +3,35 @@
  * of an alert without testing each.
  *
  * Promise: finds exactly the lists all of whose matchers match, in the given order. Most lists
- * require one of a few values for some label: they are found by that value. The regular expressions
- * of the others run together, many lists at a time, as one automaton for each label.
+ * require one of a few values for some label: they are found by that value. The others, and
+ * lists with expressions that share their value with many, are tested in sets (`matcher-set.ts`).
  *
  * Each list may take some 50 ms for one alert with long labels, and there may be many of both. Code that checks
  * many alerts therefore calls {@link MatcherIndex.lookInto} before each, which pauses.
  */
 
-import { labelValue, type Labels } from '../commands/labels.ts';
+import type { Labels } from '../commands/labels.ts';
 import type { Matcher } from '../commands/matchers.ts';
-import {
-  combinedExpressions,
-  literalsOf,
-  writtenOutSize,
-  type CombinedExpressions,
-} from './expressions.ts';
+import { ByLabel, DemandCounts, demandsOf, type Demand } from './demands.ts';
+import { combinedExpressions, writtenOutSize, type CombinedExpressions } from './expressions.ts';
+import { MatcherSet, type MatcherList } from './matcher-set.ts';
 import { matchesAll } from './matching.ts';
+import type { Steps } from './steps.ts';
 
-interface Entry<Item> {
+interface Entry<Item> extends MatcherList {
   readonly item: Item;
-  readonly matchers: readonly Matcher[];
-  /** For each matcher that allows only some values: the label and the values. */
   readonly demands: readonly Demand[];
-  /** Instructions of its expressions: at most so many run for each character of a label. */
-  readonly size: number;
-}
-
-interface Demand {
-  readonly name: string;
-  readonly values: readonly string[];
 }
 
 /** Some lists of matchers, prepared once and used in each index that has them. */
 export class IndexPart<Item> {
   readonly entries: readonly Entry<Item>[];
+  /** By their expressions, the automata of the sets that ended with this part in the last index. */
+  automata: ReadonlyMap<string, CombinedExpressions> = new Map();
 
   constructor(items: Iterable<readonly [item: Item, matchers: readonly Matcher[]]>) {
     this.entries = Array.from(items, ([item, matchers]) => {
-      return { item, matchers, demands: matchers.flatMap(demandOf), size: sizeOf(matchers) };
+      return { item, matchers, demands: demandsOf(matchers), size: sizeOf(matchers) };
     });
   }
 }
@@ -51,29 +42,52 @@ function sizeOf(matchers: readonly Matcher[]): number {
   return size;
 }
 
-/**
- * An absent label equals the empty text, so a matcher that allows it cannot be found by an existing
- * label.
- */
-function demandOf({ name, op, value }: Matcher): readonly Demand[] {
-  const values = op === '=' ? [value] : op === '=~' ? literalsOf(value) : null;
-  return values === null || values.includes('') ? [] : [{ name, values }];
+interface Placed<Item> extends MatcherList {
+  readonly place: number;
+  readonly item: Item;
 }
 
-interface Placed<Item> {
-  readonly place: number;
-  readonly entry: Entry<Item>;
+/** The lists that are tested for an alert with one value of a label, or for each alert. */
+interface Candidates<Item> {
+  readonly single: Placed<Item>[];
+  readonly sets: MatcherSet<Placed<Item>>[];
+  /** The number of all these lists, and the sum of their sizes. */
+  count: number;
+  size: number;
 }
+
+function noCandidates<Item>(): Candidates<Item> {
+  return { single: [], sets: [], count: 0, size: 0 };
+}
+
+/** By the text of their demand, lists that are not in a set yet. */
+type Waiting<Item> = Map<
+  string,
+  { readonly demand: Demand | null; readonly lists: Placed<Item>[] }
+>;
 
 /** Instructions that may run between two pauses: about ten milliseconds, and then one list more. */
 const WORK_MAX = 500_000;
+/** To test a list and to report its match counts as so many instructions. */
+const LIST_WORK = 64;
+/** Shorter values count as this long, because the first use of an expression also compiles it. */
+const LENGTH_MIN = 32;
 const PAUSE: readonly void[] = [undefined];
 const NO_PAUSE: readonly void[] = [];
 
+/** Lists and instructions of one set: some milliseconds to compile. */
+const SET_LISTS_MAX = 128;
+const SET_SIZE_MAX = 8_192;
+/** Parts that may share a set: after a change of one part the others stay compiled. */
+const PARTS_COMBINED = 8;
+/** Fewer lists that share a value are faster one by one. */
+const SHARING_MIN = 32;
+
 export class MatcherIndex<Item> {
-  readonly #byValue = new Map<string, Map<string, Placed<Item>[]>>();
-  readonly #rest: Rest<Item>[] = [];
-  #size = 0;
+  readonly #byValue = new ByLabel(noCandidates<Item>);
+  readonly #rest = noCandidates<Item>();
+  /** The labels on which expressions run. */
+  readonly #scanned = new Set<string>();
   /** What may have run since the last pause. */
   #work = 0;
   /** What was found in steps, for the question that follows. */
@@ -86,44 +100,74 @@ export class MatcherIndex<Item> {
   static *of<Item>(
     parts: readonly IndexPart<Item>[],
     isWanted: (item: Item) => boolean = () => true,
-  ): Generator<void, MatcherIndex<Item>> {
+  ): Steps<MatcherIndex<Item>> {
     const index = new MatcherIndex<Item>();
-    const counts = new Map<string, Map<string, number>>();
+    const counts = new DemandCounts();
     for (const part of parts) {
-      for (const { demands } of part.entries) for (const demand of demands) count(counts, demand);
+      for (const { demands } of part.entries) counts.add(demands);
       yield;
     }
     let place = 0;
-    let rest: Placed<Item>[] = [];
+    const waiting: Waiting<Item> = new Map();
     for (const [i, part] of parts.entries()) {
-      for (const entry of part.entries) {
-        if (!isWanted(entry.item)) continue;
-        const placed = { place: place++, entry };
-        index.#size += entry.size;
-        const rarest = rarestOf(entry.demands, counts);
-        if (rarest === null) rest.push(placed);
-        else index.#add(rarest, placed);
+      for (const { demands, item, matchers, size } of part.entries) {
+        if (!isWanted(item)) continue;
+        const demand = counts.rarestOf(demands);
+        const isForSet = size > 0 && (demand === null || counts.sharing(demand) >= SHARING_MIN);
+        index.#add({ place: place++, item, matchers, size }, demand, isForSet ? waiting : null);
       }
       yield;
-      if ((i + 1) % PARTS_COMBINED !== 0 && i + 1 < parts.length) continue;
-      for (let first = 0; first < rest.length; first += COMBINED_MAX) {
-        const together = new Rest(rest.slice(first, first + COMBINED_MAX));
-        yield* together.compile();
-        index.#rest.push(together);
-      }
-      rest = [];
+      const isLast = (i + 1) % PARTS_COMBINED === 0 || i + 1 === parts.length;
+      yield* index.#addSets(part, waiting, isLast ? 1 : SET_LISTS_MAX / 2);
     }
     return index;
   }
 
-  #add({ name, values }: Demand, placed: Placed<Item>): void {
-    const ofName = this.#byValue.get(name) ?? new Map<string, Placed<Item>[]>();
-    this.#byValue.set(name, ofName);
-    for (const value of values) {
-      const same = ofName.get(value);
-      if (same === undefined) ofName.set(value, [placed]);
-      else same.push(placed);
+  /** Without `waiting`, the list is tested alone. */
+  #add(placed: Placed<Item>, demand: Demand | null, waiting: Waiting<Item> | null): void {
+    for (const { name, op } of placed.matchers) if (op.endsWith('~')) this.#scanned.add(name);
+    for (const candidates of this.#slotsOf(demand)) {
+      candidates.count++;
+      candidates.size += placed.size;
+      if (waiting === null) candidates.single.push(placed);
     }
+    if (waiting === null) return;
+    const key = JSON.stringify(demand);
+    const same = waiting.get(key);
+    if (same === undefined) waiting.set(key, { demand, lists: [placed] });
+    else same.lists.push(placed);
+  }
+
+  /** At the end of a part: makes sets for each demand for which `countMin` lists wait. */
+  *#addSets(part: IndexPart<Item>, waiting: Waiting<Item>, countMin: number): Steps<void> {
+    const automata = new Map<string, CombinedExpressions>();
+    const combine = (expressions: readonly string[]): CombinedExpressions => {
+      const key = JSON.stringify(expressions);
+      const combined =
+        automata.get(key) ?? part.automata.get(key) ?? combinedExpressions(expressions);
+      automata.set(key, combined);
+      return combined;
+    };
+    for (const [key, { demand, lists }] of waiting) {
+      if (lists.length < countMin) continue;
+      waiting.delete(key);
+      for (const some of inSets(lists)) {
+        const set = yield* MatcherSet.of(some, combine);
+        for (const { sets } of this.#slotsOf(demand)) sets.push(set);
+        yield;
+      }
+    }
+    part.automata = automata;
+  }
+
+  #slotsOf(demand: Demand | null): readonly Candidates<Item>[] {
+    return demand === null ? [this.#rest] : this.#byValue.slotsOf(demand);
+  }
+
+  #candidates(labels: Labels): readonly Candidates<Item>[] {
+    const all = this.#byValue.find(labels);
+    if (this.#rest.count > 0) all.push(this.#rest);
+    return all;
   }
 
   /**
@@ -131,160 +175,81 @@ export class MatcherIndex<Item> {
    * {@link matching} is short for these labels.
    */
   lookInto(labels: Labels): Iterable<void> {
-    if (this.#size === 0) return NO_PAUSE;
-    const work = this.#size * longestValue(labels);
-    if (work > WORK_MAX) return this.#inSteps(labels);
-    this.#work += work;
-    if (this.#work <= WORK_MAX) return NO_PAUSE;
-    this.#work = 0;
-    return PAUSE;
+    const all = this.#candidates(labels);
+    if (all.length === 0) return NO_PAUSE;
+    const length = this.#longestScanned(labels);
+    const work = all.reduce((sum, { count, size }) => sum + count * LIST_WORK + size * length, 0);
+    if (work > WORK_MAX) return this.#inSteps(labels, length);
+    return this.#needsPauseAfter(work) ? PAUSE : NO_PAUSE;
   }
 
-  *#inSteps(labels: Labels): Generator<void> {
-    const length = longestValue(labels);
+  #needsPauseAfter(work: number): boolean {
+    this.#work += work;
+    if (this.#work <= WORK_MAX) return false;
+    this.#work = 0;
+    return true;
+  }
+
+  /** Expressions run together only where that is short: one by one there can be a pause between them. */
+  *#inSteps(labels: Labels, length: number): Steps<void> {
     const found: Placed<Item>[] = [];
-    for (const candidates of this.#candidates(labels, length)) {
-      for (const placed of candidates) {
-        if (matchesAll(placed.entry.matchers, labels)) found.push(placed);
-        this.#work += placed.entry.size * length;
-        if (this.#work <= WORK_MAX) continue;
-        this.#work = 0;
-        yield;
+    const alone: (readonly Placed<Item>[])[] = [];
+    for (const { sets, single } of this.#candidates(labels)) {
+      alone.push(single);
+      for (const set of sets) {
+        if (set.size * length > WORK_MAX) {
+          alone.push(set.lists);
+          continue;
+        }
+        set.collect(labels, found);
+        if (this.#needsPauseAfter(set.lists.length * LIST_WORK + set.size * length)) yield;
+      }
+    }
+    for (const lists of alone) {
+      for (const placed of lists) {
+        if (matchesAll(placed.matchers, labels)) found.push(placed);
+        if (this.#needsPauseAfter(LIST_WORK + placed.size * length)) yield;
       }
     }
     this.#found = { labels, items: inOrder(found) };
   }
 
-  /** Expressions run together only where that is short: one by one there can be a pause between them. */
-  *#candidates(labels: Labels, length: number): Generator<readonly Placed<Item>[]> {
+  #longestScanned(labels: Labels): number {
+    let longest = LENGTH_MIN;
     for (let i = 0; i < labels.length; i += 2) {
-      const ofName = this.#byValue.get(labels[i] as string);
-      yield ofName?.get(labels[i + 1] as string) ?? [];
+      if (!this.#scanned.has(labels[i] as string)) continue;
+      longest = Math.max(longest, (labels[i + 1] as string).length);
     }
-    for (const rest of this.#rest) {
-      const work = rest.size * length;
-      this.#work += Math.min(work, WORK_MAX);
-      yield work > WORK_MAX ? rest.all : rest.candidates(labels);
-    }
+    return longest;
   }
 
   /** The items all of whose matchers match. */
   matching(labels: Labels): readonly Item[] {
     if (this.#found?.labels === labels) return this.#found.items;
     const found: Placed<Item>[] = [];
-    const take = (placed: Placed<Item>): void => {
-      if (matchesAll(placed.entry.matchers, labels)) found.push(placed);
-    };
-    for (let i = 0; i < labels.length; i += 2) {
-      const ofName = this.#byValue.get(labels[i] as string);
-      ofName?.get(labels[i + 1] as string)?.forEach(take);
+    for (const { sets, single } of this.#candidates(labels)) {
+      for (const placed of single) if (matchesAll(placed.matchers, labels)) found.push(placed);
+      for (const set of sets) set.collect(labels, found);
     }
-    for (const rest of this.#rest) rest.candidates(labels).forEach(take);
     return inOrder(found);
   }
 }
 
 function inOrder<Item>(found: Placed<Item>[]): readonly Item[] {
   if (found.length > 1) found.sort((a, b) => a.place - b.place);
-  return found.map(({ entry }) => entry.item);
+  return found.map(({ item }) => item);
 }
 
-function longestValue(labels: Labels): number {
-  let longest = 0;
-  for (let i = 1; i < labels.length; i += 2) {
-    longest = Math.max(longest, (labels[i] as string).length);
-  }
-  return longest;
-}
-
-/** Names and values without a count were not seen before. */
-function count(counts: Map<string, Map<string, number>>, { name, values }: Demand): void {
-  const ofName = counts.get(name) ?? new Map<string, number>();
-  counts.set(name, ofName);
-  for (const value of values) ofName.set(value, (ofName.get(value) ?? 0) + 1);
-}
-
-/**
- * The condition that the fewest other lists share, which gives the fewest candidates for an alert.
- * A condition without a count is not shared.
- */
-function rarestOf(
-  demands: readonly Demand[],
-  counts: ReadonlyMap<string, ReadonlyMap<string, number>>,
-): Demand | null {
-  let rarest: Demand | null = null;
-  let fewest = Infinity;
-  for (const demand of demands) {
-    const ofName = counts.get(demand.name);
-    const most = Math.max(...demand.values.map((value) => ofName?.get(value) ?? 0));
-    if (most >= fewest) continue;
-    [rarest, fewest] = [demand, most];
-  }
-  return rarest;
-}
-
-/** Lists whose expressions run together: some milliseconds to compile. */
-const COMBINED_MAX = 128;
-/** Parts whose expressions run together: after a change of one part the others stay compiled. */
-const PARTS_COMBINED = 8;
-/** Fewer expressions are faster one by one, without an automaton. */
-const COMBINED_MIN = 4;
-
-/** Lists that cannot be found by a value of a label. */
-class Rest<Item> {
-  /** Tested for each alert. */
-  readonly #single: Placed<Item>[] = [];
-  readonly #byName = new Map<string, Placed<Item>[]>();
-  /** Of the same names, once compiled. */
-  readonly #combined = new Map<string, CombinedExpressions>();
-
-  readonly all: readonly Placed<Item>[];
-  readonly size: number;
-
-  constructor(all: readonly Placed<Item>[]) {
-    this.all = all;
-    this.size = all.reduce((sum, { entry }) => sum + entry.size, 0);
-    const byName = new Map<string, Placed<Item>[]>();
-    for (const placed of all) {
-      const name = expressionOf(placed)?.name;
-      if (name === undefined) this.#single.push(placed);
-      // The first of a name begins its list.
-      else byName.set(name, [...(byName.get(name) ?? []), placed]);
+/** Divides lists by the limits of a set. */
+function* inSets<List extends MatcherList>(lists: readonly List[]): Generator<readonly List[]> {
+  let [some, size]: [List[], number] = [[], 0];
+  for (const list of lists) {
+    if (some.length === SET_LISTS_MAX || (size > 0 && size + list.size > SET_SIZE_MAX)) {
+      yield some;
+      [some, size] = [[], 0];
     }
-    for (const [name, same] of byName) {
-      if (same.length < COMBINED_MIN) this.#single.push(...same);
-      else this.#byName.set(name, same);
-    }
+    some.push(list);
+    size += list.size;
   }
-
-  /**
-   * Compiles the expressions in advance, those of one label at a time, because otherwise the first
-   * alert would wait for all of them.
-   */
-  *compile(): Generator<void> {
-    for (const [name, same] of this.#byName) {
-      // Each is listed under the label of its expression.
-      const expressions = same.map((each) => (expressionOf(each) as Matcher).value);
-      this.#combined.set(name, combinedExpressions(expressions));
-      yield;
-    }
-  }
-
-  candidates(labels: Labels): readonly Placed<Item>[] {
-    if (this.#combined.size === 0) return this.#single;
-    const found = [...this.#single];
-    for (const [name, combined] of this.#combined) {
-      const same = this.#byName.get(name) ?? [];
-      for (const i of combined.matching(labelValue(labels, name))) {
-        const placed = same[i];
-        if (placed !== undefined) found.push(placed);
-      }
-    }
-    return found;
-  }
-}
-
-/** The first matcher whose expression must match. */
-function expressionOf<Item>({ entry }: Placed<Item>): Matcher | undefined {
-  return entry.matchers.find(({ op }) => op === '=~');
+  yield some;
 }

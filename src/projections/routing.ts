@@ -16,6 +16,7 @@ import {
 } from '../commands/labels.ts';
 import { LIMITS } from '../commands/limits.ts';
 import { matcherText } from '../commands/matchers.ts';
+import { ByLabel, DemandCounts, demandsOf } from './demands.ts';
 import { matchesAll } from './matching.ts';
 import type { AppliedConfig, Group } from './state.ts';
 
@@ -33,7 +34,18 @@ export interface Routing {
   /** All nodes; the place of each is its index. */
   readonly nodes: readonly RouteNode[];
   readonly receivers: ReadonlyMap<string, Receiver>;
+  /** Of the nodes with many children. */
+  readonly indexes: ReadonlyMap<RouteNode, ChildIndex>;
 }
+
+/** Gives the children that may match these labels, in their order. */
+type ChildIndex = (labels: Labels) => readonly RouteNode[];
+
+/** Fewer children are faster to test one by one. */
+const INDEXED_MIN = 16;
+/** Alerts that are folded between two pauses, and routes that are tested for them: some milliseconds. */
+const ALERTS_PER_STEP = 64;
+const ROUTES_PER_STEP = 4_096;
 
 const routings = new WeakMap<Config, Routing>();
 
@@ -66,7 +78,9 @@ export function routingOf(config: Config): Routing {
   const nodes: RouteNode[] = [];
   const root = nodeOf(config.route, '', nodes);
   const receivers = new Map(config.receivers.map((receiver) => [receiver.name, receiver]));
-  const routing = { root, nodes, receivers };
+  const wide = nodes.filter(({ children }) => children.length >= INDEXED_MIN);
+  const indexes = new Map(wide.map((node) => [node, indexOf(node.children)]));
+  const routing = { root, nodes, receivers, indexes };
   routings.set(config, routing);
   return routing;
 }
@@ -82,19 +96,41 @@ function nodeOf(route: Route, parentKey: string, nodes: RouteNode[]): RouteNode 
   return node;
 }
 
+function indexOf(children: readonly RouteNode[]): ChildIndex {
+  const all = children.map((child) => ({ child, demands: demandsOf(child.route.matchers) }));
+  const counts = new DemandCounts();
+  for (const { demands } of all) counts.add(demands);
+  const byValue = new ByLabel<RouteNode[]>(() => []);
+  const rest: RouteNode[] = [];
+  for (const { child, demands } of all) {
+    const demand = counts.rarestOf(demands);
+    for (const slot of demand === null ? [rest] : byValue.slotsOf(demand)) slot.push(child);
+  }
+  return (labels) => {
+    const found = byValue.find(labels);
+    return found.length === 0 ? rest : rest.concat(...found).sort((a, b) => a.index - b.index);
+  };
+}
+
+/** How many alerts may begin to fire between two pauses of the fold. */
+export function alertsPerStep({ config }: { readonly config: AppliedConfig | null }): number {
+  const routes = config === null ? 1 : routingOf(config.command.config).nodes.length;
+  return Math.min(ALERTS_PER_STEP, Math.ceil(ROUTES_PER_STEP / routes));
+}
+
 /** The routes that an alert with these labels takes, at least one. */
 export function routesOf(routing: Routing, labels: Labels): readonly RouteNode[] {
   const found: RouteNode[] = [];
-  collect(routing.root, labels, found);
+  collect(routing, routing.root, labels, found);
   return found;
 }
 
 /** Adds the routes of a subtree; answers whether its top matched. */
-function collect(node: RouteNode, labels: Labels, found: RouteNode[]): boolean {
+function collect(routing: Routing, node: RouteNode, labels: Labels, found: RouteNode[]): boolean {
   if (!matchesAll(node.route.matchers, labels)) return false;
   const before = found.length;
-  for (const child of node.children) {
-    if (collect(child, labels, found) && !child.route.continue) break;
+  for (const child of routing.indexes.get(node)?.(labels) ?? node.children) {
+    if (collect(routing, child, labels, found) && !child.route.continue) break;
   }
   if (found.length === before) found.push(node);
   return true;

@@ -18,6 +18,7 @@ import {
 } from './checks.ts';
 import { firesAt, gapsSince } from './gaps.ts';
 import { limitsState } from './reducers.ts';
+import { alertsPerStep } from './routing.ts';
 import {
   isFreedSince,
   seriesGenerationOf,
@@ -38,24 +39,39 @@ const NAMES_PER_STEP = 2_048;
 
 /** Folds readings: interns new names, then judges each value against the checks of its series. */
 export function* observe(tx: Transaction, command: Observe): Steps<void> {
-  judgeAll(tx, command, yield* internAll(tx, command));
+  const newIds = yield* internAll(tx, command);
+  let next = 0;
+  while ((next = judgeFrom(next, tx, command, newIds)) < command.ids.length) yield;
 }
 
-/** Apart from the generator, in which V8 compiles this loop several times and less well. */
-function judgeAll(tx: Transaction, command: Observe, newIds: readonly number[]): void {
+/**
+ * Judges readings until a pause is due, and returns the place of the next one. It is apart from the generator, in which
+ * V8 compiles this loop several times and less well.
+ */
+function judgeFrom(
+  first: number,
+  tx: Transaction,
+  command: Observe,
+  newIds: readonly number[],
+): number {
   const checks = checksOf(tx.config, tx.facts);
-  if (checks.all.length === 0) return;
+  if (checks.all.length === 0) return command.ids.length;
   const { generation = 0, ids, values } = command;
   const isOld = generation < seriesGenerationOf(tx.facts);
   const bySeries = watchersOf(tx, checks);
-  for (let i = 0; i < ids.length; i++) {
+  const pauseAt = tx.transitions.length + alertsPerStep(tx);
+  for (let i = first; i < ids.length; i++) {
     // The schema has checked that both columns are equally long.
     const raw = ids[i] as number;
     const id = raw >= 0 ? raw : (newIds[-1 - raw] ?? REFUSED);
     if (id === REFUSED || (isOld && raw >= 0 && isFreedSince(tx, raw, generation))) continue;
     const watching = bySeries[id] ?? watchers(tx, id);
-    if (watching.length > 0) judge(tx, id, values[i] as number, watching);
+    if (watching.length === 0) continue;
+    judge(tx, id, values[i] as number, watching);
+    // Only readings that begin or end a breach take long.
+    if (tx.transitions.length >= pauseAt) return i + 1;
   }
+  return ids.length;
 }
 
 /**

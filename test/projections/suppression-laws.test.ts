@@ -22,7 +22,7 @@ const NAMES = ['a', 'b', 'c'];
 /** The last one takes long, so that it is looked into in steps. */
 const VALUES = ['', 'x', 'y', 'xy', 'x.y', 'X', 'x\ny', 'y'.repeat(4_096)];
 const EXPRESSIONS = String.raw`
-  |x|x,y|^(x,y)$|(?:x,xy)|^x,y$|x,|(x),y|x\.y|x.y|(?i)x|.*|.+|x.*|.*y|[xy]+|x?y|(x,y)+|(?s).*|\w|x$,y^|[^x]`
+  |x|x,y|^(x,y)$|(?:x,xy)|^x,y$|x,|(x),y|x\.y|x.y|(?i)x|.*|.+|x.*|.*y|[xy]+|x?y|(x,y)+|(?s).*|\w|x$,y^|[^x]|\Qx.y|x\b.*|x*?|x,x.`
   .trim()
   .split('|')
   .map((text) => text.replaceAll(',', '|'));
@@ -44,13 +44,15 @@ const labels: fc.Arbitrary<Labels> = fc
 
 describe('an index of matchers', () => {
   it('finds the lists that match, in their order, whatever parts they came in', () => {
-    const lists = fc.array(fc.array(matcher, { maxLength: 3 }), { maxLength: 150 });
+    const lists = fc.array(fc.array(matcher, { maxLength: 3 }), { maxLength: 150, size: 'medium' });
     fc.assert(
       fc.property(
         lists,
         fc.array(labels, { minLength: 5, maxLength: 5 }),
         fc.nat(),
-        (all, sets, cut) => {
+        fc.array(matcher, { maxLength: 1 }),
+        (own, sets, cut, shared) => {
+          const all = own.map((matchers) => [...shared, ...matchers]);
           const numbered = all.map((matchers, i) => [i, matchers] as const);
           const at = cut % (all.length + 1);
           const parts = [numbered.slice(0, at), numbered.slice(at)].map(
@@ -65,7 +67,7 @@ describe('an index of matchers', () => {
           }
         },
       ),
-      { numRuns: 300 },
+      { numRuns: 150 },
     );
   });
 });

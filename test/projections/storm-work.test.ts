@@ -1,0 +1,139 @@
+/** The work for many silences, routes and alerts at once, counted in uses of matchers and in steps. */
+
+import fc from 'fast-check';
+import { RE2Set } from 're2js';
+import { describe, expect, it, vi } from 'vitest';
+import type { Command } from '../../src/commands/command.ts';
+import { labelsFrom } from '../../src/commands/labels.ts';
+import type { Matcher } from '../../src/commands/matchers.ts';
+import { INITIAL_STATE } from '../../src/projections/initial.ts';
+import { IndexPart, MatcherIndex } from '../../src/projections/matcher-index.ts';
+import { matchesAll } from '../../src/projections/matching.ts';
+import { Projection } from '../../src/projections/projection.ts';
+import { routesOf, routingOf } from '../../src/projections/routing.ts';
+import { finished } from '../../src/projections/steps.ts';
+import { check, config, matchers, route } from '../support/scenario-config.ts';
+
+const LABELS = labelsFrom([
+  ['instance', 'web-7'],
+  ['job', 'node'],
+]);
+
+let uses = 0;
+
+/** Matchers that count how often they are evaluated. */
+function counted(texts: readonly string[]): readonly Matcher[] {
+  return matchers(...texts).map(({ name, op, value }) => ({
+    name,
+    value,
+    get op() {
+      uses++;
+      return op;
+    },
+  }));
+}
+
+function partOf(length: number, textsOf: (i: number) => readonly string[]): IndexPart<number> {
+  return new IndexPart(Array.from({ length }, (_, i) => [i, counted(textsOf(i))] as const));
+}
+
+describe('an index of matchers', () => {
+  it('takes expressions whose quoted text lasts to their end', () => {
+    const index = finished(MatcherIndex.of([partOf(9, (i) => [`instance=~\\Qweb-${i}`])]));
+    expect(index.matching(LABELS)).toEqual([7]);
+  });
+
+  it.each<[string, (i: number) => readonly string[]]>([
+    ['share an equality', (i) => ['job=node', `instance=~.*-${i}`]],
+    ['share an expression', (i) => ['job=~.+', `instance=~.*-${i}`]],
+    ['are negative', (i) => [`instance!~(x${i}|${i === 7 ? 'db' : 'web'}).*`]],
+  ])('does not test lists one by one that %s', (_, textsOf) => {
+    const index = finished(MatcherIndex.of([partOf(200, textsOf)]));
+    uses = 0;
+    expect(index.matching(LABELS)).toEqual([7]);
+    expect(uses).toBeLessThan(10);
+  });
+
+  it('pauses between alerts for lists without an expression', () => {
+    const index = finished(MatcherIndex.of([partOf(2_000, (i) => [`instance!=x${i}`])]));
+    let most = 0;
+    uses = 0;
+    for (let i = 0; i < 50; i++) {
+      const labels = labelsFrom([['instance', `web-${i}`]]);
+      for (const _ of index.lookInto(labels)) uses = 0;
+      index.matching(labels);
+      most = Math.max(most, uses);
+    }
+    expect(most).toBeLessThan(20_000);
+  });
+
+  it('compiles only the expressions near a changed part again, however many there are', () => {
+    const part = (n: number) => partOf(40, (i) => [`l${n}_${i % 10}=~${n}-${i}.`]);
+    const parts = Array.from({ length: 16 }, (_, n) => part(n));
+    finished(MatcherIndex.of(parts));
+    const added = vi.spyOn(RE2Set.prototype, 'add');
+    finished(MatcherIndex.of(parts.with(3, part(99))));
+    const count = added.mock.calls.length;
+    added.mockRestore();
+    expect(count).toBeLessThanOrEqual(160);
+  });
+});
+
+describe('many routes', () => {
+  const withRoutes = (length: number, textsOf: (i: number) => readonly string[]) => {
+    const routes = Array.from({ length }, (_, i) => ({
+      ...route(),
+      matchers: counted(textsOf(i)),
+    }));
+    return config({ route: route({ routes }), checks: [check({ series: '*', above: 0 })] });
+  };
+
+  it('are found by the values that they demand', () => {
+    const routing = routingOf(withRoutes(500, (i) => ['job=node', `instance=web-${499 - i}`]));
+    uses = 0;
+    expect(routesOf(routing, LABELS).map(({ index }) => index)).toEqual([493]);
+    expect(uses).toBeLessThan(10);
+  });
+
+  it('are those of a test of each in its order', () => {
+    const texts = String.raw`a=x a=y b=x a= a!=x a=~x|y b=~^(x|x\.y)$ b=~x| a=~x.* b!~x|y`.split(
+      ' ',
+    );
+    const when = fc.array(fc.constantFrom(...texts), { minLength: 1, maxLength: 2 });
+    const child = fc.record({ when, continue: fc.boolean() }).map(route);
+    const value = fc.constantFrom('', 'x', 'y', 'x.y');
+    fc.assert(
+      fc.property(fc.array(child, { minLength: 16 }), value, value, (routes, a, b) => {
+        const labels = labelsFrom(Object.entries({ a, b }));
+        const routing = routingOf(config({ route: route({ routes }) }));
+        const all = routing.root.children.filter((node) => matchesAll(node.route.matchers, labels));
+        const taken = all.filter((_, i) => all.slice(0, i).every((node) => node.route.continue));
+        expect(routesOf(routing, labels)).toEqual(taken.length === 0 ? [routing.root] : taken);
+      }),
+    );
+  });
+
+  const names = Array.from({ length: 64 }, (_, i) => `n${i}`);
+  const alert = { annotations: [], startsAt: 0, endsAt: 0, generatorUrl: '' };
+  const ids = Int32Array.from(names, (_, i) => -1 - i);
+  it.each<Command>([
+    {
+      kind: 'alerts',
+      source: '',
+      alerts: names.map((name) => ({ ...alert, labels: ['a', name] })),
+    },
+    { kind: 'observe', source: '', names, ids, values: Float64Array.from(names, () => 1) },
+  ])('are tested with pauses when one command $kind fires many alerts', (command) => {
+    const projection = new Projection(INITIAL_STATE);
+    const file = { origin: '', source: '', externalUrl: null };
+    const many = withRoutes(1_000, () => ['zone!=']);
+    projection.apply(1, { at: 1, commands: [{ kind: 'config', ...file, config: many }] });
+    let most = 0;
+    uses = 0;
+    for (const _ of projection.foldInSteps(2, { at: 2, commands: [command] })) {
+      [most, uses] = [Math.max(most, uses), 0];
+    }
+    expect(projection.state.alerts.size).toBe(64);
+    expect(most).toBeLessThan(10_000);
+  });
+});
