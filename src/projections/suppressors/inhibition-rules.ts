@@ -54,10 +54,11 @@ export function* inhibitionRulesOf(config: Config): Generator<void, InhibitionRu
  * `equal` labels.
  */
 export function sourceKey({ place, rule }: NumberedRule | SourceKind, labels: Labels): string {
-  const [first, ...others] = rule.equal;
-  // A single value is used directly; several are encoded, because values may contain any character.
-  // Many rules have no `equal`.
-  if (first === undefined) return `${place} `;
-  if (others.length === 0) return `${place} ${labelValue(labels, first)}`;
-  return `${place} ${JSON.stringify(rule.equal.map((name) => labelValue(labels, name)))}`;
+  let key = `${place}`;
+  for (const name of rule.equal) {
+    const value = labelValue(labels, name);
+    // With its length, because a value may contain any character.
+    key += ` ${value.length} ${value}`;
+  }
+  return key;
 }

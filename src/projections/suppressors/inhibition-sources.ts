@@ -9,7 +9,7 @@
 
 import type { Labels } from '../../commands/labels.ts';
 import type { Alert } from '../state.ts';
-import type { Steps } from '../steps.ts';
+import { sorted, type Steps } from '../steps.ts';
 import { changedDirectories, changesIn, type RowChange } from '../table-changes.ts';
 import { changedTableInSteps, emptyTable, get, type Table } from '../table.ts';
 import { sourceKey, type InhibitionRules, type NumberedRule } from './inhibition-rules.ts';
@@ -114,15 +114,17 @@ function noteEdit(edits: ListEdits, key: string, fingerprint: string, isAdded: b
 
 /** Lists that are edited between two pauses. */
 const LISTS_PER_STEP = 512;
+/** Edits of one list that are sorted into it between two pauses. */
+const SORTED_AT_ONCE = 4_096;
 
 function* editedLists(lists: Table<Fingerprints>, edits: ListEdits): Steps<Table<Fingerprints>> {
   const changes = new Map<string, Fingerprints | null>();
   let [count, length] = [0, 0];
   for (const [key, edit] of edits) {
     const before = get(lists, key) ?? NONE;
-    const after = editedList(before, edit);
+    const after = yield* editedList(before, edit);
     changes.set(key, after.length === 0 ? null : after);
-    length += before.length;
+    length += before.length + edit.size;
     if (++count % LISTS_PER_STEP !== 0 && length < 16 * LISTS_PER_STEP) continue;
     length = 0;
     yield;
@@ -130,10 +132,32 @@ function* editedLists(lists: Table<Fingerprints>, edits: ListEdits): Steps<Table
   return yield* changedTableInSteps(lists, changes);
 }
 
-function editedList(list: Fingerprints, edit: ReadonlyMap<string, boolean>): Fingerprints {
-  const kept = list.filter((fingerprint) => !edit.has(fingerprint));
-  for (const [fingerprint, isAdded] of edit) if (isAdded) kept.push(fingerprint);
-  return kept.sort();
+/** Compares only where the edits are: one list may have all alerts, and most edits are few. */
+function* editedList(list: Fingerprints, edit: ReadonlyMap<string, boolean>): Steps<Fingerprints> {
+  const keys = [...edit.keys()];
+  const inOrder =
+    keys.length <= SORTED_AT_ONCE ? keys.sort() : yield* sorted(keys, (a, b) => (a < b ? -1 : 1));
+  const edited: string[] = [];
+  let next = 0;
+  for (const [i, fingerprint] of inOrder.entries()) {
+    const place = placeOf(fingerprint, list, next);
+    while (next < place) edited.push(list[next++] as string);
+    if (list[next] === fingerprint) next++;
+    if (edit.get(fingerprint) === true) edited.push(fingerprint);
+    if ((i + 1) % SORTED_AT_ONCE === 0) yield;
+  }
+  return edited.concat(list.slice(next));
+}
+
+/** The first index from `first` on whose fingerprint is not lower than this one. */
+function placeOf(fingerprint: string, list: Fingerprints, first: number): number {
+  let [from, to] = [first, list.length];
+  while (from < to) {
+    const middle = (from + to) >>> 1;
+    if ((list[middle] as string) < fingerprint) from = middle + 1;
+    else to = middle;
+  }
+  return from;
 }
 
 /** The latest sources by the rules of a configuration, which each node has as objects of its own. */
