@@ -9,14 +9,18 @@
  * others. No attempt is made during a Retry-After. If many
  * notifications wait for a receiver that is down, it gets one at a time, so that neither the
  * receiver nor the log gets repeated attempts for all of them.
+ *
+ * Only the order depends on earlier states: a notification that replaces a waiting one takes its
+ * place. Otherwise each tick would put all groups at the end, and a slow receiver would never get
+ * the last ones. A new leader begins with the order of the timers.
  */
 
 import type { Attempt } from '../commands/delivery.ts';
 import { DueHeap, type Waiting } from './due-heap.ts';
-import type { Failure, State } from './state.ts';
+import type { Failure, Notification, State } from './state.ts';
 import { finished, type Steps } from './steps.ts';
 import { emptyTable, existing, get } from './table.ts';
-import { byTimeThenKey, changesOfTimers, type Timers } from './timers.ts';
+import { byTimeThenKey, changesOfTimers, type Timer, type Timers } from './timers.ts';
 
 /** The limits of concurrent attempts. */
 export interface SendLimits {
@@ -76,12 +80,22 @@ export class AttemptQueue {
     if (attemptTimers === this.#timers) return;
     this.#isPartial = true;
     let count = 0;
-    for (const { key, at, set } of changesOfTimers(this.#timers, attemptTimers)) {
+    const added: Timer[] = [];
+    /** By {@link successorKey}, when the replaced notifications were due. */
+    const places = new Map<string, number>();
+    for (const change of changesOfTimers(this.#timers, attemptTimers)) {
       // A moved timer is cleared in one place and set in another, in any order.
-      if (!set) this.#remove(key, at);
-      else {
-        const notification = get(notifications, key);
-        if (notification?.status === 'owed') this.#add(notification.integration, key, at);
+      if (change.set) added.push(change);
+      else this.#remove(change.key, get(notifications, change.key), places);
+      if (++count % CHANGES_PER_STEP === 0) yield;
+    }
+    for (const { key, at } of added) {
+      const row = get(notifications, key);
+      if (row?.status === 'owed') {
+        // One that begins with a back-off keeps it.
+        const mayInherit = places.size > 0 && at === row.decidedAt;
+        const place = mayInherit ? places.get(successorKey(row)) : undefined;
+        this.#add(row.integration, key, Math.min(at, place ?? at));
       }
       if (++count % CHANGES_PER_STEP === 0) yield;
     }
@@ -147,8 +161,6 @@ export class AttemptQueue {
   }
 
   #add(integration: string, key: string, at: number): void {
-    const before = this.#waiting.get(key);
-    if (before !== undefined) this.#remove(key, before.at);
     const waiting: Waiting = { key, at, integration, place: 0 };
     this.#waiting.set(key, waiting);
     let heap = this.#byIntegration.get(integration);
@@ -159,9 +171,14 @@ export class AttemptQueue {
     heap.add(waiting);
   }
 
-  #remove(key: string, at: number): void {
+  /** Adds the place of a replaced notification to `places`. */
+  #remove(key: string, row: Notification | undefined, places: Map<string, number>): void {
     const waiting = this.#waiting.get(key);
-    if (waiting?.at !== at) return;
+    if (waiting === undefined) return;
+    // Not while all attempts fail: those that cause it would stay in front of all others.
+    if (row?.status === 'replaced' && !isDown(get(this.#failures, row.integration))) {
+      places.set(successorKey(row), waiting.at);
+    }
     this.#waiting.delete(key);
     const heap = this.#byIntegration.get(waiting.integration);
     heap?.remove(waiting);
@@ -186,6 +203,14 @@ export function pausedUntil(failure: Failure | undefined, waiting: number): numb
  * back-off.
  */
 function isCrowded(failure: Failure | undefined, waiting: number): boolean {
-  if (failure === undefined || waiting <= WAITING_MAX) return false;
-  return failure.isDown && failure.count >= DOWN_AFTER;
+  return waiting > WAITING_MAX && isDown(failure);
+}
+
+function isDown(failure: Failure | undefined): boolean {
+  return failure !== undefined && failure.isDown && failure.count >= DOWN_AFTER;
+}
+
+/** The same for a notification and the one that replaces it. */
+function successorKey({ group, integration }: Notification): string {
+  return `${integration} ${group}`;
 }
