@@ -39,6 +39,19 @@ tests:
         eval_time: 5m
         exp_samples: [{labels: '{alertname="TocsinGone"}', value: 1}]
 
+  - name: a slow receiver, whose waiting notifications are replaced at each group_interval
+    interval: 1m
+    input_series:
+      - {series: 'up{job="tocsin", instance="a"}', values: '1x30'}
+      - series: 'tocsin_delivery_owed_seconds{job="tocsin", instance="a", receiver="slow", integration="webhook", index="0"}'
+        values: '0+60x4 0+60x4 0+60x4'
+      - series: 'tocsin_delivery_owed_seconds{job="tocsin", instance="a", receiver="catches-up", integration="webhook", index="0"}'
+        values: '0 60 0 0 0 0 60 0 0 0 0 60 0'
+    promql_expr_test:
+      - expr: count by (receiver) (ALERTS{alertstate="firing", alertname="TocsinNotificationsLate"})
+        eval_time: 11m
+        exp_samples: [{labels: '{receiver="slow"}', value: 1}]
+
   - name: everything that can go wrong in a cluster that answers
     interval: 1m
     input_series:

@@ -47,13 +47,15 @@ groups:
             For {{ $value | humanizeDuration }}. `tocsin status` shows the last answer. What is owed is sent once the receiver
             takes it.
 
+      # Each tick of a group replaces its waiting notification, so the age stays below group_interval.
       - alert: TocsinNotificationsLate
         expr: >-
-          max by (job, receiver, integration, index) (tocsin_delivery_owed_seconds{job="tocsin"}) > 300
-          unless max by (job, receiver, integration, index) (tocsin_delivery_failing_seconds{job="tocsin"}) > 0
+          max by (job, receiver, integration, index) (max_over_time(tocsin_delivery_owed_seconds{job="tocsin"}[2m])) > 20
+          unless max by (job, receiver, integration, index) (tocsin_delivery_failing_seconds{job="tocsin"}) > 300
+        for: 5m
         labels: {severity: warning}
         annotations:
-          summary: 'A notification for {{ $labels.receiver }} has waited for {{ $value | humanizeDuration }}'
+          summary: 'Notifications for {{ $labels.receiver }} keep waiting, for {{ $value | humanizeDuration }} or longer'
           description: >-
             The receiver is slow, or takes only a part of what it gets. More can be sent to it at once with
             --send-concurrency.
