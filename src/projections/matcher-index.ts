@@ -83,6 +83,12 @@ const PARTS_COMBINED = 8;
 /** Fewer lists that share a value are faster one by one. */
 const SHARING_MIN = 32;
 
+/** A result is kept if so many lists were tested for it; fewer cost less than to keep it. */
+const KEPT_LISTS_MIN = 64;
+/** Results that one index keeps, and items of each: 25 MB at most. */
+const KEPT_MAX = 100_000;
+const KEPT_ITEMS_MAX = 16;
+
 export class MatcherIndex<Item> {
   readonly #byValue = new ByLabel(noCandidates<Item>);
   readonly #rest = noCandidates<Item>();
@@ -92,6 +98,9 @@ export class MatcherIndex<Item> {
   #work = 0;
   /** What was found in steps, for the question that follows. */
   #found: { readonly labels: Labels; readonly items: readonly Item[] } | null = null;
+  /** Results that took long. An alert keeps its list of labels when it is pushed again. */
+  readonly #kept = new WeakMap<Labels, readonly Item[]>();
+  #keptCount = 0;
 
   /**
    * Makes an index of the wanted items of all parts. Pauses after each part, so that the caller can
@@ -176,7 +185,7 @@ export class MatcherIndex<Item> {
    */
   lookInto(labels: Labels): Iterable<void> {
     const all = this.#candidates(labels);
-    if (all.length === 0) return NO_PAUSE;
+    if (all.length === 0 || this.#kept.has(labels)) return NO_PAUSE;
     const length = this.#longestScanned(labels);
     const work = all.reduce((sum, { count, size }) => sum + count * LIST_WORK + size * length, 0);
     if (work > WORK_MAX) return this.#inSteps(labels, length);
@@ -211,7 +220,14 @@ export class MatcherIndex<Item> {
         if (this.#needsPauseAfter(LIST_WORK + placed.size * length)) yield;
       }
     }
-    this.#found = { labels, items: inOrder(found) };
+    this.#found = { labels, items: this.#keep(labels, inOrder(found)) };
+  }
+
+  #keep(labels: Labels, items: readonly Item[]): readonly Item[] {
+    if (items.length > KEPT_ITEMS_MAX || this.#keptCount === KEPT_MAX) return items;
+    this.#kept.set(labels, items);
+    this.#keptCount++;
+    return items;
   }
 
   #longestScanned(labels: Labels): number {
@@ -226,12 +242,16 @@ export class MatcherIndex<Item> {
   /** The items all of whose matchers match. */
   matching(labels: Labels): readonly Item[] {
     if (this.#found?.labels === labels) return this.#found.items;
+    const kept = this.#kept.get(labels);
+    if (kept !== undefined) return kept;
     const found: Placed<Item>[] = [];
-    for (const { sets, single } of this.#candidates(labels)) {
+    let tested = 0;
+    for (const { count, sets, single } of this.#candidates(labels)) {
+      tested += count;
       for (const placed of single) if (matchesAll(placed.matchers, labels)) found.push(placed);
       for (const set of sets) set.collect(labels, found);
     }
-    return inOrder(found);
+    return tested < KEPT_LISTS_MIN ? inOrder(found) : this.#keep(labels, inOrder(found));
   }
 }
 

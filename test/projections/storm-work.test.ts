@@ -54,6 +54,20 @@ describe('an index of matchers', () => {
     expect(uses).toBeLessThan(10);
   });
 
+  it('tests many lists once for an alert, however many decisions and requests ask', () => {
+    const index = finished(
+      MatcherIndex.of([partOf(200, (i) => [`job!=${i === 7 ? 'db' : 'node'}`])]),
+    );
+    const ask = (): readonly number[] => {
+      uses = 0;
+      Array.from(index.lookInto(LABELS));
+      return index.matching(LABELS);
+    };
+    expect(ask()).toEqual([7]);
+    expect(ask()).toEqual([7]);
+    expect(uses).toBe(0);
+  });
+
   it('pauses between alerts for lists without an expression', () => {
     const index = finished(MatcherIndex.of([partOf(2_000, (i) => [`instance!=x${i}`])]));
     let most = 0;
