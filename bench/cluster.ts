@@ -247,7 +247,8 @@ function whole(value: number): string {
 }
 
 function percent(share: number): string {
-  return `${(share * 100).toFixed(1)} %`;
+  // The limit is unknown if the stages are not measured.
+  return Number.isNaN(share) ? '' : `${(share * 100).toFixed(1)} %`;
 }
 
 function ms(value: number): string {
