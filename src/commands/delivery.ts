@@ -102,6 +102,8 @@ export type Attempt = { readonly kind: 'attempt' } & TypeOf<typeof attemptSchema
  * its meaning can still read the outcome.
  */
 export const UNREADABLE_STATUS = 1;
+/** In the detail of such an outcome. The row of a failing integration has the detail, and not the status. */
+export const UNREADABLE_DETAIL = 'answered what is no HTTP';
 
 /**
  * The status for an attempt that ended for a reason of the cluster, such as a crashed leader, and

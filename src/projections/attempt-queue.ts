@@ -8,14 +8,15 @@
  * of the common one are free than it has taken, so that any number of slow receivers leaves places to the
  * others. No attempt is made during a Retry-After. If many
  * notifications wait for a receiver that is down, it gets one at a time, so that neither the
- * receiver nor the log gets repeated attempts for all of them.
+ * receiver nor the log gets repeated attempts for all of them. That one is of a group without a failed attempt if
+ * there is one, because the others may fail by their content.
  *
  * Only the order depends on earlier states: a notification that replaces a waiting one takes its
  * place. Otherwise each tick would put all groups at the end, and a slow receiver would never get
  * the last ones. A new leader begins with the order of the timers.
  */
 
-import type { Attempt } from '../commands/delivery.ts';
+import { UNREADABLE_DETAIL, type Attempt } from '../commands/delivery.ts';
 import { DueHeap, type Waiting } from './due-heap.ts';
 import type { Failure, Notification, State } from './state.ts';
 import { finished, type Steps } from './steps.ts';
@@ -59,6 +60,12 @@ const CHANGES_PER_STEP = 1_024;
 
 type Queued = Pick<State, 'attemptTimers' | 'failures' | 'notifications'>;
 
+/** What a notification takes over from the waiting one that it replaces. */
+interface Place {
+  readonly at: number;
+  readonly isUntried: boolean;
+}
+
 export class AttemptQueue {
   #timers: Timers = {};
   #failures: State['failures'] = emptyTable();
@@ -66,6 +73,8 @@ export class AttemptQueue {
   #isPartial = false;
   readonly #waiting = new Map<string, Waiting>();
   readonly #byIntegration = new Map<string, DueHeap>();
+  /** By integration, the waiting notifications whose content had no attempt, in the order of their arrival. */
+  readonly #untried = new Map<string, Set<Waiting>>();
 
   /** Applies a state without pauses. */
   update(state: Queued): this {
@@ -81,8 +90,8 @@ export class AttemptQueue {
     this.#isPartial = true;
     let count = 0;
     const added: Timer[] = [];
-    /** By {@link successorKey}, when the replaced notifications were due. */
-    const places = new Map<string, number>();
+    /** By {@link successorKey}, those of the replaced notifications. */
+    const places = new Map<string, Place>();
     for (const change of changesOfTimers(this.#timers, attemptTimers)) {
       // A moved timer is cleared in one place and set in another, in any order.
       if (change.set) added.push(change);
@@ -93,9 +102,12 @@ export class AttemptQueue {
       const row = get(notifications, key);
       if (row?.status === 'owed') {
         // One that begins with a back-off keeps it.
-        const mayInherit = places.size > 0 && at === row.decidedAt;
-        const place = mayInherit ? places.get(successorKey(row)) : undefined;
-        this.#add(row.integration, key, Math.min(at, place ?? at));
+        const isNew = at === row.decidedAt && row.tries === 0;
+        const place = isNew && places.size > 0 ? places.get(successorKey(row)) : undefined;
+        this.#add(row.integration, key, {
+          at: Math.min(at, place?.at ?? at),
+          isUntried: place?.isUntried ?? isNew,
+        });
       }
       if (++count % CHANGES_PER_STEP === 0) yield;
     }
@@ -108,6 +120,7 @@ export class AttemptQueue {
     this.#timers = {};
     this.#waiting.clear();
     this.#byIntegration.clear();
+    this.#untried.clear();
     this.#isPartial = false;
   }
 
@@ -126,7 +139,12 @@ export class AttemptQueue {
       const count = busy.get(integration) ?? 0;
       const failure = get(this.#failures, integration);
       if (now < pausedUntil(failure, heap.size)) continue;
-      const room = isCrowded(failure, heap.size) ? 1 : limits.perIntegration;
+      if (isCrowded(failure, heap.size)) {
+        if (count === 0) first.push(...this.#probe(integration, heap, now));
+        continue;
+      }
+      // None takes more places than are free, so many slow receivers cost no long search.
+      const room = Math.min(limits.perIntegration, Math.max(1, limits.total - underWay.length));
       const due = heap.due(now, room - count);
       if (count === 0) first.push(...due.splice(0, 1));
       others.push(...due);
@@ -160,29 +178,41 @@ export class AttemptQueue {
     return next;
   }
 
-  #add(integration: string, key: string, at: number): void {
+  /** The one notification for a receiver that is down, if any is due. */
+  #probe(integration: string, heap: DueHeap, now: number): readonly Waiting[] {
+    const [untried] = this.#untried.get(integration) ?? [];
+    return untried !== undefined && untried.at <= now ? [untried] : heap.due(now, 1);
+  }
+
+  #add(integration: string, key: string, { at, isUntried }: Place): void {
     const waiting: Waiting = { key, at, integration, place: 0 };
     this.#waiting.set(key, waiting);
     let heap = this.#byIntegration.get(integration);
     if (heap === undefined) {
       heap = new DueHeap();
       this.#byIntegration.set(integration, heap);
+      this.#untried.set(integration, new Set());
     }
     heap.add(waiting);
+    if (isUntried) this.#untried.get(integration)?.add(waiting);
   }
 
   /** Adds the place of a replaced notification to `places`. */
-  #remove(key: string, row: Notification | undefined, places: Map<string, number>): void {
+  #remove(key: string, row: Notification | undefined, places: Map<string, Place>): void {
     const waiting = this.#waiting.get(key);
     if (waiting === undefined) return;
-    // Not while all attempts fail: those that cause it would stay in front of all others.
-    if (row?.status === 'replaced' && !isDown(get(this.#failures, row.integration))) {
-      places.set(successorKey(row), waiting.at);
+    const isUntried = this.#untried.get(waiting.integration)?.delete(waiting) === true;
+    if (row?.status === 'replaced') {
+      // No earlier time while all attempts fail: those that cause it would stay in front of all others.
+      const at = isDown(get(this.#failures, row.integration)) ? Infinity : waiting.at;
+      places.set(successorKey(row), { at, isUntried });
     }
     this.#waiting.delete(key);
     const heap = this.#byIntegration.get(waiting.integration);
     heap?.remove(waiting);
-    if (heap?.first === undefined) this.#byIntegration.delete(waiting.integration);
+    if (heap?.first !== undefined) return;
+    this.#byIntegration.delete(waiting.integration);
+    this.#untried.delete(waiting.integration);
   }
 }
 
@@ -207,7 +237,10 @@ function isCrowded(failure: Failure | undefined, waiting: number): boolean {
 }
 
 function isDown(failure: Failure | undefined): boolean {
-  return failure !== undefined && failure.isDown && failure.count >= DOWN_AFTER;
+  if (failure === undefined || !failure.isDown || failure.count < DOWN_AFTER) return false;
+  // A receiver with unreadable answers probably takes notifications, and their copies have their own limit.
+  const { lastResult } = failure;
+  return !(lastResult.startsWith('unknown') && lastResult.includes(UNREADABLE_DETAIL));
 }
 
 /** The same for a notification and the one that replaces it. */

@@ -184,6 +184,36 @@ describe('the queue of attempts', () => {
     expect(later.next(900_000)).toBe(930_000);
   });
 
+  it('does not pause for a receiver whose answers cannot be read: it probably takes each notification', () => {
+    const lastResult =
+      'unknown: example.com may have taken it: it answered what is no HTTP: thanks';
+    const state = withFailure(1_000, { lastResult });
+    expect(new AttemptQueue().update(state).due(state, 9_000, options)).toHaveLength(64);
+  });
+
+  it('attempts a new group before a hundred that have failed, also after ticks have replaced those', () => {
+    const rows = (state: State, changeOf: (id: string) => Partial<Notification>): State => {
+      const all = [...entries(state.notifications)].map(([id, row]) => {
+        return [id, { ...row, group: id.slice('3.'.length), ...changeOf(id) }] as const;
+      });
+      return { ...state, notifications: changedTable(state.notifications, all) };
+    };
+    const failed = rows(withFailure(100, {}), () => ({ tries: 1 }));
+    const tick = owed(100).flatMap((each, i) => [
+      { ...each, at: null },
+      { ...each, id: `4.${i}`, at: 10_000 },
+    ]);
+    const state = rows(
+      changed(failed, [...tick, { id: '5.new', integration: 'ill', at: 11_000 }]),
+      (id) =>
+        id.startsWith('3.')
+          ? { status: 'replaced' }
+          : { decidedAt: id === '5.new' ? 11_000 : 10_000 },
+    );
+    const queue = new AttemptQueue().update(failed).update(state);
+    expect(queue.due(state, 17_000, options)).toMatchObject([{ notification: '5.new' }]);
+  });
+
   it('attempts each notification on its own if there are few, or if the receiver rejects them', () => {
     const few = withFailure(64, {});
     expect(new AttemptQueue().update(few).due(few, 9_000, options)).toHaveLength(64);

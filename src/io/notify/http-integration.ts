@@ -10,7 +10,7 @@
  * knows. No detail holds a secret.
  */
 
-import { UNREADABLE_STATUS } from '../../commands/delivery.ts';
+import { UNREADABLE_DETAIL, UNREADABLE_STATUS } from '../../commands/delivery.ts';
 import type { HttpConfig } from '../config/http-config.ts';
 import { basicAuthorization, connect, credentialsOf } from '../http-client/connection.ts';
 import { HttpClientError, problemOf } from '../http-client/errors.ts';
@@ -327,7 +327,7 @@ function unansweredResult(
     return result(
       'unknown',
       UNREADABLE_STATUS,
-      `${host} may have taken it: it answered what is no HTTP: ${posted.detail}`,
+      `${host} may have taken it: it ${UNREADABLE_DETAIL}: ${posted.detail}`,
     );
   }
   return posted.sent

@@ -6,7 +6,7 @@
  * for it ends.
  */
 
-import { UNREADABLE_STATUS } from '../../commands/delivery.ts';
+import { UNREADABLE_DETAIL, UNREADABLE_STATUS } from '../../commands/delivery.ts';
 import { labelPairs } from '../../commands/labels.ts';
 import type { Clock, Delivery, DeliveryResult, Notifier } from '../ports.ts';
 import { ReceiverConnections } from './receiver-connections.ts';
@@ -230,7 +230,7 @@ function answered(answer: Answer, signal: AbortSignal, clock: Clock): Promise<De
       return;
     }
     if (answer === 'garbage') {
-      resolve({ result: 'unknown', status: UNREADABLE_STATUS, detail: 'answered what is no HTTP' });
+      resolve({ result: 'unknown', status: UNREADABLE_STATUS, detail: UNREADABLE_DETAIL });
       return;
     }
     const waiting = { giveUp };
