@@ -9,7 +9,7 @@
  * cannot be encoded harms nothing that waits beside it. Uses consensus by its inputs and effects.
  */
 
-import type { Batch, Command } from '../../commands/command.ts';
+import type { Command } from '../../commands/command.ts';
 import { ENTRY_BYTES } from '../../commands/entry-size.ts';
 import type { Observe } from '../../commands/observe.ts';
 import { MalformedCommand } from '../../commands/schema.ts';
@@ -20,9 +20,8 @@ import {
   joinBatch,
   type EncodedCommands,
 } from '../../log/codec.ts';
-import type { Build } from '../../projections/reducers.ts';
 import type { ConfChange, Effect, Input, NodeId } from '../../raft/types.ts';
-import type { Channel, Clock, OnReadingsLost, Proposed } from '../ports.ts';
+import type { OnReadingsLost, Proposed } from '../ports.ts';
 import {
   answerOf,
   forwardedFrame,
@@ -31,46 +30,11 @@ import {
   type ForwardAnswer,
 } from './entry-outcome.ts';
 import { requireFoldable } from './foldable.ts';
-import type { GapDetector } from './gap-detector.ts';
 import { ForwardedRequests, REQUEST_BYTES, type ForwardedRequest } from './forwarded-requests.ts';
 import { ProposalQueue, settleProposal, type Proposal } from './proposals.ts';
+import type { ProposerModules, Refusal } from './proposer-modules.ts';
 import { Requests, type Request } from './requests.ts';
 import type { Frame } from './wire.ts';
-
-type Refusal = Extract<Proposed, { ok: false }>;
-
-/** What this node is just now. */
-export interface LeadershipView {
-  /** Why it takes nothing, or null. */
-  readonly refusal: () => Refusal | null;
-  /** Consensus has made it the leader. */
-  readonly isLeader: () => boolean;
-  /** Its first entry is also in the log: only then it proposes what others wait for. */
-  readonly isLeading: () => boolean;
-  readonly leader: () => NodeId | null;
-  readonly isCluster: () => boolean;
-  /** Ticks since it was started. */
-  readonly tick: () => number;
-}
-
-export interface ProposerModules {
-  /** Bytes of inputs that may wait; as many as a node can use when left out. */
-  readonly waitingBytesMax?: number;
-  readonly clock: Clock;
-  /** What it can fold: nothing else is proposed. */
-  readonly build: Pick<Build, 'reducersMax'>;
-  readonly gapDetector: GapDetector;
-  /** How far the clock that clients go by is ahead of log time. */
-  readonly offsetMs: () => number;
-  readonly leadership: LeadershipView;
-  /** Keeps what the data of an entry decodes to, for the fold. */
-  readonly keepDecoded: (data: Uint8Array, batch: Batch) => void;
-  /** Gives consensus an input. */
-  readonly step: (input: Input) => void;
-  /** A ref that nothing else given to consensus has. */
-  readonly newRef: () => number;
-  readonly send: (to: NodeId, frame: Frame, channel: Channel) => void;
-}
 
 /** This node, since this start. */
 export interface Self {
