@@ -10,6 +10,7 @@
  */
 
 import type { Command } from '../../commands/command.ts';
+import { ENTRY_BYTES } from '../../commands/entry-size.ts';
 import type { Proposed } from '../ports.ts';
 import {
   bringsNames,
@@ -76,7 +77,7 @@ export class Requests {
   next(bytesMax: number, nowMs: number, leading?: { readonly isUrgent: boolean }): Request | null {
     for (const request of this.#open.values()) {
       if (request.sent !== null || request.committed !== null) continue;
-      return request.bytes <= bytesMax ? request : null;
+      return request.bytes <= bytesMax || bytesMax >= ENTRY_BYTES ? request : null;
     }
     const proposals = this.#queue.takeInputs(bytesMax, this.#namesFor(nowMs, leading));
     if (proposals.length === 0) return null;
