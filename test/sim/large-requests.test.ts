@@ -38,3 +38,16 @@ test('it is sent again after the network has lost it, and later ones follow', as
 
   expect(answers).toMatchObject([{ ok: true }, { ok: true }]);
 });
+
+test('that of a follower is appended while the leader gets readings during each commit', async () => {
+  const { cluster, follower, large, leader } = await members();
+  const answers: boolean[] = [];
+
+  for (let i = 0; i < 100; i++) {
+    leader.offer(observed(leader, { a: i }), () => undefined);
+    if (i === 5) void follower.propose(large).then(({ ok }) => answers.push(ok));
+    await cluster.time.run(9);
+  }
+
+  expect(answers).toEqual([true]);
+});

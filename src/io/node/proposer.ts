@@ -289,6 +289,9 @@ export class Proposer {
       const forwarded = room > 0 ? this.#forwarded.take(room, isAlone) : [];
       if (isAlone && forwarded.length === 0) return;
       this.#submit(own, request, forwarded);
+      // One that found no room follows at once: under steady input no later entry has more room.
+      const large = forwarded.length === 0 ? this.#forwarded.take(ENTRY_BYTES, true) : [];
+      if (large.length > 0) this.#submit([], null, large);
     }
   }
 
