@@ -185,7 +185,7 @@ export class Proposer {
   tick(): void {
     if (this.isIdle && this.#forwarded.isEmpty) return;
     const { leader, tick } = this.#modules.leadership;
-    this.#requests.retryUnanswered(leader(), tick());
+    this.#requests.retryUnanswered(leader(), tick(), this.#self.nodeId);
     this.#requests.expire(this.#nowMs() - PATIENCE_MS);
     this.flushSoon();
   }

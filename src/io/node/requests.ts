@@ -136,12 +136,16 @@ export class Requests {
     request.sent = { ...request.sent, tick: tick + 1 - ANSWER_TICKS };
   }
 
-  /** Those that went to somebody who does not lead any more, or does not answer, wait again. */
-  retryUnanswered(leader: string | null, tick: number): void {
+  /**
+   * Those that went to somebody who does not lead any more, or does not answer, wait again. Not those that `self` has
+   * appended while it leads: their outcome always comes, and a single node would fold them twice.
+   */
+  retryUnanswered(leader: string | null, tick: number, self?: string): void {
     for (const request of this.#open.values()) {
       const { sent } = request;
       if (sent === null || request.committed !== null) continue;
-      if (sent.to !== leader || tick - sent.tick >= ANSWER_TICKS) request.sent = null;
+      const isLate = sent.to !== self && tick - sent.tick >= ANSWER_TICKS;
+      if (sent.to !== leader || isLate) request.sent = null;
     }
   }
 

@@ -1,0 +1,19 @@
+/** Readings that a single node has taken while its disk needs seconds for a sync. */
+
+import { expect, test } from 'vitest';
+import { World } from './world.ts';
+
+async function loggedValues(world: World): Promise<readonly number[]> {
+  const commands = (await world.entries()).flatMap((entry) => entry.commands);
+  return commands.flatMap((command) => (command.kind === 'observe' ? [...command.values] : []));
+}
+
+test('a reading is in the log once', async () => {
+  const world = await new World().start();
+  world.trouble({ takesMs: ({ kind }) => (kind === 'sync' ? 2_500 : 0) });
+
+  world.node.offer(world.observe({ a: 1 }), () => undefined);
+  await world.wait('20s');
+
+  expect(await loggedValues(world)).toEqual([1]);
+});
