@@ -17,3 +17,18 @@ test('a reading is in the log once', async () => {
 
   expect(await loggedValues(world)).toEqual([1]);
 });
+
+test('a clean stop writes the readings that wait for their name', async () => {
+  const world = await new World().start();
+  world.trouble({ takesMs: ({ kind }) => (kind === 'sync' ? 1_100 : 0) });
+  for (const [value, name] of ['a', 'b', 'c', 'c'].entries()) {
+    const others = Array.from({ length: 1_023 }, (_, i) => `${name}${i}`);
+    const readings = { ...world.observe({ [name]: value }), names: [name, ...others] };
+    world.node.offer(readings, () => undefined);
+  }
+
+  await world.stop();
+  await world.start();
+
+  expect(await loggedValues(world)).toEqual([0, 1, 2, 3]);
+});

@@ -160,7 +160,10 @@ export class Node implements NodeHandle, PeerReceiver {
   }
 
   offer(readings: Observe, lost: OnReadingsLost): boolean {
-    return this.#parts.admission.offer(readings, lost);
+    const refusal = this.#refusal();
+    if (refusal === null) return this.#parts.admission.offer(readings, lost);
+    lost({ code: refusal.code, count: readings.ids.length, sample: refusal.message });
+    return false;
   }
 
   view(): View {

@@ -77,6 +77,7 @@ export class Proposer {
   #isFlushScheduled = false;
   #refusedAtTick = -1;
   #appliedIndex = 0;
+  #ended: Refusal | null = null;
 
   constructor(self: Self, modules: ProposerModules) {
     this.#self = self;
@@ -115,9 +116,12 @@ export class Proposer {
     });
   }
 
-  /** Readings that nobody waits for; false when they are not taken. All that is lost is reported. */
+  /**
+   * Readings that nobody waits for; false when they are not taken. All that is lost is reported. They are taken until
+   * {@link fail}, because a node that stops may still hold some that waited for their names.
+   */
   offer(readings: Observe, lost: OnReadingsLost, settled?: () => void): boolean {
-    const refusal = this.#modules.leadership.refusal();
+    const refusal = this.#ended;
     if (refusal === null && this.#queue.addOffered({ readings, lost, settled }, this.#nowMs())) {
       this.flushSoon();
       return true;
@@ -248,13 +252,12 @@ export class Proposer {
   /** For a node that will propose nothing more: answers everybody. */
   fail({ message }: Error): void {
     const lost: Refusal = { ok: false, code: 'indeterminate', message };
+    this.#ended = { ...lost, code: 'failed' };
     for (const { own } of [...this.#byRef.values(), ...this.#byIndex.values()]) {
       for (const { settle } of own) settle?.(lost);
     }
-    this.#requests.abandon({ ...lost, code: 'failed' });
-    for (const proposal of this.#queue.takeAll()) {
-      settleProposal(proposal, { ...lost, code: 'failed' });
-    }
+    this.#requests.abandon(this.#ended);
+    for (const proposal of this.#queue.takeAll()) settleProposal(proposal, this.#ended);
   }
 
   // -------------------------------------------------------------------------------------------
