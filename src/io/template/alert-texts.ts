@@ -24,8 +24,10 @@ export function alertTexts({
   value,
 }: AlertTexts): Readonly<Record<string, string>> {
   const texts = Object.create(null) as Record<string, string>;
+  // A snapshot stores minus zero as zero, and all members must give the same text.
+  const shown = value === 0 ? 0 : value;
   for (const [name, text] of labelPairs(annotations)) {
-    texts[name] = value === null || !text.includes('{{') ? text : readyText(text)(labels, value);
+    texts[name] = shown === null || !text.includes('{{') ? text : readyText(text)(labels, shown);
   }
   return texts;
 }
