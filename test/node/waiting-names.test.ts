@@ -13,6 +13,8 @@ class Queues {
   readonly known: (() => void)[] = [];
   readonly named: (() => void)[] = [];
   lostCount = 0;
+  /** As at `max_series`. */
+  isFull = false;
   readonly #lost = ({ count }: { readonly count: number }): void => void (this.lostCount += count);
   readonly #names = new WaitingNames({
     seriesId: (name) => this.series.indexOf(name),
@@ -49,6 +51,7 @@ class Queues {
   }
 
   #fold({ ids, names, values }: Observe): void {
+    if (this.isFull) return;
     this.series.push(...names.filter((name) => !this.series.includes(name)));
     for (const [i, id] of ids.entries()) {
       const name = id < 0 ? names[-1 - id] : this.series[id];
@@ -95,4 +98,25 @@ test('readings over the limit are counted as lost, and there is room again once 
   expect(queues.lostCount).toBeGreaterThan(0);
   expect(queues.folded['a']).toHaveLength(count - queues.lostCount);
   expect(queues.folded['b']).toEqual([1, 2]);
+});
+
+test('readings of a refused name wait once, and keep their order if it is learnt after all', () => {
+  const queues = new Queues();
+  const values = Array.from({ length: 20_000 }, (_, i) => i);
+  const foldAndSettle = (): void => {
+    for (const step of queues.named.splice(0, 2)) step();
+  };
+  queues.offer([['a', -1]]);
+  queues.offer(values.map((value) => ['a', value]));
+
+  queues.isFull = true;
+  foldAndSettle();
+  const queuedRuns = queues.named.length / 2;
+  queues.isFull = false;
+  foldAndSettle();
+  queues.offer([['a', values.length]]);
+  queues.drain();
+
+  expect(queuedRuns).toBe(3);
+  expect(queues.folded['a']).toEqual([...values, values.length]);
 });

@@ -2,12 +2,13 @@
  * Keeps the readings of a series in their order while its name is learnt.
  *
  * New names have a slower queue than other input (proposals.ts). A second reading in that queue would be overtaken by a
- * third one that has the id, and an old value would then decide. Promise: a name is in the queue once. Later readings
- * wait here until it has its outcome, and follow before any reading can get its id.
+ * third one that has the id, and an old value would then decide. Promise: while a name is in the queue, later
+ * readings wait here until it has its outcome, and follow before any reading can get its id.
  */
 
 import type { Observe } from '../../commands/observe.ts';
 import type { OnReadingsLost } from '../ports.ts';
+import { inParts } from './reading-parts.ts';
 import { onlyReadings } from './valid-readings.ts';
 
 export interface WaitingNamesModules {
@@ -118,13 +119,23 @@ export class WaitingNames {
     this.#laterCount++;
   }
 
-  /** Later readings of a name that was not learnt bring it again, and so have an outcome of their own. */
-  #release({ later, names }: Part): void {
-    for (const name of names) this.#parts.delete(name);
-    for (const run of later) {
-      this.#laterCount -= RUN_WEIGHT + run.ids.length;
-      const readings = this.#observe(run.source, names, run);
-      this.offer(onlyReadings(readings, [...run.ids.keys()]), run.lost);
+  /**
+   * Later readings of a name that was not learnt bring it again, and so have an outcome of their own. They are queued
+   * all at once, so that none waits here twice; the name then belongs to the last of their parts.
+   */
+  #release(part: Part): void {
+    const { later, names } = part;
+    for (const name of names) if (this.#parts.get(name) === part) this.#parts.delete(name);
+    if (later.length === 0) return;
+    const learnt = names.map((name) => this.#modules.seriesId(name));
+    const idOf = learnt.map((id, place) => (id >= 0 ? id : -1 - place));
+    for (const { ids: held, lost, source, values } of later) {
+      this.#laterCount -= RUN_WEIGHT + held.length;
+      const ids = held.map((id) => idOf[-1 - id] as number);
+      const readings = ids.every((id) => id >= 0)
+        ? this.#observe(source, [], { ids, values })
+        : onlyReadings(this.#observe(source, names, { ids, values }), [...ids.keys()]);
+      for (const each of inParts(readings)) this.#queue(each, lost);
     }
   }
 
