@@ -65,6 +65,23 @@ describe('a peer that does not answer', () => {
     expect(channels.toSorted()).toEqual(['bulk', 'bulk', 'control', 'control']);
   });
 
+  it('is back on the control channel only: small entries use that one, large ones do not', async () => {
+    const one = await member('one', { clock: new StandingClock() });
+    let received = '';
+    const half = await pretender((socket, hello) => {
+      if (hello.kind === 'peer' && hello.channel === 'bulk') return void socket.destroy();
+      socket.write(welcome);
+      socket.on('data', (chunk: Buffer) => (received += chunk.toString('latin1')));
+    });
+    one.transport.setPeers([{ nodeId: 'node-2', address: half.address }]);
+    await until(() => {
+      one.transport.send('node-2', Buffer.from('large'.repeat(1_000)), 'bulk');
+      one.transport.send('node-2', Buffer.from('small'), 'bulk');
+      return received.includes('small');
+    });
+    expect(received).not.toContain('large');
+  });
+
   it('answers every heartbeat: the connection is kept for hours', async () => {
     const clock = new StandingClock();
     const one = await member('one', { clock });

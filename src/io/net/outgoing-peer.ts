@@ -38,6 +38,9 @@ export const CHANNELS: readonly Channel[] = ['control', 'bulk'];
 
 const UNREACHABLE_EVERY_MS = 1_000;
 
+/** Bulk frames up to this size use the control connection while theirs is broken: they delay no heartbeat. */
+const DIVERTED_BYTES_MAX = 4_096;
+
 export class OutgoingPeer {
   readonly #options: OutgoingPeerOptions;
   readonly #modules: OutgoingPeerModules;
@@ -45,6 +48,7 @@ export class OutgoingPeer {
   #toldAtMs = -Infinity;
   #lastProblem = '';
   #wasControlOpen = false;
+  #hasBroken = false;
 
   constructor(options: OutgoingPeerOptions, modules: OutgoingPeerModules) {
     this.#options = options;
@@ -53,7 +57,10 @@ export class OutgoingPeer {
   }
 
   send(frame: Uint8Array, channel: Channel): void {
-    this.#links[channel].send(frame);
+    const { bulk, control } = this.#links;
+    const isDiverted =
+      this.#hasBroken && !bulk.open && control.open && frame.length <= DIVERTED_BYTES_MAX;
+    (isDiverted ? control : this.#links[channel]).send(frame);
   }
 
   isConnected(channel: Channel): boolean {
@@ -121,6 +128,7 @@ export class OutgoingPeer {
   }
 
   #broken(channel: Channel, address: string, failure: Failure): void {
+    this.#hasBroken = true;
     if (channel === 'control' && this.#wasControlOpen) {
       this.#wasControlOpen = false;
       // Both take the same way, and the other connection needs longer to notice that it is cut.
