@@ -19,8 +19,8 @@ export interface WaitingNamesModules {
   readonly offer: (readings: Observe, lost: OnReadingsLost, settled?: () => void) => boolean;
 }
 
-/** Readings that may wait for their names, at some 20 bytes each. */
-export const LATER_READINGS_MAX = 500_000;
+/** Readings that may wait for their names, at some 20 bytes each; all may be released in one turn. */
+export const LATER_READINGS_MAX = 300_000;
 /** Readings of a run: as many as a source offers at once. */
 const RUN_READINGS_MAX = 8_192;
 /** A run itself counts as so many readings, because it becomes a proposal. */
