@@ -16,7 +16,7 @@ import type { Clock } from '../ports.ts';
 import { LOG_TIME_LIMIT } from './wire.ts';
 
 /** A change that lasts this long is not a temporary step. */
-const BELIEF_MS = 30_000;
+export const BELIEF_MS = 30_000;
 /** Measurements of other clocks contain the network delay. */
 const TOLERANCE_MS = 500;
 /** A leader sends its time once a second, so the next frame confirms one. */

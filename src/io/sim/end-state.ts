@@ -62,14 +62,15 @@ export function expectSwitched(cluster: SimulatedCluster): void {
   }
 }
 
-/** Log time is equal, or nearly equal, to the real simulated time, after all faults of clocks. */
-export function expectLogTime(cluster: SimulatedCluster): void {
+/** A member whose log time is far from the real simulated time, and by how much; null for none. */
+export function wrongLogTime(cluster: SimulatedCluster): string | null {
   for (const { name, process } of cluster.hosts.values()) {
     if (process === null || process.node.view().state.reducers.version < 2) continue;
     const aheadMs = process.node.time().at - cluster.wallMs();
     if (Math.abs(aheadMs) <= LOG_TIME_MS_MAX) continue;
-    throw new LawBroken('log time keeps to the time of the world', `${name}: ${aheadMs} ms ahead`);
+    return `${name}: ${aheadMs} ms ahead`;
   }
+  return null;
 }
 
 /** The numbered sentences of `src/projections/invariants.ts` hold. */

@@ -16,6 +16,7 @@ import type { LocalTimeIn } from '../../projections/muting.ts';
 import { UnsupportedReducerVersion } from '../../projections/reducers.ts';
 import type { Effect, Entry } from '../../raft/types.ts';
 import { toLogEntry } from '../node/entries.ts';
+import { BELIEF_MS } from '../node/log-clock.ts';
 import type { AppliedEntry, TransferReason, Proposed } from '../ports.ts';
 import { buildAt, canRead, NEWEST_BUILD } from './builds.ts';
 import { Checker, LawBroken } from './checker.ts';
@@ -23,13 +24,13 @@ import { SimulatedCluster } from './cluster.ts';
 import { type Host, type Witness } from './host.ts';
 import { Faults } from './faults.ts';
 import {
-  expectLogTime,
   expectNotified,
   expectSwitched,
   isWhole,
   pictureOf,
   expectInvariants,
   rootOf,
+  wrongLogTime,
 } from './end-state.ts';
 import { Gray } from './gray.ts';
 import { Listening } from './listening.ts';
@@ -309,8 +310,16 @@ class Simulation implements Witness {
     const lost = this.#checker.lost();
     if (lost.length > 0) throw new LawBroken('nothing acknowledged is lost', lost.join(' '));
     expectSwitched(this.#cluster);
-    expectLogTime(this.#cluster);
+    await this.#expectLogTime();
     await this.#compareStates();
+  }
+
+  /** A leader that began between two differing clocks believes the right one only after some time. */
+  async #expectLogTime(): Promise<void> {
+    const isRight = (): boolean => wrongLogTime(this.#cluster) === null;
+    if (!isRight()) await this.#pass(BELIEF_MS, isRight);
+    const wrong = wrongLogTime(this.#cluster);
+    if (wrong !== null) throw new LawBroken('log time keeps to the time of the world', wrong);
   }
 
   /** At an equal index all states are equal, page for page. */
