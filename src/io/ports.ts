@@ -72,6 +72,8 @@ export type Proposed =
         /** A member has too little memory left. */
         | 'memory';
       readonly message: string;
+      /** Set if only so many alerts or readings were refused, and all others are committed. */
+      readonly leftOut?: number;
     };
 
 /** Accepts commands and readings from inputs. */

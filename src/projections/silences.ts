@@ -9,8 +9,9 @@ import type { ExpireSilence, SetSilence } from '../commands/silences.ts';
 import { matcherText, type Matcher } from '../commands/matchers.ts';
 import { audit } from './audit.ts';
 import { byClientClock, clientTimeOf, logTimeOf, postponeRow } from './client-time.ts';
-import type { Silence } from './state.ts';
+import type { Silence, State } from './state.ts';
 import type { Steps } from './steps.ts';
+import { get } from './table.ts';
 import type { Transaction } from './transaction.ts';
 import { forgetWithheld } from './withheld.ts';
 
@@ -93,6 +94,16 @@ export function silenceDue(tx: Transaction, id: string): void {
   if (silence === undefined || forgetAt(silence) > tx.at) return;
   tx.remove('silences', id);
   forgetWithheld(tx, id);
+}
+
+/** Whether a command adds a row: a new silence does, and so does an edit that replaces one. */
+export function addsSilence(
+  { silences }: State,
+  command: SetSilence,
+  time: { readonly at: number; readonly now: number },
+): boolean {
+  const old = get(silences, command.id);
+  return old === undefined || !changesInPlace(old, command, time);
 }
 
 /** `now` is in the clock of the client that edits. */

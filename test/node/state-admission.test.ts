@@ -32,6 +32,7 @@ class World {
     this.desk = new Desk({ config: null, reducers }).config(config(), limits);
     this.admission = new StateAdmission({
       state: () => this.desk.state,
+      time: () => ({ at: 0, offsetMs: 0 }),
       seriesId: (name) => this.#idOf(name),
       memory: () => this.memory,
       isCutting: () => this.isCutting,

@@ -7,7 +7,10 @@ export interface HttpCounters {
   /** Valid alerts, and how many of them have ended. */
   readonly alertsReceived: (count: number, resolvedCount: number) => void;
   readonly alertsInvalid: (count: number) => void;
-  readonly readingsDropped: (reason: 'refused' | 'not-committed' | 'late', count: number) => void;
+  readonly readingsDropped: (
+    reason: 'refused' | 'not-committed' | 'late' | 'max-series' | 'memory',
+    count: number,
+  ) => void;
   /** A request, or a part of one, was refused because of a limit. */
   readonly overLimit: (limit: LimitName) => void;
   /** The bytes of all bodies in progress, of `HTTP_LIMITS.bytesInFlight`. */

@@ -9,22 +9,31 @@ import type { Ingest, Proposed } from '../ports.ts';
 /**
  * Proposes each command in turn; each is generated after the previous one is committed. The result
  * is that of the last one, or of the first refused one, with a message about how much was committed
- * before. `committed` is called with each committed command. Null if there was no command.
+ * before. A limit that refuses only new rows does not stop the later commands, which may have known
+ * ones. `committed` is called with each command that is committed, except for such rows. Null if there
+ * was no command.
  */
 export async function proposeInTurn<Each extends Command>(
   intake: Ingest,
   commands: Iterable<Each>,
-  committed: (command: Each) => void = () => undefined,
+  committed: (command: Each, result: Proposed) => void = () => undefined,
 ): Promise<Proposed | null> {
   let last: Proposed | null = null;
+  let limited: Proposed | null = null;
+  let leftOut = 0;
   let doneCount = 0;
   for (const command of commands) {
     last = await intake.propose([command]);
-    if (!last.ok) return withCount(last, doneCount);
-    committed(command);
+    if (!last.ok) {
+      if (last.leftOut === undefined) return withCount(last, doneCount);
+      leftOut += last.leftOut;
+      const message = `${last.message}: ${leftOut} left out, any others were committed`;
+      limited = { ...last, leftOut, message };
+    }
+    committed(command, last);
     doneCount++;
   }
-  return last;
+  return limited ?? last;
 }
 
 function withCount(

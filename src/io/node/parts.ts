@@ -148,11 +148,17 @@ export function makeParts(
   const waitingNames = new WaitingNames({
     seriesId: (series) => machine.seriesId(series),
     seriesGeneration: () => machine.seriesGeneration(),
-    offer: (readings, lost, settled) => proposer.offer(readings, lost, settled),
+    offer: (readings, lost, settled) =>
+      !admission.dropsNames(readings, lost) &&
+      proposer.offer(readings, lost, (isFolded) => {
+        if (isFolded) admission.dropsNames(readings, lost);
+        settled?.();
+      }),
   });
-  const admission = new StateAdmission({
+  const admission: StateAdmission = new StateAdmission({
     clock,
     state,
+    time: () => logTime.time(machine.appliedAt),
     seriesId: (series) => machine.seriesId(series),
     memory: () => memory.pressure,
     isCutting: () => housekeeping.isCutting(),

@@ -29,7 +29,7 @@ export interface Offered {
   readonly readings: Observe;
   readonly lost: OnReadingsLost;
   /** Called when they are folded here, or lost. */
-  readonly settled?: (() => void) | undefined;
+  readonly settled?: ((isFolded: boolean) => void) | undefined;
 }
 
 /** Answers the proposer with the outcome. */
@@ -39,7 +39,7 @@ export function settleProposal({ offered, settle }: Proposal, result: Proposed):
     const { code, message: sample } = result;
     offered?.lost({ code, count: offered.readings.ids.length, sample });
   }
-  offered?.settled?.();
+  offered?.settled?.(result.ok);
 }
 
 /** Bytes that may wait: about a second of the fastest input. */

@@ -120,7 +120,7 @@ export class Proposer {
    * Readings that nobody waits for; false when they are not taken. All that is lost is reported. They are taken until
    * {@link fail}, because a node that stops may still hold some that waited for their names.
    */
-  offer(readings: Observe, lost: OnReadingsLost, settled?: () => void): boolean {
+  offer(readings: Observe, lost: OnReadingsLost, settled?: (isFolded: boolean) => void): boolean {
     const refusal = this.#ended;
     if (refusal === null && this.#queue.addOffered({ readings, lost, settled }, this.#nowMs())) {
       this.flushSoon();

@@ -3,21 +3,21 @@
  *
  * Promise: a limit refuses only new series, alerts and silences, never known ones, so a firing
  * alert is refreshed and a known series is judged however many new ones arrive. A refused input
- * never reaches the log, is counted under the name of its limit, and gets an answer with that name.
- * Only inputs in progress when a limit is reached can exceed it; the fold enforces `max_series`
- * exactly (`src/projections/state-limits.ts`).
+ * is counted under the name of its limit, and gets an answer with that name. Only alerts and
+ * silences that other members accept at the same time can exceed a limit. The fold enforces
+ * `max_series` exactly; names that it refuses are reported here like the others.
  */
 
 import type { Command } from '../../commands/command.ts';
-import { fingerprint } from '../../commands/labels.ts';
 import type { Observe } from '../../commands/observe.ts';
 import { limitsState } from '../../projections/reducers.ts';
 import { seriesTotal } from '../../projections/series-ids.ts';
+import { addsSilence } from '../../projections/silences.ts';
 import { stateLimitsOf } from '../../projections/state-limits.ts';
 import type { State } from '../../projections/state.ts';
-import { get } from '../../projections/table.ts';
-import type { Clock, OnReadingsLost, Proposed, StateLimitName } from '../ports.ts';
+import type { Clock, LogTime, OnReadingsLost, Proposed, StateLimitName } from '../ports.ts';
 import type { MemoryPressure } from './memory-watch.ts';
+import { PendingAlerts } from './pending-alerts.ts';
 import { inParts } from './reading-parts.ts';
 import { onlyReadings } from './valid-readings.ts';
 
@@ -26,6 +26,7 @@ type Refusal = Extract<Proposed, { readonly ok: false }>;
 export interface StateAdmissionModules {
   readonly clock: Pick<Clock, 'after'>;
   readonly state: () => State;
+  readonly time: () => LogTime;
   readonly seriesId: (name: string) => number;
   readonly memory: () => MemoryPressure;
   /** Whether the history exceeds its limit and is being dropped. */
@@ -40,6 +41,8 @@ export interface StateAdmissionModules {
 interface Admitted {
   readonly command: Command | null;
   readonly refusal: Refusal | null;
+  /** Gives back the room that the command holds until it is folded or refused. */
+  readonly release?: () => void;
 }
 
 /** Only readings are refused: the next ones replace them, and nothing may replace an alert. */
@@ -57,6 +60,8 @@ export class StateAdmission {
   readonly #modules: StateAdmissionModules;
   /** All alerts wait for the same promise, so that they keep their order. */
   #held: Promise<void> | null = null;
+  readonly #pendingAlerts = new PendingAlerts();
+  #pendingSilences = 0;
 
   constructor(modules: StateAdmissionModules) {
     this.#modules = modules;
@@ -70,10 +75,24 @@ export class StateAdmission {
     }
     const all = commands.map((command) => this.#admit(command));
     const refusal = all.find((each) => each.refusal !== null)?.refusal ?? null;
-    if (refusal === null) return this.#modules.propose(commands);
     const admitted = all.flatMap(({ command }) => command ?? []);
-    const result = admitted.length === 0 ? refusal : await this.#modules.propose(admitted);
-    return result.ok ? refusal : result;
+    const result =
+      refusal !== null && admitted.length === 0 ? refusal : await this.#modules.propose(admitted);
+    for (const { release } of all) release?.();
+    if (!result.ok) return result;
+    return refusal ?? admitted.flatMap((each) => this.#refusedByFold(each) ?? [])[0] ?? result;
+  }
+
+  /**
+   * For offered readings of new names that have waited, before they are queued and after they are
+   * folded: reports those that a limit refuses by now. False if there are none.
+   */
+  dropsNames(readings: Observe, lost: OnReadingsLost): boolean {
+    const { refusal } = this.#admitReadings(readings);
+    if (refusal === null) return false;
+    const { code, leftOut: count = 0, message: sample } = refusal;
+    if (count > 0) lost({ code, count, sample });
+    return true;
   }
 
   /** Offers the readings of series that are known or may be new; `lost` is called for the others. */
@@ -111,11 +130,14 @@ export class StateAdmission {
   #admit(command: Command): Admitted {
     switch (command.kind) {
       case 'observe': {
-        if (this.#modules.isCutting()) return asWhole(command, CUTTING);
-        return asWhole(command, this.#shed(command.ids.length) ?? this.#refusalOfNames(command));
+        if (this.#modules.isCutting()) return { command: null, refusal: CUTTING };
+        const refusal = this.#shed(command.ids.length);
+        return refusal === null ? this.#admitReadings(command) : { command: null, refusal };
       }
-      case 'silence':
-        return asWhole(command, this.#shed(1) ?? this.#refusalOfSilence(command));
+      case 'silence': {
+        const refusal = this.#shed(1);
+        return refusal === null ? this.#admitSilence(command) : { command: null, refusal };
+      }
       case 'alerts': {
         const refusal = this.#shed(command.alerts.length);
         return refusal === null ? this.#admitAlerts(command) : { command: null, refusal };
@@ -131,11 +153,25 @@ export class StateAdmission {
     return this.#refuse('memory', count, 'this node has too little memory left for any input');
   }
 
+  #admitReadings(readings: Observe): Admitted {
+    const refusal = this.#refusalOfNames(readings);
+    if (refusal === null) return { command: readings, refusal };
+    const command = this.#known(readings);
+    const leftOut = readings.ids.length - (command?.ids.length ?? 0);
+    return { command, refusal: { ...refusal, leftOut } };
+  }
+
+  /** For a folded command: the refusal of its names that waited while `max_series` was reached. */
+  #refusedByFold(command: Command): Refusal | null {
+    if (command.kind !== 'observe' || !hasAllSeries(this.#modules.state())) return null;
+    return this.#admitReadings(command).refusal;
+  }
+
   #refusalOfNames({ names }: Observe): Refusal | null {
     if (names.length === 0) return null;
     const state = this.#modules.state();
     const { maxSeries } = stateLimitsOf(state);
-    const isFull = limitsState(state) && seriesTotal(state.facts) >= maxSeries;
+    const isFull = hasAllSeries(state);
     if (!isFull && this.#modules.memory() === 'ample') return null;
     const count = names.filter((name) => this.#modules.seriesId(name) < 0).length;
     if (count === 0) return null;
@@ -147,23 +183,29 @@ export class StateAdmission {
   #admitAlerts(command: Extract<Command, { kind: 'alerts' }>): Admitted {
     const state = this.#modules.state();
     const { maxAlerts } = stateLimitsOf(state);
-    const isFull = Math.max(state.alerts.size, state.groups.size) >= maxAlerts;
-    if (!isFull || !limitsState(state)) return { command, refusal: null };
-    const alerts = command.alerts.filter(({ labels }) => get(state.alerts, fingerprint(labels)));
-    const count = command.alerts.length - alerts.length;
-    if (count === 0) return { command, refusal: null };
-    const why = `${count} new alerts: there are ${maxAlerts} alerts or groups already (max_alerts)`;
-    const refusal = this.#refuse('max_alerts', count, why);
-    return { command: alerts.length === 0 ? null : { ...command, alerts }, refusal };
+    const used = Math.max(state.alerts.size, state.groups.size);
+    const room = limitsState(state) ? maxAlerts - used : Infinity;
+    const alerts = this.#pendingAlerts.take(state, command.alerts, room);
+    const release = (): void => this.#pendingAlerts.release(alerts);
+    const leftOut = command.alerts.length - alerts.length;
+    if (leftOut === 0) return { command, refusal: null, release };
+    const why = `there are ${maxAlerts} alerts or groups already (max_alerts)`;
+    const refusal = this.#refuse('max_alerts', leftOut, why);
+    const rest = alerts.length === 0 ? null : { ...command, alerts };
+    return { command: rest, refusal: { ...refusal, leftOut }, release };
   }
 
-  #refusalOfSilence({ id }: Extract<Command, { kind: 'silence' }>): Refusal | null {
+  #admitSilence(command: Extract<Command, { kind: 'silence' }>): Admitted {
     const state = this.#modules.state();
+    const { at, offsetMs } = this.#modules.time();
+    if (!addsSilence(state, command, { at, now: at + offsetMs })) return { command, refusal: null };
     const { maxSilences } = stateLimitsOf(state);
-    const isKnown = get(state.silences, id) !== undefined;
-    if (!limitsState(state) || isKnown || state.silences.size < maxSilences) return null;
-    const why = `there are ${maxSilences} silences already (max_silences)`;
-    return this.#refuse('max_silences', 1, why);
+    if (limitsState(state) && state.silences.size + this.#pendingSilences >= maxSilences) {
+      const why = `there are ${maxSilences} silences already (max_silences)`;
+      return { command: null, refusal: this.#refuse('max_silences', 1, why) };
+    }
+    this.#pendingSilences++;
+    return { command, refusal: null, release: () => this.#pendingSilences-- };
   }
 
   /** Readings of series that now have an id; null for none. */
@@ -184,6 +226,6 @@ export class StateAdmission {
   }
 }
 
-function asWhole(command: Command, refusal: Refusal | null): Admitted {
-  return { command: refusal === null ? command : null, refusal };
+function hasAllSeries(state: State): boolean {
+  return limitsState(state) && seriesTotal(state.facts) >= stateLimitsOf(state).maxSeries;
 }

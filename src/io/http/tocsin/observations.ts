@@ -2,7 +2,7 @@
  * `POST observations`: readings from scripts and agents, as JSON or as carbon lines, committed
  * before the answer.
  *
- * Promise: either all readings are accepted or none, and every error is named with its place (the
+ * Promise: no reading is accepted if one is malformed, and every error is named with its place (the
  * carbon port has no answers). A reading that is too old to be judged is not an error: it is
  * counted, and its series is known from then on. A series that occurs twice in one body is judged
  * twice, in the order of the body, because the order of a sender is meaningful, unlike that of a

@@ -5,7 +5,14 @@
 
 import { Hono, type Context, type MiddlewareHandler } from 'hono';
 import type { MonitorReport } from '../../ports.ts';
-import { jsonList, jsonText, onlyMethods, problem, refused } from '../answers.ts';
+import {
+  jsonList,
+  jsonText,
+  onlyMethods,
+  problem,
+  refused,
+  type RefusedProposal,
+} from '../answers.ts';
 import { seriesTotal } from '../../../projections/series-ids.ts';
 import { deliveries } from '../../../projections/deliveries.ts';
 import type { State } from '../../../projections/state.ts';
@@ -156,8 +163,9 @@ async function postObservations(c: Context<HttpEnv>, modules: HttpModules): Prom
   const count = readings.value.length - late;
   let missing = count;
   const commands = observeCommands(node, readings.value);
-  const proposed = await proposeInTurn(node, commands, ({ ids }) => {
+  const proposed = await proposeInTurn(node, commands, ({ ids }, result) => {
     missing -= ids.length;
+    if (!result.ok) counters.readingsDropped(dropReason(result), result.leftOut ?? 0);
   });
   if (proposed === null) return problem(c, 400, 'the body has no reading');
   counters.readingsDropped('late', late);
@@ -166,8 +174,13 @@ async function postObservations(c: Context<HttpEnv>, modules: HttpModules): Prom
     const answer: ObservedAnswer = { index, at, count, ...(late === 0 ? {} : { late }) };
     return c.json(answer);
   }
-  counters.readingsDropped('not-committed', missing);
+  counters.readingsDropped(dropReason(proposed), missing);
   return refused(c, proposed);
+}
+
+function dropReason({ code }: RefusedProposal): 'max-series' | 'memory' | 'not-committed' {
+  if (code === 'over-limit') return 'max-series';
+  return code === 'memory' ? code : 'not-committed';
 }
 
 function statusJson({ monitors, node }: HttpModules): Omit<NodeStatusAnswer, 'disk'> {
