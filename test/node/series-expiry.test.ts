@@ -104,3 +104,14 @@ it('after a snapshot of the leader, in which ids may have other names, the time 
   await member.hours(20);
   expect(member.names()).toContain('pods.a');
 });
+
+it('a new series that gets the id of a forgotten one has the whole expiry', async () => {
+  const member = new Member();
+  await member.hours(1, 'pods.a');
+  await member.hours(60);
+  await member.hours(0.1, 'pods.new');
+  await member.hours(22);
+  expect(member.names()).toEqual(['up', 'pods.new']);
+  await member.hours(5);
+  expect(member.names()).toEqual(['up']);
+});

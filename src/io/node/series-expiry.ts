@@ -12,6 +12,7 @@
 
 import type { Batch, Command } from '../../commands/command.ts';
 import { LIMITS } from '../../commands/limits.ts';
+import { rowAt } from '../../projections/pages.ts';
 import { limitsState } from '../../projections/reducers.ts';
 import { mayForget } from '../../projections/series-forgetting.ts';
 import { seriesExpiryMs } from '../../projections/state-limits.ts';
@@ -92,8 +93,8 @@ export class SeriesExpiry {
     for (; id < end && idle.length < LIMITS.forgottenPerCommand; id++) {
       const seen = this.#lastSeen[id] ?? 0;
       // The first readings of a series have its name and no id, so its time begins with the first
-      // check.
-      if (seen === 0) this.#lastSeen[id] = seconds;
+      // check. A free id has no time, because its next series would inherit it.
+      if (seen === 0) this.#lastSeen[id] = rowAt(state.series, id) === undefined ? 0 : seconds;
       else if (isHeard && seen < idleSince && mayForget(state, id)) idle.push(id);
     }
     this.#nextId = id < facts.seriesCount ? id : 0;
