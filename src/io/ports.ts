@@ -233,6 +233,8 @@ export interface LogTime {
 
 /** The node as the HTTP server and the metrics see it. */
 export interface NodeHandle extends Ingest {
+  /** Why all input is refused for lack of memory, or null; then `count` items are counted as refused. */
+  shed(count: number): string | null;
   view(): View;
   status(): NodeStatus;
   /**

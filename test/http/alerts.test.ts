@@ -531,3 +531,12 @@ describe('GET /api/v2/alerts/groups', () => {
     expect((await desk.get('/api/v2/alerts/groups?muted=false')).json()).toEqual([]);
   });
 });
+
+it('a node with a nearly full heap refuses a body before it collects its items', async () => {
+  const desk = await openDesk();
+  desk.node.refusal = { ok: false, code: 'memory', message: 'too little memory' };
+  for (const path of ['/api/v2/alerts', '/tocsin/v1/observations']) {
+    const { headers, status } = await desk.post(path, ['an item that would get 400']);
+    expect([status, headers.get('retry-after')]).toEqual([429, '60']);
+  }
+});

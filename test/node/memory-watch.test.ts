@@ -13,7 +13,7 @@ class World {
       debug: () => undefined,
       info: (line) => this.lines.push(line),
       warn: (line, fields) => this.lines.push(`${line} ${JSON.stringify(fields)}`),
-      error: (line) => this.lines.push(line),
+      error: (line, fields) => this.lines.push(`${line} ${JSON.stringify(fields)}`),
     },
     own: () => this.own,
     others: () => this.others,
@@ -47,10 +47,12 @@ it('new series are refused from 80 % on, all input from 85 %, until clearly less
   expect(world.changes).toBe(4);
 });
 
-it('another voter whose memory is full stops new series here, and is named, but never stops all input', () => {
+it('another voter whose memory is full stops new rows here, and is named, but never stops all input', () => {
   const world = new World();
-  expect(world.at(20, 99)).toBe('short');
+  expect(world.at(20, 99)).toBe('full');
   expect(world.lines).toEqual([expect.stringContaining('"member":"n2"')]);
+  expect(world.at(20, 83)).toBe('full');
+  expect(world.at(20, 81)).toBe('short');
   expect(world.at(20, 50)).toBe('ample');
 });
 

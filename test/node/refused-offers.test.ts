@@ -4,6 +4,7 @@ import { expect, test } from 'vitest';
 import type { Observe } from '../../src/commands/observe.ts';
 import { GapDetector } from '../../src/io/node/gap-detector.ts';
 import type { LogClock } from '../../src/io/node/log-clock.ts';
+import { ProposalQueue } from '../../src/io/node/proposals.ts';
 import { Proposer } from '../../src/io/node/proposer.ts';
 import type { Frame } from '../../src/io/node/wire.ts';
 import type { LostReadings } from '../../src/io/ports.ts';
@@ -29,6 +30,7 @@ async function follower() {
   const proposer = new Proposer(
     { nodeId: 'b', incarnation: 1 },
     {
+      queue: new ProposalQueue(),
       clock,
       build: THIS_BUILD,
       gapDetector: new GapDetector(

@@ -10,12 +10,14 @@ import type { StateLimits } from '../../src/commands/config.ts';
 import { labelsFrom } from '../../src/commands/labels.ts';
 import type { Observe } from '../../src/commands/observe.ts';
 import type { MemoryPressure } from '../../src/io/node/memory-watch.ts';
+import { ProposalQueue } from '../../src/io/node/proposals.ts';
 import { StateAdmission } from '../../src/io/node/state-admission.ts';
 import type { LostReadings } from '../../src/io/ports.ts';
 import { rowsOf } from '../../src/projections/pages.ts';
 import { HandClock } from '../support/hand-clock.ts';
 import { config } from '../support/scenario-config.ts';
 import { Desk } from '../support/scenario.ts';
+import { silence } from './world.ts';
 
 class World {
   readonly desk: Desk;
@@ -33,6 +35,7 @@ class World {
     this.admission = new StateAdmission({
       state: () => this.desk.state,
       time: () => ({ at: 0, offsetMs: 0 }),
+      queue: new ProposalQueue(),
       seriesId: (name) => this.#idOf(name),
       memory: () => this.memory,
       isCutting: () => this.isCutting,
@@ -143,6 +146,19 @@ describe('memory', () => {
     expect(world.offer('a', 'b')).toBe(true);
     expect(world.lost).toMatchObject([{ code: 'memory', count: 1 }]);
     expect(await world.admission.propose([alert('New')])).toMatchObject({ ok: true });
+  });
+
+  it('that is nearly full at another member refuses new alerts and silences, and refreshes known ones', async () => {
+    const world = new World({});
+    world.desk.append(alert('Old'));
+    world.memory = 'full';
+    const answer = await world.admission.propose([
+      alert('New'),
+      alert('Old'),
+      silence('s', 0, 1, 'a="b"'),
+    ]);
+    expect(answer).toMatchObject({ code: 'memory' });
+    expect(world.proposed).toEqual([alert('Old')]);
   });
 
   it('that is nearly full here refuses all input, but not requests that expire a silence', async () => {

@@ -85,3 +85,18 @@ describe('max_series', () => {
     expect(answer).toMatchObject({ code: 'over-limit', leftOut: 1 });
   });
 });
+
+it('new names that wait are dropped when memory gets short', async () => {
+  const world = await worldWith({});
+  world.trouble({ takesMs: ({ kind }) => (kind === 'sync' ? 500 : 0) });
+  const values = Object.fromEntries(Array.from({ length: 5_000 }, (_, i) => [`n${i}`, 1]));
+  let lost = 0;
+  world.node.offer(
+    world.observe(values),
+    ({ code, count }) => (lost += code === 'memory' ? count : 0),
+  );
+  world.heapPercent = 80;
+  await world.wait('10s');
+  expect(lost).toBeGreaterThan(2_500);
+  expect(world.state.facts.seriesCount).toBe(5_000 - lost);
+});

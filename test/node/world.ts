@@ -99,6 +99,7 @@ export class World {
   readonly warnings: string[] = [];
   disk: SimulatedDisk;
   config: Config;
+  heapPercent = 0;
   readonly #options: WorldOptions;
   readonly #random: SeededRandom;
   #starts = 0;
@@ -196,6 +197,7 @@ export class World {
         localTimeIn,
         logger: this.#logger,
         observer,
+        heapPercent: () => this.heapPercent,
       },
     );
     this.#process = await this.time.until(starting);

@@ -73,6 +73,10 @@ export class InstantNode implements NodeHandle {
     );
   }
 
+  shed(): string | null {
+    return this.refusal?.code === 'memory' ? this.refusal.message : null;
+  }
+
   offer(readings: Observe, lost: OnReadingsLost): boolean {
     const folded = this.refusal ?? this.fold([readings]);
     if (folded.ok) return true;

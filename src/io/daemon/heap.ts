@@ -4,10 +4,13 @@
  * Promise: the figure is the memory in use after a full garbage collection, so uncollected garbage
  * causes no alarm. Only the old generation counts, because the process ends when that is full. A
  * measurement takes microseconds, and is made after each full collection and every few seconds.
+ *
+ * V8 itself collects only when half of the free room is used again: the figure would jump from 79 %
+ * to 89 %, and stay there while input is refused. So near the limit collections are requested.
  */
 
 import { PerformanceObserver, constants } from 'node:perf_hooks';
-import { getHeapSpaceStatistics, getHeapStatistics } from 'node:v8';
+import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from 'node:v8';
 import type { Clock } from '../ports.ts';
 
 const LOOK_EVERY_MS = 2_000;
@@ -16,6 +19,17 @@ const MIB = 1024 * 1024;
 const SEMI_SPACE_MIB = 16;
 const YOUNG_SPACES: ReadonlySet<string> = new Set(['new_space', 'new_large_object_space']);
 
+/** Not part of the limit: the bodies of requests can take so much between two measurements. */
+const RESERVE_BYTES = 32 * MIB;
+/** Below this part of the limit, V8 collects before the heap is near the limit. */
+const WATCHED_FROM = 0.5;
+/** From this part on, a collection is requested after some growth, and after some time. */
+const NEAR_FROM = 0.77;
+const GROWTH_MAX = 0.02;
+const AGE_MS_MAX = 30_000;
+/** V8 begins an incremental collection when buffers have grown by 64 MiB. */
+const TRIGGER_BYTES = 72 * MIB;
+
 /** An entry of the type `gc`, whose detail the types of Node.js leave out. */
 interface GcEntry {
   readonly detail?: { readonly kind?: number };
@@ -23,34 +37,38 @@ interface GcEntry {
 
 export class Heap {
   readonly #clock: Clock;
-  readonly #limit = oldGenerationLimit();
+  readonly #limit: number;
   readonly #observer: PerformanceObserver;
   /** Bytes after the last full collection. */
   #live = 0;
+  #collectedAtMs = 0;
+  #isRequested = false;
   #cancel: () => void = () => undefined;
 
   /** Watches until it is stopped. */
-  constructor(clock: Clock) {
+  constructor(clock: Clock, limitBytes = oldGenerationLimit()) {
     this.#clock = clock;
+    this.#limit = limitBytes - Math.min(RESERVE_BYTES, limitBytes / 4);
+    // Otherwise V8 ends a busy process from 80 % on, where a node only begins to refuse input.
+    setFlagsFromString('--no-detect-ineffective-gcs-near-heap-limit');
     this.#observer = new PerformanceObserver((list) => {
       const entries = list.getEntries() as readonly GcEntry[];
       const isFull = entries.some(({ detail }) => {
         return detail?.kind === constants.NODE_PERFORMANCE_GC_MAJOR;
       });
-      if (isFull) this.#live = usedOfOldGeneration();
+      if (!isFull) return;
+      this.#live = usedOfOldGeneration();
+      this.#collectedAtMs = clock.monotonicMs();
+      this.#isRequested = false;
     });
     this.#observer.observe({ entryTypes: ['gc'] });
     this.#look();
   }
 
-  /** Percent of the limit, from 0 to 100. */
+  /** Percent of the limit, from 0 to 100. Requests a collection if the figure may be outdated. */
   usedPercent(): number {
+    if (!this.#isRequested && this.#isOutdated()) this.#requestCollection();
     return Math.min(100, Math.floor((100 * this.#live) / this.#limit));
-  }
-
-  /** Bytes that the old generation may have: `--max-old-space-size`. */
-  get limitBytes(): number {
-    return this.#limit;
   }
 
   stop(): void {
@@ -58,11 +76,26 @@ export class Heap {
     this.#cancel();
   }
 
+  #isOutdated(): boolean {
+    const live = this.#live / this.#limit;
+    if (live < WATCHED_FROM) return false;
+    const isOld = this.#clock.monotonicMs() - this.#collectedAtMs >= AGE_MS_MAX;
+    if (live >= NEAR_FROM && isOld) return true;
+    return usedOfOldGeneration() / this.#limit >= Math.max(NEAR_FROM, live) + GROWTH_MAX;
+  }
+
+  /** `gc()` would stop the event loop for seconds. The buffer is never written, so it takes no memory. */
+  #requestCollection(): void {
+    this.#isRequested = true;
+    Buffer.allocUnsafeSlow(TRIGGER_BYTES);
+  }
+
   /**
    * Memory that was freed since then counts at once; newly allocated memory does not, because it
    * may be garbage.
    */
   #look(): void {
+    this.#isRequested = false;
     this.#live = Math.min(this.#live, usedOfOldGeneration());
     this.#cancel = this.#clock.after(LOOK_EVERY_MS, () => this.#look());
   }

@@ -70,6 +70,10 @@ export class NodeProxy implements NodeHandle {
     return false;
   }
 
+  shed(count: number): string | null {
+    return this.#node?.shed(count) ?? null;
+  }
+
   view(): View {
     return this.#node?.view() ?? { state: INITIAL_STATE, index: 0, term: 0, at: 0 };
   }

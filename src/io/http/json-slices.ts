@@ -28,10 +28,10 @@ export class Oversized {
 
 /** The body as a whole is refused. */
 export class BodyFault extends Error {
-  readonly status: 400 | 413 | 503;
+  readonly status: 400 | 413 | 429 | 503;
   readonly limit: LimitName | null;
 
-  constructor(status: 400 | 413 | 503, message: string, limit: LimitName | null = null) {
+  constructor(status: 400 | 413 | 429 | 503, message: string, limit: LimitName | null = null) {
     super(message);
     this.status = status;
     this.limit = limit;

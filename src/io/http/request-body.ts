@@ -12,6 +12,7 @@ import { pipeline } from 'node:stream';
 import type { Readable } from 'node:stream';
 import { createGunzip } from 'node:zlib';
 import type { Context } from 'hono';
+import type { NodeHandle } from '../ports.ts';
 import { problem } from './answers.ts';
 import {
   BodyFault,
@@ -30,14 +31,21 @@ export type Body<T> = { readonly ok: true; readonly value: T } | RefusedBody;
 
 export interface RefusedBody {
   readonly ok: false;
-  readonly status: 400 | 413 | 415 | 503;
+  readonly status: 400 | 413 | 415 | 429 | 503;
   readonly message: string;
 }
 
 /** The answer to a body that was refused. */
 export function refusedBody(c: Context<HttpEnv>, { status, message }: RefusedBody): Response {
   if (status === 503) c.header('Retry-After', '1');
+  if (status === 429) c.header('Retry-After', '60');
   return problem(c, status, message);
+}
+
+/** Ends the parsing of a list while the node refuses all input: its items could fill the rest of the heap. */
+export function requireMemory(node: Pick<NodeHandle, 'shed'>, count: number): void {
+  const why = node.shed(count);
+  if (why !== null) throw new BodyFault(429, `not accepted: ${why}`);
 }
 
 /** A body with one value that is not a long list. */

@@ -5,14 +5,14 @@
  * leader is not enough: members report how full their heaps are, and the fullest one counts.
  *
  * Promise: new series are refused from 80 % on, while known series can still be updated; from 85 %
- * on a node refuses all input, because a process with a full heap ends, and ends again after a
- * restart.
+ * on a node refuses all input, and the others refuse all new rows, because a process with a full
+ * heap ends, and ends again after a restart.
  */
 
 import type { Logger } from '../ports.ts';
 
-/** `short`: new series are refused. `critical`: this node refuses all input. */
-export type MemoryPressure = 'ample' | 'short' | 'critical';
+/** `short`: new series are refused. `full`: new alerts and silences too. `critical`: this node refuses all input. */
+export type MemoryPressure = 'ample' | 'short' | 'full' | 'critical';
 
 /** Percent of the heap that are in use after a full garbage collection. */
 const SHORT_PERCENT = 80;
@@ -23,7 +23,7 @@ const CRITICAL_PERCENT = 85;
  */
 const RELIEF_PERCENT = 3;
 
-/** How often the reports of the others are read: they arrive every few seconds. */
+/** How often the reports of the others are read while memory is ample: they arrive every few seconds. */
 const OTHERS_TICKS = 5;
 
 export interface MemberHeap {
@@ -58,20 +58,24 @@ export class MemoryWatch {
 
   tick(): void {
     const own = this.#modules.own() ?? 0;
-    if (this.#ticks++ % OTHERS_TICKS === 0) this.#fullest = fullestOf(this.#modules.others());
+    const isDue = this.#ticks++ % OTHERS_TICKS === 0 || this.#pressure !== 'ample';
+    if (isDue) this.#fullest = fullestOf(this.#modules.others());
     const isOwn = own >= this.#fullest.heapPercent;
     const fullest = isOwn ? { name: '', heapPercent: own } : this.#fullest;
-    const pressure = this.#judge(own, fullest.heapPercent);
+    const pressure = this.#judge(own, this.#fullest.heapPercent);
     if (pressure === this.#pressure) return;
     this.#pressure = pressure;
     this.#log(pressure, fullest);
     this.#modules.onChange();
   }
 
-  #judge(own: number, fullest: number): MemoryPressure {
+  #judge(own: number, other: number): MemoryPressure {
     const criticalFrom = CRITICAL_PERCENT - (this.#pressure === 'critical' ? RELIEF_PERCENT : 0);
     const shortFrom = SHORT_PERCENT - (this.#pressure === 'ample' ? 0 : RELIEF_PERCENT);
-    return own >= criticalFrom ? 'critical' : fullest >= shortFrom ? 'short' : 'ample';
+    const fullFrom = CRITICAL_PERCENT - (this.#pressure === 'full' ? RELIEF_PERCENT : 0);
+    if (own >= criticalFrom) return 'critical';
+    if (other >= fullFrom) return 'full';
+    return Math.max(own, other) >= shortFrom ? 'short' : 'ample';
   }
 
   #log(pressure: MemoryPressure, { name, heapPercent }: MemberHeap): void {
@@ -79,11 +83,14 @@ export class MemoryWatch {
     const facts = {
       heapPercent,
       ...(name === '' ? {} : { member: name }),
-      hint: 'raise --max-old-space-size in NODE_OPTIONS, or lower max_series',
+      hint: 'raise --max-old-space-size in NODE_OPTIONS, or lower max_series and max_alerts',
     };
     if (pressure === 'ample') logger.info('memory suffices again: all input is taken');
     else if (pressure === 'short') logger.warn('memory is short: new series are refused', facts);
-    else logger.error('memory is nearly full: all input is refused', facts);
+    else if (pressure === 'critical')
+      logger.error('memory is nearly full: all input is refused', facts);
+    else
+      logger.error('memory of a member is nearly full: new alerts and silences are refused', facts);
   }
 }
 

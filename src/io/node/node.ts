@@ -166,6 +166,10 @@ export class Node implements NodeHandle, PeerReceiver {
     return false;
   }
 
+  shed(count: number): string | null {
+    return this.#parts.admission.shed(count)?.message ?? null;
+  }
+
   view(): View {
     return this.#parts.machine.view();
   }

@@ -26,7 +26,7 @@ import { Membership } from './membership.ts';
 import { MemoryWatch, type MemberHeap } from './memory-watch.ts';
 import type { NodeModules, NodeOptions } from './options.ts';
 import { Peers } from './peers.ts';
-import { waitingBytesMaxFor } from './proposals.ts';
+import { ProposalQueue, waitingBytesMaxFor } from './proposals.ts';
 import type { LeadershipView } from './proposer-modules.ts';
 import { Proposer } from './proposer.ts';
 import { RaftDriver } from './raft-driver.ts';
@@ -126,8 +126,9 @@ export function makeParts(
     step,
     proposeOwn,
   });
+  const queue = new ProposalQueue(waitingBytesMaxFor(options.retentionBytes));
   const proposer: Proposer = new Proposer(self, {
-    waitingBytesMax: waitingBytesMaxFor(options.retentionBytes),
+    queue,
     clock,
     build,
     gapDetector: logTime.gaps,
@@ -156,6 +157,7 @@ export function makeParts(
       }),
   });
   const admission: StateAdmission = new StateAdmission({
+    queue,
     clock,
     state,
     time: () => logTime.time(machine.appliedAt),
@@ -294,7 +296,10 @@ export function makeParts(
         const heapPercent = fitness.reportOf(node)?.heapPercent ?? null;
         return heapPercent === null ? [] : [{ name: cluster.nameOf(node), heapPercent }];
       }),
-    onChange: () => fitness.reportToAll(),
+    onChange: () => {
+      fitness.reportToAll();
+      admission.memoryChanged();
+    },
   });
   const seriesExpiry = new SeriesExpiry({
     state,

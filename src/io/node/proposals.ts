@@ -170,6 +170,11 @@ export class ProposalQueue {
     return [...this.#inputs.takeOlderThan(since), ...this.#names.takeOlderThan(since)];
   }
 
+  /** Removes and returns the inputs that bring new names. */
+  takeNames(): readonly Proposal[] {
+    return this.#names.take((waiting) => waiting.length);
+  }
+
   /** Removes and returns everything, for a node that stops proposing. */
   takeAll(): readonly Proposal[] {
     const own = this.#own;

@@ -5,6 +5,7 @@ import type { Build } from '../../projections/reducers.ts';
 import type { Input, NodeId } from '../../raft/types.ts';
 import type { Channel, Clock, Proposed } from '../ports.ts';
 import type { GapDetector } from './gap-detector.ts';
+import type { ProposalQueue } from './proposals.ts';
 import type { Frame } from './wire.ts';
 
 export type Refusal = Extract<Proposed, { ok: false }>;
@@ -24,8 +25,7 @@ export interface LeadershipView {
 }
 
 export interface ProposerModules {
-  /** Bytes of inputs that may wait; as many as a node can use when left out. */
-  readonly waitingBytesMax?: number;
+  readonly queue: ProposalQueue;
   readonly clock: Clock;
   /** What it can fold: nothing else is proposed. */
   readonly build: Pick<Build, 'reducersMax'>;

@@ -31,7 +31,7 @@ import {
 } from './entry-outcome.ts';
 import { requireFoldable } from './foldable.ts';
 import { ForwardedRequests, REQUEST_BYTES, type ForwardedRequest } from './forwarded-requests.ts';
-import { ProposalQueue, settleProposal, type Proposal } from './proposals.ts';
+import { settleProposal, type Proposal, type ProposalQueue } from './proposals.ts';
 import type { ProposerModules, Refusal } from './proposer-modules.ts';
 import { Requests, type Request } from './requests.ts';
 import type { Frame } from './wire.ts';
@@ -82,7 +82,7 @@ export class Proposer {
   constructor(self: Self, modules: ProposerModules) {
     this.#self = self;
     this.#modules = modules;
-    this.#queue = new ProposalQueue(modules.waitingBytesMax);
+    this.#queue = modules.queue;
     this.#requests = new Requests(this.#queue);
   }
 

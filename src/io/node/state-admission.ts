@@ -18,13 +18,15 @@ import type { State } from '../../projections/state.ts';
 import type { Clock, LogTime, OnReadingsLost, Proposed, StateLimitName } from '../ports.ts';
 import type { MemoryPressure } from './memory-watch.ts';
 import { PendingAlerts } from './pending-alerts.ts';
-import { inParts } from './reading-parts.ts';
+import { settleProposal, type ProposalQueue } from './proposals.ts';
+import { inParts, namesIn } from './reading-parts.ts';
 import { onlyReadings } from './valid-readings.ts';
 
 type Refusal = Extract<Proposed, { readonly ok: false }>;
 
 export interface StateAdmissionModules {
   readonly clock: Pick<Clock, 'after'>;
+  readonly queue: Pick<ProposalQueue, 'takeNames'>;
   readonly state: () => State;
   readonly time: () => LogTime;
   readonly seriesId: (name: string) => number;
@@ -102,13 +104,22 @@ export class StateAdmission {
       lost({ code: CUTTING.code, count, sample: CUTTING.message });
       return false;
     }
-    const refusal = this.#shed(count) ?? this.#refusalOfNames(readings);
+    const refusal = this.shed(count) ?? this.#refusalOfNames(readings);
     if (refusal === null) return this.#offerInParts(readings, lost);
     const known = this.#modules.memory() === 'critical' ? null : this.#known(readings);
     const { code, message: sample } = refusal;
     const refused = count - (known?.ids.length ?? 0);
     if (refused > 0) lost({ code, count: refused, sample });
     return known !== null && this.#modules.offer(known, lost);
+  }
+
+  /** Refuses the new names that wait, if memory is short: they may take more than what is left. */
+  memoryChanged(): void {
+    if (this.#modules.memory() === 'ample') return;
+    for (const proposal of this.#modules.queue.takeNames()) {
+      const count = proposal.commands.reduce((sum, command) => sum + namesIn(command), 0);
+      settleProposal(proposal, this.#refuse('memory', count, noMemoryFor('series')));
+    }
   }
 
   async #hold(): Promise<void> {
@@ -131,15 +142,15 @@ export class StateAdmission {
     switch (command.kind) {
       case 'observe': {
         if (this.#modules.isCutting()) return { command: null, refusal: CUTTING };
-        const refusal = this.#shed(command.ids.length);
+        const refusal = this.shed(command.ids.length);
         return refusal === null ? this.#admitReadings(command) : { command: null, refusal };
       }
       case 'silence': {
-        const refusal = this.#shed(1);
+        const refusal = this.shed(1);
         return refusal === null ? this.#admitSilence(command) : { command: null, refusal };
       }
       case 'alerts': {
-        const refusal = this.#shed(command.alerts.length);
+        const refusal = this.shed(command.alerts.length);
         return refusal === null ? this.#admitAlerts(command) : { command: null, refusal };
       }
       default:
@@ -148,7 +159,7 @@ export class StateAdmission {
   }
 
   /** Why all input is refused, or null. */
-  #shed(count: number): Refusal | null {
+  shed(count: number): Refusal | null {
     if (this.#modules.memory() !== 'critical') return null;
     return this.#refuse('memory', count, 'this node has too little memory left for any input');
   }
@@ -177,7 +188,7 @@ export class StateAdmission {
     if (count === 0) return null;
     return isFull
       ? this.#refuse('max_series', count, `there are ${maxSeries} series already (max_series)`)
-      : this.#refuse('memory', count, 'a member has too little memory left for new series');
+      : this.#refuse('memory', count, noMemoryFor('series'));
   }
 
   #admitAlerts(command: Extract<Command, { kind: 'alerts' }>): Admitted {
@@ -185,12 +196,15 @@ export class StateAdmission {
     const { maxAlerts } = stateLimitsOf(state);
     const used = Math.max(state.alerts.size, state.groups.size);
     const room = limitsState(state) ? maxAlerts - used : Infinity;
-    const alerts = this.#pendingAlerts.take(state, command.alerts, room);
+    const isFull = this.#modules.memory() === 'full';
+    const alerts = this.#pendingAlerts.take(state, command.alerts, isFull ? 0 : room);
     const release = (): void => this.#pendingAlerts.release(alerts);
     const leftOut = command.alerts.length - alerts.length;
     if (leftOut === 0) return { command, refusal: null, release };
     const why = `there are ${maxAlerts} alerts or groups already (max_alerts)`;
-    const refusal = this.#refuse('max_alerts', leftOut, why);
+    const refusal = isFull
+      ? this.#refuse('memory', leftOut, noMemoryFor('alerts'))
+      : this.#refuse('max_alerts', leftOut, why);
     const rest = alerts.length === 0 ? null : { ...command, alerts };
     return { command: rest, refusal: { ...refusal, leftOut }, release };
   }
@@ -199,6 +213,9 @@ export class StateAdmission {
     const state = this.#modules.state();
     const { at, offsetMs } = this.#modules.time();
     if (!addsSilence(state, command, { at, now: at + offsetMs })) return { command, refusal: null };
+    if (this.#modules.memory() === 'full') {
+      return { command: null, refusal: this.#refuse('memory', 1, noMemoryFor('silences')) };
+    }
     const { maxSilences } = stateLimitsOf(state);
     if (limitsState(state) && state.silences.size + this.#pendingSilences >= maxSilences) {
       const why = `there are ${maxSilences} silences already (max_silences)`;
@@ -224,6 +241,10 @@ export class StateAdmission {
     this.#modules.onRefused(limit, count);
     return { ok: false, code: limit === 'memory' ? 'memory' : 'over-limit', message };
   }
+}
+
+function noMemoryFor(rows: string): string {
+  return `a member has too little memory left for new ${rows}`;
 }
 
 function hasAllSeries(state: State): boolean {

@@ -46,6 +46,8 @@ export interface ProcessModules {
   readonly observer: NodeObserver;
   /** File descriptors that the process may still open; not known when left out. */
   readonly descriptorsFree?: () => number;
+  /** How full the heap is; not known when left out. */
+  readonly heapPercent?: () => number;
   /** Called when the node fails. */
   readonly onFailure?: (error: Error) => void;
 }
@@ -86,7 +88,7 @@ export async function startProcess(
       vitals: {
         syncMs: () => syncTimes.recentMs(),
         descriptorsFree: () => descriptorsFree?.() ?? null,
-        heapPercent: () => null,
+        heapPercent: () => modules.heapPercent?.() ?? null,
       },
       notifiers: new Map(modules.notifiers.map((notifier) => [notifier.type, notifier])),
       onFailure: (error) => {

@@ -66,6 +66,10 @@ export class PastNode implements NodeHandle {
     return false;
   }
 
+  shed(): null {
+    return null;
+  }
+
   acceptClock(): number {
     return 0;
   }

@@ -27,7 +27,7 @@ import {
 import { sameSiteChanges, cors } from '../origins.ts';
 import { proposeInTurn } from '../proposals.ts';
 import type { ReadLimit } from '../read-limit.ts';
-import { jsonBody, listBody, refusedBody } from '../request-body.ts';
+import { jsonBody, listBody, refusedBody, requireMemory } from '../request-body.ts';
 import { SharedLists } from '../shared-lists.ts';
 import { expressionTurn } from '../work-middleware.ts';
 import { alertList, groupList, sourcesOf } from './alert-rows.ts';
@@ -147,7 +147,10 @@ async function postAlerts(
   const body = await listBody(c, {
     itemsMax: HTTP_LIMITS.alertsPerRequest,
     bytesPerItem: HTTP_LIMITS.bytesPerAlert,
-    use: (items, first) => posted.read(items, first),
+    use: (items, first) => {
+      requireMemory(node, first + items.length);
+      posted.read(items, first);
+    },
   });
   if (!body.ok) return refusedBody(c, body);
   if (!body.value) return problem(c, 400, 'the body is not a list of alerts');

@@ -29,7 +29,7 @@ import { stateAtTime } from '../alertmanager/routes.ts';
 import { ownPages, sameSiteChanges } from '../origins.ts';
 import { proposeInTurn } from '../proposals.ts';
 import type { ReadLimit } from '../read-limit.ts';
-import { readingsBody, refusedBody } from '../request-body.ts';
+import { readingsBody, refusedBody, requireMemory } from '../request-body.ts';
 import { expressionTurn } from '../work-middleware.ts';
 import type { AccessAnswer, ConfigAnswer, ObservedAnswer } from '../../api/administration.ts';
 import type { ExplanationAnswer } from '../../api/notifications.ts';
@@ -149,9 +149,15 @@ async function postObservations(c: Context<HttpEnv>, modules: HttpModules): Prom
     json: {
       itemsMax: HTTP_LIMITS.readingsPerRequest,
       bytesPerItem: HTTP_LIMITS.bytesPerReading,
-      use: (items, first) => readings.readJson(items, first),
+      use: (items, first) => {
+        requireMemory(node, first + items.length);
+        readings.readJson(items, first);
+      },
     },
-    lines: (lines, first) => readings.readLines(lines, first),
+    lines: (lines, first) => {
+      requireMemory(node, first + lines.length);
+      readings.readLines(lines, first);
+    },
   });
   if (!body.ok) return refusedBody(c, body);
   if (!body.value) return problem(c, 400, 'the body is neither a list nor {"readings": […]}');
