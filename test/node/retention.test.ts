@@ -115,12 +115,22 @@ describe('a snapshot that came from the leader and is not installed yet', () => 
   });
 });
 
+test('leaves room for the copy of the snapshots that a compaction writes', async () => {
+  const snapshots = await snapshotsAt({ 80: 0 });
+  const log = await logOf(80);
+  const stored = await snapshots.bytes();
+  const limit = ((bytesOf(log) + stored) * 8) / 7 + 1;
+  expect(bytesOf(log) + 2 * stored).toBeGreaterThan(limit);
+  await enforce({ log, snapshots, newest: 80, bytes: limit });
+  expect(bytesOf(log) + 2 * stored).toBeLessThanOrEqual(limit);
+});
+
 describe('a log of an earlier build with few snapshots', () => {
   test('is dropped segment by segment to free space, not up to its first snapshot at once', async () => {
     const snapshots = await snapshotsAt({ 180: 0, 190: 1, 200: 2 });
     const log = await logOf(200);
     const before = bytesOf(log);
-    const limit = before / 2 + (await snapshots.bytes());
+    const limit = before / 2 + 2 * (await snapshots.bytes());
     const cuts = await enforce({ log, snapshots, newest: 200, bytes: limit });
     expect(await indexesOf(snapshots)).toEqual([180, 190, 200]);
     expect(cuts.length).toBeGreaterThan(10);
@@ -249,7 +259,7 @@ describe('a snapshot is due', () => {
 });
 
 describe('readings that arrive as fast as the node accepts them', () => {
-  test('never bring the disk over the limit by more than one segment and one snapshot', async () => {
+  test('never bring the disk over the limit', async () => {
     // given
     const retentionBytes = 16 * 1024 * 1024;
     const segmentBytesMax = segmentBytesMaxFor(retentionBytes);
@@ -270,7 +280,7 @@ describe('readings that arrive as fast as the node accepts them', () => {
     await time.until(node.propose([{ ...readings, names, ids: ids.map((id) => -1 - id) }]));
     // when
     host.trouble = { takesMs: ({ kind }) => (kind === 'read' ? 0 : 20) };
-    let [taken, lost, most, largestSnapshot] = [0, 0, 0, 0];
+    let [taken, lost, most] = [0, 0, 0];
     for (let turn = 0; taken < 2_000_000; turn++) {
       const isTaken = (): boolean => node.offer(readings, ({ count }) => (lost += count));
       while (isTaken()) taken += ids.length;
@@ -278,12 +288,11 @@ describe('readings that arrive as fast as the node accepts them', () => {
       const logBytes = [...host.disk.files().values()].reduce((sum, { length }) => sum + length, 0);
       const snapshotBytes = await host.snapshots.bytes();
       most = Math.max(most, logBytes + snapshotBytes);
-      largestSnapshot = Math.max(largestSnapshot, snapshotBytes);
     }
     // then
     expect(lost).toBeGreaterThan(0);
     expect(most).toBeGreaterThan(retentionBytes / 2);
-    expect(most).toBeLessThanOrEqual(retentionBytes + segmentBytesMax + largestSnapshot);
+    expect(most).toBeLessThanOrEqual(retentionBytes);
   }, 60_000);
 });
 

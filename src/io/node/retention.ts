@@ -42,6 +42,10 @@ export interface RetentionModules {
 const HEADROOM = 1 / 8;
 /** The rest is for proposals that already wait, which are written even at the limit. */
 const TAKEN_UP_TO = 1 - WAITING_PART;
+/** LevelDB holds the files that it rewrites twice: all of a small store, and about so much of a large one. */
+const REWRITTEN_BYTES_MAX = 64 * 1024 * 1024;
+/** Entries that have left the queue and are not written yet. */
+const IN_FLIGHT_BYTES_MAX = 16 * 1024 * 1024;
 /** The most steps of one check; the next check continues. */
 const STEPS_MAX = 500;
 /**
@@ -79,7 +83,7 @@ export class Retention {
 
   /** Whether log and snapshots leave no room for more input, and a part of them can be dropped. */
   isExceeded(): boolean {
-    const bytes = this.#modules.log.bytes + this.#snapshotBytes;
+    const bytes = this.#modules.log.bytes + this.#snapshotBytes + this.#reserved();
     return !this.#isOver && bytes > this.#options.retentionBytes * TAKEN_UP_TO;
   }
 
@@ -101,7 +105,7 @@ export class Retention {
 
   async #enforceBytes(): Promise<void> {
     for (let step = 0; step < STEPS_MAX; step++) {
-      const excess = (await this.#bytes()) - this.#bytesMax;
+      const excess = (await this.#bytes()) + this.#reserved() - this.#bytesMax;
       if (excess <= 0) {
         this.#isOver = false;
         this.#hasWarned = false;
@@ -121,10 +125,16 @@ export class Retention {
   async #giveBack(excess: number): Promise<boolean> {
     const { snapshots, takeSnapshot } = this.#modules;
     // A snapshot takes time, in which the log grows, so it is taken only if it can free enough.
-    if (this.#snapshotBytes > excess && (await snapshots.reclaim())) return true;
+    if (2 * this.#snapshotBytes > excess && (await snapshots.reclaim())) return true;
     if (await this.#dropOldest(excess)) return true;
     if (this.#canCutMore() && (await takeSnapshot())) return true;
     return snapshots.reclaim();
+  }
+
+  /** Room for what is written without a check of the limit. */
+  #reserved(): number {
+    const inFlight = Math.min(IN_FLIGHT_BYTES_MAX, this.#options.retentionBytes * WAITING_PART);
+    return inFlight + Math.min(REWRITTEN_BYTES_MAX, this.#snapshotBytes);
   }
 
   async #bytes(): Promise<number> {
