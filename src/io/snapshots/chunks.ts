@@ -18,6 +18,7 @@ import type { Manifest } from '../snapshot-ports.ts';
 import { chunkKey, MANIFEST_KEYS, sha256Hex, type Chunk } from './format.ts';
 import { READ_AHEAD, readChunk, readPages } from './read.ts';
 import { PageHashes } from './root.ts';
+import { notificationsFirst, SharedTexts } from './shared-texts.ts';
 import type { EventLoopYield } from './event-loop-yield.ts';
 import type { KeyValues, KeyValueWrite } from './key-value.ts';
 import { BATCH_KEYS_MAX, type SnapshotWrites } from './writes.ts';
@@ -84,14 +85,17 @@ export class StoredChunks {
   /** The state that a manifest names, or a sentence about the first thing that is wrong with it. */
   async readState(manifest: Manifest, slices: EventLoopYield): Promise<State | string> {
     const pages: StatePage[] = [];
-    for await (const read of readPages(this.#db, manifest)) {
-      if (!read.ok) return read.problem;
-      pages.push(read);
-      this.#stored.add(read.hash);
-      this.#hashes.set(read.page, read.hash);
-      if (slices.isOver()) await slices.pause();
-    }
+    const texts = new SharedTexts();
+    const chunks = notificationsFirst(manifest.chunks);
     try {
+      for await (const read of readPages(this.#db, { ...manifest, chunks })) {
+        if (!read.ok) return read.problem;
+        texts.share(read);
+        pages.push(read);
+        this.#stored.add(read.hash);
+        this.#hashes.set(read.page, read.hash);
+        if (slices.isOver()) await slices.pause();
+      }
       return stateFrom(pages);
     } catch (error) {
       return `snapshot ${manifest.index}: ${(error as Error).message}`;
