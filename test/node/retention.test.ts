@@ -3,6 +3,9 @@
  * and when.
  */
 
+import { setImmediate } from 'node:timers/promises';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import { describe, expect, test } from 'vitest';
 import { localTimeIn } from '../../src/io/daemon/local-time.ts';
 import { nodeDigest } from '../../src/io/disk/digest.ts';
@@ -348,6 +351,8 @@ describe('a member that lags behind', () => {
     await time.run(500);
     expect(reads).toContainEqual({ by: leader.name, from: lastOfN3 + 1 });
 
+    const states: WeakRef<object>[] = [];
+    n3.process?.node.onApplied(({ state }) => states.push(new WeakRef(state)));
     await push(300);
     expect(leader.process?.log.firstIndex).toBeGreaterThan(lastOfN3 + 1);
     await time.run(20_000);
@@ -355,6 +360,14 @@ describe('a member that lags behind', () => {
     await time.run(30_000);
     expect(sent).toContain('n3');
     expect(index(n3)).toBe(index(leader));
+
+    // The state of the snapshot does not stay in memory next to the later ones.
+    await push(5);
+    await setImmediate();
+    setFlagsFromString('--expose-gc');
+    runInNewContext('gc()');
+    expect(states.length).toBeGreaterThan(1);
+    expect(states[0]?.deref() === undefined).toBe(true);
   });
 });
 

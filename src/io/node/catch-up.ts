@@ -30,7 +30,8 @@ export interface CatchUpModules {
 /** A snapshot that is here, verified and durable. */
 export interface ReceivedSnapshot {
   readonly manifest: Manifest;
-  readonly state: State;
+  /** Null once it is installed. */
+  readonly state: State | null;
 }
 
 interface Arriving {
@@ -60,6 +61,12 @@ export class CatchUp {
   /** The snapshot at `index`, if it has arrived since this process started. */
   received(index: number): ReceivedSnapshot | null {
     return this.#received?.manifest.index === index ? this.#received : null;
+  }
+
+  /** Called when the snapshot at `index` is installed: its state would otherwise stay in memory. */
+  installed(index: number): void {
+    const received = this.received(index);
+    if (received !== null) this.#received = { ...received, state: null };
   }
 
   /** The progress of a transfer to this node; null without one. */

@@ -142,12 +142,20 @@ export class EffectHandler {
 
   /** Replaces the state by that of the leader. */
   *#install(index: number, term: number): Steps<void> {
+    yield* this.#replaceState(index, term);
+    yield* this.#applyWaiting();
+  }
+
+  *#replaceState(index: number, term: number): Steps<void> {
     const { catchUp, housekeeping, latestSnapshot, logger, machine, membership, raft } =
       this.#modules;
     const received = catchUp.received(index);
-    if (received === null) throw new Error(`snapshot ${index} is to be installed and is not here`);
+    if (received === null || received.state === null) {
+      throw new Error(`snapshot ${index} is to be installed and is not here`);
+    }
     const { manifest, state } = received;
     yield* machine.install(index, term, manifest, state);
+    catchUp.installed(index);
     this.#modules.seriesExpiry.installed();
     latestSnapshot.installed(index, manifest.root);
     housekeeping.installed(index, manifest.at);
@@ -155,7 +163,6 @@ export class EffectHandler {
     membership.refreshPeers();
     logger.info('snapshot installed', { index });
     this.#afterApply();
-    yield* this.#applyWaiting();
   }
 
   /** The position after which the log restarts, with the snapshot that was received at `index`. */
