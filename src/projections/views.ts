@@ -152,7 +152,8 @@ function byText(a: string, b: string): number {
 
 /** Labels as an object that has no prototype, so that a label may have any name. */
 export function labelsObject(labels: Labels): Readonly<Record<string, string>> {
-  const object = Object.create(null) as Record<string, string>;
+  // A third of the size of `Object.create(null)`, which is a hash table.
+  const object = Object.setPrototypeOf({}, null) as Record<string, string>;
   for (const [name, value] of labelPairs(labels)) object[name] = value;
   return object;
 }

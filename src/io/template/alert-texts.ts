@@ -23,7 +23,7 @@ export function alertTexts({
   labels,
   value,
 }: AlertTexts): Readonly<Record<string, string>> {
-  const texts = Object.create(null) as Record<string, string>;
+  const texts = Object.setPrototypeOf({}, null) as Record<string, string>;
   // A snapshot stores minus zero as zero, and all members must give the same text.
   const shown = value === 0 ? 0 : value;
   for (const [name, text] of labelPairs(annotations)) {
