@@ -27,6 +27,13 @@ const NONE: readonly number[] = [];
 /** How many combined answers are cached, so that similar series share one list. */
 const JOINED_MAX = 65_536;
 
+let work = 0;
+
+/** The nodes that all look-ups have visited. Only the places at which a fold pauses depend on it. */
+export function globWork(): number {
+  return work;
+}
+
 export class GlobIndex {
   readonly #root = pathNode();
   readonly #joined = new Map<string, readonly number[]>();
@@ -79,6 +86,7 @@ export class GlobIndex {
       const text = series.slice(start, end);
       const found = new Set<PathNode>();
       for (const node of nodes) node.next?.find(text, found);
+      work += found.size;
       nodes = found;
       start = end + 1;
     }
@@ -104,6 +112,7 @@ function* taggedEnds(nodes: ReadonlySet<PathNode>, text: string): Generator<read
   if (reached.size === 0) return;
   const values = [...tagValues(text)].sort(([a], [b]) => byText(a, b));
   for (const [name, value] of values) {
+    work += reached.size;
     // The iteration includes nodes that are added during it, because a glob may name one tag twice.
     for (const node of reached) node.next.get(name)?.find(value, reached);
   }
@@ -134,6 +143,7 @@ class PartSet<Node> {
 
   /** Adds the nodes after the parts that match `text`. */
   find(text: string, found: Set<Node>): void {
+    work += 1 + this.#always.length;
     // Most texts are not literal parts of a pattern.
     for (const node of this.#literals.get(text) ?? []) found.add(node);
     for (const node of this.#always) found.add(node);
@@ -165,6 +175,12 @@ class PartSet<Node> {
       const next: StepNode<Node>[] = [];
       this.#visit++;
       for (const node of reached) {
+        work += 1 + node.others.length;
+        if (node.isStar && node.chars.size === 0 && node.others.length === 0) {
+          // A last star matches whatever follows.
+          for (const end of node.ends) found.add(end);
+          continue;
+        }
         if (node.isStar) this.#reach(node, next);
         const child = node.chars.get(char);
         if (child !== undefined) this.#reach(child, next);

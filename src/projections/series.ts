@@ -17,6 +17,7 @@ import {
   type Watchers,
 } from './checks.ts';
 import { firesAt, gapsSince } from './gaps.ts';
+import { globWork } from './glob-index.ts';
 import { limitsState } from './reducers.ts';
 import { alertsPerStep } from './routing.ts';
 import {
@@ -36,6 +37,8 @@ export const MISSING_TIMER = 'missing:';
 
 /** New names between two pauses: some ten milliseconds. */
 const NAMES_PER_STEP = 2_048;
+/** The same for the search of their checks, which takes long where many globs are alike. */
+const GLOB_WORK_PER_STEP = 50_000;
 
 /** Folds readings: interns new names, then judges each value against the checks of its series. */
 export function* observe(tx: Transaction, command: Observe): Steps<void> {
@@ -60,12 +63,15 @@ function judgeFrom(
   const isOld = generation < seriesGenerationOf(tx.facts);
   const bySeries = watchersOf(tx, checks);
   const pauseAt = tx.transitions.length + alertsPerStep(tx);
+  const workMax = globWork() + GLOB_WORK_PER_STEP;
   for (let i = first; i < ids.length; i++) {
     // The schema has checked that both columns are equally long.
     const raw = ids[i] as number;
     const id = raw >= 0 ? raw : (newIds[-1 - raw] ?? REFUSED);
     if (id === REFUSED || (isOld && raw >= 0 && isFreedSince(tx, raw, generation))) continue;
-    const watching = bySeries[id] ?? watchers(tx, id);
+    const known = bySeries[id];
+    if (known === undefined && globWork() >= workMax) return i;
+    const watching = known ?? watchers(tx, id);
     if (watching.length === 0) continue;
     judge(tx, id, values[i] as number, watching);
     // Only readings that begin or end a breach take long.
@@ -91,12 +97,15 @@ function* internAll(tx: Transaction, { names, source }: Observe): Steps<readonly
   const seriesMax = limitsState(tx) ? stateLimitsOf(tx).maxSeries : Infinity;
   const ids: number[] = [];
   let refused = 0;
+  let pauseAt = globWork() + GLOB_WORK_PER_STEP;
   for (const name of names) {
     const mayBeNew = seriesTotal(tx.facts) < seriesMax;
     const id = mayBeNew ? intern(tx, name) : (tx.series.ids.get(name) ?? REFUSED);
     if (id === REFUSED) refused++;
     ids.push(id);
-    if (ids.length % NAMES_PER_STEP === 0) yield;
+    if (ids.length % NAMES_PER_STEP !== 0 && globWork() < pauseAt) continue;
+    yield;
+    pauseAt = globWork() + GLOB_WORK_PER_STEP;
   }
   if (refused > 0) {
     const why = `${refused} new names: there are ${seriesMax} series already (max_series)`;
