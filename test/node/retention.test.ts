@@ -3,9 +3,6 @@
  * and when.
  */
 
-import { setImmediate } from 'node:timers/promises';
-import { setFlagsFromString } from 'node:v8';
-import { runInNewContext } from 'node:vm';
 import { describe, expect, test } from 'vitest';
 import { localTimeIn } from '../../src/io/daemon/local-time.ts';
 import { nodeDigest } from '../../src/io/disk/digest.ts';
@@ -26,6 +23,7 @@ import { alert, witness } from '../sim/cluster-by-hand.ts';
 import { CONFIG } from '../sim/runs.ts';
 import { openSimulated, transfer } from '../snapshots/machines.ts';
 import { busyDesk, metaOf } from '../snapshots/store.ts';
+import { collectGarbage } from '../support/garbage.ts';
 
 const SILENT = {
   debug: () => undefined,
@@ -363,9 +361,7 @@ describe('a member that lags behind', () => {
 
     // The state of the snapshot does not stay in memory next to the later ones.
     await push(5);
-    await setImmediate();
-    setFlagsFromString('--expose-gc');
-    runInNewContext('gc()');
+    await collectGarbage();
     expect(states.length).toBeGreaterThan(1);
     expect(states[0]?.deref() === undefined).toBe(true);
   });

@@ -3,6 +3,7 @@
 import { expect, it } from 'vitest';
 import { entries } from '../../src/projections/table.ts';
 import { World } from '../node/world.ts';
+import { collectGarbage } from '../support/garbage.ts';
 import { check, config } from '../support/scenario-config.ts';
 
 it('after a start, alerts share their texts with owed notifications and within their check', async () => {
@@ -22,4 +23,18 @@ it('after a start, alerts share their texts with owed notifications and within t
   expect(owed).toHaveLength(3);
   expect(new Set([...alerts, ...owed].map(({ labels }) => labels)).size).toBe(3);
   expect(new Set([...alerts, ...owed].map(({ annotations }) => annotations)).size).toBe(2);
+});
+
+it.each(['stop', 'kill'] as const)('after a %s, equal labels are in memory once', async (end) => {
+  const labels = Object.fromEntries(
+    Array.from({ length: 200 }, (_, i) => [`name${i}`, `value${i}`]),
+  );
+  const world = await new World().start();
+  await world.push(...Array.from({ length: 500 }, (_, i) => ({ ...labels, alertname: `A${i}` })));
+  await world[end]();
+  const before = await collectGarbage();
+  await world.start();
+  expect(world.state.alerts.size).toBe(500);
+  // A reference takes 8 bytes, and a copy 24 more.
+  expect(((await collectGarbage()) - before) / (500 * 400)).toBeLessThan(20);
 });

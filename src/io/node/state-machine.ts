@@ -7,6 +7,7 @@
  */
 
 import type { Batch } from '../../commands/command.ts';
+import { ShortTexts } from '../../commands/short-texts.ts';
 import { decodeBatch } from '../../log/codec.ts';
 import { Projection, seriesIdsOf } from '../../projections/projection.ts';
 import type { Build } from '../../projections/reducers.ts';
@@ -41,6 +42,7 @@ export class StateMachine {
   #appliedAt: number;
   /** Entries that a leader sent, decoded when they came and not folded yet. */
   readonly #batches = new WeakMap<Uint8Array, Batch>();
+  readonly #texts = new ShortTexts();
   readonly #listeners = new Set<AppliedListener>();
   /** The transitions since listeners were last called. */
   #facts: AppliedFact[] = [];
@@ -122,7 +124,7 @@ export class StateMachine {
   }
 
   *#fold(entry: Entry): Steps<Batch> {
-    const decoded = this.#batches.get(entry.data) ?? decodeBatch(entry.data);
+    const decoded = this.#batches.get(entry.data) ?? this.#decodeStored(entry.data);
     this.#batches.delete(entry.data);
     const { batch, transitions } = yield* this.#projection.foldInSteps(entry.index, decoded);
     this.#commandTerm = entry.term;
@@ -130,6 +132,18 @@ export class StateMachine {
     this.#modules.advanceTo(batch.at);
     this.#modules.observer.applied({ index: entry.index, batch, transitions });
     this.#noteFacts(entry, batch.at, transitions);
+    return batch;
+  }
+
+  #decodeStored(data: Uint8Array): Batch {
+    const batch = decodeBatch(data);
+    for (const command of batch.commands) {
+      if (command.kind !== 'alerts') continue;
+      for (const { annotations, labels } of command.alerts) {
+        this.#texts.share(labels);
+        this.#texts.share(annotations);
+      }
+    }
     return batch;
   }
 

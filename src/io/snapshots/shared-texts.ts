@@ -7,6 +7,7 @@
  */
 
 import { labelValue, sameLabels, type Labels } from '../../commands/labels.ts';
+import { ShortTexts } from '../../commands/short-texts.ts';
 import type { RowPage } from '../../projections/row-page.ts';
 import { tableOf, type StatePage } from '../../projections/snapshot-pages.ts';
 import type { Alert, Notification } from '../../projections/state.ts';
@@ -32,13 +33,17 @@ export class SharedTexts {
   /** By fingerprint. */
   readonly #notified = new Map<string, Texts>();
   readonly #byName = new Map<string, Labels[]>();
+  readonly #short = new ShortTexts();
 
   /** Changes a page that was just decoded and is in no state yet. */
   share({ path, page }: StatePage): void {
     const table = tableOf(path);
     if (table === 'alerts') {
       const { keys, rows } = page as RowPage<Alert>;
-      for (const [i, alert] of rows.entries()) this.#share(keys[i] as string, alert);
+      for (const [i, alert] of rows.entries()) {
+        this.#share(keys[i] as string, alert);
+        this.#short.share(alert.groups);
+      }
     } else if (table === 'notifications') {
       for (const alert of (page as RowPage<Notification>).rows.flatMap(({ alerts }) => alerts)) {
         this.#share(alert.fingerprint, alert);
@@ -50,6 +55,8 @@ export class SharedTexts {
   #share(fingerprint: string, alert: Texts): void {
     const known = this.#notified.get(fingerprint);
     if (known === undefined) {
+      this.#short.share(alert.labels);
+      this.#short.share(alert.annotations);
       alert.annotations = this.#annotationsOf(alert);
       return;
     }
