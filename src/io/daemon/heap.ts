@@ -26,7 +26,8 @@ const WATCHED_FROM = 0.5;
 /** From this part on, a collection is requested after some growth, and after some time. */
 const NEAR_FROM = 0.77;
 const GROWTH_MAX = 0.02;
-const AGE_MS_MAX = 30_000;
+/** Twice the time between the last two collections: after a busy time the figure includes work in progress. */
+const AGE_MS = { min: 1_000, max: 30_000 };
 /** V8 begins an incremental collection when buffers have grown by 64 MiB. */
 const TRIGGER_BYTES = 72 * MIB;
 
@@ -42,6 +43,7 @@ export class Heap {
   /** Bytes after the last full collection. */
   #live = 0;
   #collectedAtMs = 0;
+  #ageMsMax = AGE_MS.min;
   #isRequested = false;
   #cancel: () => void = () => undefined;
 
@@ -58,6 +60,8 @@ export class Heap {
       });
       if (!isFull) return;
       this.#live = usedOfOldGeneration();
+      const ageMs = clock.monotonicMs() - this.#collectedAtMs;
+      this.#ageMsMax = Math.min(AGE_MS.max, Math.max(AGE_MS.min, 2 * ageMs));
       this.#collectedAtMs = clock.monotonicMs();
       this.#isRequested = false;
     });
@@ -79,7 +83,7 @@ export class Heap {
   #isOutdated(): boolean {
     const live = this.#live / this.#limit;
     if (live < WATCHED_FROM) return false;
-    const isOld = this.#clock.monotonicMs() - this.#collectedAtMs >= AGE_MS_MAX;
+    const isOld = this.#clock.monotonicMs() - this.#collectedAtMs >= this.#ageMsMax;
     if (live >= NEAR_FROM && isOld) return true;
     return usedOfOldGeneration() / this.#limit >= Math.max(NEAR_FROM, live) + GROWTH_MAX;
   }
