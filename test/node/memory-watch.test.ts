@@ -31,7 +31,7 @@ class World {
 
 it('new series are refused from 80 % on, all input from 85 %, until clearly less is in use', () => {
   const world = new World();
-  const seen = [79, 80, 84, 85, 83, 81, 78, 76, 79].map((percent) => world.at(percent));
+  const seen = [79, 80, 84, 85, 84, 83, 78, 76, 79].map((percent) => world.at(percent));
   expect(seen).toEqual([
     'ample',
     'short',
@@ -51,8 +51,8 @@ it('another voter whose memory is full stops new rows here, and is named, but ne
   const world = new World();
   expect(world.at(20, 99)).toBe('full');
   expect(world.lines).toEqual([expect.stringContaining('"member":"n2"')]);
-  expect(world.at(20, 83)).toBe('full');
-  expect(world.at(20, 81)).toBe('short');
+  expect(world.at(20, 84)).toBe('full');
+  expect(world.at(20, 83)).toBe('short');
   expect(world.at(20, 50)).toBe('ample');
 });
 

@@ -22,6 +22,8 @@ const CRITICAL_PERCENT = 85;
  * each collection.
  */
 const RELIEF_PERCENT = 3;
+/** Less, because a flood of names ends a little over 80 %, where alerts must be accepted. */
+const CRITICAL_RELIEF_PERCENT = 1;
 
 /** How often the reports of the others are read while memory is ample: they arrive every few seconds. */
 const OTHERS_TICKS = 5;
@@ -70,9 +72,10 @@ export class MemoryWatch {
   }
 
   #judge(own: number, other: number): MemoryPressure {
-    const criticalFrom = CRITICAL_PERCENT - (this.#pressure === 'critical' ? RELIEF_PERCENT : 0);
+    const criticalFrom =
+      CRITICAL_PERCENT - (this.#pressure === 'critical' ? CRITICAL_RELIEF_PERCENT : 0);
     const shortFrom = SHORT_PERCENT - (this.#pressure === 'ample' ? 0 : RELIEF_PERCENT);
-    const fullFrom = CRITICAL_PERCENT - (this.#pressure === 'full' ? RELIEF_PERCENT : 0);
+    const fullFrom = CRITICAL_PERCENT - (this.#pressure === 'full' ? CRITICAL_RELIEF_PERCENT : 0);
     if (own >= criticalFrom) return 'critical';
     if (other >= fullFrom) return 'full';
     return Math.max(own, other) >= shortFrom ? 'short' : 'ample';
