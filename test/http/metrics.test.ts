@@ -5,6 +5,7 @@ import { describe, expect, it } from 'vitest';
 import type { Notification } from '../../src/projections/state.ts';
 import { receiver } from '../support/scenario-config.ts';
 import { NOON, openDesk, type Desk } from './harness.ts';
+import { collectGarbage } from '../support/garbage.ts';
 
 async function scrape(desk: Desk): Promise<string> {
   const answer = await desk.get('/metrics');
@@ -186,4 +187,15 @@ describe('GET /metrics', () => {
       expect(text).toContain(`\n${line}\n`);
     }
   });
+});
+
+it('the state of the last scrape does not stay in memory', async () => {
+  const desk = await openDesk();
+  await desk.post('/api/v2/alerts', [{ labels: { alertname: 'A' } }]);
+  await desk.get('/metrics');
+  const scraped = new WeakRef(desk.node.view().state);
+  await desk.post('/api/v2/alerts', [{ labels: { alertname: 'B' } }]);
+  desk.clock.advance(10_000);
+  await collectGarbage();
+  expect(scraped.deref() === undefined).toBe(true);
 });

@@ -27,11 +27,13 @@ export interface StateCounts {
 
 /** A reader of counts at a time (epoch milliseconds) that remembers its last answer for a second. */
 export function stateCounter(): (state: State, now: number) => StateCounts {
-  let last: { state: State; second: number; counts: StateCounts } | null = null;
+  const answers = new WeakMap<State, { second: number; counts: StateCounts }>();
   return (state, now) => {
     const second = Math.floor(now / 1000);
-    if (last?.state !== state || last.second !== second) {
-      last = { state, second, counts: finished(countsInSteps(state, now)) };
+    let last = answers.get(state);
+    if (last?.second !== second) {
+      last = { second, counts: finished(countsInSteps(state, now)) };
+      answers.set(state, last);
     }
     return last.counts;
   };
