@@ -17,12 +17,13 @@ class World {
     },
     own: () => this.own,
     others: () => this.others,
+    voters: () => 3,
     onChange: () => this.changes++,
   });
 
-  at(own: number | null, other = 0): string {
+  at(own: number | null, ...others: readonly number[]): string {
     this.own = own;
-    this.others = [{ name: 'n2', heapPercent: other }];
+    this.others = others.map((heapPercent, i) => ({ name: `n${i + 2}`, heapPercent }));
     // Every fifth tick reads the reports of the others.
     for (let i = 0; i < 5; i++) this.watch.tick();
     return this.watch.pressure;
@@ -47,7 +48,12 @@ it('new series are refused from 80 % on, all input from 85 %, until clearly less
   expect(world.changes).toBe(4);
 });
 
-it('another voter whose memory is full stops new rows here, and is named, but never stops all input', () => {
+it('one full voter of three stops new series, and no alert', () => {
+  expect(new World().at(20, 99, 30)).toBe('short');
+  expect(new World().at(20, 99, 90)).toBe('full');
+});
+
+it('with one voter down, another one whose memory is full stops new rows here, and is named, but never stops all input', () => {
   const world = new World();
   expect(world.at(20, 99)).toBe('full');
   expect(world.lines).toEqual([expect.stringContaining('"member":"n2"')]);

@@ -5,8 +5,9 @@
  * leader is not enough: members report how full their heaps are, and the fullest one counts.
  *
  * Promise: new series are refused from 80 % on, while known series can still be updated; from 85 %
- * on a node refuses all input, and the others refuse all new rows, because a process with a full
- * heap ends, and ends again after a restart.
+ * on a node refuses all input, because a process with a full heap ends, and ends again after a
+ * restart. The others refuse new alerts only if they have no majority without it: a minority may
+ * end, but it must not stop the alerting.
  */
 
 import type { Logger } from '../ports.ts';
@@ -39,6 +40,8 @@ export interface MemoryWatchModules {
   readonly own: () => number | null;
   /** Other voters, whose memory must hold the state for the cluster to work, as they reported lately. */
   readonly others: () => readonly MemberHeap[];
+  /** How many voters there are, with this node. */
+  readonly voters: () => number;
   /** Called when this node has more or less room than it reported last. */
   readonly onChange: () => void;
 }
@@ -49,6 +52,8 @@ export class MemoryWatch {
   #ticks = 0;
   /** Of the others. */
   #fullest: MemberHeap = { name: '', heapPercent: 0 };
+  /** The fullest heap of another voter in the majority that has the most room. */
+  #neededPercent = 0;
 
   constructor(modules: MemoryWatchModules) {
     this.#modules = modules;
@@ -61,7 +66,7 @@ export class MemoryWatch {
   tick(): void {
     const own = this.#modules.own() ?? 0;
     const isDue = this.#ticks++ % OTHERS_TICKS === 0 || this.#pressure !== 'ample';
-    if (isDue) this.#fullest = fullestOf(this.#modules.others());
+    if (isDue) this.#readOthers();
     const isOwn = own >= this.#fullest.heapPercent;
     const fullest = isOwn ? { name: '', heapPercent: own } : this.#fullest;
     const pressure = this.#judge(own, this.#fullest.heapPercent);
@@ -71,13 +76,20 @@ export class MemoryWatch {
     this.#modules.onChange();
   }
 
+  #readOthers(): void {
+    const others = this.#modules.others().toSorted((a, b) => a.heapPercent - b.heapPercent);
+    const needed = others.slice(0, Math.floor(this.#modules.voters() / 2));
+    this.#fullest = fullestOf(others);
+    this.#neededPercent = fullestOf(needed).heapPercent;
+  }
+
   #judge(own: number, other: number): MemoryPressure {
     const criticalFrom =
       CRITICAL_PERCENT - (this.#pressure === 'critical' ? CRITICAL_RELIEF_PERCENT : 0);
     const shortFrom = SHORT_PERCENT - (this.#pressure === 'ample' ? 0 : RELIEF_PERCENT);
     const fullFrom = CRITICAL_PERCENT - (this.#pressure === 'full' ? CRITICAL_RELIEF_PERCENT : 0);
     if (own >= criticalFrom) return 'critical';
-    if (other >= fullFrom) return 'full';
+    if (this.#neededPercent >= fullFrom) return 'full';
     return Math.max(own, other) >= shortFrom ? 'short' : 'ample';
   }
 

@@ -296,6 +296,7 @@ export function makeParts(
         const heapPercent = fitness.reportOf(node)?.heapPercent ?? null;
         return heapPercent === null ? [] : [{ name: cluster.nameOf(node), heapPercent }];
       }),
+    voters: () => cluster.voters().length,
     onChange: () => {
       fitness.reportToAll();
       admission.memoryChanged();
