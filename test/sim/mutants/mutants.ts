@@ -217,8 +217,8 @@ export const MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: 'src/io/node/peers.ts',
-        was: 'if (isBulk(message)) {',
-        becomes: `if (message.type === 'append' && message.entries.length > 2) continue;\nif (isBulk(message)) {`,
+        was: "if (message.type === 'append') {",
+        becomes: `if (message.type === 'append' && message.entries.length > 2) continue;\nif (message.type === 'append') {`,
       },
     ],
   },
