@@ -89,7 +89,11 @@ async function eachPhase(
 async function measureAlertmanagers(folder: string, size: 1 | 3): Promise<void> {
   const servers: Server[] = [];
   while (servers.length < size) {
-    const server = await startAlertmanager(await mkdtemp(path.join(folder, 'one-')), CONFIG);
+    const server = await startAlertmanager(
+      await mkdtemp(path.join(folder, 'one-')),
+      CONFIG,
+      'alertmanager-later',
+    );
     if (server === null) break;
     servers.push(server);
   }

@@ -168,7 +168,11 @@ async function inTime<T>(what: string, work: T | Promise<T>): Promise<T> {
 
 async function onAlertmanager(folder: string, storm: Storm): Promise<Measured | null> {
   const receiver = await Receiver.start();
-  const alertmanager = await startAlertmanager(folder, storm.config(receiver.url));
+  const alertmanager = await startAlertmanager(
+    folder,
+    storm.config(receiver.url),
+    'alertmanager-later',
+  );
   if (alertmanager === null) return null;
   const { child, config, url } = alertmanager;
   const system: System = {
