@@ -24,10 +24,12 @@ export async function whileNamesArrive(
   const [firing, learning] = await Promise.all([probing(system, 2 * probes), carbonOf(system)]);
   const calm = await fire(firing, system, 0, probes);
   let isOver = false;
-  const learnt = learn(learning, system, (sent) => isOver || sent >= namesMax);
+  const before = await seriesOf(system);
+  const sending = learn(learning, system, (sent) => isOver || sent >= namesMax);
   const storm = await fire(firing, system, probes, 2 * probes);
   isOver = true;
-  progress(`${await learnt} names were learnt`);
+  const sent = await sending;
+  progress(`${(await seriesOf(system)) - before} of ${sent} names are learnt by now`);
   firing.destroy();
   learning.destroy();
   return figuresOf(storm, calm, probes);
@@ -111,7 +113,7 @@ async function fire(
   return ways;
 }
 
-/** Sends new names until it is over; gives how many were learnt. */
+/** Sends new names until it is over; gives how many were sent. */
 async function learn(
   socket: Socket,
   system: System,
@@ -130,7 +132,7 @@ async function learn(
     await pause(100);
     learnt = (await seriesOf(system)) - before;
   }
-  return learnt;
+  return sent;
 }
 
 async function seriesOf({ urls: [url] }: System): Promise<number> {

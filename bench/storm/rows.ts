@@ -163,6 +163,16 @@ receivers:
     prepare: bulkReadings,
     run: (system) => whileNamesArrive(system, PROBES, scaled(100_000)),
   },
+  'readings-single': {
+    what: 'the same on one node, which shares the cores with no other member',
+    measures: PROBED,
+    msMax: 100,
+    isOursAlone: true,
+    members: 1,
+    config: probed,
+    prepare: bulkReadings,
+    run: (system) => whileNamesArrive(system, PROBES, scaled(100_000)),
+  },
 };
 
 function bulkReadings({ sendReadings }: System): Promise<void> {
