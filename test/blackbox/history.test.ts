@@ -140,6 +140,8 @@ describe('the past of a running node', () => {
     };
     const live = await n1.get('/api/v2/alerts');
     const then = new Date().toISOString();
+    // The next entry must not have the same millisecond, and log time may be a little behind this clock.
+    await until(() => Date.now() > Date.parse(then) + 20);
     await push('Early', new Date().toISOString());
     await fetch(n1.url(`/api/v2/silence/${silenceID}`), { method: 'DELETE' });
     await push('Late');
