@@ -2,7 +2,7 @@
 
 import https from 'node:https';
 import net, { type AddressInfo } from 'node:net';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFailed, onTestFinished } from 'vitest';
 import { CERTIFICATE, KEY } from '../notify/certificate.ts';
 import { configFile, scratch, start, together, until, type Daemon } from './program.ts';
 
@@ -77,6 +77,7 @@ it(
   async () => {
     const { heard, port } = await receiver();
     const way = await longWay(port);
+    onTestFailed(() => void process.stderr.write(`${JSON.stringify({ heard, way })}\n`));
     const folder = await scratch();
     const config = await configFile(
       folder,
@@ -112,11 +113,12 @@ receivers:
     await until(() => heard.some(({ status }) => status === 'resolved'));
     leader.process.kill('SIGCONT');
 
-    // It runs again, is a follower, and has closed its connection.
+    // It runs again, is a follower, and then closes its connection. It may lead again by that time.
     await until(async () => {
       const status = (await leader.get('/tocsin/v1/status')) as { role: string };
-      return status.role === 'follower' && way.open === 0;
+      return status.role === 'follower';
     });
+    await until(() => way.open === 0);
     await successor.post('/api/v2/alerts', [{ labels: { alertname: 'Later' } }]);
     await until(() => heard.some(({ alert }) => alert === 'Later'));
     const ofDisk = heard.filter(({ alert }) => alert === 'Disk');
