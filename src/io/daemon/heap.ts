@@ -112,7 +112,10 @@ function usedOfOldGeneration(): number {
 }
 
 function oldGenerationLimit(): number {
-  const options = [...process.execArgv, process.env['NODE_OPTIONS'] ?? ''].join(' ');
+  const options = [process.env['NODE_OPTIONS'] ?? '', ...process.execArgv].join(' ');
+  // The last option counts. It is exact, whereas the young generation differs between versions of V8.
+  const given = Number(/.*--max[-_]old[-_]space[-_]size[= ](\d+)/.exec(options)?.[1]);
+  if (given > 0) return given * MIB;
   const semiSpace = /--max[-_]semi[-_]space[-_]size[= ](\d+)/.exec(options)?.[1];
   const young = 3 * MIB * Number(semiSpace ?? SEMI_SPACE_MIB);
   return Math.max(MIB, getHeapStatistics().heap_size_limit - young);
