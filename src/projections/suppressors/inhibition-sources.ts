@@ -8,6 +8,7 @@
  */
 
 import type { Labels } from '../../commands/labels.ts';
+import { placeOf } from '../row-page.ts';
 import type { Alert } from '../state.ts';
 import { sorted, type Steps } from '../steps.ts';
 import { changedDirectories, changesIn, type RowChange } from '../table-changes.ts';
@@ -140,24 +141,13 @@ function* editedList(list: Fingerprints, edit: ReadonlyMap<string, boolean>): St
   const edited: string[] = [];
   let next = 0;
   for (const [i, fingerprint] of inOrder.entries()) {
-    const place = placeOf(fingerprint, list, next);
+    const place = placeOf(list, fingerprint);
     while (next < place) edited.push(list[next++] as string);
     if (list[next] === fingerprint) next++;
     if (edit.get(fingerprint) === true) edited.push(fingerprint);
     if ((i + 1) % SORTED_AT_ONCE === 0) yield;
   }
   return edited.concat(list.slice(next));
-}
-
-/** The first index from `first` on whose fingerprint is not lower than this one. */
-function placeOf(fingerprint: string, list: Fingerprints, first: number): number {
-  let [from, to] = [first, list.length];
-  while (from < to) {
-    const middle = (from + to) >>> 1;
-    if ((list[middle] as string) < fingerprint) from = middle + 1;
-    else to = middle;
-  }
-  return from;
 }
 
 /** The latest sources by the rules of a configuration, which each node has as objects of its own. */
