@@ -116,7 +116,7 @@ function oldGenerationLimit(): number {
   // The last option counts. It is exact, whereas the young generation differs between versions of V8.
   const given = Number(/.*--max[-_]old[-_]space[-_]size[= ](\d+)/.exec(options)?.[1]);
   if (given > 0) return given * MIB;
-  const semiSpace = /--max[-_]semi[-_]space[-_]size[= ](\d+)/.exec(options)?.[1];
+  const semiSpace = /.*--max[-_]semi[-_]space[-_]size[= ](\d+)/.exec(options)?.[1];
   const young = 3 * MIB * Number(semiSpace ?? SEMI_SPACE_MIB);
   return Math.max(MIB, getHeapStatistics().heap_size_limit - young);
 }
