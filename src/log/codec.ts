@@ -97,14 +97,8 @@ export function encodeCanonical(value: unknown): Uint8Array {
 }
 
 /** Rows for {@link encodeCanonical}, which writes them as an object that has `rows[i]` under `keys[i]`. */
-export function rowsToEncode({ keys, rows }: KeysAndRows): object {
+export function rowsToEncode({ keys, rows }: EncodedRows): object {
   return new EncodedRows(keys, rows);
-}
-
-interface KeysAndRows {
-  /** In the order of UTF-16 units, each once. */
-  readonly keys: readonly string[];
-  readonly rows: readonly unknown[];
 }
 
 /** Decodes what {@link encodeCanonical} wrote. Throws {@link MalformedCommand} on broken bytes. */

@@ -41,11 +41,11 @@ export class EncodedList {
 
 /** The same as an object or a Map with these keys: `rows[i]` belongs to `keys[i]`. */
 export class EncodedRows {
-  /** In the order of UTF-16 units, each once. */
-  readonly keys: readonly string[];
+  /** Texts in the order of UTF-16 units, or ascending whole numbers, which are written as texts; each once. */
+  readonly keys: readonly string[] | readonly number[];
   readonly rows: readonly unknown[];
 
-  constructor(keys: readonly string[], rows: readonly unknown[]) {
+  constructor(keys: EncodedRows['keys'], rows: readonly unknown[]) {
     this.keys = keys;
     this.rows = rows;
   }
@@ -129,13 +129,13 @@ class Packer {
 
   #rows({ keys, rows }: EncodedRows): void {
     // Whole numbers come first in a map, and by their size.
-    if (keys.some(isPlace)) {
-      this.#map(new Map(keys.map((key, i) => [key, rows[i]])));
+    if (typeof keys[0] === 'string' && (keys as readonly string[]).some(isPlace)) {
+      this.#map(new Map(keys.map((key, i) => [String(key), rows[i]])));
       return;
     }
     this.#head(keys.length, 0x80, 0xde);
     for (let i = 0; i < keys.length; i++) {
-      this.#text(keys[i] as string);
+      this.#text(`${keys[i]}`);
       this.write(rows[i]);
     }
   }

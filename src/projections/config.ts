@@ -61,12 +61,11 @@ function* dropUnwatched(tx: Transaction, before: Checks): Steps<void> {
   for (const [series, breaches] of tx.rows('breaches')) {
     yield;
     const watching = watchers(tx, series);
-    for (const [key, breach] of Object.entries(breaches)) {
-      const id = Number(key);
+    for (const { checkId: id, firesAt } of breaches) {
       if (watching.some((compiled) => compiled.id === id)) continue;
       dropBreach(tx, series, id);
       const gone = before.byId.get(id);
-      if (breach.firesAt === 0 && gone !== undefined) {
+      if (firesAt === 0 && gone !== undefined) {
         resolveCheck(tx, gone.check, series, 'check changed');
       }
     }

@@ -8,7 +8,7 @@
  */
 
 import type { Lead } from '../commands/leadership.ts';
-import type { Breach, Facts, Gap } from './state.ts';
+import type { Breach, Facts, Gap, State } from './state.ts';
 import type { Transaction } from './transaction.ts';
 import type { LeaderBegan } from './transitions.ts';
 
@@ -94,18 +94,22 @@ export function firesAt(facts: Facts, breach: Breach): number {
   return breach.firesAt + gapsSince(facts, breach.since) - (breach.gapsMs ?? 0);
 }
 
-/** Cached by page, directory and table, because states are immutable. */
-const orZeroGaps = new WeakMap<object, boolean>();
+/** By page and by table of breaches, because states are immutable. */
+const pending = new WeakMap<object, boolean>();
 
 /** Whether any breach waits for the end of its `for`. Only changed pages are read again. */
-export function hasPending(breaches: object): boolean {
-  const before = orZeroGaps.get(breaches);
-  if (before !== undefined) return before;
-  let found = false;
-  for (const child of Object.values(breaches)) {
-    found = 'firesAt' in child ? (child as Breach).firesAt > 0 : hasPending(child as object);
-    if (found) break;
-  }
-  orZeroGaps.set(breaches, found);
+export function hasPending(breaches: State['breaches']): boolean {
+  return cached(breaches, () =>
+    Object.values(breaches)
+      .flatMap((directory) => Object.values(directory))
+      .some((page) =>
+        cached(page, () => page.rows.some((row) => row.some((each) => each.firesAt > 0))),
+      ),
+  );
+}
+
+function cached(part: object, search: () => boolean): boolean {
+  const found = pending.get(part) ?? search();
+  pending.set(part, found);
   return found;
 }

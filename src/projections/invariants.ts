@@ -30,7 +30,7 @@ import { rowAt, rowsOf } from './pages.ts';
 import type { Group, Notification, State } from './state.ts';
 import { entries, get, type Table } from './table.ts';
 import { namesOf } from './tables.ts';
-import type { RowPage } from './row-page.ts';
+import type { KeysAndRows } from './row-page.ts';
 import { dueTimers, type Timers } from './timers.ts';
 
 /** All of them. Takes time for each row. */
@@ -53,31 +53,30 @@ export function checkState(state: State): void {
 export function checkTables(state: State): void {
   for (const name of namesOf('keyed')) {
     const { directories, size } = state[name] as Table<unknown>;
-    const rows = rowsUnder(name, directories, keysIn);
+    const rows = rowsUnder(name, directories);
     hold(1, size === rows, `${name} counts ${size} rows and has ${rows}`);
   }
-  for (const name of namesOf('numbered'))
-    rowsUnder(name, state[name], (page) => Object.keys(page).length);
+  for (const name of namesOf('numbered')) rowsUnder(name, state[name]);
   for (const name of namesOf('timers')) {
     for (const [minute, directories] of Object.entries(state[name])) {
-      hold(1, rowsUnder(name, directories, keysIn) > 0, `${name} has the empty minute ${minute}`);
+      hold(1, rowsUnder(name, directories) > 0, `${name} has the empty minute ${minute}`);
     }
   }
 }
 
 function keysIn(page: object): number {
-  const { keys, rows } = page as RowPage<unknown>;
+  const { keys, rows } = page as KeysAndRows;
   hold(1, keys.length === rows.length, 'a page has as many rows as keys');
   return keys.length;
 }
 
-function rowsUnder(name: string, directories: object, countIn: (page: object) => number): number {
+function rowsUnder(name: string, directories: object): number {
   let rows = 0;
   for (const directory of Object.values(directories) as readonly object[]) {
     const pages = Object.values(directory) as readonly object[];
     hold(1, pages.length > 0, `${name} has an empty directory`);
     for (const page of pages) {
-      const count = countIn(page);
+      const count = keysIn(page);
       hold(1, count > 0, `${name} has an empty page`);
       rows += count;
     }
@@ -110,8 +109,8 @@ export function checkSeriesIds({ facts, generations, series }: State): void {
 export function checkTimers(state: State): void {
   const fold = new TimersLeft('foldTimers', state.foldTimers);
   for (const [series, breaches] of rowsOf(state.breaches)) {
-    for (const [check, { firesAt }] of Object.entries(breaches)) {
-      if (firesAt > 0) fold.take(`pending:${check}:${series}`, firesAt);
+    for (const { checkId, firesAt } of breaches) {
+      if (firesAt > 0) fold.take(`pending:${checkId}:${series}`, firesAt);
     }
   }
   for (const [key, { wakeAt }] of entries(state.alerts)) {

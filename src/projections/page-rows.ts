@@ -3,7 +3,7 @@
  * fingerprint, an audit event by its number, a timer by its key and time.
  */
 
-import type { RowPage } from './row-page.ts';
+import { rowsByKey, type KeysAndRows, type RowPage } from './row-page.ts';
 import { definitionOf, formOf } from './tables.ts';
 
 /** One row of a table of the state, as it is stored. */
@@ -19,15 +19,15 @@ export function* rowsOfPage(path: string, page: object): Generator<StateRow> {
   const definition = definitionOf(table);
   if (definition?.layout === 'timers') {
     yield* timersOf(table, page);
-  } else if (definition?.layout === 'numbered') {
-    for (const [local, row] of Object.entries(page)) {
-      yield { table, key: String(rowId(Number(high), Number(low), Number(local))), row };
-    }
-  } else if (definition?.layout === 'keyed') {
-    const { keys, rows } = page as RowPage<unknown>;
+  } else if (definition?.layout === 'keyed' || definition?.layout === 'numbered') {
+    const { keys, rows } = page as KeysAndRows;
     const form = formOf(table);
     for (const [i, key] of keys.entries()) {
-      yield { table, key, row: form === undefined ? rows[i] : form.stored(rows[i]) };
+      yield {
+        table,
+        key: typeof key === 'string' ? key : String(rowId(Number(high), Number(low), key)),
+        row: form === undefined ? rows[i] : form.stored(rows[i], rowsByKey),
+      };
     }
   } else if (definition?.layout === 'whole' && definition.rows === 'whole') {
     yield { table, key: table, row: page };

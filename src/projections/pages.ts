@@ -3,24 +3,54 @@
  *
  * Promise: a write copies one page of at most 1,024 rows and one directory of 64 pages, never the
  * table (DESIGN section 6); an empty page and an empty directory are removed, so that equal rows
- * are equal pages for every history. Keys are small integers, which V8 keeps in arrays.
+ * are equal pages for every history. The size of a page depends on its rows, not on their ids: V8
+ * gives an object with the single key 900 room for 1,300 values, so a page is two lists.
  */
 
 import { visitRow } from './visited.ts';
 
-export type Page<Row> = Readonly<Record<number, Row>>;
-export type Directory<Row> = Readonly<Record<number, Page<Row>>>;
-export type Pages<Row> = Readonly<Record<number, Directory<Row>>>;
+export interface Page<Row> {
+  /** The lowest ten bits of the ids, ascending, each once. */
+  readonly keys: readonly number[];
+  /** `rows[i]` belongs to `keys[i]`. */
+  readonly rows: readonly Row[];
+}
+
+type Level<Item> = Readonly<Record<number, Item>>;
+export type Pages<Row> = Level<Level<Page<Row>>>;
 
 const PAGE_BITS = 10;
 const DIRECTORY_BITS = 6;
 const LOCAL_MASK = (1 << PAGE_BITS) - 1;
 const PAGE_MASK = (1 << DIRECTORY_BITS) - 1;
 
+const NO_ROWS: Page<never> = { keys: [], rows: [] };
+/** All full pages share these keys. */
+const ALL_KEYS: readonly number[] = Array.from({ length: 1 << PAGE_BITS }, (_, key) => key);
+
 export function rowAt<Row>(pages: Pages<Row>, id: number): Row | undefined {
-  return pages[id >>> (PAGE_BITS + DIRECTORY_BITS)]?.[(id >>> PAGE_BITS) & PAGE_MASK]?.[
-    id & LOCAL_MASK
-  ];
+  const { keys, rows } = pageAt(pages, id >>> PAGE_BITS);
+  const key = id & LOCAL_MASK;
+  const place = placeIn(keys, key);
+  return place < keys.length && keys[place] === key ? rows[place] : undefined;
+}
+
+function pageAt<Row>(pages: Pages<Row>, place: number): Page<Row> {
+  return pages[place >>> DIRECTORY_BITS]?.[place & PAGE_MASK] ?? NO_ROWS;
+}
+
+/** The index of the first key that is not below `key`. */
+function placeIn(keys: readonly number[], key: number): number {
+  // The index is below the key by at most the number of absent keys, so a page without gaps needs no search.
+  const absent = keys.length === 0 ? 0 : (keys[keys.length - 1] as number) + 1 - keys.length;
+  let high = Math.min(key, keys.length);
+  let low = Math.min(high, Math.max(0, key - absent));
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if ((keys[middle] as number) < key) low = middle + 1;
+    else high = middle;
+  }
+  return low;
 }
 
 /** The rows with these changes; `null` removes a row. The same object when nothing changes. */
@@ -28,48 +58,63 @@ export function changedPages<Row>(
   pages: Pages<Row>,
   changes: Iterable<readonly [id: number, row: Row | null]>,
 ): Pages<Row> {
-  const copies = new Map<number, Record<number, Row>>();
-  /** By page, the last row that was put into it. */
-  const put = new Map<number, number>();
+  const copies = new Map<number, { readonly keys: number[]; readonly rows: Row[] }>();
   for (const [id, row] of changes) {
-    const place = id >>> PAGE_BITS;
-    const local = id & LOCAL_MASK;
-    let page = copies.get(place);
-    const before = page === undefined ? rowAt(pages, id) : page[local];
-    if (before === (row ?? undefined)) continue;
-    if (page === undefined) {
-      page = { ...pages[place >>> DIRECTORY_BITS]?.[place & PAGE_MASK] };
-      copies.set(place, page);
+    let copy = copies.get(id >>> PAGE_BITS);
+    if (copy === undefined) {
+      if (rowAt(pages, id) === (row ?? undefined)) continue;
+      const { keys, rows } = pageAt(pages, id >>> PAGE_BITS);
+      copy = { keys: [...keys], rows: [...rows] };
+      copies.set(id >>> PAGE_BITS, copy);
     }
-    if (row === null) {
-      delete page[local];
-    } else {
-      page[local] = row;
-      put.set(place, local);
-    }
+    change(copy.keys, copy.rows, id & LOCAL_MASK, row);
   }
-  const emptied = new Set<number>();
-  // V8 collects all keys of a page to find out whether it has any, so a likely row is tried first.
-  for (const [place, page] of copies) {
-    if (page[put.get(place) ?? 0] === undefined && isEmpty(page)) emptied.add(place);
+  const changed = new Map<number, Page<Row>>();
+  for (const [place, { keys, rows }] of copies) changed.set(place, pageOf(keys, rows));
+  return withPages(pages, changed);
+}
+
+function change<Row>(keys: number[], rows: Row[], key: number, row: Row | null): void {
+  const place = placeIn(keys, key);
+  const isThere = place < keys.length && keys[place] === key;
+  if (row === null) {
+    if (!isThere) return;
+    keys.splice(place, 1);
+    rows.splice(place, 1);
+  } else if (isThere || place === keys.length) {
+    keys[place] = key;
+    rows[place] = row;
+  } else {
+    keys.splice(place, 0, key);
+    rows.splice(place, 0, row);
   }
-  return withPages(pages, copies, emptied);
+}
+
+/** A list that has grown has unused room, and its copy has none. */
+function pageOf<Row>(keys: readonly number[], rows: readonly Row[]): Page<Row> {
+  return { keys: keys.length === ALL_KEYS.length ? ALL_KEYS : keys.slice(), rows: rows.slice() };
+}
+
+/** The page with the rows that a store has under their keys. */
+export function pageOfNumbered<Row>(stored: Readonly<Record<number, Row>>): Page<Row> {
+  const rows = Object.values(stored);
+  return pageOf(rows.length === ALL_KEYS.length ? ALL_KEYS : Object.keys(stored).map(Number), rows);
 }
 
 /**
  * The directories with these pages; the lowest bits of an index are the position of a page in its
- * directory. The `emptied` pages are removed, and so is a directory without pages.
+ * directory. Pages without rows are removed, and so is a directory without pages.
  *
  * The copies are made without Immer, whose drafts would read the keys of a whole page to find out
  * whether it is empty, and traverse every page of a new directory.
  */
-export function withPages<AnyPage extends object>(
-  directories: Readonly<Record<number, Readonly<Record<number, AnyPage>>>>,
+export function withPages<AnyPage extends { readonly keys: readonly unknown[] }>(
+  directories: Level<Level<AnyPage>>,
   pages: ReadonlyMap<number, AnyPage>,
-  emptied: ReadonlySet<number>,
-): Readonly<Record<number, Readonly<Record<number, AnyPage>>>> {
+): Level<Level<AnyPage>> {
   if (pages.size === 0) return directories;
-  const copies = new Map<number, Record<number, AnyPage>>();
+  const copies = new Map<number, Record<number, AnyPage | undefined>>();
+  const shrunk = new Set<number>();
   for (const [place, page] of pages) {
     const high = place >>> DIRECTORY_BITS;
     let directory = copies.get(high);
@@ -77,32 +122,30 @@ export function withPages<AnyPage extends object>(
       directory = { ...directories[high] };
       copies.set(high, directory);
     }
-    directory[place & PAGE_MASK] = page;
+    const hasRows = page.keys.length > 0;
+    directory[place & PAGE_MASK] = hasRows ? page : undefined;
+    if (!hasRows) shrunk.add(high);
   }
-  const all: Record<number, Readonly<Record<number, AnyPage>>> = { ...directories };
-  for (const [high, directory] of copies) all[high] = directory;
-  if (emptied.size === 0) return all;
-  const gone = new Set<number>();
-  for (const high of new Set([...emptied].map((place) => place >>> DIRECTORY_BITS))) {
-    const left = kept(all[high] ?? {}, (low) => !emptied.has((high << DIRECTORY_BITS) | low));
-    if (left === null) gone.add(high);
-    else all[high] = left;
+  const all: Record<number, Level<AnyPage> | undefined> = { ...directories };
+  let isAnyGone = false;
+  for (const [high, copy] of copies) {
+    all[high] = shrunk.has(high) ? defined(copy, PAGE_MASK) : (copy as Level<AnyPage>);
+    isAnyGone ||= all[high] === undefined;
   }
-  return gone.size === 0 ? all : (kept(all, (high) => !gone.has(high)) ?? {});
+  if (!isAnyGone) return all as Level<Level<AnyPage>>;
+  return defined(all, Number(Object.keys(all).at(-1))) ?? {};
 }
 
 /**
- * The items whose numbers are kept; null for none. `delete` can turn an object into a dictionary, and once a place in the program
- * has copied one dictionary with `{...}`, V8 takes a hundred times as long there for every other object.
+ * The items up to the number `last` that are defined, if any is. `delete` can turn an object into a dictionary, and once a place in
+ * the program has copied one dictionary with `{...}`, V8 takes a hundred times as long there for every other object.
  */
-function kept<Item>(
-  items: Readonly<Record<number, Item>>,
-  isKept: (place: number) => boolean,
-): Readonly<Record<number, Item>> | null {
-  let left: Record<number, Item> | null = null;
-  for (const key in items) {
-    const place = Number(key);
-    if (isKept(place)) (left ??= {})[place] = items[place] as Item;
+function defined<Item>(items: Level<Item | undefined>, last: number): Level<Item> | undefined {
+  let left: Record<number, Item> | undefined;
+  // From the end, so that the object gets its room once.
+  for (let place = last; place >= 0; place--) {
+    const item = items[place];
+    if (item !== undefined) (left ??= {})[place] = item;
   }
   return left;
 }
@@ -112,9 +155,9 @@ export function* rowsOf<Row>(pages: Pages<Row>): Generator<readonly [id: number,
   for (const [high, directory] of Object.entries(pages)) {
     for (const [middle, page] of Object.entries(directory)) {
       const first = ((Number(high) << DIRECTORY_BITS) | Number(middle)) << PAGE_BITS;
-      for (const [local, row] of Object.entries(page)) {
+      for (const [i, key] of page.keys.entries()) {
         visitRow();
-        yield [first + Number(local), row];
+        yield [first + key, page.rows[i] as Row];
       }
     }
   }

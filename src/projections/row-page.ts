@@ -58,9 +58,18 @@ export function changedPage<Row>(
   return { keys, rows: changed };
 }
 
+/** Rows with their keys, which are texts or whole numbers, in order. */
+export interface KeysAndRows {
+  readonly keys: readonly string[] | readonly number[];
+  readonly rows: readonly unknown[];
+}
+
+/** Puts rows under their keys, in the form that a snapshot or a tool needs. */
+export type UnderKeys = (rows: KeysAndRows) => object;
+
 /** The rows by key, as snapshots store them and tools print them. */
-export function rowsByKey<Row>({ keys, rows }: RowPage<Row>): ReadonlyMap<string, Row> {
-  return new Map(keys.map((key, i) => [key, rows[i] as Row]));
+export function rowsByKey({ keys, rows }: KeysAndRows): object {
+  return Object.fromEntries(keys.map((key, i) => [key, rows[i]]));
 }
 
 /** The inverse of {@link rowsByKey}, for a page from a store. */

@@ -55,6 +55,6 @@ function mustExist({ check, glob }: CompiledCheck): boolean {
 /** Whether a breach began after the leader had made its list: then a reading was being appended. */
 function isNews(tx: Transaction, id: number, knownUntil: number): boolean {
   // A series without a breach has no row.
-  const breaches = Object.values(tx.rowAt('breaches', id) ?? {});
+  const breaches = tx.breachesAt(id) ?? [];
   return breaches.some(({ since }) => since > knownUntil);
 }

@@ -28,8 +28,8 @@ import {
   takeSeriesId,
 } from './series-ids.ts';
 import { stateLimitsOf } from './state-limits.ts';
-import type { Breach } from './state.ts';
 import type { Steps } from './steps.ts';
+import { breachOf, type Breach } from './tables/series.ts';
 import type { Transaction } from './transaction.ts';
 
 /** The key prefix of the timers of `missing` checks. */
@@ -179,7 +179,7 @@ function judge(
 ): void {
   const breaches = tx.breachesAt(id);
   for (const compiled of watching) {
-    const breach = breaches?.[compiled.id];
+    const breach = breachOf(breaches, compiled.id);
     const condition = compiled.check.condition;
     if (condition.kind === 'missing') markSeen(tx, id, watching);
     const isInBreach = inBreach(condition, value, breach !== undefined);
@@ -202,10 +202,23 @@ function beginBreach(tx: Transaction, id: number, compiled: CompiledCheck, value
   const reading = check.condition.kind === 'missing' ? null : value;
   const series = seriesName(tx, id);
   tx.note({ kind: 'breach', check, series, value: reading, firesAt: endsAt });
-  const breach: Breach = { since: tx.at, value, firesAt: check.forMs === 0 ? 0 : endsAt };
-  tx.setRow('breaches', id, { ...tx.rowAt('breaches', id), [compiled.id]: breach });
+  setBreach(tx, id, {
+    checkId: compiled.id,
+    since: tx.at,
+    value,
+    firesAt: check.forMs === 0 ? 0 : endsAt,
+  });
   if (check.forMs === 0) fireCheck(tx, compiled, id, value);
   else tx.setTimer('foldTimers', pendingTimer(compiled.id, id), endsAt);
+}
+
+/** Adds a breach, or replaces that of the same check. */
+function setBreach(tx: Transaction, id: number, breach: Breach): void {
+  const breaches = tx.breachesAt(id);
+  if (breaches === undefined) return tx.setRow('breaches', id, [breach]);
+  const place = breaches.findLastIndex(({ checkId }) => checkId < breach.checkId) + 1;
+  const replaced = breaches[place]?.checkId === breach.checkId ? 1 : 0;
+  tx.setRow('breaches', id, breaches.toSpliced(place, replaced, breach));
 }
 
 /** Ends a breach; an alert that it raised is resolved. */
@@ -227,12 +240,11 @@ export function endBreach(
 
 /** Removes the row of a breach and its timer, and returns the row. */
 export function dropBreach(tx: Transaction, id: number, check: number): Breach | undefined {
-  const breaches = tx.rowAt('breaches', id);
-  const breach = breaches?.[check];
+  const breaches = tx.breachesAt(id);
+  const breach = breachOf(breaches, check);
   if (breaches === undefined || breach === undefined) return undefined;
-  const rest = Object.entries(breaches).filter(([key]) => Number(key) !== check);
-  if (rest.length === 0) tx.removeRow('breaches', id);
-  else tx.setRow('breaches', id, Object.fromEntries(rest));
+  if (breaches.length === 1) tx.removeRow('breaches', id);
+  else tx.setRow('breaches', id, breaches.toSpliced(breaches.indexOf(breach), 1));
   if (breach.firesAt > 0) {
     tx.clearTimer('foldTimers', pendingTimer(check, id), breach.firesAt);
   }
@@ -242,26 +254,21 @@ export function dropBreach(tx: Transaction, id: number, check: number): Breach |
 /** `for` has elapsed: the pending breach becomes a firing alert. */
 export function pendingDue(tx: Transaction, check: number, id: number): void {
   const compiled = checksOf(tx.config, tx.facts).byId.get(check);
-  const breaches = tx.rowAt('breaches', id);
-  const breach = breaches?.[check];
+  const breach = breachOf(tx.breachesAt(id), check);
   if (compiled === undefined || breach === undefined || breach.firesAt === 0) return;
   const dueAt = firesAt(tx.facts, breach);
   if (dueAt > tx.at) {
-    if (dueAt !== breach.firesAt) postpone(tx, check, id, dueAt);
+    if (dueAt !== breach.firesAt) postpone(tx, id, breach, dueAt);
     return;
   }
-  tx.setRow('breaches', id, { ...breaches, [check]: { ...breach, firesAt: 0 } });
+  setBreach(tx, id, { ...breach, firesAt: 0 });
   fireCheck(tx, compiled, id, breach.value);
 }
 
 /** After a gap the rest of `for` must still pass. */
-function postpone(tx: Transaction, check: number, id: number, dueAt: number): void {
-  const breaches = tx.rowAt('breaches', id);
-  const breach = breaches?.[check];
-  if (breach === undefined) return;
-  const later = { ...breach, firesAt: dueAt, gapsMs: gapsSince(tx.facts, breach.since) };
-  tx.setRow('breaches', id, { ...breaches, [check]: later });
-  tx.setTimer('foldTimers', pendingTimer(check, id), dueAt);
+function postpone(tx: Transaction, id: number, breach: Breach, dueAt: number): void {
+  setBreach(tx, id, { ...breach, firesAt: dueAt, gapsMs: gapsSince(tx.facts, breach.since) });
+  tx.setTimer('foldTimers', pendingTimer(breach.checkId, id), dueAt);
 }
 
 /** The timer of a `missing` check: tests whether the series had no reading for the whole period. */
@@ -277,7 +284,7 @@ export function missingDue(tx: Transaction, check: number, id: number): void {
     tx.setTimer('foldTimers', missingTimer(check, id), dueAt);
     return;
   }
-  if (tx.rowAt('breaches', id)?.[check] === undefined) beginBreach(tx, id, compiled, 0);
+  if (breachOf(tx.breachesAt(id), check) === undefined) beginBreach(tx, id, compiled, 0);
 }
 
 function pendingTimer(check: number, series: number): string {

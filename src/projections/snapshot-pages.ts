@@ -6,7 +6,14 @@
  */
 
 import { INITIAL_STATE } from './initial.ts';
-import { pageOfRows, rowsByKey, type RowPage } from './row-page.ts';
+import { pageOfNumbered, type Page } from './pages.ts';
+import {
+  pageOfRows,
+  rowsByKey,
+  type KeysAndRows,
+  type RowPage,
+  type UnderKeys,
+} from './row-page.ts';
 import type { Table } from './table.ts';
 import type { Layout } from './tables/layout.ts';
 import { definitionOf, formOf, namesOf, TABLES, type State, type TableName } from './tables.ts';
@@ -57,18 +64,15 @@ function* pagesUnder(name: string, levels: Levels): Generator<StatePage> {
 }
 
 /** A page as it is stored and shown: rows under their keys, which `underKeys` puts there. */
-export function storedPage(
-  { path, page }: StatePage,
-  underKeys: (rows: RowPage<unknown>) => object = rowsByKey,
-): object {
+export function storedPage({ path, page }: StatePage, underKeys: UnderKeys = rowsByKey): object {
   switch (layoutOf(path)) {
     case 'keyed':
-      return underKeys(storedRows(path, page as RowPage<unknown>));
+    case 'numbered':
+      return underKeys(storedRows(path, page as KeysAndRows, underKeys));
     case 'timers':
       return mapped(page as Buckets<RowPage<unknown>>, underKeys);
     case undefined:
     case 'whole':
-    case 'numbered':
       return page;
   }
 }
@@ -78,24 +82,25 @@ export function restoredPage(path: string, decoded: object): object {
   switch (layoutOf(path)) {
     case 'keyed':
       return restoredRows(path, pageOfRows(decoded as Rows));
+    case 'numbered':
+      return restoredRows(path, pageOfNumbered(decoded as Rows));
     case 'timers':
       return mapped(decoded as Buckets<Rows>, pageOfRows);
     // A page that belongs to no table is refused when the state is restored.
     case undefined:
     case 'whole':
-    case 'numbered':
       return decoded;
   }
 }
 
-function storedRows(path: string, page: RowPage<unknown>): RowPage<unknown> {
+function storedRows(path: string, page: KeysAndRows, underKeys: UnderKeys): KeysAndRows {
   const form = formOf(tableOf(path));
   return form === undefined
     ? page
-    : { keys: page.keys, rows: page.rows.map((row) => form.stored(row)) };
+    : { keys: page.keys, rows: page.rows.map((row) => form.stored(row, underKeys)) };
 }
 
-function restoredRows(path: string, page: RowPage<unknown>): RowPage<unknown> {
+function restoredRows(path: string, page: KeysAndRows): KeysAndRows {
   const form = formOf(tableOf(path));
   return form === undefined
     ? page
@@ -168,6 +173,8 @@ export function sizesOf(state: State): Readonly<Record<string, number>> {
 function sizeOf(state: State, name: TableName): number {
   if (TABLES[name].layout === 'keyed') return (state[name] as Table<unknown>).size;
   let size = 0;
-  for (const { page } of pagesUnder(name, state[name] as Levels)) size += Object.keys(page).length;
+  for (const { page } of pagesUnder(name, state[name] as Levels)) {
+    size += (page as Page<unknown>).keys.length;
+  }
   return size;
 }

@@ -136,9 +136,7 @@ export class Rewrite<Row> {
   }
 
   finish(): Directories<Row> {
-    const emptied = new Set<number>();
-    for (const [hash, { keys }] of this.#copies) if (keys.length === 0) emptied.add(hash);
-    return withPages(this.#directories, this.#copies, emptied);
+    return withPages(this.#directories, this.#copies);
   }
 }
 

@@ -73,5 +73,5 @@ export function definitionOf(name: string): Tables[TableName] | undefined {
 /** The other form in which a table stores and shows its rows; undefined where it is that of the fold. */
 export function formOf(name: string): StoredForm<unknown> | undefined {
   const definition: TableDefinition | undefined = definitionOf(name);
-  return definition?.layout === 'keyed' ? definition.form : undefined;
+  return definition !== undefined && 'form' in definition ? definition.form : undefined;
 }

@@ -94,8 +94,8 @@ export function* pendingAlerts(state: State): Generator<PendingView> {
   const checks = checksOf(state.config, state.facts);
   // oxlint-disable-next-line walks/in-steps -- the caller pauses, and most breaches are shown
   for (const [id, breaches] of rowsOf(state.breaches)) {
-    for (const [key, breach] of Object.entries(breaches)) {
-      const compiled = checks.byId.get(Number(key));
+    for (const breach of breaches) {
+      const compiled = checks.byId.get(breach.checkId);
       if (compiled === undefined || breach.firesAt === 0) continue;
       const series = rowAt(state.series, id);
       if (series === undefined) throw new Error(`series ${id} is in breach and has no name`);

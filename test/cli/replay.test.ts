@@ -13,6 +13,7 @@ import { parseAlertQuery, type AlertQuery } from '../../src/io/replay/alert-filt
 import { openSnapshotStore } from '../../src/io/snapshots/open.ts';
 import { toLogEntry } from '../../src/io/node/entries.ts';
 import { encodeBatch } from '../../src/log/codec.ts';
+import { changedPages } from '../../src/projections/pages.ts';
 import { Desk } from '../support/scenario.ts';
 import { check, config, receiver, route } from '../support/scenario-config.ts';
 import { Captured, flipByte, Leaving, record, temporaryFolder } from './recording.ts';
@@ -328,10 +329,7 @@ describe('the proof', () => {
       disturb: (state, index) => {
         if (index < 11) return state;
         // A fold that forgot the second breach, which entry 11 brings.
-        const { breaches: all } = state;
-        const rows = { ...all[0]?.[0] };
-        delete rows[1];
-        return { ...state, breaches: { 0: { 0: rows } } };
+        return { ...state, breaches: changedPages(state.breaches, [[1, null]]) };
       },
     });
 

@@ -7,6 +7,7 @@ import fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import type { Command } from '../../src/commands/command.ts';
 import { decodeBatch, encodeBatch } from '../../src/log/codec.ts';
+import { rowsOf } from '../../src/projections/pages.ts';
 import { INITIAL_STATE } from '../../src/projections/initial.ts';
 import { Projection } from '../../src/projections/projection.ts';
 import { sizesOf, stateFrom } from '../../src/projections/snapshot-pages.ts';
@@ -187,12 +188,7 @@ describe('readings', () => {
 });
 
 function observation(desk: Desk, readings: readonly (readonly [string, number])[]): Command {
-  const known = new Map<string, number>();
-  for (const directory of Object.values(desk.state.series)) {
-    for (const page of Object.values(directory)) {
-      for (const [id, name] of Object.entries(page)) known.set(name, Number(id));
-    }
-  }
+  const known = new Map(Array.from(rowsOf(desk.state.series), ([id, name]) => [name, id]));
   const names = [...new Set(readings.map(([name]) => name))].filter((name) => !known.has(name));
   return {
     kind: 'observe',

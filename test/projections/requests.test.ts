@@ -8,6 +8,7 @@ import type { Command } from '../../src/commands/command.ts';
 import { labelsFrom } from '../../src/commands/labels.ts';
 import { LIMITS } from '../../src/commands/limits.ts';
 import { encodeBatch } from '../../src/log/codec.ts';
+import { rowsOf } from '../../src/projections/pages.ts';
 import { INITIAL_STATE } from '../../src/projections/initial.ts';
 import { Projection } from '../../src/projections/projection.ts';
 import { isDone } from '../../src/projections/requests.ts';
@@ -49,9 +50,7 @@ const member: Command = {
 
 /** The inputs that took effect. */
 function taken(desk: Desk): readonly string[] {
-  return Object.values(desk.state.series).flatMap((directory) =>
-    Object.values(directory).flatMap((page) => Object.values(page)),
-  );
+  return Array.from(rowsOf(desk.state.series), ([, name]) => name);
 }
 
 function rowOf(desk: Desk, node = 'b') {

@@ -98,6 +98,20 @@ describe('a table', () => {
 });
 
 describe('pages', () => {
+  it('have the rows of a map when a full page gets gaps, and the earlier pages stay as they were', () => {
+    const filling = Array.from({ length: 1_030 }, (_, at) => [at, at] as const);
+    const full = pagesFrom(filling);
+    fc.assert(
+      fc.property(fc.array(fc.tuple(fc.nat(1_040), change)), (changes) => {
+        const pages = changedPages(full, changes);
+        const left = leftOf([...filling, ...changes]);
+        const ids = Array.from({ length: 1_050 }, (_, at) => at);
+        expect(ids.filter((at) => rowAt(pages, at) !== left.get(at))).toEqual([]);
+      }),
+    );
+    expect([...rowsOf(full)]).toEqual(filling);
+  });
+
   it('have the rows of a map, in the order of ids', () => {
     fc.assert(
       fc.property(fc.array(fc.tuple(id, change)), id, together, (changes, other, inOne) => {

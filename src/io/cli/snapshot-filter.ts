@@ -14,7 +14,7 @@ import { matchesAll } from '../../projections/matching.ts';
 import { IndexPart, MatcherIndex } from '../../projections/matcher-index.ts';
 import { rowsOfPage, type StateRow } from '../../projections/page-rows.ts';
 import { rowAt, rowsOf } from '../../projections/pages.ts';
-import type { RowPage } from '../../projections/row-page.ts';
+import type { KeysAndRows } from '../../projections/row-page.ts';
 import { pagesOf, stateFrom, tableOf, type StatePage } from '../../projections/snapshot-pages.ts';
 import type { Notification, State } from '../../projections/state.ts';
 import { finished } from '../../projections/steps.ts';
@@ -178,12 +178,8 @@ export class RowFilter {
     if (!isAboutAlerts(table)) return [each];
     const isKept = Array.from(rowsOfPage(path, page), ({ key }) => this.#keys[table].has(key));
     if (!isKept.includes(true)) return [];
-    if (TABLES[table].layout === 'numbered') {
-      const rows = Object.entries(page).filter((_, i) => isKept[i]);
-      return [{ path, page: Object.fromEntries(rows) }];
-    }
-    const { keys, rows } = page as RowPage<unknown>;
-    const kept = <Each>(all: readonly Each[]): readonly Each[] => all.filter((_, i) => isKept[i]);
+    const { keys, rows } = page as KeysAndRows;
+    const kept = (all: readonly unknown[]): readonly unknown[] => all.filter((_, i) => isKept[i]);
     return [{ path, page: { keys: kept(keys), rows: kept(rows) } }];
   }
 }
@@ -209,8 +205,8 @@ function* breachesIn(state: State): Generator<readonly [series: number, labels: 
   const checks = checksOf(state.config, state.facts).byId;
   for (const [id, breaches] of rowsOf(state.breaches)) {
     const series = rowAt(state.series, id);
-    for (const check of Object.keys(breaches)) {
-      const compiled = checks.get(Number(check));
+    for (const { checkId } of breaches) {
+      const compiled = checks.get(checkId);
       // A damaged snapshot may lack the page with the name.
       if (compiled === undefined || series === undefined) continue;
       yield [id, alertLabels(compiled.check, series)];

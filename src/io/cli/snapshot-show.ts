@@ -141,9 +141,7 @@ async function showPage(
 }
 
 function pageText(page: StatePage): string {
-  const plain = (_: string, value: unknown): unknown =>
-    value instanceof Map ? Object.fromEntries(value as ReadonlyMap<string, unknown>) : value;
-  return JSON.stringify(storedPage(page), plain, 2);
+  return JSON.stringify(storedPage(page), null, 2);
 }
 
 /** The pages that can be read, with secrets hidden; the others are named and left out. */

@@ -118,8 +118,7 @@ function* pendingIn(breaches: State['breaches']): Steps<number> {
     for (const page of Object.values(directory)) {
       let count = pendingOf.get(page);
       if (count === undefined) {
-        const all = Object.values(page).flatMap((each) => Object.values(each));
-        count = all.filter(({ firesAt }) => firesAt > 0).length;
+        count = page.rows.flat().filter(({ firesAt }) => firesAt > 0).length;
         pendingOf.set(page, count);
       }
       sum += count;

@@ -4,6 +4,7 @@
  */
 
 import type { Pages } from '../pages.ts';
+import type { UnderKeys } from '../row-page.ts';
 import { emptyTable, type Table } from '../table.ts';
 import type { Timers } from '../timers.ts';
 
@@ -31,7 +32,7 @@ export interface KeyedLayout<Row> {
 
 /** Both ways between a row of the fold and the same row as it is stored and shown. */
 export interface StoredForm<Row> {
-  stored(row: Row): object;
+  stored(row: Row, underKeys: UnderKeys): object;
   restored(stored: unknown): Row;
 }
 
@@ -39,6 +40,7 @@ export interface StoredForm<Row> {
 export interface NumberedLayout<Row> {
   readonly layout: 'numbered';
   readonly initial: Pages<Row>;
+  readonly form?: StoredForm<Row>;
 }
 
 /** Times by key, found by the earliest. */
@@ -52,8 +54,9 @@ export function keyed<Row>(form?: StoredForm<Row>): KeyedLayout<Row> {
   return form === undefined ? layout : { ...layout, form };
 }
 
-export function numbered<Row>(): NumberedLayout<Row> {
-  return { layout: 'numbered', initial: {} };
+export function numbered<Row>(form?: StoredForm<Row>): NumberedLayout<Row> {
+  const layout = { layout: 'numbered', initial: {} } as const;
+  return form === undefined ? layout : { ...layout, form };
 }
 
 export function timers(): TimersLayout {

@@ -2,12 +2,13 @@
 
 import { rowAt, rowsOf, type Pages } from '../pages.ts';
 import type { Facts } from './facts.ts';
-import { numbered, section } from './layout.ts';
+import { numbered, section, type StoredForm } from './layout.ts';
 
-/** The checks in breach on one series, by check id. */
-export type SeriesBreaches = Readonly<Record<string, Breach>>;
+/** The breaches of one series, in the order of the ids of their checks. */
+export type SeriesBreaches = readonly Breach[];
 
 export interface Breach {
+  readonly checkId: number;
   /** The time of the first reading in breach. */
   readonly since: number;
   /** The value of that reading; 0 for `missing`. */
@@ -18,12 +19,47 @@ export interface Breach {
   readonly gapsMs?: number;
 }
 
+/** The breach of one check among those of a series. */
+export function breachOf(
+  breaches: SeriesBreaches | undefined,
+  checkId: number,
+): Breach | undefined {
+  if (breaches === undefined) return undefined;
+  let low = 0;
+  let high = breaches.length;
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    const breach = breaches[middle] as Breach;
+    if (breach.checkId === checkId) return breach;
+    if (breach.checkId < checkId) low = middle + 1;
+    else high = middle;
+  }
+  return undefined;
+}
+
+type StoredBreach = Omit<Breach, 'checkId'>;
+
+/** Stores have each breach under the id of its check. In memory, such an object takes up to 12 kB. */
+const BY_CHECK: StoredForm<SeriesBreaches> = {
+  stored: (breaches, underKeys) =>
+    underKeys({ keys: breaches.map(({ checkId }) => checkId), rows: breaches.map(storedBreach) }),
+  restored: (stored) =>
+    Object.entries(stored as Readonly<Record<number, StoredBreach>>).map(([key, breach]) => ({
+      checkId: Number(key),
+      ...storedBreach(breach),
+    })),
+};
+
+function storedBreach({ since, value, firesAt, gapsMs }: StoredBreach): StoredBreach {
+  return gapsMs === undefined ? { since, value, firesAt } : { since, value, firesAt, gapsMs };
+}
+
 /** Names of series by id. A name is never changed; a removed series frees its id. */
 export const SERIES = { ...numbered<string>(), counted: 'always', section: null } as const;
 
 /** Breaches by series id; a series without a breach has no row. */
 export const BREACHES = {
-  ...numbered<SeriesBreaches>(),
+  ...numbered(BY_CHECK),
   counted: 'never',
   section: section('PENDING AND FIRING CHECKS', shownBreaches, [
     { title: 'SERIES', cell: ({ series }) => series },
@@ -40,7 +76,7 @@ export const BREACHES = {
 /** The coarse time of the last reading, only of series that a `missing` check watches. */
 export const SEEN = { ...numbered<number>(), counted: 'never', section: null } as const;
 
-interface ShownBreach extends Breach {
+interface ShownBreach extends StoredBreach {
   readonly series: string;
   readonly check: string;
 }
@@ -55,8 +91,8 @@ function* shownBreaches(state: {
   // oxlint-disable-next-line walks/in-steps -- tools print it
   for (const [id, breaches] of rowsOf(state.breaches)) {
     const series = rowAt(state.series, id) ?? `series ${id}`;
-    for (const [checkId, breach] of Object.entries(breaches)) {
-      yield { ...breach, series, check: checks.get(Number(checkId)) ?? `check ${checkId}` };
+    for (const { checkId, ...breach } of breaches) {
+      yield { ...breach, series, check: checks.get(checkId) ?? `check ${checkId}` };
     }
   }
 }

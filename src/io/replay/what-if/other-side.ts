@@ -20,6 +20,7 @@ import type { Alert, Group, NotifiedAlert, State } from '../../../projections/st
 import { get } from '../../../projections/table.ts';
 import { firesAt } from '../../../projections/gaps.ts';
 import { rowAt } from '../../../projections/pages.ts';
+import { breachOf } from '../../../projections/tables/series.ts';
 import { timeText } from '../time-text.ts';
 
 /** From the reading to the receiver. */
@@ -114,7 +115,7 @@ function endOfFor({ seriesId, state }: Side, labels: Labels): number {
   const check = checksOfSeries(checksOf(state.config, state.facts), series).find((each) => {
     return labelsText(alertLabels(each.check, series)) === text;
   });
-  const breach = check === undefined ? undefined : rowAt(state.breaches, id)?.[check.id];
+  const breach = check === undefined ? undefined : breachOf(rowAt(state.breaches, id), check.id);
   return breach === undefined || breach.firesAt === 0 ? 0 : firesAt(state.facts, breach);
 }
 

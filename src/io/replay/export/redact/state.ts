@@ -7,6 +7,7 @@ import type { Check, Config } from '../../../../commands/config.ts';
 import type { Muted } from '../../../../commands/decisions.ts';
 import type { Actor } from '../../../../commands/actor.ts';
 import { checkKey } from '../../../../projections/checks.ts';
+import type { Pages } from '../../../../projections/pages.ts';
 import { groupOf, routingOf, type GroupIdentity } from '../../../../projections/routing.ts';
 import type { Alert, Group, Notification, State } from '../../../../projections/state.ts';
 import {
@@ -206,8 +207,6 @@ function mapped<Row>(
   return changedTable(emptyTable<Row>(), rows);
 }
 
-type Pages<Row> = Readonly<Record<number, Readonly<Record<number, Readonly<Record<number, Row>>>>>>;
-
 /** Rows by number stay where they are. */
 function mappedPages<Row>(pages: Pages<Row>, rowIn: (row: Row) => Row): Pages<Row> {
   const inside = <From, To>(record: Readonly<Record<number, From>>, map: (each: From) => To) =>
@@ -215,7 +214,9 @@ function mappedPages<Row>(pages: Pages<Row>, rowIn: (row: Row) => Row): Pages<Ro
       number,
       To
     >;
-  return inside(pages, (directory) => inside(directory, (page) => inside(page, rowIn)));
+  return inside(pages, (directory) =>
+    inside(directory, ({ keys, rows }) => ({ keys, rows: rows.map((row) => rowIn(row)) })),
+  );
 }
 
 function mappedTimers(timers: Timers, keyIn: (key: string) => string | null): Timers {
