@@ -29,14 +29,23 @@ export interface Checks {
   /**
    * The checks for each answer of the index, so that series with the same answer share one list.
    */
-  readonly lists: WeakMap<readonly number[], readonly CompiledCheck[]>;
+  readonly lists: WeakMap<readonly number[], Watching>;
+}
+
+/** The checks of a series. */
+export interface Watching {
+  /** In the order of the configuration. */
+  readonly checks: readonly CompiledCheck[];
+  /** Values from `low` to `high` change nothing in a series without a breach. With a `missing` check there are none. */
+  readonly low: number;
+  readonly high: number;
 }
 
 /** Checks that are compiled between two pauses: some milliseconds. */
 const CHECKS_PER_STEP = 256;
 
 /** Checks by series id, filled as series are seen: of one configuration and one projection. */
-export type Watchers = (readonly CompiledCheck[] | undefined)[];
+export type Watchers = (Watching | undefined)[];
 
 /** What makes a check the same one after a reload: the labels of its alerts. */
 export function checkKey(check: Check): string {
@@ -106,14 +115,24 @@ function globOf({ name, series }: Check): Glob {
 }
 
 /** The checks that watch a series, in the order of the configuration. */
-export function checksOfSeries(
-  { all, index, lists }: Checks,
-  name: string,
-): readonly CompiledCheck[] {
+export function checksOfSeries(checks: Checks, name: string): readonly CompiledCheck[] {
+  return watchingOf(checks, name).checks;
+}
+
+/** The same with the values that none of them reacts to. */
+export function watchingOf({ all, index, lists }: Checks, name: string): Watching {
   const places = index.matching(name);
   const known = lists.get(places);
   if (known !== undefined) return known;
-  const watching = places.map((place) => all[place] as CompiledCheck);
+  const checks = places.map((place) => all[place] as CompiledCheck);
+  let [low, high] = [-Infinity, Infinity];
+  for (const { check } of checks) {
+    const { condition } = check;
+    if (condition.kind === 'missing') low = Infinity;
+    if (condition.kind !== 'above') low = Math.max(low, condition.low);
+    if (condition.kind !== 'below') high = Math.min(high, condition.high);
+  }
+  const watching = { checks, low, high };
   lists.set(places, watching);
   return watching;
 }

@@ -9,15 +9,16 @@ import type { Observe } from '../commands/observe.ts';
 import { fireCheck, resolveCheck } from './alerts.ts';
 import {
   checksOf,
-  checksOfSeries,
   inBreach,
   seenStepMs,
+  watchingOf,
   type Checks,
   type CompiledCheck,
   type Watchers,
 } from './checks.ts';
 import { firesAt, gapsSince } from './gaps.ts';
 import { globWork } from './glob-index.ts';
+import type { IdSet } from './id-set.ts';
 import { limitsState } from './reducers.ts';
 import { alertsPerStep } from './routing.ts';
 import {
@@ -65,19 +66,40 @@ function judgeFrom(
   const pauseAt = tx.transitions.length + alertsPerStep(tx);
   const workMax = globWork() + GLOB_WORK_PER_STEP;
   for (let i = first; i < ids.length; i++) {
+    i = nextToJudge(i, command, bySeries, tx.series.withoutBreach);
+    if (i === ids.length) break;
     // The schema has checked that both columns are equally long.
     const raw = ids[i] as number;
     const id = raw >= 0 ? raw : (newIds[-1 - raw] ?? REFUSED);
     if (id === REFUSED || (isOld && raw >= 0 && isFreedSince(tx, raw, generation))) continue;
     const known = bySeries[id];
     if (known === undefined && globWork() >= workMax) return i;
-    const watching = known ?? watchers(tx, id);
+    const watching = known?.checks ?? watchers(tx, id);
     if (watching.length === 0) continue;
     judge(tx, id, values[i] as number, watching);
     // Only readings that begin or end a breach take long.
     if (tx.transitions.length >= pauseAt) return i + 1;
   }
   return ids.length;
+}
+
+/** The place of the next reading that may change something. Nearly all readings end here, so the loop only reads. */
+function nextToJudge(
+  first: number,
+  { ids, values }: Observe,
+  bySeries: Watchers,
+  withoutBreach: IdSet,
+): number {
+  const { length } = ids;
+  for (let i = first; i < length; i++) {
+    const id = ids[i] as number;
+    const watching = id >= 0 && id < bySeries.length ? bySeries[id] : undefined;
+    if (watching === undefined) return i;
+    const value = values[i] as number;
+    if (value < watching.low || value > watching.high) return i;
+    if (!withoutBreach.has(id) && watching.checks.length > 0) return i;
+  }
+  return length;
 }
 
 /**
@@ -130,11 +152,11 @@ export function watchers(tx: Transaction, id: number): readonly CompiledCheck[] 
   const checks = checksOf(tx.config, tx.facts);
   const bySeries = watchersOf(tx, checks);
   const known = bySeries[id];
-  if (known !== undefined) return known;
+  if (known !== undefined) return known.checks;
   const name = tx.rowAt('series', id);
   // An id that was never assigned can only come from a damaged or forged command.
   if (name === undefined) return [];
-  return (bySeries[id] = checksOfSeries(checks, name));
+  return (bySeries[id] = watchingOf(checks, name)).checks;
 }
 
 function watchersOf(tx: Transaction, checks: Checks): Watchers {
