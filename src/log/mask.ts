@@ -13,22 +13,33 @@
 export const SECTOR_BYTES = 512;
 
 const MASK = xorshift32(0x746f6373, SECTOR_BYTES);
-/** Signed, because V8 allocates for each number over 31 bits until it has compiled the loop. */
-const MASK_WORDS = new Int32Array(MASK.buffer);
-/** They are a power of two, so that a place is found without a division. */
-const LAST_WORD = MASK_WORDS.length - 1;
+const SECTOR_WORDS = SECTOR_BYTES / 4;
+/**
+ * The mask twice, so that it can be read from any of its words. Signed, because V8 allocates for each number over 31 bits
+ * until it has compiled the loop.
+ */
+const MASK_WORDS = new Int32Array(Uint8Array.of(...MASK, ...MASK).buffer);
 
 /** Masks or unmasks `bytes` in place; they begin at `fileOffset`, a multiple of 4. */
 export function applyMask(bytes: Uint8Array, fileOffset: number): void {
-  const aligned = bytes.byteOffset % 4 === 0 ? bytes.length - (bytes.length % 4) : 0;
+  const aligned = bytes.byteOffset % 4 === 0 ? bytes.length - (bytes.length % 16) : 0;
   const words = new Int32Array(bytes.buffer, aligned === 0 ? 0 : bytes.byteOffset, aligned / 4);
-  const first = (fileOffset % SECTOR_BYTES) / 4;
-  // Every byte of the log comes by here, so nothing in the loop may cost more than a load.
-  for (let i = 0; i < words.length; i++) {
-    words[i] = (words[i] as number) ^ (MASK_WORDS[(first + i) & LAST_WORD] as number);
-  }
+  maskWords(words, MASK_WORDS.subarray((fileOffset % SECTOR_BYTES) / 4));
   for (let i = aligned; i < bytes.length; i++) {
     bytes[i] = (bytes[i] as number) ^ maskAt(fileOffset + i);
+  }
+}
+
+/** Every byte of the log passes this loop. With four words a round it takes half of the time. */
+function maskWords(words: Int32Array, mask: Int32Array): void {
+  const { length } = words;
+  const last = SECTOR_WORDS - 1;
+  for (let i = 0; i < length; i += 4) {
+    const k = i & last;
+    words[i] = (words[i] as number) ^ (mask[k] as number);
+    words[i + 1] = (words[i + 1] as number) ^ (mask[k + 1] as number);
+    words[i + 2] = (words[i + 2] as number) ^ (mask[k + 2] as number);
+    words[i + 3] = (words[i + 3] as number) ^ (mask[k + 3] as number);
   }
 }
 

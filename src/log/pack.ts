@@ -203,7 +203,8 @@ class Packer {
     if (length <= LOOP_CHARACTERS_MAX) {
       let i = 0;
       for (; i < length; i++) {
-        const unit = value.charCodeAt(i);
+        // Texts of all inner forms pass here, so V8 would look `value.charCodeAt` up for each unit.
+        const unit = String.prototype.charCodeAt.call(value, i);
         if (unit >= 0x80) break;
         bytes[to++] = unit;
       }
