@@ -112,31 +112,35 @@ export class CarbonLines {
     this.#pendingLength += part.length;
   }
 
-  /** Reads whole lines; the byte before `end` is a newline, which every loop below stops at. */
+  /**
+   * Reads whole lines; the byte before `end` is a newline, which every loop below stops at. V8 inlines only so much, so
+   * a line with single spaces makes no call for its blanks.
+   */
   #readLines(text: Bytes, start: number, end: number): void {
-    this.#cursor.at = start;
-    while (this.#cursor.at < end) this.#readLine(text);
-  }
-
-  #readLine(text: Bytes): void {
     const { bytes } = text;
     const cursor = this.#cursor;
-    const lineAt = cursor.at;
-    skipBlanks(bytes, cursor);
-    const nameAt = cursor.at;
-    const id = this.#table.find(text, cursor);
-    const nameEnd = cursor.at;
-    skipBlanks(bytes, cursor);
-    const value = readDecimal(bytes, cursor);
-    const seconds = readTime(bytes, cursor);
-    const whole = seconds >= 0 && bytes[cursor.at] === NEWLINE;
-    const fits = cursor.at - lineAt <= LINE_BYTES_MAX;
-    if (!whole || !fits || !Number.isFinite(value)) return this.#refuse(bytes, lineAt, value);
-    const isLate = seconds < this.#lateBefore;
-    if (isLate) this.#drop('late', bytes, lineAt, cursor.at);
-    cursor.at++;
-    if (id < 0) this.#takeUnknown(bytes, nameAt, nameEnd, isLate ? null : value);
-    else if (!isLate) this.#batch.add(id, value);
+    for (cursor.at = start; cursor.at < end;) {
+      const lineAt = cursor.at;
+      if ((bytes[lineAt] as number) <= SPACE) skipBlanks(bytes, cursor);
+      const nameAt = cursor.at;
+      const id = this.#table.find(text, cursor);
+      const nameEnd = cursor.at;
+      if (isSingleSpace(bytes, nameEnd)) cursor.at++;
+      else skipBlanks(bytes, cursor);
+      const value = readDecimal(bytes, cursor);
+      const seconds = bytes[cursor.at] === NEWLINE ? NOW_SECONDS : readTime(bytes, cursor);
+      const whole = seconds >= 0 && bytes[cursor.at] === NEWLINE;
+      const fits = cursor.at - lineAt <= LINE_BYTES_MAX;
+      if (!whole || !fits || !Number.isFinite(value)) {
+        this.#refuse(bytes, lineAt, value);
+        continue;
+      }
+      const isLate = seconds < this.#lateBefore;
+      if (isLate) this.#drop('late', bytes, lineAt, cursor.at);
+      cursor.at++;
+      if (id < 0) this.#takeUnknown(bytes, nameAt, nameEnd, isLate ? null : value);
+      else if (!isLate) this.#batch.add(id, value);
+    }
   }
 
   /**
@@ -190,6 +194,10 @@ function isBlank(byte: number): boolean {
   return byte === SPACE || (byte > NEWLINE && byte <= 0x0d) || byte === 0x09;
 }
 
+function isSingleSpace(bytes: Buffer, at: number): boolean {
+  return bytes[at] === SPACE && (bytes[at + 1] as number) > SPACE;
+}
+
 function skipBlanks(bytes: Buffer, cursor: Cursor): void {
   while (isBlank(bytes[cursor.at] as number)) cursor.at++;
 }
@@ -200,7 +208,8 @@ function skipBlanks(bytes: Buffer, cursor: Cursor): void {
  */
 function readTime(bytes: Buffer, cursor: Cursor): number {
   const valueEnd = cursor.at;
-  skipBlanks(bytes, cursor);
+  if (isSingleSpace(bytes, valueEnd)) cursor.at++;
+  else skipBlanks(bytes, cursor);
   if (bytes[cursor.at] === NEWLINE) return NOW_SECONDS;
   if (cursor.at === valueEnd) return NaN;
   if (bytes[cursor.at] === LETTER_N) {
@@ -209,7 +218,7 @@ function readTime(bytes: Buffer, cursor: Cursor): number {
     return NOW_SECONDS;
   }
   const seconds = pointSeconds(readDecimal(bytes, cursor));
-  skipBlanks(bytes, cursor);
+  if (bytes[cursor.at] !== NEWLINE) skipBlanks(bytes, cursor);
   return seconds;
 }
 

@@ -110,7 +110,7 @@ export class SeriesTable {
   }
 
   #isAt(record: number, text: Bytes, start: number, length: number): boolean {
-    return sameBytes(this.#records, record + HEAD, text, start, length);
+    return sameBytes(this.#records.view, record + HEAD, text.view, start, length);
   }
 
   #probe(text: Bytes, start: number, length: number, hash: number): number {
@@ -209,13 +209,25 @@ function firstSlot(hash: number): number {
   return hash ^ (hash >>> 15);
 }
 
-function sameBytes(a: Bytes, aAt: number, b: Bytes, bAt: number, length: number): boolean {
+/**
+ * Compares eight bytes at a time as floats. Only zeros are equal floats with different bytes, and a name has no zero byte.
+ * NaN differs from itself, so single bytes decide where floats differ.
+ */
+function sameBytes(
+  name: DataView,
+  nameAt: number,
+  text: DataView,
+  textAt: number,
+  length: number,
+): boolean {
+  const last = length - 8;
   let i = 0;
-  for (; i + 4 <= length; i += 4) {
-    if (a.view.getInt32(aAt + i) !== b.view.getInt32(bAt + i)) return false;
+  while (i <= last && name.getFloat64(nameAt + i, true) === text.getFloat64(textAt + i, true)) {
+    if (i === last) return true;
+    i = Math.min(i + 8, last);
   }
   for (; i < length; i++) {
-    if (a.bytes[aAt + i] !== b.bytes[bAt + i]) return false;
+    if (name.getUint8(nameAt + i) !== text.getUint8(textAt + i)) return false;
   }
   return true;
 }
