@@ -31,6 +31,13 @@ const AGE_MS = { min: 1_000, max: 30_000 };
 /** V8 begins an incremental collection when buffers have grown by 64 MiB. */
 const TRIGGER_BYTES = 72 * MIB;
 
+/**
+ * V8 lets a small heap grow by as little as 30 MiB between full collections, and counts against that the buffers that the next
+ * scavenge frees. Under load these alone are as much, so one full collection followed the other. A heap of up to `liveBytesMax`
+ * may grow by `percent`. V8 still collects halfway to its limit, and when the process is idle.
+ */
+const GROWING = { liveBytesMax: 192 * MIB, percent: 250 };
+
 /** An entry of the type `gc`, whose detail the types of Node.js leave out. */
 interface GcEntry {
   readonly detail?: { readonly kind?: number };
@@ -60,12 +67,14 @@ export class Heap {
       });
       if (!isFull) return;
       this.#live = usedOfOldGeneration();
+      this.#setGrowing();
       const ageMs = clock.monotonicMs() - this.#collectedAtMs;
       this.#ageMsMax = Math.min(AGE_MS.max, Math.max(AGE_MS.min, 2 * ageMs));
       this.#collectedAtMs = clock.monotonicMs();
       this.#isRequested = false;
     });
     this.#observer.observe({ entryTypes: ['gc'] });
+    this.#setGrowing();
     this.#look();
   }
 
@@ -78,6 +87,12 @@ export class Heap {
   stop(): void {
     this.#observer.disconnect();
     this.#cancel();
+  }
+
+  /** With 0, V8 chooses. */
+  #setGrowing(): void {
+    const percent = this.#live <= GROWING.liveBytesMax ? GROWING.percent : 0;
+    setFlagsFromString(`--heap-growing-percent=${percent}`);
   }
 
   #isOutdated(): boolean {
