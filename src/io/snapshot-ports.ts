@@ -95,8 +95,13 @@ export interface LoadedSnapshot {
 export interface SnapshotStore {
   /** Reads and verifies the newest valid snapshot; returns the initial state for an empty store. */
   load(): Promise<LoadedSnapshot>;
-  /** Stores what changed since the last snapshot, in slices that never block the event loop. */
-  save(state: State, meta: SnapshotMeta, folded?: FoldedReadings): Promise<SnapshotWritten>;
+  /** Stores what changed since the last snapshot, in slices that never block the event loop; awaits `pause` between them. */
+  save(
+    state: State,
+    meta: SnapshotMeta,
+    folded?: FoldedReadings,
+    pause?: () => Promise<void>,
+  ): Promise<SnapshotWritten>;
   /** The kept snapshots. The first call cleans up after interrupted operations. */
   list(): Promise<SnapshotStock>;
   /** Removes the snapshots at these indexes, and the chunks that only they used. */

@@ -6,9 +6,30 @@
  */
 
 import type { SegmentRef } from './closed-segment.ts';
-import type { Digest, DiskFile, LogModules } from './disk.ts';
-import { pack, unpack } from './packed.ts';
+import type { DiskFile, LogModules } from './disk.ts';
+import { pack, unpacksTo } from './packed.ts';
 import { nameOf, UNFINISHED } from './segment-file.ts';
+
+/** Segments differ a little in size, so the buffer is this much larger than the first. */
+const SPARE_PART = 1 / 16;
+
+/**
+ * The modules for one run over closed segments. All use one buffer, because V8 collects its whole heap after each 64 MB of
+ * buffers that are not short-lived.
+ */
+export function forCompression(modules: LogModules, pause?: () => Promise<void>): LogModules {
+  let buffer = new Uint8Array(0);
+  return {
+    ...modules,
+    bufferFor: (bytes) => {
+      if (buffer.length < bytes) buffer = new Uint8Array(Math.ceil(bytes * (1 + SPARE_PART)));
+      return buffer.subarray(0, bytes);
+    },
+    yieldToEventLoop: async () => {
+      await Promise.all([modules.yieldToEventLoop?.(), pause?.()]);
+    },
+  };
+}
 
 /** Writes the packed form next to the plain one. Returns its size. */
 export async function writePacked(
@@ -21,8 +42,7 @@ export async function writePacked(
   const file = await disk.create(name + UNFINISHED);
   try {
     const size = await writeBlocks(file, image, modules);
-    const { image: copy, fault } = await unpack(await file.read(0, size), modules);
-    if (fault !== undefined || !isSame(image, copy, modules.digest)) {
+    if (!(await unpacksTo(await file.read(0, size), image, modules))) {
       throw new Error(`${name} did not read back as it was written`);
     }
     await disk.rename(name + UNFINISHED, name);
@@ -45,8 +65,4 @@ async function writeBlocks(
   }
   await file.sync();
   return size;
-}
-
-function isSame(a: Uint8Array, b: Uint8Array, digest: Digest): boolean {
-  return a.length === b.length && digest.crc32(a) === digest.crc32(b);
 }

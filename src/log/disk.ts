@@ -71,6 +71,8 @@ export interface ReadModules {
    * tool that has nothing else to do leaves it out.
    */
   readonly yieldToEventLoop?: () => Promise<void>;
+  /** Memory for the next segment file, for a reader that is done with the one before. */
+  readonly bufferFor?: (bytes: number) => Uint8Array;
 }
 
 /** What keeping a log takes. */

@@ -93,8 +93,8 @@ export interface Log {
   readonly bytes: number;
   /** Drops the closed segments that hold nothing from `beforeIndex` on, and returns how many. */
   prune(beforeIndex: number): Promise<number>;
-  /** Compresses the closed segments one after the other. Designed to run in the background. */
-  compressClosed(): Promise<CompressionReport>;
+  /** Compresses the closed segments one after the other. Designed to run in the background: awaits `pause` between its slices. */
+  compressClosed(pause?: () => Promise<void>): Promise<CompressionReport>;
   /**
    * Ends the healing, durably: the log holds again all that it ever acknowledged. Does nothing to a
    * log that is not healing.

@@ -8,7 +8,7 @@
  * Promise: unpacking returns the plain segment, byte for byte, or a problem.
  */
 
-import type { Compressor, Digest } from './disk.ts';
+import type { Digest, ReadModules } from './disk.ts';
 import { HEADER_BYTES } from './segment-header.ts';
 import { viewOf } from './segment.ts';
 import { getUint64, putUint64 } from './uint64.ts';
@@ -30,10 +30,7 @@ const AT = {
   packedCrc: 24,
 } as const;
 
-interface Codec {
-  readonly compressor: Compressor;
-  readonly digest: Digest;
-}
+type Codec = Pick<ReadModules, 'compressor' | 'digest' | 'yieldToEventLoop'>;
 
 export interface Unpacked {
   /** What could be unpacked; shorter than the segment was when there is a fault. */
@@ -52,6 +49,7 @@ export async function* pack(image: Uint8Array, codec: Codec): AsyncGenerator<Uin
       codec.digest,
     );
     yield packed;
+    await codec.yieldToEventLoop?.();
   }
   const end = { plainOffset: image.length, plainBytes: 0, packed: new Uint8Array(0) };
   yield encodeBlockHeader(end, codec.digest);
@@ -73,6 +71,25 @@ export async function unpack(bytes: Uint8Array, codec: Codec): Promise<Unpacked>
     }
   }
   return { image, fault };
+}
+
+/** Whether {@link unpack} would give `image`. It holds one block at a time. */
+export async function unpacksTo(
+  bytes: Uint8Array,
+  image: Uint8Array,
+  codec: Codec,
+): Promise<boolean> {
+  const { digest } = codec;
+  const isAt = (offset: number, part: Uint8Array): boolean =>
+    digest.crc32(part) === digest.crc32(image.subarray(offset, offset + part.length));
+  const { blocks, fault, plainBytes } = readLayout(bytes, digest);
+  if (fault !== undefined || plainBytes !== image.length) return false;
+  for (const block of blocks) {
+    const plain = await unpackBlock(bytes, block, codec);
+    if (plain === undefined || !isAt(block.plainOffset, plain)) return false;
+    await codec.yieldToEventLoop?.();
+  }
+  return isAt(0, bytes.subarray(0, HEADER_BYTES));
 }
 
 /** Half of the threads that Node has for this: the others are for the disk. */

@@ -72,12 +72,18 @@ export function nameOf(header: SegmentHeader, packed: boolean): string {
   return segmentFileName({ sequence: header.sequence, firstIndex, packed });
 }
 
+/** Bytes that are copied or unmasked between two pauses: about a millisecond. */
+const PIECE_BYTES = 2 * 1024 * 1024;
+
 /** Reads a whole segment; undefined when the file is gone. What the disk cannot read is a fault. */
 export async function loadImage(file: string, modules: ReadModules): Promise<Unpacked | undefined> {
-  const bytes = await withFile(modules.disk, file, readWhole);
+  const bytes = await withFile(modules.disk, file, (opened) => readWhole(opened, modules));
   if (bytes === undefined || 'fault' in bytes) return bytes;
   if (parseSegmentFileName(file)?.packed === true) return unpack(bytes, modules);
-  applyMask(bytes.subarray(HEADER_BYTES), HEADER_BYTES);
+  for (let at = HEADER_BYTES; at < bytes.length; at += PIECE_BYTES) {
+    if (at > HEADER_BYTES) await modules.yieldToEventLoop?.();
+    applyMask(bytes.subarray(at, at + PIECE_BYTES), at);
+  }
   return { image: bytes, fault: undefined };
 }
 
@@ -130,10 +136,29 @@ export async function readOrNothing(
   }
 }
 
-async function readWhole(file: ReadableFile): Promise<Uint8Array | Unpacked> {
+/** As {@link readOrNothing} for a whole file. */
+async function readInto(
+  buffer: Uint8Array,
+  file: ReadableFile,
+  modules: ReadModules,
+): Promise<Uint8Array> {
+  for (let at = 0; at < buffer.length;) {
+    const piece = await readOrNothing(file, at, Math.min(PIECE_BYTES, buffer.length - at));
+    if (piece.length === 0) return NOTHING;
+    buffer.set(piece, at);
+    at += piece.length;
+    await modules.yieldToEventLoop?.();
+  }
+  return buffer;
+}
+
+async function readWhole(file: ReadableFile, modules: ReadModules): Promise<Uint8Array | Unpacked> {
   const size = await file.size();
   if (size <= IMAGE_BYTES_MAX) {
-    const bytes = await readOrNothing(file, 0, size);
+    const buffer = modules.bufferFor?.(size);
+    const bytes = await (buffer === undefined
+      ? readOrNothing(file, 0, size)
+      : readInto(buffer, file, modules));
     if (bytes.length > 0 || size === 0) return bytes;
     return { image: bytes, fault: { offset: 0, what: UNREADABLE } };
   }

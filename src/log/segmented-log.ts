@@ -21,7 +21,7 @@ import {
   type LoadedSegment,
   type SegmentRef,
 } from './closed-segment.ts';
-import { writePacked } from './compression.ts';
+import { forCompression, writePacked } from './compression.ts';
 import { LogDamaged, LogFailed } from './damage.ts';
 import type { LogModules } from './disk.ts';
 import type { DurableMark, DurablePlace } from './durable-mark.ts';
@@ -217,12 +217,13 @@ export class SegmentedLog implements Log {
     });
   }
 
-  async compressClosed(): Promise<CompressionReport> {
+  async compressClosed(pause?: () => Promise<void>): Promise<CompressionReport> {
+    const modules = forCompression(this.#modules, pause);
     const report = { segments: 0, bytesBefore: 0, bytesAfter: 0 };
     // Each takes its own turn, so that a disk that is full for its limit need not wait for all of them.
     for (const segment of this.#segments.slice(0, -1)) {
       if (segment.packed) continue;
-      const bytes = await this.#takeTurn(() => this.#compress(segment));
+      const bytes = await this.#takeTurn(() => this.#compress(segment, modules));
       if (bytes === undefined) continue;
       report.segments++;
       report.bytesBefore += segment.bytes;
@@ -441,15 +442,15 @@ export class SegmentedLog implements Log {
   async #load(place: number): Promise<LoadedSegment> {
     const segment = itemAt(this.#segments, place);
     if (this.#loaded?.header.sequence !== segment.header.sequence) {
-      this.#loaded = await this.#loadFromDisk(segment, place);
+      this.#loaded = await this.#loadFromDisk(place);
     }
     return this.#loaded;
   }
 
-  async #loadFromDisk(segment: SegmentRef, place: number): Promise<LoadedSegment> {
+  async #loadFromDisk(place: number, modules = this.#modules): Promise<LoadedSegment> {
+    const segment = itemAt(this.#segments, place);
     const upTo = itemAt(this.#lastIndexes(), place);
-    const later = this.#segments.slice(place + 1);
-    const loaded = await loadClosed(segment, upTo, later, this.#modules);
+    const loaded = await loadClosed(segment, upTo, this.#segments.slice(place + 1), modules);
     if (loaded === undefined) return this.#loadAgain(segment);
     if ('what' in loaded) throw new LogDamaged(loaded, this.#modules.disk.directory);
     return loaded;
@@ -460,8 +461,7 @@ export class SegmentedLog implements Log {
     const { sequence, previous } = gone.header;
     const place = this.#segments.findIndex(({ header }) => header.sequence === sequence);
     if (place === -1) throw new RangeError(`entry ${previous.index + 1} is no longer kept`);
-    const now = this.#segments[place];
-    if (now !== undefined && now !== gone) return this.#loadFromDisk(now, place);
+    if (this.#segments[place] !== gone) return this.#loadFromDisk(place);
     const what = 'the file is gone';
     const damage = { file: nameOf(gone.header, gone.packed), offset: 0, what };
     const intact = { index: previous.index + 1, intactUpTo: previous.index };
@@ -469,12 +469,12 @@ export class SegmentedLog implements Log {
   }
 
   /** Packs one segment; undefined when it was dropped meanwhile. */
-  async #compress(segment: SegmentRef): Promise<number | undefined> {
+  async #compress(segment: SegmentRef, modules: LogModules): Promise<number | undefined> {
     const place = this.#segments.indexOf(segment);
     if (place === -1) return undefined;
-    const { image } = await this.#loadFromDisk(segment, place);
+    const { image } = await this.#loadFromDisk(place, modules);
     return this.#guard(async () => {
-      const bytes = await writePacked(segment, image, this.#modules);
+      const bytes = await writePacked(segment, image, modules);
       const packed: SegmentRef = { ...segment, packed: true, bytes };
       const isKept = this.#segments.includes(segment);
       this.#segments = this.#segments.map((each) => (each === segment ? packed : each));

@@ -13,6 +13,7 @@ import { reducerVersionOf } from '../../projections/reducers.ts';
 import type { ConfigAt } from '../../raft/types.ts';
 import type { Clock, Logger, NodeObserver, View } from '../ports.ts';
 import type { SnapshotStore } from '../snapshot-ports.ts';
+import { BackgroundPace, type Pauses } from './background-pace.ts';
 import { hex } from './restore.ts';
 import { Retention, type RetentionOptions } from './retention.ts';
 import { droppedFrom, keptOf } from './thinning.ts';
@@ -85,11 +86,16 @@ const SNAPSHOT_PART = 1 / 8;
  * never finish.
  */
 const FOLDED_MAX = 1_000;
+/** A tenth of the time. Not for long, because a snapshot keeps an old state in memory. */
+const SNAPSHOT_PAUSES: Pauses = { pauseMs: 45, forMs: 4_000 };
+/** Fast enough for about a million readings a second. What is left when the next round is due goes at full speed. */
+const COMPRESSION_PAUSES: Pauses = { pauseMs: 10, forMs: ROUND_MS };
 
 export class Housekeeping {
   readonly #options: HousekeepingOptions;
   readonly #modules: HousekeepingModules;
   readonly #retention: Retention;
+  readonly #pace: BackgroundPace;
   #isFarBehind: boolean;
   #snapshotIndex: number;
   /** Time of the last entry. */
@@ -118,6 +124,7 @@ export class Housekeeping {
     this.#modules = modules;
     this.#snapshotIndex = snapshotIndex;
     this.#at = at;
+    this.#pace = new BackgroundPace(modules.clock);
     this.#isFarBehind = modules.log.lastIndex - snapshotIndex > FOLDED_MAX;
     this.#retention = new Retention(options, {
       ...modules,
@@ -136,6 +143,7 @@ export class Housekeeping {
    * on the log.
    */
   applied(applied: Applied): void {
+    this.#pace.entryApplied();
     if (this.#isDueAfter(applied)) this.#take(this.#point());
     this.#bytesSinceLook += applied.bytes + ENTRY_FRAMES_BYTES;
     if (this.#bytesSinceLook >= this.#options.retentionBytes * LOOK_PART) this.#look();
@@ -261,6 +269,11 @@ export class Housekeeping {
       });
   }
 
+  /** Whether a stop or the limits of the history wait for the running tasks. */
+  #isAwaited(): boolean {
+    return this.#stopped || this.#looking !== null;
+  }
+
   /** The present state with the metadata of a snapshot. */
   #point(): Point {
     const { configAt, view } = this.#modules;
@@ -287,6 +300,7 @@ export class Housekeeping {
         config,
       },
       { since: this.#snapshotIndex, count: readings - this.#readingsSaved },
+      this.#pace.begin(SNAPSHOT_PAUSES, () => this.#due !== null || this.#isAwaited()),
     );
     // Meanwhile a newer one may have come from the leader.
     if (index > this.#snapshotIndex) {
@@ -329,7 +343,9 @@ export class Housekeeping {
   /** A damaged closed segment is reported and not compressed: only a replay would read it again. */
   async #compressClosed(): Promise<void> {
     try {
-      await this.#modules.log.compressClosed();
+      await this.#modules.log.compressClosed(
+        this.#pace.begin(COMPRESSION_PAUSES, () => this.#isAwaited()),
+      );
     } catch (error) {
       if (!(error instanceof LogDamaged)) throw error;
       this.#modules.logger.error('history damaged', { problem: error.message });

@@ -34,9 +34,12 @@ const SLICE_MS_MAX = 5;
 
 export class EventLoopYield {
   readonly #pace: Pace;
+  readonly #further: (() => Promise<void>) | undefined;
   #began: number;
 
-  constructor(pace: Pace) {
+  /** `further` prolongs each pause. */
+  constructor(pace: Pace, further?: () => Promise<void>) {
+    this.#further = further;
     this.#pace = pace;
     this.#began = pace.monotonicMs();
   }
@@ -47,7 +50,7 @@ export class EventLoopYield {
   }
 
   async pause(): Promise<void> {
-    await this.#pace.pause();
+    await Promise.all([this.#pace.pause(), this.#further?.()]);
     this.#began = this.#pace.monotonicMs();
   }
 }

@@ -137,8 +137,15 @@ class KeyValueSnapshots implements SnapshotStore {
     return this.#inTurn(() => this.#load());
   }
 
-  save(state: State, meta: SnapshotMeta, folded?: FoldedReadings): Promise<SnapshotWritten> {
-    return this.#inTurn(() => this.#save(state, meta, folded));
+  save(
+    state: State,
+    meta: SnapshotMeta,
+    folded?: FoldedReadings,
+    pause?: () => Promise<void>,
+  ): Promise<SnapshotWritten> {
+    return this.#inTurn(() =>
+      this.#save(state, meta, folded, new EventLoopYield(this.#pace, pause)),
+    );
   }
 
   list(): Promise<SnapshotStock> {
@@ -210,9 +217,9 @@ class KeyValueSnapshots implements SnapshotStore {
     state: State,
     meta: SnapshotMeta,
     folded: FoldedReadings | undefined,
+    slices: EventLoopYield,
   ): Promise<SnapshotWritten> {
     const began = this.#pace.monotonicMs();
-    const slices = new EventLoopYield(this.#pace);
     const written = await this.#chunks.writeState(state, slices);
     const { chunks, rest, chunksWritten, chunkBytes } = written;
     const list = chunkList(chunks);
