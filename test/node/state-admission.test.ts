@@ -45,6 +45,7 @@ class World {
         return Promise.resolve({ ok: true, index: 1, at: 1 });
       },
       offer: (readings) => this.offered.push(readings) > 0,
+      enqueue: () => true,
       onRefused: (limit, count) => this.refused.push(`${limit} ${count}`),
     });
   }

@@ -149,12 +149,7 @@ export function makeParts(
   const waitingNames = new WaitingNames({
     seriesId: (series) => machine.seriesId(series),
     seriesGeneration: () => machine.seriesGeneration(),
-    offer: (readings, lost, settled) =>
-      !admission.dropsNames(readings, lost) &&
-      proposer.offer(readings, lost, (isFolded) => {
-        if (isFolded) admission.dropsNames(readings, lost);
-        settled?.();
-      }),
+    offer: (readings, lost, settled) => admission.enqueue(readings, lost, settled),
   });
   const admission: StateAdmission = new StateAdmission({
     queue,
@@ -166,6 +161,7 @@ export function makeParts(
     isCutting: () => housekeeping.isCutting(),
     propose: (commands) => proposer.propose(readableCommands(machine.state, commands)),
     offer: (readings, lost) => waitingNames.offer(readings, lost),
+    enqueue: (readings, lost, settled) => proposer.offer(readings, lost, settled),
     onRefused: (limit, count) => modules.observer.refused?.(limit, count),
   });
   const propose = admission.propose.bind(admission);

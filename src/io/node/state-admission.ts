@@ -34,7 +34,13 @@ export interface StateAdmissionModules {
   /** Whether the history exceeds its limit and is being dropped. */
   readonly isCutting: () => boolean;
   readonly propose: (commands: readonly Command[]) => Promise<Proposed>;
+  /** Takes admitted readings, which may wait for their names before they come to {@link StateAdmission.enqueue}. */
   readonly offer: (readings: Observe, lost: OnReadingsLost) => boolean;
+  readonly enqueue: (
+    readings: Observe,
+    lost: OnReadingsLost,
+    settled: (isFolded: boolean) => void,
+  ) => boolean;
   /** Counts what a limit refuses. */
   readonly onRefused: (limit: StateLimitName, count: number) => void;
 }
@@ -85,11 +91,17 @@ export class StateAdmission {
     return refusal ?? admitted.flatMap((each) => this.#refusedByFold(each) ?? [])[0] ?? result;
   }
 
-  /**
-   * For offered readings of new names that have waited, before they are queued and after they are
-   * folded: reports those that a limit refuses by now. False if there are none.
-   */
-  dropsNames(readings: Observe, lost: OnReadingsLost): boolean {
+  /** Queues offered readings. A limit may have been reached while they waited, or be reached before they are folded. */
+  enqueue(readings: Observe, lost: OnReadingsLost, settled?: () => void): boolean {
+    if (this.#dropsNames(readings, lost)) return false;
+    return this.#modules.enqueue(readings, lost, (isFolded) => {
+      if (isFolded) this.#dropsNames(readings, lost);
+      settled?.();
+    });
+  }
+
+  /** Reports the readings of new names that a limit refuses by now. False if there are none. */
+  #dropsNames(readings: Observe, lost: OnReadingsLost): boolean {
     const { refusal } = this.#admitReadings(readings);
     if (refusal === null) return false;
     const { code, leftOut: count = 0, message: sample } = refusal;
