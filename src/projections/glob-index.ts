@@ -4,7 +4,8 @@
  * Promise: the answer equals that of {@link globMatches} for each glob, and its cost depends on the
  * name and on similar globs, not on the number of all globs. Globs are merged into a trie by their
  * dot-separated parts; under one node, parts with wildcards are merged into a trie by their
- * characters.
+ * characters. Where many parts share an alternative, as `{dc1,a}` and `{dc1,b}` do, a glob is added once for each of its
+ * alternatives, so that a name leads to few nodes.
  */
 
 import { literalSteps, stepTakes, tagValues, type Glob, type Part, type Step } from './glob.ts';
@@ -26,6 +27,11 @@ interface TagNode {
 const NONE: readonly number[] = [];
 /** How many combined answers are cached, so that similar series share one list. */
 const JOINED_MAX = 65_536;
+/** So many different parts may share an alternative before further ones are divided. */
+const SHARING_MAX = 2;
+/** Nodes that divided parts may add, of up to some 500 bytes each: for one glob, and for all. Beyond them parts stay whole. */
+const GLOB_COPIES_MAX = 128;
+const COPIES_MAX = 262_144;
 
 let work = 0;
 
@@ -37,6 +43,7 @@ export function globWork(): number {
 export class GlobIndex {
   readonly #root = pathNode();
   readonly #joined = new Map<string, readonly number[]>();
+  #copies = 0;
 
   constructor(globs: readonly Glob[] = []) {
     for (const [place, glob] of globs.entries()) this.add(glob, place);
@@ -61,19 +68,40 @@ export class GlobIndex {
 
   /** Adds a glob; indexes are added in ascending order. */
   add({ parts, tags }: Glob, place: number): void {
-    let node = this.#root;
-    for (const part of parts) node = (node.next ??= new PartSet()).add(part, pathNode);
+    const copiesMax = Math.min(COPIES_MAX, this.#copies + GLOB_COPIES_MAX);
+    let following = [...parts, ...tags.map(({ value }) => value)].reduce(
+      (sum, part) => sum + sizeOf(part),
+      0,
+    );
+    const addTo = <Node>(sets: readonly PartSet<Node>[], part: Part, make: () => Node): Node[] => {
+      following -= sizeOf(part);
+      const copies = (part.alternatives.length - 1) * following;
+      const after: Node[] = [];
+      for (const set of sets) {
+        if (copies > 0 && this.#copies + copies <= copiesMax && set.isShared(part)) {
+          this.#copies += copies;
+          after.push(...set.addDivided(part, make));
+        } else {
+          after.push(set.add(part, make));
+        }
+      }
+      return after;
+    };
+    let nodes = [this.#root];
+    for (const part of parts) {
+      const sets = nodes.map((node) => (node.next ??= new PartSet()));
+      nodes = addTo(sets, part, pathNode);
+    }
     if (tags.length === 0) {
-      node.untagged.push(place);
+      for (const { untagged } of nodes) untagged.push(place);
       return;
     }
-    let tagNode = (node.tagged ??= emptyTagNode());
+    let tagNodes = nodes.map((node) => (node.tagged ??= emptyTagNode()));
     for (const { name, value } of tags.toSorted((a, b) => byText(a.name, b.name))) {
-      const values = tagNode.next.get(name) ?? new PartSet<TagNode>();
-      tagNode.next.set(name, values);
-      tagNode = values.add(value, emptyTagNode);
+      const sets = tagNodes.map((node) => valuesOf(node, name));
+      tagNodes = addTo(sets, value, emptyTagNode);
     }
-    tagNode.ends.push(place);
+    for (const { ends } of tagNodes) ends.push(place);
   }
 
   /** The nodes at which the path of a series ends. */
@@ -93,9 +121,9 @@ export class GlobIndex {
     return nodes;
   }
 
-  /** A glob ends at one node only, so no index is in two lists. */
+  /** A glob with a divided part may be in several lists. */
   #join(ends: readonly (readonly number[])[]): readonly number[] {
-    const places = ends.flat().sort((a, b) => a - b);
+    const places = [...new Set(ends.flat())].sort((a, b) => a - b);
     const key = places.join();
     const known = this.#joined.get(key);
     if (known !== undefined) return known;
@@ -103,6 +131,20 @@ export class GlobIndex {
     this.#joined.set(key, places);
     return places;
   }
+}
+
+/** About how many nodes a part needs: an alternative with wildcards has one for each step. */
+function sizeOf({ alternatives }: Part): number {
+  let size = 0;
+  for (const steps of alternatives)
+    size += steps.every(({ kind }) => kind === 'char') ? 1 : steps.length;
+  return size;
+}
+
+function valuesOf({ next }: TagNode, name: string): PartSet<TagNode> {
+  const values = next.get(name) ?? new PartSet<TagNode>();
+  next.set(name, values);
+  return values;
 }
 
 /** Adds the globs whose tags are all among those of the series. */
@@ -128,6 +170,8 @@ class PartSet<Node> {
   readonly #always: Node[] = [];
   /** Alternatives with wildcards, merged by their steps. */
   #steps: StepNode<Node> | null = null;
+  /** The node after one alternative of divided parts, by the list that has it. */
+  #divided: Map<readonly Node[], Node> | null = null;
   /** Raised for each character, so that a node is visited once for it. */
   #visit = 0;
 
@@ -137,8 +181,27 @@ class PartSet<Node> {
     if (known !== undefined) return known;
     const node = make();
     this.#byText.set(part.text, node);
-    for (const steps of part.alternatives) this.#addAlternative(steps, node);
+    for (const steps of part.alternatives) this.#endsOf(steps).push(node);
     return node;
+  }
+
+  /** Whether a part that is about to be added is new and has an alternative of many others. */
+  isShared({ alternatives, text }: Part): boolean {
+    if (this.#byText.has(text)) return false;
+    return alternatives.some((steps) => this.#endsOf(steps).length >= SHARING_MAX);
+  }
+
+  /** The nodes after each alternative of a part. */
+  addDivided({ alternatives }: Part, make: () => Node): readonly Node[] {
+    const divided = (this.#divided ??= new Map<readonly Node[], Node>());
+    return Array.from(new Set(alternatives.map((steps) => this.#endsOf(steps))), (ends) => {
+      const known = divided.get(ends);
+      if (known !== undefined) return known;
+      const node = make();
+      divided.set(ends, node);
+      ends.push(node);
+      return node;
+    });
   }
 
   /** Adds the nodes after the parts that match `text`. */
@@ -150,19 +213,18 @@ class PartSet<Node> {
     if (this.#steps !== null) this.#findBySteps(this.#steps, text, found);
   }
 
-  #addAlternative(steps: readonly Step[], node: Node): void {
+  /** The list of the nodes after an alternative, created for a new one. */
+  #endsOf(steps: readonly Step[]): Node[] {
     const literal = literalSteps(steps);
     if (literal !== null) {
-      const others = this.#literals.get(literal);
-      if (others === undefined) this.#literals.set(literal, [node]);
-      else others.push(node);
-    } else if (steps.every(({ kind }) => kind === 'star')) {
-      this.#always.push(node);
-    } else {
-      let at = (this.#steps ??= stepNode(false));
-      for (const step of steps) at = childOf(at, step);
-      at.ends.push(node);
+      const ends = this.#literals.get(literal) ?? [];
+      this.#literals.set(literal, ends);
+      return ends;
     }
+    if (steps.every(({ kind }) => kind === 'star')) return this.#always;
+    let at = (this.#steps ??= stepNode(false));
+    for (const step of steps) at = childOf(at, step);
+    return at.ends;
   }
 
   /** Follows all possible steps for the text at once. */

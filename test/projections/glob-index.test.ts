@@ -83,6 +83,41 @@ it('an index of patterns gives what each pattern gives alone, in their order', (
   );
 });
 
+it('also where many patterns share alternatives', () => {
+  const alternative = fc.constantFrom('a', 'a', 'b', 'ab', 'a*', '*b', '*', '?', '');
+  const part = fc
+    .array(alternative, { minLength: 1, maxLength: 4 })
+    .map((all) => `{${all.join()}}`);
+  const text = fc.constantFrom('a', 'b', 'ab', 'c');
+  const many = (of: fc.Arbitrary<string>) =>
+    fc.array(
+      fc
+        .tuple(of, of, of, fc.nat(2))
+        .map(
+          ([a, b, c, form]) =>
+            [`${a}.${b}.${c}`, `${a};x=${b};y=${c}`, `a;x=${b};x=${c}`][form] as string,
+        ),
+      { minLength: 20 },
+    );
+  fc.assert(
+    fc.property(many(part), many(text), (texts, names) => {
+      const globs = texts.map(globOf);
+      const index = new GlobIndex(globs);
+      expect(names.map((each) => index.matching(each))).toEqual(
+        names.map((each) => oneByOne(globs, each)),
+      );
+    }),
+    { numRuns: 40 },
+  );
+});
+
+it.each([
+  (i: number) => `{dc1,a${i}}.{web*,b${i}}.m${i}`,
+  (i: number) => `cpu;dc={dc1,a${i}};host=*-x${i}`,
+])('patterns that share an alternative are not followed one by one: %#', (patternOf) => {
+  expect(costOf(500, patternOf, ['dc1.web.m77', 'cpu;dc=dc1;host=a-x77'])).toBeLessThan(100);
+});
+
 describe('ten thousand patterns', () => {
   it.each([
     ['that differ in a part without wildcards', (i: number) => `servers.*.disk.d${i}.used`],
