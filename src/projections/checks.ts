@@ -42,7 +42,7 @@ export interface Watching {
 }
 
 /** Checks that are compiled between two pauses: some milliseconds. */
-const CHECKS_PER_STEP = 256;
+const CHECKS_PER_STEP = 64;
 
 /** Checks by series id, filled as series are seen: of one configuration and one projection. */
 export type Watchers = (Watching | undefined)[];

@@ -234,17 +234,21 @@ class PartSet<Node> {
     this.#reach(first, reached);
     for (let i = 0; i < text.length && reached.length > 0; i++) {
       const char = text.charAt(i);
+      if (reached.length === 1 && staysAt(reached[0] as StepNode<Node>, char)) {
+        work++;
+        continue;
+      }
       const next: StepNode<Node>[] = [];
       this.#visit++;
       for (const node of reached) {
         work += 1 + node.others.length;
-        if (node.isStar && node.chars.size === 0 && node.others.length === 0) {
+        if (node.isStar && node.children.size === 0) {
           // A last star matches whatever follows.
           for (const end of node.ends) found.add(end);
           continue;
         }
         if (node.isStar) this.#reach(node, next);
-        const child = node.chars.get(char);
+        const child = node.children.get(char);
         if (child !== undefined) this.#reach(child, next);
         for (const [step, behind] of node.others) {
           if (stepTakes(step, char)) this.#reach(behind, next);
@@ -271,7 +275,8 @@ class PartSet<Node> {
 /** A node after the steps that several alternatives share. */
 interface StepNode<Node> {
   readonly isStar: boolean;
-  readonly chars: Map<string, StepNode<Node>>;
+  /** By character; those of `others` have a longer key. */
+  readonly children: Map<string, StepNode<Node>>;
   /** The nodes after `?` and classes. */
   readonly others: (readonly [step: Step, behind: StepNode<Node>])[];
   star: StepNode<Node> | null;
@@ -279,28 +284,24 @@ interface StepNode<Node> {
   visit: number;
 }
 
+/** Whether a node is a star that takes this character, and nothing after it does. */
+function staysAt<Node>({ children, isStar, others }: StepNode<Node>, char: string): boolean {
+  return isStar && others.length === 0 && !children.has(char);
+}
+
 function childOf<Node>(node: StepNode<Node>, step: Step): StepNode<Node> {
   if (step.kind === 'star') return node.isStar ? node : (node.star ??= stepNode(true));
-  const known =
-    step.kind === 'char'
-      ? node.chars.get(step.char)
-      : node.others.find(([other]) => isSameStep(other, step))?.[1];
+  const key = step.kind === 'char' ? step.char : JSON.stringify(step);
+  const known = node.children.get(key);
   if (known !== undefined) return known;
   const child = stepNode<Node>(false);
-  if (step.kind === 'char') node.chars.set(step.char, child);
-  else node.others.push([step, child]);
+  node.children.set(key, child);
+  if (step.kind !== 'char') node.others.push([step, child]);
   return child;
 }
 
-/** Whether two steps match the same set of characters. */
-function isSameStep(a: Step, b: Step): boolean {
-  if (a.kind !== b.kind || a.negated !== b.negated || a.class.length !== b.class.length)
-    return false;
-  return a.class.every(([from, to], i) => from === b.class[i]?.[0] && to === b.class[i]?.[1]);
-}
-
 function stepNode<Node>(isStar: boolean): StepNode<Node> {
-  return { isStar, chars: new Map(), others: [], star: null, ends: [], visit: 0 };
+  return { isStar, children: new Map(), others: [], star: null, ends: [], visit: 0 };
 }
 
 function pathNode(): PathNode {
