@@ -9,6 +9,7 @@
  */
 
 import { literalSteps, stepTakes, tagValues, type Glob, type Part, type Step } from './glob.ts';
+import { visitNodes } from './visited.ts';
 
 /** A node after the parts of a path that several globs share. */
 interface PathNode {
@@ -32,13 +33,6 @@ const SHARING_MAX = 2;
 /** Nodes that divided parts may add, of up to some 500 bytes each: for one glob, and for all. Beyond them parts stay whole. */
 const GLOB_COPIES_MAX = 128;
 const COPIES_MAX = 262_144;
-
-let work = 0;
-
-/** The nodes that all look-ups have visited. Only the places at which a fold pauses depend on it. */
-export function globWork(): number {
-  return work;
-}
 
 export class GlobIndex {
   readonly #root = pathNode();
@@ -114,7 +108,7 @@ export class GlobIndex {
       const text = series.slice(start, end);
       const found = new Set<PathNode>();
       for (const node of nodes) node.next?.find(text, found);
-      work += found.size;
+      visitNodes(found.size);
       nodes = found;
       start = end + 1;
     }
@@ -154,7 +148,7 @@ function* taggedEnds(nodes: ReadonlySet<PathNode>, text: string): Generator<read
   if (reached.size === 0) return;
   const values = [...tagValues(text)].sort(([a], [b]) => byText(a, b));
   for (const [name, value] of values) {
-    work += reached.size;
+    visitNodes(reached.size);
     // The iteration includes nodes that are added during it, because a glob may name one tag twice.
     for (const node of reached) node.next.get(name)?.find(value, reached);
   }
@@ -206,7 +200,7 @@ class PartSet<Node> {
 
   /** Adds the nodes after the parts that match `text`. */
   find(text: string, found: Set<Node>): void {
-    work += 1 + this.#always.length;
+    visitNodes(1 + this.#always.length);
     // Most texts are not literal parts of a pattern.
     for (const node of this.#literals.get(text) ?? []) found.add(node);
     for (const node of this.#always) found.add(node);
@@ -235,13 +229,13 @@ class PartSet<Node> {
     for (let i = 0; i < text.length && reached.length > 0; i++) {
       const char = text.charAt(i);
       if (reached.length === 1 && staysAt(reached[0] as StepNode<Node>, char)) {
-        work++;
+        visitNodes(1);
         continue;
       }
       const next: StepNode<Node>[] = [];
       this.#visit++;
       for (const node of reached) {
-        work += 1 + node.others.length;
+        visitNodes(1 + node.others.length);
         if (node.isStar && node.children.size === 0) {
           // A last star matches whatever follows.
           for (const end of node.ends) found.add(end);

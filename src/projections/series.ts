@@ -17,7 +17,6 @@ import {
   type Watchers,
 } from './checks.ts';
 import { firesAt, gapsSince } from './gaps.ts';
-import { globWork } from './glob-index.ts';
 import type { IdSet } from './id-set.ts';
 import { limitsState } from './reducers.ts';
 import { alertsPerStep } from './routing.ts';
@@ -32,14 +31,15 @@ import { stateLimitsOf } from './state-limits.ts';
 import type { Steps } from './steps.ts';
 import { breachOf, type Breach } from './tables/series.ts';
 import type { Transaction } from './transaction.ts';
+import { rowsVisited } from './visited.ts';
 
 /** The key prefix of the timers of `missing` checks. */
 export const MISSING_TIMER = 'missing:';
 
 /** New names between two pauses: some ten milliseconds. */
 const NAMES_PER_STEP = 2_048;
-/** The same for the search of their checks, which takes long where many globs are alike. */
-const GLOB_WORK_PER_STEP = 50_000;
+/** The same in visited rows, with the search of their checks, which takes long where many globs are alike. */
+const ROWS_PER_STEP = 2_048;
 
 /** Folds readings: interns new names, then judges each value against the checks of its series. */
 export function* observe(tx: Transaction, command: Observe): Steps<void> {
@@ -64,7 +64,7 @@ function judgeFrom(
   const isOld = generation < seriesGenerationOf(tx.facts);
   const bySeries = watchersOf(tx, checks);
   const pauseAt = tx.transitions.length + alertsPerStep(tx);
-  const workMax = globWork() + GLOB_WORK_PER_STEP;
+  const workMax = rowsVisited() + ROWS_PER_STEP;
   for (let i = first; i < ids.length; i++) {
     i = nextToJudge(i, command, bySeries, tx.series.withoutBreach);
     if (i === ids.length) break;
@@ -73,7 +73,7 @@ function judgeFrom(
     const id = raw >= 0 ? raw : (newIds[-1 - raw] ?? REFUSED);
     if (id === REFUSED || (isOld && raw >= 0 && isFreedSince(tx, raw, generation))) continue;
     const known = bySeries[id];
-    if (known === undefined && globWork() >= workMax) return i;
+    if (known === undefined && rowsVisited() >= workMax) return i;
     const watching = known?.checks ?? watchers(tx, id);
     if (watching.length === 0) continue;
     judge(tx, id, values[i] as number, watching);
@@ -119,15 +119,15 @@ function* internAll(tx: Transaction, { names, source }: Observe): Steps<readonly
   const seriesMax = limitsState(tx) ? stateLimitsOf(tx).maxSeries : Infinity;
   const ids: number[] = [];
   let refused = 0;
-  let pauseAt = globWork() + GLOB_WORK_PER_STEP;
+  let pauseAt = rowsVisited() + ROWS_PER_STEP;
   for (const name of names) {
     const mayBeNew = seriesTotal(tx.facts) < seriesMax;
     const id = mayBeNew ? intern(tx, name) : (tx.series.ids.get(name) ?? REFUSED);
     if (id === REFUSED) refused++;
     ids.push(id);
-    if (ids.length % NAMES_PER_STEP !== 0 && globWork() < pauseAt) continue;
+    if (ids.length % NAMES_PER_STEP !== 0 && rowsVisited() < pauseAt) continue;
     yield;
-    pauseAt = globWork() + GLOB_WORK_PER_STEP;
+    pauseAt = rowsVisited() + ROWS_PER_STEP;
   }
   if (refused > 0) {
     const why = `${refused} new names: there are ${seriesMax} series already (max_series)`;

@@ -2,9 +2,10 @@
 
 import { expect, it } from 'vitest';
 import type { Observe } from '../../src/commands/observe.ts';
-import { GlobIndex, globWork } from '../../src/projections/glob-index.ts';
+import { GlobIndex } from '../../src/projections/glob-index.ts';
 import { parseGlob } from '../../src/projections/glob.ts';
 import { Projection } from '../../src/projections/projection.ts';
+import { NODES_PER_ROW, rowsVisited } from '../../src/projections/visited.ts';
 import { check, config } from '../support/scenario-config.ts';
 import { Desk } from '../support/scenario.ts';
 
@@ -14,9 +15,9 @@ it('a name that contains the texts of many globs costs only its length', () => {
   const parsed = NUMBERS.map((i) => parseGlob(`*svc${i}*`));
   const index = new GlobIndex(parsed.flatMap((each) => (each.ok ? [each.glob] : [])));
   const name = NUMBERS.map((i) => `svc${i}`).join('');
-  const before = globWork();
+  const before = rowsVisited();
   expect(index.matching(name)).toHaveLength(NUMBERS.length);
-  expect(globWork() - before).toBeLessThan(5 * name.length);
+  expect((rowsVisited() - before) * NODES_PER_ROW).toBeLessThan(5 * name.length);
 });
 
 it('the fold pauses between costly names, when it learns them and after a start', () => {
@@ -28,9 +29,10 @@ it('the fold pauses between costly names, when it learns them and after a start'
     const projection = new Projection(state);
     const values = new Float64Array(names.length).fill(value);
     const commands = [{ kind: 'observe', source: 'carbon', ...readings, values } as const];
-    const works = Array.from(projection.foldInSteps(9, { at: desk.now, commands }), globWork);
+    const before = rowsVisited();
+    const works = Array.from(projection.foldInSteps(9, { at: desk.now, commands }), rowsVisited);
     ({ state } = projection);
-    return new Set(works).size;
+    return works.filter((work, i) => work - (works[i - 1] ?? before) > 1_000).length;
   };
   expect(pausesOf({ names, ids: Int32Array.from(names, (_, i) => -1 - i) }, 0)).toBe(10);
   expect(pausesOf({ names: [], ids: Int32Array.from(names, (_, i) => i) }, 99)).toBe(10);

@@ -12,18 +12,18 @@
 
 import type { Batch, Command } from '../../commands/command.ts';
 import { LIMITS } from '../../commands/limits.ts';
-import { globWork } from '../../projections/glob-index.ts';
 import { rowAt } from '../../projections/pages.ts';
 import { limitsState } from '../../projections/reducers.ts';
 import { mayForget } from '../../projections/series-forgetting.ts';
 import { seriesExpiryMs } from '../../projections/state-limits.ts';
 import type { State } from '../../projections/state.ts';
+import { rowsVisited } from '../../projections/visited.ts';
 import type { Proposed } from '../ports.ts';
 
 /** Series that one turn checks: well under a millisecond. */
 const IDS_PER_TICK = 65_536;
-/** Fewer where it takes long to find their checks. */
-const GLOB_WORK_PER_TICK = 200_000;
+/** Fewer where it takes long to find their checks, which counts as visited rows. */
+const ROWS_PER_TICK = 6_250;
 /** The number of rounds within the expiry, and the limits of the time between two rounds. */
 const ROUNDS_PER_EXPIRY = 24;
 const ROUND_MS = { min: 10_000, max: 3_600_000 };
@@ -92,9 +92,9 @@ export class SeriesExpiry {
     const idleSince = secondsOf(at - this.#expiryMs);
     const isHeard = facts.listeningSince <= at - this.#expiryMs;
     const idle: number[] = [];
-    const pauseAt = globWork() + GLOB_WORK_PER_TICK;
+    const pauseAt = rowsVisited() + ROWS_PER_TICK;
     let id = this.#nextId;
-    for (; id < end && idle.length < LIMITS.forgottenPerCommand && globWork() < pauseAt; id++) {
+    for (; id < end && idle.length < LIMITS.forgottenPerCommand && rowsVisited() < pauseAt; id++) {
       const seen = this.#lastSeen[id] ?? 0;
       // The first readings of a series have its name and no id, so its time begins with the first
       // check. A free id has no time, because its next series would inherit it.
