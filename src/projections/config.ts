@@ -13,7 +13,7 @@ import { checkKey, checksOf, recompileChecks, type Checks } from './checks.ts';
 import { forgetFailures } from './failures.ts';
 import { limitsState } from './reducers.ts';
 import { regroup } from './regroup.ts';
-import { routingOf } from './routing.ts';
+import { routingInSteps } from './routing.ts';
 import { dropBreach, intern, MISSING_TIMER, watch, watchers } from './series.ts';
 import type { Facts } from './state.ts';
 import type { Steps } from './steps.ts';
@@ -38,10 +38,11 @@ export function* applyConfig(tx: Transaction, command: ApplyConfig): Steps<void>
   };
   tx.config = { index: tx.index, at: tx.at, command: applied };
   const checks = yield* recompileChecks(last, tx.config, tx.facts);
+  const routing = yield* routingInSteps(config);
   yield* forgetFailures(tx, config);
   yield* dropUnwatched(tx, before);
   yield* watchMissing(tx, checks);
-  yield* regroup(tx, routingOf(command.config));
+  yield* regroup(tx, routing);
 }
 
 /**

@@ -3,8 +3,8 @@
  * of an alert without testing each.
  *
  * Promise: finds exactly the lists all of whose matchers match, in the given order. Most lists
- * require one of a few values for some label: they are found by that value. The others, and
- * lists with expressions that share their value with many, are tested in sets (`matcher-set.ts`).
+ * are excluded by what they need of a label (`candidate-index.ts`). Lists with expressions that are
+ * found together with many others are tested in sets (`matcher-set.ts`).
  *
  * Each list may take some 50 ms for one alert with long labels, and there may be many of both. Code that checks
  * many alerts therefore calls {@link MatcherIndex.lookInto} before each, which pauses.
@@ -12,7 +12,8 @@
 
 import type { Labels } from '../commands/labels.ts';
 import type { Matcher } from '../commands/matchers.ts';
-import { ByLabel, DemandCounts, demandsOf, type Demand } from './demands.ts';
+import { CandidateIndex } from './candidate-index.ts';
+import { NeedCounts, needsOf, type Demand, type Needs } from './demands.ts';
 import { combinedExpressions, writtenOutSize, type CombinedExpressions } from './expressions.ts';
 import { MatcherSet, type MatcherList } from './matcher-set.ts';
 import { matchesAll } from './matching.ts';
@@ -20,7 +21,7 @@ import type { Steps } from './steps.ts';
 
 interface Entry<Item> extends MatcherList {
   readonly item: Item;
-  readonly demands: readonly Demand[];
+  readonly needs: Needs;
 }
 
 /** Some lists of matchers, prepared once and used in each index that has them. */
@@ -31,7 +32,7 @@ export class IndexPart<Item> {
 
   constructor(items: Iterable<readonly [item: Item, matchers: readonly Matcher[]]>) {
     this.entries = Array.from(items, ([item, matchers]) => {
-      return { item, matchers, demands: demandsOf(matchers), size: sizeOf(matchers) };
+      return { item, matchers, needs: needsOf(matchers), size: sizeOf(matchers) };
     });
   }
 }
@@ -47,7 +48,7 @@ interface Placed<Item> extends MatcherList {
   readonly item: Item;
 }
 
-/** The lists that are tested for an alert with one value of a label, or for each alert. */
+/** The lists that are found together. */
 interface Candidates<Item> {
   readonly single: Placed<Item>[];
   readonly sets: MatcherSet<Placed<Item>>[];
@@ -60,11 +61,8 @@ function noCandidates<Item>(): Candidates<Item> {
   return { single: [], sets: [], count: 0, size: 0 };
 }
 
-/** By the text of their demand, lists that are not in a set yet. */
-type Waiting<Item> = Map<
-  string,
-  { readonly demand: Demand | null; readonly lists: Placed<Item>[] }
->;
+/** Lists that are not in a set yet. */
+type Waiting<Item> = Map<Candidates<Item>, Placed<Item>[]>;
 
 /** Instructions that may run between two pauses: about ten milliseconds, and then one list more. */
 const WORK_MAX = 500_000;
@@ -80,8 +78,6 @@ const SET_LISTS_MAX = 128;
 const SET_SIZE_MAX = 8_192;
 /** Parts that may share a set: after a change of one part the others stay compiled. */
 const PARTS_COMBINED = 8;
-/** Fewer lists that share a value are faster one by one. */
-const SHARING_MIN = 32;
 
 /** A result is kept if so many lists were tested for it; fewer cost less than to keep it. */
 const KEPT_LISTS_MIN = 64;
@@ -90,8 +86,9 @@ const KEPT_MAX = 100_000;
 const KEPT_ITEMS_MAX = 16;
 
 export class MatcherIndex<Item> {
-  readonly #byValue = new ByLabel(noCandidates<Item>);
-  readonly #rest = noCandidates<Item>();
+  readonly #index: CandidateIndex<Candidates<Item>>;
+  /** The candidates of the last labels, for the question that follows. */
+  #last: { readonly labels: Labels; readonly all: readonly Candidates<Item>[] } | null = null;
   /** The labels on which expressions run. */
   readonly #scanned = new Set<string>();
   /** What may have run since the last pause. */
@@ -102,6 +99,10 @@ export class MatcherIndex<Item> {
   readonly #kept = new WeakMap<Labels, readonly Item[]>();
   #keptCount = 0;
 
+  private constructor(counts: NeedCounts) {
+    this.#index = new CandidateIndex(counts, noCandidates<Item>);
+  }
+
   /**
    * Makes an index of the wanted items of all parts. Pauses after each part, so that the caller can
    * do other work.
@@ -110,20 +111,21 @@ export class MatcherIndex<Item> {
     parts: readonly IndexPart<Item>[],
     isWanted: (item: Item) => boolean = () => true,
   ): Steps<MatcherIndex<Item>> {
-    const index = new MatcherIndex<Item>();
-    const counts = new DemandCounts();
+    const counts = new NeedCounts();
     for (const part of parts) {
-      for (const { demands } of part.entries) counts.add(demands);
+      for (const { item, needs } of part.entries) if (isWanted(item)) counts.add(needs);
       yield;
     }
+    const index = new MatcherIndex<Item>(counts);
     let place = 0;
     const waiting: Waiting<Item> = new Map();
     for (const [i, part] of parts.entries()) {
-      for (const { demands, item, matchers, size } of part.entries) {
+      for (const { needs, item, matchers, size } of part.entries) {
         if (!isWanted(item)) continue;
-        const demand = counts.rarestOf(demands);
-        const isForSet = size > 0 && (demand === null || counts.sharing(demand) >= SHARING_MIN);
-        index.#add({ place: place++, item, matchers, size }, demand, isForSet ? waiting : null);
+        const demand = counts.rarestOf(needs.demands.filter((each) => !dividesSets(each, counts)));
+        const candidates = index.#index.slotOf(demand, needs.guards);
+        const isForSet = size > 0 && counts.isCommon(demand);
+        index.#add({ place: place++, item, matchers, size }, candidates, isForSet ? waiting : null);
       }
       yield;
       const isLast = (i + 1) % PARTS_COMBINED === 0 || i + 1 === parts.length;
@@ -133,21 +135,16 @@ export class MatcherIndex<Item> {
   }
 
   /** Without `waiting`, the list is tested alone. */
-  #add(placed: Placed<Item>, demand: Demand | null, waiting: Waiting<Item> | null): void {
+  #add(placed: Placed<Item>, candidates: Candidates<Item>, waiting: Waiting<Item> | null): void {
     for (const { name, op } of placed.matchers) if (op.endsWith('~')) this.#scanned.add(name);
-    for (const candidates of this.#slotsOf(demand)) {
-      candidates.count++;
-      candidates.size += placed.size;
-      if (waiting === null) candidates.single.push(placed);
-    }
-    if (waiting === null) return;
-    const key = JSON.stringify(demand);
-    const same = waiting.get(key);
-    if (same === undefined) waiting.set(key, { demand, lists: [placed] });
-    else same.lists.push(placed);
+    candidates.count++;
+    candidates.size += placed.size;
+    const lists = waiting === null ? candidates.single : (waiting.get(candidates) ?? []);
+    lists.push(placed);
+    waiting?.set(candidates, lists);
   }
 
-  /** At the end of a part: makes sets for each demand for which `countMin` lists wait. */
+  /** At the end of a part: makes sets wherever `countMin` lists wait. */
   *#addSets(part: IndexPart<Item>, waiting: Waiting<Item>, countMin: number): Steps<void> {
     const automata = new Map<string, CombinedExpressions>();
     const combine = (expressions: readonly string[]): CombinedExpressions => {
@@ -157,26 +154,23 @@ export class MatcherIndex<Item> {
       automata.set(key, combined);
       return combined;
     };
-    for (const [key, { demand, lists }] of waiting) {
+    for (const [candidates, lists] of waiting) {
       if (lists.length < countMin) continue;
-      waiting.delete(key);
+      waiting.delete(candidates);
       for (const some of inSets(lists)) {
-        const set = yield* MatcherSet.of(some, combine);
-        for (const { sets } of this.#slotsOf(demand)) sets.push(set);
+        candidates.sets.push(yield* MatcherSet.of(some, combine));
         yield;
       }
     }
     part.automata = automata;
   }
 
-  #slotsOf(demand: Demand | null): readonly Candidates<Item>[] {
-    return demand === null ? [this.#rest] : this.#byValue.slotsOf(demand);
-  }
-
   #candidates(labels: Labels): readonly Candidates<Item>[] {
-    const all = this.#byValue.find(labels);
-    if (this.#rest.count > 0) all.push(this.#rest);
-    return all;
+    if (this.#last?.labels !== labels) {
+      this.#last = { labels, all: this.#index.find(labels) };
+      this.#work += this.#index.work;
+    }
+    return this.#last.all;
   }
 
   /**
@@ -184,9 +178,9 @@ export class MatcherIndex<Item> {
    * {@link matching} is short for these labels.
    */
   lookInto(labels: Labels): Iterable<void> {
+    if (this.#kept.has(labels)) return NO_PAUSE;
     const all = this.#candidates(labels);
-    if (all.length === 0 || this.#kept.has(labels)) return NO_PAUSE;
-    const length = this.#longestScanned(labels);
+    const length = all.length === 0 ? 0 : this.#longestScanned(labels);
     const work = all.reduce((sum, { count, size }) => sum + count * LIST_WORK + size * length, 0);
     if (work > WORK_MAX) return this.#inSteps(labels, length);
     return this.#needsPauseAfter(work) ? PAUSE : NO_PAUSE;
@@ -253,6 +247,14 @@ export class MatcherIndex<Item> {
     }
     return tested < KEPT_LISTS_MIN ? inOrder(found) : this.#keep(labels, inOrder(found));
   }
+}
+
+/**
+ * Lists such as `(web|a)-.` and `(web|b)-.` would be found together by their texts, each in a slot of its own, and so in
+ * no set.
+ */
+function dividesSets(demand: Demand, counts: NeedCounts): boolean {
+  return demand.kind === 'contains' && demand.values.length > 1 && counts.isCommon(demand);
 }
 
 function inOrder<Item>(found: Placed<Item>[]): readonly Item[] {

@@ -16,9 +16,11 @@ import {
 } from '../commands/labels.ts';
 import { LIMITS } from '../commands/limits.ts';
 import { matcherText } from '../commands/matchers.ts';
-import { ByLabel, DemandCounts, demandsOf } from './demands.ts';
+import { CandidateIndex } from './candidate-index.ts';
+import { NeedCounts, needsOf, type Needs } from './demands.ts';
 import { matchesAll } from './matching.ts';
 import type { AppliedConfig, Group } from './state.ts';
+import { finished, type Steps } from './steps.ts';
 
 export interface RouteNode {
   /** Its place in the tree, depth first; the root is 0. */
@@ -46,6 +48,8 @@ const INDEXED_MIN = 16;
 /** Alerts that are folded between two pauses, and routes that are tested for them: some milliseconds. */
 const ALERTS_PER_STEP = 64;
 const ROUTES_PER_STEP = 4_096;
+/** Routes that are prepared between two pauses: some milliseconds. */
+const PREPARED_PER_STEP = 128;
 
 const routings = new WeakMap<Config, Routing>();
 
@@ -73,42 +77,52 @@ export function routeOfGroup(
 
 /** The routing of a configuration, made once for each configuration object. */
 export function routingOf(config: Config): Routing {
+  return routings.get(config) ?? finished(routingInSteps(config));
+}
+
+/** The same in steps, for a configuration that may be new. */
+export function* routingInSteps(config: Config): Steps<Routing> {
   const known = routings.get(config);
   if (known !== undefined) return known;
   const nodes: RouteNode[] = [];
-  const root = nodeOf(config.route, '', nodes);
+  const root = yield* nodeOf(config.route, '', nodes);
   const receivers = new Map(config.receivers.map((receiver) => [receiver.name, receiver]));
   const wide = nodes.filter(({ children }) => children.length >= INDEXED_MIN);
-  const indexes = new Map(wide.map((node) => [node, indexOf(node.children)]));
-  const routing = { root, nodes, receivers, indexes };
+  const indexes = new Map<RouteNode, ChildIndex>();
+  for (const node of wide) indexes.set(node, yield* indexOf(node.children));
+  // Another caller may have made it during a pause.
+  const routing = routings.get(config) ?? { root, nodes, receivers, indexes };
   routings.set(config, routing);
   return routing;
 }
 
-function nodeOf(route: Route, parentKey: string, nodes: RouteNode[]): RouteNode {
+function* nodeOf(route: Route, parentKey: string, nodes: RouteNode[]): Steps<RouteNode> {
   const own = `{${route.matchers.map(matcherText).sort().join(',')}}`;
   const key = parentKey === '' ? own : `${parentKey}/${own}`;
   const index = nodes.length;
   const children: RouteNode[] = [];
   const node: RouteNode = { index, key, route, children };
-  nodes.push(node);
-  for (const child of route.routes) children.push(nodeOf(child, key, nodes));
+  if (nodes.push(node) % PREPARED_PER_STEP === 0) yield;
+  for (const child of route.routes) children.push(yield* nodeOf(child, key, nodes));
   return node;
 }
 
-function indexOf(children: readonly RouteNode[]): ChildIndex {
-  const all = children.map((child) => ({ child, demands: demandsOf(child.route.matchers) }));
-  const counts = new DemandCounts();
-  for (const { demands } of all) counts.add(demands);
-  const byValue = new ByLabel<RouteNode[]>(() => []);
-  const rest: RouteNode[] = [];
-  for (const { child, demands } of all) {
-    const demand = counts.rarestOf(demands);
-    for (const slot of demand === null ? [rest] : byValue.slotsOf(demand)) slot.push(child);
+function* indexOf(children: readonly RouteNode[]): Steps<ChildIndex> {
+  const all: (readonly [RouteNode, Needs])[] = [];
+  const counts = new NeedCounts();
+  for (const child of children) {
+    const needs = needsOf(child.route.matchers);
+    counts.add(needs);
+    if (all.push([child, needs]) % PREPARED_PER_STEP === 0) yield;
+  }
+  const index = new CandidateIndex<RouteNode[]>(counts, () => []);
+  for (const [i, [child, { demands, guards }]] of all.entries()) {
+    if (i % PREPARED_PER_STEP === 0) yield;
+    index.slotOf(counts.rarestOf(demands), guards).push(child);
   }
   return (labels) => {
-    const found = byValue.find(labels);
-    return found.length === 0 ? rest : rest.concat(...found).sort((a, b) => a.index - b.index);
+    const [first = [], ...others] = index.find(labels);
+    return others.length === 0 ? first : first.concat(...others).sort((a, b) => a.index - b.index);
   };
 }
 

@@ -44,7 +44,7 @@ describe('an index of matchers', () => {
   });
 
   it.each<[string, (i: number) => readonly string[]]>([
-    ['share an equality', (i) => ['job=node', `instance=~.*-${i}`]],
+    ['share an equality', (i) => ['job=node', `instance=~.*[-][${i}]${i === 7 ? '' : '.'}`]],
     ['share an expression', (i) => ['job=~.+', `instance=~.*-${i}`]],
     ['are negative', (i) => [`instance!~(x${i}|${i === 7 ? 'db' : 'web'}).*`]],
   ])('does not test lists one by one that %s', (_, textsOf) => {
@@ -56,7 +56,7 @@ describe('an index of matchers', () => {
 
   it('tests many lists once for an alert, however many decisions and requests ask', () => {
     const index = finished(
-      MatcherIndex.of([partOf(200, (i) => [`job!=${i === 7 ? 'db' : 'node'}`])]),
+      MatcherIndex.of([partOf(200, (i) => [`job=~[n${i}]${i === 7 ? '.+' : ''}`, `zone!=${i}`])]),
     );
     const ask = (): readonly number[] => {
       uses = 0;
@@ -82,7 +82,7 @@ describe('an index of matchers', () => {
   });
 
   it('compiles only the expressions near a changed part again, however many there are', () => {
-    const part = (n: number) => partOf(40, (i) => [`l${n}_${i % 10}=~${n}-${i}.`]);
+    const part = (n: number) => partOf(40, (i) => [`l${n}_${i % 10}=~[${n}][${i}].`]);
     const parts = Array.from({ length: 16 }, (_, n) => part(n));
     finished(MatcherIndex.of(parts));
     const added = vi.spyOn(RE2Set.prototype, 'add');
@@ -140,7 +140,7 @@ describe('many routes', () => {
   ])('are tested with pauses when one command $kind fires many alerts', (command) => {
     const projection = new Projection(INITIAL_STATE);
     const file = { origin: '', source: '', externalUrl: null };
-    const many = withRoutes(1_000, () => ['zone!=']);
+    const many = withRoutes(1_000, (i) => [`zone=~[${i % 100}]`]);
     projection.apply(1, { at: 1, commands: [{ kind: 'config', ...file, config: many }] });
     let most = 0;
     uses = 0;

@@ -44,7 +44,7 @@ test('a decision records every cause that the alert shows', () => {
 test('a decision pauses for each alert whose long labels silences try expressions on', () => {
   const desk = new Desk({ config: config() });
   const count = 30;
-  desk.silence('s1', ['text=~".*a[ab]{400}c"'], { until: '1:00:00' });
+  desk.silence('s1', ['text=~".*x[ab]{400}x"'], { until: '1:00:00' });
   for (let i = 0; i < count; i++) {
     desk.push({ alertname: 'Long', i: String(i), text: 'x'.repeat(4_096) });
   }
@@ -63,7 +63,9 @@ test('an alert is tried against many silences with pauses between them', () => {
   const wanted: string[] = [];
   for (let i = 0; i < count; i++) {
     const isMet = i % 3 === 0;
-    desk.silence(`s${i}`, [`text=~"${isMet ? 'x' : 'y'}[xy]{${400 + i}}.*"`], { until: '1:00:00' });
+    desk.silence(`s${i}`, [`text=~"${isMet ? 'x' : '[yz]'}[xy]{${400 + i}}.*"`], {
+      until: '1:00:00',
+    });
     if (isMet) wanted.push(`s${i}`);
   }
   const labels = labelsFrom([['text', 'x'.repeat(4_096)]]);

@@ -1,0 +1,114 @@
+/**
+ * Reads a regular expression as its alternatives, without compiling it: `(web|db)-.*` has the branches `(web)-.*` and
+ * `(db)-.*`, which contain the texts `web-` and `db-`.
+ *
+ * Promise: a value matches a valid expression exactly if it matches one of its branches, and its {@link caseless} form
+ * then contains each text of that branch. Only common syntax is read; any other gives no answer.
+ */
+
+export interface Branch {
+  readonly expression: string;
+  readonly texts: readonly string[];
+}
+
+/** A part of a branch. `text` has its literal characters, and {@link GAP} for all else. */
+interface Piece {
+  readonly source: string;
+  readonly text: string;
+}
+
+const GAP = '\n';
+
+/** Longer expressions, and those with more branches, are not read: one takes well under a millisecond. */
+const EXPRESSION_MAX = 512;
+const BRANCHES_MAX = 16;
+
+const FLAGS = /^\(\?[ims]+\)/;
+const OPEN = /\((?:\?[ims]*:)?/y;
+const REPEAT = /(?:[*+?]|\{\d+(?:,\d*)?\})\??/y;
+/** Characters of ASCII that stand for themselves: several that no repeat follows, one, or an escaped one. */
+const LITERAL = /[\w !"#%&',/:;<=>@~-]+(?![*+?{])|[\w !"#%&',/:;<=>@~-]|\\[!-/:-@[-^{-~]/y;
+/** Anchors, characters beyond ASCII, and classes that have no bracket inside. */
+const OTHER = /[.^$]|\P{ASCII}|\\[dDsSwWbB]|\[(?!\^\])(?:[^[\]\\]|\\.)+\]/uy;
+
+/** With `(?i)`, two characters beyond ASCII match letters of it: the long s and the Kelvin sign. */
+const FOLDED: Readonly<Record<string, string>> = { '\u017F': 's', '\u212A': 'k' };
+const TO_LOWER_CASE = 0x20;
+
+/** Has the small letter of ASCII for each character that matches it with `(?i)`. */
+export function caseless(value: string): string {
+  return value.replaceAll(
+    /[A-Z\u017F\u212A]/g,
+    (char) => FOLDED[char] ?? String.fromCharCode(char.charCodeAt(0) + TO_LOWER_CASE),
+  );
+}
+
+export function branchesOf(expression: string): readonly Branch[] | null {
+  if (expression.length > EXPRESSION_MAX) return null;
+  const flags = FLAGS.exec(expression)?.[0] ?? '';
+  const pieces = new Reader(expression.slice(flags.length)).alternatives('');
+  if (pieces === null) return null;
+  return pieces.map(({ source, text }) => ({
+    expression: flags + source,
+    texts: caseless(text)
+      .split(GAP)
+      .filter((each) => each !== ''),
+  }));
+}
+
+class Reader {
+  readonly #source: string;
+  #at = 0;
+
+  constructor(source: string) {
+    this.#source = source;
+  }
+
+  /** Reads up to and including `end`, which is empty for the end of the expression. */
+  alternatives(end: ')' | ''): readonly Piece[] | null {
+    const all: Piece[] = [];
+    for (;;) {
+      const pieces = this.#sequence(end);
+      if (pieces === null || all.push(...pieces) > BRANCHES_MAX) return null;
+      if (this.#source.charAt(this.#at++) === end) return all;
+    }
+  }
+
+  #sequence(end: string): readonly Piece[] | null {
+    let pieces: readonly Piece[] = [{ source: '', text: '' }];
+    while (this.#source.charAt(this.#at) !== end && this.#source.charAt(this.#at) !== '|') {
+      const next = this.#repeated();
+      if (next === null || pieces.length * next.length > BRANCHES_MAX) return null;
+      const longer: Piece[] = [];
+      for (const a of pieces) {
+        for (const b of next) longer.push({ source: a.source + b.source, text: a.text + b.text });
+      }
+      pieces = longer;
+    }
+    return pieces;
+  }
+
+  #repeated(): readonly Piece[] | null {
+    const from = this.#at;
+    const pieces = this.#atom();
+    if (pieces === null || this.#take(REPEAT) === null) return pieces;
+    return [{ source: this.#source.slice(from, this.#at), text: GAP }];
+  }
+
+  #atom(): readonly Piece[] | null {
+    const literal = this.#take(LITERAL);
+    if (literal !== null) return [{ source: literal, text: literal.replace('\\', '') }];
+    const other = this.#take(OTHER);
+    if (other !== null) return [{ source: other, text: GAP }];
+    const open = this.#take(OPEN);
+    const inner = open === null ? null : this.alternatives(')');
+    return inner?.map(({ source, text }) => ({ source: `${open}${source})`, text })) ?? null;
+  }
+
+  #take(token: RegExp): string | null {
+    token.lastIndex = this.#at;
+    const text = token.exec(this.#source)?.[0] ?? null;
+    this.#at += text?.length ?? 0;
+    return text;
+  }
+}
