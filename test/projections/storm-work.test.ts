@@ -12,7 +12,13 @@ import { matchesAll } from '../../src/projections/matching.ts';
 import { Projection } from '../../src/projections/projection.ts';
 import { routesOf, routingOf } from '../../src/projections/routing.ts';
 import { finished } from '../../src/projections/steps.ts';
-import { check, config, matchers, route } from '../support/scenario-config.ts';
+import {
+  activeTargetsOf,
+  inhibitionRulesOf,
+} from '../../src/projections/suppressors/inhibition-rules.ts';
+import { sourcesOf } from '../../src/projections/suppressors/inhibition-sources.ts';
+import { check, config, inhibit, matchers, route } from '../support/scenario-config.ts';
+import { Desk } from '../support/scenario.ts';
 
 const LABELS = labelsFrom([
   ['instance', 'web-7'],
@@ -91,6 +97,25 @@ describe('an index of matchers', () => {
     added.mockRestore();
     expect(count).toBeLessThanOrEqual(160);
   });
+});
+
+it('an inhibition rule is tested only while it has a source', () => {
+  const inhibitRules = Array.from({ length: 200 }, (_, i) =>
+    inhibit(`alertname=A${i}`, `job!=${i}`),
+  );
+  const desk = new Desk({ config: config({ inhibitRules }) });
+  const rules = finished(inhibitionRulesOf(config({ inhibitRules })));
+  const targeting = (): readonly number[] => {
+    const { counts } = finished(sourcesOf(desk.state.alerts, rules));
+    return finished(activeTargetsOf(rules, counts))
+      .matching(LABELS)
+      .map(({ place }) => place);
+  };
+  desk.push({ alertname: 'A150' });
+  expect(targeting()).toEqual([150]);
+  desk.wait('20m');
+  desk.push({ alertname: 'A7' });
+  expect(targeting()).toEqual([7]);
 });
 
 describe('many routes', () => {

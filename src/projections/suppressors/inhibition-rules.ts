@@ -2,7 +2,9 @@
 
 import type { Config, InhibitRule } from '../../commands/config.ts';
 import { labelValue, type Labels } from '../../commands/labels.ts';
+import type { Matcher } from '../../commands/matchers.ts';
 import { IndexPart, MatcherIndex } from '../matcher-index.ts';
+import type { Steps } from '../steps.ts';
 
 /** The source matchers and the `equal` labels, which many rules share. */
 export interface SourceKind {
@@ -19,6 +21,7 @@ export interface NumberedRule {
 }
 
 export interface InhibitionRules {
+  readonly all: readonly NumberedRule[];
   /** The kinds of sources that an alert matches. */
   readonly sources: MatcherIndex<SourceKind>;
   /** The rules whose target matchers an alert matches. */
@@ -38,15 +41,58 @@ export function* inhibitionRulesOf(config: Config): Generator<void, InhibitionRu
     return { place, rule, sources };
   });
   const rules = {
-    sources: yield* MatcherIndex.of([
-      new IndexPart(Array.from(kinds.values(), (kind) => [kind, kind.rule.sourceMatchers])),
-    ]),
-    targets: yield* MatcherIndex.of([
-      new IndexPart(all.map((each) => [each, each.rule.targetMatchers])),
-    ]),
+    all,
+    sources: yield* indexOf([...kinds.values()], ({ rule }) => rule.sourceMatchers),
+    targets: yield* indexOf(all, ({ rule }) => rule.targetMatchers),
   };
   known.set(config, rules);
   return rules;
+}
+
+/** Rules that are prepared between two pauses: some milliseconds. */
+const RULES_PER_STEP = 128;
+
+function* indexOf<Item>(
+  items: readonly Item[],
+  matchersOf: (item: Item) => readonly Matcher[],
+): Steps<MatcherIndex<Item>> {
+  const parts: IndexPart<Item>[] = [];
+  for (let i = 0; i < items.length; i += RULES_PER_STEP) {
+    const some = items.slice(i, i + RULES_PER_STEP);
+    parts.push(new IndexPart(some.map((item) => [item, matchersOf(item)])));
+    yield;
+  }
+  return yield* MatcherIndex.of(parts);
+}
+
+/** With more rules whose sources fire, an index of their own takes too long to make for each change. */
+const ACTIVE_MAX = 512;
+
+interface Active {
+  readonly kinds: readonly SourceKind[];
+  readonly targets: MatcherIndex<NumberedRule>;
+}
+
+const lastActive = new WeakMap<InhibitionRules, Active>();
+
+/**
+ * Like `rules.targets`, but it may leave out rules without a firing source: thousands of rules may target each alert
+ * while few of them can mute one.
+ */
+export function* activeTargetsOf(
+  rules: InhibitionRules,
+  firing: ReadonlyMap<SourceKind, number>,
+): Steps<MatcherIndex<NumberedRule>> {
+  const last = lastActive.get(rules);
+  if (last?.kinds.length === firing.size && last.kinds.every((kind) => firing.has(kind)))
+    return last.targets;
+  const active = rules.all.filter(({ sources }) => firing.has(sources));
+  const targets =
+    active.length > ACTIVE_MAX
+      ? rules.targets
+      : yield* indexOf(active, ({ rule }) => rule.targetMatchers);
+  lastActive.set(rules, { kinds: [...firing.keys()], targets });
+  return targets;
 }
 
 /**

@@ -13,7 +13,12 @@ import type { Alert } from '../state.ts';
 import { sorted, type Steps } from '../steps.ts';
 import { changedDirectories, changesIn, type RowChange } from '../table-changes.ts';
 import { changedTableInSteps, emptyTable, get, type Table } from '../table.ts';
-import { sourceKey, type InhibitionRules, type NumberedRule } from './inhibition-rules.ts';
+import {
+  sourceKey,
+  type InhibitionRules,
+  type NumberedRule,
+  type SourceKind,
+} from './inhibition-rules.ts';
 
 /** Fingerprints in their order. */
 type Fingerprints = readonly string[];
@@ -23,6 +28,8 @@ const NONE: Fingerprints = [];
 export class Sources {
   /** The alerts of which these are the sources. */
   readonly alerts: Table<Alert>;
+  /** The number of sources of each kind that has some. */
+  readonly counts: ReadonlyMap<SourceKind, number>;
   /** By {@link sourceKey} of a kind: rules that differ only in what they target share them. */
   readonly #all: Table<Fingerprints>;
   /**
@@ -31,7 +38,13 @@ export class Sources {
    */
   readonly #targeted: Table<Fingerprints>;
 
-  constructor(alerts: Table<Alert>, all: Table<Fingerprints>, targeted: Table<Fingerprints>) {
+  constructor(
+    alerts: Table<Alert>,
+    all: Table<Fingerprints>,
+    targeted: Table<Fingerprints>,
+    counts: ReadonlyMap<SourceKind, number>,
+  ) {
+    this.counts = counts;
     this.alerts = alerts;
     this.#all = all;
     this.#targeted = targeted;
@@ -45,11 +58,18 @@ export class Sources {
   }
 
   /** The sources of `alerts`, which differ from those before by `edits`. */
-  *edited(alerts: Table<Alert>, { all, targeted }: Edits): Steps<Sources> {
+  *edited(alerts: Table<Alert>, { all, targeted, added }: Edits): Steps<Sources> {
+    const counts = new Map(this.counts);
+    for (const [kind, more] of added) {
+      const count = (counts.get(kind) ?? 0) + more;
+      if (count === 0) counts.delete(kind);
+      else counts.set(kind, count);
+    }
     return new Sources(
       alerts,
       yield* editedLists(this.#all, all),
       yield* editedLists(this.#targeted, targeted),
+      counts,
     );
   }
 }
@@ -72,10 +92,12 @@ type ListEdits = Map<string, Map<string, boolean>>;
 interface Edits {
   readonly all: ListEdits;
   readonly targeted: ListEdits;
+  /** Sources that are added, less those that are removed. */
+  readonly added: Map<SourceKind, number>;
 }
 
 function noEdits(): Edits {
-  return { all: new Map(), targeted: new Map() };
+  return { all: new Map(), targeted: new Map(), added: new Map() };
 }
 
 function noteChange(
@@ -92,7 +114,7 @@ function noteChange(
 }
 
 function noteEdits(
-  { all, targeted }: Edits,
+  { all, targeted, added }: Edits,
   rules: InhibitionRules,
   labels: Labels,
   fingerprint: string,
@@ -100,7 +122,10 @@ function noteEdits(
 ): void {
   const kinds = rules.sources.matching(labels);
   if (kinds.length === 0) return;
-  for (const kind of kinds) noteEdit(all, sourceKey(kind, labels), fingerprint, isAdded);
+  for (const kind of kinds) {
+    noteEdit(all, sourceKey(kind, labels), fingerprint, isAdded);
+    added.set(kind, (added.get(kind) ?? 0) + (isAdded ? 1 : -1));
+  }
   for (const rule of rules.targets.matching(labels)) {
     if (!kinds.includes(rule.sources)) continue;
     noteEdit(targeted, sourceKey(rule, labels), fingerprint, isAdded);
@@ -164,7 +189,8 @@ const EDITS_MAX = 65_536;
  * there are alerts, so edits are applied many at a time; an interrupted run has changed nothing.
  */
 export function* sourcesOf(alerts: Table<Alert>, rules: InhibitionRules): Steps<Sources> {
-  const before = latest.get(rules) ?? new Sources(emptyTable(), emptyTable(), emptyTable());
+  const before =
+    latest.get(rules) ?? new Sources(emptyTable(), emptyTable(), emptyTable(), new Map());
   if (before.alerts === alerts) return before;
   let sources = before;
   let edits = noEdits();

@@ -1,7 +1,7 @@
 /** Inhibition: a firing alert mutes others by the inhibition rules of the configuration. */
 
 import type { Labels } from '../../commands/labels.ts';
-import { inhibitionRulesOf, type InhibitionRules } from './inhibition-rules.ts';
+import { activeTargetsOf, inhibitionRulesOf, type InhibitionRules } from './inhibition-rules.ts';
 import { sourcesOf, type Sources } from './inhibition-sources.ts';
 import type { CausesOfAlert, Suppressor } from './suppressor.ts';
 
@@ -14,8 +14,9 @@ export const inhibitionSuppressor: Suppressor = {
   *prepare({ state }) {
     const config = state.config?.command.config;
     if (config === undefined || config.inhibitRules.length === 0) return NOTHING;
-    const rules = yield* inhibitionRulesOf(config);
-    const sources = yield* sourcesOf(state.alerts, rules);
+    const all = yield* inhibitionRulesOf(config);
+    const sources = yield* sourcesOf(state.alerts, all);
+    const rules = { ...all, targets: yield* activeTargetsOf(all, sources.counts) };
     return {
       *lookInto(labels) {
         yield* rules.targets.lookInto(labels);
