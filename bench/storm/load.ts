@@ -59,11 +59,15 @@ function alertOf(n: number, groups: number): object {
  * name an alert and an instance, a quarter an alert and an expression, and a quarter has an
  * expression alone.
  */
-export async function postSilences(urls: readonly string[], count: number): Promise<void> {
+export async function postSilences(
+  urls: readonly string[],
+  count: number,
+  matchersOf = silenceMatchers,
+): Promise<void> {
   const startsAt = new Date().toISOString();
   const endsAt = new Date(Date.now() + 3_600_000).toISOString();
   await postAll(urls, '/api/v2/silences', count, (n) => ({
-    matchers: silenceMatchers(n),
+    matchers: matchersOf(n),
     startsAt,
     endsAt,
     createdBy: 'bench',
@@ -79,8 +83,21 @@ function silenceMatchers(n: number): readonly object[] {
   return [alert, matcher('instance', `gone-${n}:9100`, false)];
 }
 
-function matcher(name: string, value: string, isRegex: boolean): object {
-  return { name, value, isRegex, isEqual: true };
+/** Matchers that match none of the alerts either, and demand no exact value or one that all alerts have. */
+export function inexactMatchers(n: number): readonly object[] {
+  const shapes = [
+    [matcher('instance', `gone-${n}`, false, false), matcher('job', 'node', false, false)],
+    [matcher('instance', `.*(web|gone${n})-.*`, true, false)],
+    [matcher('instance', `.*-${n}:80.*`, true)],
+    [matcher('instance', `(?i)WEB-${n}:80.*`, true)],
+    [matcher('instance', `[a-z]+-${n}:[0-8]+`, true)],
+    [matcher('job', 'node', false), matcher('instance', `.*${n}x.*`, true)],
+  ];
+  return shapes[n % shapes.length] ?? [];
+}
+
+function matcher(name: string, value: string, isRegex: boolean, isEqual = true): object {
+  return { name, value, isRegex, isEqual };
 }
 
 async function postAll(

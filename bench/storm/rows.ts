@@ -3,7 +3,7 @@
 import { Pool } from 'undici';
 import { pause } from '../cluster/process.ts';
 import { underLoad, whileNamesArrive } from './names.ts';
-import { postSilences, pushAlerts, scaled, type StormAlerts } from './load.ts';
+import { inexactMatchers, postSilences, pushAlerts, scaled, type StormAlerts } from './load.ts';
 import { SLOW_PATH, type Receiver } from './receiver.ts';
 
 /** What a storm is let loose on: the members of a cluster of Tocsin, or one Alertmanager. */
@@ -65,6 +65,14 @@ export const STORMS: Readonly<Record<string, Storm>> = {
     msMax: 1_000,
     config: notifying,
     prepare: ({ urls }) => postSilences(urls, scaled(5_000)),
+    run: (system) => notified(system, { count: scaled(2_000), groups: scaled(200) }),
+  },
+  'silences-inexact': {
+    what: 'the same with silences that demand no exact value: !=, !~, .*x.*, (?i), classes',
+    measures: NOTIFIED,
+    msMax: 1_000,
+    config: notifying,
+    prepare: ({ urls }) => postSilences(urls, scaled(5_000), inexactMatchers),
     run: (system) => notified(system, { count: scaled(2_000), groups: scaled(200) }),
   },
   silences: {
