@@ -26,6 +26,8 @@ export interface Clock {
   monotonicMs(): number;
   /** Runs `task` once after `delayMs`; the returned function cancels it. */
   after(delayMs: number, task: () => void): () => void;
+  /** As `after(0)` without its millisecond: when the input that has already arrived is handled. */
+  afterInput?(task: () => void): void;
   /**
    * Milliseconds from an arbitrary start that also increase while the process computes. Needed only
    * in simulations, where `monotonicMs` does not change within a task.

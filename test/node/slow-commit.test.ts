@@ -1,6 +1,7 @@
 /** Readings that a single node has taken while its disk needs seconds for a sync. */
 
 import { expect, test } from 'vitest';
+import { check, config, route } from '../support/scenario-config.ts';
 import { World } from './world.ts';
 
 async function loggedValues(world: World): Promise<readonly number[]> {
@@ -31,4 +32,28 @@ test('a clean stop writes the readings that wait for their name', async () => {
   await world.start();
 
   expect(await loggedValues(world)).toEqual([0, 1, 2, 3]);
+});
+
+test('under steady input, a reading, its decision and its attempt are three entries in a row', async () => {
+  const checks = [check({ series: 'probe', above: 100 })];
+  const world = await new World({
+    config: config({ route: route({ wait: '0s' }), checks }),
+  }).start();
+  await world.propose(world.observe({ probe: 1, bulk: 1 }));
+  world.trouble({ takesMs: ({ kind }) => (kind === 'sync' ? 20 : 0) });
+  for (let ms = 0; ms < 300; ms += 2) {
+    const readings = world.observe(ms === 50 ? { probe: 200 } : { bulk: 1 });
+    world.time.after(ms, () => void world.node.offer(readings, () => undefined));
+  }
+
+  await world.wait('1s');
+
+  const entries = (await world.entries()).map(({ commands }) => commands);
+  const fired = entries.findIndex((all) =>
+    all.some((each) => each.kind === 'observe' && each.values[0] === 200),
+  );
+  expect(entries.slice(fired + 1, fired + 3).map(([first]) => first?.kind)).toEqual([
+    'flush',
+    'attempt',
+  ]);
 });

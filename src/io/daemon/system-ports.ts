@@ -16,6 +16,7 @@ export const realClock: Clock = {
     const timer = setTimeout(task, delayMs);
     return () => clearTimeout(timer);
   },
+  afterInput: (task) => void setImmediate(task),
 };
 
 export const realRandom: Random = {

@@ -238,7 +238,10 @@ export class Proposer {
   appliedUpTo(index: number): void {
     this.#appliedIndex = index;
     this.#requests.applied(index);
-    this.flushSoon();
+    const { clock, leadership } = this.#modules;
+    // The decision that follows from a commit comes some promises later. It shares the next entry, and is not second to it.
+    const later = leadership.isLeading() ? clock.afterInput?.bind(clock) : undefined;
+    this.#flushBy(later ?? queueMicrotask);
   }
 
   /** This node leads no more: what others have handed over is not its business. */
@@ -265,9 +268,13 @@ export class Proposer {
 
   /** Waits for the end of the current task, so that all it proposes shares one entry. */
   flushSoon(): void {
+    this.#flushBy(queueMicrotask);
+  }
+
+  #flushBy(schedule: (flush: () => void) => void): void {
     if (this.#isFlushScheduled) return;
     this.#isFlushScheduled = true;
-    queueMicrotask(() => {
+    schedule(() => {
       this.#isFlushScheduled = false;
       this.#flush();
     });

@@ -82,6 +82,10 @@ export class VirtualClock implements Clock {
     });
   }
 
+  afterInput(task: () => void): void {
+    this.whenAwake(0, task);
+  }
+
   /**
    * Resolves after `delayMs`, 0 being later in this instant; never, if the process is killed
    * meanwhile. Disks and stores use it for delays, so that unfinished operations of a killed
