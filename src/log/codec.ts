@@ -17,7 +17,7 @@ import {
 } from '../commands/command.ts';
 import { LIMITS } from '../commands/limits.ts';
 import { MalformedCommand, type Wire } from '../commands/schema.ts';
-import { EncodedList, EncodedRows, pack } from './pack.ts';
+import { EncodedList, EncodedRows, pack, packInParts } from './pack.ts';
 import { tokenBytes, tokenProblem, withMarksDoubled } from './tokens.ts';
 
 const packr = new Packr({
@@ -94,6 +94,11 @@ export function encodeWire(wire: Wire): Uint8Array {
  */
 export function encodeCanonical(value: unknown): Uint8Array {
   return pack(value);
+}
+
+/** The same bytes in parts, of which each takes a short time however large the value is. */
+export function encodeCanonicalInParts(value: unknown): Iterable<Uint8Array> {
+  return packInParts(value);
 }
 
 /** Rows for {@link encodeCanonical}, which writes them as an object that has `rows[i]` under `keys[i]`. */

@@ -14,6 +14,8 @@ const KEPT_BYTES_MAX = 4 * 1024 * 1024;
 const LOOP_CHARACTERS_MAX = 160;
 /** Objects with more keys have no shape that is worth remembering. */
 const SHAPE_KEYS_MAX = 32;
+/** The most items of one list, and the most {@link EncodedRows}, in a part of {@link packInParts}. */
+const PART = { items: 128, rows: 1_024 };
 
 const encoder = new TextEncoder();
 
@@ -21,6 +23,32 @@ const encoder = new TextEncoder();
 export function pack(value: unknown): Uint8Array {
   packer.write(value);
   return packer.take();
+}
+
+/**
+ * The bytes of {@link pack} in parts, each encoded when it is requested. Long lists are divided at any depth: one row can
+ * have all alerts of a storm. Other values may be packed between two parts.
+ */
+export function packInParts(value: unknown): Generator<Uint8Array> {
+  return partsOf(() => packer.write(value));
+}
+
+function* partsOf(write: () => void): Generator<Uint8Array> {
+  const deferred = packer.deferring(write);
+  const bytes = packer.take();
+  let from = 0;
+  for (const { at, write: later } of deferred) {
+    if (at > from) yield bytes.subarray(from, at);
+    from = at;
+    yield* partsOf(later);
+  }
+  if (from < bytes.length) yield bytes.subarray(from);
+}
+
+/** Items that belong at an offset of the written bytes. */
+interface Deferred {
+  readonly at: number;
+  readonly write: () => void;
 }
 
 /** A list whose items are encoded already. */
@@ -65,6 +93,27 @@ class Packer {
   #at = 0;
   /** The last shape with as many keys: rows of one table follow one another. */
   readonly #shapes: Shape[] = [];
+  #deferred: Deferred[] | null = null;
+
+  /** Runs `write`, and returns the items of long lists in place of writing them. */
+  deferring(write: () => void): readonly Deferred[] {
+    try {
+      this.#deferred = [];
+      write();
+      return this.#deferred;
+    } finally {
+      this.#deferred = null;
+    }
+  }
+
+  #defer(length: number, perPart: number, writeItem: (place: number) => void): void {
+    for (let from = 0; from < length; from += perPart) {
+      const write = (): void => {
+        for (let i = from; i < Math.min(length, from + perPart); i++) writeItem(i);
+      };
+      this.#deferred?.push({ at: this.#at, write });
+    }
+  }
 
   /** What was written so far, and nothing is written any more. */
   take(): Uint8Array {
@@ -95,7 +144,11 @@ class Packer {
 
   #list(items: readonly unknown[]): void {
     this.#head(items.length, 0x90, 0xdc);
-    for (const item of items) this.write(item);
+    if (this.#deferred !== null && items.length > PART.items) {
+      this.#defer(items.length, PART.items, (i) => this.write(items[i]));
+    } else {
+      for (const item of items) this.write(item);
+    }
   }
 
   #encodedList(list: EncodedList): void {
@@ -134,18 +187,21 @@ class Packer {
       return;
     }
     this.#head(keys.length, 0x80, 0xde);
-    for (let i = 0; i < keys.length; i++) {
-      this.#text(`${keys[i]}`);
-      this.write(rows[i]);
+    if (this.#deferred !== null && keys.length > PART.rows) {
+      this.#defer(keys.length, PART.rows, (i) => this.#row(`${keys[i]}`, rows[i]));
+    } else {
+      for (let i = 0; i < keys.length; i++) this.#row(`${keys[i]}`, rows[i]);
     }
+  }
+
+  #row(key: string, row: unknown): void {
+    this.#text(key);
+    this.write(row);
   }
 
   #map(map: ReadonlyMap<string, unknown>): void {
     this.#head(map.size, 0x80, 0xde);
-    for (const key of inOrder([...map.keys()])) {
-      this.#text(key);
-      this.write(map.get(key));
-    }
+    for (const key of inOrder([...map.keys()])) this.#row(key, map.get(key));
   }
 
   #shapeOf(keys: readonly string[]): Shape {

@@ -14,6 +14,7 @@ import {
   type RowPage,
   type UnderKeys,
 } from './row-page.ts';
+import type { Steps } from './steps.ts';
 import type { Table } from './table.ts';
 import type { Layout } from './tables/layout.ts';
 import { definitionOf, formOf, namesOf, TABLES, type State, type TableName } from './tables.ts';
@@ -75,6 +76,15 @@ export function storedPage({ path, page }: StatePage, underKeys: UnderKeys = row
     case 'whole':
       return page;
   }
+}
+
+/** The same for a node, which must not wait for a large row. */
+export function* storedPageInSteps({ path, page }: StatePage, underKeys: UnderKeys): Steps<object> {
+  const form = formOf(tableOf(path));
+  if (form?.prepared === undefined) return storedPage({ path, page }, underKeys);
+  const rows: unknown[] = [];
+  for (const row of (page as KeysAndRows).rows) rows.push(yield* form.prepared(row));
+  return storedPage({ path, page: { ...page, rows } }, underKeys);
 }
 
 /** Converts a decoded page into the form that the fold creates. */

@@ -5,7 +5,7 @@
 import fc from 'fast-check';
 import { Packr } from 'msgpackr/pack';
 import { expect, it } from 'vitest';
-import { EncodedRows, pack } from '../../src/log/pack.ts';
+import { EncodedRows, pack, packInParts } from '../../src/log/pack.ts';
 
 const packr = new Packr({
   useRecords: false,
@@ -90,4 +90,24 @@ it('writes rows beside their keys as an object that has them', () => {
 it('refuses values that have no encoding, and writes the next value correctly', () => {
   expect(() => pack(['text', undefined])).toThrow('a value of type undefined cannot be stored');
   expect([...pack(1)]).toEqual([1]);
+});
+
+it('the parts of a value with long lists are its bytes, whatever is packed between them', () => {
+  const length = fc.constantFrom(0, 128, 129, 256, 1_024, 1_025, 2_049);
+  fc.assert(
+    fc.property(value, length, length, (inner, items, rows) => {
+      const keys = Array.from({ length: rows }, (_, i) => i);
+      const nested = [inner, new EncodedRows(keys, keys), keys];
+      const all = {
+        a: Array.from({ length: items }, (_, i) => (i % 127 === 0 ? nested : i)),
+        z: 1,
+      };
+      const parts = Array.from(packInParts(all), (part) => {
+        pack('another value');
+        return part;
+      });
+      expect(Buffer.concat(parts).equals(pack(all))).toBe(true);
+    }),
+    { numRuns: 40 },
+  );
 });

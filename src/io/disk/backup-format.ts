@@ -13,12 +13,17 @@
 import { createHash, type Hash } from 'node:crypto';
 import { crc32 } from 'node:zlib';
 import { MalformedCommand, record, text, time, whole, type TypeOf } from '../../commands/schema.ts';
-import { decodeCanonical, encodeCanonical } from '../../log/codec.ts';
+import {
+  decodeCanonical,
+  encodeCanonical,
+  encodeCanonicalInParts,
+  rowsToEncode,
+} from '../../log/codec.ts';
 import { REDUCERS_MAX, reducerVersionOf } from '../../projections/reducers.ts';
 import {
   pagesOf,
   restoredPage,
-  storedPage,
+  storedPageInSteps,
   type StatePage,
 } from '../../projections/snapshot-pages.ts';
 import type { View } from '../ports.ts';
@@ -27,8 +32,10 @@ const MAGIC = Buffer.from('TOCSINBK', 'latin1');
 const FORMAT = 1;
 const START_BYTES = MAGIC.length + 4;
 const FRAME_HEAD_BYTES = 9;
-/** A page of the largest configuration takes a quarter of it. */
-const PAYLOAD_BYTES_MAX = 64 * 1024 * 1024;
+/** One page can have a notification about all alerts of a storm. */
+const PAYLOAD_BYTES_MAX = 2 ** 31 - 1;
+/** In msgpack, data of at least so many bytes has this token and a length of four bytes. */
+const LONG_DATA = { bytesMin: 0x1_0000, token: 0xc6 };
 
 /** Numbers are forever. */
 const KIND = { head: 1, page: 2, end: 3 } as const;
@@ -54,7 +61,10 @@ export type BackupPart =
   | { readonly kind: 'head'; readonly head: BackupHead }
   | { readonly kind: 'page'; readonly page: StatePage };
 
-/** The bytes of a backup of the present state: states are immutable, so it may take any time. */
+/**
+ * The bytes of a backup of the present state: states are immutable, so it may take any time. After an empty part the caller
+ * lets other work run.
+ */
 export function* backupOf({ state, ...view }: View, clusterId: string): Generator<Uint8Array> {
   const { index, term, at } = view;
   const sum = createHash('sha256');
@@ -69,10 +79,8 @@ export function* backupOf({ state, ...view }: View, clusterId: string): Generato
   const head = { clusterId, index, term, at, reducerVersion: reducerVersionOf(state) };
   yield given(frame(KIND.head, encodeCanonical(headSchema.encode(head, 'head'))));
   let pages = 0;
-  for (const { path, page } of pagesOf(state)) {
-    yield given(
-      frame(KIND.page, encodeCanonical([path, encodeCanonical(storedPage({ path, page }))])),
-    );
+  for (const page of pagesOf(state)) {
+    for (const part of pageFrame(page)) yield given(part ?? NOTHING);
     pages++;
   }
   yield frame(KIND.end, encodeCanonical([pages, sum.digest()]));
@@ -96,12 +104,37 @@ export async function* readBackup(source: AsyncIterable<Uint8Array>): AsyncGener
   }
 }
 
+/** The frame of a page in parts, and nothing after each step of the work on a large one. */
+function* pageFrame(page: StatePage): Generator<Uint8Array | void> {
+  const parts: Uint8Array[] = [];
+  for (const part of encodeCanonicalInParts(yield* storedPageInSteps(page, rowsToEncode))) {
+    if (parts.push(part) > 1) yield;
+  }
+  const length = parts.reduce((sum, part) => sum + part.length, 0);
+  if (length < LONG_DATA.bytesMin) {
+    yield frame(KIND.page, encodeCanonical([page.path, Buffer.concat(parts)]));
+    return;
+  }
+  // A number of 32 bits takes as many bytes as the token and the length that replace it.
+  const start = Buffer.from(encodeCanonical([page.path, length]));
+  start[start.length - 5] = LONG_DATA.token;
+  let sum = sumOf(KIND.page, start);
+  for (const part of parts) {
+    sum = crc32(part, sum);
+    yield;
+  }
+  yield* [frameHead(KIND.page, start.length + length, sum), start, ...parts];
+}
+
 function frame(kind: number, payload: Uint8Array): Uint8Array {
-  const bytes = Buffer.alloc(FRAME_HEAD_BYTES + payload.length);
+  return Buffer.concat([frameHead(kind, payload.length, sumOf(kind, payload)), payload]);
+}
+
+function frameHead(kind: number, length: number, sum: number): Uint8Array {
+  const bytes = Buffer.alloc(FRAME_HEAD_BYTES);
   bytes.writeUInt8(kind);
-  bytes.writeUInt32BE(payload.length, 1);
-  bytes.writeUInt32BE(sumOf(kind, payload), 5);
-  bytes.set(payload, FRAME_HEAD_BYTES);
+  bytes.writeUInt32BE(length, 1);
+  bytes.writeUInt32BE(sum, 5);
   return bytes;
 }
 

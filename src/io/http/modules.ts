@@ -75,7 +75,7 @@ export interface HttpModules {
   readonly lateness: (time: number) => Lateness;
   /** The monitors that run on this node: all of them on the leader, none elsewhere. */
   readonly monitors: () => readonly MonitorReport[];
-  /** The bytes of a backup of a view, for `tocsin restore`. */
+  /** The bytes of a backup of a view, for `tocsin restore`. An empty part asks for a pause. */
   readonly backup: (view: View, clusterId: string) => Iterator<Uint8Array>;
   readonly backupKey: BackupKey;
   /** The text of a configuration file without its secrets. */

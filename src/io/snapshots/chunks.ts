@@ -6,14 +6,16 @@
  * is synced when the call ends.
  */
 
-import { encodeCanonical, rowsToEncode } from '../../log/codec.ts';
+import { createHash } from 'node:crypto';
+import { encodeCanonicalInParts, rowsToEncode } from '../../log/codec.ts';
 import {
   pagesOf,
   stateFrom,
-  storedPage,
+  storedPageInSteps,
   type StatePage,
 } from '../../projections/snapshot-pages.ts';
 import type { State } from '../../projections/state.ts';
+import type { Steps } from '../../projections/steps.ts';
 import type { Manifest } from '../snapshot-ports.ts';
 import { chunkKey, MANIFEST_KEYS, sha256Hex, type Chunk } from './format.ts';
 import { READ_AHEAD, readChunk, readPages } from './read.ts';
@@ -111,8 +113,7 @@ export class StoredChunks {
       if (known !== undefined && this.#stored.has(known)) {
         chunks.push([path, known]);
       } else {
-        const bytes = encodeCanonical(storedPage({ path, page }, rowsToEncode));
-        const hash = known ?? sha256Hex(bytes);
+        const { bytes, hash } = await slices.run(chunkOf({ path, page }));
         this.#hashes.set(page, hash);
         chunks.push([path, hash]);
         if (!this.#stored.has(hash)) batches.add(hash, bytes);
@@ -185,6 +186,25 @@ export class StoredChunks {
     };
     return new Batches(put, slices, this.#batchBytesMax);
   }
+}
+
+function* chunkOf(page: StatePage): Steps<{ readonly bytes: Uint8Array; readonly hash: string }> {
+  const parts: Uint8Array[] = [];
+  for (const part of encodeCanonicalInParts(yield* storedPageInSteps(page, rowsToEncode))) {
+    if (parts.push(part) > 1) yield;
+  }
+  const [first] = parts;
+  if (first !== undefined && parts.length === 1) return { bytes: first, hash: sha256Hex(first) };
+  const bytes = new Uint8Array(parts.reduce((sum, { length }) => sum + length, 0));
+  const hash = createHash('sha256');
+  let at = 0;
+  for (const part of parts) {
+    bytes.set(part, at);
+    hash.update(part);
+    at += part.length;
+    yield;
+  }
+  return { bytes, hash: hash.digest('hex') };
 }
 
 export function putsOf(batch: Batch): readonly KeyValueWrite[] {

@@ -2,6 +2,7 @@
 
 import { performance } from 'node:perf_hooks';
 import { setImmediate, setTimeout } from 'node:timers/promises';
+import type { Steps } from '../../projections/steps.ts';
 
 /** The functions that a slice needs; injected so that a test can stop work at any point. */
 export interface Pace {
@@ -47,6 +48,15 @@ export class EventLoopYield {
   /** True when the caller has worked long enough; asked often, because awaiting costs more. */
   isOver(): boolean {
     return this.#pace.monotonicMs() - this.#began >= SLICE_MS_MAX;
+  }
+
+  /** Runs steps to their end, with a pause after each slice. */
+  async run<Result>(steps: Steps<Result>): Promise<Result> {
+    for (;;) {
+      const step = steps.next();
+      if (step.done === true) return step.value;
+      if (this.isOver()) await this.pause();
+    }
   }
 
   async pause(): Promise<void> {

@@ -3,6 +3,7 @@
 import type { Muted, Reason } from '../../commands/decisions.ts';
 import type { Receipt } from '../../commands/delivery.ts';
 import type { Labels } from '../../commands/labels.ts';
+import { sorted } from '../steps.ts';
 import { entries, type Table } from '../table.ts';
 import { keyed, section, type StoredForm } from './layout.ts';
 
@@ -63,15 +64,22 @@ export interface LastFlush {
   }[];
 }
 
+/** So many fingerprints are sorted in under a millisecond. */
+const SORTED_AT_ONCE = 1_024;
+
 /**
  * Alerts are stored as the keys of an object, each with 1. The fold has a list, because an entry copies all alerts
  * of each group that one joins: a list of a thousand takes 2 µs, an object 200.
  */
 const form: StoredForm<Group> = {
-  stored: (group) => ({
+  stored: (group, underKeys) => ({
     ...group,
-    alerts: Object.fromEntries(group.alerts.map((fingerprint) => [fingerprint, 1])),
+    alerts: underKeys({ keys: group.alerts.toSorted(), rows: group.alerts.map(() => 1) }),
   }),
+  *prepared(group) {
+    if (group.alerts.length <= SORTED_AT_ONCE) return group;
+    return { ...group, alerts: yield* sorted(group.alerts, (a, b) => (a < b ? -1 : 1)) };
+  },
   restored: (stored) => {
     const group = stored as Omit<Group, 'alerts'> & { readonly alerts: object };
     return { ...group, alerts: Object.keys(group.alerts) };

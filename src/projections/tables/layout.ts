@@ -5,6 +5,7 @@
 
 import type { Pages } from '../pages.ts';
 import type { UnderKeys } from '../row-page.ts';
+import type { Steps } from '../steps.ts';
 import { emptyTable, type Table } from '../table.ts';
 import type { Timers } from '../timers.ts';
 
@@ -34,6 +35,8 @@ export interface KeyedLayout<Row> {
 export interface StoredForm<Row> {
   stored(row: Row, underKeys: UnderKeys): object;
   restored(stored: unknown): Row;
+  /** For rows that can be large: a row with the same stored form, for which `stored` takes a short time. */
+  prepared?(row: Row): Steps<Row>;
 }
 
 /** Rows by a small whole number. */

@@ -8,6 +8,7 @@
  */
 
 import { timingSafeEqual } from 'node:crypto';
+import { setImmediate } from 'node:timers/promises';
 import { ReadableStream } from 'node:stream/web';
 import type { Context } from 'hono';
 import { BACKUP_KEY_FILE_HEADER, BACKUP_KEY_HEADER } from '../../api/backup-key.ts';
@@ -77,15 +78,18 @@ function streamOf(
 ): ReadableStream<Uint8Array> {
   const parts = backup(node.view(), node.status().clusterId);
   let cancelPatience: () => void = () => undefined;
+  let isEnded = false;
   const end = (): void => {
+    isEnded = true;
     cancelPatience();
     onEnd();
   };
   return new ReadableStream<Uint8Array>(
     {
-      pull(controller) {
+      async pull(controller) {
         cancelPatience();
-        const slice = nextSlice(parts);
+        const slice = await nextSlice(parts);
+        if (isEnded) return;
         if (slice === null) {
           end();
           controller.close();
@@ -104,13 +108,14 @@ function streamOf(
 }
 
 /** Small pages go together; null at the end. */
-function nextSlice(parts: Iterator<Uint8Array>): Uint8Array | null {
+async function nextSlice(parts: Iterator<Uint8Array>): Promise<Uint8Array | null> {
   const slice: Uint8Array[] = [];
   let bytes = 0;
   while (bytes < HTTP_LIMITS.backupSliceBytes) {
     const next = parts.next();
     if (next.done === true) break;
-    slice.push(next.value);
+    if (next.value.length === 0) await setImmediate();
+    else slice.push(next.value);
     bytes += next.value.length;
   }
   return slice.length === 0 ? null : Buffer.concat(slice, bytes);
