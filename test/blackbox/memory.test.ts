@@ -1,7 +1,7 @@
 /** A process with a small heap gets more data than fits: it refuses the excess and continues. */
 
 import { expect, it } from 'vitest';
-import { configFile, scratch, start, until, type Daemon } from './program.ts';
+import { configFile, isReady, Receiver, scratch, start, until, type Daemon } from './program.ts';
 
 const CONFIG = `
 max_series: 3
@@ -47,6 +47,31 @@ it('a heap of 96 MiB refuses with 429 before it is full, and the node restarts w
   for (let round = 0; round < 5; round++) expect([200, 429]).toContain(await push(again, round));
   expect(await again.kill('SIGTERM')).toBe(0);
 }, 120_000);
+
+it('a group whose texts are larger than the heap is notified', async () => {
+  const receiver = await Receiver.listen();
+  const description = `{{ $labels.series }} ${'all of the stack '.repeat(3_500)}`;
+  const text = '{{ range .Alerts }}{{ .Annotations.description }}{{ end }}';
+  const config = await configFile(
+    await scratch(),
+    `
+route: {receiver: team, group_wait: 0s, group_interval: 1s}
+receivers:
+- name: team
+  webhook_configs: [{url: '${receiver.url}', payload: {count: '{{ len .Alerts }}', text: '${text}'}}]
+checks: [{name: Hi, series: '*', above: 9, annotations: {description: '${description}'}}]
+`,
+  );
+  const env = { NODE_OPTIONS: '--max-old-space-size=96' };
+  const daemon = await start({ config, dataDir: `${await scratch()}/data`, env });
+  await until(() => isReady(daemon));
+  const readings = Array.from({ length: 3_000 }, (_, i) => ({ series: `s${i}`, value: 10 }));
+  expect((await daemon.post('/tocsin/v1/observations', { readings })).status).toBe(200);
+  await until(() => {
+    expect(daemon.process.signalCode).toBeNull();
+    return receiver.notifications.some((each) => 'count' in each && each.count === 3_000);
+  });
+});
 
 it('a fourth series is refused by name, and the three that are known are judged on', async () => {
   const config = await configFile(await scratch(), CONFIG);

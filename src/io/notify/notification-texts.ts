@@ -6,18 +6,22 @@
  */
 
 import type { Clock, Delivery } from '../ports.ts';
-import { dataValue, dataValueInSteps, type TemplateData } from '../template/data.ts';
 import { TemplateError } from '../template/errors.ts';
 import { TEMPLATE_LIMITS } from '../template/limits.ts';
 import { htmlEscaped } from '../template/quoting.ts';
-import type { GoValue, Zones } from '../template/values.ts';
+import type { GoValue, StepBudget, Zones } from '../template/values.ts';
 import { inParts, turnToRender } from './long-work.ts';
-import { templateData, templateDataInSteps } from './template-data.ts';
+import {
+  templateData,
+  templateDataInSteps,
+  templateValue,
+  type GroupData,
+} from './template-data.ts';
 import { DEFAULTS, templatesOf } from './template-set.ts';
 
 export interface NotificationTexts {
   /** What the templates are about. */
-  readonly data: TemplateData;
+  readonly data: GroupData;
   /**
    * Renders a text such as `{{ template "slack.default.title" . }}`. One that fails gives `instead`: a
    * line that names the group and the fault, unless given.
@@ -51,30 +55,35 @@ export async function preparedTexts(
 ): Promise<NotificationTexts> {
   const { externalUrl, notification } = delivery;
   const data = await inParts(templateDataInSteps(notification, externalUrl));
-  const isLarge = notification.alerts.length > SHOWN_MAX;
-  const value = isLarge ? await inParts(dataValueInSteps(data)) : undefined;
   await turnToRender();
-  return notificationTexts(delivery, modules, data, value);
+  return notificationTexts(delivery, modules, data);
 }
 
-/** `data` is that of the notification, and `value` the same for its templates: made when it is needed. */
+/** `data` is that of the notification. */
 export function notificationTexts(
   delivery: Described,
   { clock, zones }: TextsModules,
   data = templateData(delivery.notification, delivery.externalUrl),
-  value?: GoValue,
 ): NotificationTexts {
   const { externalUrl, notification, templates: files } = delivery;
   const budget = { used: 0, limit: TEMPLATE_LIMITS.notificationSteps };
   const context = { nowMs: clock.now(), zones };
   const faults: string[] = [];
-  let made = value;
-  const dot = (): GoValue => (made ??= dataValue(data));
+  /** That of the text that is being rendered. */
+  let own: StepBudget = budget;
+  const spend = (steps: number): void => void (own.used += steps);
+  let made: GoValue = null;
+  const dot = (): GoValue => {
+    // It is not kept while the attempt waits, so that only one of all attempts holds its memory.
+    if (made === null) queueMicrotask(() => (made = null));
+    return (made ??= templateValue(data, notification.alerts, spend));
+  };
   const render = (type: 'text' | 'html', template: string): string => {
     const isSpent = budget.used > budget.limit;
     // Each text has its own time limit, so that a title is not affected by a slow text before it.
-    const own = isSpent ? { used: 0, limit: TEMPLATE_LIMITS.shortSteps } : budget;
-    return templatesOf(files)[type](template, dot(), { ...context, budget: own });
+    own = isSpent ? { used: 0, limit: TEMPLATE_LIMITS.shortSteps } : budget;
+    const value = template.includes('{{') ? dot() : null;
+    return templatesOf(files)[type](template, value, { ...context, budget: own });
   };
   const lenient =
     (type: 'text' | 'html') =>
@@ -93,9 +102,10 @@ export function notificationTexts(
   /** A group of thousands of alerts: shows some of them. */
   const shortened = (type: 'text' | 'html', template: string): string => {
     const { alerts } = notification;
-    const some = dataValue(templateData(notification, externalUrl, alerts.slice(0, SHOWN_MAX)));
+    const shown = alerts.slice(0, SHOWN_MAX);
+    const some = templateValue(templateData(notification, externalUrl, shown), shown, spend);
     try {
-      const own = { used: 0, limit: TEMPLATE_LIMITS.shownSteps };
+      own = { used: 0, limit: TEMPLATE_LIMITS.shownSteps };
       const text = templatesOf(files)[type](template, some, { ...context, budget: own });
       return `Shows ${SHOWN_MAX} of ${alerts.length} alerts.\n${text}`;
     } catch (error) {

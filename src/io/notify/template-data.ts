@@ -3,21 +3,36 @@
  * Go's names, since templates of users name these fields.
  *
  * Promise: all integrations describe a notification in the same way. Unknown values have Go's zero
- * value.
+ * value. An alert is described only when it is needed, because the descriptions of a group can be
+ * many times as large as its state.
  */
 
+import { isEmpty } from '../../projections/pages.ts';
 import type { Notification, NotifiedAlert } from '../../projections/state.ts';
 import { finished, type Steps } from '../../projections/steps.ts';
 import { labelsObject } from '../../projections/views.ts';
-import { alertTexts } from '../template/alert-texts.ts';
-import type { KeyValues, TemplateAlert, TemplateData } from '../template/data.ts';
+import { alertTexts, type Spend } from '../template/alert-texts.ts';
+import {
+  alertOfFields,
+  exactDataValue,
+  keyValues,
+  timeOf,
+  type AlertStatus,
+  type KeyValues,
+  type TemplateAlert,
+  type TemplateData,
+} from '../template/data.ts';
+import type { GoValue } from '../template/values.ts';
+
+/** What is said about the alerts of a notification together. */
+export type GroupData = Omit<TemplateData, 'Alerts'>;
 
 /** The data of a notification that shows `alerts` of it: all unless given. */
 export function templateData(
   notification: Notification,
   externalUrl: string,
   alerts: readonly NotifiedAlert[] = notification.alerts,
-): TemplateData {
+): GroupData {
   return finished(templateDataInSteps(notification, externalUrl, alerts));
 }
 
@@ -26,49 +41,110 @@ export function* templateDataInSteps(
   notification: Notification,
   externalUrl: string,
   alerts: readonly NotifiedAlert[] = notification.alerts,
-): Steps<TemplateData> {
-  const described: TemplateAlert[] = [];
-  for (const alert of alerts) {
-    described.push(alertData(alert));
-    yield;
-  }
+): Steps<GroupData> {
   return {
     Receiver: quoted(notification.receiver),
-    Status: described.every(({ Status }) => Status === 'resolved') ? 'resolved' : 'firing',
-    Alerts: described,
+    Status: alerts.every(({ resolved }) => resolved) ? 'resolved' : 'firing',
     NotificationReason: notification.reason,
     GroupLabels: labelsObject(notification.groupLabels),
-    CommonLabels: yield* inCommon(described, ({ Labels }) => Labels),
-    CommonAnnotations: yield* inCommon(described, ({ Annotations }) => Annotations),
+    CommonLabels: yield* inCommon(alerts, ({ labels }) => labelsObject(labels)),
+    CommonAnnotations: yield* inCommon(alerts, alertTexts),
     // A route has no labels in this build, and Alertmanager always has the field.
     RouteLabels: {},
     ExternalURL: externalUrl,
   };
 }
 
-function alertData(alert: NotifiedAlert): TemplateAlert {
+export function alertData(alert: NotifiedAlert): TemplateAlert {
   return {
-    Status: alert.resolved ? 'resolved' : 'firing',
+    Status: statusOf(alert),
     Labels: labelsObject(alert.labels),
     Annotations: alertTexts(alert),
     StartsAt: alert.startsAt,
-    // The end of a firing alert is a guess of its sender.
-    EndsAt: alert.resolved ? alert.endsAt : 0,
+    EndsAt: endOf(alert),
     GeneratorURL: alert.generatorUrl,
     Fingerprint: alert.fingerprint,
   };
 }
 
+function statusOf({ resolved }: NotifiedAlert): AlertStatus {
+  return resolved ? 'resolved' : 'firing';
+}
+
+/** The end of a firing alert is a guess of its sender. */
+function endOf({ endsAt, resolved }: NotifiedAlert): number {
+  return resolved ? endsAt : 0;
+}
+
+/** The dot of templates. Labels and annotations cost steps when they are first read. */
+export function templateValue(
+  data: GroupData,
+  alerts: readonly NotifiedAlert[],
+  spend: Spend,
+): GoValue {
+  return exactDataValue(
+    data,
+    alerts.map((alert) => alertOfFields(new AlertFields(alert, spend))),
+  );
+}
+
+/** Steps to make a map, and one more for each name and value. */
+const MAP_STEPS = 4;
+
+/** The fields of {@link alertData}, each made when a template reads it. */
+class AlertFields {
+  readonly #alert: NotifiedAlert;
+  readonly #spend: Spend;
+  #labels: GoValue = null;
+  #annotations: GoValue = null;
+
+  constructor(alert: NotifiedAlert, spend: Spend) {
+    this.#alert = alert;
+    this.#spend = spend;
+  }
+
+  get Status(): GoValue {
+    return statusOf(this.#alert);
+  }
+
+  get Labels(): GoValue {
+    if (this.#labels === null) this.#spend(MAP_STEPS + this.#alert.labels.length);
+    return (this.#labels ??= keyValues(labelsObject(this.#alert.labels)));
+  }
+
+  get Annotations(): GoValue {
+    if (this.#annotations === null) this.#spend(MAP_STEPS + this.#alert.annotations.length);
+    return (this.#annotations ??= keyValues(alertTexts(this.#alert, this.#spend)));
+  }
+
+  get StartsAt(): GoValue {
+    return timeOf(this.#alert.startsAt);
+  }
+
+  get EndsAt(): GoValue {
+    return timeOf(endOf(this.#alert));
+  }
+
+  get GeneratorURL(): GoValue {
+    return this.#alert.generatorUrl;
+  }
+
+  get Fingerprint(): GoValue {
+    return this.#alert.fingerprint;
+  }
+}
+
 /** The entries that are equal in all alerts. */
 function* inCommon(
-  [first, ...others]: readonly TemplateAlert[],
-  of: (alert: TemplateAlert) => KeyValues,
+  alerts: readonly NotifiedAlert[],
+  of: (alert: NotifiedAlert) => KeyValues,
 ): Steps<KeyValues> {
   const shared = Object.create(null) as Record<string, string>;
-  if (first !== undefined) Object.assign(shared, of(first));
-  for (const other of others) {
-    const values = of(other);
+  for (const [i, alert] of alerts.entries()) {
+    const values = of(alert);
+    if (i === 0) Object.assign(shared, values);
     for (const name in shared) if (values[name] !== shared[name]) delete shared[name];
+    if (isEmpty(shared)) break;
     yield;
   }
   return shared;

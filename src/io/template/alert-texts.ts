@@ -17,17 +17,27 @@ import { QUERY_FUNCTIONS, RULE_FUNCTIONS } from './rule-functions.ts';
 import { STRING_MAP } from './types.ts';
 import { GoStruct, type GoStructType, type RenderContext } from './values.ts';
 
+/** Is told the steps that some work took. */
+export type Spend = (steps: number) => void;
+
+/** So the steps of a notification also limit the memory of its rendered annotations. */
+const CHARACTERS_PER_STEP = 16;
+/** Steps of the simplest annotation with a template. */
+const TEXT_STEPS = 20;
+
 /** The rendered annotations of an alert, without a prototype. */
-export function alertTexts({
-  annotations,
-  labels,
-  value,
-}: AlertTexts): Readonly<Record<string, string>> {
+export function alertTexts(
+  { annotations, labels, value }: AlertTexts,
+  spend?: Spend,
+): Readonly<Record<string, string>> {
   const texts = Object.setPrototypeOf({}, null) as Record<string, string>;
   // A snapshot stores minus zero as zero, and all members must give the same text.
   const shown = value === 0 ? 0 : value;
   for (const [name, text] of labelPairs(annotations)) {
-    texts[name] = shown === null || !text.includes('{{') ? text : readyText(text)(labels, shown);
+    const isFinal = shown === null || !text.includes('{{');
+    const made = isFinal ? text : readyText(text)(labels, shown, spend);
+    if (!isFinal) spend?.(TEXT_STEPS + made.length / CHARACTERS_PER_STEP);
+    texts[name] = made;
   }
   return texts;
 }
@@ -43,7 +53,7 @@ export function faultOfText(text: string): string | null {
   }
 }
 
-type Ready = (labels: Labels, value: number) => string;
+type Ready = (labels: Labels, value: number, spend?: Spend) => string;
 
 /** The most texts of checks whose parsed form is cached: more than a real configuration has. */
 const READY_MAX = 1_024;
@@ -100,7 +110,7 @@ function templateText(text: string): Ready {
   // unchanged.
   if (main === undefined || source === undefined) return plainText(text);
   const program = programOf(main, RULE_FUNCTIONS);
-  return (labels, value) => {
+  return (labels, value, spend) => {
     const data = new GoStruct(DATA, {
       Labels: mapOf(STRING_MAP, [...labelPairs(labels)]),
       Value: value,
@@ -113,6 +123,8 @@ function templateText(text: string): Ready {
     } catch (error) {
       if (error instanceof TemplateError) return `<error expanding template: ${error.reason}>`;
       throw error;
+    } finally {
+      spend?.(budget.used);
     }
   };
 }

@@ -64,14 +64,14 @@ export function dataValue(data: TemplateData): GoStruct {
   return exactDataValue(data, data.Alerts.map(notifiedValue));
 }
 
-/** The same with a pause after each alert, for groups of thousands. */
-export function* dataValueInSteps(data: TemplateData): Generator<void, GoStruct> {
-  const alerts: GoStruct[] = [];
-  for (const alert of data.Alerts) {
-    alerts.push(notifiedValue(alert));
-    yield;
-  }
-  return exactDataValue(data, alerts);
+/** Labels or annotations. */
+export function keyValues(entries: KeyValues): GoMap {
+  return new GoMap(KV, entries);
+}
+
+/** An alert whose fields may be getters. */
+export function alertOfFields(fields: Readonly<Record<keyof TemplateAlert, GoValue>>): GoStruct {
+  return new GoStruct(ALERT, fields);
 }
 
 function notifiedValue(alert: TemplateAlert): GoStruct {
@@ -109,7 +109,7 @@ export function alertValue(alert: ExactAlert): GoStruct {
   });
 }
 
-function timeOf(ms: number): GoTime {
+export function timeOf(ms: number): GoTime {
   return ms === 0 ? ZERO_TIME : GoTime.ofMs(ms);
 }
 

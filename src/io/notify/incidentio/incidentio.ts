@@ -4,10 +4,10 @@
  */
 
 import type { Delivery } from '../../ports.ts';
-import type { TemplateData } from '../../template/data.ts';
 import { httpIntegration, judgeByStatus, readUrl } from '../http-integration.ts';
 import { readSecret } from '../http-settings.ts';
 import { inParts } from '../long-work.ts';
+import type { GroupData } from '../template-data.ts';
 import { webhookPayload } from '../webhook/payload.ts';
 import { incidentioSchema } from './schema.ts';
 
@@ -36,7 +36,7 @@ export const incidentio = httpIntegration({
 
 async function bodyOf(
   { notification }: Delivery,
-  data: TemplateData,
+  data: GroupData,
   alertsMax: number,
 ): Promise<Buffer> {
   const whole = await inParts(webhookPayload(notification, data, alertsMax, '1'));

@@ -5,11 +5,11 @@
  * time for an end that is not known.
  */
 
-import type { Notification } from '../../../projections/state.ts';
+import type { Notification, NotifiedAlert } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/steps.ts';
 import { goJsonWithList, goMap, goTime } from '../go-json.ts';
-import type { TemplateAlert, TemplateData } from '../../template/data.ts';
-import { templateDataInSteps } from '../template-data.ts';
+import type { TemplateAlert } from '../../template/data.ts';
+import { alertData, templateDataInSteps, type GroupData } from '../template-data.ts';
 
 /**
  * The body as JSON, in steps. `alertsMax` 0 sends all alerts; the number of the others is in the body. `whole` is
@@ -17,7 +17,7 @@ import { templateDataInSteps } from '../template-data.ts';
  */
 export function* webhookPayload(
   notification: Notification,
-  whole: TemplateData,
+  whole: GroupData,
   alertsMax: number,
   version = '4',
 ): Steps<Buffer> {
@@ -28,7 +28,7 @@ export function* webhookPayload(
     ? whole
     : yield* templateDataInSteps(notification, whole.ExternalURL, alerts);
   const first = { receiver: data.Receiver, status: data.Status };
-  return yield* goJsonWithList(first, ['alerts', alertBodies(data.Alerts)], {
+  return yield* goJsonWithList(first, ['alerts', alertBodies(alerts)], {
     notification_reason: data.NotificationReason,
     groupLabels: goMap(data.GroupLabels),
     commonLabels: goMap(data.CommonLabels),
@@ -41,8 +41,8 @@ export function* webhookPayload(
   });
 }
 
-function* alertBodies(alerts: readonly TemplateAlert[]): Generator<object> {
-  for (const alert of alerts) yield alertBody(alert);
+function* alertBodies(alerts: readonly NotifiedAlert[]): Generator<object> {
+  for (const alert of alerts) yield alertBody(alertData(alert));
 }
 
 function alertBody(alert: TemplateAlert) {
