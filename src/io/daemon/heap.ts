@@ -15,8 +15,8 @@ import type { Clock } from '../ports.ts';
 
 const LOOK_EVERY_MS = 2_000;
 const MIB = 1024 * 1024;
-/** A third of the size of V8's young generation, unless an option changes it. */
-const SEMI_SPACE_MIB = 16;
+/** The default heap of machines with up to 512 MiB of memory. */
+const SMALL_HEAP_MIB = 259;
 const YOUNG_SPACES: ReadonlySet<string> = new Set(['new_space', 'new_large_object_space']);
 
 /** Not part of the limit: the bodies of requests can take so much between two measurements. */
@@ -126,12 +126,30 @@ function usedOfOldGeneration(): number {
     .reduce((sum, { space_used_size: used }) => sum + used, 0);
 }
 
-function oldGenerationLimit(): number {
-  const options = [process.env['NODE_OPTIONS'] ?? '', ...process.execArgv].join(' ');
+/** The parts of `process` that decide the size of the heap. */
+interface Started extends Pick<NodeJS.Process, 'env' | 'execArgv'> {
+  readonly versions: { readonly v8: string };
+}
+
+/** In bytes. V8 reports only the limit of both generations together. */
+export function oldGenerationLimit(
+  { env, execArgv, versions }: Started = process,
+  heapBytes = getHeapStatistics().heap_size_limit,
+): number {
+  const options = [env['NODE_OPTIONS'] ?? '', ...execArgv].join(' ');
   // The last option counts. It is exact, whereas the young generation differs between versions of V8.
   const given = Number(/.*--max[-_]old[-_]space[-_]size[= ](\d+)/.exec(options)?.[1]);
   if (given > 0) return given * MIB;
   const semiSpace = /.*--max[-_]semi[-_]space[-_]size[= ](\d+)/.exec(options)?.[1];
-  const young = 3 * MIB * Number(semiSpace ?? SEMI_SPACE_MIB);
-  return Math.max(MIB, getHeapStatistics().heap_size_limit - young);
+  const semiSpaceMib = Number(semiSpace) || defaultSemiSpaceMib(heapBytes / MIB, versions.v8);
+  // The young generation is three semi-spaces, whose size V8 rounds up to a power of two.
+  const young = 3 * MIB * 2 ** Math.ceil(Math.log2(semiSpaceMib));
+  return Math.max(MIB, heapBytes - young);
+}
+
+/** A fixed part of the old generation, up to a limit; both are larger since Node.js 24. */
+function defaultSemiSpaceMib(heapMib: number, v8: string): number {
+  if (heapMib <= SMALL_HEAP_MIB) return 1;
+  const [ratio, mibMax] = Number.parseInt(v8, 10) >= 13 ? [32, 64] : [128, 16];
+  return Math.min(mibMax, heapMib / (ratio + 3));
 }
