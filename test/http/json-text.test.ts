@@ -2,9 +2,12 @@
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
+import { localTimeIn } from '../../src/io/daemon/local-time.ts';
+import { alertList } from '../../src/io/http/alertmanager/alert-rows.ts';
 import { ByFingerprint } from '../../src/io/http/alertmanager/by-fingerprint.ts';
 import { labelsJson, textJson, textsJson } from '../../src/io/http/json-text.ts';
-import type { Alert } from '../../src/projections/state.ts';
+import { World } from '../node/world.ts';
+import { collectGarbage } from '../support/garbage.ts';
 
 /** Any UTF-16 units, including lone surrogates, often with characters that must be escaped. */
 const text = fc.oneof(
@@ -44,9 +47,21 @@ it('gives alerts by fingerprint, however many there are', () => {
         : [];
       const all = [...new Set([...some, ...many])];
       const sorted = new ByFingerprint();
-      for (const fingerprint of all) sorted.add([fingerprint, {} as Alert]);
-      expect(Array.from(sorted.sorted(), ([fingerprint]) => fingerprint)).toEqual(all.toSorted());
+      for (const fingerprint of all) sorted.add(fingerprint);
+      expect([...sorted.sorted()]).toEqual(all.toSorted());
     }),
     { numRuns: 50 },
   );
+});
+
+it('a list that is being read holds little more than a reference for each alert', async () => {
+  const world = await new World().start();
+  await world.push(...Array.from({ length: 1_000 }, (_, i) => ({ alertname: 'A', n: `${i}` })));
+  const moment = { state: world.state, now: world.clock.now(), localTimeIn };
+  const all = (): boolean => true;
+  const query = { hasExpressions: false, wantsLabels: all, wantsReceivers: all, wantsStatus: all };
+  const before = await collectGarbage();
+  const lists = Array.from({ length: 100 }, () => alertList(moment, query));
+  for (const list of lists) while (list.next().value !== '[');
+  expect(((await collectGarbage()) - before) / (lists.length * 1_000)).toBeLessThan(40);
 });

@@ -11,12 +11,12 @@ import type { Alert, Group, State } from '../../../projections/state.ts';
 import { firstOf, sorted, type Steps } from '../../../projections/steps.ts';
 import { Suppressions } from '../../../projections/suppressions.ts';
 import type { StateAtTime } from '../../../projections/suppressors/suppressor.ts';
-import { entries, get, pagesOf } from '../../../projections/table.ts';
+import { entries, existing, get, pagesOf } from '../../../projections/table.ts';
 import { isFiring, textsOf } from '../../../projections/views.ts';
 import { SEVERITY_RANKS, severityOf } from '../../api/severity.ts';
 import { alertTexts } from '../../template/alert-texts.ts';
 import { labelsJson, textJson, textsJson } from '../json-text.ts';
-import { ByFingerprint, type AlertEntry } from './by-fingerprint.ts';
+import { ByFingerprint } from './by-fingerprint.ts';
 import { stateOf, type AlertQuery, type AlertStatus } from './query.ts';
 import { alertmanagerTime } from './times.ts';
 
@@ -38,18 +38,19 @@ export function* alertList(
   const writer = new AlertWriter(moment, suppressions, query);
   const wanted = new ByFingerprint();
   if (fingerprints === null) {
-    yield* wantedAlerts(moment, query, (entry) => wanted.add(entry));
+    yield* wantedAlerts(moment, query, (fingerprint) => wanted.add(fingerprint));
   } else {
     for (const fingerprint of new Set(fingerprints)) {
       const alert = get(state.alerts, fingerprint);
       if (alert === undefined || !isFiring(alert, now)) continue;
       if (query.hasExpressions) yield;
-      if (query.wantsLabels(alert.labels)) wanted.add([fingerprint, alert]);
+      if (query.wantsLabels(alert.labels)) wanted.add(fingerprint);
     }
   }
   yield '[';
   let before = '';
-  for (const [fingerprint, alert] of wanted.sorted()) {
+  for (const fingerprint of wanted.sorted()) {
+    const alert = existing(state.alerts, fingerprint);
     yield* suppressions.lookInto(alert.labels);
     const json = writer.json(fingerprint, alert);
     yield json === null ? undefined : before + json;
@@ -62,12 +63,12 @@ export function* alertList(
 function* wantedAlerts(
   { state, now }: StateAtTime,
   query: AlertQuery,
-  take: (entry: AlertEntry) => void,
+  take: (fingerprint: string) => void,
 ): Steps<void> {
   for (const { keys, rows } of pagesOf(state.alerts)) {
     for (const [i, alert] of rows.entries()) {
       if (!isFiring(alert, now)) continue;
-      if (query.wantsLabels(alert.labels)) take([keys[i] ?? '', alert]);
+      if (query.wantsLabels(alert.labels)) take(keys[i] ?? '');
       if (query.hasExpressions) yield;
     }
     yield;
@@ -82,9 +83,9 @@ const CANDIDATES = 4;
  * list may be shorter than the number of such alerts, if many of the most urgent ones are muted.
  */
 export function* urgentList(moment: StateAtTime, query: AlertQuery, countMax: number): Parts {
-  const firing: AlertEntry[] = [];
-  yield* wantedAlerts(moment, query, (entry) => void firing.push(entry));
-  const first = yield* firstOf(firing, countMax * CANDIDATES, byUrgency);
+  const firing: string[] = [];
+  yield* wantedAlerts(moment, query, (fingerprint) => void firing.push(fingerprint));
+  const first = yield* firstOf(withAlerts(moment.state, firing), countMax * CANDIDATES, byUrgency);
   const wantsStatus = (status: AlertStatus): boolean =>
     stateOf(status) !== 'suppressed' && query.wantsStatus(status);
   const suppressions = yield* Suppressions.at(moment);
@@ -97,6 +98,12 @@ export function* urgentList(moment: StateAtTime, query: AlertQuery, countMax: nu
     yield;
   }
   yield `[${rows.join(',')}]`;
+}
+
+type AlertEntry = readonly [fingerprint: string, alert: Alert];
+
+function* withAlerts({ alerts }: State, fingerprints: readonly string[]): Generator<AlertEntry> {
+  for (const fingerprint of fingerprints) yield [fingerprint, existing(alerts, fingerprint)];
 }
 
 /** As the web interface lists them. */
@@ -127,12 +134,13 @@ export function* groupList(moment: StateAtTime, query: AlertQuery): Parts {
     for (const fingerprint of group.alerts) {
       const alert = get(state.alerts, fingerprint);
       if (alert !== undefined && isFiring(alert, now) && query.wantsLabels(alert.labels)) {
-        alerts.add([fingerprint, alert]);
+        alerts.add(fingerprint);
       }
       yield;
     }
     let before = `${beforeGroup}{"alerts":[`;
-    for (const [fingerprint, alert] of alerts.sorted()) {
+    for (const fingerprint of alerts.sorted()) {
+      const alert = existing(state.alerts, fingerprint);
       yield* suppressions.lookInto(alert.labels);
       const json = writer.json(fingerprint, alert, group);
       yield json === null ? undefined : before + json;

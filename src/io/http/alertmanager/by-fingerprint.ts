@@ -1,11 +1,8 @@
 /**
- * Alerts in the order of their fingerprints, a few at a time: sorting a hundred thousand at once
- * would block the event loop, and take several times as long.
+ * Fingerprints of alerts in their order, a few at a time: sorting a hundred thousand at once
+ * would block the event loop, and take several times as long. Each read of a list has one, so it
+ * holds no object for an alert.
  */
-
-import type { Alert } from '../../../projections/state.ts';
-
-export type AlertEntry = readonly [fingerprint: string, alert: Alert];
 
 /** How many are sorted at once: less than a millisecond. */
 const AT_ONCE_MAX = 1_024;
@@ -14,34 +11,33 @@ const PARTS = 16 ** 3;
 
 export class ByFingerprint {
   /** In no order; empty once there are parts. */
-  #few: AlertEntry[] = [];
-  #parts: (AlertEntry[] | undefined)[] = [];
+  #few: string[] = [];
+  #parts: (string[] | undefined)[] = [];
 
-  add(entry: AlertEntry): void {
+  add(fingerprint: string): void {
     if (this.#parts.length > 0) {
-      this.#addToPart(entry);
+      this.#addToPart(fingerprint);
       return;
     }
-    this.#few.push(entry);
+    this.#few.push(fingerprint);
     if (this.#few.length <= AT_ONCE_MAX) return;
     this.#parts = Array.from({ length: PARTS }, () => undefined);
     for (const each of this.#few) this.#addToPart(each);
     this.#few = [];
   }
 
-  *sorted(): Generator<AlertEntry> {
+  *sorted(): Generator<string> {
     for (const part of this.#parts.length > 0 ? this.#parts : [this.#few]) {
-      if (part !== undefined) yield* part.sort(([a], [b]) => (a < b ? -1 : 1));
+      if (part !== undefined) yield* part.sort((a, b) => (a < b ? -1 : 1));
     }
   }
 
-  #addToPart(entry: AlertEntry): void {
-    const [fingerprint] = entry;
+  #addToPart(fingerprint: string): void {
     const place =
       digitAt(fingerprint, 0) * 256 + digitAt(fingerprint, 1) * 16 + digitAt(fingerprint, 2);
     const part = this.#parts[place];
-    if (part === undefined) this.#parts[place] = [entry];
-    else part.push(entry);
+    if (part === undefined) this.#parts[place] = [fingerprint];
+    else part.push(fingerprint);
   }
 }
 
