@@ -190,9 +190,11 @@ export function httpDialogue<Settings extends HttpIntegrationSettings>(
       const end = (): void => ending.abort(signal.reason);
       signal.addEventListener('abort', end);
       if (signal.aborted) end();
-      const cancel = context.clock.after(timeoutMs, () =>
-        ending.abort(new HttpClientError(`no answer within ${timeoutMs} ms`)),
-      );
+      const startTimeout = (): (() => void) =>
+        context.clock.after(timeoutMs, () =>
+          ending.abort(new HttpClientError(`no answer within ${timeoutMs} ms`)),
+        );
+      let cancel = startTimeout();
       let last: Posted | undefined;
       try {
         const url = await definition.url(settings, context.texts);
@@ -200,7 +202,10 @@ export function httpDialogue<Settings extends HttpIntegrationSettings>(
         const { oauth2 } = settings.http_config;
         const login = oauth2 === undefined ? null : await oauth2Login(oauth2, context, ends);
         const http = login === null ? read : withToken(read, login.token);
+        // A large body can take longer to make than the receiver has to answer, at each attempt.
+        cancel();
         const ask: Ask = async (message) => {
+          if (last === undefined) cancel = startTimeout();
           const request = requestOf(message, url, http, settings, delivery, context);
           last = await post(request, http, context, ends);
           if (last.kind === 'answered' && last.status === UNAUTHORIZED) login?.forget();
