@@ -32,6 +32,7 @@ describe('GET /metrics', () => {
       'tocsin_notifications_total{integration="webhook",outcome="retry"} 0',
       'tocsin_notifications_total{integration="webhook",outcome="rejected"} 0',
       'tocsin_notifications_total{integration="webhook",outcome="unknown"} 0',
+      'tocsin_notification_alerts_omitted_total{limit="body-bytes"} 0',
       'tocsin_notifications_unreadable_total{integration="webhook"} 0',
       'tocsin_leadership_transfers_total{reason="receivers"} 0',
       'tocsin_leadership_transfers_total{reason="descriptors"} 0',

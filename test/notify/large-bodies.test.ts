@@ -36,3 +36,27 @@ it('the time to make a body does not count as that of the receiver', async () =>
   const sent = byType.get('webhook')?.send(delivery(await Receiver.listen(), [slow]), signal);
   expect(await sent).toMatchObject({ result: 'delivered' });
 });
+
+it('bodies share a limit, and say how many alerts they leave out for it', async () => {
+  const receiver = await Receiver.listen();
+  const omitted: number[] = [];
+  const { byType } = createNotifiers(
+    { version: '1', bodyBytesMax: 2_000_000 },
+    { clock: new HandClock(0), zones: timeZones, onOmitted: (count) => omitted.push(count) },
+  );
+  const annotations = ['text', 'x'.repeat(50_000)];
+  const alerts = Array.from({ length: 40 }, (_, i) => alert({ n: `${i}` }, { annotations }));
+  const large = delivery(receiver, alerts);
+  const send = async (each: Delivery): Promise<unknown> =>
+    byType.get('webhook')?.send(each, signal);
+
+  // The second is sent while the first holds its body, and the third after both.
+  await send({ ...large, confirm: () => send(large).then(large.confirm) });
+  await send(large);
+
+  const [count = 0] = omitted;
+  expect(omitted).toHaveLength(1);
+  expect(count).toBeLessThan(30);
+  expect(receiver.notifications.map((each) => each.alerts.length)).toEqual([40 - count, 40, 40]);
+  expect(receiver.notifications).toMatchObject([count, 0, 0].map((n) => ({ truncatedAlerts: n })));
+});

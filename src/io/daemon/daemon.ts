@@ -121,9 +121,10 @@ class Daemon {
       // A copy, because another thread reads it.
       environment: options.expandsEnv ? { ...process.env } : null,
     };
+    const onOmitted = (count: number): void => this.#metrics.omitted('body-bytes', count);
     this.#notifiers = createNotifiers(
       { version: VERSION, isShadow: options.shadow },
-      { clock: realClock, zones: timeZones },
+      { clock: realClock, zones: timeZones, onOmitted },
     );
     this.#ledger = new IngestCounters({ clock: realClock, logger });
     this.#metrics = createMetrics({
@@ -338,11 +339,7 @@ class Daemon {
           heapPercent: () => this.#heap.usedPercent(),
         },
         observer: {
-          ticked: (lateMs) => this.#metrics.ticked(lateMs),
-          transferring: (reason) => this.#metrics.transferring(reason),
-          refused: (limit, count) => this.#metrics.refused(limit, count),
-          appended: (seconds) => this.#metrics.appended(seconds),
-          snapshotTaken: (written) => this.#metrics.snapshotTaken(written),
+          ...this.#metrics,
           applied: (entry) => {
             this.#metrics.applied(entry);
             if (node.isServing()) warnOfFailedAttempts(entry, this.#logger);

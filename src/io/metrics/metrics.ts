@@ -28,7 +28,12 @@ import { eventLoopLag } from './event-loop.ts';
 import { monitorCounters } from './monitor-counters.ts';
 import { nodeGauges } from './node-gauges.ts';
 import { countsInSteps } from './state-counts.ts';
-import { refusedByLimit, stateLimitGauges } from './state-limits.ts';
+import {
+  omittedByLimit,
+  refusedByLimit,
+  stateLimitGauges,
+  type OmittingLimit,
+} from './state-limits.ts';
 
 export interface MetricsOptions {
   readonly version: string;
@@ -47,6 +52,7 @@ export interface Metrics extends NodeObserver {
   ticked(lateMs: number): void;
   transferring(reason: TransferReason): void;
   refused(limit: StateLimitName, count: number): void;
+  omitted(limit: OmittingLimit, count: number): void;
   readonly contentType: string;
   /** Counts the rows of the state, so that `text` can use the counts. */
   count(): Steps<void>;
@@ -85,6 +91,7 @@ export function createMetrics(options: MetricsOptions): Metrics {
   const drops: (() => Readonly<Record<string, number>>)[] = [];
   droppedReadings(options, counts.dropped, drops, registers);
   const refused = refusedByLimit(registers);
+  const omitted = omittedByLimit(registers);
   const alertmanager = alertmanagerNames(options.integrations, registers);
   let watched: NodeHandle | null = null;
   const connections = connectionCounters(options.connectionReasons, registers);
@@ -131,6 +138,7 @@ export function createMetrics(options: MetricsOptions): Metrics {
       countEntry(entry, counts, watched?.isServing() === true ? alertmanager : null);
     },
     refused: (limit, count) => refused.inc({ limit }, count),
+    omitted: (limit, count) => omitted.inc({ limit }, count),
     transferring: (reason) => counts.transfers.inc({ reason }),
     snapshotTaken: ({ tookMs }: SnapshotWritten) => counts.snapshot.observe(tookMs / 1000),
   };

@@ -26,6 +26,20 @@ export function refusedByLimit(registers: Registry[]): Counter<'limit'> {
   return refused;
 }
 
+const OMITTING_LIMITS = ['body-bytes'] as const;
+export type OmittingLimit = (typeof OMITTING_LIMITS)[number];
+
+export function omittedByLimit(registers: Registry[]): Counter<'limit'> {
+  const omitted = new Counter({
+    name: 'tocsin_notification_alerts_omitted_total',
+    help: 'Alerts that this node left out of a decision or of the body of an attempt, by limit.',
+    labelNames: ['limit'],
+    registers,
+  });
+  for (const limit of OMITTING_LIMITS) omitted.inc({ limit }, 0);
+  return omitted;
+}
+
 export function stateLimitGauges(node: NodeHandle, registers: Registry[]): void {
   new Gauge({
     name: 'tocsin_state_limit',

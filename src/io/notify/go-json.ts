@@ -20,25 +20,29 @@ const PIECE_LENGTH = 64 * 1024;
 /**
  * The bytes of a struct with a long list between other members, in steps. The whole is never one
  * text: escapes can make it six times as large as its values, which may not fit into the heap.
+ * The list ends early when `mayGrow` refuses its bytes so far; `after` gets the number of its items.
  */
 export function* goJsonWithList(
   before: object,
   [name, items]: readonly [name: string, items: Iterable<unknown>],
-  after: object,
+  after: (count: number) => object,
+  mayGrow: (bytes: number) => boolean,
 ): Steps<Buffer> {
   const pieces: Buffer[] = [];
   let text = `${valueText(before).slice(0, -1)},${stringText(name)}:[`;
-  let separator = '';
+  let [count, bytes] = [0, 0];
   for (const item of items) {
-    text += separator + valueText(item);
-    separator = ',';
+    text += (count++ === 0 ? '' : ',') + valueText(item);
     if (text.length >= PIECE_LENGTH) {
-      pieces.push(Buffer.from(text));
+      const piece = Buffer.from(text);
+      pieces.push(piece);
       text = '';
+      bytes += piece.length;
+      if (!mayGrow(bytes)) break;
     }
     yield;
   }
-  const last = Buffer.from(`${text}],${goJson(after).slice(1)}`);
+  const last = Buffer.from(`${text}],${goJson(after(count)).slice(1)}`);
   return pieces.length === 0 ? last : yield* joined([...pieces, last]);
 }
 

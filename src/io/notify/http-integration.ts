@@ -17,6 +17,7 @@ import { HttpClientError, problemOf } from '../http-client/errors.ts';
 import type { Headers } from '../http-client/head.ts';
 import type { Delivery, DeliveryResult, RenderedMessage } from '../ports.ts';
 import { TemplateError } from '../template/errors.ts';
+import type { BodyRoom } from './body-memory.ts';
 import { post, type Post, type Posted } from './http-post.ts';
 import {
   readHttpSettings,
@@ -95,6 +96,7 @@ export interface HttpIntegration<
     delivery: Delivery,
     settings: Settings,
     texts: NotificationTexts,
+    room: BodyRoom,
   ) => HttpMessage | readonly HttpMessage[] | Promise<HttpMessage | readonly HttpMessage[]>;
   /** What a response means; {@link judgeByStatus} for most receivers. */
   readonly judge: (answer: HttpAnswer, settings: Settings) => Verdict | Judgement;
@@ -130,8 +132,8 @@ export function httpIntegration<Settings extends HttpIntegrationSettings>(
   const { message, judge, ...receiver } = definition;
   const dialogue = httpDialogue({
     ...receiver,
-    converse: async (ask, delivery, settings, { texts }) => {
-      const messages = [await message(delivery, settings, texts)].flat();
+    converse: async (ask, delivery, settings, { room, texts }) => {
+      const messages = [await message(delivery, settings, texts, room)].flat();
       let judgement: Judgement = { result: 'delivered', detail: 'nothing to send' };
       for (const each of messages) {
         const judged = judge(await ask(each), settings);
@@ -143,9 +145,9 @@ export function httpIntegration<Settings extends HttpIntegrationSettings>(
   });
   return {
     ...dialogue,
-    render: async (delivery, settings, { texts }) => {
+    render: async (delivery, settings, { room, texts }) => {
       const home = await receiver.url(settings, texts);
-      const messages = [await message(delivery, settings, texts)].flat();
+      const messages = [await message(delivery, settings, texts, room)].flat();
       return messages.map((each) => renderedMessage(each, home));
     },
   };

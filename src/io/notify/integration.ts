@@ -10,6 +10,7 @@ import type { KeptConnections } from '../http-client/kept-connections.ts';
 import type { Line } from '../http-client/line.ts';
 import type { Clock, Delivery, DeliveryResult, RenderedMessage } from '../ports.ts';
 import type { Zones } from '../template/values.ts';
+import type { BodyRoom } from './body-memory.ts';
 import type { NotificationTexts } from './notification-texts.ts';
 
 /** One item of `<type>_configs`, as the schema reads it from a file. */
@@ -61,11 +62,14 @@ export interface IntegrationContext {
   readonly zones: Zones;
   /** Where connections wait for the next notification; without it each has one of its own. */
   readonly connections?: KeptConnections<Line>;
+  /** Called with the number of alerts that a body had no room for. */
+  readonly onOmitted?: (count: number) => void;
 }
 
 /** What an integration is given for one attempt. */
 export interface AttemptContext extends IntegrationContext {
   readonly texts: NotificationTexts;
+  readonly room: BodyRoom;
 }
 
 /** Sends the notifications of one type. */

@@ -9,6 +9,7 @@ import { KeptConnections } from '../http-client/kept-connections.ts';
 import type { Line } from '../http-client/line.ts';
 import type { DeliveryResult, Notifier } from '../ports.ts';
 import { TemplateError } from '../template/errors.ts';
+import { BodyMemory, PREVIEW_ROOM } from './body-memory.ts';
 import type { Integration, IntegrationContext, IntegrationSchema } from './integration.ts';
 import { preparedTexts, type NotificationTexts } from './notification-texts.ts';
 import { INTEGRATIONS } from './registry.ts';
@@ -17,8 +18,10 @@ import { prepareTemplates } from './template-set.ts';
 export interface NotifiersOptions extends Pick<IntegrationContext, 'version'> {
   /** Whether everything is withheld. */
   readonly isShadow?: boolean;
+  /** See {@link BodyMemory}. */
+  readonly bodyBytesMax?: number;
 }
-export type NotifiersModules = Pick<IntegrationContext, 'clock' | 'zones'>;
+export type NotifiersModules = Pick<IntegrationContext, 'clock' | 'zones' | 'onOmitted'>;
 
 export interface Notifiers {
   readonly byType: ReadonlyMap<string, Notifier>;
@@ -27,7 +30,7 @@ export interface Notifiers {
 }
 
 export function createNotifiers(
-  { version, isShadow = false }: NotifiersOptions,
+  { version, isShadow = false, bodyBytesMax }: NotifiersOptions,
   modules: NotifiersModules,
 ): Notifiers {
   const running = new Map<AbortController, Promise<unknown>>();
@@ -49,7 +52,8 @@ export function createNotifiers(
   };
   const connections = new KeptConnections<Line>(modules);
   const context = { version, ...modules, connections };
-  const senders = INTEGRATIONS.map((each) => notifierOf(each, context));
+  const bodies = new BodyMemory(bodyBytesMax);
+  const senders = INTEGRATIONS.map((each) => notifierOf(each, context, bodies));
   const all = isShadow ? senders.map(withholding) : senders;
   return {
     byType: new Map(
@@ -76,6 +80,7 @@ export function createNotifiers(
 export function notifierOf<Settings>(
   integration: Integration<Settings>,
   context: IntegrationContext,
+  bodies = new BodyMemory(),
 ): Notifier {
   const { schema } = integration;
   const parsed = new ParsedSettings(schema);
@@ -89,8 +94,11 @@ export function notifierOf<Settings>(
       }
       const texts = await preparedTexts(delivery, context);
       try {
-        const attempt = { ...context, texts };
-        return withFaults(await integration.send(delivery, settings.value, attempt, signal), texts);
+        const result = await bodies.during(({ mayGrow }) => {
+          const room = { mayGrow, omit: (count: number) => context.onOmitted?.(count) };
+          return integration.send(delivery, settings.value, { ...context, room, texts }, signal);
+        });
+        return withFaults(result, texts);
       } catch (error) {
         // Another attempt would render the same.
         if (error instanceof TemplateError) return rejected(`cannot be rendered: ${error.message}`);
@@ -102,7 +110,11 @@ export function notifierOf<Settings>(
       if (settings === null) throw new Error(`its settings are not those of a ${schema.type}`);
       if (integration.render === undefined) return null;
       await prepareTemplates(delivery.templates, context.clock);
-      const attempt = { ...context, texts: await preparedTexts(delivery, context) };
+      const attempt = {
+        ...context,
+        room: PREVIEW_ROOM,
+        texts: await preparedTexts(delivery, context),
+      };
       return integration.render(delivery, settings.value, attempt);
     },
     probe: async (text, signal) => {

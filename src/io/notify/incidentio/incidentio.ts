@@ -39,7 +39,8 @@ async function bodyOf(
   data: GroupData,
   alertsMax: number,
 ): Promise<Buffer> {
-  const whole = await inParts(webhookPayload(notification, data, alertsMax, '1'));
+  const room = { mayGrow: (bytes: number) => bytes <= BODY_BYTES_MAX };
+  const whole = await inParts(webhookPayload(notification, data, alertsMax, room, '1'));
   if (whole.length <= BODY_BYTES_MAX) return whole;
-  return inParts(webhookPayload(notification, data, 1, '1'));
+  return inParts(webhookPayload(notification, data, 1, room, '1'));
 }

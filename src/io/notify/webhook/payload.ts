@@ -7,18 +7,20 @@
 
 import type { Notification, NotifiedAlert } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/steps.ts';
+import type { BodyRoom } from '../body-memory.ts';
 import { goJsonWithList, goMap, goTime } from '../go-json.ts';
 import type { TemplateAlert } from '../../template/data.ts';
 import { alertData, templateDataInSteps, type GroupData } from '../template-data.ts';
 
 /**
- * The body as JSON, in steps. `alertsMax` 0 sends all alerts; the number of the others is in the body. `whole` is
- * about all of them.
+ * The body as JSON, in steps. `alertsMax` 0 sends all alerts that find room; the number of the others is
+ * in the body. `whole` is about all of them.
  */
 export function* webhookPayload(
   notification: Notification,
   whole: GroupData,
   alertsMax: number,
+  room: BodyRoom = { mayGrow: () => true },
   version = '4',
 ): Steps<Buffer> {
   const { alerts: all } = notification;
@@ -28,17 +30,21 @@ export function* webhookPayload(
     ? whole
     : yield* templateDataInSteps(notification, whole.ExternalURL, alerts);
   const first = { receiver: data.Receiver, status: data.Status };
-  return yield* goJsonWithList(first, ['alerts', alertBodies(alerts)], {
-    notification_reason: data.NotificationReason,
-    groupLabels: goMap(data.GroupLabels),
-    commonLabels: goMap(data.CommonLabels),
-    commonAnnotations: goMap(data.CommonAnnotations),
-    routeLabels: goMap(data.RouteLabels),
-    externalURL: data.ExternalURL,
-    version,
-    groupKey: notification.groupText,
-    truncatedAlerts: all.length - alerts.length,
-  });
+  const last = (count: number): object => {
+    if (count < alerts.length) room.omit?.(alerts.length - count);
+    return {
+      notification_reason: data.NotificationReason,
+      groupLabels: goMap(data.GroupLabels),
+      commonLabels: goMap(data.CommonLabels),
+      commonAnnotations: goMap(data.CommonAnnotations),
+      routeLabels: goMap(data.RouteLabels),
+      externalURL: data.ExternalURL,
+      version,
+      groupKey: notification.groupText,
+      truncatedAlerts: all.length - count,
+    };
+  };
+  return yield* goJsonWithList(first, ['alerts', alertBodies(alerts)], last, room.mayGrow);
 }
 
 function* alertBodies(alerts: readonly NotifiedAlert[]): Generator<object> {

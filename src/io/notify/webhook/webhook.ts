@@ -24,7 +24,12 @@ export const webhook = httpIntegration({
     if (URL.canParse(rendered) && /^https?:/i.test(rendered)) return new URL(rendered);
     throw new UnsendableText('url: the template gives no http or https URL');
   },
-  message: async ({ notification, idempotencyKey, try: attempt }, settings, { data, text }) => ({
+  message: async (
+    { notification, idempotencyKey, try: attempt },
+    settings,
+    { data, text },
+    room,
+  ) => ({
     headers: {
       'content-type': 'application/json',
       'idempotency-key': idempotencyKey,
@@ -33,7 +38,7 @@ export const webhook = httpIntegration({
     },
     body:
       settings.payload === undefined
-        ? await inParts(webhookPayload(notification, data, settings.max_alerts))
+        ? await inParts(webhookPayload(notification, data, settings.max_alerts, room))
         : Buffer.from(goJson(renderedTree(settings.payload, text))),
   }),
   judge: judgeByStatus,
