@@ -5,6 +5,7 @@
  */
 
 import type { Command } from './command.ts';
+import type { Flush } from './decisions.ts';
 import { LIMITS } from './limits.ts';
 
 /** Bytes that one entry is filled with; half of what a batch may hold, as sizes are estimates. */
@@ -29,12 +30,31 @@ export function* inEntries(commands: readonly Command[]): Generator<readonly Com
   if (entry.length > 0) yield entry;
 }
 
+/** Leaves room for the head of a batch and the record of a gap. */
+const FLUSH_BYTES_MAX = LIMITS.batchBytes - 4_096;
+/** A list of a decision that is this short stays. */
+const NAMED_MIN = 16;
+
+/**
+ * The decision with as many alerts as fit into an entry; a larger one would be refused each time. It
+ * names fewer muted alerts first, then fewer resolved ones, which stay in the group for the next tick.
+ */
+export function fittedFlush(flush: Flush): Flush {
+  let fitted = flush;
+  for (const list of ['muted', 'resolved', 'firing'] as const) {
+    while (fitted[list].length > NAMED_MIN && estimatedBytes(fitted) > FLUSH_BYTES_MAX) {
+      fitted = { ...fitted, [list]: fitted[list].slice(0, fitted[list].length >>> 1) };
+    }
+  }
+  return fitted;
+}
+
 /** About what commands take in the log. */
 export function bytesOf(commands: readonly Command[]): number {
   return commands.reduce((sum, command) => sum + estimatedBytes(command), 0);
 }
 
-/** The approximate size of a command in the log; it may be wrong by a factor of two. */
+/** The approximate size of a command in the log; never too low for a decision. */
 function estimatedBytes(command: Command): number {
   switch (command.kind) {
     case 'observe':
@@ -43,7 +63,8 @@ function estimatedBytes(command: Command): number {
       );
     case 'alerts':
       return command.alerts.reduce(
-        (sum, { labels, annotations }) => sum + textBytes(labels) + textBytes(annotations) + 64,
+        (sum, { labels, annotations, generatorUrl }) =>
+          sum + generatorUrl.length + textBytes(labels) + textBytes(annotations) + 64,
         64,
       );
     case 'config':
@@ -54,7 +75,9 @@ function estimatedBytes(command: Command): number {
     case 'flush':
       return (
         18 * (command.firing.length + command.resolved.length) +
-        command.muted.reduce((sum, { by }) => sum + 20 + textBytes(by), 0) +
+        command.muted.reduce((sum, { by }) => sum + 20 + mostBytes(by), 0) +
+        command.verdicts.reduce((sum, { integration }) => sum + 64 + mostBytes([integration]), 0) +
+        mostBytes([command.group]) +
         512
       );
     case 'imported':
@@ -69,4 +92,9 @@ function estimatedBytes(command: Command): number {
 
 function textBytes(texts: readonly string[]): number {
   return texts.reduce((sum, text) => sum + text.length + 3, 0);
+}
+
+/** A UTF-16 unit takes up to three bytes. */
+function mostBytes(texts: readonly string[]): number {
+  return texts.reduce((sum, text) => sum + (/[^ -~]/.test(text) ? 3 : 1) * text.length + 3, 0);
 }

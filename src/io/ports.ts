@@ -298,11 +298,10 @@ export interface NodeObserver {
   ticked?(lateMs: number): void;
   /** The output of Raft, before the node executes it. */
   carriedOut?(effect: Effect): void;
-  /**
-   * A limit refused this number of new series, alerts or silences, or with `memory` this number of
-   * inputs.
-   */
+  /** A limit refused so many new series, alerts or silences, or with `memory` so many inputs. */
   refused?(limit: StateLimitName, count: number): void;
+  /** A decision of this node had no room for so many alerts. */
+  omitted?(limit: 'group-size', count: number): void;
   /** This node led, could not do its work, and has begun to transfer leadership. */
   transferring?(reason: TransferReason): void;
   /**

@@ -11,6 +11,7 @@
 import { causeText } from '../commands/causes.ts';
 import type { Flush, Muted, Reason, Verdict } from '../commands/decisions.ts';
 import { integrationKey, type Integration } from '../commands/config.ts';
+import { fittedFlush } from '../commands/entry-size.ts';
 import { LIMITS } from '../commands/limits.ts';
 import { certainlyNotified } from './uncertain-deliveries.ts';
 import { gapsSince } from './gaps.ts';
@@ -35,6 +36,8 @@ export interface DecideOptions {
    * each group: whether to return the decisions so far. Without it all of them are made.
    */
   readonly startBudget?: () => () => boolean;
+  /** Called with the number of alerts that are not muted and that a decision has no room for. */
+  readonly onOmitted?: (count: number) => void;
 }
 
 /** The decisions that are due at `now`, those of the longest-waiting groups first. */
@@ -91,7 +94,7 @@ function* flushOf(
   key: string,
   group: Group,
   suppressions: Suppressions,
-  { senders }: Pick<DecideOptions, 'senders'>,
+  { onOmitted, senders }: Pick<DecideOptions, 'onOmitted' | 'senders'>,
 ): Steps<Flush> {
   const routing = routingOf(configOf(state).command.config);
   const node = routeOfGroup(state, group);
@@ -105,7 +108,8 @@ function* flushOf(
     if (causes.length > 0) {
       muted.push({ fingerprint, by: causes.slice(0, LIMITS.causesPerAlert).map(causeText) });
     } else {
-      (alert.resolved ? resolved : firing).push(fingerprint);
+      const list = alert.resolved ? resolved : firing;
+      if (list.length < LIMITS.alertsPerGroup) list.push(fingerprint);
     }
     if (++count % ALERTS_PER_STEP === 0) yield;
   }
@@ -116,15 +120,18 @@ function* flushOf(
       : 'this build has no such integration';
     return { integration: name, notify: isNotify(reason), reason };
   });
-  return {
+  const flush = fittedFlush({
     kind: 'flush',
     group: key,
     tick: group.nextFlush,
-    firing: firing.slice(0, LIMITS.alertsPerGroup),
-    resolved: resolved.slice(0, LIMITS.alertsPerGroup),
+    firing,
+    resolved,
     muted: named(muted),
     verdicts,
-  };
+  });
+  const omitted = count - muted.length - flush.firing.length - flush.resolved.length;
+  if (omitted > 0) onOmitted?.(omitted);
+  return flush;
 }
 
 /**

@@ -43,7 +43,7 @@ export function sendLimits(
  */
 const SIGN_OF_LIFE_MS = 10_000;
 
-export interface NextOptions extends Pick<DecideOptions, 'startBudget'> {
+export interface NextOptions extends Pick<DecideOptions, 'onOmitted' | 'startBudget'> {
   /** The name of the node, which the attempts carry. */
   readonly node: string;
   /** Integration types that this build can send. */

@@ -3,8 +3,11 @@
  * next leader as well. The desk encodes every decision, so each test only has to cause one.
  */
 
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import { LIMITS } from '../../src/commands/limits.ts';
+import { localTimeIn } from '../../src/io/daemon/local-time.ts';
+import { decide } from '../../src/projections/decide.ts';
+import { finished } from '../../src/projections/steps.ts';
 import { config, receiver, route } from '../support/scenario-config.ts';
 import { Desk } from '../support/scenario.ts';
 
@@ -42,4 +45,20 @@ it('an alert with the largest labels, each of which is in the name of its group'
     .push({ a: `${long}`, b: '2' })
     .push({ a: `x${long}`.slice(0, -2) });
   expect(desk.at('1:00').notified()).toHaveLength(3);
+});
+
+it('alerts beyond the limit of a group are counted, and are not new at each tick', () => {
+  // A group of the real size takes many seconds.
+  const { alertsPerGroup } = LIMITS;
+  Object.assign(LIMITS, { alertsPerGroup: 2 });
+  onTestFinished(() => void Object.assign(LIMITS, { alertsPerGroup }));
+  const desk = new Desk();
+  for (const n of 'abcde') desk.push({ alertname: 'A', n });
+  const { now, state } = desk.at('1:00');
+  const omitted: number[] = [];
+  const onOmitted = (count: number): void => void omitted.push(count);
+  const options = { localTimeIn, senders: new Set(['webhook']), groupsMax: 1, onOmitted };
+  const flushes = finished(decide(state, now + 600_000, options));
+  expect(flushes).toMatchObject([{ verdicts: [{ notify: false }] }]);
+  expect(omitted).toEqual([3]);
 });

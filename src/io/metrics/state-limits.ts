@@ -26,7 +26,7 @@ export function refusedByLimit(registers: Registry[]): Counter<'limit'> {
   return refused;
 }
 
-const OMITTING_LIMITS = ['body-bytes'] as const;
+const OMITTING_LIMITS = ['body-bytes', 'group-size'] as const;
 export type OmittingLimit = (typeof OMITTING_LIMITS)[number];
 
 export function omittedByLimit(registers: Registry[]): Counter<'limit'> {

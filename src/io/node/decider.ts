@@ -31,7 +31,7 @@ const SLEEP_MS_MAX = 3_600_000;
  */
 const REFUSED_PAUSE_MS = 100;
 
-export interface DeciderOptions {
+export interface DeciderOptions extends Pick<NextOptions, 'onOmitted'> {
   /** The name of the node, which the attempts carry. */
   readonly node: string;
   /** Integration types that this build can send. */

@@ -193,6 +193,7 @@ export function makeParts(
       node: options.name,
       senders: new Set(modules.notifiers.keys()),
       limits: sendLimits(options.sendConcurrency, options.sendsMax),
+      onOmitted: (count) => modules.observer.omitted?.('group-size', count),
     },
     {
       ...modules,
