@@ -48,8 +48,9 @@ it('a heap of 96 MiB refuses with 429 before it is full, and the node restarts w
   expect(await again.kill('SIGTERM')).toBe(0);
 }, 120_000);
 
-it('a group whose texts are larger than the heap is notified', async () => {
+it('a group whose texts are larger than the heap is notified, also after a restart', async () => {
   const receiver = await Receiver.listen();
+  receiver.answers.push(...Array<number>(100).fill(503));
   const description = `{{ $labels.series }} ${'all of the stack '.repeat(3_500)}`;
   const text = '{{ range .Alerts }}{{ .Annotations.description }}{{ end }}';
   const config = await configFile(
@@ -63,7 +64,8 @@ checks: [{name: Hi, series: '*', above: 9, annotations: {description: '${descrip
 `,
   );
   const env = { NODE_OPTIONS: '--max-old-space-size=96' };
-  const daemon = await start({ config, dataDir: `${await scratch()}/data`, env });
+  const dataDir = `${await scratch()}/data`;
+  const daemon = await start({ config, dataDir, env });
   await until(() => isReady(daemon));
   const readings = Array.from({ length: 3_000 }, (_, i) => ({ series: `s${i}`, value: 10 }));
   expect((await daemon.post('/tocsin/v1/observations', { readings })).status).toBe(200);
@@ -71,6 +73,11 @@ checks: [{name: Hi, series: '*', above: 9, annotations: {description: '${descrip
     expect(daemon.process.signalCode).toBeNull();
     return receiver.notifications.some((each) => 'count' in each && each.count === 3_000);
   });
+  // The snapshot has the owed notification, with a copy of the text for each alert.
+  expect(await daemon.kill('SIGTERM')).toBe(0);
+  receiver.notifications.length = 0;
+  await start({ config, dataDir, env });
+  await until(() => receiver.notifications.length > 0);
 });
 
 it('a fourth series is refused by name, and the three that are known are judged on', async () => {

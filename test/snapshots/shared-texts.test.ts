@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { entries } from '../../src/projections/table.ts';
 import { World } from '../node/world.ts';
 import { collectGarbage } from '../support/garbage.ts';
-import { check, config } from '../support/scenario-config.ts';
+import { check, config, receiver } from '../support/scenario-config.ts';
 
 it('after a start, alerts share their texts with owed notifications and within their check', async () => {
   const checks = [check({ series: '*', annotations: { runbook: 'a long text' } })];
@@ -37,4 +37,20 @@ it.each(['stop', 'kill'] as const)('after a %s, equal labels are in memory once'
   expect(world.state.alerts.size).toBe(500);
   // A reference takes 8 bytes, and a copy 24 more.
   expect(((await collectGarbage()) - before) / (500 * 400)).toBeLessThan(20);
+});
+
+it('after a start, the notifications of one large decision share their alerts', async () => {
+  const receivers = [receiver('team', true, true)];
+  const world = await new World({ config: config({ receivers }) }).start();
+  world.receivers.trouble = { status: 503 };
+  const text = `\ufeff${'x'.repeat(4_000)}`;
+  await world.push(...Array.from({ length: 300 }, (_, i) => ({ alertname: 'A', n: `${i}`, text })));
+  await world.wait('31s');
+  const owed = () => [...entries(world.state.notifications)].flatMap(([, each]) => each.alerts);
+  const before = owed();
+  await world.stop();
+  await world.start();
+
+  expect(owed()).toEqual(before);
+  expect([owed().length, new Set(owed()).size]).toEqual([600, 300]);
 });

@@ -90,7 +90,7 @@ export class StoredChunks {
     const texts = new SharedTexts();
     const chunks = notificationsFirst(manifest.chunks);
     try {
-      for await (const read of readPages(this.#db, { ...manifest, chunks })) {
+      for await (const read of readPages(this.#db, { ...manifest, chunks }, texts.decode)) {
         if (!read.ok) return read.problem;
         texts.share(read);
         pages.push(read);

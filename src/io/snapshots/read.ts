@@ -156,17 +156,20 @@ export type ReadPage =
       readonly fault: string;
     };
 
+type Decode = (bytes: Uint8Array, path: string) => unknown;
+
 /** All pages of a snapshot in the order of its list, each verified. */
 export async function* readPages(
   db: ReadableKeyValues,
   { index, chunks }: Manifest,
+  decode: Decode = decodeCanonical,
 ): AsyncGenerator<ReadPage> {
   for (let from = 0; from < chunks.length; from += READ_AHEAD) {
     const some = chunks.slice(from, from + READ_AHEAD);
     const values = await Promise.all(some.map(([, hash]) => readValue(db, chunkKey(hash))));
     for (const [i, [path, hash]] of some.entries()) {
       const value = values[i] ?? { ok: false, fault: 'was not read' };
-      const page = value.ok ? pageIn(value.bytes, { path, hash }) : value.fault;
+      const page = value.ok ? pageIn(value.bytes, { path, hash }, decode) : value.fault;
       if (typeof page !== 'string') {
         yield { ok: true, path, hash, size: value.ok ? value.bytes.length : 0, page };
         continue;
@@ -200,10 +203,11 @@ async function readValue(db: ReadableKeyValues, key: string): Promise<ReadValue>
 function pageIn(
   bytes: Uint8Array,
   { path, hash }: { readonly path: string; readonly hash: string },
+  decode: Decode,
 ): object | string {
   if (sha256Hex(bytes) !== hash) return 'is damaged: its bytes have another hash';
   try {
-    const page = decodeCanonical(bytes);
+    const page = decode(bytes, path);
     return typeof page === 'object' && page !== null ? restoredPage(path, page) : 'is not a page';
   } catch (error) {
     if (error instanceof MalformedCommand) return `is malformed: ${error.message}`;

@@ -8,10 +8,12 @@
 
 import { labelValue, sameLabels, type Labels } from '../../commands/labels.ts';
 import { ShortTexts } from '../../commands/short-texts.ts';
+import { decodeCanonical } from '../../log/codec.ts';
 import type { RowPage } from '../../projections/row-page.ts';
 import { tableOf, type StatePage } from '../../projections/snapshot-pages.ts';
-import type { Alert, Notification } from '../../projections/state.ts';
+import type { Alert, Group, Notification, NotifiedAlert } from '../../projections/state.ts';
 import type { Chunk } from './format.ts';
+import { decodeNotifications } from './notification-page.ts';
 
 interface Texts {
   labels: Labels;
@@ -23,6 +25,11 @@ interface Texts {
 const NAMES_MAX = 16_384;
 const ANNOTATIONS_PER_NAME = 4;
 
+/** A shorter list takes little more memory than remembering it. */
+const SHARED_LIST_MIN = 16;
+/** A smaller page is decoded at once, which is faster. */
+const LARGE_PAGE_BYTES = 1024 * 1024;
+
 /** One page of notifications can have the texts of all alerts, so it is decoded before they take room. */
 export function notificationsFirst(chunks: readonly Chunk[]): readonly Chunk[] {
   const isFirst = ([path]: Chunk): boolean => tableOf(path) === 'notifications';
@@ -31,9 +38,17 @@ export function notificationsFirst(chunks: readonly Chunk[]): readonly Chunk[] {
 
 export class SharedTexts {
   /** By fingerprint. */
-  readonly #notified = new Map<string, Texts>();
+  readonly #notified = new Map<string, NotifiedAlert>();
   readonly #byName = new Map<string, Labels[]>();
+  /** Lists of fingerprints by their length and their ends. */
+  readonly #lists = new Map<string, readonly string[]>();
   readonly #short = new ShortTexts();
+
+  /** Decodes a page; the alerts of large notifications share their texts from the start. */
+  readonly decode = (bytes: Uint8Array, path: string): unknown =>
+    bytes.length >= LARGE_PAGE_BYTES && tableOf(path) === 'notifications'
+      ? decodeNotifications(bytes, (alert) => this.#notifiedAs(alert))
+      : decodeCanonical(bytes);
 
   /** Changes a page that was just decoded and is in no state yet. */
   share({ path, page }: StatePage): void {
@@ -45,10 +60,36 @@ export class SharedTexts {
         this.#short.share(alert.groups);
       }
     } else if (table === 'notifications') {
-      for (const alert of (page as RowPage<Notification>).rows.flatMap(({ alerts }) => alerts)) {
-        this.#share(alert.fingerprint, alert);
-        this.#notified.set(alert.fingerprint, alert);
+      for (const row of (page as RowPage<Notification>).rows) {
+        Object.assign(row, { alerts: row.alerts.map((alert) => this.#notifiedAs(alert)) });
+        this.#shareLists(row);
       }
+    } else if (table === 'groups') {
+      for (const { told } of (page as RowPage<Group>).rows) {
+        for (const each of Object.values(told)) this.#shareLists(each);
+      }
+    }
+  }
+
+  /** The integrations of one decision have the same alerts. */
+  #notifiedAs(alert: NotifiedAlert): NotifiedAlert {
+    const known = this.#notified.get(alert.fingerprint);
+    if (known === alert) return alert;
+    this.#share(alert.fingerprint, alert);
+    if (known !== undefined && hasSameFields(known, alert)) return known;
+    this.#notified.set(alert.fingerprint, alert);
+    return alert;
+  }
+
+  /** They also have the same lists of fingerprints, as has their group. */
+  #shareLists(row: Record<'firing' | 'resolved', readonly string[]>): void {
+    for (const name of ['firing', 'resolved'] as const) {
+      const list = row[name];
+      if (list.length < SHARED_LIST_MIN) continue;
+      const key = `${list.length} ${list[0]} ${list.at(-1)}`;
+      const known = this.#lists.get(key);
+      if (known?.every((each, i) => each === list[i]) === true) row[name] = known;
+      else this.#lists.set(key, list);
     }
   }
 
@@ -62,6 +103,7 @@ export class SharedTexts {
     }
     if (sameLabels(known.labels, alert.labels)) alert.labels = known.labels;
     if (sameLabels(known.annotations, alert.annotations)) alert.annotations = known.annotations;
+    else alert.annotations = this.#annotationsOf(alert);
     if (known.generatorUrl === alert.generatorUrl) alert.generatorUrl = known.generatorUrl;
   }
 
@@ -74,4 +116,9 @@ export class SharedTexts {
     if (this.#byName.size < NAMES_MAX) this.#byName.set(name, known);
     return annotations;
   }
+}
+
+function hasSameFields(a: NotifiedAlert, b: NotifiedAlert): boolean {
+  const names = Object.keys(a) as (keyof NotifiedAlert)[];
+  return names.length === Object.keys(b).length && names.every((name) => a[name] === b[name]);
 }
