@@ -229,6 +229,8 @@ function framesOf(from: string, to: string, status: Status): readonly Frame[] {
     { kind: 'offer', manifest: bytes },
     { kind: 'want', index, hashes: [hash], missing: 1, total: 1 },
     { kind: 'chunks', index, chunks: [{ hash, bytes }] },
+    { kind: 'part', index, hash, size: 2 ** 40, offset: 0, bytes },
+    { kind: 'wantPart', index, hash, offset: 2 ** 40 },
     { kind: 'have', index },
     { kind: 'gone', index },
     { kind: 'root', index, root: hash },

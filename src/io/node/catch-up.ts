@@ -6,6 +6,7 @@
  * or a change of the leader; nothing is installed before every chunk is verified and durable.
  */
 
+import { ENTRY_BYTES_MAX } from '../../log/entry.ts';
 import { isLaterEpoch } from '../../log/epoch.ts';
 import { UnusableSnapshot } from '../../projections/snapshot-pages.ts';
 import type { State } from '../../projections/state.ts';
@@ -42,6 +43,17 @@ interface Arriving {
   isBusy: boolean;
 }
 
+/** A chunk that is too large for one frame, such as that of a notification about a large group. */
+interface LargeChunk {
+  readonly hash: string;
+  readonly bytes: Uint8Array;
+}
+
+/** More than a member can encode. */
+const CHUNK_BYTES_MAX = 2 ** 32 - 1;
+/** A leader keeps a large chunk in memory for this time after a request for it. */
+const KEEP_TICKS = 50;
+
 /** Chunks asked for at once, and the bytes after which an answer is cut short. */
 const CHUNKS_PER_ASK = 512;
 const ANSWER_BYTES = 1024 * 1024;
@@ -53,6 +65,10 @@ export class CatchUp {
   #arriving: Arriving | null = null;
   #received: ReceivedSnapshot | null = null;
   #tick = 0;
+  /** By the member that gets it. */
+  readonly #sending = new Map<string, LargeChunk & { readonly askedAtTick: number }>();
+  /** The large chunk that arrives, up to `offset`. It outlasts a repeated offer. */
+  #partial: (LargeChunk & { offset: number }) | null = null;
 
   constructor(modules: CatchUpModules) {
     this.#modules = modules;
@@ -79,6 +95,10 @@ export class CatchUp {
   /** So many ticks have passed since the last call. */
   tick(count: number): void {
     this.#tick += count;
+    for (const [to, { askedAtTick }] of this.#sending) {
+      if (this.#tick - askedAtTick > KEEP_TICKS) this.#sending.delete(to);
+    }
+    if (this.#arriving === null) this.#partial = null;
     const arriving = this.#arriving;
     if (arriving === null || arriving.isBusy) return;
     if (this.#tick - arriving.askedAtTick >= ASK_AGAIN_TICKS) this.#ask(arriving);
@@ -108,6 +128,12 @@ export class CatchUp {
         return true;
       case 'chunks':
         this.#onChunks(from, frame).catch(onFailure);
+        return true;
+      case 'wantPart':
+        this.#onWantPart(from, frame).catch(onFailure);
+        return true;
+      case 'part':
+        this.#onPart(from, frame).catch(onFailure);
         return true;
       case 'have':
         step({ type: 'snapshotSent', to: from, index: frame.index, ok: true });
@@ -147,6 +173,12 @@ export class CatchUp {
     const { incoming, from } = arriving;
     arriving.askedAtTick = this.#tick;
     const missing = incoming.missing();
+    if (this.#partial !== null && missing.includes(this.#partial.hash)) {
+      const { hash, offset } = this.#partial;
+      this.#modules.send(from, { kind: 'wantPart', index: incoming.manifest.index, hash, offset });
+      return;
+    }
+    this.#partial = null;
     this.#modules.send(from, {
       kind: 'want',
       index: incoming.manifest.index,
@@ -157,19 +189,24 @@ export class CatchUp {
   }
 
   async #onWant(to: string, want: Extract<Frame, { kind: 'want' }>): Promise<void> {
-    const { send, snapshots, step } = this.#modules;
+    const { send, step } = this.#modules;
     const { index, missing, total } = want;
     step({ type: 'snapshotProgress', to, index, done: Math.max(0, total - missing), total });
     const chunks: { readonly hash: string; readonly bytes: Uint8Array }[] = [];
     let size = 0;
     let isGone = false;
     for (const hash of want.hashes) {
-      const bytes = await snapshots.chunk(hash);
+      const bytes = await this.#chunk(to, hash);
       if (bytes === null) {
         // The other chunks are read as well, because the store writes again the chunks that it has
         // found unreadable.
         isGone = true;
       } else if (!isGone) {
+        if (size + bytes.length > ENTRY_BYTES_MAX) {
+          if (size > 0) break;
+          this.#sendPart(to, index, { hash, bytes }, 0);
+          return;
+        }
         chunks.push({ hash, bytes });
         size += bytes.length;
         if (size >= ANSWER_BYTES) break;
@@ -181,6 +218,47 @@ export class CatchUp {
       return;
     }
     send(to, { kind: 'chunks', index, chunks });
+  }
+
+  #chunk(to: string, hash: string): Promise<Uint8Array | null> {
+    const kept = this.#sending.get(to);
+    return kept?.hash === hash ? Promise.resolve(kept.bytes) : this.#modules.snapshots.chunk(hash);
+  }
+
+  async #onWantPart(to: string, want: Extract<Frame, { kind: 'wantPart' }>): Promise<void> {
+    const { hash, index, offset } = want;
+    const bytes = await this.#chunk(to, hash);
+    if (bytes === null) {
+      this.#modules.send(to, { kind: 'gone', index });
+      this.#giveUp(to, index);
+    } else {
+      this.#sendPart(to, index, { hash, bytes }, offset);
+    }
+  }
+
+  #sendPart(to: string, index: number, chunk: LargeChunk, offset: number): void {
+    this.#sending.set(to, { ...chunk, askedAtTick: this.#tick });
+    const bytes = chunk.bytes.subarray(offset, offset + ANSWER_BYTES);
+    const size = chunk.bytes.length;
+    this.#modules.send(to, { kind: 'part', index, hash: chunk.hash, size, offset, bytes });
+  }
+
+  async #onPart(from: string, part: Extract<Frame, { kind: 'part' }>): Promise<void> {
+    const { bytes, hash, index, offset, size } = part;
+    const arriving = this.#arriving;
+    if (arriving?.incoming.manifest.index !== index || arriving.isBusy) return;
+    if (size > CHUNK_BYTES_MAX || !arriving.incoming.missing().includes(hash)) return;
+    const partial = (this.#partial ??= { hash, bytes: new Uint8Array(size), offset: 0 });
+    const isNext = partial.hash === hash && partial.offset === offset;
+    if (!isNext || offset + bytes.length > partial.bytes.length) return;
+    partial.bytes.set(bytes, offset);
+    partial.offset += bytes.length;
+    if (partial.offset < size) {
+      this.#ask(arriving);
+    } else {
+      this.#partial = null;
+      await this.#onChunks(from, { kind: 'chunks', index, chunks: [partial] });
+    }
   }
 
   /** The snapshot was pruned, or is damaged here: a newer one has to be taken. */

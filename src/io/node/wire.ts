@@ -218,6 +218,9 @@ const answerCode = oneOf(['ok', 'retry', 'refused', 'unknown']);
  * before the present start of the sender, and `recalled` answers. They go to members whose hello names
  * {@link FRAMES_LEVEL} or more. So do `fitnessRequest`, which asks whether somebody else would lead better, and
  * `fitnessReport`, which answers it, or is sent unasked.
+ *
+ * `part` answers `want` and `wantPart` for a chunk that is too large for `chunks`. It has no level: a build
+ * that refuses it cannot get that chunk in any other way.
  */
 const FRAMES = {
   forward: [2, record({ sequence: number, settledBelow: number, batch: bytes(ENTRY_BYTES_MAX) })],
@@ -270,6 +273,17 @@ const FRAMES = {
       }),
     ),
   ],
+  part: [
+    18,
+    record({
+      index: place,
+      hash: hexHash,
+      size: number,
+      offset: number,
+      bytes: bytes(ENTRY_BYTES_MAX),
+    }),
+  ],
+  wantPart: [19, record({ index: place, hash: hexHash, offset: number })],
 } as const satisfies Readonly<Record<string, readonly [number, Schema<unknown>]>>;
 
 type FrameKind = keyof typeof FRAMES;
