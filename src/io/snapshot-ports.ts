@@ -40,6 +40,8 @@ export interface IncomingSnapshot {
    * the manifest names, or another snapshot replaced it.
    */
   finish(): Promise<State>;
+  /** The same, but the chunks are only verified by their hashes; the result reads the state. */
+  finishUnread(): Promise<() => Promise<State>>;
 }
 
 export type ReceiveResult =

@@ -47,3 +47,19 @@ test('a page that is larger than a frame arrives in parts', async () => {
     first.process?.node.status().snapshotRoot,
   );
 });
+
+test('a member with a full heap gives up its state, and is not ready, before it reads the new one', async () => {
+  const { behind, cluster } = await withOneBehind(1);
+  behind.heapPercent = 70;
+  await cluster.time.until(cluster.boot(behind));
+  const node = behind.process?.node;
+  const seen = new Map<number, boolean>();
+  node?.onApplied(({ state }) => seen.set(state.alerts.size, node.ready()));
+
+  await cluster.time.run(8_000);
+
+  expect([...seen].slice(-2)).toEqual([
+    [0, false],
+    [3, true],
+  ]);
+});

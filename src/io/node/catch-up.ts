@@ -23,6 +23,7 @@ export interface CatchUpModules {
   /** Gives the core an input. */
   readonly step: (input: Input) => void;
   readonly appliedIndex: () => number;
+  readonly heapPercent: () => number | null;
   /** The snapshot at `index`, which another member needs, cannot be read here. */
   readonly onUnreadable: (index: number) => void;
   readonly onFailure: (error: Error) => void;
@@ -31,8 +32,8 @@ export interface CatchUpModules {
 /** A snapshot that is here, verified and durable. */
 export interface ReceivedSnapshot {
   readonly manifest: Manifest;
-  /** Null once it is installed. */
-  readonly state: State | null;
+  /** A function that reads it, if it may not fit beside the old one. Null once it is installed. */
+  readonly state: State | (() => Promise<State>) | null;
 }
 
 interface Arriving {
@@ -59,6 +60,8 @@ const CHUNKS_PER_ASK = 512;
 const ANSWER_BYTES = 1024 * 1024;
 /** The request is repeated after this time without an answer. */
 const ASK_AGAIN_TICKS = 5;
+/** A heap that is less full has room for any state that members with the same heap accept. */
+const BOTH_STATES_PERCENT = 10;
 
 export class CatchUp {
   readonly #modules: CatchUpModules;
@@ -299,9 +302,10 @@ export class CatchUp {
    * Null when the received chunks are not a valid state: they are requested again with the next
    * offer.
    */
-  async #stateOf(arriving: Arriving): Promise<State | null> {
+  async #stateOf(arriving: Arriving): Promise<ReceivedSnapshot['state']> {
     try {
-      return await arriving.incoming.finish();
+      const fitsBoth = (this.#modules.heapPercent() ?? 0) < BOTH_STATES_PERCENT;
+      return await (fitsBoth ? arriving.incoming.finish() : arriving.incoming.finishUnread());
     } catch (error) {
       if (!(error instanceof UnusableSnapshot)) throw error;
       this.#modules.logger.warn('snapshot not taken', {

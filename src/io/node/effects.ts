@@ -8,8 +8,10 @@
 
 import type { LogPoint } from '../../log/entry.ts';
 import type { Entry } from '../../raft/types.ts';
+import type { State } from '../../projections/state.ts';
 import type { Steps } from '../../projections/steps.ts';
 import type { Clock, Logger } from '../ports.ts';
+import type { Manifest } from '../snapshot-ports.ts';
 import type { CatchUp } from './catch-up.ts';
 import type { ClusterView } from './cluster-view.ts';
 import type { Decider } from './decider.ts';
@@ -44,6 +46,7 @@ export interface EffectHandlerModules {
   readonly seriesExpiry: SeriesExpiry;
   /** The leader has sent the entries that this node had lost. */
   readonly onHealed: () => void;
+  readonly onFailure: (error: Error) => void;
 }
 
 export class EffectHandler {
@@ -51,6 +54,8 @@ export class EffectHandler {
   /** Groups of entries that are not folded yet; consensus bounds how many bytes they hold. */
   #waiting: (readonly Entry[])[] = [];
   readonly #turns: Turns;
+  /** The snapshot whose state is being read; entries wait for it. */
+  #reading: Manifest | null = null;
 
   constructor(modules: EffectHandlerModules) {
     this.#modules = modules;
@@ -66,7 +71,7 @@ export class EffectHandler {
         return;
       case 'apply':
         this.#waiting.push(effect.entries);
-        if (!this.#turns.isBusy) this.#turns.start(this.#applyWaiting());
+        if (!this.#turns.isBusy && this.#reading === null) this.#turns.start(this.#applyWaiting());
         return;
       case 'readReady':
         leadership.readReady(effect.ref);
@@ -100,7 +105,7 @@ export class EffectHandler {
       case 'installSnapshot':
         // It contains the entries that wait to be folded.
         this.#waiting = [];
-        this.#turns.start(this.#install(effect.snapshot.index, effect.snapshot.term));
+        this.#beginInstall(effect.snapshot.index);
         return;
       case 'cancelSnapshot':
         // The other member requests the chunks, so nothing has to be cancelled here.
@@ -140,20 +145,40 @@ export class EffectHandler {
     if (leadership.isLeading()) decider.wake();
   }
 
-  /** Replaces the state by that of the leader. */
-  *#install(index: number, term: number): Steps<void> {
-    yield* this.#replaceState(index, term);
-    yield* this.#applyWaiting();
-  }
-
-  *#replaceState(index: number, term: number): Steps<void> {
-    const { catchUp, housekeeping, latestSnapshot, logger, machine, membership, raft } =
-      this.#modules;
+  #beginInstall(index: number): void {
+    const { catchUp, machine, onFailure, raft } = this.#modules;
     const received = catchUp.received(index);
     if (received === null || received.state === null) {
       throw new Error(`snapshot ${index} is to be installed and is not here`);
     }
     const { manifest, state } = received;
+    const install = (read: State): void => {
+      this.#reading = null;
+      this.#turns.start(this.#install(manifest, read));
+    };
+    if (typeof state !== 'function') {
+      install(state);
+      return;
+    }
+    this.#reading = manifest;
+    this.#turns.cancel();
+    machine.release();
+    state().then((read) => {
+      // A newer snapshot may have come meanwhile.
+      if (this.#reading === manifest) raft.during(() => install(read));
+    }, onFailure);
+  }
+
+  /** Replaces the state by that of the leader. */
+  *#install(manifest: Manifest, state: State): Steps<void> {
+    yield* this.#replaceState(manifest, state);
+    yield* this.#applyWaiting();
+  }
+
+  *#replaceState(manifest: Manifest, state: State): Steps<void> {
+    const { catchUp, housekeeping, latestSnapshot, logger, machine, membership, raft } =
+      this.#modules;
+    const { index, term } = manifest;
     yield* machine.install(index, term, manifest, state);
     catchUp.installed(index);
     this.#modules.seriesExpiry.installed();

@@ -235,6 +235,7 @@ export function makeParts(
     send: (to, frame) => peers.send(to, frame, 'bulk'),
     step,
     appliedIndex: () => machine.appliedIndex,
+    heapPercent: () => modules.vitals.heapPercent(),
     onUnreadable: (index) => housekeeping.replace(index),
     onFailure,
   });
@@ -332,6 +333,7 @@ export function makeParts(
     rollbackCheck,
     seriesExpiry,
     onHealed: () => lostData.onHealed(),
+    onFailure,
   });
   const incoming = new IncomingFrames({ ...parts, ...more, fitness, rollbackCheck, isKnown });
   return {

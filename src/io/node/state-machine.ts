@@ -9,6 +9,7 @@
 import type { Batch } from '../../commands/command.ts';
 import { ShortTexts } from '../../commands/short-texts.ts';
 import { decodeBatch } from '../../log/codec.ts';
+import { INITIAL_STATE } from '../../projections/initial.ts';
 import { Projection, seriesIdsOf } from '../../projections/projection.ts';
 import type { Build } from '../../projections/reducers.ts';
 import { seriesGenerationOf } from '../../projections/series-ids.ts';
@@ -40,6 +41,7 @@ export class StateMachine {
   #appliedTerm: number;
   #commandTerm: number;
   #appliedAt: number;
+  #isReleased = false;
   /** Entries that a leader sent, decoded when they came and not folded yet. */
   readonly #batches = new WeakMap<Uint8Array, Batch>();
   readonly #texts = new ShortTexts();
@@ -87,7 +89,7 @@ export class StateMachine {
   view(): View {
     return {
       state: this.#projection.state,
-      index: this.#appliedIndex,
+      index: this.#isReleased ? 0 : this.#appliedIndex,
       term: this.#appliedTerm,
       at: this.#appliedAt,
     };
@@ -153,10 +155,22 @@ export class StateMachine {
     this.#omitted += transitions.length - shown.length;
   }
 
+  /**
+   * Frees the memory of the state; nothing may be folded until {@link install}. As on a member that has
+   * just joined, the view has no configuration and index 0: the node is not ready, and takes no snapshot.
+   */
+  release(): void {
+    const { facts, members, reducers } = this.state;
+    this.#projection = new Projection({ ...INITIAL_STATE, facts, members, reducers }, this.#build);
+    this.#isReleased = true;
+    this.notifyListeners();
+  }
+
   /** The state of a snapshot of the leader takes the place of this one. */
   *install(index: number, term: number, { at }: Manifest, state: State): Steps<void> {
     const ids = yield* seriesIdsOf(state);
     this.#projection = new Projection(state, this.#build, ids);
+    this.#isReleased = false;
     this.#appliedIndex = index;
     this.#appliedTerm = term;
     this.#commandTerm = term;

@@ -235,6 +235,7 @@ export class SimulatedCluster {
           }),
         ),
         descriptorsFree: () => host.descriptorsFree,
+        heapPercent: () => host.heapPercent,
         localTimeIn,
         logger: loggerOf(host, witness),
         observer: {

@@ -67,6 +67,8 @@ export interface Host {
   way: Way;
   /** File descriptors that its process may still open. */
   descriptorsFree: number;
+  /** How full the heap of its process is; not known when left out. */
+  heapPercent?: number;
   /** Syncs that were slow, and notifications that could not be sent, so far. */
   troubles: number;
   /** Its build, as an index in the list of builds. */

@@ -47,7 +47,7 @@ export interface ProcessModules {
   /** File descriptors that the process may still open; not known when left out. */
   readonly descriptorsFree?: () => number;
   /** How full the heap is; not known when left out. */
-  readonly heapPercent?: () => number;
+  readonly heapPercent?: () => number | undefined;
   /** Called when the node fails. */
   readonly onFailure?: (error: Error) => void;
 }

@@ -274,7 +274,8 @@ class KeyValueSnapshots implements SnapshotStore {
       manifest: arriving.manifest,
       missing: () => [...arriving.wanted],
       put: (chunks) => this.#inTurn(() => this.#put(arriving, chunks)),
-      finish: () => this.#inTurn(() => this.#finish(arriving)),
+      finish: () => this.#inTurn(() => this.#finish(arriving, this.#stateOf.bind(this))),
+      finishUnread: () => this.#inTurn(() => this.#finish(arriving, this.#readerOf.bind(this))),
     };
   }
 
@@ -287,7 +288,24 @@ class KeyValueSnapshots implements SnapshotStore {
     await this.#chunks.writeWanted(chunks, arriving.wanted, new EventLoopYield(this.#pace));
   }
 
-  async #finish(arriving: Arriving): Promise<State> {
+  /** A function that reads the state, or a sentence if a chunk is damaged. */
+  async #readerOf(
+    manifest: Manifest,
+    slices: EventLoopYield,
+  ): Promise<(() => Promise<State>) | string> {
+    const { size } = await this.#chunks.lacking(hashesOf(manifest.chunks), slices);
+    if (size > 0) return `snapshot ${manifest.index}: ${size} chunks are damaged`;
+    return async () => {
+      const state = await this.#inTurn(() => this.#stateOf(manifest, slices));
+      if (typeof state === 'string') throw new UnusableSnapshot(state);
+      return state;
+    };
+  }
+
+  async #finish<Read extends object>(
+    arriving: Arriving,
+    read: (manifest: Manifest, slices: EventLoopYield) => Promise<Read | string>,
+  ): Promise<Read> {
     const { bytes, manifest, wanted } = arriving;
     const { index } = manifest;
     if (this.#arriving !== arriving) {
@@ -301,7 +319,7 @@ class KeyValueSnapshots implements SnapshotStore {
       );
     }
     const slices = new EventLoopYield(this.#pace);
-    const state = await this.#stateOf(manifest, slices);
+    const state = await read(manifest, slices);
     if (typeof state === 'string') {
       // What has rotted since it came can be asked for again.
       for (const hash of await this.#chunks.lacking(hashesOf(manifest.chunks), slices)) {

@@ -64,7 +64,11 @@ export class EventFeed {
     this.#seen = modules.node.view();
     this.#seenMembers = this.#members();
     this.#keptFrom = this.#seen.index;
-    this.#stopListening = modules.node.onApplied((_, happened) => this.#applied(happened));
+    this.#stopListening = modules.node.onApplied(({ index }, happened) => {
+      // The node has given up its state to read a snapshot, and needs the memory now.
+      if (index < this.#seen.index) this.#collect();
+      this.#applied(happened);
+    });
   }
 
   close(): void {
