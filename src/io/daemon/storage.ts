@@ -164,7 +164,9 @@ export class Storage {
     const { closers, file } = this.#parts;
     const opened = await this.#open(clusterId, segmentBytesMax);
     if (!opened.ok) return opened;
-    closers.push(() => opened.data.log.close());
+    // A function that uses `opened` would keep its state in memory.
+    const { log } = opened.data;
+    closers.push(() => log.close());
     await file.change({ clusterId });
     return opened;
   }

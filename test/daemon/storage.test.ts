@@ -1,0 +1,26 @@
+/** What an open data directory keeps in memory. */
+
+import { randomUUID } from 'node:crypto';
+import { expect, it } from 'vitest';
+import { openStorage, type Storage } from '../../src/io/daemon/storage.ts';
+import { SYSTEM_PORTS } from '../../src/io/daemon/system-ports.ts';
+import { scratch } from '../blackbox/program.ts';
+import { collectGarbage } from '../support/garbage.ts';
+
+async function projectionOf(storage: Storage): Promise<WeakRef<object>> {
+  const opened = await storage.openData(randomUUID(), 1 << 20);
+  if (!opened.ok) throw new Error(opened.message);
+  return new WeakRef(opened.data.start.projection);
+}
+
+it('does not keep the state of the start, which a received snapshot replaces', async () => {
+  const ignore = (): void => undefined;
+  const logger = { debug: ignore, info: ignore, warn: ignore, error: ignore };
+  const opened = await openStorage(`${await scratch()}/data`, { ...SYSTEM_PORTS, logger });
+  if (!opened.ok) throw new Error(opened.message);
+  const projection = await projectionOf(opened.storage);
+  await collectGarbage();
+  const isKept = projection.deref() !== undefined;
+  await opened.storage.close();
+  expect(isKept).toBe(false);
+});
