@@ -17,7 +17,7 @@ import { QUERY_FUNCTIONS, RULE_FUNCTIONS } from './rule-functions.ts';
 import { STRING_MAP } from './types.ts';
 import { GoStruct, type GoStructType, type RenderContext } from './values.ts';
 
-/** Is told the steps that some work took. */
+/** Called with the steps that some work took. */
 export type Spend = (steps: number) => void;
 
 /** So the steps of a notification also limit the memory of its rendered annotations. */
