@@ -5,7 +5,7 @@ import { createHash } from 'node:crypto';
 import { rename, writeFile } from 'node:fs/promises';
 import { expect, it, onTestFinished } from 'vitest';
 import { hasOpenssl, webCertificate, type WebCertificate } from '../support/web-certificates.ts';
-import { freePort } from '../discovery/etcd.ts';
+import { freePort } from '../support/ports.ts';
 import {
   command,
   configFile,

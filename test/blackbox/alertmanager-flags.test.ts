@@ -2,9 +2,9 @@
 
 import { hostname } from 'node:os';
 import { expect, it } from 'vitest';
+import { freePorts } from '../support/ports.ts';
 import {
   configFile,
-  freePorts,
   type Daemon,
   members,
   scratch,

@@ -9,9 +9,9 @@ import { writeFile } from 'node:fs/promises';
 import { expect, it, onTestFinished } from 'vitest';
 import { startSink } from '../notify/sink.ts';
 import { hasSmtpServer, startSmtpServer } from '../notify/smtp-server.ts';
+import { freePorts } from '../support/ports.ts';
 import {
   configFile,
-  freePorts,
   has,
   scratch,
   startAsAlertmanager,

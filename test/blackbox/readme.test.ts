@@ -4,7 +4,7 @@ import { spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { freePort } from '../discovery/etcd.ts';
+import { freePort } from '../support/ports.ts';
 import { PROGRAM, scratch, tocsin, until } from './program.ts';
 
 const ROOT = path.resolve(import.meta.dirname, '../..');

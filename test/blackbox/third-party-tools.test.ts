@@ -2,9 +2,8 @@
 
 import { spawn } from 'node:child_process';
 import { writeFile } from 'node:fs/promises';
-import { createServer } from 'node:net';
-import type { AddressInfo } from 'node:net';
 import { expect, it, onTestFinished } from 'vitest';
+import { freePort } from '../support/ports.ts';
 import { command, configFile, has, Receiver, scratch, start, until } from './program.ts';
 
 const CONFIG = `
@@ -65,11 +64,3 @@ alerting: {alertmanagers: [{static_configs: [{targets: ['${daemon.addresses.http
     severity: 'page',
   });
 });
-
-async function freePort(): Promise<number> {
-  const server = createServer();
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-  const { port } = server.address() as AddressInfo;
-  await new Promise((resolve) => server.close(resolve));
-  return port;
-}

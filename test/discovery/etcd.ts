@@ -6,7 +6,6 @@
 import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
-import { createServer, type AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { Etcd3 } from 'etcd3';
@@ -19,6 +18,7 @@ import {
 } from '../../src/io/discovery/etcd-discovery.ts';
 import type { Clock } from '../../src/io/ports.ts';
 import { KeepingLogger, realClock } from '../monitors/world.ts';
+import { freePort } from '../support/ports.ts';
 
 export const hasEtcd = spawnSync('etcd', ['--version']).status === 0;
 
@@ -117,16 +117,6 @@ async function answers(port: number): Promise<boolean> {
   if (response instanceof Response) return response.ok;
   // A port with TLS reports this to a client without TLS.
   return (response as { cause?: { code?: string } }).cause?.code !== 'ECONNREFUSED';
-}
-
-export async function freePort(): Promise<number> {
-  const server = createServer();
-  server.listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  const { port } = server.address() as AddressInfo;
-  server.close();
-  await once(server, 'close');
-  return port;
 }
 
 /** Waits until something holds. The limit is the test's own time-out. */

@@ -7,7 +7,8 @@ import { createServer } from 'node:net';
 import { once } from 'node:events';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { HandClock } from '../support/hand-clock.ts';
-import { Etcd, freePort, hasEtcd, node, patience, seeker, until } from './etcd.ts';
+import { freePort } from '../support/ports.ts';
+import { Etcd, hasEtcd, node, patience, seeker, until } from './etcd.ts';
 
 const [ann, bob] = [node(1).nodeId, node(2).nodeId];
 

@@ -5,10 +5,10 @@ import { once } from 'node:events';
 import { existsSync, realpathSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { Agent, request as httpRequest, type IncomingMessage } from 'node:http';
-import { createServer, type AddressInfo } from 'node:net';
 import path from 'node:path';
 import { onTestFinished } from 'vitest';
 import { scratch, until } from '../../blackbox/program.ts';
+import { freePort } from '../../support/ports.ts';
 
 /** The one of the stable Debian, 0.25, and the one of the newest. */
 export type AlertmanagerProgram = 'prometheus-alertmanager' | 'alertmanager-later';
@@ -81,15 +81,6 @@ function shownTemplates(share: string): readonly string[] {
   if (existsSync(TEMPLATES) || !existsSync(`${share}/prometheus/alertmanager`)) return [];
   const mount = `mount -t overlay overlay -o lowerdir=${share}:/usr/share /usr/share`;
   return ['unshare', '--mount', '--map-root-user', 'sh', '-c', `${mount} && exec "$@"`, 'sh'];
-}
-
-async function freePort(): Promise<number> {
-  const server = createServer().listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  const { port } = server.address() as AddressInfo;
-  server.close();
-  await once(server, 'close');
-  return port;
 }
 
 export interface Sent {
