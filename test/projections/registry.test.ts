@@ -15,6 +15,10 @@ import { Transaction } from '../../src/projections/transaction.ts';
 import { reloaded } from '../support/scenario-fold.ts';
 
 const ROW = { text: 'a', number: 1, list: [null, true], alerts: ['f1', 'f2'] };
+const BREACHES = [
+  { checkId: 2, since: 1, value: 0.5, firesAt: 0 },
+  { checkId: 10, since: 1, value: 9, firesAt: 7, gapsMs: 3 },
+];
 
 /** A table with one row; the row need not be valid for its reducers. */
 function withOneRow(name: TableName): object {
@@ -24,7 +28,7 @@ function withOneRow(name: TableName): object {
     case 'keyed':
       return changedTable(emptyTable<object>(), [['a key', ROW]]);
     case 'numbered':
-      return changedPages<object>({}, [[70_000, ROW]]);
+      return changedPages<object>({}, [[70_000, name === 'breaches' ? BREACHES : ROW]]);
     case 'timers':
       return changedTimers({}, [{ key: 'a key', at: 1_900_000_000_000, set: true }]);
   }
