@@ -91,6 +91,23 @@ it('new names are deferred while a leader decides and beside other readings, for
   expect(next(1_050, true)).toBe(NAMES_PER_PART);
 });
 
+it('a follower has one part of new names under way while the cluster notifies, and more afterwards', () => {
+  const queue = new ProposalQueue();
+  const requests = new Requests(queue);
+  const forwarded = (nowMs: number): number | null => {
+    const request = requests.next(4 * 1024 * 1024, nowMs);
+    if (request === null) return null;
+    requests.markSent(request, 'leader', 0);
+    return request.commands.reduce((sum, command) => sum + namesIn(command), 0);
+  };
+  const named = { readings: observe(NAMES_PER_PART, [-1]), lost: () => undefined };
+  for (let i = 0; i < 9; i++) queue.addOffered(named, 0);
+
+  requests.noteAttempt(1_000);
+
+  expect([1_000, 1_249, 1_250].map(forwarded)).toEqual([NAMES_PER_PART, null, 2 * NAMES_PER_PART]);
+});
+
 it('when entries are slow, each has more names, but never so many that an alert waits for them', () => {
   expect([0, 5, 8, 1_000].map(namesAfter)).toEqual([512, 512, 800, 1_024]);
 });

@@ -126,7 +126,7 @@ export class EffectHandler {
     for (const entry of entries) {
       const { index, term } = entry;
       const batch = yield* machine.apply(entry);
-      proposer.folded(index, term);
+      proposer.folded(index, term, batch);
       leadership.entryApplied(term);
       housekeeping.applied({ index, bytes: entry.data.length, batch });
       if (batch !== null) seriesExpiry.applied(batch);

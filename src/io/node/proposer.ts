@@ -9,7 +9,7 @@
  * cannot be encoded harms nothing that waits beside it. Uses consensus by its inputs and effects.
  */
 
-import type { Command } from '../../commands/command.ts';
+import type { Batch, Command } from '../../commands/command.ts';
 import { ENTRY_BYTES } from '../../commands/entry-size.ts';
 import type { Observe } from '../../commands/observe.ts';
 import { MalformedCommand } from '../../commands/schema.ts';
@@ -222,7 +222,9 @@ export class Proposer {
   }
 
   /** Answers all who had a part in the entry at `index`; another entry there means theirs was lost. */
-  folded(index: number, term: number): void {
+  folded(index: number, term: number, batch: Batch | null): void {
+    const hasAttempt = batch?.commands.some(({ kind }) => kind === 'attempt') === true;
+    if (hasAttempt) this.#requests.noteAttempt(this.#nowMs());
     const pending = this.#byIndex.get(index);
     if (pending === undefined) return;
     this.#byIndex.delete(index);

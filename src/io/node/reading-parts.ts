@@ -65,13 +65,12 @@ export function inParts(readings: Observe): readonly Observe[] {
 /** Readings at these places, with the names from `firstName` on. */
 function partOf(readings: Observe, places: readonly number[], firstName: number): Observe {
   const { ids, names, values } = readings;
-  return {
-    ...readings,
-    names: names.slice(firstName, firstName + NAMES_PER_PART),
-    ids: Int32Array.from(places, (i) => {
-      const id = ids[i] as number;
-      return id >= 0 ? id : id + firstName;
-    }),
-    values: Float64Array.from(places, (i) => values[i] as number),
-  };
+  const part = { ids: new Int32Array(places.length), values: new Float64Array(places.length) };
+  for (let i = 0; i < places.length; i++) {
+    const place = places[i] as number;
+    const id = ids[place] as number;
+    part.ids[i] = id >= 0 ? id : id + firstName;
+    part.values[i] = values[place] as number;
+  }
+  return { ...readings, ...part, names: names.slice(firstName, firstName + NAMES_PER_PART) };
 }

@@ -45,6 +45,8 @@ const SENT_MAX = 4;
  */
 const NAMED_MAX = 2;
 const NAMED_MAX_LEADING = 1;
+/** For this time after an attempt, a follower expects further notifications, and has one part of new names under way. */
+const NOTIFYING_MS = 250;
 /** A leader that has not answered for so long is asked again. */
 const ANSWER_TICKS = 20;
 
@@ -53,6 +55,7 @@ export class Requests {
   #nextSequence = 1;
   /** When a request was made last that brings new names, in monotonic milliseconds. */
   #namedAtMs = 0;
+  #notifyingUntilMs = -Infinity;
   /** All that are not settled, in the order of their numbers. */
   readonly #open = new Map<number, Request>();
 
@@ -86,12 +89,20 @@ export class Requests {
     return request;
   }
 
+  /** An attempt was folded. */
+  noteAttempt(nowMs: number): void {
+    this.#notifyingUntilMs = nowMs + NOTIFYING_MS;
+  }
+
   /** How many new names the next request may bring, and whether they are deferred if there are other inputs. */
   #namesFor(
     nowMs: number,
     leading?: { readonly isUrgent: boolean },
   ): { readonly max: number; readonly mayDefer: boolean } {
     const elapsedMs = nowMs - this.#namedAtMs;
+    if (leading === undefined && nowMs < this.#notifyingUntilMs) {
+      return { max: this.namedCount > 0 ? 0 : NAMES_PER_PART, mayDefer: mayDefer(elapsedMs) };
+    }
     const isFull = this.namedCount >= (leading === undefined ? NAMED_MAX : NAMED_MAX_LEADING);
     if (isFull) return { max: 0, mayDefer: true };
     if (leading?.isUrgent !== true)
