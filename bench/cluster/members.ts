@@ -32,16 +32,8 @@ export class Member {
     return `http://${this.addresses.http}`;
   }
 
-  /** The sum of a metric over its labels. */
-  async metric(name: string): Promise<number> {
-    const text = await (await fetch(`${this.url}/metrics`)).text();
-    let sum = 0;
-    for (const line of text.split('\n')) {
-      if (!line.startsWith(name)) continue;
-      const next = line[name.length];
-      if (next === ' ' || next === '{') sum += Number(line.slice(line.lastIndexOf(' ') + 1));
-    }
-    return sum;
+  metric(name: string): Promise<number> {
+    return metricOf(this.url, name);
   }
 
   async status(): Promise<{ readonly role: string; readonly ready: boolean }> {
@@ -55,6 +47,18 @@ export class Member {
     }[];
     return members.filter(({ role }) => role === 'leader' || role === 'follower').length;
   }
+}
+
+/** The sum of a metric over its labels. */
+export async function metricOf(url: string, name: string): Promise<number> {
+  const text = await (await fetch(`${url}/metrics`)).text();
+  let sum = 0;
+  for (const line of text.split('\n')) {
+    if (!line.startsWith(name)) continue;
+    const next = line[name.length];
+    if (next === ' ' || next === '{') sum += Number(line.slice(line.lastIndexOf(' ') + 1));
+  }
+  return sum;
 }
 
 export interface NodeFiles {

@@ -5,6 +5,7 @@
 
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
+import { metricOf } from '../cluster/members.ts';
 import { pause, percentile, progress, until } from '../cluster/process.ts';
 import type { StormFigures, System } from './rows.ts';
 
@@ -135,7 +136,6 @@ async function learn(
   return sent;
 }
 
-async function seriesOf({ urls: [url] }: System): Promise<number> {
-  const text = await (await fetch(`${url}/metrics`)).text();
-  return Number(/^tocsin_series (\d+)/m.exec(text)?.[1] ?? 0);
+function seriesOf({ urls: [url = ''] }: System): Promise<number> {
+  return metricOf(url, 'tocsin_series');
 }

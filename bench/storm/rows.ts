@@ -1,7 +1,8 @@
 /** The storms that are measured. A new one is a new row of {@link STORMS}. */
 
 import { Pool } from 'undici';
-import { pause } from '../cluster/process.ts';
+import { metricOf } from '../cluster/members.ts';
+import { pause, until } from '../cluster/process.ts';
 import { underLoad, whileNamesArrive } from './names.ts';
 import { inexactMatchers, postSilences, pushAlerts, scaled, type StormAlerts } from './load.ts';
 import { SLOW_PATH, type Receiver } from './receiver.ts';
@@ -126,14 +127,15 @@ receivers:
     prepare: async ({ urls }) => {
       await pushAlerts(urls, { count: scaled(100_000), groups: scaled(1_000) });
     },
-    run: async ({ reload }) => {
-      const startedAtMs = performance.now();
-      await reload(silent('service'));
-      const ms = performance.now() - startedAtMs;
-      // Members apply it one after the other.
-      await pause(3_000);
-      return { ms, done: 1, of: 1 };
-    },
+    run: (system) => reloaded(system, silent('service')),
+  },
+  checks: {
+    what: 'reload with 10,000 checks',
+    measures: 'reload',
+    msMax: 10_000,
+    isOursAlone: true,
+    config: probed,
+    run: (system) => reloaded(system, probed(system.receiver.url, scaled(10_000))),
   },
   reads: {
     what: '8 × GET /api/v2/alerts at once, 100,000 alerts',
@@ -144,6 +146,18 @@ receivers:
       await pushAlerts(urls, { count: scaled(100_000), groups: scaled(1_000) });
     },
     run: ({ urls: [url = ''] }) => readAtOnce(url, 8, scaled(100_000)),
+  },
+  'one-group': {
+    what: 'a snapshot while a notification about 100,000 alerts is owed',
+    measures: 'until the snapshot is taken',
+    msMax: GIVE_UP_MS,
+    isOursAlone: true,
+    members: 1,
+    config: () => silent('alertname'),
+    prepare: async ({ urls }) => {
+      await pushAlerts(urls, { count: scaled(100_000), groups: 1 });
+    },
+    run: snapshotWhileOwed,
   },
   names: {
     what: '150 readings fire on one node, while new names of series arrive as fast as they are learnt',
@@ -188,9 +202,9 @@ function bulkReadings({ sendReadings }: System): Promise<void> {
 }
 
 /** Only probes fire. One of a hundred other readings begins or ends a breach. */
-function probed(webhook: string): string {
+function probed(webhook: string, checks = 1_001): string {
   const others = Array.from(
-    { length: 999 },
+    { length: checks - 2 },
     (_, n) => `  - {name: Host${n}, series: 'dc.host${n}.cpu.*', above: 100}`,
   );
   return `
@@ -239,6 +253,32 @@ async function notified(
   while (!isDone() && performance.now() < acceptedAtMs + GIVE_UP_MS) await pause(10);
   const ms = Math.max(0, receiver.lastAt() - acceptedAtMs - GROUP_WAIT_MS);
   return { ms: isDone() ? ms : Infinity, done: receiver.groups.size, of: groups };
+}
+
+async function reloaded({ reload }: System, config: string): Promise<StormFigures> {
+  const startedAtMs = performance.now();
+  await reload(config);
+  const ms = performance.now() - startedAtMs;
+  // Members apply it one after the other.
+  await pause(3_000);
+  return { ms, done: 1, of: 1 };
+}
+
+/** The receiver refuses connections, and readings make a snapshot due. */
+async function snapshotWhileOwed({
+  reload,
+  sendReadings,
+  urls: [url = ''],
+}: System): Promise<StormFigures> {
+  const startedAtMs = performance.now();
+  await reload(notifying('http://127.0.0.1:1/').replace('[alertname]', '[]'));
+  await until(async () => (await metricOf(url, 'tocsin_delivery_owed')) > 0);
+  const snapshots = (): Promise<number> => metricOf(url, 'tocsin_snapshot_seconds_count');
+  // The first one may have begun before the decision.
+  const wanted = (await snapshots()) + 2;
+  await sendReadings(1_000, 1_000_000);
+  while ((await snapshots()) < wanted) await pause(250);
+  return { ms: performance.now() - startedAtMs, done: 1, of: 1 };
 }
 
 async function readAtOnce(url: string, readers: number, alerts: number): Promise<StormFigures> {
