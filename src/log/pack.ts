@@ -147,7 +147,7 @@ class Packer {
     if (this.#deferred !== null && items.length > PART.items) {
       this.#defer(items.length, PART.items, (i) => this.write(items[i]));
     } else {
-      for (const item of items) this.write(item);
+      for (let i = 0; i < items.length; i++) this.write(items[i]);
     }
   }
 

@@ -23,7 +23,9 @@ import type { Transaction } from './transaction.ts';
 export function* applyConfig(tx: Transaction, command: ApplyConfig): Steps<void> {
   const before = checksOf(tx.config, tx.facts);
   const keys = command.config.checks.map(checkKey);
+  yield;
   tx.facts = withCheckIds(tx.facts, keys, limitsState(tx));
+  yield;
   const { actor, origin, source, externalUrl, config, limits, templates } = command;
   audit(tx, { action: 'applyConfig', subject: origin, actor });
   tx.note({ kind: 'config', origin, config, actor: actor ?? null });

@@ -52,6 +52,16 @@ export function parseGlob(text: string): ParsedGlob {
   }
 }
 
+/** Parts without braces, classes and tags, as most patterns have. */
+const PLAIN = /^[\w*?-]+(?:\.[\w*?-]+)*$/;
+
+/** The message of {@link parseGlob} for an invalid pattern, or null; in a small part of its time for most. */
+export function globProblem(text: string): string | null {
+  if (PLAIN.test(text)) return null;
+  const parsed = parseGlob(text);
+  return parsed.ok ? null : parsed.message;
+}
+
 /** Whether a series name, with its tags sorted by name, matches. */
 export function globMatches(glob: Glob, series: string): boolean {
   const tagsAt = series.indexOf(';');

@@ -2,7 +2,7 @@
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { globMatches, parseGlob, type Glob } from '../../src/projections/glob.ts';
+import { globMatches, globProblem, parseGlob, type Glob } from '../../src/projections/glob.ts';
 
 function globOf(text: string): Glob {
   const parsed = parseGlob(text);
@@ -164,3 +164,14 @@ function stepsFor(glob: Glob, length: number): number {
   expect(globMatches(glob, counted as unknown as string)).toBe(false);
   return steps;
 }
+
+it('the quick check of a pattern finds the problem that the parser finds', () => {
+  const unit = fc.constantFrom(...'aa1_-**?...;={},[] \n'.split(''));
+  fc.assert(
+    fc.property(fc.string({ unit, maxLength: 6 }), (text) => {
+      const parsed = parseGlob(text);
+      expect(globProblem(text)).toBe(parsed.ok ? null : parsed.message);
+    }),
+    { numRuns: 2_000 },
+  );
+});

@@ -117,16 +117,17 @@ function isApplied(command: ApplyConfig, { config }: State): boolean {
  * from when they can be applied, so that each member applies those of its file then.
  */
 export function configHash(file: ApplyConfig, state: State): string {
-  const command = withNewFieldsFor(file, state);
-  // The node asks with every tick, and a file may be long.
-  const known = hashes.get(command) ?? hashOf(command);
-  hashes.set(command, known);
-  return known;
+  return hashOf(withNewFieldsFor(file, state));
 }
 
+/** The node asks with every tick, and a file may be long. */
 const hashes = new WeakMap<ApplyConfig, string>();
 
 function hashOf(command: ApplyConfig): string {
+  const known = hashes.get(command);
+  if (known !== undefined) return known;
   const bytes = encodeBatch({ at: 0, commands: [command] });
-  return createHash('sha256').update(bytes).digest('hex');
+  const hash = createHash('sha256').update(bytes).digest('hex');
+  hashes.set(command, hash);
+  return hash;
 }

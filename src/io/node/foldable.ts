@@ -12,7 +12,7 @@ import type { Config, Route } from '../../commands/config.ts';
 import { matcherText, type Matcher } from '../../commands/matchers.ts';
 import { MalformedCommand } from '../../commands/schema.ts';
 import { compiledExpression } from '../../projections/expressions.ts';
-import { parseGlob } from '../../projections/glob.ts';
+import { globProblem } from '../../projections/glob.ts';
 import type { Build } from '../../projections/reducers.ts';
 
 /** Throws {@link MalformedCommand} for the first command that this build cannot fold. */
@@ -44,8 +44,8 @@ export function requireFoldable(
 
 function requireConfig({ checks, inhibitRules, route }: Config): void {
   for (const { name, series } of checks) {
-    const parsed = parseGlob(series);
-    if (!parsed.ok) throw new MalformedCommand(`config, check ${name}`, parsed.message);
+    const problem = globProblem(series);
+    if (problem !== null) throw new MalformedCommand(`config, check ${name}`, problem);
   }
   for (const { sourceMatchers, targetMatchers } of inhibitRules) {
     requireMatchers('config, inhibition rule', sourceMatchers);
