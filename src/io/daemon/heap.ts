@@ -60,6 +60,9 @@ export class Heap {
     this.#limit = limitBytes - Math.min(RESERVE_BYTES, limitBytes / 4);
     // Otherwise V8 ends a busy process from 80 % on, where a node only begins to refuse input.
     setFlagsFromString('--no-detect-ineffective-gcs-near-heap-limit');
+    // One decoder makes lasting rows and short-lived frames. After many rows V8 would put all its objects into the old
+    // generation, where dead frames keep their buffers until a full collection.
+    setFlagsFromString('--no-allocation-site-pretenuring');
     this.#observer = new PerformanceObserver((list) => {
       const entries = list.getEntries() as readonly GcEntry[];
       const isFull = entries.some(({ detail }) => {
