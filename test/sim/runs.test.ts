@@ -14,7 +14,7 @@ import { campaign } from './main.ts';
 import { reportOn } from './shortest.ts';
 
 /** Together they cover every row of the coverage table, each row by more than one of them. */
-const FIXED = [5, 8, 20, 26, 37, 44, 48, 81, 93, 96, 97];
+const FIXED = [5, 7, 8, 20, 26, 30, 37, 44, 46, 48, 81, 93, 96, 97];
 /**
  * Runs that once failed, each for a reason of its own. They use the faults and the founding builds that there
  * were then, because others make a different run of the same seed.
