@@ -96,7 +96,14 @@ export function encodeCanonical(value: unknown): Uint8Array {
   return pack(value);
 }
 
-/** The same bytes in parts, of which each takes a short time however large the value is. */
+/** Whether plain data is equal, in any order of keys: a folded row has another one than the same row of a snapshot. */
+export function isSameData(a: unknown, b: unknown): boolean {
+  if (a === b || a === undefined || b === undefined) return a === b;
+  const [one, other] = [pack(a), pack(b)];
+  return one.length === other.length && one.every((byte, i) => byte === other[i]);
+}
+
+/** The bytes of {@link encodeCanonical} in parts, of which each takes a short time however large the value is. */
 export function encodeCanonicalInParts(value: unknown): Iterable<Uint8Array> {
   return packInParts(value);
 }

@@ -44,6 +44,19 @@ async function rowsAt(index: number, ...args: readonly string[]) {
   return rows.map((row) => JSON.parse(row));
 }
 
+it('two points have the same differences whether or not a snapshot lies between them', async () => {
+  const desk = new Desk().push({ alertname: 'Disk' }).at('2:00');
+  const between = desk.log.length + 1;
+  for (let i = 0; i < 2; i++) desk.commit({ kind: 'clock' });
+  const differences = async (snapshotsAt: readonly number[]) => {
+    const own = await temporaryFolder();
+    await record(own, { batches: desk.log, snapshotsAt });
+    return (await snapshot('diff', own, String(between - 1), String(between + 1))).stdout;
+  };
+
+  expect(await differences([between])).toBe(await differences([]));
+});
+
 describe('tocsin snapshot show', () => {
   it.each(['stored', 'folded'])('shows some tables of a %s state', async (how) => {
     const index = how === 'stored' ? stored : folded;

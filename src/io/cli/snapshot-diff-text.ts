@@ -2,6 +2,7 @@
 
 import { labelsText } from '../../commands/labels.ts';
 import { matcherText, type Matcher } from '../../commands/matchers.ts';
+import { isSameData } from '../../log/codec.ts';
 import { timeText } from '../replay/time-text.ts';
 import { listLines, type Column, type Format } from './render-table.ts';
 
@@ -75,7 +76,7 @@ function detailOf({ change, before, after, pages }: Change): string {
 
 function changedFields(before: Fields, after: Fields): readonly string[] {
   const fields = new Set([...Object.keys(before), ...Object.keys(after)]);
-  return [...fields].filter((field) => !isSame(before[field], after[field]));
+  return [...fields].filter((field) => !isSameData(before[field], after[field]));
 }
 
 /** A row that was added or removed: its name, and its short values. */
@@ -120,9 +121,4 @@ function valueText(value: unknown): string {
 
 function isRecord(value: unknown): value is Fields {
   return typeof value === 'object' && value !== null;
-}
-
-/** Rows come out of canonical bytes, so equal rows have their keys in the same order. */
-export function isSame(a: unknown, b: unknown): boolean {
-  return JSON.stringify(a) === JSON.stringify(b);
 }

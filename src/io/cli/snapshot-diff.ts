@@ -4,6 +4,7 @@
  */
 
 import { pagesOf, stateFrom, type StatePage } from '../../projections/snapshot-pages.ts';
+import { isSameData } from '../../log/codec.ts';
 import { rowAt } from '../../projections/pages.ts';
 import type { AppliedConfig, State } from '../../projections/state.ts';
 import { EXIT, type ExitCode } from '../daemon/exit.ts';
@@ -12,7 +13,7 @@ import { exitOf, worstOf } from './replay-summary.ts';
 import type { Manifest } from '../snapshot-ports.ts';
 import type { Format } from './render-table.ts';
 import type { RowFilter } from './snapshot-filter.ts';
-import { changeLines, isSame, type Change } from './snapshot-diff-text.ts';
+import { changeLines, type Change } from './snapshot-diff-text.ts';
 import { atPoints, indexOf, isSnapshot, type FoldedPoint } from './snapshot-points.ts';
 import { redactedConfig, redactedState, type Redact } from './snapshot-redact.ts';
 import { rowsOfPage, type StateRow } from '../../projections/page-rows.ts';
@@ -186,7 +187,7 @@ function changesBetween(before: Rows, after: Rows): readonly Change[] {
   for (const [key, { table, row }] of before) {
     const now = after.get(key);
     if (now === undefined) changes.push({ change: 'removed', table, key, before: row });
-    else if (!isSame(row, now.row)) {
+    else if (!isSameData(row, now.row)) {
       changes.push({ change: 'changed', table, key, before: row, after: now.row });
     }
   }

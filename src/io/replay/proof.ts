@@ -6,7 +6,7 @@
  * that differ, and to the first of those entries that writes one of them here.
  */
 
-import { encodeCanonical } from '../../log/codec.ts';
+import { isSameData } from '../../log/codec.ts';
 import { pagesOf } from '../../projections/snapshot-pages.ts';
 import type { State } from '../../projections/state.ts';
 import { rootOf, type PageHashes } from '../snapshots/root.ts';
@@ -140,7 +140,7 @@ export class Proof {
     const recorded = await this.#recordedRows(manifest, paths);
     const replayed = rowsAt(state, paths);
     const differing = [...new Set([...recorded.keys(), ...replayed.keys()])]
-      .filter((id) => !sameRow(recorded.get(id), replayed.get(id)))
+      .filter((id) => !isSameData(recorded.get(id), replayed.get(id)))
       .sort();
     return {
       provenUpTo: proven.index,
@@ -229,12 +229,6 @@ type Tree = Readonly<Record<string, unknown>>;
 
 function addRows(rows: Map<string, unknown>, path: string, page: object): void {
   for (const { table, key, row } of rowsOfPage(path, page)) rows.set(`${table} ${key}`, row);
-}
-
-/** Equal data has equal bytes, for every order of its keys. */
-function sameRow(a: unknown, b: unknown): boolean {
-  if (a === undefined || b === undefined) return a === b;
-  return Buffer.compare(encodeCanonical(a), encodeCanonical(b)) === 0;
 }
 
 /** A configuration holds secrets, so of its row only the fact that it differs is shown. */
