@@ -3,6 +3,7 @@
 import { once } from 'node:events';
 import { request as httpRequest, type IncomingMessage } from 'node:http';
 import { describe, expect, it } from 'vitest';
+import { INITIAL_STATE } from '../../src/projections/initial.ts';
 import { openDesk, type Desk } from './harness.ts';
 
 describe('probes', () => {
@@ -28,6 +29,23 @@ describe('probes', () => {
     });
     expect(await desk.get('/-/healthy')).toMatchObject({ status: 200 });
   });
+
+  it.each([
+    ['GET', '/api/v2/receivers'],
+    ['POST', '/api/v2/silences'],
+    ['DELETE', '/api/v2/silence/3318b235-7c47-4770-92b8-573ebf406bd2'],
+    ['GET', '/tocsin/v1/configurations'],
+    ['POST', '/tocsin/v1/import'],
+    ['POST', '/tocsin/v1/receivers/team/test'],
+  ])(
+    'a member that replaces its state does not answer %s %s from an empty one',
+    async (method, path) => {
+      const desk = await openDesk();
+      desk.node.isReady = false;
+      desk.node.view = () => ({ state: INITIAL_STATE, index: 0, term: 1, at: 0 });
+      expect(await desk.request(path, { method })).toMatchObject({ status: 503 });
+    },
+  );
 
   it('the leader is a name, or a 503', async () => {
     const desk = await openDesk();

@@ -8,10 +8,23 @@ import { problem } from './answers.ts';
 import type { HttpEnv } from './env.ts';
 import type { HttpModules } from './modules.ts';
 
-export function requireReady({ node }: HttpModules): ReturnType<typeof createMiddleware<HttpEnv>> {
+type Middleware = ReturnType<typeof createMiddleware<HttpEnv>>;
+
+export function requireReady({ node }: HttpModules): Middleware {
+  return refuseUnless((method) => (method !== 'GET' && method !== 'HEAD') || node.ready());
+}
+
+/**
+ * For routes that need no leader and look something up. A member has no state while it joins or replaces its state by a
+ * snapshot, and must not answer that a silence or a receiver does not exist.
+ */
+export function requireState({ node }: HttpModules): Middleware {
+  return refuseUnless(() => node.ready() || node.view().state.config !== null);
+}
+
+function refuseUnless(mayAnswer: (method: string) => boolean): Middleware {
   return createMiddleware<HttpEnv>(async (c, next) => {
-    const reads = c.req.method === 'GET' || c.req.method === 'HEAD';
-    if (!reads || node.ready()) return next();
+    if (mayAnswer(c.req.method)) return next();
     c.header('Retry-After', '1');
     return problem(c, 503, 'this node is not ready: it still reads its log, or has no leader');
   });

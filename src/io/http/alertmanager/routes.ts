@@ -13,7 +13,7 @@ import { EXPIRED_KEEP_MS, silenceStatus } from '../../../projections/silences.ts
 import { get } from '../../../projections/table.ts';
 import { jsonList, onlyMethods, problem, refused } from '../answers.ts';
 import type { ClusterStatusAnswer, SilenceIdAnswer } from '../../api/alertmanager.ts';
-import { requireReady } from '../require-ready.ts';
+import { requireReady, requireState } from '../require-ready.ts';
 import { configText } from '../config-text.ts';
 import { HTTP_LIMITS, type LimitName } from '../limits.ts';
 import type { HttpEnv } from '../env.ts';
@@ -53,6 +53,8 @@ export function alertmanagerRoutes(
     await next();
   });
   for (const path of ['/alerts/*', '/silences', '/silence/*']) app.use(path, requireReady(modules));
+  for (const path of ['/receivers', '/silences', '/silence/*'])
+    app.use(path, requireState(modules));
   const original = configText(modules.alertmanagerConfig);
   app.get('/status', async (c) => {
     const text = await original(modules.node.view().state);

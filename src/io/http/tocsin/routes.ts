@@ -16,7 +16,7 @@ import {
 import { seriesTotal } from '../../../projections/series-ids.ts';
 import { deliveries } from '../../../projections/deliveries.ts';
 import type { State } from '../../../projections/state.ts';
-import { requireReady } from '../require-ready.ts';
+import { requireReady, requireState } from '../require-ready.ts';
 import { configText } from '../config-text.ts';
 import { historyRoutes } from '../history.ts';
 import { HTTP_LIMITS } from '../limits.ts';
@@ -91,6 +91,8 @@ export function tocsinRoutes(
     '/receivers/*',
   ])
     app.use(path, requireReady(modules));
+  for (const path of ['/configurations', '/import', '/receivers/*'])
+    app.use(path, requireState(modules));
   app.post('/observations', (c) => postObservations(c, modules));
   app.get('/status', async (c) => {
     return c.json({ ...statusJson(modules), disk: await diskOf(options.dataDirectory) });
