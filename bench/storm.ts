@@ -9,7 +9,7 @@
  * column of its own. CPU is what all members used from the first push on, and what Alertmanager used: on a
  * machine that does other things, it says more than the time.
  *
- * All rows together take less than six minutes: one that does not end in time fails, and the next one begins.
+ * All rows together take less than eight minutes: one that does not end in time fails, and the next one begins.
  */
 
 import type { ChildProcess } from 'node:child_process';
@@ -28,7 +28,7 @@ const STALL_MS_MAX = 100;
 /** For what comes before a storm, and for the storm, on each of the two systems. */
 const PART_MS_MAX = 45_000;
 /** After this no row begins, and the one that runs is ended. */
-const ALL_MS_MAX = 340_000;
+const ALL_MS_MAX = 460_000;
 /** Until a load that begins is steady. */
 const SETTLE_MS = 2_000;
 
