@@ -7,6 +7,9 @@
 /** Folders inside io/ that adapt one thing of the outside world to a port. */
 const adapters = 'config|disk|discovery|http|metrics|monitors|net|notify|snapshots|ui';
 
+/** What all of io/ agrees on. */
+const ports = '(ports|snapshot-ports|cancellation)\\.ts$';
+
 /** Libraries over the ports and the read-only openers, for the adapters that answer people. */
 const libraries = 'api|replay';
 const libraryUsers = 'http|ui';
@@ -73,7 +76,7 @@ module.exports = {
         path: `^src/io/(${adapters}|http-client)/`,
         pathNot: `^src/io/(${httpClients}|${libraryUsers}|config)/`,
       },
-      to: { path: '^src/io/', pathNot: `^src/io/($1/|${templates}|(snapshot-)?ports\\.ts$)` },
+      to: { path: '^src/io/', pathNot: `^src/io/($1/|${templates}|${ports})` },
     },
     {
       name: 'templates-are-pure',
@@ -91,7 +94,7 @@ module.exports = {
       from: { path: `^src/io/(${libraryUsers})/` },
       to: {
         path: '^src/io/',
-        pathNot: `^src/io/($1/|(${libraries})/|${templates}|(snapshot-)?ports\\.ts$)`,
+        pathNot: `^src/io/($1/|(${libraries})/|${templates}|${ports})`,
       },
     },
     {
@@ -102,7 +105,7 @@ module.exports = {
       to: {
         path: '^src/io/',
         pathNot:
-          '^src/io/(replay/|api/|template/|config/(durations|matcher-text|parsed)\\.ts$|(snapshot-)?ports\\.ts$' +
+          `^src/io/(replay/|api/|template/|config/(durations|matcher-text|parsed)\\.ts$|${ports}` +
           '|disk/(compressor|digest|real-disk)\\.ts$|snapshots/(read-only|root)\\.ts$)',
       },
     },
@@ -112,8 +115,7 @@ module.exports = {
       from: { path: '^src/io/replay/export/' },
       to: {
         path: '^src/io/',
-        pathNot:
-          '^src/io/(replay/|config/durations\\.ts$|(snapshot-)?ports\\.ts$|disk/(compressor|digest|real-disk)\\.ts$|snapshots/(open|root)\\.ts$)',
+        pathNot: `^src/io/(replay/|config/durations\\.ts$|${ports}|disk/(compressor|digest|real-disk)\\.ts$|snapshots/(open|root)\\.ts$)`,
       },
     },
     {
@@ -137,7 +139,7 @@ module.exports = {
       from: { path: `^src/io/(${httpClients})/` },
       to: {
         path: '^src/io/',
-        pathNot: `^src/io/($1/|http-client/|${templates}|(snapshot-)?ports\\.ts$)|${schemaWords}`,
+        pathNot: `^src/io/($1/|http-client/|${templates}|${ports})|${schemaWords}`,
       },
     },
     {
@@ -146,7 +148,7 @@ module.exports = {
       from: { path: '^src/io/config/' },
       to: {
         path: '^src/io/',
-        pathNot: `^src/io/(config/|notify/(registry|integration)\\.ts$|${templates}|(snapshot-)?ports\\.ts$)`,
+        pathNot: `^src/io/(config/|notify/(registry|integration)\\.ts$|${templates}|${ports})`,
       },
     },
     {
@@ -168,13 +170,13 @@ module.exports = {
       name: 'node-knows-ports',
       comment: 'src/io/node joins the inner folders over ports; it names no adapter.',
       from: { path: '^src/io/node/' },
-      to: { path: '^src/io/', pathNot: '^src/io/(node/|(snapshot-)?ports\\.ts$)' },
+      to: { path: '^src/io/', pathNot: `^src/io/(node/|${ports})` },
     },
     {
       name: 'ports-know-the-inner-folders',
       comment: 'The ports are what io/ agrees on, so they import nothing else of io/.',
-      from: { path: '^src/io/(snapshot-)?ports\\.ts$' },
-      to: { path: '^src/io/', pathNot: '^src/io/snapshot-ports\\.ts$' },
+      from: { path: `^src/io/${ports}` },
+      to: { path: '^src/io/', pathNot: `^src/io/${ports}` },
     },
     {
       name: 'sim-brings-its-own-world',
@@ -184,7 +186,7 @@ module.exports = {
       to: {
         path: '^src/io/',
         pathNot:
-          '^src/io/(sim/|node/|(snapshot-)?ports\\.ts$|http-client/kept-connections\\.ts$' +
+          `^src/io/(sim/|node/|${ports}|http-client/kept-connections\\.ts$` +
           '|snapshots/(format|key-value|store)\\.ts$)',
       },
     },
@@ -200,8 +202,7 @@ module.exports = {
       from: { path: '^src/io/cli/' },
       to: {
         path: '^src/io/',
-        pathNot:
-          '^src/io/(api|cli|daemon|sim|config|disk|pipeline-test|replay|snapshots|template)/|^src/io/(snapshot-)?ports\\.ts$',
+        pathNot: `^src/io/(api|cli|daemon|sim|config|disk|pipeline-test|replay|snapshots|template)/|^src/io/${ports}`,
       },
     },
     {
@@ -227,7 +228,7 @@ module.exports = {
       comment: 'A new folder under src/io needs its place in .dependency-cruiser.cjs first.',
       from: {
         path: '^src/io/',
-        pathNot: `^src/io/(${adapters}|http-client|${libraries}|pipeline-test|template|node|sim|daemon|cli)/|^src/io/(snapshot-)?ports\\.ts$`,
+        pathNot: `^src/io/(${adapters}|http-client|${libraries}|pipeline-test|template|node|sim|daemon|cli)/|^src/io/${ports}`,
       },
       to: {},
     },

@@ -16,6 +16,7 @@ import type { Notification, State } from '../projections/state.ts';
 import type { Steps } from '../projections/steps.ts';
 import type { Transition } from '../projections/transitions.ts';
 import type { Effect } from '../raft/types.ts';
+import type { Cancellation } from './cancellation.ts';
 import type { SnapshotWritten } from './snapshot-ports.ts';
 
 /** Wall time for stamps, monotonic time for durations, timers for both. */
@@ -369,12 +370,12 @@ export interface DeliveryResult {
 /** A sender of one integration type. Never rejects: a fault is a result. */
 export interface Notifier {
   readonly type: string;
-  send(delivery: Delivery, signal: AbortSignal): Promise<DeliveryResult>;
+  send(delivery: Delivery, signal: Cancellation): Promise<DeliveryResult>;
   /**
    * Whether this process can connect to the receiver of these settings: as for a notification,
    * including TLS, but without a request. Never rejects.
    */
-  probe(settings: string, signal: AbortSignal): Promise<boolean>;
+  probe(settings: string, signal: Cancellation): Promise<boolean>;
   /**
    * The messages of a delivery as they would be sent, for display and without secrets. Null when
    * they depend on an answer of the receiver. Rejects with an error whose message states why they

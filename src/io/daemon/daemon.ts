@@ -88,6 +88,7 @@ export async function runDaemon(options: DaemonOptions, signals: DaemonSignals):
 }
 
 class Daemon {
+  readonly #hostname = hostname();
   readonly #options: DaemonOptions;
   readonly #configuration: ConfigurationOptions;
   readonly #configThread: ConfigThread;
@@ -427,7 +428,7 @@ class Daemon {
   #advertised(): { readonly http: string; readonly peer: string } {
     const { advertise } = this.#options;
     const reached = (address: string): string => {
-      if (advertise === null) return reachableAt(address, hostname());
+      if (advertise === null) return reachableAt(address, this.#hostname);
       return addressText({ host: advertise, port: parseAddress(address)?.port ?? 0 });
     };
     return { http: reached(this.#addresses.http), peer: reached(this.#addresses.peer) };

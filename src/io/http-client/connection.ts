@@ -7,6 +7,7 @@
 
 import net from 'node:net';
 import tls from 'node:tls';
+import type { Cancellation } from '../cancellation.ts';
 import type { Clock } from '../ports.ts';
 import { HttpClientError, unlessAborted } from './errors.ts';
 import { headText } from './head.ts';
@@ -47,7 +48,7 @@ export async function connect(
   url: URL,
   route: Route,
   { clock }: { readonly clock: Clock },
-  signal: AbortSignal,
+  signal: Cancellation,
 ): Promise<Connection> {
   const sockets: net.Socket[] = [];
   let cancel = (): void => undefined;

@@ -1,5 +1,7 @@
 /** How an exchange ends early, and its problem as text that contains nothing of the request. */
 
+import type { Cancellation } from '../cancellation.ts';
+
 /** An exchange that this client itself has ended; the message is for users. */
 export class HttpClientError extends Error {}
 
@@ -27,9 +29,9 @@ export function problemOf(error: unknown): string {
 }
 
 /** The result of `promise`, unless the signal is aborted first. The loser is not awaited. */
-export function unlessAborted<T>(promise: Promise<T>, signal: AbortSignal): Promise<T> {
+export function unlessAborted<T>(promise: Promise<T>, signal: Cancellation): Promise<T> {
   return new Promise((resolve, reject) => {
-    const onAbort = (): void => reject(signal.reason as Error);
+    const onAbort = (): void => reject(signal.reason);
     signal.addEventListener('abort', onAbort);
     if (signal.aborted) onAbort();
     promise.then(resolve, reject).finally(() => signal.removeEventListener('abort', onAbort));

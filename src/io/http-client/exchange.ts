@@ -8,6 +8,7 @@
  * that is replaced.
  */
 
+import type { Cancellation } from '../cancellation.ts';
 import type { Clock, Confirmation } from '../ports.ts';
 import { connect, type Connection, type Route } from './connection.ts';
 import { HttpClientError, problemOf } from './errors.ts';
@@ -71,7 +72,7 @@ export async function exchange(
   request: HttpRequest,
   options: ExchangeOptions,
   modules: ExchangeModules,
-  signal: AbortSignal,
+  signal: Cancellation,
 ): Promise<Exchanged> {
   const { clock, connections } = modules;
   const receiver = receiverOf(request.url, options.route);
@@ -95,9 +96,13 @@ function notSent(connected: boolean, error: unknown): Exchanged {
 }
 
 /** The key of a kept connection: another certificate or proxy needs another connection. */
-function receiverOf({ origin }: URL, { proxy, tls }: Route): string {
-  return JSON.stringify([origin, tls, proxy]);
+function receiverOf({ origin }: URL, route: Route): string {
+  let key = routeKeys.get(route);
+  if (key === undefined) routeKeys.set(route, (key = JSON.stringify([route.tls, route.proxy])));
+  return `${origin} ${key}`;
 }
+
+const routeKeys = new WeakMap<Route, string>();
 
 /**
  * Null when the connection was closed before anything was written. Rejects when nothing was written
@@ -109,7 +114,7 @@ async function exchangeOn(
   request: HttpRequest,
   options: ExchangeOptions,
   { clock, connections }: ExchangeModules,
-  signal: AbortSignal,
+  signal: Cancellation,
 ): Promise<Exchanged | null> {
   const { isReused } = line;
   const keeps = connections?.mayKeep(receiver) === true;
@@ -183,14 +188,14 @@ class Exchange implements LineUser {
    * Null when the connection was closed before anything was written. Rejects only when nothing was
    * written.
    */
-  async run(pieces: Pieces, signal: AbortSignal): Promise<Exchanged | null> {
+  async run(pieces: Pieces, signal: Cancellation): Promise<Exchanged | null> {
     let onAbort = (): void => undefined;
     const ended = new Promise<Exchanged | null>((resolve, reject) => {
       this.#resolve = resolve;
       onAbort = () => {
         if (this.#hasBegun) this.ended(problemOf(signal.reason));
         this.#isOver = true;
-        reject(signal.reason as Error);
+        reject(signal.reason);
       };
       this.#begin(pieces).catch(reject);
     });

@@ -6,13 +6,14 @@ export type Headers = Readonly<Record<string, string | readonly string[]>>;
 
 /** Throws when a name or a value would end its line or begin another. */
 export function headText(requestLine: string, headers: Headers): Buffer {
-  const lines = [requestLine];
-  for (const [name, values] of Object.entries(headers)) {
+  let text = `${requestLine}\r\n`;
+  for (const name of Object.keys(headers)) {
+    const values = headers[name] ?? [];
     validateHeaderName(name);
     for (const value of typeof values === 'string' ? [values] : values) {
       validateHeaderValue(name, value);
-      lines.push(`${name}: ${value}`);
+      text += `${name}: ${value}\r\n`;
     }
   }
-  return Buffer.from(`${lines.join('\r\n')}\r\n\r\n`, 'latin1');
+  return Buffer.from(`${text}\r\n`, 'latin1');
 }

@@ -195,7 +195,7 @@ export class ResponseReader {
     if (!PLAIN_FIELD.test(line)) this.#isPlain = false;
     if (/^[ \t]/.test(line)) {
       const last = this.#lastField?.pop();
-      if (last !== undefined) this.#lastField?.push(`${last} ${line.trim()}`);
+      if (last !== undefined) this.#lastField?.push(`${last} ${line.trim()}`.trim());
       return;
     }
     const colon = line.indexOf(':');
@@ -236,6 +236,8 @@ export class ResponseReader {
 
   #list(name: string): readonly string[] {
     const values = this.#headers.get(name) ?? [];
+    // Values are trimmed when they are read.
+    if (!values.some((value) => value.includes(','))) return values;
     return values.flatMap((value) => value.split(',')).map((value) => value.trim());
   }
 

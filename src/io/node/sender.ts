@@ -23,6 +23,7 @@ import type { Notification, State } from '../../projections/state.ts';
 import { get } from '../../projections/table.ts';
 import type { Steps } from '../../projections/steps.ts';
 import { openAttemptsInSteps } from '../../projections/views.ts';
+import { Canceller } from '../cancellation.ts';
 import type { Clock, Confirmation, Delivery, DeliveryResult, Logger, Notifier } from '../ports.ts';
 import { integrationAt } from './integrations.ts';
 import { OutcomeBatch } from './outcome-batch.ts';
@@ -59,7 +60,7 @@ export interface SenderModules {
 
 interface UnderWay {
   readonly integration: string;
-  readonly cancel: AbortController;
+  readonly cancel: Canceller;
 }
 
 export class Sender {
@@ -118,7 +119,7 @@ export class Sender {
     const id = attempt.notification;
     const notification = get(this.#modules.state().notifications, id);
     if (notification === undefined || !this.#isOpen(id, attempt.try)) return;
-    const cancel = new AbortController();
+    const cancel = new Canceller();
     const { integration } = notification;
     this.#underWay.set(attemptKey(id, attempt.try), { integration, cancel });
     this.#waiting.push(() => void this.#send(id, notification, cancel));
@@ -170,7 +171,7 @@ export class Sender {
     for (const { cancel } of this.#underWay.values()) cancel.abort();
   }
 
-  async #send(id: string, notification: Notification, cancel: AbortController): Promise<void> {
+  async #send(id: string, notification: Notification, cancel: Canceller): Promise<void> {
     const { clock, onConnect } = this.#modules;
     const startedAt = clock.monotonicMs();
     const result = await this.#deliver(id, notification, cancel);
@@ -210,7 +211,7 @@ export class Sender {
   async #deliver(
     id: string,
     notification: Notification,
-    cancel: AbortController,
+    cancel: Canceller,
   ): Promise<DeliveryResult> {
     const { clock, confirmLeadership, logger, notifiers, state } = this.#modules;
     const command = state().config?.command;
@@ -259,7 +260,7 @@ export class Sender {
       });
     });
     try {
-      const result = await Promise.race([notifier.send(delivery, cancel.signal), isOverdue]);
+      const result = await Promise.race([notifier.send(delivery, cancel), isOverdue]);
       // Nothing was sent, so this is not a failure of the receiver.
       const isOurs = isStale && result.result === 'retry' && result.status === 0;
       return isOurs ? { ...result, status: this.#ownFault() } : result;

@@ -3,7 +3,7 @@
  * escaped, the keys of a map in the order of their bytes, one line break at the end.
  *
  * An object is a struct of Go: its keys are in the order of the source, and one whose value is undefined
- * is left out. A `Map` is a map of Go, whose keys are sorted.
+ * is left out. A `Map` or a result of {@link goMap} is a map of Go, whose keys are sorted.
  */
 
 import { byCodePoint } from '../../commands/labels.ts';
@@ -71,31 +71,50 @@ export function unlessEmpty<T>(value: T): T | undefined {
 /** RFC 3339 in UTC without zeros at the end of a second; epoch 0 is Go's zero time. */
 export function goTime(atMs: number): string {
   if (atMs === 0) return '0001-01-01T00:00:00Z';
-  return new Date(atMs).toISOString().replace(/\.?0*Z$/, 'Z');
+  const text = new Date(atMs).toISOString();
+  return text.endsWith('0Z') ? text.replace(/\.?0*Z$/, 'Z') : text;
 }
 
-/** A map of Go from the own entries of an object. */
-export function goMap<T>(entries: Readonly<Record<string, T>>): ReadonlyMap<string, T> {
-  return new Map(Object.entries(entries));
+type Members = Readonly<Record<string, unknown>>;
+
+class GoMap {
+  readonly members: Members;
+
+  constructor(members: Members) {
+    this.members = members;
+  }
+}
+
+/** A map of Go with the own entries of an object. */
+export function goMap(members: Members): object {
+  return new GoMap(members);
 }
 
 function valueText(value: unknown): string {
   if (typeof value === 'string') return stringText(value);
-  if (Array.isArray(value)) return `[${value.map(valueText).join(',')}]`;
-  if (value instanceof Map) {
-    const entries = [...(value as ReadonlyMap<string, unknown>)];
-    return objectText(entries.sort(([a], [b]) => byCodePoint(a, b)));
-  }
-  if (typeof value === 'object' && value !== null) return objectText(Object.entries(value));
   if (typeof value === 'bigint') return value < 2n ** 64n ? String(value) : String(Number(value));
-  return JSON.stringify(value) ?? 'null';
+  if (typeof value !== 'object' || value === null) return JSON.stringify(value) ?? 'null';
+  if (Array.isArray(value)) return `[${value.map(valueText).join(',')}]`;
+  if (value instanceof GoMap) return mapText(value.members);
+  if (value instanceof Map) return mapText(Object.fromEntries(value) as Members);
+  return objectText(value as Members, Object.keys(value));
 }
 
-function objectText(entries: readonly (readonly [string, unknown])[]): string {
-  const members = entries
-    .filter(([, value]) => value !== undefined)
-    .map(([key, value]) => `${stringText(key)}:${valueText(value)}`);
-  return `{${members.join(',')}}`;
+function mapText(members: Members): string {
+  const keys = Object.keys(members);
+  // Labels come in this order, and a sort allocates even then.
+  const isInOrder = keys.every((key, i) => i === 0 || byCodePoint(keys[i - 1] as string, key) < 0);
+  return objectText(members, isInOrder ? keys : keys.sort(byCodePoint));
+}
+
+function objectText(members: Members, keys: readonly string[]): string {
+  let text = '';
+  for (const key of keys) {
+    const value = members[key];
+    if (value === undefined) continue;
+    text += `${text === '' ? '' : ','}${stringText(key)}:${valueText(value)}`;
+  }
+  return `{${text}}`;
 }
 
 function stringText(text: string): string {

@@ -11,6 +11,7 @@
  */
 
 import { UNREADABLE_DETAIL, UNREADABLE_STATUS } from '../../commands/delivery.ts';
+import { Canceller, type Cancellation } from '../cancellation.ts';
 import type { HttpConfig } from '../config/http-config.ts';
 import { basicAuthorization, connect, credentialsOf } from '../http-client/connection.ts';
 import { HttpClientError, problemOf } from '../http-client/errors.ts';
@@ -133,7 +134,7 @@ export function httpIntegration<Settings extends HttpIntegrationSettings>(
   const dialogue = httpDialogue({
     ...receiver,
     converse: async (ask, delivery, settings, { room, texts }) => {
-      const messages = [await message(delivery, settings, texts, room)].flat();
+      const messages = listOf(await message(delivery, settings, texts, room));
       let judgement: Judgement = { result: 'delivered', detail: 'nothing to send' };
       for (const each of messages) {
         const judged = judge(await ask(each), settings);
@@ -147,10 +148,14 @@ export function httpIntegration<Settings extends HttpIntegrationSettings>(
     ...dialogue,
     render: async (delivery, settings, { room, texts }) => {
       const home = await receiver.url(settings, texts);
-      const messages = [await message(delivery, settings, texts, room)].flat();
+      const messages = listOf(await message(delivery, settings, texts, room));
       return messages.map((each) => renderedMessage(each, home));
     },
   };
+}
+
+function listOf(made: HttpMessage | readonly HttpMessage[]): readonly HttpMessage[] {
+  return 'headers' in made ? [made] : made;
 }
 
 /** Characters of a message that people are shown. */
@@ -187,14 +192,10 @@ export function httpDialogue<Settings extends HttpIntegrationSettings>(
     repeatability,
     send: async (delivery, settings, context, signal) => {
       const timeoutMs = settings.timeout_ms > 0 ? settings.timeout_ms : TIMEOUT_MS;
-      const ending = new AbortController();
-      const { signal: ends } = ending;
-      const end = (): void => ending.abort(signal.reason);
-      signal.addEventListener('abort', end);
-      if (signal.aborted) end();
+      const ends = new Canceller(signal);
       const startTimeout = (): (() => void) =>
         context.clock.after(timeoutMs, () =>
-          ending.abort(new HttpClientError(`no answer within ${timeoutMs} ms`)),
+          ends.abort(new HttpClientError(`no answer within ${timeoutMs} ms`)),
         );
       let cancel = startTimeout();
       let last: Posted | undefined;
@@ -215,7 +216,7 @@ export function httpDialogue<Settings extends HttpIntegrationSettings>(
           throw new Unanswered(last, request.url, message.isQuestion === true);
         };
         const judgement = await definition.converse(ask, delivery, settings, context);
-        return { ...judgedResult(judgement, last), ...connectedBy(last, signal) };
+        return Object.assign(judgedResult(judgement, last), connectedBy(last, signal));
       } catch (error) {
         if (error instanceof TemplateError) throw error;
         if (error instanceof UnsendableText) {
@@ -230,7 +231,7 @@ export function httpDialogue<Settings extends HttpIntegrationSettings>(
         return { ...result('retry', 0, `cannot be sent: ${why}`), connected };
       } finally {
         cancel();
-        signal.removeEventListener('abort', end);
+        ends.release();
       }
     },
     probe: async (settings, context, signal) => {
@@ -262,11 +263,12 @@ export async function readUrl(
   file: string | undefined,
 ): Promise<URL> {
   const text = inline ?? (await readSecretFile(`${setting}_file`, file ?? ''));
-  if (!URL.canParse(text) || !/^https?:/i.test(text)) {
+  const url = URL.parse(text);
+  if (url === null || !/^https?:/i.test(text)) {
     const place = inline === undefined ? `${setting}_file` : setting;
     throw new UnusableSetting(`${place}: not an http or https URL`);
   }
-  return new URL(text);
+  return url;
 }
 
 function withToken(http: HttpSettings, token: string): HttpSettings {
@@ -351,7 +353,7 @@ function judgedResult(judgement: Judgement, last: Posted | undefined): DeliveryR
 /** An attempt that is cancelled while it connects does not show whether it could connect. */
 function connectedBy(
   last: Posted | undefined,
-  signal: AbortSignal,
+  signal: Cancellation,
 ): Pick<DeliveryResult, 'connected'> {
   if (last === undefined) return {};
   const isKnown = last.kind !== 'unanswered' || last.connected || !signal.aborted;

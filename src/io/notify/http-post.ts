@@ -7,6 +7,7 @@
  * with credentials, a redirect to one is not followed.
  */
 
+import type { Cancellation } from '../cancellation.ts';
 import {
   exchange,
   type Exchanged,
@@ -64,7 +65,7 @@ export async function post(
   first: Post,
   { route }: Pick<HttpSettings, 'route'>,
   modules: ExchangeModules,
-  signal: AbortSignal,
+  signal: Cancellation,
 ): Promise<Posted> {
   const { body, confirm, method, secrets } = first;
   const options: ExchangeOptions = {
@@ -75,8 +76,8 @@ export async function post(
   };
   let { url } = first;
   for (let hops = 0; ; hops++) {
-    const isHome = isSameHost(url, first.url);
-    const headers = { ...(isHome ? first.privateHeaders : {}), ...first.headers };
+    const isHome = url === first.url || isSameHost(url, first.url);
+    const headers = Object.assign({}, isHome ? first.privateHeaders : {}, first.headers);
     const request = { url, method, headers, body };
     const exchanged = await exchange(request, options, modules, signal);
     const target =
@@ -103,6 +104,8 @@ const UNREADABLE_LENGTH_MAX = 80;
 /** How long a response may take once its status is known: the rest is only shown in logs. */
 const REST_MS_MAX = 2_000;
 
+const decoder = new TextDecoder();
+
 function postedOf(
   exchanged: Exchanged,
   secrets: readonly string[],
@@ -111,7 +114,7 @@ function postedOf(
   switch (exchanged.kind) {
     case 'response': {
       const { status, body, headers, isWhole } = exchanged.response;
-      const text = new TextDecoder().decode(body);
+      const text = decoder.decode(body);
       return {
         kind: 'answered',
         status,
@@ -136,6 +139,7 @@ function postedOf(
 
 /** The start of a body, without secrets and control characters. */
 function detailOf(body: string, isWhole: boolean, secrets: readonly string[]): string {
+  if (body === '') return '';
   // Only the start is looked through, and a secret that begins in it ends in the margin.
   const start = body.slice(0, detailMargin(secrets));
   const isCut = !isWhole || start.length < body.length;

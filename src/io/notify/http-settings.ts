@@ -36,10 +36,15 @@ export class UnusableSetting extends Error {}
 /** A notification that no attempt can send, because of what a template made of its data. */
 export class UnsendableText extends Error {}
 
+/** The settings of configurations that name no file, which are the same for all attempts. */
+const fixedSettings = new WeakMap<HttpConfig, HttpSettings>();
+
 /** Reads the files that the configuration names. Throws {@link UnusableSetting}. */
 export async function readHttpSettings(config: HttpConfig): Promise<HttpSettings> {
+  const fixed = fixedSettings.get(config);
+  if (fixed !== undefined) return fixed;
   const headers = await readHeaders(config);
-  return {
+  const settings = {
     route: {
       tls: await readTls(config.tls_config),
       proxy: proxyOf(config),
@@ -48,6 +53,18 @@ export async function readHttpSettings(config: HttpConfig): Promise<HttpSettings
     headers,
     secrets: [...Object.values(headers).flat().flatMap(wordsOf), ...proxySecrets(config)],
   };
+  if (!namesFile(config) && config.proxy_from_environment !== true) {
+    fixedSettings.set(config, settings);
+  }
+  return settings;
+}
+
+/** Each key for a file ends in `_file`, apart from `files` of a header. */
+function namesFile(setting: unknown): boolean {
+  if (typeof setting !== 'object' || setting === null) return false;
+  return Object.entries(setting).some(([key, value]) => {
+    return key.endsWith('_file') || key === 'files' || namesFile(value);
+  });
 }
 
 /** The text of a file without the blanks around it, as Prometheus reads secrets. */

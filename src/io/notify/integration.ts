@@ -4,6 +4,7 @@
  */
 
 import type { z } from 'zod';
+import type { Cancellation } from '../cancellation.ts';
 import type { GlobalSettings } from '../config/global.ts';
 import type { Parsed } from '../config/parsed.ts';
 import type { KeptConnections } from '../http-client/kept-connections.ts';
@@ -85,10 +86,10 @@ export interface Integration<Settings> {
     delivery: Delivery,
     settings: Settings,
     context: AttemptContext,
-    signal: AbortSignal,
+    signal: Cancellation,
   ): Promise<DeliveryResult>;
   /** Whether a connection to the receiver can be made, without a request. Never rejects. */
-  probe(settings: Settings, context: IntegrationContext, signal: AbortSignal): Promise<boolean>;
+  probe(settings: Settings, context: IntegrationContext, signal: Cancellation): Promise<boolean>;
   /** What `send` would send, without secrets; left out where that depends on answers of the receiver. */
   render?(
     delivery: Delivery,

@@ -5,6 +5,7 @@
  * was being sent has its result. The notifiers of a shadow never open a socket or a file.
  */
 
+import { Canceller, type Cancellation } from '../cancellation.ts';
 import { KeptConnections } from '../http-client/kept-connections.ts';
 import type { Line } from '../http-client/line.ts';
 import type { DeliveryResult, Notifier } from '../ports.ts';
@@ -33,20 +34,18 @@ export function createNotifiers(
   { version, isShadow = false, bodyBytesMax }: NotifiersOptions,
   modules: NotifiersModules,
 ): Notifiers {
-  const running = new Map<AbortController, Promise<unknown>>();
+  const running = new Map<Canceller, Promise<unknown>>();
   let closed = false;
-  const tracked = async <T>(
-    run: (signal: AbortSignal) => Promise<T>,
-    signal: AbortSignal,
+  const tracked = <T>(
+    run: (signal: Cancellation) => Promise<T>,
+    signal: Cancellation,
   ): Promise<T> => {
-    const ends = new AbortController();
-    const end = (): void => ends.abort(signal.reason);
-    if (closed || signal.aborted) end();
-    signal.addEventListener('abort', end);
-    const work = run(ends.signal);
+    const ends = new Canceller(signal);
+    if (closed) ends.abort();
+    const work = run(ends);
     running.set(ends, work);
     return work.finally(() => {
-      signal.removeEventListener('abort', end);
+      ends.release();
       running.delete(ends);
     });
   };
@@ -96,7 +95,7 @@ export function notifierOf<Settings>(
       try {
         const result = await bodies.during(({ mayGrow }) => {
           const room = { mayGrow, omit: (count: number) => context.onOmitted?.(count) };
-          return integration.send(delivery, settings.value, { ...context, room, texts }, signal);
+          return integration.send(delivery, settings.value, { room, texts, ...context }, signal);
         });
         return withFaults(result, texts);
       } catch (error) {

@@ -6,6 +6,7 @@
  * outcome.
  */
 
+import type { Cancellation } from '../cancellation.ts';
 import { JWT_BEARER, type HttpConfig } from '../config/http-config.ts';
 import { basicAuthorization, CONNECT_MS_MAX } from '../http-client/connection.ts';
 import { exchange, type Exchanged, type ExchangeModules } from '../http-client/exchange.ts';
@@ -37,7 +38,7 @@ export interface OAuth2Login {
 export async function oauth2Login(
   config: OAuth2,
   modules: ExchangeModules,
-  signal: AbortSignal,
+  signal: Cancellation,
 ): Promise<OAuth2Login> {
   const secret = await readOwnSecret(config);
   const key = JSON.stringify([config, secret]);
@@ -66,7 +67,7 @@ async function askForToken(
   config: OAuth2,
   secret: string,
   modules: ExchangeModules,
-  signal: AbortSignal,
+  signal: Cancellation,
 ): Promise<Readonly<Record<string, unknown>>> {
   const { token_url: address } = config;
   if (!URL.canParse(address)) throw new UnusableSetting('oauth2.token_url: is not a URL');

@@ -10,7 +10,8 @@ export function retryAfterMs(
   headers: ReadonlyMap<string, readonly string[]>,
   now: number,
 ): number | undefined {
-  const text = headers.get('retry-after')?.[0]?.trim() ?? '';
+  const text = headers.get('retry-after')?.[0]?.trim();
+  if (text === undefined) return undefined;
   // Some receivers send fractions, which the standard does not have.
   if (/^\d+(?:\.\d+)?$/.test(text)) return Math.ceil(Number(text) * 1_000);
   const until = httpDate(text);

@@ -7,7 +7,6 @@
  * many times as large as its state.
  */
 
-import { isEmpty } from '../../projections/pages.ts';
 import type { Notification, NotifiedAlert } from '../../projections/state.ts';
 import { finished, type Steps } from '../../projections/steps.ts';
 import { labelsObject } from '../../projections/views.ts';
@@ -139,15 +138,16 @@ function* inCommon(
   alerts: readonly NotifiedAlert[],
   of: (alert: NotifiedAlert) => KeyValues,
 ): Steps<KeyValues> {
-  const shared = Object.create(null) as Record<string, string>;
+  const first = alerts[0] === undefined ? labelsObject([]) : of(alerts[0]);
+  if (alerts.length <= 1) return first;
+  let names = Object.keys(first);
   for (const [i, alert] of alerts.entries()) {
-    const values = of(alert);
-    if (i === 0) Object.assign(shared, values);
-    for (const name in shared) if (values[name] !== shared[name]) delete shared[name];
-    if (isEmpty(shared)) break;
+    const values = i === 0 ? first : of(alert);
+    names = names.filter((name) => values[name] === first[name]);
+    if (names.length === 0) break;
     yield;
   }
-  return shared;
+  return labelsObject(names.flatMap((name) => [name, first[name] as string]));
 }
 
 /** As Go's `regexp.QuoteMeta`. */

@@ -8,6 +8,7 @@
 
 import { UNREADABLE_DETAIL, UNREADABLE_STATUS } from '../../commands/delivery.ts';
 import { labelPairs } from '../../commands/labels.ts';
+import type { Cancellation } from '../cancellation.ts';
 import type { Clock, Delivery, DeliveryResult, Notifier } from '../ports.ts';
 import { ReceiverConnections } from './receiver-connections.ts';
 import type { VirtualTime } from './virtual-time.ts';
@@ -142,7 +143,7 @@ export class Receivers {
 
   async #receive(
     delivery: Delivery,
-    signal: AbortSignal,
+    signal: Cancellation,
     { clock, connections, way }: ReceivingModules,
   ): Promise<DeliveryResult> {
     const { integration } = delivery.notification;
@@ -201,7 +202,7 @@ export class Receivers {
 }
 
 /** Why no connection is made, or null. */
-async function connected(clock: Clock, way: Way, signal: AbortSignal): Promise<string | null> {
+async function connected(clock: Clock, way: Way, signal: Cancellation): Promise<string | null> {
   if (way === 'open') return null;
   if (way === 'refused') return 'ECONNREFUSED';
   await new Promise<void>((resolve) => {
@@ -210,12 +211,12 @@ async function connected(clock: Clock, way: Way, signal: AbortSignal): Promise<s
       cancel();
       resolve();
     };
-    signal.addEventListener('abort', onAbort, { once: true });
+    signal.addEventListener('abort', onAbort);
   });
   return `no connection within ${CONNECT_MS_MAX} ms`;
 }
 
-function answered(answer: Answer, signal: AbortSignal, clock: Clock): Promise<DeliveryResult> {
+function answered(answer: Answer, signal: Cancellation, clock: Clock): Promise<DeliveryResult> {
   return new Promise((resolve) => {
     // It also ignores the abort, like a faulty integration.
     if (answer === 'deaf') return;
@@ -233,25 +234,13 @@ function answered(answer: Answer, signal: AbortSignal, clock: Clock): Promise<De
       resolve({ result: 'unknown', status: UNREADABLE_STATUS, detail: UNREADABLE_DETAIL });
       return;
     }
-    const waiting = { giveUp };
-    const onAbort = weakly(new WeakRef(waiting));
-    signal.addEventListener('abort', onAbort);
+    signal.addEventListener('abort', giveUp);
     clock.after(answer.afterMs ?? 1, () => {
-      signal.removeEventListener('abort', onAbort);
-      if (!signal.aborted) resolve(resultOf(answer));
-      else waiting.giveUp();
+      signal.removeEventListener('abort', giveUp);
+      if (signal.aborted) giveUp();
+      else resolve(resultOf(answer));
     });
   });
-}
-
-/**
- * Node.js keeps a signal that is listened to for ever. The listener must not keep a reference to
- * the whole world, which may end before an answer: it refers only to the timer of the answer. A
- * function of its own, because closures of one function keep all variables alive that any of them
- * uses.
- */
-function weakly(waiting: WeakRef<{ readonly giveUp: () => void }>): () => void {
-  return () => waiting.deref()?.giveUp();
 }
 
 /** Like the webhook sender: a 429 or 5xx may succeed later, other refusals will not. */

@@ -6,6 +6,7 @@
  * of the server.
  */
 
+import { Canceller } from '../../cancellation.ts';
 import { HttpClientError } from '../../http-client/errors.ts';
 import { TemplateError } from '../../template/errors.ts';
 import { readSecret, readTls, UnsendableText, UnusableSetting } from '../http-settings.ts';
@@ -24,14 +25,14 @@ export const email: Integration<EmailSettings> = {
   schema: emailSchema,
   repeatability: 'same-id',
   send: async (delivery, settings, { clock, texts }, signal) => {
-    const late = new AbortController();
+    const ends = new Canceller(signal);
     const cancel = clock.after(SEND_MS_MAX, () =>
-      late.abort(new HttpClientError(`no answer within ${SEND_MS_MAX} ms`)),
+      ends.abort(new HttpClientError(`no answer within ${SEND_MS_MAX} ms`)),
     );
     try {
       const mail = await composeMail(delivery, settings, texts);
       const server = await serverOf(settings);
-      return await sendMail(mail, server, delivery.confirm, AbortSignal.any([signal, late.signal]));
+      return await sendMail(mail, server, delivery.confirm, ends);
     } catch (error) {
       if (error instanceof TemplateError) throw error;
       if (error instanceof UnsendableText) {
@@ -41,6 +42,7 @@ export const email: Integration<EmailSettings> = {
       return { result: 'retry', status: 0, detail: `cannot be sent: ${why}`, connected: false };
     } finally {
       cancel();
+      ends.release();
     }
   },
   render: (_, settings, { texts }) => Promise.resolve([readableMail(settings, texts)]),

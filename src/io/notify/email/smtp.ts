@@ -10,6 +10,7 @@
 import SMTPConnection from 'nodemailer/lib/smtp-connection';
 import { Readable } from 'node:stream';
 import type { ConnectionOptions } from 'node:tls';
+import type { Cancellation } from '../../cancellation.ts';
 import type { Confirmation, DeliveryResult } from '../../ports.ts';
 import { blankOut, printable } from '../redaction.ts';
 import type { Mail } from './mail.ts';
@@ -47,7 +48,7 @@ const DETAIL_LENGTH_MAX = 512;
 export async function openSession(
   { host, port, isImplicitTls, requireTls, tls, hello }: SmtpServer,
   login: SmtpLogin | null,
-  signal: AbortSignal,
+  signal: Cancellation,
 ): Promise<SMTPConnection> {
   const connection = new SMTPConnection({
     host,
@@ -74,7 +75,7 @@ export async function sendMail(
   mail: Mail,
   server: SmtpServer,
   confirm: () => Promise<Confirmation>,
-  signal: AbortSignal,
+  signal: Cancellation,
 ): Promise<DeliveryResult> {
   const { login } = server;
   const secrets = login === null ? [] : [login.password, login.secret];
@@ -156,7 +157,7 @@ async function logIn(
   connection: SMTPConnection,
   { host }: SmtpServer,
   login: SmtpLogin,
-  signal: AbortSignal,
+  signal: Cancellation,
 ): Promise<void> {
   const [, list] = /^250[ -]AUTH[ =](.*)$/im.exec(connection.lastServerResponse || '') ?? [];
   // A server that offers no login takes mails without one.
@@ -198,7 +199,7 @@ function codeOf(response: string): number {
 /** The result of one step, which also ends with an error of the connection and with the signal. */
 function settled<T>(
   connection: SMTPConnection,
-  signal: AbortSignal,
+  signal: Cancellation,
   run: (done: (error?: Error | null, value?: T) => void) => void,
 ): Promise<T> {
   return new Promise((resolve, reject) => {
