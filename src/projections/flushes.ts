@@ -75,7 +75,7 @@ export function* flush(tx: Transaction, command: Flush): Steps<void> {
       oweNotification(
         tx,
         id,
-        { ...content, group: key, integration, reason },
+        { group: key, integration, reason, ...content },
         { doubt: group.doubts?.[integration], repeatIntervalMs },
       );
     } else if (reason === 'resolved notices are off for this integration') {
@@ -155,8 +155,8 @@ export function notifiedAlert(
   isResolved: boolean,
 ): NotifiedAlert {
   return {
-    ...byClientClock(alert.offsetMs),
     fingerprint,
+    ...byClientClock(alert.offsetMs),
     labels: alert.labels,
     annotations: alert.annotations,
     generatorUrl: alert.generatorUrl,

@@ -15,6 +15,7 @@ import { groupOf, routesOf, routingOf, type RouteNode } from './routing.ts';
 import type { Alert, UncertainDelivery, Group, Notification, LastNotified } from './state.ts';
 import type { Steps } from './steps.ts';
 import type { Transaction } from './transaction.ts';
+import { withFields } from './with-fields.ts';
 
 /** Called when log time was set forward: the ticks of groups move by the same amount. */
 export function* postponeGroups(tx: Transaction, stepMs: number): Steps<void> {
@@ -130,7 +131,7 @@ export function* markNotified(
   if (group === undefined) return;
   yield* settle(tx, key, integration, told.notification, {
     ...withoutUncertain(group, integration),
-    told: { ...group.told, [integration]: told },
+    told: withFields(group.told, { [integration]: told }),
   });
 }
 

@@ -30,6 +30,7 @@ import type { Steps } from './steps.ts';
 import { get, hashOf } from './table.ts';
 import type { Transaction } from './transaction.ts';
 import type { GivenUp } from './transitions.ts';
+import { withFields } from './with-fields.ts';
 
 /** How long a final notification is kept. */
 export const FINAL_KEEP_MS = 24 * 3_600_000;
@@ -84,13 +85,13 @@ export function oweNotification(
   const key = inheritedKey(tx, content, before);
   const unreadable = inheritedUnreadable(tx, content, before);
   const row: Notification = {
+    status: 'owed',
     ...content,
     ...(key === null ? {} : { key }),
     ...(unreadable === null ? {} : { unreadable: unreadable.copies }),
     alerts: sendResolved ? content.alerts : content.alerts.filter((alert) => !alert.resolved),
     uncertain: before.doubt !== undefined,
     decidedAt: tx.at,
-    status: 'owed',
     tries: 0,
     wakeAt: unreadable === null ? tx.at : Math.max(tx.at, unreadable.nextAt),
     node: '',
@@ -166,12 +167,11 @@ export function* outcome(tx: Transaction, command: Outcome): Steps<void> {
   const hasStatus = command.status !== 0 && !isUnreadable && !isOwnFault;
   const status = hasStatus ? ` ${command.status}` : '';
   const lastResult = `${command.result}${status}${command.detail === '' ? '' : `: ${command.detail}`}`;
-  const tried: Notification = {
-    ...row,
-    ...withAttempt(tx, row, command, lastResult),
+  const tried: Notification = withFields(row, {
     lastResult,
     lastAt: tx.at,
-  };
+    ...withAttempt(tx, row, command, lastResult),
+  });
   if (!isOwnFault) noteAttempt(tx, tried, command);
   switch (command.result) {
     case 'delivered': {
