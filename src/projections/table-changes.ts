@@ -6,7 +6,7 @@
  */
 
 import { NO_ROWS, type RowPage } from './row-page.ts';
-import { entries, type Directories, type Table } from './table.ts';
+import { entries, LEVEL_PLACES, type Directories, type Table } from './table.ts';
 
 export interface RowChange<Row> {
   readonly key: string;
@@ -16,34 +16,40 @@ export interface RowChange<Row> {
 
 /** The indexes of all directories that are not the same object in both tables. */
 export function changedDirectories<Row>(before: Table<Row>, after: Table<Row>): readonly number[] {
-  if (before.directories === after.directories) return [];
-  const places = new Set([...Object.keys(before.directories), ...Object.keys(after.directories)]);
-  return [...places]
-    .map(Number)
-    .filter((place) => before.directories[place] !== after.directories[place]);
+  return changedPlaces(before.directories, after.directories);
+}
+
+type Level = Readonly<Record<number, object>>;
+
+/** The numbers under which two levels of a table do not have the same object. */
+export function changedPlaces(before: Level, after: Level): readonly number[] {
+  if (before === after) return [];
+  const places = new Set([...Object.keys(before), ...Object.keys(after)]);
+  return [...places].map(Number).filter((place) => before[place] !== after[place]);
 }
 
 /** The rows that differ in the directory at `place`. */
 export function changesIn<Row>(
-  before: Table<Row>,
-  after: Table<Row>,
+  before: Pick<Table<Row>, 'directories'>,
+  after: Pick<Table<Row>, 'directories'>,
   place: number,
 ): readonly RowChange<Row>[] {
   // A directory without rows does not exist.
   const [old, current] = [before.directories[place] ?? {}, after.directories[place] ?? {}];
   const changes: RowChange<Row>[] = [];
-  for (const slot of new Set([...Object.keys(old), ...Object.keys(current)])) {
-    const [left, right] = [old[Number(slot)], current[Number(slot)]];
-    if (left !== right) changes.push(...changesOfPage<Row>(left ?? NO_ROWS, right ?? NO_ROWS));
+  // To list the keys of a directory would make a text of each number.
+  for (let slot = 0; slot < LEVEL_PLACES; slot++) {
+    const [left, right] = [old[slot], current[slot]];
+    if (left === right) continue;
+    for (const change of changesOfPage<Row>(left ?? NO_ROWS, right ?? NO_ROWS)) {
+      changes.push(change);
+    }
   }
   return changes;
 }
 
 /** The rows that differ between two pages: both have their keys in the same order. */
-export function* changesOfPage<Row>(
-  before: RowPage<Row>,
-  after: RowPage<Row>,
-): Generator<RowChange<Row>> {
+function* changesOfPage<Row>(before: RowPage<Row>, after: RowPage<Row>): Generator<RowChange<Row>> {
   if (before.keys === after.keys) {
     // The usual case: only rows have changed.
     for (const [i, row] of after.rows.entries()) {

@@ -20,7 +20,9 @@ export interface Table<Row> {
 }
 
 const LEVEL_BITS = 6;
-const LEVEL_MASK = (1 << LEVEL_BITS) - 1;
+/** Directories of a table, and pages of a directory. */
+export const LEVEL_PLACES = 1 << LEVEL_BITS;
+const LEVEL_MASK = LEVEL_PLACES - 1;
 const PAGES = 1 << (2 * LEVEL_BITS);
 
 export function emptyTable<Row>(): Table<Row> {

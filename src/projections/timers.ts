@@ -9,8 +9,8 @@
 import { isEmpty } from './pages.ts';
 import { sorted, type Steps } from './steps.ts';
 import { visitRow } from './visited.ts';
-import { NO_ROWS, type RowPage } from './row-page.ts';
-import { changesOfPage } from './table-changes.ts';
+import type { RowPage } from './row-page.ts';
+import { changedPlaces, changesIn } from './table-changes.ts';
 import { entries, Rewrite, type Directories } from './table.ts';
 
 /** By minute of the epoch, then by a hash of the key: key → time in epoch milliseconds. */
@@ -195,41 +195,20 @@ function earliestIn(node: object, levels: number): number {
  * for any two versions.
  */
 export function* changesOfTimers(before: Timers, after: Timers): Generator<TimerChange> {
-  for (const [page, earlier] of changedPairs(before, after, 3)) {
-    for (const { key, before: was, after: is } of changesOfPage(earlier, page)) {
-      visitRow();
-      if (is !== undefined) yield { key, at: is, set: true };
-      if (was !== undefined) yield { key, at: was, set: false };
+  for (const minute of changedPlaces(before, after)) {
+    const [earlier, later] = [before[minute] ?? NONE, after[minute] ?? NONE];
+    for (const place of changedPlaces(earlier, later)) {
+      const changes = changesIn({ directories: earlier }, { directories: later }, place);
+      for (const { key, before: was, after: is } of changes) {
+        visitRow();
+        if (is !== undefined) yield { key, at: is, set: true };
+        if (was !== undefined) yield { key, at: was, set: false };
+      }
     }
   }
 }
 
 type TimersPage = RowPage<number>;
-type Level = Readonly<Record<string, object>>;
-const ABSENT: Level = {};
-
-/** The pages at depth `levels` that are not the same object in both, each with its counterpart. */
-function* changedPairs(
-  before: object,
-  after: object,
-  levels: number,
-): Generator<readonly [page: TimersPage, earlier: TimersPage]> {
-  if (before === after) return;
-  if (levels === 0) {
-    yield [
-      after === ABSENT ? NO_ROWS : (after as TimersPage),
-      before === ABSENT ? NO_ROWS : (before as TimersPage),
-    ];
-    return;
-  }
-  const [old, current] = [before as Level, after as Level];
-  for (const key in current) {
-    yield* changedPairs(old[key] ?? ABSENT, current[key] ?? ABSENT, levels - 1);
-  }
-  for (const key in old) {
-    if (current[key] === undefined) yield* changedPairs(old[key] ?? ABSENT, ABSENT, levels - 1);
-  }
-}
 
 /** The order of timers: the earliest first, and by their keys at the same time. */
 export function byTimeThenKey(a: Timer, b: Timer): number {
