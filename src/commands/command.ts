@@ -247,3 +247,10 @@ function upcast(family: Family, version: unknown, fields: unknown, where: string
     .slice(version - 1)
     .reduce<unknown>((older, lift) => lift(older, where), fields);
 }
+
+/** The number of readings in all `observe` commands. */
+export function readingsIn(commands: readonly Command[]): number {
+  let count = 0;
+  for (const command of commands) if (command.kind === 'observe') count += command.ids.length;
+  return count;
+}

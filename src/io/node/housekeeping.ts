@@ -6,7 +6,7 @@
  * task runs at a time, and none of them delays an append.
  */
 
-import type { Batch } from '../../commands/command.ts';
+import { readingsIn, type Batch } from '../../commands/command.ts';
 import { LogDamaged } from '../../log/damage.ts';
 import type { Log } from '../../log/log.ts';
 import { reducerVersionOf } from '../../projections/reducers.ts';
@@ -167,7 +167,7 @@ export class Housekeeping {
     const beginsSpan =
       this.#at > 0 && Math.floor(batch.at / snapshotMs) > Math.floor(this.#at / snapshotMs);
     this.#at = batch.at;
-    const readings = readingsIn(batch);
+    const readings = readingsIn(batch.commands);
     this.#readings += readings;
     const before = beginsSpan ? 0 : this.#readingsInSpan;
     this.#readingsInSpan = before + readings;
@@ -351,10 +351,4 @@ export class Housekeeping {
       this.#modules.logger.error('history damaged', { problem: error.message });
     }
   }
-}
-
-function readingsIn({ commands }: Batch): number {
-  let count = 0;
-  for (const command of commands) if (command.kind === 'observe') count += command.ids.length;
-  return count;
 }

@@ -6,7 +6,7 @@
  * snapshot is taken up. It reads no files and prints nothing.
  */
 
-import type { Batch, Command } from '../../commands/command.ts';
+import { readingsIn, type Batch } from '../../commands/command.ts';
 import { decodeBatch } from '../../log/codec.ts';
 import type { LogEntry } from '../../log/entry.ts';
 import { INITIAL_STATE } from '../../projections/initial.ts';
@@ -114,9 +114,3 @@ export const COMMANDS = 1;
 const CONSENSUS: ReadonlySet<number> = new Set([2, 3]);
 
 const NONE: readonly Transition[] = [];
-
-function readingsIn(commands: readonly Command[]): number {
-  let count = 0;
-  for (const command of commands) if (command.kind === 'observe') count += command.ids.length;
-  return count;
-}

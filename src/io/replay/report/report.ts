@@ -6,6 +6,7 @@
  */
 
 import { createTwoFilesPatch } from 'diff';
+import { readingsIn } from '../../../commands/command.ts';
 import type { LocalTimeIn } from '../../../projections/muting.ts';
 import type { State } from '../../../projections/state.ts';
 import type { Stories } from '../../api/stories.ts';
@@ -92,9 +93,7 @@ export async function reportOf(
     if (entries === 0 && folded.before !== null) every.begin(folded.before);
     facts.entry(folded);
     entries++;
-    for (const command of folded.batch.commands) {
-      if (command.kind === 'observe') readings += command.ids.length;
-    }
+    readings += readingsIn(folded.batch.commands);
     last = { state: folded.after, chain: run.chain ?? '' };
   };
   for await (const event of run.events()) {
