@@ -31,6 +31,7 @@ export class ReadingBatch {
   readonly #places = new Map<string, number>();
   #nameLength = 0;
   #cancelFlush: (() => void) | null = null;
+  #delayMs: number = DELAY_MS.few;
   /** The generation of series to which the ids belong. */
   #generation = 0;
   readonly #lose: OnReadingsLost = (lost) => this.#modules.ledger.lose(this.#source, lost);
@@ -110,7 +111,7 @@ export class ReadingBatch {
   }
 
   #flushSoon(): void {
-    this.#cancelFlush = this.#modules.clock.after(DELAY_MS_MAX, () => this.flush());
+    this.#cancelFlush = this.#modules.clock.after(this.#delayMs, () => this.flush());
   }
 
   #placeOf(name: string): number {
@@ -132,6 +133,7 @@ export class ReadingBatch {
       ids: this.#ids.slice(0, this.#count),
       values: this.#values.slice(0, this.#count),
     };
+    this.#delayMs = this.#count >= MANY_READINGS ? DELAY_MS.many : DELAY_MS.few;
     this.#count = 0;
     this.#places.clear();
     this.#nameLength = 0;
@@ -146,5 +148,9 @@ const READINGS_MIN = 32;
 /** Characters of new names in one command: with 3 bytes each they stay far below a batch's bytes. */
 const NAMES_LENGTH_MAX = 1024 * 1024;
 
-/** How long a reading may wait for further readings. */
-const DELAY_MS_MAX = 5;
+/**
+ * How long a reading may wait for further readings, after a command with few and with many of them. Each command costs a
+ * cluster as much as some thousand readings, and on full cores a reading waits longer for those than for this delay.
+ */
+const DELAY_MS = { few: 5, many: 15 } as const;
+const MANY_READINGS = 512;

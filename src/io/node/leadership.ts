@@ -207,6 +207,20 @@ export class Leadership {
     return confirmed;
   }
 
+  /**
+   * Proposes what the decider has found. Its commit is a confirmation, too: a quorum has accepted an append of this term that was sent
+   * after this call, as it accepts the heartbeat of a ReadIndex (thesis 6.4).
+   */
+  async proposeConfirming(commands: readonly Command[]): Promise<Proposed> {
+    const [term, ageMs] = [this.#term, this.#stopwatch()];
+    const result = await this.#modules.proposer.proposeOwn(commands);
+    if (result.ok && ageMs() < SHARED_TICKS * this.#options.tickMs) {
+      const isFresh = (): boolean => this.#isFresh(term, ageMs);
+      this.#confirmation = { term, ageMs, confirmed: Promise.resolve({ isFresh }) };
+    }
+    return result;
+  }
+
   #askQuorum(term: number, ageMs: () => number): Promise<Confirmation> {
     const { raft } = this.#modules;
     return new Promise((resolve) => {
@@ -214,18 +228,22 @@ export class Leadership {
       // A follower also gets an answer, from its leader.
       this.#reads.set(ref, (isConfirmed) => {
         if (!isConfirmed) this.#confirmation = null;
-        const isFresh = (): boolean =>
-          isConfirmed &&
-          this.#role === 'leader' &&
-          this.#term === term &&
-          // In a transfer the successor does not wait for its election timeout, so a confirmation
-          // no longer protects this node.
-          raft.status().transferTarget === null &&
-          ageMs() < CONFIRMATION_TICKS * this.#options.tickMs;
-        resolve({ isFresh });
+        resolve({ isFresh: () => isConfirmed && this.#isFresh(term, ageMs) });
       });
       raft.step({ type: 'readIndex', ref });
     });
+  }
+
+  /** Whether the answer of a quorum in `term` still lets this node send. */
+  #isFresh(term: number, ageMs: () => number): boolean {
+    return (
+      this.#role === 'leader' &&
+      this.#term === term &&
+      // In a transfer the successor does not wait for its election timeout, so a confirmation
+      // no longer protects this node.
+      this.#modules.raft.status().transferTarget === null &&
+      ageMs() < CONFIRMATION_TICKS * this.#options.tickMs
+    );
   }
 
   /** Transfers leadership, to any member if null. Resolves to whether it was transferred. */

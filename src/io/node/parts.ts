@@ -203,7 +203,7 @@ export function makeParts(
       localTimeIn: (at, zone) => modules.localTimeIn(at + logTime.clock.offsetMs(), zone),
       appliedAt: () => machine.appliedAt,
       now: () => logTime.clock.now(),
-      propose: proposeOwn,
+      propose: (commands) => leadership.proposeConfirming(commands),
     },
   );
   const housekeeping = new Housekeeping(

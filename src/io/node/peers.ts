@@ -21,6 +21,8 @@ export interface PeersModules {
 /** How old a reading of another node's clock may be. */
 const CLOCK_READING_MS_MAX = 5_000;
 
+type Append = Extract<Message, { type: 'append' }>;
+
 interface Reading {
   /** The other clock minus this one, in milliseconds; it contains the network delay. */
   readonly offsetMs: number;
@@ -31,6 +33,8 @@ export class Peers {
   readonly #self: Sender;
   readonly #modules: PeersModules;
   readonly #clocks = new Map<string, Reading>();
+  /** The last one for each member, until it is sent. */
+  readonly #emptyAppends = new Map<string, Append>();
   #refused = 0;
 
   constructor(self: Sender, modules: PeersModules) {
@@ -57,7 +61,7 @@ export class Peers {
     for (const message of messages) {
       const { to } = message;
       if (message.type === 'append') {
-        this.send(to, { kind: 'raft', messages: [message] }, 'bulk');
+        this.#sendAppend(message);
         continue;
       }
       const others = urgent.get(to);
@@ -67,6 +71,28 @@ export class Peers {
     for (const [to, together] of urgent) {
       this.send(to, { kind: 'raft', messages: together }, 'control');
     }
+  }
+
+  /**
+   * A commit is announced by an append without entries, and a busy leader makes its next entry in the same turn. That
+   * has the commit index too, so the empty one waits for it; this saves a third of the messages of an entry.
+   */
+  #sendAppend(append: Append): void {
+    const { to } = append;
+    if (append.entries.length > 0) {
+      this.#emptyAppends.delete(to);
+      this.send(to, { kind: 'raft', messages: [append] }, 'bulk');
+      return;
+    }
+    if (this.#emptyAppends.size === 0) this.#modules.clock.after(0, () => this.#sendEmptyAppends());
+    this.#emptyAppends.set(to, append);
+  }
+
+  #sendEmptyAppends(): void {
+    for (const [to, append] of this.#emptyAppends) {
+      this.send(to, { kind: 'raft', messages: [append] }, 'bulk');
+    }
+    this.#emptyAppends.clear();
   }
 
   /** Reads what has arrived on a connection that `from` made with `incarnation`. */

@@ -120,6 +120,11 @@ export class ProposalQueue {
     return this.#own.length > 0;
   }
 
+  /** Whether the node itself proposes more than outcomes, for which no receiver waits. */
+  get hasUrgent(): boolean {
+    return this.#own.some(({ commands }) => commands.some(({ kind }) => kind !== 'outcome'));
+  }
+
   /** Queues what the node itself proposes. */
   addOwn(commands: readonly Command[], since: number, settle: (result: Proposed) => void): void {
     this.#own.push({ commands, bytes: bytesOf(commands), since, settle });

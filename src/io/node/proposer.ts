@@ -29,6 +29,7 @@ import {
   type EntryOutcome,
   type ForwardAnswer,
 } from './entry-outcome.ts';
+import { EntryPace } from './entry-pace.ts';
 import { requireFoldable } from './foldable.ts';
 import { ForwardedRequests, REQUEST_BYTES, type ForwardedRequest } from './forwarded-requests.ts';
 import { settleProposal, type Proposal, type ProposalQueue } from './proposals.ts';
@@ -70,6 +71,7 @@ export class Proposer {
   readonly #modules: ProposerModules;
   readonly #queue: ProposalQueue;
   readonly #requests: Requests;
+  readonly #pace: EntryPace;
   readonly #forwarded = new ForwardedRequests();
   /** Proposed entries by the ref under which consensus knows them, until it gives them an index. */
   readonly #byRef = new Map<number, Pending>();
@@ -84,6 +86,7 @@ export class Proposer {
     this.#modules = modules;
     this.#queue = modules.queue;
     this.#requests = new Requests(this.#queue);
+    this.#pace = new EntryPace(modules.clock, () => this.flushSoon());
   }
 
   /** Nothing waits, and nothing is on its way. */
@@ -311,6 +314,7 @@ export class Proposer {
   #mayPropose(): boolean {
     const { leadership } = this.#modules;
     if (this.#refusedAtTick === leadership.tick()) return false;
+    if (this.#pace.isHolding && !this.#queue.hasUrgent) return false;
     const countMax =
       IN_FLIGHT_MAX[this.#queue.hasOwn ? 'own' : 'input'] + this.#requests.namedCount;
     return leadership.isLeading() && this.#inFlight() < countMax;
@@ -342,6 +346,7 @@ export class Proposer {
       for (const { commands } of parts) requireFoldable(commands, build);
       const { batch, data } = joinBatch(at, parts);
       gapDetector.markWritten();
+      this.#pace.proposed(batch);
       this.#modules.keepDecoded(data, batch);
       this.#propose(pending, (ref) => ({ type: 'propose', ref, data }));
     } catch (error) {

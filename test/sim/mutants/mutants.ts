@@ -45,8 +45,8 @@ export const MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: LEADERSHIP,
-        was: 'ageMs() < CONFIRMATION_TICKS * this.#options.tickMs;',
-        becomes: 'ageMs() >= 0;',
+        was: 'ageMs() < CONFIRMATION_TICKS * this.#options.tickMs',
+        becomes: 'ageMs() >= 0',
       },
     ],
   },
