@@ -24,6 +24,8 @@ import { rootOf } from '../../src/io/snapshots/root.ts';
 import { SNAPSHOT_FORMAT } from '../../src/io/snapshots/format.ts';
 import type { SetMember } from '../../src/commands/membership.ts';
 import type { SnapshotMeta } from '../../src/io/snapshot-ports.ts';
+import { labelsFrom } from '../../src/commands/labels.ts';
+import { labelHash } from '../../src/projections/label-hash.ts';
 import { EMPTY_CONFIG } from '../../src/raft/confchange.ts';
 import { Desk } from '../support/scenario.ts';
 import { check, config, inhibit, receiver, route } from '../support/scenario-config.ts';
@@ -34,6 +36,7 @@ const GOLDENS = path.resolve(import.meta.dirname, '../../snapshots/golden');
 const CURRENT = [
   { reducers: 1, golden: path.join(GOLDENS, `v${SNAPSHOT_FORMAT}`) },
   { reducers: 3, golden: path.join(GOLDENS, `v${SNAPSHOT_FORMAT}-fold-3`) },
+  { reducers: 5, golden: path.join(GOLDENS, `v${SNAPSHOT_FORMAT}-fold-5`) },
 ] as const;
 
 beforeAll(async () => {
@@ -43,7 +46,7 @@ beforeAll(async () => {
 
 afterAll(removeTemporaryFolders);
 
-describe.each(['v1', 'v2', 'v2-fold-3'])('the golden store %s', (version) => {
+describe.each(['v1', 'v2', 'v2-fold-3', 'v2-fold-5'])('the golden store %s', (version) => {
   const golden = path.join(GOLDENS, version);
 
   it('is shown as it was shown then', async () => {
@@ -91,6 +94,7 @@ describe('the golden store of this format', () => {
 
 /** A bit of everything that a state can hold, in a handful of commands. */
 function story(reducers: number, onHalf: (desk: Desk) => void = () => undefined): Desk {
+  if (reducers >= 5) return daysOfFailures(reducers, onHalf);
   const desk = new Desk({
     reducers,
     startsAt: '2026-01-05T00:00:00Z',
@@ -129,6 +133,32 @@ function story(reducers: number, onHalf: (desk: Desk) => void = () => undefined)
     .at('5:31')
     .reading('servers.a.cpu', 40)
     .reading('servers.c.cpu', 91);
+}
+
+/** What versions 5 and 6 keep for different times: ends that are refused, doubts and imports. */
+function daysOfFailures(reducers: number, onHalf: (desk: Desk) => void): Desk {
+  const desk = new Desk({
+    reducers: 5,
+    config: config({ route: route({ interval: '6h' }), receivers: [receiver('team', true, true)] }),
+  });
+  const lasting = { alertname: 'Down', host: 'db-1' };
+  const firing = [labelHash(labelsFrom(Object.entries(lasting)))];
+  desk
+    .append({
+      kind: 'imported',
+      group: '{}:{alertname="Down"}',
+      receiver: 'team',
+      expiresAt: Date.parse('3026-01-05T00:00:00Z'),
+      notified: [{ integration: 'team/webhook[0]', at: desk.now, firing, resolved: [] }],
+    })
+    .answers('team/webhook[1]', 'unreadable', ...Array<number>(100).fill(404))
+    .push(lasting, { until: '100:00:00' })
+    .push({ alertname: 'Down', host: 'db-2' }, { until: '1:00:00' })
+    .push({ alertname: 'DiskFull', host: 'db-2' }, { until: '1:00:00' })
+    .silence('5b9e3a52-0000-4000-8000-000000000001', ['host="db-1"'], { until: '1:00:00' })
+    .at('12:00:00');
+  onHalf(desk);
+  return desk.append({ kind: 'reducers', version: reducers }).at('48:00:00');
 }
 
 function actors(desk: Desk): void {
