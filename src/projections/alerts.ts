@@ -3,7 +3,7 @@
  * check raised it or a client pushed it. From here on both are treated alike.
  *
  * Promise: pushed alerts merge as in Alertmanager (`alert.Merge`); an alert joins its groups when
- * it begins to fire and leaves them when its end has been notified.
+ * it begins to fire and leaves them when its end has been notified, or was offered for a day.
  */
 
 import type { PushAlerts, PushedAlert } from '../commands/alerts.ts';

@@ -7,8 +7,10 @@
 
 import type { Flush } from '../commands/decisions.ts';
 import { byClientClock } from './client-time.ts';
-import { MEMBERS_PER_STEP, removeResolved } from './groups.ts';
+import { gapsSince } from './gaps.ts';
+import { MEMBERS_PER_STEP, removeMembers, removeResolved } from './groups.ts';
 import { oweNotification, replaceNotification, type NotificationContent } from './notifications.ts';
+import { endsAllRows } from './reducers.ts';
 import { routeOfGroup } from './routing.ts';
 import type { Alert, Group, NotifiedAlert, LastNotified } from './state.ts';
 import type { Steps } from './steps.ts';
@@ -18,6 +20,10 @@ import { countWithheld } from './withheld.ts';
 
 /** The verdict that leaves a notification unchanged. */
 const STILL_SENDING = 'the last notification is still being sent';
+
+/** How long a group offers the end of an alert to an integration that does not accept it. */
+const END_OFFERED_MS = 24 * 3_600_000;
+const ALERTS_DROPPED: GivenUp = { cause: 'alerts dropped', replacedBy: null };
 
 /** Folds a decision: creates the owed notifications, and records the withheld ones. */
 export function* flush(tx: Transaction, command: Flush): Steps<void> {
@@ -100,6 +106,32 @@ export function* flush(tx: Transaction, command: Flush): Steps<void> {
   };
   tx.put('groups', key, flushed);
   if (Object.keys(owed).length === 0) yield* removeResolved(tx, key, flushed);
+  else if (endsAllRows(tx)) yield* dropOverdue(tx, command, flushed);
+}
+
+/**
+ * Removes the alerts that have been resolved for a day and for two ticks. Otherwise one integration
+ * that always fails keeps all alerts of its receiver, until `max_alerts` refuses those of every other.
+ */
+function* dropOverdue(tx: Transaction, command: Flush, group: Group): Steps<void> {
+  const { group: key } = command;
+  const offeredMs = Math.max(END_OFFERED_MS, 2 * routeOfGroup(tx, group).route.groupIntervalMs);
+  const overdue: string[] = [];
+  for (const [i, fingerprint] of (yield* resolvedMembers(tx, command)).entries()) {
+    if (i % MEMBERS_PER_STEP === 0) yield;
+    const alert = tx.get('alerts', fingerprint);
+    // It may have left since the decision was made.
+    if (alert === undefined || !alert.groups.includes(key)) continue;
+    // Gaps do not count, because nothing is sent in a gap.
+    if (tx.at - alert.updatedAt - gapsSince(tx.facts, alert.updatedAt) < offeredMs) continue;
+    overdue.push(fingerprint);
+    const { receiver } = group;
+    tx.note({ kind: 'dropped', fingerprint, labels: alert.labels, group: key, receiver });
+  }
+  if (overdue.length === 0) return;
+  yield* removeMembers(tx, key, group, overdue);
+  if (tx.get('groups', key) !== undefined) return;
+  for (const id of Object.values(group.owed)) replaceNotification(tx, id, ALERTS_DROPPED);
 }
 
 /** Resolved alerts, notified or muted: once the flush has ended, they are no longer needed. */

@@ -3,7 +3,8 @@
  *
  * Promise: timing as in Alertmanager's dispatcher. A new group waits `group_wait`, counted from
  * the start of its alert; afterwards it has a tick every `group_interval` (see `flushes.ts`).
- * Resolved alerts are removed only when their end was notified or needs no notification.
+ * Resolved alerts are removed when their end was notified or needs no notification, or when
+ * `flushes.ts` drops them.
  */
 
 import { castDraft } from 'immer';
@@ -168,8 +169,18 @@ export const MEMBERS_PER_STEP = 1_024;
 export function* removeResolved(tx: Transaction, key: string, group: Group): Steps<void> {
   // The usual case, without a copy of a group that may have a hundred thousand alerts.
   if (group.leaving.length === 0 && group.alerts.length > 0) return;
+  yield* removeMembers(tx, key, { ...group, leaving: [] }, group.leaving);
+}
+
+/** Removes those of `members` that are still resolved, and the group when it is empty. */
+export function* removeMembers(
+  tx: Transaction,
+  key: string,
+  group: Group,
+  members: readonly string[],
+): Steps<void> {
   const left = new Set<string>();
-  for (const [i, fingerprint] of group.leaving.entries()) {
+  for (const [i, fingerprint] of members.entries()) {
     if (i % MEMBERS_PER_STEP === 0) yield;
     const alert = tx.get('alerts', fingerprint);
     if (alert !== undefined && !alert.resolved) continue;
@@ -185,7 +196,8 @@ export function* removeResolved(tx: Transaction, key: string, group: Group): Ste
     tx.remove('groups', key);
     forgetImported(tx, group);
   } else {
-    tx.put('groups', key, { ...forgotten(group, left), alerts, leaving: [] });
+    const leaving = group.leaving.filter((fingerprint) => !left.has(fingerprint));
+    tx.put('groups', key, { ...forgotten(group, left), alerts, leaving });
   }
 }
 

@@ -8,16 +8,23 @@
 
 import type { Imported } from '../commands/imported.ts';
 import { labelHash } from './label-hash.ts';
+import { endsAllRows } from './reducers.ts';
 import { groupKeyOf, routingOf } from './routing.ts';
 import type { Alert, Group, LastNotified } from './state.ts';
+import type { Steps } from './steps.ts';
 import type { Transaction } from './transaction.ts';
 
 /** The id in {@link LastNotified} for a notification of another alerter. */
 export const NOT_OURS = 'imported';
 
+/** The longest time that an import waits for its alerts: the default retention of Alertmanager. */
+export const IMPORTED_KEEP_MS = 120 * 3_600_000;
+
 /** Folds the imported notifications of one group. Repeating an import changes nothing. */
 export function importNotified(tx: Transaction, command: Imported): void {
-  const { expiresAt, group, receiver } = command;
+  const { group, receiver } = command;
+  const latest = endsAllRows(tx) ? tx.at + IMPORTED_KEEP_MS : Infinity;
+  const expiresAt = Math.min(command.expiresAt, latest);
   if (expiresAt <= tx.at) return;
   const key = importedKey(receiver, group);
   const before = tx.get('imported', key);
@@ -57,6 +64,19 @@ function applyToWaiting(tx: Transaction, { group: text, receiver }: Imported): v
   }
 }
 
+/** Called after a switch of the reducer version: rows of earlier versions may expire at any time. */
+export function* shortenImported(tx: Transaction): Steps<void> {
+  if (!endsAllRows(tx)) return;
+  const expiresAt = tx.at + IMPORTED_KEEP_MS;
+  for (const [key, row] of tx.entries('imported')) {
+    yield;
+    if (row.expiresAt <= expiresAt) continue;
+    tx.clearTimer('foldTimers', importedTimer(key), row.expiresAt);
+    tx.setTimer('foldTimers', importedTimer(key), expiresAt);
+    tx.put('imported', key, { ...row, expiresAt });
+  }
+}
+
 /** Called when its timer fires. */
 export function importedDue(tx: Transaction, key: string): void {
   const row = tx.get('imported', key);
@@ -83,8 +103,8 @@ export function withImported(
     if (fired.length === 0 && ended.length === 0) continue;
     told[integration] = {
       ...last,
-      firing: union(last.firing, fired),
-      resolved: union(last.resolved, ended),
+      firing: union(tx, last.firing, fired),
+      resolved: union(tx, last.resolved, ended),
     };
   }
   return { ...group, told };
@@ -96,11 +116,8 @@ function namedIn(
   hashes: readonly (readonly [fingerprint: string, hash: string])[],
 ): readonly string[] {
   if (list.length === 0) return [];
-  // Most often one alert joins, and a set costs more than a search.
-  const has = hashes.length === 1 ? null : new Set(list);
-  return hashes
-    .filter(([, hash]) => (has === null ? list.includes(hash) : has.has(hash)))
-    .map(([fingerprint]) => fingerprint);
+  const named = setOf(list);
+  return hashes.filter(([, hash]) => named.has(hash)).map(([fingerprint]) => fingerprint);
 }
 
 /** Whether an imported notification reported the alert as firing. */
@@ -113,7 +130,7 @@ export function wasNotifiedBefore(
   const row = tx.get('imported', importedKey(receiver, text));
   if (row === undefined) return false;
   const hash = labelHash(alert.labels);
-  return Object.values(row.notified).some(({ firing }) => firing.includes(hash));
+  return Object.values(row.notified).some(({ firing }) => setOf(firing).has(hash));
 }
 
 /**
@@ -134,12 +151,36 @@ export function forgetImported(
   tx.put('imported', key, { ...row, notified: Object.fromEntries(notified) });
 }
 
-function union(list: readonly string[], more: readonly string[]): readonly string[] {
-  return more.length === 0 ? list : [...new Set([...list, ...more])];
+/** The items of lists, because alerts join one by one and a list may have a hundred thousand. */
+const sets = new WeakMap<readonly string[], Set<string>>();
+
+function setOf(list: readonly string[]): Set<string> {
+  const set = sets.get(list) ?? new Set(list);
+  sets.set(list, set);
+  return set;
+}
+
+function union(
+  tx: Transaction,
+  list: readonly string[],
+  more: readonly string[],
+): readonly string[] {
+  if (more.length === 0) return list;
+  const known = setOf(list);
+  const all = tx.own(list);
+  // The set moves to the copy: the list of the state before the entry stays as it is.
+  sets.delete(list);
+  sets.set(all, known);
+  for (const each of more) {
+    if (known.has(each)) continue;
+    known.add(each);
+    all.push(each);
+  }
+  return all;
 }
 
 /** Both parts may contain any character. */
-function importedKey(receiver: string, group: string): string {
+export function importedKey(receiver: string, group: string): string {
   return JSON.stringify([receiver, group]);
 }
 

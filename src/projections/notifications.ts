@@ -17,7 +17,7 @@ import {
 import { reusableKey, repeatsContent } from './uncertain-deliveries.ts';
 import { markUncertain, markFailed, markNotified } from './groups.ts';
 import { noteAttempt } from './failures.ts';
-import { limitsState, recordsAttempts, tracksFailures } from './reducers.ts';
+import { endsAllRows, limitsState, recordsAttempts, tracksFailures } from './reducers.ts';
 import { configOf, integrationsOf, routeOfGroup, routingOf } from './routing.ts';
 import type {
   UncertainDelivery,
@@ -36,6 +36,11 @@ import { withFields } from './with-fields.ts';
 export const FINAL_KEEP_MS = 24 * 3_600_000;
 /** With more rows than this final notifications are removed soon. */
 export const NOTIFICATIONS_KEPT = 100_000;
+/**
+ * The alerts that all notifications may name together. One that names more than its equal share is
+ * removed soon after its end: a large group would leave a copy of its list at every tick.
+ */
+const NAMED_ALERTS_KEPT = 1_000_000;
 const FINAL_KEEP_IN_STORM_MS = 60_000;
 /** How many of its last attempts a notification has, and the length of the result of each. */
 const ATTEMPTS_KEPT = 10;
@@ -245,12 +250,19 @@ export function replaceNotification(tx: Transaction, id: string, givenUp: GivenU
   return true;
 }
 
-/** Called when its timer fires: a final notification is removed. */
+/** Called when its timer fires: a final notification is removed, unless its group still needs it. */
 export function notificationDue(tx: Transaction, id: string): void {
   const row = tx.get('notifications', id);
-  if (row !== undefined && row.status !== 'owed' && row.status !== 'trying') {
+  if (row === undefined || row.status === 'owed' || row.status === 'trying') return;
+  const group = endsAllRows(tx) ? tx.get('groups', row.group) : undefined;
+  if (group?.doubts?.[row.integration]?.notification !== id) {
     tx.remove('notifications', id);
+    return;
   }
+  // The next notification takes its key and its count of copies from this one.
+  const wakeAt = Math.max(tx.at, group.nextFlush) + FINAL_KEEP_IN_STORM_MS;
+  tx.put('notifications', id, { ...row, wakeAt });
+  tx.setTimer('foldTimers', `notification:${id}`, wakeAt);
 }
 
 /**
@@ -313,8 +325,11 @@ function finish(
   status: Exclude<NotificationStatus, 'owed' | 'trying'>,
   ended: Ended,
 ): void {
-  const isStorm = limitsState(tx) && tx.base.notifications.size > NOTIFICATIONS_KEPT;
-  const keepMs = isStorm ? FINAL_KEEP_IN_STORM_MS : FINAL_KEEP_MS;
+  const { size } = tx.base.notifications;
+  const isStorm = limitsState(tx) && size > NOTIFICATIONS_KEPT;
+  const isLarge =
+    endsAllRows(tx) && (row.firing.length + row.resolved.length) * size > NAMED_ALERTS_KEPT;
+  const keepMs = isStorm || isLarge ? FINAL_KEEP_IN_STORM_MS : FINAL_KEEP_MS;
   const final: Notification = { ...row, status, alerts: [], wakeAt: tx.at + keepMs };
   tx.put('notifications', id, final);
   tx.setTimer('foldTimers', `notification:${id}`, final.wakeAt);

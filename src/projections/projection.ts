@@ -21,7 +21,7 @@ import { NameIndex } from './name-index.ts';
 import { rowsOf } from './pages.ts';
 import { setReducers, THIS_BUILD, type Build } from './reducers.ts';
 import { beginRequest } from './requests.ts';
-import { importedDue, importNotified } from './imported.ts';
+import { importedDue, importNotified, shortenImported } from './imported.ts';
 import { forgetSeries } from './series-forgetting.ts';
 import { missingDue, observe, pendingDue } from './series.ts';
 import { expireSilence, postponeSilences, setSilence, silenceDue } from './silences.ts';
@@ -214,6 +214,7 @@ function* reduce(
       return;
     case 'reducers':
       setReducers(tx, command, build);
+      yield* shortenImported(tx);
       return;
     case 'admin':
       admin(tx, command);

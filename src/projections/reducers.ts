@@ -19,7 +19,7 @@ import type { State } from './state.ts';
 import type { Transaction } from './transaction.ts';
 
 /** The highest version that this build can run. */
-export const REDUCERS_MAX: number = 5;
+export const REDUCERS_MAX: number = 6;
 
 /**
  * The version to which a leader of this build switches once all members support it. A build that
@@ -119,6 +119,14 @@ export function recordsLosses(state: Pick<State, 'reducers'>): boolean {
 /** Whether every member has the table of what silences have withheld. Builds before version 5 refuse its pages. */
 export function countsWithheld(state: Pick<State, 'reducers'>): boolean {
   return state.reducers.version >= 5;
+}
+
+/**
+ * Whether resolved alerts that a receiver does not accept, large notifications and imports have an
+ * end of their own (docs/adr/0038). With earlier versions they can fill the state.
+ */
+export function endsAllRows(state: Pick<State, 'reducers'>): boolean {
+  return state.reducers.version >= 6;
 }
 
 /** Whether every member reads configurations with the texts of template files. */

@@ -28,6 +28,7 @@ export type Transition =
   | BreachEnded
   | AlertFired
   | AlertResolved
+  | AlertDropped
   | Decided
   | NotificationChanged
   | CommandIgnored
@@ -126,6 +127,16 @@ export type ResolvedCause =
   | 'check changed'
   | 'series forgotten';
 
+/** A resolved alert left a group although an integration has not accepted its end, which it may never get. */
+interface AlertDropped {
+  readonly kind: 'dropped';
+  readonly fingerprint: string;
+  readonly labels: Labels;
+  /** The key of the group. */
+  readonly group: string;
+  readonly receiver: string;
+}
+
 /** The decision about one integration of a group. */
 interface Decided {
   readonly kind: 'decision';
@@ -167,7 +178,9 @@ export type GivenUpCause =
   /** A configuration was applied that has no such group any more. */
   | 'reload'
   /** An attempt failed, and its group had been removed meanwhile. */
-  | 'group gone';
+  | 'group gone'
+  /** The last alerts of its group were dropped. */
+  | 'alerts dropped';
 
 /** A command had no effect. */
 interface CommandIgnored {

@@ -119,14 +119,20 @@ test('every kind of event has its schema', async () => {
   const quick = route({ wait: '1s', interval: '10s' });
   const timeIntervals = [interval('early', { times: [[1, 2]] })];
   const model = config({ checks: [check({ for: '20s' })], route: quick, timeIntervals });
-  const desk = new Desk({ config: model, reducers: 5 });
+  const desk = new Desk({ config: model, reducers: 6 });
   desk.answers('team', 503, 503, 'hangs').reading('servers.a.cpu', 99).reading('servers.b.cpu', 99);
   desk.at('0:10').reading('servers.b.cpu', 1).at('0:40').silence('s1', ['a=b'], { until: '9:00' });
   desk.unsilence('s1').unsilence('s2').reading('servers.a.cpu', 1).dies().at('2:00').leads('n2');
   desk.append({ kind: 'admin', action: 'backup', subject: '', detail: '' });
   desk.append({ kind: 'lost', node: 'n2', withinMs: 9, losses: [{ reason: 'late', count: 1 }] });
   const folder = await temporaryFolder();
-  const { length } = desk.config(model).push({ alertname: 'Disk' }).at('9:00').log;
+  desk.config({ ...model, route: route({ interval: '12h' }) });
+  desk
+    .push({ alertname: 'Refused' })
+    .at('3:00')
+    .answers('team', ...Array<number>(9).fill(404));
+  desk.wait('2d').answers('team').config(model).push({ alertname: 'Disk' });
+  const { length } = desk.wait('7m').log;
   await record(folder, { batches: desk.log, segmentBytesMax: 1_500, snapshotsAt: [length - 1] });
   const seen = new Set<string>();
   const read = async (): Promise<void> => {

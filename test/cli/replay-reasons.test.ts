@@ -55,6 +55,15 @@ describe('a notification that was given up', () => {
     expect(await eventsOf(desk, 'replaced', 'replacedBy')).toEqual([`01:10 ${owed[1]}`]);
   });
 
+  test('because the end of its only alert was not accepted for a day', async () => {
+    const desk = new Desk({ config: config({ route: route({ interval: '12h' }) }), reducers: 6 });
+    desk.push({ alertname: 'A' }).at('1:00').answers('team', 404, 404).wait('2d');
+
+    expect(await eventsOf(desk, 'dropped', 'receiver')).toEqual(['00:30 team']);
+    expect(await eventsOf(desk, 'replaced')).toEqual(['00:30 alerts dropped']);
+    expect(await table(desk)).toContain('its end is offered to team no longer');
+  });
+
   test('because a reload routed its alerts elsewhere: no decision was taken', async () => {
     const desk = down().push({ alertname: 'A' }, LONG).at('0:30').config(TO_OTHER).at('0:50');
 

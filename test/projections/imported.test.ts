@@ -2,8 +2,9 @@
 
 import { describe, expect, it } from 'vitest';
 import type { Imported } from '../../src/commands/imported.ts';
-import { labelsFrom } from '../../src/commands/labels.ts';
+import { fingerprint, labelsFrom } from '../../src/commands/labels.ts';
 import { labelHash } from '../../src/projections/label-hash.ts';
+import { entries } from '../../src/projections/table.ts';
 import { Desk } from '../support/scenario.ts';
 import { config, receiver, route } from '../support/scenario-config.ts';
 import { fold, pageBytes, reloaded } from '../support/scenario-fold.ts';
@@ -105,4 +106,59 @@ describe('a notification that Alertmanager has sent', () => {
 it('alerts have the hashes by which Alertmanager 0.33 names them in its notification log', () => {
   expect(hashOf({ alertname: 'A', host: 'h2' })).toBe('835e7ef8a9267757');
   expect(hashOf({ alertname: 'A', host: 'h1', severity: 'x' })).toBe('d33a1e4f418cfb38');
+});
+
+describe('an import that asks to stay for a thousand years', () => {
+  function forAges(reducers: number): Desk {
+    const desk = new Desk({ reducers });
+    return desk.append({ ...imported(desk), expiresAt: Date.parse('3026-01-05T00:00:00Z') });
+  }
+
+  it('is removed after five days', () => {
+    const desk = forAges(6);
+    expect(desk.wait('119h').state.imported.size).toBe(1);
+    expect(desk.wait('1h').state.imported.size).toBe(0);
+  });
+
+  it('stays under version 5, and is removed five days after the switch', () => {
+    const desk = forAges(5).wait('30d').append({ kind: 'reducers', version: 6 });
+    expect(desk.wait('119h').state.imported.size).toBe(1);
+    expect(desk.wait('1h').state.imported.size).toBe(0);
+  });
+});
+
+it('alerts that join a large imported group do not each search its list', () => {
+  const desk = newDesk();
+  const all = Array.from({ length: 2_000 }, (_, i) => ({ ...HIGH_CPU, host: `h${i}` }));
+  let reads = 0;
+  const firing = new Proxy(all.map(hashOf), {
+    get: (list, key) => {
+      reads++;
+      return Reflect.get(list, key) as unknown;
+    },
+  });
+  const alerts = all.map((each) => ({
+    labels: labelsFrom(Object.entries(each)),
+    annotations: [],
+    generatorUrl: '',
+    startsAt: 0,
+    endsAt: 0,
+  }));
+  const projection = fold(desk.log);
+  const push = (index: number, from: number, to: number): unknown =>
+    projection.apply(index, {
+      at: desk.now,
+      commands: [{ kind: 'alerts', source: 'Prometheus', alerts: alerts.slice(from, to) }],
+    });
+  const notified = (): readonly string[] | undefined =>
+    [...entries(projection.state.groups)][0]?.[1].told['team/webhook[0]']?.firing;
+
+  projection.apply(10, { at: desk.now, commands: [imported(desk, { firing })] });
+  push(11, 0, 1_000);
+  const earlier = notified();
+  push(12, 1_000, 2_000);
+
+  expect(notified()).toEqual(alerts.map(({ labels }) => fingerprint(labels)));
+  expect(earlier).toHaveLength(1_000);
+  expect(reads).toBeLessThan(20 * all.length);
 });

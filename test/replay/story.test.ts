@@ -51,6 +51,14 @@ function outage(): Desk {
 }
 
 describe('the story of an alert', () => {
+  test('says when its end was no longer offered to a receiver that refused it', async () => {
+    const desk = new Desk({ config: config({ route: route({ interval: '12h' }) }), reducers: 6 });
+    desk.push({ alertname: 'Down' }).at('1:00').answers('team', 404, 404).wait('2d');
+    const { text } = await explained(desk, 'Down');
+    expect(text).toContain('its end is offered to team no longer');
+    expect(text).not.toContain('has not been yet');
+  });
+
   test('shows which receivers were notified, and each cause of delay', async () => {
     const { exit, lines } = await explained(outage(), 'HighCpu');
     expect(lines).toMatchInlineSnapshot(`

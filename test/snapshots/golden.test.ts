@@ -37,6 +37,7 @@ const CURRENT = [
   { reducers: 1, golden: path.join(GOLDENS, `v${SNAPSHOT_FORMAT}`) },
   { reducers: 3, golden: path.join(GOLDENS, `v${SNAPSHOT_FORMAT}-fold-3`) },
   { reducers: 5, golden: path.join(GOLDENS, `v${SNAPSHOT_FORMAT}-fold-5`) },
+  { reducers: 6, golden: path.join(GOLDENS, `v${SNAPSHOT_FORMAT}-fold-6`) },
 ] as const;
 
 beforeAll(async () => {
@@ -46,28 +47,31 @@ beforeAll(async () => {
 
 afterAll(removeTemporaryFolders);
 
-describe.each(['v1', 'v2', 'v2-fold-3', 'v2-fold-5'])('the golden store %s', (version) => {
-  const golden = path.join(GOLDENS, version);
+describe.each(['v1', 'v2', 'v2-fold-3', 'v2-fold-5', 'v2-fold-6'])(
+  'the golden store %s',
+  (version) => {
+    const golden = path.join(GOLDENS, version);
 
-  it('is shown as it was shown then', async () => {
-    expect(await shown(golden)).toBe(readFileSync(path.join(golden, 'show.txt'), 'utf8'));
-  });
+    it('is shown as it was shown then', async () => {
+      expect(await shown(golden)).toBe(readFileSync(path.join(golden, 'show.txt'), 'utf8'));
+    });
 
-  it('is loaded without a complaint, and has the root that it had', async () => {
-    const store = await openStore(crashImage(path.join(golden, 'store')));
-    const { manifest, state, problems } = await store.load();
-    await store.close();
-    expect(problems).toEqual([]);
-    expect(rootOf(state)).toBe(manifest?.root);
-  });
+    it('is loaded without a complaint, and has the root that it had', async () => {
+      const store = await openStore(crashImage(path.join(golden, 'store')));
+      const { manifest, state, problems } = await store.load();
+      await store.close();
+      expect(problems).toEqual([]);
+      expect(rootOf(state)).toBe(manifest?.root);
+    });
 
-  it('is small, and needs no file that version control ignores', () => {
-    const files = readdirSync(path.join(golden, 'store'));
-    const bytes = files.map((name) => statSync(path.join(golden, 'store', name)).size);
-    expect(files.filter((name) => /\.log$|^LO/.test(name))).toEqual([]);
-    expect(bytes.reduce((sum, size) => sum + size, 0)).toBeLessThan(100_000);
-  });
-});
+    it('is small, and needs no file that version control ignores', () => {
+      const files = readdirSync(path.join(golden, 'store'));
+      const bytes = files.map((name) => statSync(path.join(golden, 'store', name)).size);
+      expect(files.filter((name) => /\.log$|^LO/.test(name))).toEqual([]);
+      expect(bytes.reduce((sum, size) => sum + size, 0)).toBeLessThan(100_000);
+    });
+  },
+);
 
 describe('the golden store v1', () => {
   it('knew voters alone, and they are the configuration that was given at the start', async () => {

@@ -477,6 +477,8 @@ function transitionText(transition: Transition): string {
       return `firing ${nameOf(transition)}`;
     case 'resolved':
       return `resolved ${nameOf(transition)}: ${transition.cause}`;
+    case 'dropped':
+      return `dropped ${nameOf(transition)}`;
     case 'notification':
       return `${shortName(transition.row.integration)} ${transition.row.status}: ${transition.detail}`;
     case 'decision':

@@ -127,6 +127,7 @@ export const timelineEventSchema = z.discriminatedUnion('what', [
     cause: z.string(),
     pushedBy: z.string().nullable(),
   }),
+  event('dropped', { fingerprint: z.string(), labels, group: z.string(), receiver: z.string() }),
   event('notify', decision),
   event('withhold', decision),
   event('attempt', {

@@ -139,6 +139,7 @@ export class AlertFilter {
         return this.#isOurs(null, moment.labels);
       case 'firing':
       case 'resolved':
+      case 'dropped':
         return this.#isOurs(moment.fingerprint, moment.labels);
       case 'notify':
       case 'withhold':

@@ -22,7 +22,7 @@ export interface EventFilter {
   readonly by: string | null;
   /** A word in a label, a name or a detail; upper and lower case are alike. */
   readonly text: string | null;
-  /** Attempts that did not deliver, and notifications that were given up. */
+  /** Attempts that did not deliver, and notifications and ends of alerts that were given up. */
   readonly isFailed: boolean;
   /**
    * Attempts after which it is unknown whether the receiver was notified, and possible duplicates.
@@ -52,6 +52,7 @@ const CAUSES = Object.keys({
   'newer decision': true,
   reload: true,
   'group gone': true,
+  'alerts dropped': true,
   'integration gone': true,
   'nobody listened': true,
   'before the log': true,
@@ -86,6 +87,7 @@ export function isShown(event: TimelineEvent, filter: EventFilter, state: State 
 }
 
 function concerns(event: TimelineEvent, receiver: string): boolean {
+  if (event.what === 'dropped') return event.receiver === receiver;
   if (!('integration' in event)) return false;
   return event.integration === receiver || receiverOf(event.integration) === receiver;
 }
@@ -103,6 +105,7 @@ function isCause(recorded: string, by: string): boolean {
 
 function hasFailed(event: TimelineEvent): boolean {
   if (event.what === 'outcome') return event.result !== 'delivered';
+  if (event.what === 'dropped') return true;
   return event.what === 'replaced' && event.cause !== 'newer decision';
 }
 

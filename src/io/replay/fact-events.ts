@@ -55,6 +55,10 @@ export function eventsOf(fact: Transition, place: Place, term: number): readonly
       const { kind: what, ...alert } = fact;
       return [{ ...place, what, ...alert }];
     }
+    case 'dropped': {
+      const { kind: what, ...alert } = fact;
+      return [{ ...place, what, ...alert }];
+    }
     case 'decision': {
       const { flush, integration, notification, notify, reason } = fact;
       const { firing, group, muted, resolved, tick: tickAt } = flush;

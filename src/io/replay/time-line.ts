@@ -82,6 +82,7 @@ const STAGES: Readonly<Record<TimelineEvent['what'], number>> = {
   withhold: 2,
   attempt: 3,
   outcome: 3,
+  dropped: 4,
   replaced: 4,
   ignored: 4,
 };

@@ -20,6 +20,7 @@ export function whoText(moment: TimelineEvent): string {
     case 'recovered':
     case 'firing':
     case 'resolved':
+    case 'dropped':
       return alertName(moment.labels);
     case 'notify':
     case 'withhold':
@@ -70,6 +71,8 @@ function knownText(moment: TimelineEvent, causeText: (recorded: string) => strin
       return `${firingText(moment)} [${moment.fingerprint}]`;
     case 'resolved':
       return `${CAUSES[moment.cause]} [${moment.fingerprint}]`;
+    case 'dropped':
+      return `${droppedText(moment)} [${moment.fingerprint}]`;
     case 'notify':
     case 'withhold':
       return decisionText(moment, causeText);
@@ -119,7 +122,12 @@ const GIVEN_UP: Readonly<Record<TimelineEventOf<'replaced'>['cause'], string>> =
   'integration gone': 'its receiver no longer has this integration',
   reload: 'the new configuration has no such group for its receiver',
   'group gone': 'its group was gone when the try failed',
+  'alerts dropped': 'all its alerts ended over a day ago',
 };
+
+export function droppedText({ receiver }: TimelineEventOf<'dropped'>): string {
+  return `its end is offered to ${receiver} no longer: for a day not all integrations accepted it`;
+}
 
 function replacedText({ cause, notification, replacedBy }: TimelineEventOf<'replaced'>): string {
   const newer = replacedBy === null ? '' : `, notification ${replacedBy}`;

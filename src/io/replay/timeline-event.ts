@@ -30,6 +30,7 @@ export type TimelineEvent = Place &
     | Recovered
     | Firing
     | Resolved
+    | Dropped
     | Decision
     | Attempt
     | Outcomes
@@ -185,6 +186,15 @@ interface Resolved {
   readonly cause: ResolvedCause;
   /** Who pushed its end; null for every other cause. */
   readonly pushedBy: string | null;
+}
+
+/** A resolved alert left a group although an integration has not accepted its end. */
+interface Dropped {
+  readonly what: 'dropped';
+  readonly fingerprint: string;
+  readonly labels: Labels;
+  readonly group: string;
+  readonly receiver: string;
 }
 
 /** What was decided about one integration of one group. */

@@ -43,7 +43,7 @@ export function memoryOf(
 
 const FORGETS =
   `A node forgets an alert ${RESOLVED_KEEP_MS / 60_000} minutes after its end, a notification ` +
-  `${FINAL_KEEP_MS / 3_600_000} hours after its end, a breach that ended before it fired at once, and ` +
+  `${FINAL_KEEP_MS / 3_600_000} hours after its end (a minute if it is large or one of very many), a breach that ended before it fired at once, and ` +
   'all decisions about a group but the last. The log has them, as far back as it reaches.';
 
 /** Quotes a word for a POSIX shell. */

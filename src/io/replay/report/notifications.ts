@@ -153,5 +153,6 @@ const GIVEN_UP: Readonly<Record<EventOf<'replaced'>['cause'], string>> = {
   'newer decision': 'nothing was left to say',
   reload: 'the new configuration has no such group for its receiver',
   'group gone': 'its group was gone',
+  'alerts dropped': 'all its alerts ended over a day ago',
   'integration gone': 'its receiver no longer has this integration',
 };

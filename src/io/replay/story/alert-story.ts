@@ -14,7 +14,7 @@ import { get } from '../../../projections/table.ts';
 import { durationText } from '../../config/durations.ts';
 import { alertTexts } from '../../template/alert-texts.ts';
 import type { TimelineEvent } from '../timeline-event.ts';
-import { lostText } from '../timeline-event-text.ts';
+import { droppedText, lostText } from '../timeline-event-text.ts';
 import { timeText } from '../time-text.ts';
 import { causeName, ID_CHARACTERS, integrationName, receiverOf } from './names.ts';
 import { StageClock } from './stage-clock.ts';
@@ -122,6 +122,10 @@ export class AlertStory {
       event,
       (times, longestMs) => `fired ${times} times, for ${spanText(longestMs)} at most`,
     );
+  }
+
+  dropped(event: EventOf<'dropped'>): void {
+    this.#lines.add(event, { what: 'given up', text: droppedText(event) });
   }
 
   decided(event: Decision, state: State | null): void {
@@ -400,6 +404,7 @@ const SAYS_WHY: ReadonlySet<Decision['reason']> = new Set<Decision['reason']>([
 const GIVEN_UP = {
   reload: 'by the new configuration it has no such group',
   'group gone': 'its group was gone',
+  'alerts dropped': 'all alerts of its group ended over a day ago',
   'integration gone': 'the receiver no longer has this integration',
 } as const;
 

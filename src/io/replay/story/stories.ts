@@ -85,6 +85,9 @@ export class StoryTeller {
         else story?.resolved(event);
         return;
       }
+      case 'dropped':
+        this.#storyOf(event.fingerprint, event.labels, state)?.dropped(event);
+        return;
       case 'notify':
       case 'withhold': {
         const muted = event.muted.map((each) => each.fingerprint);
