@@ -99,6 +99,8 @@ function* flushOf(
   const routing = routingOf(configOf(state).command.config);
   const node = routeOfGroup(state, group);
   const muted: Muted[] = [];
+  const mutedEnds: Muted[] = [];
+  const mutedFiring: Muted[] = [];
   const firing: string[] = [];
   const resolved: string[] = [];
   let count = 0;
@@ -106,7 +108,9 @@ function* flushOf(
     yield* suppressions.lookInto(alert.labels);
     const causes = suppressions.inRoute(fingerprint, alert.labels, group.route);
     if (causes.length > 0) {
-      muted.push({ fingerprint, by: causes.slice(0, LIMITS.causesPerAlert).map(causeText) });
+      const each = { fingerprint, by: causes.slice(0, LIMITS.causesPerAlert).map(causeText) };
+      muted.push(each);
+      (alert.resolved ? mutedEnds : mutedFiring).push(each);
     } else {
       const list = alert.resolved ? resolved : firing;
       if (list.length < LIMITS.alertsPerGroup) list.push(fingerprint);
@@ -120,15 +124,13 @@ function* flushOf(
       : 'this build has no such integration';
     return { integration: name, notify: isNotify(reason), reason };
   });
-  const flush = fittedFlush({
-    kind: 'flush',
-    group: key,
-    tick: group.nextFlush,
-    firing,
-    resolved,
-    muted: named(muted),
-    verdicts,
-  });
+  const about = { kind: 'flush', group: key, tick: group.nextFlush, firing, resolved } as const;
+  let flush = fittedFlush({ ...about, muted: named(muted), verdicts });
+  if (flush.muted.length < muted.length && mutedEnds.length > 0) {
+    // Only alerts that a decision names leave their group, so the resolved ones go first.
+    yield;
+    flush = fittedFlush({ ...about, muted: named(mutedEnds.concat(mutedFiring)), verdicts });
+  }
   const omitted = count - muted.length - flush.firing.length - flush.resolved.length;
   if (omitted > 0) onOmitted?.(omitted);
   return flush;

@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest';
 import type { PushAlerts } from '../../src/commands/alerts.ts';
 import type { Config } from '../../src/commands/config.ts';
 import { labelsFrom } from '../../src/commands/labels.ts';
+import { LIMITS } from '../../src/commands/limits.ts';
 import { entries } from '../../src/projections/table.ts';
 import { config, receiver, route, span } from '../support/scenario-config.ts';
 import { fold, pageBytes, reloaded } from '../support/scenario-fold.ts';
@@ -94,6 +95,19 @@ describe('a resolved alert whose end one of two webhooks never accepts', () => {
     expect(pods(desk.append({ kind: 'reducers', version: 6 }).wait('80m'))).toEqual([]);
     expect(pageBytes(fold(desk.log, cut, snapshot).state)).toEqual(pageBytes(desk.state));
   });
+});
+
+it('resolved alerts leave a group that has more muted alerts than a decision names', () => {
+  const desk = new Desk({ reducers: 5 }).silence('all', ['alertname="Down"'], LASTING);
+  const half = LIMITS.causesPerDecision / 2;
+  const [now, never] = [desk.now, desk.now + span('9d')];
+  desk.append(
+    crowd(half, now, never, 'a'),
+    crowd(half, now, never, 'b'),
+    crowd(3, now + 1, now + span('10s'), 'younger'),
+  );
+  const [[, group] = []] = entries(desk.at('0:31').state.groups);
+  expect(group?.alerts.length).toBe(LIMITS.causesPerDecision);
 });
 
 describe('notifications about a group of 5,000 alerts, among those of 200 small groups', () => {
