@@ -7,6 +7,7 @@ import { setImmediate } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 import type { Command } from '../../src/commands/command.ts';
 import type { StateLimits } from '../../src/commands/config.ts';
+import type { Imported } from '../../src/commands/imported.ts';
 import { labelsFrom } from '../../src/commands/labels.ts';
 import type { Observe } from '../../src/commands/observe.ts';
 import type { MemoryPressure } from '../../src/io/node/memory-watch.ts';
@@ -172,5 +173,36 @@ describe('memory', () => {
       ok: true,
     });
     expect(world.refused).toEqual(['memory 1', 'memory 1']);
+  });
+});
+
+describe('imported notifications', () => {
+  /** The notification counts as one, and so does each of its alerts. */
+  const imported = (group: string, alerts: number, expiresAt = 1_000): Imported => {
+    const firing = Array.from({ length: alerts }, (_, i) => String(i).padStart(16, '0'));
+    const notified = [{ integration: 'team/webhook[0]', at: 1, firing, resolved: [] }];
+    return { kind: 'imported', group, receiver: 'team', expiresAt, notified };
+  };
+
+  it.each(['full', 'critical'] as const)('are refused while memory is %s', async (memory) => {
+    const world = new World({});
+    world.memory = memory;
+    expect(await world.admission.propose([imported('a', 1)])).toMatchObject({ code: 'memory' });
+    expect(world.proposed).toEqual([]);
+  });
+
+  it('name no more alerts than max_alerts, and the same import may be repeated at the limit', async () => {
+    const world = new World({ maxAlerts: 10 });
+    world.desk.append(imported('a', 5, world.desk.now + 1_000));
+    const together = [imported('b', 3), imported('c', 3), imported('a', 5)];
+    const answers = await Promise.all(together.map((each) => world.admission.propose([each])));
+    expect(answers).toMatchObject([{ ok: true }, { code: 'over-limit' }, { ok: true }]);
+    expect(world.refused).toEqual(['max_alerts 4']);
+  });
+
+  it('expire within five days, also under a version of the fold that would keep them', async () => {
+    const world = new World({});
+    await world.admission.propose([imported('a', 1, Date.parse('3026-01-05T00:00:00Z'))]);
+    expect(world.proposed).toEqual([imported('a', 1, 120 * 3_600_000)]);
   });
 });

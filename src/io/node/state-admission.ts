@@ -9,13 +9,16 @@
  */
 
 import type { Command } from '../../commands/command.ts';
+import type { Imported } from '../../commands/imported.ts';
 import type { Observe } from '../../commands/observe.ts';
+import { IMPORTED_KEEP_MS } from '../../projections/imported.ts';
 import { limitsState } from '../../projections/reducers.ts';
 import { seriesTotal } from '../../projections/series-ids.ts';
 import { addsSilence } from '../../projections/silences.ts';
 import { stateLimitsOf } from '../../projections/state-limits.ts';
 import type { State } from '../../projections/state.ts';
 import type { Clock, LogTime, OnReadingsLost, Proposed, StateLimitName } from '../ports.ts';
+import { importedGrowth, importedSize } from './imported-size.ts';
 import type { MemoryPressure } from './memory-watch.ts';
 import { PendingAlerts } from './pending-alerts.ts';
 import { settleProposal, type ProposalQueue } from './proposals.ts';
@@ -70,6 +73,7 @@ export class StateAdmission {
   #held: Promise<void> | null = null;
   readonly #pendingAlerts = new PendingAlerts();
   #pendingSilences = 0;
+  #pendingImported = 0;
 
   constructor(modules: StateAdmissionModules) {
     this.#modules = modules;
@@ -165,6 +169,10 @@ export class StateAdmission {
         const refusal = this.shed(command.alerts.length);
         return refusal === null ? this.#admitAlerts(command) : { command: null, refusal };
       }
+      case 'imported': {
+        const refusal = this.shed(1);
+        return refusal === null ? this.#admitImported(command) : { command: null, refusal };
+      }
       default:
         return { command, refusal: null };
     }
@@ -235,6 +243,24 @@ export class StateAdmission {
     }
     this.#pendingSilences++;
     return { command, refusal: null, release: () => this.#pendingSilences-- };
+  }
+
+  #admitImported(command: Imported): Admitted {
+    const state = this.#modules.state();
+    const growth = importedGrowth(state, command);
+    if (growth > 0 && this.#modules.memory() === 'full') {
+      return { command: null, refusal: this.#refuse('memory', growth, noMemoryFor('imports')) };
+    }
+    const { maxAlerts } = stateLimitsOf(state);
+    if (growth > 0 && importedSize(state) + this.#pendingImported + growth > maxAlerts) {
+      const why = `imported notifications and their alerts would be over ${maxAlerts} (max_alerts)`;
+      return { command: null, refusal: this.#refuse('max_alerts', growth, why) };
+    }
+    this.#pendingImported += growth;
+    // The fold does the same, but only from version 6 on.
+    const expiresAt = Math.min(command.expiresAt, this.#modules.time().at + IMPORTED_KEEP_MS);
+    const release = (): void => void (this.#pendingImported -= growth);
+    return { command: { ...command, expiresAt }, refusal: null, release };
   }
 
   /** Readings of series that now have an id; null for none. */
