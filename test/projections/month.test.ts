@@ -1,0 +1,210 @@
+/**
+ * A month of churn in virtual time, with the leader and the expiry of series that a node has: no table of the state
+ * grows. A new table is measured without a change here.
+ */
+
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import type { PushedAlert } from '../../src/commands/alerts.ts';
+import type { Command } from '../../src/commands/command.ts';
+import { labelsFrom } from '../../src/commands/labels.ts';
+import { localTimeIn } from '../../src/io/daemon/local-time.ts';
+import { SeriesExpiry } from '../../src/io/node/series-expiry.ts';
+import type { Outcomes } from '../../src/io/replay/outcome-models.ts';
+import { VirtualLeader } from '../../src/io/replay/virtual-leader.ts';
+import { INITIAL_STATE } from '../../src/projections/initial.ts';
+import { checkState } from '../../src/projections/invariants.ts';
+import { Projection } from '../../src/projections/projection.ts';
+import { REDUCERS_MAX } from '../../src/projections/reducers.ts';
+import { seriesGenerationOf } from '../../src/projections/series-ids.ts';
+import { tableOf } from '../../src/projections/snapshot-pages.ts';
+import type { State } from '../../src/projections/state.ts';
+import { TABLES } from '../../src/projections/tables.ts';
+import { freezeStates } from '../../src/projections/transaction.ts';
+import { check, config, matchers, receiver, route, span } from '../support/scenario-config.ts';
+import { pageBytes } from '../support/scenario-fold.ts';
+
+const HOUR = span('1h');
+const START = Date.parse('2026-01-01T00:00:00Z');
+
+const MODEL = config({
+  route: route({
+    interval: '2h',
+    routes: [
+      route({ to: 'sound', when: ['alertname="Storm"'], interval: '1h' }),
+      route({ to: 'down', when: ['alertname="Crashing"'], interval: '2h' }),
+      route({ when: ['alertname="JobFailed"'], by: ['pod'], interval: '12h' }),
+    ],
+  }),
+  receivers: [receiver('team', true, true), receiver('down', true, true), receiver('sound')],
+  checks: [
+    check({ series: 'pods.*.cpu', for: '10m' }),
+    check({ name: 'Silent', series: 'pods.*.cpu', missing: '2h' }),
+  ],
+});
+
+/** The second webhook of `team` rejects resolved alerts, and that of `down` fails, slowly so that there are few attempts. */
+const outcomes: Outcomes = ({ notification: { integration, resolved } }) => {
+  const answer = { detail: '', tookMs: 0 };
+  if (integration === 'down/webhook[1]') {
+    return { ...answer, result: 'retry', status: 503, tookMs: span('100m') };
+  }
+  const isRejected = integration === 'team/webhook[1]' && resolved.length > 0;
+  return isRejected
+    ? { ...answer, result: 'rejected', status: 400 }
+    : { ...answer, result: 'delivered', status: 200 };
+};
+
+class Cluster {
+  readonly #projection = new Projection(INITIAL_STATE);
+  readonly #leader = new VirtualLeader(
+    { node: 'node-1', senders: new Set(['webhook']) },
+    { log: this, localTimeIn, outcomes },
+  );
+  readonly #expiry = new SeriesExpiry({
+    state: () => this.state,
+    isLeading: () => true,
+    now: () => this.now,
+    propose: (commands) => {
+      this.append(this.now, commands);
+      return Promise.resolve({ ok: true, index: this.#index, at: this.now });
+    },
+  });
+  #index = 0;
+  now = START;
+
+  constructor() {
+    this.append(START, [{ kind: 'reducers', version: REDUCERS_MAX }]);
+    this.#leader.start(START);
+  }
+
+  get state(): State {
+    return this.#projection.state;
+  }
+
+  append(at: number, commands: readonly Command[]): void {
+    this.#expiry.applied(this.#projection.fold(++this.#index, { at, commands }).batch);
+  }
+
+  async advanceTo(at: number): Promise<void> {
+    this.#leader.advanceTo(at);
+    this.now = at;
+    this.#expiry.tick();
+    // The expiry learns the result of its proposal.
+    await Promise.resolve();
+  }
+
+  readings(series: readonly string[], value: (name: string) => number): Command {
+    const names: string[] = [];
+    const ids = Int32Array.from(series, (name) => {
+      const known = this.#projection.seriesId(name);
+      return known >= 0 ? known : -names.push(name);
+    });
+    const [values, generation] = [
+      Float64Array.from(series, value),
+      seriesGenerationOf(this.state.facts),
+    ];
+    return { kind: 'observe', source: 'carbon', generation, names, ids, values };
+  }
+}
+
+/** Names of all hours have one length, so that equal numbers of rows are equal numbers of bytes. */
+function podsOf(hour: number, count: number): readonly string[] {
+  return Array.from({ length: count }, (_, i) => `p${10_000 + hour}-${i}`);
+}
+
+function alerts(alertname: string, pods: readonly string[], at: number, lastsMs: number): Command {
+  const alertOf = (pod: string): PushedAlert => ({
+    labels: labelsFrom(Object.entries({ alertname, pod })),
+    annotations: [],
+    generatorUrl: '',
+    startsAt: at,
+    endsAt: at + lastsMs,
+  });
+  return { kind: 'alerts', source: 'Prometheus', alerts: pods.map(alertOf) };
+}
+
+/** One of them mutes an alert. */
+function silences(hour: number, at: number): readonly Command[] {
+  return podsOf(hour, 2).map((pod, i) => ({
+    kind: 'silence',
+    id: '',
+    freshId: pod,
+    matchers: matchers(`pod="${i === 0 ? pod : 'other'}"`),
+    startsAt: at,
+    endsAt: at + 2 * HOUR,
+    createdBy: 'deploy',
+    comment: '',
+    annotations: [],
+  }));
+}
+
+/** Pods live for two hours. */
+function eachHour(cluster: Cluster, hour: number): readonly Command[] {
+  const at = cluster.now;
+  const series = [...podsOf(hour - 1, 2), ...podsOf(hour, 2)].map((pod) => `pods.${pod}.cpu`);
+  return [
+    // Changes of the leader, so many that the gaps reach their limit within ten days.
+    ...(hour % 3 === 0 ? [{ kind: 'lead', node: 'node-1', previousAt: at - 2_000 } as const] : []),
+    ...(hour % 24 === 0 ? eachDay(hour, at) : []),
+    cluster.readings(series, (name) => (name.endsWith('-0.cpu') ? 99 : 1)),
+    alerts('Crashing', ['lasting', ...podsOf(hour, 2)], at, 1.5 * HOUR),
+    alerts('JobFailed', podsOf(hour + 1, 2).slice(1), at, 0.5 * HOUR),
+    ...silences(hour, at),
+    // So many that the audit events reach their limit within ten days.
+    ...Array<Command>(18).fill({ kind: 'admin', action: 'backup', subject: 'node-1', detail: '' }),
+  ];
+}
+
+/** A reload with a check of the day, and an import that asks to stay for a thousand years. */
+function eachDay(hour: number, at: number): readonly Command[] {
+  const [name = ''] = podsOf(hour, 1);
+  const model = { ...MODEL, checks: [...MODEL.checks, check({ name, series: 'none' })] };
+  const notified = [{ integration: 'team/webhook[0]', at, firing: ['0'.repeat(16)], resolved: [] }];
+  return [
+    { kind: 'config', origin: 'tocsin.yml', source: '', externalUrl: null, config: model },
+    { kind: 'imported', group: name, receiver: 'team', expiresAt: at + span('365000d'), notified },
+  ];
+}
+
+/** Encoded bytes by table. */
+type Sizes = Readonly<Record<string, number>>;
+
+async function sizesAfter(cluster: Cluster, days: number): Promise<Sizes> {
+  for (let hour = (cluster.now - START) / HOUR; hour < days * 24; hour++) {
+    cluster.append(cluster.now, eachHour(cluster, hour));
+    await cluster.advanceTo(cluster.now + HOUR);
+  }
+  const { state } = cluster;
+  checkState(state);
+  const bytes = Object.fromEntries(Object.keys(TABLES).map((name) => [name, 0]));
+  for (const [path, hex] of pageBytes(state)) {
+    bytes[tableOf(path)] = (bytes[tableOf(path)] ?? 0) + hex.length / 2;
+  }
+  return bytes;
+}
+
+/** Allows for counters, which take a byte more as they rise. */
+function grown(early: Sizes, late: Sizes): readonly string[] {
+  return Object.keys(TABLES)
+    .filter((name) => (late[name] ?? 0) > 1.05 * (early[name] ?? 0) + 200)
+    .map((name) => `${name}: from ${early[name]} to ${late[name]} bytes`);
+}
+
+beforeAll(() => freezeStates(false));
+afterAll(() => freezeStates(true));
+
+it('after a month of churn, failing receivers and a storm, no table is larger than after ten days', async () => {
+  const cluster = new Cluster();
+  const early = await sizesAfter(cluster, 10);
+  // A state that grows makes each day slower, so the test looks soon.
+  expect(grown(early, await sizesAfter(cluster, 12))).toEqual([]);
+  await sizesAfter(cluster, 29.5);
+  // The alerts of the storm have left by the end, and their notifications are not a day old.
+  cluster.append(cluster.now, [alerts('Storm', podsOf(0, 15_000), cluster.now, 2 * HOUR)]);
+  const late = await sizesAfter(cluster, 30);
+
+  expect(grown(early, late)).toEqual([]);
+  // A table that stays empty is not tested: give it input above, or name it here.
+  const empty = Object.keys(TABLES).filter((name) => late[name] === 0);
+  expect(['members', 'requests', 'attemptTimers']).toEqual(expect.arrayContaining(empty));
+});
