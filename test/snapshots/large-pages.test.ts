@@ -1,17 +1,32 @@
 /** All alerts of a storm are in one group, and its receiver is down: one row of the state has all of them. */
 
 import { Readable } from 'node:stream';
-import { afterEach, expect, it } from 'vitest';
+import { afterEach, describe, expect, it } from 'vitest';
 import { backupOf, readBackup } from '../../src/io/disk/backup-format.ts';
+import { chunkKey } from '../../src/io/snapshots/format.ts';
+import type { LevelFolder } from '../../src/io/snapshots/leveldb/open.ts';
+import { encodePartCount, PART_BYTES, PART_KEYS } from '../../src/io/snapshots/parts.ts';
+import { openSnapshotsReadOnly } from '../../src/io/snapshots/read-only.ts';
 import { rootOf } from '../../src/io/snapshots/root.ts';
 import { stateFrom, type StatePage } from '../../src/projections/snapshot-pages.ts';
 import type { State } from '../../src/projections/state.ts';
 import { changedTable, entries } from '../../src/projections/table.ts';
 import { check, config } from '../support/scenario-config.ts';
 import { Desk } from '../support/scenario.ts';
-import { metaOf, openStore, removeTemporaryFolders, temporaryFolder } from './store.ts';
+import { closeMachines, KINDS, transfer } from './machines.ts';
+import {
+  flipped,
+  inDatabase,
+  metaOf,
+  openStore,
+  removeTemporaryFolders,
+  temporaryFolder,
+} from './store.ts';
 
-afterEach(removeTemporaryFolders);
+afterEach(async () => {
+  await closeMachines();
+  removeTemporaryFolders();
+});
 
 const ALERTS = 2_000;
 const desk = new Desk({ config: config({ checks: [check({ series: '*', above: 90 })] }) })
@@ -60,4 +75,106 @@ it('a backup has a row of 68 MB in small parts, and can be restored', async () =
     if (part.kind === 'page') pages.push(part.page);
   expect(rootOf(stateFrom(pages))).toBe(rootOf(state));
   expect(Math.max(...parts.map(({ length }) => length))).toBeLessThan(256 * url.length);
+});
+
+describe('a row of 6 MB', () => {
+  const url = 'x'.repeat(3_000);
+  const large = (version: number): State => ({ ...withUrls(() => url), reducers: { version } });
+  const meta = (reducerVersion: number) => ({ ...metaOf(desk), reducerVersion });
+
+  async function saved(version = 6): Promise<string> {
+    const folder = temporaryFolder();
+    const store = await openStore(folder);
+    await store.save(large(version), meta(version));
+    await store.close();
+    return folder;
+  }
+
+  async function valuesIn(folder: string): Promise<{ longest: number; parts: number }> {
+    const found = { longest: 0, parts: 0 };
+    await inDatabase(folder, async (db) => {
+      found.longest = Math.max(...(await db.values().all()).map(({ length }) => length));
+      found.parts = (await db.keys(PART_KEYS).all()).length;
+    });
+    return found;
+  }
+
+  it('is stored in parts, which a node and the tools read', async () => {
+    const folder = await saved();
+
+    expect(await valuesIn(folder)).toEqual({ longest: PART_BYTES, parts: 7 });
+    const store = await openStore(folder);
+    const { manifest, state } = await store.load();
+    await store.close();
+    expect(rootOf(state)).toBe(rootOf(large(6)));
+    const opened = await openSnapshotsReadOnly(folder);
+    if (!opened.ok || manifest === null) throw new Error('the store cannot be read');
+    const pages: StatePage[] = [];
+    for await (const page of opened.snapshots.pages(manifest)) if (page.ok) pages.push(page);
+    await opened.snapshots.close();
+    expect(rootOf(stateFrom(pages))).toBe(manifest.root);
+  });
+
+  it('is one value while the build before may run on this store', async () => {
+    expect(await valuesIn(await saved(5))).toMatchObject({ parts: 0 });
+  });
+
+  it.each(KINDS)('reaches another member %s', async (_, kind) => {
+    const [leader, follower] = [await kind.machine(), await kind.machine()];
+    const { manifest } = await leader.store.save(large(6), meta(6));
+
+    await transfer(leader.store, manifest.index, follower.store);
+
+    await follower.restart();
+    expect(rootOf((await follower.store.load()).state)).toBe(manifest.root);
+  });
+
+  type Damage = (db: LevelFolder, part: string, chunk: string) => Promise<void>;
+  it.each<[string, string, Damage]>([
+    [
+      'a flipped bit',
+      'another hash',
+      async (db, part) => db.put(part, flipped(await db.get(part))),
+    ],
+    ['a short part', 'another hash', (db, part) => db.put(part, Uint8Array.of(1))],
+    ['a lost part', 'has a part that is missing', (db, part) => db.del(part)],
+    ['too low a count', 'another hash', (db, _, chunk) => db.put(chunk, encodePartCount(6))],
+    ['a huge count', 'is missing', (db, _, chunk) => db.put(chunk, encodePartCount(65_000))],
+  ])('is refused with %s, and the next snapshot writes it again', async (_, words, damage) => {
+    const folder = await saved();
+    await inDatabase(folder, async (db) => {
+      const [, part = ''] = await db.keys(PART_KEYS).all();
+      await damage(db, part, chunkKey(part.split('/')[1] ?? ''));
+    });
+
+    const store = await openStore(folder);
+    const damaged = await store.load();
+    await store.save(large(6), meta(6));
+    const repaired = await store.load();
+    await store.close();
+
+    expect(damaged).toMatchObject({ manifest: null, problems: [expect.stringContaining(words)] });
+    expect(repaired.problems).toEqual([]);
+  });
+
+  it('leaves no parts when its snapshot is dropped', async () => {
+    const folder = await saved();
+
+    const store = await openStore(folder);
+    await store.drop([meta(6).index]);
+    await store.close();
+
+    expect(await valuesIn(folder)).toMatchObject({ parts: 0 });
+  });
+
+  it('leaves no parts after a crash between them and the manifest', async () => {
+    const folder = await saved();
+    await inDatabase(folder, (db) => db.clear({ lt: PART_KEYS.gt }));
+
+    const store = await openStore(folder);
+    await store.list();
+    await store.close();
+
+    expect(await valuesIn(folder)).toMatchObject({ parts: 0 });
+  });
 });

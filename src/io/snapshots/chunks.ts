@@ -8,6 +8,7 @@
 
 import { createHash } from 'node:crypto';
 import { encodeCanonicalInParts, rowsToEncode } from '../../log/codec.ts';
+import { reducerVersionOf } from '../../projections/reducers.ts';
 import {
   pagesOf,
   stateFrom,
@@ -17,7 +18,17 @@ import {
 import type { State } from '../../projections/state.ts';
 import type { Steps } from '../../projections/steps.ts';
 import type { Manifest } from '../snapshot-ports.ts';
-import { chunkKey, MANIFEST_KEYS, sha256Hex, type Chunk } from './format.ts';
+import { CHUNK_KEYS, chunkKey, MANIFEST_KEYS, sha256Hex, type Chunk } from './format.ts';
+import {
+  allowsParts,
+  encodePartCount,
+  hashOfPartKey,
+  PART_BYTES,
+  PART_KEYS,
+  partKey,
+  partsOf,
+  WHOLE_BYTES_MAX,
+} from './parts.ts';
 import { READ_AHEAD, readChunk, readPages } from './read.ts';
 import { PageHashes } from './root.ts';
 import { notificationsFirst, SharedTexts } from './shared-texts.ts';
@@ -33,7 +44,7 @@ export interface ChunksModules {
   readonly writes: SnapshotWrites;
 }
 
-/** Chunks by their hashes. */
+/** The stored values of chunks, by their hashes. */
 type Batch = ReadonlyMap<string, Uint8Array>;
 
 /** The chunks and bytes that writing a state added. */
@@ -107,7 +118,7 @@ export class StoredChunks {
   /** Writes the pages that are not stored yet, but for the rest. The state is immutable, so pausing is safe. */
   async writeState(state: State, slices: EventLoopYield): Promise<WrittenState> {
     const chunks: Chunk[] = [];
-    const batches = this.#batches(slices);
+    const batches = this.#batches(reducerVersionOf(state), slices);
     for (const { path, page } of pagesOf(state)) {
       const known = this.#hashes.get(page);
       if (known !== undefined && this.#stored.has(known)) {
@@ -116,7 +127,7 @@ export class StoredChunks {
         const { bytes, hash } = await slices.run(chunkOf({ path, page }));
         this.#hashes.set(page, hash);
         chunks.push([path, hash]);
-        if (!this.#stored.has(hash)) batches.add(hash, bytes);
+        if (!this.#stored.has(hash)) await batches.add(hash, bytes);
       }
       await batches.step();
     }
@@ -135,14 +146,15 @@ export class StoredChunks {
    */
   async writeWanted(
     chunks: readonly (readonly [hash: string, bytes: Uint8Array])[],
-    wanted: Set<string>,
+    { manifest, wanted }: { readonly manifest: Manifest; readonly wanted: Set<string> },
     slices: EventLoopYield,
   ): Promise<void> {
-    const batches = this.#batches(slices, (hashes) => {
+    const batches = this.#batches(manifest.reducerVersion, slices, (hashes) => {
       for (const hash of hashes) wanted.delete(hash);
     });
     for (const [hash, bytes] of chunks) {
-      if (wanted.has(hash) && sha256Hex(bytes) === hash) batches.add(hash, bytes);
+      const isWanted = wanted.has(hash) && (await slices.run(hashOf(bytes))) === hash;
+      if (isWanted) await batches.add(hash, bytes);
       await batches.step();
     }
     await batches.end();
@@ -158,17 +170,32 @@ export class StoredChunks {
     for (const digit of '0123456789abcdef') {
       await this.#writes.compact(chunkKey(digit), chunkKey(`${digit}g`));
     }
+    await this.#writes.compact(PART_KEYS.gt, PART_KEYS.lt);
     await this.#writes.compact(MANIFEST_KEYS.gt, MANIFEST_KEYS.lt);
     this.#hasGarbage = false;
   }
 
   async delete(hashes: readonly string[]): Promise<void> {
-    if (hashes.length > 0) this.#hasGarbage = true;
-    for (let from = 0; from < hashes.length; from += BATCH_KEYS_MAX) {
-      const some = hashes.slice(from, from + BATCH_KEYS_MAX);
-      for (const hash of some) this.#stored.delete(hash);
-      await this.#writes.batch(some.map((hash) => ({ type: 'del', key: chunkKey(hash) })));
+    if (hashes.length === 0) return;
+    this.#hasGarbage = true;
+    for (const hash of hashes) this.#stored.delete(hash);
+    const deleted = new Set(hashes);
+    const keys = hashes.map(chunkKey);
+    for await (const key of this.#db.keys(PART_KEYS)) {
+      if (deleted.has(hashOfPartKey(key))) keys.push(key);
     }
+    for (let from = 0; from < keys.length; from += BATCH_KEYS_MAX) {
+      const some = keys.slice(from, from + BATCH_KEYS_MAX);
+      await this.#writes.batch(some.map((key) => ({ type: 'del', key })));
+    }
+  }
+
+  /** Deletes all other chunks, also those of which an interrupted save has left only parts. */
+  async keepOnly(isUsed: (hash: string) => boolean): Promise<void> {
+    const all = new Set<string>();
+    for await (const key of this.#db.keys(CHUNK_KEYS)) all.add(key.slice(CHUNK_KEYS.gt.length));
+    for await (const key of this.#db.keys(PART_KEYS)) all.add(hashOfPartKey(key));
+    await this.delete([...all].filter((hash) => !isUsed(hash)));
   }
 
   /**
@@ -176,6 +203,7 @@ export class StoredChunks {
    * log file since, and then only that one is synced.
    */
   #batches(
+    reducerVersion: number,
     slices: EventLoopYield,
     onWritten: (hashes: readonly string[]) => void = () => {},
   ): Batches {
@@ -184,7 +212,21 @@ export class StoredChunks {
       this.written(batch);
       onWritten([...batch.keys()]);
     };
-    return new Batches(put, slices, this.#batchBytesMax);
+    const storedOf = (hash: string, bytes: Uint8Array): Promise<Uint8Array> | Uint8Array => {
+      const isLarge = bytes.length > WHOLE_BYTES_MAX && allowsParts(reducerVersion);
+      return isLarge ? this.#writeParts(hash, bytes, slices) : bytes;
+    };
+    return new Batches({ put, storedOf, slices }, this.#batchBytesMax);
+  }
+
+  /** Returns the value for the key of the chunk, which may be written from now on. */
+  async #writeParts(hash: string, bytes: Uint8Array, slices: EventLoopYield): Promise<Uint8Array> {
+    const parts = partsOf(bytes);
+    for (const [place, value] of parts.entries()) {
+      await this.#writes.batch([{ type: 'put', key: partKey(hash, place), value }]);
+      await slices.pause();
+    }
+    return encodePartCount(parts.length);
   }
 }
 
@@ -196,19 +238,34 @@ function* chunkOf(page: StatePage): Steps<{ readonly bytes: Uint8Array; readonly
   const [first] = parts;
   if (first !== undefined && parts.length === 1) return { bytes: first, hash: sha256Hex(first) };
   const bytes = new Uint8Array(parts.reduce((sum, { length }) => sum + length, 0));
-  const hash = createHash('sha256');
   let at = 0;
   for (const part of parts) {
     bytes.set(part, at);
-    hash.update(part);
     at += part.length;
     yield;
   }
-  return { bytes, hash: hash.digest('hex') };
+  return { bytes, hash: yield* hashOf(bytes) };
+}
+
+function* hashOf(bytes: Uint8Array): Steps<string> {
+  if (bytes.length <= PART_BYTES) return sha256Hex(bytes);
+  const hash = createHash('sha256');
+  for (const part of partsOf(bytes)) {
+    hash.update(part);
+    yield;
+  }
+  return hash.digest('hex');
 }
 
 export function putsOf(batch: Batch): readonly KeyValueWrite[] {
   return Array.from(batch, ([hash, value]) => ({ type: 'put', key: chunkKey(hash), value }));
+}
+
+interface BatchesModules {
+  readonly put: (batch: Batch) => Promise<void>;
+  /** What is stored under the key of a chunk. */
+  readonly storedOf: (hash: string, bytes: Uint8Array) => Promise<Uint8Array> | Uint8Array;
+  readonly slices: EventLoopYield;
 }
 
 /** Chunks on their way to the disk, gathered into writes of bounded size. */
@@ -216,21 +273,19 @@ class Batches {
   /** Chunks and bytes that were written. */
   count = 0;
   bytes = 0;
-  readonly #put: (batch: Batch) => Promise<void>;
-  readonly #slices: EventLoopYield;
+  readonly #modules: BatchesModules;
   readonly #bytesMax: number;
   #waiting = new Map<string, Uint8Array>();
   #waitingBytes = 0;
 
-  constructor(put: (batch: Batch) => Promise<void>, slices: EventLoopYield, bytesMax: number) {
-    this.#put = put;
-    this.#slices = slices;
+  constructor(modules: BatchesModules, bytesMax: number) {
+    this.#modules = modules;
     this.#bytesMax = bytesMax;
   }
 
-  add(hash: string, bytes: Uint8Array): void {
+  async add(hash: string, bytes: Uint8Array): Promise<void> {
     if (this.#waiting.has(hash)) return;
-    this.#waiting.set(hash, bytes);
+    this.#waiting.set(hash, await this.#modules.storedOf(hash, bytes));
     this.#waitingBytes += bytes.length;
   }
 
@@ -238,14 +293,14 @@ class Batches {
   async step(): Promise<void> {
     const isFull = this.#waitingBytes >= this.#bytesMax || this.#waiting.size >= BATCH_KEYS_MAX;
     if (isFull) await this.end();
-    else if (this.#slices.isOver()) await this.#slices.pause();
+    else if (this.#modules.slices.isOver()) await this.#modules.slices.pause();
   }
 
   /** Writes what waits. */
   async end(): Promise<void> {
     if (this.#waiting.size === 0) return;
-    await this.#put(this.take());
-    await this.#slices.pause();
+    await this.#modules.put(this.take());
+    await this.#modules.slices.pause();
   }
 
   /** Hands over what waits, for the caller to write. */

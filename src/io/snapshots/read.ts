@@ -5,6 +5,7 @@
  * Promise: nothing here throws on a damaged store. Serves the daemon and the tools alike.
  */
 
+import { createHash } from 'node:crypto';
 import { MalformedCommand } from '../../commands/schema.ts';
 import { decodeCanonical } from '../../log/codec.ts';
 import { restoredPage } from '../../projections/snapshot-pages.ts';
@@ -25,6 +26,7 @@ import {
   sha256Hex,
   type DecodedManifest,
 } from './format.ts';
+import { PART_BYTES, partCountIn, partKey } from './parts.ts';
 
 export interface SnapshotListing {
   /** Indexes of the snapshots, the newest first. */
@@ -119,8 +121,35 @@ function countIn(bytes: Uint8Array): number | null {
 
 /** The bytes of a chunk if they have its hash, or null. */
 export async function readChunk(db: ReadableKeyValues, hash: string): Promise<Uint8Array | null> {
+  const read = await readVerified(db, hash);
+  return read.ok ? read.bytes : null;
+}
+
+const ANOTHER_HASH = { ok: false, fault: 'is damaged: its bytes have another hash' } as const;
+
+async function readVerified(db: ReadableKeyValues, hash: string): Promise<ReadValue> {
   const read = await readValue(db, chunkKey(hash));
-  return read.ok && sha256Hex(read.bytes) === hash ? read.bytes : null;
+  if (!read.ok) return read;
+  const count = partCountIn(read.bytes);
+  if (count > 0) return readParts(db, hash, count);
+  return sha256Hex(read.bytes) === hash ? read : ANOTHER_HASH;
+}
+
+/** Each part is copied and hashed in a turn of its own. */
+async function readParts(db: ReadableKeyValues, hash: string, count: number): Promise<ReadValue> {
+  // The last part proves the count, which decides how much memory is taken.
+  const last = await readValue(db, partKey(hash, count - 1));
+  if (!last.ok) return { ok: false, fault: `has a part that ${last.fault}` };
+  const bytes = new Uint8Array((count - 1) * PART_BYTES + last.bytes.length);
+  const digest = createHash('sha256');
+  for (let place = 0; place < count; place++) {
+    const part: ReadValue = place === count - 1 ? last : await readValue(db, partKey(hash, place));
+    if (!part.ok) return { ok: false, fault: `has a part that ${part.fault}` };
+    if (part !== last && part.bytes.length !== PART_BYTES) return ANOTHER_HASH;
+    bytes.set(part.bytes, place * PART_BYTES);
+    digest.update(part.bytes);
+  }
+  return digest.digest('hex') === hash ? { ok: true, bytes } : ANOTHER_HASH;
 }
 
 export async function readManifest(db: ReadableKeyValues, index: number): Promise<DecodedManifest> {
@@ -166,10 +195,10 @@ export async function* readPages(
 ): AsyncGenerator<ReadPage> {
   for (let from = 0; from < chunks.length; from += READ_AHEAD) {
     const some = chunks.slice(from, from + READ_AHEAD);
-    const values = await Promise.all(some.map(([, hash]) => readValue(db, chunkKey(hash))));
+    const values = await Promise.all(some.map(([, hash]) => readVerified(db, hash)));
     for (const [i, [path, hash]] of some.entries()) {
       const value = values[i] ?? { ok: false, fault: 'was not read' };
-      const page = value.ok ? pageIn(value.bytes, { path, hash }, decode) : value.fault;
+      const page = value.ok ? pageIn(value.bytes, path, decode) : value.fault;
       if (typeof page !== 'string') {
         yield { ok: true, path, hash, size: value.ok ? value.bytes.length : 0, page };
         continue;
@@ -200,12 +229,7 @@ async function readValue(db: ReadableKeyValues, key: string): Promise<ReadValue>
 }
 
 /** The page in verified bytes, or what is wrong with them. */
-function pageIn(
-  bytes: Uint8Array,
-  { path, hash }: { readonly path: string; readonly hash: string },
-  decode: Decode,
-): object | string {
-  if (sha256Hex(bytes) !== hash) return 'is damaged: its bytes have another hash';
+function pageIn(bytes: Uint8Array, path: string, decode: Decode): object | string {
   try {
     const page = decode(bytes, path);
     return typeof page === 'object' && page !== null ? restoredPage(path, page) : 'is not a page';

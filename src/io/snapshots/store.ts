@@ -26,7 +26,6 @@ import type {
 } from '../snapshot-ports.ts';
 import { putsOf, StoredChunks } from './chunks.ts';
 import {
-  CHUNK_KEYS,
   chunkList,
   decodeManifest,
   encodeManifest,
@@ -285,7 +284,7 @@ class KeyValueSnapshots implements SnapshotStore {
   ): Promise<void> {
     // Nothing would name them, so nothing would ever remove them.
     if (this.#arriving !== arriving) return;
-    await this.#chunks.writeWanted(chunks, arriving.wanted, new EventLoopYield(this.#pace));
+    await this.#chunks.writeWanted(chunks, arriving, new EventLoopYield(this.#pace));
   }
 
   /** A function that reads the state, or a sentence if a chunk is damaged. */
@@ -398,17 +397,8 @@ class KeyValueSnapshots implements SnapshotStore {
     const incoming = await readIncoming(this.#db);
     if (incoming?.ok === true) references.set('incoming', hashesOf(incoming.manifest.chunks));
     // What an unreadable manifest uses is not known, so nothing may be called unused.
-    if (areAllKnown) await this.#deleteUnused(references);
+    if (areAllKnown) await this.#chunks.keepOnly((hash) => references.has(hash));
     return references;
-  }
-
-  async #deleteUnused(references: ChunkReferences): Promise<void> {
-    const unused: string[] = [];
-    for await (const key of this.#db.keys(CHUNK_KEYS)) {
-      const hash = key.slice(CHUNK_KEYS.gt.length);
-      if (!references.has(hash)) unused.push(hash);
-    }
-    await this.#chunks.delete(unused);
   }
 }
 
