@@ -250,6 +250,13 @@ export function replaceNotification(tx: Transaction, id: string, givenUp: GivenU
   return true;
 }
 
+/** Every notification that ended at or after this time is in the state; both in epoch milliseconds. */
+export function notificationsKnownSince({ facts, notifications }: State, now: number): number {
+  // Earlier versions do not record it.
+  const brieflyAt = notifications.size > NOTIFICATIONS_KEPT ? now : (facts.keptBrieflyAt ?? 0);
+  return Math.max(now - FINAL_KEEP_MS, Math.min(brieflyAt + 1, now - FINAL_KEEP_IN_STORM_MS));
+}
+
 /** Called when its timer fires: a final notification is removed, unless its group still needs it. */
 export function notificationDue(tx: Transaction, id: string): void {
   const row = tx.get('notifications', id);
@@ -330,6 +337,9 @@ function finish(
   const isLarge =
     endsAllRows(tx) && (row.firing.length + row.resolved.length) * size > NAMED_ALERTS_KEPT;
   const keepMs = isStorm || isLarge ? FINAL_KEEP_IN_STORM_MS : FINAL_KEEP_MS;
+  if ((isStorm || isLarge) && endsAllRows(tx) && tx.facts.keptBrieflyAt !== tx.at) {
+    tx.facts = withFields(tx.facts, { keptBrieflyAt: tx.at });
+  }
   const final: Notification = { ...row, status, alerts: [], wakeAt: tx.at + keepMs };
   tx.put('notifications', id, final);
   tx.setTimer('foldTimers', `notification:${id}`, final.wakeAt);

@@ -5,6 +5,7 @@ import type { PushAlerts } from '../../src/commands/alerts.ts';
 import type { Config } from '../../src/commands/config.ts';
 import { labelsFrom } from '../../src/commands/labels.ts';
 import { LIMITS } from '../../src/commands/limits.ts';
+import { notificationsKnownSince } from '../../src/projections/notifications.ts';
 import { entries } from '../../src/projections/table.ts';
 import { config, receiver, route, span } from '../support/scenario-config.ts';
 import { fold, pageBytes, reloaded } from '../support/scenario-fold.ts';
@@ -132,6 +133,14 @@ describe('notifications about a group of 5,000 alerts, among those of 200 small 
   it('go a minute after their end, and the small ones stay', () => {
     const desk = storm(404).at('18:00');
     expect([large(desk), desk.state.notifications.size]).toEqual([0, 200]);
+  });
+
+  it('are not denied: the state says since when it has all notifications', () => {
+    const desk = storm(404).at('18:00');
+    const lastTick = desk.now - span('90s');
+    expect(notificationsKnownSince(desk.state, desk.now)).toBe(lastTick + 1);
+    const nextDay = lastTick + span('25h');
+    expect(notificationsKnownSince(desk.state, nextDay)).toBe(nextDay - span('24h'));
   });
 
   it('stay under version 5', () => {

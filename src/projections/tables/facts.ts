@@ -16,6 +16,8 @@ export interface Facts {
   readonly gaps?: readonly Gap[];
   /** Audit events so far, which is the number of the newest; absent without any. */
   readonly audited?: number;
+  /** When the last notification ended that stays only for a minute; absent without any, and before version 6. */
+  readonly keptBrieflyAt?: number;
 }
 
 export interface ForgottenSeries {

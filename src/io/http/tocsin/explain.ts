@@ -64,7 +64,11 @@ export function* explain(
     alerts,
     pending: pending.items.map(pendingJson),
     truncated: Math.max(found.count, pending.count) > countMax,
-    memory: memoryOf(selector, { now, isFound: found.count + pending.count > 0, dataDirectory }),
+    memory: memoryOf(state, selector, {
+      now,
+      isFound: found.count + pending.count > 0,
+      dataDirectory,
+    }),
   };
 }
 

@@ -4,7 +4,8 @@
  */
 
 import { RESOLVED_KEEP_MS } from '../../../projections/alerts.ts';
-import { FINAL_KEEP_MS } from '../../../projections/notifications.ts';
+import { FINAL_KEEP_MS, notificationsKnownSince } from '../../../projections/notifications.ts';
+import type { State } from '../../../projections/state.ts';
 import { selectorText, type AlertSelector } from './alert-selector.ts';
 import { timeOrNull } from './times.ts';
 
@@ -20,22 +21,23 @@ export interface Memory {
 }
 
 /** The time since which ended notifications are known. */
-export function notificationsSince(now: number): string | null {
-  return timeOrNull(now - FINAL_KEEP_MS);
+export function notificationsSince(state: State, now: number): string | null {
+  return timeOrNull(notificationsKnownSince(state, now));
 }
 
 export function memoryOf(
+  state: State,
   selector: AlertSelector,
   { now, isFound, dataDirectory }: { now: number; isFound: boolean; dataDirectory: string },
 ): Memory {
-  const [alerts, notifications] = [timeOrNull(now - RESOLVED_KEEP_MS), notificationsSince(now)];
+  const alerts = timeOrNull(now - RESOLVED_KEEP_MS);
   const ofAlerts = isFound
     ? `If it fired before and that ended before ${alerts}, it is not shown.`
     : `This node knows no such alert now. One that ended before ${alerts} may have fired, and ` +
       'somebody may have been notified.';
   return {
     alertsSince: alerts,
-    notificationsSince: notifications,
+    notificationsSince: notificationsSince(state, now),
     notKnown: `${ofAlerts} ${FORGETS}`,
     ask: `tocsin replay ${shellQuoted(dataDirectory)} --alert ${shellQuoted(selectorText(selector))}`,
   };
@@ -43,8 +45,8 @@ export function memoryOf(
 
 const FORGETS =
   `A node forgets an alert ${RESOLVED_KEEP_MS / 60_000} minutes after its end, a notification ` +
-  `${FINAL_KEEP_MS / 3_600_000} hours after its end (a minute if it is large or one of very many), a breach that ended before it fired at once, and ` +
-  'all decisions about a group but the last. The log has them, as far back as it reaches.';
+  `${FINAL_KEEP_MS / 3_600_000} hours after its end (a minute if it is large or one of very many), ` +
+  'a breach that ended before it fired at once, and all decisions about a group but the last. The log has them, as far back as it reaches.';
 
 /** Quotes a word for a POSIX shell. */
 function shellQuoted(text: string): string {

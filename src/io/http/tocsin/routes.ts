@@ -258,7 +258,7 @@ async function getNotifications(c: Context<HttpEnv>, { node }: HttpModules): Pro
   }
   const view = node.view();
   // A header says since when the list is complete, because the body is a plain list.
-  c.header('Tocsin-Known-Since', notificationsSince(readingTime(node)) ?? undefined);
+  c.header('Tocsin-Known-Since', notificationsSince(view.state, readingTime(node)) ?? undefined);
   const integration = c.req.query('integration');
   const query = { statuses, integration, countMax: limit };
   return jsonList(c, await c.get('work').steps(notificationRows(view.state, query)));

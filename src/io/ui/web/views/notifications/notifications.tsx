@@ -66,7 +66,7 @@ export function Notifications({ path, query }: Route) {
         <Empty title="None">
           {tab.name === 'latest' && integration === null
             ? 'Nobody was notified in the last 24 hours.'
-            : 'No notification of the last 24 hours is like that.'}
+            : 'This node has no such notification. Older and very large ones are only in the log.'}
         </Empty>
       )}
       {path[0] !== undefined && value?.some(({ id }) => id === path[0]) === false && (
