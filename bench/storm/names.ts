@@ -50,6 +50,14 @@ export async function underLoad(
   return figuresOf(storm, calm, probes);
 }
 
+/** Has so many new names learnt, or a few more. */
+export async function learnAll(system: System, names: number): Promise<void> {
+  const socket = await carbonOf(system);
+  const sent = await learn(socket, system, (count) => count >= names);
+  await until(async () => (await seriesOf(system)) >= sent);
+  socket.destroy();
+}
+
 /** To the last member, which is a follower if there are several: its readings have the longer way. */
 async function carbonOf({ carbon }: System): Promise<Socket> {
   const [host, port] = (carbon.at(-1) ?? '').split(':');

@@ -3,7 +3,7 @@
 import { Pool } from 'undici';
 import { metricOf } from '../cluster/members.ts';
 import { pause, until } from '../cluster/process.ts';
-import { underLoad, whileNamesArrive } from './names.ts';
+import { learnAll, underLoad, whileNamesArrive } from './names.ts';
 import { inexactMatchers, postSilences, pushAlerts, scaled, type StormAlerts } from './load.ts';
 import { SLOW_PATH, type Receiver } from './receiver.ts';
 
@@ -136,6 +136,20 @@ receivers:
     isOursAlone: true,
     config: probed,
     run: (system) => reloaded(system, probed(system.receiver.url, scaled(10_000))),
+  },
+  missing: {
+    what: 'reload with a `missing` check for 1,000,000 series',
+    measures: 'reload',
+    msMax: 20_000,
+    isOursAlone: true,
+    members: 1,
+    config: () => silent('alertname'),
+    prepare: (system) => learnAll(system, scaled(1_000_000)),
+    run: (system) =>
+      reloaded(
+        system,
+        `${silent('alertname')}checks: [{name: Gone, series: 'dc.*.cpu.*', missing: 1h}]`,
+      ),
   },
   reads: {
     what: '8 × GET /api/v2/alerts at once, 100,000 alerts',

@@ -29,7 +29,7 @@ const inSteps = {
         const isWalk =
           callee.type === 'Identifier'
             ? walks.has(callee.name)
-            : callee.object?.name === 'tx' && /^(?:entries|rows)$/.test(callee.property?.name);
+            : callee.object?.name === 'tx' && /^(?:entries|rows|walk)$/.test(callee.property?.name);
         if (!isWalk || isSmall(node.arguments[0]) || isPassedOn(node)) return;
         if (!isInGenerator(node) || !pausesForEach(node)) context.report({ node, message });
       },

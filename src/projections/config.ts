@@ -61,8 +61,10 @@ function withCheckIds(facts: Facts, keys: readonly string[], forgetsGone: boolea
 }
 
 function* dropUnwatched(tx: Transaction, before: Checks): Steps<void> {
-  for (const [series, breaches] of tx.rows('breaches')) {
-    yield;
+  for (const row of tx.rows('breaches')) {
+    yield* tx.pauseAmong('foldTimers');
+    if (row === undefined) continue;
+    const [series, breaches] = row;
     const watching = watchers(tx, series);
     for (const { checkId: id, firesAt } of breaches) {
       if (watching.some((compiled) => compiled.id === id)) continue;
@@ -81,15 +83,25 @@ function* dropUnwatched(tx: Transaction, before: Checks): Steps<void> {
  */
 function* watchMissing(tx: Transaction, checks: Checks): Steps<void> {
   const missing = checks.all.filter(({ check }) => check.condition.kind === 'missing');
-  if (missing.length === 0 && tx.rows('seen').next().done === true) return;
+  if (missing.length === 0 && !(yield* isAnyWatched(tx))) return;
   // Each of these series gets its timers below; the old ones would accumulate.
   yield* tx.clearTimersOf('foldTimers', MISSING_TIMER);
   for (const { glob } of missing) if (glob.literal !== null) intern(tx, glob.literal);
-  for (const [series] of tx.rows('series')) {
-    yield;
+  for (const row of tx.rows('series')) {
+    yield* tx.pauseAmong('foldTimers');
+    if (row === undefined) continue;
+    const [series] = row;
     const watching = watchers(tx, series);
     const isWatched = watching.some(({ check }) => check.condition.kind === 'missing');
-    if (!isWatched) tx.removeRow('seen', series);
-    else watch(tx, series, watching);
+    if (isWatched) watch(tx, series, watching);
+    else if (tx.rowAt('seen', series) !== undefined) tx.removeRow('seen', series);
   }
+}
+
+function* isAnyWatched(tx: Transaction): Steps<boolean> {
+  for (const row of tx.rows('seen')) {
+    if (row !== undefined) return true;
+    yield;
+  }
+  return false;
 }

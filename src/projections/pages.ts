@@ -7,6 +7,7 @@
  * gives an object with the single key 900 room for 1,300 values, so a page is two lists.
  */
 
+import { finished, type Steps } from './steps.ts';
 import { visitRow } from './visited.ts';
 
 export interface Page<Row> {
@@ -58,19 +59,38 @@ export function changedPages<Row>(
   pages: Pages<Row>,
   changes: Iterable<readonly [id: number, row: Row | null]>,
 ): Pages<Row> {
+  return finished(changedPagesInSteps(pages, changes));
+}
+
+/** Changes that are made between two pauses, and pages that are copied: some milliseconds. */
+const CHANGES_PER_STEP = 4_096;
+const COPIES_PER_STEP = 256;
+
+/** {@link changedPages} in steps. */
+export function* changedPagesInSteps<Row>(
+  pages: Pages<Row>,
+  changes: Iterable<readonly [id: number, row: Row | null]>,
+): Steps<Pages<Row>> {
   const copies = new Map<number, { readonly keys: number[]; readonly rows: Row[] }>();
+  let count = 0;
   for (const [id, row] of changes) {
+    if (++count % CHANGES_PER_STEP === 0) yield;
+    visitRow();
     let copy = copies.get(id >>> PAGE_BITS);
     if (copy === undefined) {
       if (rowAt(pages, id) === (row ?? undefined)) continue;
       const { keys, rows } = pageAt(pages, id >>> PAGE_BITS);
       copy = { keys: [...keys], rows: [...rows] };
       copies.set(id >>> PAGE_BITS, copy);
+      if (copies.size % COPIES_PER_STEP === 0) yield;
     }
     change(copy.keys, copy.rows, id & LOCAL_MASK, row);
   }
   const changed = new Map<number, Page<Row>>();
-  for (const [place, { keys, rows }] of copies) changed.set(place, pageOf(keys, rows));
+  for (const [place, { keys, rows }] of copies) {
+    changed.set(place, pageOf(keys, rows));
+    if (changed.size % COPIES_PER_STEP === 0) yield;
+  }
   return withPages(pages, changed);
 }
 

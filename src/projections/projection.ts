@@ -136,7 +136,7 @@ function* reduceFrom(
 function* fireTimers(tx: Transaction): Steps<void> {
   if (!hasDue(tx.base.foldTimers, tx.at)) return;
   for (const { key, at } of yield* allDue(tx.base.foldTimers, tx.at)) {
-    yield;
+    yield* tx.pauseAmong('foldTimers');
     tx.clearTimer('foldTimers', key, at);
     const [kind, ...rest] = key.split(':');
     const id = rest.join(':');

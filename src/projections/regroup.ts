@@ -23,8 +23,10 @@ export function* regroup(tx: Transaction, routing: Routing): Steps<void> {
   const previousGroups = new Map<string, Group[]>();
   /** The groups that there were, then those that alerts join. */
   const keys = new Set<string>();
-  for (const [key, group] of tx.entries('groups')) {
-    yield;
+  for (const row of tx.walk('groups')) {
+    yield* tx.pauseAmong('flushTimers');
+    if (row === undefined) continue;
+    const [key, group] = row;
     const same = previousGroups.get(successorKey(group));
     if (same === undefined) previousGroups.set(successorKey(group), [group]);
     else same.push(group);
@@ -32,8 +34,10 @@ export function* regroup(tx: Transaction, routing: Routing): Steps<void> {
     tx.remove('groups', key);
     keys.add(key);
   }
-  for (const [fingerprint, alert] of tx.entries('alerts')) {
-    yield;
+  for (const row of tx.walk('alerts')) {
+    yield* tx.pauseAmong('flushTimers');
+    if (row === undefined) continue;
+    const [fingerprint, alert] = row;
     if (alert.resolved && alert.groups.length === 0) continue;
     const ungrouped = { ...alert, groups: [] };
     const groups = routesOf(routing, alert.labels).map((node) =>

@@ -176,7 +176,7 @@ export function unwatch(tx: Transaction, id: number): void {
 export function watch(tx: Transaction, id: number, watching: readonly CompiledCheck[]): void {
   for (const compiled of watching) {
     if (compiled.check.condition.kind !== 'missing') continue;
-    tx.setRow('seen', id, tx.rowAt('seen', id) ?? tx.at);
+    if (tx.rowAt('seen', id) === undefined) tx.setRow('seen', id, tx.at);
     watchFrom(tx, id, compiled, watching);
   }
 }

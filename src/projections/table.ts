@@ -66,7 +66,7 @@ const COPIES_PER_STEP = 65_536;
 /** {@link changedTable} in steps, one for each directory where there are many changes. */
 export function* changedTableInSteps<Row>(
   table: Table<Row>,
-  changes: ReadonlyMap<string, Row | null>,
+  changes: Iterable<[key: string, row: Row | null]> & { readonly size: number },
 ): Steps<Table<Row>> {
   const copies = (changes.size * table.size) / PAGES;
   if (changes.size <= CHANGES_PER_STEP && copies <= COPIES_PER_STEP) {

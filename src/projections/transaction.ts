@@ -9,13 +9,14 @@
 import { produce, setAutoFreeze, type Draft } from 'immer';
 import type { Checks, Watchers } from './checks.ts';
 import type { IdSet } from './id-set.ts';
+import { LargeMap } from './large-map.ts';
 import type { NameIndex } from './name-index.ts';
-import { changedPages, rowAt, rowsOf, type Pages } from './pages.ts';
+import { changedPagesInSteps, rowAt, rowsOf, type Pages } from './pages.ts';
 import type { AppliedConfig, Facts } from './state.ts';
 import type { Steps } from './steps.ts';
 import { changedTableInSteps, entries, get, type Table } from './table.ts';
 import { namesOf, type NameOf, type State } from './tables.ts';
-import { allDue, changedTimersInSteps, type TimerChange } from './timers.ts';
+import { changedTimersInSteps, type TimerChange, type Timers } from './timers.ts';
 import type { Transition } from './transitions.ts';
 import { visitRow } from './visited.ts';
 
@@ -28,11 +29,12 @@ type Writable = { -readonly [Name in keyof State]: State[Name] };
 type KeyedRow<Name extends KeyedName> = State[Name] extends Table<infer Row> ? Row : never;
 type NumberedRow<Name extends NumberedName> = State[Name] extends Pages<infer Row> ? Row : never;
 
-type Written<Key, Row> = Map<Key, Row | null>;
-
 const KEYED = namesOf('keyed');
 const NUMBERED = namesOf('numbered');
 const TIMERS = namesOf('timers');
+
+/** Changes of timers that a long walk collects before they are made. */
+const TIMER_CHANGES_MAX = 2_048;
 
 /**
  * The index of series names, which is derived from `state.series`, because every reading needs it.
@@ -53,8 +55,8 @@ export function freezeStates(isOn: boolean): void {
   setAutoFreeze(isOn);
 }
 
-/** Tables to which the entry has not written have no map. */
-function hasRows(written: ReadonlyMap<unknown, unknown> | undefined): boolean {
+/** Tables to which the entry has not written have no writes. */
+function hasRows(written: { readonly size: number } | undefined): boolean {
   return written !== undefined && written.size > 0;
 }
 
@@ -67,12 +69,14 @@ export class Transaction {
   readonly at: number;
   readonly transitions: Transition[] = [];
   /** Rows that the entry writes, by table; null removes a row. */
-  readonly #keyed: { readonly [Name in KeyedName]?: Written<string, KeyedRow<Name>> } = {};
-  readonly #breaches: Written<number, NumberedRow<'breaches'>> = new Map();
-  readonly #numbered: { readonly [Name in NumberedName]?: Written<number, NumberedRow<Name>> } = {
+  readonly #keyed: { readonly [Name in KeyedName]?: LargeMap<string, KeyedRow<Name>> } = {};
+  readonly #breaches: LargeMap<number, NumberedRow<'breaches'>> = new LargeMap();
+  readonly #numbered: { readonly [Name in NumberedName]?: LargeMap<number, NumberedRow<Name>> } = {
     breaches: this.#breaches,
   };
   readonly #timers: { readonly [Name in TimersName]?: TimerChange[] } = {};
+  /** The timers before these changes, once earlier ones of this entry are made. */
+  readonly #changedTimers: { [Name in TimersName]?: Timers } = {};
   readonly #owned = new WeakSet<object>();
   #notifications = 0;
   #config: AppliedConfig | null;
@@ -153,12 +157,18 @@ export class Transaction {
   *entries<Name extends KeyedName>(
     table: Name,
   ): Generator<readonly [key: string, row: KeyedRow<Name>]> {
-    const written = new Map(this.#writtenTo(table));
-    // oxlint-disable-next-line walks/in-steps -- who walks pauses, and an entry that writes all rows does not walk again
-    for (const entry of entries(this.base[table] as Table<KeyedRow<Name>>)) {
-      if (!written.has(entry[0])) yield entry;
-    }
-    for (const [key, row] of written) if (row !== null) yield [key, row];
+    for (const entry of this.walk(table)) if (entry !== undefined) yield entry;
+  }
+
+  /**
+   * The same with undefined for each row that is passed over, for a walk that may follow many writes of its entry: it
+   * can pause there too.
+   */
+  walk<Name extends KeyedName>(
+    table: Name,
+  ): Generator<readonly [key: string, row: KeyedRow<Name>] | undefined> {
+    // oxlint-disable-next-line walks/in-steps -- who walks pauses
+    return this.#writtenTo(table).over(entries(this.base[table] as Table<KeyedRow<Name>>));
   }
 
   rowAt<Name extends NumberedName>(pages: Name, id: number): NumberedRow<Name> | undefined {
@@ -192,16 +202,12 @@ export class Transaction {
     this.#writtenIn(pages).set(id, null);
   }
 
-  /** All rows of pages as of now; the caller may write while it walks them. */
-  *rows<Name extends NumberedName>(
+  /** As {@link walk}, for pages. */
+  rows<Name extends NumberedName>(
     pages: Name,
-  ): Generator<readonly [id: number, row: NumberedRow<Name>]> {
-    const written = new Map(this.#writtenIn(pages));
-    // oxlint-disable-next-line walks/in-steps -- as above
-    for (const entry of rowsOf(this.base[pages] as Pages<NumberedRow<Name>>)) {
-      if (!written.has(entry[0])) yield entry;
-    }
-    for (const [id, row] of written) if (row !== null) yield [id, row];
+  ): Generator<readonly [id: number, row: NumberedRow<Name>] | undefined> {
+    // oxlint-disable-next-line walks/in-steps -- who walks pauses
+    return this.#writtenIn(pages).over(rowsOf(this.base[pages] as Pages<NumberedRow<Name>>));
   }
 
   setTimer(timers: TimersName, key: string, at: number): void {
@@ -214,11 +220,22 @@ export class Transaction {
 
   /** Clears every timer whose key starts with `prefix`, those that this entry has set as well. */
   *clearTimersOf(timers: TimersName, prefix: string): Steps<void> {
-    const stored = yield* allDue(this.base[timers], Infinity);
-    const own = this.#changesOf(timers).filter(({ set }) => set);
-    for (const { key, at } of [...stored, ...own]) {
-      if (key.startsWith(prefix)) this.clearTimer(timers, key, at);
+    const all = yield* this.#makeChanges(timers);
+    for (const directories of Object.values(all)) {
+      for (const [key, at] of entries({ size: 0, directories })) {
+        if (key.startsWith(prefix)) this.clearTimer(timers, key, at);
+        yield* this.pauseAmong(timers);
+      }
     }
+  }
+
+  /**
+   * The pause of a walk that changes a timer for each row. It makes the changes when they are many, because a list of
+   * millions takes more memory than the timers themselves.
+   */
+  *pauseAmong(timers: TimersName): Steps<void> {
+    if ((this.#timers[timers]?.length ?? 0) >= TIMER_CHANGES_MAX) yield* this.#makeChanges(timers);
+    yield;
   }
 
   /**
@@ -248,11 +265,11 @@ export class Transaction {
     // Whole tables are created outside of Immer, which would otherwise traverse them.
     const tables: Partial<Writable> = {};
     for (const name of KEYED) yield* this.#finishKeyed(tables, name);
-    for (const name of NUMBERED) this.#finishNumbered(tables, name);
+    for (const name of NUMBERED) {
+      if (hasRows(this.#numbered[name])) yield* this.#finishNumbered(tables, name);
+    }
     for (const name of TIMERS) {
-      const changes = this.#timers[name];
-      if (changes === undefined) continue;
-      tables[name] = yield* changedTimersInSteps(this.base[name], changes);
+      if (this.#timers[name] !== undefined) tables[name] = yield* this.#makeChanges(name);
     }
     return produce(this.base, (draft) => {
       if (this.#config !== this.base.config) draft.config = this.#config as Draft<AppliedConfig>;
@@ -273,21 +290,29 @@ export class Transaction {
     );
   }
 
-  #writtenTo<Name extends KeyedName>(table: Name): Written<string, KeyedRow<Name>> {
-    const all = this.#keyed as Record<KeyedName, Written<string, KeyedRow<Name>> | undefined>;
-    return (all[table] ??= new Map());
+  #writtenTo<Name extends KeyedName>(table: Name): LargeMap<string, KeyedRow<Name>> {
+    const all = this.#keyed as Record<KeyedName, LargeMap<string, KeyedRow<Name>> | undefined>;
+    return (all[table] ??= new LargeMap());
   }
 
-  #writtenIn<Name extends NumberedName>(pages: Name): Written<number, NumberedRow<Name>> {
+  #writtenIn<Name extends NumberedName>(pages: Name): LargeMap<number, NumberedRow<Name>> {
     const all = this.#numbered as Record<
       NumberedName,
-      Written<number, NumberedRow<Name>> | undefined
+      LargeMap<number, NumberedRow<Name>> | undefined
     >;
-    return (all[pages] ??= new Map());
+    return (all[pages] ??= new LargeMap());
   }
 
   #changesOf(timers: TimersName): TimerChange[] {
     return ((this.#timers as Record<TimersName, TimerChange[] | undefined>)[timers] ??= []);
+  }
+
+  /** The timers with all changes so far. */
+  *#makeChanges(timers: TimersName): Steps<Timers> {
+    const before = this.#changedTimers[timers] ?? this.base[timers];
+    const after = yield* changedTimersInSteps(before, this.#changesOf(timers).splice(0));
+    this.#changedTimers[timers] = after;
+    return after;
   }
 
   *#finishKeyed<Name extends KeyedName>(tables: Partial<Writable>, name: Name): Steps<void> {
@@ -298,10 +323,9 @@ export class Transaction {
     (tables as Record<KeyedName, unknown>)[name] = after;
   }
 
-  #finishNumbered<Name extends NumberedName>(tables: Partial<Writable>, name: Name): void {
+  *#finishNumbered<Name extends NumberedName>(tables: Partial<Writable>, name: Name): Steps<void> {
     const written = this.#writtenIn(name);
-    if (written.size === 0) return;
-    (tables as Record<NumberedName, unknown>)[name] = changedPages(
+    (tables as Record<NumberedName, unknown>)[name] = yield* changedPagesInSteps(
       this.base[name] as Pages<NumberedRow<Name>>,
       written,
     );

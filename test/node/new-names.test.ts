@@ -12,8 +12,8 @@ beforeAll(() => freezeStates(false));
 afterAll(() => freezeStates(true));
 
 const SYNC_MS = 5;
-/** A new name takes 25 µs, as it does on a real node. */
-const SLOWNESS = 5;
+/** A new name counts as two rows, and so takes 25 µs, as it does on a real node. */
+const SLOWNESS = 2.5;
 const FIRING = 40;
 const FIRES_EVERY_MS = 30;
 const NAMES_EVERY_MS = 20;

@@ -15,7 +15,7 @@ import { entries } from '../../src/projections/table.ts';
 import { freezeStates } from '../../src/projections/transaction.ts';
 import { Turns } from '../../src/io/node/turns.ts';
 import { rowsVisited } from '../../src/projections/visited.ts';
-import { config, inhibit, route } from '../support/scenario-config.ts';
+import { check, config, inhibit, route } from '../support/scenario-config.ts';
 import { configCommand, START, World } from './world.ts';
 
 const ALERTS = 25_000;
@@ -125,6 +125,34 @@ test('one entry with 25,000 alerts, and all that is folded about their one group
   fold('delivery of the end', delivered());
   // then
   expect([firing, projection.state.groups.size]).toEqual([ALERTS, 0]);
+  expect(Object.entries(most).filter(([, rows]) => rows > 10_000)).toEqual([]);
+  freezeStates(true);
+}, 120_000);
+
+test('25,000 series get a `missing` check, keep it, all fall silent and lose it, in steps', () => {
+  // given
+  freezeStates(false);
+  const projection = new Projection(INITIAL_STATE);
+  let [index, at] = [0, START];
+  const most: Record<string, number> = {};
+  const fold = (what: string, ...commands: readonly Command[]): void => {
+    most[what] = mostRowsOf(projection.foldInSteps(++index, { at: ++at, commands }));
+  };
+  const watching = configCommand(config({ checks: [check({ series: '*', missing: '5m' })] }));
+  const names = Array.from({ length: ALERTS }, (_, i) => `web-${i}`);
+  const ids = Int32Array.from(names, (_, i) => -1 - i);
+  fold('names', { kind: 'observe', source: '', names, ids, values: new Float64Array(ALERTS) });
+  // when
+  fold('first reload', watching);
+  const { seen } = projection.state;
+  fold('second reload', watching);
+  const isSeenKept = projection.state.seen === seen;
+  at += 3_600_000;
+  fold('silence, and a reload in the same entry', watching);
+  const firing = projection.state.alerts.size;
+  fold('reload without the check', configCommand(config()));
+  // then
+  expect([isSeenKept, firing, projection.state.seen]).toEqual([true, ALERTS, {}]);
   expect(Object.entries(most).filter(([, rows]) => rows > 10_000)).toEqual([]);
   freezeStates(true);
 }, 120_000);
