@@ -200,6 +200,13 @@ export interface Vitals {
   descriptorsFree(): number | null;
   /** The used part of the heap's limit in percent; null when it is not measured. */
   heapPercent(): number | null;
+  /** The same after the next full collection, for a rare decision that must not rest on an old figure. */
+  measureHeap?(): Promise<HeapUse>;
+}
+
+export interface HeapUse {
+  readonly usedPercent: number;
+  readonly limitBytes: number;
 }
 
 /** The status of a monitor that this node runs. */

@@ -64,8 +64,8 @@ export function joinGroup(
   node: RouteNode,
   fingerprint: string,
   alert: Alert,
+  { key, text, labels } = groupOf(node, alert.labels),
 ): string {
-  const { key, text, labels } = groupOf(node, alert.labels);
   const waitedAt = logTimeOf(alert.startsAt, alert) + node.route.groupWaitMs;
   const group = tx.get('groups', key);
   if (group === undefined) {

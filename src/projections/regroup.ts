@@ -3,14 +3,16 @@
  * in Alertmanager.
  *
  * Promise: a group that is the same one for its receiver keeps its last notifications and its owed
- * ones. Owed notifications of a removed group are not sent.
+ * ones. Owed notifications of a removed group are not sent. The old rows are held until the entry is
+ * folded, so the new ones share their texts, and an alert that stays in its groups is not copied: a
+ * reload that changes no group fits into the memory that a full node has left.
  */
 
-import { castDraft } from 'immer';
 import { joinGroup } from './groups.ts';
+import { LargeMap } from './large-map.ts';
 import { replaceNotification } from './notifications.ts';
-import { routesOf, type Routing } from './routing.ts';
-import type { Group } from './state.ts';
+import { groupOf, routesOf, type GroupIdentity, type RouteNode, type Routing } from './routing.ts';
+import type { Alert, Group } from './state.ts';
 import type { Steps } from './steps.ts';
 import type { Transaction } from './transaction.ts';
 import type { GivenUp } from './transitions.ts';
@@ -20,42 +22,42 @@ const RELOAD: GivenUp = { cause: 'reload', replacedBy: null };
 
 /** Routes every alert that fires, or whose end is not notified yet, by the new tree. */
 export function* regroup(tx: Transaction, routing: Routing): Steps<void> {
-  const previousGroups = new Map<string, Group[]>();
+  const previous = new PreviousGroups();
   /** The groups that there were, then those that alerts join. */
-  const keys = new Set<string>();
+  const keys = new LargeMap<string, true>();
   for (const row of tx.walk('groups')) {
     yield* tx.pauseAmong('flushTimers');
     if (row === undefined) continue;
     const [key, group] = row;
-    const same = previousGroups.get(successorKey(group));
-    if (same === undefined) previousGroups.set(successorKey(group), [group]);
-    else same.push(group);
+    previous.add(group);
     tx.clearTimer('flushTimers', key, group.nextFlush);
     tx.remove('groups', key);
-    keys.add(key);
+    keys.set(key, true);
   }
   for (const row of tx.walk('alerts')) {
     yield* tx.pauseAmong('flushTimers');
     if (row === undefined) continue;
     const [fingerprint, alert] = row;
-    if (alert.resolved && alert.groups.length === 0) continue;
+    if (!isGrouped(alert)) continue;
     const ungrouped = { ...alert, groups: [] };
-    const groups = routesOf(routing, alert.labels).map((node) =>
-      joinGroup(tx, node, fingerprint, ungrouped),
-    );
-    tx.update('alerts', fingerprint, (row) => {
-      row.groups = [...new Set(groups)];
+    const joined = routesOf(routing, alert.labels).map((node) => {
+      const identity = sharedIdentity(node, alert, previous);
+      keys.set(identity.key, true);
+      return joinGroup(tx, node, fingerprint, ungrouped, identity);
     });
-    for (const key of groups) keys.add(key);
+    const isSame =
+      joined.length === alert.groups.length && joined.every((key, i) => key === alert.groups[i]);
+    // The keys differ from one another, because each begins with the place of its route.
+    if (!isSame) tx.put('alerts', fingerprint, { ...alert, groups: joined });
   }
-  for (const key of keys) {
+  for (const [key] of keys) {
     yield;
     const group = tx.get('groups', key);
     if (group === undefined) continue;
-    const old = previousGroups.get(successorKey(group))?.shift();
-    if (old !== undefined) inherit(tx, key, old);
+    const old = previous.of(group.receiver, group.text)?.shift();
+    if (old !== undefined) inherit(tx, key, group, old);
   }
-  for (const groups of previousGroups.values()) {
+  for (const groups of previous.all) {
     yield;
     for (const { owed } of groups) {
       for (const id of Object.values(owed)) replaceNotification(tx, id, RELOAD);
@@ -63,20 +65,53 @@ export function* regroup(tx: Transaction, routing: Routing): Steps<void> {
   }
 }
 
+/** Whether a reload puts the alert into groups. */
+export function isGrouped(alert: Alert): boolean {
+  return !alert.resolved || alert.groups.length > 0;
+}
+
 /**
  * Routes may have moved in the tree; a group with the same receiver and labels is the same group.
  */
-function successorKey(group: Group): string {
-  return `${group.receiver} ${group.text}`;
+class PreviousGroups {
+  /** The lists of groups that are the same, in the order in which they began. */
+  readonly all: Group[][] = [];
+  readonly #byReceiver = new Map<string, LargeMap<string, Group[]>>();
+
+  add(group: Group): void {
+    const { receiver, text } = group;
+    const same = this.of(receiver, text);
+    if (same !== undefined) return void same.push(group);
+    const byText = this.#byReceiver.get(receiver) ?? new LargeMap();
+    const list = [group];
+    byText.set(text, list);
+    this.#byReceiver.set(receiver, byText);
+    this.all.push(list);
+  }
+
+  of(receiver: string, text: string): Group[] | undefined {
+    return this.#byReceiver.get(receiver)?.get(text) ?? undefined;
+  }
 }
 
-function inherit(tx: Transaction, key: string, old: Group): void {
-  const { told, doubts, owed, last } = castDraft(old);
-  tx.update('groups', key, (successor) => {
-    successor.told = told;
-    successor.owed = owed;
-    successor.last = last;
-    if (doubts !== undefined) successor.doubts = doubts;
+/** The group of an alert on a route, with the strings that the state has already in place of equal new ones. */
+function sharedIdentity(node: RouteNode, alert: Alert, previous: PreviousGroups): GroupIdentity {
+  const { key, labels, text } = groupOf(node, alert.labels);
+  return {
+    key: alert.groups.find((each) => each === key) ?? key,
+    text: previous.of(node.route.receiver, text)?.[0]?.text ?? text,
+    labels,
+  };
+}
+
+function inherit(tx: Transaction, key: string, group: Group, old: Group): void {
+  const { told, doubts, owed, last } = old;
+  tx.put('groups', key, {
+    ...group,
+    told,
+    owed,
+    last,
+    ...(doubts === undefined ? {} : { doubts }),
   });
   for (const id of Object.values(owed)) {
     // A final notification may have been removed.

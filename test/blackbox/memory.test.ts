@@ -80,6 +80,41 @@ checks: [{name: Hi, series: '*', above: 9, annotations: {description: '${descrip
   await until(() => receiver.notifications.length > 0);
 });
 
+it('a reload whose groups do not fit is refused, also at a start, until the heap is larger', async () => {
+  // given
+  const [folder, dataDir] = [await scratch(), `${await scratch()}/data`];
+  const config = await configFile(folder, CONFIG);
+  const env = { NODE_OPTIONS: '--max-old-space-size=96' };
+  const daemon = await start({ config, dataDir, env });
+  await until(() => isReady(daemon));
+  for (let round = 0; round < 8; round++) {
+    const alerts = Array.from({ length: 500 }, (_, i) => ({
+      labels: { alertname: 'Storm', instance: `${round}-${i}` },
+    }));
+    expect((await daemon.post('/api/v2/alerts', alerts)).status).toBe(200);
+  }
+  const metric = async (of: Daemon, name: string): Promise<string | undefined> =>
+    new RegExp(`^${name} (\\d+)`, 'm').exec(await (await fetch(of.url('/metrics'))).text())?.[1];
+  // when
+  const routes = Array<string>(10).fill('{continue: true}').join(', ');
+  await configFile(folder, CONFIG.replace('[alertname]', `['...'], routes: [${routes}]`));
+  const answer = await daemon.post('/-/reload', {});
+  // then
+  expect(await answer.text()).toMatch(/groups in place of 1, .* raise --max-old-space-size/);
+  await daemon.kill('SIGKILL');
+  const again = await start({ config, dataDir, env });
+  await until(() => again.log.some((line) => line.includes('the running one stays')));
+  expect(await metric(again, 'tocsin_config_last_reload_successful')).toBe('0');
+  expect([await isReady(again), await metric(again, 'tocsin_groups')]).toEqual([true, '1']);
+  await again.kill('SIGKILL');
+  const larger = await start({
+    config,
+    dataDir,
+    env: { NODE_OPTIONS: '--max-old-space-size=1024' },
+  });
+  await until(async () => (await metric(larger, 'tocsin_groups')) === '40000');
+}, 120_000);
+
 it('a fourth series is refused by name, and the three that are known are judged on', async () => {
   const config = await configFile(await scratch(), CONFIG);
   const daemon = await start({ config, dataDir: `${await scratch()}/data` });

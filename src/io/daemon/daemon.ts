@@ -323,6 +323,7 @@ class Daemon {
           hash: (state) => configHash(this.#fileCommand ?? config, state),
           commandFor: (state, announced) =>
             commandFor(this.#fileCommand ?? config, state, announced),
+          onRefused: (message) => this.#refuseConfig(message),
         },
       },
       {
@@ -338,6 +339,7 @@ class Daemon {
           syncMs: () => storage.syncTimes.recentMs(),
           descriptorsFree: () => this.#descriptors.free(),
           heapPercent: () => this.#heap.usedPercent(),
+          measureHeap: () => this.#heap.measure(),
         },
         observer: {
           ...this.#metrics,
@@ -473,18 +475,19 @@ class Daemon {
     const config = await this.#configThread
       .ask('read', this.#configuration)
       .catch(({ message }: Error): ReadConfiguration => ({ ok: false, message }));
-    const result = config.ok
-      ? await node.propose([{ ...asReadBy(config.command, node.view().state), actor }])
-      : config;
-    this.#metrics.configReloaded(result.ok, realClock.now());
-    if (result.ok && config.ok) {
-      this.#fileCommand = config.command;
-      for (const warning of reloadWarnings(config, node.view().state))
-        this.#logger.warn('configuration', { warning });
-      this.#logger.info('configuration applied', { file: this.#configuration.file });
-      return web;
-    }
-    const message = result.ok ? '' : result.message;
+    if (!config.ok) return this.#refuseConfig(config.message);
+    const result = await node.propose([{ ...asReadBy(config.command, node.view().state), actor }]);
+    if (!result.ok) return this.#refuseConfig(result.message);
+    this.#metrics.configReloaded(true, realClock.now());
+    this.#fileCommand = config.command;
+    const warnings = reloadWarnings(config, node.view().state);
+    for (const warning of warnings) this.#logger.warn('configuration', { warning });
+    this.#logger.info('configuration applied', { file: this.#configuration.file });
+    return web;
+  }
+
+  #refuseConfig(message: string): Reloaded {
+    this.#metrics.configReloaded(false, realClock.now());
     this.#logger.error('configuration refused: the running one stays', { problems: message });
     return { ok: false, message };
   }

@@ -11,9 +11,11 @@
 
 import { PerformanceObserver, constants } from 'node:perf_hooks';
 import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from 'node:v8';
-import type { Clock } from '../ports.ts';
+import type { Clock, HeapUse } from '../ports.ts';
 
 const LOOK_EVERY_MS = 2_000;
+/** How often, and for how long, a measurement looks whether its collection has ended. */
+const MEASURE_MS = { every: 20, max: 5_000 };
 const MIB = 1024 * 1024;
 /** The default heap of machines with up to 512 MiB of memory. */
 const SMALL_HEAP_MIB = 259;
@@ -85,6 +87,21 @@ export class Heap {
   usedPercent(): number {
     if (!this.#isRequested && this.#isOutdated()) this.#requestCollection();
     return Math.min(100, Math.floor((100 * this.#live) / this.#limit));
+  }
+
+  /** Far from the limit the figure may be half of the truth, so this waits for a collection. Without one, garbage counts. */
+  async measure(): Promise<HeapUse> {
+    const before = this.#collectedAtMs;
+    this.#requestCollection();
+    for (
+      let ms = 0;
+      ms < MEASURE_MS.max && this.#collectedAtMs === before;
+      ms += MEASURE_MS.every
+    ) {
+      await new Promise<void>((resolve) => this.#clock.after(MEASURE_MS.every, resolve));
+    }
+    const used = this.#collectedAtMs === before ? usedOfOldGeneration() : this.#live;
+    return { usedPercent: (100 * used) / this.#limit, limitBytes: this.#limit };
   }
 
   stop(): void {

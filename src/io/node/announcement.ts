@@ -3,14 +3,16 @@
  *
  * Promise: the member record in the log becomes equal to the data of the node once there is a
  * leader; nothing is proposed while they are equal, and only one announcement is in progress at a
- * time.
+ * time. A file that is refused is not announced, so the next start tries it again.
  */
 
 import { actorOf } from '../../commands/actor.ts';
 import type { Command } from '../../commands/command.ts';
+import type { ApplyConfig } from '../../commands/config.ts';
 import type { SetMember } from '../../commands/membership.ts';
 import type { Build } from '../../projections/reducers.ts';
 import type { Member, State } from '../../projections/state.ts';
+import type { Steps } from '../../projections/steps.ts';
 import { get } from '../../projections/table.ts';
 import type { NodeId } from '../../raft/types.ts';
 import type { Proposed } from '../ports.ts';
@@ -31,6 +33,8 @@ export interface AnnouncementModules {
   readonly state: () => State;
   /** Whether the state is recent, so that a missing record justifies a proposal. */
   readonly ready: () => boolean;
+  /** Whether a configuration needs no admission. */
+  readonly isHarmless: (config: ApplyConfig) => Steps<boolean>;
   readonly propose: (commands: readonly Command[]) => Promise<Proposed>;
 }
 
@@ -42,6 +46,8 @@ export class Announcement {
   readonly #modules: AnnouncementModules;
   #isAnnouncing = false;
   #restTicks = 0;
+  /** The hash of the file, if its configuration was refused. */
+  #refusedHash: string | null = null;
 
   constructor(options: AnnouncementOptions, modules: AnnouncementModules) {
     this.#options = options;
@@ -51,13 +57,32 @@ export class Announcement {
   /** Proposes the changes of this node's data, once there is a leader. */
   tick(): void {
     if (this.#isAnnouncing || this.#restTicks-- > 0 || !this.#modules.ready()) return;
-    const commands = this.commands();
+    const commands = this.#commands();
     this.#restTicks = commands.length === 0 ? REVIEW_TICKS - 1 : 0;
     if (commands.length === 0) return;
     this.#isAnnouncing = true;
-    void this.#modules.propose(commands).finally(() => {
+    void this.#announce(commands).finally(() => {
       this.#isAnnouncing = false;
     });
+  }
+
+  /**
+   * The commands for the first entry of a leader, which passes no admission and must not be refused. With a
+   * configuration that needs admission there are none, and a later tick proposes them.
+   */
+  *firstCommands(): Steps<readonly Command[]> {
+    const commands = this.#commands();
+    const config = commands.find((command) => command.kind === 'config');
+    return config === undefined || (yield* this.#modules.isHarmless(config)) ? commands : [];
+  }
+
+  async #announce(commands: readonly Command[]): Promise<void> {
+    const { configuration } = this.#options;
+    const hash = configuration.hash(this.#modules.state());
+    const result = await this.#modules.propose(commands);
+    if (result.ok || (result.code !== 'memory' && result.code !== 'over-limit')) return;
+    this.#refusedHash = hash;
+    configuration.onRefused?.(result.message);
   }
 
   /**
@@ -65,7 +90,7 @@ export class Announcement {
    * cluster has none yet, or when the file has changed since this node last announced it: of two
    * different files, the changed one is applied.
    */
-  commands(): readonly Command[] {
+  #commands(): readonly Command[] {
     const state = this.#modules.state();
     const { configuration, name } = this.#options;
     const facts = this.#facts(state);
@@ -74,6 +99,10 @@ export class Announcement {
     const isTouched = row !== undefined && row.configHash !== facts.configHash;
     const isWanted = state.config === null || isTouched;
     const config = isWanted ? configuration.commandFor(state, row?.configHash ?? null) : null;
+    if (config !== null && row !== undefined && facts.configHash === this.#refusedHash) {
+      const withoutFile = { ...facts, configHash: row.configHash };
+      return isRecorded(row, withoutFile) ? [] : [withoutFile];
+    }
     // The actor is the node itself, at its start.
     const actor = actorOf('node', name);
     return [...(config === null ? [] : [{ ...config, actor }]), ...(isKnown ? [] : [facts])];

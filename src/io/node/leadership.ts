@@ -293,14 +293,15 @@ export class Leadership {
    */
   *#lead(term: number): Steps<void> {
     const orphans = yield* this.#modules.sender.orphans();
+    const announced = yield* this.#modules.announcement.firstCommands();
     if (term !== this.#term || !this.isLeader() || !this.#modules.isRunning()) return;
     this.#leadingTerm = term;
-    this.#proposeLeaderStart(orphans);
+    this.#proposeLeaderStart(orphans, announced);
   }
 
   /** A leader acts only after this entry: it is proposed again until it is accepted. */
-  #proposeLeaderStart(all: readonly Outcome[]): void {
-    const { announcement, logTime, machine, proposer, sender } = this.#modules;
+  #proposeLeaderStart(all: readonly Outcome[], announced: readonly Command[]): void {
+    const { logTime, machine, proposer, sender } = this.#modules;
     // More attempts may be open than one entry holds.
     const orphans = all.slice(0, ENTRY_COMMANDS);
     const term = this.#term;
@@ -308,10 +309,7 @@ export class Leadership {
     const commands: readonly Command[] = [
       logTime.gaps.leaderStart(machine.appliedAt),
       ...rules,
-      ...readableCommands(
-        { reducers: rules[0] ?? machine.state.reducers },
-        announcement.commands(),
-      ),
+      ...readableCommands({ reducers: rules[0] ?? machine.state.reducers }, announced),
       ...orphans,
     ];
     proposer.proposeFirst(commands, (result) => {

@@ -16,7 +16,7 @@ import type { Logger } from '../ports.ts';
 export type MemoryPressure = 'ample' | 'short' | 'full' | 'critical';
 
 /** Percent of the heap that are in use after a full garbage collection. */
-const SHORT_PERCENT = 80;
+export const SHORT_PERCENT = 80;
 const CRITICAL_PERCENT = 85;
 /**
  * By how much it must fall before input is accepted again, so that the level does not change with
@@ -61,6 +61,11 @@ export class MemoryWatch {
 
   get pressure(): MemoryPressure {
     return this.#pressure;
+  }
+
+  /** How full the fullest heap of another voter is, as it reported last. */
+  othersPercent(): number {
+    return fullestOf(this.#modules.others()).heapPercent;
   }
 
   tick(): void {

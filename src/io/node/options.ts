@@ -18,6 +18,8 @@ export interface NodeConfiguration {
    * log has of this node's file.
    */
   readonly commandFor: (state: State, announced: string | null) => ApplyConfig | null;
+  /** Called when that command would enlarge the state too much, so that the applied configuration stays. */
+  readonly onRefused?: (message: string) => void;
 }
 
 export interface NodeOptions extends HousekeepingOptions {

@@ -32,6 +32,7 @@ import { Proposer } from './proposer.ts';
 import { RaftDriver } from './raft-driver.ts';
 import { ReceiverProbes } from './receiver-probes.ts';
 import type { StartPoint } from './restore.ts';
+import { ReloadAdmission } from './reload-admission.ts';
 import { RollbackCheck } from './rollback-check.ts';
 import { Sender } from './sender.ts';
 import { SeriesExpiry } from './series-expiry.ts';
@@ -151,6 +152,13 @@ export function makeParts(
     seriesGeneration: () => machine.seriesGeneration(),
     offer: (readings, lost, settled) => admission.enqueue(readings, lost, settled),
   });
+  const reloads = new ReloadAdmission({
+    clock,
+    state,
+    heap: async () => (await modules.vitals.measureHeap?.()) ?? null,
+    othersPercent: () => memory.othersPercent(),
+    propose: (commands) => proposer.propose(readableCommands(machine.state, commands)),
+  });
   const admission: StateAdmission = new StateAdmission({
     queue,
     clock,
@@ -159,7 +167,7 @@ export function makeParts(
     seriesId: (series) => machine.seriesId(series),
     memory: () => memory.pressure,
     isCutting: () => housekeeping.isCutting(),
-    propose: (commands) => proposer.propose(readableCommands(machine.state, commands)),
+    propose: (commands) => reloads.propose(commands),
     offer: (readings, lost) => waitingNames.offer(readings, lost),
     enqueue: (readings, lost, settled) => proposer.offer(readings, lost, settled),
     onRefused: (limit, count) => modules.observer.refused?.(limit, count),
@@ -311,6 +319,7 @@ export function makeParts(
     build,
     state,
     ready: () => leadership.isReady(),
+    isHarmless: (config) => reloads.isHarmless(config),
     propose,
   });
   const parts = { raft, machine, cluster, peers, logTime, proposer, sender, decider };

@@ -1,0 +1,123 @@
+/**
+ * Which configurations this node proposes. Every member folds a committed one, now and at each start, so one that does
+ * not fit would end them all, again and again.
+ *
+ * Promise: a configuration is refused only if it enlarges the state beyond `max_alerts` or the memory of a member, and
+ * the answer names the reason and the remedy. One that adds no groups and no timers is never refused.
+ * Groups that replace others enlarge the state only during the fold, and may take all of the heap for that time.
+ */
+
+import type { Command } from '../../commands/command.ts';
+import type { ApplyConfig } from '../../commands/config.ts';
+import { limitsState } from '../../projections/reducers.ts';
+import { growthBy, type Growth } from '../../projections/reload-growth.ts';
+import { DEFAULT_STATE_LIMITS } from '../../projections/state-limits.ts';
+import type { State } from '../../projections/state.ts';
+import type { Steps } from '../../projections/steps.ts';
+import type { Clock, HeapUse, Proposed } from '../ports.ts';
+import { SHORT_PERCENT } from './memory-watch.ts';
+import { Turns } from './turns.ts';
+
+type Refusal = Extract<Proposed, { readonly ok: false }>;
+
+interface Need {
+  readonly bytes: number;
+  readonly roomBytes: number;
+}
+
+export interface ReloadAdmissionModules {
+  readonly clock: Clock;
+  readonly state: () => State;
+  /** Of this node; null when it is not measured. */
+  readonly heap: () => Promise<HeapUse | null>;
+  /** How full the fullest heap of another voter is. Its size is taken to be that of this node. */
+  readonly othersPercent: () => number;
+  readonly propose: (commands: readonly Command[]) => Promise<Proposed>;
+}
+
+const MIB = 1024 * 1024;
+/** So little fits into the reserve of any heap: a route for some alerts can be added while memory is short. */
+const HARMLESS_BYTES = 2 * MIB;
+
+export class ReloadAdmission {
+  readonly #modules: ReloadAdmissionModules;
+
+  constructor(modules: ReloadAdmissionModules) {
+    this.#modules = modules;
+  }
+
+  /** Proposes all commands, or none if a configuration among them is refused. */
+  propose(commands: readonly Command[]): Promise<Proposed> {
+    const { propose } = this.#modules;
+    const config = commands.find((command) => command.kind === 'config');
+    if (config === undefined) return propose(commands);
+    return this.#refusalOf(config).then((refusal) => refusal ?? propose(commands));
+  }
+
+  /** Whether a configuration is admitted however full the heaps are. */
+  *isHarmless(command: ApplyConfig): Steps<boolean> {
+    const state = this.#modules.state();
+    const growth = yield* growthBy(command.config, state);
+    return isSmall(growth) && tooManyGroups(command, state, growth) === null;
+  }
+
+  async #refusalOf(command: ApplyConfig): Promise<Refusal | null> {
+    const state = this.#modules.state();
+    const growth = await inTurns(this.#modules.clock, growthBy(command.config, state));
+    const overLimit = tooManyGroups(command, state, growth);
+    if (overLimit !== null) return { ok: false, code: 'over-limit', message: overLimit };
+    if (isSmall(growth)) return null;
+    const heap = await this.#modules.heap();
+    if (heap === null) return null;
+    const usedPercent = Math.max(heap.usedPercent, this.#modules.othersPercent());
+    const roomUpTo = (percent: number): number =>
+      Math.max(HARMLESS_BYTES, ((percent - usedPercent) * heap.limitBytes) / 100);
+    const needs = [
+      { bytes: growth.bytes, roomBytes: roomUpTo(SHORT_PERCENT) },
+      { bytes: growth.foldBytes, roomBytes: roomUpTo(100) },
+    ];
+    const unmet = needs.find(({ bytes, roomBytes }) => bytes > roomBytes);
+    if (unmet === undefined) return null;
+    return { ok: false, code: 'memory', message: tooLarge(state, growth, unmet) };
+  }
+}
+
+function isSmall({ bytes, foldBytes }: Growth): boolean {
+  return Math.max(bytes, foldBytes) <= HARMLESS_BYTES;
+}
+
+function tooManyGroups({ limits }: ApplyConfig, state: State, { groups }: Growth): string | null {
+  const { maxAlerts } = limits ?? DEFAULT_STATE_LIMITS;
+  if (!limitsState(state) || groups <= Math.max(maxAlerts, state.groups.size)) return null;
+  return (
+    `this configuration would make ${groups} groups of the present alerts, and max_alerts allows ${maxAlerts}: ` +
+    'group by fewer labels, or raise max_alerts'
+  );
+}
+
+function tooLarge(state: State, { groups, timers }: Growth, { bytes, roomBytes }: Need): string {
+  const [what, remedy] =
+    groups <= state.groups.size && timers > 0
+      ? [`add ${timers} timers of missing checks`, 'let them watch fewer series']
+      : [
+          `put the present alerts into ${groups} other groups in place of ${state.groups.size}`,
+          'group by fewer labels, reload when fewer alerts fire',
+        ];
+  return (
+    `this configuration would ${what}, which takes about ${Math.ceil(bytes / MIB)} MiB more, and a member has ` +
+    `room for ${Math.floor(roomBytes / MIB)} MiB: ${remedy}, or raise --max-old-space-size in NODE_OPTIONS`
+  );
+}
+
+function inTurns<Result>(clock: Clock, steps: Steps<Result>): Promise<Result> {
+  return new Promise((resolve, reject) => {
+    function* work(): Steps<void> {
+      try {
+        resolve(yield* steps);
+      } catch (error) {
+        reject(error as Error);
+      }
+    }
+    new Turns(clock).start(work());
+  });
+}

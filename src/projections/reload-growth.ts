@@ -1,0 +1,121 @@
+/**
+ * By how much a configuration would enlarge the state: the groups of its routes, and the timers of its `missing` checks.
+ *
+ * Promise: it writes nothing and holds nothing for each row, so it also runs where memory is short. A configuration
+ * that groups and watches as the applied one does has no growth, and no row is read for it.
+ */
+
+import type { Config, Route } from '../commands/config.ts';
+import { GlobIndex } from './glob-index.ts';
+import { parseGlob } from './glob.ts';
+import { IdSet } from './id-set.ts';
+import { rowsOf } from './pages.ts';
+import { isGrouped } from './regroup.ts';
+import { groupOf, integrationsOf, routesOf, routingInSteps } from './routing.ts';
+import type { State } from './state.ts';
+import type { Steps } from './steps.ts';
+import { entries, get } from './table.ts';
+
+export interface Growth {
+  /** Groups after the reload. It may be a hundredth too low where there are a million. */
+  readonly groups: number;
+  /** Timers of `missing` checks that there would be more. */
+  readonly timers: number;
+  /** What the additional rows take of the heap, with the work of the fold; 0 or less without any. */
+  readonly bytes: number;
+  /** What all new groups take while the fold still holds those that they replace. */
+  readonly foldBytes: number;
+}
+
+/** Measured at the peak of a fold. A group also has its text, and its key twice. */
+const BYTES = { group: 1_100, groupTexts: 3, notification: 600, member: 60, timer: 200 };
+/** Groups are counted by so many bits of a hash of their keys, because the keys themselves may not fit. */
+const HASH_BITS = 26;
+
+export function* growthBy(config: Config, state: State): Steps<Growth> {
+  const applied = state.config?.command.config ?? config;
+  const isRoutedAlike = yield* groupsAlike(applied.route, config.route);
+  const { groups, bytes, foldBytes } = isRoutedAlike
+    ? { groups: state.groups.size, bytes: 0, foldBytes: 0 }
+    : yield* groupsBy(config, state);
+  const timers = yield* moreTimers(state, missingPatterns(applied), missingPatterns(config));
+  return { groups, timers, foldBytes, bytes: bytes + timers * BYTES.timer };
+}
+
+/** Whether two trees put all alerts into the same groups. */
+function* groupsAlike(a: Route, b: Route): Steps<boolean> {
+  if (groupingOf(a) !== groupingOf(b)) return false;
+  for (const [i, child] of a.routes.entries()) {
+    yield;
+    if (!(yield* groupsAlike(child, b.routes[i] as Route))) return false;
+  }
+  return true;
+}
+
+function groupingOf(route: Route): string {
+  const matchers = route.matchers.map(({ name, op, value }) => [name, op, value]);
+  const { groupBy, groupByAll, routes } = route;
+  return JSON.stringify([matchers, groupBy, groupByAll, route.continue, routes.length]);
+}
+
+function* groupsBy(config: Config, state: State): Steps<Omit<Growth, 'timers'>> {
+  const routing = yield* routingInSteps(config);
+  const counted = new IdSet();
+  let [groups, groupBytes, foldBytes, moreMembers] = [0, 0, 0, 0];
+  for (const [, alert] of entries(state.alerts)) {
+    yield;
+    if (!isGrouped(alert)) continue;
+    const nodes = routesOf(routing, alert.labels);
+    moreMembers += nodes.length - alert.groups.length;
+    for (const node of nodes) {
+      const { key, text } = groupOf(node, alert.labels);
+      const hash = hashOf(key) >>> (32 - HASH_BITS);
+      if (counted.has(hash)) continue;
+      counted.add(hash);
+      groups++;
+      const own = BYTES.group + BYTES.groupTexts * text.length;
+      if (get(state.groups, key) === undefined) foldBytes += own;
+      groupBytes += own + BYTES.notification * integrationsOf(routing, node.route.receiver).length;
+    }
+  }
+  const moreGroups = groups - state.groups.size;
+  const bytes = (moreGroups * groupBytes) / Math.max(1, groups) + moreMembers * BYTES.member;
+  return { groups, bytes, foldBytes };
+}
+
+function missingPatterns({ checks }: Config): readonly string[] {
+  return checks.filter(({ condition }) => condition.kind === 'missing').map(({ series }) => series);
+}
+
+/** A series has one timer for each `missing` check that watches it. */
+function* moreTimers(
+  state: State,
+  before: readonly string[],
+  after: readonly string[],
+): Steps<number> {
+  if (after.length === 0 || JSON.stringify(before) === JSON.stringify(after)) return 0;
+  const [old, next] = [yield* indexOf(before), yield* indexOf(after)];
+  let more = 0;
+  for (const [, name] of rowsOf(state.series)) {
+    yield;
+    more += next.matching(name).length - old.matching(name).length;
+  }
+  return more;
+}
+
+function* indexOf(patterns: readonly string[]): Steps<GlobIndex> {
+  const index = new GlobIndex();
+  for (const [place, pattern] of patterns.entries()) {
+    yield;
+    const parsed = parseGlob(pattern);
+    if (parsed.ok) index.add(parsed.glob, place);
+  }
+  return index;
+}
+
+/** 32-bit FNV-1a over the UTF-16 units. */
+function hashOf(key: string): number {
+  let hash = 0x811c9dc5;
+  for (let i = 0; i < key.length; i++) hash = Math.imul(hash ^ key.charCodeAt(i), 0x01000193);
+  return hash;
+}

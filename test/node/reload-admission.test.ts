@@ -1,0 +1,106 @@
+/** A reload is refused before it is proposed if its rows would not fit, and never if it adds none. */
+
+import { expect, test } from 'vitest';
+import type { ApplyConfig, Config, StateLimits } from '../../src/commands/config.ts';
+import { ReloadAdmission } from '../../src/io/node/reload-admission.ts';
+import { INITIAL_STATE } from '../../src/projections/initial.ts';
+import { Projection } from '../../src/projections/projection.ts';
+import { DEFAULT_STATE_LIMITS } from '../../src/projections/state-limits.ts';
+import { freezeStates } from '../../src/projections/transaction.ts';
+import { HandClock } from '../support/hand-clock.ts';
+import { check, config, receiver, route } from '../support/scenario-config.ts';
+import { configCommand, pushed, START } from './world.ts';
+
+const ALERTS = 5_000;
+const SERIES = 20_000;
+const BY_NAME = config();
+const BY_INSTANCE = config({ route: route({ by: ['instance'] }) });
+
+function fileOf(model: Config, limits: Partial<StateLimits> = {}): ApplyConfig {
+  return { ...configCommand(model), limits: { ...DEFAULT_STATE_LIMITS, ...limits } };
+}
+
+function stormWith(model: Config): Projection {
+  freezeStates(false);
+  const projection = new Projection(INITIAL_STATE);
+  const alerts = Array.from({ length: ALERTS }, (_, i) => ({
+    alertname: 'Down',
+    instance: `${i}`,
+  }));
+  const names = Array.from({ length: SERIES }, (_, i) => `web-${i}`);
+  const [ids, values] = [Int32Array.from(names, (_, i) => -1 - i), new Float64Array(SERIES)];
+  projection.apply(1, {
+    at: START,
+    commands: [
+      { kind: 'reducers', version: 4 },
+      fileOf(model),
+      pushed(START, ...alerts),
+      { kind: 'observe', source: '', names, ids, values },
+    ],
+  });
+  freezeStates(true);
+  return projection;
+}
+
+const [fewGroups, manyGroups] = [stormWith(BY_NAME), stormWith(BY_INSTANCE)];
+
+/** The answer to a reload, where heaps of 100 MiB are so full. */
+async function reload(
+  { state }: Projection,
+  file: ApplyConfig,
+  { own = 10, others = 10 } = {},
+): Promise<string> {
+  let proposals = 0;
+  const admission = new ReloadAdmission({
+    clock: new HandClock(0),
+    state: () => state,
+    heap: () => Promise.resolve({ usedPercent: own, limitBytes: 100 * 1024 * 1024 }),
+    othersPercent: () => others,
+    propose: () => Promise.resolve({ ok: true, index: ++proposals, at: START }),
+  });
+  const result = await admission.propose([file]);
+  expect(proposals).toBe(result.ok ? 1 : 0);
+  return result.ok ? 'proposed' : result.message;
+}
+
+test('one group for each alert is refused while any member lacks the memory for it', async () => {
+  const file = fileOf(BY_INSTANCE);
+  const refusal = /groups in place of 1, .* room for 3 MiB: group by fewer labels/;
+  expect(await reload(fewGroups, file)).toBe('proposed');
+  expect(await reload(fewGroups, file, { own: 77 })).toMatch(refusal);
+  expect(await reload(fewGroups, file, { others: 77 })).toMatch(refusal);
+});
+
+test('more groups than max_alerts are refused, unless the same file raises it', async () => {
+  expect(await reload(fewGroups, fileOf(BY_INSTANCE, { maxAlerts: 100 }))).toContain(
+    'max_alerts allows 100: group by fewer labels, or raise max_alerts',
+  );
+  expect(await reload(fewGroups, fileOf(BY_INSTANCE, { maxAlerts: ALERTS }))).toBe('proposed');
+});
+
+test('as many other groups are refused only if they do not fit beside the old ones', async () => {
+  const file = fileOf(config({ route: route({ by: ['instance', 'alertname'] }) }));
+  expect(await reload(manyGroups, file, { own: 90 })).toBe('proposed');
+  expect(await reload(manyGroups, file, { own: 96 })).toContain('other groups in place of 5000');
+});
+
+test('a `missing` check for all series is refused while memory is short', async () => {
+  const file = fileOf(config({ checks: [check({ series: '*', missing: '5m' })] }));
+  expect(await reload(fewGroups, file, { own: 79 })).toContain('add 20000 timers');
+});
+
+test.each<[string, ApplyConfig]>([
+  ['raises a limit', fileOf(BY_INSTANCE, { maxSeries: 5_000_000 })],
+  ['lowers a limit below what there is', fileOf(BY_INSTANCE, { maxAlerts: 10 })],
+  ['repairs a receiver', fileOf({ ...BY_INSTANCE, receivers: [receiver('team', true, true)] })],
+  ['makes fewer groups', fileOf(BY_NAME)],
+  ['watches one series', fileOf(config({ checks: [check({ series: 'web-1', missing: '5m' })] }))],
+])('a reload that %s is proposed although all heaps are full', async (_, file) => {
+  expect(await reload(manyGroups, file, { own: 99, others: 99 })).toBe('proposed');
+});
+
+test('a reload that changes no group copies no alert', () => {
+  const projection = new Projection(manyGroups.state);
+  projection.apply(2, { at: START + 1, commands: [fileOf(BY_INSTANCE)] });
+  expect(projection.state.alerts === manyGroups.state.alerts).toBe(true);
+});
