@@ -3,14 +3,16 @@
  * the next attempt is due.
  *
  * Promise: a pure function of the state. The sums of a page of notifications are cached with the
- * page, so that the cost of another call depends on the changed pages.
+ * page. During a storm all pages change between two calls, so the walk also pauses.
  */
 
 import { integrationKey } from '../commands/config.ts';
 import { pausedUntil } from './attempt-queue.ts';
 import type { RowPage } from './row-page.ts';
 import type { Notification, State } from './state.ts';
+import { finished, type Steps } from './steps.ts';
 import { get } from './table.ts';
+import { visitRows } from './visited.ts';
 
 export interface DeliveryView {
   /** The key of the integration, such as `team/webhook[0]`. */
@@ -36,9 +38,22 @@ export interface DeliveryView {
 
 /** Of each integration of the applied configuration; those that fail first, the longest first. */
 export function deliveries(state: State): readonly DeliveryView[] {
+  return finished(deliveriesInSteps(state));
+}
+
+/** How many integrations fail. It reads no notification. */
+export function failingCount({ config, failures }: State): number {
+  if (config === null || failures.size === 0) return 0;
+  return config.command.config.receivers
+    .flatMap(({ name, integrations }) => integrations.map((each) => integrationKey(name, each)))
+    .filter((integration) => (get(failures, integration)?.count ?? 0) > 0).length;
+}
+
+/** {@link deliveries} in steps. */
+export function* deliveriesInSteps(state: State): Steps<readonly DeliveryView[]> {
   // Without a configuration there is no receiver.
   const receivers = state.config?.command.config.receivers ?? [];
-  const owed = owedByIntegration(state.notifications);
+  const owed = yield* owedByIntegration(state.notifications);
   const views = receivers.flatMap(({ name, integrations }) =>
     integrations.map((each): DeliveryView => {
       const integration = integrationKey(name, each);
@@ -67,58 +82,63 @@ function rank({ failingSince }: DeliveryView): number {
   return failingSince === 0 ? Infinity : failingSince;
 }
 
-/** The owed notifications of an integration. */
+/** The owed notifications of an integration. It is summed in place, without an object for each row. */
 interface Owed {
-  readonly count: number;
+  count: number;
   /** When the first of them was decided. */
-  readonly since: number;
+  since: number;
   /** The notifications that wait for an attempt, and when the first one is due. */
-  readonly waiting: number;
-  readonly firstTryAt: number;
+  waiting: number;
+  firstTryAt: number;
 }
 
-const NOTHING: Owed = { count: 0, since: Infinity, waiting: 0, firstTryAt: Infinity };
+const NOTHING: Readonly<Owed> = { count: 0, since: Infinity, waiting: 0, firstTryAt: Infinity };
 
-type OwedBy = ReadonlyMap<string, Owed>;
+type OwedBy = ReadonlyMap<string, Readonly<Owed>>;
 
-const ofPages = new WeakMap<object, OwedBy>();
+/** By page and by table. */
+const cached = new WeakMap<object, OwedBy>();
 
-function owedByIntegration({ directories }: State['notifications']): OwedBy {
+function* owedByIntegration(table: State['notifications']): Steps<OwedBy> {
+  const known = cached.get(table);
+  if (known !== undefined) return known;
   const all = new Map<string, Owed>();
-  for (const directory of Object.values(directories)) {
+  for (const directory of Object.values(table.directories)) {
     for (const page of Object.values(directory)) {
-      for (const [integration, owed] of owedIn(page)) {
-        all.set(integration, sum(all.get(integration), owed));
+      for (const [integration, { count, firstTryAt, since, waiting }] of owedIn(page)) {
+        const sum = sumOf(all, integration);
+        sum.count += count;
+        sum.since = Math.min(sum.since, since);
+        sum.waiting += waiting;
+        sum.firstTryAt = Math.min(sum.firstTryAt, firstTryAt);
       }
     }
+    yield;
   }
+  cached.set(table, all);
   return all;
 }
 
 function owedIn(page: RowPage<Notification>): OwedBy {
-  const known = ofPages.get(page);
+  const known = cached.get(page);
   if (known !== undefined) return known;
-  const owed = new Map<string, Owed>();
-  for (const { decidedAt, integration, status, wakeAt } of page.rows) {
-    if (status !== 'owed' && status !== 'trying') continue;
-    const isWaiting = status === 'owed';
-    const one = {
-      count: 1,
-      since: decidedAt,
-      waiting: isWaiting ? 1 : 0,
-      firstTryAt: isWaiting ? wakeAt : Infinity,
-    };
-    owed.set(integration, sum(owed.get(integration), one));
+  const all = new Map<string, Owed>();
+  visitRows(page.rows.length);
+  for (const row of page.rows) {
+    if (row.status !== 'owed' && row.status !== 'trying') continue;
+    const sum = sumOf(all, row.integration);
+    sum.count++;
+    sum.since = Math.min(sum.since, row.decidedAt);
+    if (row.status === 'trying') continue;
+    sum.waiting++;
+    sum.firstTryAt = Math.min(sum.firstTryAt, row.wakeAt);
   }
-  ofPages.set(page, owed);
-  return owed;
+  cached.set(page, all);
+  return all;
 }
 
-function sum(a: Owed = NOTHING, b: Owed): Owed {
-  return {
-    count: a.count + b.count,
-    since: Math.min(a.since, b.since),
-    waiting: a.waiting + b.waiting,
-    firstTryAt: Math.min(a.firstTryAt, b.firstTryAt),
-  };
+function sumOf(all: Map<string, Owed>, integration: string): Owed {
+  let sum = all.get(integration);
+  if (sum === undefined) all.set(integration, (sum = { ...NOTHING }));
+  return sum;
 }

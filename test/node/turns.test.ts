@@ -8,6 +8,7 @@ import type { Command } from '../../src/commands/command.ts';
 import { labelsFrom } from '../../src/commands/labels.ts';
 import { localTimeIn } from '../../src/io/daemon/local-time.ts';
 import { decide } from '../../src/projections/decide.ts';
+import { deliveriesInSteps } from '../../src/projections/deliveries.ts';
 import { INITIAL_STATE } from '../../src/projections/initial.ts';
 import { Projection } from '../../src/projections/projection.ts';
 import { finished, type Steps } from '../../src/projections/steps.ts';
@@ -154,6 +155,25 @@ test('25,000 series get a `missing` check, keep it, all fall silent and lose it,
   // then
   expect([isSeenKept, firing, projection.state.seen]).toEqual([true, ALERTS, {}]);
   expect(Object.entries(most).filter(([, rows]) => rows > 10_000)).toEqual([]);
+  freezeStates(true);
+}, 120_000);
+
+test('25,000 owed notifications are summed in steps', () => {
+  // given
+  freezeStates(false);
+  const projection = new Projection(INITIAL_STATE);
+  const grouped = configCommand(config({ route: route({ by: ['instance'] }) }));
+  const froms = Array.from({ length: ALERTS / PER_COMMAND }, (_, i) => i * PER_COMMAND);
+  projection.apply(1, { at: START, commands: [grouped, ...froms.map(alerts)] });
+  const options = { localTimeIn, senders: new Set(['webhook']), groupsMax: ALERTS };
+  const at = START + 60_000;
+  projection.apply(2, { at, commands: finished(decide(projection.state, at, options)) });
+  // when
+  const most = mostRowsOf(deliveriesInSteps(projection.state));
+  // then
+  expect(finished(deliveriesInSteps(projection.state))).toMatchObject([{ owed: ALERTS }]);
+  expect(most).toBeGreaterThan(0);
+  expect(most).toBeLessThan(1_000);
   freezeStates(true);
 }, 120_000);
 

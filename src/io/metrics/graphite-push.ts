@@ -9,6 +9,7 @@
 import net from 'node:net';
 import type { Clock, Logger } from '../ports.ts';
 import { graphiteLines, pathNode } from './graphite-lines.ts';
+import type { Metrics } from './metrics.ts';
 
 export interface GraphitePushOptions {
   readonly host: string;
@@ -26,8 +27,7 @@ export interface GraphitePushOptions {
 export interface GraphitePushModules {
   readonly clock: Clock;
   readonly logger: Logger;
-  /** The current values, in the text format of Prometheus. */
-  readonly metrics: { text(): Promise<string> };
+  readonly metrics: Pick<Metrics, 'text'> & Partial<Pick<Metrics, 'count'>>;
 }
 
 export interface GraphitePush {
@@ -40,6 +40,9 @@ export type GraphitePushStarted =
   | { readonly ok: false; readonly message: string };
 
 const INTERVAL_MS = 10_000;
+
+/** For how long rows are counted without a pause: after a storm all of them are new. */
+const COUNTING_MS_MAX = 10;
 
 /** Nearly half an hour of pushes. */
 const WAITING_BYTES_MAX = 1024 * 1024;
@@ -79,6 +82,12 @@ function pushUnder(
 
   const push = async (): Promise<void> => {
     const atSeconds = Math.floor(clock.now() / 1_000);
+    let pauseAtMs = clock.monotonicMs() + COUNTING_MS_MAX;
+    for (const _ of metrics.count?.() ?? []) {
+      if (clock.monotonicMs() < pauseAtMs) continue;
+      await new Promise<void>((resolve) => clock.after(0, resolve));
+      pauseAtMs = clock.monotonicMs() + COUNTING_MS_MAX;
+    }
     waiting.add(graphiteLines(await metrics.text(), root, atSeconds));
     const oldest = waiting.oldest(DELIVERY_BYTES_MAX);
     await deliver(oldest.join(''), options, ended.signal, clock);

@@ -8,6 +8,7 @@
 
 import { Counter, Gauge, Histogram, Registry } from 'prom-client';
 import { UNREADABLE_STATUS, type Outcome } from '../../commands/delivery.ts';
+import { deliveriesInSteps } from '../../projections/deliveries.ts';
 import type { Steps } from '../../projections/steps.ts';
 import type {
   AppliedEntry,
@@ -99,7 +100,9 @@ export function createMetrics(options: MetricsOptions): Metrics {
   return {
     contentType: registry.contentType,
     *count() {
-      if (watched !== null) yield* countsInSteps(watched.view().state, watched.time().at);
+      if (watched === null) return;
+      yield* countsInSteps(watched.view().state, watched.time().at);
+      yield* deliveriesInSteps(watched.view().state);
     },
     text: () => registry.metrics(),
     watch: (node) => {

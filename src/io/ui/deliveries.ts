@@ -3,16 +3,18 @@
  * is due.
  */
 
-import { deliveries, type DeliveryView } from '../../projections/deliveries.ts';
+import { deliveriesInSteps, type DeliveryView } from '../../projections/deliveries.ts';
 import type { State } from '../../projections/state.ts';
+import type { Steps } from '../../projections/steps.ts';
 import { html, type Markup } from '../template/markup.ts';
 import { section } from './section.ts';
 import { timeElement, untrusted } from './words.ts';
 
 const ROWS_MAX = 25;
 
-export function deliveriesSection(state: State, now: number): Markup {
-  const open = deliveries(state).filter(({ failures, owed }) => failures > 0 || owed > 0);
+export function* deliveriesSection(state: State, now: number): Steps<Markup> {
+  const all = yield* deliveriesInSteps(state);
+  const open = all.filter(({ failures, owed }) => failures > 0 || owed > 0);
   return section({
     id: 'deliveries',
     title: 'Deliveries',

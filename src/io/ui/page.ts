@@ -46,6 +46,7 @@ function* document(facts: PageFacts, { version, localTimeIn }: PageOptions): Ste
   const pending = yield* pendingSection(view.state, now);
   const groups = yield* groupsSection(view.state, now);
   const notifications = yield* notificationsSection(view.state, now);
+  const deliveries = yield* deliveriesSection(view.state, now);
   const counts: Counts = {
     firing: alerts.count,
     pending: pending.count,
@@ -71,9 +72,8 @@ function* document(facts: PageFacts, { version, localTimeIn }: PageOptions): Ste
           <p class="refresh">${refreshLink(facts)}</p>
         </header>
         <main>
-          ${summary(counts, facts)} ${alerts.markup} ${pending.markup} ${groups}
-          ${deliveriesSection(view.state, now)} ${notifications.markup} ${monitorsSection(facts)}
-          ${nodeSection(facts)}
+          ${summary(counts, facts)} ${alerts.markup} ${pending.markup} ${groups} ${deliveries}
+          ${notifications.markup} ${monitorsSection(facts)} ${nodeSection(facts)}
         </main>
         <footer>
           <p>

@@ -10,7 +10,7 @@
 
 import type { AppliedFact, Clock, Happened, NodeHandle, View } from '../../ports.ts';
 import type { AppliedEvent, Changed, EventLine, ReloadEvent } from '../../api/events.ts';
-import { deliveries } from '../../../projections/deliveries.ts';
+import { failingCount } from '../../../projections/deliveries.ts';
 import { eventsOf } from '../../replay/fact-events.ts';
 import { detailText, whoText } from '../../replay/timeline-event-text.ts';
 import { HTTP_LIMITS } from '../limits.ts';
@@ -216,7 +216,7 @@ export class EventFeed {
       groups: state.groups.size,
       silences: state.silences.size,
       notifications: state.notifications.size,
-      failing: deliveries(state).filter(({ failures }) => failures > 0).length,
+      failing: failingCount(state),
       changed,
       events: lines,
       omitted,

@@ -1,6 +1,6 @@
 /** The deliveries of each integration, from the notifications that the state still has. */
 
-import { deliveries } from '../../../projections/deliveries.ts';
+import { deliveriesInSteps } from '../../../projections/deliveries.ts';
 import type { Notification, State } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/steps.ts';
 import { entries } from '../../../projections/table.ts';
@@ -10,7 +10,7 @@ import { timeOrNull } from './times.ts';
 /** Each integration of the applied configuration, those that fail first. */
 export function* integrationRows(state: State): Generator<IntegrationAnswer | void> {
   const ended = yield* endedBy(state);
-  for (const view of deliveries(state)) {
+  for (const view of yield* deliveriesInSteps(state)) {
     const { delivered, rejected, tookMs, uncertain } = ended.get(view.integration) ?? new Ended();
     tookMs.sort((a, b) => a - b);
     yield {

@@ -14,7 +14,7 @@ import {
   type RefusedProposal,
 } from '../answers.ts';
 import { seriesTotal } from '../../../projections/series-ids.ts';
-import { deliveries } from '../../../projections/deliveries.ts';
+import { deliveriesInSteps, type DeliveryView } from '../../../projections/deliveries.ts';
 import type { State } from '../../../projections/state.ts';
 import { requireReady, requireState } from '../require-ready.ts';
 import { configText } from '../config-text.ts';
@@ -95,7 +95,8 @@ export function tocsinRoutes(
     app.use(path, requireState(modules));
   app.post('/observations', (c) => postObservations(c, modules));
   app.get('/status', async (c) => {
-    return c.json({ ...statusJson(modules), disk: await diskOf(options.dataDirectory) });
+    const views = await c.get('work').steps(deliveriesInSteps(modules.node.view().state));
+    return c.json({ ...statusJson(modules, views), disk: await diskOf(options.dataDirectory) });
   });
   const config = configText(modules.redactConfig);
   app.get('/config', async (c) => c.json(await configJson(modules, config)));
@@ -191,7 +192,10 @@ function dropReason({ code }: RefusedProposal): 'max-series' | 'memory' | 'not-c
   return code === 'memory' ? code : 'not-committed';
 }
 
-function statusJson({ monitors, node }: HttpModules): Omit<NodeStatusAnswer, 'disk'> {
+function statusJson(
+  { monitors, node }: HttpModules,
+  views: readonly DeliveryView[],
+): Omit<NodeStatusAnswer, 'disk'> {
   const { startedAt, ...status } = node.status();
   const { state, at } = node.view();
   return {
@@ -201,7 +205,7 @@ function statusJson({ monitors, node }: HttpModules): Omit<NodeStatusAnswer, 'di
     appliedAt: timeOrNull(at),
     configIndex: state.config?.index ?? null,
     monitors: monitors().map(monitorJson),
-    deliveries: deliveriesJson(state),
+    deliveries: deliveriesJson(views),
     tables: {
       series: seriesTotal(state.facts),
       alerts: state.alerts.size,
@@ -215,8 +219,8 @@ function statusJson({ monitors, node }: HttpModules): Omit<NodeStatusAnswer, 'di
 /** Integrations in the answer. */
 const DELIVERIES_MAX = 100;
 
-function deliveriesJson(state: State): NodeStatusAnswer['deliveries'] {
-  const open = deliveries(state).filter(({ failures, owed }) => failures > 0 || owed > 0);
+function deliveriesJson(views: readonly DeliveryView[]): NodeStatusAnswer['deliveries'] {
+  const open = views.filter(({ failures, owed }) => failures > 0 || owed > 0);
   return open.slice(0, DELIVERIES_MAX).map((view) => ({
     integration: view.integration,
     failingSince: timeOrNull(view.failingSince),
