@@ -23,6 +23,12 @@ tests:
       - {series: 'tocsin_notifications_unreadable_total{job="tocsin", instance="a", integration="webhook"}', values: '0x30'}
       - {series: 'tocsin_observations_dropped_total{job="tocsin", instance="a", reason="late"}', values: '0+5x30'}
       - {series: 'tocsin_observations_dropped_total{job="tocsin", instance="a", reason="queue-full"}', values: '0x30'}
+      - {series: 'tocsin_group_tick_overdue_seconds{job="tocsin", instance="a"}', values: '0 3 0x28'}
+      - {series: 'tocsin_integrations_unsupported{job="tocsin", instance="a"}', values: '0x30'}
+      - {series: 'tocsin_refusing_all_input{job="tocsin", instance="a"}', values: '0x30'}
+      - {series: 'tocsin_member_heap_used_ratio{job="tocsin", instance="a", member="a"}', values: '0.6x30'}
+      - {series: 'tocsin_notification_alerts_omitted_total{job="tocsin", instance="a", limit="group-size"}', values: '5x30'}
+      - {series: 'tocsin_state_refused_total{job="tocsin", instance="a", limit="max_alerts"}', values: '5x30'}
       - {series: 'prometheus_notifications_errors_total{job="prometheus", instance="p", alertmanager="a"}', values: '7x30'}
       - {series: 'prometheus_notifications_dropped_total{job="prometheus", instance="p"}', values: '0x30'}
     promql_expr_test:
@@ -52,6 +58,37 @@ tests:
         eval_time: 11m
         exp_samples: [{labels: '{receiver="slow"}', value: 1}]
 
+  - name: a leader that decides nothing, and a follower that lags
+    interval: 1m
+    input_series:
+      - {series: 'up{job="tocsin", instance="a"}', values: '1x30'}
+      - {series: 'tocsin_raft_role{job="tocsin", instance="a", role="leader"}', values: '1x30'}
+      - {series: 'tocsin_raft_role{job="tocsin", instance="b", role="leader"}', values: '0x30'}
+      - {series: 'tocsin_group_tick_overdue_seconds{job="tocsin", instance="a"}', values: '0+60x30'}
+      - {series: 'tocsin_group_tick_overdue_seconds{job="tocsin", instance="b"}', values: '0+60x30'}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing", severity!="none"})
+        eval_time: 5m
+        exp_samples: [{labels: '{alertname="TocsinDecidesNothing", instance="a"}', value: 1}]
+
+  - name: one member refuses all input, and another only new series
+    interval: 1m
+    input_series:
+      - {series: 'up{job="tocsin", instance="a"}', values: '1x30'}
+      - {series: 'tocsin_member_heap_used_ratio{job="tocsin", instance="a", member="a"}', values: '0.86x30'}
+      - {series: 'tocsin_member_heap_used_ratio{job="tocsin", instance="b", member="a"}', values: '0.86x30'}
+      - {series: 'tocsin_refusing_all_input{job="tocsin", instance="a"}', values: '1x30'}
+      - {series: 'tocsin_refusing_all_input{job="tocsin", instance="b"}', values: '0x30'}
+      - {series: 'tocsin_state_refused_total{job="tocsin", instance="a", limit="memory"}', values: '0+9x30'}
+      - {series: 'tocsin_state_refused_total{job="tocsin", instance="b", limit="memory"}', values: '0+9x30'}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing", severity!="none"})
+        eval_time: 10m
+        exp_samples:
+          - {labels: '{alertname="TocsinRefusesAllInput", instance="a"}', value: 1}
+          - {labels: '{alertname="TocsinStateFull", instance="b"}', value: 1}
+          - {labels: '{alertname="TocsinHeapFilling"}', value: 1}
+
   - name: everything that can go wrong in a cluster that answers
     interval: 1m
     input_series:
@@ -73,6 +110,9 @@ tests:
       - {series: 'tocsin_notifications_unreadable_total{job="tocsin", instance="a", integration="webhook"}', values: '0+1x30'}
       - {series: 'tocsin_observations_dropped_total{job="tocsin", instance="a", reason="queue-full"}', values: '0+9x30'}
       - {series: 'tocsin_state_refused_total{job="tocsin", instance="a", limit="max_series"}', values: '0+9x30'}
+      - {series: 'tocsin_state_refused_total{job="tocsin", instance="a", limit="max_alerts"}', values: '0+9x30'}
+      - {series: 'tocsin_integrations_unsupported{job="tocsin", instance="a"}', values: '1x30'}
+      - {series: 'tocsin_notification_alerts_omitted_total{job="tocsin", instance="a", limit="body-bytes"}', values: '0 0 70x28'}
       - {series: 'prometheus_notifications_errors_total{job="prometheus", instance="p", alertmanager="a"}', values: '0+1x30'}
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing", severity!="none"})
@@ -89,3 +129,6 @@ tests:
           - {labels: '{alertname="TocsinNotReady"}', value: 1}
           - {labels: '{alertname="TocsinConfigRefused"}', value: 1}
           - {labels: '{alertname="TocsinStateFull"}', value: 1}
+          - {labels: '{alertname="TocsinAlertsRefused"}', value: 1}
+          - {labels: '{alertname="TocsinIntegrationUnsupported"}', value: 1}
+          - {labels: '{alertname="TocsinAlertsOmitted"}', value: 1}

@@ -36,6 +36,19 @@ groups:
             Tocsin decides nothing and sends no notifications until a majority of the members runs and can reach each other.
             `tocsin status` shows who answers.
 
+      # A new leader waits for its start delay: raise the 60 seconds if that is longer.
+      - alert: TocsinDecidesNothing
+        expr: >-
+          tocsin_group_tick_overdue_seconds{job="tocsin"} > 60
+          and on (job, instance) tocsin_raft_role{job="tocsin", role="leader"} == 1
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: 'The leader {{ $labels.instance }} has left a group undecided for {{ $value | humanizeDuration }}'
+          description: >-
+            Its decisions are refused, or it has more groups than it can decide. Its log names refused decisions; a restart
+            lets another member lead.
+
       # --- A receiver is not notified -------------------------------------------------------------
       - alert: TocsinCannotNotify
         expr: >-
@@ -77,7 +90,39 @@ groups:
           summary: 'A receiver answers notifications by {{ $labels.integration }} with what cannot be read'
           description: After three copies it gets one each repeat_interval, because it is unknown whether it accepts them.
 
+      - alert: TocsinIntegrationUnsupported
+        expr: tocsin_integrations_unsupported{job="tocsin"} > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: 'The build on {{ $labels.instance }} cannot send to {{ $value }} integrations of the configuration'
+          description: >-
+            While it leads, they are not notified, with the reason "this build has no such integration". Upgrade this member.
+
+      - alert: TocsinAlertsOmitted
+        expr: sum by (job, limit) (increase(tocsin_notification_alerts_omitted_total{job="tocsin"}[1h])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: 'Notifications leave out alerts because of the limit {{ $labels.limit }}'
+          description: The receiver is notified of the group, but not of all its alerts. Group by more labels.
+
       # --- What should be notified does not arrive -------------------------------------------------
+      - alert: TocsinRefusesAllInput
+        expr: max_over_time(tocsin_refusing_all_input{job="tocsin"}[2m]) == 1
+        labels: {severity: critical}
+        annotations:
+          summary: '{{ $labels.instance }} refuses all readings, alerts and silences: its heap is nearly full'
+          description: >-
+            Unless another member accepts them, new alerts are not notified, pushed alerts expire and `missing` checks fire.
+            Raise --max-old-space-size in NODE_OPTIONS. See "Memory" in docs/operating.md.
+
+      - alert: TocsinAlertsRefused
+        expr: sum by (job, instance) (increase(tocsin_state_refused_total{job="tocsin", limit="max_alerts"}[5m])) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: '{{ $labels.instance }} refuses new alerts because of max_alerts'
+          description: Nobody is notified of them. Raise max_alerts, or find the sender that fires so many.
+
       - alert: TocsinReadingsLost
         expr: >-
           sum by (job, reason)
@@ -121,8 +166,20 @@ groups:
           summary: '{{ $labels.instance }} has refused its configuration file'
           description: The configuration before it is still applied. `tocsin check config FILE` names the problem.
 
+      - alert: TocsinHeapFilling
+        expr: max by (job, member) (tocsin_member_heap_used_ratio{job="tocsin"}) >= 0.75
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: 'The heap of {{ $labels.member }} is {{ $value | humanizePercentage }} full'
+          description: >-
+            From 80 % on new series are refused, and from 85 % on all input. Raise --max-old-space-size in NODE_OPTIONS.
+
+      # A member that refuses what is known, too, has TocsinRefusesAllInput.
       - alert: TocsinStateFull
-        expr: sum by (job, instance, limit) (rate(tocsin_state_refused_total{job="tocsin"}[5m])) > 0
+        expr: >-
+          sum by (job, instance, limit) (rate(tocsin_state_refused_total{job="tocsin", limit!="max_alerts"}[5m])) > 0
+          unless on (job, instance) max_over_time(tocsin_refusing_all_input{job="tocsin"}[5m]) == 1
         for: 5m
         labels: {severity: warning}
         annotations:

@@ -7,9 +7,12 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect, test } from 'vitest';
-import { createMetrics } from '../../src/io/metrics/metrics.ts';
+import { createMetrics, type Metrics } from '../../src/io/metrics/metrics.ts';
 import { StandingClock } from '../monitors/world.ts';
+import { configCommand, pushed, START } from '../node/world.ts';
+import { HandClock } from '../support/hand-clock.ts';
 import { InstantNode } from '../support/instant-node.ts';
+import { config, route } from '../support/scenario-config.ts';
 
 const folder = path.resolve(import.meta.dirname, '../../examples/prometheus');
 const rules = readFileSync(path.join(folder, 'tocsin-rules.yml'), 'utf8');
@@ -17,16 +20,42 @@ const stories = readFileSync(path.join(folder, 'tocsin-rules-test.yml'), 'utf8')
 
 const hasPromtool = spawnSync('promtool', ['--version']).status === 0;
 
-test('the rules name only metrics that /metrics has', async () => {
+function metricsOf(node: InstantNode, integrations: readonly string[]): Metrics {
   const metrics = createMetrics({
     version: '0.1.0',
     revision: '',
-    integrations: ['webhook'],
+    integrations,
     dropReasons: ['queue-full'],
     limits: ['items'],
     connectionReasons: { refused: ['certificate'], closed: ['room'] },
   });
-  metrics.watch(new InstantNode(new StandingClock()));
+  metrics.watch(node);
+  return metrics;
+}
+
+test('a node that decides nothing, lacks an integration and refuses all input shows all three', async () => {
+  // given
+  const clock = new HandClock(START);
+  const node = new InstantNode(clock);
+  const metrics = metricsOf(node, ['email']);
+  const figures = async (): Promise<readonly string[]> =>
+    (await metrics.text()).match(/^tocsin_(?:group_tick|integrations|refusing)_\w+ .*/gm) ?? [];
+  expect((await figures()).map((line) => line.split(' ')[1])).toEqual(['0', '0', '0']);
+  // when
+  await node.propose([configCommand(config({ route: route({ wait: '30s' }) }))]);
+  await node.propose([pushed(START, { alertname: 'Down' })]);
+  clock.advance(100_000);
+  node.shed = () => 'this node has too little memory left for any input';
+  // then
+  expect(await figures()).toEqual([
+    'tocsin_group_tick_overdue_seconds 70',
+    'tocsin_integrations_unsupported 1',
+    'tocsin_refusing_all_input 1',
+  ]);
+});
+
+test('the rules name only metrics that /metrics has', async () => {
+  const metrics = metricsOf(new InstantNode(new StandingClock()), ['webhook']);
   const shown = new Set(
     [...(await metrics.text()).matchAll(/^# TYPE (\w+)/gm)].map(([, name]) => name),
   );

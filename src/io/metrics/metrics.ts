@@ -107,7 +107,7 @@ export function createMetrics(options: MetricsOptions): Metrics {
     text: () => registry.metrics(),
     watch: (node) => {
       watched = node;
-      nodeGauges(node, registers);
+      nodeGauges(node, options.integrations, registers);
       stateLimitGauges(node, registers);
     },
     watchDrops: (read) => void drops.push(read),

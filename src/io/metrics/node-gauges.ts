@@ -5,6 +5,7 @@
 
 import { Gauge, type Registry } from 'prom-client';
 import { seriesTotal } from '../../projections/series-ids.ts';
+import { nextTimer } from '../../projections/timers.ts';
 import type { FitnessReport, NodeHandle, Role } from '../ports.ts';
 import { alertmanagerGauges } from './alertmanager-names.ts';
 import { deliveryGauges } from './delivery-gauges.ts';
@@ -13,8 +14,12 @@ import { stateCounter } from './state-counts.ts';
 
 const ROLES: readonly Role[] = ['follower', 'candidate', 'leader', 'learner'];
 
-/** Registers them; from then on each scrape reads them from `node`. */
-export function nodeGauges(node: NodeHandle, registers: Registry[]): void {
+/** Registers them; from then on each scrape reads them from `node`. `senders` are the types of integrations of this build. */
+export function nodeGauges(
+  node: NodeHandle,
+  senders: readonly string[],
+  registers: Registry[],
+): void {
   const numbers: ReadGauges = {
     tocsin_ready: [
       'Whether a leader is known and what was committed at the start is applied.',
@@ -39,6 +44,21 @@ export function nodeGauges(node: NodeHandle, registers: Registry[]): void {
       () => seriesTotal(node.view().state.facts),
     ],
     tocsin_groups: ['Groups of alerts.', () => node.view().state.groups.size],
+    tocsin_group_tick_overdue_seconds: [
+      'How long ago the earliest tick of a group was due that is not decided; 0 without one.',
+      () => Math.max(0, node.time().at - nextTimer(node.view().state.flushTimers)) / 1_000,
+    ],
+    tocsin_integrations_unsupported: [
+      'Integrations of the applied configuration that this build cannot send to.',
+      () =>
+        (node.view().state.config?.command.config.receivers ?? [])
+          .flatMap(({ integrations }) => integrations)
+          .filter(({ type }) => !senders.includes(type)).length,
+    ],
+    tocsin_refusing_all_input: [
+      'Whether this node refuses all readings, alerts and silences, because its heap is nearly full.',
+      () => (node.shed(0) === null ? 0 : 1),
+    ],
   };
   readGauges(numbers, registers);
   new Gauge({
