@@ -8,7 +8,7 @@ import {
   type CarbonOptions,
 } from '../../src/io/monitors/carbon.ts';
 import { IngestCounters } from '../../src/io/monitors/ingest-counters.ts';
-import { KeepingIntake, KeepingLogger, realClock } from './world.ts';
+import { KeepingIntake, KeepingLogger, realClock, StandingClock } from './world.ts';
 
 const open: CarbonListener[] = [];
 const sockets: Socket[] = [];
@@ -64,6 +64,27 @@ describe('the carbon listener', () => {
       ['a', 1],
       ['b', 2],
     ]);
+  });
+
+  it('names the host that sent a bad line, over TCP and UDP', async () => {
+    const { intake, logger, port } = await listener();
+    (await connect(port)).write('what is this\na 1\n');
+    await intake.until(1);
+    await sendDatagram(port, 'b NaN\nb 1');
+    await intake.until(2);
+    expect(logger.lines.map(({ fields }) => fields)).toMatchObject([
+      { reason: 'bad-line', source: 'carbon', sender: '127.0.0.1' },
+      { reason: 'not-a-number', source: 'carbon', sender: '127.0.0.1' },
+    ]);
+  });
+
+  it('names 64 of a thousand hosts that send bad lines, and counts the lines of all', () => {
+    const logger = new KeepingLogger();
+    const ledger = new IngestCounters({ clock: new StandingClock(), logger });
+    for (let i = 0; i < 1_000; i++) ledger.drop('bad-line', 'carbon', 1, () => 'x', `fd00::${i}`);
+    const senders = logger.lines.map(({ fields }) => fields['sender']);
+    expect([senders.length, senders[63], senders[64]]).toEqual([65, 'fd00::63', 'others']);
+    expect(ledger.dropped['bad-line']).toBe(1_000);
   });
 
   it('accepts a datagram of nearly 64 KiB', async () => {

@@ -28,6 +28,8 @@ export interface CarbonLinesModules {
 export interface CarbonLinesOptions {
   /** Readings whose own time is further back than this are late; 0 for no limit. */
   readonly lateAfterMs: number;
+  /** The address of the sender of a stream, without its port. */
+  readonly host?: string | undefined;
 }
 
 export class CarbonLines {
@@ -46,8 +48,11 @@ export class CarbonLines {
   #slow = 0;
   /** The time of the last received bytes. */
   #lateBefore = -Infinity;
+  /** Who sent the last received bytes. */
+  #host: string | undefined;
 
-  constructor({ lateAfterMs }: CarbonLinesOptions, modules: CarbonLinesModules) {
+  constructor({ host, lateAfterMs }: CarbonLinesOptions, modules: CarbonLinesModules) {
+    this.#host = host;
     this.#lateAfterMs = lateAfterMs;
     this.#clock = modules.clock;
     this.#table = modules.table;
@@ -71,7 +76,8 @@ export class CarbonLines {
   }
 
   /** Reads a datagram: it is complete, so its last line needs no newline. */
-  readDatagram(datagram: Buffer): void {
+  readDatagram(datagram: Buffer, host?: string): void {
+    this.#host = host;
     this.read(datagram);
     this.read(LINE_END);
   }
@@ -175,7 +181,7 @@ export class CarbonLines {
   #drop(reason: DropReason, bytes: Buffer, start: number, end: number): void {
     this.#ledger.receive(1);
     // Latin-1 shows every byte: characters outside ASCII look odd, but nothing is lost or guessed.
-    this.#ledger.drop(reason, CARBON, 1, () => bytes.toString('latin1', start, end));
+    this.#ledger.drop(reason, CARBON, 1, () => bytes.toString('latin1', start, end), this.#host);
   }
 }
 

@@ -159,7 +159,10 @@ function acceptSenders(
   });
   server.on('connection', (socket) => {
     connections.add(socket);
-    const lines = new CarbonLines(linesOptions(options), readers);
+    const lines = new CarbonLines(
+      { ...linesOptions(options), host: socket.remoteAddress },
+      readers,
+    );
     socket.setTimeout(options.idleMs ?? IDLE_MS, () => socket.destroy());
     const turns = new ReadingTurns(lines, socket, clock);
     socket.on('data', (chunk: Buffer) => turns.read(chunk));
@@ -179,7 +182,7 @@ function linesOptions({ lateAfterMs = 0 }: CarbonOptions): CarbonLinesOptions {
 
 function readDatagrams(udp: UdpSocket, lines: CarbonLines, logger: Logger): void {
   udp.setRecvBufferSize(UDP_BUFFER_BYTES);
-  udp.on('message', (datagram) => lines.readDatagram(datagram));
+  udp.on('message', (datagram, { address }) => lines.readDatagram(datagram, address));
   udp.on('error', ({ message }) => logger.warn('carbon UDP socket failed', { message }));
 }
 

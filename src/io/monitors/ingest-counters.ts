@@ -59,8 +59,11 @@ export class IngestCounters implements IngestCounterTotals {
   received = 0;
   readonly dropped = noneDropped();
   readonly #modules: IngestCountersModules;
-  /** The log lines so far, by reason and source. */
+  /** The log lines so far, by reason, source and sender. */
   readonly #shown = new Map<string, Shown>();
+  /** The hosts that have log lines of their own, and until when, in monotonic milliseconds. */
+  readonly #senders = new Set<string>();
+  #sendersUntilMs = -Infinity;
 
   constructor(modules: IngestCountersModules) {
     this.#modules = modules;
@@ -70,15 +73,22 @@ export class IngestCounters implements IngestCounterTotals {
     this.received += count;
   }
 
-  /** Counts lost readings of a source; `sample` is one of them, for the log. */
-  drop(reason: DropReason, source: string, count: number, sample: () => string): void {
+  /** Counts lost readings of a source; `sample` is one of them, and `host` sent them, for the log. */
+  drop(
+    reason: DropReason,
+    source: string,
+    count: number,
+    sample: () => string,
+    host?: string,
+  ): void {
     if (count === 0) return;
     this.dropped[reason] += count;
     const { clock, logger } = this.#modules;
-    const shown = this.#shownOf(`${reason} ${source}`);
+    const nowMs = clock.monotonicMs();
+    const sender = host === undefined ? undefined : this.#senderOf(host, nowMs);
+    const shown = this.#shownOf(`${reason} ${source} ${sender ?? ''}`);
     shown.count += count;
     shown.total += count;
-    const nowMs = clock.monotonicMs();
     const sinceMs = nowMs - shown.atMs;
     if (sinceMs < shown.waitMs) return;
     const goesOn = sinceMs < 2 * shown.waitMs;
@@ -86,6 +96,7 @@ export class IngestCounters implements IngestCounterTotals {
     logger.warn('readings dropped', {
       reason,
       source,
+      ...(sender === undefined ? {} : { sender }),
       count: shown.count,
       total: shown.total,
       sample: sample().slice(0, SAMPLE_LENGTH_MAX).toWellFormed(),
@@ -97,6 +108,16 @@ export class IngestCounters implements IngestCounterTotals {
   /** Counts readings that were lost after they had been offered. */
   lose(source: string, { code, count, sample }: LostReadings): void {
     this.drop(REASON_BY_CODE[code], source, count, () => sample);
+  }
+
+  /** The address of a datagram can be forged, so the number of hosts with log lines is limited. */
+  #senderOf(host: string, nowMs: number): string {
+    if (nowMs >= this.#sendersUntilMs) {
+      this.#senders.clear();
+      this.#sendersUntilMs = nowMs + SHOW_EVERY_MS_MAX;
+    }
+    if (this.#senders.size < SENDERS_SHOWN_MAX) this.#senders.add(host);
+    return this.#senders.has(host) ? host : 'others';
   }
 
   #shownOf(key: string): Shown {
@@ -132,7 +153,10 @@ const REASON_BY_CODE: Readonly<Record<LostReadings['code'], DropReason>> = {
   indeterminate: 'indeterminate',
 };
 
-/** The most pairs of reason and source; far more than the failing monitors of one configuration. */
+/** Hosts that are named within an hour. */
+const SENDERS_SHOWN_MAX = 64;
+
+/** The most combinations of reason, source and sender; far more than the failing monitors of one configuration. */
 const SOURCES_SHOWN_MAX = 4_096;
 
 /** Rare enough to read, and often enough to show that readings are still lost. */
