@@ -58,6 +58,9 @@ export function joinToEnd(tx: Transaction, fingerprint: string, alert: Alert): r
     .map((node) => joinGroup(tx, node, fingerprint, alert));
 }
 
+/** All new groups share these: a reload makes every group anew, and holds the old ones meanwhile. */
+const NEW_GROUP: Pick<Group, 'told' | 'owed' | 'leaving'> = { told: {}, owed: {}, leaving: [] };
+
 /** Puts an alert into the group of one route, where it is not in yet: its row says in which groups it is. */
 export function joinGroup(
   tx: Transaction,
@@ -79,9 +82,9 @@ export function joinGroup(
       createdAt: tx.at,
       nextFlush,
       flushed: false,
-      told: {},
-      owed: {},
-      leaving: [],
+      told: NEW_GROUP.told,
+      owed: NEW_GROUP.owed,
+      leaving: NEW_GROUP.leaving,
       last: null,
     };
     tx.put('groups', key, withImported(tx, created, [[fingerprint, alert]]));

@@ -115,7 +115,7 @@ function inTurns<Result>(clock: Clock, steps: Steps<Result>): Promise<Result> {
       try {
         resolve(yield* steps);
       } catch (error) {
-        reject(error as Error);
+        reject(error);
       }
     }
     new Turns(clock).start(work());
