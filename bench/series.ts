@@ -3,7 +3,7 @@
  * changes the checks, by the number of checks. In processor time, folded in memory, without codec and disk.
  *
  * The longest step is the longest time for which such work holds the event loop. Prints a table and one JSON
- * line a case.
+ * line a case. With `--over-limit` it starts the program on more than 2^24 names instead.
  */
 
 import type { Command } from '../src/commands/command.ts';
@@ -12,6 +12,7 @@ import { INITIAL_STATE } from '../src/projections/initial.ts';
 import { Projection } from '../src/projections/projection.ts';
 import { freezeStates } from '../src/projections/transaction.ts';
 import { check, config } from '../test/support/scenario-config.ts';
+import { overLimit } from './series/over-limit.ts';
 
 const SERIES = 200_000;
 /** New names in an entry, as a node proposes them, and known series in one. */
@@ -52,9 +53,13 @@ class History {
   }
 }
 
-freezeStates(false);
-console.log('CHECKS   NAMES/S   STEP MS   RELOAD MS   STEP MS   FIRST READINGS/S   STEP MS');
-for (const count of CHECKS) measure(count);
+if (process.argv.includes('--over-limit')) {
+  await overLimit();
+} else {
+  freezeStates(false);
+  console.log('CHECKS   NAMES/S   STEP MS   RELOAD MS   STEP MS   FIRST READINGS/S   STEP MS');
+  for (const count of CHECKS) measure(count);
+}
 
 function measure(checks: number): void {
   const history = new History();

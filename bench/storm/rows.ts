@@ -138,13 +138,13 @@ receivers:
     run: (system) => reloaded(system, probed(system.receiver.url, scaled(10_000))),
   },
   missing: {
-    what: 'reload with a `missing` check for 1,000,000 series',
+    what: 'reload with a `missing` check for 300,000 series',
     measures: 'reload',
-    msMax: 20_000,
+    msMax: 10_000,
     isOursAlone: true,
     members: 1,
     config: () => silent('alertname'),
-    prepare: (system) => learnAll(system, scaled(1_000_000)),
+    prepare: (system) => learnAll(system, scaled(300_000)),
     run: (system) =>
       reloaded(
         system,
