@@ -42,6 +42,25 @@ it(
   },
 );
 
+it('--storm: 2,000 alerts at once are all notified', { timeout: LIMIT_MS }, async () => {
+  const folder = await scratch();
+  const calm = ['--nodes', '1', '--for', '1h', '--faults', 'none', '--dir', folder];
+  const command = begun('--storm', ...calm, '-o', 'json');
+  let stdout = '';
+  command.stdout?.on('data', (chunk: Buffer) => (stdout += chunk.toString()));
+  await until(async () => (await logOf(folder, 'node1')).includes('"msg":"listening"'));
+  // The alerts follow the last silence, and the end of the run waits for their answers.
+  await until(async () => (await tablesOf(folder)).silences >= 500);
+
+  command.kill('SIGINT');
+  const [code] = (await once(command, 'close')) as [number];
+
+  const verdict = JSON.parse(stdout) as { alerts: { acknowledged: number } };
+  expect(verdict).toMatchObject({ isClean: true, alerts: { lost: [] }, pages: { lost: [] } });
+  expect(verdict.alerts.acknowledged).toBeGreaterThanOrEqual(2_000);
+  expect(code).toBe(0);
+});
+
 it('Ctrl-C ends the run early, with a verdict', { timeout: LIMIT_MS }, async () => {
   const folder = await scratch();
   const command = begun('--nodes', '1', '--for', '1h', '--every', '10m', '--dir', folder);
@@ -104,6 +123,11 @@ async function httpOf(folder: string, name: string): Promise<string> {
 async function notificationsOf(folder: string): Promise<number> {
   const answer = await fetch(`http://${await httpOf(folder, 'node1')}/tocsin/v1/notifications`);
   return ((await answer.json()) as unknown[]).length;
+}
+
+async function tablesOf(folder: string): Promise<{ readonly silences: number }> {
+  const answer = await fetch(`http://${await httpOf(folder, 'node1')}/tocsin/v1/status`);
+  return ((await answer.json()) as { tables: { silences: number } }).tables;
 }
 
 function answers(address: string): Promise<boolean> {

@@ -22,6 +22,13 @@ describe('a storm', () => {
     },
   );
 
+  test('of 600 groups for the slow receiver is sent in three rounds', async () => {
+    const slow = { silences: 0, groups: 700, alertsPerGroup: 1, slowGroups: 600 };
+    const result = await runStorm(1, { ...stormOf(1), ...slow, isRegrouped: false, slowness: 1 });
+    expect(result.problem).toBeNull();
+    expect(Math.round(result.latestMs.slow / 5_000)).toBe(2);
+  }, 600_000);
+
   test('of 20,000 alerts that are grouped anew on slow machines does neither', async () => {
     // For as long as all of them take, a leader would send no heartbeats, and lose its place.
     const many = {

@@ -14,6 +14,7 @@ import { NEWEST_BUILD } from '../../src/io/sim/builds.ts';
 import { SimulatedCluster } from '../../src/io/sim/cluster.ts';
 import type { Host, Witness } from '../../src/io/sim/host.ts';
 import { SeededRandom } from '../../src/io/sim/seeded-random.ts';
+import { SENDS_PER_INTEGRATION } from '../../src/projections/next-commands.ts';
 import type { Effect } from '../../src/raft/types.ts';
 import { check, config, inhibit, receiver, route } from '../support/scenario-config.ts';
 import { configCommand, observed, pushed, silence } from '../node/world.ts';
@@ -49,8 +50,6 @@ type Speed = 'fast' | 'slow';
 
 const GROUP_WAIT_MS = 1_000;
 const SLOW_MS = 5_000;
-/** Notifications that an integration sends at once. */
-const AT_ONCE = 64;
 /** By how much notifications may be late: for the storm as a whole, and for each group and each alert. */
 const BOUND_MS = 1_000;
 const BOUND_OF_GROUP_MS = 0.5;
@@ -58,6 +57,8 @@ const BOUND_OF_ALERT_MS = 0.05;
 const ALERTS_PER_PUSH = 64;
 const SERIES_PER_BATCH = 250;
 const CLIENTS = 12;
+/** The groups of each receiver after the other `group_by`. */
+const SERVICES = 50;
 
 export function stormOf(seed: number): Storm {
   const random = new SeededRandom(seed ^ 0x5707);
@@ -202,7 +203,7 @@ class StormRun implements Witness {
       return {
         alertname: `Group${group}`,
         instance: `web-${first + i}`,
-        service: `service-${group % 50}`,
+        service: `service-${group % SERVICES}`,
         speed: group < slowGroups ? 'slow' : 'fast',
       };
     });
@@ -237,10 +238,14 @@ class StormRun implements Witness {
   }
 
   #boundMs(speed: Speed): number {
-    const { alertsPerGroup, groups, slowGroups, slowness } = this.#storm;
+    const { alertsPerGroup, groups, isRegrouped, slowGroups, slowness } = this.#storm;
     const perGroupMs = BOUND_OF_GROUP_MS + alertsPerGroup * BOUND_OF_ALERT_MS;
     const own = BOUND_MS + groups * perGroupMs * slowness;
-    return speed === 'fast' ? own : own + Math.ceil(slowGroups / AT_ONCE) * SLOW_MS;
+    if (speed === 'fast') return own;
+    // The last round waits for the answers to all others. A new group may find all places taken by old ones.
+    const rounds = Math.ceil(slowGroups / SENDS_PER_INTEGRATION);
+    const areAllTaken = isRegrouped && slowGroups + SERVICES > SENDS_PER_INTEGRATION;
+    return own + Math.max(rounds - 1, areAllTaken ? 1 : 0) * SLOW_MS;
   }
 
   #latest(): Record<Speed, number> {
