@@ -11,7 +11,7 @@ import { resolveCheck } from './alerts.ts';
 import { audit } from './audit.ts';
 import { checkKey, checksOf, recompileChecks, type Checks } from './checks.ts';
 import { forgetFailures } from './failures.ts';
-import { limitsState } from './reducers.ts';
+import { keepsMissingTimers, limitsState } from './reducers.ts';
 import { regroup } from './regroup.ts';
 import { routingInSteps } from './routing.ts';
 import { dropBreach, intern, MISSING_TIMER, watch, watchers } from './series.ts';
@@ -43,7 +43,8 @@ export function* applyConfig(tx: Transaction, command: ApplyConfig): Steps<void>
   const routing = yield* routingInSteps(config);
   yield* forgetFailures(tx, config);
   yield* dropUnwatched(tx, before);
-  yield* watchMissing(tx, checks);
+  const isWatchedAlike = keepsMissingTimers(tx) && missingOf(before) === missingOf(checks);
+  if (!isWatchedAlike) yield* watchMissing(tx, checks);
   yield* regroup(tx, routing);
 }
 
@@ -75,6 +76,14 @@ function* dropUnwatched(tx: Transaction, before: Checks): Steps<void> {
       }
     }
   }
+}
+
+/** All that the timers of `missing` checks depend on. */
+function missingOf({ all }: Checks): string {
+  const missing = all.filter(({ check }) => check.condition.kind === 'missing');
+  return JSON.stringify(
+    missing.map(({ id, check }) => [id, check.series, check.condition.missingMs]),
+  );
 }
 
 /**

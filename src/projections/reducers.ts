@@ -129,6 +129,14 @@ export function endsAllRows(state: Pick<State, 'reducers'>): boolean {
   return state.reducers.version >= 6;
 }
 
+/**
+ * Whether a reload that changes no `missing` check leaves their timers as they are. Earlier versions set the timer of each
+ * watched series again, and all later entries wait for that.
+ */
+export function keepsMissingTimers(state: Pick<State, 'reducers'>): boolean {
+  return state.reducers.version >= 6;
+}
+
 /** Whether every member reads configurations with the texts of template files. */
 export function appliesTemplates(state: Pick<State, 'reducers'>): boolean {
   return state.reducers.version >= 4;

@@ -1,5 +1,6 @@
 /** `missing`: the check on absent readings. */
 
+import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Config } from '../../src/commands/config.ts';
 import { nextTimer } from '../../src/projections/timers.ts';
@@ -91,6 +92,41 @@ describe('a time in which no node listened', () => {
     expect(desk.notified()).toEqual([
       '11:00 team | first notification | firing Silent(servers.a.up)',
     ]);
+  });
+});
+
+describe('a reload that changes no `missing` check', () => {
+  it('sets no timer again', () => {
+    const desk = new Desk({ config: watching('servers.*.up'), reducers: 6 });
+    desk.readings(
+      Object.fromEntries(Array.from({ length: 20 }, (_, i) => [`servers.${i}.up`, 1])),
+    );
+    const { foldTimers } = desk.at('5:00').state;
+
+    desk.config({ ...watching('servers.*.up'), route: route({ wait: '5s' }) });
+
+    expect(desk.state.foldTimers).toBe(foldTimers);
+  });
+
+  it('changes no time at which an alert fires or ends, among any other reloads and readings', () => {
+    const series = fc.constantFrom('servers.a.up', 'servers.b.up');
+    const pattern = fc.constantFrom('servers.*.up', 'servers.*.up', 'servers.a.up');
+    const reload = fc.tuple(pattern, fc.constantFrom('10m', '10m', '4m'));
+    const steps = fc.array(fc.tuple(fc.integer({ min: 1, max: 900 }), fc.oneof(series, reload)));
+    fc.assert(
+      fc.property(steps, (all) => {
+        const [before, now] = [5, 6].map((reducers) => {
+          const desk = new Desk({ config: watching('servers.*.up'), reducers });
+          for (const [seconds, step] of all) {
+            desk.wait(`${seconds}s`);
+            if (typeof step === 'string') desk.reading(step, 1);
+            else desk.config(watching(...step));
+          }
+          return desk.wait('20m').timeline('firing', 'resolved');
+        });
+        expect(now).toEqual(before);
+      }),
+    );
   });
 });
 
