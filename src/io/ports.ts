@@ -200,9 +200,11 @@ export interface Vitals {
   descriptorsFree(): number | null;
   /** The used part of the heap's limit in percent; null when it is not measured. */
   heapPercent(): number | null;
-  /** The same after the next full collection, for a rare decision that must not rest on an old figure. */
-  measureHeap?(): Promise<HeapUse>;
+  /** The same for a rare decision that must not rest on an old figure: with garbage, or after the next full collection. */
+  measureHeap?(when: HeapMoment): Promise<HeapUse>;
 }
+
+export type HeapMoment = 'now' | 'collected';
 
 export interface HeapUse {
   readonly usedPercent: number;

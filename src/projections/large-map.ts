@@ -57,7 +57,8 @@ export class LargeMap<Key extends string | number, Row> {
   *over(stored: Iterable<readonly [Key, Row]>): Generator<readonly [Key, Row] | undefined> {
     const rows = this.#rows.slice();
     for (const entry of stored) {
-      yield (this.#placeOf(entry[0]) ?? Infinity) < rows.length ? undefined : entry;
+      const isWritten = rows.length > 0 && (this.#placeOf(entry[0]) ?? Infinity) < rows.length;
+      yield isWritten ? undefined : entry;
     }
     for (const [i, row] of rows.entries()) {
       yield row === null ? undefined : [this.#keys[i] as Key, row];

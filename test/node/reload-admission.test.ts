@@ -48,13 +48,17 @@ const [fewGroups, manyGroups] = [stormWith(BY_NAME), stormWith(BY_INSTANCE)];
 async function reload(
   { state }: Projection,
   file: ApplyConfig,
-  { own = 10, others = 10 } = {},
+  { own = 10, garbage = 0, others = 10, asked = [] as string[] } = {},
 ): Promise<string> {
   let proposals = 0;
   const admission = new ReloadAdmission({
     clock: new HandClock(0),
     state: () => state,
-    heap: () => Promise.resolve({ usedPercent: own, limitBytes: 100 * 1024 * 1024 }),
+    heap: (when) => {
+      asked.push(when);
+      const usedPercent = when === 'now' ? own + garbage : own;
+      return Promise.resolve({ usedPercent, limitBytes: 100 * 1024 * 1024 });
+    },
     othersPercent: () => others,
     propose: () => Promise.resolve({ ok: true, index: ++proposals, at: START }),
   });
@@ -69,6 +73,15 @@ test('one group for each alert is refused while any member lacks the memory for 
   expect(await reload(fewGroups, file)).toBe('proposed');
   expect(await reload(fewGroups, file, { own: 77 })).toMatch(refusal);
   expect(await reload(fewGroups, file, { others: 77 })).toMatch(refusal);
+});
+
+test.each([
+  ['does not wait for a collection if it fits beside the garbage', 10, ['now']],
+  ['is not refused for garbage', 80, ['now', 'collected']],
+])('a large reload %s', async (_, garbage, moments) => {
+  const asked: string[] = [];
+  expect(await reload(fewGroups, fileOf(BY_INSTANCE), { garbage, asked })).toBe('proposed');
+  expect(asked).toEqual(moments);
 });
 
 test('more groups than max_alerts are refused, unless the same file raises it', async () => {

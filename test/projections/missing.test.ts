@@ -98,9 +98,7 @@ describe('a time in which no node listened', () => {
 describe('a reload that changes no `missing` check', () => {
   it('sets no timer again', () => {
     const desk = new Desk({ config: watching('servers.*.up'), reducers: 6 });
-    desk.readings(
-      Object.fromEntries(Array.from({ length: 20 }, (_, i) => [`servers.${i}.up`, 1])),
-    );
+    desk.readings(Object.fromEntries(Array.from({ length: 20 }, (_, i) => [`servers.${i}.up`, 1])));
     const { foldTimers } = desk.at('5:00').state;
 
     desk.config({ ...watching('servers.*.up'), route: route({ wait: '5s' }) });

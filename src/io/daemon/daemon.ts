@@ -339,7 +339,7 @@ class Daemon {
           syncMs: () => storage.syncTimes.recentMs(),
           descriptorsFree: () => this.#descriptors.free(),
           heapPercent: () => this.#heap.usedPercent(),
-          measureHeap: () => this.#heap.measure(),
+          measureHeap: (when) => this.#heap.measure(when),
         },
         observer: {
           ...this.#metrics,

@@ -11,7 +11,7 @@
 
 import { PerformanceObserver, constants } from 'node:perf_hooks';
 import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from 'node:v8';
-import type { Clock, HeapUse } from '../ports.ts';
+import type { Clock, HeapMoment, HeapUse } from '../ports.ts';
 
 const LOOK_EVERY_MS = 2_000;
 /** How often, and for how long, a measurement looks whether its collection has ended. */
@@ -89,19 +89,22 @@ export class Heap {
     return Math.min(100, Math.floor((100 * this.#live) / this.#limit));
   }
 
-  /** Far from the limit the figure may be half of the truth, so this waits for a collection. Without one, garbage counts. */
-  async measure(): Promise<HeapUse> {
+  /** Far from the limit {@link usedPercent} may be half of the truth. Without a collection, garbage counts. */
+  async measure(when: HeapMoment): Promise<HeapUse> {
+    const isCollected = when === 'collected' && (await this.#collect());
+    const used = isCollected ? this.#live : usedOfOldGeneration();
+    return { usedPercent: (100 * used) / this.#limit, limitBytes: this.#limit };
+  }
+
+  /** Resolves to whether a full collection has ended in time. */
+  async #collect(): Promise<boolean> {
     const before = this.#collectedAtMs;
     this.#requestCollection();
-    for (
-      let ms = 0;
-      ms < MEASURE_MS.max && this.#collectedAtMs === before;
-      ms += MEASURE_MS.every
-    ) {
+    for (let ms = 0; ms < MEASURE_MS.max; ms += MEASURE_MS.every) {
       await new Promise<void>((resolve) => this.#clock.after(MEASURE_MS.every, resolve));
+      if (this.#collectedAtMs !== before) return true;
     }
-    const used = this.#collectedAtMs === before ? usedOfOldGeneration() : this.#live;
-    return { usedPercent: (100 * used) / this.#limit, limitBytes: this.#limit };
+    return false;
   }
 
   stop(): void {

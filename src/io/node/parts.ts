@@ -155,7 +155,7 @@ export function makeParts(
   const reloads = new ReloadAdmission({
     clock,
     state,
-    heap: async () => (await modules.vitals.measureHeap?.()) ?? null,
+    heap: async (when) => (await modules.vitals.measureHeap?.(when)) ?? null,
     othersPercent: () => memory.othersPercent(),
     propose: (commands) => proposer.propose(readableCommands(machine.state, commands)),
   });

@@ -14,7 +14,7 @@ import { growthBy, type Growth } from '../../projections/reload-growth.ts';
 import { DEFAULT_STATE_LIMITS } from '../../projections/state-limits.ts';
 import type { State } from '../../projections/state.ts';
 import type { Steps } from '../../projections/steps.ts';
-import type { Clock, HeapUse, Proposed } from '../ports.ts';
+import type { Clock, HeapMoment, HeapUse, Proposed } from '../ports.ts';
 import { SHORT_PERCENT } from './memory-watch.ts';
 import { Turns } from './turns.ts';
 
@@ -29,7 +29,7 @@ export interface ReloadAdmissionModules {
   readonly clock: Clock;
   readonly state: () => State;
   /** Of this node; null when it is not measured. */
-  readonly heap: () => Promise<HeapUse | null>;
+  readonly heap: (when: HeapMoment) => Promise<HeapUse | null>;
   /** How full the fullest heap of another voter is. Its size is taken to be that of this node. */
   readonly othersPercent: () => number;
   readonly propose: (commands: readonly Command[]) => Promise<Proposed>;
@@ -67,8 +67,16 @@ export class ReloadAdmission {
     const overLimit = tooManyGroups(command, state, growth);
     if (overLimit !== null) return { ok: false, code: 'over-limit', message: overLimit };
     if (isSmall(growth)) return null;
-    const heap = await this.#modules.heap();
-    if (heap === null) return null;
+    // A collection can take seconds, and most reloads fit beside the garbage.
+    if ((await this.#unmetNeed(growth, 'now')) === undefined) return null;
+    const unmet = await this.#unmetNeed(growth, 'collected');
+    if (unmet === undefined) return null;
+    return { ok: false, code: 'memory', message: tooLarge(state, growth, unmet) };
+  }
+
+  async #unmetNeed(growth: Growth, when: HeapMoment): Promise<Need | undefined> {
+    const heap = await this.#modules.heap(when);
+    if (heap === null) return undefined;
     const usedPercent = Math.max(heap.usedPercent, this.#modules.othersPercent());
     const roomUpTo = (percent: number): number =>
       Math.max(HARMLESS_BYTES, ((percent - usedPercent) * heap.limitBytes) / 100);
@@ -76,9 +84,7 @@ export class ReloadAdmission {
       { bytes: growth.bytes, roomBytes: roomUpTo(SHORT_PERCENT) },
       { bytes: growth.foldBytes, roomBytes: roomUpTo(100) },
     ];
-    const unmet = needs.find(({ bytes, roomBytes }) => bytes > roomBytes);
-    if (unmet === undefined) return null;
-    return { ok: false, code: 'memory', message: tooLarge(state, growth, unmet) };
+    return needs.find(({ bytes, roomBytes }) => bytes > roomBytes);
   }
 }
 
