@@ -5,6 +5,8 @@ import type { Imported } from '../../src/commands/imported.ts';
 import { fingerprint, labelsFrom } from '../../src/commands/labels.ts';
 import { labelHash } from '../../src/projections/label-hash.ts';
 import { entries } from '../../src/projections/table.ts';
+import { labelsObject } from '../../src/projections/views.ts';
+import { configCommand, pushed } from '../node/world.ts';
 import { Desk } from '../support/scenario.ts';
 import { config, receiver, route } from '../support/scenario-config.ts';
 import { fold, pageBytes, reloaded } from '../support/scenario-fold.ts';
@@ -69,6 +71,21 @@ describe('a notification that Alertmanager has sent', () => {
     const from = desk.log.length;
     desk.append(imported(desk, { firing: hosts.map(hashOf) }));
     expect(pageBytes(fold(desk.log, from, restarted).state)).toEqual(pageBytes(desk.state));
+  });
+
+  it('lists its alerts as earlier builds do, after two reloads and a refresh in one entry', () => {
+    const hosts = ['h1', 'h2', 'h3', 'h4', 'h5'].map((host) => ({ ...HIGH_CPU, host }));
+    const [byHost, byName] = [config({ route: route({ by: ['host'] }) }), config()];
+    const desk = new Desk({ config: byHost, reducers: 5 });
+    desk.append(imported(desk, { firing: hosts.map(hashOf) }));
+    for (const labels of hosts) desk.push(labels);
+    const stored = [...entries(desk.state.alerts)];
+    const refresh = pushed(desk.now, labelsObject(stored[0]?.[1].labels ?? []));
+
+    desk.wait('1s').commit(configCommand(byHost), refresh, configCommand(byName));
+
+    const told = Array.from(entries(desk.state.groups), ([, group]) => group.told);
+    expect(told).toMatchObject([{ 'team/webhook[0]': { firing: stored.map(([key]) => key) } }]);
   });
 
   it('does not affect other alerts of the group', () => {
