@@ -84,6 +84,22 @@ test.each([
   expect(asked).toEqual(moments);
 });
 
+test('a reload that is taken back during its estimate is applied before the one that takes it back', async () => {
+  const proposed: unknown[] = [];
+  const admission = new ReloadAdmission({
+    clock: new HandClock(0),
+    state: () => fewGroups.state,
+    heap: () => new Promise((resolve) => setImmediate(() => resolve(null))),
+    othersPercent: () => 0,
+    propose: ([file]) => Promise.resolve({ ok: true, index: proposed.push(file), at: START }),
+  });
+  const files = [fileOf(BY_INSTANCE), fileOf(BY_NAME)];
+
+  await Promise.all(files.map((file) => admission.propose([file])));
+
+  expect(proposed).toEqual(files);
+});
+
 test('more groups than max_alerts are refused, unless the same file raises it', async () => {
   expect(await reload(fewGroups, fileOf(BY_INSTANCE, { maxAlerts: 100 }))).toContain(
     'max_alerts allows 100: group by fewer labels, or raise max_alerts',

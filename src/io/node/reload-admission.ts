@@ -41,6 +41,8 @@ const HARMLESS_BYTES = 2 * MIB;
 
 export class ReloadAdmission {
   readonly #modules: ReloadAdmissionModules;
+  /** The answer to the last configuration. The next one waits for it, because estimates differ in length. */
+  #last: Promise<unknown> = Promise.resolve();
 
   constructor(modules: ReloadAdmissionModules) {
     this.#modules = modules;
@@ -51,7 +53,11 @@ export class ReloadAdmission {
     const { propose } = this.#modules;
     const config = commands.find((command) => command.kind === 'config');
     if (config === undefined) return propose(commands);
-    return this.#refusalOf(config).then((refusal) => refusal ?? propose(commands));
+    const result = this.#last.then(
+      async () => (await this.#refusalOf(config)) ?? propose(commands),
+    );
+    this.#last = result.catch(() => undefined);
+    return result;
   }
 
   /** Whether a configuration is admitted however full the heaps are. */
