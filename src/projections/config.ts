@@ -6,7 +6,7 @@
  * reading is judged by the new condition.
  */
 
-import type { ApplyConfig } from '../commands/config.ts';
+import type { ApplyConfig, Check } from '../commands/config.ts';
 import { resolveCheck } from './alerts.ts';
 import { audit } from './audit.ts';
 import { checkKey, checksOf, recompileChecks, type Checks } from './checks.ts';
@@ -15,7 +15,7 @@ import { keepsMissingTimers, limitsState } from './reducers.ts';
 import { regroup } from './regroup.ts';
 import { routingInSteps } from './routing.ts';
 import { dropBreach, intern, MISSING_TIMER, watch, watchers } from './series.ts';
-import type { Facts } from './state.ts';
+import type { Facts, State } from './state.ts';
 import type { Steps } from './steps.ts';
 import type { Transaction } from './transaction.ts';
 
@@ -43,8 +43,8 @@ export function* applyConfig(tx: Transaction, command: ApplyConfig): Steps<void>
   const routing = yield* routingInSteps(config);
   yield* forgetFailures(tx, config);
   yield* dropUnwatched(tx, before);
-  const isWatchedAlike = keepsMissingTimers(tx) && missingOf(before) === missingOf(checks);
-  if (!isWatchedAlike) yield* watchMissing(tx, checks);
+  if (setsMissingTimers(tx, last?.command.config.checks ?? [], config.checks))
+    yield* watchMissing(tx, checks);
   yield* regroup(tx, routing);
 }
 
@@ -78,11 +78,20 @@ function* dropUnwatched(tx: Transaction, before: Checks): Steps<void> {
   }
 }
 
+/** Whether a reload from one list of checks to another sets the timer of each watched series again. */
+export function setsMissingTimers(
+  state: Pick<State, 'reducers'>,
+  before: readonly Check[],
+  after: readonly Check[],
+): boolean {
+  return !keepsMissingTimers(state) || missingOf(before) !== missingOf(after);
+}
+
 /** All that the timers of `missing` checks depend on. */
-function missingOf({ all }: Checks): string {
-  const missing = all.filter(({ check }) => check.condition.kind === 'missing');
+function missingOf(checks: readonly Check[]): string {
+  const missing = checks.filter(({ condition }) => condition.kind === 'missing');
   return JSON.stringify(
-    missing.map(({ id, check }) => [id, check.series, check.condition.missingMs]),
+    missing.map((each) => [checkKey(each), each.series, each.condition.missingMs]),
   );
 }
 

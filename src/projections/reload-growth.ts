@@ -2,10 +2,11 @@
  * By how much a configuration would enlarge the state: the groups of its routes, and the timers of its `missing` checks.
  *
  * Promise: it writes nothing and holds nothing for each row, so it also runs where memory is short. A configuration
- * that groups and watches as the applied one does has no growth, and no row is read for it.
+ * that keeps all groups and timers has no growth, and no row is read for it.
  */
 
 import type { Config, Route } from '../commands/config.ts';
+import { setsMissingTimers } from './config.ts';
 import { GlobIndex } from './glob-index.ts';
 import { parseGlob } from './glob.ts';
 import { IdSet } from './id-set.ts';
@@ -19,11 +20,11 @@ import { entries, get } from './table.ts';
 export interface Growth {
   /** Groups after the reload. It may be a hundredth too low where there are a million. */
   readonly groups: number;
-  /** Timers of `missing` checks that there would be more. */
+  /** Timers of `missing` checks that the fold would set. */
   readonly timers: number;
   /** What the additional rows take of the heap, with the work of the fold; 0 or less without any. */
   readonly bytes: number;
-  /** What all new groups take while the fold still holds those that they replace. */
+  /** What all new groups and timers take while the fold still holds those that they replace. */
   readonly foldBytes: number;
 }
 
@@ -38,8 +39,15 @@ export function* growthBy(config: Config, state: State): Steps<Growth> {
   const { groups, bytes, foldBytes } = isRoutedAlike
     ? { groups: state.groups.size, bytes: 0, foldBytes: 0 }
     : yield* groupsBy(config, state);
-  const timers = yield* moreTimers(state, missingPatterns(applied), missingPatterns(config));
-  return { groups, timers, foldBytes, bytes: bytes + timers * BYTES.timer };
+  const { after: timers, before } = setsMissingTimers(state, applied.checks, config.checks)
+    ? yield* timersOf(state, missingPatterns(applied), missingPatterns(config))
+    : NO_TIMERS;
+  return {
+    groups,
+    timers,
+    bytes: bytes + (timers - before) * BYTES.timer,
+    foldBytes: foldBytes + timers * BYTES.timer,
+  };
 }
 
 /** Whether two trees put all alerts into the same groups. */
@@ -87,20 +95,23 @@ function missingPatterns({ checks }: Config): readonly string[] {
   return checks.filter(({ condition }) => condition.kind === 'missing').map(({ series }) => series);
 }
 
+const NO_TIMERS = { before: 0, after: 0 };
+
 /** A series has one timer for each `missing` check that watches it. */
-function* moreTimers(
+function* timersOf(
   state: State,
   before: readonly string[],
   after: readonly string[],
-): Steps<number> {
-  if (after.length === 0 || JSON.stringify(before) === JSON.stringify(after)) return 0;
+): Steps<typeof NO_TIMERS> {
+  if (after.length === 0) return NO_TIMERS;
   const [old, next] = [yield* indexOf(before), yield* indexOf(after)];
-  let more = 0;
+  const timers = { ...NO_TIMERS };
   for (const [, name] of rowsOf(state.series)) {
     yield;
-    more += next.matching(name).length - old.matching(name).length;
+    timers.before += old.matching(name).length;
+    timers.after += next.matching(name).length;
   }
-  return more;
+  return timers;
 }
 
 function* indexOf(patterns: readonly string[]): Steps<GlobIndex> {

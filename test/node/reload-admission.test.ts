@@ -115,7 +115,21 @@ test('as many other groups are refused only if they do not fit beside the old on
 
 test('a `missing` check for all series is refused while memory is short', async () => {
   const file = fileOf(config({ checks: [check({ series: '*', missing: '5m' })] }));
-  expect(await reload(fewGroups, file, { own: 79 })).toContain('add 20000 timers');
+  expect(await reload(fewGroups, file, { own: 79 })).toContain('set 20000 timers');
+});
+
+test.each([
+  ['another period', 6, '7m', 'set 20000 timers'],
+  ['the same period', 6, '5m', 'proposed'],
+  ['the same period under version 5, which sets all timers again', 5, '5m', 'set 20000 timers'],
+])('a full heap has no room for old and new timers: %s', async (_, version, missing, answer) => {
+  const watching = (period: string): ApplyConfig =>
+    fileOf(config({ checks: [check({ series: '*', missing: period })] }));
+  const projection = new Projection(fewGroups.state);
+  projection.apply(2, { at: START, commands: [{ kind: 'reducers', version }, watching('5m')] });
+
+  expect(await reload(projection, watching(missing), { own: 90 })).toBe('proposed');
+  expect(await reload(projection, watching(missing), { own: 98 })).toContain(answer);
 });
 
 test.each<[string, ApplyConfig]>([

@@ -3,8 +3,8 @@
  * not fit would end them all, again and again.
  *
  * Promise: a configuration is refused only if it enlarges the state beyond `max_alerts` or the memory of a member, and
- * the answer names the reason and the remedy. One that adds no groups and no timers is never refused.
- * Groups that replace others enlarge the state only during the fold, and may take all of the heap for that time.
+ * the answer names the reason and the remedy. One that keeps all groups and timers is never refused.
+ * Rows that replace others enlarge the state only during the fold, and may take all of the heap for that time.
  */
 
 import type { Command } from '../../commands/command.ts';
@@ -110,7 +110,7 @@ function tooManyGroups({ limits }: ApplyConfig, state: State, { groups }: Growth
 function tooLarge(state: State, { groups, timers }: Growth, { bytes, roomBytes }: Need): string {
   const [what, remedy] =
     groups <= state.groups.size && timers > 0
-      ? [`add ${timers} timers of missing checks`, 'let them watch fewer series']
+      ? [`set ${timers} timers of missing checks`, 'let them watch fewer series']
       : [
           `put the present alerts into ${groups} other groups in place of ${state.groups.size}`,
           'group by fewer labels, reload when fewer alerts fire',
