@@ -477,7 +477,7 @@ class Daemon {
       .catch(({ message }: Error): ReadConfiguration => ({ ok: false, message }));
     if (!config.ok) return this.#refuseConfig(config.message);
     const result = await node.propose([{ ...asReadBy(config.command, node.view().state), actor }]);
-    if (!result.ok) return this.#refuseConfig(result.message);
+    if (!result.ok) return this.#refuseConfig(result.message, result.code === 'indeterminate');
     this.#metrics.configReloaded(true, realClock.now());
     this.#fileCommand = config.command;
     const warnings = reloadWarnings(config, node.view().state);
@@ -486,9 +486,10 @@ class Daemon {
     return web;
   }
 
-  #refuseConfig(message: string): Reloaded {
+  #refuseConfig(message: string, isOpen = false): Reloaded {
     this.#metrics.configReloaded(false, realClock.now());
-    this.#logger.error('configuration refused: the running one stays', { problems: message });
+    const what = isOpen ? 'not confirmed: it may be applied yet' : 'refused: the running one stays';
+    this.#logger.error(`configuration ${what}`, { problems: message });
     return { ok: false, message };
   }
 }
