@@ -130,7 +130,7 @@ function* internAll(tx: Transaction, { names, source }: Observe): Steps<readonly
     pauseAt = rowsVisited() + ROWS_PER_STEP;
   }
   if (refused > 0) {
-    const why = `${refused} new names: there are ${seriesMax} series already (max_series)`;
+    const why = `${refused} new names: there are at least ${seriesMax} series already (max_series)`;
     tx.note({ kind: 'ignored', command: 'observe', subject: source, why });
   }
   return ids;

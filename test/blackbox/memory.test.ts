@@ -125,7 +125,7 @@ it('a fourth series is refused by name, and the three that are known are judged 
   await until(async () => (await readings('a', 'b', 'c')).status === 200);
   const refused = await readings('d');
   expect(refused.status).toBe(429);
-  expect(await refused.text()).toContain('there are 3 series already (max_series)');
+  expect(await refused.text()).toContain('there are at least 3 series already (max_series)');
   await daemon.carbon('a 1\ne 1\n');
   await until(() => daemon.log.some((line) => line.includes('"reason":"max-series"')));
   const alerts = async (): Promise<unknown> => daemon.get('/api/v2/alerts');

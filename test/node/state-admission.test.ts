@@ -116,7 +116,7 @@ describe('max_series', () => {
     world.desk.readings({ a: 1, b: 1 });
     expect(world.offer('a', 'c', 'd', 'b')).toBe(true);
     expect(world.offered.at(-1)?.names).toEqual(['a', 'b']);
-    const sample = 'there are 2 series already (max_series)';
+    const sample = 'there are at least 2 series already (max_series)';
     expect(world.lost).toEqual([{ code: 'over-limit', count: 2, sample }]);
     expect(world.offer('c')).toBe(false);
     expect(world.refused).toEqual(['max_series 2', 'max_series 1']);

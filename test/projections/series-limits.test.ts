@@ -42,7 +42,7 @@ describe('a limit of three series', () => {
     const desk = limited().readings({ a: 1, b: 1 }).readings({ c: 1, d: 1, e: 1, a: 1 });
     expect(names(desk)).toEqual(['a', 'b', 'c']);
     expect(desk.timeline('ignored')).toEqual([
-      expect.stringContaining('2 new names: there are 3 series already (max_series)'),
+      expect.stringContaining('2 new names: there are at least 3 series already (max_series)'),
     ]);
   });
 

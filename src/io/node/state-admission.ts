@@ -207,7 +207,11 @@ export class StateAdmission {
     const count = names.filter((name) => this.#modules.seriesId(name) < 0).length;
     if (count === 0) return null;
     return isFull
-      ? this.#refuse('max_series', count, `there are ${maxSeries} series already (max_series)`)
+      ? this.#refuse(
+          'max_series',
+          count,
+          `there are at least ${maxSeries} series already (max_series)`,
+        )
       : this.#refuse('memory', count, noMemoryFor('series'));
   }
 
@@ -221,7 +225,7 @@ export class StateAdmission {
     const release = (): void => this.#pendingAlerts.release(alerts);
     const leftOut = command.alerts.length - alerts.length;
     if (leftOut === 0) return { command, refusal: null, release };
-    const why = `there are ${maxAlerts} alerts or groups already (max_alerts)`;
+    const why = `there are at least ${maxAlerts} alerts or groups already (max_alerts)`;
     const refusal = isFull
       ? this.#refuse('memory', leftOut, noMemoryFor('alerts'))
       : this.#refuse('max_alerts', leftOut, why);
@@ -238,7 +242,7 @@ export class StateAdmission {
     }
     const { maxSilences } = stateLimitsOf(state);
     if (limitsState(state) && state.silences.size + this.#pendingSilences >= maxSilences) {
-      const why = `there are ${maxSilences} silences already (max_silences)`;
+      const why = `there are at least ${maxSilences} silences already (max_silences)`;
       return { command: null, refusal: this.#refuse('max_silences', 1, why) };
     }
     this.#pendingSilences++;
