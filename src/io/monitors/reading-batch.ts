@@ -149,8 +149,8 @@ const READINGS_MIN = 32;
 const NAMES_LENGTH_MAX = 1024 * 1024;
 
 /**
- * How long a reading may wait for further readings, after a command with few and with many of them. Each command costs a
- * cluster as much as some thousand readings, and on full cores a reading waits longer for those than for this delay.
+ * How long a reading may wait for further readings, after a command with few and with many of them. The delay is longer
+ * after many, because each command costs a cluster messages and often an entry, however few readings it has.
  */
 const DELAY_MS = { few: 5, many: 15 } as const;
 const MANY_READINGS = 512;
