@@ -4,6 +4,6 @@ import { expect, test } from 'vitest';
 import { problemOfStop } from './stopped-leader.ts';
 
 test('at whichever instant between the push and the notification it was stopped', async () => {
-  for (let step = 1; step <= 20; step++)
+  for (let step = 1; step <= 40; step++)
     expect(await problemOfStop(step), `step ${step}`).toBeNull();
 });
