@@ -16,6 +16,7 @@
  * the last ones. A new leader begins with the order of the timers.
  */
 
+import type { Flush } from '../commands/decisions.ts';
 import { UNREADABLE_DETAIL, type Attempt } from '../commands/delivery.ts';
 import { DueHeap, type Waiting } from './due-heap.ts';
 import type { Failure, Notification, State } from './state.ts';
@@ -130,9 +131,7 @@ export class AttemptQueue {
     now: number,
     { node, underWay, limits }: DueAttemptsOptions,
   ): readonly Attempt[] {
-    /** Integrations without a number have no running attempt. */
-    const busy = new Map<string, number>();
-    for (const integration of underWay) busy.set(integration, (busy.get(integration) ?? 0) + 1);
+    const busy = countsOf(underWay);
     const first: Waiting[] = [];
     const others: Waiting[] = [];
     for (const [integration, heap] of this.#byIntegration) {
@@ -162,6 +161,33 @@ export class AttemptQueue {
       const { tries } = existing(state.notifications, key);
       return { kind: 'attempt', notification: key, try: tries + 1, node };
     });
+  }
+
+  /**
+   * Whether {@link due} would begin all notifications of these decisions as soon as they are owed: their integrations
+   * deliver, have room and nothing that waits, and no earlier notification of the group is open or uncertain.
+   */
+  beginsAll(
+    { failures, groups }: State,
+    flushes: readonly Flush[],
+    { underWay, limits }: Omit<DueAttemptsOptions, 'node'>,
+  ): boolean {
+    const busy = countsOf(underWay);
+    let total = underWay.length;
+    for (const { group: key, verdicts } of flushes) {
+      const { doubts, owed } = existing(groups, key);
+      for (const { integration, notify } of verdicts) {
+        if (!notify) continue;
+        if (owed[integration] !== undefined || doubts?.[integration] !== undefined) return false;
+        if (this.#byIntegration.has(integration)) return false;
+        if (get(failures, integration) !== undefined) return false;
+        const count = (busy.get(integration) ?? 0) + 1;
+        busy.set(integration, count);
+        // While half of the common places are free, no integration has taken more than are free.
+        if (count > limits.perIntegration || ++total > limits.total / 2) return false;
+      }
+    }
+    return true;
   }
 
   /**
@@ -241,6 +267,13 @@ function isDown(failure: Failure | undefined): boolean {
   // A receiver with unreadable answers probably takes notifications, and their copies have their own limit.
   const { lastResult } = failure;
   return !(lastResult.startsWith('unknown') && lastResult.includes(UNREADABLE_DETAIL));
+}
+
+/** The running attempts of each integration that has any. */
+function countsOf(underWay: readonly string[]): Map<string, number> {
+  const counts = new Map<string, number>();
+  for (const integration of underWay) counts.set(integration, (counts.get(integration) ?? 0) + 1);
+  return counts;
 }
 
 /** The same for a notification and the one that replaces it. */

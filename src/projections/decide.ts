@@ -21,7 +21,7 @@ import type { Alert, UncertainDelivery, Group, State, LastNotified } from './sta
 import { sorted, type Steps } from './steps.ts';
 import { Suppressions } from './suppressions.ts';
 import { get } from './table.ts';
-import { nextTimer, someDue } from './timers.ts';
+import { someDue } from './timers.ts';
 
 export interface DecideOptions {
   readonly localTimeIn: LocalTimeIn;
@@ -74,15 +74,6 @@ export function* decideGroups(
     yield;
   }
   return flushes;
-}
-
-/** The earliest time at which the fold, a group or a notification is due; Infinity if none is. */
-export function nextDue(state: State): number {
-  return Math.min(
-    nextTimer(state.foldTimers),
-    nextTimer(state.flushTimers),
-    nextTimer(state.attemptTimers),
-  );
 }
 
 /** Alerts of one group that are processed between two pauses. */

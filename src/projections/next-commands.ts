@@ -7,14 +7,17 @@
  */
 
 import type { Command } from '../commands/command.ts';
-import { AttemptQueue, type SendLimits } from './attempt-queue.ts';
+import { AttemptQueue, type DueAttemptsOptions, type SendLimits } from './attempt-queue.ts';
 import type { Attempt } from '../commands/delivery.ts';
+import { bytesOf, ENTRY_BYTES, ENTRY_COMMANDS } from '../commands/entry-size.ts';
 import { decide, type DecideOptions } from './decide.ts';
 import { hasPending } from './gaps.ts';
 import type { LocalTimeIn } from './muting.ts';
 import type { State } from './state.ts';
 import { finished, type Steps } from './steps.ts';
+import { existing } from './table.ts';
 import { nextTimer } from './timers.ts';
+import { notificationId } from './transaction.ts';
 
 /**
  * Due groups that are searched at once: with many alerts a turn of a node decides fewer, and
@@ -94,6 +97,33 @@ function* dueAttempts(
 /** The same without pauses, for scenarios and tools. */
 export function nextCommands(state: State, now: number, options: NextOptions): readonly Command[] {
   return finished(nextCommandsInSteps(state, now, options));
+}
+
+/** Given the index of an entry, the first attempts of the notifications that its decisions owe. */
+export type FirstAttempts = (index: number) => readonly Attempt[];
+
+/**
+ * The attempts that may end the entry with `commands`, which saves their notifications a commit (docs/adr/0042); null if
+ * they need a later entry. `commands` and `queue` are those of {@link nextCommandsInSteps} for `state`.
+ *
+ * It is all of them or none. The fold counts the ids, and skips a decision that an earlier entry has outdated, so an attempt
+ * may begin another notification of its entry than it was counted for.
+ */
+export function firstAttempts(
+  state: State,
+  commands: readonly Command[],
+  { node, underWay, queue, limits }: DueAttemptsOptions & { readonly queue: AttemptQueue },
+): FirstAttempts | null {
+  const flushes = commands.filter((command) => command.kind === 'flush');
+  const owed = flushes.flatMap(({ verdicts }) => verdicts.filter(({ notify }) => notify));
+  if (owed.length === 0 || commands.length + owed.length > ENTRY_COMMANDS) return null;
+  const begun = commands
+    .filter((command) => command.kind === 'attempt')
+    .map(({ notification }) => existing(state.notifications, notification).integration);
+  const hasRoom = queue.beginsAll(state, flushes, { underWay: [...underWay, ...begun], limits });
+  if (!hasRoom || bytesOf(commands) > ENTRY_BYTES) return null;
+  return (index) =>
+    owed.map((_, i) => ({ kind: 'attempt', notification: notificationId(index, i), try: 1, node }));
 }
 
 /**

@@ -250,9 +250,9 @@ export class Transaction {
     return copy;
   }
 
-  /** An id that no other notification has: the log index and a count within the entry. */
+  /** An id that no other notification has. */
   newNotificationId(): string {
-    return `${this.index}.${this.#notifications++}`;
+    return notificationId(this.index, this.#notifications++);
   }
 
   note(transition: Transition): void {
@@ -330,4 +330,9 @@ export class Transaction {
       written,
     );
   }
+}
+
+/** The id of a notification: the log index of its decision, and how many that entry has made before it. */
+export function notificationId(index: number, before: number): string {
+  return `${index}.${before}`;
 }

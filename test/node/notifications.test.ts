@@ -46,8 +46,7 @@ describe('a reading over the threshold', () => {
       [40_000, 'clock'],
       [50_000, 'clock'],
       [60_000, 'clock'],
-      [90_000, 'flush'],
-      [90_000, 'attempt'],
+      [90_000, 'flush', 'attempt'],
       [90_001, 'outcome'],
     ]);
   });
@@ -303,14 +302,14 @@ describe('a clean stop', () => {
     const world = await new World({ config: WATCHED }).start();
     await world.push({ alertname: 'Down' });
     await world.time.runUntil(29_000);
-    // The decision takes 10 ms to reach the disk, and then its attempt takes 10 ms.
+    // The decision and its attempt take 10 ms to reach the disk.
     world.trouble({ takesMs: ({ kind }) => (kind === 'sync' ? 10 : 0) });
-    await world.time.runUntil(30_015);
+    await world.time.runUntil(30_005);
     expect(world.notified()).toEqual([]);
     await world.stop();
     await world.start();
     await world.wait('4m');
-    expect(world.notified()).toEqual(['0:30.020 team | first notification | firing Down']);
+    expect(world.notified()).toEqual(['0:30.010 team | first notification | firing Down']);
   });
 
   test('does not wait for ever: the next start repeats the notification, marked', async () => {

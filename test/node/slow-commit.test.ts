@@ -34,7 +34,7 @@ test('a clean stop writes the readings that wait for their name', async () => {
   expect(await loggedValues(world)).toEqual([0, 1, 2, 3]);
 });
 
-test('under steady input, a reading, its decision and its attempt are three entries in a row', async () => {
+test('under steady input, the entry after a reading has its decision and its attempt', async () => {
   const checks = [check({ series: 'probe', above: 100 })];
   const world = await new World({
     config: config({ route: route({ wait: '0s' }), checks }),
@@ -52,8 +52,6 @@ test('under steady input, a reading, its decision and its attempt are three entr
   const fired = entries.findIndex((all) =>
     all.some((each) => each.kind === 'observe' && each.values[0] === 200),
   );
-  expect(entries.slice(fired + 1, fired + 3).map(([first]) => first?.kind)).toEqual([
-    'flush',
-    'attempt',
-  ]);
+  const next = entries[fired + 1]?.map(({ kind }) => kind);
+  expect([next?.at(0), next?.at(-1)]).toEqual(['flush', 'attempt']);
 });

@@ -48,7 +48,7 @@ test('an attempt whose commit took long is confirmed again before it is sent', a
   expect([cluster.receivers.notifications.length, confirmations()]).toEqual([1, 1]);
 });
 
-test('the commit of an alert travels with its decision, and that of the decision with its attempt', async () => {
+test('the commit of an alert travels with its decision', async () => {
   const { cluster, follower, leader, toFollower } = await watchedCluster();
 
   await cluster.time.until(leader.propose([alert('Down')]));
@@ -56,7 +56,7 @@ test('the commit of an alert travels with its decision, and that of the decision
 
   const appends = toFollower.flatMap((each) => (each.type === 'append' ? [each] : []));
   const sizes = appends.map(({ entries }) => entries.length);
-  expect(sizes.slice(0, 3)).toEqual([1, 1, 1]);
+  expect(sizes.slice(0, 2)).toEqual([1, 1]);
   // The last commit travels alone, and does not wait for a heartbeat.
   expect(appends.at(-1)).toMatchObject({ entries: [], commit: leader.view().index });
   expect(follower.view().index).toBe(leader.view().index);

@@ -14,9 +14,9 @@ import type { Flush } from '../../src/commands/decisions.ts';
 import { UNREADABLE_STATUS, type Attempt, type Receipt } from '../../src/commands/delivery.ts';
 import { labelPairs, labelsFrom } from '../../src/commands/labels.ts';
 import { decodeBatch, encodeBatch } from '../../src/log/codec.ts';
-import { decide, nextDue } from '../../src/projections/decide.ts';
+import { decide } from '../../src/projections/decide.ts';
 import { keyOf } from '../../src/projections/uncertain-deliveries.ts';
-import { nextCommands } from '../../src/projections/next-commands.ts';
+import { nextCommands, nextWakeAt } from '../../src/projections/next-commands.ts';
 import { INITIAL_STATE } from '../../src/projections/initial.ts';
 import { receiptFor } from '../../src/projections/notifications.ts';
 import { Projection } from '../../src/projections/projection.ts';
@@ -496,4 +496,9 @@ function transitionText(transition: Transition): string {
     case 'ignored':
       return `ignored ${transition.command}: ${transition.why}`;
   }
+}
+
+/** When something is due, also in the past. An attempt waits for the Retry-After of its integration. */
+function nextDue(state: State): number {
+  return nextWakeAt(state, -Infinity, { holdUntil: 0 });
 }

@@ -1,7 +1,7 @@
 /**
  * Slows snapshots and compression down while entries are being committed.
  *
- * A notification needs three commits in a row. Between their steps a member waits for disks and peers, so its event loop
+ * A notification needs two or three commits in a row. Between their steps a member waits for disks and peers, so its event loop
  * looks idle, and work that fills these moments delays each step.
  *
  * Promise: a task is slowed down for a bounded time, and not at all while the node is quiet or something waits for it.

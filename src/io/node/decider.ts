@@ -2,19 +2,22 @@
  * Wakes up when something is due and proposes it: timers, decisions, attempts.
  *
  * Promise: it appends nothing if nothing is due; only one run is active, so that it never decides
- * on a state without its last decision. Each command is its own proposal, so that a refused one
- * does not delay the others. A run works in turns, so that heartbeats and votes never wait for it;
+ * on a state without its last decision. A refused command does not delay the
+ * others. A run works in turns, so that heartbeats and votes never wait for it;
  * the decisions of each turn are appended at once, so that the next leader does not have to repeat
  * them.
  */
 
 import type { Command } from '../../commands/command.ts';
+import type { Attempt } from '../../commands/delivery.ts';
 import { AttemptQueue, type SendLimits } from '../../projections/attempt-queue.ts';
 import type { LocalTimeIn } from '../../projections/muting.ts';
 import {
+  firstAttempts,
   nextCommandsInSteps,
   nextWakeAt,
   owesSignOfLife,
+  type FirstAttempts,
   type NextOptions,
 } from '../../projections/next-commands.ts';
 import type { State } from '../../projections/state.ts';
@@ -49,7 +52,7 @@ export interface DeciderModules {
   readonly appliedAt: () => number;
   /** The time that an entry proposed now would carry. */
   readonly now: () => number;
-  readonly propose: (commands: readonly Command[]) => Promise<Proposed>;
+  readonly propose: (commands: readonly Command[], attempts?: FirstAttempts) => Promise<Proposed>;
 }
 
 export class Decider {
@@ -108,7 +111,9 @@ export class Decider {
     const [seen, seenAt] = [state(), now()];
     this.#wasWoken = false;
     const commands = yield* nextCommandsInSteps(seen, seenAt, options);
-    if (commands.length > 0) return void this.#propose(commands);
+    if (commands.length > 0) {
+      return void this.#propose(commands, firstAttempts(seen, commands, options));
+    }
     // From the time of the search: what fell due since then was not found.
     this.#sleep(this.#wasWoken ? 0 : Math.max(0, nextWakeAt(seen, seenAt, options) - now()));
   }
@@ -119,7 +124,7 @@ export class Decider {
     if (owesSignOfLife(state(), now(), appliedAt())) this.wake();
   }
 
-  #nextOptions(): NextOptions {
+  #nextOptions(): NextOptions & Required<Pick<NextOptions, 'limits' | 'queue'>> {
     const { appliedAt, localTimeIn, sender } = this.#modules;
     const holdUntil = this.#holdUntil;
     const underWay = sender.underWay();
@@ -127,12 +132,29 @@ export class Decider {
     return { ...this.#options, localTimeIn, underWay, queue, appliedAt: appliedAt(), holdUntil };
   }
 
-  async #propose(commands: readonly Command[]): Promise<void> {
+  async #propose(commands: readonly Command[], attempts: FirstAttempts | null): Promise<void> {
     this.#isProposing = true;
-    const taken = await Promise.all(commands.map((command) => this.#proposeOne(command)));
+    const isTaken = await (attempts === null
+      ? this.#proposeApart(commands)
+      : this.#proposeTogether(commands, attempts));
     this.#isProposing = false;
-    if (taken.includes(true)) this.wake();
+    if (isTaken) this.wake();
     else this.#sleep(REFUSED_PAUSE_MS);
+  }
+
+  /** In one entry, which ends with the first attempts of its decisions. */
+  async #proposeTogether(commands: readonly Command[], attempts: FirstAttempts): Promise<boolean> {
+    const { propose, sender } = this.#modules;
+    let first: readonly Attempt[] = [];
+    const result = await propose(commands, (index) => (first = attempts(index)));
+    if (!result.ok) return result.code === 'malformed' && this.#proposeApart(commands);
+    for (const each of [...commands, ...first]) if (each.kind === 'attempt') sender.start(each);
+    return true;
+  }
+
+  async #proposeApart(commands: readonly Command[]): Promise<boolean> {
+    const taken = await Promise.all(commands.map((command) => this.#proposeOne(command)));
+    return taken.includes(true);
   }
 
   async #proposeOne(command: Command): Promise<boolean> {

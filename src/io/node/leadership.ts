@@ -10,6 +10,7 @@ import type { Command } from '../../commands/command.ts';
 import type { Outcome } from '../../commands/delivery.ts';
 import { ENTRY_COMMANDS } from '../../commands/entry-size.ts';
 import type { SetReducers } from '../../commands/membership.ts';
+import type { FirstAttempts } from '../../projections/next-commands.ts';
 import { readableCommands } from '../../projections/readable-commands.ts';
 import type { Build } from '../../projections/reducers.ts';
 import type { Steps } from '../../projections/steps.ts';
@@ -211,9 +212,12 @@ export class Leadership {
    * Proposes what the decider has found. Its commit is a confirmation, too: a quorum has accepted an append of this term that was sent
    * after this call, as it accepts the heartbeat of a ReadIndex (thesis 6.4).
    */
-  async proposeConfirming(commands: readonly Command[]): Promise<Proposed> {
+  async proposeConfirming(
+    commands: readonly Command[],
+    attempts?: FirstAttempts,
+  ): Promise<Proposed> {
     const [term, ageMs] = [this.#term, this.#stopwatch()];
-    const result = await this.#modules.proposer.proposeOwn(commands);
+    const result = await this.#modules.proposer.proposeOwn(commands, attempts);
     if (result.ok && ageMs() < SHARED_TICKS * this.#options.tickMs) {
       const isFresh = (): boolean => this.#isFresh(term, ageMs);
       this.#confirmation = { term, ageMs, confirmed: Promise.resolve({ isFresh }) };

@@ -143,6 +143,7 @@ export function makeParts(
       tick: course.tick,
     },
     keepDecoded: (data, batch) => machine.keepDecoded(data, batch),
+    nextIndex: () => raft.status().lastIndex + 1,
     step,
     newRef: () => raft.newRef(),
     send: (to, frame, channel) => peers.send(to, frame, channel),
@@ -211,7 +212,7 @@ export function makeParts(
       localTimeIn: (at, zone) => modules.localTimeIn(at + logTime.clock.offsetMs(), zone),
       appliedAt: () => machine.appliedAt,
       now: () => logTime.clock.now(),
-      propose: (commands) => leadership.proposeConfirming(commands),
+      propose: (commands, attempts) => leadership.proposeConfirming(commands, attempts),
     },
   );
   const housekeeping = new Housekeeping(

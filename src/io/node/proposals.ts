@@ -11,6 +11,7 @@
 import type { Command } from '../../commands/command.ts';
 import type { Observe } from '../../commands/observe.ts';
 import { bytesOf, ENTRY_BYTES, ENTRY_COMMANDS } from '../../commands/entry-size.ts';
+import type { FirstAttempts } from '../../projections/next-commands.ts';
 import type { OnReadingsLost, Proposed } from '../ports.ts';
 import { namesIn } from './reading-parts.ts';
 
@@ -20,9 +21,11 @@ export interface Proposal {
   /** Monotonic milliseconds when it came. */
   readonly since: number;
   /** Absent for offered readings, whose sender does not wait. */
-  readonly settle?: (result: Proposed) => void;
+  readonly settle?: ((result: Proposed) => void) | undefined;
   /** For those: the callback that counts lost readings. */
   readonly offered?: Offered;
+  /** For decisions: what their entry ends with. */
+  readonly firstAttempts?: FirstAttempts | undefined;
 }
 
 export interface Offered {
@@ -126,8 +129,9 @@ export class ProposalQueue {
   }
 
   /** Queues what the node itself proposes. */
-  addOwn(commands: readonly Command[], since: number, settle: (result: Proposed) => void): void {
-    this.#own.push({ commands, bytes: bytesOf(commands), since, settle });
+  addOwn(proposal: Omit<Proposal, 'bytes' | 'offered'>): void {
+    const { commands, since, settle, firstAttempts } = proposal;
+    this.#own.push({ commands, bytes: bytesOf(commands), since, settle, firstAttempts });
   }
 
   /** Queues an input; returns false when the queue is full. */

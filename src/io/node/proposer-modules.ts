@@ -35,6 +35,8 @@ export interface ProposerModules {
   readonly leadership: LeadershipView;
   /** Keeps what the data of an entry decodes to, for the fold. */
   readonly keepDecoded: (data: Uint8Array, batch: Batch) => void;
+  /** The index that consensus gives to the next proposed entry. */
+  readonly nextIndex: () => number;
   /** Gives consensus an input. */
   readonly step: (input: Input) => void;
   /** A ref that nothing else given to consensus has. */

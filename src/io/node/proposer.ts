@@ -20,6 +20,7 @@ import {
   joinBatch,
   type EncodedCommands,
 } from '../../log/codec.ts';
+import type { FirstAttempts } from '../../projections/next-commands.ts';
 import type { ConfChange, Effect, Input, NodeId } from '../../raft/types.ts';
 import type { OnReadingsLost, Proposed } from '../ports.ts';
 import {
@@ -107,13 +108,13 @@ export class Proposer {
   }
 
   /** For what the node itself must propose as leader; the next leader proposes it anew. */
-  proposeOwn(commands: readonly Command[]): Promise<Proposed> {
+  proposeOwn(commands: readonly Command[], firstAttempts?: FirstAttempts): Promise<Proposed> {
     return new Promise((resolve) => {
       const refusal = this.#modules.leadership.refusal();
       if (refusal !== null) {
         resolve(refusal);
       } else {
-        this.#queue.addOwn(commands, this.#nowMs(), resolve);
+        this.#queue.addOwn({ commands, since: this.#nowMs(), settle: resolve, firstAttempts });
         this.flushSoon();
       }
     });
@@ -335,14 +336,16 @@ export class Proposer {
     request: Request | null,
     forwarded: readonly ForwardedRequest[],
   ): void {
-    const { gapDetector, build, leadership } = this.#modules;
+    const { gapDetector, build, leadership, nextIndex } = this.#modules;
     const at = gapDetector.noteLeading();
     const isNamed = request !== null && leadership.isCluster();
     const pending: Pending = { own, request, isNamed, forwarded, at };
     if (request !== null) this.#requests.markSent(request, this.#self.nodeId, leadership.tick());
     try {
-      const own = [...gapDetector.pendingGap(), ...this.#commandsOf(pending)];
-      const parts = [encodeCommands(own), ...forwarded.flatMap((each) => this.#partsOf(each))];
+      const first = [...gapDetector.pendingGap(), ...this.#commandsOf(pending)];
+      const parts = [encodeCommands(first), ...forwarded.flatMap((each) => this.#partsOf(each))];
+      const attempts = own.flatMap((each) => each.firstAttempts?.(nextIndex()) ?? []);
+      if (attempts.length > 0) parts.push(encodeCommands(attempts));
       for (const { commands } of parts) requireFoldable(commands, build);
       const { batch, data } = joinBatch(at, parts);
       gapDetector.markWritten();

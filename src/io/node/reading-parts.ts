@@ -13,12 +13,12 @@ export const NAMES_PER_PART = 512;
 
 /**
  * New names in one entry, however long the disk takes for it: some 25 ms of work for each member. A reading that fires
- * needs three entries until its notification leaves, and each of them waits for the one before.
+ * needs two or three entries until its notification leaves, and each of them waits for the one before.
  */
 export const NAMES_PER_ENTRY_MAX = 1_024;
 /**
  * For so long after an entry with new names, further ones are deferred: they share no entry with anything else, and none
- * is made while a decision, an attempt or an outcome is being appended. A notification needs three entries, and each
+ * is made while a decision, an attempt or an outcome is being appended. Each entry of a notification
  * would wait for the names.
  */
 const DEFERRED_MS_MAX = 50;

@@ -80,6 +80,9 @@ const HELD_MS = 1_000;
 const COMMIT_MS = 2;
 const NODE = 'what-if';
 
+type Transitions = readonly Transition[];
+type Apply = (commands: readonly Command[]) => Transitions;
+
 export class SecondFold {
   readonly #options: SecondFoldOptions;
   readonly #modules: SecondFoldModules;
@@ -145,8 +148,13 @@ export class SecondFold {
     if (first?.kind === 'lead') this.#leader.stop();
     const fates = this.#fatesOf(batch, index);
     const commands = this.#translated(batch, { fates, index });
-    const own = this.#fold(index, { at: batch.at, commands }, true);
-    this.#pairs.pairDecisions(keptPairs(fates), { a: transitions, b: own });
+    this.#fold({ index, at: batch.at }, true, (apply) => {
+      const own = apply(commands);
+      this.#pairs.pairDecisions(keptPairs(fates), { a: transitions, b: own });
+      // An entry may end with attempts for its own decisions, whose ids in B are known only now.
+      const attempts = this.#firstAttempts(batch, after, index);
+      return attempts.length === 0 ? own : [...own, ...apply(attempts)];
+    });
     for (const fact of transitions) {
       if (fact.kind === 'notification' && isFinal(fact.row)) this.#separate(fact.id);
     }
@@ -212,20 +220,20 @@ export class SecondFold {
     }
     const [first] = commands;
     if (first !== undefined) this.#differs({ index: this.#index, at }, first, 'only B has it');
-    this.#fold(index, { at, commands }, false);
+    this.#fold({ index, at }, false, (apply) => apply(commands));
   }
 
-  #fold(index: number, batch: Batch, isRecorded: boolean): readonly Transition[] {
+  /** Makes one entry of all that `fill` applies; it returns their transitions. */
+  #fold({ at, index }: Place, isRecorded: boolean, fill: (apply: Apply) => Transitions): void {
     const before = this.state;
-    const transitions = this.#projection.apply(index, batch);
-    this.#at = batch.at;
+    const transitions = fill((commands) => this.#projection.apply(index, { at, commands }));
+    this.#at = at;
     if (isRecorded) {
       this.#index = index;
       this.#ownEntries = 0;
     }
     const { state: after } = this;
-    this.#modules.onEntry({ index, at: batch.at, before, after, transitions, isRecorded });
-    return transitions;
+    this.#modules.onEntry({ index, at, before, after, transitions, isRecorded });
   }
 
   #fatesOf({ at, commands }: Batch, index: number): ReadonlyMap<Flush, Fate> {
@@ -267,7 +275,10 @@ export class SecondFold {
         return fates.get(command)?.flush ?? null;
       case 'attempt':
       case 'outcome':
-        return this.#tryOf(command, place);
+        // The second leader that says so has no effect in either fold.
+        return isNext(command, get(this.#a.notifications, command.notification))
+          ? this.#tryOf(command, place)
+          : null;
       default: {
         const own = this.#options.change.instead(command, place);
         if (own !== command) this.#modules.onChange();
@@ -276,11 +287,19 @@ export class SecondFold {
     }
   }
 
+  /** The attempts that took effect in the entry of their decisions, as B has them. */
+  #firstAttempts({ at, commands }: Batch, after: State, index: number): readonly Command[] {
+    return commands.flatMap((command) => {
+      if (command.kind !== 'attempt') return [];
+      const isNew = get(this.#a.notifications, command.notification) === undefined;
+      const isBegun = get(after.notifications, command.notification)?.status === 'trying';
+      return (isNew && isBegun ? this.#tryOf(command, { at, index }) : null) ?? [];
+    });
+  }
+
   /** A recorded try, or what became of it, where B has the notification at the same try. */
   #tryOf(command: Attempt | Outcome, place: Place): Attempt | Outcome | null {
     const { notification: recorded } = command;
-    // The second leader that says so has no effect in either fold.
-    if (!isNext(command, get(this.#a.notifications, recorded))) return null;
     const id = this.#pairs.inB(recorded);
     const row = id === undefined ? undefined : get(this.state.notifications, id);
     if (id === undefined || row === undefined) return null;
