@@ -6,7 +6,6 @@
  * is synced when the call ends.
  */
 
-import { createHash } from 'node:crypto';
 import { encodeCanonicalInParts, rowsToEncode } from '../../log/codec.ts';
 import { reducerVersionOf } from '../../projections/reducers.ts';
 import {
@@ -22,8 +21,8 @@ import { CHUNK_KEYS, chunkKey, MANIFEST_KEYS, sha256Hex, type Chunk } from './fo
 import {
   allowsParts,
   encodePartCount,
+  hashInSteps,
   hashOfPartKey,
-  PART_BYTES,
   PART_KEYS,
   partKey,
   partsOf,
@@ -153,7 +152,7 @@ export class StoredChunks {
       for (const hash of hashes) wanted.delete(hash);
     });
     for (const [hash, bytes] of chunks) {
-      const isWanted = wanted.has(hash) && (await slices.run(hashOf(bytes))) === hash;
+      const isWanted = wanted.has(hash) && (await slices.run(hashInSteps(bytes))) === hash;
       if (isWanted) await batches.add(hash, bytes);
       await batches.step();
     }
@@ -244,17 +243,7 @@ function* chunkOf(page: StatePage): Steps<{ readonly bytes: Uint8Array; readonly
     at += part.length;
     yield;
   }
-  return { bytes, hash: yield* hashOf(bytes) };
-}
-
-function* hashOf(bytes: Uint8Array): Steps<string> {
-  if (bytes.length <= PART_BYTES) return sha256Hex(bytes);
-  const hash = createHash('sha256');
-  for (const part of partsOf(bytes)) {
-    hash.update(part);
-    yield;
-  }
-  return hash.digest('hex');
+  return { bytes, hash: yield* hashInSteps(bytes) };
 }
 
 export function putsOf(batch: Batch): readonly KeyValueWrite[] {

@@ -7,6 +7,9 @@
  * Promise: parts change neither the bytes nor the hash of a chunk. Knows no database.
  */
 
+import { createHash } from 'node:crypto';
+import type { Steps } from '../../projections/steps.ts';
+
 /** The length of each part but the last. */
 export const PART_BYTES = 1024 * 1024;
 /** A chunk up to this length is one value. */
@@ -38,6 +41,16 @@ export function partsOf(bytes: Uint8Array): readonly Uint8Array[] {
   return Array.from({ length: Math.ceil(bytes.length / PART_BYTES) }, (_, place) => {
     return bytes.subarray(place * PART_BYTES, (place + 1) * PART_BYTES);
   });
+}
+
+/** The hash of a chunk. Each step reads one part, and no later one. */
+export function* hashInSteps(bytes: Uint8Array): Steps<string> {
+  const hash = createHash('sha256');
+  for (const part of partsOf(bytes)) {
+    hash.update(part);
+    yield;
+  }
+  return hash.digest('hex');
 }
 
 /** The value under the key of a chunk with so many parts. */

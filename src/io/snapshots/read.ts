@@ -5,10 +5,10 @@
  * Promise: nothing here throws on a damaged store. Serves the daemon and the tools alike.
  */
 
-import { createHash } from 'node:crypto';
 import { MalformedCommand } from '../../commands/schema.ts';
 import { decodeCanonical } from '../../log/codec.ts';
 import { restoredPage } from '../../projections/snapshot-pages.ts';
+import { finished } from '../../projections/steps.ts';
 import type { Manifest } from '../snapshot-ports.ts';
 import type { ReadableKeyValues } from './key-value.ts';
 import {
@@ -26,7 +26,7 @@ import {
   sha256Hex,
   type DecodedManifest,
 } from './format.ts';
-import { PART_BYTES, partCountIn, partKey } from './parts.ts';
+import { hashInSteps, PART_BYTES, partCountIn, partKey } from './parts.ts';
 
 export interface SnapshotListing {
   /** Indexes of the snapshots, the newest first. */
@@ -141,15 +141,15 @@ async function readParts(db: ReadableKeyValues, hash: string, count: number): Pr
   const last = await readValue(db, partKey(hash, count - 1));
   if (!last.ok) return { ok: false, fault: `has a part that ${last.fault}` };
   const bytes = new Uint8Array((count - 1) * PART_BYTES + last.bytes.length);
-  const digest = createHash('sha256');
+  const hashing = hashInSteps(bytes);
   for (let place = 0; place < count; place++) {
     const part: ReadValue = place === count - 1 ? last : await readValue(db, partKey(hash, place));
     if (!part.ok) return { ok: false, fault: `has a part that ${part.fault}` };
     if (part !== last && part.bytes.length !== PART_BYTES) return ANOTHER_HASH;
     bytes.set(part.bytes, place * PART_BYTES);
-    digest.update(part.bytes);
+    hashing.next();
   }
-  return digest.digest('hex') === hash ? { ok: true, bytes } : ANOTHER_HASH;
+  return finished(hashing) === hash ? { ok: true, bytes } : ANOTHER_HASH;
 }
 
 export async function readManifest(db: ReadableKeyValues, index: number): Promise<DecodedManifest> {
