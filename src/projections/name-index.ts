@@ -5,6 +5,8 @@
  * at most 2^24 entries; so the names are spread over several maps by a hash.
  */
 
+import { textHash } from './text-hash.ts';
+
 /** A power of two. With two million names each map has some 30,000. */
 const PARTS = 64;
 
@@ -24,11 +26,7 @@ export class NameIndex {
   }
 
   #partOf(name: string): Map<string, number> {
-    // 32-bit FNV-1a over the UTF-16 units.
-    let hash = 0x811c9dc5;
-    for (let i = 0; i < name.length; i++) {
-      hash = Math.imul(hash ^ name.charCodeAt(i), 0x01000193);
-    }
+    const hash = textHash(name);
     const part = this.#parts[(hash ^ (hash >>> 15)) & (PARTS - 1)];
     if (part === undefined) throw new Error('a hash gives no part');
     return part;

@@ -16,6 +16,7 @@ import { groupOf, integrationsOf, routesOf, routingInSteps } from './routing.ts'
 import type { State } from './state.ts';
 import type { Steps } from './steps.ts';
 import { entries, get } from './table.ts';
+import { textHash } from './text-hash.ts';
 
 export interface Growth {
   /** Groups after the reload. It may be a hundredth too low where there are a million. */
@@ -77,7 +78,7 @@ function* groupsBy(config: Config, state: State): Steps<Omit<Growth, 'timers'>> 
     moreMembers += nodes.length - alert.groups.length;
     for (const node of nodes) {
       const { key, text } = groupOf(node, alert.labels);
-      const hash = hashOf(key) >>> (32 - HASH_BITS);
+      const hash = textHash(key) >>> (32 - HASH_BITS);
       if (counted.has(hash)) continue;
       counted.add(hash);
       groups++;
@@ -122,11 +123,4 @@ function* indexOf(patterns: readonly string[]): Steps<GlobIndex> {
     if (parsed.ok) index.add(parsed.glob, place);
   }
   return index;
-}
-
-/** 32-bit FNV-1a over the UTF-16 units. */
-function hashOf(key: string): number {
-  let hash = 0x811c9dc5;
-  for (let i = 0; i < key.length; i++) hash = Math.imul(hash ^ key.charCodeAt(i), 0x01000193);
-  return hash;
 }

@@ -9,6 +9,7 @@
 import { withPages } from './pages.ts';
 import { changedPage, NO_ROWS, placeOf, rowIn, type OwnPage, type RowPage } from './row-page.ts';
 import type { Steps } from './steps.ts';
+import { textHash } from './text-hash.ts';
 import { visitRow, visitRows } from './visited.ts';
 
 /** Pages by hash, in two levels of 64. Timers are made of them, too. */
@@ -142,11 +143,8 @@ export class Rewrite<Row> {
   }
 }
 
-/** Twelve bits of 32-bit FNV-1a over the UTF-16 units of the key. */
+/** Twelve bits of the hash of the key. */
 export function hashOf(key: string): number {
-  let hash = 0x811c9dc5;
-  for (let i = 0; i < key.length; i++) {
-    hash = Math.imul(hash ^ key.charCodeAt(i), 0x01000193);
-  }
+  const hash = textHash(key);
   return (hash ^ (hash >>> 12) ^ (hash >>> 24)) & 4095;
 }
