@@ -16,7 +16,7 @@ import type { State } from '../../projections/state.ts';
 import type { Steps } from '../../projections/steps.ts';
 import type { Clock, HeapMoment, HeapUse, Proposed } from '../ports.ts';
 import { SHORT_PERCENT } from './memory-watch.ts';
-import { Turns } from './turns.ts';
+import { finishedInTurns } from './turns.ts';
 
 type Refusal = Extract<Proposed, { readonly ok: false }>;
 
@@ -69,7 +69,7 @@ export class ReloadAdmission {
 
   async #refusalOf(command: ApplyConfig): Promise<Refusal | null> {
     const state = this.#modules.state();
-    const growth = await inTurns(this.#modules.clock, growthBy(command.config, state));
+    const growth = await finishedInTurns(this.#modules.clock, growthBy(command.config, state));
     const overLimit = tooManyGroups(command, state, growth);
     if (overLimit !== null) return { ok: false, code: 'over-limit', message: overLimit };
     if (isSmall(growth)) return null;
@@ -119,17 +119,4 @@ function tooLarge(state: State, { groups, timers }: Growth, { bytes, roomBytes }
     `this configuration would ${what}, which takes about ${Math.ceil(bytes / MIB)} MiB more, and a member has ` +
     `room for ${Math.floor(roomBytes / MIB)} MiB: ${remedy}, or raise --max-old-space-size in NODE_OPTIONS`
   );
-}
-
-function inTurns<Result>(clock: Clock, steps: Steps<Result>): Promise<Result> {
-  return new Promise((resolve, reject) => {
-    function* work(): Steps<void> {
-      try {
-        resolve(yield* steps);
-      } catch (error) {
-        reject(error);
-      }
-    }
-    new Turns(clock).start(work());
-  });
 }

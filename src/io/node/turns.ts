@@ -100,3 +100,17 @@ export class Turns {
     });
   }
 }
+
+/** Runs all steps in turns, for a caller that waits for the result. */
+export function finishedInTurns<Result>(clock: TurnClock, steps: Steps<Result>): Promise<Result> {
+  return new Promise((resolve, reject) => {
+    function* work(): Steps<void> {
+      try {
+        resolve(yield* steps);
+      } catch (error) {
+        reject(error);
+      }
+    }
+    new Turns(clock).start(work());
+  });
+}
