@@ -8,7 +8,7 @@
 const adapters = 'config|disk|discovery|http|metrics|monitors|net|notify|snapshots|ui';
 
 /** What all of io/ agrees on. */
-const ports = '(ports|snapshot-ports|cancellation)\\.ts$';
+const ports = '(ports|notifier-ports|snapshot-ports|cancellation)\\.ts$';
 
 /** Libraries over the ports and the read-only openers, for the adapters that answer people. */
 const libraries = 'api|replay';

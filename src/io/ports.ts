@@ -9,15 +9,14 @@
 import type { Actor } from '../commands/actor.ts';
 import type { Admin } from '../commands/admin.ts';
 import type { Batch, Command } from '../commands/command.ts';
-import type { TemplateFile } from '../commands/config.ts';
-import type { Receipt } from '../commands/delivery.ts';
 import type { Observe } from '../commands/observe.ts';
-import type { Notification, State } from '../projections/state.ts';
+import type { State } from '../projections/state.ts';
 import type { Steps } from '../projections/steps.ts';
 import type { Transition } from '../projections/transitions.ts';
 import type { Effect } from '../raft/types.ts';
-import type { Cancellation } from './cancellation.ts';
 import type { SnapshotWritten } from './snapshot-ports.ts';
+
+export type * from './notifier-ports.ts';
 
 /** Wall time for stamps, monotonic time for durations, timers for both. */
 export interface Clock {
@@ -321,84 +320,6 @@ export interface NodeObserver {
    * other members can restore lost data.
    */
   membersChanged?(others: readonly PeerAddress[]): void;
-}
-
-/** The confirmation by a quorum that this process leads. */
-export interface Confirmation {
-  /**
-   * Whether it is still valid: after a process was suspended, another one may lead. Check it in the
-   * turn of the event loop that writes the first byte, and again before each later write.
-   */
-  isFresh(): boolean;
-}
-
-/** One attempt to notify one integration, passed to its notifier. */
-export interface Delivery {
-  readonly id: string;
-  readonly notification: Notification;
-  /** The number of this attempt, from 1. */
-  readonly try: number;
-  /** The same for all attempts and nodes: `<cluster id>/<notification id>`. */
-  readonly idempotencyKey: string;
-  /**
-   * The receipt that the integration returned when it last notified this group, so that it can update that
-   * message; undefined without one, and for a group that fires again after its end was notified.
-   */
-  readonly receipt?: Receipt | undefined;
-  /** JSON of the integration's own settings. */
-  readonly settings: string;
-  readonly externalUrl: string;
-  /** The template files of the applied configuration; one object for each configuration. */
-  readonly templates?: readonly TemplateFile[] | undefined;
-  /**
-   * Asks a quorum whether this process leads. A sender asks when it is connected, and writes the first
-   * byte only while the confirmation is fresh; otherwise its result is `retry`.
-   */
-  readonly confirm: () => Promise<Confirmation>;
-}
-
-export interface DeliveryResult {
-  readonly result: 'delivered' | 'retry' | 'rejected' | 'unknown';
-  /** HTTP status or the like; 0 without an answer. */
-  readonly status: number;
-  readonly detail: string;
-  /** Whether the node connected to the receiver; left out when this attempt does not show it. */
-  readonly connected?: boolean;
-  /**
-   * With `retry`: the pause that the receiver requests, in milliseconds, limited to
-   * `LIMITS.retryAfterMs`.
-   */
-  readonly retryAfterMs?: number | undefined;
-  /**
-   * With `delivered`: the id of the message at the receiver. It replaces the previous one; an
-   * integration that updates one message returns its receipt each time.
-   */
-  readonly receipt?: Receipt | undefined;
-}
-
-/** A sender of one integration type. Never rejects: a fault is a result. */
-export interface Notifier {
-  readonly type: string;
-  send(delivery: Delivery, signal: Cancellation): Promise<DeliveryResult>;
-  /**
-   * Whether this process can connect to the receiver of these settings: as for a notification,
-   * including TLS, but without a request. Never rejects.
-   */
-  probe(settings: string, signal: Cancellation): Promise<boolean>;
-  /**
-   * The messages of a delivery as they would be sent, for display and without secrets. Null when
-   * they depend on an answer of the receiver. Rejects with an error whose message states why they
-   * cannot be sent.
-   */
-  render?(delivery: Delivery): Promise<readonly RenderedMessage[] | null>;
-}
-
-/** One message as the receiver gets it. */
-export interface RenderedMessage {
-  /** The host, or the addresses. */
-  readonly to: string;
-  /** A long text is cut. */
-  readonly text: string;
 }
 
 /** How urgent a frame is: control frames never wait behind bulk ones. */
