@@ -9,7 +9,6 @@
 
 import { hostname } from 'node:os';
 import { actorOf, type Actor } from '../../commands/actor.ts';
-import type { ApplyConfig } from '../../commands/config.ts';
 import type { Reloaded } from '../http/modules.ts';
 import { CLOSING_REASONS, REFUSAL_REASONS, REFUSING_LIMITS } from '../http/limits.ts';
 import { createMetrics, type Metrics } from '../metrics/metrics.ts';
@@ -22,16 +21,8 @@ import { createNotifiers, type Notifiers } from '../notify/notifiers.ts';
 import type { Logger, NodeHandle, PeerAddress } from '../ports.ts';
 import { Cleanups } from './cleanups.ts';
 import { connectionShares } from './connection-shares.ts';
+import { ConfigFile } from './config-file.ts';
 import { ConfigThread } from './config-thread.ts';
-import {
-  asReadBy,
-  commandFor,
-  configHash,
-  readConfiguration,
-  reloadWarnings,
-  type ConfigurationOptions,
-  type ReadConfiguration,
-} from './configuration.ts';
 import { Descriptors } from './descriptors.ts';
 import { Heap } from './heap.ts';
 import type { ClusterJoiner } from './cluster-joiner.ts';
@@ -90,7 +81,6 @@ export async function runDaemon(options: DaemonOptions, signals: DaemonSignals):
 class Daemon {
   readonly #hostname = hostname();
   readonly #options: DaemonOptions;
-  readonly #configuration: ConfigurationOptions;
   readonly #configThread: ConfigThread;
   readonly #logger: Logger;
   readonly #cleanups: Cleanups;
@@ -100,8 +90,6 @@ class Daemon {
   readonly #metrics: Metrics;
   readonly #descriptors = new Descriptors(realClock);
   readonly #heap = new Heap(realClock);
-  /** The content of the file when a reload last applied it. */
-  #fileCommand: ApplyConfig | null = null;
   #secretFile: SecretFile | null = null;
   #fail: (error: Error) => void = () => undefined;
   #node: Node | null = null;
@@ -115,13 +103,6 @@ class Daemon {
     this.#logger = logger;
     this.#cleanups = cleanups;
     this.#configThread = new ConfigThread(options.programs.config, realClock);
-    this.#configuration = {
-      file: options.configFile,
-      externalUrl: options.externalUrl,
-      classicNames: options.classicNames,
-      // A copy, because another thread reads it.
-      environment: options.expandsEnv ? { ...process.env } : null,
-    };
     const onOmitted = (count: number): void => this.#metrics.omitted('body-bytes', count);
     this.#notifiers = createNotifiers(
       { version: VERSION, isShadow: options.shadow },
@@ -151,7 +132,7 @@ class Daemon {
       };
     });
     // First, so that a typing error has no effect on data.
-    const config = await this.#readConfiguration();
+    const config = await this.#openConfigFile();
     const { webConfig } = this.#options;
     if (webConfig !== null) {
       this.#web = await WebAccess.open(webConfig, { clock: realClock, logger: this.#logger });
@@ -195,9 +176,9 @@ class Daemon {
       this.#ending.abort(new Error('the daemon stops'));
       await this.#node?.stop();
     });
-    await this.#startInputs(slot);
+    await this.#startInputs(slot, config);
     reload.addEventListener('reload', () => {
-      void this.#reload(slot, actorOf('signal', 'SIGHUP'));
+      void this.#reload(slot, config, actorOf('signal', 'SIGHUP'));
     });
     reload.addEventListener('clock', () => void slot.acceptClock(actorOf('signal', 'SIGUSR2')));
     reload.addEventListener('reload', () => void this.#secretFile?.look());
@@ -254,11 +235,19 @@ class Daemon {
     }
   }
 
-  async #readConfiguration(): Promise<ApplyConfig> {
-    const config = await readConfiguration(this.#configuration);
-    if (!config.ok) throw new StartupError(config.message);
-    for (const warning of config.warnings) this.#logger.warn('configuration', { warning });
-    return config.command;
+  #openConfigFile(): Promise<ConfigFile> {
+    const { classicNames, configFile: file, expandsEnv, externalUrl } = this.#options;
+    // A copy, because another thread reads it.
+    const environment = expandsEnv ? { ...process.env } : null;
+    return ConfigFile.open(
+      { file, externalUrl, classicNames, environment },
+      {
+        clock: realClock,
+        logger: this.#logger,
+        metrics: this.#metrics,
+        thread: this.#configThread,
+      },
+    );
   }
 
   async #openStorage(): Promise<Storage> {
@@ -319,12 +308,7 @@ class Daemon {
         externalUrl: () => this.#externalUrl(),
         version: VERSION,
         incarnation: storage.file.facts.starts,
-        configuration: {
-          hash: (state) => configHash(this.#fileCommand ?? config, state),
-          commandFor: (state, announced) =>
-            commandFor(this.#fileCommand ?? config, state, announced),
-          onRefused: (message) => this.#refuseConfig(message),
-        },
+        configuration: config,
       },
       {
         clock: realClock,
@@ -392,8 +376,8 @@ class Daemon {
   }
 
   /** Binds all addresses; inputs stop before the node does. */
-  async #startInputs(node: NodeProxy): Promise<void> {
-    await this.#bindHttp(node);
+  async #startInputs(node: NodeProxy, config: ConfigFile): Promise<void> {
+    await this.#bindHttp(node, config);
     await this.#bindCarbon(node);
     this.#metrics.watch(node);
     this.#metrics.watchDrops(() => this.#ledger.dropped);
@@ -442,7 +426,7 @@ class Daemon {
     return `${scheme}://${this.#advertised().http}${this.#options.httpPrefix}`;
   }
 
-  async #bindHttp(node: NodeHandle): Promise<void> {
+  async #bindHttp(node: NodeHandle, config: ConfigFile): Promise<void> {
     await bindHttp(this.#options, {
       node,
       web: this.#web,
@@ -451,7 +435,7 @@ class Daemon {
       cleanups: this.#cleanups,
       configThread: this.#configThread,
       monitors: () => this.#monitors?.reports() ?? [],
-      reload: (actor) => this.#reload(node, actor),
+      reload: (actor) => this.#reload(node, config, actor),
       notifiers: this.#notifiers.byType,
       externalUrl: () => this.#externalUrl(),
       onAddress: (address) => {
@@ -469,33 +453,15 @@ class Daemon {
     });
   }
 
-  /** Reads the file again and appends it; the timers of groups restart even if nothing changed. */
-  async #reload(node: NodeHandle, actor: Actor): Promise<Reloaded> {
+  async #reload(node: NodeHandle, config: ConfigFile, actor: Actor): Promise<Reloaded> {
     const web = (await this.#web?.reload()) ?? { ok: true };
-    const config = await this.#configThread
-      .ask('read', this.#configuration)
-      .catch(({ message }: Error): ReadConfiguration => ({ ok: false, message }));
-    if (!config.ok) return this.#refuseConfig(config.message);
-    const result = await node.propose([{ ...asReadBy(config.command, node.view().state), actor }]);
-    if (!result.ok) return this.#refuseConfig(result.message, result.code === 'indeterminate');
-    this.#metrics.configReloaded(true, realClock.now());
-    this.#fileCommand = config.command;
-    const warnings = reloadWarnings(config, node.view().state);
-    for (const warning of warnings) this.#logger.warn('configuration', { warning });
-    this.#logger.info('configuration applied', { file: this.#configuration.file });
-    return web;
-  }
-
-  #refuseConfig(message: string, isOpen = false): Reloaded {
-    this.#metrics.configReloaded(false, realClock.now());
-    const what = isOpen ? 'not confirmed: it may be applied yet' : 'refused: the running one stays';
-    this.#logger.error(`configuration ${what}`, { problems: message });
-    return { ok: false, message };
+    const reloaded = await config.reload(node, actor);
+    return reloaded.ok ? web : reloaded;
   }
 }
 
 interface NodeParts {
-  readonly config: ApplyConfig;
+  readonly config: ConfigFile;
   readonly storage: Storage;
   readonly transport: TcpTransport;
 }

@@ -1,0 +1,96 @@
+/**
+ * The configuration file while the daemon runs: its content at the start, and each reload.
+ *
+ * Promise: the node announces the content that was last applied, and each refusal is logged and shown in the metrics.
+ */
+
+import type { Actor } from '../../commands/actor.ts';
+import type { ApplyConfig } from '../../commands/config.ts';
+import type { State } from '../../projections/state.ts';
+import type { Reloaded } from '../http/modules.ts';
+import type { Metrics } from '../metrics/metrics.ts';
+import type { NodeConfiguration } from '../node/options.ts';
+import type { Clock, Logger, NodeHandle } from '../ports.ts';
+import type { ConfigThread } from './config-thread.ts';
+import {
+  asReadBy,
+  commandFor,
+  configHash,
+  readConfiguration,
+  reloadWarnings,
+  type ConfigurationOptions,
+  type ReadConfiguration,
+} from './configuration.ts';
+import { StartupError } from './startup-error.ts';
+
+export interface ConfigFileModules {
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly metrics: Pick<Metrics, 'configReloaded'>;
+  readonly thread: Pick<ConfigThread, 'ask'>;
+}
+
+export class ConfigFile implements NodeConfiguration {
+  readonly #options: ConfigurationOptions;
+  readonly #modules: ConfigFileModules;
+  /** The content of the file at the start, or when a reload last applied it. */
+  #command: ApplyConfig;
+
+  private constructor(
+    command: ApplyConfig,
+    options: ConfigurationOptions,
+    modules: ConfigFileModules,
+  ) {
+    this.#command = command;
+    this.#options = options;
+    this.#modules = modules;
+  }
+
+  /** Rejects with a StartupError if the file has a problem. */
+  static async open(
+    options: ConfigurationOptions,
+    modules: ConfigFileModules,
+  ): Promise<ConfigFile> {
+    const config = await readConfiguration(options);
+    if (!config.ok) throw new StartupError(config.message);
+    for (const warning of config.warnings) modules.logger.warn('configuration', { warning });
+    return new ConfigFile(config.command, options, modules);
+  }
+
+  hash(state: State): string {
+    return configHash(this.#command, state);
+  }
+
+  commandFor(state: State, announced: string | null): ApplyConfig | null {
+    return commandFor(this.#command, state, announced);
+  }
+
+  onRefused(message: string): void {
+    this.#refuse(message);
+  }
+
+  /** Reads the file again and appends it; the timers of groups restart even if nothing changed. */
+  async reload(node: Pick<NodeHandle, 'propose' | 'view'>, actor: Actor): Promise<Reloaded> {
+    const { clock, logger, metrics, thread } = this.#modules;
+    const config = await thread
+      .ask('read', this.#options)
+      .catch(({ message }: Error): ReadConfiguration => ({ ok: false, message }));
+    if (!config.ok) return this.#refuse(config.message);
+    const result = await node.propose([{ ...asReadBy(config.command, node.view().state), actor }]);
+    if (!result.ok) return this.#refuse(result.message, result.code === 'indeterminate');
+    metrics.configReloaded(true, clock.now());
+    this.#command = config.command;
+    const warnings = reloadWarnings(config, node.view().state);
+    for (const warning of warnings) logger.warn('configuration', { warning });
+    logger.info('configuration applied', { file: this.#options.file });
+    return { ok: true };
+  }
+
+  #refuse(message: string, isOpen = false): Reloaded {
+    const { clock, logger, metrics } = this.#modules;
+    metrics.configReloaded(false, clock.now());
+    const what = isOpen ? 'not confirmed: it may be applied yet' : 'refused: the running one stays';
+    logger.error(`configuration ${what}`, { problems: message });
+    return { ok: false, message };
+  }
+}
