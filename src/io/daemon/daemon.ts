@@ -12,6 +12,7 @@ import { actorOf, type Actor } from '../../commands/actor.ts';
 import type { Reloaded } from '../http/modules.ts';
 import { CLOSING_REASONS, REFUSAL_REASONS, REFUSING_LIMITS } from '../http/limits.ts';
 import { createMetrics, type Metrics } from '../metrics/metrics.ts';
+import type { OmittingLimit } from '../metrics/state-limits.ts';
 import { IngestCounters } from '../monitors/ingest-counters.ts';
 import { addressText, parseAddress, reachableAt } from '../net/addresses.ts';
 import type { TcpTransport } from '../net/transport.ts';
@@ -34,6 +35,7 @@ import { diskStartupError, exitOf, logFailure } from './failure.ts';
 import { withFlagNames } from './flag-names.ts';
 import { startGraphite } from './graphite.ts';
 import { rollupBytesOf } from './history/rollup-bytes.ts';
+import { LimitWarnings } from './limit-warnings.ts';
 import { localTimeIn } from './local-time.ts';
 import { reportLosses } from './loss-reports.ts';
 import { runMonitors } from './monitoring.ts';
@@ -88,6 +90,7 @@ class Daemon {
   readonly #notifiers: Notifiers;
   readonly #ledger: IngestCounters;
   readonly #metrics: Metrics;
+  readonly #limitWarnings: LimitWarnings;
   readonly #descriptors = new Descriptors(realClock);
   readonly #heap = new Heap(realClock);
   #secretFile: SecretFile | null = null;
@@ -103,7 +106,8 @@ class Daemon {
     this.#logger = logger;
     this.#cleanups = cleanups;
     this.#configThread = new ConfigThread(options.programs.config, realClock);
-    const onOmitted = (count: number): void => this.#metrics.omitted('body-bytes', count);
+    this.#limitWarnings = new LimitWarnings(realClock, logger);
+    const onOmitted = (count: number): void => this.#omitted('body-bytes', count);
     this.#notifiers = createNotifiers(
       { version: VERSION, isShadow: options.shadow },
       { clock: realClock, zones: timeZones, onOmitted },
@@ -117,6 +121,7 @@ class Daemon {
       limits: REFUSING_LIMITS,
       connectionReasons: { refused: REFUSAL_REASONS, closed: CLOSING_REASONS },
     });
+    cleanups.add('warnings of limits', () => this.#limitWarnings.stop());
     cleanups.add('descriptors', () => this.#descriptors.stop());
     cleanups.add('heap', () => this.#heap.stop());
     cleanups.add('configuration thread', () => this.#configThread.close());
@@ -331,6 +336,11 @@ class Daemon {
             this.#metrics.applied(entry);
             if (node.isServing()) warnOfFailedAttempts(entry, this.#logger);
           },
+          refused: (limit, count) => {
+            this.#metrics.refused?.(limit, count);
+            this.#limitWarnings.note(limit, count);
+          },
+          omitted: (limit, count) => this.#omitted(limit, count),
           membersChanged: (others) => this.#remember(storage, others),
         },
         onFailure: (error) => this.#fail(error),
@@ -342,6 +352,11 @@ class Daemon {
     transport.enterCluster(clusterId);
     node.start();
     return node;
+  }
+
+  #omitted(limit: OmittingLimit, count: number): void {
+    this.#metrics.omitted(limit, count);
+    this.#limitWarnings.note(limit, count);
   }
 
   /** The other members must be known when the log is damaged. */
