@@ -13,6 +13,11 @@ function logged({ log }: Daemon, text: string): readonly unknown[] {
   return log.filter((line) => line.includes(text)).map((line): unknown => JSON.parse(line));
 }
 
+async function metric(daemon: Daemon, name: string): Promise<number> {
+  const text = await (await fetch(daemon.url('/metrics'))).text();
+  return Number(new RegExp(`^${name} (\\S+)`, 'm').exec(text)?.[1]);
+}
+
 it('a refusal by max_alerts is logged with the limit, the count and the remedy', async () => {
   const folder = await scratch();
   const config = await configFile(folder, `max_alerts: 2\n${CONFIG}`);
@@ -25,4 +30,26 @@ it('a refusal by max_alerts is logged with the limit, the count and the remedy',
   expect(logged(daemon, 'input refused')).toMatchObject([
     { limit: 'max_alerts', count: 3, hint: expect.stringContaining('raise max_alerts') as string },
   ]);
+});
+
+it('a start whose file is refused does not count as a successful reload', async () => {
+  // given
+  const folder = await scratch();
+  const options = { config: await configFile(folder, CONFIG), dataDir: `${folder}/data` };
+  const first = await start(options);
+  await until(
+    async () => (await metric(first, 'tocsin_config_last_reload_success_timestamp_seconds')) > 0,
+  );
+  expect((await first.post('/api/v2/alerts', alerts(3))).status).toBe(200);
+  await first.kill('SIGTERM');
+  // when
+  const twice = CONFIG.replace(']}', '], routes: [{continue: true}, {continue: true}]}');
+  await configFile(folder, `max_alerts: 4\n${twice}`);
+  const again = await start(options);
+  await until(() => logged(again, 'the running one stays').length > 0);
+  // then
+  for (const program of ['tocsin', 'alertmanager']) {
+    expect(await metric(again, `${program}_config_last_reload_successful`)).toBe(0);
+    expect(await metric(again, `${program}_config_last_reload_success_timestamp_seconds`)).toBe(0);
+  }
 });

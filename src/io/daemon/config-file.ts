@@ -35,6 +35,8 @@ export class ConfigFile implements NodeConfiguration {
   readonly #modules: ConfigFileModules;
   /** The content of the file at the start, or when a reload last applied it. */
   #command: ApplyConfig;
+  /** Whether the file of the start is neither accepted nor replaced by a reload. */
+  #isStartOpen = true;
 
   private constructor(
     command: ApplyConfig,
@@ -54,6 +56,8 @@ export class ConfigFile implements NodeConfiguration {
     const config = await readConfiguration(options);
     if (!config.ok) throw new StartupError(config.message);
     for (const warning of config.warnings) modules.logger.warn('configuration', { warning });
+    // Not a failure while there is no leader, and not yet a success: the cluster may refuse it.
+    modules.metrics.configReloaded(true, null);
     return new ConfigFile(config.command, options, modules);
   }
 
@@ -69,21 +73,31 @@ export class ConfigFile implements NodeConfiguration {
     this.#refuse(message);
   }
 
+  onAnnounced(): void {
+    if (this.#isStartOpen) this.#accept();
+  }
+
   /** Reads the file again and appends it; the timers of groups restart even if nothing changed. */
   async reload(node: Pick<NodeHandle, 'propose' | 'view'>, actor: Actor): Promise<Reloaded> {
-    const { clock, logger, metrics, thread } = this.#modules;
+    const { logger, thread } = this.#modules;
     const config = await thread
       .ask('read', this.#options)
       .catch(({ message }: Error): ReadConfiguration => ({ ok: false, message }));
+    this.#isStartOpen = false;
     if (!config.ok) return this.#refuse(config.message);
     const result = await node.propose([{ ...asReadBy(config.command, node.view().state), actor }]);
     if (!result.ok) return this.#refuse(result.message, result.code === 'indeterminate');
-    metrics.configReloaded(true, clock.now());
+    this.#accept();
     this.#command = config.command;
     const warnings = reloadWarnings(config, node.view().state);
     for (const warning of warnings) logger.warn('configuration', { warning });
     logger.info('configuration applied', { file: this.#options.file });
     return { ok: true };
+  }
+
+  #accept(): void {
+    this.#isStartOpen = false;
+    this.#modules.metrics.configReloaded(true, this.#modules.clock.now());
   }
 
   #refuse(message: string, isOpen = false): Reloaded {

@@ -213,7 +213,6 @@ class Daemon {
           if (!this.#ending.signal.aborted) this.#fail(error);
         });
     }
-    this.#metrics.configReloaded(true, realClock.now());
     this.#logger.info('listening', { ...this.#addresses, version: VERSION });
     return ended;
   }

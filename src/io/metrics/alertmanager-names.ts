@@ -26,7 +26,7 @@ export interface AlertmanagerNames {
   tried(integration: string, outcome: Outcome): void;
   alertsReceived(firing: number, resolved: number): void;
   alertsInvalid(count: number): void;
-  configReloaded(ok: boolean, at: number): void;
+  configReloaded(ok: boolean, at: number | null): void;
 }
 
 export function alertmanagerNames(
@@ -93,7 +93,7 @@ export function alertmanagerNames(
     alertsInvalid: (count) => invalid.inc({ version: 'v2' }, count),
     configReloaded: (ok, at) => {
       reloadOk.set(ok ? 1 : 0);
-      if (ok) reloadedAt.set(at / 1_000);
+      if (ok && at !== null) reloadedAt.set(at / 1_000);
     },
   };
 }

@@ -78,7 +78,7 @@ export interface Metrics extends NodeObserver {
   /**
    * Records a reload of the configuration: whether it was applied, and when, in epoch milliseconds.
    */
-  configReloaded(ok: boolean, at: number): void;
+  configReloaded(ok: boolean, at: number | null): void;
 }
 
 /** karma requires at least 0.22; this is the Alertmanager version whose API we implement. */
@@ -132,7 +132,7 @@ export function createMetrics(options: MetricsOptions): Metrics {
     connectionClosed: (reason) => connections.closed.inc({ reason }),
     configReloaded: (ok, at) => {
       counts.reloadOk.set(ok ? 1 : 0);
-      if (ok) counts.reloadedAt.set(at / 1000);
+      if (ok && at !== null) counts.reloadedAt.set(at / 1000);
       alertmanager.configReloaded(ok, at);
     },
     ticked,

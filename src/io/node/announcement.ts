@@ -59,6 +59,7 @@ export class Announcement {
     if (this.#isAnnouncing || this.#restTicks-- > 0 || !this.#modules.ready()) return;
     const commands = this.#commands();
     this.#restTicks = commands.length === 0 ? REVIEW_TICKS - 1 : 0;
+    if (this.#isFileAnnounced()) this.#options.configuration.onAnnounced?.();
     if (commands.length === 0) return;
     this.#isAnnouncing = true;
     void this.#announce(commands).finally(() => {
@@ -74,6 +75,12 @@ export class Announcement {
     const commands = this.#commands();
     const config = commands.find((command) => command.kind === 'config');
     return config === undefined || (yield* this.#modules.isHarmless(config)) ? commands : [];
+  }
+
+  #isFileAnnounced(): boolean {
+    const state = this.#modules.state();
+    const row = get(state.members, this.#modules.nodeId);
+    return row?.configHash === this.#options.configuration.hash(state);
   }
 
   async #announce(commands: readonly Command[]): Promise<void> {

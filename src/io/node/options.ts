@@ -20,6 +20,8 @@ export interface NodeConfiguration {
   readonly commandFor: (state: State, announced: string | null) => ApplyConfig | null;
   /** Called when that command would enlarge the state too much, so that the applied configuration stays. */
   readonly onRefused?: (message: string) => void;
+  /** Called again and again while the log has the hash of the file, which it never has of a refused one. */
+  readonly onAnnounced?: () => void;
 }
 
 export interface NodeOptions extends HousekeepingOptions {
