@@ -1,7 +1,7 @@
 /** What a node tells its operator when something is refused or not known. */
 
 import { expect, it } from 'vitest';
-import { configFile, isReady, scratch, start, until, type Daemon } from './program.ts';
+import { configFile, isReady, scratch, start, tocsin, until, type Daemon } from './program.ts';
 
 const CONFIG = "route: {receiver: nobody, group_by: ['...']}\nreceivers: [{name: nobody}]\n";
 
@@ -52,4 +52,24 @@ it('a start whose file is refused does not count as a successful reload', async 
     expect(await metric(again, `${program}_config_last_reload_successful`)).toBe(0);
     expect(await metric(again, `${program}_config_last_reload_success_timestamp_seconds`)).toBe(0);
   }
+});
+
+it('tocsin status shows a refused reload and its problem, until one succeeds', async () => {
+  const folder = await scratch();
+  const daemon = await start({
+    config: await configFile(folder, CONFIG),
+    dataDir: `${folder}/data`,
+  });
+  const status = async (): Promise<string> =>
+    (await tocsin('status', '--url', daemon.url(''))).stdout;
+
+  await configFile(folder, CONFIG.replace('receiver: nobody', 'receiver: noboby'));
+  expect((await daemon.post('/-/reload', {})).status).toBe(400);
+  expect(await status()).toMatch(
+    /: the last reload was refused at 20.*\n {2}.*:1:\d+: route.receiver: .*"noboby"/,
+  );
+
+  await configFile(folder, CONFIG);
+  expect((await daemon.post('/-/reload', {})).status).toBe(200);
+  expect(await status()).not.toContain('reload');
 });

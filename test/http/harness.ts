@@ -12,7 +12,12 @@ import { redactSecrets } from '../../src/io/config/redact.ts';
 import { parseMatcher, parseMatchers } from '../../src/io/config/matcher-text.ts';
 import { BACKUP_KEY_HEADER } from '../../src/io/api/backup-key.ts';
 import { CLOSING_REASONS, REFUSAL_REASONS, REFUSING_LIMITS } from '../../src/io/http/limits.ts';
-import type { HttpModules, HttpOptions, Reloaded } from '../../src/io/http/modules.ts';
+import type {
+  FailedReload,
+  HttpModules,
+  HttpOptions,
+  Reloaded,
+} from '../../src/io/http/modules.ts';
 import { createHttpServer, routeList } from '../../src/io/http/server.ts';
 import { createMetrics, type Metrics } from '../../src/io/metrics/metrics.ts';
 import { lateness } from '../../src/io/monitors/point-time.ts';
@@ -61,6 +66,7 @@ export interface Desk {
   readonly use: (settings: WebSettings) => void;
   readonly close: () => Promise<void>;
   reloaded: Reloaded;
+  failedReload: FailedReload | null;
   /** The actors of all reloads. */
   readonly reloads: Actor[];
   /** As `--late-after`. */
@@ -107,6 +113,7 @@ export async function openDesk(
     },
     lateAfterMs: () => desk.lateAfterMs,
     monitors: () => desk.monitors,
+    failedReload: () => desk.failedReload,
   });
   const all: HttpOptions = {
     host: '127.0.0.1',
@@ -137,6 +144,7 @@ export async function openDesk(
       await server.close();
     },
     reloaded: { ok: true },
+    failedReload: null,
     reloads: [],
     lateAfterMs: 0,
     monitors: [],
@@ -151,6 +159,7 @@ interface Parts {
   readonly metrics: Metrics;
   readonly logged: string[];
   readonly reload: (actor: Actor) => Reloaded;
+  readonly failedReload: () => FailedReload | null;
   readonly lateAfterMs: () => number;
   readonly monitors: () => readonly MonitorReport[];
 }
@@ -176,6 +185,7 @@ function modulesOf(classicNames: boolean, parts: Parts): HttpModules {
     redactConfig: redactSecrets,
     alertmanagerConfig,
     reload: (actor) => Promise.resolve(parts.reload(actor)),
+    failedReload: parts.failedReload,
     history: { ask: () => Promise.resolve(NO_HISTORY) },
     testReceiver: () => Promise.resolve([]),
     previewMessage: (state, id) =>

@@ -71,6 +71,16 @@ const deliverySchema = z.object({
   nextTryAt: optionalTime.describe('When the next attempt is due; null when none waits.'),
 });
 
+const failedReloadSchema = z.object({
+  at: optionalTime,
+  result: z.enum(['refused', 'unconfirmed']).describe('An unconfirmed one may be applied yet.'),
+  problems: z
+    .array(z.string())
+    .readonly()
+    .nullable()
+    .describe('The first 20; null without the scope admin, because they may quote a secret.'),
+});
+
 export const nodeStatusSchema = z.object({
   name: z.string(),
   nodeId: z.string(),
@@ -87,6 +97,9 @@ export const nodeStatusSchema = z.object({
   snapshotIndex: z.number(),
   snapshotRoot: z.string().describe('Hex SHA-256 of the state at snapshotIndex.'),
   configIndex: z.number().nullable().describe('Log index of the configuration that is applied.'),
+  failedReload: failedReloadSchema
+    .nullable()
+    .describe('The last reload of this node, or the file of its start, if that failed.'),
   startedAt: optionalTime,
   appliedAt: optionalTime.describe('Log time of the last entry that was applied.'),
   logBytes: z.number(),

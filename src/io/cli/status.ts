@@ -63,7 +63,7 @@ export function statusCommand(io: CommandIo): Command {
 const HELP = `
 One row for each member: LAG is what it lacks of the leader's log, CLOCK how far its clock is ahead
 of the leader's, DISK what its log takes. A shadow decides everything and notifies nobody. A second table
-has the integrations that cannot be notified.
+has the integrations that cannot be notified. Members whose last reload failed follow, with the reason.
 Exit codes: 0 the node answered and knows a leader; 2 wrong usage; 4 no leader, or no answer.
 
 Examples:
@@ -113,6 +113,7 @@ export async function status(
     await new Output(stdout).lines([
       ...tableLines(COLUMNS, rows.toSorted(byName)),
       ...(failing.length === 0 ? [] : ['', ...tableLines(FAILING_COLUMNS, failing)]),
+      ...answers.toSorted(byName).flatMap(reloadLines),
     ]);
   }
   if (node.leader !== null) return EXIT.ok;
@@ -136,8 +137,9 @@ const nodeSchema = nodeStatusSchema
     logBytes: true,
     tables: true,
     deliveries: true,
+    failedReload: true,
   })
-  .partial({ shadow: true, logBytes: true, deliveries: true })
+  .partial({ shadow: true, logBytes: true, deliveries: true, failedReload: true })
   .extend({
     members: z
       .array(
@@ -163,12 +165,27 @@ interface Row {
   readonly seen: NodeAnswer;
 }
 
-function byName(a: Row, b: Row): number {
+function byName(a: Pick<Row, 'name'>, b: Pick<Row, 'name'>): number {
   return a.name < b.name ? -1 : a.name > b.name ? 1 : 0;
 }
 
 function memberOf({ node, nodeId, seen }: Row): NodeAnswer['members'][number] | undefined {
   return seen.members.find((member) => member.nodeId === (node?.nodeId ?? nodeId));
+}
+
+function reloadLines({ failedReload, name }: NodeAnswer): readonly string[] {
+  if (failedReload === undefined || failedReload === null) return [];
+  const { at, problems, result } = failedReload;
+  const [what, effect] =
+    result === 'refused'
+      ? ['refused', 'the running configuration stays']
+      : ['not confirmed', 'it may be applied yet'];
+  const why = problems ?? ['the reason is in its log, and is shown here with the scope admin'];
+  return [
+    '',
+    `${name}: the last reload was ${what} at ${at ?? '?'}: ${effect}`,
+    ...why.map((line) => `  ${line}`),
+  ];
 }
 
 function roleText({ role, shadow }: NodeAnswer): string {

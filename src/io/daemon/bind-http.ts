@@ -6,7 +6,7 @@
 import { hostname } from 'node:os';
 import path from 'node:path';
 import type { Actor } from '../../commands/actor.ts';
-import { clientTime, type BackupKey, type Reloaded } from '../http/modules.ts';
+import { clientTime, type BackupKey, type FailedReload, type Reloaded } from '../http/modules.ts';
 import { createHttpServer, type HttpServer } from '../http/server.ts';
 import type { Metrics } from '../metrics/metrics.ts';
 import { lateness } from '../monitors/point-time.ts';
@@ -41,6 +41,7 @@ export interface HttpPortModules {
   readonly configThread: Pick<ConfigThread, 'ask'>;
   readonly monitors: () => readonly MonitorReport[];
   readonly reload: (actor: Actor) => Promise<Reloaded>;
+  readonly failedReload: () => FailedReload | null;
   readonly notifiers: Notifiers['byType'];
   /** What notifications link to where the configuration names nothing. */
   readonly externalUrl: () => string;
@@ -114,6 +115,7 @@ async function listen(
       monitors,
       backupKey,
       reload,
+      failedReload: modules.failedReload,
       testReceiver: (receiver, labels) => {
         const { clusterId, name } = node.status();
         return sendTest(

@@ -1,13 +1,14 @@
 /**
  * The configuration file while the daemon runs: its content at the start, and each reload.
  *
- * Promise: the node announces the content that was last applied, and each refusal is logged and shown in the metrics.
+ * Promise: the node announces the content that was last applied, and each refusal is logged and shown in the metrics and
+ * the status.
  */
 
 import type { Actor } from '../../commands/actor.ts';
 import type { ApplyConfig } from '../../commands/config.ts';
 import type { State } from '../../projections/state.ts';
-import type { Reloaded } from '../http/modules.ts';
+import type { FailedReload, Reloaded } from '../http/modules.ts';
 import type { Metrics } from '../metrics/metrics.ts';
 import type { NodeConfiguration } from '../node/options.ts';
 import type { Clock, Logger, NodeHandle } from '../ports.ts';
@@ -37,6 +38,7 @@ export class ConfigFile implements NodeConfiguration {
   #command: ApplyConfig;
   /** Whether the file of the start is neither accepted nor replaced by a reload. */
   #isStartOpen = true;
+  #failedReload: FailedReload | null = null;
 
   private constructor(
     command: ApplyConfig,
@@ -59,6 +61,11 @@ export class ConfigFile implements NodeConfiguration {
     // Not a failure while there is no leader, and not yet a success: the cluster may refuse it.
     modules.metrics.configReloaded(true, null);
     return new ConfigFile(config.command, options, modules);
+  }
+
+  /** Null once a later one has succeeded. */
+  get failedReload(): FailedReload | null {
+    return this.#failedReload;
   }
 
   hash(state: State): string {
@@ -97,12 +104,15 @@ export class ConfigFile implements NodeConfiguration {
 
   #accept(): void {
     this.#isStartOpen = false;
+    this.#failedReload = null;
     this.#modules.metrics.configReloaded(true, this.#modules.clock.now());
   }
 
   #refuse(message: string, isOpen = false): Reloaded {
     const { clock, logger, metrics } = this.#modules;
-    metrics.configReloaded(false, clock.now());
+    const at = clock.now();
+    this.#failedReload = { at, result: isOpen ? 'unconfirmed' : 'refused', problems: message };
+    metrics.configReloaded(false, at);
     const what = isOpen ? 'not confirmed: it may be applied yet' : 'refused: the running one stays';
     logger.error(`configuration ${what}`, { problems: message });
     return { ok: false, message };

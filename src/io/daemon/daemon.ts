@@ -450,6 +450,7 @@ class Daemon {
       configThread: this.#configThread,
       monitors: () => this.#monitors?.reports() ?? [],
       reload: (actor) => this.#reload(node, config, actor),
+      failedReload: () => config.failedReload,
       notifiers: this.#notifiers.byType,
       externalUrl: () => this.#externalUrl(),
       onAddress: (address) => {

@@ -84,6 +84,8 @@ export interface HttpModules {
   readonly alertmanagerConfig: (source: string) => string | Promise<string>;
   /** Reads the configuration file again and applies it for `actor`; the message has every problem. */
   readonly reload: (actor: Actor) => Promise<Reloaded>;
+  /** The last reload of this node, or the file of its start, if that failed. */
+  readonly failedReload: () => FailedReload | null;
   /**
    * Sends a marked test alert with further labels to each integration of a receiver; null without such a
    * receiver.
@@ -110,6 +112,15 @@ type Parsed<T> =
 export type Lateness = 'on-time' | 'late' | 'no-time';
 
 export type Reloaded = { readonly ok: true } | { readonly ok: false; readonly message: string };
+
+export interface FailedReload {
+  /** Epoch milliseconds. */
+  readonly at: number;
+  /** `unconfirmed`: it may be applied yet. */
+  readonly result: 'refused' | 'unconfirmed';
+  /** One on each line. */
+  readonly problems: string;
+}
 
 export interface MetricsText {
   readonly contentType: string;

@@ -96,7 +96,9 @@ export function tocsinRoutes(
   app.post('/observations', (c) => postObservations(c, modules));
   app.get('/status', async (c) => {
     const views = await c.get('work').steps(deliveriesInSteps(modules.node.view().state));
-    return c.json({ ...statusJson(modules, views), disk: await diskOf(options.dataDirectory) });
+    const failedReload = failedReloadJson(modules, c.get('scopes').includes('admin'));
+    const status = statusJson(modules, views);
+    return c.json({ ...status, failedReload, disk: await diskOf(options.dataDirectory) });
   });
   const config = configText(modules.redactConfig);
   app.get('/config', async (c) => c.json(await configJson(modules, config)));
@@ -195,7 +197,7 @@ function dropReason({ code }: RefusedProposal): 'max-series' | 'memory' | 'not-c
 function statusJson(
   { monitors, node }: HttpModules,
   views: readonly DeliveryView[],
-): Omit<NodeStatusAnswer, 'disk'> {
+): Omit<NodeStatusAnswer, 'disk' | 'failedReload'> {
   const { startedAt, ...status } = node.status();
   const { state, at } = node.view();
   return {
@@ -213,6 +215,26 @@ function statusJson(
       silences: state.silences.size,
       notifications: state.notifications.size,
     },
+  };
+}
+
+/** Problems of a reload in the answer, and the characters of each; the log has all. */
+const PROBLEMS_MAX = { count: 20, length: 1_024 };
+
+/** A problem may quote a mistyped secret, so only a client that may reload gets the problems. */
+function failedReloadJson(
+  modules: HttpModules,
+  mayReload: boolean,
+): NodeStatusAnswer['failedReload'] {
+  const failed = modules.failedReload();
+  if (failed === null) return null;
+  const problems = failed.problems
+    .split('\n', PROBLEMS_MAX.count)
+    .map((line) => line.slice(0, PROBLEMS_MAX.length));
+  return {
+    at: timeOrNull(failed.at),
+    result: failed.result,
+    problems: mayReload ? problems : null,
   };
 }
 
