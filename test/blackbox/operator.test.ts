@@ -1,6 +1,9 @@
 /** What a node tells its operator when something is refused or not known. */
 
-import { expect, it } from 'vitest';
+import { createServer } from 'node:http';
+import { once } from 'node:events';
+import type { AddressInfo } from 'node:net';
+import { expect, it, onTestFinished } from 'vitest';
 import { configFile, isReady, scratch, start, tocsin, until, type Daemon } from './program.ts';
 
 const CONFIG = "route: {receiver: nobody, group_by: ['...']}\nreceivers: [{name: nobody}]\n";
@@ -72,4 +75,29 @@ it('tocsin status shows a refused reload and its problem, until one succeeds', a
   await configFile(folder, CONFIG);
   expect((await daemon.post('/-/reload', {})).status).toBe(200);
   expect(await status()).not.toContain('reload');
+});
+
+it('attempts that were open at a kill give one line, which says that their outcome is unknown', async () => {
+  // given a receiver that never answers
+  let requests = 0;
+  const server = createServer(() => void requests++).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  onTestFinished(() => server.close().closeAllConnections());
+  const folder = await scratch();
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
+  const config = await configFile(
+    folder,
+    `route: {receiver: team, group_by: ['...'], group_wait: 0s}
+receivers: [{name: team, webhook_configs: [{url: '${url}'}]}]`,
+  );
+  const first = await start({ config, dataDir: `${folder}/data` });
+  await first.post('/api/v2/alerts', alerts(5));
+  await until(() => requests === 5);
+  // when
+  await first.kill('SIGKILL');
+  const again = await start({ config, dataDir: `${folder}/data` });
+  await until(() => requests === 10);
+  // then
+  expect(logged(again, 'not delivered')).toEqual([]);
+  expect(logged(again, 'outcome unknown')).toMatchObject([{ count: 5 }]);
 });

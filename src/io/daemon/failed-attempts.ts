@@ -1,20 +1,30 @@
-/** Logs failed attempts in the log of the node that made them. */
+/** Logs attempts that failed, or whose outcome is unknown, in the log of the leader. */
 
+import { OWN_FAULT_STATUS } from '../../commands/delivery.ts';
 import type { AppliedEntry, Logger } from '../ports.ts';
 
-/** A notification that did not arrive must also be visible in the log of the node that sent it. */
+/**
+ * A notification that did not arrive must also be visible in the log of the node that sent it. Attempts that an earlier
+ * leader left open share one line: there may be thousands, and they have one cause.
+ */
 export function warnOfFailedAttempts({ transitions }: AppliedEntry, logger: Logger): void {
+  let interrupted = 0;
   for (const transition of transitions) {
     if (transition.kind !== 'notification') continue;
     const { detail, id, outcome, row } = transition;
     if (outcome === undefined || outcome.result === 'delivered') continue;
+    const isUnknown = outcome.result === 'unknown';
+    if (isUnknown && outcome.status === OWN_FAULT_STATUS) {
+      interrupted++;
+      continue;
+    }
     const { groupText: group, integration, status } = row;
-    logger.warn('notification not delivered', {
-      notification: id,
-      integration,
-      group,
-      status,
-      detail,
-    });
+    const what = isUnknown ? 'not confirmed: it may have arrived' : 'not delivered';
+    logger.warn(`notification ${what}`, { notification: id, integration, group, status, detail });
   }
+  if (interrupted === 0) return;
+  logger.warn('attempts of an earlier leader interrupted: outcome unknown', {
+    count: interrupted,
+    hint: 'receivers may get these notifications twice; tocsin replay --uncertain lists them',
+  });
 }
