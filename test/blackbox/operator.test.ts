@@ -101,3 +101,24 @@ receivers: [{name: team, webhook_configs: [{url: '${url}'}]}]`,
   expect(logged(again, 'not delivered')).toEqual([]);
   expect(logged(again, 'outcome unknown')).toMatchObject([{ count: 5 }]);
 });
+
+it.each([
+  ['start', '--confg', '--config'],
+  ['template render', '--template.txt', '--template.text'],
+  ['bisect', '--expct', '--expect'],
+  ['tune', '--chek', '--check'],
+  ['export', '--outt', '--out'],
+])(
+  'tocsin %s names the mistyped flag %s, and not the one that is missing',
+  async (words, typed, meant) => {
+    const { code, stderr } = await tocsin(...words.split(' '), typed, 'x');
+    expect(stderr).toContain(`unknown option '${typed}'\n(Did you mean ${meant}?)`);
+    expect(code).toBe(2);
+  },
+);
+
+it('a required flag that is left out is named', async () => {
+  const { code, stderr } = await tocsin('start');
+  expect(stderr).toContain("required option '--config <file>' not specified");
+  expect(code).toBe(2);
+});

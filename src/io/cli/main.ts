@@ -11,7 +11,7 @@ import { forgetEmptyVariables } from './environment.ts';
 import { withAges } from './ages.ts';
 import { NODE_TOOLS } from './node-tools.ts';
 import { isGone, OutputFailed } from './render-output.ts';
-import { withSubcommands } from './subcommands.ts';
+import { nameUnknownFlagsFirst, withSubcommands } from './subcommands.ts';
 
 // Files of a node and its tools contain secrets. The umask also applies to the files of LevelDB.
 process.umask(PRIVATE_UMASK);
@@ -81,6 +81,7 @@ for (const name of needed) {
 
 for (const command of withSubcommands(program)) {
   command.showHelpAfterError('(add --help for the flags)').exitOverride();
+  nameUnknownFlagsFirst(command);
 }
 
 // A tool leaves no temporary files, so it may end at any point, with the exit code that shells

@@ -101,7 +101,8 @@ export function runTool([name = '', ...args]: readonly string[], node: ToolNode)
   }
   const refused = args.find((arg) => isFlag(arg) && !isAllowed(arg, tool.flags));
   if (refused !== undefined) {
-    const message = `${refused} does not go with --url: it is for a data directory on this machine`;
+    const hint = `with --url, ${name} takes ${tool.flags.join(', ')}`;
+    const message = `${refused} does not go with --url: it is mistyped, or for a data directory on this machine (hint: ${hint})`;
     return Response.json(message, { status: 400 });
   }
   const lines = new PassThrough();
