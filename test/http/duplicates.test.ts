@@ -38,6 +38,29 @@ it('when a part of a body was committed, only the rest counts as lost', async ()
   const readings = Array.from({ length: HTTP_LIMITS.readingsPerCommand + 3 }, (_, i) => `a ${i}`);
   const answer = await desk.post('/tocsin/v1/observations', readings.join('\n'));
   expect(answer.status).toBe(503);
+  expect(answer.text).toContain(
+    `committed before that: ${HTTP_LIMITS.readingsPerCommand} readings`,
+  );
   const { text } = await desk.get('/metrics');
   expect(text).toContain('tocsin_observations_dropped_total{reason="not-committed"} 3');
+});
+
+it('a push that is refused midway says how many of its alerts were committed', async () => {
+  const desk = await openDesk();
+  const propose = desk.node.propose.bind(desk.node);
+  const results = [
+    { ok: false, code: 'over-limit', message: 'full', leftOut: 7 },
+    null,
+    { ok: false, code: 'memory', message: 'too little memory' },
+  ] as const;
+  let count = 0;
+  desk.node.propose = async (commands) => results[count++] ?? (await propose(commands));
+  const alerts = Array.from({ length: 2 * HTTP_LIMITS.alertsPerCommand + 1 }, (_, i) => ({
+    labels: { alertname: `A${i}` },
+  }));
+  const answer = await desk.post('/api/v2/alerts', alerts);
+  expect(answer.status).toBe(429);
+  expect(answer.text).toContain(
+    `too little memory (committed before that: ${2 * HTTP_LIMITS.alertsPerCommand - 7} alerts of this request)`,
+  );
 });

@@ -21,26 +21,42 @@ export async function proposeInTurn<Each extends Command>(
   let last: Proposed | null = null;
   let limited: Proposed | null = null;
   let leftOut = 0;
-  let doneCount = 0;
+  const done = new Map<string, number>();
   for (const command of commands) {
     last = await intake.propose([command]);
+    const [noun, count] = itemsOf(command);
     if (!last.ok) {
-      if (last.leftOut === undefined) return withCount(last, doneCount);
+      if (last.leftOut === undefined) return withCounts(last, done);
       leftOut += last.leftOut;
-      const message = `${last.message}: ${leftOut} left out, any others were committed`;
+      const message = `${last.message}: ${counted(noun, leftOut)} left out, any others were committed`;
       limited = { ...last, leftOut, message };
     }
     committed(command, last);
-    doneCount++;
+    const stored = last.ok ? count : count - (last.leftOut ?? 0);
+    if (stored > 0) done.set(noun, (done.get(noun) ?? 0) + stored);
   }
   return limited ?? last;
 }
 
-function withCount(
+/** What a command is to the client, which knows nothing of commands. */
+function itemsOf(command: Command): readonly [noun: string, count: number] {
+  if (command.kind === 'alerts') return ['alert', command.alerts.length];
+  if (command.kind === 'observe') return ['reading', command.ids.length];
+  return [command.kind === 'imported' ? 'notified group' : command.kind, 1];
+}
+
+function counted(noun: string, count: number): string {
+  return `${count} ${noun}${count === 1 ? '' : 's'}`;
+}
+
+function withCounts(
   refused: Extract<Proposed, { readonly ok: false }>,
-  doneCount: number,
+  done: ReadonlyMap<string, number>,
 ): Proposed {
-  if (doneCount === 0) return refused;
-  const parts = doneCount === 1 ? 'the first part was' : `the first ${doneCount} parts were`;
-  return { ...refused, message: `${refused.message} (${parts} committed before)` };
+  if (done.size === 0) return refused;
+  const items = Array.from(done, ([noun, count]) => counted(noun, count)).join(' and ');
+  return {
+    ...refused,
+    message: `${refused.message} (committed before that: ${items} of this request)`,
+  };
 }
