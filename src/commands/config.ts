@@ -27,6 +27,7 @@ import {
   type Schema,
   type Since2,
   type TypeOf,
+  type Wire,
 } from './schema.ts';
 
 const name = text(LIMITS.name);
@@ -159,7 +160,7 @@ const monitorSchema = record({
 
 export type Monitor = TypeOf<typeof monitorSchema>;
 
-const configSchema = record({
+export const configSchema = record({
   resolveTimeoutMs: span,
   route: routeSchema,
   receivers: list(receiverSchema, 16_384),
@@ -170,6 +171,23 @@ const configSchema = record({
 });
 
 export type Config = TypeOf<typeof configSchema>;
+
+const wireByConfig = new WeakMap<Config, Wire>();
+const configByWire = new WeakMap<object, Config>();
+
+/**
+ * From now on `wire` is written for this very object, and read as it, without any check: the caller has both from
+ * {@link configSchema}.
+ */
+export function keepWire(config: Config, wire: object): void {
+  wireByConfig.set(config, wire as Wire);
+  configByWire.set(wire, config);
+}
+
+const configField: Schema<Config> = {
+  encode: (value, where) => wireByConfig.get(value) ?? configSchema.encode(value, where),
+  decode: (wire, where) => configByWire.get(wire as object) ?? configSchema.decode(wire, where),
+};
 
 const templateFileSchema = record({
   /** The path as the configuration file names it: relative to its folder unless it is absolute. */
@@ -225,7 +243,7 @@ export const applyConfigSchema = record({
   source: text(LIMITS.configText),
   /** The URL under which users reach this cluster; it goes into every notification. */
   externalUrl: optional(text(LIMITS.seriesName)),
-  config: configSchema,
+  config: configField,
   /** The authenticated actor who applied it. */
   actor: actorField,
   /** The texts of the files that `templates` names, so that every leader renders the same. */

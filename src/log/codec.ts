@@ -15,6 +15,7 @@ import {
   type Batch,
   type Command,
 } from '../commands/command.ts';
+import { configSchema, keepWire, type Config } from '../commands/config.ts';
 import { LIMITS } from '../commands/limits.ts';
 import { MalformedCommand, type Wire } from '../commands/schema.ts';
 import { EncodedList, EncodedRows, pack, packInParts } from './pack.ts';
@@ -65,6 +66,24 @@ export function joinBatch(
     parts.map(({ bytes }) => bytes),
   );
   return { data: withinLimit(pack(batchToWire(batch, () => encoded))), batch };
+}
+
+/** A configuration as every member reads it, with the bytes of each of its fields. */
+export interface EncodedConfig {
+  readonly config: Config;
+  readonly fields: readonly Uint8Array[];
+}
+
+/** The long part of encoding a `config` command, which another thread can do. Throws {@link MalformedCommand}. */
+export function encodeConfig(config: Config): EncodedConfig {
+  const wire = configSchema.encode(config, 'config') as readonly Wire[];
+  return { config: configSchema.decode(wire, 'config'), fields: wire.map(pack) };
+}
+
+/** Gives the configuration. To encode a command with this object only copies the bytes from now on. */
+export function keepEncoded({ config, fields }: EncodedConfig): Config {
+  keepWire(config, new EncodedList(fields.length, fields));
+  return config;
 }
 
 function withinLimit(bytes: Uint8Array): Uint8Array {

@@ -5,14 +5,17 @@
 import { parentPort } from 'node:worker_threads';
 import { alertmanagerConfig } from '../config/alertmanager-text.ts';
 import { redactSecrets } from '../config/redact.ts';
+import { inParts } from '../daemon/config-parts.ts';
 import type { ConfigAnswer, ConfigQuestion } from '../daemon/config-thread.ts';
 import { readConfiguration } from '../daemon/configuration.ts';
 
 async function answerTo({ about, kind }: ConfigQuestion): Promise<ConfigAnswer> {
   try {
     switch (kind) {
-      case 'read':
-        return { value: await readConfiguration(about) };
+      case 'read': {
+        const read = await readConfiguration(about);
+        return { value: read.ok ? { ...read, command: inParts(read.command) } : read };
+      }
       case 'redact':
         return { value: redactSecrets(about) };
       case 'alertmanager':

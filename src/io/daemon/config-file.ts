@@ -7,11 +7,14 @@
 
 import type { Actor } from '../../commands/actor.ts';
 import type { ApplyConfig } from '../../commands/config.ts';
+import { encodeConfig, keepEncoded } from '../../log/codec.ts';
 import type { State } from '../../projections/state.ts';
 import type { FailedReload, Reloaded } from '../http/modules.ts';
 import type { Metrics } from '../metrics/metrics.ts';
 import type { NodeConfiguration } from '../node/options.ts';
+import { finishedInTurns } from '../node/turns.ts';
 import type { Clock, Logger, NodeHandle } from '../ports.ts';
+import { fromParts } from './config-parts.ts';
 import type { ConfigThread } from './config-thread.ts';
 import {
   asReadBy,
@@ -60,7 +63,9 @@ export class ConfigFile implements NodeConfiguration {
     for (const warning of config.warnings) modules.logger.warn('configuration', { warning });
     // Not a failure while there is no leader, and not yet a success: the cluster may refuse it.
     modules.metrics.configReloaded(true, null);
-    return new ConfigFile(config.command, options, modules);
+    // Now, while nothing waits for the event loop.
+    const encoded = keepEncoded(encodeConfig(config.command.config));
+    return new ConfigFile({ ...config.command, config: encoded }, options, modules);
   }
 
   /** Null once a later one has succeeded. */
@@ -86,10 +91,11 @@ export class ConfigFile implements NodeConfiguration {
 
   /** Reads the file again and appends it; the timers of groups restart even if nothing changed. */
   async reload(node: Pick<NodeHandle, 'propose' | 'view'>, actor: Actor): Promise<Reloaded> {
-    const { logger, thread } = this.#modules;
-    const config = await thread
-      .ask('read', this.#options)
-      .catch(({ message }: Error): ReadConfiguration => ({ ok: false, message }));
+    const { logger } = this.#modules;
+    const config = await this.#read().catch(({ message }: Error): ReadConfiguration => ({
+      ok: false,
+      message,
+    }));
     this.#isStartOpen = false;
     if (!config.ok) return this.#refuse(config.message);
     const result = await node.propose([{ ...asReadBy(config.command, node.view().state), actor }]);
@@ -100,6 +106,13 @@ export class ConfigFile implements NodeConfiguration {
     for (const warning of warnings) logger.warn('configuration', { warning });
     logger.info('configuration applied', { file: this.#options.file });
     return { ok: true };
+  }
+
+  async #read(): Promise<ReadConfiguration> {
+    const { clock, thread } = this.#modules;
+    const read = await thread.ask('read', this.#options);
+    if (!read.ok) return read;
+    return { ...read, command: await finishedInTurns(clock, fromParts(read.command)) };
   }
 
   #accept(): void {

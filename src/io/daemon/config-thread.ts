@@ -9,6 +9,7 @@
 
 import { Worker } from 'node:worker_threads';
 import type { Clock } from '../ports.ts';
+import type { ConfigInParts } from './config-parts.ts';
 import type { ConfigurationOptions, ReadConfiguration } from './configuration.ts';
 
 export const CONFIG_THREAD_LIMITS = {
@@ -21,7 +22,7 @@ export const CONFIG_THREAD_LIMITS = {
 /** The answer to each kind of question. */
 interface Answers {
   /** The file and all that it names, as a reload applies it. */
-  readonly read: ReadConfiguration;
+  readonly read: ReadConfiguration<ConfigInParts>;
   /** The text without its secrets. */
   readonly redact: string;
   /** The part that Alertmanager supports, without secrets. */

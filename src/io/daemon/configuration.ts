@@ -22,8 +22,8 @@ export interface ConfigurationOptions {
   readonly environment: Environment;
 }
 
-export type ReadConfiguration =
-  | { readonly ok: true; readonly command: ApplyConfig; readonly warnings: readonly string[] }
+export type ReadConfiguration<Content = ApplyConfig> =
+  | { readonly ok: true; readonly command: Content; readonly warnings: readonly string[] }
   | { readonly ok: false; readonly message: string };
 
 export async function readConfiguration(options: ConfigurationOptions): Promise<ReadConfiguration> {
