@@ -36,16 +36,17 @@ export async function whileNamesArrive(
   return figuresOf(storm, calm, probes);
 }
 
-/** The same while `load` goes on, and before it begins. */
+/** The same while `load` goes on, with `everyMs` between two probes, and before it begins. */
 export async function underLoad(
   system: System,
   probes: number,
   load: () => Promise<void>,
+  everyMs = EVERY_MS,
 ): Promise<StormFigures> {
   const firing = await probing(system, 2 * probes);
   const calm = await fire(firing, system, 0, probes);
   await load();
-  const storm = await fire(firing, system, probes, 2 * probes);
+  const storm = await fire(firing, system, probes, 2 * probes, everyMs);
   firing.destroy();
   return figuresOf(storm, calm, probes);
 }
@@ -103,6 +104,7 @@ async function fire(
   { coreMs, receiver }: System,
   from: number,
   to: number,
+  everyMs = EVERY_MS,
 ): Promise<readonly Way[]> {
   const sent = new Map<string, Way>();
   const ways: Way[] = [];
@@ -115,7 +117,7 @@ async function fire(
     const series = `probe.n${i}`;
     sent.set(series, { ms: performance.now(), coreMs: coreMs() });
     socket.write(`${series} 200 -1\n`);
-    await pause(EVERY_MS);
+    await pause(everyMs);
   }
   const endMs = performance.now() + LATE_MS;
   while (ways.length < to - from && performance.now() < endMs) await pause(50);

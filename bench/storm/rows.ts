@@ -6,6 +6,7 @@ import { pause, until } from '../cluster/process.ts';
 import { learnAll, underLoad, whileNamesArrive } from './names.ts';
 import { inexactMatchers, postSilences, pushAlerts, scaled, type StormAlerts } from './load.ts';
 import { SLOW_PATH, type Receiver } from './receiver.ts';
+import { whileAllSend } from './senders.ts';
 
 /** What a storm is let loose on: the members of a cluster of Tocsin, or one Alertmanager. */
 export interface System {
@@ -173,6 +174,14 @@ receivers:
     },
     run: snapshotWhileOwed,
   },
+  senders: {
+    what: '500 carbon connections send 100,000 new names at once, and then 1,500,000 readings',
+    measures: 'until all are applied',
+    msMax: GIVE_UP_MS,
+    isOursAlone: true,
+    config: probed,
+    run: (system) => whileAllSend(system, 500),
+  },
   names: {
     what: '150 readings fire on one node, while new names of series arrive as fast as they are learnt',
     measures: PROBED,
@@ -190,8 +199,16 @@ receivers:
     config: probed,
     run: (system) => underLoad(system, PROBES, () => bulkReadings(system)),
   },
+  'readings-few': {
+    what: 'the same with 7 notifications a second in place of 33',
+    measures: PROBED,
+    msMax: 100,
+    isOursAlone: true,
+    config: probed,
+    run: (system) => underLoad(system, PROBES, () => bulkReadings(system), 140),
+  },
   'readings-names': {
-    what: 'the same, while 100,000 new names are learnt',
+    what: '150 readings fire among 800,000 a second, while 100,000 new names are learnt',
     measures: PROBED,
     msMax: 100,
     isOursAlone: true,

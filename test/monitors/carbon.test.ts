@@ -18,13 +18,13 @@ afterEach(async () => {
   await Promise.all(open.splice(0).map((listener) => listener.stop()));
 });
 
-async function listener(options: Partial<CarbonOptions> = {}) {
+async function listener(options: Partial<CarbonOptions> = {}, clock = realClock) {
   const intake = new KeepingIntake();
   const logger = new KeepingLogger();
   const ledger = new IngestCounters({ clock: realClock, logger });
   const started = await listenCarbon(
     { host: '127.0.0.1', port: 0, ...options },
-    { clock: realClock, intake, ledger, logger },
+    { clock, intake, ledger, logger },
   );
   if (!started.ok) throw new Error(started.message);
   open.push(started.listener);
@@ -64,6 +64,22 @@ describe('the carbon listener', () => {
       ['a', 1],
       ['b', 2],
     ]);
+  });
+
+  it('counts the datagrams that find too many others waiting, and reads those when it stops', async () => {
+    const { intake, ledger, port } = await listener({}, new StandingClock());
+    const datagram = Array.from({ length: 100 }, (_, i) => `${'a'.repeat(600)}.n${i} 1`).join('\n');
+
+    for (let i = 0; i < 200 && ledger.dropped['queue-full'] === 0; i++) {
+      await sendDatagram(port, datagram);
+      await new Promise(setImmediate);
+    }
+    const before = intake.readings().length;
+    await open.pop()?.stop();
+
+    expect(ledger.dropped['queue-full']).toBeGreaterThanOrEqual(100);
+    expect(intake.readings().length - before).toBeGreaterThan(6_000);
+    expect(intake.readings().length + ledger.dropped['queue-full']).toBe(ledger.received);
   });
 
   it('names the host that sent a bad line, over TCP and UDP', async () => {

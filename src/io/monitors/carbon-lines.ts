@@ -75,11 +75,22 @@ export class CarbonLines {
     return this.#slow;
   }
 
-  /** Reads a datagram: it is complete, so its last line needs no newline. */
-  readDatagram(datagram: Buffer, host?: string): void {
+  /** As {@link read}, for a datagram: it is complete, so its last line needs no newline. */
+  readDatagram(datagram: Buffer, host?: string): number {
     this.#host = host;
-    this.read(datagram);
-    this.read(LINE_END);
+    return this.read(datagram) + this.read(LINE_END);
+  }
+
+  /** Counts the lines of a datagram that cannot wait to be read. */
+  dropDatagram(datagram: Buffer): void {
+    let count = 0;
+    let before = NEWLINE;
+    for (const byte of datagram) {
+      if (before === NEWLINE && byte !== NEWLINE) count++;
+      before = byte;
+    }
+    this.#ledger.receive(count);
+    this.#ledger.drop('queue-full', CARBON, count, () => 'too many datagrams wait to be read');
   }
 
   /** The stream has ended. An incomplete line is not a reading, because its number may be cut. */

@@ -1,9 +1,9 @@
 /**
  * Listens for carbon's plaintext protocol, over TCP and UDP on one address.
  *
- * Promise: a sender cannot use more memory than one line or keep an unused connection open, and
- * gets no answer: readings that the node cannot accept are dropped and counted. {@link CarbonLines}
- * parses the lines.
+ * Promise: a sender cannot use more memory than one line and two chunks of its socket, or keep an
+ * unused connection open, and gets no answer: readings that the node cannot accept are dropped and
+ * counted. {@link CarbonLines} parses the lines.
  */
 
 import dgram, { type Socket as UdpSocket } from 'node:dgram';
@@ -18,14 +18,14 @@ import {
 } from './carbon-lines.ts';
 import type { IngestCounters } from './ingest-counters.ts';
 import { ReadingBatch } from './reading-batch.ts';
-import { ReadingTurns } from './reading-turns.ts';
+import { piecesOf, ReadingTurns, type CarbonSender, type ReadLines } from './reading-turns.ts';
 import { SeriesTable } from './series-table.ts';
 
 export interface CarbonOptions {
   readonly host: string;
   /** 0 chooses a port that is free for both TCP and UDP. */
   readonly port: number;
-  /** The most concurrent senders; each costs a file descriptor and at most 8 KiB. */
+  /** The most concurrent senders; each costs a file descriptor, 8 KiB, and 128 KiB more while it waits. */
   readonly connectionsMax?: number;
   /** After this long without a byte a connection is closed. Senders connect again by themselves. */
   readonly idleMs?: number;
@@ -56,7 +56,8 @@ export async function listenCarbon(
   options: CarbonOptions,
   modules: CarbonModules,
 ): Promise<CarbonStarted> {
-  const readers: CarbonLinesModules = {
+  const readers: Readers = {
+    turns: new ReadingTurns(modules.clock),
     table: new SeriesTable(),
     batch: new ReadingBatch({ source: CARBON }, modules),
     ledger: modules.ledger,
@@ -66,13 +67,14 @@ export async function listenCarbon(
   if (!bound.ok) return bound;
   const { server, udp } = bound;
   const connections = acceptSenders(server, options, readers, modules);
-  readDatagrams(udp, new CarbonLines(linesOptions(options), readers), modules.logger);
+  readDatagrams(udp, options, readers, modules);
   const stop = async (): Promise<void> => {
     const closed = Promise.all([once(server, 'close'), once(udp, 'close')]);
     server.close();
     udp.close();
     for (const socket of connections) socket.destroy();
     await closed;
+    readers.turns.finish();
     readers.batch.flush();
   };
   return { ok: true, listener: { address: addressText(server), stop } };
@@ -89,11 +91,16 @@ const PORT_TRIES_MAX = 10;
 
 /**
  * The receive buffer for a burst of datagrams while the process is busy; the system may grant less.
+ * As many bytes may wait in the process.
  */
 const UDP_BUFFER_BYTES = 4 * 1024 * 1024;
 
 /** Refused connections are logged together, so that many of them do not write many log lines. */
 const SHOW_AFTER_MS = 1_000;
+
+interface Readers extends CarbonLinesModules {
+  readonly turns: ReadingTurns;
+}
 
 type Bound =
   | { readonly ok: true; readonly server: Server; readonly udp: UdpSocket }
@@ -141,7 +148,7 @@ function refusalOf(host: string, port: number, protocol: string, error: unknown)
 function acceptSenders(
   server: Server,
   options: CarbonOptions,
-  readers: CarbonLinesModules,
+  readers: Readers,
   { clock, logger }: CarbonModules,
 ): ReadonlySet<Socket> {
   const connections = new Set<Socket>();
@@ -164,13 +171,13 @@ function acceptSenders(
       readers,
     );
     socket.setTimeout(options.idleMs ?? IDLE_MS, () => socket.destroy());
-    const turns = new ReadingTurns(lines, socket, clock);
-    socket.on('data', (chunk: Buffer) => turns.read(chunk));
+    const read: ReadLines = (bytes) => lines.read(bytes);
+    socket.on('data', (chunk: Buffer) => readers.turns.add(socket, piecesOf(chunk), read));
     // Many senders end with a reset; `close` follows in any case.
     socket.on('error', ({ message }) => logger.debug('carbon connection broke', { message }));
     socket.on('close', () => {
       connections.delete(socket);
-      turns.end();
+      readers.turns.end(socket, () => lines.end());
     });
   });
   return connections;
@@ -180,9 +187,20 @@ function linesOptions({ lateAfterMs = 0 }: CarbonOptions): CarbonLinesOptions {
   return { lateAfterMs };
 }
 
-function readDatagrams(udp: UdpSocket, lines: CarbonLines, logger: Logger): void {
+function readDatagrams(
+  udp: UdpSocket,
+  options: CarbonOptions,
+  readers: Readers,
+  { logger }: CarbonModules,
+): void {
+  const lines = new CarbonLines(linesOptions(options), readers);
+  // Node.js cannot pause a UDP socket, and its senders would not notice.
+  const sender: CarbonSender = { pause: () => undefined, resume: () => undefined };
   udp.setRecvBufferSize(UDP_BUFFER_BYTES);
-  udp.on('message', (datagram, { address }) => lines.readDatagram(datagram, address));
+  udp.on('message', (datagram, { address }) => {
+    if (readers.turns.waitingBytesOf(sender) >= UDP_BUFFER_BYTES) lines.dropDatagram(datagram);
+    else readers.turns.add(sender, [datagram], (bytes) => lines.readDatagram(bytes, address));
+  });
   udp.on('error', ({ message }) => logger.warn('carbon UDP socket failed', { message }));
 }
 
