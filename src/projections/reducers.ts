@@ -27,7 +27,7 @@ export const REDUCERS_MAX: number = 6;
  * downgrade to the previous build is always possible. A cluster that this build creates starts at
  * the highest version that it supports, because no earlier build was part of it.
  */
-export const REDUCERS_WANTED: number = 5;
+export const REDUCERS_WANTED: number = 6;
 
 /**
  * The version that a build supports, and the one that it wants. The simulator runs several builds

@@ -36,13 +36,22 @@ const BUILDS: readonly SimulatedBuild[] = [
   { version: 'simulated-4', reducersMax: 3, reducersWanted: 3, framesLevel: 2 },
   { version: 'simulated-5', reducersMax: 4, reducersWanted: 3, framesLevel: 2 },
   { version: 'simulated-6', reducersMax: 5, reducersWanted: 4, framesLevel: 2 },
-  { version: 'simulated-7', ...THIS_CODE, framesLevel: 2 },
+  { version: 'simulated-7', reducersMax: 6, reducersWanted: 5, framesLevel: 2 },
+  { version: 'simulated-8', ...THIS_CODE, framesLevel: 2 },
 ];
 
 /**
  * The build of this code: scenarios create clusters with it, and schedules of faults end with it.
  */
 export const NEWEST_BUILD = BUILDS.length - 1;
+
+/** A run has few upgrades, so the newest rules need clusters that begin with them. */
+const NEWEST_SHARE = 0.25;
+
+/** The build that creates the cluster of a run, for a random number from 0 to 1. */
+export function founderFor(random: number): number {
+  return Math.min(NEWEST_BUILD, Math.floor((random / (1 - NEWEST_SHARE)) * NEWEST_BUILD));
+}
 
 export function buildAt(place: number): SimulatedBuild {
   return BUILDS[place] ?? FIRST;

@@ -19,6 +19,7 @@ const EXPECTED = [
   'command acknowledged',
   'configuration changed',
   'dead member replaced',
+  'ended with the newest reducers',
   'entries truncated',
   'reducers switched',
   'frame cut off',

@@ -13,12 +13,12 @@ import type { Config } from '../../commands/config.ts';
 import type { Digest } from '../../log/disk.ts';
 import type { LogEntry } from '../../log/entry.ts';
 import type { LocalTimeIn } from '../../projections/muting.ts';
-import { UnsupportedReducerVersion } from '../../projections/reducers.ts';
+import { REDUCERS_MAX, UnsupportedReducerVersion } from '../../projections/reducers.ts';
 import type { Effect, Entry } from '../../raft/types.ts';
 import { toLogEntry } from '../node/entries.ts';
 import { BELIEF_MS } from '../node/log-clock.ts';
 import type { AppliedEntry, TransferReason, Proposed } from '../ports.ts';
-import { buildAt, canRead, NEWEST_BUILD } from './builds.ts';
+import { buildAt, canRead, founderFor } from './builds.ts';
 import { Checker, LawBroken } from './checker.ts';
 import { SimulatedCluster } from './cluster.ts';
 import { type Host, type Witness } from './host.ts';
@@ -145,9 +145,7 @@ class Simulation implements Witness {
     this.#modules = modules;
     this.#checker = new Checker(modules);
     this.#clients = new SeededRandom(seed ^ 0xc11e);
-    // Clusters are older than new reducers and frames, so the newest build creates none here.
-    const usual = Math.floor(new SeededRandom(seed ^ 0xf0d).next() * NEWEST_BUILD);
-    const { founder = usual } = options;
+    const { founder = founderFor(new SeededRandom(seed ^ 0xf0d).next()) } = options;
     this.#foldVersion = buildAt(founder).reducersMax;
     this.#listening = new Listening(this.#foldVersion);
     this.#cluster = new SimulatedCluster(
@@ -196,6 +194,7 @@ class Simulation implements Witness {
   #countWorld(): void {
     const { network, receivers } = this.#cluster;
     const { count } = this.#coverage;
+    count('ended with the newest reducers', Number(this.#foldVersion === REDUCERS_MAX));
     count('frame cut off', network.counts.cut);
     count('frame doubled', network.counts.doubled);
     count('frame lost', network.counts.dropped);
