@@ -29,6 +29,7 @@ tests:
       - {series: 'tocsin_member_heap_used_ratio{job="tocsin", instance="a", member="a"}', values: '0.6x30'}
       - {series: 'tocsin_notification_alerts_omitted_total{job="tocsin", instance="a", limit="group-size"}', values: '5x30'}
       - {series: 'tocsin_state_refused_total{job="tocsin", instance="a", limit="max_alerts"}', values: '5x30'}
+      - {series: 'tocsin_alerts{job="tocsin", instance="a", state="deferred"}', values: '0x30'}
       - {series: 'prometheus_notifications_errors_total{job="prometheus", instance="p", alertmanager="a"}', values: '7x30'}
       - {series: 'prometheus_notifications_dropped_total{job="prometheus", instance="p"}', values: '0x30'}
     promql_expr_test:
@@ -111,6 +112,7 @@ tests:
       - {series: 'tocsin_observations_dropped_total{job="tocsin", instance="a", reason="queue-full"}', values: '0+9x30'}
       - {series: 'tocsin_state_refused_total{job="tocsin", instance="a", limit="max_series"}', values: '0+9x30'}
       - {series: 'tocsin_state_refused_total{job="tocsin", instance="a", limit="max_alerts"}', values: '0+9x30'}
+      - {series: 'tocsin_alerts{job="tocsin", instance="a", state="deferred"}', values: '9x30'}
       - {series: 'tocsin_integrations_unsupported{job="tocsin", instance="a"}', values: '1x30'}
       - {series: 'tocsin_notification_alerts_omitted_total{job="tocsin", instance="a", limit="body-bytes"}', values: '0 0 70x28'}
       - {series: 'prometheus_notifications_errors_total{job="prometheus", instance="p", alertmanager="a"}', values: '0+1x30'}
@@ -130,5 +132,6 @@ tests:
           - {labels: '{alertname="TocsinConfigRefused"}', value: 1}
           - {labels: '{alertname="TocsinStateFull"}', value: 1}
           - {labels: '{alertname="TocsinAlertsRefused"}', value: 1}
+          - {labels: '{alertname="TocsinAlertsDeferred"}', value: 1}
           - {labels: '{alertname="TocsinIntegrationUnsupported"}', value: 1}
           - {labels: '{alertname="TocsinAlertsOmitted"}', value: 1}

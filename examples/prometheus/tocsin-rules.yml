@@ -123,6 +123,17 @@ groups:
           summary: '{{ $labels.instance }} refuses new alerts because of max_alerts'
           description: Nobody is notified of them. Raise max_alerts, or find the sender that fires so many.
 
+      # Every member shows the same. A short wait, until the leader has given more room, is usual in a storm.
+      - alert: TocsinAlertsDeferred
+        expr: max by (job) (tocsin_alerts{job="tocsin", state="deferred"}) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: 'Tocsin has no room for {{ $value }} alerts of checks'
+          description: >-
+            Nobody is notified of them until there is room. The log of the leader names the limit: raise max_alerts, or
+            --max-old-space-size in NODE_OPTIONS. See "Deferred alerts" in docs/operating.md.
+
       - alert: TocsinReadingsLost
         expr: >-
           sum by (job, reason)

@@ -26,6 +26,7 @@ import {
   type SetReducers,
 } from './membership.ts';
 import { observeSchema, type Observe } from './observe.ts';
+import { setRoomSchema, type SetRoom } from './room.ts';
 import { failedWithin, MalformedCommand, time, type Schema, type Wire } from './schema.ts';
 import { forgetSeriesSchema, type ForgetSeries } from './series.ts';
 import {
@@ -53,7 +54,8 @@ export type Command =
   | Admin
   | Imported
   | ForgetSeries
-  | Lost;
+  | Lost
+  | SetRoom;
 
 export type CommandKind = Command['kind'];
 
@@ -122,6 +124,7 @@ const FAMILIES: { readonly [K in CommandKind]: Family } = {
   imported: { tag: 16, version: 1, schema: importedSchema, upcasters: [] },
   forgetSeries: { tag: 17, version: 1, schema: forgetSeriesSchema, upcasters: [] },
   lost: { tag: 18, version: 1, schema: lostSchema, upcasters: [] },
+  room: { tag: 19, version: 1, schema: setRoomSchema, upcasters: [] },
 };
 
 export const COMMAND_KINDS = Object.keys(FAMILIES) as readonly CommandKind[];

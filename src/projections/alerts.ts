@@ -17,6 +17,7 @@ import {
   postponeRow,
   type ByClientClock,
 } from './client-time.ts';
+import { countCheckAlert, limitReachedIn } from './deferrals.ts';
 import { lostSince } from './gaps.ts';
 import { joinGroups, joinToEnd } from './groups.ts';
 import { alertsPerStep } from './routing.ts';
@@ -24,7 +25,7 @@ import { seriesName } from './series-ids.ts';
 import type { Alert } from './state.ts';
 import type { Steps } from './steps.ts';
 import type { Transaction } from './transaction.ts';
-import type { ResolvedCause, Transition } from './transitions.ts';
+import type { AlertLimit, ResolvedCause, Transition } from './transitions.ts';
 
 /** How long a resolved alert is kept after no group needs it any more. */
 export const RESOLVED_KEEP_MS = 15 * 60_000;
@@ -47,6 +48,8 @@ function pushAlert(
 ): void {
   const key = fingerprint(pushed.labels);
   const before = tx.get('alerts', key);
+  if (before === undefined) tx.added.alerts++;
+  else if (before.origin !== null) countCheckAlert(tx, -1);
   const after = merged(before, rowOfPushed(tx, pushed, clock));
   const begins = !after.resolved && (before === undefined || before.resolved);
   if (begins) {
@@ -136,16 +139,21 @@ function reuseIfEqual(before: Labels, pushed: Labels): Labels {
   return sameLabels(before, pushed) ? before : pushed;
 }
 
-/** A check's breach has lasted: its alert begins to fire. */
+/** A check's breach has lasted: its alert begins to fire. Returns null, or the limit that leaves no room for it. */
 export function fireCheck(
   tx: Transaction,
   { check }: CompiledCheck,
   series: number,
   value: number,
-): void {
+): AlertLimit | null {
   const labels = alertLabels(check, seriesName(tx, series));
   const key = fingerprint(labels);
   const before = tx.get('alerts', key);
+  const needsRoom = before === undefined || before.groups.length === 0;
+  const limit = needsRoom ? limitReachedIn(tx, before === undefined) : null;
+  if (limit !== null) return limit;
+  if (before === undefined) tx.added.alerts++;
+  if (before === undefined || before.origin === null) countCheckAlert(tx, 1);
   const row: Alert = {
     labels,
     annotations: check.annotations,
@@ -162,6 +170,7 @@ export function fireCheck(
   };
   const reading = check.condition.kind === 'missing' ? null : value;
   fire(tx, key, row, { check: check.name, value: reading, pushedBy: null });
+  return null;
 }
 
 /** A check's breach has ended, or the check was removed: its alert is resolved. */
@@ -238,6 +247,7 @@ export function alertDue(tx: Transaction, key: string): void {
     tx.put('alerts', key, withWakeUp(tx, key, { ...alert, endsAt, updatedAt }));
   } else if (alert.resolved && alert.groups.length === 0 && isOld(alert, tx.at)) {
     tx.remove('alerts', key);
+    if (alert.origin !== null) countCheckAlert(tx, -1);
   } else {
     tx.put('alerts', key, withWakeUp(tx, key, alert));
   }

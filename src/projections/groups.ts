@@ -87,6 +87,7 @@ export function joinGroup(
       leaving: NEW_GROUP.leaving,
       last: null,
     };
+    tx.added.groups++;
     tx.put('groups', key, withImported(tx, created, [[fingerprint, alert]]));
     tx.setTimer('flushTimers', key, nextFlush);
     return key;

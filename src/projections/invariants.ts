@@ -19,17 +19,22 @@
  *    forgotten. What was delivered or rejected was attempted.
  * 9. A removed member has no requests, and not too many are remembered.
  * 10. The requests that a row names are ascending, above what is settled, and not too many.
+ * 11. Deferred breaches are counted and indexed by their series, and there are some only while there is no room.
+ *     From version 7 on, alerts of checks are counted too.
  */
 
 /* oxlint-disable walks/in-steps -- Tests and the simulator call these, and no node does. */
 
 import { fingerprint } from '../commands/labels.ts';
 import { LIMITS } from '../commands/limits.ts';
+import { deferredCount, limitReached } from './deferrals.ts';
 import { NOT_OURS } from './imported.ts';
 import { rowAt, rowsOf } from './pages.ts';
+import { defersAlerts } from './reducers.ts';
 import type { Group, Notification, State } from './state.ts';
 import { entries, get, type Table } from './table.ts';
 import { namesOf } from './tables.ts';
+import { isDeferred } from './tables/series.ts';
 import type { KeysAndRows } from './row-page.ts';
 import { dueTimers, type Timers } from './timers.ts';
 
@@ -47,6 +52,7 @@ export function checkState(state: State): void {
   checkTimers(state);
   checkRemovedMembers(state);
   checkRequests(state);
+  checkDeferred(state);
 }
 
 /** 1. */
@@ -271,6 +277,25 @@ export function checkRequests({ requests }: Pick<State, 'requests'>): void {
     hold(10, isAscending, `${node} has requests out of order, or below ${settledBelow}`);
     hold(10, applied.length <= LIMITS.requestsRemembered, `${node} has ${applied.length} requests`);
   }
+}
+
+/** 11. */
+export function checkDeferred(state: State): void {
+  const series: number[] = [];
+  let count = 0;
+  for (const [id, breaches] of rowsOf(state.breaches)) {
+    const own = breaches.filter(isDeferred).length;
+    if (own > 0) series.push(id);
+    count += own;
+  }
+  const indexed = [...rowsOf(state.deferred)].map(([id]) => id);
+  hold(11, indexed.join() === series.join(), 'the index has other series than the breaches');
+  hold(11, count === deferredCount(state), `${count} are counted as ${deferredCount(state)}`);
+  hold(11, count === 0 || limitReached(state) !== null, `${count} are deferred, and there is room`);
+  if (!defersAlerts(state)) return;
+  const { checkAlerts: counted } = state.facts;
+  const ofChecks = [...entries(state.alerts)].filter(([, { origin }]) => origin !== null).length;
+  hold(11, ofChecks === counted, `${ofChecks} alerts of checks are counted as ${counted}`);
 }
 
 function hold(invariant: number, holds: boolean, otherwise: string): void {

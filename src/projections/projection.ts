@@ -3,7 +3,7 @@
  *
  * Promise: the same log gives the same state, page for page, on every node and in every replay. It
  * uses no clock: the time is the `at` of the entry. First the deadlines up to `at` take effect,
- * then the commands of the entry.
+ * then the commands of the entry. Deferred alerts take the room that is left.
  */
 
 import type { Batch, Command } from '../commands/command.ts';
@@ -11,6 +11,7 @@ import type { BeginRequest } from '../commands/membership.ts';
 import { admin } from './audit.ts';
 import { alertDue, postponeAlerts, pushAlerts } from './alerts.ts';
 import { applyConfig } from './config.ts';
+import { countCheckAlerts, deferredCount, limitReached, setRoom } from './deferrals.ts';
 import { flush } from './flushes.ts';
 import { resumeListening } from './gaps.ts';
 import { postponeGroups } from './groups.ts';
@@ -23,7 +24,7 @@ import { setReducers, THIS_BUILD, type Build } from './reducers.ts';
 import { beginRequest } from './requests.ts';
 import { importedDue, importNotified, shortenImported } from './imported.ts';
 import { forgetSeries } from './series-forgetting.ts';
-import { missingDue, observe, pendingDue } from './series.ts';
+import { fireDeferred, missingDue, observe, pendingDue } from './series.ts';
 import { expireSilence, postponeSilences, setSilence, silenceDue } from './silences.ts';
 import type { State } from './state.ts';
 import { finished, type Steps } from './steps.ts';
@@ -101,9 +102,17 @@ export class Projection {
     if (leads) yield* postpone(tx, resumeListening(tx, first));
     yield* fireTimers(tx);
     const commands = yield* reduceFrom(leads ? 1 : 0, tx, batch.commands, this.#build);
-    this.#state = yield* tx.finish();
+    const state = yield* tx.finish();
     const took = commands === batch.commands ? batch : { at: batch.at, commands };
-    return { batch: took, transitions: tx.transitions };
+    if (deferredCount(state) === 0 || limitReached(state) !== null) {
+      this.#state = state;
+      return { batch: took, transitions: tx.transitions };
+    }
+    // A second transaction, because only finished tables know their sizes.
+    const rest = new Transaction(state, this.#series, { index, at: batch.at });
+    yield* fireDeferred(rest);
+    this.#state = yield* rest.finish();
+    return { batch: took, transitions: tx.transitions.concat(rest.transitions) };
   }
 }
 
@@ -215,6 +224,7 @@ function* reduce(
     case 'reducers':
       setReducers(tx, command, build);
       yield* shortenImported(tx);
+      yield* countCheckAlerts(tx);
       return;
     case 'admin':
       admin(tx, command);
@@ -224,6 +234,9 @@ function* reduce(
       return;
     case 'forgetSeries':
       forgetSeries(tx, command);
+      return;
+    case 'room':
+      setRoom(tx, command);
       return;
     case 'lost':
       tx.note(command);

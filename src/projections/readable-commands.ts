@@ -6,6 +6,7 @@
 import type { Command } from '../commands/command.ts';
 import {
   appliesTemplates,
+  defersAlerts,
   limitsState,
   readsImported,
   readsReceipts,
@@ -32,6 +33,7 @@ const NOVELTIES: readonly Novelty[] = [
   { isRead: readsImported, fields: [], kind: 'imported' },
   { isRead: limitsState, fields: ['limits', 'generation'], kind: 'forgetSeries' },
   { isRead: recordsLosses, fields: [], kind: 'lost' },
+  { isRead: defersAlerts, fields: [], kind: 'room' },
 ];
 
 /** The commands without what a member may not be able to read. */

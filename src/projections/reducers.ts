@@ -19,7 +19,7 @@ import type { State } from './state.ts';
 import type { Transaction } from './transaction.ts';
 
 /** The highest version that this build can run. */
-export const REDUCERS_MAX: number = 6;
+export const REDUCERS_MAX: number = 7;
 
 /**
  * The version to which a leader of this build switches once all members support it. A build that
@@ -135,6 +135,14 @@ export function endsAllRows(state: Pick<State, 'reducers'>): boolean {
  */
 export function keepsMissingTimers(state: Pick<State, 'reducers'>): boolean {
   return state.reducers.version >= 6;
+}
+
+/**
+ * Whether alerts of checks wait for room, and every member reads `room` commands (docs/adr/0041). With earlier
+ * versions they fire however full the state is.
+ */
+export function defersAlerts(state: Pick<State, 'reducers'>): boolean {
+  return state.reducers.version >= 7;
 }
 
 /** Whether every member reads configurations with the texts of template files. */

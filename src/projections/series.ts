@@ -16,8 +16,10 @@ import {
   type CompiledCheck,
   type Watchers,
 } from './checks.ts';
+import { countDeferred, limitReachedIn } from './deferrals.ts';
 import { firesAt, gapsSince } from './gaps.ts';
 import type { IdSet } from './id-set.ts';
+import { rowsOf } from './pages.ts';
 import { limitsState } from './reducers.ts';
 import { alertsPerStep } from './routing.ts';
 import {
@@ -29,7 +31,7 @@ import {
 } from './series-ids.ts';
 import { stateLimitsOf } from './state-limits.ts';
 import type { Steps } from './steps.ts';
-import { breachOf, type Breach } from './tables/series.ts';
+import { breachOf, isDeferred, WHEN_THERE_IS_ROOM, type Breach } from './tables/series.ts';
 import type { Transaction } from './transaction.ts';
 import { rowsVisited } from './visited.ts';
 
@@ -224,14 +226,38 @@ function beginBreach(tx: Transaction, id: number, compiled: CompiledCheck, value
   const reading = check.condition.kind === 'missing' ? null : value;
   const series = seriesName(tx, id);
   tx.note({ kind: 'breach', check, series, value: reading, firesAt: endsAt });
-  setBreach(tx, id, {
-    checkId: compiled.id,
-    since: tx.at,
-    value,
-    firesAt: check.forMs === 0 ? 0 : endsAt,
-  });
-  if (check.forMs === 0) fireCheck(tx, compiled, id, value);
-  else tx.setTimer('foldTimers', pendingTimer(compiled.id, id), endsAt);
+  const breach = { checkId: compiled.id, since: tx.at, value, firesAt: endsAt };
+  if (check.forMs === 0) return fireOrDefer(tx, id, compiled, breach);
+  setBreach(tx, id, breach);
+  tx.setTimer('foldTimers', pendingTimer(compiled.id, id), endsAt);
+}
+
+/** A breach has lasted. */
+function fireOrDefer(tx: Transaction, id: number, compiled: CompiledCheck, breach: Breach): void {
+  const limit = fireCheck(tx, compiled, id, breach.value);
+  setBreach(tx, id, { ...breach, firesAt: limit === null ? 0 : WHEN_THERE_IS_ROOM });
+  if (limit === null) return;
+  countDeferred(tx, id, 1);
+  tx.note({ kind: 'deferred', check: compiled.check, series: seriesName(tx, id), limit });
+}
+
+/** Fires deferred alerts in the order of their series, until there is no room. */
+export function* fireDeferred(tx: Transaction): Steps<void> {
+  const checks = checksOf(tx.config, tx.facts);
+  let pauseAt = alertsPerStep(tx);
+  for (const [id] of rowsOf(tx.base.deferred)) {
+    for (const breach of (tx.breachesAt(id) ?? []).filter(isDeferred)) {
+      if (limitReachedIn(tx) !== null) return;
+      const compiled = checks.byId.get(breach.checkId);
+      if (compiled === undefined) throw new Error(`series ${id} is deferred by no check`);
+      fireCheck(tx, compiled, id, breach.value);
+      setBreach(tx, id, { ...breach, firesAt: 0 });
+      countDeferred(tx, id, -1);
+    }
+    if (tx.transitions.length < pauseAt) continue;
+    yield;
+    pauseAt = tx.transitions.length + alertsPerStep(tx);
+  }
 }
 
 /** Adds a breach, or replaces that of the same check. */
@@ -270,6 +296,7 @@ export function dropBreach(tx: Transaction, id: number, check: number): Breach |
   if (breach.firesAt > 0) {
     tx.clearTimer('foldTimers', pendingTimer(check, id), breach.firesAt);
   }
+  if (isDeferred(breach)) countDeferred(tx, id, -1);
   return breach;
 }
 
@@ -277,14 +304,13 @@ export function dropBreach(tx: Transaction, id: number, check: number): Breach |
 export function pendingDue(tx: Transaction, check: number, id: number): void {
   const compiled = checksOf(tx.config, tx.facts).byId.get(check);
   const breach = breachOf(tx.breachesAt(id), check);
-  if (compiled === undefined || breach === undefined || breach.firesAt === 0) return;
+  if (compiled === undefined || breach === undefined || breach.firesAt <= 0) return;
   const dueAt = firesAt(tx.facts, breach);
   if (dueAt > tx.at) {
     if (dueAt !== breach.firesAt) postpone(tx, id, breach, dueAt);
     return;
   }
-  setBreach(tx, id, { ...breach, firesAt: 0 });
-  fireCheck(tx, compiled, id, breach.value);
+  fireOrDefer(tx, id, compiled, breach);
 }
 
 /** After a gap the rest of `for` must still pass. */

@@ -68,6 +68,8 @@ export class Transaction {
   /** The time of the entry. */
   readonly at: number;
   readonly transitions: Transition[] = [];
+  /** Rows that the entry has created, for the limits: the tables have their sizes only after it. */
+  readonly added = { alerts: 0, groups: 0 };
   /** Rows that the entry writes, by table; null removes a row. */
   readonly #keyed: { readonly [Name in KeyedName]?: LargeMap<string, KeyedRow<Name>> } = {};
   readonly #breaches: LargeMap<number, NumberedRow<'breaches'>> = new LargeMap();

@@ -26,6 +26,7 @@ export type Transition =
   | SilenceEnded
   | BreachBegan
   | BreachEnded
+  | AlertDeferred
   | AlertFired
   | AlertResolved
   | AlertDropped
@@ -90,6 +91,17 @@ interface BreachEnded {
   readonly check: Check;
   readonly series: string;
 }
+
+/** A breach has lasted, and its alert fires only when there is room. */
+interface AlertDeferred {
+  readonly kind: 'deferred';
+  readonly check: Check;
+  readonly series: string;
+  readonly limit: AlertLimit;
+}
+
+/** What leaves no room for an alert. */
+export type AlertLimit = 'max_alerts' | 'memory';
 
 interface AlertFired {
   readonly kind: 'firing';

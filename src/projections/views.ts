@@ -10,12 +10,15 @@ import type { Cause } from '../commands/causes.ts';
 import { labelPairs, type Labels } from '../commands/labels.ts';
 import { checksOf } from './checks.ts';
 import { logTimeOf } from './client-time.ts';
+import { limitReached } from './deferrals.ts';
 import { firesAt } from './gaps.ts';
 import { rowAt, rowsOf } from './pages.ts';
 import type { Alert, Member, Notification, State } from './state.ts';
 import { finished, type Steps } from './steps.ts';
 import type { Suppressions } from './suppressions.ts';
 import { entries, existing, get } from './table.ts';
+import { isDeferred } from './tables/series.ts';
+import type { AlertLimit } from './transitions.ts';
 
 /** What the annotations of an alert are rendered from. */
 export interface AlertTexts {
@@ -85,13 +88,17 @@ export interface PendingView {
   readonly series: string;
   readonly labels: Readonly<Record<string, string>>;
   readonly since: number;
+  /** 0 while its alert is deferred. */
   readonly firesAt: number;
+  /** The limit that defers its alert; null while `for` has not elapsed. */
+  readonly deferredBy: AlertLimit | null;
   readonly value: number;
 }
 
-/** Breaches whose `for` has not elapsed yet, in the order of series ids. */
+/** Breaches whose alerts wait for the end of `for` or for room, in the order of series ids. */
 export function* pendingAlerts(state: State): Generator<PendingView> {
   const checks = checksOf(state.config, state.facts);
+  const limit = limitReached(state);
   // oxlint-disable-next-line walks/in-steps -- the caller pauses, and most breaches are shown
   for (const [id, breaches] of rowsOf(state.breaches)) {
     for (const breach of breaches) {
@@ -101,8 +108,10 @@ export function* pendingAlerts(state: State): Generator<PendingView> {
       if (series === undefined) throw new Error(`series ${id} is in breach and has no name`);
       const labels = { ...labelsObject(compiled.check.labels), series };
       const { since, value } = breach;
-      const pending = { since, value, firesAt: firesAt(state.facts, breach) };
-      yield { check: compiled.check.name, series, labels, ...pending };
+      const waits = isDeferred(breach)
+        ? { firesAt: 0, deferredBy: limit }
+        : { firesAt: firesAt(state.facts, breach), deferredBy: null };
+      yield { check: compiled.check.name, series, labels, since, value, ...waits };
     }
   }
 }

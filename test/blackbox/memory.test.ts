@@ -48,6 +48,40 @@ it('a heap of 96 MiB refuses with 429 before it is full, and the node restarts w
   expect(await again.kill('SIGTERM')).toBe(0);
 }, 120_000);
 
+it('when more series breach than a heap of 96 MiB has room for alerts, the others wait, also after a restart', async () => {
+  // given
+  const dataDir = `${await scratch()}/data`;
+  const config = await configFile(await scratch(), CONFIG.replace('max_series: 3', ''));
+  const env = { NODE_OPTIONS: '--max-old-space-size=96' };
+  const count = async (of: Daemon, state: string): Promise<number> => {
+    const metrics = await (await fetch(of.url('/metrics'))).text();
+    return Number(new RegExp(`^tocsin_alerts{state="${state}"} (\\d+)`, 'm').exec(metrics)?.[1]);
+  };
+  const readAll = async (to: Daemon, value: number): Promise<void> => {
+    for (let part = 0; part < 30; part++) {
+      const readings = Array.from({ length: 2_000 }, (_, i) => ({
+        series: `s${part}-${i}`,
+        value,
+      }));
+      expect((await to.post('/tocsin/v1/observations', { readings })).status).toBe(200);
+    }
+  };
+  const daemon = await start({ config, dataDir, env });
+  await until(() => isReady(daemon));
+  await readAll(daemon, 1);
+  // when
+  await readAll(daemon, 10);
+  // then
+  await until(() => daemon.log.some((line) => line.includes('alerts of checks are deferred')));
+  expect(await count(daemon, 'firing')).toBeGreaterThan(1_000);
+  await daemon.kill('SIGKILL');
+  const again = await start({ config, dataDir, env });
+  await until(() => isReady(again));
+  expect(await count(again, 'deferred')).toBeGreaterThan(1_000);
+  await readAll(again, 1);
+  expect([await count(again, 'firing'), await count(again, 'deferred')]).toEqual([0, 0]);
+}, 120_000);
+
 it('a group whose texts are larger than the heap is notified, also after a restart', async () => {
   const receiver = await Receiver.listen();
   receiver.answers.push(...Array<number>(100).fill(503));

@@ -186,6 +186,7 @@ const FIELDS: {
     ids: fc.array(fc.nat(2_147_483_647), { maxLength: 20 }).map((ids) => Int32Array.from(ids)),
     knownUntil: time,
   }),
+  room: fc.record({ rows: fc.maxSafeNat() }),
   lost: fc.record({
     node: text,
     withinMs: time,

@@ -261,6 +261,16 @@ describe('GET /tocsin/v1/explain', () => {
     ]);
   });
 
+  it('a breach whose alert has no room is deferred, without a time at which it fires', async () => {
+    const desk = await openDesk({}, config({ checks: [check()] }));
+    await desk.node.propose([{ kind: 'reducers', version: 7 }]);
+    await desk.node.propose([{ kind: 'room', rows: 0 }]);
+    await desk.post('/tocsin/v1/observations', 'servers.a.cpu 99');
+    const { pending } = await explain(desk, 'series="servers.a.cpu"');
+    expect(pending).toMatchObject([{ state: 'deferred', limit: 'memory', firesAt: null }]);
+    expect((await desk.get('/metrics')).text).toContain('tocsin_alerts{state="deferred"} 1');
+  });
+
   it('an alert that may have been removed is not denied: the answer says so, and names the command that can find it', async () => {
     const desk = await toldAndHeldBack();
     await desk.post('/api/v2/alerts', [{ labels: { alertname: 'Loud' }, endsAt: at(30_000) }]);

@@ -59,6 +59,8 @@ export interface WorldOptions extends Partial<
   >
 > {
   readonly seed?: number;
+  /** Not measured when left out. */
+  readonly heapBytes?: number;
   /** See `VirtualClockOptions`. */
   readonly slowness?: number;
   readonly config?: Config;
@@ -198,6 +200,7 @@ export class World {
         logger: this.#logger,
         observer,
         heapPercent: () => this.heapPercent,
+        heapBytes: this.#options.heapBytes,
       },
     );
     this.#process = await this.time.until(starting);

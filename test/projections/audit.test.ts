@@ -198,7 +198,7 @@ describe('while members of an earlier build may be in the cluster', () => {
           limits: undefined,
           generation: undefined,
         };
-        const news = new Set(['imported', 'forgetSeries', 'lost']);
+        const news = new Set(['imported', 'forgetSeries', 'lost', 'room']);
         const known = commands.filter(({ kind }) => !news.has(kind));
         expect(readable.map((each) => ({ ...each, ...later }))).toEqual(
           known.map((each) => ({ ...each, ...later })),
@@ -211,16 +211,25 @@ describe('while members of an earlier build may be in the cluster', () => {
   it('with version 4 nothing is written that needs version 5', () => {
     fc.assert(
       fc.property(batches, ({ commands }: Batch) => {
-        const known = commands.filter(({ kind }) => kind !== 'lost');
+        const known = commands.filter(({ kind }) => kind !== 'lost' && kind !== 'room');
         expect(readableCommands({ reducers: { version: 4 } }, commands)).toEqual(known);
       }),
     );
   });
 
-  it('with version 5 everything is written as given', () => {
+  it('with version 6 nothing is written that needs version 7', () => {
     fc.assert(
       fc.property(batches, ({ commands }: Batch) => {
-        expect(readableCommands({ reducers: { version: 5 } }, commands)).toBe(commands);
+        const known = commands.filter(({ kind }) => kind !== 'room');
+        expect(readableCommands({ reducers: { version: 6 } }, commands)).toEqual(known);
+      }),
+    );
+  });
+
+  it('with version 7 everything is written as given', () => {
+    fc.assert(
+      fc.property(batches, ({ commands }: Batch) => {
+        expect(readableCommands({ reducers: { version: 7 } }, commands)).toBe(commands);
       }),
     );
   });

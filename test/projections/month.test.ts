@@ -206,5 +206,7 @@ it('after a month of churn, failing receivers and a storm, no table is larger th
   expect(grown(early, late)).toEqual([]);
   // A table that stays empty is not tested: give it input above, or name it here.
   const empty = Object.keys(TABLES).filter((name) => late[name] === 0);
-  expect(['members', 'requests', 'attemptTimers']).toEqual(expect.arrayContaining(empty));
+  expect(['members', 'requests', 'attemptTimers', 'deferred']).toEqual(
+    expect.arrayContaining(empty),
+  );
 });

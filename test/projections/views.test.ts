@@ -114,6 +114,7 @@ describe('pending checks', () => {
     expect([...pendingAlerts(desk.state)]).toEqual([
       {
         check: 'HighCpu',
+        deferredBy: null,
         series: 'servers.b.cpu',
         labels: { alertname: 'HighCpu', series: 'servers.b.cpu' },
         since: desk.now - 60_000,

@@ -111,6 +111,13 @@ describe('the story of an alert', () => {
     expect(lines.at(-1)).toMatch(/#\d+ +n2: 1200 readings lost within 1m \(1200 queue-full\)$/);
   });
 
+  test('says that an alert was deferred, also as the reason why nobody was notified', async () => {
+    const desk = new Desk({ config: WEB, reducers: 7 }).append({ kind: 'room', rows: 0 });
+    desk.reading('servers.a.cpu', 99).at('5:00');
+    const { text } = await explained(desk, 'HighCpu', '--why-not', 'web');
+    expect(text.match(/deferred: memory leaves no room for its alert/g)).toHaveLength(2);
+  });
+
   test('folds what flaps into one line', async () => {
     const desk = new Desk({ config: WEB });
     desk.reading('servers.a.cpu', 10);

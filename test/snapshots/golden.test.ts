@@ -38,6 +38,7 @@ const CURRENT = [
   { reducers: 3, golden: path.join(GOLDENS, `v${SNAPSHOT_FORMAT}-fold-3`) },
   { reducers: 5, golden: path.join(GOLDENS, `v${SNAPSHOT_FORMAT}-fold-5`) },
   { reducers: 6, golden: path.join(GOLDENS, `v${SNAPSHOT_FORMAT}-fold-6`) },
+  { reducers: 7, golden: path.join(GOLDENS, `v${SNAPSHOT_FORMAT}-fold-7`) },
 ] as const;
 
 beforeAll(async () => {
@@ -47,7 +48,7 @@ beforeAll(async () => {
 
 afterAll(removeTemporaryFolders);
 
-describe.each(['v1', 'v2', 'v2-fold-3', 'v2-fold-5', 'v2-fold-6'])(
+describe.each(['v1', 'v2', 'v2-fold-3', 'v2-fold-5', 'v2-fold-6', 'v2-fold-7'])(
   'the golden store %s',
   (version) => {
     const golden = path.join(GOLDENS, version);
@@ -98,6 +99,7 @@ describe('the golden store of this format', () => {
 
 /** A bit of everything that a state can hold, in a handful of commands. */
 function story(reducers: number, onHalf: (desk: Desk) => void = () => undefined): Desk {
+  if (reducers >= 7) return littleRoom(reducers, onHalf);
   if (reducers >= 5) return daysOfFailures(reducers, onHalf);
   const desk = new Desk({
     reducers,
@@ -163,6 +165,21 @@ function daysOfFailures(reducers: number, onHalf: (desk: Desk) => void): Desk {
     .at('12:00:00');
   onHalf(desk);
   return desk.append({ kind: 'reducers', version: reducers }).at('48:00:00');
+}
+
+/** What version 7 keeps: the room, and breaches that wait for it. */
+function littleRoom(reducers: number, onHalf: (desk: Desk) => void): Desk {
+  const checks = [check({ for: '1m' }), check({ name: 'Quiet', missing: '10m' })];
+  const desk = new Desk({ reducers: 6, config: config({ checks }) });
+  desk.reading('servers.a.cpu', 99).at('2:00');
+  onHalf(desk);
+  return desk
+    .append({ kind: 'reducers', version: reducers }, { kind: 'room', rows: 0 })
+    .readings({ 'servers.b.cpu': 95, 'servers.c.cpu': 96, 'servers.d.cpu': 97 })
+    .at('4:00')
+    .append({ kind: 'room', rows: 6 })
+    .reading('servers.c.cpu', 1)
+    .at('20:00');
 }
 
 function actors(desk: Desk): void {

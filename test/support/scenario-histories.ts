@@ -20,6 +20,7 @@ export type Action =
   | { readonly do: 'config'; readonly model: number }
   | { readonly do: 'answer'; readonly integration: string; readonly answer: Answer }
   | { readonly do: 'forget'; readonly series: string }
+  | { readonly do: 'room'; readonly rows: number }
   | { readonly do: 'fail over' };
 
 const CHECKS = [
@@ -78,6 +79,11 @@ export const ends: readonly fc.Arbitrary<Action>[] = [
   series.map((each) => ({ do: 'forget', series: each })),
 ];
 
+/** Heaps with little room; only version 7 of the fold defers alerts. */
+export const room: readonly fc.Arbitrary<Action>[] = [
+  fc.nat(16).map((rows) => ({ do: 'room', rows })),
+];
+
 /** Reloads that change the groups, the receivers and the checks. */
 export const rules: readonly fc.Arbitrary<Action>[] = [
   fc.nat(MODELS.length - 1).map((model) => ({ do: 'config', model })),
@@ -112,6 +118,9 @@ export function play(actions: readonly Action[], reducers = 1): Desk {
     switch (action.do) {
       case 'wait':
         desk.until(desk.now + action.ms);
+        break;
+      case 'room':
+        desk.append({ kind: 'room', rows: action.rows });
         break;
       case 'read':
         desk.readings(action.values);

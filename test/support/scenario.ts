@@ -473,6 +473,8 @@ function transitionText(transition: Transition): string {
       return `breach ${transition.check.name} ${transition.series}=${transition.value}`;
     case 'recovered':
       return `recovered ${transition.check.name} ${transition.series}`;
+    case 'deferred':
+      return `deferred ${transition.check.name} ${transition.series}: ${transition.limit}`;
     case 'firing':
       return `firing ${nameOf(transition)}`;
     case 'resolved':

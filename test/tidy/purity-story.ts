@@ -152,6 +152,7 @@ const STORY: readonly Batch[] = [
       { kind: 'expireSilence', id: 'silence-1', actor: { kind: 'user', name: 'ann' } },
       { kind: 'admin', action: 'removeMember', subject: 'b', detail: 'web-b' },
       { kind: 'lost', node: 'a', withinMs: 60_000, losses: [{ reason: 'late', count: 3 }] },
+      { kind: 'room', rows: 1_000 },
     ],
   },
   // The minute of `for` has passed: the check fires because the log says what time it is.

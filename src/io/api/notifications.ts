@@ -169,10 +169,14 @@ const pendingSchema = z.object({
   check: z.string(),
   series: z.string(),
   labels,
-  state: z.literal('pending'),
+  state: z.enum(['pending', 'deferred']),
   value: z.number(),
   since: optionalTime,
   firesAt: optionalTime,
+  limit: z
+    .enum(['max_alerts', 'memory'])
+    .optional()
+    .describe('Of a deferred one: what leaves no room for its alert.'),
 });
 
 export type PendingAlert = z.infer<typeof pendingSchema>;
@@ -185,7 +189,9 @@ export const explanationSchema = z.object({
   pending: z
     .array(pendingSchema)
     .readonly()
-    .describe('Breaches whose `for` has not elapsed: nobody is notified of them yet.'),
+    .describe(
+      'Breaches whose `for` has not elapsed, or whose alerts wait for room: nobody is notified of them yet.',
+    ),
   truncated: z.boolean().describe('True when more matched than are shown.'),
   memory: z
     .object({

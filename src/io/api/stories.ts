@@ -22,6 +22,7 @@ export type Latency = z.infer<typeof latencySchema>;
 export const STORY_EVENTS = [
   'breach',
   'recovered',
+  'deferred',
   'firing',
   'resolved',
   'flapped',

@@ -111,6 +111,7 @@ export const timelineEventSchema = z.discriminatedUnion('what', [
     firesAt: optionalTime,
   }),
   event('recovered', ofCheck),
+  event('deferred', { ...ofCheck, limit: z.enum(['max_alerts', 'memory']) }),
   event('firing', {
     fingerprint: z.string(),
     labels,

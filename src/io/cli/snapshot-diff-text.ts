@@ -35,7 +35,7 @@ export function changeLines(
 }
 
 /** Tables whose keys are ids of series. */
-const BY_SERIES: ReadonlySet<string> = new Set(['breaches', 'seen']);
+const BY_SERIES: ReadonlySet<string> = new Set(['breaches', 'deferred', 'seen']);
 
 function columnsWith(seriesName: (id: number) => string | undefined): readonly Column<Change>[] {
   const nameIn = ({ key, table }: Change): string | undefined =>

@@ -6,6 +6,7 @@
  */
 
 import { logTimeOf } from '../../projections/client-time.ts';
+import { deferredCount } from '../../projections/deferrals.ts';
 import { silenceStatus, type SilenceStatus } from '../../projections/silences.ts';
 import type {
   Alert,
@@ -20,7 +21,7 @@ import type { Table } from '../../projections/table.ts';
 import { isFiring } from '../../projections/views.ts';
 
 export interface StateCounts {
-  readonly alerts: Readonly<Record<'pending' | 'firing' | 'resolved', number>>;
+  readonly alerts: Readonly<Record<'pending' | 'deferred' | 'firing' | 'resolved', number>>;
   readonly silences: Readonly<Record<SilenceStatus, number>>;
   readonly notifications: Readonly<Record<NotificationStatus, number>>;
 }
@@ -41,7 +42,8 @@ export function stateCounter(): (state: State, now: number) => StateCounts {
 
 /** Counts in steps of some hundred rows; pages that did not change are not counted again. */
 export function* countsInSteps(state: State, now: number): Steps<StateCounts> {
-  const alerts = { pending: yield* pendingIn(state.breaches), firing: 0, resolved: 0 };
+  const pending = yield* pendingIn(state.breaches);
+  const alerts = { pending, deferred: deferredCount(state), firing: 0, resolved: 0 };
   yield* countInto(alerts, state.alerts, now, alertsIn);
   const silences = { pending: 0, active: 0, expired: 0 };
   yield* countInto(silences, state.silences, now, silencesIn);

@@ -43,14 +43,16 @@ export function omittedByLimit(registers: Registry[]): Counter<'limit'> {
 export function stateLimitGauges(node: NodeHandle, registers: Registry[]): void {
   new Gauge({
     name: 'tocsin_state_limit',
-    help: 'How many series, alerts and silences the state may hold, by the limit of the configuration.',
+    help: 'How many series, alerts and silences the state may hold, by the limit of the configuration; for memory, the alerts from which on those of checks are deferred, where a group counts as four.',
     labelNames: ['limit'],
     registers,
     collect() {
-      const { maxAlerts, maxSeries, maxSilences } = stateLimitsOf(node.view().state);
+      const { state } = node.view();
+      const { maxAlerts, maxSeries, maxSilences } = stateLimitsOf(state);
       this.set({ limit: 'max_series' }, maxSeries);
       this.set({ limit: 'max_alerts' }, maxAlerts);
       this.set({ limit: 'max_silences' }, maxSilences);
+      if (state.facts.room !== undefined) this.set({ limit: 'memory' }, state.facts.room);
     },
   });
 }

@@ -68,6 +68,14 @@ export class MemoryWatch {
     return fullestOf(this.#modules.others()).heapPercent;
   }
 
+  /** By how much the heaps that count may grow before new alerts are refused; null when this one is not measured. */
+  freePercent(): number | null {
+    const own = this.#modules.own();
+    if (own === null) return null;
+    if (this.#pressure === 'full' || this.#pressure === 'critical') return 0;
+    return CRITICAL_PERCENT - Math.max(own, this.#neededPercent);
+  }
+
   tick(): void {
     const own = this.#modules.own() ?? 0;
     const isDue = this.#ticks++ % OTHERS_TICKS === 0 || this.#pressure !== 'ample';

@@ -10,6 +10,7 @@ import { limitsState, THIS_BUILD } from '../../projections/reducers.ts';
 import type { State } from '../../projections/state.ts';
 import type { NodeId } from '../../raft/types.ts';
 import type { Proposed } from '../ports.ts';
+import { AlertRoom } from './alert-room.ts';
 import { Announcement } from './announcement.ts';
 import { CatchUp } from './catch-up.ts';
 import { ClusterView } from './cluster-view.ts';
@@ -70,6 +71,7 @@ export interface NodeParts {
   readonly incoming: IncomingFrames;
   readonly seriesExpiry: SeriesExpiry;
   readonly memory: MemoryWatch;
+  readonly alertRoom: AlertRoom;
   readonly waitingNames: WaitingNames;
   readonly admission: StateAdmission;
 }
@@ -309,6 +311,14 @@ export function makeParts(
       admission.memoryChanged();
     },
   });
+  const alertRoom = new AlertRoom({
+    clock,
+    logger: modules.logger,
+    state,
+    heapBytes: async () => (await modules.vitals.measureHeap?.('now'))?.limitBytes ?? null,
+    freePercent: () => memory.freePercent(),
+    propose: proposeOwn,
+  });
   const seriesExpiry = new SeriesExpiry({
     state,
     isLeading: () => leadership.isLeading(),
@@ -356,6 +366,7 @@ export function makeParts(
     incoming,
     seriesExpiry,
     memory,
+    alertRoom,
     waitingNames,
     admission,
   };

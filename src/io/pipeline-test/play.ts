@@ -86,6 +86,7 @@ export interface Fired {
 export interface Pending {
   readonly atMs: number;
   readonly labels: Labels;
+  /** Infinity while its alert is deferred. */
   readonly firesAtMs: number;
 }
 
@@ -217,6 +218,12 @@ class RecordedLog implements VirtualLog {
         const labels = alertLabels(transition.check, transition.series);
         const firesAtMs = transition.firesAt - this.#startAt;
         this.#pending.set(fingerprint(labels), { atMs, labels, firesAtMs });
+        return;
+      }
+      case 'deferred': {
+        const labels = alertLabels(transition.check, transition.series);
+        const since = this.#pending.get(fingerprint(labels))?.atMs ?? atMs;
+        this.#pending.set(fingerprint(labels), { atMs: since, labels, firesAtMs: Infinity });
         return;
       }
       case 'recovered':

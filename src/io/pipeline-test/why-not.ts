@@ -38,6 +38,7 @@ export function whyNotNotified(notification: ExpectedNotification, played: Playe
   if (pending !== undefined) {
     const { atMs, firesAtMs, labels } = pending;
     const since = `${alertsText([labels])} is in breach since ${durationText(atMs)}`;
+    if (firesAtMs === Infinity) return `${since}, and max_alerts leaves no room for its alert`;
     return `${since} and would fire at ${durationText(firesAtMs)}, after the end of the test`;
   }
   const others = run.fired.map(({ labels }) => labels);

@@ -136,6 +136,7 @@ export class AlertFilter {
     switch (moment.what) {
       case 'breach':
       case 'recovered':
+      case 'deferred':
         return this.#isOurs(null, moment.labels);
       case 'firing':
       case 'resolved':

@@ -47,6 +47,8 @@ export function eventsOf(fact: Transition, place: Place, term: number): readonly
     }
     case 'recovered':
       return [{ ...place, what: 'recovered', ...alertOf(fact) }];
+    case 'deferred':
+      return [{ ...place, what: 'deferred', ...alertOf(fact), limit: fact.limit }];
     case 'firing': {
       const { kind: what, ...alert } = fact;
       return [{ ...place, what, ...alert }];

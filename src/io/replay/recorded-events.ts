@@ -75,6 +75,7 @@ function recorded(folded: Folded, command: Exclude<Command, Flush>): readonly Ti
     case 'forgetMember':
     case 'request':
     case 'reducers':
+    case 'room':
       return NONE;
   }
 }

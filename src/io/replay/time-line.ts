@@ -76,6 +76,7 @@ const STAGES: Readonly<Record<TimelineEvent['what'], number>> = {
   interval: 0,
   breach: 1,
   recovered: 1,
+  deferred: 1,
   firing: 1,
   resolved: 1,
   notify: 2,

@@ -18,6 +18,7 @@ export function whoText(moment: TimelineEvent): string {
   switch (moment.what) {
     case 'breach':
     case 'recovered':
+    case 'deferred':
     case 'firing':
     case 'resolved':
     case 'dropped':
@@ -67,6 +68,8 @@ function knownText(moment: TimelineEvent, causeText: (recorded: string) => strin
       return breachText(moment);
     case 'recovered':
       return 'before it fired';
+    case 'deferred':
+      return deferredText(moment);
     case 'firing':
       return `${firingText(moment)} [${moment.fingerprint}]`;
     case 'resolved':
@@ -124,6 +127,10 @@ const GIVEN_UP: Readonly<Record<TimelineEventOf<'replaced'>['cause'], string>> =
   'group gone': 'its group was gone when the try failed',
   'alerts dropped': 'all its alerts ended over a day ago',
 };
+
+export function deferredText({ limit }: TimelineEventOf<'deferred'>): string {
+  return `${limit} leaves no room for its alert; it fires when there is room, if the breach lasts`;
+}
 
 export function droppedText({ receiver }: TimelineEventOf<'dropped'>): string {
   return `its end is offered to ${receiver} no longer: for a day not all integrations accepted it`;

@@ -12,7 +12,7 @@ import type { Muted, Reason } from '../../commands/decisions.ts';
 import type { Outcome } from '../../commands/delivery.ts';
 import type { Labels } from '../../commands/labels.ts';
 import type { Matcher } from '../../commands/matchers.ts';
-import type { GivenUp, ResolvedCause } from '../../projections/transitions.ts';
+import type { AlertLimit, GivenUp, ResolvedCause } from '../../projections/transitions.ts';
 import type { UnknownCause } from './unknown.ts';
 
 /** Every kind of event, with its fields. */
@@ -28,6 +28,7 @@ export type TimelineEvent = Place &
     | SilenceOver
     | Breach
     | Recovered
+    | Deferred
     | Firing
     | Resolved
     | Dropped
@@ -160,6 +161,15 @@ interface Recovered {
   readonly check: string;
   readonly series: string;
   readonly labels: Labels;
+}
+
+/** A breach that has lasted, and whose alert waits for room. */
+interface Deferred {
+  readonly what: 'deferred';
+  readonly check: string;
+  readonly series: string;
+  readonly labels: Labels;
+  readonly limit: AlertLimit;
 }
 
 interface Firing {

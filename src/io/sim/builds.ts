@@ -66,6 +66,7 @@ const READ_SINCE: Partial<Record<CommandKind, number>> = {
   imported: 4,
   forgetSeries: 4,
   lost: 5,
+  room: 7,
 };
 
 /**

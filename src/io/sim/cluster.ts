@@ -14,6 +14,7 @@ import type { Digest } from '../../log/disk.ts';
 import type { LocalTimeIn } from '../../projections/muting.ts';
 import type { JoinRequest, Logger } from '../ports.ts';
 import { buildAt, mayRun } from './builds.ts';
+import type { SimulatedHeap } from './heap.ts';
 import { SYNC_MS_MAX } from '../node/fitness.ts';
 import { isEarlierStart } from '../node/latest-start.ts';
 import { SimulatedNetwork } from './network.ts';
@@ -46,6 +47,8 @@ const CLUSTER_ID = 'cluster-1';
 const TICK_MS = 100;
 
 export interface ClusterOptions {
+  /** Of all members; not measured when left out. */
+  readonly heap?: SimulatedHeap | undefined;
   readonly seed: number;
   readonly config: Config;
   readonly snapshotEntries: number;
@@ -190,7 +193,7 @@ export class SimulatedCluster {
   }
 
   async #start(host: Host): Promise<Process> {
-    const { config, retentionBytes = 1e12, segmentBytesMax, snapshotEntries } = this.#options;
+    const { config, heap, retentionBytes = 1e12, segmentBytesMax, snapshotEntries } = this.#options;
     const { digest, localTimeIn, witness } = this.#modules;
     const { clock, hasOthers, isFounder, name, nodeId } = host;
     const { framesLevel, version, ...build } = buildAt(host.build);
@@ -235,7 +238,8 @@ export class SimulatedCluster {
           }),
         ),
         descriptorsFree: () => host.descriptorsFree,
-        heapPercent: () => host.heapPercent,
+        heapPercent: () => host.heapPercent ?? heap?.percentAt(this.time.nowMs),
+        heapBytes: heap?.bytes,
         localTimeIn,
         logger: loggerOf(host, witness),
         observer: {

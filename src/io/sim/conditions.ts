@@ -8,6 +8,8 @@ type Count = (condition: string) => void;
 
 /** Conditions that only a log message of the node shows. */
 const LOGGED = [
+  [/^alerts of checks are deferred/, 'alerts of checks deferred'],
+  [/^no alert of a check is deferred/, 'alerts of checks no longer deferred'],
   [/^clock differs/, 'clock too wrong to be leader'],
   [/^dead member/, 'dead member replaced'],
   [/^log damaged/, 'log damaged and quarantined'],

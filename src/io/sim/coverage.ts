@@ -10,6 +10,8 @@ import { ACTIONS } from './schedule.ts';
  */
 const EXPECTED = [
   ...ACTIONS.map((kind) => `fault: ${kind}`),
+  'alerts of checks deferred',
+  'alerts of checks no longer deferred',
   'answered indeterminate',
   'answered not-leader',
   'candidate campaigned',

@@ -14,7 +14,7 @@ import { SyncTimes, timedDisk } from '../node/sync-times.ts';
 import { Node } from '../node/node.ts';
 import type { NodeOptions } from '../node/options.ts';
 import { openData } from '../node/open.ts';
-import type { Logger, NodeObserver, Notifier, Random, Transport } from '../ports.ts';
+import type { HeapUse, Logger, NodeObserver, Notifier, Random, Transport } from '../ports.ts';
 import type { SnapshotStore } from '../snapshot-ports.ts';
 import type { Build } from '../../projections/reducers.ts';
 import { openStoreIn } from '../snapshots/store.ts';
@@ -48,6 +48,8 @@ export interface ProcessModules {
   readonly descriptorsFree?: () => number;
   /** How full the heap is; not known when left out. */
   readonly heapPercent?: () => number | undefined;
+  /** Its size; not known when left out. */
+  readonly heapBytes?: number | undefined;
   /** Called when the node fails. */
   readonly onFailure?: (error: Error) => void;
 }
@@ -64,7 +66,9 @@ export async function startProcess(
   options: ProcessOptions,
   modules: ProcessModules,
 ): Promise<Process> {
-  const { descriptorsFree, digest, logger, snapshots } = modules;
+  const { descriptorsFree, digest, heapBytes: limitBytes, logger, snapshots } = modules;
+  const measured = (bytes: number): Promise<HeapUse> =>
+    Promise.resolve({ usedPercent: modules.heapPercent?.() ?? 0, limitBytes: bytes });
   const syncTimes = new SyncTimes(modules.clock);
   const disk = timedDisk(modules.disk, syncTimes);
   const witness = timedDisk(modules.witnessDisk, syncTimes);
@@ -89,6 +93,7 @@ export async function startProcess(
         syncMs: () => syncTimes.recentMs(),
         descriptorsFree: () => descriptorsFree?.() ?? null,
         heapPercent: () => modules.heapPercent?.() ?? null,
+        ...(limitBytes === undefined ? {} : { measureHeap: () => measured(limitBytes) }),
       },
       notifiers: new Map(modules.notifiers.map((notifier) => [notifier.type, notifier])),
       onFailure: (error) => {

@@ -33,6 +33,7 @@ import {
   wrongLogTime,
 } from './end-state.ts';
 import { Gray } from './gray.ts';
+import { heapFor } from './heap.ts';
 import { Listening } from './listening.ts';
 import { ACTIONS, scheduleOf, type Action, type ActionKind } from './schedule.ts';
 import { SeededRandom } from './seeded-random.ts';
@@ -94,10 +95,7 @@ const WHOLE_WITHIN_MS = 120_000;
  */
 const TOLD_WITHIN_MS = 20_000;
 const TRACE_LINES = 120;
-/**
- * How often the run checks whether the cluster has recovered; no law depends on it, so it may be
- * rare.
- */
+/** How often the run checks whether the cluster has recovered; no law depends on it. */
 const LOOK_EVERY_MS = 50;
 
 /** The text in every refusal of data of a later build. */
@@ -149,7 +147,7 @@ class Simulation implements Witness {
     this.#foldVersion = buildAt(founder).reducersMax;
     this.#listening = new Listening(this.#foldVersion);
     this.#cluster = new SimulatedCluster(
-      { seed, config, snapshotEntries: 60, founder, ...historyOf(seed) },
+      { seed, config, snapshotEntries: 60, founder, heap: heapFor(founder), ...historyOf(seed) },
       { ...modules, witness: this },
     );
     this.#gray = new Gray(this.#cluster);

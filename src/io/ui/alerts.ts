@@ -121,13 +121,18 @@ export function* pendingSection(state: State, now: number): Steps<Counted> {
   return { markup, count: pending.count };
 }
 
-function pendingRow({ check, series, value, since, firesAt }: PendingView, now: number): Markup {
+function pendingRow(view: PendingView, now: number): Markup {
+  const { check, deferredBy, firesAt, series, since, value } = view;
+  const [state, fires] =
+    deferredBy === null
+      ? [html`<span class="mark warn">◔ pending</span>`, timeElement(firesAt, now)]
+      : [html`<span class="mark bad">▲ deferred</span>`, html`when ${deferredBy} leaves room`];
   return html`<tr>
-    <td data-name="State"><span class="mark warn">◔ pending</span></td>
+    <td data-name="State">${state}</td>
     <td data-name="Check"><strong>${untrusted(check)}</strong></td>
     <td data-name="Series"><code>${untrusted(series)}</code></td>
     <td data-name="Value">${value}</td>
     <td data-name="Since">${timeElement(since, now)}</td>
-    <td data-name="Fires">${timeElement(firesAt, now)}</td>
+    <td data-name="Fires">${fires}</td>
   </tr>`;
 }

@@ -1,5 +1,6 @@
 /** The summary at the top of the page: four numbers and one sentence. */
 
+import { deferredCount } from '../../projections/deferrals.ts';
 import type { PageFacts } from '../ports.ts';
 import { html, type Markup } from '../template/markup.ts';
 
@@ -34,6 +35,9 @@ function verdict({ firing, pending }: Counts, { view, status, isReady }: PageFac
   if (status.leader === null) return '✗ No leader is known: no notification can be sent now.';
   if (!isReady) return '… Starting: the log is still being read.';
   if (view.state.config === null) return '… No configuration has been applied yet.';
+  const deferred = deferredCount(view.state);
+  if (deferred > 0)
+    return `✗ Alerts of checks wait for room: ${deferred} deferred, ${firing} firing.`;
   if (firing > 0) return `▲ ${firing} ${firing === 1 ? 'alert' : 'alerts'} firing.`;
   if (pending > 0) return '◔ No alert is firing, but a check is in breach.';
   return '✓ All quiet.';

@@ -18,6 +18,12 @@ export interface Facts {
   readonly audited?: number;
   /** When the last notification ended that stays only for a minute; absent without any, and before version 6. */
   readonly keptBrieflyAt?: number;
+  /** The rows of alerts and groups that the heaps can hold (`rowsTaken`); absent until a leader has said it. */
+  readonly room?: number;
+  /** The number of alerts of checks, with the resolved ones; absent before version 7. */
+  readonly checkAlerts?: number;
+  /** The number of deferred breaches; absent without any. */
+  readonly deferred?: number;
 }
 
 export interface ForgottenSeries {

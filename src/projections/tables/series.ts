@@ -13,10 +13,21 @@ export interface Breach {
   readonly since: number;
   /** The value of that reading; 0 for `missing`. */
   readonly value: number;
-  /** When `for` ends, or 0 once the alert fires. It does not include later gaps: see `gaps.ts`. */
+  /**
+   * When `for` ends, without later gaps: see `gaps.ts`. 0 once the alert fires, and {@link WHEN_THERE_IS_ROOM} while it
+   * is deferred.
+   */
   readonly firesAt: number;
   /** The length of the gaps up to `firesAt`; absent without any. */
   readonly gapsMs?: number;
+}
+
+/** In place of a time, because a field of its own would enlarge every breach. */
+export const WHEN_THERE_IS_ROOM = -1;
+
+/** Whether `for` has elapsed and the alert waits for room. */
+export function isDeferred({ firesAt }: Pick<Breach, 'firesAt'>): boolean {
+  return firesAt === WHEN_THERE_IS_ROOM;
 }
 
 /** The breach of one check among those of a series. */
@@ -66,12 +77,18 @@ export const BREACHES = {
     { title: 'SINCE', cell: ({ since }, timeText) => timeText(since) },
     {
       title: 'FIRES',
-      cell: ({ firesAt }, timeText) => (firesAt === 0 ? 'fires' : timeText(firesAt)),
+      cell: ({ firesAt }, timeText) => {
+        if (isDeferred({ firesAt })) return 'deferred';
+        return firesAt === 0 ? 'fires' : timeText(firesAt);
+      },
     },
     { title: 'VALUE', cell: ({ value }) => String(value) },
     { title: 'CHECK', cell: ({ check }) => check },
   ]),
 } as const;
+
+/** The series that have a deferred breach, so that finding one does not read those that fire. */
+export const DEFERRED = { ...numbered<true>(), counted: 'never', section: null } as const;
 
 /** The coarse time of the last reading, only of series that a `missing` check watches. */
 export const SEEN = { ...numbered<number>(), counted: 'never', section: null } as const;

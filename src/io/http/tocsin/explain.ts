@@ -213,7 +213,10 @@ function lastJson(fingerprint: string, { last }: Group): ExplainedGroup['last'] 
   };
 }
 
-function pendingJson({ check, series, labels, since, firesAt, value }: PendingView): PendingAlert {
+function pendingJson(view: PendingView): PendingAlert {
+  const { check, deferredBy: limit, firesAt, labels, series, since, value } = view;
   const times = { since: timeOrNull(since), firesAt: timeOrNull(firesAt) };
-  return { check, series, labels, state: 'pending', value, ...times };
+  return limit === null
+    ? { check, series, labels, state: 'pending', value, ...times }
+    : { check, series, labels, state: 'deferred', value, ...times, limit };
 }

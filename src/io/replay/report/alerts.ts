@@ -20,7 +20,7 @@ export interface Span {
 export interface ReportedAlert {
   readonly fingerprint: string;
   readonly labels: Labels;
-  /** Breaches that had not lasted for `for` yet. */
+  /** Breaches that had not lasted for `for` yet, or whose alerts were deferred. */
   readonly pending: readonly Span[];
   readonly firing: readonly Span[];
   /** Whether it fired when the range began. */

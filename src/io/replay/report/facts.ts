@@ -144,6 +144,7 @@ export class Facts {
         this.problems.push(event);
         return;
       case 'attempt':
+      case 'deferred':
       case 'dropped':
       case 'config':
       case 'admin':

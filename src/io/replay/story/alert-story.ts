@@ -14,7 +14,7 @@ import { get } from '../../../projections/table.ts';
 import { durationText } from '../../config/durations.ts';
 import { alertTexts } from '../../template/alert-texts.ts';
 import type { TimelineEvent } from '../timeline-event.ts';
-import { droppedText, lostText } from '../timeline-event-text.ts';
+import { deferredText, droppedText, lostText } from '../timeline-event-text.ts';
 import { timeText } from '../time-text.ts';
 import { causeName, ID_CHARACTERS, integrationName, receiverOf } from './names.ts';
 import { StageClock } from './stage-clock.ts';
@@ -84,6 +84,11 @@ export class AlertStory {
     this.#check = check;
     const reading = value === null ? condition : `${value} is ${condition}`;
     this.#lines.add({ at, index }, { what: 'breach', text: reading, key: condition });
+  }
+
+  deferred(event: EventOf<'deferred'>): void {
+    this.#check = event.check;
+    this.#lines.add(event, { what: 'deferred', text: `deferred: ${deferredText(event)}` });
   }
 
   recovered(event: EventOf<'recovered'>): void {

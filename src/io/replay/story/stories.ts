@@ -85,6 +85,9 @@ export class StoryTeller {
         else story?.resolved(event);
         return;
       }
+      case 'deferred':
+        this.#storyOf(fingerprint(event.labels), event.labels, state)?.deferred(event);
+        return;
       case 'dropped':
         this.#storyOf(event.fingerprint, event.labels, state)?.dropped(event);
         return;

@@ -61,7 +61,10 @@ export function whyNot(
   if (unknown !== undefined) {
     return { stage: 'not known', text: `it may have been: ${unknown.text}` };
   }
-  if (!isFiring) return { stage: 'not firing', text: 'the alert never fired' };
+  if (!isFiring) {
+    const deferred = lines.findLast(({ what }) => what === 'deferred');
+    return { stage: 'not firing', text: deferred?.text ?? 'the alert never fired' };
+  }
   const isRouted = receivers.some((name) => receiver === name || receiver.startsWith(`${name}/`));
   for (const line of own) {
     // A reload also routes an alert that has ended; the missing route stopped it before that.

@@ -20,7 +20,7 @@ import type { Alert, Group, NotifiedAlert, State } from '../../../projections/st
 import { get } from '../../../projections/table.ts';
 import { firesAt } from '../../../projections/gaps.ts';
 import { rowAt } from '../../../projections/pages.ts';
-import { breachOf } from '../../../projections/tables/series.ts';
+import { breachOf, isDeferred, type Breach } from '../../../projections/tables/series.ts';
 import { timeText } from '../time-text.ts';
 
 /** From the reading to the receiver. */
@@ -75,8 +75,12 @@ function otherwise(side: Side, alert: Alert | undefined, labels: Labels): OtherS
     return { stage: 'check', text: `${name} still fires` };
   const other = withOtherLabels(side.state, labels);
   if (other !== null) return { stage: 'check', text: `${name} fires ${other}` };
-  const pendingUntil = endOfFor(side, labels);
-  if (pendingUntil > 0) {
+  const breach = breachBehind(side, labels);
+  if (breach !== undefined && isDeferred(breach)) {
+    return { stage: 'check', text: `${name} is in breach, and its alert waits for room` };
+  }
+  if (breach !== undefined && breach.firesAt > 0) {
+    const pendingUntil = firesAt(side.state.facts, breach);
     const text = `${name} is in breach, and fires at ${timeText(pendingUntil)} if that lasts`;
     return { stage: 'check', text, waitsUntil: pendingUntil };
   }
@@ -106,17 +110,15 @@ function withOtherLabels(state: State, labels: Labels): string | null {
   return null;
 }
 
-/** When the breach behind an alert will have lasted for its `for`; 0 without one that waits. */
-function endOfFor({ seriesId, state }: Side, labels: Labels): number {
+function breachBehind({ seriesId, state }: Side, labels: Labels): Breach | undefined {
   const series = labelValue(labels, 'series');
   const id = series === '' ? -1 : seriesId(series);
-  if (id < 0) return 0;
+  if (id < 0) return undefined;
   const text = labelsText(labels);
   const check = checksOfSeries(checksOf(state.config, state.facts), series).find((each) => {
     return labelsText(alertLabels(each.check, series)) === text;
   });
-  const breach = check === undefined ? undefined : breachOf(rowAt(state.breaches, id), check.id);
-  return breach === undefined || breach.firesAt === 0 ? 0 : firesAt(state.facts, breach);
+  return check === undefined ? undefined : breachOf(rowAt(state.breaches, id), check.id);
 }
 
 function ofGroups(

@@ -90,6 +90,7 @@ export function redactedCommand(command: Command, words: CommandWords): readonly
     case 'forgetSeries':
     case 'reducers':
     case 'request':
+    case 'room':
       return [command];
   }
 }
