@@ -20,7 +20,7 @@ import { attempt, notificationDue, outcome } from './notifications.ts';
 import { IdSet } from './id-set.ts';
 import { NameIndex } from './name-index.ts';
 import { rowsOf } from './pages.ts';
-import { setReducers, THIS_BUILD, type Build } from './reducers.ts';
+import { limitsDeadlines, setReducers, THIS_BUILD, type Build } from './reducers.ts';
 import { beginRequest } from './requests.ts';
 import { importedDue, importNotified, shortenImported } from './imported.ts';
 import { forgetSeries } from './series-forgetting.ts';
@@ -141,10 +141,17 @@ function* reduceFrom(
   return kept ?? commands;
 }
 
-/** All deadlines up to the entry's time take effect, in the order of their times. */
+/** A deadline takes some 300 bytes until its entry is folded, and those of all series can be at the same time. */
+const DEADLINES_PER_ENTRY = 32_768;
+
+/**
+ * The deadlines up to the entry's time take effect, in the order of their times. Those beyond the limit stay due, so the
+ * leader appends another entry at once.
+ */
 function* fireTimers(tx: Transaction): Steps<void> {
   if (!hasDue(tx.base.foldTimers, tx.at)) return;
-  for (const { key, at } of yield* allDue(tx.base.foldTimers, tx.at)) {
+  const enough = limitsDeadlines(tx) ? DEADLINES_PER_ENTRY : Infinity;
+  for (const { key, at } of yield* allDue(tx.base.foldTimers, tx.at, enough)) {
     yield* tx.pauseAmong('foldTimers');
     tx.clearTimer('foldTimers', key, at);
     const [kind, ...rest] = key.split(':');

@@ -145,6 +145,11 @@ export function defersAlerts(state: Pick<State, 'reducers'>): boolean {
   return state.reducers.version >= 7;
 }
 
+/** Whether very many deadlines at one time are spread over several entries. Earlier versions fold all in the first. */
+export function limitsDeadlines(state: Pick<State, 'reducers'>): boolean {
+  return state.reducers.version >= 7;
+}
+
 /** Whether every member reads configurations with the texts of template files. */
 export function appliesTemplates(state: Pick<State, 'reducers'>): boolean {
   return state.reducers.version >= 4;

@@ -94,12 +94,16 @@ export function dueTimers(timers: Timers, now: number, countMax: number): readon
   return due.sort(byTimeThenKey).slice(0, countMax);
 }
 
-/** All timers with `at <= now`, earliest first and then by key. */
-export function* allDue(timers: Timers, now: number): Steps<readonly Timer[]> {
+/**
+ * All timers with `at <= now`, earliest first and then by key. The search ends with the directory, a 64th of a minute's
+ * timers, in which it has found `enough`; earlier minutes come first.
+ */
+export function* allDue(timers: Timers, now: number, enough = Infinity): Steps<readonly Timer[]> {
   const due: Timer[] = [];
   for (const [slot, directories] of Object.entries(timers)) {
     if (Number(slot) * MINUTE_MS > now) continue;
     for (const directory of Object.values(directories)) {
+      if (due.length >= enough) break;
       addDueOfDirectory(due, directory, now);
       yield;
     }

@@ -3,6 +3,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { deferredCount } from '../../src/projections/deferrals.ts';
+import { nextTimer } from '../../src/projections/timers.ts';
 import { pendingAlerts } from '../../src/projections/views.ts';
 import { rowsVisited } from '../../src/projections/visited.ts';
 import { check, config, route } from '../support/scenario-config.ts';
@@ -121,6 +122,26 @@ describe('the room that a leader has found in the heaps', () => {
     expect(work(3_000)).toBe(work(3));
   });
 });
+
+it.each([
+  [6, 1],
+  [7, 2],
+])(
+  'with version %i, 40,000 series that go missing at once take %i entries',
+  (reducers, entries) => {
+    const model = config({ checks: [check({ series: '*', missing: '10s' })] });
+    const desk = deskWith(1, model, reducers);
+    desk.readings(Object.fromEntries(Array.from({ length: 40_000 }, (_, i) => [`s${i}`, 1])));
+    const projection = fold(desk.log);
+    const counts: number[] = [];
+    while (nextTimer(projection.state.foldTimers) < Infinity) {
+      const batch = { at: desk.now + 20_000, commands: [] };
+      const transitions = projection.apply(desk.log.length + counts.length + 1, batch);
+      counts.push(transitions.filter(({ kind }) => kind === 'breach').length);
+    }
+    expect([counts.length, counts.reduce((a, b) => a + b)]).toEqual([entries, 40_000]);
+  },
+);
 
 it('any history with little room keeps the invariants, and folds alike from a snapshot at any entry', () => {
   let deferrals = 0;
