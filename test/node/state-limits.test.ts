@@ -6,7 +6,7 @@ import { proposeInTurn } from '../../src/io/http/proposals.ts';
 import type { LostReadings } from '../../src/io/ports.ts';
 import { DEFAULT_STATE_LIMITS } from '../../src/projections/state-limits.ts';
 import { entries } from '../../src/projections/table.ts';
-import { check, config } from '../support/scenario-config.ts';
+import { check, config, route } from '../support/scenario-config.ts';
 import { configCommand, pushed, silence, START, World } from './world.ts';
 
 const HOUR = 3_600_000;
@@ -34,6 +34,21 @@ describe('max_alerts', () => {
     );
     expect(answers.map(({ ok }) => ok)).toEqual([true, true, false, false]);
     expect(world.state.alerts.size).toBe(4);
+  });
+
+  it('holds for the groups of alerts with several routes, and counts a shared group once', async () => {
+    const world = await worldWith({});
+    const own = route({ by: ['alertname'], continue: true });
+    await world.propose({
+      ...configCommand(config({ route: route({ routes: [own, own, own, route({ by: [] })] }) })),
+      limits: { ...DEFAULT_STATE_LIMITS, maxAlerts: 10 },
+    });
+    const requests = [alerts('A', 'B'), alerts('B', 'C'), alerts('D', 'E')];
+    const answers = await world.time.until(
+      Promise.all(requests.map((each) => world.node.propose([each]))),
+    );
+    expect(answers.map(({ ok }) => ok)).toEqual([true, true, false]);
+    expect([world.state.alerts.size, world.state.groups.size]).toEqual([3, 10]);
   });
 
   it('refreshes an alert in a later part of a request that begins with new ones', async () => {

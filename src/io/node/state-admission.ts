@@ -219,9 +219,10 @@ export class StateAdmission {
     const state = this.#modules.state();
     const { maxAlerts } = stateLimitsOf(state);
     const used = Math.max(state.alerts.size, state.groups.size);
-    const room = limitsState(state) ? maxAlerts - used : Infinity;
+    const limit = limitsState(state) ? maxAlerts : Infinity;
     const isFull = this.#modules.memory() === 'full';
-    const alerts = this.#pendingAlerts.take(state, command.alerts, isFull ? 0 : room);
+    const room = { alerts: isFull ? 0 : limit - used, groups: limit - state.groups.size };
+    const alerts = this.#pendingAlerts.take(state, command.alerts, room);
     const release = (): void => this.#pendingAlerts.release(alerts);
     const leftOut = command.alerts.length - alerts.length;
     if (leftOut === 0) return { command, refusal: null, release };
