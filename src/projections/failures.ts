@@ -15,13 +15,8 @@ import { observeOwn } from './series.ts';
 import type { Failure, Notification, State } from './state.ts';
 import type { Steps } from './steps.ts';
 import { get } from './table.ts';
+import { FAILURES_SERIES, integrationOfSeries } from './tables/failures.ts';
 import type { Transaction } from './transaction.ts';
-
-/**
- * The series with the number of attempts that failed since the last delivery; the tag `integration` has the
- * key of the integration.
- */
-export const FAILURES_SERIES = 'tocsin.delivery_failures';
 
 /** Records the outcome of an attempt. */
 export function noteAttempt(
@@ -88,9 +83,8 @@ function read(tx: Transaction, integration: string, count: number): void {
 
 /** Whether a series has the failures of an integration that fails now: its readings are in no command. */
 export function countsFailures(state: Pick<State, 'failures'>, series: string): boolean {
-  const prefix = `${FAILURES_SERIES};integration=`;
-  if (!series.startsWith(prefix)) return false;
-  return get(state.failures, series.slice(prefix.length)) !== undefined;
+  const integration = integrationOfSeries(series);
+  return integration !== null && get(state.failures, integration) !== undefined;
 }
 
 function isConfigured(tx: Transaction, receiver: string, integration: string): boolean {

@@ -10,7 +10,7 @@
 import type { Check, Config } from '../../commands/config.ts';
 import { annotationsFrom, labelsFrom } from '../../commands/labels.ts';
 import { LIMITS } from '../../commands/limits.ts';
-import { FAILURES_SERIES } from '../../projections/failures.ts';
+import { FAILURES_SERIES } from '../../projections/tables/failures.ts';
 import { MINUTE_MS } from './durations.ts';
 import { duration, fields, maybe, name, text } from './fields.ts';
 import { missingName } from './nearest.ts';

@@ -6,6 +6,18 @@
 import { entries, type Table } from '../table.ts';
 import { keyed, section } from './layout.ts';
 
+/**
+ * The series with the number of attempts that failed since the last delivery; the tag `integration` has the
+ * key of the integration.
+ */
+export const FAILURES_SERIES = 'tocsin.delivery_failures';
+
+/** The key of the integration whose failures a series has; null for all other series. */
+export function integrationOfSeries(series: string): string | null {
+  const prefix = `${FAILURES_SERIES};integration=`;
+  return series.startsWith(prefix) ? series.slice(prefix.length) : null;
+}
+
 export interface Failure {
   /** When the first attempt after the last delivery failed. */
   readonly since: number;

@@ -9,7 +9,7 @@ import type { Labels } from '../../../../commands/labels.ts';
 import { labelPairs } from '../../../../commands/labels.ts';
 import { LIMITS } from '../../../../commands/limits.ts';
 import type { Matcher } from '../../../../commands/matchers.ts';
-import { FAILURES_SERIES } from '../../../../projections/failures.ts';
+import { FAILURES_SERIES } from '../../../../projections/tables/failures.ts';
 import { globMatches, parseGlob } from '../../../../projections/glob.ts';
 import { matches } from '../../../../projections/matching.ts';
 import type { Pseudonyms } from './pseudonyms.ts';

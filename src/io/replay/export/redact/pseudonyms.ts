@@ -8,7 +8,7 @@
 
 import { createHash } from 'node:crypto';
 import { fingerprint, labelPairs, labelsFrom, type Labels } from '../../../../commands/labels.ts';
-import { FAILURES_SERIES } from '../../../../projections/failures.ts';
+import { FAILURES_SERIES } from '../../../../projections/tables/failures.ts';
 
 const FAILURES = `${FAILURES_SERIES};integration=`;
 
