@@ -24,6 +24,7 @@ import { alertsPerStep } from './routing.ts';
 import { seriesName } from './series-ids.ts';
 import type { Alert } from './state.ts';
 import type { Steps } from './steps.ts';
+import { integrationOfSeries } from './tables/failures.ts';
 import type { Transaction } from './transaction.ts';
 import type { AlertLimit, ResolvedCause, Transition } from './transitions.ts';
 
@@ -146,10 +147,11 @@ export function fireCheck(
   series: number,
   value: number,
 ): AlertLimit | null {
-  const labels = alertLabels(check, seriesName(tx, series));
+  const name = seriesName(tx, series);
+  const labels = alertLabels(check, name);
   const key = fingerprint(labels);
   const before = tx.get('alerts', key);
-  const needsRoom = before === undefined || before.groups.length === 0;
+  const needsRoom = (before === undefined || before.groups.length === 0) && !isFailing(tx, name);
   const limit = needsRoom ? limitReachedIn(tx, before === undefined) : null;
   if (limit !== null) return limit;
   if (before === undefined) tx.added.alerts++;
@@ -171,6 +173,12 @@ export function fireCheck(
   const reading = check.condition.kind === 'missing' ? null : value;
   fire(tx, key, row, { check: check.name, value: reading, pushedBy: null });
   return null;
+}
+
+/** Whether the series is that of an integration that fails. There are few, and a storm is when their alerts matter. */
+function isFailing(tx: Transaction, series: string): boolean {
+  const integration = integrationOfSeries(series);
+  return integration !== null && tx.get('failures', integration) !== undefined;
 }
 
 /** A check's breach has ended, or the check was removed: its alert is resolved. */

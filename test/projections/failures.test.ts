@@ -99,6 +99,15 @@ delivery_failures: {receiver: fallback, after: 10m, severity: critical}
     ).toEqual([`30:30 fallback | all alerts resolved | resolved ${failing}`]);
   });
 
+  it('notifies although other alerts of checks have no room', () => {
+    const desk = new Desk({ reducers: 7, config: null }).config(configOf(file), { maxAlerts: 1 });
+    desk
+      .answers('team', ...always(503))
+      .push({ alertname: 'Down' }, LONG)
+      .at('30:00');
+    expect(desk.notified()).toEqual([`10:30 fallback | first notification | firing ${failing}`]);
+  });
+
   it('does not notify about a brief failure', () => {
     const desk = new Desk({ reducers: 4, config: configOf(file) });
     desk.answers('team', 503, 503, 429).push({ alertname: 'Down' }, LONG).at('1:00:00');
