@@ -7,6 +7,7 @@
  */
 
 import type { Batch, Command } from '../commands/command.ts';
+import type { Attempt } from '../commands/delivery.ts';
 import type { BeginRequest } from '../commands/membership.ts';
 import { admin } from './audit.ts';
 import { alertDue, postponeAlerts, pushAlerts } from './alerts.ts';
@@ -82,6 +83,14 @@ export class Projection {
   /** Folds the entry at `index`; see {@link fold} for the details. */
   apply(index: number, batch: Batch): readonly Transition[] {
     return this.fold(index, batch).transitions;
+  }
+
+  /** Folds attempts as the last commands of the entry that was just folded: no further deadline takes effect. */
+  applyAttempts(index: number, at: number, attempts: readonly Attempt[]): readonly Transition[] {
+    const tx = new Transaction(this.#state, this.#series, { index, at });
+    for (const command of attempts) attempt(tx, command);
+    this.#state = finished(tx.finish());
+    return tx.transitions;
   }
 
   /** Folds the entry at `index`. Throws {@link NewerFold} when this build is too old for the log. */

@@ -48,6 +48,7 @@ async function follower() {
         tick: () => tick,
       },
       keepDecoded: () => undefined,
+      nextIndex: () => 1,
       step: () => undefined,
       newRef: () => 0,
       send: (_, frame) => {

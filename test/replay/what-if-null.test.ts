@@ -3,9 +3,12 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { localTimeIn } from '../../src/io/daemon/local-time.ts';
 import { nodeDigest } from '../../src/io/disk/digest.ts';
+import { toLogEntry } from '../../src/io/node/entries.ts';
 import { simulate } from '../../src/io/sim/simulation.ts';
 import type { LogEntry } from '../../src/log/entry.ts';
-import { freezeStates } from '../../src/projections/transaction.ts';
+import { freezeStates, notificationId } from '../../src/projections/transaction.ts';
+import { check, config } from '../support/scenario-config.ts';
+import { Desk } from '../support/scenario.ts';
 import { thorough } from '../support/thorough.ts';
 import { CONFIG } from '../sim/runs.ts';
 import { nullWhatIf } from './null-what-if.ts';
@@ -35,4 +38,20 @@ test.for(SEEDS)('the log of seed %i', async (seed) => {
 
   expect(differences).toEqual([]);
   expect(decisions).toBeGreaterThan(10);
+});
+
+test('an entry that ends with an attempt, and has more deadlines than it may fold', () => {
+  const checks = [check({ series: '*', for: '40s' })];
+  const desk = new Desk({ config: config({ checks }), reducers: 7 }).dies();
+  desk.push({ alertname: 'Down' });
+  desk.readings(Object.fromEntries(Array.from({ length: 36_000 }, (_, i) => [`s${i}`, 99])));
+  const flushes = desk.at('0:30').decisions();
+  const notification = notificationId(desk.log.length + 1, 0);
+  desk.at('0:40').commit(...flushes, { kind: 'attempt', notification, try: 1, node: 'n1' });
+  const log = desk.log.map((data, i) =>
+    toLogEntry({ index: i + 1, term: 1, type: 'command', data }),
+  );
+
+  expect(desk.state.alerts.size).toBeLessThan(36_000);
+  expect(nullWhatIf(log, new Set(['webhook'])).differences).toEqual([]);
 });

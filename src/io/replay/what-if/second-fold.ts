@@ -80,9 +80,6 @@ const HELD_MS = 1_000;
 const COMMIT_MS = 2;
 const NODE = 'what-if';
 
-type Transitions = readonly Transition[];
-type Apply = (commands: readonly Command[]) => Transitions;
-
 export class SecondFold {
   readonly #options: SecondFoldOptions;
   readonly #modules: SecondFoldModules;
@@ -148,12 +145,13 @@ export class SecondFold {
     if (first?.kind === 'lead') this.#leader.stop();
     const fates = this.#fatesOf(batch, index);
     const commands = this.#translated(batch, { fates, index });
-    this.#fold({ index, at: batch.at }, true, (apply) => {
-      const own = apply(commands);
+    this.#fold({ index, at: batch.at }, true, () => {
+      const own = this.#projection.apply(index, { at: batch.at, commands });
       this.#pairs.pairDecisions(keptPairs(fates), { a: transitions, b: own });
       // An entry may end with attempts for its own decisions, whose ids in B are known only now.
       const attempts = this.#firstAttempts(batch, after, index);
-      return attempts.length === 0 ? own : [...own, ...apply(attempts)];
+      if (attempts.length === 0) return own;
+      return own.concat(this.#projection.applyAttempts(index, batch.at, attempts));
     });
     for (const fact of transitions) {
       if (fact.kind === 'notification' && isFinal(fact.row)) this.#separate(fact.id);
@@ -220,13 +218,13 @@ export class SecondFold {
     }
     const [first] = commands;
     if (first !== undefined) this.#differs({ index: this.#index, at }, first, 'only B has it');
-    this.#fold({ index, at }, false, (apply) => apply(commands));
+    this.#fold({ index, at }, false, () => this.#projection.apply(index, { at, commands }));
   }
 
-  /** Makes one entry of all that `fill` applies; it returns their transitions. */
-  #fold({ at, index }: Place, isRecorded: boolean, fill: (apply: Apply) => Transitions): void {
+  /** Makes one entry of all that `apply` folds. */
+  #fold({ at, index }: Place, isRecorded: boolean, apply: () => readonly Transition[]): void {
     const before = this.state;
-    const transitions = fill((commands) => this.#projection.apply(index, { at, commands }));
+    const transitions = apply();
     this.#at = at;
     if (isRecorded) {
       this.#index = index;
@@ -288,7 +286,7 @@ export class SecondFold {
   }
 
   /** The attempts that took effect in the entry of their decisions, as B has them. */
-  #firstAttempts({ at, commands }: Batch, after: State, index: number): readonly Command[] {
+  #firstAttempts({ at, commands }: Batch, after: State, index: number): readonly Attempt[] {
     return commands.flatMap((command) => {
       if (command.kind !== 'attempt') return [];
       const isNew = get(this.#a.notifications, command.notification) === undefined;
@@ -298,7 +296,7 @@ export class SecondFold {
   }
 
   /** A recorded try, or what became of it, where B has the notification at the same try. */
-  #tryOf(command: Attempt | Outcome, place: Place): Attempt | Outcome | null {
+  #tryOf<Try extends Attempt | Outcome>(command: Try, place: Place): Try | null {
     const { notification: recorded } = command;
     const id = this.#pairs.inB(recorded);
     const row = id === undefined ? undefined : get(this.state.notifications, id);
