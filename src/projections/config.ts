@@ -22,10 +22,7 @@ import type { Transaction } from './transaction.ts';
 /** Folds a configuration that was applied, in steps: it may concern every series and every alert. */
 export function* applyConfig(tx: Transaction, command: ApplyConfig): Steps<void> {
   const before = checksOf(tx.config, tx.facts);
-  const keys = command.config.checks.map(checkKey);
-  yield;
-  tx.facts = withCheckIds(tx.facts, keys, limitsState(tx));
-  yield;
+  tx.facts = yield* withCheckIds(tx.facts, command.config.checks, limitsState(tx));
   const { actor, origin, source, externalUrl, config, limits, templates } = command;
   audit(tx, { action: 'applyConfig', subject: origin, actor });
   tx.note({ kind: 'config', origin, config, actor: actor ?? null });
@@ -48,16 +45,20 @@ export function* applyConfig(tx: Transaction, command: ApplyConfig): Steps<void>
   yield* regroup(tx, routing);
 }
 
-/**
- * Removes the ids of removed checks. Before version 4 the ids of all earlier checks were kept.
- */
-function withCheckIds(facts: Facts, keys: readonly string[], forgetsGone: boolean): Facts {
-  const wanted = new Set(keys);
-  const before = Object.entries(facts.checkIds);
-  const kept = forgetsGone ? before.filter(([key]) => wanted.has(key)) : before;
-  const checkIds: Record<string, number> = Object.fromEntries(kept);
+/** Some milliseconds of work. */
+const CHECKS_PER_STEP = 2_048;
+
+/** Gives new checks their ids, and removes those of removed checks. Before version 4 all earlier ids were kept. */
+function* withCheckIds(facts: Facts, checks: readonly Check[], forgetsGone: boolean): Steps<Facts> {
+  const { checkIds: before } = facts;
+  const checkIds: Record<string, number> = forgetsGone ? {} : { ...before };
   let { nextCheckId } = facts;
-  for (const key of keys) if (!Object.hasOwn(checkIds, key)) checkIds[key] = nextCheckId++;
+  for (const [i, check] of checks.entries()) {
+    if (i % CHECKS_PER_STEP === 0) yield;
+    const key = checkKey(check);
+    if (Object.hasOwn(checkIds, key)) continue;
+    checkIds[key] = Object.hasOwn(before, key) ? (before[key] as number) : nextCheckId++;
+  }
   return { ...facts, checkIds, nextCheckId };
 }
 
