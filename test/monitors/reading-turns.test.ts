@@ -2,7 +2,7 @@
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { piecesOf, ReadingTurns } from '../../src/io/monitors/reading-turns.ts';
+import { CarbonStream, piecesOf, ReadingTurns } from '../../src/io/monitors/reading-turns.ts';
 
 const LINE_BYTES = 32;
 const CHUNK_BYTES = 65_536;
@@ -12,10 +12,13 @@ function world() {
   const turns = new ReadingTurns({ after: (_, task) => (tasks.push(task), () => undefined) });
   /** The sender of each piece that was read. */
   const order: string[] = [];
-  const connect = (name: string, { hasNewNames = true } = {}) => {
+  const connect = (name: string, { hasNewNames = true, host = name } = {}) => {
     const events: string[] = [];
     const read: Buffer[] = [];
-    const sender = { pause: () => events.push('pause'), resume: () => events.push('resume') };
+    const sender = new CarbonStream(host, {
+      pause: () => events.push('pause'),
+      resume: () => events.push('resume'),
+    });
     const readLines = (bytes: Buffer): number => {
       read.push(bytes);
       order.push(name);
@@ -50,7 +53,9 @@ it('the bytes of each sender are read in order, each once, and before its end', 
   fc.assert(
     fc.property(fc.array(step), fc.boolean(), (steps, isStopped) => {
       const { allTurns, connect, turn, turns } = world();
-      const senders = ['a', 'b', 'c'].map((name) => connect(name, { hasNewNames: name !== 'c' }));
+      const senders = ['a', 'b', 'c'].map((name) =>
+        connect(name, { hasNewNames: name !== 'c', host: 'one' }),
+      );
       const sent: Buffer[][] = senders.map(() => []);
       for (const [i, { bytes, sender, turnsAfter }] of steps.entries()) {
         sent[sender]?.push(Buffer.alloc(bytes, i));
@@ -69,14 +74,23 @@ it('the bytes of each sender are read in order, each once, and before its end', 
   );
 });
 
-it('a chunk of unknown series pauses the connection until it is read, one of known series does not', () => {
+it('a connection is paused when megabytes of it wait, until they are read', () => {
   const { allTurns, connect } = world();
-  const [known, unknown] = [connect('known', { hasNewNames: false }), connect('unknown')];
-  known.send();
-  unknown.send();
-  expect([known.events, unknown.events]).toEqual([[], ['pause']]);
+  const { events, send } = connect('relay');
+  for (let i = 0; i < 32; i++) send();
+  expect(events).toEqual([]);
+  send();
+  expect(events).toEqual(['pause']);
   allTurns();
-  expect(unknown.events).toEqual(['pause', 'resume']);
+  expect(events).toEqual(['pause', 'resume']);
+});
+
+it('when megabytes of all connections wait, each is paused after one chunk', () => {
+  const { allTurns, connect } = world();
+  const senders = Array.from({ length: 300 }, (_, i) => connect(`${i}`));
+  for (const { send } of senders) send();
+  allTurns();
+  expect([senders[0]?.events, senders.at(-1)?.events]).toEqual([[], ['pause', 'resume']]);
 });
 
 it.each([
@@ -93,14 +107,18 @@ it.each([
   expect(senders.every(({ read }) => read().length === bytes)).toBe(true);
 });
 
-it('500 senders close while their names wait: each turn reads the rest of one', () => {
-  const { allTurns, connect } = world();
-  const senders = Array.from({ length: 500 }, (_, i) => connect(`${i}`));
-  for (const { send } of senders) send();
+it('senders that close while their names wait are read in turns too, up to a limit', () => {
+  const { allTurns, connect, turn } = world();
+  const senders = Array.from({ length: 4_100 }, (_, i) => connect(`${i}`));
+  const chunk = Buffer.alloc(16_384);
+  for (const { send } of senders) send(chunk);
+  turn();
 
   for (const { end } of senders) end();
 
-  expect(Math.max(...allTurns().map((pieces) => new Set(pieces).size))).toBeLessThanOrEqual(2);
+  const [atOnce, ...later] = allTurns();
+  expect(new Set(atOnce).size).toBe(3);
+  expect(Math.max(...later.map((pieces) => pieces.length))).toBe(1);
 });
 
 it('a single reading is read at once while the names of 500 senders wait', () => {
@@ -113,15 +131,14 @@ it('a single reading is read at once while the names of 500 senders wait', () =>
   expect(quiet.read().toString()).toBe('disk.full 99\n');
 });
 
-it('a sender that connects again is read after the rest of its last connection', () => {
+it('a sender that connects again is read after all that its host has sent, before their end is seen', () => {
   const { allTurns, connect } = world();
-  const [other, before, after] = [connect('other'), connect('before'), connect('after')];
-  for (const { end, send } of [other, before]) {
-    send();
-    end();
-  }
+  const host = 'relay';
+  const earlier = [connect('a', { host }), connect('b', { host })];
+  for (const { send } of earlier) send(Buffer.from('disk.full 0\n'));
+  for (const { send } of earlier) send();
 
-  after.send(Buffer.from('disk.full 0\n'));
+  connect('again', { host }).send(Buffer.from('disk.full 99\n'));
 
-  expect(allTurns().flat().at(-1)).toBe('after');
+  expect(allTurns().flat().at(-1)).toBe('again');
 });

@@ -1,9 +1,9 @@
 /**
  * Listens for carbon's plaintext protocol, over TCP and UDP on one address.
  *
- * Promise: a sender cannot use more memory than one line and two chunks of its socket, or keep an
- * unused connection open, and gets no answer: readings that the node cannot accept are dropped and
- * counted. {@link CarbonLines} parses the lines.
+ * Promise: a sender cannot use more than a few megabytes or keep an unused connection open, and
+ * gets no answer: readings that the node cannot accept are dropped and counted. {@link CarbonLines}
+ * parses the lines.
  */
 
 import dgram, { type Socket as UdpSocket } from 'node:dgram';
@@ -18,14 +18,14 @@ import {
 } from './carbon-lines.ts';
 import type { IngestCounters } from './ingest-counters.ts';
 import { ReadingBatch } from './reading-batch.ts';
-import { piecesOf, ReadingTurns, type CarbonSender, type ReadLines } from './reading-turns.ts';
+import { CarbonStream, piecesOf, ReadingTurns, type ReadLines } from './reading-turns.ts';
 import { SeriesTable } from './series-table.ts';
 
 export interface CarbonOptions {
   readonly host: string;
   /** 0 chooses a port that is free for both TCP and UDP. */
   readonly port: number;
-  /** The most concurrent senders; each costs a file descriptor, 8 KiB, and 128 KiB more while it waits. */
+  /** The most concurrent senders; each costs a file descriptor, 8 KiB, and 128 KiB more while it is paused. */
   readonly connectionsMax?: number;
   /** After this long without a byte a connection is closed. Senders connect again by themselves. */
   readonly idleMs?: number;
@@ -171,13 +171,14 @@ function acceptSenders(
       readers,
     );
     socket.setTimeout(options.idleMs ?? IDLE_MS, () => socket.destroy());
+    const stream = new CarbonStream(socket.remoteAddress ?? '', socket);
     const read: ReadLines = (bytes) => lines.read(bytes);
-    socket.on('data', (chunk: Buffer) => readers.turns.add(socket, piecesOf(chunk), read));
+    socket.on('data', (chunk: Buffer) => readers.turns.add(stream, piecesOf(chunk), read));
     // Many senders end with a reset; `close` follows in any case.
     socket.on('error', ({ message }) => logger.debug('carbon connection broke', { message }));
     socket.on('close', () => {
       connections.delete(socket);
-      readers.turns.end(socket, () => lines.end());
+      readers.turns.end(stream, () => lines.end());
     });
   });
   return connections;
@@ -195,11 +196,11 @@ function readDatagrams(
 ): void {
   const lines = new CarbonLines(linesOptions(options), readers);
   // Node.js cannot pause a UDP socket, and its senders would not notice.
-  const sender: CarbonSender = { pause: () => undefined, resume: () => undefined };
+  const stream = new CarbonStream('UDP', { pause: () => undefined, resume: () => undefined });
   udp.setRecvBufferSize(UDP_BUFFER_BYTES);
   udp.on('message', (datagram, { address }) => {
-    if (readers.turns.waitingBytesOf(sender) >= UDP_BUFFER_BYTES) lines.dropDatagram(datagram);
-    else readers.turns.add(sender, [datagram], (bytes) => lines.readDatagram(bytes, address));
+    if (stream.bytes >= UDP_BUFFER_BYTES) lines.dropDatagram(datagram);
+    else readers.turns.add(stream, [datagram], (bytes) => lines.readDatagram(bytes, address));
   });
   udp.on('error', ({ message }) => logger.warn('carbon UDP socket failed', { message }));
 }
