@@ -119,7 +119,7 @@ test('every kind of event has its schema', async () => {
   const quick = route({ wait: '1s', interval: '10s' });
   const timeIntervals = [interval('early', { times: [[1, 2]] })];
   const model = config({ checks: [check({ for: '20s' })], route: quick, timeIntervals });
-  const desk = new Desk({ config: model, reducers: 6 });
+  const desk = new Desk({ config: model, reducers: 7 });
   desk.answers('team', 503, 503, 'hangs').reading('servers.a.cpu', 99).reading('servers.b.cpu', 99);
   desk.at('0:10').reading('servers.b.cpu', 1).at('0:40').silence('s1', ['a=b'], { until: '9:00' });
   desk.unsilence('s1').unsilence('s2').reading('servers.a.cpu', 1).dies().at('2:00').leads('n2');
@@ -132,6 +132,7 @@ test('every kind of event has its schema', async () => {
     .at('3:00')
     .answers('team', ...Array<number>(9).fill(404));
   desk.wait('2d').answers('team').config(model).push({ alertname: 'Disk' });
+  desk.append({ kind: 'room', rows: 0 }).reading('servers.c.cpu', 99);
   const { length } = desk.wait('7m').log;
   await record(folder, { batches: desk.log, segmentBytesMax: 1_500, snapshotsAt: [length - 1] });
   const seen = new Set<string>();

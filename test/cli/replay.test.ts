@@ -14,6 +14,7 @@ import { openSnapshotStore } from '../../src/io/snapshots/open.ts';
 import { toLogEntry } from '../../src/io/node/entries.ts';
 import { encodeBatch } from '../../src/log/codec.ts';
 import { changedPages } from '../../src/projections/pages.ts';
+import { REDUCERS_MAX } from '../../src/projections/reducers.ts';
 import { Desk } from '../support/scenario.ts';
 import { check, config, receiver, route } from '../support/scenario-config.ts';
 import { Captured, flipByte, Leaving, record, temporaryFolder } from './recording.ts';
@@ -497,14 +498,17 @@ describe('a damaged or incomplete directory', () => {
 
   test('a snapshot of a newer fold is compared, but a replay never begins with it', async () => {
     const folder = await temporaryFolder();
-    await record(folder, { batches: incident().log, snapshotsAt: [10], reducerVersion: 7 });
+    const reducerVersion = REDUCERS_MAX + 1;
+    await record(folder, { batches: incident().log, snapshotsAt: [10], reducerVersion });
 
     const whole = await replayed(folder);
     const part = await replayed(folder, { from: { kind: 'index', index: 12 } });
 
     expect(whole.talk).toContain('1 of 1 root hashes match');
     expect(whole.code).toBe(0);
-    expect(part.talk).toContain('snapshot 10: it was folded by version 7, and this build has');
+    expect(part.talk).toContain(
+      `snapshot 10: it was folded by version ${reducerVersion}, and this build has`,
+    );
     expect(part.talk).toContain('use a newer tocsin');
     expect(part.lines).toHaveLength(whole.lines.length - 10);
     expect(part.code).toBe(5);
