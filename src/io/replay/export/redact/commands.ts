@@ -50,8 +50,10 @@ export function redactedCommand(command: Command, words: CommandWords): readonly
     case 'expireSilence':
       return [withoutActor(command, words)];
     case 'config': {
-      const { actor: _actor, kind, ...applied } = command;
-      return [withoutActor({ ...command, ...redacted(applied), kind }, words)];
+      const { actor, kind, ...applied } = command;
+      // Only the new form is copied: a field that it lacks, such as the templates, must not remain.
+      const by = actor === undefined ? {} : { actor };
+      return [withoutActor({ ...redacted(applied), ...by, kind }, words)];
     }
     case 'flush':
       return [

@@ -109,14 +109,14 @@ export class Redaction {
 
   #config(command: ConfigCommand): ConfigCommand {
     const file = configFileOf(command.config, this.#words);
-    const known = this.#configs.get(file);
-    if (known !== undefined) return known;
-    const read = this.#readFile(file);
-    const limits = command.limits === undefined ? {} : { limits: command.limits };
-    const made = { ...read, ...limits };
-    checkShape(command.config, made.config);
-    this.#configs.set(file, made);
-    return made;
+    let read = this.#configs.get(file);
+    if (read === undefined) {
+      read = this.#readFile(file);
+      checkShape(command.config, read.config);
+      this.#configs.set(file, read);
+    }
+    // The file has no limits, so commands with the same file may differ in them.
+    return command.limits === undefined ? read : { ...read, limits: command.limits };
   }
 }
 

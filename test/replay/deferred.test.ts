@@ -1,0 +1,72 @@
+/** What the tools that read the record say about alerts that wait for room (docs/adr/0041). */
+
+import path from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { exportTo } from '../../src/io/cli/export.ts';
+import { replayCommand } from '../../src/io/cli/replay.ts';
+import { readConfig } from '../../src/io/config/read.ts';
+import { openRecording } from '../../src/io/replay/recording.ts';
+import { Captured, temporaryFolder } from '../cli/recording.ts';
+import { Desk } from '../support/scenario.ts';
+import { ask, recorded } from './incident.ts';
+
+function apply(desk: Desk, maxAlerts: number, above = 5): Desk {
+  const source = `
+max_alerts: ${maxAlerts}
+route: {receiver: ok, group_by: [series], group_wait: 2s}
+receivers: [{name: ok, webhook_configs: [{url: 'http://127.0.0.1:1/ok'}]}]
+checks: [{name: Hi, series: 's.*', above: ${above}, for: 10s}]
+`;
+  const read = readConfig(source, { file: 'tocsin.yml' });
+  if (!read.ok) throw new Error(JSON.stringify(read.problems));
+  return desk.append({ kind: 'config', ...read.command });
+}
+
+const STORM = { 's.0': 9, 's.1': 9, 's.2': 9, 's.3': 9, 's.4': 9 };
+
+/** Two alerts fire at 0:10. Of the deferred ones, s.2 recovers, s.3 fires after a reload, and s.4 stays. */
+function storm(): Desk {
+  const desk = apply(new Desk({ config: null, reducers: 7 }), 2).readings(STORM);
+  desk.at('1:00').reading('s.2', 1).at('2:00');
+  return apply(desk, 3).at('3:00').reading('other', 1);
+}
+
+describe('a redacted export', () => {
+  test('follows a reload that changes only a limit', async () => {
+    const out = path.join(await temporaryFolder(), 'incident');
+    const [stdout, stderr] = [new Captured(), new Captured()];
+    const range = { from: null, to: null };
+    const args = { directory: await recorded(storm()), range, out, keptLabels: [] };
+    expect(await exportTo(args, { stdout, stderr })).toBe(0);
+    const { lines } = await ask(replayCommand, out, '--what', 'firing');
+    expect(lines.filter((line) => line.includes('firing'))).toHaveLength(3);
+  });
+
+  test('has no other field of a reload in its range', async () => {
+    const secret = 'hunter2';
+    const desk = storm();
+    const applied = desk.state.config?.command;
+    if (applied === undefined) throw new Error('there is no configuration');
+    desk.append({
+      ...applied,
+      kind: 'config',
+      origin: `${secret}.yml`,
+      externalUrl: `http://${secret}`,
+      templates: [{ name: `${secret}.tmpl`, text: secret }],
+      actor: { kind: 'user', name: secret },
+    });
+    const out = path.join(await temporaryFolder(), 'incident');
+    const [stdout, stderr] = [new Captured(), new Captured()];
+    const range = { from: null, to: null };
+    const args = { directory: await recorded(desk), range, out, keptLabels: [] };
+    expect(await exportTo(args, { stdout, stderr })).toBe(0);
+    const opened = await openRecording(out);
+    if (!opened.ok) throw new Error(opened.message);
+    const texts: string[] = [];
+    for await (const item of opened.recording.read({})) {
+      if (item.kind === 'entry') texts.push(Buffer.from(item.entry.data).toString('latin1'));
+    }
+    await opened.recording.close();
+    expect(texts.join().match(/hunter2[.\w]*/g)).toBeNull();
+  });
+});
