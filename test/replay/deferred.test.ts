@@ -2,20 +2,22 @@
 
 import path from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { reportSchema } from '../../src/io/api/report.ts';
 import { exportTo } from '../../src/io/cli/export.ts';
 import { replayCommand } from '../../src/io/cli/replay.ts';
+import { report } from '../../src/io/cli/report.ts';
 import { readConfig } from '../../src/io/config/read.ts';
 import { openRecording } from '../../src/io/replay/recording.ts';
 import { Captured, temporaryFolder } from '../cli/recording.ts';
 import { Desk } from '../support/scenario.ts';
 import { ask, recorded } from './incident.ts';
 
-function apply(desk: Desk, maxAlerts: number, above = 5): Desk {
+function apply(desk: Desk, maxAlerts: number, above = 5, name = 'Hi'): Desk {
   const source = `
 max_alerts: ${maxAlerts}
 route: {receiver: ok, group_by: [series], group_wait: 2s}
 receivers: [{name: ok, webhook_configs: [{url: 'http://127.0.0.1:1/ok'}]}]
-checks: [{name: Hi, series: 's.*', above: ${above}, for: 10s}]
+checks: [{name: ${name}, series: 's.*', above: ${above}, for: 10s}]
 `;
   const read = readConfig(source, { file: 'tocsin.yml' });
   if (!read.ok) throw new Error(JSON.stringify(read.problems));
@@ -68,5 +70,50 @@ describe('a redacted export', () => {
     }
     await opened.recording.close();
     expect(texts.join().match(/hunter2[.\w]*/g)).toBeNull();
+  });
+});
+
+async function reported(desk: Desk, output: 'md' | 'json', clock?: string): Promise<string> {
+  const [stdout, stderr] = [new Captured(), new Captured()];
+  const at = Date.parse(`2026-01-05T00:${clock ?? ''}Z`);
+  const range = { from: clock === undefined ? null : ({ kind: 'time', at } as const), to: null };
+  await report({ directory: await recorded(desk), range, output }, { stdout, stderr });
+  return stdout.text;
+}
+
+function notNotifiedIn(text: string): readonly string[] {
+  const section = text.split('\n## ').find((each) => each.startsWith('Who was not,')) ?? '';
+  return section
+    .replaceAll('\\', '')
+    .split('\n')
+    .filter((line) => line.includes('deferred'));
+}
+
+describe('a report', () => {
+  const WHY = 'deferred: max_alerts left no room';
+
+  test('lists deferred alerts among those of which nobody was notified', async () => {
+    const text = await reported(storm(), 'md');
+    expect(notNotifiedIn(text)).toEqual([
+      `| 00:00:10 – 00:01:00 | all | Hi s.2 | ${WHY}; the breach ended, and nobody was notified | 1 breach |`,
+      `| 00:00:10 – 00:02:00 | all | Hi s.3 | ${WHY}; fired when there was room | 1 breach |`,
+      `| from 00:00:10 on | all | Hi s.4 | ${WHY}; not fired by the end of the range | 1 breach |`,
+    ]);
+    expect(text).toContain('| alerts held back | 3 |');
+  });
+
+  test('lists those that were deferred before its range', async () => {
+    expect(notNotifiedIn(await reported(storm(), 'md', '02:30'))).toEqual([
+      expect.stringMatching(/Hi.* \| deferred earlier: max_alerts .* not fired by the end/),
+    ]);
+    const { deferred } = reportSchema.parse(JSON.parse(await reported(storm(), 'json', '02:30')));
+    expect(deferred).toMatchObject([{ labels: { series: 's.4' }, isCarried: true, to: null }]);
+  });
+
+  test('ends a deferral with the reload that removes its check', async () => {
+    const rows = notNotifiedIn(await reported(apply(storm(), 3, 50, 'Other').at('4:00'), 'md'));
+    expect(rows.at(-1)).toMatch(
+      /00:00:10 – 00:03:00 .* Hi s.4 .* a reload changed or removed its check/,
+    );
   });
 });

@@ -94,6 +94,19 @@ export const reportSchema = z.object({
       times: z.number().describe('Decisions at which it held.'),
     }),
   ),
+  deferred: z
+    .array(
+      span.extend({
+        fingerprint: z.string(),
+        labels,
+        limit: z.enum(['max_alerts', 'memory']),
+        isCarried: z.boolean().describe('It was deferred already at `from`.'),
+        ending: z.enum(['waiting', 'fired', 'recovered', 'check changed', 'not known']),
+      }),
+    )
+    .optional()
+    .describe('Alerts of checks that waited for room.'),
+  moreDeferred: z.number().optional().describe('Those of them that are only counted.'),
   stories: z
     .array(z.looseObject({ fingerprint: z.string() }))
     .describe('As `tocsin.explain/1` has them.'),

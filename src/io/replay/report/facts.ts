@@ -16,6 +16,7 @@ import { entries } from '../../../projections/table.ts';
 import type { Folded } from '../fold.ts';
 import type { TimelineEvent } from '../timeline-event.ts';
 import { ReportedAlerts, type Span } from './alerts.ts';
+import { Deferrals } from './deferred.ts';
 import { Notifications } from './notifications.ts';
 import { WithheldNotifications } from './withheld.ts';
 
@@ -57,6 +58,7 @@ export class Facts {
   readonly alerts = new ReportedAlerts();
   readonly notifications = new Notifications();
   readonly withheld = new WithheldNotifications();
+  readonly deferrals = new Deferrals();
   readonly silences = new Map<string, ReportedSilence>();
   readonly configurations: AppliedConfiguration[] = [];
   /** Configurations beyond the limit. */
@@ -77,7 +79,9 @@ export class Facts {
   #command: AppliedConfiguration['command'] | null = null;
 
   /** Called with each entry of the range, before its events. */
-  entry({ after, batch, before, index }: Folded): void {
+  entry(folded: Folded): void {
+    const { after, batch, before, index } = folded;
+    this.deferrals.entry(folded);
     if (this.firstIndex === 0) this.#begin(before, index, batch.at);
     this.lastIndex = index;
     this.endedAt = batch.at;

@@ -23,6 +23,8 @@ export function jsonOf(report: Report): string {
     alerts: alerts.all.map(({ labels, ...alert }) => ({ ...alert, labels: labelsObject(labels) })),
     notifications: facts.notifications.all,
     withheld: facts.withheld.all,
+    deferred: facts.deferrals.all.map((row) => ({ ...row, labels: labelsObject(row.labels) })),
+    moreDeferred: facts.deferrals.more,
     stories: report.stories,
     without: report.without,
     noise: report.noise,

@@ -4,6 +4,7 @@ import type { Labels } from '../../../commands/labels.ts';
 import { detailText } from '../timeline-event-text.ts';
 import { AlertNames } from './alert-names.ts';
 import type { Block, Cell, Figure, Section, Sheet } from './blocks.ts';
+import type { Deferral } from './deferred.ts';
 import { counted, lanesOf } from './lanes.ts';
 import { latencySection, longestMs } from './latency.ts';
 import { noiseSection } from './noise.ts';
@@ -19,7 +20,9 @@ export function sheetOf(report: Report): Sheet {
   const { facts } = report;
   const times = new ReportTimes(facts.beganAt, facts.endedAt, report.zone);
   const labels = new Map<string, Labels>();
-  for (const { fingerprint, labels: own } of facts.alerts.all) labels.set(fingerprint, own);
+  for (const { fingerprint, labels: own } of [...facts.alerts.all, ...facts.deferrals.all]) {
+    labels.set(fingerprint, own);
+  }
   const page = { report, times, names: new AlertNames(labels) };
   const spanMs = facts.endedAt - facts.beganAt;
   return {
@@ -54,7 +57,7 @@ function notesSection({ notes }: Report): readonly Section[] {
 }
 
 function figuresOf({ report }: Page): readonly Figure[] {
-  const { alerts, leaderless, notifications, withheld } = report.facts;
+  const { alerts, deferrals, leaderless, notifications, withheld } = report.facts;
   const fired = alerts.all.filter(({ firing }) => firing.length > 0);
   const firings = fired.reduce((sum, { firing }) => sum + firing.length, 0);
   const delivered = notifications.all.filter(({ result }) => result === 'delivered');
@@ -66,7 +69,8 @@ function figuresOf({ report }: Page): readonly Figure[] {
   const receivers = new Set(delivered.map(({ receiver }) => receiver)).size;
   const slowest = longestMs(report.stories);
   const withoutMs = leaderless.reduce((sum, { from, to }) => sum + to - from, 0);
-  const held = new Set(withheld.all.flatMap((row) => row.alerts)).size;
+  const deferred = deferrals.all.map(({ fingerprint }) => fingerprint);
+  const held = new Set([...withheld.all.flatMap((row) => row.alerts), ...deferred]).size;
   return [
     {
       name: 'alerts fired',
@@ -88,8 +92,11 @@ function figuresOf({ report }: Page): readonly Figure[] {
     },
     {
       name: 'alerts held back',
-      value: plain(held),
-      note: 'silenced, inhibited or muted',
+      value: `${deferrals.more > 0 ? 'at least ' : ''}${plain(held)}`,
+      note:
+        deferred.length > 0
+          ? 'silenced, inhibited, muted or deferred'
+          : 'silenced, inhibited or muted',
       tone: 'soft',
     },
     {
@@ -175,8 +182,37 @@ const RESULTS: Readonly<Record<ReportedNotification['result'], string>> = {
   'given up': 'given up',
 };
 
+const ENDINGS: Readonly<Record<Deferral['ending'], string>> = {
+  waiting: 'not fired by the end of the range',
+  fired: 'fired when there was room',
+  recovered: 'the breach ended, and nobody was notified',
+  'check changed': 'a reload changed or removed its check before it fired',
+  'not known': 'what became of it is not known',
+};
+
+/** One row for all with the same reason and end, because a storm defers thousands. */
+function deferredRows(deferrals: readonly Deferral[], names: AlertNames) {
+  const byReason = new Map<string, Deferral[]>();
+  for (const row of deferrals) {
+    const { ending, isCarried, limit } = row;
+    const why = `deferred${isCarried ? ' earlier' : ''}: ${limit} left no room; ${ENDINGS[ending]}`;
+    const same = byReason.get(why);
+    if (same === undefined) byReason.set(why, [row]);
+    else same.push(row);
+  }
+  return Array.from(byReason, ([why, same]) => ({
+    from: same.reduce((first, { from }) => Math.min(first, from), Infinity),
+    until: same.reduce((last, { to }) => Math.max(last, to), 0),
+    receiver: 'all',
+    about: names.all([...new Set(same.map(({ fingerprint }) => fingerprint))]),
+    why,
+    times: same.length === 1 ? '1 breach' : `${plain(same.length)} breaches`,
+    tone: same[0]?.ending === 'fired' ? ('warn' as const) : ('bad' as const),
+  }));
+}
+
 function notNotifiedSection({ names, report, times }: Page): Section {
-  const { notifications, withheld } = report.facts;
+  const { deferrals, notifications, withheld } = report.facts;
   const lost = notifications.all
     .filter(({ result }) => result !== 'delivered')
     .map((each) => ({
@@ -197,7 +233,9 @@ function notNotifiedSection({ names, report, times }: Page): Section {
     times: counted(each.times, 'decision'),
     tone: 'soft' as const,
   }));
-  const all = [...lost, ...held].sort((a, b) => a.from - b.from);
+  const deferred = deferredRows(deferrals.all, names);
+  const more = `${counted(deferrals.more, 'more alert')} of checks had to wait for room.`;
+  const all = [...lost, ...held, ...deferred].sort((a, b) => a.from - b.from);
   const rows = all
     .slice(0, ROWS_MAX)
     .map((each): readonly Cell[] => [
@@ -218,6 +256,7 @@ function notNotifiedSection({ names, report, times }: Page): Section {
             rows,
             all.length - rows.length + withheld.more,
           ),
+      ...(deferrals.more === 0 ? [] : [{ kind: 'text', text: more, tone: 'warn' } as const]),
     ],
   };
 }
