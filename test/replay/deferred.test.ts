@@ -3,9 +3,11 @@
 import path from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { reportSchema } from '../../src/io/api/report.ts';
+import { whatIfSchema } from '../../src/io/api/what-if.ts';
 import { exportTo } from '../../src/io/cli/export.ts';
 import { replayCommand } from '../../src/io/cli/replay.ts';
 import { report } from '../../src/io/cli/report.ts';
+import { tuneCommand } from '../../src/io/cli/tune.ts';
 import { readConfig } from '../../src/io/config/read.ts';
 import { openRecording } from '../../src/io/replay/recording.ts';
 import { Captured, temporaryFolder } from '../cli/recording.ts';
@@ -115,5 +117,50 @@ describe('a report', () => {
     expect(rows.at(-1)).toMatch(
       /00:00:10 – 00:03:00 .* Hi s.4 .* a reload changed or removed its check/,
     );
+  });
+});
+
+describe('a what-if', () => {
+  const LOWER = ['--set', 'checks.Hi.above=5'];
+
+  /** Nothing is in breach, so the leader never gives more than its first room. */
+  function quiet(maxAlerts: number, rows: number): Promise<string> {
+    const desk = apply(new Desk({ config: null, reducers: 7 }), maxAlerts, 50);
+    desk.append({ kind: 'room', rows }).readings(STORM);
+    return recorded(desk.at('3:00').reading('other', 1));
+  }
+
+  test('says how many alerts only B defers, and that a leader may have given more room', async () => {
+    const folder = await quiet(100, 10);
+    const { lines, talk } = await ask(replayCommand, folder, ...LOWER);
+    expect(lines.at(-1)).toContain('2 in B; 2 would differ; only B defers 3 alerts (memory)');
+    expect(talk).toMatch(/note: only B defers 3 alerts \(memory\).* may have given more/);
+    const json = await ask(replayCommand, folder, ...LOWER, '-o', 'json');
+    const text = json.lines.join('').replaceAll(' | ', '');
+    expect(whatIfSchema.pick({ deferred: true }).parse(JSON.parse(text))).toEqual({
+      deferred: [{ limit: 'memory', alerts: 3 }],
+    });
+    const tuned = await ask(tuneCommand, folder, '--check', 'Hi', '--above', '5');
+    expect(tuned.talk).toContain('with 5, only B defers 3 alerts (memory)');
+  });
+
+  test('does not say that nothing would differ where B has no memory for any alert', async () => {
+    const { code, lines } = await ask(replayCommand, await quiet(100, 0), ...LOWER);
+    expect(lines.at(-1)).toContain('whether anything would differ is not known');
+    expect(code).toBe(3);
+  });
+
+  test('names max_alerts, which no leader raises', async () => {
+    const { talk } = await ask(replayCommand, await quiet(2, 1_000), ...LOWER);
+    expect(talk).toContain('only B defers 3 alerts (max_alerts)');
+    expect(talk).not.toContain('may have given');
+  });
+
+  test('does not count what the record deferred as well', async () => {
+    const folder = await recorded(storm());
+    const { code, lines, talk } = await ask(replayCommand, folder, '--set', 'checks.Hi.above=6');
+    expect(lines.at(-1)).toBe('notifications: 3 in A, 3 in B; nothing would differ');
+    expect(talk).not.toContain('defers');
+    expect(code).toBe(0);
   });
 });

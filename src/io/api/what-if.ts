@@ -122,6 +122,10 @@ export const whatIfSchema = z.object({
   reactions: z
     .number()
     .describe('What people asked for within five minutes behind a page that only A has.'),
+  deferred: z
+    .array(z.object({ limit: z.enum(['max_alerts', 'memory']), alerts: z.number() }))
+    .default([])
+    .describe('Alerts that only B defers. For `memory` a real leader may have given more room.'),
   orphans: z.array(z.string()).describe('Requests about notifications that B does not have.'),
   unknown: z.array(z.string()).describe('What this cannot know.'),
 });

@@ -14,6 +14,7 @@ import type { Clock } from '../replay/point.ts';
 import type { Recording } from '../replay/recording.ts';
 import { timeText } from '../replay/time-text.ts';
 import { ChangeRefused } from '../replay/what-if/changes.ts';
+import { lacksMemory } from '../replay/what-if/deferrals.ts';
 import { documentOf } from '../replay/what-if/document.ts';
 import { isTo, TooManyMessages } from '../replay/what-if/messages.ts';
 import type { WhatIf } from '../replay/what-if/what-if.ts';
@@ -156,7 +157,9 @@ async function compared(
   await talk.lines(document.unknown.map((each) => `note: ${inZone(each, zone)}`));
   const isStrict = flags.failIfLost !== true;
   const exit = exitOf(run, document, { start, end, isStrict });
-  const isOpen = isStrict ? overdue > 0 : differences.mayLose;
+  const isOpen = isStrict
+    ? overdue > 0 || document.deferred.some(lacksMemory)
+    : differences.mayLose;
   return exit === EXIT.ok && isOpen ? EXIT.unknown : exit;
 }
 

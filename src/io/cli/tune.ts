@@ -11,6 +11,7 @@ import { EXIT, type ExitCode } from '../daemon/exit.ts';
 import type { Recording } from '../replay/recording.ts';
 import { ChangeRefused, type Wanted } from '../replay/what-if/changes.ts';
 import { CheckCounts } from '../replay/what-if/check-counts.ts';
+import { deferredSentence } from '../replay/what-if/deferrals.ts';
 import { TooManyMessages, type Message } from '../replay/what-if/messages.ts';
 import type { WrittenRange } from '../replay/written-range.ts';
 import type { CommandIo, Terminals } from './command-io.ts';
@@ -217,6 +218,9 @@ async function rowsOf(
     const messages = run.messages.b.filter((message) => isAbout(message, check, args));
     const isOpen = differences.overdue.some(({ a }) => a !== null && isAbout(a, check, args));
     if (value !== null && isOpen) waiting.push(value);
+    await new Output(stderr).lines(
+      run.deferred.map((each) => `note: with ${value ?? 'no change'}, ${deferredSentence(each)}`),
+    );
     rows.push({
       value: value ?? knob.valueOf(config, check),
       isNow: value === null,

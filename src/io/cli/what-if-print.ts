@@ -2,6 +2,7 @@
 
 import type { WhatIfDocument } from '../api/what-if.ts';
 import { spanText, timeText, timeTextIn } from '../replay/time-text.ts';
+import { deferredSentence, deferredText, lacksMemory } from '../replay/what-if/deferrals.ts';
 import type { Differences } from '../replay/what-if/differences.ts';
 import type { RecordedReceivers } from '../replay/what-if/receivers.ts';
 import type { WhatIf } from '../replay/what-if/what-if.ts';
@@ -142,11 +143,14 @@ function becauseText({ a, b, because, deltaMs }: Page): string {
 }
 
 function verdict(
-  { lost, outcomes, pages, receivers }: WhatIfDocument,
+  { deferred, lost, outcomes, pages, receivers }: WhatIfDocument,
   { isKnown, overdue }: Shown,
 ): string {
   const sum = (side: 'a' | 'b'): number => receivers.reduce((total, each) => total + each[side], 0);
-  const none = isKnown ? 'nothing would differ' : 'whether anything would differ is not known';
+  const none =
+    isKnown && !deferred.some(lacksMemory)
+      ? 'nothing would differ'
+      : 'whether anything would differ is not known';
   const parts = [
     `notifications: ${sum('a')} in A, ${sum('b')} in B`,
     ...(pages.length + overdue === 0 ? [none] : []),
@@ -155,6 +159,7 @@ function verdict(
     ...(lost.length === 0
       ? []
       : [`${lost.length} of A about alerts of which nobody would be notified`]),
+    ...deferred.map(deferredText),
     ...(outcomes.modelled === 0 ? [] : [`${triesText(outcomes.modelled)} modelled`]),
   ];
   return parts.join('; ');
@@ -174,7 +179,7 @@ export function undecidedOf({ undecided }: Differences): readonly string[] {
 
 /** What cannot be known from a log, as far as it matters here. */
 export function unknownOf(
-  { carried, replay, rootOfB, stateOfB }: WhatIf,
+  { carried, deferred, replay, rootOfB, stateOfB }: WhatIf,
   receivers: RecordedReceivers,
   { end, start: from }: Span,
 ): readonly string[] {
@@ -204,6 +209,7 @@ export function unknownOf(
         'whatever would have changed that: a longer --warm-up begins earlier',
     );
   }
+  sentences.push(...deferred.map(deferredSentence));
   const [a, b] = [replay.state?.config?.command.config, stateOfB?.config?.command.config];
   const polled = new Set(a?.monitors.map(({ name }) => name));
   const others = (b?.monitors ?? []).filter(({ name }) => !polled.has(name));

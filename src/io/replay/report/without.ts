@@ -9,6 +9,7 @@
 import type { LocalTimeIn } from '../../../projections/muting.ts';
 import type { Recording } from '../recording.ts';
 import { ChangeRefused, type Wanted } from '../what-if/changes.ts';
+import { deferredSentence, lacksMemory } from '../what-if/deferrals.ts';
 import { TooManyMessages } from '../what-if/messages.ts';
 import { RecordedReceivers } from '../what-if/receivers.ts';
 import { WhatIf } from '../what-if/what-if.ts';
@@ -97,6 +98,10 @@ async function answerTo(
   try {
     const { receivers: counts } = await run.run();
     if (run.fault !== null) return { ...about, ...nothing, problem: run.fault };
+    const deferred = run.deferred.find(lacksMemory);
+    if (deferred !== undefined) {
+      return { ...about, ...nothing, problem: `without it (B), ${deferredSentence(deferred)}` };
+    }
     const sum = (of: (each: (typeof counts)[number]) => number): number =>
       counts.reduce((total, each) => total + of(each), 0);
     return {

@@ -76,6 +76,7 @@ export function documentOf(
     reactions: run.reactionsTo(
       differences.flatMap(({ a, what }) => (what === 'only A' && a !== null ? [a.endedAt] : [])),
     ),
+    deferred: [...run.deferred],
     orphans: [],
     unknown: [...unknown],
   };

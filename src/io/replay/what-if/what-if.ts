@@ -20,6 +20,7 @@ import { delivering } from '../outcome-models.ts';
 import { Replay, type Follower } from '../run.ts';
 import { changeOf, type Wanted } from './changes.ts';
 import { NO_CHANGE, type Place } from './change.ts';
+import { Deferrals, type DeferredInB } from './deferrals.ts';
 import { differencesOf, type Differences } from './differences.ts';
 import { Lives } from './lives.ts';
 import { isCarried, Messages, type EntryOfSide, type Message, type Owed } from './messages.ts';
@@ -72,8 +73,10 @@ const AFTER_MS = 5 * 60_000;
 class Side {
   readonly lives = new Lives();
   readonly messages: Messages;
+  readonly deferrals: Deferrals;
 
-  constructor(failedLast: (integration: string) => number = () => 0) {
+  constructor(options: WhatIfOptions, failedLast: (integration: string) => number = () => 0) {
+    this.deferrals = new Deferrals(options);
     this.messages = new Messages(this.lives, failedLast);
   }
 
@@ -84,6 +87,7 @@ class Side {
 
   take(entry: EntryOfSide): readonly Owed[] {
     this.lives.take(entry.at, entry.transitions);
+    this.deferrals.take(entry.at, entry.transitions);
     return this.messages.take(entry);
   }
 }
@@ -101,7 +105,7 @@ export class WhatIf {
   readonly #options: WhatIfOptions;
   readonly #modules: WhatIfModules;
   readonly #hashes = new PageHashes();
-  readonly #a = new Side();
+  readonly #a: Side;
   readonly #b: Side;
   #second: SecondFold | null = null;
   /** B without its change, where that holds from the beginning: up to the first snapshot. */
@@ -121,7 +125,8 @@ export class WhatIf {
     this.#recording = recording;
     this.#options = options;
     this.#modules = modules;
-    this.#b = new Side((integration) => modules.receivers.failingUntil(integration));
+    this.#a = new Side(options);
+    this.#b = new Side(options, (integration) => modules.receivers.failingUntil(integration));
     const { from, onProgress, to, warmUpMs } = options;
     const follower: Follower = {
       begin: (from) => void this.#begin(from),
@@ -160,6 +165,11 @@ export class WhatIf {
     const { from, to } = this.#options;
     const isWithin = ({ decidedAt }: Message): boolean => decidedAt >= from && decidedAt <= to;
     return this.#a.messages.all.filter((each) => isWithin(each) && isCarried(each)).length;
+  }
+
+  /** The alerts that B defers and the record did not, by limit. */
+  get deferred(): readonly DeferredInB[] {
+    return this.#b.deferrals.beyond(this.#a.deferrals);
   }
 
   /** Whether B, after the last entry, waits for `for` or for a group before it decides this message. */

@@ -1,0 +1,77 @@
+/**
+ * The alerts that one fold of a what-if defers (docs/adr/0041), and those that only B does.
+ *
+ * B has the recorded `room` commands. A leader gives room in parts, as alerts take it, so the record of a quiet time
+ * has less of it than B would have got.
+ */
+
+import { labelsText } from '../../../commands/labels.ts';
+import { alertLabels } from '../../../projections/checks.ts';
+import type { AlertLimit, Transition } from '../../../projections/transitions.ts';
+
+export interface DeferredInB {
+  readonly limit: AlertLimit;
+  readonly alerts: number;
+}
+
+/** Further alerts are compared by their number alone. */
+const ALERTS_MAX = 1_000_000;
+
+export class Deferrals {
+  /** By their labels, because checks may share a name. */
+  readonly #alerts = new Map<string, { limit: AlertLimit; times: number }>();
+  readonly #range: { readonly from: number; readonly to: number };
+
+  /** Epoch milliseconds. */
+  constructor(range: { readonly from: number; readonly to: number }) {
+    this.#range = range;
+  }
+
+  take(at: number, facts: readonly Transition[]): void {
+    if (at > this.#range.to) return;
+    for (const fact of facts) {
+      if (fact.kind === 'deferred')
+        this.#add(labelsText(alertLabels(fact.check, fact.series)), fact.limit);
+      // One that ends during the warm-up is no part of the range.
+      if (at >= this.#range.from || this.#alerts.size === 0) continue;
+      if (fact.kind === 'recovered')
+        this.#alerts.delete(labelsText(alertLabels(fact.check, fact.series)));
+      if (fact.kind === 'firing' && fact.check !== null) {
+        this.#alerts.delete(labelsText(fact.labels));
+      }
+    }
+  }
+
+  /** How many more this fold has deferred than another one, by limit. */
+  beyond(other: Deferrals): readonly DeferredInB[] {
+    const counts = { max_alerts: 0, memory: 0 };
+    for (const [key, { limit, times }] of this.#alerts) {
+      counts[limit] += Math.max(0, times - (other.#alerts.get(key)?.times ?? 0));
+    }
+    return (['max_alerts', 'memory'] as const).flatMap((limit) =>
+      counts[limit] === 0 ? [] : [{ limit, alerts: counts[limit] }],
+    );
+  }
+
+  #add(name: string, limit: AlertLimit): void {
+    const key = this.#alerts.size < ALERTS_MAX || this.#alerts.has(name) ? name : limit;
+    this.#alerts.set(key, { limit, times: (this.#alerts.get(key)?.times ?? 0) + 1 });
+  }
+}
+
+/** Whether the result depends on room that a real leader might have given. */
+export function lacksMemory({ limit }: DeferredInB): boolean {
+  return limit === 'memory';
+}
+
+export function deferredText({ alerts, limit }: DeferredInB): string {
+  return `only B defers ${alerts} ${alerts === 1 ? 'alert' : 'alerts'} (${limit})`;
+}
+
+/** The same with what it means for the result. */
+export function deferredSentence(deferred: DeferredInB): string {
+  const meaning = lacksMemory(deferred)
+    ? 'B has only the recorded room, and a real leader may have given more, so B may have too few notifications, or late ones'
+    : 'they notify late or never';
+  return `${deferredText(deferred)}: ${meaning}`;
+}
