@@ -4,6 +4,7 @@ import path from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { reportSchema } from '../../src/io/api/report.ts';
 import { whatIfSchema } from '../../src/io/api/what-if.ts';
+import { explainCommand } from '../../src/io/cli/explain.ts';
 import { exportTo } from '../../src/io/cli/export.ts';
 import { replayCommand } from '../../src/io/cli/replay.ts';
 import { report } from '../../src/io/cli/report.ts';
@@ -161,6 +162,47 @@ describe('a what-if', () => {
     const { code, lines, talk } = await ask(replayCommand, folder, '--set', 'checks.Hi.above=6');
     expect(lines.at(-1)).toBe('notifications: 3 in A, 3 in B; nothing would differ');
     expect(talk).not.toContain('defers');
+    expect(code).toBe(0);
+  });
+});
+
+describe('the time that an alert waits for room', () => {
+  const SPLIT = '= 10.000 for + 110.000 deferred + 2.000 group wait';
+
+  async function explained(series: string, ...flags: readonly string[]) {
+    const folder = await recorded(storm(), [4]);
+    const answer = await ask(explainCommand, `series=${series}`, '--data', folder, ...flags);
+    return { code: answer.code, text: answer.lines.join('\n') };
+  }
+
+  test('is no part of `for`, also where the breach began before the range', async () => {
+    expect((await explained('s.3')).text).toContain(SPLIT);
+    expect((await explained('s.3', '--from', '2026-01-05T00:00:05Z')).text).toContain(SPLIT);
+    expect((await explained('s.3', '--from', '2026-01-05T00:01:30Z')).text).toContain(SPLIT);
+    for (const from of [undefined, '01:30']) {
+      expect(await reported(storm(), 'md', from)).toMatch(/for 10\S*s, deferred 1m50s, group 2/);
+    }
+  });
+
+  test('is no part of `for` in a what-if', async () => {
+    const flags = ['--set', 'route.group_wait=20s', '-o', 'jsonl'];
+    const { lines } = await ask(replayCommand, await recorded(storm()), ...flags);
+    expect(lines.at(-1)).toContain('"forMs":10000,"deferredMs":110000');
+  });
+
+  test('is explained where the alert is deferred throughout the range', async () => {
+    const flags = ['--from', '2026-01-05T00:02:30Z', '--why-not', 'ok'];
+    const { code, text } = await explained('s.4', ...flags);
+    expect(text).toContain('9 is above 5 (before the range)');
+    expect(text).toContain('why not ok: deferred before the range: max_alerts leaves no room');
+    expect(code).toBe(0);
+  });
+
+  test('is not claimed for a breach that waits for `for` throughout the range', async () => {
+    const range = ['--from', '2026-01-05T00:00:02Z', '--to', '2026-01-05T00:00:08Z'];
+    const { code, text } = await explained('s.4', ...range);
+    expect(text).toContain('9 is above 5 (before the range)');
+    expect(text).not.toContain('deferred');
     expect(code).toBe(0);
   });
 });

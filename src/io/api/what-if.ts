@@ -9,6 +9,7 @@ import { labels, optionalTime, time } from './words.ts';
 const latency = z
   .object({
     forMs: z.number().describe('The `for` of its check.'),
+    deferredMs: z.number().default(0).describe('Its alert waited for room.'),
     groupMs: z.number().describe('`group_wait`, or the next tick of its group.'),
     leaderMs: z.number().describe('Nobody led. This time is in none of the others.'),
     queueMs: z.number().describe('Between the decision and the first attempt.'),

@@ -132,6 +132,11 @@ export class AlertFilter {
       if (fact.kind === 'firing') this.#isOurs(fact.fingerprint, fact.labels);
   }
 
+  /** Records the alert that a breach may become, if it is one of those that are asked for. */
+  takeBreach(labels: Labels): boolean {
+    return this.#isOurs(null, labels);
+  }
+
   includes(moment: TimelineEvent): boolean {
     switch (moment.what) {
       case 'breach':

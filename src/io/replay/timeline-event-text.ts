@@ -128,7 +128,7 @@ const GIVEN_UP: Readonly<Record<TimelineEventOf<'replaced'>['cause'], string>> =
   'alerts dropped': 'all its alerts ended over a day ago',
 };
 
-export function deferredText({ limit }: TimelineEventOf<'deferred'>): string {
+export function deferredText({ limit }: Pick<TimelineEventOf<'deferred'>, 'limit'>): string {
   return `${limit} leaves no room for its alert; it fires when there is room, if the breach lasts`;
 }
 

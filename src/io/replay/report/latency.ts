@@ -10,6 +10,7 @@ const ROWS_MAX = 40;
 
 const STAGES: readonly (readonly [keyof Latency, string])[] = [
   ['forMs', 'for'],
+  ['deferredMs', 'deferred'],
   ['groupMs', 'group'],
   ['mutedMs', 'muted'],
   ['routingMs', 'routing'],

@@ -90,7 +90,10 @@ export async function reportOf(
   });
   const take = (folded: Folded): void => {
     if (!isInRange(range, folded.index, folded.batch.at)) return;
-    if (entries === 0 && folded.before !== null) every.begin(folded.before);
+    if (entries === 0 && folded.before !== null) {
+      every.begin(folded.before);
+      teller.begin(folded.before, folded.index - 1);
+    }
     facts.entry(folded);
     entries++;
     readings += readingsIn(folded.batch.commands);

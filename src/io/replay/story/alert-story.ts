@@ -11,11 +11,14 @@ import { routesOf, routingOf } from '../../../projections/routing.ts';
 import type { State } from '../../../projections/state.ts';
 import { matchesAll } from '../../../projections/matching.ts';
 import { get } from '../../../projections/table.ts';
+import type { AlertLimit } from '../../../projections/transitions.ts';
 import { durationText } from '../../config/durations.ts';
 import { alertTexts } from '../../template/alert-texts.ts';
+import { conditionText } from '../fact-events.ts';
 import type { TimelineEvent } from '../timeline-event.ts';
 import { deferredText, droppedText, lostText } from '../timeline-event-text.ts';
 import { timeText } from '../time-text.ts';
+import type { WaitingBreach } from '../waiting-breaches.ts';
 import { causeName, ID_CHARACTERS, integrationName, receiverOf } from './names.ts';
 import { StageClock } from './stage-clock.ts';
 import { END_NOT_KNOWN, StoryLines, type Line, type Said } from './story-lines.ts';
@@ -86,7 +89,26 @@ export class AlertStory {
     this.#lines.add({ at, index }, { what: 'breach', text: reading, key: condition });
   }
 
+  /** Its breach began before the range. `index` is the entry before the range; `limit` is null unless it is deferred. */
+  carried({ breach, check }: WaitingBreach, index: number, limit: AlertLimit | null): void {
+    const { gapsMs = 0, since, value } = breach;
+    const condition = conditionText(check.condition);
+    const reading = check.condition.kind === 'missing' ? condition : `${value} is ${condition}`;
+    this.#begin('for', since);
+    this.#check = check.name;
+    const text = `${reading} (before the range)`;
+    this.#lines.add({ at: since, index }, { what: 'breach', text, key: condition });
+    // Gaps do not count towards `for`.
+    this.#clock?.pause(gapsMs, since + gapsMs);
+    if (limit === null) return;
+    const at = since + gapsMs + check.forMs;
+    this.#clock?.move('deferred', at);
+    const why = `deferred before the range: ${deferredText({ limit })}`;
+    this.#lines.add({ at, index }, { what: 'deferred', text: why });
+  }
+
   deferred(event: EventOf<'deferred'>): void {
+    this.#clock?.move('deferred', event.at);
     this.#check = event.check;
     this.#lines.add(event, { what: 'deferred', text: `deferred: ${deferredText(event)}` });
   }
@@ -338,7 +360,7 @@ export class AlertStory {
 
   /** Null while a check waits: what is sent meanwhile is about the firing before. */
   #clockFor(integration: string): StageClock | null {
-    if (this.#clock === null || this.#clock.stage === 'for') return null;
+    if (this.#clock === null || ['for', 'deferred'].includes(this.#clock.stage)) return null;
     const clock = this.#clock.copy();
     const routedSince = this.#routedSince.get(receiverOf(integration));
     if (routedSince !== undefined) clock.reroute(routedSince);

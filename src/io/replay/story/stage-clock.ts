@@ -2,10 +2,11 @@
 
 import type { Latency } from '../../api/stories.ts';
 
-export type Stage = 'for' | 'group' | 'muted' | 'routing' | 'queue' | 'receiver';
+export type Stage = 'for' | 'deferred' | 'group' | 'muted' | 'routing' | 'queue' | 'receiver';
 
 const ZERO = {
   forMs: 0,
+  deferredMs: 0,
   groupMs: 0,
   mutedMs: 0,
   routingMs: 0,

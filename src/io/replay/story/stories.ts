@@ -4,15 +4,21 @@
  */
 
 import { fingerprint, type Labels } from '../../../commands/labels.ts';
+import { alertLabels } from '../../../projections/checks.ts';
+import { limitReached } from '../../../projections/deferrals.ts';
+import type { State } from '../../../projections/state.ts';
 import { get } from '../../../projections/table.ts';
+import { isDeferred } from '../../../projections/tables/series.ts';
 import type { Stories } from '../../api/stories.ts';
 import { AlertFilter, type AlertQuery } from '../alert-filter.ts';
-import type { Range } from '../point.ts';
+import type { Folded } from '../fold.ts';
+import { isAfter, type Range } from '../point.ts';
 import type { Recording } from '../recording.ts';
-import { Replay } from '../run.ts';
+import { isInRange, Replay } from '../run.ts';
 import { timeText } from '../time-text.ts';
 import type { TimelineEvent } from '../timeline-event.ts';
 import { detailText } from '../timeline-event-text.ts';
+import { waitingBreaches } from '../waiting-breaches.ts';
 import { AlertStory } from './alert-story.ts';
 
 /** More alerts than this are only counted: the query must be more specific. */
@@ -40,9 +46,24 @@ export async function explain(
   { onProgress, query, range, text, whyNot }: ExplainOptions,
 ): Promise<Explained> {
   const alertFilter = new AlertFilter(query);
-  const run = new Replay(recording, { range, alertFilter, onProgress });
   const teller = new StoryTeller(alertFilter);
+  let hasBegun = false;
+  const begin = (state: State | null, index: number): void => {
+    hasBegun = true;
+    if (state === null) return;
+    teller.begin(state, index);
+    teller.addWaiting(state);
+  };
+  const entry = ({ batch, before, index }: Folded): void => {
+    if (hasBegun || (range.from !== null && isAfter(range.from, index, batch.at))) return;
+    // The entry after a range without entries has the state of the range, unless that is not known.
+    const isOfRange = isInRange(range, index, batch.at) || run.unknown.length === 0;
+    begin(isOfRange ? before : null, index - 1);
+  };
+  const follower = { begin: () => undefined, entry };
+  const run: Replay = new Replay(recording, { range, alertFilter, follower, onProgress });
   for await (const event of run.events()) teller.take(event, run);
+  if (!hasBegun && run.unknown.length === 0) begin(run.state, run.tally.lastIndex);
   teller.addFiring(run);
   const { firstAt, firstIndex, lastAt, lastIndex } = run.tally;
   const stories: Stories = {
@@ -56,6 +77,14 @@ export async function explain(
   return { stories, run };
 }
 
+interface Carried {
+  readonly labels: Labels;
+  readonly tell: (story: AlertStory) => void;
+}
+
+/** The time without a leader after further changes counts as the stage in which a carried breach is. */
+const LEADERS_MAX = 1_000;
+
 export class StoryTeller {
   readonly unknown: string[] = [];
   readonly #filter: AlertFilter;
@@ -65,9 +94,30 @@ export class StoryTeller {
   #gap: { readonly event: TimelineEvent; readonly text: string } | null = null;
   /** The gap that no snapshot has ended yet. */
   #openGap: TimelineEvent | null = null;
+  /** Breaches that began before the range, until their stories begin. */
+  readonly #carried = new Map<string, Carried>();
+  /** Changes of the leader meanwhile, which those stories must not miss. */
+  readonly #leaders: Extract<TimelineEvent, { readonly what: 'leader' }>[] = [];
 
   constructor(filter: AlertFilter) {
     this.#filter = filter;
+  }
+
+  /** Takes the breaches whose alerts have not fired in the state before the range, after the entry at `index`. */
+  begin(state: State, index: number): void {
+    const limit = limitReached(state);
+    for (const waiting of waitingBreaches(state)) {
+      const labels = alertLabels(waiting.check, waiting.series);
+      if (!this.#filter.takeBreach(labels)) continue;
+      const tell = (story: AlertStory): void =>
+        story.carried(waiting, index, isDeferred(waiting.breach) ? limit : null);
+      this.#carried.set(fingerprint(labels), { labels, tell });
+    }
+  }
+
+  /** Begins their stories at once, so that those without an event in the range have one, too. */
+  addWaiting(state: State): void {
+    for (const [key, { labels }] of this.#carried) this.#storyOf(key, labels, state);
   }
 
   take(event: TimelineEvent, { state }: Replay): void {
@@ -115,6 +165,7 @@ export class StoryTeller {
         return;
       case 'leader':
         for (const story of this.#stories.values()) story.led(event);
+        if (this.#carried.size > 0 && this.#leaders.length < LEADERS_MAX) this.#leaders.push(event);
         return;
       case 'lost':
         for (const story of this.#stories.values()) story.lost(event);
@@ -176,6 +227,12 @@ export class StoryTeller {
       return null;
     }
     const story = new AlertStory(key, labels, state);
+    const carried = this.#carried.get(key);
+    if (carried !== undefined) {
+      this.#carried.delete(key);
+      carried.tell(story);
+      for (const event of this.#leaders) story.led(event);
+    }
     // What happened to it before may lie where nothing is known.
     if (this.#gap !== null) story.unknown(this.#gap.event, this.#gap.text);
     this.#stories.set(key, story);

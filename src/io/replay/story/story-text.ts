@@ -129,6 +129,7 @@ function dayOf(at: string, { zone }: TextOptions): string {
 
 const STAGES: readonly (readonly [keyof Latency, string])[] = [
   ['forMs', 'for'],
+  ['deferredMs', 'deferred'],
   ['groupMs', 'group wait'],
   ['mutedMs', 'muted'],
   ['routingMs', 'routing'],

@@ -179,7 +179,8 @@ function latencyOf(run: WhatIf, message: Message): Latency | null {
   const leaderMs = run.leaderlessMs(life.from, decidedAt);
   const tried = triedAt === 0 ? endedAt : triedAt;
   return {
-    forMs: life.from - life.breachedAt,
+    forMs: life.from - life.breachedAt - life.deferredMs,
+    deferredMs: life.deferredMs,
     groupMs: decidedAt - life.from - leaderMs,
     leaderMs,
     queueMs: tried - decidedAt,

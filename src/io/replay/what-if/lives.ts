@@ -8,6 +8,8 @@ import type { Transition } from '../../../projections/transitions.ts';
 export interface Life {
   /** When its breach began, or it was pushed. */
   readonly breachedAt: number;
+  /** How long it waited for room before it fired. */
+  readonly deferredMs: number;
   /** Epoch milliseconds; Infinity for an alert that fires still. */
   readonly from: number;
   to: number;
@@ -19,6 +21,8 @@ export class Lives {
   readonly #latest = new Map<string, Life>();
   /** When breaches began that have not lasted yet, by check and series. */
   readonly #breaches = new Map<string, number>();
+  /** When their alerts were deferred. */
+  readonly #deferrals = new Map<string, number>();
   /** The state with which the fold begins: alerts that fired already. */
   #first: State | null = null;
 
@@ -29,8 +33,9 @@ export class Lives {
   take(at: number, transitions: readonly Transition[]): void {
     for (const fact of transitions) {
       if (fact.kind === 'breach') this.#breaches.set(`${fact.check.name} ${fact.series}`, at);
-      else if (fact.kind === 'recovered')
-        this.#breaches.delete(`${fact.check.name} ${fact.series}`);
+      else if (fact.kind === 'deferred')
+        this.#deferrals.set(`${fact.check.name} ${fact.series}`, at);
+      else if (fact.kind === 'recovered') this.#forget(`${fact.check.name} ${fact.series}`);
       else if (fact.kind === 'firing') this.#begins(at, fact);
       else if (fact.kind === 'resolved') this.of(fact.fingerprint, at).to = at;
     }
@@ -42,8 +47,22 @@ export class Lives {
   ): void {
     const breach = check === null ? '' : `${check} ${labelValue(labels, 'series')}`;
     const breachedAt = this.#breaches.get(breach) ?? at;
+    const deferredAt = this.#deferrals.get(breach) ?? at;
+    // An earlier one is that of a breach which a reload dropped.
+    const deferredMs = deferredAt < breachedAt ? 0 : at - deferredAt;
+    this.#forget(breach);
+    this.#latest.set(fingerprint, {
+      breachedAt,
+      deferredMs,
+      from: at,
+      to: Infinity,
+      isCarried: false,
+    });
+  }
+
+  #forget(breach: string): void {
     this.#breaches.delete(breach);
-    this.#latest.set(fingerprint, { breachedAt, from: at, to: Infinity, isCarried: false });
+    this.#deferrals.delete(breach);
   }
 
   /** The latest life of an alert. */
@@ -53,7 +72,7 @@ export class Lives {
     const alert = this.#first === null ? undefined : get(this.#first.alerts, fingerprint);
     const from = alert?.startsAt ?? at;
     const isCarried = alert !== undefined && !alert.resolved;
-    const life = { breachedAt: from, from, to: Infinity, isCarried };
+    const life = { breachedAt: from, deferredMs: 0, from, to: Infinity, isCarried };
     this.#latest.set(fingerprint, life);
     return life;
   }
