@@ -7,6 +7,7 @@
  */
 
 import type { Cause } from '../commands/causes.ts';
+import type { Check } from '../commands/config.ts';
 import { labelPairs, type Labels } from '../commands/labels.ts';
 import { checksOf } from './checks.ts';
 import { logTimeOf } from './client-time.ts';
@@ -17,7 +18,7 @@ import type { Alert, Member, Notification, State } from './state.ts';
 import { finished, type Steps } from './steps.ts';
 import type { Suppressions } from './suppressions.ts';
 import { entries, existing, get } from './table.ts';
-import { isDeferred } from './tables/series.ts';
+import { isDeferred, type Breach } from './tables/series.ts';
 import type { AlertLimit } from './transitions.ts';
 
 /** What the annotations of an alert are rendered from. */
@@ -95,24 +96,37 @@ export interface PendingView {
   readonly value: number;
 }
 
+export interface WaitingBreach {
+  readonly check: Check;
+  readonly series: string;
+  readonly breach: Breach;
+}
+
 /** Breaches whose alerts wait for the end of `for` or for room, in the order of series ids. */
-export function* pendingAlerts(state: State): Generator<PendingView> {
+export function* waitingBreaches(state: State): Generator<WaitingBreach> {
   const checks = checksOf(state.config, state.facts);
-  const limit = limitReached(state);
   // oxlint-disable-next-line walks/in-steps -- the caller pauses, and most breaches are shown
   for (const [id, breaches] of rowsOf(state.breaches)) {
     for (const breach of breaches) {
-      const compiled = checks.byId.get(breach.checkId);
-      if (compiled === undefined || breach.firesAt === 0) continue;
+      const check = checks.byId.get(breach.checkId)?.check;
+      if (check === undefined || breach.firesAt === 0) continue;
       const series = rowAt(state.series, id);
       if (series === undefined) throw new Error(`series ${id} is in breach and has no name`);
-      const labels = { ...labelsObject(compiled.check.labels), series };
-      const { since, value } = breach;
-      const waits = isDeferred(breach)
-        ? { firesAt: 0, deferredBy: limit }
-        : { firesAt: firesAt(state.facts, breach), deferredBy: null };
-      yield { check: compiled.check.name, series, labels, since, value, ...waits };
+      yield { check, series, breach };
     }
+  }
+}
+
+/** The same breaches, as the API and the status page show them. */
+export function* pendingAlerts(state: State): Generator<PendingView> {
+  const limit = limitReached(state);
+  for (const { breach, check, series } of waitingBreaches(state)) {
+    const labels = { ...labelsObject(check.labels), series };
+    const { since, value } = breach;
+    const waits = isDeferred(breach)
+      ? { firesAt: 0, deferredBy: limit }
+      : { firesAt: firesAt(state.facts, breach), deferredBy: null };
+    yield { check: check.name, series, labels, since, value, ...waits };
   }
 }
 

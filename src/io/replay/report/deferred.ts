@@ -6,8 +6,8 @@ import { limitReached } from '../../../projections/deferrals.ts';
 import type { State } from '../../../projections/state.ts';
 import { isDeferred } from '../../../projections/tables/series.ts';
 import type { AlertLimit } from '../../../projections/transitions.ts';
+import { waitingBreaches, type WaitingBreach } from '../../../projections/views.ts';
 import type { Folded } from '../fold.ts';
-import { waitingBreaches, type WaitingBreach } from '../waiting-breaches.ts';
 import type { Span } from './alerts.ts';
 
 export interface Deferral extends Span {

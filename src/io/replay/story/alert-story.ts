@@ -5,6 +5,7 @@
  * Its input is the events of the time line in order, with the state after each.
  */
 
+import type { WaitingBreach } from '../../../projections/views.ts';
 import type { Story } from '../../api/stories.ts';
 import { labelPairs, type Labels } from '../../../commands/labels.ts';
 import { routesOf, routingOf } from '../../../projections/routing.ts';
@@ -18,7 +19,6 @@ import { conditionText } from '../fact-events.ts';
 import type { TimelineEvent } from '../timeline-event.ts';
 import { deferredText, droppedText, lostText } from '../timeline-event-text.ts';
 import { timeText } from '../time-text.ts';
-import type { WaitingBreach } from '../waiting-breaches.ts';
 import { causeName, ID_CHARACTERS, integrationName, receiverOf } from './names.ts';
 import { StageClock } from './stage-clock.ts';
 import { END_NOT_KNOWN, StoryLines, type Line, type Said } from './story-lines.ts';

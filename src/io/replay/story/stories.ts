@@ -9,6 +9,7 @@ import { limitReached } from '../../../projections/deferrals.ts';
 import type { State } from '../../../projections/state.ts';
 import { get } from '../../../projections/table.ts';
 import { isDeferred } from '../../../projections/tables/series.ts';
+import { waitingBreaches } from '../../../projections/views.ts';
 import type { Stories } from '../../api/stories.ts';
 import { AlertFilter, type AlertQuery } from '../alert-filter.ts';
 import type { Folded } from '../fold.ts';
@@ -18,7 +19,6 @@ import { isInRange, Replay } from '../run.ts';
 import { timeText } from '../time-text.ts';
 import type { TimelineEvent } from '../timeline-event.ts';
 import { detailText } from '../timeline-event-text.ts';
-import { waitingBreaches } from '../waiting-breaches.ts';
 import { AlertStory } from './alert-story.ts';
 
 /** More alerts than this are only counted: the query must be more specific. */
