@@ -20,7 +20,7 @@ describe('probes', () => {
     desk.node.isReady = false;
     expect(await desk.get('/-/ready')).toMatchObject({
       status: 503,
-      text: 'not ready: applied 1 of 1 committed entries\n',
+      text: 'not ready: applied up to entry 1; the leader n1 may have committed more\n',
     });
     desk.node.leader = null;
     expect(await desk.get('/-/ready')).toMatchObject({

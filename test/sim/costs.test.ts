@@ -19,6 +19,8 @@ async function watchedCluster() {
   );
   const [leader, follower] = hosts.map(({ process }) => process?.node);
   if (leader === undefined || follower === undefined) throw new Error('a member has ended');
+  // Each follower has asked once, to become ready.
+  confirmations = 0;
   cluster.network.weather = WEATHER;
   const toFollower: Message[] = [];
   cluster.network.onSent = (to, bytes) => {

@@ -46,5 +46,8 @@ export function lifecycleRoutes(modules: HttpModules, scrapes: ReadLimit): Hono<
 function unreadiness({ node }: HttpModules): string {
   const { leader, appliedIndex, commitIndex } = node.status();
   if (leader === null) return 'no leader is known';
-  return `applied ${appliedIndex} of ${commitIndex} committed entries`;
+  if (appliedIndex < commitIndex)
+    return `applied ${appliedIndex} of ${commitIndex} committed entries`;
+  // A follower knows only of the committed entries that it has received.
+  return `applied up to entry ${appliedIndex}; the leader ${leader} may have committed more`;
 }

@@ -22,6 +22,7 @@ import type { Membership } from './membership.ts';
 import type { Peers } from './peers.ts';
 import type { Proposer } from './proposer.ts';
 import type { NodeEffect, RaftDriver } from './raft-driver.ts';
+import type { ReadIndex } from './read-index.ts';
 import { bytesOfHex } from './restore.ts';
 import type { RollbackCheck } from './rollback-check.ts';
 import type { SeriesExpiry } from './series-expiry.ts';
@@ -35,6 +36,7 @@ export interface EffectHandlerModules {
   readonly machine: StateMachine;
   readonly cluster: ClusterView;
   readonly leadership: Leadership;
+  readonly readIndex: ReadIndex;
   readonly peers: Peers;
   readonly proposer: Proposer;
   readonly decider: Decider;
@@ -63,7 +65,7 @@ export class EffectHandler {
   }
 
   handle(effect: NodeEffect): void {
-    const { catchUp, cluster, leadership, membership, peers, proposer } = this.#modules;
+    const { catchUp, cluster, leadership, membership, peers, proposer, readIndex } = this.#modules;
     switch (effect.type) {
       case 'send':
         this.#modules.rollbackCheck.sent(effect.messages);
@@ -74,12 +76,14 @@ export class EffectHandler {
         if (!this.#turns.isBusy && this.#reading === null) this.#turns.start(this.#applyWaiting());
         return;
       case 'readReady':
+        readIndex.answered(effect.ref, effect.index);
         leadership.readReady(effect.ref);
         return;
       case 'accepted':
         proposer.accepted(effect);
         return;
       case 'rejected':
+        readIndex.answered(effect.ref, null);
         if (!leadership.rejected(effect.ref)) proposer.rejected(effect);
         return;
       case 'indeterminate':

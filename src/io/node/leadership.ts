@@ -23,6 +23,7 @@ import type { LogTimeKeeper } from './log-time.ts';
 import { roleIn } from './member-status.ts';
 import type { Proposer } from './proposer.ts';
 import { ELECTION_TICKS, type RaftDriver } from './raft-driver.ts';
+import type { ReadIndex } from './read-index.ts';
 import type { Sender } from './sender.ts';
 import type { StateMachine } from './state-machine.ts';
 import { Turns } from './turns.ts';
@@ -51,6 +52,7 @@ export interface LeadershipModules {
   readonly nodeId: NodeId;
   readonly build: Build;
   readonly raft: RaftDriver;
+  readonly readIndex: ReadIndex;
   readonly cluster: ClusterView;
   readonly machine: StateMachine;
   readonly logTime: LogTimeKeeper;
@@ -86,8 +88,6 @@ export class Leadership {
   /** The term in which this node has appended `lead`; proposals wait for it. */
   #leadingTerm = 0;
   readonly #turns: Turns;
-  /** A follower answers reads once it has applied what was committed when it found its leader. */
-  #readyFrom: number | null = null;
   readonly #servingStarted: Promise<void>;
   #markServing: () => void = () => undefined;
 
@@ -134,21 +134,20 @@ export class Leadership {
 
   /** Whether the state has a configuration and is recent enough for reads. */
   isReady(): boolean {
-    const { isRunning, machine } = this.#modules;
+    const { isRunning, machine, readIndex } = this.#modules;
     if (!isRunning() || machine.state.config === null) return false;
     if (this.#role === 'leader') return this.isLeading();
-    return this.#readyFrom !== null && machine.appliedIndex >= this.#readyFrom;
+    return readIndex.index !== null && machine.appliedIndex >= readIndex.index;
   }
 
   // -------------------------------------------------------------------------------------------
   // What consensus reports
 
   roleChanged({ role, term, leader }: Extract<Effect, { type: 'roleChanged' }>): void {
-    const { cluster, logger, logTime, proposer } = this.#modules;
+    const { cluster, logger, logTime, proposer, readIndex } = this.#modules;
     const status = this.#modules.raft.status();
     const hadLead = this.#role === 'leader';
-    if (leader === null) this.#readyFrom = null;
-    else if (leader !== this.#leader) this.#readyFrom = status.commitIndex;
+    if (leader !== this.#leader) readIndex.leaderChanged(leader !== null && role !== 'leader');
     this.#role = role === 'leader' ? role : roleIn(status, this.#modules.nodeId);
     this.#term = term;
     this.#leader = leader;

@@ -332,6 +332,7 @@ export class Node implements NodeHandle, PeerReceiver {
     this.#parts.rollbackCheck.tick();
     this.#parts.raft.step({ type: 'tick' });
     if (this.#hasFailed()) return;
+    this.#parts.readIndex.askIfUnknown();
     this.#parts.proposer.tick();
     this.#parts.fitness.tick(lateMs);
     this.#parts.memory.tick();

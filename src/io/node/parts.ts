@@ -31,6 +31,7 @@ import { ProposalQueue, waitingBytesMaxFor } from './proposals.ts';
 import type { LeadershipView } from './proposer-modules.ts';
 import { Proposer } from './proposer.ts';
 import { RaftDriver } from './raft-driver.ts';
+import { ReadIndex } from './read-index.ts';
 import { ReceiverProbes } from './receiver-probes.ts';
 import type { StartPoint } from './restore.ts';
 import { ReloadAdmission } from './reload-admission.ts';
@@ -68,6 +69,7 @@ export interface NodeParts {
   readonly fitness: FitnessWatch;
   readonly announcement: Announcement;
   readonly leadership: Leadership;
+  readonly readIndex: ReadIndex;
   readonly incoming: IncomingFrames;
   readonly seriesExpiry: SeriesExpiry;
   readonly memory: MemoryWatch;
@@ -333,7 +335,8 @@ export function makeParts(
     isHarmless: (config) => reloads.isHarmless(config),
     propose,
   });
-  const parts = { raft, machine, cluster, peers, logTime, proposer, sender, decider };
+  const readIndex = new ReadIndex(raft);
+  const parts = { raft, readIndex, machine, cluster, peers, logTime, proposer, sender, decider };
   const leadership: Leadership = new Leadership(options, {
     ...modules,
     ...parts,

@@ -55,6 +55,9 @@ export class Checker {
   readonly #keys = new Map<string, string>();
   /** Ids of the notifications that arrived without the mark of a possible duplicate. */
   readonly #unmarked = new Set<string>();
+  /** For each process that was not ready yet, the last index that was acknowledged before its start. */
+  readonly #starting = new Map<Host, number>();
+  #acknowledgedUpTo = 0;
   #notificationsChecked = 0;
   #foldedUpTo = 0;
 
@@ -102,6 +105,25 @@ export class Checker {
       throw new LawBroken('an acknowledged command is in the log', `${name} at ${result.index}`);
     }
     this.#acknowledged.push({ name, index: result.index });
+    this.#acknowledgedUpTo = Math.max(this.#acknowledgedUpTo, result.index);
+  }
+
+  started(host: Host): void {
+    this.#starting.set(host, this.#acknowledgedUpTo);
+  }
+
+  /** Checks the processes that have become ready since the last call. */
+  readiness(): void {
+    for (const [host, acknowledged] of this.#starting) {
+      if (host.process?.node.ready() === false) continue;
+      this.#starting.delete(host);
+      const applied = host.process?.node.view().index ?? Infinity;
+      if (applied >= acknowledged) continue;
+      throw new LawBroken(
+        'a ready node shows what was acknowledged before its start',
+        `${host.name} at ${applied} lacks ${acknowledged}`,
+      );
+    }
   }
 
   /** Checks the notifications since the last call. */

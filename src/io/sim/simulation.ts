@@ -226,6 +226,7 @@ class Simulation implements Witness {
     const isDone = await time.runWhile(until, () => {
       this.#listening.look(this.#cluster.wallMs(), this.#cluster.isListening());
       this.#guard(() => this.#checker.notifications(receivers.notifications));
+      this.#guard(() => this.#checker.readiness());
       if (this.#problem !== null) return true;
       if (time.nowMs < lookAtMs) return false;
       lookAtMs = time.nowMs + LOOK_EVERY_MS;
@@ -355,6 +356,7 @@ class Simulation implements Witness {
 
   started(host: Host): void {
     this.#note(`${host.name} started (${host.nodeId}, start ${host.starts})`);
+    this.#checker.started(host);
     if (new Set(this.#cluster.living().map(({ build }) => build)).size > 1) {
       this.#coverage.count('members of two builds');
     }

@@ -1,0 +1,49 @@
+/**
+ * What a follower must have applied before it answers reads.
+ *
+ * Promise: the index contains every entry that was acknowledged before this node found its present
+ * leader. It is the answer to a ReadIndex (thesis 6.4). The commit index of a follower is not enough:
+ * it ends where the log of that follower ends, and a new leader does not know its own until it has
+ * committed an entry of its term.
+ */
+
+import type { RaftDriver } from './raft-driver.ts';
+
+export class ReadIndex {
+  readonly #raft: RaftDriver;
+  #isFollowing = false;
+  /** The request that waits for its answer. */
+  #ref: number | null = null;
+  #index: number | null = null;
+
+  constructor(raft: RaftDriver) {
+    this.#raft = raft;
+  }
+
+  /** Null until the leader has answered. */
+  get index(): number | null {
+    return this.#index;
+  }
+
+  /** The leader is another one than before; `isFollowing` if it is known and is not this node. */
+  leaderChanged(isFollowing: boolean): void {
+    this.#isFollowing = isFollowing;
+    this.#ref = null;
+    this.#index = null;
+    this.askIfUnknown();
+  }
+
+  /** Called at each tick, because a request may be refused or lost. */
+  askIfUnknown(): void {
+    if (!this.#isFollowing || this.#index !== null || this.#ref !== null) return;
+    this.#ref = this.#raft.newRef();
+    this.#raft.step({ type: 'readIndex', ref: this.#ref });
+  }
+
+  /** Consensus has answered a request, of this part or of another one; null if it refused. */
+  answered(ref: number, index: number | null): void {
+    if (ref !== this.#ref) return;
+    this.#ref = null;
+    this.#index = index;
+  }
+}
