@@ -6,6 +6,7 @@
 import { createHash } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
 import { expect, it } from 'vitest';
+import { lasting } from '../support/ports.ts';
 import {
   buildWith,
   configFile,
@@ -81,7 +82,7 @@ it('a cluster records who acted, whichever member got the request, also after it
   const options = (name: string) => ({ config, dataDir: `${folder}/${name}`, name });
   const n1 = await start({ ...options('n1'), flags: web });
   const joining = ['--join', n1.addresses.peer, ...web];
-  const n2 = await start({ ...options('n2'), flags: joining });
+  const n2 = await start({ ...options('n2'), flags: [...joining, ...(await lasting('--peer'))] });
   const n3 = await start({ ...options('n3'), flags: joining });
   const status = async (daemon: Daemon) => {
     const answer = await ask(daemon, 'GET', '/tocsin/v1/members', BOT);
@@ -195,10 +196,10 @@ it('a cluster with members of the previous build records no actors until all of 
   const next = await buildWith('0.2.0', { REDUCERS_MAX: 3, REDUCERS_WANTED: 2 });
   const afterNext = await buildWith('0.3.0', { REDUCERS_MAX: 3, REDUCERS_WANTED: 3 });
   const options = (name: string) => ({ config, dataDir: `${folder}/${name}`, name });
-  const n1 = await start({ ...options('n1'), main: before });
-  const joining = ['--join', n1.addresses.peer];
-  const n2 = await start({ ...options('n2'), main: before, flags: joining });
-  const n3 = await start({ ...options('n3'), main: before, flags: joining });
+  const n1 = await start({ ...options('n1'), main: before, flags: await lasting('--peer') });
+  const joining = async () => ['--join', n1.addresses.peer, ...(await lasting('--peer'))];
+  const n2 = await start({ ...options('n2'), main: before, flags: await joining() });
+  const n3 = await start({ ...options('n3'), main: before, flags: await joining() });
   const daemons: Daemon[] = [n1, n2, n3];
   const roll = async (i: number, main: string): Promise<void> => {
     const peer = daemons[i]?.addresses.peer ?? '';

@@ -7,6 +7,7 @@ import { describe, expect, it } from 'vitest';
 import { Etcd, hasEtcd } from '../discovery/etcd.ts';
 import type { TlsOptions } from '../../src/io/net/certificates.ts';
 import { ONE, STRANGER, TWO } from '../net/certificates.ts';
+import { lasting } from '../support/ports.ts';
 import {
   configFile,
   isReady,
@@ -64,9 +65,9 @@ receivers: [{name: team, webhook_configs: [{url: '${receiver.url}'}]}]
 
   /** n1 creates the cluster and the others join it; all are voters when the promise resolves. */
   async three(): Promise<[Daemon, Daemon, Daemon]> {
-    const n1 = await this.start('n1');
-    const n2 = await this.start('n2', '--join', n1.addresses.peer);
-    const n3 = await this.start('n3', '--join', n1.addresses.peer);
+    const n1 = await this.start('n1', ...(await lasting('--peer')));
+    const n2 = await this.start('n2', '--join', n1.addresses.peer, ...(await lasting('--peer')));
+    const n3 = await this.start('n3', '--join', n1.addresses.peer, ...(await lasting('--peer')));
     await together([n1, n2, n3]);
     return [n1, n2, n3];
   }

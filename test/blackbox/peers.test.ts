@@ -13,6 +13,7 @@ import { encodeFrame, type Frame } from '../../src/io/node/wire.ts';
 import { EMPTY_CONFIG } from '../../src/raft/confchange.ts';
 import { TERM_LIMIT } from '../../src/raft/guard.ts';
 import type { Message } from '../../src/raft/types.ts';
+import { lasting } from '../support/ports.ts';
 import { configFile, refused, scratch, start, together, until, type Daemon } from './program.ts';
 
 const CONFIG = 'route: {receiver: team}\nreceivers: [{name: team}]\n';
@@ -37,9 +38,12 @@ async function site(): Promise<Site> {
 }
 
 async function three(at: Site, ...flags: readonly string[]): Promise<Daemon[]> {
-  const n1 = await at.start('n1', ...flags);
+  const n1 = await at.start('n1', ...flags, ...(await lasting('--peer')));
   const join = ['--join', n1.addresses.peer, ...flags];
-  const daemons = [n1, await at.start('n2', ...join), await at.start('n3', ...join)];
+  const daemons = [n1];
+  for (const name of ['n2', 'n3']) {
+    daemons.push(await at.start(name, ...join, ...(await lasting('--peer'))));
+  }
   await together(daemons);
   return daemons;
 }

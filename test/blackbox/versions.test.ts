@@ -2,6 +2,7 @@
 
 import { expect, it } from 'vitest';
 import { REDUCERS_MAX } from '../../src/projections/reducers.ts';
+import { lasting } from '../support/ports.ts';
 import {
   buildWith,
   configFile,
@@ -25,10 +26,10 @@ it('a cluster is upgraded and downgraded one member at a time, and switches its 
   const next = await buildWith('0.2.0', { REDUCERS_MAX: 2, REDUCERS_WANTED: 1 });
   const afterNext = await buildWith('0.3.0', { REDUCERS_MAX: 2, REDUCERS_WANTED: 2 });
   const options = (name: string) => ({ config, dataDir: `${folder}/${name}`, name, main: before });
-  const n1 = await start(options('n1'));
-  const joining = ['--join', n1.addresses.peer];
-  const n2 = await start({ ...options('n2'), flags: joining });
-  const n3 = await start({ ...options('n3'), flags: joining });
+  const n1 = await start({ ...options('n1'), flags: await lasting('--peer') });
+  const joining = async () => ['--join', n1.addresses.peer, ...(await lasting('--peer'))];
+  const n2 = await start({ ...options('n2'), flags: await joining() });
+  const n3 = await start({ ...options('n3'), flags: await joining() });
   const daemons: Daemon[] = [n1, n2, n3];
   const roll = async (i: number, main: string): Promise<void> => {
     const [name, peer] = [`n${i + 1}`, daemons[i]?.addresses.peer ?? ''];

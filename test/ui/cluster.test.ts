@@ -13,6 +13,7 @@ import {
   until,
   type Daemon,
 } from '../blackbox/program.ts';
+import { lasting } from '../support/ports.ts';
 import { CHROMIUM, isTooWide, openBrowser, openPage } from './browser.ts';
 
 const CONFIG = 'route: {receiver: nobody}\nreceivers: [{name: nobody}]\n';
@@ -35,9 +36,11 @@ it.skipIf(CHROMIUM === '')(
       dataDir: `${folder}/${name}`,
       flags,
     });
-    const a = await start(options('a'));
+    const member = async (name: string, ...flags: string[]) =>
+      start(options(name, ...flags, ...(await lasting('--http'))));
+    const a = await member('a');
     const join = ['--join', a.addresses.peer];
-    const others = [await start(options('b', ...join)), await start(options('c', ...join))];
+    const others = [await member('b', ...join), await member('c', ...join)];
     await together([a, ...others]);
     const leader = (await members(a)).find(({ role }) => role === 'leader')?.name;
     const named = { a, b: others[0], c: others[1] } as Readonly<Record<string, Daemon>>;
