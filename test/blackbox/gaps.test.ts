@@ -9,6 +9,9 @@ receivers: [{name: team, webhook_configs: [{url: '${url}'}]}]
 checks: [{name: Hi, series: 'p.*', above: 90, for: 5s}]
 `;
 
+/** Longer than `for`, and than the ten seconds from which a gap counts as a long one. */
+const STOP_MS = 11_000;
+
 async function pending(): Promise<{ daemon: Daemon; receiver: Receiver }> {
   const folder = await scratch();
   const receiver = await Receiver.listen();
@@ -28,10 +31,10 @@ function sleep(ms: number): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, ms));
 }
 
-it('a breach before a stop of fifteen seconds that has ended after it causes no notification', async () => {
+it('a breach before a stop of eleven seconds that has ended after it causes no notification', async () => {
   const { daemon, receiver } = await pending();
   daemon.process.kill('SIGSTOP');
-  await sleep(15_000);
+  await sleep(STOP_MS);
   daemon.process.kill('SIGCONT');
   await sleep(400);
   await daemon.carbon('p.a 5\n');
@@ -43,7 +46,7 @@ it('a breach before a stop of fifteen seconds that has ended after it causes no 
 it('a breach that still holds after the stop causes a notification after the rest of `for`', async () => {
   const { daemon, receiver } = await pending();
   daemon.process.kill('SIGSTOP');
-  await sleep(15_000);
+  await sleep(STOP_MS);
   daemon.process.kill('SIGCONT');
   // A reading that is acknowledged shows that the process listens again; nothing was due before it.
   await daemon.post('/tocsin/v1/observations', { series: 'p.b', value: 1 });

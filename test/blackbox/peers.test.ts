@@ -309,7 +309,7 @@ it(
     const at = await site();
     const daemons = await three(at);
     const before = await Promise.all(daemons.map(statusOf));
-    for (const [i, daemon] of daemons.entries()) await attack(daemon, STRANGER, ROUNDS, i);
+    await Promise.all(daemons.map((daemon, i) => attack(daemon, STRANGER, ROUNDS, i)));
     const [n1] = daemons as [Daemon];
     const own = before[1]?.nodeId ?? '';
     for (const incarnation of [2 ** 47, LAST_TERM]) {
