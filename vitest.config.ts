@@ -46,6 +46,8 @@ export default defineConfig({
     execArgv: ['--experimental-vm-modules', '--disable-warning=ExperimentalWarning'],
     // Generous: no test measures time, so a timeout only ever means that something hangs.
     testTimeout: 120_000,
+    // The default of one second is less than a browser may need on a busy machine.
+    expect: { poll: { timeout: 60_000 } },
     hookTimeout: 60_000,
     teardownTimeout: 10_000,
   },

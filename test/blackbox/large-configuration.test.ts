@@ -4,7 +4,8 @@ import { writeFile } from 'node:fs/promises';
 import { expect, it } from 'vitest';
 import { configFile, scratch, start } from './program.ts';
 
-const RECEIVERS = 200;
+/** So many that the shortest of the requests takes several times as long as the probes, also on a busy machine. */
+const RECEIVERS = 600;
 /** Probes one after the other; a node that is busy with the file answers two or three meanwhile. */
 const PROBES = 10;
 

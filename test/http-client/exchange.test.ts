@@ -48,6 +48,9 @@ async function urlOf(listener: net.Server, scheme = 'http'): Promise<URL> {
   return new URL(`${scheme}://127.0.0.1:${await portOf(listener)}/`);
 }
 
+/** Long enough for a busy machine to connect and to read an answer. */
+const SOON_MS = 1_000;
+
 describe('an answer', () => {
   it('that arrives before the request, as from netcat, counts', async () => {
     const { url } = await server((socket) => socket.write('HTTP/1.1 200 OK\n\n'), { early: true });
@@ -102,7 +105,7 @@ describe('an answer', () => {
 
   it('that was read when the caller cancels counts', async () => {
     const { url } = await server((socket) => socket.write('HTTP/1.1 200 OK\n\nmore'));
-    const ends = AbortSignal.timeout(100);
+    const ends = AbortSignal.timeout(SOON_MS);
     expect(await ask(url, {}, {}, ends)).toMatchObject(DELIVERED);
   });
 
@@ -165,8 +168,8 @@ describe('a connection', () => {
   });
 
   it('to a server that answers slowly is not a slow connection', async () => {
-    const { url } = await server((socket) => setTimeout(() => socket.end(OK), 100));
-    const exchanged = await ask(url, { route: { ...ROUTE, connectMsMax: 50 } });
+    const { url } = await server((socket) => setTimeout(() => socket.end(OK), SOON_MS + 100));
+    const exchanged = await ask(url, { route: { ...ROUTE, connectMsMax: SOON_MS } });
     expect(exchanged).toMatchObject(DELIVERED);
   });
 });

@@ -8,6 +8,7 @@ import type { Line } from '../../src/io/http-client/line.ts';
 import type { Confirmation } from '../../src/io/ports.ts';
 import { VirtualClock } from '../../src/io/sim/virtual-clock.ts';
 import { VirtualTime } from '../../src/io/sim/virtual-time.ts';
+import { socketEvents } from '../support/socket-events.ts';
 import { clock, ROUTE } from './servers.ts';
 
 const closers: (() => unknown)[] = [];
@@ -89,7 +90,7 @@ describe('a receiver', () => {
     const sender = new Sender();
     await sender.send(receiver);
     receiver.sockets[0]?.end();
-    await new Promise((resolve) => setTimeout(resolve, 60));
+    await socketEvents(60);
     for (let i = 0; i < 2; i++) expect(await sender.send(receiver)).toMatchObject(DELIVERED);
     expect(receiver.connections).toEqual([1, 2, 3]);
     expect(receiver.requests.at(-1)?.text).toContain('connection: close');
@@ -103,7 +104,7 @@ describe('a receiver', () => {
     const exchanged = await sender.send(receiver, async () => {
       if (++asked === 1) receiver.sockets[0]?.resetAndDestroy();
       // A quorum takes longer than a turn of the event loop.
-      await new Promise((resolve) => setTimeout(resolve, 5));
+      await socketEvents(5);
       return { isFresh: () => true };
     });
     expect(exchanged).toMatchObject(DELIVERED);

@@ -203,7 +203,7 @@ class Comparison {
     };
     let [theirs, ours] = [await ask(this.#theirs), await ask(this.#ours)];
     // Alertmanager groups its alerts a moment after it has answered.
-    for (let tries = 0; tries < 20 && path.includes('groups'); tries++) {
+    for (let tries = 0; tries < 200 && path.includes('groups'); tries++) {
       if (JSON.stringify(theirs) === JSON.stringify(ours)) break;
       await new Promise((resolve) => setTimeout(resolve, 25));
       [theirs, ours] = [await ask(this.#theirs), await ask(this.#ours)];

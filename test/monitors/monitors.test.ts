@@ -55,7 +55,8 @@ async function server(answer: RequestListener) {
 }
 
 function monitor(type: Monitor['type'], settings: object, others: Partial<Monitor> = {}): Monitor {
-  const timing = { intervalMs: 400, timeoutMs: 400 };
+  // No test here is about the time limit, which a busy machine must not reach.
+  const timing = { intervalMs: 400, timeoutMs: 20_000 };
   return { name: 'home', type, ...timing, settings: JSON.stringify(settings), ...others };
 }
 
@@ -358,7 +359,7 @@ describe('a graphite monitor', () => {
   it('logs once that a name is not unique, with the target, however often it polls', async () => {
     const text =
       '[{"target":"x.web","datapoints":[[1,NOW]]},{"target":"x.web","datapoints":[[99,NOW]]}]';
-    const { intake, logger, monitors } = await answering(text, { intervalMs: 100, timeoutMs: 100 });
+    const { intake, logger, monitors } = await answering(text, { intervalMs: 100 });
     while ((monitors.counters.get('home')?.polls ?? 0) < 4)
       await intake.until(intake.readings().length + 1);
     const said = logger.lines.filter(({ fields }) => fields['reason'] === 'duplicate-name');
@@ -370,7 +371,7 @@ describe('a graphite monitor', () => {
   it('counts a point that it cannot judge once, although Graphite returns it again', async () => {
     const at = nowSeconds();
     const text = `[{"target":"x.ratio","datapoints":[[1e9999,${at}]]},{"target":"x.web","datapoints":[[1,${at}]]},{"target":"x.web","datapoints":[[2,${at}]]}]`;
-    const { intake, ledger, monitors } = await answering(text, { intervalMs: 100, timeoutMs: 100 });
+    const { intake, ledger, monitors } = await answering(text, { intervalMs: 100 });
     while ((monitors.counters.get('home')?.polls ?? 0) < 3)
       await intake.until(intake.readings().length + 1);
     expect(ledger.dropped).toMatchObject({ 'not-a-number': 1, 'duplicate-name': 1 });
@@ -417,7 +418,7 @@ describe('a graphite monitor', () => {
       response.end(`[{"target":"x.web","datapoints":[[1,${nowSeconds()}]]}]`);
     });
     const { intake, logger, monitors } = running();
-    const timing = { intervalMs: 100, timeoutMs: 100 };
+    const timing = { intervalMs: 100 };
     monitors.apply([
       monitor('graphite', settings(url), { ...timing, name: 'a' }),
       monitor('graphite', settings(url), { ...timing, name: 'b' }),

@@ -12,6 +12,7 @@ import { createNotifiers } from '../../src/io/notify/notifiers.ts';
 import type { Delivery, DeliveryResult } from '../../src/io/ports.ts';
 import type { Notification } from '../../src/projections/state.ts';
 import { until } from '../blackbox/program.ts';
+import { socketEvents } from '../support/socket-events.ts';
 import { startAlertmanager } from '../http/alertmanager/oracle.ts';
 import { alert, notification } from './notifications.ts';
 import { hasSmtpServer, startSmtpServer, type TakenMail } from './smtp-server.ts';
@@ -175,7 +176,7 @@ describe.skipIf(!hasSmtpServer)('a mail', { timeout: 60_000 }, () => {
     await once(server, 'listening');
     const confirm = async () => {
       for (const socket of sockets) socket.resetAndDestroy();
-      await new Promise((resolve) => setTimeout(resolve, 50));
+      await socketEvents(50);
       return { isFresh: () => true };
     };
 

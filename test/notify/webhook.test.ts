@@ -21,6 +21,9 @@ const clock: Clock = {
   },
 };
 
+/** A time limit that is reached, but only after a busy machine has connected and sent. */
+const LIMIT_MS = 1_000;
+
 const confirm = async () => ({ isFresh: () => true });
 
 const closers: (() => unknown)[] = [];
@@ -235,10 +238,10 @@ describe('a webhook', () => {
 
   it('that is received and not answered in time is unknown', async () => {
     const { url, port } = await receiver(() => {});
-    expect(await send({ url, timeout_ms: 50 })).toEqual({
+    expect(await send({ url, timeout_ms: LIMIT_MS })).toEqual({
       result: 'unknown',
       status: 0,
-      detail: `127.0.0.1:${port} may have taken it: no answer within 50 ms`,
+      detail: `127.0.0.1:${port} may have taken it: no answer within ${LIMIT_MS} ms`,
       connected: true,
     });
   });
@@ -252,7 +255,10 @@ describe('a webhook', () => {
 
   it('whose answer has begun keeps its status though the body never ends', async () => {
     const { url } = await receiver((_, response) => response.writeHead(200).write('half'));
-    expect(await send({ url, timeout_ms: 50 })).toMatchObject({ result: 'delivered', status: 200 });
+    expect(await send({ url, timeout_ms: LIMIT_MS })).toMatchObject({
+      result: 'delivered',
+      status: 200,
+    });
   });
 
   it('stops when the node stops: before it was sent the outcome is a retry', async () => {

@@ -115,7 +115,7 @@ describe.skipIf(CHROMIUM === '')('a busy night in a browser', () => {
     await open('#/alerts');
     await page.locator('tr[aria-rowindex="20"] button.open').click();
     await open(new URL(page.url()).hash);
-    await expect.poll(() => page.evaluate('scrollY'), { timeout: 10_000 }).toBeGreaterThan(0);
+    await expect.poll(() => page.evaluate('scrollY')).toBeGreaterThan(0);
   });
 
   it('scrolls to the notification of a link', async () => {
