@@ -67,9 +67,8 @@ async function silence(daemon: Daemon, authorization = ''): Promise<string> {
 }
 
 async function audit(daemon: Daemon, authorization = ''): Promise<Audit> {
-  const answer = await ask(daemon, 'GET', '/tocsin/v1/audit', authorization);
-  expect(answer.status).toBe(200);
-  return (await answer.json()) as Audit;
+  const headers: Record<string, string> = authorization === '' ? {} : { authorization };
+  return (await daemon.getWhenReady('/tocsin/v1/audit', { headers })) as Audit;
 }
 
 const named = ({ events }: Audit): readonly string[] =>
@@ -92,21 +91,29 @@ it('a cluster records who acted, whichever member got the request, also after it
     await until(async () => (await ask(daemon, 'GET', '/-/ready')).status === 200);
     await until(async () => {
       const members = await status(daemon);
-      return members.length === 3 && members.every(({ role }) => role !== 'learner');
+      // A member announces its name after it is ready, and requests below use the names.
+      const names = members.filter(({ role }) => role !== 'learner').map(({ name }) => name);
+      return names.join() === 'n1,n2,n3';
     });
   }
 
   // A follower gets the request, and its leader carries it out.
   const id = await silence(n2, ANN);
+  // n3 looks the silence up in its own state.
+  await until(async () => (await ask(n3, 'GET', `/api/v2/silence/${id}`, BOT)).status === 200);
   expect((await ask(n3, 'DELETE', `/api/v2/silence/${id}`, BOT)).status).toBe(200);
   expect((await ask(n2, 'POST', '/-/reload', ANN)).status).toBe(200);
   n3.process.kill('SIGHUP');
   await until(async () => named(await audit(n2, BOT))[0] === 'applyConfig signal SIGHUP');
   const moved = await ask(n3, 'POST', '/tocsin/v1/leader', ANN, JSON.stringify({ to: 'n2' }));
   expect(moved.status).toBe(200);
-  await until(async () =>
-    (await status(n3)).some(({ name, role }) => name === 'n2' && role === 'leader'),
-  );
+  // n1 refuses a change of the members until it knows its successor, and that one has begun to lead.
+  for (const daemon of [n1, n2, n3]) {
+    await until(async () =>
+      (await status(daemon)).some(({ name, role }) => name === 'n2' && role === 'leader'),
+    );
+    await until(async () => (await ask(daemon, 'GET', '/-/ready')).status === 200);
+  }
   const removed = await ask(n1, 'DELETE', '/tocsin/v1/members/n3', BOT);
   expect(removed.status).toBe(200);
   await n3.kill('SIGTERM');

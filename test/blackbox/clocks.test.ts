@@ -87,7 +87,7 @@ async function silence(daemon: Daemon, alertname: string, forMs: number): Promis
 }
 
 async function listed(daemon: Daemon): Promise<readonly string[]> {
-  const alerts = (await daemon.get('/api/v2/alerts')) as readonly {
+  const alerts = (await daemon.getWhenReady('/api/v2/alerts')) as readonly {
     labels: { alertname: string };
     status: { state: string };
   }[];
@@ -101,10 +101,17 @@ function namesOf({ notifications }: Receiver): readonly string[] {
 }
 
 async function nowOf(daemon: Daemon): Promise<number> {
-  const { now } = (await daemon.get('/tocsin/v1/explain?alert=alertname%3D%22x%22')) as {
+  const { now } = (await daemon.getWhenReady('/tocsin/v1/explain?alert=alertname%3D%22x%22')) as {
     now: string;
   };
   return Date.parse(now);
+}
+
+/** By how much the time of a node is outside of the time that the request for it took. */
+async function wrongByMs(daemon: Daemon): Promise<number> {
+  const askedAt = Date.now();
+  const now = await nowOf(daemon);
+  return Math.max(0, askedAt - now, now - Date.now());
 }
 
 async function alone(): Promise<{ clock: Leaping; daemon: Daemon; receiver: Receiver }> {
@@ -123,23 +130,37 @@ describe.skipIf(!isThere)('without libfaketime no clock can step here', () => {
     async (seconds) => {
       const { clock, daemon, receiver } = await alone();
       await push(daemon, 'Before', 60_000);
+      await until(() => receiver.notifications.length === 1);
+      const breachedAtMs = performance.now();
       await daemon.carbon('p.a 95\n');
+      const notifiedAfterMs = until(() => namesOf(receiver).includes('Hi firing')).then(
+        () => performance.now() - breachedAtMs,
+      );
       await sleep(500);
       clock.leap(seconds);
       await silence(daemon, 'Muted', 60_000);
       await push(daemon, 'Meanwhile', 60_000);
       await push(daemon, 'Muted', 60_000);
-      await sleep(2_000);
+      await Promise.all([
+        sleep(2_000),
+        until(() => namesOf(receiver).includes('Meanwhile firing')),
+      ]);
+      expect(await wrongByMs(daemon)).toBeLessThan(1_000);
       clock.leap(0);
-      expect(namesOf(receiver)).toEqual(['Before firing', 'Meanwhile firing']);
+      // A lower limit, which a busy machine cannot break: `for`, less what log time may differ.
+      expect(await notifiedAfterMs).toBeGreaterThan(3_500);
+      expect(namesOf(receiver).toSorted()).toEqual([
+        'Before firing',
+        'Hi firing',
+        'Meanwhile firing',
+      ]);
       expect(await listed(daemon)).toEqual([
         'Before active',
+        'Hi active',
         'Meanwhile active',
         'Muted suppressed',
       ]);
-      await until(() => receiver.notifications.length === 3);
-      expect(namesOf(receiver).at(-1)).toBe('Hi firing');
-      expect(Math.abs((await nowOf(daemon)) - Date.now())).toBeLessThan(1_000);
+      expect(await wrongByMs(daemon)).toBeLessThan(1_000);
     },
   );
 
@@ -154,7 +175,7 @@ describe.skipIf(!isThere)('without libfaketime no clock can step here', () => {
       await until(() => receiver.notifications.length === 1);
       clock.leap(HOUR_S);
       await sleep(1_000);
-      expect(Math.abs((await nowOf(daemon)) - Date.now())).toBeLessThan(1_000);
+      expect(await wrongByMs(daemon)).toBeLessThan(1_000);
       daemon.process.kill('SIGUSR2');
       await until(async () => (await nowOf(daemon)) - Date.now() > (HOUR_S - 10) * 1_000);
       await sleep(2_000);
@@ -192,9 +213,15 @@ describe.skipIf(!isThere)('without libfaketime no clock can step here', () => {
       for (const daemon of [n1, n2, n3]) {
         await until(async () => (await listed(daemon)).length === 2);
         expect(await listed(daemon)).toEqual(['Meanwhile active', 'Muted suppressed']);
-        expect(Math.abs((await nowOf(daemon)) - Date.now())).toBeLessThan(1_000);
+        expect(await wrongByMs(daemon)).toBeLessThan(1_000);
       }
-      expect(namesOf(receiver)).toEqual(['Meanwhile firing']);
+      // The transfer may interrupt the attempt; the successor then repeats it, and marks that.
+      expect(new Set(namesOf(receiver))).toEqual(new Set(['Meanwhile firing']));
+      const unmarked = receiver.notifications.filter(
+        ({ headers }) => headers['tocsin-possible-duplicate'] !== '1',
+      );
+      expect(unmarked.length).toBeLessThanOrEqual(1);
+      expect(receiver.notifications.length).toBeLessThanOrEqual(2);
     },
   );
 });

@@ -11,6 +11,7 @@ import { lasting } from '../support/ports.ts';
 import {
   configFile,
   isReady,
+  leaderOf,
   members,
   Receiver,
   refused,
@@ -85,17 +86,10 @@ async function push(daemons: readonly Daemon[], alertname: string): Promise<void
 }
 
 async function alertNames(daemon: Daemon): Promise<readonly string[]> {
-  const alerts = (await daemon.get('/api/v2/alerts')) as { labels: { alertname: string } }[];
+  const alerts = (await daemon.getWhenReady('/api/v2/alerts')) as {
+    labels: { alertname: string };
+  }[];
   return alerts.map(({ labels }) => labels.alertname).toSorted();
-}
-
-async function leaderOf(daemons: readonly Daemon[]): Promise<Daemon> {
-  for (;;) {
-    for (const daemon of daemons) {
-      const status = (await daemon.get('/tocsin/v1/status')) as { role: string; ready: boolean };
-      if (status.role === 'leader' && status.ready) return daemon;
-    }
-  }
 }
 
 function notificationsFor(receiver: Receiver, alertname: string) {
@@ -240,9 +234,11 @@ describe('a cluster of three', () => {
       const before = await indexOf(n2);
       n2.process.kill('SIGHUP');
       await until(() => n2.log.some((line) => line.includes('configuration applied')));
-      // n2 records in an entry that its own file differs; this must have no other effect.
+      // n2 records in an entry that its own file differs; this must have no other effect. It may have
+      // lagged behind at `before`, so that two more entries need not include the configuration.
+      const applied = Math.max(before + 2, await indexOf(n2));
       for (const daemon of daemons) {
-        await until(async () => (await indexOf(daemon)) >= before + 2);
+        await until(async () => (await indexOf(daemon)) >= applied);
         const { config } = (await daemon.get('/api/v2/status')) as { config: { original: string } };
         expect(config.original).toContain('group_interval: 7s');
       }
@@ -268,7 +264,11 @@ describe('a cluster of three', () => {
       await together([...three, n4, n5]);
       for (const name of ['n1', 'n2']) {
         const url = n5.url('');
-        await until(async () => (await tocsin('members', 'remove', name, '--url', url)).code === 0);
+        await until(async () => {
+          const { code } = await tocsin('members', 'remove', name, '--url', url);
+          // The answer of a leader that removes itself may be lost; the next try then finds no such member.
+          return code === 0 || (await members(n5)).every((member) => member.name !== name);
+        });
       }
       await together([three[2], n4, n5]);
       await push([n5], 'After');
@@ -276,7 +276,10 @@ describe('a cluster of three', () => {
       const { members: rows } = JSON.parse(listed.stdout) as { members: Member[] };
       const names = rows.map(({ name }) => name);
       expect(names).toEqual(['n3', 'n4', 'n5']);
-      const moved = await tocsin('members', 'transfer', 'n4', '--url', n5.url(''));
+      const transfer = () => tocsin('members', 'transfer', 'n4', '--url', n5.url(''));
+      let moved = await transfer();
+      // 4 means "try again": under load n4 may not catch up within the time of one transfer.
+      while (moved.code === 4) moved = await transfer();
       expect(moved).toMatchObject({ code: 0 });
       expect(await leaderOf([n4])).toBe(n4);
       isDone = true;
@@ -323,8 +326,9 @@ describe('nodes that may not join', () => {
     async () => {
       const site = await Site.open();
       const [n1, n2, n3] = await site.three();
-      await cp(site.dataDir('n3'), site.dataDir('copy'), { recursive: true });
+      // First, because a running node renames files while they are copied.
       await n3.kill('SIGKILL');
+      await cp(site.dataDir('n3'), site.dataDir('copy'), { recursive: true });
       await rm(site.dataDir('n3'), { recursive: true });
 
       const again = await site.start('n3', '--join', n1.addresses.peer);
@@ -427,6 +431,8 @@ describe('--standalone', () => {
       const site = await Site.open();
       const [n1, n2, n3] = await site.three();
       await push([n2], 'Before');
+      // n1 and n2 are a quorum without it.
+      await until(async () => (await alertNames(n3)).includes('Before'));
       const lives = await refused(site.options('n9', '--standalone'));
       expect(lives.stderr).toContain('this data directory has none');
       await n3.kill('SIGTERM');

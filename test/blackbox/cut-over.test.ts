@@ -63,6 +63,17 @@ async function silencesOf(address: string): Promise<readonly string[]> {
   return ((await answer.json()) as readonly { readonly id: string }[]).map(({ id }) => id);
 }
 
+/**
+ * Alertmanager records a notification some time after the receiver has it, and a stop in that time loses the record. It
+ * reads its log once in each flush of a group, and begins the second flush after the end of the first.
+ */
+async function untilRecorded(address: string): Promise<void> {
+  await until(async () => {
+    const metrics = await (await fetch(`http://${address}/metrics`)).text();
+    return Number(/^alertmanager_nflog_queries_total (\d+)/m.exec(metrics)?.[1]) >= 2;
+  });
+}
+
 it('a node that starts with the flags of Alertmanager imports its storage', async ({ skip }) => {
   const { sent, url } = await webhook();
   const before = await runAlertmanager(CONFIG(url), 'alertmanager-later');
@@ -70,6 +81,7 @@ it('a node that starts with the flags of Alertmanager imports its storage', asyn
   const id = await silence(before.address);
   await push(before.address, 'h1');
   await until(() => sent.length === 1);
+  await untilRecorded(before.address);
   await before.stop();
 
   const config = await configFile(await scratch(), CONFIG(url));
@@ -105,6 +117,7 @@ it('a running cluster imports the storage of an Alertmanager, once', async ({ sk
   const id = await silence(before.address);
   await push(before.address, 'h1');
   await until(() => sent.length === 1);
+  await untilRecorded(before.address);
   await before.stop();
 
   const folder = await scratch();

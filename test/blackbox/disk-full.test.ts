@@ -17,7 +17,8 @@ it.runIf(canMount)(
     onTestFinished(async () => void (await command('umount', '-l', disk)));
     const config = await configFile(folder, 'route: {receiver: x}\nreceivers: [{name: x}]\n');
     const before = await start({ config, dataDir: `${disk}/data` });
-    const ended = new Promise((resolve) => before.process.once('exit', resolve));
+    // At `exit` the last lines of the log may still be in the pipe.
+    const ended = new Promise((resolve) => before.process.once('close', resolve));
     const answered = await pushUntilRefused(before);
     expect(answered.length).toBeGreaterThan(10);
     expect(await ended).toBe(6);

@@ -13,11 +13,11 @@ import { freePorts } from '../support/ports.ts';
 import {
   configFile,
   has,
+  leaderOf,
   scratch,
   startAsAlertmanager,
   together,
   until,
-  type Daemon,
 } from './program.ts';
 
 /** A usual configuration; only the addresses of the providers lead to this machine. */
@@ -91,8 +91,14 @@ alerting: {alertmanagers: [{static_configs: [{targets: [${targets}]}]}]}`,
       ...smtp.mails.map(({ headers }) => `mail ${headers['subject']}`),
     ];
     await until(() => heard().length === 3);
+    const leader = await leaderOf(nodes);
+    // The next leader repeats a notification whose outcome is not committed.
+    await until(async () => {
+      const delivered = await leader.getWhenReady('/tocsin/v1/notifications?status=delivered');
+      return (delivered as readonly object[]).length === 3;
+    });
 
-    await (await leaderOf(nodes)).kill('SIGKILL');
+    await leader.kill('SIGKILL');
     await writeFile(`${folder}/rules.yml`, rules('vector(1) > 2'));
     prometheus.kill('SIGHUP');
     await until(() => heard().length >= 6);
@@ -116,11 +122,4 @@ interface Message {
 function wordOf(body: string): string {
   const { attachments, event_action: action } = JSON.parse(body) as Message;
   return action ?? attachments?.[0]?.title ?? body;
-}
-
-async function leaderOf(nodes: readonly Daemon[]): Promise<Daemon> {
-  for (const node of nodes) {
-    if ((await fetch(node.url('/-/leader'))).status === 200) return node;
-  }
-  throw new Error('nobody leads');
 }

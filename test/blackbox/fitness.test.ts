@@ -70,6 +70,13 @@ async function ranked(nodes: readonly Member[]): Promise<readonly [Member, Membe
   return [leader, a, b];
 }
 
+/** Waits until they name another leader: a member hears of its successor some time after that one has begun. */
+async function successorOf(leader: Member, nodes: readonly Member[]): Promise<Member> {
+  let successor = leader;
+  await until(async () => (successor = (await leaderOf(nodes)) ?? leader) !== leader);
+  return successor;
+}
+
 /** Pushes alerts through a member until the test ends or stops it. */
 function pushing({ daemon }: Member): () => void {
   let count = 0;
@@ -112,9 +119,8 @@ test(
     await until(() => others.some(({ receiver }) => receiver.notifications.length > 0));
     const flowingMs = performance.now() - cutAtMs;
 
-    const successor = await leaderOf(nodes);
-    expect(successor?.name).not.toBe(leader.name);
-    expect(successor?.receiver.notifications.length).toBeGreaterThan(0);
+    const successor = await successorOf(leader, nodes);
+    expect(successor.receiver.notifications.length).toBeGreaterThan(0);
     expect(await metric(leader, 'tocsin_leadership_transfers_total{reason="receivers"}')).toBe(1);
     console.log(
       `outgoing connections cut: notifications continue after ${Math.round(flowingMs)} ms`,
@@ -171,7 +177,7 @@ test.skipIf(prlimit !== '')(
       `no descriptors: notifications continue after ${Math.round(performance.now() - cutAtMs)} ms`,
     );
 
-    expect((await leaderOf(others))?.name).not.toBe(leader.name);
+    expect(await successorOf(leader, others)).toBeOneOf(others);
   },
   PATIENCE_MS,
 );

@@ -4,7 +4,7 @@ import https from 'node:https';
 import net, { type AddressInfo } from 'node:net';
 import { expect, it, onTestFailed, onTestFinished } from 'vitest';
 import { CERTIFICATE, KEY } from '../notify/certificate.ts';
-import { configFile, scratch, start, together, until, type Daemon } from './program.ts';
+import { configFile, leaderOf, scratch, start, together, until, type Daemon } from './program.ts';
 
 const PATIENCE_MS = 120_000;
 const WAY_MS = 120;
@@ -61,15 +61,6 @@ async function longWay(to: number) {
   });
   way.port = await portOf(server);
   return way;
-}
-
-async function leaderOf(daemons: readonly Daemon[]): Promise<Daemon> {
-  for (;;) {
-    for (const daemon of daemons) {
-      const status = (await daemon.get('/tocsin/v1/status')) as { role: string; ready: boolean };
-      if (status.role === 'leader' && status.ready) return daemon;
-    }
-  }
 }
 
 it(

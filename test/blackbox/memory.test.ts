@@ -39,7 +39,7 @@ it('a heap of 96 MiB refuses with 429 before it is full, and the node restarts w
   await pushUntilRefused(daemon);
   const metrics = await (await fetch(daemon.url('/metrics'))).text();
   expect(metrics).toMatch(/tocsin_state_refused_total\{limit="memory"\} [1-9]/);
-  expect(daemon.log.join('\n')).toContain('memory is nearly full: all input is refused');
+  await until(() => daemon.log.join('\n').includes('memory is nearly full: all input is refused'));
   await daemon.kill('SIGKILL');
 
   const again = await start({ config, dataDir, env });

@@ -96,7 +96,7 @@ receivers: [{name: team, webhook_configs: [{url: '${url}'}]}]`,
   // when
   await first.kill('SIGKILL');
   const again = await start({ config, dataDir: `${folder}/data` });
-  await until(() => requests === 10);
+  await until(() => requests === 10 && logged(again, 'outcome unknown').length > 0);
   // then
   expect(logged(again, 'not delivered')).toEqual([]);
   expect(logged(again, 'outcome unknown')).toMatchObject([{ count: 5 }]);

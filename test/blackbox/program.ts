@@ -114,6 +114,19 @@ export class Daemon {
     return (await fetch(this.url(path))).json();
   }
 
+  /** For a member of a cluster, which refuses reads with 503 for a moment after each change of the leader. */
+  async getWhenReady(path: string, init: RequestInit = {}): Promise<unknown> {
+    for (;;) {
+      const answer = await fetch(this.url(path), init);
+      const text = await answer.text();
+      if (answer.status === 200) return JSON.parse(text);
+      if (answer.status !== 503 || !text.includes('this node is not ready')) {
+        throw new Error(`${path} answered ${answer.status}: ${text}`);
+      }
+      await pause();
+    }
+  }
+
   post(path: string, body: unknown): Promise<Response> {
     return fetch(this.url(path), { method: 'POST', body: JSON.stringify(body) });
   }
@@ -271,7 +284,12 @@ export class Receiver {
 
 /** Waits until something holds. The limit is the test's own time-out. */
 export async function until(holds: () => boolean | Promise<boolean>): Promise<void> {
-  while (!(await holds())) await new Promise((resolve) => setTimeout(resolve, 25));
+  while (!(await holds())) await pause();
+}
+
+/** Between two looks, so that the processes under test get the processor. */
+function pause(): Promise<void> {
+  return new Promise((resolve) => setTimeout(resolve, 25));
 }
 
 /** A member of a cluster as another one shows it. */
@@ -287,6 +305,17 @@ export async function members(daemon: Daemon): Promise<readonly Member[]> {
 
 export async function isReady(daemon: Daemon): Promise<boolean> {
   return (await fetch(daemon.url('/-/ready'))).status === 200;
+}
+
+/** Waits until one of them leads and is ready, by its own status. */
+export async function leaderOf(daemons: readonly Daemon[]): Promise<Daemon> {
+  for (;;) {
+    for (const daemon of daemons) {
+      const status = (await daemon.get('/tocsin/v1/status')) as { role: string; ready: boolean };
+      if (status.role === 'leader' && status.ready) return daemon;
+    }
+    await pause();
+  }
 }
 
 /**

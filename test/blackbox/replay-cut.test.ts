@@ -61,6 +61,8 @@ receivers: [{name: team, webhook_configs: [{url: '${receiver.url}'}]}]
   const second = await start(options);
   await until(() => second.log.some((line) => line.includes('history dropped')));
   const known = new Date(Date.now() + 1).toISOString();
+  // The next entry must be later, and log time may be a little behind this clock.
+  await until(() => Date.now() > Date.parse(known) + 20);
   await push(second, 'Latency');
   await notified(3);
   await second.kill('SIGTERM');

@@ -74,10 +74,9 @@ describe('a shadow', () => {
       await push(both, 'Load', 'a');
       await untilDelivered(both, 2);
 
-      expect(receiver.notifications.map(({ groupLabels }) => groupLabels.alertname)).toEqual([
-        'Disk',
-        'Load',
-      ]);
+      // Notifications of two groups have no order.
+      const names = receiver.notifications.map(({ groupLabels }) => groupLabels.alertname ?? '');
+      expect(names.toSorted()).toEqual(['Disk', 'Load']);
       for (const { lastResult } of await delivered(shadow)) {
         expect(lastResult).toBe(
           'delivered: withheld: this is a shadow, which sends no notifications',

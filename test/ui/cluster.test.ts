@@ -69,8 +69,11 @@ it.skipIf(CHROMIUM === '')(
       const again = await start(options(read, '--http', daemon.addresses.http));
       await push(again, 'AfterTheRestart');
       await page.getByText('AfterTheRestart').first().waitFor();
-      expect(await page.getByText('The server does not answer.').count()).toBe(0);
-      expect(await page.getByRole('heading', { level: 1 }).innerText()).toBe('3 active alerts');
+      // The stream of events and each list come back one after the other.
+      await expect.poll(() => page.getByText('The server does not answer.').count()).toBe(0);
+      await expect
+        .poll(() => page.getByRole('heading', { level: 1 }).innerText())
+        .toBe('3 active alerts');
 
       // The member that died is removed, and another one leads: each after a question.
       await page.goto(again.url('/#/cluster'));
