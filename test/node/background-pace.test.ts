@@ -30,6 +30,10 @@ it('beside a hundred entries a second, a task takes a tenth of the time', async 
   expect(await tookMs(10, 10)).toBe(500);
 });
 
+it('a task still pauses when an overloaded node commits only three entries a second', async () => {
+  expect(await tookMs(10, 333)).toBe(500);
+});
+
 it('a long task goes on at full speed after its time of pauses', async () => {
   expect(await tookMs(120, 10)).toBe(1_000 + 100 * SLICE_MS);
 });

@@ -9,9 +9,12 @@
 
 import type { Clock } from '../ports.ts';
 
-/** A node is busy while its last so many entries are younger than {@link BUSY_MS}. */
+/**
+ * A node is busy while its last so many entries are younger than {@link BUSY_MS}. The rate is low because an overloaded
+ * node commits few large entries, and a task at full speed would make them fewer still.
+ */
 const BUSY_ENTRIES = 4;
-const BUSY_MS = 250;
+const BUSY_MS = 2_000;
 /** The least time between two pauses of a task. */
 const WORK_MS = 3;
 
