@@ -92,7 +92,8 @@ it('a node that starts with the flags of Alertmanager imports its storage', asyn
     '--cluster.listen-address=',
   ];
   const first = await startAsAlertmanager(flags);
-  await until(async () => (await silencesOf(first.addresses.http)).includes(id));
+  expect(first.log.join('\n')).toMatch(/taken over from Alertmanager.*"msg":"listening"/s);
+  expect(await silencesOf(first.addresses.http)).toEqual([id]);
   await push(first.addresses.http, 'h1');
   await push(first.addresses.http, 'quiet1');
   // Its group is notified after those that came before it.

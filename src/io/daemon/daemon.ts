@@ -191,8 +191,11 @@ class Daemon {
       const node = await this.#startNode(clusterId, { config, storage, transport });
       slot.fill(node);
       if (aloneFrom !== null) void this.#recordAlone(node, aloneFrom);
-      if (storage.file.facts.takesOver === true) void this.#takeOver(node, storage);
       this.#keepFindable(node, joiner, clusterId);
+      if (storage.file.facts.takesOver === true) {
+        // An alert that came before the silences and the notification log of Alertmanager would be notified again.
+        await Promise.race([slot.holdUntil(this.#takeOver(node, storage)), ended]);
+      }
       return node;
     };
     if (storage.clusterId !== null) {

@@ -38,6 +38,7 @@ export class NodeProxy implements NodeHandle {
   readonly #pending: PendingNode;
   readonly #listeners = new Set<AppliedListener>();
   #node: NodeHandle | null = null;
+  #held: Promise<void> | null = null;
 
   constructor(pending: PendingNode) {
     this.#pending = pending;
@@ -51,6 +52,14 @@ export class NodeProxy implements NodeHandle {
     });
   }
 
+  /** Until `work` is done, proposals wait and the node is not ready. */
+  holdUntil(work: Promise<void>): Promise<void> {
+    this.#held = work.finally(() => {
+      this.#held = null;
+    });
+    return this.#held;
+  }
+
   seriesId(name: string): number {
     return this.#node?.seriesId(name) ?? -1;
   }
@@ -60,6 +69,7 @@ export class NodeProxy implements NodeHandle {
   }
 
   propose(commands: readonly Command[]): Promise<Proposed> {
+    if (this.#held !== null) return this.#held.then(() => this.propose(commands));
     if (this.#node !== null) return this.#node.propose(commands);
     return Promise.resolve({ ok: false, code: 'not-leader', message: OUTSIDE });
   }
@@ -83,7 +93,7 @@ export class NodeProxy implements NodeHandle {
   }
 
   ready(): boolean {
-    return this.#node?.ready() ?? false;
+    return this.#held === null && (this.#node?.ready() ?? false);
   }
 
   isServing(): boolean {
