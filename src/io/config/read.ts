@@ -10,6 +10,7 @@ import type { ApplyConfig, Config } from '../../commands/config.ts';
 import { LIMITS } from '../../commands/limits.ts';
 import { MalformedCommand } from '../../commands/schema.ts';
 import { encodeBatch } from '../../log/codec.ts';
+import { counted } from '../template/counted.ts';
 import { readChecks } from './checks.ts';
 import { withDeliveryFailures } from './delivery-failures.ts';
 import { isFields, list, maybe, text } from './fields.ts';
@@ -219,10 +220,6 @@ function summaryOf(config: Config): string {
     counted(config.timeIntervals.length, 'time interval'),
   ];
   return parts.filter((part) => !part.startsWith('0 ')).join(', ');
-}
-
-function counted(count: number, noun: string): string {
-  return `${count} ${noun}${count === 1 ? '' : 's'}`;
 }
 
 function zoneOfThisMachine(): string {

@@ -5,6 +5,7 @@
 
 import type { Command } from '../../commands/command.ts';
 import type { Ingest, Proposed } from '../ports.ts';
+import { counted } from '../template/counted.ts';
 
 /**
  * Proposes each command in turn; each is generated after the previous one is committed. The result
@@ -28,7 +29,7 @@ export async function proposeInTurn<Each extends Command>(
     if (!last.ok) {
       if (last.leftOut === undefined) return withCounts(last, done);
       leftOut += last.leftOut;
-      const message = `${last.message}: ${counted(noun, leftOut)} left out, any others were committed`;
+      const message = `${last.message}: ${counted(leftOut, noun)} left out, any others were committed`;
       limited = { ...last, leftOut, message };
     }
     committed(command, last);
@@ -45,16 +46,12 @@ function itemsOf(command: Command): readonly [noun: string, count: number] {
   return [command.kind === 'imported' ? 'notified group' : command.kind, 1];
 }
 
-function counted(noun: string, count: number): string {
-  return `${count} ${noun}${count === 1 ? '' : 's'}`;
-}
-
 function withCounts(
   refused: Extract<Proposed, { readonly ok: false }>,
   done: ReadonlyMap<string, number>,
 ): Proposed {
   if (done.size === 0) return refused;
-  const items = Array.from(done, ([noun, count]) => counted(noun, count)).join(' and ');
+  const items = Array.from(done, ([noun, count]) => counted(count, noun)).join(' and ');
   return {
     ...refused,
     message: `${refused.message} (committed before that: ${items} of this request)`,

@@ -7,6 +7,7 @@ import type { Condition, Config, Route } from '../../commands/config.ts';
 import { labelPairs, labelValue, type Labels } from '../../commands/labels.ts';
 import { matcherText } from '../../commands/matchers.ts';
 import { durationText } from '../config/durations.ts';
+import { counted } from '../template/counted.ts';
 import { conditionText } from './fact-events.ts';
 
 /** One sentence for each thing that is new, gone or different. No secrets: settings are only named. */
@@ -125,10 +126,9 @@ function countedChanges(
   const [old, now] = [texts(before), texts(after)];
   const added = now.filter((text) => !old.includes(text)).length;
   const removed = old.filter((text) => !now.includes(text)).length;
-  const plural = (count: number): string => `${count} ${what}${count === 1 ? '' : 's'}`;
   return [
-    ...(added === 0 ? [] : [`${plural(added)} more`]),
-    ...(removed === 0 ? [] : [`${plural(removed)} fewer`]),
+    ...(added === 0 ? [] : [`${counted(added, what)} more`]),
+    ...(removed === 0 ? [] : [`${counted(removed, what)} fewer`]),
   ];
 }
 

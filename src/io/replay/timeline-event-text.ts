@@ -4,6 +4,7 @@
 
 import { matcherText } from '../../commands/matchers.ts';
 import { actorText, type Actor } from '../../commands/actor.ts';
+import { counted } from '../template/counted.ts';
 import { alertName } from './story/names.ts';
 import { spanText, timeText } from './time-text.ts';
 import type { TimelineEvent } from './timeline-event.ts';
@@ -244,10 +245,6 @@ function adminText({ action, detail, subject }: TimelineEventOf<'admin'>): strin
 /** Nothing where nobody acted. */
 function byText(actor: Actor | null | undefined): string {
   return actor === undefined ? '' : `, actor: ${actorText(actor)}`;
-}
-
-function counted(count: number, thing: string): string {
-  return `${count} ${thing}${count === 1 ? '' : 's'}`;
 }
 
 function silenceText({

@@ -19,6 +19,7 @@ import { conditionText } from '../fact-events.ts';
 import type { TimelineEvent } from '../timeline-event.ts';
 import { deferredText, droppedText, lostText } from '../timeline-event-text.ts';
 import { timeText } from '../time-text.ts';
+import { counted } from '../../template/counted.ts';
 import { causeName, ID_CHARACTERS, integrationName, receiverOf } from './names.ts';
 import { StageClock } from './stage-clock.ts';
 import { END_NOT_KNOWN, StoryLines, type Line, type Said } from './story-lines.ts';
@@ -434,10 +435,6 @@ const GIVEN_UP = {
   'alerts dropped': 'all alerts of its group ended over a day ago',
   'integration gone': 'the receiver no longer has this integration',
 } as const;
-
-function counted(count: number, thing: string): string {
-  return `${count} ${thing}${count === 1 ? '' : 's'}`;
-}
 
 /** What is over a second is not said to the millisecond. */
 function spanText(ms: number): string {
