@@ -6,7 +6,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Config } from '../../src/commands/config.ts';
 import { configCommand } from '../../src/io/cli/config.ts';
-import { changesBetween } from '../../src/io/replay/configuration-changes.ts';
+import { changesBetween, type Applied } from '../../src/io/replay/configuration-changes.ts';
 import { Desk } from '../support/scenario.ts';
 import { check, config, receiver, route } from '../support/scenario-config.ts';
 import { Captured, record, temporaryFolder } from './recording.ts';
@@ -22,6 +22,10 @@ const NEW = config({
   route: route({ to: 'ops', routes: [route({ to: 'db', when: ['team=database'] })] }),
   receivers,
 });
+
+function applied(model: Config): Applied {
+  return { origin: 'tocsin.yml', source: '', externalUrl: null, config: model };
+}
 
 /** At 1:00 a typing error moves the alerts of the database from db to ops; at 2:00 it is rolled back. */
 async function incident(): Promise<string> {
@@ -62,7 +66,7 @@ describe('tocsin config', () => {
           .map(([key, each]) => [key, reversed(each)]),
       );
     };
-    expect(changesBetween(OLD, reversed(OLD) as Config)).toEqual([]);
+    expect(changesBetween(applied(OLD), applied(reversed(OLD) as Config))).toEqual([]);
   });
 
   it('says what changed with the words of the configuration file', () => {
@@ -76,7 +80,7 @@ describe('tocsin config', () => {
       checks: [{ ...first, condition, labels: [...first.labels, 'team', 'db'] }],
       route: { ...root, groupWaitMs: 90_000, muteIntervals: ['night'] },
     };
-    expect(changesBetween(OLD, changed)).toEqual([
+    expect(changesBetween(applied(OLD), applied(changed))).toEqual([
       'check HighCpu: above 90 → above 95, recover 80',
       'check HighCpu: label team none → db',
       'default route: group_wait 30s → 1m30s',

@@ -17,7 +17,7 @@ import { isFiring } from '../../projections/views.ts';
 import { bad, good, type Parsed } from '../config/parsed.ts';
 import { redactSecrets } from '../config/redact.ts';
 import { EXIT, type ExitCode } from '../daemon/exit.ts';
-import { changesBetween } from '../replay/configuration-changes.ts';
+import { changesBetween, contentOf, type Applied } from '../replay/configuration-changes.ts';
 import {
   configurationsOf,
   type ConfigurationsRead,
@@ -120,7 +120,7 @@ interface LogRow {
   readonly by: string;
   readonly origin: string;
   readonly changes: readonly string[];
-  /** The number of an earlier one with the same text and templates: a roll-back, or a reload that changed nothing. */
+  /** The number of an earlier one with the same text and settings: a roll-back, or a reload that changed nothing. */
   readonly sameAs: number | null;
 }
 
@@ -134,19 +134,16 @@ const COLUMNS: readonly Column<LogRow>[] = [
 
 async function log({ out, read, recording, talk }: Session, format: Format): Promise<ExitCode> {
   const rows: LogRow[] = [];
-  /** The number of the first configuration with a text, by that text. */
+  /** The number of the first configuration with a content, by the hash of that content. */
   const first = new Map<string, number>();
-  let before: Config | null = null;
+  let before: Applied | null = null;
   for await (const { at, by, command, index, number } of configurationsOf(recording, read)) {
-    const changes = before === null ? ['first'] : changesBetween(before, command.config);
-    const { source, templates = [] } = command;
-    const text = createHash('sha256')
-      .update(JSON.stringify([source, templates]))
-      .digest('hex');
-    const sameAs = first.get(text) ?? null;
-    if (sameAs === null) first.set(text, number);
+    const changes = before === null ? ['first'] : changesBetween(before, command);
+    const hash = createHash('sha256').update(contentOf(command)).digest('hex');
+    const sameAs = first.get(hash) ?? null;
+    if (sameAs === null) first.set(hash, number);
     rows.push({ number, index, at: timeText(at), by, origin: command.origin, changes, sameAs });
-    before = command.config;
+    before = command;
   }
   await out.lines(listLines('configurations', COLUMNS, rows, format));
   const [logFrom = 1] = recording.segments;
@@ -193,8 +190,12 @@ async function diff(session: Session, from: string, to: string): Promise<ExitCod
   const text = patch?.trimEnd().split('\n').slice(1) ?? [
     'the files have too little in common to be compared',
   ];
-  if (texts[0] === texts[1]) await session.talk.lines(['note: both have the same text']);
-  const changes = changesBetween(a.command.config, b.command.config);
+  if (a.command.source === b.command.source) {
+    await session.talk.lines(['note: both have the same text']);
+  } else if (texts[0] === texts[1]) {
+    await session.talk.lines(['note: the texts differ only in what is redacted']);
+  }
+  const changes = changesBetween(a.command, b.command);
   const moved = await movedAlerts(session.recording, a, b);
   await session.out.lines([
     ...text,

@@ -3,58 +3,123 @@
  * and not lines of the file.
  */
 
-import type { Condition, Config, Route } from '../../commands/config.ts';
-import { labelPairs, labelValue, type Labels } from '../../commands/labels.ts';
+import type { Check, Condition, Config, Route, StateLimits } from '../../commands/config.ts';
+import { labelPairs, labelsText, labelValue, type Labels } from '../../commands/labels.ts';
 import { matcherText } from '../../commands/matchers.ts';
+import { DEFAULT_STATE_LIMITS } from '../../projections/state-limits.ts';
+import type { AppliedConfig } from '../../projections/state.ts';
 import { durationText } from '../config/durations.ts';
 import { counted } from '../template/counted.ts';
 import { conditionText } from './fact-events.ts';
 
+/** A configuration as the state holds it. */
+export type Applied = AppliedConfig['command'];
+
+/** Each field of a configuration has an entry, so that a new field does not compile until it is compared. */
+type ByField = Record<Exclude<keyof Applied, 'config'> | keyof Config, readonly string[]>;
+
 /** One sentence for each thing that is new, gone or different. No secrets: settings are only named. */
-export function changesBetween(before: Config, after: Config): readonly string[] {
-  return [
-    ...namedChanges('check', before.checks, after.checks),
-    ...namedChanges('monitor', before.monitors, after.monitors),
-    ...routeChanges('default route', before.route, after.route),
-    ...namedChanges('receiver', before.receivers, after.receivers),
-    ...namedChanges('time interval', before.timeIntervals, after.timeIntervals),
-    ...countedChanges('inhibition rule', before.inhibitRules, after.inhibitRules),
-    ...fieldChanges('global', globalOf(before), globalOf(after)),
-  ];
+export function changesBetween(before: Applied, after: Applied): readonly string[] {
+  const [a, b] = [before.config, after.config];
+  const changes: ByField = {
+    checks: checkChanges(a.checks, b.checks),
+    monitors: namedChanges('monitor', a.monitors, b.monitors),
+    route: routeChanges('default route', a.route, b.route),
+    receivers: namedChanges('receiver', a.receivers, b.receivers),
+    timeIntervals: namedChanges('time interval', a.timeIntervals, b.timeIntervals),
+    inhibitRules: countedChanges('inhibition rule', a.inhibitRules, b.inhibitRules),
+    resolveTimeoutMs: fieldChanges('global', globalOf(a), globalOf(b)),
+    limits: fieldChanges('limits', limitsOf(before), limitsOf(after)),
+    templates: namedChanges('template file', before.templates ?? [], after.templates ?? []),
+    // A URL may hold a password.
+    externalUrl: before.externalUrl === after.externalUrl ? [] : ['other external URL'],
+    // The path and the text of the file take effect only through the other fields.
+    origin: [],
+    source: [],
+  };
+  return Object.values(changes).flat();
+}
+
+/** Equal for two configurations if they differ at most in the path of their file. */
+export function contentOf(applied: Applied): string {
+  const { config, externalUrl, source, templates = [] } = applied;
+  const content: Required<Omit<Applied, 'origin'>> = {
+    config,
+    externalUrl,
+    source,
+    templates,
+    limits: limitsOf(applied),
+  };
+  return textOf(content) ?? '';
 }
 
 function globalOf({ resolveTimeoutMs }: Config): object {
   return { resolveTimeoutMs };
 }
 
+function limitsOf({ limits }: Applied): StateLimits {
+  return limits ?? DEFAULT_STATE_LIMITS;
+}
+
+/** Checks that share a name are told apart as the fold does it: by their labels. */
+function checkChanges(before: readonly Check[], after: readonly Check[]): readonly string[] {
+  const shared = new Set([...repeatedNames(before), ...repeatedNames(after)]);
+  const distinct = (check: Check): Check => {
+    if (!shared.has(check.name)) return check;
+    const labels = [...labelPairs(check.labels)].filter(([name]) => name !== 'alertname');
+    return { ...check, name: check.name + labelsText(labels.flat()) };
+  };
+  return namedChanges('check', before.map(distinct), after.map(distinct));
+}
+
 interface Named {
   readonly name: string;
 }
 
-function namedChanges<Item extends Named>(
-  what: string,
-  before: readonly Item[],
-  after: readonly Item[],
-): readonly string[] {
-  const old = new Map(before.map((item) => [item.name, item]));
-  const changes: string[] = [];
-  for (const item of after) {
-    const was = old.get(item.name);
-    old.delete(item.name);
-    if (was === undefined) changes.push(`${what} ${item.name} is new`);
-    else changes.push(...fieldChanges(`${what} ${item.name}`, was, item));
+function* repeatedNames(items: readonly Named[]): Generator<string> {
+  const seen = new Set<string>();
+  for (const { name } of items) {
+    if (seen.has(name)) yield name;
+    seen.add(name);
   }
-  return [...changes, ...Array.from(old.keys(), (name) => `${what} ${name} is gone`)];
+}
+
+function namedChanges(
+  what: string,
+  before: readonly Named[],
+  after: readonly Named[],
+): readonly string[] {
+  const byName = (items: readonly Named[]) => new Map(items.map((item) => [item.name, item]));
+  const [old, now] = [byName(before), byName(after)];
+  const changes: string[] = [];
+  for (const [name, item] of now) {
+    const was = old.get(name);
+    if (was === undefined) changes.push(`${what} ${name} is new`);
+    else changes.push(...fieldChanges(`${what} ${name}`, was, item));
+  }
+  for (const name of old.keys()) if (!now.has(name)) changes.push(`${what} ${name} is gone`);
+  return changes.length > 0 ? changes : listChanges(what, before, after);
+}
+
+/** For lists of the same items. Their order can matter: a later template file replaces the templates of an earlier one. */
+function listChanges(
+  what: string,
+  before: readonly unknown[],
+  after: readonly unknown[],
+): readonly string[] {
+  if (textOf(before) === textOf(after)) return [];
+  return [
+    `the same ${what}s, ${before.length === after.length ? 'in another order' : 'with other repetitions'}`,
+  ];
 }
 
 /** Fields whose values may hold secrets, or too much for a line. */
-const ONLY_NAMED = new Set(['integrations', 'settings', 'parts', 'annotations']);
+const ONLY_NAMED = new Set(['integrations', 'settings', 'parts', 'annotations', 'text']);
 
 function fieldChanges(what: string, before: object, after: object): readonly string[] {
-  const [old, now] = [before, after] as const satisfies readonly object[];
   const values = (each: object): Readonly<Record<string, unknown>> => ({ ...each });
-  const [a, b] = [values(old), values(now)];
-  return Object.keys(b).flatMap((field) => {
+  const [a, b] = [values(before), values(after)];
+  return Object.keys({ ...b, ...a }).flatMap((field) => {
     if (field === 'routes' || textOf(a[field]) === textOf(b[field])) return [];
     if (field === 'labels') return labelChanges(what, a[field] as Labels, b[field] as Labels);
     if (ONLY_NAMED.has(field)) return [`${what}: other ${field}`];
@@ -126,6 +191,7 @@ function countedChanges(
   const [old, now] = [texts(before), texts(after)];
   const added = now.filter((text) => !old.includes(text)).length;
   const removed = old.filter((text) => !now.includes(text)).length;
+  if (added + removed === 0) return listChanges(what, before, after);
   return [
     ...(added === 0 ? [] : [`${counted(added, what)} more`]),
     ...(removed === 0 ? [] : [`${counted(removed, what)} fewer`]),

@@ -58,7 +58,7 @@ const NONE: readonly TimelineEvent[] = [];
 
 function changesIn(before: State, after: State): readonly string[] | null {
   if (before.config === null || after.config === null) return null;
-  return changesBetween(before.config.command.config, after.config.command.config);
+  return changesBetween(before.config.command, after.config.command);
 }
 
 /** The place of each kind of event among those of one entry: causes come before effects. */

@@ -222,7 +222,7 @@ function configText(config: TimelineEventOf<'config'>): string {
 }
 
 function changesText(changes: readonly string[]): string {
-  if (changes.length === 0) return 'nothing is different from the one before';
+  if (changes.length === 0) return 'no setting is different from the one before';
   const more = changes.length - CHANGES_SHOWN;
   const shown = changes.slice(0, CHANGES_SHOWN).join('; ');
   return more > 0 ? `${shown}; and ${more} more` : shown;

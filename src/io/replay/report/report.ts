@@ -143,11 +143,12 @@ function changeOf(
   const patch = createTwoFilesPatch('', '', old, now, '', '', options);
   // Its first lines name files.
   const all = patch?.trimEnd().split('\n') ?? ['@@ the files have too little in common'];
-  const lines = all.slice(all.findIndex((line) => line.startsWith('@@')));
+  const first = all.findIndex((line) => line.startsWith('@@'));
+  const lines = first < 0 ? [] : all.slice(first);
   const more = lines.length - DIFF_LINES_MAX;
   return {
     ...about,
-    changes: changesBetween(before.config, command.config),
+    changes: changesBetween(before, command),
     diff: more > 0 ? [...lines.slice(0, DIFF_LINES_MAX), `… ${more} more lines`] : lines,
   };
 }

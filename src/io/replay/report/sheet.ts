@@ -332,7 +332,10 @@ function changeSection({ report, times }: Page): readonly Section[] {
               },
             ];
       return [
-        { kind: 'text', text: diff.length === 0 ? `${head}.` : `${head}: ${what}.` },
+        {
+          kind: 'text',
+          text: changes.length + diff.length === 0 ? `${head}.` : `${head}: ${what}.`,
+        },
         ...detail,
       ];
     }),
