@@ -5,7 +5,9 @@
  * Promise: pure; what is kept grows with the rows of the answer and with what fires at once, not with the log.
  */
 
-import { labelValue, type Labels } from '../../commands/labels.ts';
+import type { Check } from '../../commands/config.ts';
+import { labelValue, sameLabels, type Labels } from '../../commands/labels.ts';
+import { alertLabels } from '../../projections/checks.ts';
 import { routesOf, routingOf } from '../../projections/routing.ts';
 import type { State } from '../../projections/state.ts';
 import { get } from '../../projections/table.ts';
@@ -118,8 +120,7 @@ export class Noise {
     if (life === undefined) return;
     life.endedAt = at;
     const lastedMs = at - life.firedAt;
-    const check = labelValue(labels, 'alertname');
-    const forMs = state?.config?.command.config.checks.find(({ name }) => name === check)?.forMs;
+    const forMs = checkOf(labels, state)?.forMs;
     for (const { lives, row } of this.#rowsOf([labels], receiversOf(labels, state), life.firedAt)) {
       lives.add(lastedMs);
       if (!life.isFlap || forMs === undefined) continue;
@@ -252,3 +253,11 @@ class Sample {
 }
 
 const SAMPLE_MAX = 1_000;
+
+/** The check that raises an alert. Its name is not enough, because checks may share one. */
+function checkOf(labels: Labels, state: State | null): Check | undefined {
+  const [name, series] = [labelValue(labels, 'alertname'), labelValue(labels, 'series')];
+  return state?.config?.command.config.checks.find(
+    (check) => check.name === name && sameLabels(alertLabels(check, series), labels),
+  );
+}

@@ -1,9 +1,9 @@
 /** When alerts fired, from one beginning to one end each, in one fold. */
 
-import { labelValue } from '../../../commands/labels.ts';
 import type { State } from '../../../projections/state.ts';
 import { get } from '../../../projections/table.ts';
 import type { Transition } from '../../../projections/transitions.ts';
+import { Breaches } from './breaches.ts';
 
 export interface Life {
   /** When its breach began, or it was pushed. */
@@ -19,50 +19,28 @@ export interface Life {
 
 export class Lives {
   readonly #latest = new Map<string, Life>();
-  /** When breaches began that have not lasted yet, by check and series. */
-  readonly #breaches = new Map<string, number>();
-  /** When their alerts were deferred. */
-  readonly #deferrals = new Map<string, number>();
+  readonly #breaches = new Breaches();
   /** The state with which the fold begins: alerts that fired already. */
   #first: State | null = null;
 
   begin(state: State): void {
     this.#first = state;
+    this.#breaches.begin(state);
   }
 
   take(at: number, transitions: readonly Transition[]): void {
     for (const fact of transitions) {
-      if (fact.kind === 'breach') this.#breaches.set(`${fact.check.name} ${fact.series}`, at);
-      else if (fact.kind === 'deferred')
-        this.#deferrals.set(`${fact.check.name} ${fact.series}`, at);
-      else if (fact.kind === 'recovered') this.#forget(`${fact.check.name} ${fact.series}`);
-      else if (fact.kind === 'firing') this.#begins(at, fact);
-      else if (fact.kind === 'resolved') this.of(fact.fingerprint, at).to = at;
+      const waited = this.#breaches.take(at, fact);
+      if (fact.kind === 'resolved') this.of(fact.fingerprint, at).to = at;
+      if (fact.kind !== 'firing') continue;
+      this.#latest.set(fact.fingerprint, {
+        breachedAt: waited?.since ?? at,
+        deferredMs: at - (waited?.deferredAt ?? at),
+        from: at,
+        to: Infinity,
+        isCarried: false,
+      });
     }
-  }
-
-  #begins(
-    at: number,
-    { check, fingerprint, labels }: Extract<Transition, { kind: 'firing' }>,
-  ): void {
-    const breach = check === null ? '' : `${check} ${labelValue(labels, 'series')}`;
-    const breachedAt = this.#breaches.get(breach) ?? at;
-    const deferredAt = this.#deferrals.get(breach) ?? at;
-    // An earlier one is that of a breach which a reload dropped.
-    const deferredMs = deferredAt < breachedAt ? 0 : at - deferredAt;
-    this.#forget(breach);
-    this.#latest.set(fingerprint, {
-      breachedAt,
-      deferredMs,
-      from: at,
-      to: Infinity,
-      isCarried: false,
-    });
-  }
-
-  #forget(breach: string): void {
-    this.#breaches.delete(breach);
-    this.#deferrals.delete(breach);
   }
 
   /** The latest life of an alert. */

@@ -94,11 +94,14 @@ function withOtherLabels(state: State, labels: Labels): string | null {
   const series = labelValue(labels, 'series');
   if (series === '') return null;
   const name = labelValue(labels, 'alertname');
-  for (const { check } of checksOfSeries(checksOf(state.config, state.facts), series)) {
-    if (check.name !== name) continue;
-    const own = alertLabels(check, series);
+  const ofName = checksOfSeries(checksOf(state.config, state.facts), series)
+    .filter(({ check }) => check.name === name)
+    .map(({ check }) => alertLabels(check, series));
+  // That side has the check itself, so the others only share its name.
+  if (ofName.some((own) => sameLabels(own, labels))) return null;
+  for (const own of ofName) {
     const alert = get(state.alerts, fingerprint(own));
-    if (alert === undefined || alert.resolved || sameLabels(own, labels)) continue;
+    if (alert === undefined || alert.resolved) continue;
     const differs = [...labelPairs(own)].filter(
       ([key, value]) => labelValue(labels, key) !== value,
     );
