@@ -166,6 +166,42 @@ describe('a what-if', () => {
   });
 });
 
+describe('tocsin tune', () => {
+  const TUNE = ['--check', 'Hi', '--for', '5m'];
+
+  test('counts a breach that ends while it is deferred apart from those that end before `for`', async () => {
+    const folder = await recorded(storm());
+    const { lines, talk } = await ask(tuneCommand, folder, ...TUNE);
+    expect(lines.slice(1)).toEqual([
+      '10s | 3 | ok 3 | 12.0s | · | · | now',
+      '5m | · | · | · | 1 | 60.0s | ·',
+    ]);
+    expect(talk).toContain('note: with no change, 1 deferred alert never fired');
+    expect(talk).not.toContain('with 5m, 1 deferred');
+    const json = await ask(tuneCommand, folder, ...TUNE, '-o', 'jsonl');
+    expect(json.lines.map((line): unknown => JSON.parse(line))).toMatchObject([
+      { notFired: 0, endedDeferred: 1 },
+      { notFired: 1, endedDeferred: 0 },
+    ]);
+  });
+
+  test('knows the breaches that began before its range', async () => {
+    const from = ['--from', '2026-01-05T00:00:30Z'];
+    const { lines, talk } = await ask(tuneCommand, await recorded(storm()), ...TUNE, ...from);
+    expect(lines[1]).toMatch(/ · \| · \| now$/);
+    expect(lines[2]).toMatch(/ 1 \| 60.0s \| ·$/);
+    expect(talk).toContain('with no change, 1 deferred alert never fired');
+  });
+
+  test('knows those that were deferred before its warm-up', async () => {
+    const desk = storm().at('6:00:00').reading('s.4', 1).at('6:10:00').reading('other', 1);
+    const from = ['--from', '2026-01-05T05:30:00Z'];
+    const { lines, talk } = await ask(tuneCommand, await recorded(desk), ...TUNE, ...from);
+    expect(lines[1]).toMatch(/ · \| · \| now$/);
+    expect(talk).toContain('with no change, 1 deferred alert never fired');
+  });
+});
+
 describe('the time that an alert waits for room', () => {
   const SPLIT = '= 10.000 for + 110.000 deferred + 2.000 group wait';
 
@@ -187,6 +223,13 @@ describe('the time that an alert waits for room', () => {
   test('is no part of `for` in a what-if', async () => {
     const flags = ['--set', 'route.group_wait=20s', '-o', 'jsonl'];
     const { lines } = await ask(replayCommand, await recorded(storm()), ...flags);
+    expect(lines.at(-1)).toContain('"forMs":10000,"deferredMs":110000');
+  });
+
+  test('is known to a what-if that begins while the alert is deferred', async () => {
+    const flags = ['--set', 'route.group_wait=20s', '-o', 'jsonl'];
+    const range = ['--from', '2026-01-05T00:01:30Z', '--warm-up', '0s'];
+    const { lines } = await ask(replayCommand, await recorded(storm()), ...flags, ...range);
     expect(lines.at(-1)).toContain('"forMs":10000,"deferredMs":110000');
   });
 

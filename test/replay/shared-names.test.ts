@@ -3,6 +3,7 @@
 import { expect, test } from 'vitest';
 import { noiseCommand } from '../../src/io/cli/noise.ts';
 import { replayCommand } from '../../src/io/cli/replay.ts';
+import { tuneCommand } from '../../src/io/cli/tune.ts';
 import { ask, deskWith, recorded } from './incident.ts';
 
 const FILE = `
@@ -36,6 +37,13 @@ test('a what-if does not take a pending alert for lost because the other check f
   const { code, lines } = await ask(replayCommand, folder, '--set', 'checks.0.for=1h');
   expect(lines.join('\n')).not.toContain('only A');
   expect(code).toBe(3);
+});
+
+test('tune measures each breach from its own beginning, and says which check it changes', async () => {
+  const folder = await recorded(rising().at('1:08').reading('s', 1).at('3:00').reading('other', 1));
+  const { lines, talk } = await ask(tuneCommand, folder, '--check', 'Hi', '--for', '20s');
+  expect(lines[1]).toBe('30s | · | · | · | 2 | 8.0s | now');
+  expect(talk).toContain('2 checks have the name Hi: the values are those of the first');
 });
 
 test('noise takes the `for` of the check whose alert flaps', async () => {

@@ -85,6 +85,10 @@ const ROWS = {
       delivered: z.record(z.string(), z.number()).describe('Notifications by receiver.'),
       notFired: z.number().describe('Breaches that ended before they had lasted for `for`.'),
       longestMs: z.number().describe('The longest of them.'),
+      endedDeferred: z
+        .number()
+        .default(0)
+        .describe('Breaches that had lasted, and ended while their alerts waited for room.'),
       delayMs: z
         .number()
         .nullable()

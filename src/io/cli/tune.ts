@@ -14,6 +14,7 @@ import { CheckCounts } from '../replay/what-if/check-counts.ts';
 import { deferredSentence } from '../replay/what-if/deferrals.ts';
 import { TooManyMessages, type Message } from '../replay/what-if/messages.ts';
 import type { WrittenRange } from '../replay/written-range.ts';
+import { counted } from '../template/counted.ts';
 import type { CommandIo, Terminals } from './command-io.ts';
 import { POINT_HELP, rangeOf, rangeOptions, sentenceOf, type RangeFlags } from './range-options.ts';
 import { inRecording } from './recorded-range.ts';
@@ -33,12 +34,14 @@ import {
 /** What can be tuned: the flag, the place in the file, and the value that is in force. */
 interface Knob {
   readonly flag: string;
+  readonly isOfCheck: boolean;
   readonly placeOf: (check: string) => string;
   readonly valueOf: (config: Config, check: string) => string;
 }
 
 const ofCheck = (flag: string, valueOf: (check: Config['checks'][number]) => string): Knob => ({
   flag,
+  isOfCheck: true,
   placeOf: (check) => `checks.${check}.${flag}`,
   valueOf: ({ checks }, name) => {
     const check = checks.find((each) => each.name === name);
@@ -58,6 +61,7 @@ const KNOBS: readonly Knob[] = [
     const flag = key.replace(/[A-Z]/, (letter) => `-${letter.toLowerCase()}`);
     return {
       flag,
+      isOfCheck: false,
       placeOf: () => `route.${flag.replace('-', '_')}`,
       valueOf: ({ route }) => durationText(route[`${key}Ms`]),
     };
@@ -115,7 +119,8 @@ const HELP = `${POINT_HELP}
 
 Each value is one what-if over the range (tocsin replay --set). NOT-FIRED counts breaches that ended before
 they had lasted for \`for\`, and LONGEST is the longest of them. DELAY is the median time from a breach to the
-first notification of it.
+first notification of it. Breaches that had lasted and ended while their alerts were deferred are counted in a
+note, and as endedDeferred in JSON.
 
 Exit codes: 0 shown; 2 wrong usage; 1 the directory cannot be used; 3 part of the range is not known, or a
 notification still waits at its end; 5 stored data is damaged; 70 the proof of a what-if failed.
@@ -189,17 +194,18 @@ async function rowsOf(
     const setting = value === null ? null : settingOf(`${knob.placeOf(check)}=${value}`);
     if (setting !== null && !setting.ok) throw new ChangeRefused(sentenceOf(setting));
     const wanted: readonly Wanted[] = setting === null ? [] : [setting.value.wanted];
-    const counts = new CheckCounts(check);
     const { start, end } = args;
+    const counts = new CheckCounts(check, start);
     const { differences, run } = await whatIfOver(recording, {
       wanted,
       start,
       end,
       toleranceMs: 0,
       onProgress: (index) => progress.at(index),
+      onBegin: (state) => counts.begin(state),
       onFacts: (at, facts) => {
         if (at > end) return;
-        if (at >= start) counts.take(at, facts);
+        counts.take(at, facts);
         for (const fact of facts) {
           if (value !== null || fact.kind !== 'config') continue;
           // Of those before the range only the last one was in force in it.
@@ -213,13 +219,17 @@ async function rowsOf(
     known = knowledgeOf(run, args);
     if (run.stateOfB === null) return { known, rows: [], waiting };
     const config = run.stateOfB.config?.command.config;
-    const isThere = config?.checks.some(({ name }) => name === check) === true;
-    if (!isThere) throw new ChangeRefused(`there is no check ${check} at the end of the range`);
+    const named = config?.checks.filter(({ name }) => name === check).length ?? 0;
+    if (config === undefined || named === 0) {
+      throw new ChangeRefused(`there is no check ${check} at the end of the range`);
+    }
+    if (value === null && named > 1) await new Output(stderr).lines([sharedNote(named, args)]);
     const messages = run.messages.b.filter((message) => isAbout(message, check, args));
     const isOpen = differences.overdue.some(({ a }) => a !== null && isAbout(a, check, args));
     if (value !== null && isOpen) waiting.push(value);
+    const notes = [...run.deferred.map(deferredSentence), ...endedSentences(counts)];
     await new Output(stderr).lines(
-      run.deferred.map((each) => `note: with ${value ?? 'no change'}, ${deferredSentence(each)}`),
+      notes.map((note) => `note: with ${value ?? 'no change'}, ${note}`),
     );
     rows.push({
       value: value ?? knob.valueOf(config, check),
@@ -228,6 +238,7 @@ async function rowsOf(
       delivered: deliveredIn(messages),
       notFired: counts.notFired,
       longestMs: counts.longestMs,
+      endedDeferred: counts.endedDeferred,
       delayMs: delayOf(messages),
     });
   }
@@ -238,6 +249,17 @@ async function rowsOf(
     ]);
   }
   return { known, rows, waiting };
+}
+
+function sharedNote(checks: number, { check, knob }: TuneArgs): string {
+  const values = knob.isOfCheck ? 'the values are those of the first, and ' : '';
+  return `note: ${checks} checks have the name ${check}: ${values}the alerts of all are counted`;
+}
+
+function endedSentences({ endedDeferred }: CheckCounts): readonly string[] {
+  if (endedDeferred === 0) return [];
+  const why = 'the breach lasted for `for`, and ended before there was room';
+  return [`${counted(endedDeferred, 'deferred alert')} never fired: ${why}`];
 }
 
 function isAbout({ alerts, end, endedAt }: Message, check: string, span: Span): boolean {

@@ -4,7 +4,6 @@ import { INTEGRATION_TYPES } from '../config/receivers.ts';
 import { good, type Parsed } from '../config/parsed.ts';
 import { EXIT, type ExitCode } from '../daemon/exit.ts';
 import { localTimeIn } from '../daemon/local-time.ts';
-import type { Transition } from '../../projections/transitions.ts';
 import type { AlertFilter } from '../replay/alert-filter.ts';
 import type { Recording } from '../replay/recording.ts';
 import { touches } from '../replay/unknown.ts';
@@ -12,7 +11,7 @@ import type { Wanted } from '../replay/what-if/changes.ts';
 import type { Differences } from '../replay/what-if/differences.ts';
 import { IdealReceivers, RecordedReceivers } from '../replay/what-if/receivers.ts';
 import { warmUpOf } from '../replay/what-if/warm-up.ts';
-import { WhatIf } from '../replay/what-if/what-if.ts';
+import { WhatIf, type WhatIfModules } from '../replay/what-if/what-if.ts';
 import { rangeIn, type WrittenRange } from '../replay/written-range.ts';
 import type { Asked } from './what-if-options.ts';
 import { timeAt } from './what-if-options.ts';
@@ -23,7 +22,7 @@ export interface Span {
   readonly end: number;
 }
 
-export interface WhatIfRun extends Span {
+export interface WhatIfRun extends Span, Pick<WhatIfModules, 'onBegin' | 'onFacts'> {
   readonly wanted: readonly Wanted[];
   /** What was recorded, when left out. */
   readonly outcomes?: Pick<Asked, 'model' | 'outages'>;
@@ -35,8 +34,6 @@ export interface WhatIfRun extends Span {
   readonly receiver?: string | undefined;
   readonly alertFilter?: AlertFilter | undefined;
   readonly onProgress: (index: number) => void;
-  /** Called with what each entry of B did. */
-  readonly onFacts?: (at: number, facts: readonly Transition[]) => void;
 }
 
 export interface WhatIfResult {
@@ -46,7 +43,7 @@ export interface WhatIfResult {
 }
 
 export async function whatIfOver(recording: Recording, asked: WhatIfRun): Promise<WhatIfResult> {
-  const { end, onFacts, onProgress, outcomes, start, toleranceMs, wanted } = asked;
+  const { end, onBegin, onFacts, onProgress, outcomes, start, toleranceMs, wanted } = asked;
   const receivers =
     outcomes?.model === 'ideal' ? new IdealReceivers() : new RecordedReceivers(outcomes?.outages);
   const run = new WhatIf(
@@ -62,7 +59,7 @@ export async function whatIfOver(recording: Recording, asked: WhatIfRun): Promis
       alertFilter: asked.alertFilter,
       onProgress,
     },
-    { localTimeIn, receivers, ...(onFacts === undefined ? {} : { onFacts }) },
+    { localTimeIn, receivers, onBegin, onFacts },
   );
   return { run, differences: await run.run(), receivers };
 }

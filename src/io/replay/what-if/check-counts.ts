@@ -1,38 +1,45 @@
-/** How often a check fired in one fold, and how often its breaches ended before that. */
+/** How often the checks of one name fired in a range of one fold, and how often their breaches ended before that. */
 
+import type { State } from '../../../projections/state.ts';
 import type { Transition } from '../../../projections/transitions.ts';
+import { Breaches } from './breaches.ts';
 
 export class CheckCounts {
   firings = 0;
+  /** Breaches that ended before they had lasted for `for`. */
   notFired = 0;
-  /** The longest breach that did not fire, in milliseconds. */
+  /** The longest of them, in milliseconds. */
   longestMs = 0;
+  /** Breaches that had lasted, and ended while their alerts waited for room. */
+  endedDeferred = 0;
   readonly #check: string;
-  /** When breaches began, by series. */
-  readonly #breaches = new Map<string, number>();
+  readonly #from: number;
+  readonly #breaches = new Breaches();
 
-  constructor(check: string) {
+  /** Counts what happens at or after `from`, in epoch milliseconds. */
+  constructor(check: string, from: number) {
     this.#check = check;
+    this.#from = from;
   }
 
+  begin(state: State): void {
+    this.#breaches.begin(state);
+  }
+
+  /** Needs the facts before the range too: a breach that ends in it may have begun there. */
   take(at: number, facts: readonly Transition[]): void {
     for (const fact of facts) {
-      // Time without a leader does not count towards `for`.
-      if (fact.kind === 'leader') this.#postpone(fact.leaderlessMs);
+      const waited = this.#breaches.take(at, fact);
+      if (at < this.#from) continue;
       if (fact.kind === 'firing' && fact.check === this.#check) this.firings++;
-      if (fact.kind !== 'breach' && fact.kind !== 'recovered') continue;
-      if (fact.check.name !== this.#check) continue;
-      if (fact.kind === 'breach') {
-        this.#breaches.set(fact.series, at);
-        continue;
+      if (fact.kind !== 'recovered' || fact.check.name !== this.#check) continue;
+      if (waited === undefined) throw new Error(`a breach of ${fact.series} ends and never began`);
+      if (waited.deferredAt === null) {
+        this.notFired++;
+        this.longestMs = Math.max(this.longestMs, at - waited.since - waited.pausedMs);
+      } else {
+        this.endedDeferred++;
       }
-      this.notFired++;
-      this.longestMs = Math.max(this.longestMs, at - (this.#breaches.get(fact.series) ?? at));
-      this.#breaches.delete(fact.series);
     }
-  }
-
-  #postpone(ms: number): void {
-    for (const [series, since] of this.#breaches) this.#breaches.set(series, since + ms);
   }
 }

@@ -48,8 +48,10 @@ export interface WhatIfOptions {
 export interface WhatIfModules {
   readonly localTimeIn: LocalTimeIn;
   readonly receivers: RecordedReceivers;
+  /** Called with the state with which B begins, and again after a part that is not known. */
+  readonly onBegin?: ((state: State) => void) | undefined;
   /** Called with what each entry of B did. */
-  readonly onFacts?: (at: number, facts: readonly Transition[]) => void;
+  readonly onFacts?: ((at: number, facts: readonly Transition[]) => void) | undefined;
 }
 
 export interface NullProof {
@@ -218,6 +220,7 @@ export class WhatIf {
     this.#options.alertFilter?.begin(state);
     this.#a.begin(state);
     this.#b.begin(state);
+    this.#modules.onBegin?.(state);
     const change = changeOf(wanted, { at, index, state });
     const second = new SecondFold(
       { at, index, state },
