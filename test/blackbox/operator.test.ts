@@ -2,6 +2,7 @@
 
 import { createServer } from 'node:http';
 import { once } from 'node:events';
+import { writeFile } from 'node:fs/promises';
 import type { AddressInfo } from 'node:net';
 import { expect, it, onTestFinished } from 'vitest';
 import { configFile, isReady, scratch, start, tocsin, until, type Daemon } from './program.ts';
@@ -73,6 +74,40 @@ it('tocsin status shows a refused reload and its problem, until one succeeds', a
   );
 
   await configFile(folder, CONFIG);
+  expect((await daemon.post('/-/reload', {})).status).toBe(200);
+  expect(await status()).not.toContain('reload');
+});
+
+it('tocsin status shows a refused --web-config, also beside a refused configuration', async () => {
+  const folder = await scratch();
+  const web = `${folder}/web.yml`;
+  await writeFile(web, 'http_server_config: {http2: true}\n');
+  const daemon = await start({
+    config: await configFile(folder, CONFIG),
+    dataDir: `${folder}/data`,
+    flags: ['--web-config', web],
+  });
+  await until(() => isReady(daemon));
+  const status = async (): Promise<string> =>
+    (await tocsin('status', '--url', daemon.url(''))).stdout;
+  const ofWeb =
+    /: the last reload of --web-config was refused at 20.*\n {2}.*web.yml:1:\d+: .*htp2/;
+
+  await writeFile(web, 'http_server_config: {htp2: true}\n');
+  expect((await daemon.post('/-/reload', {})).status).toBe(400);
+  expect(await (await fetch(daemon.url('/tocsin/v1/status'))).json()).toMatchObject({
+    failedReload: { file: 'web-config', result: 'refused' },
+  });
+  expect(await status()).toMatch(ofWeb);
+  expect(await status()).not.toContain('the last reload was');
+
+  await configFile(folder, CONFIG.replace('receiver: nobody', 'receiver: noboby'));
+  expect(await (await daemon.post('/-/reload', {})).text()).toMatch(/noboby.*htp2/s);
+  expect(await status()).toMatch(ofWeb);
+  expect(await status()).toContain('the last reload was refused');
+
+  await configFile(folder, CONFIG);
+  await writeFile(web, 'http_server_config: {http2: true}\n');
   expect((await daemon.post('/-/reload', {})).status).toBe(200);
   expect(await status()).not.toContain('reload');
 });

@@ -96,14 +96,16 @@ describe('each route with each credential', () => {
 
   it('only a client that may reload sees the problems of a reload, which may quote a secret', async () => {
     const desk = await openDesk({ web: WEB });
-    desk.failedReload = { at: 1, result: 'refused', problems: 'unknown key "password:hunter2"' };
+    const problems = 'unknown key "password:hunter2"';
+    desk.failedReloads = [{ file: 'web-config', at: 1, result: 'refused', problems }];
     const status = async (scope: Scope): Promise<unknown> =>
       (await ask(desk, 'GET /tocsin/v1/status', `Bearer ${tokenOf(scope)}`)).json();
     expect(await status('read')).toMatchObject({
       failedReload: { result: 'refused', problems: null },
+      failedReloads: [{ problems: null }],
     });
     expect(await status('admin')).toMatchObject({
-      failedReload: { problems: [desk.failedReload.problems] },
+      failedReload: { problems: [problems] },
     });
   });
 

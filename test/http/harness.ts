@@ -66,7 +66,7 @@ export interface Desk {
   readonly use: (settings: WebSettings) => void;
   readonly close: () => Promise<void>;
   reloaded: Reloaded;
-  failedReload: FailedReload | null;
+  failedReloads: readonly FailedReload[];
   /** The actors of all reloads. */
   readonly reloads: Actor[];
   /** As `--late-after`. */
@@ -113,7 +113,7 @@ export async function openDesk(
     },
     lateAfterMs: () => desk.lateAfterMs,
     monitors: () => desk.monitors,
-    failedReload: () => desk.failedReload,
+    failedReloads: () => desk.failedReloads,
   });
   const all: HttpOptions = {
     host: '127.0.0.1',
@@ -144,7 +144,7 @@ export async function openDesk(
       await server.close();
     },
     reloaded: { ok: true },
-    failedReload: null,
+    failedReloads: [],
     reloads: [],
     lateAfterMs: 0,
     monitors: [],
@@ -159,7 +159,7 @@ interface Parts {
   readonly metrics: Metrics;
   readonly logged: string[];
   readonly reload: (actor: Actor) => Reloaded;
-  readonly failedReload: () => FailedReload | null;
+  readonly failedReloads: () => readonly FailedReload[];
   readonly lateAfterMs: () => number;
   readonly monitors: () => readonly MonitorReport[];
 }
@@ -185,7 +185,7 @@ function modulesOf(classicNames: boolean, parts: Parts): HttpModules {
     redactConfig: redactSecrets,
     alertmanagerConfig,
     reload: (actor) => Promise.resolve(parts.reload(actor)),
-    failedReload: parts.failedReload,
+    failedReloads: parts.failedReloads,
     history: { ask: () => Promise.resolve(NO_HISTORY) },
     testReceiver: () => Promise.resolve([]),
     previewMessage: (state, id) =>

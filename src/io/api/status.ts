@@ -72,6 +72,10 @@ const deliverySchema = z.object({
 });
 
 const failedReloadSchema = z.object({
+  file: z
+    .enum(['config', 'web-config', 'cluster-secret-file'])
+    .default('config')
+    .describe('The flag that names the file.'),
   at: optionalTime,
   result: z.enum(['refused', 'unconfirmed']).describe('An unconfirmed one may be applied yet.'),
   problems: z
@@ -97,9 +101,12 @@ export const nodeStatusSchema = z.object({
   snapshotIndex: z.number(),
   snapshotRoot: z.string().describe('Hex SHA-256 of the state at snapshotIndex.'),
   configIndex: z.number().nullable().describe('Log index of the configuration that is applied.'),
-  failedReload: failedReloadSchema
-    .nullable()
-    .describe('The last reload of this node, or the file of its start, if that failed.'),
+  failedReload: failedReloadSchema.nullable().describe('The first of failedReloads.'),
+  failedReloads: z
+    .array(failedReloadSchema)
+    .describe(
+      'One for each file whose last reload on this node failed; the configuration first, also that of the start.',
+    ),
   startedAt: optionalTime,
   appliedAt: optionalTime.describe('Log time of the last entry that was applied.'),
   logBytes: z.number(),

@@ -138,8 +138,15 @@ const nodeSchema = nodeStatusSchema
     tables: true,
     deliveries: true,
     failedReload: true,
+    failedReloads: true,
   })
-  .partial({ shadow: true, logBytes: true, deliveries: true, failedReload: true })
+  .partial({
+    shadow: true,
+    logBytes: true,
+    deliveries: true,
+    failedReload: true,
+    failedReloads: true,
+  })
   .extend({
     members: z
       .array(
@@ -173,17 +180,25 @@ function memberOf({ node, nodeId, seen }: Row): NodeAnswer['members'][number] | 
   return seen.members.find((member) => member.nodeId === (node?.nodeId ?? nodeId));
 }
 
-function reloadLines({ failedReload, name }: NodeAnswer): readonly string[] {
-  if (failedReload === undefined || failedReload === null) return [];
-  const { at, problems, result } = failedReload;
+function reloadLines({ failedReload, failedReloads, name }: NodeAnswer): readonly string[] {
+  // An earlier build has no list.
+  const all = failedReloads ?? [failedReload ?? []].flat();
+  return all.flatMap((failed) => failedLines(name, failed));
+}
+
+function failedLines(
+  name: string,
+  { at, file, problems, result }: NonNullable<NodeAnswer['failedReload']>,
+): readonly string[] {
+  const [which, kept] = file === 'config' ? ['', 'configuration'] : [` of --${file}`, 'one'];
   const [what, effect] =
     result === 'refused'
-      ? ['refused', 'the running configuration stays']
+      ? ['refused', `the running ${kept} stays`]
       : ['not confirmed', 'it may be applied yet'];
   const why = problems ?? ['the reason is in its log, and is shown here with the scope admin'];
   return [
     '',
-    `${name}: the last reload was ${what} at ${at ?? '?'}: ${effect}`,
+    `${name}: the last reload${which} was ${what} at ${at ?? '?'}: ${effect}`,
     ...why.map((line) => `  ${line}`),
   ];
 }

@@ -41,7 +41,7 @@ export interface HttpPortModules {
   readonly configThread: Pick<ConfigThread, 'ask'>;
   readonly monitors: () => readonly MonitorReport[];
   readonly reload: (actor: Actor) => Promise<Reloaded>;
-  readonly failedReload: () => FailedReload | null;
+  readonly failedReloads: () => readonly FailedReload[];
   readonly notifiers: Notifiers['byType'];
   /** What notifications link to where the configuration names nothing. */
   readonly externalUrl: () => string;
@@ -115,7 +115,7 @@ async function listen(
       monitors,
       backupKey,
       reload,
-      failedReload: modules.failedReload,
+      failedReloads: modules.failedReloads,
       testReceiver: (receiver, labels) => {
         const { clusterId, name } = node.status();
         return sendTest(

@@ -124,7 +124,8 @@ export class ConfigFile implements NodeConfiguration {
   #refuse(message: string, isOpen = false): Reloaded {
     const { clock, logger, metrics } = this.#modules;
     const at = clock.now();
-    this.#failedReload = { at, result: isOpen ? 'unconfirmed' : 'refused', problems: message };
+    const result = isOpen ? 'unconfirmed' : 'refused';
+    this.#failedReload = { file: 'config', at, result, problems: message };
     metrics.configReloaded(false, at);
     const what = isOpen ? 'not confirmed: it may be applied yet' : 'refused: the running one stays';
     logger.error(`configuration ${what}`, { problems: message });

@@ -453,7 +453,8 @@ class Daemon {
       configThread: this.#configThread,
       monitors: () => this.#monitors?.reports() ?? [],
       reload: (actor) => this.#reload(node, config, actor),
-      failedReload: () => config.failedReload,
+      failedReloads: () =>
+        [config, this.#web, this.#secretFile].flatMap((file) => file?.failedReload ?? []),
       notifiers: this.#notifiers.byType,
       externalUrl: () => this.#externalUrl(),
       onAddress: (address) => {
@@ -474,7 +475,8 @@ class Daemon {
   async #reload(node: NodeHandle, config: ConfigFile, actor: Actor): Promise<Reloaded> {
     const web = (await this.#web?.reload()) ?? { ok: true };
     const reloaded = await config.reload(node, actor);
-    return reloaded.ok ? web : reloaded;
+    if (reloaded.ok) return web;
+    return web.ok ? reloaded : { ok: false, message: `${reloaded.message}\n${web.message}` };
   }
 }
 

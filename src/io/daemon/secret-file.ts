@@ -5,6 +5,7 @@
  */
 
 import { readFile, stat } from 'node:fs/promises';
+import type { FailedReload } from '../http/modules.ts';
 import { parseSecrets } from '../net/secret.ts';
 import type { Clock, Logger } from '../ports.ts';
 import { StartupError } from './startup-error.ts';
@@ -53,7 +54,7 @@ export interface SecretFileOptions {
 export class SecretFile {
   readonly #options: SecretFileOptions;
   #secrets: string;
-  #problem: string | null = null;
+  #failedReload: FailedReload | null = null;
   #cancel: () => void = () => undefined;
   #isStopped = false;
 
@@ -63,13 +64,18 @@ export class SecretFile {
     this.#waitAndLook();
   }
 
+  /** Null once the file can be used again. */
+  get failedReload(): FailedReload | null {
+    return this.#failedReload;
+  }
+
   /** Reads the file now. */
   async look(): Promise<void> {
-    const { file, logger, onChange } = this.#options;
+    const { clock, file, logger, onChange } = this.#options;
     try {
       const secrets = await readSecretFile(file);
       if (this.#isStopped) return;
-      this.#problem = null;
+      this.#failedReload = null;
       const text = JSON.stringify(secrets);
       if (text === this.#secrets) return;
       this.#secrets = text;
@@ -77,10 +83,15 @@ export class SecretFile {
       logger.info('secret of the cluster changed', { file, accepted: secrets.length });
     } catch (error) {
       const { message } = error as Error;
-      if (message !== this.#problem) {
-        logger.error('secret of the cluster not read: the one before stays', { problem: message });
-      }
-      this.#problem = message;
+      if (message === this.#failedReload?.problems) return;
+      logger.error('secret of the cluster not read: the one before stays', { problem: message });
+      const at = clock.now();
+      this.#failedReload = {
+        file: 'cluster-secret-file',
+        at,
+        result: 'refused',
+        problems: message,
+      };
     }
   }
 

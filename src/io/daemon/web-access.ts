@@ -12,7 +12,7 @@ import { createSecureContext, type SecureContextOptions } from 'node:tls';
 import { readConfigText } from '../config/file.ts';
 import { problemText } from '../config/problems.ts';
 import { readWebFile, type WebSource, type WebTls, type WebToken } from '../config/web.ts';
-import type { Reloaded } from '../http/modules.ts';
+import type { FailedReload, Reloaded } from '../http/modules.ts';
 import { asksWho, type TlsSettings, type WebSettings } from '../http/web-settings.ts';
 import type { Clock, Logger } from '../ports.ts';
 import { StartupError } from './startup-error.ts';
@@ -35,7 +35,7 @@ type Read =
   | { readonly ok: false; readonly message: string };
 
 export interface WebAccessModules {
-  readonly clock: Pick<Clock, 'after'>;
+  readonly clock: Pick<Clock, 'after' | 'now'>;
   readonly logger: Logger;
 }
 
@@ -48,6 +48,7 @@ export class WebAccess {
   #use: (settings: WebSettings) => void = () => undefined;
   #cancelLook: () => void = () => undefined;
   #isClosed = false;
+  #failedReload: FailedReload | null = null;
 
   private constructor(
     file: string,
@@ -74,6 +75,11 @@ export class WebAccess {
     return this.#settings;
   }
 
+  /** Null once a later one has succeeded. */
+  get failedReload(): FailedReload | null {
+    return this.#failedReload;
+  }
+
   /** Calls `use` with the settings, and again after each change. */
   async follow(use: (settings: WebSettings) => void): Promise<void> {
     this.#use = use;
@@ -92,11 +98,14 @@ export class WebAccess {
     const problem = read.ok ? this.#weakness(read.settings) : read.message;
     if (!read.ok || problem !== null) {
       const message = problem ?? '';
+      const at = this.#modules.clock.now();
+      this.#failedReload = { file: 'web-config', at, result: 'refused', problems: message };
       this.#modules.logger.error('web configuration refused: the running one stays', {
         problems: message,
       });
       return { ok: false, message };
     }
+    this.#failedReload = null;
     this.#settings = read.settings;
     this.#files = read.files;
     this.#secretFiles = read.secretFiles;

@@ -84,8 +84,8 @@ export interface HttpModules {
   readonly alertmanagerConfig: (source: string) => string | Promise<string>;
   /** Reads the configuration file again and applies it for `actor`; the message has every problem. */
   readonly reload: (actor: Actor) => Promise<Reloaded>;
-  /** The last reload of this node, or the file of its start, if that failed. */
-  readonly failedReload: () => FailedReload | null;
+  /** One for each file whose last reload on this node failed; the configuration first. */
+  readonly failedReloads: () => readonly FailedReload[];
   /**
    * Sends a marked test alert with further labels to each integration of a receiver; null without such a
    * receiver.
@@ -114,6 +114,8 @@ export type Lateness = 'on-time' | 'late' | 'no-time';
 export type Reloaded = { readonly ok: true } | { readonly ok: false; readonly message: string };
 
 export interface FailedReload {
+  /** The flag that names the file. */
+  readonly file: 'config' | 'web-config' | 'cluster-secret-file';
   /** Epoch milliseconds. */
   readonly at: number;
   /** `unconfirmed`: it may be applied yet. */

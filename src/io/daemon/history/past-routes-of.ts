@@ -27,7 +27,7 @@ export function pastRoutesOf(
     monitors: () => [],
     backupKey: { file: '', value: '' },
     reload: () => Promise.resolve(refused),
-    failedReload: () => null,
+    failedReloads: () => [],
     testReceiver: () => Promise.resolve(null),
     previewMessage: (state, id) => {
       const { clusterId, members, nodeId } = node.status();

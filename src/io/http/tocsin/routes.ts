@@ -21,7 +21,13 @@ import { configText } from '../config-text.ts';
 import { historyRoutes } from '../history.ts';
 import { HTTP_LIMITS } from '../limits.ts';
 import type { HttpEnv } from '../env.ts';
-import { localTimeOf, readingTime, type HttpModules, type HttpOptions } from '../modules.ts';
+import {
+  localTimeOf,
+  readingTime,
+  type FailedReload,
+  type HttpModules,
+  type HttpOptions,
+} from '../modules.ts';
 import { alertList, urgentList } from '../alertmanager/alert-rows.ts';
 import { alertQuery, matchersOf } from '../alertmanager/query.ts';
 import { QueryText } from '../alertmanager/query-text.ts';
@@ -96,9 +102,11 @@ export function tocsinRoutes(
   app.post('/observations', (c) => postObservations(c, modules));
   app.get('/status', async (c) => {
     const views = await c.get('work').steps(deliveriesInSteps(modules.node.view().state));
-    const failedReload = failedReloadJson(modules, c.get('scopes').includes('admin'));
+    const mayReload = c.get('scopes').includes('admin');
+    const failedReloads = modules.failedReloads().map((each) => failedReloadJson(each, mayReload));
+    const reloads = { failedReload: failedReloads[0] ?? null, failedReloads };
     const status = statusJson(modules, views);
-    return c.json({ ...status, failedReload, disk: await diskOf(options.dataDirectory) });
+    return c.json({ ...status, ...reloads, disk: await diskOf(options.dataDirectory) });
   });
   const config = configText(modules.redactConfig);
   app.get('/config', async (c) => c.json(await configJson(modules, config)));
@@ -197,7 +205,7 @@ function dropReason({ code }: RefusedProposal): 'max-series' | 'memory' | 'not-c
 function statusJson(
   { monitors, node }: HttpModules,
   views: readonly DeliveryView[],
-): Omit<NodeStatusAnswer, 'disk' | 'failedReload'> {
+): Omit<NodeStatusAnswer, 'disk' | 'failedReload' | 'failedReloads'> {
   const { startedAt, ...status } = node.status();
   const { state, at } = node.view();
   return {
@@ -223,15 +231,14 @@ const PROBLEMS_MAX = { count: 20, length: 1_024 };
 
 /** A problem may quote a mistyped secret, so only a client that may reload gets the problems. */
 function failedReloadJson(
-  modules: HttpModules,
+  failed: FailedReload,
   mayReload: boolean,
-): NodeStatusAnswer['failedReload'] {
-  const failed = modules.failedReload();
-  if (failed === null) return null;
+): NodeStatusAnswer['failedReloads'][number] {
   const problems = failed.problems
     .split('\n', PROBLEMS_MAX.count)
     .map((line) => line.slice(0, PROBLEMS_MAX.length));
   return {
+    file: failed.file,
     at: timeOrNull(failed.at),
     result: failed.result,
     problems: mayReload ? problems : null,

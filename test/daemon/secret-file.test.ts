@@ -1,0 +1,24 @@
+/** The file of the secret of a cluster while a node runs. */
+
+import { writeFile } from 'node:fs/promises';
+import path from 'node:path';
+import { expect, it } from 'vitest';
+import { SecretFile } from '../../src/io/daemon/secret-file.ts';
+import { temporaryFolder } from '../cli/recording.ts';
+import { HandClock } from '../support/hand-clock.ts';
+
+const SILENT = { error() {}, warn() {}, info() {}, debug() {} };
+const SECRET = '0123456789abcdef'.repeat(4);
+
+it('a file that cannot be used is a failed reload until it is repaired', async () => {
+  const file = path.join(await temporaryFolder(), 'secret');
+  const clock = new HandClock(0);
+  const secret = new SecretFile({ file, secrets: [SECRET], clock, logger: SILENT, onChange() {} });
+
+  await secret.look();
+  expect(secret.failedReload).toMatchObject({ file: 'cluster-secret-file', result: 'refused' });
+
+  await writeFile(file, SECRET);
+  await secret.look();
+  expect(secret.failedReload).toBeNull();
+});
