@@ -10,7 +10,7 @@ import { byClientClock } from './client-time.ts';
 import { gapsSince } from './gaps.ts';
 import { MEMBERS_PER_STEP, removeMembers, removeResolved } from './groups.ts';
 import { oweNotification, replaceNotification, type NotificationContent } from './notifications.ts';
-import { endsAllRows } from './reducers.ts';
+import { allowsLateDecisions, endsAllRows } from './reducers.ts';
 import { routeOfGroup } from './routing.ts';
 import type { Alert, Group, NotifiedAlert, LastNotified } from './state.ts';
 import type { Steps } from './steps.ts';
@@ -55,7 +55,9 @@ export function* flush(tx: Transaction, command: Flush): Steps<void> {
     // decision was made; one that only waits is replaced or dropped.
     if (keeps.has(integration) || !replaceNotification(tx, id, givenUp)) owed[integration] = id;
   }
-  const isStillSending = Object.keys(owed).length > 0;
+  // An attempt may have ended since the decision, which has decided nothing for that integration.
+  const isStillSending =
+    Object.keys(owed).length > 0 || (keeps.size > 0 && allowsLateDecisions(tx));
   const told: Record<string, LastNotified> = { ...group.told };
   const content = yield* contentOf(tx, group, command);
   const { groupIntervalMs, repeatIntervalMs } = routeOfGroup(tx, group).route;
@@ -135,12 +137,16 @@ function* dropOverdue(tx: Transaction, command: Flush, group: Group): Steps<void
 }
 
 /** Resolved alerts, notified or muted: once the flush has ended, they are no longer needed. */
-function* resolvedMembers(tx: Transaction, { muted, resolved }: Flush): Steps<readonly string[]> {
+function* resolvedMembers(tx: Transaction, command: Flush): Steps<readonly string[]> {
+  const { group: key, muted, resolved } = command;
   const members: string[] = [];
   const all = [...resolved, ...muted.map((each) => each.fingerprint)];
   for (const [i, fingerprint] of all.entries()) {
     if (i % MEMBERS_PER_STEP === 0) yield;
-    if (tx.get('alerts', fingerprint)?.resolved === true) members.push(fingerprint);
+    const alert = tx.get('alerts', fingerprint);
+    if (alert?.resolved !== true) continue;
+    // It may have left since the decision was made.
+    if (alert.groups.includes(key) || !allowsLateDecisions(tx)) members.push(fingerprint);
   }
   return members;
 }
@@ -163,20 +169,24 @@ function* contentOf(
   // Up to a hundred thousand alerts may be resolved at once.
   const ended = new Set(resolved);
   const alerts: NotifiedAlert[] = [];
+  const firingAgain: string[] = [];
   for (const [i, fingerprint] of [...firing, ...resolved].entries()) {
     if (i % MEMBERS_PER_STEP === 0) yield;
     const alert = tx.get('alerts', fingerprint);
     if (alert === undefined) continue;
     const isResolved = alert.resolved && ended.has(fingerprint);
     alerts.push(notifiedAlert(fingerprint, alert, isResolved));
+    // It has fired since the decision. The receiver is notified of that, so it must be notified of the next end.
+    if (!alert.resolved && allowsLateDecisions(tx) && ended.delete(fingerprint))
+      firingAgain.push(fingerprint);
   }
   return {
     groupText: group.text,
     groupLabels: group.labels,
     receiver: group.receiver,
     alerts,
-    firing,
-    resolved,
+    firing: firingAgain.length === 0 ? firing : [...firing, ...firingAgain],
+    resolved: firingAgain.length === 0 ? resolved : [...ended],
   };
 }
 

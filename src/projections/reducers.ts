@@ -150,6 +150,14 @@ export function limitsDeadlines(state: Pick<State, 'reducers'>): boolean {
   return state.reducers.version >= 7;
 }
 
+/**
+ * Whether the fold of a decision allows for outcomes and alerts that were folded after the decision was made. With earlier
+ * versions the end of an alert can then remain unnotified.
+ */
+export function allowsLateDecisions(state: Pick<State, 'reducers'>): boolean {
+  return state.reducers.version >= 7;
+}
+
 /** Whether every member reads configurations with the texts of template files. */
 export function appliesTemplates(state: Pick<State, 'reducers'>): boolean {
   return state.reducers.version >= 4;

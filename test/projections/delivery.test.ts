@@ -15,6 +15,16 @@ function statuses(desk: Desk): readonly string[] {
   return [...entries(desk.state.notifications)].map(([, row]) => row.status).sort();
 }
 
+it('an alert that fires again just after its end was decided is notified of its next end', () => {
+  const desk = new Desk({ reducers: 7 });
+  desk.push(down('a'), LONG).push(down('b'), LONG).at('2:00').push(down('b'), { until: '2:00' });
+  desk.decidesWhile(() => desk.push(down('b'), { until: '7:00' })).at('20:00');
+  expect(desk.notified().slice(1)).toEqual([
+    '5:30 team | some alerts resolved | firing Down(a) Down(b)',
+    '10:30 team | some alerts resolved | firing Down(a) | resolved Down(b)',
+  ]);
+});
+
 describe('a receiver that fails', () => {
   it('gets further attempts after 0.5, 1, 2, 4 … 30 seconds, and one notification', () => {
     const desk = new Desk().answers('team', ...Array<number>(9).fill(503));
@@ -248,6 +258,16 @@ describe('a receiver that never answers', () => {
     desk.at('7:00').answersNow('team', 'ok').at('20:00');
     expect(desk.notified()).toEqual([
       '7:00 team | first notification | firing Down(a)',
+      '10:30 team | all alerts resolved | resolved Down(a)',
+    ]);
+  });
+
+  it('and answers just after a tick was decided: the end of an alert is still notified', () => {
+    const desk = new Desk({ reducers: 7 }).answers('team', 'hangs');
+    desk.push(down('a'), LONG).at('2:00').push(down('a'), { until: '2:00' });
+    desk.decidesWhile(() => desk.answersNow('team', 'ok')).at('20:00');
+    expect(desk.notified()).toEqual([
+      '5:30 team | first notification | firing Down(a)',
       '10:30 team | all alerts resolved | resolved Down(a)',
     ]);
   });

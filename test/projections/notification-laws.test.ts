@@ -2,6 +2,7 @@
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
+import { REDUCERS_MAX } from '../../src/projections/reducers.ts';
 import type { NotifiedAlert } from '../../src/projections/state.ts';
 import { entries, get } from '../../src/projections/table.ts';
 import {
@@ -9,11 +10,13 @@ import {
   histories,
   people,
   play,
+  races,
   rules,
   trouble,
   type Action,
 } from '../support/scenario-histories.ts';
 import type { Desk, ReceivedNotification } from '../support/scenario.ts';
+import { thorough } from '../support/thorough.ts';
 
 const REPEAT_MS = 30 * 60_000;
 
@@ -46,16 +49,36 @@ it('one key has one content and one receiver', () => {
   holdsFor(histories(calm, people, rules, trouble), keysThatSayTwoThings);
 });
 
+it('no end is lost and nothing repeated when inputs and outcomes are folded between a decision and its entry', () => {
+  holdsFor(
+    histories(calm, trouble, races(calm)),
+    (desk) => [...repeatedNotifications(desk), ...falseBeliefs(desk, desk.notifications)],
+    REDUCERS_MAX,
+  );
+});
+
+it('everybody is notified, and once, when also silences and reloads are folded between them', () => {
+  holdsFor(
+    histories(calm, people, rules, trouble, races(calm, people, rules)),
+    (desk) =>
+      [notificationsDeliveredAgain, alertsThatNobodyHeardOf, keysThatSayTwoThings].flatMap((law) =>
+        law(desk),
+      ),
+    REDUCERS_MAX,
+  );
+});
+
 /** A law: returns its violations, as sentences, after all faults have ended. */
 function holdsFor(
   arbitrary: fc.Arbitrary<readonly Action[]>,
   objections: (desk: Desk) => readonly string[],
+  reducers = 1,
 ): void {
   fc.assert(
     fc.property(arbitrary, (actions) => {
-      expect(objections(recover(play(actions)))).toEqual([]);
+      expect(objections(recover(play(actions, reducers)))).toEqual([]);
     }),
-    { numRuns: 100 },
+    { numRuns: thorough(5_000, 100) },
   );
 }
 

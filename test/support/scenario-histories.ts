@@ -6,6 +6,7 @@
 
 import fc from 'fast-check';
 import type { Config } from '../../src/commands/config.ts';
+import { openAttempts } from '../../src/projections/views.ts';
 import { check, config, inhibit, receiver, route } from './scenario-config.ts';
 import { Desk, type Answer } from './scenario.ts';
 
@@ -21,6 +22,8 @@ export type Action =
   | { readonly do: 'answer'; readonly integration: string; readonly answer: Answer }
   | { readonly do: 'forget'; readonly series: string }
   | { readonly do: 'room'; readonly rows: number }
+  | { readonly do: 'answer now'; readonly answer: 'ok' | number }
+  | { readonly do: 'race'; readonly meanwhile: readonly Action[] }
   | { readonly do: 'fail over' };
 
 const CHECKS = [
@@ -100,6 +103,22 @@ export const trouble: readonly fc.Arbitrary<Action>[] = [
   fc.constant({ do: 'fail over' }),
 ];
 
+const answerNow: fc.Arbitrary<Action> = fc
+  .constantFrom<'ok' | number>('ok', 'ok', 503, 404)
+  .map((answer) => ({ do: 'answer now', answer }));
+
+/** Slow receivers, and outcomes and actions of these kinds that reach the log before a decision that was made without them. */
+export function races(
+  ...kinds: readonly (readonly fc.Arbitrary<Action>[])[]
+): readonly fc.Arbitrary<Action>[] {
+  const others = fc.oneof(answerNow, ...kinds.flat()).filter((each) => each.do !== 'wait');
+  return [
+    fc.constant({ do: 'answer', integration: 'team/webhook[0]', answer: 'hangs' }),
+    answerNow.map((each) => ({ do: 'race', meanwhile: [each] })),
+    fc.array(others, { maxLength: 3 }).map((meanwhile) => ({ do: 'race', meanwhile })),
+  ];
+}
+
 export function histories(
   ...kinds: readonly (readonly fc.Arbitrary<Action>[])[]
 ): fc.Arbitrary<readonly Action[]> {
@@ -112,7 +131,7 @@ export function histories(
 export function play(actions: readonly Action[], reducers = 1): Desk {
   const desk = new Desk({ config: MODELS[0] ?? null, reducers });
   let silences = 0;
-  for (const [step, action] of actions.entries()) {
+  const act = (action: Action, step: number): void => {
     // No two events have the same millisecond, so that each firing of an alert has its own start.
     desk.until(desk.now + 1);
     switch (action.do) {
@@ -148,6 +167,14 @@ export function play(actions: readonly Action[], reducers = 1): Desk {
       case 'answer':
         desk.answers(action.integration, action.answer);
         break;
+      case 'answer now':
+        for (const { notification } of openAttempts(desk.state).slice(0, 1)) {
+          desk.answersNow(notification.integration, action.answer);
+        }
+        break;
+      case 'race':
+        desk.decidesWhile(() => action.meanwhile.forEach((each) => act(each, step)));
+        break;
       case 'forget':
         desk.forgets(action.series);
         break;
@@ -158,6 +185,7 @@ export function play(actions: readonly Action[], reducers = 1): Desk {
           .leads(`node-${step}`);
         break;
     }
-  }
+  };
+  actions.forEach(act);
   return desk;
 }

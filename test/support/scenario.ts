@@ -26,6 +26,7 @@ import type { NotifiedAlert, State } from '../../src/projections/state.ts';
 import { finished } from '../../src/projections/steps.ts';
 import { Suppressions } from '../../src/projections/suppressions.ts';
 import { entries, get } from '../../src/projections/table.ts';
+import { nextTimer } from '../../src/projections/timers.ts';
 import type { Transition } from '../../src/projections/transitions.ts';
 import { alertView, isFiring, openAttempts, type AlertView } from '../../src/projections/views.ts';
 import { localTimeIn } from '../../src/io/daemon/local-time.ts';
@@ -238,6 +239,21 @@ export class Desk {
     return this.append(outcomeOf(open.id, open.notification.tries, answer));
   }
 
+  /** Time passes to the next tick of a group. What `meanwhile` appends is folded between its decision and the fold of that. */
+  decidesWhile(meanwhile: () => void): this {
+    const tick = nextTimer(this.state.flushTimers);
+    if (tick === Infinity) return this;
+    this.until(Math.max(this.#now, tick - 1));
+    const leader = this.#leader;
+    if (leader === null) return this;
+    this.#leader = null;
+    this.#now++;
+    const decisions = this.decisions();
+    meanwhile();
+    this.#leader = leader;
+    return this.append(...decisions);
+  }
+
   /** The leader crashes: time passes, and nothing is appended. */
   dies(): this {
     this.#leader = null;
@@ -336,7 +352,8 @@ export class Desk {
     const two = (value: number): string => String(Math.floor(value)).padStart(2, '0');
     const hours = Math.floor(ms / 3_600_000);
     const minutes = Math.floor(ms / 60_000) % 60;
-    const seconds = two((ms / 1_000) % 60) + (ms % 1_000 === 0 ? '' : `.${ms % 1_000}`);
+    const seconds =
+      two((ms / 1_000) % 60) + (ms % 1_000 === 0 ? '' : `.${String(ms % 1_000).padStart(3, '0')}`);
     return hours === 0 ? `${minutes}:${seconds}` : `${hours}:${two(minutes)}:${seconds}`;
   }
 
