@@ -30,6 +30,8 @@ export interface Checks {
    * The checks for each answer of the index, so that series with the same answer share one list.
    */
   readonly lists: WeakMap<readonly number[], Watching>;
+  /** The most that the breaches of one series can take, among the names that were looked up so far. */
+  largestBytes: number;
 }
 
 /** The checks of a series. */
@@ -39,6 +41,16 @@ export interface Watching {
   /** Values from `low` to `high` change nothing in a series without a breach. With a `missing` check there are none. */
   readonly low: number;
   readonly high: number;
+  /** What a breach of each of the checks takes of the heap. */
+  readonly breachBytes: number;
+}
+
+/** Measured: a breach takes 104 bytes, its timer 100, and the list of a series 60. These figures are between the cases. */
+const BYTES = { breach: 150, timer: 80 };
+
+/** What a breach takes of the heap; it has a timer while `for` runs. */
+export function breachBytes(hasTimer: boolean): number {
+  return BYTES.breach + (hasTimer ? BYTES.timer : 0);
 }
 
 /** Checks that are compiled between two pauses: some milliseconds. */
@@ -105,6 +117,7 @@ function* checksWith(all: readonly CompiledCheck[]): Steps<Checks> {
     byId: new Map(all.map((each) => [each.id, each])),
     index,
     lists: new WeakMap(),
+    largestBytes: 0,
   };
 }
 
@@ -120,7 +133,8 @@ export function checksOfSeries(checks: Checks, name: string): readonly CompiledC
 }
 
 /** The same with the values that none of them reacts to. */
-export function watchingOf({ all, index, lists }: Checks, name: string): Watching {
+export function watchingOf(of: Checks, name: string): Watching {
+  const { all, index, lists } = of;
   const places = index.matching(name);
   const known = lists.get(places);
   if (known !== undefined) return known;
@@ -132,8 +146,10 @@ export function watchingOf({ all, index, lists }: Checks, name: string): Watchin
     if (condition.kind !== 'above') low = Math.max(low, condition.low);
     if (condition.kind !== 'below') high = Math.min(high, condition.high);
   }
-  const watching = { checks, low, high };
+  const bytes = checks.reduce((sum, { check }) => sum + breachBytes(check.forMs > 0), 0);
+  const watching = { checks, low, high, breachBytes: bytes };
   lists.set(places, watching);
+  of.largestBytes = Math.max(of.largestBytes, bytes);
   return watching;
 }
 

@@ -8,7 +8,7 @@
  */
 
 import { finished, type Steps } from './steps.ts';
-import { visitRow } from './visited.ts';
+import { rowsVisited, visitRow } from './visited.ts';
 
 export interface Page<Row> {
   /** The lowest ten bits of the ids, ascending, each once. */
@@ -181,6 +181,48 @@ export function* rowsOf<Row>(pages: Pages<Row>): Generator<readonly [id: number,
       }
     }
   }
+}
+
+/** The sums of pages and directories, which never change. */
+export type PageSums = WeakMap<object, number>;
+
+/** The sum of a number of each row. It reads only pages that `sums` lacks, and adds them. */
+export function* sumOfPages<Row>(
+  pages: Pages<Row>,
+  sums: PageSums,
+  numberOf: (row: Row, id: number) => number,
+): Steps<number> {
+  let all = 0;
+  for (const [high, directory] of Object.entries(pages)) {
+    if (!sums.has(directory)) {
+      let sum = 0;
+      for (const [middle, page] of Object.entries(directory)) {
+        const first = ((Number(high) << DIRECTORY_BITS) | Number(middle)) << PAGE_BITS;
+        if (!sums.has(page)) sums.set(page, yield* sumOfPage(page, first, numberOf));
+        sum += sums.get(page) as number;
+      }
+      sums.set(directory, sum);
+    }
+    all += sums.get(directory) as number;
+  }
+  return all;
+}
+
+/** It also pauses within the page, if `numberOf` visits many rows. */
+function* sumOfPage<Row>(
+  { keys, rows }: Page<Row>,
+  first: number,
+  numberOf: (row: Row, id: number) => number,
+): Steps<number> {
+  let sum = 0;
+  for (let i = 0; i < keys.length;) {
+    const pauseAt = rowsVisited() + ALL_KEYS.length;
+    for (; i < keys.length && rowsVisited() < pauseAt; i++) {
+      sum += numberOf(rows[i] as Row, first + (keys[i] as number));
+    }
+    yield;
+  }
+  return sum;
 }
 
 export function isEmpty(object: object): boolean {

@@ -11,6 +11,7 @@ import type { Attempt } from '../commands/delivery.ts';
 import type { BeginRequest } from '../commands/membership.ts';
 import { admin } from './audit.ts';
 import { alertDue, postponeAlerts, pushAlerts } from './alerts.ts';
+import type { Checks, Watchers } from './checks.ts';
 import { applyConfig } from './config.ts';
 import { countCheckAlerts, deferredCount, limitReached, setRoom } from './deferrals.ts';
 import { flush } from './flushes.ts';
@@ -78,6 +79,11 @@ export class Projection {
   /** The id of a series, or -1. */
   seriesId(name: string): number {
     return this.#series.ids.get(name) ?? -1;
+  }
+
+  /** The checks of the series that the fold has seen under these checks. */
+  watchers(checks: Checks): Readonly<Watchers> {
+    return this.#series.watchers.get(checks) ?? [];
   }
 
   /** Folds the entry at `index`; see {@link fold} for the details. */

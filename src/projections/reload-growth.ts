@@ -1,11 +1,14 @@
 /**
- * By how much a configuration would enlarge the state: the groups of its routes, and the timers of its `missing` checks.
+ * By how much a configuration would enlarge the state: the groups of its routes, the timers of its `missing` checks, and
+ * the breaches that its checks can have.
  *
  * Promise: it writes nothing and holds nothing for each row, so it also runs where memory is short. A configuration
- * that keeps all groups and timers has no growth, and no row is read for it.
+ * that keeps all groups and timers and adds no check has no growth, and no row is read for it.
  */
 
-import type { Config, Route } from '../commands/config.ts';
+import type { Check, Config, Route } from '../commands/config.ts';
+import { NO_BREACHES, type WorstBytes } from './breach-bytes.ts';
+import { breachBytes } from './checks.ts';
 import { setsMissingTimers } from './config.ts';
 import { GlobIndex } from './glob-index.ts';
 import { parseGlob } from './glob.ts';
@@ -13,6 +16,7 @@ import { IdSet } from './id-set.ts';
 import { rowsOf } from './pages.ts';
 import { isGrouped } from './regroup.ts';
 import { groupOf, integrationsOf, routesOf, routingInSteps } from './routing.ts';
+import { seriesTotal } from './series-ids.ts';
 import type { State } from './state.ts';
 import type { Steps } from './steps.ts';
 import { entries, get } from './table.ts';
@@ -27,6 +31,8 @@ export interface Growth {
   readonly bytes: number;
   /** What all new groups and timers take while the fold still holds those that they replace. */
   readonly foldBytes: number;
+  /** By how much more the breaches of all series can take; 0 or less without further checks. */
+  readonly breaches: WorstBytes;
 }
 
 /** Measured at the peak of a fold. A group also has its text, and its key twice. */
@@ -48,7 +54,38 @@ export function* growthBy(config: Config, state: State): Steps<Growth> {
     timers,
     bytes: bytes + (timers - before) * BYTES.timer,
     foldBytes: foldBytes + timers * BYTES.timer,
+    breaches: yield* breachesBy(applied.checks, config.checks, state),
   };
+}
+
+/** Matches the series only against patterns whose checks have changed. */
+function* breachesBy(
+  before: readonly Check[],
+  after: readonly Check[],
+  state: State,
+): Steps<WorstBytes> {
+  if (seriesTotal(state.facts) === 0) return NO_BREACHES;
+  const byPattern = new Map<string, number>();
+  for (const [checks, sign] of [
+    [before, -1],
+    [after, 1],
+  ] as const) {
+    for (const { forMs, series } of checks) {
+      yield;
+      byPattern.set(series, (byPattern.get(series) ?? 0) + sign * breachBytes(forMs > 0));
+    }
+  }
+  const changed = [...byPattern].filter(([, bytes]) => bytes !== 0);
+  if (changed.every(([, bytes]) => bytes < 0)) return NO_BREACHES;
+  const index = yield* indexOf(changed.map(([pattern]) => pattern));
+  let [worst, largest] = [0, 0];
+  for (const [, name] of rowsOf(state.series)) {
+    yield;
+    const bytes = index.matching(name).reduce((sum, place) => sum + (changed[place]?.[1] ?? 0), 0);
+    worst += bytes;
+    largest = Math.max(largest, bytes);
+  }
+  return { worst, largest };
 }
 
 /** Whether two trees put all alerts into the same groups. */
@@ -67,7 +104,7 @@ function groupingOf(route: Route): string {
   return JSON.stringify([matchers, groupBy, groupByAll, route.continue, routes.length]);
 }
 
-function* groupsBy(config: Config, state: State): Steps<Omit<Growth, 'timers'>> {
+function* groupsBy(config: Config, state: State): Steps<Omit<Growth, 'breaches' | 'timers'>> {
   const routing = yield* routingInSteps(config);
   const counted = new IdSet();
   let [groups, groupBytes, foldBytes, moreMembers] = [0, 0, 0, 0];

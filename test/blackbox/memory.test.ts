@@ -82,6 +82,34 @@ it('when more series breach than a heap of 96 MiB has room for alerts, the other
   expect([await count(again, 'firing'), await count(again, 'deferred')]).toEqual([0, 0]);
 }, 120_000);
 
+it('all checks on all series that a heap of 96 MiB has accepted breach at once, and the node restarts', async () => {
+  // given
+  const dataDir = `${await scratch()}/data`;
+  const checks = Array.from(
+    { length: 40 },
+    (_, i) => `{name: Hi${i}, series: '*', above: 9, for: 1h}`,
+  );
+  const text = `route: {receiver: nobody}\nreceivers: [{name: nobody}]\nchecks: [${checks.join(', ')}]`;
+  const config = await configFile(await scratch(), text);
+  const env = { NODE_OPTIONS: '--max-old-space-size=96' };
+  const read = (to: Daemon, from: number, length: number, value: number): Promise<Response> =>
+    to.post('/tocsin/v1/observations', {
+      readings: Array.from({ length }, (_, i) => ({ series: `s${from + i}`, value })),
+    });
+  const daemon = await start({ config, dataDir, env });
+  await until(() => isReady(daemon));
+  let known = 0;
+  while (known < 20_000 && (await read(daemon, known, 250, 1)).status === 200) known += 250;
+  // when
+  expect((await read(daemon, 0, known, 10)).status).toBe(200);
+  await daemon.kill('SIGKILL');
+  const again = await start({ config, dataDir, env });
+  await until(() => isReady(again));
+  // then
+  const metrics = await (await fetch(again.url('/metrics'))).text();
+  expect(metrics).toContain(`tocsin_alerts{state="pending"} ${known * checks.length}\n`);
+}, 120_000);
+
 it('a group whose texts are larger than the heap is notified, also after a restart', async () => {
   const receiver = await Receiver.listen();
   receiver.answers.push(...Array<number>(100).fill(503));

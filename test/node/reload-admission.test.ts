@@ -3,6 +3,7 @@
 import { expect, test } from 'vitest';
 import type { ApplyConfig, Config, StateLimits } from '../../src/commands/config.ts';
 import { ReloadAdmission } from '../../src/io/node/reload-admission.ts';
+import { NO_BREACHES } from '../../src/projections/breach-bytes.ts';
 import { INITIAL_STATE } from '../../src/projections/initial.ts';
 import { Projection } from '../../src/projections/projection.ts';
 import { DEFAULT_STATE_LIMITS } from '../../src/projections/state-limits.ts';
@@ -48,7 +49,7 @@ const [fewGroups, manyGroups] = [stormWith(BY_NAME), stormWith(BY_INSTANCE)];
 async function reload(
   { state }: Projection,
   file: ApplyConfig,
-  { own = 10, garbage = 0, others = 10, asked = [] as string[] } = {},
+  { own = 10, garbage = 0, others = 10, asked = [] as string[], breaches = NO_BREACHES } = {},
 ): Promise<string> {
   let proposals = 0;
   const admission = new ReloadAdmission({
@@ -60,6 +61,7 @@ async function reload(
       return Promise.resolve({ usedPercent, limitBytes: 100 * 1024 * 1024 });
     },
     othersPercent: () => others,
+    breaches: () => Promise.resolve(breaches),
     propose: () => Promise.resolve({ ok: true, index: ++proposals, at: START }),
   });
   const result = await admission.propose([file]);
@@ -91,6 +93,7 @@ test('a reload that is taken back during its estimate is applied before the one 
     state: () => fewGroups.state,
     heap: () => new Promise((resolve) => setImmediate(() => resolve(null))),
     othersPercent: () => 0,
+    breaches: () => Promise.resolve(NO_BREACHES),
     propose: ([file]) => Promise.resolve({ ok: true, index: proposed.push(file), at: START }),
   });
   const files = [fileOf(BY_INSTANCE), fileOf(BY_NAME)];
@@ -140,6 +143,29 @@ test.each<[string, ApplyConfig]>([
   ['watches one series', fileOf(config({ checks: [check({ series: 'web-1', missing: '5m' })] }))],
 ])('a reload that %s is proposed although all heaps are full', async (_, file) => {
   expect(await reload(manyGroups, file, { own: 99, others: 99 })).toBe('proposed');
+});
+
+test('further checks are refused if the breaches of the known series would not fit', async () => {
+  const checks = ['A', 'B', 'C'].map((name) => check({ name, series: 'web-*', above: 9 }));
+  const file = fileOf(config({ checks }));
+  expect(await reload(fewGroups, file, { own: 60 })).toBe('proposed');
+  expect(await reload(fewGroups, file, { own: 75 })).toMatch(
+    /let more checks breach .* room for 5 MiB: let them watch fewer series, or raise/,
+  );
+
+  const projection = new Projection(fewGroups.state);
+  projection.apply(2, { at: START, commands: [file] });
+  const stricter = checks.map(({ name }) => check({ name, series: 'web-*', above: 5 }));
+  const answer = await reload(projection, fileOf(config({ checks: stricter })), { own: 99 });
+  expect(answer).toBe('proposed');
+});
+
+test('groups do not get the room that is kept for breaches', async () => {
+  const worst = 18 * 1024 * 1024;
+  const answer = (present: number): Promise<string> =>
+    reload(fewGroups, fileOf(BY_INSTANCE), { own: 60, breaches: { present, worst, largest: 150 } });
+  expect(await answer(0)).toContain('group by fewer labels');
+  expect(await answer(worst)).toBe('proposed');
 });
 
 test('a reload that changes no group copies no alert', () => {

@@ -39,6 +39,7 @@ class World {
       queue: new ProposalQueue(),
       seriesId: (name) => this.#idOf(name),
       memory: () => this.memory,
+      takeBreachRoom: () => () => undefined,
       isCutting: () => this.isCutting,
       clock: this.clock,
       propose: (commands) => {

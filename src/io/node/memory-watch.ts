@@ -18,6 +18,8 @@ export type MemoryPressure = 'ample' | 'short' | 'full' | 'critical';
 /** Percent of the heap that are in use after a full garbage collection. */
 export const SHORT_PERCENT = 80;
 const CRITICAL_PERCENT = 85;
+/** So little fits into the reserve of any heap: a route for some alerts can be added while memory is short. */
+export const HARMLESS_BYTES = 2 * 1024 * 1024;
 /**
  * By how much it must fall before input is accepted again, so that the level does not change with
  * each collection.
@@ -68,12 +70,16 @@ export class MemoryWatch {
     return fullestOf(this.#modules.others()).heapPercent;
   }
 
-  /** By how much the heaps that count may grow before new alerts are refused; null when this one is not measured. */
-  freePercent(): number | null {
+  /**
+   * By how much the heaps that count may grow before new alerts are refused; null when this one is not measured.
+   * `worstPercent` is this heap with all breaches. It counts up to where series are refused, so it never stops all alerts.
+   */
+  freePercent(worstPercent = 0): number | null {
     const own = this.#modules.own();
     if (own === null) return null;
     if (this.#pressure === 'full' || this.#pressure === 'critical') return 0;
-    return CRITICAL_PERCENT - Math.max(own, this.#neededPercent);
+    const kept = Math.min(worstPercent, SHORT_PERCENT);
+    return CRITICAL_PERCENT - Math.max(own, this.#neededPercent, kept);
   }
 
   tick(): void {

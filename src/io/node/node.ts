@@ -336,6 +336,7 @@ export class Node implements NodeHandle, PeerReceiver {
     this.#parts.proposer.tick();
     this.#parts.fitness.tick(lateMs);
     this.#parts.memory.tick();
+    this.#parts.breachRoom.tick();
     this.#parts.announcement.tick();
     if (this.#parts.leadership.isLeading()) this.#parts.decider.tick();
     if (this.#parts.leadership.isServing()) this.#parts.alertRoom.tick();

@@ -12,6 +12,7 @@ import type { NodeId } from '../../raft/types.ts';
 import type { Proposed } from '../ports.ts';
 import { AlertRoom } from './alert-room.ts';
 import { Announcement } from './announcement.ts';
+import { BreachRoom } from './breach-room.ts';
 import { CatchUp } from './catch-up.ts';
 import { ClusterView } from './cluster-view.ts';
 import { Decider } from './decider.ts';
@@ -73,6 +74,7 @@ export interface NodeParts {
   readonly incoming: IncomingFrames;
   readonly seriesExpiry: SeriesExpiry;
   readonly memory: MemoryWatch;
+  readonly breachRoom: BreachRoom;
   readonly alertRoom: AlertRoom;
   readonly waitingNames: WaitingNames;
   readonly admission: StateAdmission;
@@ -157,11 +159,23 @@ export function makeParts(
     seriesGeneration: () => machine.seriesGeneration(),
     offer: (readings, lost, settled) => admission.enqueue(readings, lost, settled),
   });
+  const heapBytes = async (): Promise<number | null> =>
+    (await modules.vitals.measureHeap?.('now'))?.limitBytes ?? null;
+  const breachRoom: BreachRoom = new BreachRoom({
+    clock,
+    state,
+    watchers: (checks) => machine.watchers(checks),
+    heapBytes,
+    heapPercent: () => modules.vitals.heapPercent(),
+    onFull: () => admission.breachesFillMemory(),
+  });
+  machine.onApplied(() => breachRoom.applied());
   const reloads = new ReloadAdmission({
     clock,
     state,
     heap: async (when) => (await modules.vitals.measureHeap?.(when)) ?? null,
     othersPercent: () => memory.othersPercent(),
+    breaches: () => breachRoom.bytes(),
     propose: (commands) => proposer.propose(readableCommands(machine.state, commands)),
   });
   const admission: StateAdmission = new StateAdmission({
@@ -171,6 +185,7 @@ export function makeParts(
     time: () => logTime.time(machine.appliedAt),
     seriesId: (series) => machine.seriesId(series),
     memory: () => memory.pressure,
+    takeBreachRoom: (names) => breachRoom.take(names),
     isCutting: () => housekeeping.isCutting(),
     propose: (commands) => reloads.propose(commands),
     offer: (readings, lost) => waitingNames.offer(readings, lost),
@@ -317,8 +332,11 @@ export function makeParts(
     clock,
     logger: modules.logger,
     state,
-    heapBytes: async () => (await modules.vitals.measureHeap?.('now'))?.limitBytes ?? null,
-    freePercent: () => memory.freePercent(),
+    heapBytes,
+    freePercent: () => {
+      const worstPercent = breachRoom.worstPercent();
+      return worstPercent === null ? null : memory.freePercent(worstPercent);
+    },
     propose: proposeOwn,
   });
   const seriesExpiry = new SeriesExpiry({
@@ -369,6 +387,7 @@ export function makeParts(
     incoming,
     seriesExpiry,
     memory,
+    breachRoom,
     alertRoom,
     waitingNames,
     admission,

@@ -3,19 +3,21 @@
  * not fit would end them all, again and again.
  *
  * Promise: a configuration is refused only if it enlarges the state beyond `max_alerts` or the memory of a member, and
- * the answer names the reason and the remedy. One that keeps all groups and timers is never refused.
+ * the answer names the reason and the remedy. One that keeps all groups and timers and adds no check is never refused.
  * Rows that replace others enlarge the state only during the fold, and may take all of the heap for that time.
  */
 
 import type { Command } from '../../commands/command.ts';
 import type { ApplyConfig } from '../../commands/config.ts';
+import type { BreachBytes } from '../../projections/breach-bytes.ts';
 import { limitsState } from '../../projections/reducers.ts';
 import { growthBy, type Growth } from '../../projections/reload-growth.ts';
 import { DEFAULT_STATE_LIMITS } from '../../projections/state-limits.ts';
 import type { State } from '../../projections/state.ts';
 import type { Steps } from '../../projections/steps.ts';
 import type { Clock, HeapMoment, HeapUse, Proposed } from '../ports.ts';
-import { SHORT_PERCENT } from './memory-watch.ts';
+import { neededBytes } from './breach-room.ts';
+import { HARMLESS_BYTES, SHORT_PERCENT } from './memory-watch.ts';
 import { finishedInTurns } from './turns.ts';
 
 type Refusal = Extract<Proposed, { readonly ok: false }>;
@@ -23,6 +25,7 @@ type Refusal = Extract<Proposed, { readonly ok: false }>;
 interface Need {
   readonly bytes: number;
   readonly roomBytes: number;
+  readonly isOfBreaches?: boolean;
 }
 
 export interface ReloadAdmissionModules {
@@ -32,12 +35,11 @@ export interface ReloadAdmissionModules {
   readonly heap: (when: HeapMoment) => Promise<HeapUse | null>;
   /** How full the fullest heap of another voter is. Its size is taken to be that of this node. */
   readonly othersPercent: () => number;
+  readonly breaches: () => Promise<BreachBytes>;
   readonly propose: (commands: readonly Command[]) => Promise<Proposed>;
 }
 
 const MIB = 1024 * 1024;
-/** So little fits into the reserve of any heap: a route for some alerts can be added while memory is short. */
-const HARMLESS_BYTES = 2 * MIB;
 
 export class ReloadAdmission {
   readonly #modules: ReloadAdmissionModules;
@@ -83,19 +85,30 @@ export class ReloadAdmission {
   async #unmetNeed(growth: Growth, when: HeapMoment): Promise<Need | undefined> {
     const heap = await this.#modules.heap(when);
     if (heap === null) return undefined;
+    const { largest, present, worst } = await this.#modules.breaches();
     const usedPercent = Math.max(heap.usedPercent, this.#modules.othersPercent());
-    const roomUpTo = (percent: number): number =>
-      Math.max(HARMLESS_BYTES, ((percent - usedPercent) * heap.limitBytes) / 100);
+    const needed = neededBytes({ worst, largest }, heap.limitBytes);
+    const after = {
+      worst: worst + growth.breaches.worst,
+      largest: largest + growth.breaches.largest,
+    };
+    const moreNeeded = neededBytes(after, heap.limitBytes) - needed;
+    const roomUpTo = (percent: number, keptBytes = 0): number =>
+      Math.max(HARMLESS_BYTES, ((percent - usedPercent) * heap.limitBytes) / 100 - keptBytes);
     const needs = [
-      { bytes: growth.bytes, roomBytes: roomUpTo(SHORT_PERCENT) },
+      {
+        bytes: growth.bytes + moreNeeded,
+        roomBytes: roomUpTo(SHORT_PERCENT, needed - present),
+        isOfBreaches: moreNeeded > growth.bytes,
+      },
       { bytes: growth.foldBytes, roomBytes: roomUpTo(100) },
     ];
     return needs.find(({ bytes, roomBytes }) => bytes > roomBytes);
   }
 }
 
-function isSmall({ bytes, foldBytes }: Growth): boolean {
-  return Math.max(bytes, foldBytes) <= HARMLESS_BYTES;
+function isSmall({ breaches, bytes, foldBytes }: Growth): boolean {
+  return Math.max(breaches.worst, bytes, foldBytes) <= HARMLESS_BYTES;
 }
 
 function tooManyGroups({ limits }: ApplyConfig, state: State, { groups }: Growth): string | null {
@@ -107,14 +120,21 @@ function tooManyGroups({ limits }: ApplyConfig, state: State, { groups }: Growth
   );
 }
 
-function tooLarge(state: State, { groups, timers }: Growth, { bytes, roomBytes }: Need): string {
-  const [what, remedy] =
-    groups <= state.groups.size && timers > 0
-      ? [`set ${timers} timers of missing checks`, 'let them watch fewer series']
-      : [
-          `put the present alerts into ${groups} other groups in place of ${state.groups.size}`,
-          'group by fewer labels, reload when fewer alerts fire',
-        ];
+function causeOf(state: State, { groups, timers }: Growth, need: Need): readonly [string, string] {
+  if (need.isOfBreaches === true) {
+    return ['let more checks breach on the known series at once', 'let them watch fewer series'];
+  }
+  return groups <= state.groups.size && timers > 0
+    ? [`set ${timers} timers of missing checks`, 'let them watch fewer series']
+    : [
+        `put the present alerts into ${groups} other groups in place of ${state.groups.size}`,
+        'group by fewer labels, reload when fewer alerts fire',
+      ];
+}
+
+function tooLarge(state: State, growth: Growth, need: Need): string {
+  const { bytes, roomBytes } = need;
+  const [what, remedy] = causeOf(state, growth, need);
   return (
     `this configuration would ${what}, which takes about ${Math.ceil(bytes / MIB)} MiB more, and a member has ` +
     `room for ${Math.floor(roomBytes / MIB)} MiB: ${remedy}, or raise --max-old-space-size in NODE_OPTIONS`

@@ -34,6 +34,8 @@ export interface StateAdmissionModules {
   readonly time: () => LogTime;
   readonly seriesId: (name: string) => number;
   readonly memory: () => MemoryPressure;
+  /** Takes room for the breaches of new series, until the result is called; null if there is none. */
+  readonly takeBreachRoom: (names: readonly string[]) => (() => void) | null;
   /** Whether the history exceeds its limit and is being dropped. */
   readonly isCutting: () => boolean;
   readonly propose: (commands: readonly Command[]) => Promise<Proposed>;
@@ -62,6 +64,10 @@ const CUTTING: Refusal = {
   code: 'busy',
   message: 'old history must go first: --retention is exceeded',
 };
+
+const NO_ROOM_FOR_BREACHES =
+  'the heap has no room for the breaches of new series, if all checks on all series breach at once ' +
+  '(raise --max-old-space-size in NODE_OPTIONS, or let the checks watch fewer series)';
 
 /** Alerts wait so long at most while history is dropped, which slows their senders down. */
 const HELD_MS_MAX = 800;
@@ -97,20 +103,18 @@ export class StateAdmission {
 
   /** Queues offered readings. A limit may have been reached while they waited, or be reached before they are folded. */
   enqueue(readings: Observe, lost: OnReadingsLost, settled?: () => void): boolean {
-    if (this.#dropsNames(readings, lost)) return false;
-    return this.#modules.enqueue(readings, lost, (isFolded) => {
-      if (isFolded) this.#dropsNames(readings, lost);
+    const { refusal, release } = this.#admitWithRoom(readings);
+    if (refusal !== null) {
+      reportLeftOut(refusal, lost);
+      return false;
+    }
+    const isQueued = this.#modules.enqueue(readings, lost, (isFolded) => {
+      release?.();
+      if (isFolded) reportLeftOut(this.#admitReadings(readings).refusal, lost);
       settled?.();
     });
-  }
-
-  /** Reports the readings of new names that a limit refuses by now. False if there are none. */
-  #dropsNames(readings: Observe, lost: OnReadingsLost): boolean {
-    const { refusal } = this.#admitReadings(readings);
-    if (refusal === null) return false;
-    const { code, leftOut: count = 0, message: sample } = refusal;
-    if (count > 0) lost({ code, count, sample });
-    return true;
+    if (!isQueued) release?.();
+    return isQueued;
   }
 
   /** Offers the readings of series that are known or may be new; `lost` is called for the others. */
@@ -131,10 +135,18 @@ export class StateAdmission {
 
   /** Refuses the new names that wait, if memory is short: they may take more than what is left. */
   memoryChanged(): void {
-    if (this.#modules.memory() === 'ample') return;
+    if (this.#modules.memory() !== 'ample') this.#refuseWaitingNames(noMemoryFor('series'));
+  }
+
+  /** The same when their room is gone: to the names of other members, or to a reload. */
+  breachesFillMemory(): void {
+    this.#refuseWaitingNames(NO_ROOM_FOR_BREACHES);
+  }
+
+  #refuseWaitingNames(why: string): void {
     for (const proposal of this.#modules.queue.takeNames()) {
       const count = proposal.commands.reduce((sum, command) => sum + namesIn(command), 0);
-      settleProposal(proposal, this.#refuse('memory', count, noMemoryFor('series')));
+      settleProposal(proposal, this.#refuse('memory', count, why));
     }
   }
 
@@ -159,7 +171,7 @@ export class StateAdmission {
       case 'observe': {
         if (this.#modules.isCutting()) return { command: null, refusal: CUTTING };
         const refusal = this.shed(command.ids.length);
-        return refusal === null ? this.#admitReadings(command) : { command: null, refusal };
+        return refusal === null ? this.#admitWithRoom(command) : { command: null, refusal };
       }
       case 'silence': {
         const refusal = this.shed(1);
@@ -186,7 +198,25 @@ export class StateAdmission {
 
   #admitReadings(readings: Observe): Admitted {
     const refusal = this.#refusalOfNames(readings);
-    if (refusal === null) return { command: readings, refusal };
+    return refusal === null ? { command: readings, refusal } : this.#withoutNew(readings, refusal);
+  }
+
+  /** The same for readings that are about to be queued, whose new series take room for their breaches. */
+  #admitWithRoom(readings: Observe): Admitted {
+    const admitted = this.#admitReadings(readings);
+    if (admitted.refusal !== null || readings.names.length === 0) return admitted;
+    const { seriesId, takeBreachRoom } = this.#modules;
+    const newNames = (): readonly string[] => readings.names.filter((name) => seriesId(name) < 0);
+    // Nearly all of the names are new.
+    const release = takeBreachRoom(readings.names) ?? takeBreachRoom(newNames());
+    if (release !== null) return { ...admitted, release };
+    return this.#withoutNew(
+      readings,
+      this.#refuse('memory', newNames().length, NO_ROOM_FOR_BREACHES),
+    );
+  }
+
+  #withoutNew(readings: Observe, refusal: Refusal): Admitted {
     const command = this.#known(readings);
     const leftOut = readings.ids.length - (command?.ids.length ?? 0);
     return { command, refusal: { ...refusal, leftOut } };
@@ -284,6 +314,13 @@ export class StateAdmission {
     this.#modules.onRefused(limit, count);
     return { ok: false, code: limit === 'memory' ? 'memory' : 'over-limit', message };
   }
+}
+
+/** Reports the readings of new names that a limit has refused. */
+function reportLeftOut(refusal: Refusal | null, lost: OnReadingsLost): void {
+  if (refusal === null) return;
+  const { code, leftOut: count = 0, message: sample } = refusal;
+  if (count > 0) lost({ code, count, sample });
 }
 
 function noMemoryFor(rows: string): string {

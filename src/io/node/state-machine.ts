@@ -9,6 +9,7 @@
 import type { Batch } from '../../commands/command.ts';
 import { ShortTexts } from '../../commands/short-texts.ts';
 import { decodeBatch } from '../../log/codec.ts';
+import type { Checks, Watchers } from '../../projections/checks.ts';
 import { INITIAL_STATE } from '../../projections/initial.ts';
 import { Projection, seriesIdsOf } from '../../projections/projection.ts';
 import type { Build } from '../../projections/reducers.ts';
@@ -80,6 +81,10 @@ export class StateMachine {
 
   seriesId(name: string): number {
     return this.#projection.seriesId(name);
+  }
+
+  watchers(checks: Checks): Readonly<Watchers> {
+    return this.#projection.watchers(checks);
   }
 
   seriesGeneration(): number {
