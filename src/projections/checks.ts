@@ -82,12 +82,20 @@ export function* recompileChecks(
   facts: Facts,
 ): Steps<Checks> {
   const known = checksOf(before, facts);
-  const checks = known.all.map(({ check }) => check);
-  if (JSON.stringify(checks) !== JSON.stringify(config.command.config.checks)) {
+  if (!(yield* areCompiledIn(known, config.command.config.checks))) {
     return yield* compileAll(config, facts, known);
   }
   compiled.set(config, known);
   return known;
+}
+
+function* areCompiledIn({ all }: Checks, checks: readonly Check[]): Steps<boolean> {
+  if (all.length !== checks.length) return false;
+  for (const [i, { check }] of all.entries()) {
+    if (JSON.stringify(check) !== JSON.stringify(checks[i])) return false;
+    if (i % CHECKS_PER_STEP === CHECKS_PER_STEP - 1) yield;
+  }
+  return true;
 }
 
 /** Reuses the parsed patterns of `known`, which are most of the work. */
