@@ -34,6 +34,11 @@ export interface ConfigFileModules {
   readonly thread: Pick<ConfigThread, 'ask'>;
 }
 
+/** A reload waits for its node as long as a proposal waits for a leader. */
+const READY_PATIENCE_MS = 10_000;
+const READY_LOOK_MS = 50;
+const NOT_READY = 'this node is not ready: it still reads its log, or has no leader; reload again';
+
 export class ConfigFile implements NodeConfiguration {
   readonly #options: ConfigurationOptions;
   readonly #modules: ConfigFileModules;
@@ -42,6 +47,8 @@ export class ConfigFile implements NodeConfiguration {
   /** Whether the file of the start is neither accepted nor replaced by a reload. */
   #isStartOpen = true;
   #failedReload: FailedReload | null = null;
+  /** All reloads wait for the same promise, so that they keep their order. */
+  #waiting: Promise<void> | null = null;
 
   private constructor(
     command: ApplyConfig,
@@ -90,7 +97,10 @@ export class ConfigFile implements NodeConfiguration {
   }
 
   /** Reads the file again and appends it; the timers of groups restart even if nothing changed. */
-  async reload(node: Pick<NodeHandle, 'propose' | 'view'>, actor: Actor): Promise<Reloaded> {
+  async reload(
+    node: Pick<NodeHandle, 'propose' | 'ready' | 'view'>,
+    actor: Actor,
+  ): Promise<Reloaded> {
     const { logger } = this.#modules;
     const config = await this.#read().catch(({ message }: Error): ReadConfiguration => ({
       ok: false,
@@ -98,6 +108,10 @@ export class ConfigFile implements NodeConfiguration {
     }));
     this.#isStartOpen = false;
     if (!config.ok) return this.#refuse(config.message);
+    // The state decides which fields every member can read, and whether the new groups fit: an old one is wrong about both.
+    if (!node.ready()) this.#waiting ??= this.#waitFor(node);
+    if (this.#waiting !== null) await this.#waiting;
+    if (!node.ready()) return this.#refuse(NOT_READY);
     const result = await node.propose([{ ...asReadBy(config.command, node.view().state), actor }]);
     if (!result.ok) return this.#refuse(result.message, result.code === 'indeterminate');
     this.#accept();
@@ -106,6 +120,14 @@ export class ConfigFile implements NodeConfiguration {
     for (const warning of warnings) logger.warn('configuration', { warning });
     logger.info('configuration applied', { file: this.#options.file });
     return { ok: true };
+  }
+
+  async #waitFor(node: Pick<NodeHandle, 'ready'>): Promise<void> {
+    const { clock } = this.#modules;
+    const untilMs = clock.monotonicMs() + READY_PATIENCE_MS;
+    do await new Promise<void>((resolve) => clock.after(READY_LOOK_MS, resolve));
+    while (!node.ready() && clock.monotonicMs() < untilMs);
+    this.#waiting = null;
   }
 
   async #read(): Promise<ReadConfiguration> {
