@@ -34,6 +34,57 @@ async function idsOf(desk: Desk, query = ''): Promise<readonly unknown[]> {
   return (await list(desk, query)).map(({ id }) => id);
 }
 
+describe('a member that has not caught up', () => {
+  /** After a call of the result, the member is not ready and shows the state of now. */
+  function keepState({ node }: Desk): () => void {
+    const [view, old] = [node.view.bind(node), node.view()];
+    return () => {
+      node.isReady = false;
+      node.view = () => (node.isReady ? view() : old);
+    };
+  }
+
+  it('does not say that an acknowledged silence does not exist', async () => {
+    const desk = await openDesk();
+    const restart = keepState(desk);
+    const id = await post(desk);
+    restart();
+    const expired = await desk.request(`/api/v2/silence/${id}`, { method: 'DELETE' });
+    const edited = await desk.post('/api/v2/silences', silence({ id }));
+    expect([expired.status, edited.status]).toEqual([503, 503]);
+  });
+
+  it('does not confirm the end of a silence that was extended', async () => {
+    const desk = await openDesk();
+    const id = await post(desk);
+    const restart = keepState(desk);
+    await post(desk, { id, endsAt: at(3_600_000) });
+    desk.clock.advance(61_000);
+    restart();
+    const answer = await desk.request(`/api/v2/silence/${id}`, { method: 'DELETE' });
+    expect(answer).toMatchObject({ status: 503 });
+  });
+
+  it('does not import a silence again that was expired', async () => {
+    const desk = await openDesk();
+    const restart = keepState(desk);
+    const request = { silences: [silence({ id: 'old' })] };
+    await desk.post('/tocsin/v1/import', request);
+    await desk.request('/api/v2/silence/old', { method: 'DELETE' });
+    restart();
+    await desk.post('/tocsin/v1/import', request);
+    desk.node.isReady = true;
+    expect(await list(desk)).toMatchObject([{ status: { state: 'expired' } }]);
+  });
+
+  it('takes a new silence, and the end of one that it knows', async () => {
+    const desk = await openDesk();
+    desk.node.isReady = false;
+    const answer = await desk.request(`/api/v2/silence/${await post(desk)}`, { method: 'DELETE' });
+    expect(answer).toMatchObject({ status: 200 });
+  });
+});
+
 describe('POST /api/v2/silences', () => {
   it('a new silence exists at once, with its defaults', async () => {
     const desk = await openDesk();

@@ -3,6 +3,7 @@
  * like a complete one without some alerts. Changes are accepted; they wait for their commit anyway.
  */
 
+import type { Context } from 'hono';
 import { createMiddleware } from 'hono/factory';
 import { problem } from './answers.ts';
 import type { HttpEnv } from './env.ts';
@@ -22,10 +23,14 @@ export function requireState({ node }: HttpModules): Middleware {
   return refuseUnless(() => node.ready() || node.view().state.config !== null);
 }
 
+/** Also for a change whose answer would come from the state alone, without a commit. */
+export function notReady(c: Context<HttpEnv>): Response {
+  c.header('Retry-After', '1');
+  return problem(c, 503, 'this node is not ready: it still reads its log, or has no leader');
+}
+
 function refuseUnless(mayAnswer: (method: string) => boolean): Middleware {
-  return createMiddleware<HttpEnv>(async (c, next) => {
-    if (mayAnswer(c.req.method)) return next();
-    c.header('Retry-After', '1');
-    return problem(c, 503, 'this node is not ready: it still reads its log, or has no leader');
-  });
+  return createMiddleware<HttpEnv>(async (c, next) =>
+    mayAnswer(c.req.method) ? next() : notReady(c),
+  );
 }

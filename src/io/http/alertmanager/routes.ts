@@ -13,7 +13,7 @@ import { EXPIRED_KEEP_MS, silenceStatus } from '../../../projections/silences.ts
 import { get } from '../../../projections/table.ts';
 import { jsonList, onlyMethods, problem, refused } from '../answers.ts';
 import type { ClusterStatusAnswer, SilenceIdAnswer } from '../../api/alertmanager.ts';
-import { requireReady, requireState } from '../require-ready.ts';
+import { notReady, requireReady, requireState } from '../require-ready.ts';
 import { configText } from '../config-text.ts';
 import { HTTP_LIMITS, type LimitName } from '../limits.ts';
 import type { HttpEnv } from '../env.ts';
@@ -201,7 +201,9 @@ async function postSilence(
   const silence = await expressionTurn(c, () => readPostedSilence(body.value, rules));
   if (!silence.ok) return problem(c, 400, silence.message);
   const { id } = silence.value;
-  if (id !== '' && get(view.state.silences, id) === undefined) return noSilence(c, id);
+  if (id !== '' && get(node.view().state.silences, id) === undefined) {
+    return node.ready() ? noSilence(c, id) : notReady(c);
+  }
   const freshId = random.uuid();
   const actor = c.get('actor');
   const command: Command = { kind: 'silence', ...silence.value, freshId, actor };
@@ -228,8 +230,11 @@ async function deleteSilence(c: Context<HttpEnv>, { node }: HttpModules): Promis
   const id = c.req.param('id') ?? '';
   const view = node.view();
   const silence = get(view.state.silences, id);
-  if (silence === undefined) return noSilence(c, id);
-  if (silenceStatus(silence, readingTime(node)) === 'expired') return c.body(null, 200);
+  if (silence === undefined || silenceStatus(silence, readingTime(node)) === 'expired') {
+    // Entries that this node has not folded yet may have created or extended it.
+    if (!node.ready()) return notReady(c);
+    return silence === undefined ? noSilence(c, id) : c.body(null, 200);
+  }
   const proposed = await node.propose([{ kind: 'expireSilence', id, actor: c.get('actor') }]);
   return proposed.ok ? c.body(null, 200) : refused(c, proposed);
 }

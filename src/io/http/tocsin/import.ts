@@ -20,6 +20,7 @@ import { HTTP_LIMITS } from '../limits.ts';
 import { clientTime, type HttpModules, type HttpOptions } from '../modules.ts';
 import { proposeInTurn } from '../proposals.ts';
 import { jsonBody, refusedBody } from '../request-body.ts';
+import { notReady } from '../require-ready.ts';
 
 export async function postImport(
   c: Context<HttpEnv>,
@@ -31,6 +32,8 @@ export async function postImport(
   const work = c.get('work');
   const request = await work.steps(readImport(body.value));
   if (typeof request === 'string') return problem(c, 400, request);
+  // A silence that an old state lacks would be stored again, also if it was expired since.
+  if (!node.ready()) return notReady(c);
   const { state } = node.view();
   if (request.notifications.length > 0 && !readsImported(state)) {
     const message = 'sent notifications can be imported once all members run this build';
