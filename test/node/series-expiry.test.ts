@@ -19,12 +19,15 @@ class Member {
   );
   readonly proposed: Command[] = [];
   leads = true;
+  /** Appends an entry that the leader has not folded yet when it proposes its own. */
+  underWay = (): void => undefined;
   readonly expiry = new SeriesExpiry({
     state: () => this.desk.state,
     isLeading: () => this.leads,
     now: () => this.desk.now,
     propose: (commands) => {
       this.proposed.push(...commands);
+      this.underWay();
       for (const command of commands) this.fold(command);
       return Promise.resolve({ ok: true, index: 1, at: this.desk.now });
     },
@@ -72,6 +75,15 @@ it('a series without a reading for a day is forgotten, one that is read is kept'
   await member.hours(4, 'pods.b');
   expect(member.names()).toEqual(['up', 'pods.b']);
   expect(member.proposed).toHaveLength(1);
+});
+
+it('a breach that is in the log and not yet folded keeps its series', async () => {
+  const member = new Member();
+  await member.hours(2, 'pods.a');
+  member.underWay = () => void member.desk.reading('pods.a', 95);
+  while (member.proposed.length === 0) await member.hours(0.1);
+  expect(member.desk.timeline('resolved')).toEqual([]);
+  expect(member.names()).toContain('pods.a');
 });
 
 it('a new leader already knows which series have expired', async () => {

@@ -44,6 +44,8 @@ export class SeriesExpiry {
   #nextRoundAt = 0;
   #expiryMs = 0;
   #isProposing = false;
+  /** The time of the last entry that was folded. */
+  #foldedAt = 0;
 
   constructor(modules: SeriesExpiryModules) {
     this.#modules = modules;
@@ -51,6 +53,7 @@ export class SeriesExpiry {
 
   /** Records the readings of a folded entry. */
   applied({ at, commands }: Batch): void {
+    this.#foldedAt = at;
     const seconds = secondsOf(at);
     for (const command of commands) {
       if (command.kind === 'observe') this.#note(command.ids, seconds);
@@ -79,7 +82,7 @@ export class SeriesExpiry {
       this.#nextRoundAt = at + Math.min(ROUND_MS.max, Math.max(ROUND_MS.min, pauseMs));
     }
     const idle = this.#findIdle(at);
-    if (idle.length > 0 && this.#modules.isLeading()) void this.#forget(idle, at);
+    if (idle.length > 0 && this.#modules.isLeading()) void this.#forget(idle);
   }
 
   /** Continues where the last turn ended; begins again at 0 after the last series. */
@@ -105,7 +108,9 @@ export class SeriesExpiry {
     return idle;
   }
 
-  async #forget(ids: readonly number[], knownUntil: number): Promise<void> {
+  async #forget(ids: readonly number[]): Promise<void> {
+    // Not the present time: entries that await their commit are older than that, and may be as old as the last folded one.
+    const knownUntil = Math.max(0, this.#foldedAt - 1);
     this.#isProposing = true;
     // If the proposal is refused, the next round finds the series again.
     await this.#modules.propose([{ kind: 'forgetSeries', ids: Int32Array.from(ids), knownUntil }]);
