@@ -5,13 +5,14 @@
  * decision of a second leader about the same tick changes nothing.
  */
 
+import { integrationKey } from '../commands/config.ts';
 import type { Flush } from '../commands/decisions.ts';
 import { byClientClock } from './client-time.ts';
 import { gapsSince } from './gaps.ts';
 import { MEMBERS_PER_STEP, removeMembers, removeResolved } from './groups.ts';
 import { oweNotification, replaceNotification, type NotificationContent } from './notifications.ts';
 import { allowsLateDecisions, endsAllRows } from './reducers.ts';
-import { routeOfGroup } from './routing.ts';
+import { configOf, integrationsOf, routeOfGroup, routingOf } from './routing.ts';
 import type { Alert, Group, NotifiedAlert, LastNotified } from './state.ts';
 import type { Steps } from './steps.ts';
 import type { Transaction } from './transaction.ts';
@@ -34,6 +35,11 @@ export function* flush(tx: Transaction, command: Flush): Steps<void> {
     // which.
     const is = group === undefined ? 'of a group that is gone' : 'not the next one of its group';
     const why = `its tick is ${is}: ${key}`;
+    tx.note({ kind: 'ignored', command: 'flush', subject: key, why });
+    return;
+  }
+  if (allowsLateDecisions(tx) && isForOtherIntegrations(tx, group, command)) {
+    const why = `a reload has changed the integrations of its group: ${key}`;
     tx.note({ kind: 'ignored', command: 'flush', subject: key, why });
     return;
   }
@@ -109,6 +115,19 @@ export function* flush(tx: Transaction, command: Flush): Steps<void> {
   tx.put('groups', key, flushed);
   if (Object.keys(owed).length === 0) yield* removeResolved(tx, key, flushed);
   else if (endsAllRows(tx)) yield* dropOverdue(tx, command, flushed);
+}
+
+/** A reload in the millisecond of a tick restarts the group with the same tick, so the tick does not show that a decision is outdated. */
+function isForOtherIntegrations(tx: Transaction, { receiver }: Group, command: Flush): boolean {
+  const { at, command: applied } = configOf(tx);
+  if (at !== command.tick) return false;
+  const integrations = integrationsOf(routingOf(applied.config), receiver);
+  return (
+    integrations.length !== command.verdicts.length ||
+    integrations.some(
+      (each, i) => integrationKey(receiver, each) !== command.verdicts[i]?.integration,
+    )
+  );
 }
 
 /**

@@ -151,8 +151,8 @@ export function limitsDeadlines(state: Pick<State, 'reducers'>): boolean {
 }
 
 /**
- * Whether the fold of a decision allows for outcomes and alerts that were folded after the decision was made. With earlier
- * versions the end of an alert can then remain unnotified.
+ * Whether the fold of a decision allows for outcomes, alerts and reloads that were folded after the decision was made. With
+ * earlier versions the end of an alert can then remain unnotified, or the receiver from before the reload be notified.
  */
 export function allowsLateDecisions(state: Pick<State, 'reducers'>): boolean {
   return state.reducers.version >= 7;

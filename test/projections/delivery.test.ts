@@ -25,6 +25,13 @@ it('an alert that fires again just after its end was decided is notified of its 
   ]);
 });
 
+it('a reload in the millisecond of a tick gives the group another receiver, which is notified at once', () => {
+  const receivers = [receiver('team'), receiver('other')];
+  const desk = new Desk({ config: config({ receivers }), reducers: 7 }).push(down('a'), LONG);
+  desk.decidesWhile(() => desk.config(config({ receivers, route: route({ to: 'other' }) })));
+  expect(desk.at('10:00').notified()).toEqual(['0:30 other | first notification | firing Down(a)']);
+});
+
 describe('a receiver that fails', () => {
   it('gets further attempts after 0.5, 1, 2, 4 … 30 seconds, and one notification', () => {
     const desk = new Desk().answers('team', ...Array<number>(9).fill(503));
