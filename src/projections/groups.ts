@@ -12,6 +12,7 @@ import { logTimeOf } from './client-time.ts';
 import { withUncertain, uncertainWithout } from './uncertain-deliveries.ts';
 import { isEmpty } from './pages.ts';
 import { forgetImported, wasNotifiedBefore, withImported } from './imported.ts';
+import { allowsLateDecisions } from './reducers.ts';
 import { groupOf, routesOf, routingOf, type RouteNode } from './routing.ts';
 import type { Alert, UncertainDelivery, Group, Notification, LastNotified } from './state.ts';
 import type { Steps } from './steps.ts';
@@ -116,6 +117,22 @@ export function markUncertain(tx: Transaction, id: string, row: Notification): v
   tx.update('groups', row.group, (draft) => {
     (draft.doubts ??= {})[integration] = uncertain;
   });
+  const newer = newerOwed(tx, group, integration, id);
+  if (newer === undefined || tx.get('notifications', newer) === undefined) return;
+  tx.update('notifications', newer, (draft) => {
+    draft.uncertain = true;
+  });
+}
+
+/** The notification that a group owes in place of `id`: an attempt can outlast its group, which may then begin again. */
+function newerOwed(
+  tx: Transaction,
+  group: Group,
+  integration: string,
+  id: string,
+): string | undefined {
+  const owed = group.owed[integration];
+  return owed !== id && allowsLateDecisions(tx) ? owed : undefined;
 }
 
 /** The group as it is when nothing that an integration received is uncertain. */
@@ -134,8 +151,10 @@ export function* markNotified(
 ): Steps<void> {
   const group = tx.get('groups', key);
   if (group === undefined) return;
+  // This delivery says nothing about the attempts of a newer notification.
+  const isLast = newerOwed(tx, group, integration, told.notification) === undefined;
   yield* settle(tx, key, integration, told.notification, {
-    ...withoutUncertain(group, integration),
+    ...(isLast ? withoutUncertain(group, integration) : group),
     told: withFields(group.told, { [integration]: told }),
   });
 }

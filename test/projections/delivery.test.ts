@@ -5,6 +5,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { entries } from '../../src/projections/table.ts';
+import { openAttempts } from '../../src/projections/views.ts';
 import { config, receiver, route } from '../support/scenario-config.ts';
 import { Desk, type Answer } from '../support/scenario.ts';
 
@@ -30,6 +31,32 @@ it('a reload in the millisecond of a tick gives the group another receiver, whic
   const desk = new Desk({ config: config({ receivers }), reducers: 7 }).push(down('a'), LONG);
   desk.decidesWhile(() => desk.config(config({ receivers, route: route({ to: 'other' }) })));
   expect(desk.at('10:00').notified()).toEqual(['0:30 other | first notification | firing Down(a)']);
+});
+
+describe('an attempt that ends after two reloads have removed its group and made it again', () => {
+  /** The new group owes a notification too, whose first attempt gets this answer. */
+  function twoNotifications(second: Answer): Desk {
+    const desk = new Desk({ reducers: 7 }).answers('team', 'hangs', second);
+    const reload = { kind: 'config', origin: 'tocsin.yml', source: '', externalUrl: null } as const;
+    const models = [config({ route: route({ by: [] }) }), config()];
+    desk.push(down('a'), LONG).at('0:35');
+    return desk.append(...models.map((model) => ({ ...reload, config: model })));
+  }
+
+  it('with an unknown outcome marks the notification that waits', () => {
+    const desk = twoNotifications(503);
+    const notification = openAttempts(desk.state)[0]?.id ?? '';
+    const unknown = { result: 'unknown', status: 0, detail: '', tookMs: 0 } as const;
+    desk.append({ kind: 'outcome', notification, try: 1, ...unknown }).at('1:00');
+    expect(desk.notifications).toMatchObject([{ uncertain: true }]);
+  });
+
+  it('with a delivery leaves the newer notification uncertain', () => {
+    const desk = twoNotifications('unreadable').answersNow('team', 'ok');
+    expect([...entries(desk.state.groups)].map(([, { doubts }]) => doubts)).toEqual([
+      { 'team/webhook[0]': expect.anything() },
+    ]);
+  });
 });
 
 describe('a receiver that fails', () => {
