@@ -6,7 +6,7 @@
  */
 
 import { integrationKey } from '../commands/config.ts';
-import type { Flush } from '../commands/decisions.ts';
+import type { Flush, Reason } from '../commands/decisions.ts';
 import { byClientClock } from './client-time.ts';
 import { gapsSince } from './gaps.ts';
 import { MEMBERS_PER_STEP, removeMembers, removeResolved } from './groups.ts';
@@ -89,7 +89,7 @@ export function* flush(tx: Transaction, command: Flush): Steps<void> {
       oweNotification(
         tx,
         id,
-        { group: key, integration, reason, ...content },
+        { group: key, integration, reason: reasonSent(reason, command, content), ...content },
         { doubt: group.doubts?.[integration], repeatIntervalMs },
       );
     } else if (reason === 'resolved notices are off for this integration') {
@@ -115,6 +115,16 @@ export function* flush(tx: Transaction, command: Flush): Steps<void> {
   tx.put('groups', key, flushed);
   if (Object.keys(owed).length === 0) yield* removeResolved(tx, key, flushed);
   else if (endsAllRows(tx)) yield* dropOverdue(tx, command, flushed);
+}
+
+/** Receivers get the reason, so it must not report an end that an alert has undone since the decision. */
+function reasonSent(
+  decided: Reason,
+  command: Flush,
+  { firing }: Pick<NotificationContent, 'firing'>,
+): Reason {
+  const isEnd = decided === 'all alerts resolved' || decided === 'some alerts resolved';
+  return isEnd && firing.length > command.firing.length ? 'new alerts added' : decided;
 }
 
 /** A reload in the millisecond of a tick restarts the group with the same tick, so the tick does not show that a decision is outdated. */

@@ -21,8 +21,18 @@ it('an alert that fires again just after its end was decided is notified of its 
   desk.push(down('a'), LONG).push(down('b'), LONG).at('2:00').push(down('b'), { until: '2:00' });
   desk.decidesWhile(() => desk.push(down('b'), { until: '7:00' })).at('20:00');
   expect(desk.notified().slice(1)).toEqual([
-    '5:30 team | some alerts resolved | firing Down(a) Down(b)',
+    '5:30 team | new alerts added | firing Down(a) Down(b)',
     '10:30 team | some alerts resolved | firing Down(a) | resolved Down(b)',
+  ]);
+});
+
+it('and its notification does not give as the reason that all alerts are resolved', () => {
+  const desk = new Desk({ reducers: 7 });
+  desk.push(down('a'), LONG).push(down('b'), LONG).at('2:00');
+  desk.push(down('a'), { until: '2:00' }).push(down('b'), { until: '2:00' });
+  desk.decidesWhile(() => desk.push(down('b'), LONG));
+  expect(desk.notified().slice(1)).toEqual([
+    '5:30 team | new alerts added | firing Down(b) | resolved Down(a)',
   ]);
 });
 
