@@ -93,7 +93,7 @@ function receive(state: RaftState, input: Input): void {
       return onPropose(state, input.ref, input.data);
     case 'readIndex':
       if (state.role === 'leader') return addRead(state, { from: 'self', ref: input.ref });
-      return askLeader(state, input.ref);
+      return askLeader(state, input.ref, input.timeoutTicks);
     case 'transfer':
       return startTransfer(state, input.ref, input.to);
     case 'confChange': {

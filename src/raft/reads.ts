@@ -62,7 +62,11 @@ export function askForHealGoal(state: RaftState): void {
 }
 
 /** Follower: asks the leader; without `ref`, for the goal of its own healing. */
-export function askLeader(state: RaftState, ref: Ref | null): void {
+export function askLeader(
+  state: RaftState,
+  ref: Ref | null,
+  timeoutTicks = state.electionTicks,
+): void {
   if (state.leader === null) {
     if (ref !== null) reject(state, ref, 'not-leader');
     return;
@@ -72,7 +76,7 @@ export function askLeader(state: RaftState, ref: Ref | null): void {
     return;
   }
   const readId = state.nextReadId++;
-  state.pendingReadIndex.set(readId, { ref, tick: state.tick });
+  state.pendingReadIndex.set(readId, { ref, untilTick: state.tick + timeoutTicks });
   const { id, leader, term } = state;
   send(state, { type: 'readIndex', from: id, to: leader, term, readId });
 }
@@ -89,10 +93,10 @@ export function onReadIndexReply(state: RaftState, reply: ReadIndexReply): void 
   }
 }
 
-/** Follower: gives up on questions older than an election timeout. */
+/** Follower: gives up on questions whose time has passed. */
 export function expireReadIndex(state: RaftState): void {
-  for (const [readId, { ref, tick }] of state.pendingReadIndex) {
-    if (state.tick - tick < state.electionTicks) continue;
+  for (const [readId, { ref, untilTick }] of state.pendingReadIndex) {
+    if (state.tick < untilTick) continue;
     state.pendingReadIndex.delete(readId);
     if (ref !== null) reject(state, ref, 'no-answer');
   }

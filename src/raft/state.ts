@@ -89,7 +89,7 @@ export interface RaftState {
   waitingReads: Read[];
 
   /** Follower only: reads for which the leader has not answered yet. */
-  pendingReadIndex: Map<number, { readonly ref: Ref | null; readonly tick: number }>;
+  pendingReadIndex: Map<number, { readonly ref: Ref | null; readonly untilTick: number }>;
   nextReadId: number;
 
   applied: number;

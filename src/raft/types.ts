@@ -192,7 +192,8 @@ export type Input =
   | { readonly type: 'tick' }
   | { readonly type: 'message'; readonly message: Message }
   | { readonly type: 'propose'; readonly ref: Ref; readonly data: Uint8Array }
-  | { readonly type: 'readIndex'; readonly ref: Ref }
+  /** A follower waits `timeoutTicks` for its leader; without it, one election timeout. */
+  | { readonly type: 'readIndex'; readonly ref: Ref; readonly timeoutTicks?: number }
   /** Without `to`, the voter that is furthest along is chosen. */
   | { readonly type: 'transfer'; readonly ref: Ref; readonly to?: NodeId }
   | {
@@ -261,7 +262,7 @@ export type RejectReason =
   | 'config-invalid'
   /** No such voter to hand over to. */
   | 'no-target'
-  /** The leader did not answer in one election timeout, or another took its place. */
+  /** The leader did not answer in time, or another took its place. */
   | 'no-answer';
 
 export interface Persist {

@@ -65,3 +65,15 @@ test('a member is cut off, and its connections return', async () => {
 
   expect(await alertsWhenReady(cluster, [behind])).toEqual([50]);
 });
+
+test('a member restarts where the answer of the leader takes longer than an election timeout', async () => {
+  const { cluster, hosts } = await three(1);
+  const [leader, , far] = hosts;
+  cluster.network.weather = { ...cluster.network.weather, delayMsMin: 300, delayMsMax: 300 };
+  cluster.kill(far);
+  await push(cluster, leader, 'Missed');
+
+  void cluster.boot(far);
+
+  expect(await alertsWhenReady(cluster, [far])).toEqual([1]);
+});

@@ -7,7 +7,10 @@
  * committed an entry of its term.
  */
 
-import type { RaftDriver } from './raft-driver.ts';
+import { ELECTION_TICKS, type RaftDriver } from './raft-driver.ts';
+
+/** An answer takes two round trips, and a cluster works while each takes less than an election timeout. */
+const TIMEOUT_TICKS_MAX = 4 * ELECTION_TICKS;
 
 export class ReadIndex {
   readonly #raft: RaftDriver;
@@ -15,6 +18,8 @@ export class ReadIndex {
   /** The request that waits for its answer. */
   #ref: number | null = null;
   #index: number | null = null;
+  /** Short at first, so that a lost request is repeated soon. */
+  #timeoutTicks = ELECTION_TICKS;
 
   constructor(raft: RaftDriver) {
     this.#raft = raft;
@@ -30,6 +35,7 @@ export class ReadIndex {
     this.#isFollowing = isFollowing;
     this.#ref = null;
     this.#index = null;
+    this.#timeoutTicks = ELECTION_TICKS;
     this.askIfUnknown();
   }
 
@@ -37,7 +43,7 @@ export class ReadIndex {
   askIfUnknown(): void {
     if (!this.#isFollowing || this.#index !== null || this.#ref !== null) return;
     this.#ref = this.#raft.newRef();
-    this.#raft.step({ type: 'readIndex', ref: this.#ref });
+    this.#raft.step({ type: 'readIndex', ref: this.#ref, timeoutTicks: this.#timeoutTicks });
   }
 
   /** Consensus has answered a request, of this part or of another one; null if it refused. */
@@ -45,5 +51,6 @@ export class ReadIndex {
     if (ref !== this.#ref) return;
     this.#ref = null;
     this.#index = index;
+    if (index === null) this.#timeoutTicks = Math.min(TIMEOUT_TICKS_MAX, 2 * this.#timeoutTicks);
   }
 }
