@@ -35,8 +35,8 @@ it.each(['stop', 'kill'] as const)('after a %s, equal labels are in memory once'
   const before = await collectGarbage();
   await world.start();
   expect(world.state.alerts.size).toBe(500);
-  // A reference takes 8 bytes, and a copy 24 more.
-  expect(((await collectGarbage()) - before) / (500 * 400)).toBeLessThan(20);
+  // Measured for each text: 17 bytes if they are shared and 41 if not, give or take 3.
+  expect(((await collectGarbage()) - before) / (500 * 400)).toBeLessThan(29);
 });
 
 it('after a start, the notifications of one large decision share their alerts', async () => {
