@@ -24,6 +24,16 @@ const SENDER = 'src/io/node/sender.ts';
 export const MUTANTS: readonly Mutant[] = [
   ...FRAME_MUTANTS,
   {
+    name: 'a follower is ready at its own commit index',
+    edits: [
+      {
+        file: LEADERSHIP,
+        was: 'machine.appliedIndex >= readIndex.index',
+        becomes: 'machine.appliedIndex >= this.#modules.raft.status().commitIndex',
+      },
+    ],
+  },
+  {
     name: 'leadership is confirmed before the connection is made',
     edits: [
       {
