@@ -7,8 +7,8 @@
 /** Folders inside io/ that adapt one thing of the outside world to a port. */
 const adapters = 'config|disk|discovery|http|metrics|monitors|net|notify|snapshots|ui';
 
-/** What all of io/ agrees on. */
-const ports = '(ports|notifier-ports|snapshot-ports|cancellation)\\.ts$';
+/** What all of io/ agrees on, and the helpers that all of it may use. */
+const ports = '((ports|notifier-ports|snapshot-ports|cancellation)\\.ts$|lib/)';
 
 /** Libraries over the ports and the read-only openers, for the adapters that answer people. */
 const libraries = 'api|replay';
@@ -124,7 +124,7 @@ module.exports = {
       from: { path: '^src/io/pipeline-test/' },
       to: {
         path: '^src/io/',
-        pathNot: '^src/io/(pipeline-test|config|replay)/|^src/io/monitors/series-name\\.ts$',
+        pathNot: '^src/io/(pipeline-test|config|lib|replay)/|^src/io/monitors/series-name\\.ts$',
       },
     },
     {
@@ -174,7 +174,7 @@ module.exports = {
     },
     {
       name: 'ports-know-the-inner-folders',
-      comment: 'The ports are what io/ agrees on, so they import nothing else of io/.',
+      comment: 'All of io/ imports the ports and lib/, so they import nothing else of io/.',
       from: { path: `^src/io/${ports}` },
       to: { path: '^src/io/', pathNot: `^src/io/${ports}` },
     },
