@@ -36,6 +36,8 @@ export interface NotificationTexts {
   readonly exact: (template: string) => string;
   /** The reasons for replaced texts, so far. */
   readonly faults: readonly string[];
+  /** What was cut or defaulted to fit the service, such as "subject cut"; the outcome lists it. */
+  readonly adjustments: Set<string>;
 }
 
 /** Alerts of a text that takes too long with all of them. */
@@ -123,6 +125,7 @@ export function notificationTexts(
     html: lenient('html'),
     exact: (template) => render('text', template),
     faults,
+    adjustments: new Set(),
   };
 }
 

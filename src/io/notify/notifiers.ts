@@ -97,7 +97,7 @@ export function notifierOf<Settings>(
           const room = { mayGrow, omit: (count: number) => context.onOmitted?.(count) };
           return integration.send(delivery, settings.value, { room, texts, ...context }, signal);
         });
-        return withFaults(result, texts);
+        return withFaults(withAdjustments(result, texts), texts);
       } catch (error) {
         // Another attempt would render the same.
         if (error instanceof TemplateError) return rejected(`cannot be rendered: ${error.message}`);
@@ -129,6 +129,11 @@ function withFaults(result: DeliveryResult, { faults }: NotificationTexts): Deli
   if (first === undefined) return result;
   const others = faults.length > 1 ? ` and ${faults.length - 1} more` : '';
   return { ...result, detail: `text replaced: ${first}${others}; ${result.detail}` };
+}
+
+function withAdjustments(result: DeliveryResult, texts: NotificationTexts): DeliveryResult {
+  if (texts.adjustments.size === 0) return result;
+  return { ...result, detail: `adjusted: ${[...texts.adjustments].join(', ')}; ${result.detail}` };
 }
 
 function rejected(detail: string): DeliveryResult {
