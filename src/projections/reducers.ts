@@ -19,7 +19,7 @@ import type { State } from './state.ts';
 import type { Transaction } from './transaction.ts';
 
 /** The highest version that this build can run. */
-export const REDUCERS_MAX: number = 7;
+export const REDUCERS_MAX: number = 8;
 
 /**
  * The version to which a leader of this build switches once all members support it. A build that
@@ -27,7 +27,7 @@ export const REDUCERS_MAX: number = 7;
  * downgrade to the previous build is always possible. A cluster that this build creates starts at
  * the highest version that it supports, because no earlier build was part of it.
  */
-export const REDUCERS_WANTED: number = 6;
+export const REDUCERS_WANTED: number = 7;
 
 /**
  * The version that a build supports, and the one that it wants. The simulator runs several builds

@@ -37,7 +37,8 @@ const BUILDS: readonly SimulatedBuild[] = [
   { version: 'simulated-5', reducersMax: 4, reducersWanted: 3, framesLevel: 2 },
   { version: 'simulated-6', reducersMax: 5, reducersWanted: 4, framesLevel: 2 },
   { version: 'simulated-7', reducersMax: 6, reducersWanted: 5, framesLevel: 2 },
-  { version: 'simulated-8', ...THIS_CODE, framesLevel: 2 },
+  { version: 'simulated-8', reducersMax: 7, reducersWanted: 6, framesLevel: 2 },
+  { version: 'simulated-9', ...THIS_CODE, framesLevel: 2 },
 ];
 
 /**
