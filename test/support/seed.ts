@@ -9,6 +9,9 @@ import { randomInt } from 'node:crypto';
 import fc from 'fast-check';
 import { thorough } from './thorough.ts';
 
+// No test, and no program that a test starts, asks the metadata service of a cloud for credentials.
+process.env['AWS_EC2_METADATA_DISABLED'] = 'true';
+
 const given = process.env['TOCSIN_TEST_SEED'];
 
 export const SEED = given === undefined ? thorough(randomInt(1e9), 1) : Number(given);
