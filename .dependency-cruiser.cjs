@@ -73,7 +73,7 @@ module.exports = {
       name: 'adapters-stand-alone',
       comment: 'An adapter meets the rest of io/ through src/io/ports.ts only.',
       from: {
-        path: `^src/io/(${adapters}|http-client)/`,
+        path: `^src/io/(${adapters})/`,
         pathNot: `^src/io/(${httpClients}|${libraryUsers}|config)/`,
       },
       to: { path: '^src/io/', pathNot: `^src/io/($1/|${templates}|${ports})` },
@@ -143,6 +143,12 @@ module.exports = {
       },
     },
     {
+      name: 'http-client-knows-http-config',
+      comment: 'The HTTP client turns an http_config into a route; it knows no other adapter.',
+      from: { path: '^src/io/http-client/' },
+      to: { path: '^src/io/', pathNot: `^src/io/(http-client/|config/http-config\\.ts$|${ports})` },
+    },
+    {
       name: 'config-reads-the-registry-of-integrations',
       comment: 'The configuration reader takes the schemas of integrations from their registry.',
       from: { path: '^src/io/config/' },
@@ -155,7 +161,7 @@ module.exports = {
       name: 'only-notify-uses-the-words-of-schemas',
       comment: 'Monitors take complete settings; schemas of integrations use the words of config/.',
       from: { path: '^src/io/monitors/' },
-      to: { path: '^src/io/config/' },
+      to: { path: '^src/io/config/', pathNot: '/http-config\\.ts$' },
     },
     {
       name: 'schemas-of-integrations-are-data',

@@ -9,7 +9,7 @@
 
 import type { Etcd3 } from 'etcd3';
 import type { Clock } from '../ports.ts';
-import { readTrustedRoots } from './trusted-roots.ts';
+import { readTrustedRoots } from '../lib/trusted-roots.ts';
 import type { EtcdSettings, Refused } from './settings.ts';
 import { within } from './within.ts';
 

@@ -16,17 +16,13 @@ import type { HttpConfig } from '../config/http-config.ts';
 import { basicAuthorization, connect, credentialsOf } from '../http-client/connection.ts';
 import { HttpClientError, problemOf } from '../http-client/errors.ts';
 import type { Headers } from '../http-client/head.ts';
+import { logIn } from '../http-client/oauth2.ts';
+import { namesFile, readHttpSettings, type HttpSettings } from '../http-client/settings.ts';
 import type { Delivery, DeliveryResult, RenderedMessage } from '../ports.ts';
 import { TemplateError } from '../template/errors.ts';
 import type { BodyRoom } from './body-memory.ts';
 import { post, type Post, type Posted } from './http-post.ts';
-import {
-  readHttpSettings,
-  readSecretFile,
-  UnsendableText,
-  UnusableSetting,
-  type HttpSettings,
-} from './http-settings.ts';
+import { readSecretFile, UnsendableText, UnusableSetting } from './http-settings.ts';
 import type {
   AttemptContext,
   Integration,
@@ -34,8 +30,8 @@ import type {
   IntegrationSchema,
   Repeatability,
 } from './integration.ts';
+import { turnToRender } from './long-work.ts';
 import type { NotificationTexts } from './notification-texts.ts';
-import { oauth2Login } from './oauth2.ts';
 import { blankOut, blankOutCut, secretsOfUrl } from './redaction.ts';
 
 /** What the settings of each of them have. */
@@ -201,17 +197,15 @@ export function httpDialogue<Settings extends HttpIntegrationSettings>(
       let last: Posted | undefined;
       try {
         const url = await definition.url(settings, context.texts);
-        const read = await readHttpSettings(settings.http_config);
-        const { oauth2 } = settings.http_config;
-        const login = oauth2 === undefined ? null : await oauth2Login(oauth2, context, ends);
-        const http = login === null ? read : withToken(read, login.token);
+        const http = await logIn(settings.http_config, context, ends);
+        if (namesFile(settings.http_config)) await turnToRender();
         // A large body can take longer to make than the receiver has to answer, at each attempt.
         cancel();
         const ask: Ask = async (message) => {
           if (last === undefined) cancel = startTimeout();
           const request = requestOf(message, url, http, settings, delivery, context);
           last = await post(request, http, context, ends);
-          if (last.kind === 'answered' && last.status === UNAUTHORIZED) login?.forget();
+          if (last.kind === 'answered' && last.status === UNAUTHORIZED) http.forgetToken?.();
           if (last.kind === 'answered') return last;
           throw new Unanswered(last, request.url, message.isQuestion === true);
         };
@@ -269,15 +263,6 @@ export async function readUrl(
     throw new UnusableSetting(`${place}: not an http or https URL`);
   }
   return url;
-}
-
-function withToken(http: HttpSettings, token: string): HttpSettings {
-  const authorization = `Bearer ${token}`;
-  return {
-    ...http,
-    headers: { ...http.headers, authorization },
-    secrets: [...http.secrets, token],
-  };
 }
 
 function requestOf(

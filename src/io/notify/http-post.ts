@@ -15,8 +15,8 @@ import {
   type ExchangeOptions,
 } from '../http-client/exchange.ts';
 import type { Headers } from '../http-client/head.ts';
+import type { HttpSettings } from '../http-client/settings.ts';
 import type { Clock, Confirmation } from '../ports.ts';
-import type { HttpSettings } from './http-settings.ts';
 import { blankOut, blankOutCut, printable, redactionMargin } from './redaction.ts';
 import { retryAfterMs } from './retry-after.ts';
 

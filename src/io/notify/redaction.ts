@@ -8,19 +8,7 @@
  * character with its offset in the original, where matches are blanked.
  */
 
-/** The parts of a URL that are secret: all but its scheme, host and port. */
-export function secretsOfUrl(url: URL): readonly string[] {
-  const { pathname, search, searchParams } = url;
-  const segments = pathname.split('/').filter((segment) => segment.length >= TOKEN_LENGTH_MIN);
-  const parts = [pathname + search, pathname, ...segments, ...searchParams.values()];
-  return [...parts, ...parts.map(decodedPart), ...secretsOfUser(url)];
-}
-
-/** The user and the password of a URL, as they are sent. */
-export function secretsOfUser({ username, password }: URL): readonly string[] {
-  const [user, secret] = [decodedPart(username), decodedPart(password)];
-  return [username, password, user, secret, `${user}:${secret}`];
-}
+export { secretsOfUrl } from '../http-client/url-secrets.ts';
 
 /** The text with a star for each character of a secret, so that its length does not change. */
 export function blankOut(text: string, secrets: readonly string[]): string {
@@ -45,9 +33,6 @@ export function printable(text: string): string {
 
 /** Shorter ones are part of many words; blanking them would hide the words and show the secret. */
 const SECRET_LENGTH_MIN = 4;
-
-/** Shorter segments of a path are words such as `services`, not tokens. */
-const TOKEN_LENGTH_MIN = 8;
 
 /** Characters that one may become: `\\u0061` with a line break behind it, escaped again. */
 const EXPANSION_MAX = 12;
@@ -245,12 +230,4 @@ function entityOf(name: string): string | undefined {
 /** ASCII alone, so that no character changes its length. */
 function lowered(text: string): string {
   return text.replace(/[A-Z]/g, (letter) => letter.toLowerCase());
-}
-
-function decodedPart(part: string): string {
-  try {
-    return decodeURIComponent(part);
-  } catch {
-    return part;
-  }
 }

@@ -9,7 +9,8 @@
 import { Canceller } from '../../cancellation.ts';
 import { HttpClientError } from '../../http-client/errors.ts';
 import { TemplateError } from '../../template/errors.ts';
-import { readSecret, readTls, UnsendableText, UnusableSetting } from '../http-settings.ts';
+import { readTls } from '../../http-client/settings.ts';
+import { readSecret, UnsendableText, UnusableSetting } from '../http-settings.ts';
 import type { Integration, IntegrationContext } from '../integration.ts';
 import { composeMail, readableMail, type EmailSettings } from './mail.ts';
 import { emailSchema } from './schema.ts';

@@ -10,7 +10,7 @@ import { httpDialogue, readUrl, type Ask, type Judgement } from '../http-integra
 import { goJson } from '../go-json.ts';
 import { incidentKey } from '../incident.ts';
 import { judgeByStatus } from '../http-integration.ts';
-import { jsonObject } from '../json-answer.ts';
+import { jsonObject } from '../../lib/json-answer.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
 import { issueFields, type JiraSettings } from './issue.ts';
 import { jiraSchema } from './schema.ts';

@@ -11,8 +11,8 @@ import { join } from 'node:path';
 import type { Clock } from '../../ports.ts';
 import type { Ask } from '../http-integration.ts';
 import { readSecretFile, UnusableSetting } from '../http-settings.ts';
-import { jsonObject } from '../json-answer.ts';
-import { TemporaryValues } from '../temporary-values.ts';
+import { jsonObject } from '../../lib/json-answer.ts';
+import { TemporaryValues } from '../../lib/temporary-values.ts';
 import type { snsSchema } from './schema.ts';
 import { awsEncoded, signed, type AwsCredentials } from './sigv4.ts';
 

@@ -7,7 +7,7 @@ import { goJson, goMap } from '../go-json.ts';
 import { httpIntegration, readUrl, type HttpAnswer, type Judgement } from '../http-integration.ts';
 import { readSecret, UnusableSetting } from '../http-settings.ts';
 import { markedText } from '../incident.ts';
-import { jsonObject } from '../json-answer.ts';
+import { jsonObject } from '../../lib/json-answer.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
 import { truncateRunes } from '../text-limits.ts';
 import { telegramSchema } from './schema.ts';

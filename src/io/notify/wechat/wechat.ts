@@ -10,10 +10,10 @@ import { goJson, unlessEmpty } from '../go-json.ts';
 import { httpDialogue, readUrl, type Ask, type Judgement } from '../http-integration.ts';
 import { readSecret } from '../http-settings.ts';
 import { markedText } from '../incident.ts';
-import { jsonObject } from '../json-answer.ts';
+import { jsonObject } from '../../lib/json-answer.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
 import { optionalText } from '../optional-text.ts';
-import { TemporaryValues } from '../temporary-values.ts';
+import { TemporaryValues } from '../../lib/temporary-values.ts';
 import { wechatSchema } from './schema.ts';
 
 type WechatSettings = ReturnType<typeof wechatSchema.stored.parse>;

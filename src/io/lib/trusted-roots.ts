@@ -7,7 +7,6 @@
 
 import { readFile } from 'node:fs/promises';
 import { rootCertificates } from 'node:tls';
-import type { Refused } from './settings.ts';
 
 /** The usual paths of the file with all trusted certificates of a system. */
 const BUNDLES = [
@@ -22,7 +21,7 @@ const BUNDLES = [
  * what NODE_EXTRA_CA_CERTS names.
  */
 export async function readTrustedRoots(): Promise<
-  { readonly ok: true; readonly pem: Buffer } | Refused
+  { readonly ok: true; readonly pem: Buffer } | { readonly ok: false; readonly message: string }
 > {
   const { SSL_CERT_FILE: only, NODE_EXTRA_CA_CERTS: extra } = process.env;
   try {

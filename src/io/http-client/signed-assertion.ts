@@ -5,7 +5,7 @@
 
 import { createSign, randomUUID } from 'node:crypto';
 import type { HttpConfig } from '../config/http-config.ts';
-import { UnusableSetting } from './http-settings.ts';
+import { UnusableSetting } from '../lib/secret-files.ts';
 
 /** Seconds for which the server may accept an assertion. */
 const LASTS_S = 600;

@@ -8,12 +8,13 @@
 
 import type { Cancellation } from '../cancellation.ts';
 import { JWT_BEARER, type HttpConfig } from '../config/http-config.ts';
-import { basicAuthorization, CONNECT_MS_MAX } from '../http-client/connection.ts';
-import { exchange, type Exchanged, type ExchangeModules } from '../http-client/exchange.ts';
-import { proxyOf, readSecret, readTls, UnusableSetting } from './http-settings.ts';
-import { jsonObject } from './json-answer.ts';
+import { jsonObject } from '../lib/json-answer.ts';
+import { readSecret, UnusableSetting } from '../lib/secret-files.ts';
+import { TemporaryValues } from '../lib/temporary-values.ts';
+import { basicAuthorization, CONNECT_MS_MAX } from './connection.ts';
+import { exchange, type Exchanged, type ExchangeModules } from './exchange.ts';
+import { proxyOf, readHttpSettings, readTls, type HttpSettings } from './settings.ts';
 import { signedAssertion } from './signed-assertion.ts';
-import { TemporaryValues } from './temporary-values.ts';
 
 type OAuth2 = NonNullable<HttpConfig['oauth2']>;
 
@@ -28,14 +29,36 @@ const RENEWED_MS_BEFORE = 10_000;
 /** By the settings, including the secret: another secret gets another token. */
 const tokens = new TemporaryValues<string>();
 
-export interface OAuth2Login {
+interface OAuth2Login {
   readonly token: string;
   /** Asks for another one the next time. */
   readonly forget: () => void;
 }
 
+export interface LoggedIn extends HttpSettings {
+  /** With OAuth 2: call it after a 401, so that the next request has a new token. */
+  readonly forgetToken?: () => void;
+}
+
+/** All that an `http_config` gives a request, with the token of OAuth 2. Throws {@link UnusableSetting}. */
+export async function logIn(
+  config: HttpConfig,
+  modules: ExchangeModules,
+  signal: Cancellation,
+): Promise<LoggedIn> {
+  const http = await readHttpSettings(config);
+  if (config.oauth2 === undefined) return http;
+  const { token, forget } = await oauth2Login(config.oauth2, modules, signal);
+  return {
+    route: http.route,
+    headers: { ...http.headers, authorization: `Bearer ${token}` },
+    secrets: [...http.secrets, token],
+    forgetToken: forget,
+  };
+}
+
 /** Throws {@link UnusableSetting} when the server returns no token. */
-export async function oauth2Login(
+async function oauth2Login(
   config: OAuth2,
   modules: ExchangeModules,
   signal: Cancellation,

@@ -1,0 +1,141 @@
+/**
+ * The headers, TLS options and proxy of an `http_config`, with the content of the files that it names.
+ *
+ * Promise: files are read for every attempt, so that a renewed password or certificate is used at
+ * once; what was read is listed as secret. The meaning of the keys is that of prometheus/common
+ * `HTTPClientConfig`.
+ */
+
+import type { ConnectionOptions, SecureVersion } from 'node:tls';
+import type { HttpConfig } from '../config/http-config.ts';
+import { readSecret, readSecretFile } from '../lib/secret-files.ts';
+import { basicAuthorization, CONNECT_MS_MAX, type Route } from './connection.ts';
+import { proxyUrls } from './proxy.ts';
+import { secretsOfUser } from './url-secrets.ts';
+
+type TlsConfig = NonNullable<HttpConfig['tls_config']>;
+
+type ProxySettings = Pick<
+  HttpConfig,
+  'no_proxy' | 'proxy_connect_header' | 'proxy_from_environment' | 'proxy_url'
+>;
+
+/** How to reach a host, for one attempt or poll. */
+export interface HttpSettings {
+  readonly route: Route;
+  /** From the configuration; no other host may receive them. */
+  readonly headers: Readonly<Record<string, string | string[]>>;
+  /** Texts that no detail may show. */
+  readonly secrets: readonly string[];
+}
+
+/** The settings of configurations that name no file, which are the same for all attempts. */
+const fixedSettings = new WeakMap<HttpConfig, HttpSettings>();
+
+/** Reads the files that the configuration names. Throws `UnusableSetting`. */
+export async function readHttpSettings(config: HttpConfig): Promise<HttpSettings> {
+  const fixed = fixedSettings.get(config);
+  if (fixed !== undefined) return fixed;
+  const headers = await readHeaders(config);
+  const settings = {
+    route: {
+      tls: await readTls(config.tls_config),
+      proxy: proxyOf(config),
+      connectMsMax: CONNECT_MS_MAX,
+    },
+    headers,
+    secrets: [...Object.values(headers).flat().flatMap(wordsOf), ...proxySecrets(config)],
+  };
+  if (!namesFile(config) && config.proxy_from_environment !== true) {
+    fixedSettings.set(config, settings);
+  }
+  return settings;
+}
+
+/** Each key for a file ends in `_file`, apart from `files` of a header. */
+export function namesFile(setting: unknown): boolean {
+  if (typeof setting !== 'object' || setting === null) return false;
+  return Object.entries(setting).some(([key, value]) => {
+    return key.endsWith('_file') || key === 'files' || namesFile(value);
+  });
+}
+
+async function readHeaders(config: HttpConfig): Promise<Record<string, string | string[]>> {
+  const headers: Record<string, string | string[]> = {};
+  for (const [name, header] of Object.entries(config.http_headers ?? {})) {
+    const { values, secrets, files } = header ?? {};
+    const read = (files ?? []).map((file) => readSecretFile(`http_headers.${name}`, file));
+    headers[name.toLowerCase()] = [
+      ...(values ?? []),
+      ...(secrets ?? []),
+      ...(await Promise.all(read)),
+    ];
+  }
+  const authorization = await readAuthorization(config);
+  return authorization === null ? headers : { ...headers, authorization };
+}
+
+async function readAuthorization(config: HttpConfig): Promise<string | null> {
+  const { basic_auth: basic, authorization, bearer_token: token } = config;
+  if (basic !== undefined) {
+    const user = await readSecret('basic_auth.username', basic.username, basic.username_file);
+    const password = await readSecret('basic_auth.password', basic.password, basic.password_file);
+    return basicAuthorization(user, password);
+  }
+  if (authorization !== undefined) {
+    const { type = 'Bearer', credentials, credentials_file: file } = authorization;
+    return `${type} ${await readSecret('authorization.credentials', credentials, file)}`;
+  }
+  const bearer = await readSecret('bearer_token', token, config.bearer_token_file);
+  return bearer === '' ? null : `Bearer ${bearer}`;
+}
+
+/** The proxies that settings name. */
+export function proxyOf(config: ProxySettings): Route['proxy'] {
+  const {
+    proxy_url: url = '',
+    no_proxy: noProxy = '',
+    proxy_connect_header: headers = {},
+  } = config;
+  if (url !== '') return { url, noProxy, headers };
+  return config.proxy_from_environment === true ? { url: null, noProxy: null, headers } : null;
+}
+
+/** TLS options, with the content of the files that they name. Throws `UnusableSetting`. */
+export async function readTls(tls: Partial<TlsConfig> = {}): Promise<ConnectionOptions> {
+  const ca = await readSecret('tls_config.ca', tls.ca, tls.ca_file);
+  const cert = await readSecret('tls_config.cert', tls.cert, tls.cert_file);
+  const key = await readSecret('tls_config.key', tls.key, tls.key_file);
+  return {
+    ...(ca === '' ? {} : { ca }),
+    ...(cert === '' ? {} : { cert }),
+    ...(key === '' ? {} : { key }),
+    ...((tls.server_name ?? '') === '' ? {} : { servername: tls.server_name }),
+    ...(tls.insecure_skip_verify === true ? { rejectUnauthorized: false } : {}),
+    ...versionOf('minVersion', tls.min_version),
+    ...versionOf('maxVersion', tls.max_version),
+  };
+}
+
+/** `TLS12` is `TLSv1.2` in Node.js, and `TLS10` is `TLSv1`. */
+function versionOf(option: 'minVersion' | 'maxVersion', version: string | undefined): object {
+  const minor = version?.at(-1);
+  if (minor === undefined) return {};
+  return { [option]: (minor === '0' ? 'TLSv1' : `TLSv1.${minor}`) as SecureVersion };
+}
+
+/** A header's value, each word of it, since a token may be quoted alone, and the pair that Basic encodes. */
+function wordsOf(value: string): readonly string[] {
+  const words = value.split(' ').slice(1);
+  if (!/^basic /i.test(value)) return [value, ...words];
+  const pair = Buffer.from(words.join(''), 'base64').toString();
+  return [value, ...words, pair, pair.slice(pair.indexOf(':') + 1)];
+}
+
+function proxySecrets(config: HttpConfig): readonly string[] {
+  const proxy = proxyOf(config);
+  if (proxy === null) return [];
+  const urls = proxyUrls(proxy).filter((url) => URL.canParse(url));
+  const ofHeaders = Object.values(proxy.headers).flat().flatMap(wordsOf);
+  return [...ofHeaders, ...urls.flatMap((url) => secretsOfUser(new URL(url)))];
+}
