@@ -42,8 +42,14 @@ test('a file in another encoding', async () => {
   await writeFile(join(folder, 'latin1.yml'), Buffer.from('# gr\xfc\xdfe\n', 'latin1'));
 
   expect(await printed('latin1.yml')).toEqual([
-    'latin1.yml:1:1: is not UTF-8 (hint: save it as UTF-8 text)',
+    'latin1.yml:1:5: is not UTF-8: byte 0xFC may be Windows-1252 or Latin-1 (hint: save it as UTF-8)',
   ]);
+});
+
+test('a file in UTF-16, as PowerShell writes it, is read', async () => {
+  await writeFile(join(folder, 'utf16.yml'), Buffer.from(`\uFEFF${BASE}`, 'utf16le'));
+
+  expect(await printed('utf16.yml')).toEqual([]);
 });
 
 test('a file that is too large to be one', async () => {
@@ -141,14 +147,26 @@ describe('the files of templates', () => {
     ]);
   });
 
-  test('an invalid pattern, a folder, and a file in another encoding are refused', async () => {
-    await writeFile(join(folder, 'latin1.tmpl'), Buffer.from('gr\xfc\xdfe', 'latin1'));
-    await apply('wrong.yml', 'templates/[a', 'templates/cha*', 'latin1.tmpl');
+  test('a byte of Latin-1 is a warning, and the file is applied', async () => {
+    await writeFile(join(folder, 'latin1.tmpl'), Buffer.from('St\xf6rung', 'latin1'));
+    const read = await apply('lossy.yml', 'latin1.tmpl');
+
+    expect(read.ok && read.command.templates).toEqual([
+      { name: 'latin1.tmpl', text: 'St\uFFFDrung' },
+    ]);
+    expect(await printed('lossy.yml')).toEqual([
+      'latin1.tmpl:1:3: is not UTF-8: byte 0xF6 may be Windows-1252 or Latin-1 (hint: save it as UTF-8)',
+    ]);
+  });
+
+  test('an invalid pattern, a folder, and a file in UTF-32 are refused', async () => {
+    await writeFile(join(folder, 'utf32.tmpl'), Buffer.of(0x61, 0, 0, 0));
+    await apply('wrong.yml', 'templates/[a', 'templates/cha*', 'utf32.tmpl');
 
     expect(await printed('wrong.yml')).toEqual([
       'wrong.yml:6:5: templates[0]: "[a" is not a pattern of file names (hint: write \\[ for a [ in a name)',
       'templates/chat:1:1: is a folder, not a file (hint: name the file in it)',
-      'latin1.tmpl:1:1: is not UTF-8 (hint: save it as UTF-8 text)',
+      'utf32.tmpl:1:1: is not UTF-8: it is UTF-32 (hint: save it as UTF-8)',
     ]);
   });
 

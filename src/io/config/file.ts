@@ -8,6 +8,7 @@ import { open, type FileHandle } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import type { TemplateFile } from '../../commands/config.ts';
 import { LIMITS } from '../../commands/limits.ts';
+import { decodeText } from '../lib/text.ts';
 import { warnOfUnreadable } from './named-files.ts';
 import type { Problem } from './problems.ts';
 import { BadPattern, matchingPaths, resolved } from './file-glob.ts';
@@ -56,7 +57,8 @@ export async function readConfigFile(
 
 export type ConfigText =
   | { readonly ok: true; readonly value: string }
-  | { readonly ok: false; readonly problem: Problem };
+  /** `lossy` is the text with U+FFFD for bytes that are not UTF-8, if that is the only problem. */
+  | { readonly ok: false; readonly problem: Problem; readonly lossy?: string | undefined };
 
 /** The text of a file that `flag` names. */
 export async function readConfigText(
@@ -74,8 +76,10 @@ export async function readConfigText(
     if (length > bytesMax) {
       return problem(file, `is larger than ${bytesMax} bytes`, 'is it a configuration file?');
     }
-    const value = new TextDecoder('utf-8', { fatal: true }).decode(buffer.subarray(0, length));
-    return { ok: true, value };
+    const text = decodeText(buffer.subarray(0, length));
+    if (text.ok) return text;
+    const { column, hint, line, lossy, message } = text;
+    return { ok: false, problem: { file, line, column, path: '', message, hint }, lossy };
   } catch (error) {
     return unreadable(file, flag, error as NodeJS.ErrnoException);
   } finally {
@@ -100,8 +104,6 @@ function unreadable(file: string, flag: string, error: NodeJS.ErrnoException): C
       return problem(file, 'is a folder, not a file', 'name the file in it');
     case 'EACCES':
       return problem(file, 'may not be read by this user', 'check its owner and mode');
-    case 'ERR_ENCODING_INVALID_ENCODED_DATA':
-      return problem(file, 'is not UTF-8', 'save it as UTF-8 text');
     default:
       return problem(file, `cannot be read: ${error.message}`, '');
   }
@@ -139,13 +141,14 @@ async function readTemplates(
     for (const path of typeof paths === 'string' ? [] : paths) {
       if (texts.size > LIMITS.templateFiles) break;
       const read = await readConfigText(resolved(path, folder), 'templates', LIMITS.templateText);
-      if (!read.ok) {
-        problems.push(read.problem);
-      } else {
-        // A file that two patterns match is applied at its last position.
-        texts.delete(path);
-        texts.set(path, read.value);
-      }
+      // Alertmanager takes a template in any encoding, and one damaged word must not stop a start.
+      const text = read.ok ? read.value : read.lossy;
+      if (!read.ok && !texts.has(path))
+        (text === undefined ? problems : warnings).push(read.problem);
+      if (text === undefined) continue;
+      // A file that two patterns match is applied at its last position.
+      texts.delete(path);
+      texts.set(path, text);
     }
   }
   const files = [...texts].map(([name, text]) => ({ name, text }));

@@ -2,7 +2,7 @@
  * The one reader of text, for files and bodies as editors and shells save them.
  *
  * Promise: UTF-8 and UTF-16 are read, with or without a byte order mark. Other encodings are
- * refused by name and place; no character is ever replaced.
+ * refused by name and place; no character is replaced unless the caller asks for it.
  */
 
 import { isUtf8 } from 'node:buffer';
@@ -18,6 +18,11 @@ export interface TextProblem extends Position {
   readonly ok: false;
   readonly message: string;
   readonly hint: string;
+  /**
+   * For an encoding of single bytes: the text as Go reads it, with U+FFFD for each invalid byte.
+   * Only for inputs that Alertmanager takes, where a refusal would cost a notification.
+   */
+  readonly lossy?: string;
 }
 
 export type DecodedText = { readonly ok: true; readonly value: string } | TextProblem;
@@ -27,6 +32,7 @@ const REPLACEMENT = '\uFFFD';
 export function decodeText(bytes: Uint8Array): DecodedText {
   const encoding = encodingOf(bytes);
   if (encoding === 'utf-32') return notUtf8('it is UTF-32', '', 0);
+  if (encoding === 'gzip') return { ...notUtf8('it is gzip', '', 0), hint: 'decompress it' };
   // The decoder removes the byte order mark.
   const text = new TextDecoder(encoding).decode(bytes);
   if (encoding === 'utf-8') return isUtf8(bytes) ? { ok: true, value: text } : badByte(bytes, text);
@@ -50,13 +56,17 @@ export function positionOf(text: string, offset: number): Position {
   return { line, column: before.length - pairs + 1 };
 }
 
-/** By the byte order mark; without one, by the zeros of two ASCII characters at the start. */
-function encodingOf(bytes: Uint8Array): 'utf-8' | 'utf-16le' | 'utf-16be' | 'utf-32' {
+type Encoding = 'utf-8' | 'utf-16le' | 'utf-16be' | 'utf-32' | 'gzip';
+
+/** By the byte order mark; without one, by the zeros of the ASCII characters at the start. */
+function encodingOf(bytes: Uint8Array): Encoding {
   const [a, b, c, d] = bytes;
+  if (a === 0x1f && b === 0x8b) return 'gzip';
   if (a === 0xff && b === 0xfe) return c === 0 && d === 0 ? 'utf-32' : 'utf-16le';
   if (a === 0xfe && b === 0xff) return 'utf-16be';
   if (a === 0 && b === 0 && c === 0xfe && d === 0xff) return 'utf-32';
   if (bytes.length < 4 || bytes.length % 2 !== 0) return 'utf-8';
+  if (b === 0 && c === 0 && (a === 0) !== (d === 0)) return 'utf-32';
   if (a !== 0 && b === 0 && c !== 0 && d === 0) return 'utf-16le';
   if (a === 0 && b !== 0 && c === 0 && d !== 0) return 'utf-16be';
   return 'utf-8';
@@ -72,7 +82,8 @@ function badByte(bytes: Uint8Array, text: string): TextProblem {
     at += Buffer.byteLength(text.slice(from, offset));
     if (!spells(at, 0xef, 0xbf, 0xbd)) {
       const byte = `0x${bytes[at]?.toString(16).toUpperCase()}`;
-      return notUtf8(`byte ${byte} may be Windows-1252 or Latin-1`, text, offset);
+      const cause = `byte ${byte} may be Windows-1252 or Latin-1`;
+      return { ...notUtf8(cause, text, offset), lossy: text };
     }
     at += 3;
     from = offset + 1;
