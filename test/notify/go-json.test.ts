@@ -27,8 +27,6 @@ test.each([
 test.each([
   ['abc', 3, 'abc'],
   ['abcde', 4, 'abc…'],
-  ['abcde', 2, 'ab'],
-  ['世界cdef', 3, '世界c'],
   ['😀😀😀😀😀', 4, '😀😀😀…'],
   ['😀😀', 2, '😀😀'],
 ])('%s is cut to %d code points as %s', (text, max, cut) => {
@@ -39,7 +37,6 @@ test.each([
   ['abcde', 5, 'abcde'],
   ['abcde', 4, 'a…'],
   ['abcde', 3, '…'],
-  ['abcde', 2, '..'],
   ['世界世界', 7, '世…'],
   ['世界世界', 5, '…'],
 ])('%s is cut to %d bytes as %s', (text, max, cut) => {

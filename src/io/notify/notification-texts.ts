@@ -5,6 +5,7 @@
  * does not prevent the notification: its text is replaced, and the outcome has the reason.
  */
 
+import type { NotifiedAlert } from '../../projections/state.ts';
 import type { Clock, Delivery } from '../ports.ts';
 import { TemplateError } from '../template/errors.ts';
 import { TEMPLATE_LIMITS } from '../template/limits.ts';
@@ -22,6 +23,7 @@ import { DEFAULTS, templatesOf } from './template-set.ts';
 export interface NotificationTexts {
   /** What the templates are about. */
   readonly data: GroupData;
+  readonly alerts: readonly NotifiedAlert[];
   /**
    * Renders a text such as `{{ template "slack.default.title" . }}`. One that fails gives `instead`: a
    * line that names the group and the fault, unless given.
@@ -121,6 +123,7 @@ export function notificationTexts(
   };
   return {
     data,
+    alerts: notification.alerts,
     text: lenient('text'),
     html: lenient('html'),
     exact: (template) => render('text', template),

@@ -1,28 +1,110 @@
-/** Texts cut to what a receiver takes, with an ellipsis where Alertmanager has one. Pure. */
+/**
+ * Texts cut to what a service takes, in the unit that the service counts.
+ *
+ * Promise: no code point is cut, and the work depends on the limit, not on the length of the text.
+ * The `cut…` functions note each cut in `texts.adjustments`.
+ */
 
-const ELLIPSIS = '…';
+import { alertList, alertNames } from './alert-list.ts';
+import { goJson } from './go-json.ts';
+import type { NotificationTexts } from './notification-texts.ts';
+
+export interface TextLimit {
+  readonly max: number;
+  /** The size of a text: the sum of those of its code points, each at least 1. */
+  readonly size: (text: string) => number;
+}
+
+/** Code points. */
+export function inRunes(max: number): TextLimit {
+  return { max, size: (text) => Array.from(text).length };
+}
+
+/** Bytes of UTF-8. */
+export function inBytes(max: number): TextLimit {
+  return { max, size: (text) => Buffer.byteLength(text) };
+}
+
+/** Bytes within a JSON string, with Go's escapes: for a limit on the whole request. */
+export function inJsonBytes(max: number): TextLimit {
+  return { max, size: (text) => Buffer.byteLength(goJson(text)) - '""\n'.length };
+}
+
+export function fits(text: string, { max, size }: TextLimit): boolean {
+  // A code point has at most two UTF-16 units.
+  return text.length <= 2 * max && size(text) <= max;
+}
+
+type Texts = Pick<NotificationTexts, 'adjustments' | 'alerts' | 'data'>;
+
+/** A title or another short field, with an ellipsis where Alertmanager has one. */
+export function cutText(texts: Texts, field: string, text: string, limit: TextLimit): string {
+  if (fits(text, limit)) return text;
+  texts.adjustments.add(`${field} cut`);
+  return truncate(text, limit);
+}
+
+/** The share of a cut message that the list of its alerts may take. */
+const LIST_SHARE = 0.75;
+
+/** The text that describes the alerts: its start, then a list of them on lines of its own. */
+export function cutMessage(texts: Texts, field: string, text: string, limit: TextLimit): string {
+  if (fits(text, limit)) return text;
+  const { max, size } = limit;
+  const list = alertList(texts, max * LIST_SHARE, size);
+  return cutText(texts, field, text, { max: max - size(list), size }) + list;
+}
+
+/**
+ * A message that Alertmanager cuts to the same limit: its bytes, unless they lose an alert name
+ * that the whole text has.
+ */
+export function cutAsAlertmanager(
+  texts: Texts,
+  field: string,
+  text: string,
+  limit: TextLimit,
+): string {
+  const cut = cutText(texts, field, text, limit);
+  if (cut === text) return text;
+  const whole = text.slice(0, SEARCHED_MAX);
+  const names = alertNames(texts.alerts);
+  const losesName = names.some((name) => !cut.includes(name) && whole.includes(name));
+  return losesName ? cutMessage(texts, field, text, limit) : cut;
+}
+
+/** Characters of a text that are searched for the names of its alerts. */
+const SEARCHED_MAX = 256 * 1024;
 
 /** At most `max` code points. */
 export function truncateRunes(text: string, max: number): string {
-  // A text has at least as many UTF-16 units as code points.
-  if (text.length <= max) return text;
-  const runes = Array.from(text);
-  if (runes.length <= max) return text;
-  if (max <= 3) return runes.slice(0, max).join('');
-  return runes.slice(0, max - 1).join('') + ELLIPSIS;
+  return truncate(text, inRunes(max));
 }
 
-/** At most `max` bytes of UTF-8; no code point is cut. */
+/** At most `max` bytes of UTF-8. */
 export function truncateBytes(text: string, max: number): string {
-  if (Buffer.byteLength(text) <= max) return text;
-  const ellipsisBytes = 3;
-  if (max < ellipsisBytes) return '.'.repeat(max);
-  let bytes = ellipsisBytes;
-  let kept = '';
-  for (const rune of text) {
-    bytes += Buffer.byteLength(rune);
-    if (bytes > max) break;
-    kept += rune;
+  return truncate(text, inBytes(max));
+}
+
+const ELLIPSIS = '…';
+
+function truncate(text: string, limit: TextLimit): string {
+  if (fits(text, limit)) return text;
+  const { max, size } = limit;
+  const room = max - size(ELLIPSIS);
+  if (room < 0) return '';
+  // Bisects the length: a size is cheaper for a long text than for each of its code points.
+  let [kept, tooLong] = [0, Math.min(text.length, 2 * room + 2)];
+  while (tooLong - kept > 1) {
+    const middle = (kept + tooLong) >>> 1;
+    if (size(startOf(text, middle)) <= room) kept = middle;
+    else tooLong = middle;
   }
-  return kept + ELLIPSIS;
+  return startOf(text, kept) + ELLIPSIS;
+}
+
+/** The first `length` UTF-16 units, without half a surrogate pair. */
+function startOf(text: string, length: number): string {
+  const isInPair = (text.codePointAt(length - 1) ?? 0) > 0xff_ff;
+  return text.slice(0, isInPair ? length - 1 : length);
 }

@@ -1,0 +1,140 @@
+/**
+ * A compact list of the alerts of a notification, which ends a message that had to be cut:
+ *
+ *     Message cut. It is about 41 alerts:
+ *     - PodCrashLooping (40): web-1, web-2
+ *     - NodeDown (1 resolved)
+ *     - 38 left out
+ *
+ * Promise: every alert name comes before the labels of any alert, and firing alerts come first.
+ */
+
+import { labelValue } from '../../commands/labels.ts';
+import type { NotifiedAlert } from '../../projections/state.ts';
+import { labelsObject } from '../../projections/views.ts';
+import type { NotificationTexts } from './notification-texts.ts';
+import type { KeyValues } from '../template/data.ts';
+
+/** Lines of a list, and alerts whose labels it shows: more fit into no message. */
+const LISTED_MAX = 2_000;
+
+/** Characters of one name or label value. */
+const VALUE_MAX = 100;
+
+/** Labels that say best which of several alerts of one name is meant. */
+const IDENTIFYING = ['pod', 'instance', 'host', 'node', 'series'];
+
+/** The alerts of one name and status. */
+interface Line {
+  readonly name: string;
+  readonly resolved: boolean;
+  count: number;
+  readonly labels: KeyValues[];
+}
+
+type Size = (text: string) => number;
+
+/** The list, starting with an empty line; at most `max` by `size`, and empty if nothing fits. */
+export function alertList(
+  { alerts, data }: Pick<NotificationTexts, 'alerts' | 'data'>,
+  max: number,
+  size: Size,
+): string {
+  const { length } = alerts;
+  const heading = `\n\nMessage cut. It is about ${length} ${length === 1 ? 'alert' : 'alerts'}:`;
+  const ending = (count: number): string => (count === 0 ? '' : `\n- ${count} left out`);
+  const room = max - size(heading + ending(length));
+  if (room < 0) return '';
+  const lines = linesOf(alerts);
+  const allValues = (labels: KeyValues): string =>
+    Object.entries(labels)
+      .filter(([name]) => name !== 'alertname' && !Object.hasOwn(data.CommonLabels, name))
+      .map(([, value]) => shown(value))
+      .join(' ');
+  const fewValues = (line: Line): string[] => {
+    if (line.count === 1) return [];
+    const name = identifyingLabel(line.labels);
+    return line.labels.map((each) => (name === null ? allValues(each) : shown(each[name] ?? '')));
+  };
+  const full = listed(lines, (line) => line.labels.map(allValues), room, size);
+  const { text, count } = full.isWhole ? full : listed(lines, fewValues, room, size);
+  return heading + text + ending(length - count);
+}
+
+/** The distinct alert names, up to {@link LISTED_MAX}. */
+export function alertNames(alerts: readonly NotifiedAlert[]): string[] {
+  const names = new Set<string>();
+  for (const alert of alerts) {
+    if (names.add(nameOf(alert)).size >= LISTED_MAX) break;
+  }
+  return [...names];
+}
+
+function nameOf({ labels }: NotifiedAlert): string {
+  return labelValue(labels, 'alertname');
+}
+
+function linesOf(alerts: readonly NotifiedAlert[]): Line[] {
+  let [lineCount, labelCount] = [0, 0];
+  return [false, true].flatMap((resolved) => {
+    const lines = new Map<string, Line>();
+    for (const alert of alerts) {
+      if (alert.resolved !== resolved) continue;
+      const name = nameOf(alert);
+      if (!lines.has(name) && lineCount++ < LISTED_MAX) {
+        lines.set(name, { name, resolved, count: 0, labels: [] });
+      }
+      const line = lines.get(name);
+      if (line === undefined) continue;
+      line.count++;
+      if (labelCount++ < LISTED_MAX) line.labels.push(labelsObject(alert.labels));
+    }
+    return [...lines.values()];
+  });
+}
+
+/** A label whose value differs in all of them, or null. */
+function identifyingLabel(labels: readonly KeyValues[]): string | null {
+  const names = [...IDENTIFYING, ...Object.keys(labels[0] ?? {})];
+  const differs = (name: string): boolean =>
+    new Set(labels.map((each) => each[name])).size === labels.length;
+  return names.find(differs) ?? null;
+}
+
+/** The lines that fit, and the number of alerts that they identify. */
+function listed(
+  lines: readonly Line[],
+  valuesOf: (line: Line) => readonly string[],
+  max: number,
+  size: Size,
+): { readonly text: string; readonly count: number; readonly isWhole: boolean } {
+  let [room, count] = [max, 0];
+  const takes = (part: string): boolean => {
+    const isTaken = size(part) <= room;
+    if (isTaken) room -= size(part);
+    return isTaken;
+  };
+  const named = lines.filter((line) => takes(titleOf(line)));
+  let isWhole = named.length === lines.length;
+  const texts = named.map((line) => {
+    const values = valuesOf(line);
+    const end = values.findIndex((value) => !takes(`, ${value}`));
+    if (end >= 0) isWhole = false;
+    const kept = end < 0 ? values : values.slice(0, end);
+    count += line.count === 1 ? 1 : kept.length;
+    const text = kept.join(', ');
+    return titleOf(line) + (text === '' ? '' : `: ${text}`);
+  });
+  return { text: texts.join(''), count, isWhole };
+}
+
+function titleOf({ name, count, resolved }: Line): string {
+  const number = resolved ? ` (${count} resolved)` : count === 1 ? '' : ` (${count})`;
+  return `\n- ${shown(name) || 'without a name'}${number}`;
+}
+
+/** A value on one line. */
+function shown(value: string): string {
+  const start = value.slice(0, VALUE_MAX).toWellFormed().replace(/\s+/g, ' ');
+  return value.length > VALUE_MAX ? `${start}…` : start;
+}
