@@ -540,3 +540,76 @@ it('a node with a nearly full heap refuses a body before it collects its items',
     expect([status, headers.get('retry-after')]).toEqual([429, '60']);
   }
 });
+
+describe('POST /api/v2/alerts: what exceeds a limit is cut', () => {
+  const many = (count: number, value: string, prefix = 'l'): Record<string, string> =>
+    Object.fromEntries(Array.from({ length: count }, (_, i) => [`${prefix}${i}`, value]));
+  const line = 'x'.repeat(5_000);
+
+  it.each<[string, (end: string) => Record<string, string>]>([
+    ['a long value', (end) => ({ line: line + end })],
+    ['a long value of emoji', (end) => ({ a: `a${'😀'.repeat(3e3)}${end}`, b: '😀'.repeat(3e3) })],
+    ['a long name', (end) => ({ [line + end]: '1' })],
+    ['thousands of labels', (end) => ({ ...many(3_000, '1'), the_last_of_all: end })],
+    ['long labels together', (end) => ({ ...many(250, line, 'n'.repeat(999)), z: line + end })],
+  ])('alerts with %s stay different, and each is found by its end', async (_, labelsWith) => {
+    const desk = await openDesk({ classicNames: true });
+    const labels = (end: string) => ({ alertname: 'Long', ...labelsWith(end) });
+    const pushed = await desk.post('/api/v2/alerts', [
+      { labels: labels('a'), annotations: { which: 'a', ...many(9, line.repeat(20)) } },
+      { labels: labels('b'), annotations: { which: 'b' } },
+    ]);
+    expect(pushed).toMatchObject({ status: 200 });
+    expect(await namesOf(desk, '')).toEqual(['Long', 'Long']);
+    const reversed = Object.fromEntries(Object.entries(labels('a')).reverse());
+    await desk.post('/api/v2/alerts', [{ labels: reversed, endsAt: at(0) }]);
+    const [left, ...others] = await alertsOf(desk);
+    expect([left?.annotations, others]).toEqual([{ which: 'b' }, []]);
+    // A client that has read the alert names it by its stored labels.
+    await desk.post('/api/v2/alerts', [{ labels: left?.labels, endsAt: at(0) }]);
+    expect(await alertsOf(desk)).toEqual([]);
+  });
+
+  it('each text keeps its start and is marked; short ones stay whole', async () => {
+    const desk = await openDesk();
+    const long = 'y'.repeat(70_000);
+    await desk.post('/api/v2/alerts', [
+      {
+        labels: { ...many(300, '1'), alertname: 'Long', a: line, b: line.slice(0, 4_096) },
+        annotations: { ...many(40, long), summary: line },
+        generatorURL: `http://prometheus/${long}`,
+      },
+    ]);
+    const [alert] = await alertsOf(desk);
+    expect(alert).toMatchObject({
+      labels: {
+        alertname: 'Long',
+        a: expect.stringMatching(/^x{4072}… \[cut\] [\da-f]{16}$/),
+        b: line.slice(0, 4_096),
+        tocsin_left_out: expect.stringMatching(/^48 more \[cut\] [\da-f]{16}$/),
+      },
+      annotations: { summary: line, l39: expect.stringMatching(/^y{20000,}… \[cut\] /) },
+      generatorURL: expect.stringMatching(/^http:\/\/prometheus\/y+… \[cut\] /),
+    });
+    const { text } = await desk.get('/metrics');
+    expect(text).toContain('tocsin_over_limit_total{limit="label-value"} 2');
+    expect(text).toContain('tocsin_over_limit_total{limit="label-count"} 1');
+  });
+
+  it('a filter and a silence that name the whole label find its alert alone', async () => {
+    const desk = await openDesk();
+    const [name, value] = ['n'.repeat(2_000), 'v'.repeat(70_000)];
+    await desk.post('/api/v2/alerts', [
+      { labels: { alertname: 'A', line: `${line}a`, [name]: `${value}a` } },
+      { labels: { alertname: 'B', line: `${line}b`, [name]: `${value}b` } },
+    ]);
+    expect(await namesOf(desk, `?filter=line="${line}b"`)).toEqual(['B']);
+    const silence = { startsAt: at(0), endsAt: at(60_000), comment: value, createdBy: value };
+    const posted = await desk.post('/api/v2/silences', {
+      ...silence,
+      matchers: [{ name, value: `${value}a` }],
+    });
+    expect(posted).toMatchObject({ status: 200 });
+    expect(await namesOf(desk, '?silenced=false')).toEqual(['B']);
+  });
+});

@@ -80,9 +80,9 @@ describe('bodies', () => {
     [
       'a hundred thousand labels',
       `[{"labels":{${Array.from({ length: 1e5 }, (_, i) => `"l${i}":"1"`).join()}}}]`,
-      'holds over 2048 values',
+      'holds over 16384 values',
     ],
-    ['one key, again and again', `[{${'"a":1,'.repeat(1e5)}"a":1}]`, 'holds over 2048 values'],
+    ['one key, again and again', `[{${'"a":1,'.repeat(1e5)}"a":1}]`, 'holds over 16384 values'],
   ])('%s is refused alone', async (_, body, message) => {
     const desk = await openDesk();
     const answer = await desk.post('/api/v2/alerts', body);
@@ -126,7 +126,7 @@ describe('bodies', () => {
     const desk = await openDesk();
     for (const body of [
       '['.repeat(99) + ']'.repeat(99),
-      `{"matchers":[${'{},'.repeat(3_000)}{}]}`,
+      `{"matchers":[${'{},'.repeat(HTTP_LIMITS.itemValues)}{}]}`,
       `{"comment":"${'x'.repeat(1024 * 1024)}"}`,
     ]) {
       expect(await desk.post('/api/v2/silences', body)).toMatchObject({ status: 413 });
@@ -171,29 +171,7 @@ describe('bodies', () => {
     expect(answer.json()).toContain('the body cannot be read: incorrect header check');
   });
 
-  it('an alert that no log entry can hold is refused, its neighbour is stored', async () => {
-    const desk = await openDesk();
-    const huge = Object.fromEntries(
-      Array.from({ length: 40 }, (_, i) => [`l${i}`, 'x'.repeat(60_000)]),
-    );
-    const alert = { labels: { a: '2' }, annotations: huge };
-    const answer = await desk.post('/api/v2/alerts', [alert, { labels: { a: '1' } }]);
-    expect(answer.status).toBe(400);
-    expect(answer.json()).toMatch(/^all texts together have over \d+ characters \(alerts\[0\]\)$/);
-    expect((await desk.get('/api/v2/alerts')).json()).toHaveLength(1);
-  });
-
   it.each([
-    ['a name that is too long', { labels: { ['x'.repeat(1_025)]: '1' } }],
-    ['a value that is too long', { labels: { a: 'x'.repeat(4_097) } }],
-    [
-      'too many labels',
-      { labels: Object.fromEntries(Array.from({ length: 257 }, (_, i) => [`l${i}`, '1'])) },
-    ],
-    [
-      'an annotation that is too long',
-      { labels: { a: '1' }, annotations: { b: 'x'.repeat(65_537) } },
-    ],
     ['labels in a list', { labels: ['a', '1'] }],
     ['a link that is a number', { labels: { a: '1' }, generatorURL: 1 }],
     ['an annotation that is an object', { labels: { a: '1' }, annotations: { b: {} } }],

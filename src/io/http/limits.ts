@@ -27,8 +27,8 @@ export const HTTP_LIMITS = {
   readingsPerRequest: 65_536,
   /** Bytes of one item of a list: what takes more text than an alert may have. */
   itemBytes: 4 * 1024 * 1024,
-  /** Values in one item of a list, or in a document: 256 labels and 256 annotations are 516. */
-  itemValues: 2_048,
+  /** Values in one item of a list, or in a document: some milliseconds to parse and sort. */
+  itemValues: 16_384,
   /** Values in an import, which lists each notified alert: more than fit into its bytes. */
   importValues: 65_536,
   /** Nesting depth in one item of a list: an alert has two levels. */
@@ -182,7 +182,7 @@ export interface ConnectionLimits {
   readonly requestTimeoutMs: number;
 }
 
-/** The limits because of which requests are refused, as `tocsin_over_limit_total` names them. */
+/** The limits because of which requests are refused or cut, as `tocsin_over_limit_total` names them. */
 export const REFUSING_LIMITS = [
   'body-bytes',
   'bytes-in-flight',

@@ -11,7 +11,7 @@ import { Problems } from '../answers.ts';
 import { Oversized } from '../json-slices.ts';
 import { HTTP_LIMITS } from '../limits.ts';
 import { fieldNames, fieldsOf, textOf } from './posted-fields.ts';
-import { readAnnotations, readLabels, type LabelRules } from './posted-labels.ts';
+import { readAnnotations, readLabels, textLengthOf, type LabelRules } from './posted-labels.ts';
 import { readTime, storedTime } from './times.ts';
 
 export interface PostedAlertRules extends LabelRules {
@@ -76,7 +76,10 @@ function readAlert(posted: unknown, rules: PostedAlertRules): PushedAlert | stri
   const labels = readLabels(fields['labels'], rules);
   if (typeof labels === 'string') return `invalid label set: ${labels}`;
   if (labels.length === 0) return 'at least one label pair required';
-  const annotations = readAnnotations(fields['annotations'], rules);
+  const generatorUrl = textOf('generatorURL', fields['generatorURL']);
+  if (!generatorUrl.ok) return generatorUrl.message;
+  const textLeft = HTTP_LIMITS.textPerAlert - textLengthOf(labels) - generatorUrl.value.length;
+  const annotations = readAnnotations(fields['annotations'], rules, textLeft);
   if (typeof annotations === 'string') return `invalid annotations: ${annotations}`;
   const startsAt = readTime(fields['startsAt']);
   if (startsAt === null) return 'startsAt is not a time such as 2024-01-31T12:00:00.000Z';
@@ -84,24 +87,15 @@ function readAlert(posted: unknown, rules: PostedAlertRules): PushedAlert | stri
   if (endsAt === null) return 'endsAt is not a time such as 2024-01-31T12:00:00.000Z';
   const end = endsAt === 0 ? rules.now + rules.resolveTimeoutMs : endsAt;
   if (startsAt !== 0 && startsAt > end) return 'start time must be before end time';
-  const generatorUrl = textOf('generatorURL', fields['generatorURL']);
-  if (!generatorUrl.ok) return generatorUrl.message;
-  const alert = {
+  return {
     labels,
     annotations,
     startsAt: storedTime(startsAt),
     endsAt: storedTime(endsAt),
     generatorUrl: generatorUrl.value,
   };
-  if (lengthOf(alert) > HTTP_LIMITS.textPerAlert) {
-    return `all texts together have over ${HTTP_LIMITS.textPerAlert} characters`;
-  }
-  return alert;
 }
 
 function lengthOf({ labels, annotations, generatorUrl }: PushedAlert): number {
-  let length = generatorUrl.length;
-  for (const part of labels) length += part.length;
-  for (const part of annotations) length += part.length;
-  return length;
+  return textLengthOf(labels) + textLengthOf(annotations) + generatorUrl.length;
 }

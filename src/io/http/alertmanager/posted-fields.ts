@@ -5,7 +5,8 @@
  * text without a UTF-8 form is read as U+FFFD.
  */
 
-import { valueFault } from './names.ts';
+import { LIMITS } from '../../../commands/limits.ts';
+import { cutText } from '../../lib/cut-labels.ts';
 import type { Query } from './query.ts';
 
 export type Fields = Readonly<Record<string, unknown>>;
@@ -34,10 +35,9 @@ export function wellFormed(value: unknown): unknown {
   return typeof value === 'string' ? value.toWellFormed() : value;
 }
 
-/** Text of a field; what is absent or null is the empty text, as in Go. */
+/** Text of a field, cut to fit; what is absent or null is the empty text, as in Go. */
 export function textOf(name: string, value: unknown): Query<string> {
-  if (value === undefined || value === null) return { ok: true, value: '' };
-  const text = wellFormed(value);
-  const message = valueFault(name, text);
-  return message === null ? { ok: true, value: text as string } : { ok: false, message };
+  const text = wellFormed(value) ?? '';
+  if (typeof text === 'string') return { ok: true, value: cutText(text, LIMITS.labelValue) };
+  return { ok: false, message: `${JSON.stringify(name)} is not text` };
 }

@@ -7,6 +7,7 @@ import type { Matcher } from '../../../commands/matchers.ts';
 import type { SetSilence } from '../../../commands/silences.ts';
 import { expressionFault, listFault } from '../../../projections/expressions.ts';
 import { matches } from '../../../projections/matching.ts';
+import { cutMatcher } from '../../lib/cut-labels.ts';
 import { nameFault } from './names.ts';
 import { fieldNames, fieldsOf, textOf, type Fields } from './posted-fields.ts';
 import { readAnnotations, type LabelRules } from './posted-labels.ts';
@@ -113,11 +114,14 @@ function readMatcher(posted: unknown, rules: PostedSilenceRules): Query<Matcher>
     return bad(
       `invalid regular expression ${JSON.stringify(value.value.slice(0, 200))}: ${problem}`,
     );
-  return good({ name: name.value, op: operatorOf(isRegex, isEqual), value: value.value });
+  return good(
+    cutMatcher({ name: name.value, op: operatorOf(isRegex, isEqual), value: value.value }),
+  );
 }
 
+/** Not cut: a matcher is cut as its label is, by the hash of the whole text. */
 function requiredText(name: string, value: unknown): Query<string> {
-  if (typeof value === 'string') return textOf(name, value);
+  if (typeof value === 'string') return good(value.toWellFormed());
   return bad(`${JSON.stringify(name)} is not text`);
 }
 

@@ -16,6 +16,7 @@ import {
   listFault,
 } from '../../../projections/expressions.ts';
 import { matchesAll } from '../../../projections/matching.ts';
+import { cutMatcher } from '../../lib/cut-labels.ts';
 import type { HttpEnv } from '../env.ts';
 import type { HttpModules } from '../modules.ts';
 import { QueryText } from './query-text.ts';
@@ -90,7 +91,7 @@ export function filtersOf(
   for (const text of query.all('filter')) {
     const read = /^\s*\{[^]*\}\s*$/.test(text) ? listOf(text, modules) : oneOf(text, modules);
     if (!read.ok) return read;
-    matchers.push(...read.value);
+    matchers.push(...read.value.map(cutMatcher));
   }
   const fault = listFault(matchers);
   if (fault !== null) return { ok: false, message: `bad matcher format: all filters: ${fault}` };
