@@ -2,6 +2,7 @@
 
 import { spawnSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
+import type { Outcome } from '../../src/commands/delivery.ts';
 import type { Notification } from '../../src/projections/state.ts';
 import { receiver } from '../support/scenario-config.ts';
 import { NOON, openDesk, type Desk } from './harness.ts';
@@ -86,6 +87,8 @@ describe('GET /metrics', () => {
       'alertmanager_alerts_received_total{status="firing",version="v2"} 1',
       'alertmanager_alerts_received_total{status="resolved",version="v2"} 1',
       'alertmanager_alerts_invalid_total{version="v2"} 1',
+      'alertmanager_alerts{state="active"} 1',
+      'alertmanager_cluster_failed_peers 0',
       'alertmanager_cluster_members 1',
       'alertmanager_config_hash 1',
       'alertmanager_config_last_reload_successful 0',
@@ -94,9 +97,75 @@ describe('GET /metrics', () => {
       'alertmanager_notifications_total{integration="webhook"} 0',
       'alertmanager_notifications_failed_total{integration="webhook",reason="serverError"} 0',
       'alertmanager_silences{state="active"} 0',
+      `process_start_time_seconds ${Math.round(performance.timeOrigin) / 1_000}`,
     ]) {
       expect(text).toContain(`\n${line}\n`);
     }
+  });
+
+  it.each([
+    ['retry 503, retry 503, delivered 200', 2, []],
+    ['retry 503, rejected 400', 2, ['clientError']],
+    ['rejected 401', 1, ['authError']],
+    ['retry 503, retry 429', 2, ['rateLimited']],
+    ['retry 502', 1, ['serverError']],
+    ['retry 0', 1, ['other']],
+    ['unknown 0', 1, ['contextDeadlineExceeded']],
+  ])('Alertmanager counts one notification after %s and the next tick', async (...row) => {
+    const [history, failedAttempts, reasons] = row;
+    const desk = await openDesk({}, { receivers: [receiver('team')] });
+    const { clock, metrics, node } = desk;
+    let notification = '';
+    node.onApplied(({ at, index }, { facts }) => {
+      const transitions = facts.map(({ transition }) => transition);
+      notification ||= transitions.find((each) => each.kind === 'notification')?.id ?? '';
+      metrics.applied({ index, batch: { at, commands: [] }, transitions });
+    });
+    await desk.post('/api/v2/alerts', [
+      { labels: { alertname: 'A' }, endsAt: '2099-01-01T00:00:00Z' },
+    ]);
+    clock.advance(30_000);
+    node.decide();
+    const attempts = history.split(', ').map((each) => each.split(' '));
+    for (const [i, [result, status]] of attempts.entries()) {
+      const attempt = { notification, try: i + 1 };
+      const ended = { result: result as Outcome['result'], status: Number(status), tookMs: 5 };
+      node.fold([
+        { kind: 'attempt', ...attempt, node: 'n1' },
+        { kind: 'outcome', ...attempt, ...ended, detail: 'error 500' },
+      ]);
+    }
+    clock.advance(300_000);
+    node.decide();
+
+    const lines = (await scrape(desk)).match(/^alertmanager_notif\w+_total\{.*\} [1-9]\d*$/gm);
+    expect(lines).toEqual([
+      'alertmanager_notifications_total{integration="webhook"} 1',
+      ...reasons.map(
+        (reason) =>
+          `alertmanager_notifications_failed_total{integration="webhook",reason="${reason}"} 1`,
+      ),
+      `alertmanager_notification_requests_total{integration="webhook"} ${attempts.length}`,
+      `alertmanager_notification_requests_failed_total{integration="webhook"} ${failedAttempts}`,
+    ]);
+  });
+
+  it('a silenced alert is suppressed from the tick of its group', async () => {
+    const desk = await openDesk({}, { receivers: [receiver('team')] });
+    const alerts = ['A', 'B', 'C'].map((alertname) => ({ labels: { alertname } }));
+    await desk.post('/api/v2/alerts', alerts);
+    await desk.post('/api/v2/silences', {
+      matchers: [{ name: 'alertname', value: 'A', isRegex: false }],
+      startsAt: new Date(NOON).toISOString(),
+      endsAt: new Date(NOON + 3_600_000).toISOString(),
+      createdBy: 'ann',
+      comment: 'known',
+    });
+    desk.clock.advance(30_000);
+    desk.node.decide();
+    expect(await scrape(desk)).toContain(
+      'alertmanager_alerts{state="active"} 2\nalertmanager_alerts{state="suppressed"} 1\n',
+    );
   });
 
   it('karma finds a version of Alertmanager that it can talk to', async () => {
@@ -173,8 +242,7 @@ describe('GET /metrics', () => {
     metrics.configReloaded(false, NOON + 1);
     const text = await scrape(desk);
     for (const line of [
-      'alertmanager_notifications_total{integration="webhook"} 1',
-      'alertmanager_notifications_failed_total{integration="webhook",reason="serverError"} 1',
+      'alertmanager_notification_requests_failed_total{integration="webhook"} 1',
       'tocsin_observations_applied_total 3',
       'tocsin_notifications_total{integration="webhook",outcome="retry"} 1',
       'tocsin_notifications_total{integration="webhook",outcome="delivered"} 0',

@@ -2,13 +2,13 @@
  * Metrics under the names of Alertmanager, for the alerting rules of its mixin and for existing
  * dashboards (prometheus/alertmanager: doc/alertmanager-mixin).
  *
- * Promise: a rate over several members counts each try once, because only the leader counts it.
- * Metrics of parts that exist only in Alertmanager are left out.
+ * Promise: a rate over several members counts each notification and each attempt once, because
+ * only the leader counts them. Metrics of parts that exist only in Alertmanager are left out.
  */
 
 import { Counter, Gauge, Histogram, type Registry } from 'prom-client';
-import type { Outcome } from '../../commands/delivery.ts';
 import type { Route } from '../../commands/config.ts';
+import type { Transition } from '../../projections/transitions.ts';
 import type { NodeHandle } from '../ports.ts';
 import { readGauges, type ReadGauges } from './read-gauges.ts';
 import type { StateCounts } from './state-counts.ts';
@@ -18,12 +18,17 @@ const REASONS = [
   'serverError',
   'contextCanceled',
   'contextDeadlineExceeded',
+  'authError',
+  'rateLimited',
   'other',
 ] as const;
 
 export interface AlertmanagerNames {
-  /** One try has ended. */
-  tried(integration: string, outcome: Outcome): void;
+  /** A notification to an integration of this type has changed. */
+  notified(
+    integration: string,
+    change: Extract<Transition, { readonly kind: 'notification' }>,
+  ): void;
   alertsReceived(firing: number, resolved: number): void;
   alertsInvalid(count: number): void;
   configReloaded(ok: boolean, at: number | null): void;
@@ -35,14 +40,26 @@ export function alertmanagerNames(
 ): AlertmanagerNames {
   const total = new Counter({
     name: 'alertmanager_notifications_total',
-    help: 'Tries to notify; counted by the leader.',
+    help: 'Notifications whose first attempt has begun; counted by the leader.',
     labelNames: ['integration'],
     registers,
   });
   const failed = new Counter({
     name: 'alertmanager_notifications_failed_total',
-    help: 'Tries to notify that failed; counted by the leader.',
+    help: 'Notifications that were attempted and ended without delivery; counted by the leader.',
     labelNames: ['integration', 'reason'],
+    registers,
+  });
+  const requests = new Counter({
+    name: 'alertmanager_notification_requests_total',
+    help: 'Attempts to notify; counted by the leader.',
+    labelNames: ['integration'],
+    registers,
+  });
+  const requestsFailed = new Counter({
+    name: 'alertmanager_notification_requests_failed_total',
+    help: 'Attempts to notify that failed; counted by the leader.',
+    labelNames: ['integration'],
     registers,
   });
   const latency = new Histogram({
@@ -53,7 +70,8 @@ export function alertmanagerNames(
     registers,
   });
   for (const integration of integrations) {
-    total.inc({ integration }, 0);
+    for (const counter of [total, requests, requestsFailed]) counter.inc({ integration }, 0);
+    latency.zero({ integration });
     for (const reason of REASONS) failed.inc({ integration, reason }, 0);
   }
   const received = new Counter({
@@ -80,11 +98,22 @@ export function alertmanagerNames(
     help: 'When a configuration was last applied at the wish of this node.',
     registers,
   });
+  new Gauge({
+    name: 'process_start_time_seconds',
+    help: 'When this process started, in seconds since the epoch.',
+    registers,
+  }).set(Math.round(performance.timeOrigin) / 1_000);
   return {
-    tried: (integration, outcome) => {
-      total.inc({ integration });
+    notified: (integration, { outcome, row: { lastResult, status, tries } }) => {
+      if (status === 'trying' && tries === 1) total.inc({ integration });
+      // Alertmanager, too, gives up at the next tick of the group, which notifies again.
+      if (status === 'rejected' || (status === 'replaced' && tries > 0)) {
+        failed.inc({ integration, reason: reasonOf(integration, lastResult) });
+      }
+      if (outcome === undefined) return;
+      requests.inc({ integration });
       latency.observe({ integration }, outcome.tookMs / 1_000);
-      if (outcome.result !== 'delivered') failed.inc({ integration, reason: reasonOf(outcome) });
+      if (outcome.result !== 'delivered') requestsFailed.inc({ integration });
     },
     alertsReceived: (firing, resolved) => {
       received.inc({ status: 'firing', version: 'v2' }, firing);
@@ -98,21 +127,35 @@ export function alertmanagerNames(
   };
 }
 
-function reasonOf({ result, status }: Outcome): (typeof REASONS)[number] {
+/** Why a notification has failed, by the result of its last attempt, such as `retry 503: busy`. */
+function reasonOf(integration: string, lastResult: string): (typeof REASONS)[number] {
+  if (lastResult.startsWith('unknown')) return 'contextDeadlineExceeded';
+  // The codes of SMTP have other meanings than those of HTTP.
+  const status = integration === 'email' ? 0 : Number(/^\w+ (\d+)/.exec(lastResult)?.[1] ?? 0);
+  if (status === 401 || status === 403) return 'authError';
+  if (status === 429) return 'rateLimited';
   if (status >= 500) return 'serverError';
-  if (status >= 400) return 'clientError';
-  return result === 'unknown' ? 'contextDeadlineExceeded' : 'other';
+  return status >= 400 ? 'clientError' : 'other';
 }
+
+/** A member from which the leader has no message for this long counts as failed. */
+const FAILED_AFTER_MS = 5_000;
 
 /** The values that each scrape reads from the node and its state. */
 export function alertmanagerGauges(
   node: NodeHandle,
   countsNow: () => StateCounts,
+  muted: () => number,
   registers: Registry[],
 ): void {
   const config = () => node.view().state.config;
   const numbers: ReadGauges = {
     alertmanager_cluster_members: ['Members of the cluster.', () => node.status().members.length],
+    alertmanager_cluster_failed_peers: [
+      'Members that do not answer the leader, as far as this node knows.',
+      () =>
+        node.status().members.filter(({ silentMs }) => (silentMs ?? 0) > FAILED_AFTER_MS).length,
+    ],
     alertmanager_cluster_enabled: ['Always 1: a node alone is a cluster of one.', () => 1],
     alertmanager_config_hash: [
       'The log index of the applied configuration: equal where the same one is applied.',
@@ -143,6 +186,19 @@ export function alertmanagerGauges(
     ],
   };
   readGauges(numbers, registers);
+  new Gauge({
+    name: 'alertmanager_alerts',
+    help: 'Firing alerts; suppressed are those that the last tick of their group muted.',
+    labelNames: ['state'],
+    registers,
+    collect() {
+      const { firing } = countsNow().alerts;
+      const suppressed = Math.min(firing, muted());
+      this.set({ state: 'active' }, firing - suppressed);
+      this.set({ state: 'suppressed' }, suppressed);
+      this.set({ state: 'unprocessed' }, 0);
+    },
+  });
   new Gauge({
     name: 'alertmanager_silences',
     help: 'Silences by state.',

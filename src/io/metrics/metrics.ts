@@ -28,7 +28,7 @@ import {
 import { eventLoopLag } from './event-loop.ts';
 import { monitorCounters } from './monitor-counters.ts';
 import { nodeGauges } from './node-gauges.ts';
-import { countsInSteps } from './state-counts.ts';
+import { countsInSteps, mutedInSteps } from './state-counts.ts';
 import {
   omittedByLimit,
   refusedByLimit,
@@ -95,6 +95,7 @@ export function createMetrics(options: MetricsOptions): Metrics {
   const omitted = omittedByLimit(registers);
   const alertmanager = alertmanagerNames(options.integrations, registers);
   let watched: NodeHandle | null = null;
+  let muted = 0;
   const connections = connectionCounters(options.connectionReasons, registers);
   const ticked = eventLoopLag(registers);
   return {
@@ -102,12 +103,13 @@ export function createMetrics(options: MetricsOptions): Metrics {
     *count() {
       if (watched === null) return;
       yield* countsInSteps(watched.view().state, watched.time().at);
+      muted = yield* mutedInSteps(watched.view().state, watched.time().at);
       yield* deliveriesInSteps(watched.view().state);
     },
     text: () => registry.metrics(),
     watch: (node) => {
       watched = node;
-      nodeGauges(node, options.integrations, registers);
+      nodeGauges(node, options.integrations, () => muted, registers);
       stateLimitGauges(node, registers);
     },
     watchDrops: (read) => void drops.push(read),
@@ -266,11 +268,12 @@ function countEntry(
     if (command.kind === 'observe') counts.observations.inc(command.ids.length);
   }
   for (const fact of transitions) {
-    if (fact.kind !== 'notification' || fact.outcome === undefined) continue;
-    const { result, status } = fact.outcome;
+    if (fact.kind !== 'notification') continue;
     const integration = typeOf(fact.row.integration);
+    alertmanager?.notified(integration, fact);
+    if (fact.outcome === undefined) continue;
+    const { result, status } = fact.outcome;
     counts.notifications.inc({ integration, outcome: result });
-    alertmanager?.tried(integration, fact.outcome);
     if (status === UNREADABLE_STATUS) counts.unreadable.inc({ integration });
   }
 }

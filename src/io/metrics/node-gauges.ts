@@ -14,10 +14,14 @@ import { stateCounter } from './state-counts.ts';
 
 const ROLES: readonly Role[] = ['follower', 'candidate', 'leader', 'learner'];
 
-/** Registers them; from then on each scrape reads them from `node`. `senders` are the types of integrations of this build. */
+/**
+ * Registers them; from then on each scrape reads them from `node`. `senders` are the types of
+ * integrations of this build; `muted` gives the last count of muted alerts.
+ */
 export function nodeGauges(
   node: NodeHandle,
   senders: readonly string[],
+  muted: () => number,
   registers: Registry[],
 ): void {
   const numbers: ReadGauges = {
@@ -72,7 +76,7 @@ export function nodeGauges(
     },
   });
   fitnessGauges(node, registers);
-  stateGauges(node, registers);
+  stateGauges(node, muted, registers);
   deliveryGauges(node, registers);
 }
 
@@ -122,7 +126,7 @@ function fitnessGauges(node: NodeHandle, registers: Registry[]): void {
   }
 }
 
-function stateGauges(node: NodeHandle, registers: Registry[]): void {
+function stateGauges(node: NodeHandle, muted: () => number, registers: Registry[]): void {
   const tables = [
     ['tocsin_alerts', 'Alerts by state.', 'alerts', 'state'],
     ['tocsin_silences', 'Silences by state.', 'silences', 'state'],
@@ -135,7 +139,7 @@ function stateGauges(node: NodeHandle, registers: Registry[]): void {
   ] as const;
   const countsOf = stateCounter();
   const countsNow = () => countsOf(node.view().state, node.time().at);
-  alertmanagerGauges(node, countsNow, registers);
+  alertmanagerGauges(node, countsNow, muted, registers);
   for (const [name, help, table, label] of tables) {
     new Gauge({
       name,

@@ -17,7 +17,7 @@ import type {
 } from '../../projections/state.ts';
 import { finished, type Steps } from '../../projections/steps.ts';
 import type { RowPage } from '../../projections/row-page.ts';
-import type { Table } from '../../projections/table.ts';
+import { get, pagesOf, type Table } from '../../projections/table.ts';
 import { isFiring } from '../../projections/views.ts';
 
 export interface StateCounts {
@@ -50,6 +50,22 @@ export function* countsInSteps(state: State, now: number): Steps<StateCounts> {
   const notifications = { owed: 0, trying: 0, delivered: 0, rejected: 0, replaced: 0 };
   yield* countInto(notifications, state.notifications, now, notificationsIn);
   return { alerts, silences, notifications };
+}
+
+/** Firing alerts that the last tick of their group muted; an alert counts in the first of its groups. */
+export function* mutedInSteps({ alerts, groups }: State, now: number): Steps<number> {
+  let count = 0;
+  for (const { keys, rows } of pagesOf(groups)) {
+    yield;
+    for (const [i, { last }] of rows.entries()) {
+      for (const { fingerprint } of last?.muted ?? []) {
+        const alert = get(alerts, fingerprint);
+        if (alert !== undefined && alert.groups[0] === keys[i] && isFiring(alert, now)) count++;
+        yield;
+      }
+    }
+  }
+  return count;
 }
 
 /** The counts of a page of rows; the page itself never changes. */
