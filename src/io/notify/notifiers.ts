@@ -8,12 +8,14 @@
 import { Canceller, type Cancellation } from '../cancellation.ts';
 import { KeptConnections } from '../http-client/kept-connections.ts';
 import type { Line } from '../http-client/line.ts';
-import type { DeliveryResult, Notifier } from '../ports.ts';
+import type { Delivery, DeliveryResult, Notifier } from '../ports.ts';
 import { TemplateError } from '../template/errors.ts';
 import { BodyMemory, PREVIEW_ROOM } from './body-memory.ts';
 import type { Integration, IntegrationContext, IntegrationSchema } from './integration.ts';
+import { inParts } from './long-work.ts';
 import { preparedTexts, type NotificationTexts } from './notification-texts.ts';
 import { INTEGRATIONS } from './registry.ts';
+import { withSortedAlerts } from './template-data.ts';
 import { prepareTemplates } from './template-set.ts';
 
 export interface NotifiersOptions extends Pick<IntegrationContext, 'version'> {
@@ -85,9 +87,10 @@ export function notifierOf<Settings>(
   const parsed = new ParsedSettings(schema);
   return {
     type: schema.type,
-    send: async (delivery, signal) => {
-      const settings = parsed.of(delivery.settings);
+    send: async (decided, signal) => {
+      const settings = parsed.of(decided.settings);
       if (settings === null) return rejected(`its settings are not those of a ${schema.type}`);
+      const delivery = await inOrder(decided);
       if (delivery.templates !== undefined) {
         await prepareTemplates(delivery.templates, context.clock);
       }
@@ -104,10 +107,11 @@ export function notifierOf<Settings>(
         throw error;
       }
     },
-    render: async (delivery) => {
-      const settings = parsed.of(delivery.settings);
+    render: async (decided) => {
+      const settings = parsed.of(decided.settings);
       if (settings === null) throw new Error(`its settings are not those of a ${schema.type}`);
       if (integration.render === undefined) return null;
+      const delivery = await inOrder(decided);
       await prepareTemplates(delivery.templates, context.clock);
       const attempt = {
         ...context,
@@ -121,6 +125,11 @@ export function notifierOf<Settings>(
       return settings !== null && integration.probe(settings.value, context, signal);
     },
   };
+}
+
+async function inOrder(delivery: Delivery): Promise<Delivery> {
+  if (delivery.notification.alerts.length <= 1) return delivery;
+  return { ...delivery, notification: await inParts(withSortedAlerts(delivery.notification)) };
 }
 
 /** The sent text differs from the configured one, so the outcome names the reason. */

@@ -7,9 +7,11 @@
  * many times as large as its state.
  */
 
+import { byAlertLabels } from '../../projections/alert-order.ts';
 import type { Notification, NotifiedAlert } from '../../projections/state.ts';
-import { finished, type Steps } from '../../projections/steps.ts';
+import { finished, sorted, type Steps } from '../../projections/steps.ts';
 import { labelsObject } from '../../projections/views.ts';
+import { alertLink } from '../lib/alert-link.ts';
 import { alertTexts, type Spend } from '../template/alert-texts.ts';
 import {
   alertOfFields,
@@ -25,6 +27,12 @@ import type { GoValue } from '../template/values.ts';
 
 /** What is said about the alerts of a notification together. */
 export type GroupData = Omit<TemplateData, 'Alerts'>;
+
+/** The notification with its alerts in the order of messages. The state has them as they were decided. */
+export function* withSortedAlerts(notification: Notification): Steps<Notification> {
+  const alerts = yield* sorted(notification.alerts, (a, b) => byAlertLabels(a.labels, b.labels));
+  return { ...notification, alerts };
+}
 
 /** The data of a notification that shows `alerts` of it: all unless given. */
 export function templateData(
@@ -54,20 +62,28 @@ export function* templateDataInSteps(
   };
 }
 
-export function alertData(alert: NotifiedAlert): TemplateAlert {
+export function alertData(alert: NotifiedAlert, externalUrl: string): TemplateAlert {
   return {
     Status: statusOf(alert),
     Labels: labelsObject(alert.labels),
     Annotations: alertTexts(alert),
     StartsAt: alert.startsAt,
     EndsAt: endOf(alert),
-    GeneratorURL: alert.generatorUrl,
+    GeneratorURL: sourceOf(alert, externalUrl),
     Fingerprint: alert.fingerprint,
   };
 }
 
 function statusOf({ resolved }: NotifiedAlert): AlertStatus {
   return resolved ? 'resolved' : 'firing';
+}
+
+/** Only the alert of a check has a value, and its source is this cluster. */
+function sourceOf(
+  { fingerprint, generatorUrl, value }: NotifiedAlert,
+  externalUrl: string,
+): string {
+  return value === null ? generatorUrl : alertLink(externalUrl, fingerprint);
 }
 
 /** The end of a firing alert is a guess of its sender. */
@@ -83,7 +99,7 @@ export function templateValue(
 ): GoValue {
   return exactDataValue(
     data,
-    alerts.map((alert) => alertOfFields(new AlertFields(alert, spend))),
+    alerts.map((alert) => alertOfFields(new AlertFields(alert, data.ExternalURL, spend))),
   );
 }
 
@@ -93,12 +109,14 @@ const MAP_STEPS = 4;
 /** The fields of {@link alertData}, each made when a template reads it. */
 class AlertFields {
   readonly #alert: NotifiedAlert;
+  readonly #externalUrl: string;
   readonly #spend: Spend;
   #labels: GoValue = null;
   #annotations: GoValue = null;
 
-  constructor(alert: NotifiedAlert, spend: Spend) {
+  constructor(alert: NotifiedAlert, externalUrl: string, spend: Spend) {
     this.#alert = alert;
+    this.#externalUrl = externalUrl;
     this.#spend = spend;
   }
 
@@ -125,7 +143,7 @@ class AlertFields {
   }
 
   get GeneratorURL(): GoValue {
-    return this.#alert.generatorUrl;
+    return sourceOf(this.#alert, this.#externalUrl);
   }
 
   get Fingerprint(): GoValue {

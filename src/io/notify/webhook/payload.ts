@@ -44,11 +44,12 @@ export function* webhookPayload(
       truncatedAlerts: all.length - count,
     };
   };
-  return yield* goJsonWithList(first, ['alerts', alertBodies(alerts)], last, room.mayGrow);
+  const bodies = alertBodies(alerts, data.ExternalURL);
+  return yield* goJsonWithList(first, ['alerts', bodies], last, room.mayGrow);
 }
 
-function* alertBodies(alerts: readonly NotifiedAlert[]): Generator<object> {
-  for (const alert of alerts) yield alertBody(alertData(alert));
+function* alertBodies(alerts: readonly NotifiedAlert[], externalUrl: string): Generator<object> {
+  for (const alert of alerts) yield alertBody(alertData(alert, externalUrl));
 }
 
 function alertBody(alert: TemplateAlert) {
