@@ -151,6 +151,8 @@ export interface MemberStatus {
   readonly peerAddress: string;
   readonly httpAddress: string;
   readonly role: Role;
+  /** Whether it answers; its role is that of the configuration, also while it is down. */
+  readonly health: 'up' | 'down' | 'unknown';
   /** Entries that it lacks, according to the leader; null where that is unknown. */
   readonly lag: number | null;
   /** Milliseconds since the leader received a message of it; null where that is unknown. */

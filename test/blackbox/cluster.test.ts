@@ -301,13 +301,25 @@ describe('an operator removes the wrong member', () => {
     'one of three is dead: the removal of a running member is refused, because the rest would stop; the dead one can be removed',
     async () => {
       const site = await Site.open();
-      const [n1, , n3] = await site.three();
+      const [n1, n2, n3] = await site.three();
       const remove = (name: string) => tocsin('members', 'remove', name, '--url', n1.url(''));
       await n3.kill('SIGKILL');
+      // A follower says so, too, wherever it names the members.
       await until(async () => {
-        const seen = (await n1.get('/tocsin/v1/members')) as { silentMs: number | null }[];
-        return seen.some(({ silentMs }) => (silentMs ?? 0) > 1_500);
+        const seen = (await n2.get('/tocsin/v1/members')) as { health: string }[];
+        return seen.map(({ health }) => health).join() === 'up,up,down';
       });
+      expect(await n2.get('/api/v2/status')).toMatchObject({
+        cluster: { peers: [{ name: 'n1' }, { name: 'n2' }] },
+      });
+      expect(await (await fetch(n2.url('/status'))).text()).toContain('<bdi>n3</bdi> is down');
+      const listed = await tocsin('members', 'list', '--url', n2.url(''));
+      expect(listed.stdout).toMatch(/^n3 +follower, down /m);
+      const transfer = await n2.post('/tocsin/v1/leader', { to: 'n3' });
+      expect([transfer.status, await transfer.text()]).toEqual([
+        503,
+        expect.stringContaining('n3 is down'),
+      ]);
 
       const wrong = await remove('n2');
       expect(wrong.code).toBe(1);

@@ -251,6 +251,7 @@ function framesOf(from: string, to: string, status: Status): readonly Frame[] {
       heapPercent: Number.MAX_SAFE_INTEGER,
     },
     { kind: 'held', term: TERM_LIMIT - 1, index: index + 1_000 },
+    { kind: 'members', members: [{ node: 'nobody', lag: null, silentMs: 2 ** 50 }] },
     { kind: 'recall' },
     { kind: 'recalled', incarnation: 1, term: TERM_LIMIT - 1, index: index + 1_000 },
   ];

@@ -23,7 +23,8 @@ const NODE = {
   configIndex: 2,
   logBytes: 1_234_567,
   members: [memberRow('node-1', 'a1', '127.0.0.1:9093')],
-  tables: { series: 7, alerts: 1, groups: 1, silences: 0, notifications: 2 },
+  tables: { series: 7, alerts: 63, groups: 1, silences: 4, notifications: 2 },
+  active: { alerts: 1, silences: 0 },
 };
 
 const TITLES =
@@ -100,6 +101,17 @@ describe('status', () => {
       'node-2|follower|node-1|yes|3|42|30|12|40|1.2 MB|+12 ms|7|1|0'.split('|'),
       'node-3|no answer|-|-|-|-|-|42|-|-|+42 ms|-|-|-'.split('|'),
     ]);
+    expect(code).toBe(0);
+  });
+
+  test('a node of an earlier build: no count of what fires, and a warning from its times of contact', async () => {
+    const members = [{ ...memberRow('node-3', 'a3', '127.0.0.1:1'), silentMs: 9_000 }];
+    const url = await node(answering({ ...NODE, active: undefined, members }));
+
+    const { code, lines, talk } = await asked(url);
+
+    expect(lines[1]?.split(/ {2,}/).slice(-3)).toEqual(['7', '-', '-']);
+    expect(talk).toBe('warning: member node-3 is down\n');
     expect(code).toBe(0);
   });
 

@@ -121,6 +121,7 @@ export class InstantNode implements NodeHandle {
       name: 'n1',
       nodeId: 'node-1',
       role: 'leader',
+      health: 'up',
       lag: null,
       silentMs: null,
       clockOffsetMs: 0,

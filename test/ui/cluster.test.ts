@@ -14,7 +14,7 @@ import {
   type Daemon,
 } from '../blackbox/program.ts';
 import { lasting } from '../support/ports.ts';
-import { CHROMIUM, isTooWide, openBrowser, openPage } from './browser.ts';
+import { CHROMIUM, isTooWide, obstacles, openBrowser, openPage } from './browser.ts';
 
 const CONFIG = 'route: {receiver: nobody}\nreceivers: [{name: nobody}]\n';
 
@@ -58,6 +58,9 @@ it.skipIf(CHROMIUM === '')(
       await push(daemon, 'AfterTheFailure');
       await page.getByText('AfterTheFailure').first().waitFor();
 
+      await page.getByRole('alert').getByText(`Member ${leader} is down.`).waitFor();
+      expect(await obstacles(page)).toEqual([]);
+
       await daemon.kill('SIGKILL');
       await page.getByText('The server does not answer.').first().waitFor();
       await page.setViewportSize({ width: 360, height: 800 });
@@ -80,6 +83,16 @@ it.skipIf(CHROMIUM === '')(
       const row = (name: string) => page.locator(`.members tr:has(strong:text-is("${name}"))`);
       const answer = (text: string) =>
         page.getByRole('dialog').getByRole('button', { name: text }).click();
+      await row(leader ?? '')
+        .getByText('does not answer')
+        .waitFor();
+      // Neither can it lead, nor would the cluster survive the removal of another one.
+      expect(
+        await row(leader ?? '')
+          .getByRole('button')
+          .allInnerTexts(),
+      ).toEqual(['Remove']);
+      expect(await page.getByRole('button', { name: 'Remove' }).count()).toBe(1);
       await row(leader ?? '')
         .getByRole('button', { name: 'Remove' })
         .click();

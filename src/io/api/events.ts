@@ -14,7 +14,9 @@ export const changedSchema = z.object({
   silences: changedKeys('Ids of silences'),
   notifications: changedKeys('Ids of notifications'),
   pending: z.boolean().describe('Whether breaches began or ended.'),
-  members: z.boolean().describe('Whether members, their roles or the leader changed.'),
+  members: z
+    .boolean()
+    .describe('Whether members, their roles, their health or the leader changed.'),
   config: z.boolean().describe('Whether another configuration is applied.'),
 });
 
@@ -35,6 +37,7 @@ export const appliedEventSchema = z
     member: z.string().describe('The name of the member that answers.'),
     clusterId: z.string(),
     leader: z.string().nullable().describe('Null while none is known.'),
+    down: z.array(z.string()).readonly().describe('Names of the members that are down.'),
     alerts: z.number().describe('Rows of the state, as are the next three.'),
     groups: z.number(),
     silences: z.number(),

@@ -21,7 +21,12 @@ export const memberSchema = z.object({
   nodeId: z.string(),
   peerAddress: z.string(),
   httpAddress: z.string(),
-  role: roleSchema,
+  role: roleSchema.describe('Its place in the cluster, also while it is down.'),
+  health: z
+    .enum(['up', 'down', 'unknown'])
+    .describe(
+      'Whether it answers the leader. Without a report of a leader it is `unknown`, or `down` after a long silence here.',
+    ),
   lag: z.number().nullable().describe('Entries that it lacks; null where that is unknown.'),
   silentMs: z
     .number()
@@ -128,7 +133,10 @@ export const nodeStatusSchema = z.object({
       silences: z.number(),
       notifications: z.number(),
     })
-    .describe('Rows of state.'),
+    .describe('Rows of state, with resolved alerts and expired silences that are still kept.'),
+  active: z
+    .object({ alerts: z.number(), silences: z.number() })
+    .describe('Alerts that fire, muted or not, and silences that are in force.'),
 });
 
 export type NodeStatusAnswer = z.infer<typeof nodeStatusSchema>;

@@ -14,6 +14,7 @@ import { EXIT, type ExitCode } from '../daemon/exit.ts';
 import { call, errorText, nodeOptions, urlOfMember, type Call } from './client.ts';
 import type { WebClient } from './web-client.ts';
 import type { CommandIo, Terminals } from './command-io.ts';
+import { downWarnings, healthOf } from './member-health.ts';
 import { Output } from './render-output.ts';
 import { FORMATS, listLines, type Column, type Format } from './render-table.ts';
 
@@ -64,14 +65,21 @@ Examples:
   tocsin members remove node-2
   tocsin members transfer node-3 --url http://10.0.0.7:9093`;
 
-/** Members of an earlier build report no fitness. */
-const listSchema = z.array(memberSchema.omit({ fitness: true }));
+/** Members of an earlier build report neither fitness nor health. */
+const listSchema = z.array(
+  memberSchema
+    .omit({ fitness: true })
+    .partial({ health: true })
+    .transform((member) => ({ ...member, health: healthOf(member) })),
+);
 
 type Member = z.infer<typeof listSchema>[number];
 
+const HEALTH_NOTES = { up: '', down: ', down', unknown: ', health unknown' } as const;
+
 const COLUMNS: readonly Column<Member>[] = [
   { title: 'NAME', text: ({ name }) => name },
-  { title: 'ROLE', text: ({ role }) => role },
+  { title: 'ROLE', text: ({ health, role }) => role + HEALTH_NOTES[health] },
   { title: 'LAG', text: ({ lag }) => String(lag ?? '') },
   {
     title: 'HEARD',
@@ -97,6 +105,7 @@ async function listMembers(
       : await fetchMembers(urlOfMember(url, leader.httpAddress), timeout, web);
   const members = typeof itself === 'string' ? asked : itself;
   await new Output(io.stdout).lines(listLines('members', COLUMNS, members, output ?? 'table'));
+  await new Output(io.stderr).lines(downWarnings(members));
   return EXIT.ok;
 }
 

@@ -13,6 +13,7 @@ import { EXIT, type ExitCode } from '../daemon/exit.ts';
 import { call, errorText, nodeOptions, urlOfMember } from './client.ts';
 import type { WebClient } from './web-client.ts';
 import type { CommandIo, Terminals } from './command-io.ts';
+import { downWarnings } from './member-health.ts';
 import { Output } from './render-output.ts';
 import { bytesText, tableLines, type Column } from './render-table.ts';
 
@@ -62,8 +63,9 @@ export function statusCommand(io: CommandIo): Command {
 
 const HELP = `
 One row for each member: LAG is what it lacks of the leader's log, CLOCK how far its clock is ahead
-of the leader's, DISK what its log takes. A shadow decides everything and notifies nobody. A second table
-has the integrations that cannot be notified. Members whose last reload failed follow, with the reason.
+of the leader's, DISK what its log takes, ALERTS those that fire, SILENCES those in force.
+A shadow decides everything and notifies nobody. A second table has
+the integrations that cannot be notified. Members whose last reload failed follow, with the reason.
 Exit codes: 0 the node answered and knows a leader; 2 wrong usage; 4 no leader, or no answer.
 
 Examples:
@@ -89,6 +91,8 @@ export async function status(
       answer: await fetchStatus(urlOfMember(base, member.httpAddress), timeoutMs, web),
     })),
   );
+  const answers = [node, ...asked.flatMap(({ answer: its }) => (its.ok ? [its.node] : []))];
+  const seen = answers.find(({ role }) => role === 'leader') ?? node;
   if (format === 'json') {
     const cluster = asked.map(({ member, answer: its }) => ({
       ...member,
@@ -102,8 +106,6 @@ export async function status(
     };
     await new Output(stdout).lines([JSON.stringify(json, null, 2)]);
   } else {
-    const answers = [node, ...asked.flatMap(({ answer: its }) => (its.ok ? [its.node] : []))];
-    const seen = answers.find(({ role }) => role === 'leader') ?? node;
     const silent = asked.flatMap(({ member, answer: its }) => (its.ok ? [] : [member]));
     const rows = [
       ...answers.map((each): Row => ({ name: each.name, node: each, seen })),
@@ -116,6 +118,7 @@ export async function status(
       ...answers.toSorted(byName).flatMap(reloadLines),
     ]);
   }
+  await new Output(stderr).lines(downWarnings(seen.members));
   if (node.leader !== null) return EXIT.ok;
   await new Output(stderr).lines([`error: ${node.name} knows no leader`]);
   return EXIT.unavailable;
@@ -136,11 +139,13 @@ const nodeSchema = nodeStatusSchema
     snapshotIndex: true,
     logBytes: true,
     tables: true,
+    active: true,
     deliveries: true,
     failedReload: true,
     failedReloads: true,
   })
   .partial({
+    active: true,
     shadow: true,
     logBytes: true,
     deliveries: true,
@@ -150,13 +155,17 @@ const nodeSchema = nodeStatusSchema
   .extend({
     members: z
       .array(
-        memberSchema.pick({
-          name: true,
-          nodeId: true,
-          httpAddress: true,
-          lag: true,
-          clockOffsetMs: true,
-        }),
+        memberSchema
+          .pick({
+            name: true,
+            nodeId: true,
+            httpAddress: true,
+            lag: true,
+            clockOffsetMs: true,
+            silentMs: true,
+            health: true,
+          })
+          .partial({ health: true, silentMs: true }),
       )
       .default([]),
   });
@@ -232,8 +241,8 @@ const COLUMNS: readonly Column<Row>[] = [
     },
   },
   { title: 'SERIES', text: of((node) => node.tables.series) },
-  { title: 'ALERTS', text: of((node) => node.tables.alerts) },
-  { title: 'SILENCES', text: of((node) => node.tables.silences) },
+  { title: 'ALERTS', text: of((node) => node.active?.alerts ?? '') },
+  { title: 'SILENCES', text: of((node) => node.active?.silences ?? '') },
 ];
 
 const FAILING_COLUMNS: readonly Column<NonNullable<NodeAnswer['deliveries']>[number]>[] = [

@@ -147,6 +147,7 @@ function pendingStatus({ addresses, name, nodeId, shadow, startedAt }: PendingNo
         ...self,
         peerAddress: peer,
         httpAddress: http,
+        health: 'up',
         lag: null,
         silentMs: null,
         clockOffsetMs: 0,

@@ -30,7 +30,7 @@ import {
   type TransferDecision,
 } from './fitness.ts';
 import { PROBE_MS_MAX, type ReceiverProbes } from './receiver-probes.ts';
-import { FRAMES_LEVEL, type Frame } from './wire.ts';
+import { FITNESS_LEVEL, type Frame } from './wire.ts';
 
 export interface FitnessModules {
   readonly clock: Clock;
@@ -204,7 +204,7 @@ export class FitnessWatch {
   }
 
   #understands(node: NodeId): boolean {
-    return (this.#modules.framesLevel(node) ?? 0) >= FRAMES_LEVEL;
+    return (this.#modules.framesLevel(node) ?? 0) >= FITNESS_LEVEL;
   }
 
   #receiveReport(

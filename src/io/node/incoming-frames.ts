@@ -14,6 +14,7 @@ import type { FitnessWatch } from './fitness-watch.ts';
 import type { LatestSnapshot } from './latest-snapshot.ts';
 import type { Leadership } from './leadership.ts';
 import type { LogTimeKeeper } from './log-time.ts';
+import type { MemberHealth } from './member-health.ts';
 import type { Membership } from './membership.ts';
 import type { Peers } from './peers.ts';
 import type { Proposer } from './proposer.ts';
@@ -33,6 +34,7 @@ export interface IncomingFramesModules {
   readonly catchUp: CatchUp;
   readonly membership: Membership;
   readonly fitness: FitnessWatch;
+  readonly health: MemberHealth;
   readonly rollbackCheck: RollbackCheck;
   /** Whether a node belongs to the cluster, or leads it, as this node sees it. */
   readonly isKnown: (node: NodeId) => boolean;
@@ -65,6 +67,9 @@ export class IncomingFrames {
         return null;
       case 'root':
         this.#modules.latestSnapshot.onRoot(from, frame.index, frame.root);
+        return null;
+      case 'members':
+        this.#modules.health.onReport(from, frame);
         return null;
       case 'time':
         if (from === leadership.leader) logTime.clock.follow(frame.at, frame.offsetMs ?? 0);

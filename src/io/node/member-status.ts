@@ -5,6 +5,7 @@ import { get } from '../../projections/table.ts';
 import { isVoter, members } from '../../raft/confchange.ts';
 import type { NodeId, RaftStatus } from '../../raft/types.ts';
 import type { FitnessReport, MemberStatus, Role } from '../ports.ts';
+import type { Contact } from './member-health.ts';
 
 /** The data of a node that is not in the log yet. */
 export interface Self {
@@ -12,7 +13,7 @@ export interface Self {
   readonly name: string;
   readonly http: string;
   readonly peer: string;
-  readonly tickMs: number;
+  readonly contactOf: (node: NodeId) => Contact;
   readonly clockOffsetMs: (node: NodeId) => number | null;
   /** The fitness of this node, and the reports of the others. */
   readonly fitness: FitnessReport;
@@ -30,28 +31,19 @@ export function memberStatuses(
   const statuses = [...ids].map((nodeId): MemberStatus => {
     const row = get(state.members, nodeId);
     const isSelf = nodeId === self.nodeId;
-    const peer = raft.peers[nodeId];
     return {
       nodeId,
       name: isSelf ? self.name : (row?.name ?? nodeId),
       peerAddress: isSelf ? self.peer : (row?.peer ?? ''),
       httpAddress: isSelf ? self.http : (row?.http ?? ''),
       role: roleIn(raft, nodeId),
-      lag: peer === undefined || isUnknown(peer) ? null : Math.max(0, raft.lastIndex - peer.match),
-      silentMs: peer === undefined ? null : peer.ticksSinceContact * self.tickMs,
+      ...self.contactOf(nodeId),
       clockOffsetMs: isSelf ? 0 : self.clockOffsetMs(nodeId),
       fitness: isSelf ? self.fitness : self.fitnessOf(nodeId),
     };
   });
   return statuses.toSorted((a, b) => compare(a.name, b.name) || compare(a.nodeId, b.nodeId));
 }
-
-/** Without a frame of a member the leader does not know the log of that member. */
-function isUnknown({ match, ticksSinceContact }: RaftStatus['peers'][NodeId]): boolean {
-  return match === 0 && ticksSinceContact > SILENT_TICKS;
-}
-
-const SILENT_TICKS = 10;
 
 /** The role of a node, as this core sees it. */
 export function roleIn({ config, id, leader, role }: RaftStatus, nodeId: NodeId): Role {

@@ -208,7 +208,7 @@ export class Node implements NodeHandle, PeerReceiver {
         nodeId,
         name: this.#options.name,
         ...this.#options.addresses(),
-        tickMs: this.#options.tickMs,
+        contactOf: (node) => this.#parts.health.contactOf(node),
         clockOffsetMs: (node) => this.#parts.peers.clockOffsetMs(node),
         fitness: { ...this.#parts.fitness.own(), ageMs: 0 },
         fitnessOf: (node) => this.#parts.fitness.reportOf(node),
@@ -335,6 +335,7 @@ export class Node implements NodeHandle, PeerReceiver {
     this.#parts.readIndex.askIfUnknown();
     this.#parts.proposer.tick();
     this.#parts.fitness.tick(lateMs);
+    this.#parts.health.tick();
     this.#parts.memory.tick();
     this.#parts.breachRoom.tick();
     this.#parts.announcement.tick();

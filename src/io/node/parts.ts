@@ -24,6 +24,7 @@ import { LatestSnapshot } from './latest-snapshot.ts';
 import { Leadership } from './leadership.ts';
 import { LogTimeKeeper } from './log-time.ts';
 import { LostData } from './lost-data.ts';
+import { MemberHealth } from './member-health.ts';
 import { Membership } from './membership.ts';
 import { MemoryWatch, type MemberHeap } from './memory-watch.ts';
 import type { NodeModules, NodeOptions } from './options.ts';
@@ -68,6 +69,7 @@ export interface NodeParts {
   readonly membership: Membership;
   readonly rollbackCheck: RollbackCheck;
   readonly fitness: FitnessWatch;
+  readonly health: MemberHealth;
   readonly announcement: Announcement;
   readonly leadership: Leadership;
   readonly readIndex: ReadIndex;
@@ -314,6 +316,13 @@ export function makeParts(
     transfer: (to) => leadership.transfer(to),
     reportsHeap: () => limitsState(machine.state),
   });
+  const health = new MemberHealth(options.tickMs, {
+    clock,
+    raft: () => raft.status(),
+    heardAtMs: (node) => peers.heardAtMs(node),
+    framesLevel: (node) => transport.framesLevel(node),
+    send: sendControl,
+  });
   const memory: MemoryWatch = new MemoryWatch({
     logger: modules.logger,
     own: () => modules.vitals.heapPercent(),
@@ -364,7 +373,7 @@ export function makeParts(
     isRunning: course.isRunning,
     onFailure,
   });
-  const more = { leadership, latestSnapshot, catchUp, membership };
+  const more = { leadership, latestSnapshot, catchUp, membership, health };
   const effects: EffectHandler = new EffectHandler({
     ...parts,
     ...more,

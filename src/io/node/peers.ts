@@ -122,6 +122,11 @@ export class Peers {
     return { problem, isAbsurd };
   }
 
+  /** When the last frame of a member arrived, in monotonic milliseconds; null before the first. */
+  heardAtMs(node: string): number | null {
+    return this.#clocks.get(node)?.takenAtMs ?? null;
+  }
+
   /** How far the clock of a node is ahead of this one; null without a recent frame. */
   clockOffsetMs(node: string): number | null {
     const reading = this.#clocks.get(node);

@@ -36,9 +36,11 @@ export const WIRE_VERSION = 1;
 
 /**
  * Which kinds of frames this build reads: each level has those of all levels below. Level 1 has the kinds
- * up to `time`; level 2 adds the others.
+ * up to `time`; level 2 adds those up to `fitnessReport`; level 3 adds `members`.
  */
-export const FRAMES_LEVEL = 2;
+export const FRAMES_LEVEL = 3;
+export const FITNESS_LEVEL = 2;
+export const MEMBERS_LEVEL = 3;
 
 const number = whole(0, Number.MAX_SAFE_INTEGER);
 /** Of an entry. */
@@ -216,11 +218,13 @@ const answerCode = oneOf(['ok', 'retry', 'refused', 'unknown']);
  *
  * `held` says how far the sender's disk reaches; `recall` asks for what the receiver knows of that from
  * before the present start of the sender, and `recalled` answers. They go to members whose hello names
- * {@link FRAMES_LEVEL} or more. So do `fitnessRequest`, which asks whether somebody else would lead better, and
+ * {@link FITNESS_LEVEL} or more. So do `fitnessRequest`, which asks whether somebody else would lead better, and
  * `fitnessReport`, which answers it, or is sent unasked.
  *
  * `part` answers `want` and `wantPart` for a chunk that is too large for `chunks`. It has no level: a build
  * that refuses it cannot get that chunk in any other way.
+ *
+ * `members` is what a leader knows of the others, for display; it needs {@link MEMBERS_LEVEL}.
  */
 const FRAMES = {
   forward: [2, record({ sequence: number, settledBelow: number, batch: bytes(ENTRY_BYTES_MAX) })],
@@ -284,6 +288,10 @@ const FRAMES = {
     }),
   ],
   wantPart: [19, record({ index: place, hash: hexHash, offset: number })],
+  members: [
+    20,
+    record({ members: list(record({ node: id, lag: optional(number), silentMs: number }), 4_096) }),
+  ],
 } as const satisfies Readonly<Record<string, readonly [number, Schema<unknown>]>>;
 
 type FrameKind = keyof typeof FRAMES;

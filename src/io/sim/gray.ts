@@ -12,7 +12,7 @@ import { LawBroken } from './checker.ts';
 import type { SimulatedCluster } from './cluster.ts';
 import type { Host } from './host.ts';
 import { DESCRIPTORS_MIN, TRANSFER_PAUSE_MS } from '../node/fitness.ts';
-import { FRAMES_LEVEL } from '../node/wire.ts';
+import { FITNESS_LEVEL } from '../node/wire.ts';
 import { FAIR_WEATHER } from './network.ts';
 
 /** The longest time from the loss of outgoing connections until notifications continue. */
@@ -147,7 +147,7 @@ function isSameSuccessor({ successor, successorProcess }: QuietPeriod, leader: H
 }
 
 function isAwake({ build, clock }: Host): boolean {
-  return !clock.isFrozen && buildAt(build).framesLevel === FRAMES_LEVEL;
+  return !clock.isFrozen && buildAt(build).framesLevel >= FITNESS_LEVEL;
 }
 
 function isFine({ descriptorsFree, trouble, way }: Host): boolean {

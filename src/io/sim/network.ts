@@ -6,7 +6,7 @@
  * give the same arrivals. A frame in transit to a killed process is lost.
  */
 
-import { FRAMES_LEVEL, numberIn } from '../node/wire.ts';
+import { FITNESS_LEVEL, numberIn } from '../node/wire.ts';
 import type { Channel, PeerAddress, PeerReceiver, Transport } from '../ports.ts';
 import type { SeededRandom } from './seeded-random.ts';
 import type { VirtualClock } from './virtual-clock.ts';
@@ -153,7 +153,7 @@ export class SimulatedNetwork {
     const endpoint = this.#endpoints.get(to);
     if (endpoint === undefined) return;
     // A real one would end the connection.
-    if (endpoint.framesLevel < FRAMES_LEVEL && Number(numberIn(frame)) > FRAMES_TAKEN_UNSAID) {
+    if (endpoint.framesLevel < FITNESS_LEVEL && Number(numberIn(frame)) > FRAMES_TAKEN_UNSAID) {
       throw new Error(`${nodeId} sends ${to} a kind of frame that its build does not read`);
     }
     const { bulkDelayMs = 0, delayMsMin, delayMsMax } = this.weather;
@@ -180,7 +180,7 @@ export class SimulatedNetwork {
   #refuse({ endpoint }: Sender, by: string): void {
     endpoint.isOutdated = true;
     // An earlier build gets only the refusal, without the reason.
-    if (endpoint.framesLevel < FRAMES_LEVEL) return;
+    if (endpoint.framesLevel < FITNESS_LEVEL) return;
     endpoint.clock.whenAwake(0, () => endpoint.receiver?.onOutdated(by));
   }
 }

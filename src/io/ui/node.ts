@@ -4,7 +4,7 @@ import { seriesTotal } from '../../projections/series-ids.ts';
 import type { FitnessReport, MemberStatus, PageFacts } from '../ports.ts';
 import { html, type Markup, type Part } from '../template/markup.ts';
 import { section } from './section.ts';
-import { untrusted, timeElement } from './words.ts';
+import { spanText, untrusted, timeElement } from './words.ts';
 
 export function nodeSection({ status, view, isReady, now }: PageFacts): Markup {
   const { state } = view;
@@ -19,7 +19,7 @@ export function nodeSection({ status, view, isReady, now }: PageFacts): Markup {
     ['Snapshot at', status.snapshotIndex === 0 ? 'none yet' : status.snapshotIndex],
     ['Started', timeElement(status.startedAt, now)],
     ['Series', seriesTotal(state.facts)],
-    ['Silences', state.silences.size],
+    ['Silences, with expired', state.silences.size],
     ['Configuration', configuration(view)],
   ];
   return html`<section aria-labelledby="node">
@@ -37,7 +37,7 @@ export function nodeSection({ status, view, isReady, now }: PageFacts): Markup {
     ${section({
       id: 'members',
       title: 'Members',
-      columns: ['Name', 'Role', 'Peers', 'HTTP', 'Fitness'],
+      columns: ['Name', 'Role', 'Health', 'Peers', 'HTTP', 'Fitness'],
       items: status.members,
       count: status.members.length,
       row: memberRow,
@@ -45,14 +45,21 @@ export function nodeSection({ status, view, isReady, now }: PageFacts): Markup {
     })}`;
 }
 
-function memberRow({ name, role, peerAddress, httpAddress, fitness }: MemberStatus): Markup {
+function memberRow(member: MemberStatus): Markup {
+  const { name, role, peerAddress, httpAddress, fitness, health } = member;
   return html`<tr>
     <td data-name="Name">${untrusted(name)}</td>
     <td data-name="Role">${role === 'leader' ? '★ leader' : role}</td>
+    <td data-name="Health">${healthText(member)}</td>
     <td data-name="Peers"><code>${untrusted(peerAddress)}</code></td>
     <td data-name="HTTP"><code>${untrusted(httpAddress)}</code></td>
-    <td data-name="Fitness">${fitnessText(fitness)}</td>
+    <td data-name="Fitness">${fitnessText(health === 'down' ? null : fitness)}</td>
   </tr>`;
+}
+
+function healthText({ health, silentMs }: MemberStatus): Part {
+  if (health !== 'down') return health === 'up' ? '● up' : '? unknown';
+  return html`<strong>✗ down${silentMs === null ? '' : ` for ${spanText(silentMs)}`}</strong>`;
 }
 
 /** The fitness of this member, which decides whether it could replace the leader, or would. */

@@ -18,7 +18,7 @@ import { html, type Markup } from '../template/markup.ts';
 import { monitorsSection } from './monitors.ts';
 import { nodeSection } from './node.ts';
 import { STYLE } from './style.ts';
-import { summary, type Counts } from './summary.ts';
+import { downNames, summary, type Counts } from './summary.ts';
 
 export interface PageOptions {
   readonly version: string;
@@ -88,8 +88,9 @@ function* document(facts: PageFacts, { version, localTimeIn }: PageOptions): Ste
 }
 
 /** The title summarizes the state for users who have the page in another tab. */
-function titleOf({ firing }: Counts, { status }: PageFacts): string {
-  if (status.leader === null) return 'No leader · Tocsin';
+function titleOf({ firing }: Counts, facts: PageFacts): string {
+  if (facts.status.leader === null) return 'No leader · Tocsin';
+  if (downNames(facts).length > 0) return `Member down · ${firing} firing · Tocsin`;
   return firing === 0 ? 'All quiet · Tocsin' : `${firing} firing · Tocsin`;
 }
 

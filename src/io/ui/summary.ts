@@ -2,7 +2,8 @@
 
 import { deferredCount } from '../../projections/deferrals.ts';
 import type { PageFacts } from '../ports.ts';
-import { html, type Markup } from '../template/markup.ts';
+import { html, type Markup, type Part } from '../template/markup.ts';
+import { untrusted } from './words.ts';
 
 export interface Counts {
   readonly firing: number;
@@ -15,6 +16,7 @@ export interface Counts {
 export function summary(counts: Counts, facts: PageFacts): Markup {
   return html`<section class="summary" role="status" aria-label="Summary">
     <p class="verdict">${verdict(counts, facts)}</p>
+    ${downWarning(facts)}
     <dl>
       ${tile('Firing', counts.firing, counts.firing > 0 ? 'bad' : 'good')}
       ${tile('Pending', counts.pending, counts.pending > 0 ? 'warn' : 'calm')}
@@ -24,6 +26,18 @@ export function summary(counts: Counts, facts: PageFacts): Markup {
   </section>`;
 }
 
+/** The names of the members that are down. */
+export function downNames({ status }: PageFacts): readonly string[] {
+  return status.members.filter(({ health }) => health === 'down').map(({ name }) => name);
+}
+
+function downWarning(facts: PageFacts): Part {
+  const names = downNames(facts);
+  if (names.length === 0) return '';
+  const [noun, verb] = names.length === 1 ? ['Member', 'is'] : ['Members', 'are'];
+  return html`<p class="verdict">✗ ${noun} ${untrusted(names.join(', '))} ${verb} down.</p>`;
+}
+
 function tile(name: string, count: number, tone: 'bad' | 'warn' | 'good' | 'calm'): Markup {
   return html`<div class="tile ${tone}">
     <dt>${name}</dt>
@@ -31,7 +45,8 @@ function tile(name: string, count: number, tone: 'bad' | 'warn' | 'good' | 'calm
   </div>`;
 }
 
-function verdict({ firing, pending }: Counts, { view, status, isReady }: PageFacts): string {
+function verdict({ firing, pending }: Counts, facts: PageFacts): string {
+  const { view, status, isReady } = facts;
   if (status.leader === null) return '✗ No leader is known: no notification can be sent now.';
   if (!isReady) return '… Starting: the log is still being read.';
   if (view.state.config === null) return '… No configuration has been applied yet.';
@@ -40,5 +55,5 @@ function verdict({ firing, pending }: Counts, { view, status, isReady }: PageFac
     return `✗ Alerts of checks wait for room: ${deferred} deferred, ${firing} firing.`;
   if (firing > 0) return `▲ ${firing} ${firing === 1 ? 'alert' : 'alerts'} firing.`;
   if (pending > 0) return '◔ No alert is firing, but a check is in breach.';
-  return '✓ All quiet.';
+  return downNames(facts).length === 0 ? '✓ All quiet.' : '○ No alert is firing.';
 }

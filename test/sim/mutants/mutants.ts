@@ -382,8 +382,8 @@ export const MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: 'src/io/node/fitness-watch.ts',
-        was: 'return (this.#modules.framesLevel(node) ?? 0) >= FRAMES_LEVEL;',
-        becomes: 'return (this.#modules.framesLevel(node) ?? 0) >= 0 && FRAMES_LEVEL > 0;',
+        was: 'return (this.#modules.framesLevel(node) ?? 0) >= FITNESS_LEVEL;',
+        becomes: 'return (this.#modules.framesLevel(node) ?? 0) >= 0 && FITNESS_LEVEL > 0;',
       },
     ],
   },

@@ -115,7 +115,10 @@ function statusJson(
   return {
     cluster: {
       name: status.name,
-      peers: status.members.map(({ name, peerAddress }) => ({ address: peerAddress, name })),
+      // Alertmanager does not list a peer that has failed.
+      peers: status.members
+        .filter(({ health }) => health !== 'down')
+        .map(({ name, peerAddress }) => ({ address: peerAddress, name })),
       status: node.ready() ? 'ready' : 'settling',
     },
     config: { original },

@@ -196,15 +196,18 @@ export class EventFeed {
     });
   }
 
-  /** Changes whenever a member is added or removed or changes its role. */
+  /** Changes whenever a member is added or removed or changes its role or health. */
   #members(): string {
     const { leader, members } = this.#modules.node.status();
-    return [leader, ...members.map(({ nodeId, role }) => `${nodeId} ${role}`)].join('\n');
+    return [
+      leader,
+      ...members.map(({ health, nodeId, role }) => `${nodeId} ${role} ${health}`),
+    ].join('\n');
   }
 
   #event({ changed, index, lines, omitted }: Change): Uint8Array {
     const { at, state, term } = this.#seen;
-    const { clusterId, leader, name } = this.#modules.node.status();
+    const { clusterId, leader, members, name } = this.#modules.node.status();
     const event: AppliedEvent = {
       index,
       term,
@@ -212,6 +215,7 @@ export class EventFeed {
       member: name,
       clusterId,
       leader,
+      down: members.filter(({ health }) => health === 'down').map((member) => member.name),
       alerts: state.alerts.size,
       groups: state.groups.size,
       silences: state.silences.size,

@@ -28,6 +28,11 @@ export async function transferLeadership(
   const { to } = parsed.data;
   const found = to === null ? LEADER_CHOOSES : memberCalled(to, node);
   if (!found.ok) return problem(c, found.status, found.message);
+  // The leader accepts no input while it waits for its successor.
+  const target = node.status().members.find(({ nodeId }) => nodeId === found.nodeId);
+  if (target?.health === 'down') {
+    return answerOf(c, { code: 'retry', message: `${target.name} is down: start it first` });
+  }
   const actor = c.get('actor');
   return answerOf(c, await node.changeMembership({ op: 'transfer', node: found.nodeId, actor }));
 }

@@ -42,6 +42,7 @@ import type { ExplanationAnswer } from '../../api/notifications.ts';
 import { openApiDocument } from '../../api/openapi.ts';
 import { ALERTS_ASKED_MAX, OPERATIONS, routerPath } from '../../api/operations.ts';
 import type { NodeStatusAnswer } from '../../api/status.ts';
+import { activeCounts } from './active-counts.ts';
 import { getAudit } from './audit.ts';
 import { configurations } from './configurations.ts';
 import { diskOf } from './disk.ts';
@@ -106,7 +107,8 @@ export function tocsinRoutes(
     const failedReloads = modules.failedReloads().map((each) => failedReloadJson(each, mayReload));
     const reloads = { failedReload: failedReloads[0] ?? null, failedReloads };
     const status = statusJson(modules, views);
-    return c.json({ ...status, ...reloads, disk: await diskOf(options.dataDirectory) });
+    const active = await c.get('work').steps(activeCounts(stateAtTime(modules)));
+    return c.json({ ...status, ...reloads, active, disk: await diskOf(options.dataDirectory) });
   });
   const config = configText(modules.redactConfig);
   app.get('/config', async (c) => c.json(await configJson(modules, config)));
@@ -205,7 +207,7 @@ function dropReason({ code }: RefusedProposal): 'max-series' | 'memory' | 'not-c
 function statusJson(
   { monitors, node }: HttpModules,
   views: readonly DeliveryView[],
-): Omit<NodeStatusAnswer, 'disk' | 'failedReload' | 'failedReloads'> {
+): Omit<NodeStatusAnswer, 'active' | 'disk' | 'failedReload' | 'failedReloads'> {
   const { startedAt, ...status } = node.status();
   const { state, at } = node.view();
   return {

@@ -5,6 +5,7 @@
 
 import type { ComponentType } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
+import type { AppliedEvent } from '../../api/events.ts';
 import { Button } from './components/button.tsx';
 import { Icon } from './components/icon.tsx';
 import { isSheetOpen, KeysSheet } from './components/keys-sheet.tsx';
@@ -138,7 +139,7 @@ function Reading() {
 /** Shown across the whole page, because outdated data leads to wrong decisions. */
 function Stale() {
   if (credentials.value !== 'good') return <SignInAgain />;
-  if (connection.value !== 'broken') return <Leaderless />;
+  if (connection.value !== 'broken') return <ClusterTrouble />;
   const heard = lastHeard.value;
   const age = heard === 0 ? '' : ` What you see is ${spanText(now.value - heard)} old.`;
   return (
@@ -148,13 +149,27 @@ function Stale() {
   );
 }
 
-/** Without a leader no notifications are decided or sent, although the page looks as usual. */
-function Leaderless() {
-  if (applied.value === null || applied.value.leader !== null) return null;
+/** Every view looks as usual while members are down, even when nothing is decided or sent. */
+function ClusterTrouble() {
+  if (applied.value === null) return null;
+  // A member of an earlier build behind the same address names none.
+  const { down = [], leader, member } = applied.value as Partial<AppliedEvent>;
+  if (leader !== null && down.length === 0) return null;
+  const isOne = down.length === 1;
   return (
     <p class="stale" role="alert">
-      {applied.value.member} has no leader. Either it is cut off and what you see is old, or nobody
-      is notified until the cluster has one.
+      {leader === null &&
+        `${member} has no leader. Either it is cut off and what you see is old, or nobody is notified until the cluster has one. `}
+      {down.length > 0 && (
+        <>
+          {isOne ? 'Member' : 'Members'} <bdi>{down.join(', ')}</bdi>{' '}
+          {leader === null
+            ? `${isOne ? 'does' : 'do'} not answer it`
+            : `${isOne ? 'is' : 'are'} down`}
+          .{' '}
+        </>
+      )}
+      <a href={linkTo(['cluster'])}>Show the members</a>
     </p>
   );
 }

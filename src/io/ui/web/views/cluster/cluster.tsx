@@ -18,7 +18,7 @@ import { bytesText } from '../../core/sizes.ts';
 import { Audit } from './audit.tsx';
 import { Configurations } from './configurations.tsx';
 import { Elections } from './elections.tsx';
-import { isSilent, Members } from './members.tsx';
+import { Members } from './members.tsx';
 import './cluster.css';
 
 export function Cluster({ path, query }: Route) {
@@ -26,7 +26,7 @@ export function Cluster({ path, query }: Route) {
     'members',
     'config',
   ]);
-  // A member that stops answering does not change the state, so the server sends no event about it.
+  // Lag, clocks and disks change without an event.
   usePolling(refresh);
   if (value === null) return problem === null ? <Loading /> : <Problem message={problem} />;
   return (
@@ -49,16 +49,14 @@ export function Cluster({ path, query }: Route) {
 }
 
 /** A summary: whether the cluster works, and how many members may still fail. */
-function Health({ leader, members, name, nodeId, ready, shadow }: NodeStatusAnswer) {
-  const voters = members.filter(({ role }) => role !== 'learner');
-  const answering = voters.filter((member) => !isSilent(member)).length;
+function Health({ leader, members, ready, role, shadow }: NodeStatusAnswer) {
+  const voters = members.filter((member) => member.role !== 'learner');
+  const answering = voters.filter(({ health }) => health === 'up').length;
+  const unknown = voters.filter(({ health }) => health !== 'up' && health !== 'down');
   const needed = Math.floor(voters.length / 2) + 1;
-  const isBad = leader === null || !ready || answering < needed;
-  // A follower has contact only with its leader.
-  const isBlind = voters.some(({ role, silentMs, ...each }) => {
-    return silentMs === null && role !== 'leader' && each.nodeId !== nodeId;
-  });
-  const isWeak = answering < voters.length;
+  const isBad = leader === null || !ready;
+  const isWeak = members.some(({ health }) => health === 'down');
+  const isBlind = unknown.length > 0;
   const tone = isBad ? 'bad' : isWeak ? 'warn' : isBlind || voters.length === 1 ? 'info' : 'good';
   return (
     <p class={`health tone-${tone}`}>
@@ -66,10 +64,9 @@ function Health({ leader, members, name, nodeId, ready, shadow }: NodeStatusAnsw
       <span>
         {!isBad && isBlind ? (
           <>
-            <strong>
-              {leader} leads, and {name} follows it.
-            </strong>{' '}
-            Only {leader} knows whether the others answer: <LeaderLink members={members} />
+            <strong>{leader} leads.</strong> The health of{' '}
+            {unknown.map(({ name }) => name).join(', ')} is unknown.{' '}
+            {role !== 'leader' && <LeaderLink members={members} />}
           </>
         ) : (
           <>
@@ -89,7 +86,7 @@ function LeaderLink({ members }: Pick<NodeStatusAnswer, 'members'>) {
   if (leader === undefined) return null;
   const { hash, pathname, protocol } = location;
   const url = safeUrl(`${protocol}//${leader.httpAddress}${pathname}${hash}`);
-  return url === null ? null : <a href={url}>ask {leader.name}</a>;
+  return url === null ? null : <a href={url}>Ask {leader.name}</a>;
 }
 
 const HEALTH_ICONS = { bad: 'warning', warn: 'warning', info: 'info', good: 'check' } as const;
@@ -102,7 +99,8 @@ interface HealthFacts {
 }
 
 function sentenceOf({ answering, isBad, leader, voters }: HealthFacts): string {
-  if (leader === null) return 'No member leads: nothing is decided, and nobody is notified.';
+  if (leader === null)
+    return 'This member knows no leader. Unless it is cut off, nothing is decided, and nobody is notified.';
   if (isBad) return `${leader} leads, and this member has not caught up yet.`;
   if (answering < voters) return `${answering} of ${voters} members answer. ${leader} leads.`;
   return voters === 1 ? `${leader} works alone.` : `All ${voters} members answer. ${leader} leads.`;
@@ -110,7 +108,7 @@ function sentenceOf({ answering, isBad, leader, voters }: HealthFacts): string {
 
 function spareText(spare: number, voters: number): string {
   if (voters === 1) return 'If it fails, nobody is notified: start two more with --join.';
-  if (spare === 0) return 'If one more fails, nobody is notified.';
+  if (spare <= 0) return 'If one more fails, nobody is notified.';
   return `${spare === 1 ? 'One of them' : `${spare} of them`} may fail, and everybody is still notified.`;
 }
 
@@ -121,6 +119,8 @@ function counted(count: number, one: string, many: string): string {
 /** About the member that answers. */
 function Facts(status: NodeStatusAnswer) {
   const { appliedIndex, disk, firstIndex, logBytes, name, snapshotIndex, startedAt, term } = status;
+  // A member of an earlier build behind the same address does not count them.
+  const { active }: Partial<NodeStatusAnswer> = status;
   return (
     <section class="card">
       <h2>
@@ -147,7 +147,7 @@ function Facts(status: NodeStatusAnswer) {
         )}
         <Fact name="State">
           {status.tables.series.toLocaleString('en')} series,{' '}
-          {counted(status.tables.alerts, 'alert', 'alerts')},{' '}
+          {active !== undefined && `${counted(active.alerts, 'firing alert', 'firing alerts')}, `}
           {counted(status.tables.groups, 'group', 'groups')}
         </Fact>
         <You />

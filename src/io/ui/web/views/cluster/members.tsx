@@ -13,16 +13,10 @@ import { spanText } from '../../core/time.ts';
 
 type Member = NodeStatusAnswer['members'][number];
 
-/** A member that is silent for this long can be replaced. */
-const SILENT_MS = 5_000;
 /** Larger differences of clocks are shown, because they make times hard to compare. */
 const OFFSET_MS = 500;
 /** A member that lacks more entries does not count as a safe copy yet. */
 const LAG = 1_000;
-
-export function isSilent({ silentMs }: Pick<Member, 'silentMs'>): boolean {
-  return silentMs !== null && silentMs > SILENT_MS;
-}
 
 interface MembersProps {
   readonly status: NodeStatusAnswer;
@@ -49,14 +43,16 @@ export function Members({ onChanged, status }: MembersProps) {
     title: 'Change',
     cell: (member) => (
       <span class="does changes">
-        {member.role === 'follower' && !isSilent(member) && (
+        {member.role === 'follower' && member.health === 'up' && (
           <Button needs="admin" onClick={() => setAction({ kind: 'lead', member })}>
             Make leader
           </Button>
         )}
-        <Button kind="quiet" needs="admin" onClick={() => setAction({ kind: 'remove', member })}>
-          Remove
-        </Button>
+        {isRemovable(member, members) && (
+          <Button kind="quiet" needs="admin" onClick={() => setAction({ kind: 'remove', member })}>
+            Remove
+          </Button>
+        )}
       </span>
     ),
   };
@@ -82,9 +78,14 @@ export function Members({ onChanged, status }: MembersProps) {
             isNumber: true,
             cell: ({ clockOffsetMs }) => <Offset ms={clockOffsetMs} />,
           },
-          { title: 'Disk', isNumber: true, cell: ({ fitness }) => msText(fitness?.syncMs) },
+          {
+            title: 'Disk',
+            isNumber: true,
+            cell: ({ fitness, health }) => msText(health === 'down' ? null : fitness?.syncMs),
+          },
           { title: 'Problems', cell: (member) => <Problems {...member} /> },
-          ...(members.length > 1 ? [change] : []),
+          // Only a leader changes the members.
+          ...(members.length > 1 && status.leader !== null ? [change] : []),
         ]}
       />
       {action !== null && (
@@ -97,6 +98,12 @@ export function Members({ onChanged, status }: MembersProps) {
       )}
     </section>
   );
+}
+
+/** The leader refuses a removal after which the remaining voters have no majority. */
+function isRemovable(member: Member, members: readonly Member[]): boolean {
+  const rest = members.filter((each) => each !== member && each.role !== 'learner');
+  return rest.filter(({ health }) => health !== 'down').length > rest.length / 2;
 }
 
 interface AskProps {
@@ -119,7 +126,7 @@ function Ask({ action, voters, ...actions }: AskProps) {
       </Confirm>
     );
   }
-  const left = voters - 1;
+  const left = member.role === 'learner' ? voters : voters - 1;
   return (
     <Confirm title={`Remove ${member.name} for good?`} does={`Remove ${member.name}`} {...actions}>
       <p>
@@ -127,22 +134,29 @@ function Ask({ action, voters, ...actions }: AskProps) {
         {left === 1 ? 'member stays' : 'members stay'}
         {left < 3 && ', so that no further one may fail'}.
       </p>
-      {!isSilent(member) && (
+      {member.health === 'up' && (
         <p class="soft">It answers: to upgrade it, stop and start it instead.</p>
       )}
     </Confirm>
   );
 }
 
-function Role(member: Member) {
-  if (isSilent(member)) {
+function Role({ health, role, silentMs }: Member) {
+  if (health === 'down') {
     return (
       <Mark tone="bad" icon="warning">
-        {`silent for ${spanText(member.silentMs ?? 0)}`}
+        {silentMs === null ? 'down' : `down for ${spanText(silentMs)}`}
       </Mark>
     );
   }
-  switch (member.role) {
+  if (health !== 'up' && role !== 'leader') {
+    return (
+      <Mark tone="calm" icon="question">
+        unknown
+      </Mark>
+    );
+  }
+  switch (role) {
     case 'leader':
       return (
         <Mark tone="info" icon="cluster">
@@ -151,7 +165,7 @@ function Role(member: Member) {
       );
     case 'follower':
       return (
-        <Mark tone={member.silentMs === null ? 'calm' : 'good'} icon="check">
+        <Mark tone="good" icon="check">
           follower
         </Mark>
       );
@@ -185,13 +199,15 @@ function msText(ms: number | null | undefined) {
   return ms === null || ms === undefined ? <span class="soft">–</span> : `${ms.toFixed(1)} ms`;
 }
 
-function Problems({ clockOffsetMs, fitness }: Member) {
+function Problems({ clockOffsetMs, fitness, health }: Member) {
+  if (health === 'down') return <span class="wrong">does not answer</span>;
   const problems = [
     ...(fitness?.unreachable ?? []).map((key) => `cannot reach ${key}`),
     ...(Math.abs(clockOffsetMs ?? 0) > OFFSET_MS ? ['its clock is wrong'] : []),
     ...((fitness?.lagMs ?? 0) > 100 ? [`answers ${Math.round(fitness?.lagMs ?? 0)} ms late`] : []),
     ...((fitness?.descriptorsFree ?? Infinity) < 64 ? ['few file descriptors are left'] : []),
   ];
-  if (problems.length === 0) return <span class="soft">none</span>;
+  if (problems.length === 0)
+    return <span class="soft">{health === 'up' ? 'none' : 'unknown'}</span>;
   return <span class="wrong">{problems.join(', ')}</span>;
 }
