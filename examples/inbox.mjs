@@ -1,7 +1,7 @@
 /**
  * An inbox for notifications: takes Alertmanager webhooks and prints each alert in them, with a link to its
  * history in the web interface.
- * Usage: node examples/inbox.mjs [PORT], default 9095. `npm start` runs it beside the node.
+ * Usage: node examples/inbox.mjs [PORT], default 9095. `tocsin demo` runs it beside the node.
  */
 
 import { createServer } from 'node:http';

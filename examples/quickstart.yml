@@ -1,4 +1,4 @@
-# What `npm start` runs: one node that monitors its machine, and notifies a small inbox
+# What `tocsin demo` and `npm start` run: one node that monitors its machine, and notifies a small inbox
 # (examples/inbox.mjs), which prints every notification in the same terminal.
 
 route:

@@ -20,11 +20,16 @@ const dist = path.join(root, 'dist');
 const PROGRAMS = ['main', 'config-thread', 'history-thread', 'chaos/guard'];
 
 /** These read files beside their own: native code, the programs of threads, and the messages of etcd. */
-const UNBUNDLED = ['@grpc/grpc-js', 'classic-level', 'etcd3', 'msgpackr-extract', 'pino'];
+const WITH_OWN_FILES = ['etcd3', 'level', 'pino'];
+/** These are large and loaded on use; in the bundle they would take the package over 5 MB. */
+const LOADED_ON_USE = ['@aws-sdk/credential-providers', 'nodemailer', 'undici'];
 
 export async function buildProgram() {
   const programs = PROGRAMS.map((name) => [name, path.join(src, `io/cli/${name}.ts`)]);
-  await bundle(programs, path.join(dist, 'io/bundle'), { noExternal: true, external: UNBUNDLED });
+  const ssr = { noExternal: true, external: [...WITH_OWN_FILES, ...LOADED_ON_USE] };
+  // Source maps have the comments; those with a licence stay.
+  const comments = { legal: true, annotation: false, jsdoc: false };
+  await bundle(programs, path.join(dist, 'io/bundle'), ssr, { comments });
   await bundle(modules(), dist, { external: true }, { preserveModules: true });
 }
 

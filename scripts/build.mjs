@@ -1,7 +1,7 @@
 /**
  * Builds src into dist: the program, and the web interface as one application in dist/ui.
  *
- * Promise: dist holds nothing that src does not explain, and `dist/io/bundle/main.js` can be executed.
+ * Promise: dist holds nothing that src does not explain, and both forms of `main.js` can be executed.
  */
 
 import { chmodSync, existsSync, readdirSync, rmSync } from 'node:fs';
@@ -20,5 +20,5 @@ if (existsSync(dist)) {
   }
 }
 await buildProgram();
-chmodSync(path.join(dist, 'io/bundle/main.js'), 0o755);
+for (const form of ['bundle', 'cli']) chmodSync(path.join(dist, `io/${form}/main.js`), 0o755);
 await buildWeb();

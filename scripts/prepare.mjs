@@ -19,7 +19,6 @@ const buildStamp = path.join(root, 'dist/.tocsin-built');
 
 /** Runs `npm ci` unless node_modules came from the package-lock.json that is here now. */
 export async function ensureInstalled() {
-  refuseOldNode();
   const wanted = hashOf(readFileSync(path.join(root, 'package-lock.json')));
   if (stampOf(installStamp) === wanted) return;
   // `--include=dev`: the build needs the compiler, also where NODE_ENV says production.
@@ -29,6 +28,10 @@ export async function ensureInstalled() {
     ...command,
     'ci',
     '--include=dev',
+    // The npm that runs this script passes its flags on, such as those of `npm install --global`.
+    '--global=false',
+    '--dry-run=false',
+    `--prefix=${root}`,
     '--prefer-offline',
     '--loglevel=error',
   ]);
@@ -37,7 +40,7 @@ export async function ensureInstalled() {
 
 /** Builds dist unless it was built from the sources that are here now. */
 export async function ensureBuilt() {
-  const wanted = hashOf(`${sourceListing()}\n${stampOf(installStamp)}`);
+  const wanted = hashOf(sourceListing());
   if (stampOf(buildStamp) === wanted) return;
   await announce('building', [process.execPath, path.join(root, 'scripts/build.mjs')]);
   writeFileSync(buildStamp, wanted);
@@ -79,20 +82,13 @@ async function announce(what, command) {
   process.exit(code);
 }
 
-/** Node 20.19 is the first that this code runs on; an older one fails later and says less. */
-function refuseOldNode() {
-  const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
-  if (major > 20 || (major === 20 && minor >= 19)) return;
-  process.stderr.write(`Tocsin needs Node 20.19 or newer; this is ${process.version}.\n`);
-  process.exit(1);
-}
-
 /** Every build input with its size and time, so that an added or removed file counts too. */
 function sourceListing() {
   const sources = readdirSync(path.join(root, 'src'), { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile())
     .map((entry) => path.join(entry.parentPath, entry.name));
   const settings = [
+    'package-lock.json',
     'tsconfig.json',
     'scripts/build.mjs',
     'scripts/build-program.mjs',

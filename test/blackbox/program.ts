@@ -178,7 +178,7 @@ export async function startAsAlertmanager(flags: readonly string[]): Promise<Dae
   return listening(child, flags.join(' '));
 }
 
-async function listening(child: ChildProcess, about: string): Promise<Daemon> {
+export async function listening(child: ChildProcess, about: string): Promise<Daemon> {
   const log: string[] = [];
   // When a test fails on another machine, the log lines of its daemons are the only evidence.
   onTestFailed(() => console.error(`${about}\n${log.slice(-40).join('\n')}`));

@@ -1,5 +1,5 @@
 /**
- * What `main.ts` passes to every subcommand: the output streams, and the receiver of the exit code.
+ * What `dispatch.ts` passes to every subcommand: the output streams, and the receiver of the exit code.
  */
 
 import type { Writable } from 'node:stream';

@@ -1,131 +1,17 @@
 #!/usr/bin/env node
-/** The `tocsin` program: the list of its subcommands. Results go to stdout, messages to stderr. */
-
-import { writeSync } from 'node:fs';
-import { Command, CommanderError } from 'commander';
-import { freezeStates } from '../../projections/transaction.ts';
-import { EXIT } from '../daemon/exit.ts';
-import { VERSION } from '../daemon/version.ts';
-import { PRIVATE_UMASK } from '../disk/private-files.ts';
-import { forgetEmptyVariables } from './environment.ts';
-import { withAges } from './ages.ts';
-import { NODE_TOOLS } from './node-tools.ts';
-import { isGone, OutputFailed } from './render-output.ts';
-import { nameUnknownFlagsFirst, withSubcommands } from './subcommands.ts';
-
-// Files of a node and its tools contain secrets. The umask also applies to the files of LevelDB.
-process.umask(PRIVATE_UMASK);
-freezeStates(false);
-forgetEmptyVariables(process.env);
-
-const finish = (code: number): void => {
-  process.exitCode = code;
-};
-const io = { stdout: process.stdout, stderr: process.stderr, finish };
-
-const exit = (code: number): never => process.exit(code);
-
 /**
- * In the order of the help. Each is loaded when it is called, because loading all of them takes
- * half a second.
+ * The entry point of `tocsin`: refuses a Node.js that is too old, and loads the program.
+ *
+ * Node.js 12 must be able to parse this file, so it has no static import and no newer syntax.
  */
-const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
-  start: async () => (await import('./start.ts')).startCommand(exit),
-  status: async () => (await import('./status.ts')).statusCommand(io),
-  members: async () => (await import('./members.ts')).membersCommand(io),
-  alert: async () => (await import('./alert.ts')).alertCommand(io),
-  silence: async () => (await import('./silence.ts')).silenceCommand(io),
-  check: async () => (await import('./check.ts')).checkCommand(io),
-  test: async () => (await import('./test.ts')).testCommand(io),
-  template: async () => (await import('./template.ts')).templateCommand(io),
-  config: async () => (await import('./config.ts')).configCommand(io),
-  explain: async () => (await import('./explain.ts')).explainCommand(io),
-  message: async () => (await import('./message.ts')).messageCommand(io),
-  noise: async () => (await import('./noise.ts')).noiseCommand(io),
-  replay: async () => (await import('./replay.ts')).replayCommand(io),
-  tune: async () => (await import('./tune.ts')).tuneCommand(io),
-  bisect: async () => (await import('./bisect.ts')).bisectCommand(io),
-  report: async () => (await import('./report.ts')).reportCommand(io),
-  export: async () => (await import('./export.ts')).exportCommand(io),
-  verify: async () => (await import('./verify.ts')).verifyCommand(io),
-  snapshot: async () => (await import('./snapshot.ts')).snapshotCommand(io),
-  backup: async () => (await import('./backup.ts')).backupCommand(io),
-  restore: async () => (await import('./restore.ts')).restoreCommand(io),
-  import: async () => (await import('./import.ts')).importCommand(io),
-  chaos: async () => (await import('./chaos.ts')).chaosCommand(io),
-  alertmanager: async () => (await import('./alertmanager.ts')).alertmanagerCommand(exit),
-};
 
-const NODE_HELP = `
-With --url URL in place of a data directory, a running node answers from its own log;
---web-client-config FILE has credentials and TLS.`;
-
-/** Subcommands with points as arguments, where `-2h` looks like a flag. */
-const TAKE_POINTS: ReadonlySet<string> = new Set(['config', 'snapshot']);
-
-const program = new Command('tocsin')
-  .description('An event-sourced, fault-tolerant alerter.')
-  .version(VERSION, '-V, --version')
-  .showSuggestionAfterError();
-
-const called = process.argv[2] ?? '';
-// The help, and the error about an unknown name, need all of them.
-const isOne = Object.hasOwn(COMMANDS, called) || called === '--version';
-const needed = isOne ? [called] : Object.keys(COMMANDS);
-for (const name of needed) {
-  const command = await COMMANDS[name]?.();
-  if (command === undefined) continue;
-  program.addCommand(command);
-  if (NODE_TOOLS.has(name)) command.addHelpText('after', NODE_HELP);
-}
-
-for (const command of withSubcommands(program)) {
-  command.showHelpAfterError('(add --help for the flags)').exitOverride();
-  nameUnknownFlagsFirst(command);
-}
-
-// A tool leaves no temporary files, so it may end at any point, with the exit code that shells
-// expect. A running node handles these signals itself and stops in order.
-for (const [signal, code] of [
-  ['SIGINT', 130],
-  ['SIGTERM', 143],
-] as const) {
-  process.once(signal, () => process.exit(code));
-}
-
-// Commander itself writes help and versions. After `| head` the rest of them is not needed, and a
-// node continues when its log cannot be written.
-process.stdout.on('error', (error) => {
-  if (!isGone(error)) endUnwritten(error);
-});
-process.stderr.on('error', () => undefined);
-
-try {
-  if (NODE_TOOLS.has(called) && asksNode(process.argv)) {
-    // The HTTP client takes a third of the time in which the program starts, and a daemon has no use for it.
-    const { askTool } = await import('./ask-tool.ts');
-    finish(await askTool(process.argv.slice(2), io));
-  } else await program.parseAsync(TAKE_POINTS.has(called) ? withAges(process.argv) : process.argv);
-} catch (error) {
-  if (error instanceof OutputFailed) endUnwritten(error);
-  if (!(error instanceof CommanderError)) throw error;
-  process.exitCode = error.exitCode === 0 ? 0 : EXIT.usage;
-}
-
-/** Whether a command line asks a running node. */
-function asksNode(args: readonly string[]): boolean {
-  return args.some((arg) => arg === '--url' || arg.startsWith('--url='));
-}
-
-/** A result that was not written completely counts as a failure. */
-function endUnwritten({ message }: Error): never {
-  try {
-    writeSync(
-      2,
-      `error: the output could not be written: ${message} (hint: the disk may be full)\n`,
-    );
-  } catch {
-    // stderr may be full as well; the exit code still reports the failure.
-  }
-  process.exit(EXIT.disk);
+const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
+// 21 and 22.0 lack `URL.parse`.
+if (major > 22 || (major === 22 && minor >= 1) || (major === 20 && minor >= 19)) {
+  void import('./dispatch.ts');
+} else {
+  process.stderr.write(
+    `Tocsin needs Node.js 20.19 or a later LTS release; this is ${process.version}.\n`,
+  );
+  process.exitCode = 1;
 }

@@ -6,6 +6,7 @@
 import type { DaemonOptions } from '../daemon/options.ts';
 import { EXIT, type ExitCode } from '../daemon/exit.ts';
 import { CONFIG_THREAD, HISTORY_THREAD } from './programs.ts';
+import { replaceSignalHandlers } from './signals.ts';
 
 export async function runNode(options: Omit<DaemonOptions, 'programs'>): Promise<ExitCode> {
   // Before the daemon is loaded, which takes a while: a signal in that time must not be lost.
@@ -13,15 +14,10 @@ export async function runNode(options: Omit<DaemonOptions, 'programs'>): Promise
   const reload = new EventTarget();
   process.on('SIGHUP', () => reload.dispatchEvent(new Event('reload')));
   process.on('SIGUSR2', () => reload.dispatchEvent(new Event('clock')));
-  for (const signal of ['SIGTERM', 'SIGINT'] as const) {
-    const before = process.listeners(signal);
-    process.on(signal, () => {
-      if (stop.signal.aborted) process.exit(EXIT.ok);
-      stop.abort();
-    });
-    // In this order: Node forgets a signal that waits for a listener when the last one is removed.
-    for (const listener of before) process.off(signal, listener);
-  }
+  replaceSignalHandlers(['SIGTERM', 'SIGINT'], () => {
+    if (stop.signal.aborted) process.exit(EXIT.ok);
+    stop.abort();
+  });
   const { runDaemon } = await import('../daemon/daemon.ts');
   const programs = { config: CONFIG_THREAD, history: HISTORY_THREAD };
   return runDaemon({ ...options, programs }, { stop: stop.signal, reload });

@@ -74,9 +74,7 @@ export function startCommand(finish: (code: ExitCode) => void): Command {
   const command = new Command('start')
     .description('run a node')
     .addOption(
-      env(
-        new Option('--config <file>', 'configuration file (an Alertmanager file is accepted)'),
-      ).makeOptionMandatory(),
+      env(new Option('--config <file>', 'configuration file (an Alertmanager file is accepted)')),
     )
     .addOption(
       env(
@@ -223,8 +221,15 @@ export function startCommand(finish: (code: ExitCode) => void): Command {
       ),
     )
     .addHelpText('after', HELP);
-  return command.action(async (flags: Flags) => finish(await start(flags)));
+  return command.action(async (flags: Flags) => {
+    if (command.getOptionValue('config') === undefined) command.error(NO_CONFIG);
+    finish(await start(flags));
+  });
 }
+
+const NO_CONFIG = `error: required option '--config <file>' not specified
+  tocsin init    writes a first tocsin.yml; then run: tocsin start --config tocsin.yml
+  tocsin demo    runs a node with an example configuration and prints its notifications`;
 
 const HELP = `
 Every flag has an environment variable: --data-dir is TOCSIN_DATA_DIR. An empty variable is not set.

@@ -1,0 +1,28 @@
+# Tocsin's configuration: an Alertmanager file, plus checks.
+# After a change: tocsin check config tocsin.yml, then restart the node or send it SIGHUP.
+
+route:
+  receiver: team
+  group_by: [alertname]   # alerts with the same name share a notification
+  group_wait: 5s          # how long a new group waits for more alerts
+  group_interval: 1m      # the pause before a changed group is notified again
+  repeat_interval: 4h     # the pause before an unchanged group is notified again
+
+receivers:
+  # Alerts show at http://127.0.0.1:9093/. To be notified, uncomment an integration,
+  # then try it with: tocsin check receiver team
+  - name: team
+    # webhook_configs: [{url: 'https://hooks.example.com/alerts'}]
+    # slack_configs: [{api_url_file: slack-url.txt, channel: '#alerts', send_resolved: true}]
+    # pagerduty_configs: [{routing_key_file: pagerduty-key.txt}]
+
+# Checks judge the Graphite lines that arrive on port 2003. In bash:
+#   echo "servers.web1.cpu 97" > /dev/tcp/127.0.0.1/2003
+# Prometheus needs no check: it pushes its alerts to port 9093.
+checks:
+  - name: HighCpu
+    series: 'servers.*.cpu'
+    above: 90             # or below: 10, outside: [10, 90], missing: 10m
+    # for: 5m             # fire only after a breach of this length
+    severity: warning
+    annotations: {summary: '{{ $labels.series }} is at {{ $value }}'}
