@@ -664,6 +664,14 @@ describe.skipIf(!hasOpenssl)('over TLS', () => {
     expect(await figure(http2, line)).toBe(1);
   });
 
+  it('the cookies of a login proxy pass over HTTP/2, each as a header of its own', async () => {
+    const http2 = await session(await secure(), { maxSendHeaderBlockLength: 1_000_000 });
+    const cookie = Array.from({ length: 150 }, (_, i) => `part${i}=${'x'.repeat(600)}`);
+    const stream = http2.request({ ':path': '/-/healthy', cookie }).resume();
+    const [headers] = await once(stream, 'response');
+    expect(headers[':status']).toBe(200);
+  });
+
   it('streams that read nothing lose their place, and the session continues', async () => {
     const desk = await secure();
     await ask(

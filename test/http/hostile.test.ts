@@ -216,8 +216,13 @@ describe('connections', () => {
     ['HTTP/1.0 without a Host', 'GET /-/healthy HTTP/1.0\r\n\r\n', 200],
     ['a bad Host', 'GET /-/healthy HTTP/1.1\r\nHost: a b/c\r\nConnection: close\r\n\r\n', 400],
     [
+      'the cookie of a login proxy',
+      `GET /api/v2/alerts HTTP/1.0\r\nCookie: session=${'x'.repeat(100_000)}\r\n\r\n`,
+      200,
+    ],
+    [
       'headers that are too large',
-      `GET / HTTP/1.1\r\nHost: localhost\r\nX: ${'x'.repeat(40_000)}\r\n\r\n`,
+      `GET / HTTP/1.1\r\nHost: localhost\r\nX: ${'x'.repeat(132_000)}\r\n\r\n`,
       431,
     ],
     [

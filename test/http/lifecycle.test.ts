@@ -1,8 +1,10 @@
 /** Probes, reload, status: the requests of supervisors, load balancers and dashboards. */
 
+import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { request as httpRequest, type IncomingMessage } from 'node:http';
 import { describe, expect, it } from 'vitest';
+import { OPEN } from '../../src/io/http/web-settings.ts';
 import { INITIAL_STATE } from '../../src/projections/initial.ts';
 import { openDesk, type Desk } from './harness.ts';
 
@@ -180,9 +182,13 @@ describe('web pages of other sites', () => {
 
 describe('names and origins', () => {
   /** `fetch` sets these headers itself. */
-  const ask = async (desk: Desk, method: string, headers: Record<string, string>) => {
+  const ask = async (
+    desk: Desk,
+    method: string,
+    headers: Record<string, string>,
+    path = '/api/v2/alerts',
+  ) => {
     const { port } = new URL(desk.url);
-    const path = '/api/v2/alerts';
     const request = httpRequest({ host: '127.0.0.1', port, path, method, headers });
     request.end(method === 'POST' ? '[]' : undefined);
     const [response] = (await once(request, 'response')) as [IncomingMessage];
@@ -191,7 +197,7 @@ describe('names and origins', () => {
   };
   const options = {
     externalUrl: 'https://alerts.example/ops',
-    allowedHosts: ['tocsin.internal'],
+    allowedHosts: ['tocsin.example'],
     corsOrigins: ['https://karma.example:8443'],
   };
 
@@ -202,18 +208,52 @@ describe('names and origins', () => {
     ['localhost:1', 200],
     ['LOCALHOST', 200],
     ['alerts.example', 200],
-    ['tocsin.internal:9093', 200],
+    ['tocsin.example:9093', 200],
+    ['alertmanager:9093', 200],
+    ['shop_alertmanager_1:9093', 200],
+    ['Alertmanager:80', 200],
+    ['am.monitoring.svc:9093', 200],
+    ['am-0.am.monitoring.svc.cluster.local.:9093', 200],
+    ['host.docker.internal:9093', 200],
+    ['am.svc.evil.example', 421],
+    ['evil.notinternal', 421],
     ['evil.example', 421],
     ['evil.example:9093', 421],
     ['127.0.0.1.evil.example', 421],
     ['localhost.evil.example', 421],
     ['x@evil.example', 400],
     ['a b', 400],
-  ])('Host %s is answered with %i, for reads and changes', async (host, status) => {
+  ])('Host %s is answered with %i, for what a web page can send', async (host, status) => {
     const desk = await openDesk(options);
-    for (const method of ['GET', 'POST']) {
-      expect((await ask(desk, method, { host })).statusCode).toBe(status);
-    }
+    const origin = `http://${host.toLowerCase().replace(/:80$/, '')}`;
+    expect((await ask(desk, 'GET', { host })).statusCode).toBe(status);
+    expect((await ask(desk, 'POST', { host, origin })).statusCode).toBe(status);
+  });
+
+  it.each([
+    ['POST', '/ops/api/v2/alerts', 200],
+    ['DELETE', '/ops/api/v2/silence/00000000-0000-4000-8000-000000000000', 404],
+    ['GET', '/ops/-/healthy', 200],
+    ['HEAD', '/ops/-/ready', 200],
+    ['GET', '/ops/metrics', 421],
+    ['GET', '/ops/', 421],
+  ])(
+    '%s %s of a program under an unknown name is answered with %i',
+    async (method, path, status) => {
+      const desk = await openDesk({ prefix: '/ops' });
+      expect((await ask(desk, method, { host: 'am.corp.example' }, path)).statusCode).toBe(status);
+    },
+  );
+
+  it('where credentials are needed, they decide under any name', async () => {
+    const digest = createHash('sha256').update('right').digest('hex');
+    const tokens = new Map([[digest, { name: 'grafana', scopes: ['read'] as const }]]);
+    const desk = await openDesk({ web: { ...OPEN, tokens } });
+    const read = async (headers = {}) =>
+      (await ask(desk, 'GET', { host: 'am.corp.example', ...headers })).statusCode;
+    expect(await read({ authorization: 'Bearer right' })).toBe(200);
+    expect(await read({ authorization: 'Bearer wrong' })).toBe(401);
+    expect(await read()).toBe(401);
   });
 
   it.each<[string, Record<string, string>, boolean]>([

@@ -57,6 +57,10 @@ export class Access {
     this.#headers = Object.entries(settings.headers);
   }
 
+  needsCredentials(): boolean {
+    return asksWho(this.#settings);
+  }
+
   close(): Promise<void> {
     return this.#passwords.close();
   }

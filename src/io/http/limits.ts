@@ -41,6 +41,10 @@ export const HTTP_LIMITS = {
   sliceBytes: 64 * 1024,
   /** After this time the parsing of bodies yields to other work of the event loop. */
   turnMs: 10,
+  /** Bytes of the request line and the headers; login proxies add cookies of tens of kilobytes. */
+  headerBytes: 128 * 1024,
+  /** Headers of an HTTP/2 request, in which each cookie may be one. */
+  http2Headers: 1_024,
   /** Time for the headers: a client that needs longer only occupies a connection. */
   headersTimeoutMs: 10_000,
   /** Time for a whole request to arrive; Prometheus itself gives up after 10 s. */

@@ -108,7 +108,8 @@ class ProtocolServer {
     this.#parts = parts;
     this.#isTls = tls !== null;
     const { headersTimeoutMs, requestTimeoutMs } = parts.limits;
-    const timeouts = {
+    const limits = {
+      maxHeaderSize: HTTP_LIMITS.headerBytes,
       headersTimeout: headersTimeoutMs,
       requestTimeout: requestTimeoutMs,
       keepAliveTimeout: HTTP_LIMITS.keepAliveMs,
@@ -124,13 +125,13 @@ class ProtocolServer {
       if (this.#begins(request, response)) void answer(request, response);
     };
     if (tls === null) {
-      this.#server = createHttp1(timeouts, onRequest);
+      this.#server = createHttp1(limits, onRequest);
     } else {
       const second = http2 ? this.#http2(answer) : null;
       const protocols = http2 ? ['h2', 'http/1.1'] : ['http/1.1'];
       this.#server = createHttps(
         {
-          ...timeouts,
+          ...limits,
           ...serverOptions(tls),
           ALPNProtocols: protocols,
           // Our own time limit counts from the first byte, so this one would only apply later.
@@ -179,7 +180,12 @@ class ProtocolServer {
   #http2(answer: ReturnType<typeof getRequestListener>): Http2Server {
     const { connections, counters } = this.#parts;
     const server = createHttp2({
-      settings: { enablePush: false, maxConcurrentStreams: HTTP_LIMITS.streamsPerConnection },
+      maxHeaderListPairs: HTTP_LIMITS.http2Headers,
+      settings: {
+        enablePush: false,
+        maxConcurrentStreams: HTTP_LIMITS.streamsPerConnection,
+        maxHeaderListSize: HTTP_LIMITS.headerBytes,
+      },
     });
     server.on('request', (request, response) => {
       if (this.#begins(request, response)) void answer(request, response);

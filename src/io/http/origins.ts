@@ -4,11 +4,12 @@
  *
  * A web page of another site can reach a server behind a firewall in two ways: it sends requests,
  * whose `Origin` names it, or its own host name resolves to the address of this server (DNS
- * rebinding), and then `Host` has that name. Programs send no `Origin`, so only their `Host` is
- * checked.
+ * rebinding), and then `Host` has that name. A request that no such page can make, or profit from,
+ * passes under any name, because programs call this server by their own names for it.
  */
 
 import { isIP } from 'node:net';
+import type { TLSSocket } from 'node:tls';
 import type { Context, MiddlewareHandler } from 'hono';
 import { problem } from './answers.ts';
 import type { HttpEnv } from './env.ts';
@@ -16,21 +17,39 @@ import type { HttpOptions } from './modules.ts';
 
 type OriginOptions = Pick<HttpOptions, 'host' | 'externalUrl' | 'allowedHosts' | 'corsOrigins'>;
 
-/** Middleware for every route: refuses unknown host names, and checks the origin of a request. */
-export function origins(options: OriginOptions): MiddlewareHandler<HttpEnv> {
+/** Names of one label, and those below a domain that nobody can register. */
+const PRIVATE_NAME = /^[^.]+$|\.(?:svc|cluster\.local|internal|localhost|home\.arpa)$/;
+
+const PROBES = ['/-/healthy', '/-/ready', '/-/leader'];
+
+/**
+ * Middleware for every route: refuses unknown host names, and checks the origin of a request. While
+ * `needsCredentials`, those decide: a browser keeps them from pages of other names.
+ */
+export function origins(
+  options: OriginOptions,
+  prefix: string,
+  needsCredentials: () => boolean,
+): MiddlewareHandler<HttpEnv> {
   const { allowedHosts = [], corsOrigins = [], externalUrl = null, host } = options;
   const external = externalUrl === null ? null : new URL(externalUrl);
   const names = new Set(['localhost', host.toLowerCase(), ...allowedHosts]);
   if (external !== null) names.add(external.hostname);
   const allowed = new Set(corsOrigins);
   const own = external?.origin;
+  const probes = new Set(PROBES.map((path) => prefix + path));
+  const passesAnyName = (c: Context<HttpEnv>): boolean =>
+    // A browser names the origin of every change.
+    (READS.has(c.req.method) ? probes.has(c.req.path) : c.req.header('origin') === undefined) ||
+    needsCredentials() ||
+    (c.env.incoming.socket as Partial<TLSSocket>).authorized === true;
   // Cached, because nearly every request has the same host as the one before it.
   let last = { name: 'localhost', asked: readHost('localhost') };
   return async (c, next) => {
     const name = hostOf(c);
     if (name !== last.name) last = { name, asked: readHost(name) };
     const { asked } = last;
-    if (asked === null || !(names.has('*') || isOurs(asked.hostname, names))) {
+    if (asked === null || !(names.has('*') || isOurs(asked.hostname, names) || passesAnyName(c))) {
       const message = `this server is not called ${asked?.hostname ?? 'that'}: --allowed-host NAME gives it a name`;
       return problem(c, 421, message);
     }
@@ -104,10 +123,10 @@ function readHost(name: string): URL | null {
   return URL.canParse(url) ? new URL(url) : null;
 }
 
-/** An IP address, unlike a host name, cannot be resolved to another server. */
+/** A foreign web page cannot have an IP address or a private name resolve to this server. */
 function isOurs(hostname: string, names: ReadonlySet<string>): boolean {
   const bare = hostname.replace(/^\[|\]$|\.$/g, '');
-  return isIP(bare) !== 0 || names.has(bare);
+  return isIP(bare) !== 0 || names.has(bare) || PRIVATE_NAME.test(bare);
 }
 
 function hasHost(origin: string, host: string): boolean {

@@ -123,7 +123,7 @@ function routesOf(
   const app = new Hono<HttpEnv>({ getPath: pathReader(apiRoot) });
   app.use(access.headers);
   app.use(access.rate);
-  app.use(origins(options));
+  app.use(origins(options, prefix, () => access.needsCredentials()));
   app.use(cleanPaths(apiRoot));
   app.use(access.guard(prefix));
   app.use(requestWork(work, connections));
