@@ -70,8 +70,8 @@ export class ClusterJoiner {
   readonly #options: ClusterJoinerOptions;
   readonly #modules: ClusterJoinerModules;
   readonly #loggedAtMs = new Map<string, number>();
-  /** Addresses of the list at which this node itself answered. */
-  readonly #own = new Set<string>();
+  /** The node that answered the last request for votes, by address. */
+  #voters: ReadonlyMap<string, string> = new Map();
   /** The answer of a member of a later epoch. */
   #superseded: string | null = null;
 
@@ -129,7 +129,7 @@ export class ClusterJoiner {
     });
     if (outcome.creator === null) {
       const size = this.#bootstrapSize();
-      const others = join.filter((address) => !this.#own.has(address)).join(', ');
+      const others = join.filter((address) => this.#nodeAt(address) !== nodeId).join(', ');
       const problem = `more than half of ${size} nodes without data must agree on who creates the cluster`;
       this.#logRarely(others, 'retry', problem);
     }
@@ -139,18 +139,26 @@ export class ClusterJoiner {
   #bootstrapSize(): number {
     const { bootstrapExpect, join } = this.#options;
     if (typeof bootstrapExpect === 'number') return bootstrapExpect;
-    return 1 + new Set(join.filter((address) => !this.#own.has(address))).size;
+    const listed = join.map((address) => this.#nodeAt(address));
+    return new Set([this.#options.self().nodeId, ...listed]).size;
+  }
+
+  /** The id of the node at an address. An address that does not answer counts as a node of its own. */
+  #nodeAt(address: string): string {
+    const { nodeId, peerAddress } = this.#options.self();
+    return address === peerAddress ? nodeId : (this.#voters.get(address) ?? address);
   }
 
   async #votesOn(request: BootstrapRequest): Promise<readonly BootstrapVote[]> {
-    const { nodeId } = this.#options.self();
     const own = await this.#vote(request);
+    const voters = new Map<string, string>();
     const asked = (await this.#addresses()).map(async (address) => {
       const vote = await this.#modules.transport.askToBootstrap(address, request);
-      if (vote?.nodeId === nodeId) this.#own.add(address);
+      if (vote !== null) voters.set(address, vote.nodeId);
       return vote;
     });
     const votes = (await Promise.all(asked)).filter((vote) => vote !== null);
+    this.#voters = voters;
     // Several addresses may belong to one node, including this one.
     return [...new Map([...votes, own].map((vote) => [vote.nodeId, vote])).values()];
   }
