@@ -1,5 +1,6 @@
 /** Nodes that are started with the command line of Alertmanager, as unit files and operators write it. */
 
+import { writeFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { expect, it } from 'vitest';
 import { freePorts } from '../support/ports.ts';
@@ -88,6 +89,50 @@ it('empty flags count as absent: a unit file may fill them in from variables tha
   expect(node.addresses.peer).toMatch(/^127\.0\.0\.1:\d+$/);
   expect(node.log.join('\n')).not.toContain('nothing protects the peer port');
   expect((await members(node)).map(({ name }) => name)).toEqual([hostname()]);
+});
+
+it('the arguments of prometheus-operator start a node that finds itself among its peers', async () => {
+  const folder = await scratch();
+  const [port = 0] = await freePorts(1);
+  await writeFile(`${folder}/web.yml`, '');
+  const node = await startAsAlertmanager([
+    `--config.file=${await configFile(folder, CONFIG)}`,
+    `--storage.path=${folder}/data`,
+    '--data.retention=120h',
+    `--cluster.listen-address=[127.0.0.1]:${port}`,
+    '--web.listen-address=127.0.0.1:0',
+    '--web.external-url=http://alerts.example.com/am/',
+    '--web.route-prefix=/',
+    '--cluster.peer-name=alertmanager-main-0',
+    '--cluster.label=monitoring/main',
+    ...['127.0.0.1', '[127.0.0.1]', 'localhost'].map((host) => `--cluster.peer=${host}:${port}`),
+    '--cluster.reconnect-timeout=5m',
+    '--silences.max-per-silence-bytes=1024',
+    `--web.config.file=${folder}/web.yml`,
+  ]);
+  await until(async () => (await fetch(node.url('/-/ready'))).status === 200);
+  expect((await members(node)).map(({ name }) => name)).toEqual(['alertmanager-main-0']);
+});
+
+it('values are read as Alertmanager reads them, also from a file of flags', async () => {
+  const folder = await scratch();
+  await writeFile(`${folder}/flags`, '# the path\n\n--web.route-prefix\nam/\n--log.level=INFO\n');
+  const node = await startAsAlertmanager([
+    `--config.file=${await configFile(folder, CONFIG)}`,
+    `--storage.path=${folder}/data`,
+    '--web.listen-address=127.0.0.1:',
+    `@${folder}/flags`,
+    '--no-web.systemd-socket',
+    '--no-log.silences',
+    '--enable-feature=event-recorder,group-key-in-metrics',
+    '--data.retention=1.5d',
+    '--dispatch.start-delay=-.5s',
+    '--cluster.listen-address=',
+    '--cluster.peer=not read',
+    '--cluster.advertise-address=not read',
+  ]);
+  await until(async () => (await fetch(node.url('/am/-/ready'))).status === 200);
+  expect((await fetch(node.url('/-/ready'))).status).toBe(404);
 });
 
 it('flags that Tocsin cannot serve prevent the start, and those without effect are named in a warning', async () => {

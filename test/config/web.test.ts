@@ -77,9 +77,24 @@ tokens:
   });
 });
 
+it.each([
+  '',
+  '# nothing yet\n',
+  '---\n',
+  'null',
+  'tls_server_config: {}',
+  "tls_server_config: {cert_file: '', key_file: '', min_version: TLS13}",
+])('%j means plain HTTP without users, as in Alertmanager', (source) => {
+  expect(readWebFile(source, 'web.yml')).toMatchObject({
+    ok: true,
+    value: { tls: null, users: new Map(), tokens: [] },
+  });
+});
+
 describe('an invalid file is refused with the place', () => {
   it.each([
-    ['', 'the file is empty'],
+    ['- a', 'the file must be a map of sections'],
+    ['tls_server_config: {client_auth_type: NoClientCert}', 'has no certificate'],
     [
       'basic_auth_user: {}',
       'web.yml:1:1: basic_auth_user: unknown key (hint: did you mean "basic_auth_users"?)',

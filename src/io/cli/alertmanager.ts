@@ -6,14 +6,16 @@
  * line at the start; one that Tocsin would need and does not support prevents the start.
  */
 
-import { readFile } from 'node:fs/promises';
-import { hostname } from 'node:os';
+import { hostname, networkInterfaces } from 'node:os';
 import path from 'node:path';
+import { unescape } from 'node:querystring';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { parse } from 'yaml';
 import { z } from 'zod';
 import { SENDS_PER_INTEGRATION } from '../../projections/next-commands.ts';
 import { parseGoDuration } from '../config/durations.ts';
+import { readConfigText } from '../config/file.ts';
+import { problemText } from '../config/problems.ts';
 import { EXIT, type ExitCode } from '../daemon/exit.ts';
 import type { FlagNames } from '../daemon/flag-names.ts';
 import type { DaemonOptions, HostPort } from '../daemon/options.ts';
@@ -31,6 +33,7 @@ import { runNode } from './run-node.ts';
 
 /** The value of `--cluster.listen-address` when the flag is not given. */
 const CLUSTER_ADDRESS = '0.0.0.0:9094';
+const ANY_HOST = '0.0.0.0';
 const FREE_PORT: HostPort = { host: '127.0.0.1', port: 0 };
 
 const FORMATS = ['logfmt', 'json'] as const;
@@ -43,6 +46,8 @@ const WITHOUT_MEANING: Readonly<Record<string, string>> = {
   'dispatch.maintenance-interval': 'empty groups are forgotten at once',
   'silences.max-silences': 'the limits of the configuration apply',
   'silences.max-silence-size-bytes': 'the limits of the configuration apply',
+  // prometheus-operator writes this name.
+  'silences.max-per-silence-bytes': 'the limits of the configuration apply',
   'web.get-concurrency': 'reads have a limit of their own',
   'web.timeout': 'requests have limits of their own',
   'web.ui-path': 'the user interface is part of the program',
@@ -75,6 +80,8 @@ const FEATURES = [
   'auto-gomemlimit',
   'auto-gomaxprocs',
   'alert-names-in-metrics',
+  'group-key-in-metrics',
+  'event-recorder',
 ] as const;
 
 /** Flags of `tocsin start` that errors name, with the corresponding ones here. */
@@ -108,7 +115,7 @@ interface Flags {
   readonly 'web.externalUrl': string;
   readonly 'web.routePrefix': string;
   readonly 'cluster.listenAddress': HostPort | '';
-  readonly 'cluster.advertiseAddress': HostPort | '';
+  readonly 'cluster.advertiseAddress': string;
   readonly 'cluster.peer': readonly string[];
   readonly 'cluster.peerName': string;
   readonly 'cluster.tlsConfig': string;
@@ -122,6 +129,7 @@ interface Flags {
 export function alertmanagerCommand(finish: (code: ExitCode) => void): Command {
   const command = new Command('alertmanager')
     .description("run a node with Alertmanager's own command line")
+    .argument('[@file...]', 'files with more flags, one a line')
     .addOption(
       new Option('--config.file <file>', 'configuration file')
         .default('alertmanager.yml')
@@ -148,9 +156,13 @@ export function alertmanagerCommand(finish: (code: ExitCode) => void): Command {
       new Option(
         '--web.listen-address <host:port>',
         'HTTP API and status page, :9093 unless given; may be repeated',
-      ).argParser((text, before?: readonly HostPort[]) => [...(before ?? []), parseAddress(text)]),
+      ).argParser((text, before?: readonly HostPort[]) => [
+        ...(before ?? []),
+        parseWebAddress(text),
+      ]),
     )
     .addOption(new Option('--web.systemd-socket', 'not supported'))
+    .addOption(new Option('--no-web.systemd-socket').hideHelp())
     .addOption(
       new Option('--web.config.file <file>', 'TLS, users and tokens of the HTTP port').default(''),
     )
@@ -177,14 +189,12 @@ export function alertmanagerCommand(finish: (code: ExitCode) => void): Command {
       new Option(
         '--cluster.advertise-address <host:port>',
         'address at which others reach this node',
-      )
-        .default('')
-        .argParser(orEmpty(parseAddress)),
+      ).default(''),
     )
     .addOption(
       new Option('--cluster.peer <host:port>', 'another member; may be repeated')
         .default([], 'none')
-        .argParser((text, before: readonly string[]) => [...before, ...parseJoin(text)]),
+        .argParser((text, before: readonly string[]) => [...before, text]),
     )
     .addOption(
       new Option('--cluster.peer-name <name>', 'name of this node; that of the machine').default(
@@ -198,7 +208,10 @@ export function alertmanagerCommand(finish: (code: ExitCode) => void): Command {
       ).default(''),
     )
     .addOption(
-      new Option('--log.level <level>', 'least level to log').choices(LOG_LEVELS).default('info'),
+      new Option('--log.level <level>', 'least level to log')
+        .choices(LOG_LEVELS)
+        .default('info')
+        .argParser(parseLevel),
     )
     .addOption(new Option('--log.format <format>', 'log lines are always JSON').choices(FORMATS))
     .addOption(
@@ -219,12 +232,29 @@ export function alertmanagerCommand(finish: (code: ExitCode) => void): Command {
     command.addOption(new Option(`--${name}`).hideHelp());
     command.addOption(new Option(`--no-${name}`).hideHelp());
   }
-  return command.action(async (flags: Flags, { options }: Command) => {
-    const ignored = options
+  for (const name of ['help-long', 'help-man']) {
+    command
+      .addOption(new Option(`--${name}`).hideHelp())
+      .on(`option:${name}`, () => command.help());
+  }
+  return command.action(async (files: readonly string[]) => {
+    for (const file of files) await readFlagFile(command, file);
+    const ignored = command.options
       .filter((option) => command.getOptionValueSource(option.attributeName()) === 'cli')
       .flatMap(({ long }) => withoutMeaning(long?.slice(2) ?? ''));
-    finish(await start(flags, ignored));
+    finish(await start(command.opts<Flags>(), [...new Set(ignored)]));
   });
+}
+
+/** `@FILE` stands for the arguments in the lines of that file; `#` begins a comment. */
+async function readFlagFile(command: Command, argument: string): Promise<void> {
+  if (!argument.startsWith('@')) command.error(`error: unexpected argument '${argument}'`);
+  const text = await readConfigText(argument.slice(1), '@');
+  if (!text.ok) command.error(`error: ${problemText(text.problem)}`);
+  const lines = text.value.split(/\r?\n/).filter((line) => /^(?!#).*\S/.test(line));
+  const { operands, unknown } = command.parseOptions(lines);
+  const [extra] = [...operands, ...unknown];
+  if (extra !== undefined) command.error(`error: ${argument}: unexpected argument '${extra}'`);
 }
 
 const HELP = `
@@ -252,14 +282,35 @@ async function start(flags: Flags, ignored: readonly string[]): Promise<ExitCode
   if (typeof peerTls === 'string') return refuse(peerTls);
   for (const line of ignored) process.stderr.write(`note: ${line}\n`);
   if (flags['log.format'] === 'logfmt') process.stderr.write('note: log lines are JSON\n');
+  const cluster = clusterOf(flags);
+  if (typeof cluster === 'string') return refuse(cluster);
+  return runNode({ ...optionsOf(flags, cluster), peerTls });
+}
+
+type Cluster = Pick<DaemonOptions, 'advertise' | 'join'>;
+
+/** Without `--cluster.listen-address` Alertmanager does not read the other addresses. A text is an error. */
+function clusterOf(flags: Flags): Cluster | string {
   const listens = flags['cluster.listenAddress'];
-  const advertised = flags['cluster.advertiseAddress'];
-  if (listens !== '' && advertised !== '' && advertised.port !== listens.port) {
-    process.stderr.write(
-      'note: members reach this node at the port of --cluster.listen-address, not at that of --cluster.advertise-address\n',
-    );
+  if (listens === '') return { advertise: null, join: [] };
+  let flag = '--cluster.peer';
+  try {
+    const join = flags['cluster.peer'].flatMap((text) => parseJoin(text));
+    flag = '--cluster.advertise-address';
+    const { host, port } = orEmpty(parseAddress)(flags['cluster.advertiseAddress']) || {
+      ...listens,
+      host: ANY_HOST,
+    };
+    if (port !== listens.port) {
+      process.stderr.write(
+        'note: members reach this node at the port of --cluster.listen-address, not at that of --cluster.advertise-address\n',
+      );
+    }
+    return { advertise: host === ANY_HOST ? null : host, join };
+  } catch (error) {
+    if (error instanceof InvalidArgumentError) return `${flag}: ${error.message}`;
+    throw error;
   }
-  return runNode({ ...optionsOf(flags), peerTls });
 }
 
 function refuse(message: string): ExitCode {
@@ -267,12 +318,13 @@ function refuse(message: string): ExitCode {
   return EXIT.usage;
 }
 
-function optionsOf(flags: Flags): Omit<DaemonOptions, 'peerTls' | 'programs'> {
-  const peers = flags['cluster.peer'];
-  const isAlone = flags['cluster.listenAddress'] === '';
+function optionsOf(
+  flags: Flags,
+  { advertise, join }: Cluster,
+): Omit<DaemonOptions, 'peerTls' | 'programs'> {
   const peer = flags['cluster.listenAddress'] || FREE_PORT;
   const externalUrl = flags['web.externalUrl'] || null;
-  const [http = parseAddress(':9093'), ...moreHttp] = flags['web.listenAddress'] ?? [];
+  const [http = parseWebAddress(':9093'), ...moreHttp] = flags['web.listenAddress'] ?? [];
   return {
     flagNames: FLAG_NAMES,
     configFile: flags['config.file'],
@@ -297,15 +349,15 @@ function optionsOf(flags: Flags): Omit<DaemonOptions, 'peerTls' | 'programs'> {
     retentionMs: flags['data.retention'] ?? DEFAULT_RETENTION.ms,
     retentionBytes: DEFAULT_RETENTION.bytes,
     logLevel: flags['log.level'],
-    join: isAlone ? [] : peers,
-    bootstrapExpect: isAlone || peers.length === 0 ? null : 'listed',
+    join,
+    bootstrapExpect: join.length === 0 ? null : 'listed',
     etcd: null,
     cluster: 'tocsin',
     standalone: false,
     shadow: false,
     clusterSecretFile: flags.clusterSecretFile ?? null,
     peerInsecure: flags.clusterSecretFile === undefined,
-    advertise: (flags['cluster.advertiseAddress'] || null)?.host ?? null,
+    advertise,
     graphite: null,
     graphitePrefix: 'tocsin',
   };
@@ -320,7 +372,23 @@ function defaultName({ port }: HostPort): string {
 
 /** As Alertmanager: the path of the external URL is also the prefix of the routes. */
 function prefixOf(externalUrl: string | null): string {
-  return externalUrl === null ? '' : new URL(externalUrl).pathname.replace(/\/+$/, '');
+  if (externalUrl === null) return '';
+  // The router compares decoded paths.
+  return unescape(path.posix.normalize(new URL(externalUrl).pathname));
+}
+
+/** In Go an address without a host is that of all interfaces in both families, and no port is a free one. */
+function parseWebAddress(text: string): HostPort {
+  const address = parseAddress(text.replace(/:$/, ':0'));
+  const hasIPv6 = (): boolean =>
+    Object.values(networkInterfaces()).some((all) => all?.some(({ family }) => family === 'IPv6'));
+  return text.startsWith(':') && hasIPv6() ? { ...address, host: '::' } : address;
+}
+
+function parseLevel(text: string): LogLevel {
+  const level = LOG_LEVELS.find((each) => each === text.toLowerCase());
+  if (level !== undefined) return level;
+  throw new InvalidArgumentError(`write one of ${LOG_LEVELS.join(', ')}.`);
 }
 
 const clusterTls = z.object({
@@ -335,9 +403,11 @@ const clusterTls = z.object({
 /** The files that Alertmanager's TLS file of the cluster names, or a sentence. */
 async function readClusterTls(file: string): Promise<DaemonOptions['peerTls'] | string> {
   const flag = `--cluster.tls-config ${file}`;
+  const text = await readConfigText(file, '--cluster.tls-config');
+  if (!text.ok) return problemText(text.problem);
   let content: unknown;
   try {
-    content = parse(await readFile(file, 'utf8'));
+    content = parse(text.value);
   } catch (error) {
     return `${flag} cannot be read: ${(error as Error).message}`;
   }
@@ -367,10 +437,11 @@ function orEmpty<T>(parseText: (text: string) => T): (text: string) => T | '' {
   return (text) => (text === '' ? '' : parseText(text));
 }
 
+/** A negative duration has the effect of zero. */
 function goDurationFlag(text: string): number {
-  const parsed = parseGoDuration(text);
+  const parsed = parseGoDuration(text.replace(/^-/, ''));
   if (!parsed.ok) throw new InvalidArgumentError(`${parsed.message}. Write 120h or 1m30s.`);
-  return parsed.value;
+  return text.startsWith('-') ? 0 : parsed.value;
 }
 
 function parseFeatures(text: string, before: readonly string[]): readonly string[] {

@@ -3,6 +3,7 @@
  */
 
 import { isIPv6 } from 'node:net';
+import { posix } from 'node:path';
 import { InvalidArgumentError } from 'commander';
 import { parseDuration } from '../config/durations.ts';
 import { parseNetwork } from '../config/networks.ts';
@@ -24,7 +25,7 @@ const BOOTSTRAP_NODES_MAX = 15;
 
 /** `HOST:PORT`, `[::1]:PORT` or `:PORT`, which listens on all addresses as Go programs do. */
 export function parseAddress(text: string): HostPort {
-  const match = /^(?:\[([^\]]+)\]|([^:]*)):(\d{1,5})$/.exec(text);
+  const match = /^(?:\[([^\]]*)\]|([^:]*)):(\d{1,5})$/.exec(text);
   const port = Number(match?.[3]);
   const host = (match?.[1] ?? match?.[2]) || '0.0.0.0';
   if (match === null || port > 65_535 || !isHost(host)) {
@@ -47,7 +48,8 @@ export function parseHost(text: string): string {
 
 /** A list of HOST:PORT; an empty text is an empty list. */
 export function parseJoin(text: string): readonly string[] {
-  const addresses = partsOf(text);
+  // Go takes brackets around any host, and scripts write them for both families of addresses.
+  const addresses = partsOf(text).map((each) => each.replace(/^\[([^:\]]+)\]/, '$1'));
   const wrong = addresses.find((address) => !isMemberAddress(address));
   if (wrong === undefined) return addresses;
   throw new InvalidArgumentError(
@@ -128,18 +130,19 @@ export function durationFlag(text: string): number {
   return parsed.value;
 }
 
+/** The URL without slashes at the end of its path, because links append to it. */
 export function parseExternalUrl(text: string): string {
   const parsed = parseHttpUrl(text);
-  if (parsed.ok) return text;
+  if (parsed.ok) return text.replace(/^[^?#]*/, (start) => start.replace(/\/+$/, ''));
   throw new InvalidArgumentError(`it ${parsed.message}. Write http://host:9093/path.`);
 }
 
+/** `am`, `/am/` and `//am` are `/am`; the root is the empty text. */
 export function parsePrefix(text: string): string {
-  const prefix = text.replace(/\/+$/, '');
-  if (prefix !== '' && !/^(?:\/[\w.~-]+)+$/.test(prefix)) {
-    throw new InvalidArgumentError('write a path such as /alerts.');
-  }
-  return prefix;
+  const prefix = posix.normalize(`/${text}`).replace(/\/$/, '');
+  // The router would read other characters as patterns.
+  if (/^[\p{L}\p{N}/_.~@+,= -]*$/u.test(prefix)) return prefix;
+  throw new InvalidArgumentError('write a path such as /alerts.');
 }
 
 const SIZES: Readonly<Record<string, number>> = { MB: 1e6, GB: 1e9, TB: 1e12 };

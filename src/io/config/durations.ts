@@ -28,14 +28,19 @@ export function parseDuration(text: string): Parsed<number> {
   );
 }
 
-const GO_DURATION = /^(?:\d+(?:\.\d*)?(?:h|ms|m|s|us|µs|ns))+$/;
+const GO_DURATION = /^\+?(?:(?:\d+(?:\.\d*)?|\.\d+)(?:w|d|h|ms|m|s|us|µs|μs|ns))+$/;
 const GO_UNITS_MS = new Map([
+  // Alertmanager's flags have days and weeks.
+  ['w', 7 * DAY_MS],
+  ['d', DAY_MS],
   ['h', HOUR_MS],
   ['m', MINUTE_MS],
   ['s', SECOND_MS],
   ['ms', 1],
   ['us', 1e-3],
+  // The micro sign, and the Greek letter.
   ['µs', 1e-3],
+  ['μs', 1e-3],
   ['ns', 1e-6],
 ]);
 
@@ -46,7 +51,7 @@ const GO_UNITS_MS = new Map([
 export function parseGoDuration(text: string): Parsed<number> {
   if (!GO_DURATION.test(text)) return parseDuration(text);
   let sum = 0;
-  for (const [, amount, unit] of text.matchAll(/([\d.]+)([a-zµ]+)/g)) {
+  for (const [, amount, unit] of text.matchAll(/([\d.]+)([a-zµμ]+)/g)) {
     sum += Number(amount) * (GO_UNITS_MS.get(unit ?? '') ?? 0);
   }
   return bounded(text, Math.ceil(sum));

@@ -8,6 +8,7 @@
 import { z } from 'zod';
 import { LIMITS } from '../../commands/limits.ts';
 import type { Matcher } from '../../commands/matchers.ts';
+import { cutMatcher } from '../lib/cut-labels.ts';
 import { leaf, list, pairs, text } from './fields.ts';
 import { bad, good, type Parsed } from './parsed.ts';
 import { checkExpression, parseMatchers } from './matcher-text.ts';
@@ -49,7 +50,9 @@ export function labelFields(classicNames: boolean) {
     /** A map of labels, or of annotations. */
     labels: named(pairs(text(LIMITS.labelValue), '')),
     /** The list form: `matchers: ['severity="critical"']`. */
-    matchers: list(matcherLine(classicNames), []).transform((lines) => lines.flat()),
+    matchers: list(matcherLine(classicNames), []).transform((lines) =>
+      lines.flat().map(cutMatcher),
+    ),
     /** The deprecated `match`. */
     match: named(pairs(text(LIMITS.labelValue), '')).transform((found) => matchersOf(found, '=')),
     /** The deprecated `match_re`. */
@@ -89,5 +92,5 @@ function singlePair(value: unknown): readonly [string, string] | null {
 }
 
 function matchersOf(found: Pairs, op: '=' | '=~'): readonly Matcher[] {
-  return found.map(([name, value]) => ({ name, op, value }));
+  return found.map(([name, value]) => cutMatcher({ name, op, value }));
 }

@@ -29,6 +29,7 @@ import { missingName } from './nearest.ts';
 import { bad, good } from './parsed.ts';
 import { pathText, type Path, type Problem } from './problems.ts';
 import { Reader } from './reader.ts';
+import { parseYaml } from './yaml.ts';
 
 /** What a caller may do; scopes are independent, except that `admin` includes all others. */
 const SCOPES = ['read', 'push', 'silence', 'admin'] as const;
@@ -109,6 +110,7 @@ const tlsServerConfig = fields({
   prefer_server_cipher_suites: maybe(flag),
   curve_preferences: maybe(list(oneOf(Object.keys(CURVES)))),
 }).superRefine((tls, context) => {
+  if (!asksForTls(tls)) return;
   exclusive(context, tls, ['cert', 'cert_file']);
   exclusive(context, tls, ['key', 'key_file']);
   exclusive(context, tls, ['client_ca', 'client_ca_file']);
@@ -252,7 +254,10 @@ const EMPTY_HINT = 'add tls_server_config, basic_auth_users or tokens, or leave 
 
 /** Reads the text of `file`; names of files in it are relative to its folder. */
 export function readWebFile(source: string, file: string): ReadWebFile {
-  const reader = new Reader(source, { file, classicNames: false, emptyHint: EMPTY_HINT });
+  // prometheus-operator always passes a file, which is empty unless something is set.
+  const { faults, root } = parseYaml(source);
+  const given = root === null && faults.length === 0 ? '{}' : source;
+  const reader = new Reader(given, { file, classicNames: false, emptyHint: EMPTY_HINT });
   // A file that cannot be parsed has no sections, and one problem.
   const read = reader.problems.length > 0 ? undefined : reader.read(webFile, reader.sections, []);
   if (read === undefined) return { ok: false, problems: reader.problems };
@@ -294,11 +299,12 @@ export function readWebFile(source: string, file: string): ReadWebFile {
   const headers = Object.entries(read.http_server_config?.headers ?? {}).filter(
     (pair): pair is [string, string] => isGiven(pair[1]),
   );
+  const tls = read.tls_server_config;
   const { interval = 0, burst = 0 } = read.rate_limit ?? {};
   return {
     ok: true,
     value: {
-      tls: read.tls_server_config === undefined ? null : tlsOf(read.tls_server_config, file, at),
+      tls: tls !== undefined && asksForTls(tls) ? tlsOf(tls, file, at) : null,
       http2: read.http_server_config?.http2 ?? true,
       headers: Object.fromEntries(headers),
       users: new Map(
@@ -336,6 +342,12 @@ function tlsOf(
     prefersServerCiphers: tls.prefer_server_cipher_suites ?? true,
     curves: (tls.curve_preferences ?? []).map((curve) => CURVES[curve] ?? curve).join(':'),
   };
+}
+
+/** As in Alertmanager, a section with none of these keys means plain HTTP. */
+function asksForTls(tls: Readonly<Record<string, unknown>>): boolean {
+  const keys = ['cert', 'key', 'client_ca'].flatMap((key) => [key, `${key}_file`]);
+  return [...keys, 'client_auth_type'].some((key) => (tls[key] ?? '') !== '');
 }
 
 function inFolder(file: string, named: string | undefined): string {
