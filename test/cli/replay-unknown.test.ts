@@ -382,7 +382,6 @@ describe('an invalid range', () => {
   test.each([
     ['1795868000', null, '--from 1795868000 is beyond the log, which ends at entry'],
     ['1795868000', null, 'written @1795868000, in milliseconds @1795868000ms'],
-    ['5', '9999', '--to 9999 is beyond the log'],
     ['2026-01-05T00:50:00Z', '3', '--to 3, which is of 2026-01-05T00:10:00.000Z, is before --from'],
     ['20', '2026-01-05T00:00:30Z', 'is after --to 2026-01-05T00:00:30.000Z'],
   ])('--from %s --to %s is refused: %s', async (from, to, sentence) => {
@@ -430,7 +429,6 @@ describe('an invalid range', () => {
     [['--from', '-1h', '--to', '-2h'], '--from is after --to'],
     [['--from=-1h', '--to=-2h', '--against', 'y'], '--from is after --to'],
     [['--to', '0'], 'there is no entry 0'],
-    [['--from', '000'], 'there is no entry 0'],
     [['--from', '2026-02-30'], 'is no place in the log'],
     [['--from', '2026-02-30T10:00:00Z'], 'is no place in the log'],
     [['--from', '@1767571200123'], 'write @1767571200123ms for milliseconds'],
@@ -449,7 +447,6 @@ describe('an invalid range', () => {
     [['--alert', 'a==b'], 'at character 1: cannot read a==b as one matcher'],
     [['--alert', "a='b'"], 'into double quotes'],
     [['--alert', 'a=~x{2}'], 'into double quotes'],
-    [['--against', 'y', '--tolerance', '2h'], 'at most 1h'],
     [['--against', 'y', '--tolerance', '-5s'], 'is not a duration'],
     [['--against', 'y', '--tolerance', ''], 'is not a duration'],
     [['--other-cluster'], 'goes with --against'],

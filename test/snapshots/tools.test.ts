@@ -265,6 +265,15 @@ describe('tocsin snapshot verify', () => {
         `(in 2 snapshots: ${indexes})`,
     ]);
     expect(code).toBe(5);
+    const rows = (await run('verify', dataDir, '-o', 'jsonl')).stdout.trim().split('\n');
+    expect(rows.map((row): unknown => JSON.parse(row))).toMatchObject(
+      manifests.toReversed().map(({ index }) => ({
+        damage: [{ pages: 1 }],
+        problems: [
+          `snapshot ${index}: page ${page}, chunk ${hash}, is damaged: its bytes have another hash`,
+        ],
+      })),
+    );
   });
 
   it('says one flipped bit that costs hundreds of pages in one line, with the count', async () => {

@@ -76,6 +76,11 @@ const ROWS = {
     chunks: z.number().nullable(),
     damagedChunks: z.number(),
     damage,
+    problems: z
+      .array(z.string())
+      .readonly()
+      .default([])
+      .describe('A sentence for each page that cannot be read, or for the manifest.'),
   }),
   values: z
     .object({

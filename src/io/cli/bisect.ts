@@ -130,7 +130,7 @@ function bisect(args: BisectArgs, terminals: Terminals): Promise<ExitCode> {
   const talk = new Output(terminals.stderr);
   return inRecording(args.directory, terminals, async (recording) => {
     try {
-      const span = await spanOf(recording, args);
+      const span = await spanOf(recording, args, talk);
       if (!span.ok) throw new Refused(EXIT.usage, sentenceOf(span));
       const known: ExitCode[] = [];
       const { isOpen, lines } = await found(

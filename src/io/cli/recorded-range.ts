@@ -3,7 +3,7 @@
 import { EXIT, type ExitCode } from '../daemon/exit.ts';
 import type { Range } from '../replay/point.ts';
 import { limitedTo, openRecording, type Recording } from '../replay/recording.ts';
-import { rangeIn, type WrittenRange } from '../replay/written-range.ts';
+import { clampNotes, rangeIn, type WrittenRange } from '../replay/written-range.ts';
 import type { Terminals } from './command-io.ts';
 import { sentenceOf } from './range-options.ts';
 import { Output } from './render-output.ts';
@@ -36,8 +36,12 @@ export function inRange(
 ): Promise<ExitCode> {
   return inRecording(directory, io, async (recording) => {
     const range = await rangeIn(recording, written);
-    if (range.ok) return run(recording, range.value);
-    await new Output(io.stderr).lines([`error: ${sentenceOf(range)}`]);
-    return EXIT.usage;
+    const talk = new Output(io.stderr);
+    if (!range.ok) {
+      await talk.lines([`error: ${sentenceOf(range)}`]);
+      return EXIT.usage;
+    }
+    await talk.lines(clampNotes(written, range.value));
+    return run(recording, range.value);
   });
 }

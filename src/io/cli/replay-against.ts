@@ -32,9 +32,6 @@ import { Replay } from '../replay/run.ts';
 import { AlertFilter, type AlertQuery } from '../replay/alert-filter.ts';
 import { closingLines, exitOf, summaryOf } from './replay-summary.ts';
 
-/** Notifications that are further apart are never paired. */
-export const TOLERANCE_MS_MAX = LATE_MS_MAX;
-
 export interface AgainstArgs {
   readonly a: string;
   readonly b: string;
@@ -190,7 +187,7 @@ const of =
 async function read(
   name: Side['name'],
   recording: Recording,
-  { a, b, alert, from, to }: AgainstArgs,
+  { a, b, alert, from, to, toleranceMs }: AgainstArgs,
   { stderr }: Terminals,
 ): Promise<Side> {
   await new Output(stderr).lines([...recording.notes, ...recording.remarks].map(of({ name })));
@@ -203,7 +200,8 @@ async function read(
   const alertFilter = alert === null ? null : new AlertFilter(alert);
   const onProgress = (index: number): void => progress.at(index);
   // An event may be inside the range in one log, and outside of it in the other.
-  const run = new Replay(recording, { range, marginMs: LATE_MS_MAX, alertFilter, onProgress });
+  const marginMs = Math.max(LATE_MS_MAX, toleranceMs);
+  const run = new Replay(recording, { range, marginMs, alertFilter, onProgress });
   const decisions = await Decisions.of(run);
   progress.clear();
   const directory = name === 'A' ? a : b;

@@ -54,7 +54,7 @@ export function replayWhatIf(args: WhatIfArgs, terminals: Terminals): Promise<Ex
     try {
       const asked = await askedIn(recording, args.flags, args.clock);
       if (!asked.ok) return await refused(talk, asked);
-      const range = await spanOf(recording, args);
+      const range = await spanOf(recording, args, talk);
       if (!range.ok) return await refused(talk, range);
       await talk.lines(recording.remarks);
       return await compared(recording, { ...args, asked: asked.value, ...range.value }, terminals);

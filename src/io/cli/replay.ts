@@ -12,14 +12,13 @@
 
 import { Command, Option } from 'commander';
 import { parseDuration } from '../config/durations.ts';
-import { bad, type Parsed } from '../config/parsed.ts';
 import { EXIT, type ExitCode } from '../daemon/exit.ts';
 import { localTimeIn } from '../daemon/local-time.ts';
 import type { CommandIo, Terminals } from './command-io.ts';
 import { valueOf } from './flag-values.ts';
 import { Output } from './render-output.ts';
 import { FORMATS, type Format } from './render-table.ts';
-import { replayAgainst, TOLERANCE_MS_MAX } from './replay-against.ts';
+import { replayAgainst } from './replay-against.ts';
 import {
   isNeverHidden,
   isShown,
@@ -86,7 +85,7 @@ export function replayCommand(io: CommandIo): Command {
       new Option(
         '--tolerance <duration>',
         'how far apart in time is the same: 30s with --against, 1s in a what-if',
-      ).argParser((text) => valueOf(parseTolerance(text))),
+      ).argParser((text) => valueOf(parseDuration(text))),
     )
     .option('--other-cluster', 'with --against: also where the logs are of unrelated clusters')
     .addOption(
@@ -166,12 +165,6 @@ function filterOf(flags: Flags): EventFilter | null {
 const NOT_IN_WHAT_IF = ['what', 'by', 'failed', 'uncertain'] as const;
 
 const TOLERANCE_MS = 30_000;
-
-function parseTolerance(text: string): Parsed<number> {
-  const parsed = parseDuration(text);
-  if (!parsed.ok || parsed.value <= TOLERANCE_MS_MAX) return parsed;
-  return bad('it may be at most 1h: what is further apart is another notification');
-}
 
 const PLACES_DIFFER =
   'error: with --against, a range takes times: an index, config:N and silence:ID mean nothing in another log';

@@ -11,6 +11,8 @@ export interface SurveyedSnapshot {
   readonly manifest: Manifest | null;
   readonly damagedChunks: number;
   readonly damage: readonly Damage[];
+  /** A sentence for each page that cannot be read, or for the manifest. */
+  readonly problems: readonly string[];
 }
 
 export interface Survey {
@@ -30,7 +32,14 @@ export async function surveyOf(session: Session): Promise<Survey> {
     if (!listed.ok) {
       const { state, problem } = listed;
       const damage = [{ fault: problem, pages: 0, examples: [] }];
-      snapshots.push({ index, state, manifest: null, damagedChunks: 0, damage });
+      snapshots.push({
+        index,
+        state,
+        manifest: null,
+        damagedChunks: 0,
+        damage,
+        problems: [problem],
+      });
       continue;
     }
     const { manifest } = listed;
@@ -45,7 +54,17 @@ export async function surveyOf(session: Session): Promise<Survey> {
     });
     for (const page of own) session.lostPage(index, page);
     const state = own.length === 0 ? 'good' : 'damaged';
-    snapshots.push({ index, state, manifest, damagedChunks: own.length, damage: damageOf(own) });
+    const problems = own.map(
+      ({ fault, hash, path }) => `snapshot ${index}: page ${path}, chunk ${hash}, ${fault}`,
+    );
+    snapshots.push({
+      index,
+      state,
+      manifest,
+      damagedChunks: own.length,
+      damage: damageOf(own),
+      problems,
+    });
   }
   if (snapshots.length === 0) {
     await session.printNotice(`no snapshot has been saved in ${session.snapshots.folder}`);

@@ -25,6 +25,7 @@ interface Row {
   readonly chunks: number | null;
   readonly damagedChunks: number;
   readonly damage: readonly Damage[];
+  readonly problems: readonly string[];
 }
 
 const COLUMNS: readonly Column<Row>[] = [

@@ -143,7 +143,7 @@ function tune(args: TuneArgs, terminals: Terminals): Promise<ExitCode> {
   const talk = new Output(terminals.stderr);
   return inRecording(args.directory, terminals, async (recording) => {
     try {
-      const span = await spanOf(recording, args);
+      const span = await spanOf(recording, args, talk);
       if (!span.ok) {
         await talk.lines([`error: ${sentenceOf(span)}`]);
         return EXIT.usage;

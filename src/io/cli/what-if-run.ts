@@ -12,7 +12,8 @@ import type { Differences } from '../replay/what-if/differences.ts';
 import { IdealReceivers, RecordedReceivers } from '../replay/what-if/receivers.ts';
 import { warmUpOf } from '../replay/what-if/warm-up.ts';
 import { WhatIf, type WhatIfModules } from '../replay/what-if/what-if.ts';
-import { rangeIn, type WrittenRange } from '../replay/written-range.ts';
+import { clampNotes, rangeIn, type WrittenRange } from '../replay/written-range.ts';
+import type { Output } from './render-output.ts';
 import type { Asked } from './what-if-options.ts';
 import { timeAt } from './what-if-options.ts';
 
@@ -91,9 +92,14 @@ class AllSenders extends Set<string> {
 }
 
 /** A range as times. */
-export async function spanOf(recording: Recording, written: WrittenRange): Promise<Parsed<Span>> {
+export async function spanOf(
+  recording: Recording,
+  written: WrittenRange,
+  talk: Output,
+): Promise<Parsed<Span>> {
   const range = await rangeIn(recording, written);
   if (!range.ok) return range;
+  await talk.lines(clampNotes(written, range.value));
   const { from, to } = range.value;
   const start = from === null ? null : await timeAt(recording, from);
   if (start !== null && !start.ok) return start;

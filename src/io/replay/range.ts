@@ -5,23 +5,33 @@
  */
 
 import { decodeBatch } from '../../log/codec.ts';
+import { bad, good, type Parsed } from '../config/parsed.ts';
 import { timeText } from './time-text.ts';
 import { COMMANDS } from './fold.ts';
 import type { Point, Range } from './point.ts';
 import type { Recording } from './recording.ts';
 
-/** What is wrong with a range, as a sentence with a hint; null for nothing. */
-export async function rangeProblem(recording: Recording, range: Range): Promise<string | null> {
+/** The range without an end that lies beyond the log, or what is wrong with it. */
+export async function clamped(recording: Recording, range: Range): Promise<Parsed<Range>> {
   const { from, to } = range;
-  const indexes = [from, to].filter((point) => point?.kind === 'index');
-  if (indexes.length === 0) return null;
+  if (from?.kind !== 'index' && to?.kind !== 'index') return good(range);
   const end = await endOf(recording);
-  for (const [flag, point] of [
-    ['--from', from],
-    ['--to', to],
-  ] as const) {
-    if (point?.kind === 'index' && point.index > end.index) return beyond(flag, point.index, end);
+  if (from?.kind === 'index' && from.index > end.index) {
+    return bad(`--from ${beyond(from.index, end)}`);
   }
+  if (to?.kind === 'index' && to.index > end.index) return good({ from, to: null });
+  const problem = await orderProblem(recording, range);
+  return problem === null ? good(range) : bad(problem);
+}
+
+/** Why a point is not in the log, as a sentence with a hint; null where it may be. */
+export async function pointProblem(recording: Recording, point: Point): Promise<string | null> {
+  if (point.kind === 'time') return null;
+  const end = await endOf(recording);
+  return point.index > end.index ? beyond(point.index, end) : null;
+}
+
+async function orderProblem(recording: Recording, { from, to }: Range): Promise<string | null> {
   if (from?.kind === 'index' && to?.kind === 'time') {
     const at = await timeFrom(recording, from.index);
     return at !== null && at > to.at ? reversed(from.index, at, to, '--from') : null;
@@ -40,10 +50,10 @@ export interface End {
   readonly at: number;
 }
 
-function beyond(flag: string, index: number, end: End): string {
+function beyond(index: number, end: End): string {
   const ends = `${end.index}${end.at === 0 ? '' : ` (${timeText(end.at)})`}`;
   return (
-    `${flag} ${index} is beyond the log, which ends at entry ${ends} ` +
+    `${index} is beyond the log, which ends at entry ${ends} ` +
     `(hint: a time in seconds since 1970 is written @${index}, in milliseconds @${index}ms)`
   );
 }
@@ -102,7 +112,8 @@ export async function earliestKnown(
   return at === null ? null : { index: first, at };
 }
 
-async function endOf(recording: Recording): Promise<End> {
+/** The last entry of the log. */
+export async function endOf(recording: Recording): Promise<End> {
   const from = recording.segments.at(-1) ?? 1;
   let end: End = { index: from - 1, term: 0, at: 0 };
   for await (const item of recording.read({ from })) {

@@ -18,7 +18,7 @@ import {
   type Range,
   type WrittenPoint,
 } from './point.ts';
-import { entryUpTo, rangeProblem } from './range.ts';
+import { clamped, entryUpTo, pointProblem } from './range.ts';
 import type { Recording } from './recording.ts';
 
 /** The range as written; an absent end is that of the log. */
@@ -62,7 +62,8 @@ export function parseRange(texts: RangeTexts, clock: Clock): Parsed<ReadRange> {
   const points = new Map<string, WrittenPoint>();
   for (const name of ['from', 'to', 'around'] as const) {
     const text = texts[name];
-    if (text === undefined) continue;
+    // No entry has the index 0, so a range from there begins with the log.
+    if (text === undefined || (name === 'from' && /^0+$/.test(text))) continue;
     const parsed = parsePoint(text, clock);
     if (!parsed.ok) return bad(`--${name}: ${parsed.message}`, parsed.hint);
     points.set(name, parsed.value);
@@ -85,7 +86,7 @@ function plain(point: WrittenPoint | null): Point | null {
   return point?.kind === 'index' || point?.kind === 'time' ? point : null;
 }
 
-/** The range in this log. A refused range is an error of the caller: no part of it is read. */
+/** The range in this log, at most up to its end. A refused range is an error of the caller: no part of it is read. */
 export async function rangeIn(recording: Recording, written: WrittenRange): Promise<Parsed<Range>> {
   const { around } = written;
   if (around !== undefined) {
@@ -104,16 +105,22 @@ export async function rangeIn(recording: Recording, written: WrittenRange): Prom
   const [from = null, to = null] = ends;
   const range = { from, to };
   if (isReversed(range)) return bad('--from is after --to', 'exchange them');
-  const problem = await rangeProblem(recording, range);
-  return problem === null ? good(range) : bad(problem);
+  return clamped(recording, range);
+}
+
+/** A note where {@link rangeIn} has cut the end of a range, which may have been meant as a time. */
+export function clampNotes({ to }: WrittenRange, found: Range): readonly string[] {
+  if (to?.kind !== 'index' || found.to !== null) return [];
+  const hint = `a time in seconds since 1970 is written @${to.index}`;
+  return [`note: --to ${to.index} is beyond the log, so the range ends with the log (${hint})`];
 }
 
 /** The point in this log. */
 export async function pointIn(recording: Recording, written: WrittenPoint): Promise<Parsed<Point>> {
   const found = await placeOf(recording, written);
   if (!found.ok) return found;
-  const problem = await rangeProblem(recording, { from: null, to: found.value });
-  return problem === null ? found : bad(problem.replace(/^--to /, ''));
+  const problem = await pointProblem(recording, found.value);
+  return problem === null ? found : bad(problem);
 }
 
 /** Epoch milliseconds of a point of this log. */
