@@ -4,7 +4,7 @@
  */
 
 import { once } from 'node:events';
-import { writeFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { describe, expect, it, onTestFinished } from 'vitest';
@@ -74,6 +74,15 @@ it('silences are exported to another cluster and to amtool, and are imported onl
   expect(await said(to, 'silence', 'import', file)).toContain('0 silences taken over, 1 were here');
   expect(await said(to, 'silence', 'ls', '-q', '--created-by', 'alice')).toBe(`${id}\n`);
 
+  // One silence without an id, as PowerShell writes it.
+  const [exported] = JSON.parse(await readFile(file, 'utf8')) as object[];
+  const byHand = `\uFEFF${JSON.stringify({ ...exported, id: undefined, createdBy: 'Jörg' })}`;
+  await writeFile(`${file}.new`, Buffer.from(byHand, 'utf16le'));
+  expect(await said(from, 'silence', 'import', `${file}.new`)).toBe(taken);
+  expect(await said(from, 'silence', 'ls', '-q', '--created-by', 'Jörg')).toMatch(
+    /^[\da-f-]{36}\n$/,
+  );
+
   if (!(await has('amtool-later'))) return skip('amtool cannot be fetched here');
   const url = `--alertmanager.url=${to.url('')}`;
   const imported = await command('amtool-later', url, 'silence', 'import', '--force', file);
@@ -94,6 +103,10 @@ it('a refused command names the reason and has its own exit code', async () => {
   const broken = await tocsin('silence', 'import', file, ...url);
   expect(broken).toMatchObject({ code: 1 });
   expect(broken.stderr).toMatch(/silence 1: \w+: /);
+  await writeFile(file, '[\n{},]');
+  expect((await tocsin('silence', 'import', file, ...url)).stderr).toContain(
+    `${file}:2:3: is not JSON: a comma comes before "]" (hint: remove the comma)\n`,
+  );
   const nobody = await tocsin('alert', 'ls', '--url', 'http://127.0.0.1:1');
   expect(nobody).toMatchObject({ code: 4, stdout: '' });
 });

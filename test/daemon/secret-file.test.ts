@@ -3,7 +3,7 @@
 import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { expect, it } from 'vitest';
-import { SecretFile } from '../../src/io/daemon/secret-file.ts';
+import { readSecretFile, SecretFile } from '../../src/io/daemon/secret-file.ts';
 import { temporaryFolder } from '../cli/recording.ts';
 import { HandClock } from '../support/hand-clock.ts';
 
@@ -21,4 +21,18 @@ it('a file that cannot be used is a failed reload until it is repaired', async (
   await writeFile(file, SECRET);
   await secret.look();
   expect(secret.failedReload).toBeNull();
+});
+
+const utf16 = (text: string): Buffer => Buffer.from(`\uFEFF${text}`, 'utf16le');
+
+it.each([
+  ['a byte order mark', Buffer.from(`\uFEFF${SECRET}\r\n`), [SECRET]],
+  ['UTF-16, as PowerShell writes it', utf16(`${SECRET}\r\n`), [SECRET]],
+  ['UTF-16 that an earlier release took', utf16(SECRET), [utf16(SECRET).toString(), SECRET]],
+  ['bytes that are no text', Buffer.from(`${SECRET}\xf6`, 'latin1'), [`${SECRET}\uFFFD`]],
+])('a file with %s is read', async (_, bytes, secrets) => {
+  const file = path.join(await temporaryFolder(), 'secret');
+  await writeFile(file, bytes);
+
+  expect(await readSecretFile(file)).toEqual(secrets);
 });

@@ -127,7 +127,7 @@ describe('a list that is read in slices', () => {
       sliceBytes: 100,
     });
     for (let i = 0; i < 9; i++) expect(slices.next()).toMatchObject({ value: { items: [] } });
-    expect(() => [...slices]).toThrow('it ends in the middle');
+    expect(() => [...slices]).toThrow('the body is not JSON');
   });
 });
 

@@ -1,5 +1,8 @@
+import { isUtf8 } from 'node:buffer';
+import { gzipSync } from 'node:zlib';
+import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { decodeText } from '../../src/io/lib/text.ts';
+import { decodeText, toUtf8Stream, utf8Problem } from '../../src/io/lib/text.ts';
 
 const TEXT = 'site: 🔔\ncity: München\n';
 const utf16 = (text: string) => Buffer.from(text, 'utf16le');
@@ -26,7 +29,32 @@ test('a byte of Windows-1252 is refused with its place, also after a replacement
 
 test.each([
   ['it is UTF-32', Buffer.of(0xff, 0xfe, 0, 0, 0x61, 0, 0, 0)],
+  ['it is UTF-32', Buffer.of(0, 0, 0, 0x61)],
+  ['it is gzip', gzipSync(TEXT)],
   ['it is damaged UTF-16', utf16('\uFEFFab').subarray(0, -1)],
 ])('other encodings are refused by name: %s', (cause, bytes) => {
   expect(decodeText(bytes)).toMatchObject({ ok: false, message: `is not UTF-8: ${cause}` });
+});
+
+test('the column of a problem is that of the first invalid byte, after a text of any length', () => {
+  const high = fc
+    .uint8Array({ min: 0x80, minLength: 1, maxLength: 6 })
+    .filter((bytes) => !isUtf8(bytes));
+  fc.assert(
+    fc.property(fc.constantFrom('a', 'ü', '🔔'), fc.nat(5_000), high, (character, count, tail) => {
+      const bytes = Buffer.concat([Buffer.from(`x${character.repeat(count)}`), tail]);
+      const column = Array.from(bytes.toString()).indexOf('\uFFFD') + 1;
+      expect(utf8Problem(bytes)).toMatchObject({ line: 1, column });
+    }),
+    { seed: 1, numRuns: 200 },
+  );
+});
+
+test.each([
+  ['UTF-8', Buffer.from(TEXT)],
+  ['UTF-16LE', utf16(`\uFEFF${TEXT}`)],
+  ['UTF-16BE', utf16(`\uFEFF${TEXT}`).swap16()],
+])('a stream of %s is read byte by byte', (_, bytes) => {
+  const convert = toUtf8Stream();
+  expect(Buffer.concat([...bytes].map((byte) => convert(Buffer.of(byte)))).toString()).toBe(TEXT);
 });

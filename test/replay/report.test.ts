@@ -202,7 +202,7 @@ describe('a report', () => {
   it.each([
     ['a long one', 'x'.repeat(64 * 1024 + 1), /has more than 64 KiB/],
     ['an empty one', ' \n', /has no text/],
-    ['a picture', Buffer.from([0x89, 0x50, 0xff]), /is no text in UTF-8/],
+    ['a picture', Buffer.from([0x89, 0x50, 0xff]), /notes:1:1: is not UTF-8/],
     ['a missing one', null, /cannot be read: ENOENT: no such file or directory$/m],
   ])('refuses notes in %s', async (_, content, message) => {
     const folder = await stored(new Desk());

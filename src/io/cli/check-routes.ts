@@ -4,7 +4,6 @@
  * Promise: it uses the same function as the cluster, so the result is the same.
  */
 
-import { readFile } from 'node:fs/promises';
 import { Command, Option } from 'commander';
 import { z } from 'zod';
 import type { ApplyConfig } from '../../commands/config.ts';
@@ -19,6 +18,7 @@ import { localTimeIn } from '../daemon/local-time.ts';
 import { firstNotifications } from '../pipeline-test/alerts-at-once.ts';
 import type { CommandIo, Terminals } from './command-io.ts';
 import { toggle } from './environment.ts';
+import { readJsonList } from './json-file.ts';
 import { collectLabels, type LabelPairs } from './label-arguments.ts';
 import { Output } from './render-output.ts';
 import { listLines, outputOption, type Column, type Format } from './render-table.ts';
@@ -202,16 +202,11 @@ function countsOf(
   }));
 }
 
-const alertsSchema = z.array(z.object({ labels: z.record(z.string(), z.string()) }));
+const alertSchema = z.object({ labels: z.record(z.string(), z.string()) });
 
 /** The labels of each alert, or a sentence. */
 async function readAlerts(file: string): Promise<readonly Labels[] | string> {
-  try {
-    const alerts = alertsSchema.parse(JSON.parse(await readFile(file, 'utf8')));
-    return alerts.map(({ labels }) => labelsFrom(Object.entries(labels)));
-  } catch (error) {
-    if (!(error instanceof z.ZodError)) return `${file}: ${(error as Error).message}`;
-    const [issue] = error.issues;
-    return `${file}: ${issue?.path.join('.') ?? ''}: ${issue?.message ?? ''}`;
-  }
+  const alerts = await readJsonList(file, 'alert', alertSchema);
+  if (typeof alerts === 'string') return alerts;
+  return alerts.map(({ labels }) => labelsFrom(Object.entries(labels)));
 }

@@ -2,6 +2,7 @@
 
 import { open } from 'node:fs/promises';
 import { bad, good, type Parsed } from '../config/parsed.ts';
+import { decodeText, textProblemLine } from '../lib/text.ts';
 
 /** Ten thousand words. A report stays below half a megabyte. */
 const NOTES_BYTES_MAX = 64 * 1024;
@@ -18,13 +19,10 @@ export async function notesIn(file: string): Promise<Parsed<string>> {
   if (bytes.length > NOTES_BYTES_MAX) {
     return bad(`--incident ${file} has more than 64 KiB`, 'link to longer notes from a short text');
   }
-  try {
-    const text = new TextDecoder('utf-8', { fatal: true }).decode(bytes);
-    const lines = text.replace(/\r\n?/g, '\n').replace(CONTROL, '\ufffd').trim();
-    return lines === '' ? bad(`--incident ${file} has no text`) : good(lines);
-  } catch {
-    return bad(`--incident ${file} is no text in UTF-8`);
-  }
+  const text = decodeText(bytes);
+  if (!text.ok) return bad(`--incident ${textProblemLine(file, text)}`);
+  const lines = text.value.replace(/\r\n?/g, '\n').replace(CONTROL, '\ufffd').trim();
+  return lines === '' ? bad(`--incident ${file} has no text`) : good(lines);
 }
 
 /** Controls that are neither a line break nor a tab, and marks that turn the direction of text. */

@@ -5,9 +5,8 @@
  * `tocsin silence import` read.
  */
 
-import { readFile } from 'node:fs/promises';
+import { randomUUID } from 'node:crypto';
 import { userInfo } from 'node:os';
-import { text as readText } from 'node:stream/consumers';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { z } from 'zod';
 import { matcherText, type Matcher } from '../../commands/matchers.ts';
@@ -19,6 +18,7 @@ import { askNode, refusal, type Asked, type NodeFlags } from './ask-node.ts';
 import { nodeOptions } from './client.ts';
 import type { CommandIo, Terminals } from './command-io.ts';
 import { importParts, partsOf } from './import-parts.ts';
+import { readJsonList } from './json-file.ts';
 import {
   collectMatchers,
   collectPairs,
@@ -92,7 +92,7 @@ export function silenceCommand(io: CommandIo): Command {
   );
   sub(
     'import',
-    'take silences over from JSON, with their ids; those that are known stay as they are',
+    'take silences over from JSON, with their ids if they have any; those that are known stay as they are',
   )
     .argument(
       '[file]',
@@ -233,23 +233,19 @@ async function each(
   return exit;
 }
 
+/** A silence that was written by hand has no id, and is a new one, as for amtool. */
+const givenSilenceSchema = z
+  .looseObject({ id: z.string().nullish() })
+  .transform((silence): unknown => ({ ...silence, id: silence.id || randomUUID() }))
+  .pipe(importSchema.shape.silences.unwrap().unwrap().element);
+
 async function importSilences(
   file: string | undefined,
   flags: NodeFlags,
   io: Terminals,
 ): Promise<ExitCode> {
-  const name = file ?? 'stdin';
-  let silences: z.infer<typeof importSchema>['silences'];
-  try {
-    const text = await (file === undefined ? readText(process.stdin) : readFile(file, 'utf8'));
-    silences = importSchema.parse({ silences: JSON.parse(text) as unknown }).silences;
-  } catch (error) {
-    const [issue] = error instanceof z.ZodError ? error.issues : [];
-    const field = issue?.path.slice(2).join('.') || 'it';
-    const why = issue === undefined ? (error as Error).message : `${field}: ${issue.message}`;
-    const place = issue === undefined ? '' : ` silence ${Number(issue.path[1] ?? 0) + 1}:`;
-    return refusal({ exit: EXIT.refused, message: `${name}:${place} ${why}` }, io);
-  }
+  const silences = await readJsonList(file, 'silence', givenSilenceSchema);
+  if (typeof silences === 'string') return refusal({ exit: EXIT.refused, message: silences }, io);
   const imported = await importParts(partsOf({ silences, notifications: [] }), flags, io);
   if (typeof imported === 'number') return imported;
   await new Output(io.stdout).lines([imported.silences]);

@@ -10,6 +10,8 @@ import { Command, Option } from 'commander';
 import { readConfigText } from '../config/file.ts';
 import { BadPattern, matchingPaths } from '../config/file-glob.ts';
 import { problemText } from '../config/problems.ts';
+import { parseJson } from '../lib/json-syntax.ts';
+import { textProblemLine } from '../lib/text.ts';
 import { EXIT, type ExitCode } from '../daemon/exit.ts';
 import { timeZones } from '../daemon/time-zones.ts';
 import type { Source } from '../template/ast.ts';
@@ -80,7 +82,7 @@ export async function renderTemplate(
   { stderr, stdout }: Terminals,
 ): Promise<ExitCode> {
   try {
-    const templates = Templates.parse([...DEFAULT_TEMPLATES, ...(await filesOf(globs))]);
+    const templates = Templates.parse([...DEFAULT_TEMPLATES, ...(await filesOf(globs, stderr))]);
     const context = { nowMs: Date.now(), zones: timeZones };
     const value = data === undefined ? exampleData(context.nowMs) : await readData(data);
     await new Output(stdout).text(templates[type](text, value, context));
@@ -92,10 +94,23 @@ export async function renderTemplate(
   }
 }
 
-async function filesOf(globs: readonly string[]): Promise<readonly Source[]> {
+/** A byte that is not UTF-8 is a warning, as it is for a node. */
+async function filesOf(
+  globs: readonly string[],
+  stderr: Terminals['stderr'],
+): Promise<readonly Source[]> {
   const files: Source[] = [];
   for (const glob of globs) {
-    for (const name of await pathsOf(glob)) files.push({ name, text: await textOf(name) });
+    for (const name of await pathsOf(glob)) {
+      const read = await readConfigText(name, 'the command line');
+      if (read.ok) {
+        files.push({ name, text: read.value });
+        continue;
+      }
+      if (read.lossy === undefined) throw new Refused(problemText(read.problem));
+      await new Output(stderr).lines([`warning: ${problemText(read.problem)}`]);
+      files.push({ name, text: read.lossy });
+    }
   }
   return files;
 }
@@ -109,16 +124,13 @@ async function pathsOf(glob: string): Promise<readonly string[]> {
   }
 }
 
-async function textOf(file: string): Promise<string> {
-  const read = await readConfigText(file, 'the command line');
-  if (read.ok) return read.value;
-  throw new Refused(problemText(read.problem));
-}
-
 async function readData(file: string): Promise<GoValue> {
-  const text = await textOf(file);
+  const read = await readConfigText(file, 'the command line');
+  if (!read.ok) throw new Refused(problemText(read.problem));
+  const json = parseJson(read.value);
+  if (!json.ok) throw new Refused(textProblemLine(file, json));
   try {
-    return dataFromJson(text);
+    return dataFromJson(read.value);
   } catch (error) {
     throw new Refused(`${file}: ${(error as Error).message}`);
   }

@@ -12,6 +12,7 @@ import type { buildConnector } from 'undici';
 import { httpConfig, withFilesIn, type HttpConfig } from '../config/http-config.ts';
 import { problemText } from '../config/problems.ts';
 import { Reader } from '../config/reader.ts';
+import { decodeText, textProblemLine } from '../lib/text.ts';
 
 export interface WebClient {
   /** The value of the header `Authorization`, or null. */
@@ -39,8 +40,9 @@ const VERSIONS = { TLS10: 'TLSv1', TLS11: 'TLSv1.1', TLS12: 'TLSv1.2', TLS13: 'T
 export function readWebClient(file: string): ReadWebClient {
   try {
     const emptyHint = 'add basic_auth, authorization or tls_config';
-    const source = readFileSync(file, 'utf8');
-    const reader = new Reader(source, { file, classicNames: false, emptyHint });
+    const source = decodeText(readFileSync(file));
+    if (!source.ok) return { ok: false, message: textProblemLine(file, source) };
+    const reader = new Reader(source.value, { file, classicNames: false, emptyHint });
     const read =
       reader.problems.length > 0 ? undefined : reader.read(httpConfig, reader.sections, []);
     for (const key of read === undefined ? [] : Object.keys(reader.sections)) {
@@ -105,7 +107,12 @@ function contents(
 ): string | null {
   if (isGiven(reference)) throw new Error(`the reference "${reference}" leads to no secret here`);
   if (isGiven(text)) return text;
-  return isGiven(file) ? readFileSync(file, 'utf8').trim() : null;
+  if (!isGiven(file)) return null;
+  const read = decodeText(readFileSync(file));
+  if (read.ok) return read.value.trim();
+  // OpenSSL skips the text around the blocks of a certificate.
+  if (read.lossy?.includes('-----BEGIN ') === true) return read.lossy;
+  throw new Error(textProblemLine(file, read));
 }
 
 function versionOf(version: string): (typeof VERSIONS)[keyof typeof VERSIONS] {

@@ -6,18 +6,40 @@
 
 import { readFile, stat } from 'node:fs/promises';
 import type { FailedReload } from '../http/modules.ts';
-import { parseSecrets } from '../net/secret.ts';
+import { decodeText } from '../lib/text.ts';
+import { parseSecrets, SECRETS_MAX } from '../net/secret.ts';
 import type { Clock, Logger } from '../ports.ts';
 import { StartupError } from './startup-error.ts';
 
 /** Rejects with a {@link StartupError} that names the flag. */
 export async function readSecretFile(file: string): Promise<readonly string[]> {
   try {
-    return parseSecrets(await readFile(file, 'utf8'));
+    return secretsIn(await readFile(file));
   } catch (error) {
     throw new StartupError(
       `--cluster-secret-file ${file} cannot be used: ${(error as Error).message}.`,
     );
+  }
+}
+
+/**
+ * Random bytes are a good secret, so no encoding is refused. Earlier releases read UTF-16 as UTF-8:
+ * what they made of it stays accepted, so that members with one file still agree.
+ */
+function secretsIn(bytes: Buffer): readonly string[] {
+  const text = decodeText(bytes);
+  const asUtf8 = bytes.toString();
+  const earlier = secretsOrNone(asUtf8);
+  if (earlier.length === 0) return parseSecrets(text.ok ? text.value : asUtf8);
+  const all = new Set([...earlier, ...(text.ok ? secretsOrNone(text.value) : [])]);
+  return [...all].slice(0, SECRETS_MAX);
+}
+
+function secretsOrNone(text: string): readonly string[] {
+  try {
+    return parseSecrets(text);
+  } catch {
+    return [];
   }
 }
 

@@ -1,6 +1,7 @@
 /** The PEM files of the peer port, as they are named on the command line. */
 
 import { readFile } from 'node:fs/promises';
+import { textProblemLine, toUtf8 } from '../lib/text.ts';
 import type { TlsOptions } from '../net/certificates.ts';
 import { StartupError } from './startup-error.ts';
 
@@ -24,8 +25,12 @@ export async function readTlsFiles(files: TlsFiles): Promise<TlsOptions> {
   return { certificate, key, ca };
 }
 
-function read(flag: string, file: string): Promise<Uint8Array> {
-  return readFile(file).catch((error: Error) => {
+/** OpenSSL skips the text around the blocks, whatever its encoding. */
+async function read(flag: string, file: string): Promise<Uint8Array> {
+  const bytes = await readFile(file).catch((error: Error) => {
     throw new StartupError(`${flag} ${file} cannot be read: ${error.message}.`);
   });
+  const text = toUtf8(bytes);
+  if (!text.ok) throw new StartupError(`${flag} ${textProblemLine(file, text)}`);
+  return text.value;
 }

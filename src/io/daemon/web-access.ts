@@ -184,7 +184,10 @@ class SourceFiles {
     this.names.push(source.file);
     const text = await readConfigText(source.file, FLAG);
     if (text.ok) return text.value;
-    return this.problem(source, `${source.file}: ${text.problem.message}`);
+    const { problem, lossy } = text;
+    const message =
+      lossy === undefined ? `${source.file}: ${problem.message}` : problemText(problem);
+    return this.problem(source, message);
   }
 
   readSecret(source: WebSource): Promise<string | null> {

@@ -38,6 +38,13 @@ export class BodyFault extends Error {
   }
 }
 
+/** A syntax error. A slice does not show where it begins: `jsonProblem` finds that in the body. */
+export class NotJson extends BodyFault {
+  constructor() {
+    super(400, 'the body is not JSON');
+  }
+}
+
 export interface ListShape {
   readonly itemsMax: number;
   readonly valuesPerItemMax: number;
@@ -62,7 +69,7 @@ export function* jsonSlices(body: Buffer, at: number, shape: ListShape): Generat
   let over: Oversized | null = null;
   let pauseAt = at + sliceBytes;
   const parsed = (end: number): Slice => {
-    return { items: parsedItems(body, sliceStart, end, sliceFirst), first: sliceFirst };
+    return { items: parsedItems(body, sliceStart, end), first: sliceFirst };
   };
   for (let place = at; place < body.length; place++) {
     if (place >= pauseAt) {
@@ -113,9 +120,9 @@ export function* jsonSlices(body: Buffer, at: number, shape: ListShape): Generat
     run = 0;
     const isEnd = depth === 0;
     if (!isEnd && (depth > 1 || body[place] !== COMMA)) continue;
-    if (isEnd && body[place] !== CLOSE_BRACKET) throw notJson('a brace closes the list');
+    if (isEnd && body[place] !== CLOSE_BRACKET) throw new NotJson();
     if (isEmpty && isEnd && count === 0) return place + 1;
-    if (isEmpty) throw notJson(`item ${count} is missing`);
+    if (isEmpty) throw new NotJson();
     if (count === shape.itemsMax) {
       throw new BodyFault(413, `the body has over ${count} items: send it in parts`, 'items');
     }
@@ -144,7 +151,7 @@ export function* jsonSlices(body: Buffer, at: number, shape: ListShape): Generat
     values = 0;
     over = null;
   }
-  throw notJson('it ends in the middle');
+  throw new NotJson();
 }
 
 const QUOTE = 0x22;
@@ -160,16 +167,11 @@ const TAB = 0x09;
 const LINE_FEED = 0x0a;
 const CARRIAGE_RETURN = 0x0d;
 
-function parsedItems(body: Buffer, start: number, end: number, first: number): readonly unknown[] {
+function parsedItems(body: Buffer, start: number, end: number): readonly unknown[] {
   try {
     // Bytes that are not UTF-8 become U+FFFD, as in Go.
     return JSON.parse(`[${body.toString('utf8', start, end)}]`) as unknown[];
-  } catch (error) {
-    const where = first === 0 ? '' : `behind item ${first - 1}: `;
-    throw notJson(`${where}${(error as Error).message}`);
+  } catch {
+    throw new NotJson();
   }
-}
-
-export function notJson(why: string): BodyFault {
-  return new BodyFault(400, `the body is not JSON: ${why}`);
 }

@@ -4,20 +4,21 @@
  * Promise: at most {@link HTTP_LIMITS.bodyBytes} are in memory for any body, also after
  * decompression, and all requests together use what request-work.ts allows; an unreadable body
  * leads to an answer, not an exception. The Content-Type is ignored, because common clients send
- * JSON without one.
+ * JSON without one; lib/text.ts finds the encoding.
  */
 
-import { isUtf8 } from 'node:buffer';
 import { pipeline } from 'node:stream';
 import type { Readable } from 'node:stream';
 import { createGunzip } from 'node:zlib';
 import type { Context } from 'hono';
+import { jsonProblem } from '../lib/json-syntax.ts';
+import { toUtf8, utf8Problem, type TextProblem } from '../lib/text.ts';
 import type { NodeHandle } from '../ports.ts';
 import { problem } from './answers.ts';
 import {
   BodyFault,
   jsonSlices,
-  notJson,
+  NotJson,
   Oversized,
   type ListShape,
   type Slice,
@@ -54,23 +55,23 @@ export async function jsonBody(
   valuesMax: number = HTTP_LIMITS.itemValues,
 ): Promise<Body<unknown>> {
   const { documentBytes, sliceBytes } = HTTP_LIMITS;
-  const read = await bytesBody(c, documentBytes);
+  const read = await textBody(c, documentBytes);
   if (!read.ok) return read;
-  const { bytes, size } = read.value;
+  const { bytes } = read.value;
   // Parsed as a list of one item, so that the same limits apply.
   const list = Buffer.concat([bytes, Buffer.from(']')]);
   let value: unknown;
   const shape = { itemsMax: Infinity, valuesPerItemMax: valuesMax, sliceBytes };
-  const done = await inTurns(c, size, jsonSlices(list, 0, shape), {
+  const done = await inTurns(c, read.value, jsonSlices(list, 0, shape), {
     use: ({ items }) => {
       const [item, second] = items;
       if (item === undefined) return;
-      if (value !== undefined || second !== undefined) throw notJson('something stands behind it');
+      if (value !== undefined || second !== undefined) throw new NotJson();
       value = item;
     },
     end: (end) => {
-      if (end < list.length) throw notJson('something stands behind it');
-      if (value === undefined) throw notJson('it is empty');
+      if (end < list.length) throw new NotJson();
+      if (value === undefined) throw new NotJson();
       if (value instanceof Oversized)
         throw new BodyFault(413, `the body ${value.message}`, value.limit);
     },
@@ -91,7 +92,7 @@ export interface ListUse {
 
 /**
  * Reads a body that is a list; null is an empty one, as in Go. The result is null if the body is
- * not a list.
+ * not a list. Bytes that are not UTF-8 become U+FFFD, as in Alertmanager: a refused alert is lost.
  */
 export async function listBody(c: Context<HttpEnv>, use: ListUse): Promise<Body<boolean>> {
   const read = await bytesBody(c, HTTP_LIMITS.bodyBytes);
@@ -121,10 +122,9 @@ export async function readingsBody(
   c: Context<HttpEnv>,
   { json, lines }: ReadingsUse,
 ): Promise<Body<boolean>> {
-  const read = await bytesBody(c, HTTP_LIMITS.bodyBytes);
+  const read = await textBody(c, HTTP_LIMITS.bodyBytes);
   if (!read.ok) return read;
-  const { bytes, holding, size } = read.value;
-  if (!isUtf8(bytes)) return { ok: false, status: 400, message: 'the body is not UTF-8' };
+  const { bytes, holding } = read.value;
   const head = bytes.toString('latin1', 0, 4_096);
   const [open] = /^\s*(?:\{\s*"readings"\s*:\s*)?\[/.exec(head) ?? [];
   const close = open?.includes('{') === true ? '}' : '';
@@ -137,7 +137,7 @@ export async function readingsBody(
     if (!Array.isArray(readings)) return { ok: true, value: false };
     return used(c, () => json.use(readings as readonly unknown[], 0));
   }
-  const done = await inTurns(c, size, lineSlices(bytes), {
+  const done = await inTurns(c, read.value, lineSlices(bytes), {
     use: ({ first, items }) => {
       if (!holding.take(items.length * json.bytesPerItem)) throw tooMuchInFlight();
       lines(items, first);
@@ -149,15 +149,16 @@ export async function readingsBody(
 
 async function listFrom(
   c: Context<HttpEnv>,
-  { bytes, holding, size }: Read,
+  read: Read,
   at: number,
   close: string,
   { bytesPerItem, itemsMax, use }: ListUse,
 ): Promise<Body<boolean>> {
+  const { bytes, holding } = read;
   const { itemValues, sliceBytes } = HTTP_LIMITS;
   const shape: ListShape = { itemsMax, valuesPerItemMax: itemValues, sliceBytes };
   const slices = close === '' ? listSlices(bytes, at, shape) : jsonSlices(bytes, at, shape);
-  const done = await inTurns(c, size, slices, {
+  const done = await inTurns(c, read, slices, {
     use: ({ items, first }) => {
       if (!holding.take(items.length * bytesPerItem)) throw tooMuchInFlight();
       for (const item of items) if (item instanceof Oversized) c.get('work').over(item.limit);
@@ -165,7 +166,7 @@ async function listFrom(
     },
     end: (end) => {
       const rest = bytes.toString('latin1', end, end + 4_096).trim();
-      if (rest !== close) throw notJson('something stands behind the list');
+      if (rest !== close) throw new NotJson();
     },
   });
   return done.ok ? { ok: true, value: true } : done;
@@ -185,13 +186,23 @@ async function wholeJson(c: Context<HttpEnv>, { bytes, size }: Read): Promise<Bo
     const message = `a body of over ${HTTP_LIMITS.bytesOfEach} bytes must be a bare list`;
     return bodyRefused(c, new BodyFault(413, message, 'body-bytes'));
   }
-  return c.get('work').turn(size, () => {
-    try {
-      return { ok: true, value: JSON.parse(bytes.toString('utf8')) as unknown };
-    } catch (error) {
-      return bodyRefused(c, notJson((error as Error).message));
-    }
-  });
+  try {
+    const value = await c.get('work').turn(size, (): unknown => JSON.parse(bytes.toString()));
+    return { ok: true, value };
+  } catch {
+    return notJson(c, bytes);
+  }
+}
+
+async function notJson(c: Context<HttpEnv>, bytes: Buffer): Promise<RefusedBody> {
+  const found = await c.get('work').steps(jsonProblem(bytes));
+  if (found === null) return bodyRefused(c, new NotJson());
+  return badText({ ...found, message: `is not JSON: ${found.message}` });
+}
+
+function badText({ column, hint, line, message }: TextProblem): RefusedBody {
+  const text = `the body ${message}, at line ${line}, column ${column} (hint: ${hint})`;
+  return { ok: false, status: 400, message: text };
 }
 
 interface Lines {
@@ -221,7 +232,7 @@ interface Consumer<Slice> {
 /** Runs through slices, each in a turn of its own. */
 async function inTurns<Slice>(
   c: Context<HttpEnv>,
-  size: number,
+  { bytes, size }: Read,
   slices: Generator<Slice, number>,
   { end, use }: Consumer<Slice>,
 ): Promise<Body<true>> {
@@ -236,6 +247,7 @@ async function inTurns<Slice>(
     while (!(await work.turn(size, step)));
     return { ok: true, value: true };
   } catch (error) {
+    if (error instanceof NotJson) return notJson(c, bytes);
     if (error instanceof BodyFault) return bodyRefused(c, error);
     throw error;
   }
@@ -268,6 +280,14 @@ interface Read {
   readonly holding: Holding;
 }
 
+/** As {@link bytesBody}, and refuses bytes that are not UTF-8. */
+async function textBody(c: Context<HttpEnv>, bytesMax: number): Promise<Body<Read>> {
+  const read = await bytesBody(c, bytesMax);
+  const found = read.ok ? utf8Problem(read.value.bytes) : null;
+  return found === null ? read : badText(found);
+}
+
+/** The body without a byte order mark, and converted if it is UTF-16. */
 async function bytesBody(c: Context<HttpEnv>, bytesMax: number): Promise<Body<Read>> {
   const packing = c.req.header('content-encoding') ?? 'identity';
   if (packing !== 'identity' && packing !== 'gzip') {
@@ -295,7 +315,11 @@ async function bytesBody(c: Context<HttpEnv>, bytesMax: number): Promise<Body<Re
     const [first] = chunks;
     const whole =
       chunks.length === 1 && first !== undefined ? first : Buffer.concat(chunks, length);
-    return { ok: true, value: { bytes: whole, size: length, holding } };
+    const text = toUtf8(whole);
+    if (!text.ok) return badText(text);
+    const growth = text.value.length - length;
+    if (growth > 0 && !holding.take(growth)) return bodyRefused(c, tooMuchInFlight());
+    return { ok: true, value: { bytes: text.value, size: length, holding } };
   } catch (error) {
     return {
       ok: false,

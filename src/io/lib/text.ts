@@ -25,42 +25,93 @@ export interface TextProblem extends Position {
   readonly lossy?: string;
 }
 
-export type DecodedText = { readonly ok: true; readonly value: string } | TextProblem;
+export type Decoded<T> = { readonly ok: true; readonly value: T } | TextProblem;
 
-const REPLACEMENT = '\uFFFD';
-
-export function decodeText(bytes: Uint8Array): DecodedText {
-  const encoding = encodingOf(bytes);
-  if (encoding === 'utf-32') return notUtf8('it is UTF-32', '', 0);
-  if (encoding === 'gzip') return { ...notUtf8('it is gzip', '', 0), hint: 'decompress it' };
-  // The decoder removes the byte order mark.
-  const text = new TextDecoder(encoding).decode(bytes);
-  if (encoding === 'utf-8') return isUtf8(bytes) ? { ok: true, value: text } : badByte(bytes, text);
-  try {
-    return { ok: true, value: new TextDecoder(encoding, { fatal: true }).decode(bytes) };
-  } catch {
-    return notUtf8('it is damaged UTF-16', text, text.indexOf(REPLACEMENT));
-  }
+export function decodeText(bytes: Uint8Array): Decoded<string> {
+  const utf8 = toUtf8(bytes);
+  if (!utf8.ok) return utf8;
+  const value = utf8.value.toString();
+  const problem = utf8Problem(utf8.value);
+  return problem === null ? { ok: true, value } : { ...problem, lossy: value };
 }
 
-/** The position of the UTF-16 unit at `offset`. */
-export function positionOf(text: string, offset: number): Position {
-  let line = 1;
-  let start = 0;
-  for (let end = text.indexOf('\n'); end !== -1 && end < offset; end = text.indexOf('\n', start)) {
-    line += 1;
-    start = end + 1;
+/**
+ * The first step of {@link decodeText}, for readers of bytes: converts UTF-16 and removes the byte
+ * order mark. Other bytes are neither copied nor checked.
+ */
+export function toUtf8(given: Uint8Array): Decoded<Buffer> {
+  const bytes = Buffer.from(given.buffer, given.byteOffset, given.length);
+  const encoding = encodingOf(bytes);
+  if (encoding === 'utf-8') return { ok: true, value: withoutMark(bytes) };
+  if (encoding === 'utf-32') return notUtf8('it is UTF-32', START);
+  if (encoding === 'gzip') return { ...notUtf8('it is gzip', START), hint: 'decompress it' };
+  const units = bytes.subarray(0, bytes.length - (bytes.length % 2));
+  const text = (encoding === 'utf-16be' ? Buffer.from(units).swap16() : units).toString('utf16le');
+  const value = withoutMark(Buffer.from(text));
+  if (units.length === bytes.length && text.isWellFormed()) return { ok: true, value };
+  const damage = value.indexOf('\uFFFD');
+  return notUtf8('it is damaged UTF-16', positionIn(value, damage < 0 ? value.length : damage));
+}
+
+/** The second step of {@link decodeText}: names the first byte that is not UTF-8. */
+export function utf8Problem(bytes: Buffer): TextProblem | null {
+  if (isUtf8(bytes)) return null;
+  let at = 0;
+  // Skips valid blocks, and then valid characters.
+  for (const stride of [4_096, 1]) {
+    for (let end = at; ; at = end) {
+      end += stride;
+      for (let more = 0; more < 3 && isContinuation(bytes[end]); more++) {
+        if (stride === 1 && isUtf8(bytes.subarray(at, end))) break;
+        end++;
+      }
+      if (!isUtf8(bytes.subarray(at, end))) break;
+    }
   }
-  const before = text.slice(start, offset);
-  const pairs = before.match(/[\uD800-\uDBFF]/g)?.length ?? 0;
-  return { line, column: before.length - pairs + 1 };
+  const byte = `0x${bytes[at]?.toString(16).toUpperCase()}`;
+  return notUtf8(`byte ${byte} may be Windows-1252 or Latin-1`, positionIn(bytes, at));
+}
+
+/** {@link toUtf8} for the chunks of a stream, which is UTF-16 if it begins with that mark. */
+export function toUtf8Stream(): (chunk: Buffer) => Buffer {
+  let head: Buffer | null = Buffer.alloc(0);
+  let decoder: InstanceType<typeof TextDecoder> | null = null;
+  return (chunk) => {
+    let bytes = chunk;
+    if (head !== null) {
+      bytes = head = Buffer.concat([head, chunk]);
+      if (head.length < 2) return Buffer.alloc(0);
+      const encoding = encodingOf(head.subarray(0, 2));
+      if (encoding.startsWith('utf-16')) decoder = new TextDecoder(encoding);
+      head = null;
+    }
+    return decoder === null ? bytes : Buffer.from(decoder.decode(bytes, { stream: true }));
+  };
+}
+
+/** The position of the byte at `offset` in UTF-8. */
+export function positionIn(bytes: Uint8Array, offset: number): Position {
+  let line = 1;
+  let column = 1;
+  for (let at = 0; at < offset; at++) {
+    if (bytes[at] === 0x0a) {
+      line++;
+      column = 1;
+    } else if (!isContinuation(bytes[at])) column++;
+  }
+  return { line, column };
+}
+
+/** `alerts.json:3:14: is not UTF-8: … (hint: save it as UTF-8)` */
+export function textProblemLine(name: string, problem: TextProblem): string {
+  return `${name}:${problem.line}:${problem.column}: ${problem.message} (hint: ${problem.hint})`;
 }
 
 type Encoding = 'utf-8' | 'utf-16le' | 'utf-16be' | 'utf-32' | 'gzip';
 
 /** By the byte order mark; without one, by the zeros of the ASCII characters at the start. */
 function encodingOf(bytes: Uint8Array): Encoding {
-  const [a, b, c, d] = bytes;
+  const [a, b, c, d] = [bytes[0], bytes[1], bytes[2], bytes[3]];
   if (a === 0x1f && b === 0x8b) return 'gzip';
   if (a === 0xff && b === 0xfe) return c === 0 && d === 0 ? 'utf-32' : 'utf-16le';
   if (a === 0xfe && b === 0xff) return 'utf-16be';
@@ -72,25 +123,23 @@ function encodingOf(bytes: Uint8Array): Encoding {
   return 'utf-8';
 }
 
-/** Finds the first replacement character of `text` that the bytes do not spell. */
-function badByte(bytes: Uint8Array, text: string): TextProblem {
-  const spells = (at: number, ...wanted: number[]): boolean =>
-    wanted.every((byte, index) => bytes[at + index] === byte);
-  let at = spells(0, 0xef, 0xbb, 0xbf) ? 3 : 0;
-  for (let from = 0; ;) {
-    const offset = text.indexOf(REPLACEMENT, from);
-    at += Buffer.byteLength(text.slice(from, offset));
-    if (!spells(at, 0xef, 0xbf, 0xbd)) {
-      const byte = `0x${bytes[at]?.toString(16).toUpperCase()}`;
-      const cause = `byte ${byte} may be Windows-1252 or Latin-1`;
-      return { ...notUtf8(cause, text, offset), lossy: text };
-    }
-    at += 3;
-    from = offset + 1;
-  }
+/** Whether the byte order mark of UTF-8 is at this offset. */
+export function hasMarkAt(bytes: Uint8Array, at: number): boolean {
+  return bytes[at] === 0xef && bytes[at + 1] === 0xbb && bytes[at + 2] === 0xbf;
 }
 
-function notUtf8(cause: string, text: string, offset: number): TextProblem {
-  const message = `is not UTF-8: ${cause}`;
-  return { ok: false, message, hint: 'save it as UTF-8', ...positionOf(text, offset) };
+/** A tool that keeps the mark of its input and writes its own leaves two. */
+function withoutMark(bytes: Buffer): Buffer {
+  if (!hasMarkAt(bytes, 0)) return bytes;
+  return bytes.subarray(hasMarkAt(bytes, 3) ? 6 : 3);
+}
+
+function isContinuation(byte = 0): boolean {
+  return (byte & 0xc0) === 0x80;
+}
+
+const START: Position = { line: 1, column: 1 };
+
+function notUtf8(cause: string, position: Position): TextProblem {
+  return { ok: false, message: `is not UTF-8: ${cause}`, hint: 'save it as UTF-8', ...position };
 }

@@ -10,6 +10,7 @@
  */
 
 import type { Observe } from '../../../commands/observe.ts';
+import { printable } from '../../lib/characters.ts';
 import type { Ingest } from '../../ports.ts';
 import { Problems } from '../answers.ts';
 import { BodyFault, Oversized } from '../json-slices.ts';
@@ -69,7 +70,7 @@ export class Readings {
 
   #add(reading: Reading | string, place: () => string): void {
     if (this.count === HTTP_LIMITS.readingsPerRequest) throw tooMany();
-    if (typeof reading === 'string') this.problems.add(`${place()}: ${reading}`);
+    if (typeof reading === 'string') this.problems.add(`${place()}: ${printable(reading)}`);
     else this.#readings.push(reading);
   }
 }
@@ -115,7 +116,10 @@ const DECIMAL = /^[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][+-]?\d+)?$/;
 
 function ofLine(line: string, names: Names): Reading | string {
   const [series = '', value = '', given = '-1', ...rest] = line.split(/[ \t]+/);
-  if (value === '' || rest.length > 0) return 'is not "name value" or "name value time"';
+  if (value === '' || rest.length > 0) {
+    const [space] = /[^\S \t]/.exec(line) ?? [];
+    return `is not "name value" or "name value time"${space === undefined ? '' : `: it has ${space}`}`;
+  }
   if (!DECIMAL.test(value) || !Number.isFinite(Number(value))) {
     return `value ${JSON.stringify(value.slice(0, 40))} is not a finite number`;
   }

@@ -1,0 +1,40 @@
+/** Names for characters that a terminal does not show, or that look like others. */
+
+const NAMES: readonly (readonly [RegExp, string])[] = [
+  [/\t/, 'tab'],
+  [/[\r\n\u2028\u2029]/, 'line break'],
+  [/\p{Cc}/u, 'control character'],
+  [/[\u00a0\u2007\u202f]/, 'no-break space'],
+  [/[^\P{Zs} ]/u, 'typographic space'],
+  [/\u200b/, 'zero-width space'],
+  [/\ufeff/, 'byte order mark'],
+  [/\u00ad/, 'soft hyphen'],
+  [/\p{Cf}/u, 'zero-width character'],
+  [/[\u2018-\u201f]/, 'smart quote'],
+  [/[\u2010-\u2015\u2212]/, 'typographic dash'],
+];
+
+/** `no-break space`; undefined for a character that is what it looks like. */
+export function characterName(character: string): string | undefined {
+  return NAMES.find(([pattern]) => pattern.test(character))?.[1];
+}
+
+/** `U+00A0` */
+export function codePointText(character: string): string {
+  return `U+${(character.codePointAt(0) ?? 0).toString(16).toUpperCase().padStart(4, '0')}`;
+}
+
+/** How to correct a character that has a name. */
+export function characterHint(character: string): string {
+  if (/\p{Zs}/u.test(character)) return 'type a normal space';
+  if (/\p{Pi}|\p{Pf}|\p{Ps}/u.test(character)) return 'type a straight quote';
+  return /\p{Pd}|\p{Sm}/u.test(character) ? 'type a hyphen' : 'remove it';
+}
+
+/** A message as one line, in which each invisible character is named: `<tab U+0009>`. */
+export function printable(message: string): string {
+  return message.replace(
+    /(?! )[\p{Cc}\p{Cf}\p{Z}]/gu,
+    (character) => `<${characterName(character)} ${codePointText(character)}>`,
+  );
+}

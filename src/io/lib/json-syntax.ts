@@ -1,0 +1,159 @@
+/**
+ * Finds the first syntax error of JSON, with its position, its cause and a fix: the message of
+ * `JSON.parse` differs between versions of Node.js, may lack the position, and quotes raw bytes.
+ *
+ * Promise: it finds an error exactly when `JSON.parse` throws, up to {@link DEPTH_MAX} levels.
+ */
+
+import { characterHint, characterName, codePointText } from './characters.ts';
+import { positionIn, type Decoded, type TextProblem } from './text.ts';
+
+export function parseJson(text: string): Decoded<unknown> {
+  try {
+    return { ok: true, value: JSON.parse(text) as unknown };
+  } catch (error) {
+    const steps = jsonProblem(Buffer.from(text));
+    let step = steps.next();
+    while (step.done !== true) step = steps.next();
+    if (step.value === null) throw error;
+    return { ...step.value, message: `is not JSON: ${step.value.message}` };
+  }
+}
+
+/** The problem of UTF-8 that is not JSON, or null. The generator pauses in a long text. */
+export function* jsonProblem(bytes: Buffer): Generator<undefined, TextProblem | null> {
+  const fault = yield* firstFault(bytes);
+  if (fault === null) return null;
+  const [at, message, hint] = fault;
+  yield;
+  return { ok: false, message, hint, ...positionIn(bytes, at) };
+}
+
+type Fault = readonly [at: number, message: string, hint: string];
+
+/** What may come next; `more` is a comma or the closing bracket. */
+type Expected = 'value' | 'key' | 'colon' | 'more' | 'end';
+
+const DEPTH_MAX = 10_000;
+const PAUSE_BYTES = 16 * 1024;
+
+function* firstFault(bytes: Buffer): Generator<undefined, Fault | null> {
+  const closers: string[] = [];
+  let expected: Expected = 'value';
+  // The offset of the token before.
+  let before = -1;
+  let pauseAt = PAUSE_BYTES;
+  for (let at = 0; at < bytes.length;) {
+    if (at >= pauseAt) {
+      pauseAt = at + PAUSE_BYTES;
+      yield;
+    }
+    const char = charAt(bytes, at);
+    const closer = closers.at(-1);
+    let end: number | Fault = at + 1;
+    if (' \t\r\n'.includes(char)) {
+      at = end;
+      continue;
+    }
+    if (char === closer && charAt(bytes, before) === ',') {
+      return [before, `a comma comes before "${closer}"`, 'remove the comma'];
+    } else if (char === closer && (expected === 'more' || '[{'.includes(charAt(bytes, before)))) {
+      closers.pop();
+      expected = closers.length === 0 ? 'end' : 'more';
+    } else if (expected === 'more' && char === ',') {
+      expected = closer === '}' ? 'key' : 'value';
+    } else if (expected === 'colon' && char === ':') {
+      expected = 'value';
+    } else if (expected === 'key' && char === '"') {
+      end = yield* stringEnd(bytes, at);
+      expected = 'colon';
+    } else if (expected !== 'value') {
+      return unexpected(bytes, at, expected, closer);
+    } else if (char === '[' || char === '{') {
+      if (closers.push(char === '[' ? ']' : '}') > DEPTH_MAX) {
+        return [at, `values are nested over ${DEPTH_MAX} deep`, 'close the brackets'];
+      }
+      expected = char === '[' ? 'value' : 'key';
+    } else {
+      end = char === '"' ? yield* stringEnd(bytes, at) : yield* wordEnd(bytes, at);
+      expected = closer === undefined ? 'end' : 'more';
+    }
+    if (typeof end !== 'number') return end;
+    before = at;
+    at = end;
+  }
+  if (expected === 'end') return null;
+  if (before < 0) return [0, 'it is empty', 'check the command that wrote it'];
+  return [bytes.length, 'it ends in the middle', `add the rest, up to "${closers.at(-1)}"`];
+}
+
+function* stringEnd(bytes: Buffer, start: number): Generator<undefined, number | Fault> {
+  for (let at = start + 1, count = 1; at < bytes.length; at++, count++) {
+    if (count % PAUSE_BYTES === 0) yield;
+    const char = charAt(bytes, at);
+    if (char === '"') return at + 1;
+    if (char === '\n' || char === '\r') {
+      return [at, 'the line ends inside a string', 'close the quote, or write a line break as \\n'];
+    }
+    if (char < ' ') {
+      return [
+        at,
+        `a string holds ${described(char)}`,
+        `write ${JSON.stringify(char).slice(1, -1)}`,
+      ];
+    }
+    if (char !== '\\') continue;
+    const escape = charAt(bytes, ++at);
+    const isValid =
+      escape === 'u'
+        ? /^[\da-f]{4}$/i.test(bytes.toString('latin1', at + 1, at + 5))
+        : '"\\/bfnrt'.includes(escape);
+    if (!isValid) return [at - 1, 'a backslash begins no escape', 'write \\\\ for a backslash'];
+  }
+  return [start, 'this string is never closed', 'add the closing quote'];
+}
+
+const WORD = /^(?:true|false|null|-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?)$/;
+
+/** A number, `true`, `false` or `null`. The word is not quoted, because it may be a secret. */
+function* wordEnd(bytes: Buffer, start: number): Generator<undefined, number | Fault> {
+  let word = '';
+  for (let char; /[\w.+-]/.test((char = charAt(bytes, start + word.length)));) {
+    word += char;
+    if (word.length % PAUSE_BYTES === 0) yield;
+  }
+  if (word === '') return unexpected(bytes, start, 'value', undefined);
+  if (WORD.test(word)) return start + word.length;
+  if (/^(?:true|false|null|none)$/i.test(word)) {
+    return [start, `${word} is not a value`, 'write true, false or null'];
+  }
+  return /^(?:[\d.+-]|NaN$|Infinity$)/.test(word)
+    ? [start, 'this is not a number', 'write a number as -1.5, and put text in double quotes']
+    : [start, 'text has no quotes', 'put it in double quotes'];
+}
+
+function unexpected(bytes: Buffer, at: number, expected: Expected, closer = ''): Fault {
+  const [char = ''] = bytes.toString('utf8', at, at + 4);
+  if (char === '/' || char === '#') return [at, 'a comment begins here', 'remove it'];
+  const [wanted, hint] = {
+    value: ['a value', 'add the value, or remove this character'],
+    key: ['a key', 'put the key in double quotes'],
+    colon: ['":"', 'add a colon after the key'],
+    more: [`"," or "${closer}"`, 'add the comma or bracket, or write a quote in a string as \\"'],
+    end: ['the end', 'remove the rest, or put all values into one list'],
+  }[expected] as [string, string];
+  const message = `expected ${wanted}, found ${described(char)}`;
+  if (characterName(char) !== undefined) return [at, message, characterHint(char)];
+  return [at, message, char === "'" ? 'use double quotes' : hint];
+}
+
+function described(char: string): string {
+  const name = characterName(char);
+  if (name !== undefined) return `a ${name}, ${codePointText(char)}`;
+  return char === '"' ? 'a quote' : `"${char}"`;
+}
+
+/** The byte as a character; NUL outside of the text. */
+function charAt(bytes: Buffer, at: number): string {
+  return String.fromCharCode(bytes[at] ?? 0);
+}
