@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { LIMITS } from '../../src/commands/limits.ts';
 import { readConfig } from '../../src/io/config/read.ts';
-import { BASE, problemsOf } from './reading.ts';
+import { BASE, problemsOf, warningsOf } from './reading.ts';
 
 const ROUTE_HINT =
   "add at least: route: {receiver: team} and receivers: [{name: team, webhook_configs: [{url: 'http://host/path'}]}]";
@@ -499,4 +499,38 @@ test.each([
 ])('a file of another product is recognised: %s', (source, path, hint) => {
   const found = problemsOf(`${source}\n`).find((problem) => problem.includes(` ${path}: `));
   expect(found).toContain(hint);
+});
+
+describe('characters of a word processor', () => {
+  const route = (line: string): string => BASE.replace('team}', `team, routes: [{${line}}]}`);
+
+  test.each([
+    [`${BASE}global:\n  resolve_timeout:\u00a05m\n`, '6:19: a no-break space stands here, U+00A0'],
+    [`${BASE}global:\n\u00a0\u00a0resolve_timeout: 5m\n`, '6:1: a no-break space stands here'],
+    [`${BASE}\u200bglobal: {}\n`, '5:1: a zero-width space stands here, U+200B'],
+    [`${BASE}templates:\n  – a.tmpl\n`, '6:3: a typographic dash stands here, U+2013'],
+    [route('receiver: “team”'), '1:45: a smart quote stands here, U+201C'],
+    [route('group_wait: 30\u202fs'), '"30<no-break space U+202F>s"'],
+    [route(String.raw`receiver: "\e[2J\n"`), '<control character U+001B>[2J<line break U+000A>'],
+  ])('are named when %j is refused', (source, named) => {
+    expect(problemsOf(source).join('\n')).toContain(named);
+  });
+
+  test.each([
+    [
+      "matchers: ['severity=“page”']",
+      'a smart quote stands here, U+201C, which becomes part of the value',
+    ],
+    ['match: {team: db\u200b}', 'a zero-width space stands here'],
+    ['match: {team: db\u00a0}', 'a no-break space stands here'],
+  ])('are a warning where %j is valid and matches nothing', (line, named) => {
+    expect(warningsOf(route(line))).toContainEqual(expect.stringContaining(named));
+  });
+
+  test('are left alone in prose and comments', () => {
+    const summary = 'l’hôte «\u00a0a\u00a0» – “down” 👩\u200d🚒';
+    expect(warningsOf(`${check(`above: 1, annotations: {a: ${summary}}`)}# a:\u00a0“b”\n`)).toEqual(
+      [],
+    );
+  });
 });

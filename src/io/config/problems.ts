@@ -5,6 +5,8 @@
  * Promise: the printed form is one line that an editor can jump to. Independent of YAML.
  */
 
+import { printable } from '../lib/characters.ts';
+
 export interface Problem {
   /** The file as the user wrote it. */
   readonly file: string;
@@ -26,7 +28,8 @@ export type Path = readonly (string | number)[];
 export function problemText(problem: Problem): string {
   const path = problem.path === '' ? '' : `${problem.path}: `;
   const hint = problem.hint === '' ? '' : ` (hint: ${problem.hint})`;
-  return `${problem.file}:${problem.line}:${problem.column}: ${path}${problem.message}${hint}`;
+  const text = printable(`${path}${problem.message}${hint}`);
+  return `${problem.file}:${problem.line}:${problem.column}: ${text}`;
 }
 
 export function pathText(path: Path): string {

@@ -60,13 +60,14 @@ export class Reader {
     }
   }
 
-  /** Problems in the order of the text. */
+  /** Problems in the order of the text, and with them the stray characters that may be their cause. */
   get problems(): readonly Problem[] {
-    return this.#problems.toSorted(byPlace).slice(0, PROBLEMS_MAX);
+    if (this.#problems.length === 0) return [];
+    return [...this.#strays(), ...this.#problems].sort(byPlace).slice(0, PROBLEMS_MAX);
   }
 
   get warnings(): readonly Problem[] {
-    return this.#warnings.toSorted(byPlace);
+    return [...this.#strays(), ...this.#warnings].sort(byPlace);
   }
 
   /** The value as `schema` reads it, or undefined after its problems have been noted. */
@@ -118,6 +119,10 @@ export class Reader {
     }
     const params: { readonly hint?: string } = issue.code === 'custom' ? (issue.params ?? {}) : {};
     this.problem(at, issue.message, params.hint);
+  }
+
+  #strays(): Problem[] {
+    return this.#yaml.strays.map((stray) => this.#ofFault(stray));
   }
 
   #ofFault(fault: Fault): Problem {

@@ -22,6 +22,7 @@ import {
 } from 'yaml';
 import { composeYaml, DEPTH_MAX } from './compose.ts';
 import type { Path } from './problems.ts';
+import { strayCharacters } from './stray-characters.ts';
 
 /** A leaf of the tree. */
 export class Scalar {
@@ -60,6 +61,8 @@ export interface ParsedYaml {
   readonly faults: readonly Fault[];
   /** Warnings without an effect on the values, such as an unknown tag. */
   readonly oddities: readonly Fault[];
+  /** Characters that are probably not meant: warnings, or the cause of other problems. */
+  readonly strays: readonly Fault[];
   placeOf(offset: number): Place;
   /**
    * The place of the value at `path`; of its key if there is no value; otherwise of the nearest
@@ -78,13 +81,13 @@ export function parseYaml(source: string): ParsedYaml {
   const text = source.includes('\n') ? source : source.replaceAll('\r', '\n');
   const lines = new LineCounter();
   const composed = composeYaml(text, lines);
-  const found = [
+  const faults = [
     ...controlCharacter(text),
     ...(composed.ok ? syntaxFaults(composed.documents, lines) : [tooDeep(composed.tooDeepAt)]),
   ];
-  const faults = found.length === 0 ? found : [...noBreakSpace(text), ...found];
+  const [first] = composed.ok ? composed.documents : [];
   const builder = new Builder();
-  const document = composed.ok && faults.length === 0 ? composed.documents[0] : undefined;
+  const document = faults.length === 0 ? first : undefined;
   const root = document === undefined ? null : builder.build(document);
   const placeOf = (offset: number): Place => {
     const { line, col } = lines.linePos(offset);
@@ -94,6 +97,7 @@ export function parseYaml(source: string): ParsedYaml {
     root,
     faults: [...faults, ...builder.faults],
     oddities: document?.warnings.map(oddity) ?? [],
+    strays: first === undefined ? [] : strayCharacters(text, first),
     placeOf,
     locate: (path) => placeOf(builder.offsetOf(root, path, 'value')),
     locateKey: (path) => placeOf(builder.offsetOf(root, path, 'key')),
@@ -329,19 +333,6 @@ function controlCharacter(text: string): Fault[] {
   return [{ at, message: `a control character stands here, U+${code}`, hint: 'remove it' }];
 }
 
-/** Looked for only in text that cannot be read: text that is copied from a web page has such spaces. */
-function noBreakSpace(text: string): Fault[] {
-  const found = /(?:^|:|-)[ \t]*(?=\u00a0)/m.exec(text);
-  if (found === null) return [];
-  return [
-    {
-      at: found.index + found[0].length,
-      message: 'a no-break space stands here, U+00A0, which separates nothing in YAML',
-      hint: 'type a normal space',
-    },
-  ];
-}
-
 function tooDeep(at: number): Fault {
   return { at, message: `values are nested over ${DEPTH_MAX} deep`, hint: '' };
 }
@@ -349,6 +340,8 @@ function tooDeep(at: number): Fault {
 function oddity(warning: YAMLError): Fault {
   return { at: warning.pos[0], message: `${warning.message}: the tag is ignored`, hint: '' };
 }
+
+const CHECK_LINES = 'check the indentation and the quotes of this line and the one before';
 
 function syntaxFault(error: YAMLError): Fault {
   const at = error.pos[0];
@@ -367,7 +360,7 @@ function syntaxFault(error: YAMLError): Fault {
       return {
         at,
         message: `broken YAML: ${lowerFirst(error.message)}`,
-        hint: 'check the indentation and the quotes of this line and the one before',
+        hint: CHECK_LINES,
       };
     case 'MISSING_CHAR':
       return {
@@ -381,8 +374,14 @@ function syntaxFault(error: YAMLError): Fault {
         message: `broken YAML: ${lowerFirst(error.message)}`,
         hint: 'close the bracket, or indent the lines inside it',
       };
+    case 'BAD_DQ_ESCAPE':
+      return {
+        at,
+        message: `broken YAML: ${lowerFirst(error.message)}`,
+        hint: 'use single quotes, or write \\\\ for a backslash',
+      };
     default:
-      return { at, message: `broken YAML: ${lowerFirst(error.message)}`, hint: '' };
+      return { at, message: `broken YAML: ${lowerFirst(error.message)}`, hint: CHECK_LINES };
   }
 }
 
