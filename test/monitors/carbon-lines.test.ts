@@ -41,6 +41,10 @@ describe('a line of carbon', () => {
     ['a time with a fraction', 'x 1 1700000000.25\n', 'x', 1],
     ['a name that is not ASCII', 'größe.bücher 3 1700000000\n', 'größe.bücher', 3],
     ['tags, sorted by key', 'cpu;host=b;dc=a 1\n', 'cpu;dc=a;host=b', 1],
+    ['tags as in OpenMetrics', 'cpu{host="b.x",dc="a,\\"1\\""} 1\n', 'cpu;dc=a,"1";host=b.x', 1],
+    ['braces that hold no tags', 'cpu{host=b,dc="a} 1\n', 'cpu{host=b,dc="a}', 1],
+    ['a byte order mark', '\uFEFFx 1\n', 'x', 1],
+    ['a byte order mark and an empty line before it', '\uFEFF\r\nx 1\n', 'x', 1],
     ['minus zero, which is zero', 'x -0 1\n', 'x', 0],
     ['the time N, which means now', 'x 1 N\n', 'x', 1],
     ['a time in milliseconds', 'x 1 1700000000123\n', 'x', 1],
@@ -167,10 +171,10 @@ describe('a stream of lines', () => {
     expect(intake.readings()).toEqual([['x', 1]]);
   });
 
-  it('that ends in the middle of a line loses it: 12 may have been 1234', () => {
+  it('that breaks in the middle of a line loses it: 12 may have been 1234', () => {
     const { read, lines, batch, intake, ledger } = sender();
     read('x 1\ny 12');
-    lines.end();
+    lines.abort();
     batch.flush();
     expect(intake.readings()).toEqual([['x', 1]]);
     expect(ledger.dropped['cut-off']).toBe(1);

@@ -1,7 +1,8 @@
 import dgram from 'node:dgram';
 import { once } from 'node:events';
 import net, { type Socket } from 'node:net';
-import { afterEach, describe, expect, it } from 'vitest';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { afterEach, describe, expect, it, vi } from 'vitest';
 import {
   listenCarbon,
   type CarbonListener,
@@ -125,12 +126,43 @@ describe('the carbon listener', () => {
     ]);
   });
 
-  it('closes a connection on which nothing comes', async () => {
-    const { port } = await listener({ idleMs: 20 });
-    const sender = await connect(port);
-    sender.resume();
-    await once(sender, 'close');
-    expect(sender.destroyed).toBe(true);
+  it.each([
+    ['a byte order mark and CRLF', Buffer.from('\uFEFFx 1\r\nü 23')],
+    ['UTF-16', Buffer.from('\uFEFFx 1\r\nü 23', 'utf16le')],
+  ])('reads a file with %s to its end, when the sender closes in order', async (_, bytes) => {
+    const { intake, port } = await listener();
+    (await connect(port)).end(bytes);
+    await intake.until(2);
+    expect(intake.readings()).toEqual([
+      ['x', 1],
+      ['ü', 23],
+    ]);
+  });
+
+  it('closes an idle connection only when no further one would fit', async () => {
+    const { intake, port } = await listener({ idleMs: 1, connectionsMax: 2 });
+    const slow = await connect(port);
+    // Timers fire in the order of their times, so the connection counts as idle after this one.
+    await sleep(20);
+    slow.write('x 1\n');
+    await intake.until(1);
+    await sleep(20);
+    const closed = once(slow.resume(), 'close');
+    (await connect(port)).write('y 2\n');
+    await Promise.all([closed, intake.until(2)]);
+    expect(intake.readings().map(([name]) => name)).toEqual(['x', 'y']);
+  });
+
+  it('drops a cut line whose reset arrives together with it', async () => {
+    const { intake, ledger, port } = await listener();
+    const rude = await connect(port);
+    rude.write('w 0\n');
+    await intake.until(1);
+    rude.write('x 1\ny 2');
+    rude.resetAndDestroy();
+    await vi.waitFor(() => expect(ledger.dropped['cut-off']).toBe(1));
+    await intake.until(2);
+    expect(intake.readings().map(([name]) => name)).toEqual(['w', 'x']);
   });
 
   it('refuses connections beyond its limit, logs this, and continues to serve the others', async () => {

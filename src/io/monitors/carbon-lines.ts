@@ -7,6 +7,7 @@
  * evaluated when it arrives (docs/adr/0002), unless it arrives too late (docs/adr/0014).
  */
 
+import { hasMarkAt } from '../lib/text.ts';
 import type { Clock } from '../ports.ts';
 import { readDecimal, type Cursor } from './decimal.ts';
 import type { DropReason, IngestCounters } from './ingest-counters.ts';
@@ -93,8 +94,13 @@ export class CarbonLines {
     this.#ledger.drop('queue-full', CARBON, count, () => 'too many datagrams wait to be read');
   }
 
-  /** The stream has ended. An incomplete line is not a reading, because its number may be cut. */
+  /** The sender has closed the stream in order, so its last line needs no newline. */
   end(): void {
+    this.read(LINE_END);
+  }
+
+  /** The stream has broken. An incomplete line is not a reading, because its number may be cut. */
+  abort(): void {
     if (this.#pendingLength > 0) this.#drop('cut-off', this.#pending.bytes, 0, this.#pendingLength);
     this.#pendingLength = 0;
   }
@@ -180,6 +186,10 @@ export class CarbonLines {
   /** Skips a line that is not a reading, and reports the reason unless the line is empty. */
   #refuse(bytes: Buffer, lineAt: number, value: number): void {
     this.#slow++;
+    if (hasMarkAt(bytes, lineAt)) {
+      this.#cursor.at = lineAt + 3;
+      return;
+    }
     const newline = bytes.indexOf(NEWLINE, lineAt);
     this.#cursor.at = newline + 1;
     if (newline - lineAt > LINE_BYTES_MAX) return this.#drop('too-long', bytes, lineAt, newline);
@@ -241,7 +251,8 @@ function readTime(bytes: Buffer, cursor: Cursor): number {
 
 const LETTER_N = 0x4e;
 
-const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
+/** It removes a byte order mark, which begins each file that a sender copies to the connection. */
+const utf8 = new TextDecoder('utf-8', { fatal: true });
 
 /** The text of a name, or the empty text, which names nothing, when it is not UTF-8. */
 function decoded(bytes: Buffer): string {

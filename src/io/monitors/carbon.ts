@@ -1,7 +1,7 @@
 /**
  * Listens for carbon's plaintext protocol, over TCP and UDP on one address.
  *
- * Promise: a sender cannot use more than a few megabytes or keep an unused connection open, and
+ * Promise: a sender cannot use more than a few megabytes or keep others out with an unused connection, and
  * gets no answer: readings that the node cannot accept are dropped and counted. {@link CarbonLines}
  * parses the lines.
  */
@@ -9,6 +9,7 @@
 import dgram, { type Socket as UdpSocket } from 'node:dgram';
 import { once } from 'node:events';
 import net, { type Server, type Socket } from 'node:net';
+import { toUtf8Stream } from '../lib/text.ts';
 import type { Clock, Ingest, Logger } from '../ports.ts';
 import {
   CARBON,
@@ -27,7 +28,10 @@ export interface CarbonOptions {
   readonly port: number;
   /** The most concurrent senders; each costs a file descriptor, 8 KiB, and 128 KiB more while it is paused. */
   readonly connectionsMax?: number;
-  /** After this long without a byte a connection is closed. Senders connect again by themselves. */
+  /**
+   * After this long without a byte a connection may be closed, but only when no further one would
+   * fit: most senders notice a close by losing their next line.
+   */
   readonly idleMs?: number;
   /** Readings whose own time is further back than this are late; 0, the default, for no limit. */
   readonly lateAfterMs?: number;
@@ -152,6 +156,15 @@ function acceptSenders(
   { clock, logger }: CarbonModules,
 ): ReadonlySet<Socket> {
   const connections = new Set<Socket>();
+  // The longest idle comes first.
+  const idle = new Set<Socket>();
+  const keepOneFree = (): void => {
+    const [longest] = idle;
+    if (longest === undefined || connections.size < server.maxConnections) return;
+    idle.delete(longest);
+    connections.delete(longest);
+    longest.destroy();
+  };
   let refused = 0;
   server.maxConnections = options.connectionsMax ?? CARBON_CONNECTIONS_MAX;
   server.on('error', ({ message }) => logger.warn('carbon TCP socket failed', { message }));
@@ -166,19 +179,32 @@ function acceptSenders(
   });
   server.on('connection', (socket) => {
     connections.add(socket);
+    keepOneFree();
     const lines = new CarbonLines(
       { ...linesOptions(options), host: socket.remoteAddress },
       readers,
     );
-    socket.setTimeout(options.idleMs ?? IDLE_MS, () => socket.destroy());
+    socket.setTimeout(options.idleMs ?? IDLE_MS);
+    socket.on('timeout', () => {
+      idle.add(socket);
+      keepOneFree();
+    });
     const stream = new CarbonStream(socket.remoteAddress ?? '', socket);
     const read: ReadLines = (bytes) => lines.read(bytes);
-    socket.on('data', (chunk: Buffer) => readers.turns.add(stream, piecesOf(chunk), read));
+    const toUtf8 = toUtf8Stream();
+    socket.on('data', (chunk: Buffer) => {
+      idle.delete(socket);
+      readers.turns.add(stream, piecesOf(toUtf8(chunk)), read);
+    });
+    // A reset that arrives together with data is reported as an end; an empty write fails after it.
+    socket.on('end', () => socket.write(''));
     // Many senders end with a reset; `close` follows in any case.
     socket.on('error', ({ message }) => logger.debug('carbon connection broke', { message }));
-    socket.on('close', () => {
+    socket.on('close', (hadError) => {
       connections.delete(socket);
-      readers.turns.end(stream, () => lines.end());
+      idle.delete(socket);
+      const isOrderly = socket.readableEnded && !hadError;
+      readers.turns.end(stream, () => (isOrderly ? lines.end() : lines.abort()));
     });
   });
   return connections;
