@@ -60,6 +60,20 @@ describe('templates: one name space of several files', () => {
     expect(render('{{ template "a" }}', first, '{{ define "b" }} \n{{ end }}')).toBe('1b');
   });
 
+  it('has each file under its base name, with the text outside of its definitions', () => {
+    const templates = Templates.parse([
+      { name: 'old/body.tmpl', text: 'replaced' },
+      {
+        name: 't/body.tmpl',
+        text: '{{ define "x" }}<{{ end }}about {{ template "x" }}{{ .Status }}',
+      },
+      { name: 'blank/body.tmpl', text: '{{ define "y" }}y{{ end }}\n' },
+    ]);
+    const text = '{{ template "body.tmpl" . }}';
+    expect(templates.text(text, data, CONTEXT)).toBe('about <firing');
+    expect(templates.has('t/body.tmpl')).toBe(false);
+  });
+
   it('lets a text define templates for itself alone', () => {
     const templates = Templates.parse([{ name: 'a', text: '{{ define "a" }}file{{ end }}' }]);
     const own = '{{ define "a" }}text{{ end }}{{ template "a" }}';

@@ -11,7 +11,7 @@ import type { Clock } from '../ports.ts';
 import type { Definition } from '../template/ast.ts';
 import { DEFAULT_TEMPLATES } from '../template/default-texts.ts';
 import { TemplateError } from '../template/errors.ts';
-import { parsedSource, Templates } from '../template/templates.ts';
+import { Templates, templatesOfFile } from '../template/templates.ts';
 
 type Definitions = ReadonlyMap<string, Definition>;
 
@@ -36,7 +36,7 @@ export function templatesOf(files: readonly TemplateFile[] | undefined): Templat
   if (files === undefined) return DEFAULTS;
   const known = byFiles.get(files);
   if (known !== undefined) return known;
-  const defaults = DEFAULT_TEMPLATES.map((source) => parsedSource(source).definitions);
+  const defaults = DEFAULT_TEMPLATES.map((source) => templatesOfFile(source));
   const fresh = Templates.of([...defaults, ...files.map(definitionsOf)]);
   byFiles.set(files, fresh);
   return fresh;
@@ -52,7 +52,7 @@ function definitionsOf(file: TemplateFile): Definitions {
 
 function definitionsOrNone(file: TemplateFile): Definitions {
   try {
-    return parsedSource(file).definitions;
+    return templatesOfFile(file);
   } catch (error) {
     if (error instanceof TemplateError) return new Map();
     throw error;

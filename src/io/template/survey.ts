@@ -3,17 +3,18 @@
  */
 
 import type { CallNode, Definition, Node, Source } from './ast.ts';
-import { parsedSource } from './templates.ts';
+import { parsedSource, templatesOfFile } from './templates.ts';
 
 export interface Survey {
   readonly definitions: ReadonlyMap<string, Definition>;
   readonly calls: readonly CallNode[];
 }
 
-/** Throws `TemplateError` for an invalid source. */
+/** A source with a name is a file. Throws `TemplateError` for an invalid one. */
 export function surveyOf(source: Source): Survey {
-  const { definitions, main } = parsedSource(source);
-  const bodies = [main, ...[...definitions.values()].map(({ body }) => body)];
+  const parsed = parsedSource(source);
+  const bodies = [parsed.main, ...[...parsed.definitions.values()].map(({ body }) => body)];
+  const definitions = source.name === '' ? parsed.definitions : templatesOfFile(source, parsed);
   return { definitions, calls: bodies.flatMap(callsIn) };
 }
 

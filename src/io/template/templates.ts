@@ -54,7 +54,7 @@ export class Templates {
    * ones, unless its own is blank. Throws {@link TemplateError}.
    */
   static parse(files: readonly Source[]): Templates {
-    return Templates.of(files.map((file) => parsedSource(file).definitions));
+    return Templates.of(files.map((file) => templatesOfFile(file)));
   }
 
   /** The same for files that are parsed already. */
@@ -141,6 +141,20 @@ function addTo(all: Map<string, Definition>, more: ReadonlyMap<string, Definitio
   for (const [name, definition] of more) {
     if (!all.has(name) || !isBlank(definition.body)) all.set(name, definition);
   }
+}
+
+/**
+ * The templates that a file defines, and the text outside of them under the base name of the file,
+ * as in Go. Throws {@link TemplateError}.
+ */
+export function templatesOfFile(
+  source: Source,
+  { definitions, main } = parsedSource(source),
+): ReadonlyMap<string, Definition> {
+  const name = source.name.slice(source.name.lastIndexOf('/') + 1);
+  const all = new Map<string, Definition>([[name, { name, body: main, source, offset: 0 }]]);
+  addTo(all, definitions);
+  return all;
 }
 
 /**
