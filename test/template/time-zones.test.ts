@@ -1,7 +1,10 @@
 /** Time zones in templates against those of Go, which reads the tz database of the machine. */
 
+import { existsSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { timeZones } from '../../src/io/daemon/time-zones.ts';
+import { timeZones, zonesWith } from '../../src/io/daemon/time-zones.ts';
+import { machineZone, machineZoneName } from '../../src/io/lib/machine-zone.ts';
+import { readZoneFile } from '../../src/io/lib/zone-file.ts';
 import { dataFromJson } from '../../src/io/template/data-json.ts';
 import { Templates } from '../../src/io/template/templates.ts';
 import { amtoolRenderings, hasLaterAmtool } from './amtool.ts';
@@ -65,5 +68,55 @@ describe('time zones of templates', () => {
 
   it('are refused by names that no zone has', () => {
     expect(timeZones.at('Mars/Olympus', 0)).toBeUndefined();
+  });
+});
+
+const FILES = '/usr/share/zoneinfo';
+
+describe.skipIf(!existsSync(`${FILES}/Asia/Tokyo`))('the zone of the machine', () => {
+  it.each([
+    ['Asia/Tokyo', '21:00 JST Asia/Tokyo'],
+    [':Asia/Tokyo', '21:00 JST Asia/Tokyo'],
+    [`${FILES}/Asia/Tokyo`, `21:00 JST ${FILES}/Asia/Tokyo`],
+    [`:${FILES}/Europe/Berlin`, `13:00 CET ${FILES}/Europe/Berlin`],
+    ...['', ':', 'JST-9', '+09:00', 'Mars/Olympus', 'Asia', '/nowhere', import.meta.filename].map(
+      (tz) => [tz, '12:00 UTC UTC'],
+    ),
+  ])('with TZ=%s is the one that Go has', (tz, expected) => {
+    const text =
+      '{{ with (index .Alerts 0).StartsAt.Local }}{{ .Format "15:04 MST" }} {{ .Location }}{{ end }}';
+    const context = { nowMs: 0, zones: zonesWith(machineZone(tz)) };
+    expect(Templates.parse([]).text(text, dataFromJson(data), context)).toBe(expected);
+  });
+
+  it('has the offsets of its file, also in years that only its last rule covers', () => {
+    const instants = [2024, 2050].flatMap((year) =>
+      Array.from({ length: 53 }, (_, week) => Date.UTC(year, 0, 1 + 7 * week, week % 4) / 1_000),
+    );
+    const change = Date.parse('2050-03-27T01:00:00Z') / 1_000;
+    for (const zone of [
+      'Europe/Berlin',
+      'Europe/Dublin',
+      'America/St_Johns',
+      'Australia/Lord_Howe',
+      'Asia/Kathmandu',
+    ]) {
+      const all = [...instants, change - 1, change];
+      const rules = readZoneFile(readFileSync(`${FILES}/${zone}`));
+      expect(all.map((at) => rules?.(at))).toEqual(all.map((at) => timeZones.at(zone, at)));
+    }
+  });
+
+  it('is not read from a file that is cut off', () => {
+    const bytes = readFileSync(`${FILES}/Europe/Berlin`);
+    for (const length of [0, 5, 44, 100])
+      expect(readZoneFile(bytes.subarray(0, length))).toBeNull();
+  });
+
+  it.each(['Asia/Tokyo', 'America/New_York'])('gets a name by the content of %s', (zone) => {
+    const name = machineZoneName(Date.UTC(2026, 0), machineZone(`${FILES}/${zone}`)) ?? '';
+    const offsets = (of: string): readonly unknown[] =>
+      TIMES.map((time) => timeZones.at(of, Date.parse(time) / 1_000)?.offsetSeconds);
+    expect(offsets(name)).toEqual(offsets(zone));
   });
 });

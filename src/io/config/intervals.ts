@@ -7,6 +7,7 @@
 
 import { LIMITS } from '../../commands/limits.ts';
 import type { IntervalPart, TimeInterval } from '../../commands/config.ts';
+import { machineZoneName } from '../lib/machine-zone.ts';
 import { fields, leaf, list, maybe, name, refuse } from './fields.ts';
 import { bad, good, type Parsed } from './parsed.ts';
 import type { Path } from './problems.ts';
@@ -14,6 +15,7 @@ import type { Reader } from './reader.ts';
 
 type IntervalRange = IntervalPart['times'][number];
 
+const ZONE_HINT = 'write an IANA name, for example Europe/Berlin';
 const MINUTES_OF_DAY = 1_440;
 const WEEKDAYS = ['sunday', 'monday', 'tuesday', 'wednesday', 'thursday', 'friday', 'saturday'];
 const MONTHS = [
@@ -77,10 +79,14 @@ const daysOfMonth = rangeOf(
   },
 );
 
-function partFields(localZone: string) {
+function partFields(localZone: string | undefined) {
+  let local: string | null | undefined = localZone;
   const zone = leaf((text) => {
     if (text === '') return good('UTC');
-    return text === 'Local' ? good(localZone) : checkZone(text);
+    if (text !== 'Local') return checkZone(text);
+    if (local === undefined) local = machineZoneName(Date.now());
+    if (local !== null) return good(local);
+    return bad('no known time zone has the clocks of this machine', ZONE_HINT);
   });
   return fields({
     times: maybe(list(times, NO_RANGE)),
@@ -109,8 +115,8 @@ const ALWAYS: IntervalPart = {
   zone: 'UTC',
 };
 
-/** `localZone` is what `location: Local` means, as an IANA name. */
-export function readIntervals(reader: Reader, localZone: string): readonly TimeInterval[] {
+/** `localZone` is what `location: Local` means, as an IANA name; that of this machine by default. */
+export function readIntervals(reader: Reader, localZone?: string): readonly TimeInterval[] {
   const intervalFields = fields({
     name: name(LIMITS.name),
     time_intervals: maybe(list(partFields(localZone), ALWAYS)),
@@ -164,5 +170,5 @@ function checkZone(text: string): Parsed<string> {
   } catch {
     // Intl throws for an unknown zone; the problem is reported below.
   }
-  return bad(`"${text}" is not a time zone`, 'write an IANA name, for example Europe/Berlin');
+  return bad(`"${text}" is not a time zone`, ZONE_HINT);
 }

@@ -106,7 +106,7 @@ export function readConfig(source: string, options: ReadConfigOptions): ReadConf
   if (reader.problems.length > 0) return { ok: false, problems: reader.problems };
   const canFill = (options.environment ?? null) === null;
   warnOfOddValues(reader, reader.sections, [], canFill);
-  const config = readSections(reader, options.localZone ?? zoneOfThisMachine());
+  const config = readSections(reader, options.localZone);
   const limits = readStateLimits(reader, config?.checks ?? []);
   const templates = readTemplates(reader);
   const texts = readReceiverTexts(reader);
@@ -122,7 +122,7 @@ export function readConfig(source: string, options: ReadConfigOptions): ReadConf
   return { ok: true, command, warnings, summary: summaryOf(config), templates, files, texts };
 }
 
-function readSections(reader: Reader, localZone: string): Config | undefined {
+function readSections(reader: Reader, localZone: string | undefined): Config | undefined {
   for (const section of Object.keys(reader.sections)) {
     if (!SECTIONS.includes(section)) reader.unknownKey([], section, SECTIONS);
     if (IGNORED_SECTIONS.includes(section)) reader.warning([section], 'this section is ignored');
@@ -220,8 +220,4 @@ function summaryOf(config: Config): string {
     counted(config.timeIntervals.length, 'time interval'),
   ];
   return parts.filter((part) => !part.startsWith('0 ')).join(', ');
-}
-
-function zoneOfThisMachine(): string {
-  return new Intl.DateTimeFormat().resolvedOptions().timeZone;
 }

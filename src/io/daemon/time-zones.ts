@@ -1,19 +1,27 @@
 /**
  * Offsets and abbreviations of time zones for templates, through the zone rules inside Node.js, so that
- * all members with one Node.js render the same.
+ * all members with one Node.js render the same. The local zone is that of the machine.
  *
  * Promise: each zone has the abbreviation that the tz database has, which is what Go prints; one without
  * a name has its offset, such as `+04`.
  */
 
+import { machineZone, type MachineZone } from '../lib/machine-zone.ts';
 import type { ZoneOffset, Zones } from '../template/values.ts';
 
-export const timeZones: Zones = {
-  at: (zone, epochSeconds) => {
-    const formats = formatsOf(zone);
-    return formats === undefined ? undefined : offsetNear(formats, epochSeconds);
-  },
-};
+/** The zones, with `local` as the one called Local. */
+export function zonesWith(local: MachineZone): Zones {
+  return {
+    localName: local.name,
+    at: (zone, epochSeconds) => {
+      if (zone === 'Local' && local.rules !== null) return local.rules(epochSeconds);
+      const formats = formatsOf(zone === 'Local' ? local.name : zone);
+      return formats === undefined ? undefined : offsetNear(formats, epochSeconds);
+    },
+  };
+}
+
+export const timeZones: Zones = zonesWith(machineZone());
 
 /** Since then all clock changes are on a whole minute of UTC. */
 const WHOLE_MINUTES_SINCE = Date.UTC(1973, 0) / 1_000;
@@ -79,8 +87,7 @@ function formatsOf(zone: string): Formats | undefined {
 
 const LOCALES = ['en-US', 'en-GB', 'en-CA', 'en-AU', 'en-IN', 'en-ZA', 'en-NZ', 'ja-JP'];
 
-function newFormats(zone: string): Formats | undefined {
-  const timeZone = zone === 'Local' ? new Intl.DateTimeFormat().resolvedOptions().timeZone : zone;
+function newFormats(timeZone: string): Formats | undefined {
   try {
     const offset = new Intl.DateTimeFormat('en-US', { timeZone, timeZoneName: 'longOffset' });
     const names = LOCALES.map(

@@ -6,7 +6,7 @@
 import type { At, Command, Operand, Pipeline } from './ast.ts';
 import { TemplateError } from './errors.ts';
 import { faultOf, type Frame } from './run.ts';
-import { DURATION, duration, TIME_METHODS } from './time.ts';
+import { DURATION, LOCATION, duration, TIME_METHODS } from './time.ts';
 import { ANY_LIST, isTrue, STRINGS, typeName } from './types.ts';
 import {
   GoList,
@@ -357,6 +357,8 @@ function suits(value: GoValue, parameter: GoParameter): boolean {
       return value instanceof GoNamed && value.type === DURATION;
     case 'time.Time':
       return value instanceof GoTime;
+    case '*time.Location':
+      return value instanceof GoStruct && value.type === LOCATION;
     case '[]string':
       return value instanceof GoList && value.type.element === 'string';
     case '[]interface {}':

@@ -41,7 +41,7 @@ export class Run implements GoRun {
       this.#spendOnZone(zone, epochSeconds);
       return zones.at(zone, epochSeconds);
     };
-    this.context = { ...context, zones: { at } };
+    this.context = { ...context, zones: { ...zones, at } };
     this.lookup = lookup;
     this.#budget = context.budget ?? { used: 0, limit: TEMPLATE_LIMITS.steps };
   }

@@ -13,11 +13,13 @@ import {
 import { getter } from './types.ts';
 import {
   GoNamed,
+  GoStruct,
   GoTime,
   textArgument,
   type GoFunction,
   type GoParameter,
   type GoRun,
+  type GoStructType,
   type GoType,
   type GoValue,
 } from './values.ts';
@@ -59,12 +61,23 @@ const WEEKDAY: GoType = {
   methods: new Map([['String', getter((self) => dayName(Number(nanosecondsOf(self))))]]),
 };
 
+/** It has no field that templates can read. */
+export const LOCATION: GoStructType = {
+  name: '*time.Location',
+  fields: [],
+  text: (value) => locationField(value, 'name'),
+  methods: new Map([['String', getter((self) => locationField(self, 'name'))]]),
+};
+
 /** The methods of `time.Time`. */
 export const TIME_METHODS: ReadonlyMap<string, GoFunction> = new Map<string, GoFunction>([
   ['Format', method(['string'], (self, run, [layout]) => formatted(self, run, layout))],
   ['String', method([], (self, run) => timeText(self, run.context.zones))],
   ['UTC', method([], (self) => inZone(self, 'UTC'))],
   ['Local', method([], (self) => inZone(self, 'Local'))],
+  ['Location', method([], locationOf)],
+  ['In', method(['*time.Location'], (self, _run, [to]) => inZone(self, locationField(to, 'zone')))],
+  ['IsDST', method([], isSummerTime)],
   ['Add', method(['time.Duration'], (self, _run, [by]) => added(self, nanosecondsOf(by)))],
   ['AddDate', method(['int', 'int', 'int'], addedDate)],
   ['Sub', method(['time.Time'], (self, _run, [other]) => duration(between(other, self)))],
@@ -102,6 +115,24 @@ export function between(from: GoValue | undefined, to: GoTime): bigint {
 
 export function inZone(time: GoTime, zone: string): GoTime {
   return new GoTime(time.seconds, time.nanoseconds, zone);
+}
+
+function locationOf({ zone }: GoTime, run: GoRun): GoStruct {
+  const name = zone === 'Local' ? (run.context.zones.localName ?? zone) : zone;
+  // A zone that is only an offset has no name.
+  return new GoStruct(LOCATION, { zone, name: /^[+-]/.test(name) ? '' : name });
+}
+
+function locationField(location: GoValue | undefined, field: 'name' | 'zone'): string {
+  return textArgument((location as GoStruct).fields[field]);
+}
+
+/** Whether the clocks are ahead of where they are in January or in July. */
+function isSummerTime(self: GoTime, run: GoRun): boolean {
+  const { year } = civil(self, run);
+  const offsetAt = (seconds: number): number =>
+    zoneOf(new GoTime(seconds, 0, self.zone), run.context.zones).offsetSeconds;
+  return [1, 7].some((month) => offsetAt(daysOf(year, month, 1) * 86_400) < offsetAt(self.seconds));
 }
 
 function method(

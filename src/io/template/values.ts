@@ -43,6 +43,7 @@ export type GoParameter =
   | 'float64'
   | 'time.Duration'
   | 'time.Time'
+  | '*time.Location'
   | '[]string'
   | '[]interface {}';
 
@@ -81,6 +82,8 @@ export interface StepBudget {
 
 /** Time zones, by their IANA names; 'Local' is the zone of this process. */
 export interface Zones {
+  /** What the location 'Local' prints as, if not as that. */
+  readonly localName?: string;
   /** Undefined for an unknown zone. */
   readonly at: (zone: string, epochSeconds: number) => ZoneOffset | undefined;
 }
