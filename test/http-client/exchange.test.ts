@@ -5,6 +5,7 @@ import { once } from 'node:events';
 import net, { type AddressInfo, type Socket } from 'node:net';
 import tls from 'node:tls';
 import { afterEach, describe, expect, it } from 'vitest';
+import { proxyOf } from '../../src/io/http-client/settings.ts';
 import type { Confirmation } from '../../src/io/ports.ts';
 import { CERTIFICATE, KEY } from '../notify/certificate.ts';
 import { ask, rawServer, ROUTE, type RawServer } from './servers.ts';
@@ -128,7 +129,7 @@ describe('a request', () => {
     url.search = '?a=b';
     await ask(url, {}, { headers: { 'X-Key': ['one', 'two'], connection: 'keep-alive' } });
     expect(heard).toEqual([
-      `POST /hook?a=b HTTP/1.1\r\nhost: ${url.host}\r\nX-Key: one\r\nX-Key: two\r\n` +
+      `POST /hook?a=b HTTP/1.1\r\nhost: ${url.host}\r\naccept-encoding: gzip\r\nX-Key: one\r\nX-Key: two\r\n` +
         'connection: close\r\ncontent-length: 2\r\n\r\n{}',
     ]);
   });
@@ -313,18 +314,14 @@ describe('a proxy', () => {
           through.on('error', () => socket.destroy());
         });
     });
-    const settings = {
-      url: `http://me:pass@127.0.0.1:${await portOf(proxy)}`,
-      noProxy: '',
-      headers: {},
-    };
+    const settings = proxyOf({ proxy_url: `http://me:pass@127.0.0.1:${await portOf(proxy)}` });
     const route = { ...ROUTE, tls: { rejectUnauthorized: false }, proxy: settings };
     expect(await ask(new URL(`https://127.0.0.1:${target}/`), { route })).toMatchObject(DELIVERED);
   });
 
   it('that does not answer with HTTP gives no connection', async () => {
     const { port } = await server((socket) => socket.end('hello\n'), { early: true });
-    const proxy = { url: `http://127.0.0.1:${port}`, noProxy: '', headers: {} };
+    const proxy = proxyOf({ proxy_url: `http://127.0.0.1:${port}` });
     const exchanged = await ask(new URL('https://hook.example.com/'), {
       route: { ...ROUTE, proxy },
     });
@@ -338,7 +335,7 @@ describe('a proxy', () => {
   it('is not used for excluded hosts', async () => {
     const { port, url, heard } = await server((socket) => socket.end(OK));
     for (const noProxy of ['*', '127.0.0.1', `a, 127.0.0.1:${port}`]) {
-      const proxy = { url: 'http://127.0.0.1:9', noProxy, headers: {} };
+      const proxy = proxyOf({ proxy_url: 'http://127.0.0.1:9', no_proxy: noProxy });
       expect(await ask(url, { route: { ...ROUTE, proxy } })).toMatchObject(DELIVERED);
     }
     expect(heard).toHaveLength(3);
@@ -346,7 +343,8 @@ describe('a proxy', () => {
 
   it.each([
     ['without a password', '', [5, 1, 0], [5, 0], ''],
-    ['with a password', 'me:pass@', [5, 1, 2], [5, 2], '\x01\x02me\x04pass'],
+    ['with a password', 'me:pass@', [5, 2, 0, 2], [5, 2], '\x01\x02me\x04pass'],
+    ['with a password that it does not need', 'me:pass@', [5, 2, 0, 2], [5, 0], ''],
   ])('by SOCKS5 %s connects by name', async (_title, user, greeting, method, login) => {
     const { port: target } = await server((socket) => socket.end(OK));
     const speak = async (socket: Socket): Promise<void> => {
@@ -366,17 +364,13 @@ describe('a proxy', () => {
       through.on('error', () => socket.destroy());
     };
     const proxy = net.createServer((socket) => void speak(socket));
-    const settings = {
-      url: `socks5://${user}127.0.0.1:${await portOf(proxy)}`,
-      noProxy: '',
-      headers: {},
-    };
+    const settings = proxyOf({ proxy_url: `socks5://${user}127.0.0.1:${await portOf(proxy)}` });
     const url = new URL(`http://127.0.0.1:${target}/`);
     expect(await ask(url, { route: { ...ROUTE, proxy: settings } })).toMatchObject(DELIVERED);
   });
 
   it('of an unknown kind is refused', async () => {
-    const proxy = { url: 'gopher://127.0.0.1', noProxy: '', headers: {} };
+    const proxy = proxyOf({ proxy_url: 'gopher://127.0.0.1' });
     const { url } = await server((socket) => socket.end(OK));
     const exchanged = await ask(url, { route: { ...ROUTE, proxy } });
     expect(exchanged).toEqual({

@@ -155,8 +155,14 @@ describe('a receiver that wants a token of OAuth 2', () => {
     const sent = [await send(200), await send(401), await send(200)];
 
     expect(sent.map(({ result }) => result.result)).toEqual(['delivered', 'rejected', 'delivered']);
-    const tokens = sent.map(({ requests }) => requests[0]?.headers['authorization']);
-    expect(tokens).toEqual(['Bearer token-1', 'Bearer token-1', 'Bearer token-2']);
+    const tokens = sent.map(({ requests }) =>
+      requests.map(({ headers }) => headers['authorization']),
+    );
+    expect(tokens).toEqual([
+      ['Bearer token-1'],
+      ['Bearer token-1', 'Bearer token-2'],
+      ['Bearer token-2'],
+    ]);
     const pair = Buffer.from(`one:${SECRET}`).toString('base64');
     expect(server.requests).toMatchObject([
       { body: FORM, headers: { authorization: `Basic ${pair}` } },

@@ -9,7 +9,7 @@
 
 import type { Etcd3 } from 'etcd3';
 import type { Clock } from '../ports.ts';
-import { readTrustedRoots } from '../lib/trusted-roots.ts';
+import { trustedRoots } from '../lib/trusted-roots.ts';
 import type { EtcdSettings, Refused } from './settings.ts';
 import { within } from './within.ts';
 
@@ -59,9 +59,13 @@ export async function openEtcdCalls(
   clock: Clock,
 ): Promise<{ readonly ok: true; readonly calls: EtcdCalls } | Refused> {
   const isSecure = settings.hosts.some((host) => host.startsWith('https:'));
-  const roots = isSecure ? await readTrustedRoots() : null;
-  if (roots !== null && !roots.ok) return roots;
-  const client = await openClient(settings, roots?.pem ?? null);
+  const roots = isSecure ? await trustedRoots() : null;
+  if (roots !== null && roots.problem !== null)
+    return { ok: false, message: `--etcd: ${roots.problem}.` };
+  const client = await openClient(
+    settings,
+    roots === null ? null : Buffer.from(roots.certificates.join('\n')),
+  );
   return { ok: true, calls: callsOver(client, settings, clock) };
 }
 

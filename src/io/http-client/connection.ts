@@ -8,19 +8,23 @@
 import net from 'node:net';
 import tls from 'node:tls';
 import type { Cancellation } from '../cancellation.ts';
+import { lookUp } from '../lib/look-up.ts';
+import { Patience } from '../lib/patience.ts';
+import { proxyFor, type ProxyRules } from '../lib/proxy.ts';
+import { tlsOptionsFor, type TlsSettings } from '../lib/trusted-roots.ts';
 import type { Clock } from '../ports.ts';
 import { HttpClientError, unlessAborted } from './errors.ts';
-import { headText } from './head.ts';
-import { proxyFor, type ProxySettings } from './proxy.ts';
+import { headText, type Headers } from './head.ts';
 import { ResponseReader } from './response-reader.ts';
 import { socksConnect } from './socks.ts';
 
 /** How to reach the host of a request. */
 export interface Route {
-  /** For the host, not for a proxy before it. */
-  readonly tls: tls.ConnectionOptions;
-  readonly proxy: ProxySettings | null;
-  /** For names, TCP, the proxy and TLS together. */
+  /** For the host and, but for `servername`, for an `https` proxy before it. */
+  readonly tls: TlsSettings;
+  /** `headers` are for the proxy alone, by names in lower case. */
+  readonly proxy: (ProxyRules & { readonly headers: Headers }) | null;
+  /** For names, TCP, the proxy and TLS together, unless the host was slower than that lately. */
   readonly connectMsMax: number;
 }
 
@@ -31,7 +35,7 @@ export interface Connection {
    */
   readonly targetPrefix: string;
   /** Headers for the proxy, for a host that is reached without a tunnel. */
-  readonly proxyHeaders: Readonly<Record<string, string | readonly string[]>>;
+  readonly proxyHeaders: Headers;
 }
 
 /**
@@ -40,8 +44,16 @@ export interface Connection {
  */
 export const CONNECT_MS_MAX = 4_000;
 
-/** The time for each address of a host before the next one is tried. */
-const ADDRESS_MS_MAX = 1_000;
+const patience = new Patience({ longMs: 30_000, remembersMs: 10 * 60_000 });
+
+/** The time for each address of a host before Node.js gives it up for the next one. */
+const ADDRESS_MS_MAX = { usual: 1_000, slow: 3_000 };
+
+/** The steps of one connection. */
+interface Steps {
+  tcp(host: string, port: number): Promise<net.Socket>;
+  secured(socket: net.Socket, options: tls.ConnectionOptions): Promise<net.Socket>;
+}
 
 /** Connects. Rejects with an error that `problemOf` can name. */
 export async function connect(
@@ -50,97 +62,110 @@ export async function connect(
   { clock }: { readonly clock: Clock },
   signal: Cancellation,
 ): Promise<Connection> {
+  const proxy = proxyFor(url, route.proxy);
+  const { servername: _name, ...forProxy } = route.tls;
+  // The first use reads the authorities, which says nothing about the way to the host.
+  const options = {
+    host: url.protocol === 'https:' ? await tlsOptionsFor(hostOf(url), route.tls) : null,
+    proxy: proxy?.protocol === 'https:' ? await tlsOptionsFor(hostOf(proxy), forProxy) : null,
+  };
+  return inTime(url.origin, route.connectMsMax, clock, signal, async (steps) => {
+    const first = proxy ?? url;
+    let socket = await steps.tcp(hostOf(first), portOf(first));
+    if (options.proxy !== null) socket = await steps.secured(socket, options.proxy);
+    if (proxy !== null) {
+      const headers = { ...route.proxy?.headers, ...proxyAuthorization(proxy) };
+      if (/^socks5h?:$/.test(proxy.protocol)) {
+        await socksConnect(socket, hostOf(url), portOf(url), credentialsOf(proxy));
+      } else if (options.host === null) {
+        // Plain HTTP is sent to a proxy without a tunnel, as Go does it; many proxies tunnel only to
+        // port 443. A proxy would pass other headers than its own on to the host.
+        const own = Object.entries(headers).filter(([name]) => name.startsWith('proxy-'));
+        return { socket, targetPrefix: url.origin, proxyHeaders: Object.fromEntries(own) };
+      } else await tunnel(socket, `${url.hostname}:${portOf(url)}`, headers);
+    }
+    if (options.host !== null) socket = await steps.secured(socket, options.host);
+    return { socket, targetPrefix: '', proxyHeaders: {} };
+  });
+}
+
+/** A connection for another protocol than HTTP, with the same look-up and limits. */
+export function connectTcp(
+  { host, port }: { readonly host: string; readonly port: number },
+  clock: Clock,
+  signal: Cancellation,
+): Promise<net.Socket> {
+  return inTime(`${host}:${port}`, CONNECT_MS_MAX, clock, signal, (steps) => steps.tcp(host, port));
+}
+
+async function inTime<T>(
+  way: string,
+  shortMs: number,
+  clock: Clock,
+  signal: Cancellation,
+  open: (steps: Steps) => Promise<T>,
+): Promise<T> {
   const sockets: net.Socket[] = [];
+  const keep = <S extends net.Socket>(socket: S): S => {
+    // The socket has other listeners while a caller waits; a later error must not end the process.
+    sockets.push(socket.on('error', () => undefined));
+    return socket;
+  };
+  const isSlow = patience.limitMs(way, shortMs, clock) > shortMs;
+  const addressMs = isSlow ? ADDRESS_MS_MAX.slow : ADDRESS_MS_MAX.usual;
   let cancel = (): void => undefined;
   const isLate = new Promise<never>((_, reject) => {
-    cancel = clock.after(route.connectMsMax, () =>
-      reject(new HttpClientError(`no connection within ${route.connectMsMax} ms`)),
+    cancel = patience.start(way, shortMs, clock, (limitMs) =>
+      reject(new HttpClientError(`no connection within ${limitMs} ms`)),
     );
   });
-  let isOpen = false;
   try {
-    const opening = open(url, route, (socket) => {
-      // The socket has other listeners while a caller waits; a later error must not end the
-      // process.
-      sockets.push(socket.on('error', () => undefined));
+    const opening = open({
+      tcp: (host, port) => connected(keep(tcpSocket(host, port, addressMs))),
+      secured: (socket, options) =>
+        secured(keep(tls.connect({ ALPNProtocols: ['http/1.1'], ...options, socket }))),
     });
-    const connection = await unlessAborted(Promise.race([opening, isLate]), signal);
-    isOpen = true;
-    return connection;
+    return await unlessAborted(Promise.race([opening, isLate]), signal);
+  } catch (error) {
+    for (const socket of sockets) socket.destroy();
+    if (!(error instanceof AggregateError)) throw error;
+    // Each address of the host has its own error.
+    const errors = error.errors as readonly NodeJS.ErrnoException[];
+    if (errors.some(({ code }) => code === 'ETIMEDOUT')) patience.noteSlow(way, clock);
+    throw errors[0] ?? error;
   } finally {
     cancel();
-    if (!isOpen) for (const socket of sockets) socket.destroy();
   }
 }
 
-async function open(
-  url: URL,
-  route: Route,
-  keep: (socket: net.Socket) => void,
-): Promise<Connection> {
-  const proxy = proxyFor(url, route.proxy);
-  const first = proxy ?? url;
-  let socket = await tcp(hostOf(first), portOf(first), keep);
-  if (first.protocol === 'https:') {
-    socket = await secured(socket, hostOf(first), proxy === null ? route.tls : {}, keep);
-  }
-  if (proxy === null) return { socket, targetPrefix: '', proxyHeaders: {} };
-  const isSocks = /^socks5h?:$/.test(proxy.protocol);
-  const proxyHeaders = { ...proxyAuthorization(proxy), ...route.proxy?.headers };
-  if (!isSocks && url.protocol === 'http:') {
-    // Plain HTTP is sent to a proxy without a tunnel, as Go does it; many proxies tunnel only to
-    // port 443.
-    return { socket, targetPrefix: url.origin, proxyHeaders };
-  }
-  if (isSocks) await socksConnect(socket, hostOf(url), portOf(url), credentialsOf(proxy));
-  else await tunnel(socket, `${url.hostname}:${portOf(url)}`, proxyHeaders);
-  if (url.protocol === 'https:') socket = await secured(socket, hostOf(url), route.tls, keep);
-  return { socket, targetPrefix: '', proxyHeaders: {} };
-}
-
-function tcp(host: string, port: number, keep: (socket: net.Socket) => void): Promise<net.Socket> {
-  return new Promise((resolve, reject) => {
-    const socket = net.connect({
-      host,
-      port,
-      noDelay: true,
-      // A receiver may end its side before it has read everything; its response is still read.
-      allowHalfOpen: true,
-      autoSelectFamilyAttemptTimeout: ADDRESS_MS_MAX,
-    });
-    keep(socket);
-    socket.once('error', (error) => reject(firstOf(error)));
-    socket.once('connect', () => resolve(socket));
+function tcpSocket(host: string, port: number, addressMs: number): net.Socket {
+  return net.connect({
+    host,
+    port,
+    lookup: lookUp,
+    noDelay: true,
+    // A receiver may end its side before it has read everything; its response is still read.
+    allowHalfOpen: true,
+    autoSelectFamilyAttemptTimeout: addressMs,
   });
 }
 
-function secured(
-  socket: net.Socket,
-  host: string,
-  options: tls.ConnectionOptions,
-  keep: (socket: net.Socket) => void,
-): Promise<net.Socket> {
+function connected(socket: net.Socket): Promise<net.Socket> {
   return new Promise((resolve, reject) => {
-    const secure = tls.connect({
-      ...(net.isIP(host) === 0 ? { servername: host } : {}),
-      ALPNProtocols: ['http/1.1'],
-      ...options,
-      host,
-      socket,
-    });
-    keep(secure);
-    secure.once('error', reject);
-    secure.once('close', () => reject(new HttpClientError('closed before TLS was agreed on')));
-    secure.once('secureConnect', () => resolve(secure));
+    socket.once('error', reject).once('connect', () => resolve(socket));
+  });
+}
+
+function secured(socket: tls.TLSSocket): Promise<net.Socket> {
+  return new Promise((resolve, reject) => {
+    socket.once('error', reject);
+    socket.once('close', () => reject(new HttpClientError('closed before TLS was agreed on')));
+    socket.once('secureConnect', () => resolve(socket));
   });
 }
 
 /** Asks an HTTP proxy for a tunnel to `authority` (RFC 9110, 9.3.6). */
-function tunnel(
-  socket: net.Socket,
-  authority: string,
-  headers: Connection['proxyHeaders'],
-): Promise<void> {
+function tunnel(socket: net.Socket, authority: string, headers: Headers): Promise<void> {
   return new Promise((resolve, reject) => {
     const reader = new ResponseReader({ hasBody: false, bodyBytesMax: 0 });
     const done = (error?: Error): void => {
@@ -166,12 +191,6 @@ function tunnel(
     socket.on('data', onData).on('end', onEnd).on('error', reject);
     socket.write(headText(`CONNECT ${authority} HTTP/1.1`, { host: authority, ...headers }));
   });
-}
-
-/** For a host that was tried in several address families, the error of the first. */
-function firstOf(error: Error): Error {
-  const [first] = error instanceof AggregateError ? (error.errors as readonly unknown[]) : [];
-  return first instanceof Error ? first : error;
 }
 
 function proxyAuthorization(proxy: URL): Readonly<Record<string, string>> {

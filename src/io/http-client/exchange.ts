@@ -11,6 +11,7 @@
 import type { Cancellation } from '../cancellation.ts';
 import type { Clock, Confirmation } from '../ports.ts';
 import { connect, type Connection, type Route } from './connection.ts';
+import { decompressed } from './content-coding.ts';
 import { HttpClientError, problemOf } from './errors.ts';
 import { headText, type Headers } from './head.ts';
 import type { KeptConnections } from './kept-connections.ts';
@@ -27,7 +28,7 @@ export interface HttpRequest {
 
 export interface ExchangeOptions {
   readonly route: Route;
-  /** The most bytes of the body to read. */
+  /** The most bytes of the body to read, and to decompress. */
   readonly bodyBytesMax: number;
   /**
    * How long to continue reading once the status is known; Infinity waits until the body or the
@@ -129,7 +130,11 @@ async function exchangeOn(
     } else if (isReused || (exchanged !== null && exchanged.kind !== 'no-response')) {
       connections?.distrust(receiver);
     }
-    return exchanged;
+    if (exchanged?.kind !== 'response' || !exchanged.response.headers.has('content-encoding')) {
+      return exchanged;
+    }
+    const response = await decompressed(exchanged.response, options.bodyBytesMax);
+    return { kind: 'response', response };
   } finally {
     if (!isKept) line.close();
   }
@@ -146,6 +151,7 @@ function piecesOf(
   const target = connection.targetPrefix + url.pathname + url.search;
   const head = headText(`${method} ${target} HTTP/1.1`, {
     host: url.host,
+    'accept-encoding': 'gzip',
     ...connection.proxyHeaders,
     ...headers,
     connection: keeps ? 'keep-alive' : 'close',

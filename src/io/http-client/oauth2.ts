@@ -3,22 +3,35 @@
  *
  * Promise: a token is requested when there is none or it is about to expire, and after the receiver
  * has refused it. This request is not a notification, so a missing answer leaves no unknown
- * outcome.
+ * outcome. All who need the token share one request, which continues when they stop waiting: the
+ * token of a slow server is then there for the next attempt.
  */
 
-import type { Cancellation } from '../cancellation.ts';
+import { Canceller, type Cancellation } from '../cancellation.ts';
 import { JWT_BEARER, type HttpConfig } from '../config/http-config.ts';
 import { jsonObject } from '../lib/json-answer.ts';
+import { Patience } from '../lib/patience.ts';
 import { readSecret, UnusableSetting } from '../lib/secret-files.ts';
 import { TemporaryValues } from '../lib/temporary-values.ts';
 import { basicAuthorization, CONNECT_MS_MAX } from './connection.ts';
-import { exchange, type Exchanged, type ExchangeModules } from './exchange.ts';
+import { HttpClientError, unlessAborted } from './errors.ts';
+import type { ExchangeModules } from './exchange.ts';
+import { exchangeFollowing, type Followed } from './redirects.ts';
 import { proxyOf, readHttpSettings, readTls, type HttpSettings } from './settings.ts';
 import { signedAssertion } from './signed-assertion.ts';
 
 type OAuth2 = NonNullable<HttpConfig['oauth2']>;
 
-const BODY_BYTES_MAX = 64 * 1024;
+interface Modules extends ExchangeModules {
+  /** Of this build, for the User-Agent. */
+  readonly version?: string;
+}
+
+/** As much as Go reads. */
+const BODY_BYTES_MAX = 1024 * 1024;
+
+const ANSWER_MS_MAX = 10_000;
+const patience = new Patience({ longMs: 60_000, remembersMs: 24 * 60 * 60_000 });
 
 /** How long a token without an expiry is kept. */
 const TOKEN_MS_USUAL = 60 * 60 * 1_000;
@@ -28,12 +41,7 @@ const RENEWED_MS_BEFORE = 10_000;
 
 /** By the settings, including the secret: another secret gets another token. */
 const tokens = new TemporaryValues<string>();
-
-interface OAuth2Login {
-  readonly token: string;
-  /** Asks for another one the next time. */
-  readonly forget: () => void;
-}
+const requested = new Map<string, Promise<string>>();
 
 export interface LoggedIn extends HttpSettings {
   /** With OAuth 2: call it after a 401, so that the next request has a new token. */
@@ -43,39 +51,25 @@ export interface LoggedIn extends HttpSettings {
 /** All that an `http_config` gives a request, with the token of OAuth 2. Throws {@link UnusableSetting}. */
 export async function logIn(
   config: HttpConfig,
-  modules: ExchangeModules,
+  modules: Modules,
   signal: Cancellation,
 ): Promise<LoggedIn> {
   const http = await readHttpSettings(config);
   if (config.oauth2 === undefined) return http;
-  const { token, forget } = await oauth2Login(config.oauth2, modules, signal);
+  const secret = await readOwnSecret(config.oauth2);
+  const key = JSON.stringify([config.oauth2, secret]);
+  const token =
+    tokens.get(key, modules.clock) ??
+    (await unlessAborted(sharedRequest(key, config.oauth2, secret, modules), signal));
   return {
     route: http.route,
     headers: { ...http.headers, authorization: `Bearer ${token}` },
     secrets: [...http.secrets, token],
-    forgetToken: forget,
+    forgetToken: () => {
+      // Another request may have renewed it already.
+      if (tokens.get(key, modules.clock) === token) tokens.forget(key);
+    },
   };
-}
-
-/** Throws {@link UnusableSetting} when the server returns no token. */
-async function oauth2Login(
-  config: OAuth2,
-  modules: ExchangeModules,
-  signal: Cancellation,
-): Promise<OAuth2Login> {
-  const secret = await readOwnSecret(config);
-  const key = JSON.stringify([config, secret]);
-  const login = (token: string): OAuth2Login => ({ token, forget: () => tokens.forget(key) });
-  const known = tokens.get(key, modules.clock);
-  if (known !== undefined) return login(known);
-  const answer = await askForToken(config, secret, modules, signal);
-  const { access_token: token, expires_in: seconds } = answer;
-  if (typeof token !== 'string' || token === '') {
-    throw new UnusableSetting('oauth2: the answer of token_url has no access_token');
-  }
-  const lastsMs = Number(seconds) > 0 ? Number(seconds) * 1_000 : TOKEN_MS_USUAL;
-  tokens.keep(key, token, modules.clock.now() + lastsMs - RENEWED_MS_BEFORE);
-  return login(token);
 }
 
 /** The credentials of the client: the key that signs assertions, or the secret. */
@@ -86,26 +80,64 @@ function readOwnSecret(config: OAuth2): Promise<string> {
     : readSecret('oauth2.client_secret', config.client_secret, config.client_secret_file);
 }
 
+function sharedRequest(
+  key: string,
+  config: OAuth2,
+  secret: string,
+  modules: Modules,
+): Promise<string> {
+  const running = requested.get(key);
+  if (running !== undefined) return running;
+  const { clock } = modules;
+  const ends = new Canceller();
+  const cancel = patience.start(config.token_url, ANSWER_MS_MAX, clock, (limitMs) =>
+    ends.abort(new HttpClientError(`no answer within ${limitMs} ms`)),
+  );
+  const request = askForToken(config, secret, modules, ends)
+    .then(({ token, lastsMs }) => {
+      tokens.keep(key, token, clock.now() + lastsMs - RENEWED_MS_BEFORE);
+      return token;
+    })
+    .finally(() => {
+      cancel();
+      requested.delete(key);
+    });
+  requested.set(key, request);
+  return request;
+}
+
+interface Token {
+  readonly token: string;
+  readonly lastsMs: number;
+}
+
+interface NoToken {
+  readonly problem: string;
+  readonly isAnswered: boolean;
+}
+
 async function askForToken(
   config: OAuth2,
   secret: string,
-  modules: ExchangeModules,
+  modules: Modules,
   signal: Cancellation,
-): Promise<Readonly<Record<string, unknown>>> {
-  const { token_url: address } = config;
-  if (!URL.canParse(address)) throw new UnusableSetting('oauth2.token_url: is not a URL');
-  const url = new URL(address);
+): Promise<Token> {
+  const url = URL.parse(config.token_url);
+  if (url === null) throw new UnusableSetting('oauth2.token_url: is not a URL');
   const route = {
     tls: await readTls(config.tls_config),
     proxy: proxyOf(config),
     connectMsMax: CONNECT_MS_MAX,
   };
-  const ask: Ask = (form, headers = {}) => {
+  const options = { route, bodyBytesMax: BODY_BYTES_MAX, restMsMax: Infinity };
+  const rules = { follows: true, holdsSecret: true, asGet: [301, 302, 303], trustsPorts: true };
+  const ask: Ask = async (form, more = {}) => {
     const body = Buffer.from(new URLSearchParams({ ...form }).toString());
+    const agent = modules.version === undefined ? 'Tocsin' : `Tocsin/${modules.version}`;
     const type = 'application/x-www-form-urlencoded';
-    const request = { url, method: 'POST', headers: { 'content-type': type, ...headers }, body };
-    const options = { route, bodyBytesMax: BODY_BYTES_MAX, restMsMax: Infinity };
-    return exchange(request, options, modules, signal);
+    const headers = { 'user-agent': agent, 'content-type': type, ...more };
+    const request = { url, method: 'POST', headers, body };
+    return tokenOf(await exchangeFollowing(request, rules, options, modules, signal));
   };
   const last =
     config.grant_type === JWT_BEARER
@@ -114,18 +146,38 @@ async function askForToken(
           assertion: signedAssertion(config, secret, modules.clock.now()),
         })
       : await askWithSecret(config, secret, ask);
-  if (last.kind === 'response' && last.response.status < 300) {
-    return jsonObject(new TextDecoder().decode(last.response.body)) ?? {};
+  if ('token' in last) return last;
+  throw new UnusableSetting(`oauth2: ${url.host} gives no token: ${last.problem}`);
+}
+
+/** The errors of RFC 6749, 5.2. Any other text of the server may quote the secret. */
+const ERROR_CODE =
+  /^(?:invalid_(?:request|client|grant|scope)|unauthorized_client|unsupported_grant_type)$/;
+
+function tokenOf({ exchanged, refusal }: Followed): Token | NoToken {
+  if (refusal !== null) return { problem: `it ${refusal}`, isAnswered: false };
+  if (exchanged.kind !== 'response') {
+    const problem = exchanged.kind === 'unreadable' ? 'its answer is not HTTP' : exchanged.problem;
+    return { problem, isAnswered: false };
   }
-  const why = last.kind === 'response' ? `status ${last.response.status}` : 'no answer';
-  throw new UnusableSetting(`oauth2: ${url.host} gives no token: ${why}`);
+  const { status, body } = exchanged.response;
+  const text = new TextDecoder().decode(body).trim();
+  // Some servers answer with a form, and not all of them say so.
+  const fields = jsonObject(text) ?? Object.fromEntries(new URLSearchParams(text));
+  const { access_token: token, expires_in: seconds, error } = fields;
+  if (status < 300 && typeof token === 'string' && token !== '') {
+    return { token, lastsMs: Number(seconds) > 0 ? Number(seconds) * 1_000 : TOKEN_MS_USUAL };
+  }
+  const code = typeof error === 'string' && ERROR_CODE.test(error) ? `, ${error}` : '';
+  const problem = status < 300 ? 'its answer has no access_token' : `status ${status}`;
+  return { problem: problem + code, isAnswered: true };
 }
 
 type Form = Readonly<Record<string, string>>;
-type Ask = (form: Form, headers?: Form) => Promise<Exchanged>;
+type Ask = (form: Form, headers?: Form) => Promise<Token | NoToken>;
 
 /** Servers want the client in the header or in the body; the one that is refused is followed by the other. */
-async function askWithSecret(config: OAuth2, secret: string, ask: Ask): Promise<Exchanged> {
+async function askWithSecret(config: OAuth2, secret: string, ask: Ask): Promise<Token | NoToken> {
   const { client_id: id, endpoint_params: more = {}, scopes = [] } = config;
   const form = {
     grant_type: 'client_credentials',
@@ -134,6 +186,6 @@ async function askWithSecret(config: OAuth2, secret: string, ask: Ask): Promise<
   };
   const pair = [encodeURIComponent(id), encodeURIComponent(secret)] as const;
   const first = await ask(form, { authorization: basicAuthorization(...pair) });
-  const isRefused = first.kind === 'response' && first.response.status >= 400;
-  return isRefused ? ask({ ...form, client_id: id, client_secret: secret }) : first;
+  if ('token' in first || !first.isAnswered) return first;
+  return ask({ ...form, client_id: id, ...(secret === '' ? {} : { client_secret: secret }) });
 }

@@ -6,11 +6,12 @@
  * `HTTPClientConfig`.
  */
 
-import type { ConnectionOptions, SecureVersion } from 'node:tls';
+import type { SecureVersion } from 'node:tls';
 import type { HttpConfig } from '../config/http-config.ts';
-import { readSecret, readSecretFile } from '../lib/secret-files.ts';
+import { environmentProxies, proxyUrlOf } from '../lib/proxy.ts';
+import { readSecret, readSecretFile, UnusableSetting } from '../lib/secret-files.ts';
+import { certificatesIn, type TlsSettings } from '../lib/trusted-roots.ts';
 import { basicAuthorization, CONNECT_MS_MAX, type Route } from './connection.ts';
-import { proxyUrls } from './proxy.ts';
 import { secretsOfUser } from './url-secrets.ts';
 
 type TlsConfig = NonNullable<HttpConfig['tls_config']>;
@@ -32,7 +33,7 @@ export interface HttpSettings {
 /** The settings of configurations that name no file, which are the same for all attempts. */
 const fixedSettings = new WeakMap<HttpConfig, HttpSettings>();
 
-/** Reads the files that the configuration names. Throws `UnusableSetting`. */
+/** Reads the files that the configuration names. Throws {@link UnusableSetting}. */
 export async function readHttpSettings(config: HttpConfig): Promise<HttpSettings> {
   const fixed = fixedSettings.get(config);
   if (fixed !== undefined) return fixed;
@@ -90,27 +91,35 @@ async function readAuthorization(config: HttpConfig): Promise<string | null> {
   return bearer === '' ? null : `Bearer ${bearer}`;
 }
 
-/** The proxies that settings name. */
+/** The proxies that settings name. Throws {@link UnusableSetting}. */
 export function proxyOf(config: ProxySettings): Route['proxy'] {
-  const {
-    proxy_url: url = '',
-    no_proxy: noProxy = '',
-    proxy_connect_header: headers = {},
-  } = config;
-  if (url !== '') return { url, noProxy, headers };
-  return config.proxy_from_environment === true ? { url: null, noProxy: null, headers } : null;
+  const { proxy_url: url = '', no_proxy: noProxy = '', proxy_connect_header: given = {} } = config;
+  const headers = Object.fromEntries(
+    Object.entries(given).map(([name, values]) => [name.toLowerCase(), values]),
+  );
+  if (url === '') {
+    return config.proxy_from_environment === true ? { ...environmentProxies(), headers } : null;
+  }
+  if (proxyUrlOf(url) === null) throw new UnusableSetting('proxy_url: is not a URL');
+  // As in prometheus/common, loopback is exempt only beside other exemptions.
+  return { http: url, https: url, noProxy: noProxy === '' ? null : noProxy, headers };
 }
 
-/** TLS options, with the content of the files that they name. Throws `UnusableSetting`. */
-export async function readTls(tls: Partial<TlsConfig> = {}): Promise<ConnectionOptions> {
+/** TLS options, with the content of the files that they name. Throws {@link UnusableSetting}. */
+export async function readTls(tls: Partial<TlsConfig> = {}): Promise<TlsSettings> {
   const ca = await readSecret('tls_config.ca', tls.ca, tls.ca_file);
   const cert = await readSecret('tls_config.cert', tls.cert, tls.cert_file);
   const key = await readSecret('tls_config.key', tls.key, tls.key_file);
+  if (ca !== '' && certificatesIn(ca).length === 0) {
+    const place = ca === tls.ca ? 'tls_config.ca' : `tls_config.ca_file: ${tls.ca_file}`;
+    throw new UnusableSetting(`${place}: has no certificate in PEM`);
+  }
+  const { server_name: servername = '' } = tls;
   return {
     ...(ca === '' ? {} : { ca }),
     ...(cert === '' ? {} : { cert }),
     ...(key === '' ? {} : { key }),
-    ...((tls.server_name ?? '') === '' ? {} : { servername: tls.server_name }),
+    ...(servername === '' ? {} : { servername }),
     ...(tls.insecure_skip_verify === true ? { rejectUnauthorized: false } : {}),
     ...versionOf('minVersion', tls.min_version),
     ...versionOf('maxVersion', tls.max_version),
@@ -135,7 +144,7 @@ function wordsOf(value: string): readonly string[] {
 function proxySecrets(config: HttpConfig): readonly string[] {
   const proxy = proxyOf(config);
   if (proxy === null) return [];
-  const urls = proxyUrls(proxy).filter((url) => URL.canParse(url));
+  const urls = [proxy.http, proxy.https].flatMap((text) => proxyUrlOf(text) ?? []);
   const ofHeaders = Object.values(proxy.headers).flat().flatMap(wordsOf);
-  return [...ofHeaders, ...urls.flatMap((url) => secretsOfUser(new URL(url)))];
+  return [...ofHeaders, ...urls.flatMap(secretsOfUser)];
 }

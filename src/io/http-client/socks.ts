@@ -19,13 +19,13 @@ export async function socksConnect(
   credentials: readonly [user: string, password: string] | null,
 ): Promise<void> {
   const read = readerOf(socket);
-  const method = credentials === null ? NO_PASSWORD : PASSWORD;
-  socket.write(Buffer.from([VERSION, 1, method]));
-  const [version, chosen] = await read(2);
-  if (version !== VERSION || chosen !== method) {
+  const methods = credentials === null ? [NO_PASSWORD] : [NO_PASSWORD, PASSWORD];
+  socket.write(Buffer.from([VERSION, methods.length, ...methods]));
+  const [version, chosen = -1] = await read(2);
+  if (version !== VERSION || !methods.includes(chosen)) {
     throw new HttpClientError('the proxy does not let this client in by SOCKS5');
   }
-  if (credentials !== null) {
+  if (credentials !== null && chosen === PASSWORD) {
     socket.write(Buffer.concat([Buffer.from([1]), ...credentials.map(counted)]));
     const [, refused] = await read(2);
     if (refused !== 0) throw new HttpClientError('the proxy refuses its user or password');

@@ -7,11 +7,16 @@
 
 import type { Clock } from '../ports.ts';
 
-/** Values that one of them keeps. */
+/** Values that one of them keeps, unless it has its own limit. */
 const VALUES_MAX = 100;
 
 export class TemporaryValues<T> {
   readonly #values = new Map<string, { readonly value: T; readonly until: number }>();
+  readonly #valuesMax: number;
+
+  constructor(valuesMax = VALUES_MAX) {
+    this.#valuesMax = valuesMax;
+  }
 
   /** The value, or undefined when there is none or its time is over. */
   get(key: string, clock: Pick<Clock, 'now'>): T | undefined {
@@ -19,10 +24,11 @@ export class TemporaryValues<T> {
     return kept !== undefined && kept.until > clock.now() ? kept.value : undefined;
   }
 
-  /** `until` is in epoch milliseconds. */
+  /** `until` is in milliseconds of the clock that `get` is given. */
   keep(key: string, value: T, until: number): void {
+    this.#values.delete(key);
     const [oldest] = this.#values.keys();
-    if (this.#values.size >= VALUES_MAX && oldest !== undefined) this.#values.delete(oldest);
+    if (this.#values.size >= this.#valuesMax && oldest !== undefined) this.#values.delete(oldest);
     this.#values.set(key, { value, until });
   }
 

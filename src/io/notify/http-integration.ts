@@ -14,12 +14,13 @@ import { UNREADABLE_DETAIL, UNREADABLE_STATUS } from '../../commands/delivery.ts
 import { Canceller, type Cancellation } from '../cancellation.ts';
 import type { HttpConfig } from '../config/http-config.ts';
 import { basicAuthorization, connect, credentialsOf } from '../http-client/connection.ts';
-import { HttpClientError, problemOf } from '../http-client/errors.ts';
+import { problemOf } from '../http-client/errors.ts';
 import type { Headers } from '../http-client/head.ts';
 import { logIn } from '../http-client/oauth2.ts';
 import { namesFile, readHttpSettings, type HttpSettings } from '../http-client/settings.ts';
 import type { Delivery, DeliveryResult, RenderedMessage } from '../ports.ts';
 import { TemplateError } from '../template/errors.ts';
+import { AttemptLimit } from './attempt-limit.ts';
 import type { BodyRoom } from './body-memory.ts';
 import { post, type Post, type Posted } from './http-post.ts';
 import { readSecretFile, UnsendableText, UnusableSetting } from './http-settings.ts';
@@ -36,7 +37,7 @@ import { blankOut, blankOutCut, secretsOfUrl } from './redaction.ts';
 
 /** What the settings of each of them have. */
 export interface HttpIntegrationSettings {
-  /** 0 for {@link TIMEOUT_MS}. */
+  /** 0 for the limits of {@link AttemptLimit}. */
   readonly timeout_ms: number;
   readonly http_config: HttpConfig;
 }
@@ -54,6 +55,8 @@ export interface HttpMessage {
   readonly secrets?: readonly string[];
   /** Whether it is only a query: it notifies nobody, so it may always be repeated. */
   readonly isQuestion?: boolean;
+  /** What to send in its place, in the same attempt, after this answer; null if nothing else can help. */
+  readonly instead?: (answer: HttpAnswer) => HttpMessage | null;
 }
 
 /** A response whose status could be read. */
@@ -65,12 +68,17 @@ export interface HttpAnswer {
   readonly body: string;
   /** Whether all of the body was read. */
   readonly isWhole: boolean;
+  /** By names in lower case. */
+  readonly headers: ReadonlyMap<string, readonly string[]>;
+  /** Present when the receiver has said by a 303 that it took the request. */
+  readonly isTaken?: true;
 }
 
 export type Verdict = DeliveryResult['result'];
 
 /** What a response means. Without a `detail` the response itself is the detail. */
-export type Judgement = Pick<DeliveryResult, 'result' | 'receipt'> & { readonly detail?: string };
+export type Judgement = Pick<DeliveryResult, 'result' | 'receipt'> &
+  Partial<Pick<DeliveryResult, 'detail' | 'status' | 'retryAfterMs'>>;
 
 interface HttpReceiver<Settings extends HttpIntegrationSettings> {
   readonly schema: IntegrationSchema<Settings>;
@@ -118,9 +126,6 @@ export interface HttpDialogue<
   ) => Promise<Judgement>;
 }
 
-/** For a receiver without its own limit: an attempt must end, or its group waits for ever. */
-const TIMEOUT_MS = 10_000;
-
 const UNAUTHORIZED = 401;
 
 export function httpIntegration<Settings extends HttpIntegrationSettings>(
@@ -133,7 +138,8 @@ export function httpIntegration<Settings extends HttpIntegrationSettings>(
       const messages = listOf(await message(delivery, settings, texts, room));
       let judgement: Judgement = { result: 'delivered', detail: 'nothing to send' };
       for (const each of messages) {
-        const judged = judge(await ask(each), settings);
+        const answer = await lastAnswer(each, ask);
+        const judged = answer.isTaken === true ? 'delivered' : judge(answer, settings);
         judgement = typeof judged === 'string' ? { result: judged } : judged;
         if (judgement.result !== 'delivered') break;
       }
@@ -148,6 +154,12 @@ export function httpIntegration<Settings extends HttpIntegrationSettings>(
       return messages.map((each) => renderedMessage(each, home));
     },
   };
+}
+
+async function lastAnswer(message: HttpMessage, ask: Ask): Promise<HttpAnswer> {
+  const answer = await ask(message);
+  const next = answer.isTaken === true ? null : (message.instead?.(answer) ?? null);
+  return next === null ? answer : lastAnswer(next, ask);
 }
 
 function listOf(made: HttpMessage | readonly HttpMessage[]): readonly HttpMessage[] {
@@ -187,27 +199,30 @@ export function httpDialogue<Settings extends HttpIntegrationSettings>(
     schema,
     repeatability,
     send: async (delivery, settings, context, signal) => {
-      const timeoutMs = settings.timeout_ms > 0 ? settings.timeout_ms : TIMEOUT_MS;
       const ends = new Canceller(signal);
-      const startTimeout = (): (() => void) =>
-        context.clock.after(timeoutMs, () =>
-          ends.abort(new HttpClientError(`no answer within ${timeoutMs} ms`)),
-        );
-      let cancel = startTimeout();
+      const { integration } = delivery.notification;
+      const limit = new AttemptLimit(settings.timeout_ms, integration, context.clock, ends);
       let last: Posted | undefined;
       try {
         const url = await definition.url(settings, context.texts);
-        const http = await logIn(settings.http_config, context, ends);
+        let http = await logIn(settings.http_config, context, ends);
         if (namesFile(settings.http_config)) await turnToRender();
         // A large body can take longer to make than the receiver has to answer, at each attempt.
-        cancel();
+        limit.stop();
+        const send = (message: HttpMessage): Promise<Posted> =>
+          limit.during(delivery.confirm, (confirm) =>
+            post(requestOf(message, url, http, settings, confirm, context), http, context, ends),
+          );
         const ask: Ask = async (message) => {
-          if (last === undefined) cancel = startTimeout();
-          const request = requestOf(message, url, http, settings, delivery, context);
-          last = await post(request, http, context, ends);
-          if (last.kind === 'answered' && last.status === UNAUTHORIZED) http.forgetToken?.();
+          last = await send(message);
+          if (last.kind === 'answered' && last.status === UNAUTHORIZED && http.forgetToken) {
+            // The token may have been revoked before its time.
+            http.forgetToken();
+            http = await logIn(settings.http_config, context, ends);
+            last = await send(message);
+          }
           if (last.kind === 'answered') return last;
-          throw new Unanswered(last, request.url, message.isQuestion === true);
+          throw new Unanswered(last, message.url ?? url, message.isQuestion === true);
         };
         const judgement = await definition.converse(ask, delivery, settings, context);
         return Object.assign(judgedResult(judgement, last), connectedBy(last, signal));
@@ -224,7 +239,7 @@ export function httpDialogue<Settings extends HttpIntegrationSettings>(
         const connected = last !== undefined && isConnected(last);
         return { ...result('retry', 0, `cannot be sent: ${why}`), connected };
       } finally {
-        cancel();
+        limit.stop();
         ends.release();
       }
     },
@@ -245,8 +260,8 @@ export function httpDialogue<Settings extends HttpIntegrationSettings>(
 }
 
 /** 2xx is delivered; 429 and 5xx are worth another attempt; all others are final. */
-export function judgeByStatus({ status }: HttpAnswer): Verdict {
-  if (status >= 200 && status < 300) return 'delivered';
+export function judgeByStatus({ status, isTaken }: HttpAnswer): Verdict {
+  if (isTaken === true || (status >= 200 && status < 300)) return 'delivered';
   return status === 429 || status >= 500 ? 'retry' : 'rejected';
 }
 
@@ -270,7 +285,7 @@ function requestOf(
   home: URL,
   http: HttpSettings,
   settings: HttpIntegrationSettings,
-  delivery: Delivery,
+  confirm: Delivery['confirm'],
   { version }: IntegrationContext,
 ): Post {
   const { url = home, method = 'POST', body } = message;
@@ -288,7 +303,8 @@ function requestOf(
       ...http.secrets,
       ...(message.secrets ?? []),
     ],
-    confirm: delivery.confirm,
+    isQuestion: message.isQuestion === true,
+    confirm,
   };
 }
 

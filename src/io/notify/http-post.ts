@@ -2,21 +2,17 @@
  * One request to a receiver, nearly always a POST, and its outcome.
  *
  * Promise: `sent` is false only when no byte of the request was sent, so that the receiver cannot
- * have accepted it. A redirect is followed when it keeps the method (307, 308); any other would
- * turn a POST into a GET, and the notification would be lost. Credentials never go to another host:
- * with credentials, a redirect to one is not followed.
+ * have accepted it. A redirect is followed when it keeps the method (307, 308) or points to the
+ * result (303); after 301 and 302 a POST would become a GET, and the notification would be lost.
  */
 
 import type { Cancellation } from '../cancellation.ts';
-import {
-  exchange,
-  type Exchanged,
-  type ExchangeModules,
-  type ExchangeOptions,
-} from '../http-client/exchange.ts';
+import type { Exchanged, ExchangeModules, ExchangeOptions } from '../http-client/exchange.ts';
 import type { Headers } from '../http-client/head.ts';
+import { exchangeFollowing, type Redirect } from '../http-client/redirects.ts';
+import type { HttpResponse } from '../http-client/response-reader.ts';
 import type { HttpSettings } from '../http-client/settings.ts';
-import type { Clock, Confirmation } from '../ports.ts';
+import type { Confirmation } from '../ports.ts';
 import { blankOut, blankOutCut, printable, redactionMargin } from './redaction.ts';
 import { retryAfterMs } from './retry-after.ts';
 
@@ -30,6 +26,8 @@ export interface Post {
   /** Whether `headers` or `body` may hold a credential, such as the key of an API. */
   readonly holdsSecret: boolean;
   readonly followRedirects: boolean;
+  /** Whether it is only a query, whose answer is needed whole. */
+  readonly isQuestion: boolean;
   /** Texts that no detail may show. */
   readonly secrets: readonly string[];
   readonly confirm: () => Promise<Confirmation>;
@@ -41,8 +39,12 @@ export type Posted =
       readonly kind: 'answered';
       readonly status: number;
       readonly detail: string;
-      /** The body as it came, with secrets if it has any, up to {@link BODY_BYTES_MAX}. */
+      /** The body as it came, with secrets if it has any, up to {@link ANSWER_BYTES}. */
       readonly body: string;
+      /** By names in lower case. */
+      readonly headers: ReadonlyMap<string, readonly string[]>;
+      /** Present when the receiver has said by a 303 that it took the request. */
+      readonly isTaken?: true;
       /** Whether all of the body was read. */
       readonly isWhole: boolean;
       /** The Retry-After of the receiver; undefined without one. */
@@ -62,41 +64,80 @@ export type Posted =
 
 /** Sends it. Never rejects. */
 export async function post(
-  first: Post,
+  sent: Post,
   { route }: Pick<HttpSettings, 'route'>,
   modules: ExchangeModules,
   signal: Cancellation,
 ): Promise<Posted> {
-  const { body, confirm, method, secrets } = first;
+  const { url, method, body, confirm, privateHeaders, secrets, isQuestion } = sent;
+  const { least, perByteSent, most } = ANSWER_BYTES;
   const options: ExchangeOptions = {
     route,
-    bodyBytesMax: Math.max(BODY_BYTES_MAX, detailMargin(secrets)),
-    restMsMax: REST_MS_MAX,
+    bodyBytesMax: Math.min(most, least + perByteSent * (body?.length ?? 0)),
+    restMsMax: isQuestion ? Infinity : REST_MS_MAX,
     confirm,
   };
-  let { url } = first;
-  for (let hops = 0; ; hops++) {
-    const isHome = url === first.url || isSameHost(url, first.url);
-    const headers = Object.assign({}, isHome ? first.privateHeaders : {}, first.headers);
-    const request = { url, method, headers, body };
-    const exchanged = await exchange(request, options, modules, signal);
-    const target =
-      first.followRedirects && hops < REDIRECTS_MAX ? redirectOf(exchanged, url) : null;
-    if (target === null) return reachedBy(hops, postedOf(exchanged, secrets, modules));
-    const refusal = refusalOf(target, first, route);
-    if (refusal !== null) return { ...postedOf(exchanged, secrets, modules), ...refusal };
-    url = target;
+  const { exchanged, redirects, refusal } = await exchangeFollowing(
+    { url, method, headers: Object.assign({}, privateHeaders, sent.headers), body },
+    {
+      follows: sent.followRedirects,
+      holdsSecret: sent.holdsSecret || Object.keys(privateHeaders).length > 0,
+      asGet: isQuestion ? [] : [SEE_OTHER],
+    },
+    options,
+    modules,
+    signal,
+  );
+  const posted = postedOf(exchanged, secrets, modules);
+  if (redirects.length === 0) return posted;
+  const seeOther = redirects.findIndex(({ response }) => response.status === SEE_OTHER);
+  if (seeOther >= 0 && method !== 'GET' && !isQuestion) {
+    return afterSeeOther(redirects.slice(seeOther), posted, sent, modules);
   }
+  // A receiver that redirects was reached, whatever the next connection does.
+  if (posted.kind === 'unanswered') return { ...posted, connected: true };
+  return refusal === null ? posted : { ...posted, detail: blankOut(refusal, secrets) };
 }
 
-/** As many as Go follows. */
-const REDIRECTS_MAX = 10;
+/**
+ * A 303 says that the request was handled, whatever the page behind it does, and a repeat would be a
+ * duplicate. Only a login proxy says it without having passed the request on.
+ */
+function afterSeeOther(
+  redirects: readonly Redirect[],
+  last: Posted,
+  { url, secrets }: Post,
+  modules: ExchangeModules,
+): Posted {
+  const { response, target } = redirects[0] as Redirect;
+  const status = last.kind === 'answered' ? last.status : 0;
+  const isLogin =
+    status === 401 || status === 403 || redirects.some((each) => isLoginPage(each.target, url));
+  if (!isLogin && last.kind === 'answered' && status < 300) return { ...last, isTaken: true };
+  const answer = answerOf(response, secrets, modules);
+  const host = blankOut(target.host, secrets);
+  return isLogin
+    ? { ...answer, detail: `redirects to a login at ${host}: give http_config the credentials` }
+    : { ...answer, detail: `taken; its result is at ${host}`, isTaken: true };
+}
+
+/** By its name, or because it is told to return to `home`. */
+function isLoginPage({ pathname, searchParams }: URL, home: URL): boolean {
+  const isHome = (value: string): boolean =>
+    /^(?:https?:)?\//.test(value) && URL.parse(value, home.href)?.pathname === home.pathname;
+  return (
+    /\/(?:log[-_]?[io]n|sign[-_]?in|sso|auth|authorize|oauth2?)(?:[/.]|$)/i.test(pathname) ||
+    [...searchParams.values()].some(isHome)
+  );
+}
 
 /** Of the body of a response: enough to see what the receiver refuses. */
 const DETAIL_LENGTH_MAX = 512;
 
-/** Slack and Telegram repeat the message in their answer, behind what identifies it. */
-const BODY_BYTES_MAX = 64 * 1024;
+/** What is read of an answer. Some receivers repeat the message in it, escaped and more than once. */
+const ANSWER_BYTES = { least: 1024 * 1024, perByteSent: 8, most: 8 * 1024 * 1024 };
+
+const SEE_OTHER = 303;
 
 /** Of what was received instead of a response. */
 const UNREADABLE_LENGTH_MAX = 80;
@@ -109,21 +150,11 @@ const decoder = new TextDecoder();
 function postedOf(
   exchanged: Exchanged,
   secrets: readonly string[],
-  { clock }: { readonly clock: Clock },
+  modules: ExchangeModules,
 ): Posted {
   switch (exchanged.kind) {
-    case 'response': {
-      const { status, body, headers, isWhole } = exchanged.response;
-      const text = decoder.decode(body);
-      return {
-        kind: 'answered',
-        status,
-        detail: detailOf(text, isWhole, secrets),
-        body: text,
-        isWhole,
-        retryAfterMs: retryAfterMs(headers, clock.now()),
-      };
-    }
+    case 'response':
+      return answerOf(exchanged.response, secrets, modules);
     case 'unreadable': {
       const safe = blankOutCut(exchanged.text, secrets);
       return { kind: 'unreadable', detail: printable(safe.slice(0, UNREADABLE_LENGTH_MAX)) };
@@ -135,6 +166,23 @@ function postedOf(
       return { kind: 'unanswered', sent: false, connected, problem };
     }
   }
+}
+
+function answerOf(
+  { status, body, headers, isWhole }: HttpResponse,
+  secrets: readonly string[],
+  { clock }: ExchangeModules,
+): Extract<Posted, { readonly kind: 'answered' }> {
+  const text = decoder.decode(body);
+  return {
+    kind: 'answered',
+    status,
+    detail: detailOf(text, isWhole, secrets),
+    body: text,
+    headers,
+    isWhole,
+    retryAfterMs: retryAfterMs(headers, clock.now()),
+  };
 }
 
 /** The start of a body, without secrets and control characters. */
@@ -149,45 +197,4 @@ function detailOf(body: string, isWhole: boolean, secrets: readonly string[]): s
 
 function detailMargin(secrets: readonly string[]): number {
   return DETAIL_LENGTH_MAX + redactionMargin(secrets);
-}
-
-/** A receiver that redirects was reached, whatever the next connection does. */
-function reachedBy(hops: number, posted: Posted): Posted {
-  return posted.kind === 'unanswered' && hops > 0 ? { ...posted, connected: true } : posted;
-}
-
-/** The target of a redirect that keeps the method, or null. */
-function redirectOf(exchanged: Exchanged, base: URL): URL | null {
-  if (exchanged.kind !== 'response') return null;
-  const { status, headers } = exchanged.response;
-  const [location] = headers.get('location') ?? [];
-  if ((status !== 307 && status !== 308) || location === undefined) return null;
-  if (!URL.canParse(location, base.href)) return null;
-  const target = new URL(location, base.href);
-  return target.protocol === 'http:' || target.protocol === 'https:' ? target : null;
-}
-
-/** Why a redirect is not followed, or null. */
-function refusalOf(
-  target: URL,
-  { url, holdsSecret, privateHeaders, secrets }: Post,
-  { tls }: HttpSettings['route'],
-): { readonly detail: string } | null {
-  const to = blankOut(target.host, secrets);
-  if (url.protocol === 'https:' && target.protocol === 'http:') {
-    return { detail: `redirects to ${to} without TLS, which is not followed` };
-  }
-  const hasCredentials =
-    holdsSecret || Object.keys(privateHeaders).length > 0 || tls.cert !== undefined;
-  if (!hasCredentials || isSameHost(target, url)) return null;
-  return { detail: `redirects to ${to}, which is not followed with credentials: use its URL` };
-}
-
-/** Whether `target` may receive the credentials for `home`: the same host, or the same with TLS. */
-function isSameHost(target: URL, home: URL): boolean {
-  const isUpgrade =
-    target.hostname === home.hostname &&
-    `${home.protocol}${home.port}` === 'http:' &&
-    `${target.protocol}${target.port}` === 'https:';
-  return target.origin === home.origin || isUpgrade;
 }
