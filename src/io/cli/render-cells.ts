@@ -1,5 +1,7 @@
 /** Rows for other programs: CSV for spreadsheets, Markdown for reports. */
 
+import { prefixOf, widthOf } from './render-width.ts';
+
 /** A row of CSV (RFC 4180). Cells are escaped so that a spreadsheet reads none as a formula. */
 export function csvLine(cells: readonly string[]): string {
   return cells.map(csvCell).join(',');
@@ -28,24 +30,29 @@ export function csvHead(titles: readonly string[]): string {
 
 /** A line of a table as wide as the terminal allows; what is cut ends in `…`. */
 export function fitted(line: string, width: number | undefined): string {
-  if (width === undefined || width < WIDTH_MIN || line.length <= width) return line;
-  return `${line.slice(0, width - 1).trimEnd()}…`;
+  if (width === undefined || width < WIDTH_MIN || widthOf(line) <= width) return line;
+  return `${prefixOf(line, width - 1).trimEnd()}…`;
 }
 
 /** A sentence in as many lines as the terminal needs, broken between words; what follows the first is set in. */
 export function* wrapped(line: string, width: number | undefined): Generator<string> {
   let rest = line;
   if (width !== undefined && width >= WIDTH_MIN) {
-    while (rest.length > width) {
-      const blank = rest.lastIndexOf(' ', width);
-      // A word that is longer than a line is left to the terminal.
-      if (rest.slice(0, Math.max(blank, 0)).trim() === '') break;
-      yield rest.slice(0, blank).trimEnd();
-      rest = SET_IN + rest.slice(blank).trimStart();
+    for (let fits = prefixOf(rest, width); fits !== rest; fits = prefixOf(rest, width)) {
+      let end = rest.lastIndexOf(' ', fits.length);
+      if (rest.slice(0, Math.max(end, 0)).trim() === '') {
+        // A word that is longer than a line is left to the terminal; Chinese and Japanese have no spaces.
+        if (!IDEOGRAPHIC.test(fits)) break;
+        end = fits.length;
+      }
+      yield rest.slice(0, end).trimEnd();
+      rest = SET_IN + rest.slice(end).trimStart();
     }
   }
   yield rest;
 }
+
+const IDEOGRAPHIC = /[\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}]/u;
 
 /** In front of a line that continues the one above. */
 export const SET_IN = ' '.repeat(6);

@@ -14,6 +14,7 @@ import {
   WIDTH_MIN,
   wrapped,
 } from './render-cells.ts';
+import { padded, widthOf } from './render-width.ts';
 
 /**
  * `table` fits the terminal, `wide` has all of each row; `json` is one document, `jsonl` one object a line; `csv` is
@@ -108,7 +109,7 @@ function measured<Row>(columns: readonly Column<Row>[], rows: readonly Row[]): M
 
 function joined(cells: readonly string[], widths: readonly number[]): string {
   return cells
-    .map((cell, i) => cell.padEnd(widths[i] ?? 0))
+    .map((cell, i) => (i === cells.length - 1 ? cell : padded(cell, widths[i] ?? 0)))
     .join('  ')
     .trimEnd();
 }
@@ -166,7 +167,7 @@ export function bytesText(bytes: number): string {
 }
 
 function widest(max: number, cell: string | undefined): number {
-  return Math.max(max, cell?.length ?? 0);
+  return Math.max(max, widthOf(cell ?? ''));
 }
 
 /**
