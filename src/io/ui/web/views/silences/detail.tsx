@@ -9,7 +9,8 @@ import { parseFilters } from '../../core/filters.ts';
 import { linkTo } from '../../core/router.ts';
 import { now, spanText } from '../../core/time.ts';
 import { AlertRows } from './alert-rows.tsx';
-import { againLink, alertsLink, expire, extend } from './actions.ts';
+import { againLink, alertsLink, extend } from './actions.ts';
+import { ExpireButton } from './expire.tsx';
 import { Matchers, StateMark } from './parts.tsx';
 import { MatchedAlerts } from './preview.tsx';
 
@@ -50,18 +51,13 @@ export function SilenceDetail({ id }: { readonly id: string }) {
             <ButtonLink icon="edit" needs="silence" href={linkTo(['silences', id, 'edit'])}>
               Edit
             </ButtonLink>
-            <Button
-              kind="danger"
-              needs="silence"
-              onClick={() => void expire([value]).then(refresh)}
-            >
-              Expire now
-            </Button>
+            <ExpireButton kind="danger" silences={[value]} onDone={refresh} />
           </>
         )}
       </div>
       <p class="soft">
-        By <bdi>{createdBy}</bdi>, since <Time at={startsAt} as="exact" />
+        By <bdi>{createdBy}</bdi>, {status.state === 'active' ? 'since' : 'from'}{' '}
+        <Time at={startsAt} as="exact" />
       </p>
       <div class="halves">
         <Withheld {...value} />

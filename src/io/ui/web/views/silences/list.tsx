@@ -3,14 +3,14 @@
 import { useRef, useState } from 'preact/hooks';
 import type { ListedSilence } from '../../../../api/silences.ts';
 import { Button, ButtonLink } from '../../components/button.tsx';
-import { Confirm } from '../../components/dialog.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { Empty, Loading, Problem } from '../../components/notices.tsx';
 import { Time } from '../../components/time.tsx';
 import { useData } from '../../core/data.ts';
 import { useKeys } from '../../core/keys.ts';
 import { go, linkTo, setQuery } from '../../core/router.ts';
-import { againLink, expire, extend, searchText } from './actions.ts';
+import { againLink, extend, searchText } from './actions.ts';
+import { ExpireButton } from './expire.tsx';
 import { alertsText, Matchers, StateMark } from './parts.tsx';
 
 /** More rows than this are shown on request. */
@@ -141,7 +141,6 @@ interface BulkProps {
 }
 
 function Bulk({ chosen, onDone }: BulkProps) {
-  const [asks, setAsks] = useState(false);
   const open = chosen.filter(({ status }) => status.state !== 'expired');
   return (
     <div class="bulk" role="group" aria-label="Selected silences">
@@ -156,27 +155,10 @@ function Bulk({ chosen, onDone }: BulkProps) {
           +{hours}h
         </Button>
       ))}
-      <Button
-        kind="danger"
-        needs="silence"
-        disabled={open.length === 0}
-        onClick={() => setAsks(true)}
-      >
-        Expire
-      </Button>
+      <ExpireButton kind="danger" silences={open} onDone={onDone} />
       <span class="end">
         <Button kind="quiet" icon="cross" name="Select none" onClick={onDone} />
       </span>
-      {asks && (
-        <Confirm
-          title={`Expire ${open.length} silences?`}
-          does="Expire them"
-          onClose={() => setAsks(false)}
-          onConfirm={() => void expire(open).then(onDone)}
-        >
-          <p>What they withhold is sent with the next decision about each group.</p>
-        </Confirm>
-      )}
     </div>
   );
 }
@@ -228,12 +210,7 @@ function Row({ silence, isSelected, onSelect, onChanged }: RowProps) {
               needs="silence"
               href={linkTo(['silences', id, 'edit'])}
             />
-            <Button
-              icon="cross"
-              name="Expire now"
-              needs="silence"
-              onClick={() => void expire([silence]).then(onChanged)}
-            />
+            <ExpireButton kind="plain" silences={[silence]} onDone={onChanged} />
           </>
         )}
       </div>
