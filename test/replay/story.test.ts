@@ -115,7 +115,63 @@ describe('the story of an alert', () => {
     const desk = new Desk({ config: WEB, reducers: 7 }).append({ kind: 'room', rows: 0 });
     desk.reading('servers.a.cpu', 99).at('5:00');
     const { text } = await explained(desk, 'HighCpu', '--why-not', 'web');
-    expect(text.match(/deferred: memory leaves no room for its alert/g)).toHaveLength(2);
+    expect(text.match(/deferred: memory leaves no room for its alert/g)).toHaveLength(3);
+  });
+
+  const breached = (): Desk => new Desk({ config: WEB, reducers: 7 }).reading('servers.a.cpu', 99);
+  const PENDING = (time: string): string =>
+    `pending, fires at 2026-01-05T00:${time}.000Z if the breach lasts`;
+
+  test.each<readonly [string, () => Desk, readonly string[], string]>([
+    ['is pending', () => breached(), [], PENDING('00:10')],
+    [
+      'was pending at the end of the range',
+      () => breached().at('1:00'),
+      ['--to', '2026-01-05T00:00:05Z'],
+      PENDING('00:10'),
+    ],
+    [
+      'waits longer after a time without a leader',
+      () => breached().dies().at('0:30').leads('n2'),
+      [],
+      PENDING('00:40'),
+    ],
+    [
+      'ended early',
+      () => breached().at('0:04').reading('servers.a.cpu', 1),
+      [],
+      'did not fire: the breach ended at 2026-01-05T00:00:04.000Z, before `for` had elapsed',
+    ],
+    [
+      'ended while it was deferred',
+      () => breached().append({ kind: 'room', rows: 0 }).at('1:00').reading('servers.a.cpu', 1),
+      [],
+      'did not fire: the breach ended at 2026-01-05T00:01:00.000Z, while its alert was deferred',
+    ],
+    [
+      'lost its check',
+      () => breached().config({ ...WEB, checks: [] }),
+      [],
+      'did not fire: its check was changed or removed',
+    ],
+  ])('says of a breach that %s what became of it', async (_, desk, flags, words) => {
+    const { exit, lines } = await explained(desk(), 'HighCpu', '--why-not', 'web', ...flags);
+    expect(lines[0]).toContain(`}  ${words}  [`);
+    expect(lines.at(-1)).toBe(`why not web: ${words}`);
+    expect(exit).toBe(0);
+  });
+
+  test('finds an alert that fired throughout the range and ended with the next entry', async () => {
+    const desk = breached().at('0:15').reading('servers.a.cpu', 1);
+    const range = ['--from', '2026-01-05T00:00:13Z', '--to', '2026-01-05T00:00:14Z'];
+    const { lines } = await explained(desk, 'HighCpu', ...range);
+    expect(lines[0]).toContain('fired before the range, still fires');
+  });
+
+  test('says that a resolved alert is pending again', async () => {
+    const desk = breached().at('1:00').reading('servers.a.cpu', 1);
+    const { lines } = await explained(desk.at('2:00').reading('servers.a.cpu', 99), 'HighCpu');
+    expect(lines[0]).toContain(`; in breach again: ${PENDING('02:10')}`);
   });
 
   test('folds what flaps into one line', async () => {
@@ -128,7 +184,7 @@ describe('the story of an alert', () => {
     const { lines } = await explained(desk, 'HighCpu');
     expect(lines).toMatchInlineSnapshot(`
       [
-        "HighCpu{series="servers.a.cpu", team="web"}  did not fire  [5b7e528e099d90c5]",
+        "HighCpu{series="servers.a.cpu", team="web"}  did not fire: the breach ended at 2026-01-05T00:39:05.000Z, before \`for\` had elapsed  [5b7e528e099d90c5]",
         "  00:01:00.000 – 00:39:05.000  #3       breached 39 times, for 5s at most",
       ]
     `);

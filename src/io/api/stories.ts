@@ -67,7 +67,23 @@ const storySchema = z.object({
   ),
   lastFiredAt: optionalTime,
   resolvedAt: optionalTime.describe('The last end; null while it fires.'),
-  state: z.enum(['pending', 'firing', 'resolved']),
+  state: z
+    .enum(['pending', 'firing', 'resolved'])
+    .describe('`pending` until it has fired; see `breach`.'),
+  breach: z
+    .object({
+      state: z.enum(['pending', 'deferred', 'ended']),
+      firesAt: optionalTime.describe('Of a pending one, if it lasts.'),
+      endedAt: optionalTime.describe('Null also where a reload has ended it.'),
+      limit: z
+        .enum(['max_alerts', 'memory'])
+        .nullable()
+        .describe('What defers or deferred its alert.'),
+    })
+    .nullable()
+    .describe(
+      'Its last breach, if that has not fired by the end of the range; null also where that is not known.',
+    ),
   receivers: z.array(z.string()).readonly().describe('To whom its routes lead at the end.'),
   lines: z.array(storyLineSchema).readonly(),
   whyNot: z

@@ -7,7 +7,7 @@
 
 import type { WaitingBreach } from '../../../projections/views.ts';
 import type { Story } from '../../api/stories.ts';
-import { labelPairs, type Labels } from '../../../commands/labels.ts';
+import { labelPairs, labelValue, type Labels } from '../../../commands/labels.ts';
 import { routesOf, routingOf } from '../../../projections/routing.ts';
 import type { State } from '../../../projections/state.ts';
 import { matchesAll } from '../../../projections/matching.ts';
@@ -28,6 +28,8 @@ import { whyNot, type Way } from './why-not.ts';
 type EventOf<What extends TimelineEvent['what']> = Extract<TimelineEvent, { readonly what: What }>;
 type Decision = EventOf<'notify' | 'withhold'>;
 
+const ENDED = { state: 'ended', firesAt: null, endedAt: null, limit: null } as const;
+
 /** A shorter time without a leader has no visible effect. */
 const LEADERLESS_SHOWN_MS = 1_000;
 
@@ -46,6 +48,8 @@ export class AlertStory {
   #resolvedAt: number | null = null;
   #state: Story['state'] = 'pending';
   #check: string | null = null;
+  /** The last breach, unless it has fired; the state at the end says whether it still waits. */
+  #breach: Story['breach'] = null;
   #texts: Pick<Story, 'annotations' | 'generatorUrl'> = { annotations: {}, generatorUrl: '' };
   #receivers: readonly string[] = [];
   /** The receivers at the time when it last ended: a later configuration says nothing about that firing. */
@@ -79,6 +83,10 @@ export class AlertStory {
     return this.#state === 'resolved' && this.#clock === null;
   }
 
+  get series(): string {
+    return labelValue(this.#labels, 'series');
+  }
+
   get isOver(): boolean {
     return this.#state === 'resolved';
   }
@@ -86,6 +94,7 @@ export class AlertStory {
   breach({ at, check, condition, index, value }: EventOf<'breach'>): void {
     this.#begin('for', at);
     this.#check = check;
+    this.#breach = ENDED;
     const reading = value === null ? condition : `${value} is ${condition}`;
     this.#lines.add({ at, index }, { what: 'breach', text: reading, key: condition });
   }
@@ -97,6 +106,7 @@ export class AlertStory {
     const reading = check.condition.kind === 'missing' ? condition : `${value} is ${condition}`;
     this.#begin('for', since);
     this.#check = check.name;
+    this.#breach = { ...ENDED, limit };
     const text = `${reading} (before the range)`;
     this.#lines.add({ at: since, index }, { what: 'breach', text, key: condition });
     // Gaps do not count towards `for`.
@@ -111,10 +121,12 @@ export class AlertStory {
   deferred(event: EventOf<'deferred'>): void {
     this.#clock?.move('deferred', event.at);
     this.#check = event.check;
+    this.#breach = { ...ENDED, limit: event.limit };
     this.#lines.add(event, { what: 'deferred', text: `deferred: ${deferredText(event)}` });
   }
 
   recovered(event: EventOf<'recovered'>): void {
+    this.#breach = { ...(this.#breach ?? ENDED), endedAt: timeText(event.at) };
     this.#lines.add(event, { what: 'recovered', text: 'recovered before it fired' });
     this.#end(
       event,
@@ -127,6 +139,7 @@ export class AlertStory {
     if (this.#clock === null || check === null) this.#begin('group', at);
     else this.#clock.move('group', at);
     this.#firings++;
+    this.#breach = null;
     this.#firedAt ??= at;
     this.#lastFiredAt = at;
     this.#resolvedAt = null;
@@ -271,6 +284,7 @@ export class AlertStory {
   unknown(event: TimelineEvent, text: string): void {
     this.#lines.add(event, { what: 'not known', text });
     this.#ways.clear();
+    this.#breach = null;
     this.#clock = null;
   }
 
@@ -300,8 +314,9 @@ export class AlertStory {
     this.#lines.add(event, { what: 'not known', receiver, text });
   }
 
-  /** `why` asks why a receiver was not notified; null for nobody asks. */
-  told(why: string | null, state: State | null): Story {
+  /** `why` asks why a receiver was not notified; null for nobody asks. `waiting` is its breach in `state`. */
+  told(why: string | null, state: State | null, waiting: Story['breach']): Story {
+    const breach = waiting ?? this.#breach;
     const owed = [...this.#ways].flatMap(([integration, way]) =>
       way.owed === null || way.failed.size > 0 ? [] : [{ integration, ...way.owed }],
     );
@@ -317,6 +332,7 @@ export class AlertStory {
       isFiring: this.#firings > 0 || this.#state !== 'pending',
       receivers: this.#receiversAtEnd ?? this.#receivers,
       resolvedAt: this.#resolvedAt,
+      breach,
       // A firing that begins in the range needs a notification of its own.
       notifiedAt: why === null || this.#firings > 0 ? undefined : this.#notifiedBefore.get(why),
     };
@@ -330,6 +346,7 @@ export class AlertStory {
       lastFiredAt: timeOrNull(this.#lastFiredAt),
       resolvedAt: timeOrNull(this.#resolvedAt),
       state: this.#state,
+      breach,
       receivers: this.#receivers,
       lines: lines.map(({ key: _key, ...line }) => ({
         ...line,

@@ -6,11 +6,12 @@
 import { fingerprint, type Labels } from '../../../commands/labels.ts';
 import { alertLabels } from '../../../projections/checks.ts';
 import { limitReached } from '../../../projections/deferrals.ts';
+import { firesAt } from '../../../projections/gaps.ts';
 import type { State } from '../../../projections/state.ts';
 import { get } from '../../../projections/table.ts';
 import { isDeferred } from '../../../projections/tables/series.ts';
 import { waitingBreaches } from '../../../projections/views.ts';
-import type { Stories } from '../../api/stories.ts';
+import type { Stories, Story } from '../../api/stories.ts';
 import { AlertFilter, type AlertQuery } from '../alert-filter.ts';
 import type { Folded } from '../fold.ts';
 import { isAfter, type Range } from '../point.ts';
@@ -54,7 +55,10 @@ export async function explain(
     teller.begin(state, index);
     teller.addWaiting(state);
   };
+  // A range of times ends with the first entry behind it, which is folded, too.
+  let behind = null as { readonly state: State | null } | null;
   const entry = ({ batch, before, index }: Folded): void => {
+    if (range.to?.kind === 'time' && batch.at > range.to.at) behind ??= { state: before };
     if (hasBegun || (range.from !== null && isAfter(range.from, index, batch.at))) return;
     // The entry after a range without entries has the state of the range, unless that is not known.
     const isOfRange = isInRange(range, index, batch.at) || run.unknown.length === 0;
@@ -64,14 +68,15 @@ export async function explain(
   const run: Replay = new Replay(recording, { range, alertFilter, follower, onProgress });
   for await (const event of run.events()) teller.take(event, run);
   if (!hasBegun && run.unknown.length === 0) begin(run.state, run.tally.lastIndex);
-  teller.addFiring(run);
+  const end = { state: (behind ?? run).state, unknown: run.unknown };
+  teller.addFiring(end);
   const { firstAt, firstIndex, lastAt, lastIndex } = run.tally;
   const stories: Stories = {
     schema: 'tocsin.explain/1',
     alert: text,
     from: { index: firstIndex, at: firstAt === 0 ? null : timeText(firstAt) },
     to: { index: lastIndex, at: lastAt === 0 ? null : timeText(lastAt) },
-    ...teller.told(whyNot, run),
+    ...teller.told(whyNot, end),
     unknown: teller.unknown,
   };
   return { stories, run };
@@ -196,18 +201,41 @@ export class StoryTeller {
   }
 
   /** Adds the alerts that fire at the end of a known range and had no event in it. */
-  addFiring({ state, unknown }: Replay): void {
+  addFiring({ state, unknown }: Pick<Replay, 'state' | 'unknown'>): void {
     if (state === null || unknown.length > 0) return;
     for (const [key, labels] of this.#filter.alerts) {
       if (get(state.alerts, key)?.resolved === false) this.#storyOf(key, labels, state);
     }
   }
 
-  told(whyNot: string | null, { state }: Replay): Pick<Stories, 'stories' | 'more'> {
+  /** `state` is the one at the end of the range. */
+  told(whyNot: string | null, { state }: Pick<Replay, 'state'>): Pick<Stories, 'stories' | 'more'> {
     const gap = this.#openGap;
     if (gap !== null) for (const story of this.#stories.values()) story.endsUnknown(gap);
-    const stories = [...this.#stories.values()].map((story) => story.told(whyNot, state));
+    const waiting = new Map(state === null || gap !== null ? [] : this.#waitingIn(state));
+    const stories = [...this.#stories].map(([key, story]) =>
+      story.told(whyNot, state, waiting.get(key) ?? null),
+    );
     return { stories, more: this.#others.size };
+  }
+
+  /** The breaches that have not fired and have a story, by fingerprint. */
+  *#waitingIn(state: State): Generator<readonly [string, Story['breach']]> {
+    const told = new Set([...this.#stories.values()].map((story) => story.series));
+    for (const { breach, check, series } of waitingBreaches(state)) {
+      if (!told.has(series)) continue;
+      yield [
+        fingerprint(alertLabels(check, series)),
+        isDeferred(breach)
+          ? { state: 'deferred', firesAt: null, endedAt: null, limit: limitReached(state) }
+          : {
+              state: 'pending',
+              firesAt: timeText(firesAt(state.facts, breach)),
+              endedAt: null,
+              limit: null,
+            },
+      ];
+    }
   }
 
   *#named(fingerprints: readonly string[], state: Replay['state']): Generator<AlertStory> {

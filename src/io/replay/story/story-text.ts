@@ -5,6 +5,7 @@ import { labelsFrom } from '../../../commands/labels.ts';
 import { timeTextIn } from '../time-text.ts';
 import { alertName } from './names.ts';
 import { END_NOT_KNOWN, folded } from './story-lines.ts';
+import { breachText } from './waiting.ts';
 
 /** Lines of one story that fit on a screen, with its heading. */
 const LINES_SHOWN = 20;
@@ -52,13 +53,21 @@ export function overviewRows({ stories }: Stories): readonly Readonly<Record<str
     return {
       fingerprint: story.fingerprint,
       alert: nameOf(story),
-      state: isEndUnknown(story) ? 'not known' : story.state,
+      state: stateOf(story),
       firings: String(story.firings),
       last: story.lastFiredAt ?? '',
       notified: [...new Set(notified.map(({ receiver }) => receiver))].join(', '),
       whyNot: story.whyNot === null ? '' : answerText(story.whyNot),
     };
   });
+}
+
+function stateOf(story: Story): string {
+  const { breach, state } = story;
+  if (isEndUnknown(story)) return 'not known';
+  if (breach === null) return state === 'pending' ? 'not known' : state;
+  if (breach.state === 'ended') return state === 'pending' ? 'recovered' : state;
+  return breach.firesAt === null ? breach.state : `pending, fires at ${breach.firesAt}`;
 }
 
 /** Stages whose texts are whole sentences. */
@@ -69,12 +78,14 @@ function answerText({ stage, text }: NonNullable<Story['whyNot']>): string {
 }
 
 function headingOf(story: Story, { zone }: TextOptions): string {
-  const { firedAt, firings, lastFiredAt, resolvedAt, state } = story;
+  const { breach, firedAt, firings, lastFiredAt, resolvedAt, state } = story;
   const time = (at: string): string => timeTextIn(Date.parse(at), zone);
   const fired =
     firedAt === null
       ? state === 'pending'
-        ? 'did not fire'
+        ? breach === null
+          ? 'whether it fired is not known'
+          : breachText(breach, time)
         : story.lines.some(({ what }) => what === 'not known')
           ? 'when it fired is not known'
           : 'fired before the range'
@@ -87,7 +98,9 @@ function headingOf(story: Story, { zone }: TextOptions): string {
         ? `, ${isEndUnknown(story) ? END_NOT_KNOWN : 'still fires'}`
         : ''
       : `, resolved ${time(resolvedAt)}`;
-  return `${nameOf(story)}  ${fired}${ended}  [${story.fingerprint}]`;
+  const isAgain = state === 'resolved' && breach !== null && breach.state !== 'ended';
+  const again = isAgain ? `; in breach again: ${breachText(breach, time)}` : '';
+  return `${nameOf(story)}  ${fired}${ended}${again}  [${story.fingerprint}]`;
 }
 
 function isEndUnknown({ lines }: Story): boolean {

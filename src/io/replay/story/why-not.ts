@@ -4,6 +4,7 @@ import type { Story } from '../../api/stories.ts';
 import { timeText } from '../time-text.ts';
 import type { StageClock } from './stage-clock.ts';
 import type { Line } from './story-lines.ts';
+import { breachText } from './waiting.ts';
 
 /** How far an alert has come on its way to one integration. */
 export interface Way {
@@ -32,6 +33,7 @@ const STAGES = {
 
 interface About {
   readonly isFiring: boolean;
+  readonly breach: Story['breach'];
   readonly receivers: readonly string[];
   readonly resolvedAt: number | null;
   /** When the receiver was notified before the range. */
@@ -41,7 +43,7 @@ interface About {
 export function whyNot(
   receiver: string,
   lines: readonly Line[],
-  { isFiring, notifiedAt, receivers, resolvedAt }: About,
+  { breach, isFiring, notifiedAt, receivers, resolvedAt }: About,
 ): Answer {
   const own = lines.filter(
     (line) => line.receiver === receiver || line.receiver.startsWith(`${receiver}/`),
@@ -62,8 +64,7 @@ export function whyNot(
     return { stage: 'not known', text: `it may have been: ${unknown.text}` };
   }
   if (!isFiring) {
-    const deferred = lines.findLast(({ what }) => what === 'deferred');
-    return { stage: 'not firing', text: deferred?.text ?? 'the alert never fired' };
+    return { stage: 'not firing', text: breach === null ? 'it did not fire' : breachText(breach) };
   }
   const isRouted = receivers.some((name) => receiver === name || receiver.startsWith(`${name}/`));
   for (const line of own) {
