@@ -48,7 +48,10 @@ describe('POST /tocsin/v1/observations', () => {
     ['[{"series":"","value":1}]', 'readings[0]: nothing may be called ""'],
     ['[null]', 'readings[0]: value is not a number'],
     ['{"values":[]}', 'the body is neither a list nor {"readings": […]}'],
-    ['{"readings":', 'the body is not JSON: Unexpected end of JSON input'],
+    [
+      '{"readings":',
+      'the body is not JSON: it ends in the middle, at line 1, column 13 (hint: add the rest, up to "}")',
+    ],
     ['[]', 'the body has no reading'],
     ['', 'the body has no reading'],
     [
@@ -251,6 +254,16 @@ describe('GET /tocsin/v1/explain', () => {
     expect(await explain(desk, '0000000000000000')).toMatchObject({ alerts: [], pending: [] });
   });
 
+  it('the status counts what fires, not the resolved alerts that are still kept', async () => {
+    const desk = await toldAndHeldBack();
+    await desk.post('/api/v2/alerts', [{ labels: { alertname: 'Loud' }, endsAt: at(30_000) }]);
+    const firing = (await desk.get('/api/v2/alerts')).json() as readonly unknown[];
+    expect((await desk.get('/tocsin/v1/status')).json()).toMatchObject({
+      active: { alerts: firing.length, silences: 1 },
+      tables: { alerts: firing.length + 1 },
+    });
+  });
+
   it('a breach that has not lasted yet is pending, with the time at which it fires', async () => {
     const desk = await openDesk({}, config({ checks: [check({ for: '5m' })] }));
     await desk.post('/tocsin/v1/observations', 'servers.a.cpu 99');
@@ -259,6 +272,8 @@ describe('GET /tocsin/v1/explain', () => {
     expect(pending).toMatchObject([
       { check: 'HighCpu', state: 'pending', value: 99, since: at(0), firesAt: at(300_000) },
     ]);
+    expect(pending[0]?.['text']).toBe(`pending, fires at ${at(300_000)} if the breach lasts`);
+    expect(await explain(desk, String(pending[0]?.['fingerprint']))).toMatchObject({ pending });
   });
 
   it('a breach whose alert has no room is deferred, without a time at which it fires', async () => {

@@ -3,7 +3,7 @@
 import path from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { CHROMIUM, openBrowser, openPage } from './browser.ts';
+import { CHROMIUM, obstacles, openBrowser, openPage } from './browser.ts';
 import { startNight, type Night } from './night.ts';
 
 const HOSTILE = '<img src=x onerror="document.title=\'taken\'">';
@@ -58,6 +58,31 @@ describe.skipIf(CHROMIUM === '')('alerts in a browser', () => {
     await page.keyboard.press('?');
     await page.getByRole('dialog').getByText('Silence what is selected').waitFor();
     await page.keyboard.press('Escape');
+  });
+
+  it('heads an inhibited alert by its inhibitor, with a link', async () => {
+    await open('#/alerts');
+    await page.getByRole('button', { name: 'ReplicationLagHigh' }).first().click();
+    const heading = page.getByRole('region', { name: 'Why' }).getByRole('heading');
+    expect(await heading.innerText()).toBe(
+      'Inhibited by DatabaseDown: withheld from database-pager',
+    );
+    expect(await obstacles(page)).toEqual([]);
+    await heading.getByRole('link', { name: 'DatabaseDown' }).click();
+    await expect.poll(() => heading.innerText()).toBe('Notified: database-pager');
+  });
+
+  it('asks before it expires a silence', async () => {
+    await open('#/silences');
+    const row = page.getByRole('listitem').filter({ hasText: 'staging wakes nobody' });
+    const answer = async (name: string): Promise<void> => {
+      await row.getByRole('button', { name: 'Expire', exact: true }).click();
+      expect(await obstacles(page)).toEqual([]);
+      await page.getByRole('dialog').getByRole('button', { name }).click();
+    };
+    await answer('Cancel');
+    await answer('Expire it');
+    await row.waitFor({ state: 'detached' });
   });
 
   it('filters as typed, keeps the filter in the address, and completes it', async () => {

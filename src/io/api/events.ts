@@ -43,6 +43,7 @@ export const appliedEventSchema = z
     silences: z.number(),
     notifications: z.number(),
     failing: z.number().describe('Integrations whose last attempts have failed.'),
+    deferred: z.number().describe('Breaches whose alerts wait for room.'),
     changed: changedSchema.describe(
       'Changes of muting by time or inhibition follow some seconds later, and only on an open stream.',
     ),

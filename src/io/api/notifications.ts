@@ -97,7 +97,9 @@ const groupSchema = z.object({
   route: z.number(),
   routeMatchers: z.string().describe('Those of the routes from the root to this one.'),
   labels,
-  since: optionalTime,
+  integrations: z.array(z.string()).readonly().describe('Keys of those of its receiver.'),
+  mutedBy: z.array(z.string()).readonly().describe('Time intervals that mute its route now.'),
+  since: optionalTime.describe('When the group was created; a reload may create it anew.'),
   nextFlush: optionalTime,
   last: z
     .object({
@@ -158,6 +160,10 @@ export const explainedAlertSchema = z.object({
     .describe('The reading that made it fire; null when it was pushed.'),
   silencedBy: z.array(z.string()).readonly(),
   inhibitedBy: fingerprints,
+  inhibitors: z
+    .array(z.object({ fingerprint: z.string(), labels }))
+    .readonly()
+    .describe('The alerts of `inhibitedBy`.'),
   mutedBy: z.array(z.string()).readonly(),
   groups: z.array(groupSchema).readonly(),
   notifications: z.array(notificationSchema).readonly(),
@@ -166,6 +172,8 @@ export const explainedAlertSchema = z.object({
 export type ExplainedAlert = z.infer<typeof explainedAlertSchema>;
 
 const pendingSchema = z.object({
+  fingerprint: z.string().describe('Of the alert that it becomes.'),
+  text: z.string().describe('Its state in words: `pending, fires at …`.'),
   check: z.string(),
   series: z.string(),
   labels,

@@ -10,6 +10,7 @@
 
 import type { AppliedFact, Clock, Happened, NodeHandle, View } from '../../ports.ts';
 import type { AppliedEvent, Changed, EventLine, ReloadEvent } from '../../api/events.ts';
+import { deferredCount } from '../../../projections/deferrals.ts';
 import { failingCount } from '../../../projections/deliveries.ts';
 import { eventsOf } from '../../replay/fact-events.ts';
 import { detailText, whoText } from '../../replay/timeline-event-text.ts';
@@ -221,6 +222,7 @@ export class EventFeed {
       silences: state.silences.size,
       notifications: state.notifications.size,
       failing: failingCount(state),
+      deferred: deferredCount(state),
       changed,
       events: lines,
       omitted,

@@ -6,12 +6,12 @@
  * `tocsin replay` finds it. Removed data is reported as unknown, never denied.
  */
 
-import type { Condition } from '../../../commands/config.ts';
+import { integrationKey, type Condition } from '../../../commands/config.ts';
 import { causesByField } from '../../../commands/causes.ts';
 import { matchesAll } from '../../../projections/matching.ts';
 import { repeatsAt } from '../../../projections/decide.ts';
-import { routeOfGroup } from '../../../projections/routing.ts';
-import { labelsFrom } from '../../../commands/labels.ts';
+import { configOf, integrationsOf, routeOfGroup, routingOf } from '../../../projections/routing.ts';
+import { fingerprint as fingerprintOf, labelsFrom, type Labels } from '../../../commands/labels.ts';
 import type { Alert, Group, Notification, State } from '../../../projections/state.ts';
 import { firstOf, type First, type Steps } from '../../../projections/steps.ts';
 import { Suppressions } from '../../../projections/suppressions.ts';
@@ -24,6 +24,7 @@ import {
   pendingAlerts,
   type PendingView,
 } from '../../../projections/views.ts';
+import { waitingText } from '../../replay/story/waiting.ts';
 import { alertTexts } from '../../template/alert-texts.ts';
 import type {
   ExplainedAlert,
@@ -92,10 +93,17 @@ function* selectedAlerts(state: State, selector: AlertSelector): Steps<First<Ale
 function* selectedPending(state: State, selector: AlertSelector): Steps<First<PendingView>> {
   const items: PendingView[] = [];
   let count = 0;
-  if ('fingerprint' in selector) return { items, count };
+  const isSelected = (labels: Labels): boolean =>
+    'fingerprint' in selector
+      ? fingerprintOf(labels) === selector.fingerprint
+      : matchesAll(selector.matchers, labels);
+  // An open alert of the web interface is asked for every few seconds; it has no waiting breach.
+  if ('fingerprint' in selector && get(state.alerts, selector.fingerprint)?.resolved === false) {
+    return { items, count };
+  }
   for (const view of pendingAlerts(state)) {
     yield;
-    if (!matchesAll(selector.matchers, labelsFrom(Object.entries(view.labels)))) continue;
+    if (!isSelected(labelsFrom(Object.entries(view.labels)))) continue;
     count++;
     if (items.length < HTTP_LIMITS.explainedAlerts) items.push(view);
   }
@@ -144,10 +152,16 @@ function alertJson(
     origin: originOf(state, alert),
     silencedBy,
     inhibitedBy,
+    inhibitors: inhibitedBy.map((key) => ({
+      fingerprint: key,
+      labels: labelsObject(get(state.alerts, key)?.labels ?? []),
+    })),
     mutedBy,
     groups: alert.groups.flatMap((key) => {
       const group = get(state.groups, key);
-      return group === undefined ? [] : [groupJson(state, fingerprint, group)];
+      if (group === undefined) return [];
+      const causes = causesByField(suppressions.inRoute(fingerprint, alert.labels, group.route));
+      return [groupJson(state, fingerprint, group, causes.mutedBy)];
     }),
     notifications: notifications.map(([id, row]) => notificationJson(id, row)),
   };
@@ -176,14 +190,22 @@ function limitsOf(condition: Condition): NonNullable<ExplainedAlert['origin']>['
   };
 }
 
-function groupJson(state: State, fingerprint: string, group: Group): ExplainedGroup {
+function groupJson(
+  state: State,
+  fingerprint: string,
+  group: Group,
+  mutedBy: readonly string[],
+): ExplainedGroup {
   const node = routeOfGroup(state, group);
+  const integrations = integrationsOf(routingOf(configOf(state).command.config), group.receiver);
   return {
     group: group.text,
     receiver: group.receiver,
     route: group.route,
     routeMatchers: node.key,
     labels: labelsObject(group.labels),
+    integrations: integrations.map((each) => integrationKey(group.receiver, each)),
+    mutedBy,
     since: timeOrNull(group.createdAt),
     nextFlush: timeOrNull(group.nextFlush),
     last: lastJson(fingerprint, group),
@@ -216,7 +238,9 @@ function lastJson(fingerprint: string, { last }: Group): ExplainedGroup['last'] 
 function pendingJson(view: PendingView): PendingAlert {
   const { check, deferredBy: limit, firesAt, labels, series, since, value } = view;
   const times = { since: timeOrNull(since), firesAt: timeOrNull(firesAt) };
+  const fingerprint = fingerprintOf(labelsFrom(Object.entries(labels)));
+  const about = { fingerprint, text: waitingText(times.firesAt, limit), check, series, labels };
   return limit === null
-    ? { check, series, labels, state: 'pending', value, ...times }
-    : { check, series, labels, state: 'deferred', value, ...times, limit };
+    ? { ...about, state: 'pending', value, ...times }
+    : { ...about, state: 'deferred', value, ...times, limit };
 }

@@ -16,6 +16,8 @@ import {
   type Filter,
 } from '../../core/filters.ts';
 import { useLater } from '../../core/later.ts';
+import { applied } from '../../core/live.ts';
+import { asked as past } from '../../core/past.ts';
 import { go, linkTo, type Route } from '../../core/router.ts';
 import { remembered } from '../../core/settings.ts';
 import { AlertList } from './alert-list.tsx';
@@ -23,8 +25,8 @@ import './alerts.css';
 import { Breakdown } from './breakdown.tsx';
 import { Columns } from './columns.tsx';
 import { useAlerts } from './data.ts';
-import { History } from './history.tsx';
 import { Facets, type Facet } from './facets.ts';
+import { Deferred, NotFiring } from './not-firing.tsx';
 import { isWithheld, ordered, prepareSearch, wanted, type Row, type Sorted } from './rows.ts';
 import { silenceLink } from './silence-link.ts';
 
@@ -108,6 +110,7 @@ export function Alerts({ path, query }: Route) {
   const linked = path[0];
   const isGone =
     !isOld &&
+    isWhole &&
     linked !== undefined &&
     !filters.some(needsServer) &&
     rows.every(({ alert }) => alert.fingerprint !== linked);
@@ -153,12 +156,8 @@ export function Alerts({ path, query }: Route) {
         }
       />
       <Problem message={problem} onRetry={refresh} />
-      {isGone && (
-        <section class="card gone">
-          <p>The alert of this link does not fire.</p>
-          <History key={linked} fingerprint={linked} isFirst />
-        </section>
-      )}
+      <Deferred />
+      {isGone && <NotFiring key={linked} fingerprint={linked} />}
       {chosen.length > 0 && (
         <div class="selection" role="status">
           <strong>{chosen.length} selected</strong>
@@ -261,8 +260,10 @@ function Nothing({
   readonly onClear: () => void;
 }) {
   if (!isFiltered) {
+    // Without a leader nothing can fire, and a deferred alert would.
+    const isQuiet = past !== null || (applied.value?.leader !== null && !applied.value?.deferred);
     return (
-      <Empty title="All quiet">
+      <Empty title={isQuiet ? 'All quiet' : 'No alert to show'}>
         <p>No alert is firing.</p>
       </Empty>
     );

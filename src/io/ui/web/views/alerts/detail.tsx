@@ -1,6 +1,6 @@
 /** The details of one alert, below its row. */
 
-import type { ExplanationAnswer } from '../../../../api/notifications.ts';
+import type { ExplainedAlert, ExplanationAnswer } from '../../../../api/notifications.ts';
 import { ButtonLink, Button } from '../../components/button.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { Labels } from '../../components/labels.tsx';
@@ -20,7 +20,8 @@ import { Why } from './why.tsx';
 export function AlertDetail({ row }: { readonly row: Row }) {
   const { alert, since } = row;
   const { annotations, fingerprint, generatorURL, labels } = alert;
-  const source = safeUrl(generatorURL);
+  // The source of an alert of a check is this view.
+  const source = generatorURL.endsWith(`#/alerts/${fingerprint}`) ? null : safeUrl(generatorURL);
   const explanation = useData<ExplanationAnswer>(
     withQuery('tocsin/v1/explain', { alert: fingerprint }),
     ['alerts', 'notifications', 'silences', 'config'],
@@ -54,6 +55,7 @@ export function AlertDetail({ row }: { readonly row: Row }) {
               </dd>
             </div>
           ))}
+          {origin !== null && <Value {...origin} />}
           <div>
             <dt>since</dt>
             <dd>
@@ -79,6 +81,17 @@ export function AlertDetail({ row }: { readonly row: Row }) {
         </dl>
         <History fingerprint={fingerprint} />
       </section>
+    </div>
+  );
+}
+
+/** A check for missing readings has no limit, and no value that counts. */
+function Value({ limits, value }: NonNullable<ExplainedAlert['origin']>) {
+  if (limits === null || (limits.low === null && limits.high === null)) return null;
+  return (
+    <div>
+      <dt>value</dt>
+      <dd>{value}</dd>
     </div>
   );
 }

@@ -1,5 +1,5 @@
 /**
- * Why notifications of an alert were sent or not: for each receiver the steps from its arrival over
+ * Why notifications of an alert were sent or not: for each receiver the steps from its start over
  * each decision and attempt to the next step, with the log index of each.
  */
 
@@ -18,6 +18,7 @@ import { Problem } from '../../components/notices.tsx';
 import { Time } from '../../components/time.tsx';
 import { useData, type Data } from '../../core/data.ts';
 import { linkTo } from '../../core/router.ts';
+import { isOfGroup, runsOf, verdictOf, type Run, type Verdict } from './why-steps.ts';
 
 export function Why({ value, problem }: Data<ExplanationAnswer>) {
   const alert = value?.alerts[0];
@@ -30,8 +31,9 @@ export function Why({ value, problem }: Data<ExplanationAnswer>) {
       )}
       {alert?.groups.length === 0 && <p>It belongs to no group yet, so nobody is notified.</p>}
       {alert?.groups.map((group) => (
-        <GroupStory key={group.group} alert={alert} group={group} />
+        <GroupStory key={`${group.route} ${group.group}`} alert={alert} group={group} />
       ))}
+      {alert !== undefined && <Earlier {...alert} />}
     </section>
   );
 }
@@ -41,32 +43,66 @@ interface GroupStoryProps {
   readonly group: ExplainedGroup;
 }
 
+/** What has happened, by time; then what holds now; then what comes next. */
 function GroupStory({ alert, group }: GroupStoryProps) {
-  const own = alert.notifications.filter((each) => each.group === group.group);
+  const { last } = group;
+  const startsAt = alert.startsAt ?? '';
+  const own = alert.notifications.filter((each) => isOfGroup(each, group));
+  const runs = runsOf(own);
+  const steps = (isBefore: boolean) =>
+    runs
+      .filter(({ first }) => (first.decidedAt ?? '') < startsAt === isBefore)
+      .map((run) => <RunStep key={run.first.id} {...run} />);
+  const verdict = verdictOf(alert, group);
+  // A decision before the start of the alert says nothing about it.
+  const isLastNew =
+    last !== null && (last.at ?? '') >= startsAt && !own.some(({ index }) => index === last.index);
   return (
     <div class="story">
       <h3>
-        {verdictOf(alert, group, own)} <bdi>{group.receiver}</bdi>
+        <span>
+          <Heading alert={alert} group={group} verdict={verdict} />
+        </span>
       </h3>
       <ol>
-        <Step icon="alerts" at={group.since}>
-          Received by the {routeName(group)}, grouped as{' '}
+        {steps(true)}
+        <Step icon="alerts" at={alert.startsAt}>
+          <strong>Began to fire.</strong> The {routeName(group)} groups it as{' '}
           {Object.keys(group.labels).length === 0 ? 'a whole' : <Labels labels={group.labels} />}
         </Step>
-        {own.map((notification) => (
-          <NotificationStep key={notification.id} notification={notification} />
-        ))}
-        <Withheld alert={alert} />
-        {group.last !== null && !own.some(({ index }) => index === group.last?.index) && (
-          <Step icon="pause" at={group.last.at} index={group.last.index}>
-            Last decision:{' '}
-            {[...new Set(group.last.verdicts.map(({ reason }) => reason))].join('; ')}
+        {steps(false)}
+        {isLastNew && (
+          <Step icon="pause" at={last.at} index={last.index}>
+            Last decision: {decisionText(last)}
           </Step>
         )}
-        <Next group={group} />
+        <Withheld alert={alert} group={group} />
+        <Next group={group} isRepeated={verdict.startsWith('notified')} />
       </ol>
     </div>
   );
+}
+
+/** Notifications through groups that a reload has taken from the alert. */
+function Earlier({ groups, notifications }: ExplainedAlert) {
+  const others = notifications.filter((each) => !groups.some((group) => isOfGroup(each, group)));
+  if (others.length === 0) return null;
+  return (
+    <div class="story">
+      <h3>By an earlier configuration</h3>
+      <ol>
+        {runsOf(others).map((run) => (
+          <RunStep key={run.first.id} {...run} namesReceiver />
+        ))}
+      </ol>
+    </div>
+  );
+}
+
+function decisionText({ mutedBy, verdicts }: NonNullable<ExplainedGroup['last']>): string {
+  if (mutedBy.length > 0) return 'this alert is withheld';
+  if (verdicts.length === 0) return 'the receiver has no integrations';
+  return [...new Set(verdicts.map(({ reason }) => reason))].join('; ');
 }
 
 function routeName({ routeMatchers }: ExplainedGroup) {
@@ -79,17 +115,70 @@ function routeName({ routeMatchers }: ExplainedGroup) {
   );
 }
 
-/** The start of a sentence that ends with the name of the receiver. */
-function verdictOf(
-  { inhibitedBy, mutedBy, silencedBy }: ExplainedAlert,
-  { owed }: ExplainedGroup,
-  notifications: readonly NotificationAnswer[],
-): string {
-  const isDelivered = notifications.some(({ status }) => status === 'delivered');
-  if (owed.length > 0 && !isDelivered) return 'Not delivered yet to';
-  if (isDelivered) return 'Notified:';
-  const isWithheld = inhibitedBy.length + mutedBy.length + silencedBy.length > 0;
-  return isWithheld ? 'Withheld from' : 'Not notified yet:';
+const CONFIGURATION = linkTo(['cluster'], { show: 'file' });
+
+/** The present cause, with a link to it, and the receiver. */
+function Heading({ alert, group, verdict }: GroupStoryProps & { readonly verdict: Verdict }) {
+  const receiver = <bdi>{group.receiver}</bdi>;
+  const [inhibitor] = alert.inhibitors;
+  const deliveries = (words: string) => <a href={linkTo(['notifications'])}>{words}</a>;
+  switch (verdict) {
+    case 'silenced':
+      return (
+        <>
+          <a href={linkTo(['silences', alert.silencedBy[0] ?? ''])}>Silenced</a>: withheld from{' '}
+          {receiver}
+        </>
+      );
+    case 'inhibited':
+      return (
+        <>
+          Inhibited by {inhibitor && <AlertLink {...inhibitor} />}: withheld from {receiver}
+        </>
+      );
+    case 'muted':
+      return (
+        <>
+          Muted by <a href={CONFIGURATION}>a time interval</a>: withheld from {receiver}
+        </>
+      );
+    case 'no integration':
+      return (
+        <>
+          Nobody is notified: {receiver} has <a href={CONFIGURATION}>no integration</a>
+        </>
+      );
+    case 'notified':
+      return <>Notified: {receiver}</>;
+    case 'notified in part':
+      return (
+        <>
+          {deliveries('Notified in part')}: {receiver}
+        </>
+      );
+    case 'not delivered':
+      return (
+        <>
+          {deliveries('Not delivered yet')} to {receiver}
+        </>
+      );
+    case 'refused':
+      return (
+        <>
+          {deliveries('Refused')} by {receiver}
+        </>
+      );
+    case 'waiting':
+      return <>Not notified yet: {receiver}</>;
+  }
+}
+
+function AlertLink({ fingerprint, labels }: ExplainedAlert['inhibitors'][number]) {
+  return (
+    <a href={linkTo(['alerts', fingerprint])}>
+      <bdi>{labels['alertname'] ?? fingerprint}</bdi>
+    </a>
+  );
 }
 
 const OUTCOMES: Readonly<Record<NotificationAnswer['status'], readonly [IconName, Tone, string]>> =
@@ -98,18 +187,25 @@ const OUTCOMES: Readonly<Record<NotificationAnswer['status'], readonly [IconName
     owed: ['warning', 'warn', 'not delivered yet'],
     trying: ['refresh', 'info', 'being sent'],
     rejected: ['cross', 'bad', 'refused by the receiver'],
-    replaced: ['pause', 'calm', 'replaced by a newer one'],
+    replaced: ['pause', 'calm', 'given up or replaced'],
   };
 
-function NotificationStep({ notification }: { readonly notification: NotificationAnswer }) {
-  const { decidedAt, index, integration, lastResult, nextTryAt, reason, status, tries, uncertain } =
-    notification;
+function RunStep(run: Run & { readonly namesReceiver?: boolean }) {
+  const { count, first, isUncertain, last, lastResult, namesReceiver = false, tries } = run;
+  const { integration, nextTryAt, status } = last;
   const [icon, tone, words] = OUTCOMES[status];
   return (
-    <Step icon={icon} tone={tone} at={decidedAt} index={index}>
-      <strong>{capital(reason)}</strong> by {integration.replace(/^.*\//, '')}: {words}
-      {tries > 1 && ` after ${tries} tries`}
-      {uncertain && ', perhaps twice'}
+    <Step icon={icon} tone={tone} at={first.decidedAt} index={first.index}>
+      <strong>{capital(first.reason)}</strong> by{' '}
+      <bdi>{namesReceiver ? integration : integration.replace(/^.*\//, '')}</bdi>: {words}
+      {tries > count && ` after ${tries} tries`}
+      {count > 1 && (
+        <>
+          {' '}
+          ({count} notifications, the last <Time at={last.decidedAt} />)
+        </>
+      )}
+      {isUncertain && (status === 'delivered' ? ', perhaps twice' : '; it may have arrived')}
       {status !== 'delivered' && lastResult !== '' && (
         <p class="result">
           <bdi>{lastResult}</bdi>
@@ -125,21 +221,22 @@ function NotificationStep({ notification }: { readonly notification: Notificatio
 }
 
 /** The current reasons why notifications of the alert are withheld. */
-function Withheld({ alert }: { readonly alert: ExplainedAlert }) {
+function Withheld({ alert, group }: GroupStoryProps) {
   return (
     <>
       {alert.silencedBy.map((id) => (
         <SilenceStep key={id} id={id} />
       ))}
-      {alert.inhibitedBy.map((fingerprint) => (
-        <Step key={fingerprint} icon="pause">
-          <strong>Inhibited</strong> by <a href={linkTo(['alerts', fingerprint])}>another alert</a>{' '}
-          that explains it
+      {alert.inhibitors.map((inhibitor) => (
+        <Step key={inhibitor.fingerprint} icon="pause">
+          <strong>Inhibited</strong> by <AlertLink {...inhibitor} />{' '}
+          <Labels labels={inhibitor.labels} without={['alertname']} />
         </Step>
       ))}
-      {alert.mutedBy.map((name) => (
+      {group.mutedBy.map((name) => (
         <Step key={name} icon="pending">
-          <strong>Muted</strong> by the time interval <bdi>{name}</bdi>
+          <strong>Muted</strong> {name.startsWith('outside ') ? 'outside of' : 'by'} the time
+          interval <bdi>{name.replace(/^outside /, '')}</bdi>
         </Step>
       ))}
     </>
@@ -151,7 +248,7 @@ function SilenceStep({ id }: { readonly id: string }) {
     'silences',
   ]);
   return (
-    <Step icon="silences" at={value?.startsAt ?? null}>
+    <Step icon="silences">
       <strong>Silenced</strong>
       {value !== null && (
         <>
@@ -166,13 +263,18 @@ function SilenceStep({ id }: { readonly id: string }) {
   );
 }
 
-function Next({ group: { nextFlush, told } }: { readonly group: ExplainedGroup }) {
+interface NextProps {
+  readonly group: ExplainedGroup;
+  readonly isRepeated: boolean;
+}
+
+function Next({ group: { nextFlush, told }, isRepeated }: NextProps) {
   const repeats = told.flatMap(({ repeatsAt }) => repeatsAt ?? []).toSorted();
   if (nextFlush === null) return null;
   return (
     <Step icon="pending" isNext>
       Next decision <Time at={nextFlush} />
-      {repeats[0] !== undefined && (
+      {isRepeated && repeats[0] !== undefined && (
         <>
           ; repeated <Time at={repeats[0]} /> if nothing changes
         </>

@@ -1,0 +1,70 @@
+/** Alerts that have no row in the list: pending, deferred, or ended. */
+
+import type { ExplanationAnswer, PendingAlert } from '../../../../api/notifications.ts';
+import { Labels } from '../../components/labels.tsx';
+import { Icon } from '../../components/icon.tsx';
+import { Time } from '../../components/time.tsx';
+import { withQuery } from '../../core/address.ts';
+import { useData } from '../../core/data.ts';
+import { applied } from '../../core/live.ts';
+import { asked } from '../../core/past.ts';
+import { History } from './history.tsx';
+
+/** The alert of a link. */
+export function NotFiring({ fingerprint }: { readonly fingerprint: string }) {
+  const { value } = useData<ExplanationAnswer>(
+    withQuery('tocsin/v1/explain', { alert: fingerprint }),
+    ['alerts', 'pending'],
+  );
+  const [pending] = value?.pending ?? [];
+  const [ended] = value?.alerts.filter(({ state }) => state === 'resolved') ?? [];
+  const labels = (pending ?? ended)?.labels;
+  return (
+    <section class="card gone">
+      {pending !== undefined ? (
+        <Waiting {...pending} />
+      ) : (
+        <p>
+          The alert of this link does not fire.
+          {ended !== undefined && (
+            <>
+              {' '}
+              It was resolved <Time at={ended.endsAt} />.
+            </>
+          )}
+        </p>
+      )}
+      {labels !== undefined && <Labels labels={labels} />}
+      <History fingerprint={fingerprint} isFirst />
+    </section>
+  );
+}
+
+function Waiting({ firesAt, limit, state, value }: PendingAlert) {
+  return state === 'pending' ? (
+    <p>
+      <strong>Pending</strong> at {value}: it fires <Time at={firesAt} /> if the breach lasts.
+    </p>
+  ) : (
+    <p>
+      <strong>Deferred</strong> at {value}: {limit} leaves no room for its alert, so nobody is
+      notified. <a href="status#pending">Show all that wait</a>
+    </p>
+  );
+}
+
+/** Alerts that would fire and are missing from the list. */
+export function Deferred() {
+  const count = asked === null ? (applied.value?.deferred ?? 0) : 0;
+  if (count === 0) return null;
+  return (
+    <div class="problem" role="alert">
+      <Icon name="warning" />
+      <span>
+        {count === 1 ? '1 alert is' : `${count.toLocaleString('en')} alerts are`} deferred for lack
+        of room: not in this list, and nobody is notified.{' '}
+        <a href="status#pending">Show all that wait</a>
+      </span>
+    </div>
+  );
+}
