@@ -61,7 +61,7 @@ for (let n = 0; n < SILENCES; n++) fold(silenceOf(n));
 console.log('WORK                                                      CORE      LONGEST PIECE');
 measure('reload with another group_by', foldInSteps(configCommand(configBy('service'))));
 measure('reload with the first group_by again', foldInSteps(configCommand(configBy('alertname'))));
-const moment = { state: projection.state, now: LATER, localTimeIn };
+const moment = { state: projection.state, now: LATER, localTimeIn, externalUrl: '' };
 for (const time of ['first', 'again']) {
   measure(`decide ${GROUPS} groups, ${SILENCES} silences, ${RULES} rules, ${time}`, decideAll());
   measure(`list all alerts, ${time}`, alertList(moment, ALL));
@@ -111,7 +111,7 @@ function decideAndDeliver(what: string, now: number): void {
 /** All of them, as a notification of a single group has them. */
 function notifiedAlerts(): readonly NotifiedAlert[] {
   return Array.from(entries(moment.state.alerts), ([fingerprint, alert]) =>
-    notifiedAlert(fingerprint, alert, false),
+    notifiedAlert(fingerprint, alert, false, null),
   );
 }
 

@@ -20,7 +20,7 @@ function byLabel(name: string, a: Labels, b: Labels): number {
 }
 
 /** Compares as Prometheus's `LabelSet.Before` does: the smaller set first, then label by label. */
-function byLabelSet(a: Labels, b: Labels): number {
+export function byLabelSet(a: Labels, b: Labels): number {
   if (a.length !== b.length) return a.length - b.length;
   for (let i = 0; i < a.length; i++) {
     if (a[i] === b[i]) continue;

@@ -192,7 +192,18 @@ export function resolveCheck(
   const alert = tx.get('alerts', key);
   if (alert === undefined || alert.resolved) return;
   const endsAt = clientTimeOf(tx.at, alert);
-  const ended = { ...alert, endsAt, endsByTimeout: false, resolved: true, updatedAt: tx.at };
+  // The table of values loses its row with the breach, so the alert keeps the last one.
+  const value = check.condition.kind === 'missing' ? undefined : tx.rowAt('values', series);
+  const origin =
+    alert.origin === null || value === undefined ? alert.origin : { ...alert.origin, value };
+  const ended = {
+    ...alert,
+    origin,
+    endsAt,
+    endsByTimeout: false,
+    resolved: true,
+    updatedAt: tx.at,
+  };
   resolve(tx, key, ended, cause);
 }
 

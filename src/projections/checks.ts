@@ -45,7 +45,7 @@ export interface Watching {
   readonly breachBytes: number;
 }
 
-/** Measured: a breach takes 104 bytes, its timer 100, and the list of a series 60. These figures are between the cases. */
+/** Measured: a breach takes 104 bytes, its timer 100, and the list of a series 60, with its value 90. These figures are between the cases. */
 const BYTES = { breach: 150, timer: 80 };
 
 /** What a breach takes of the heap; it has a timer while `for` runs. */

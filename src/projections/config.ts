@@ -70,11 +70,11 @@ function* dropUnwatched(tx: Transaction, before: Checks): Steps<void> {
     const watching = watchers(tx, series);
     for (const { checkId: id, firesAt } of breaches) {
       if (watching.some((compiled) => compiled.id === id)) continue;
-      dropBreach(tx, series, id);
       const gone = before.byId.get(id);
       if (firesAt === 0 && gone !== undefined) {
         resolveCheck(tx, gone.check, series, 'check changed');
       }
+      dropBreach(tx, series, id);
     }
   }
 }

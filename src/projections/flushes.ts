@@ -17,6 +17,7 @@ import type { Alert, Group, NotifiedAlert, LastNotified } from './state.ts';
 import type { Steps } from './steps.ts';
 import type { Transaction } from './transaction.ts';
 import type { GivenUp } from './transitions.ts';
+import { valueIn } from './values.ts';
 import { countWithheld } from './withheld.ts';
 
 /** The verdict that leaves a notification unchanged. */
@@ -204,7 +205,7 @@ function* contentOf(
     const alert = tx.get('alerts', fingerprint);
     if (alert === undefined) continue;
     const isResolved = alert.resolved && ended.has(fingerprint);
-    alerts.push(notifiedAlert(fingerprint, alert, isResolved));
+    alerts.push(notifiedAlert(fingerprint, alert, isResolved, valueIn(tx, alert)));
     // It has fired since the decision. The receiver is notified of that, so it must be notified of the next end.
     if (!alert.resolved && allowsLateDecisions(tx) && ended.delete(fingerprint))
       firingAgain.push(fingerprint);
@@ -224,6 +225,7 @@ export function notifiedAlert(
   fingerprint: string,
   alert: Alert,
   isResolved: boolean,
+  value: number | null,
 ): NotifiedAlert {
   return {
     fingerprint,
@@ -234,6 +236,6 @@ export function notifiedAlert(
     startsAt: alert.startsAt,
     endsAt: isResolved ? alert.endsAt : 0,
     resolved: isResolved,
-    value: alert.origin?.value ?? null,
+    value,
   };
 }

@@ -21,6 +21,7 @@
  * 10. The requests that a row names are ascending, above what is settled, and not too many.
  * 11. Deferred breaches are counted and indexed by their series, and there are some only while there is no room.
  *     From version 7 on, alerts of checks are counted too.
+ * 12. Only a series in breach has a value.
  */
 
 /* oxlint-disable walks/in-steps -- Tests and the simulator call these, and no node does. */
@@ -53,6 +54,7 @@ export function checkState(state: State): void {
   checkRemovedMembers(state);
   checkRequests(state);
   checkDeferred(state);
+  checkValues(state);
 }
 
 /** 1. */
@@ -296,6 +298,13 @@ export function checkDeferred(state: State): void {
   const { checkAlerts: counted } = state.facts;
   const ofChecks = [...entries(state.alerts)].filter(([, { origin }]) => origin !== null).length;
   hold(11, ofChecks === counted, `${ofChecks} alerts of checks are counted as ${counted}`);
+}
+
+/** 12. */
+export function checkValues({ breaches, values }: State): void {
+  for (const [id] of rowsOf(values)) {
+    hold(12, rowAt(breaches, id) !== undefined, `series ${id} has a value and no breach`);
+  }
 }
 
 function hold(invariant: number, holds: boolean, otherwise: string): void {

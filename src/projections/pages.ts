@@ -183,6 +183,25 @@ export function* rowsOf<Row>(pages: Pages<Row>): Generator<readonly [id: number,
   }
 }
 
+/** The ids in those pages of `after` that `before` does not share, each with whether its row differs. */
+export function* comparedRows<Row>(
+  before: Pages<Row>,
+  after: Pages<Row>,
+): Generator<readonly [id: number, isChanged: boolean]> {
+  if (before === after) return;
+  for (const [high, directory] of Object.entries(after)) {
+    if (directory === before[Number(high)]) continue;
+    for (const [middle, page] of Object.entries(directory)) {
+      const place = (Number(high) << DIRECTORY_BITS) | Number(middle);
+      if (page === pageAt(before, place)) continue;
+      for (const [i, key] of page.keys.entries()) {
+        const id = (place << PAGE_BITS) + key;
+        yield [id, page.rows[i] !== rowAt(before, id)];
+      }
+    }
+  }
+}
+
 /** The sums of pages and directories, which never change. */
 export type PageSums = WeakMap<object, number>;
 

@@ -158,6 +158,11 @@ export function allowsLateDecisions(state: Pick<State, 'reducers'>): boolean {
   return state.reducers.version >= 7;
 }
 
+/** Whether the state has the newest reading of each series in breach. Earlier versions keep the first one only. */
+export function tracksValues(state: Pick<State, 'reducers'>): boolean {
+  return state.reducers.version >= 8;
+}
+
 /** Whether every member reads configurations with the texts of template files. */
 export function appliesTemplates(state: Pick<State, 'reducers'>): boolean {
   return state.reducers.version >= 4;

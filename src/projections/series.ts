@@ -2,7 +2,7 @@
  * The projection of series and of the results of checks: names, breaches, missing readings.
  *
  * Promise: a reading that changes nothing writes nothing; only the begin and the end of a breach,
- * and the coarse time of the last reading for a `missing` check, are written.
+ * another value during it, and the coarse time of the last reading for a `missing` check, are written.
  */
 
 import type { Observe } from '../commands/observe.ts';
@@ -20,7 +20,7 @@ import { countDeferred, limitReachedIn } from './deferrals.ts';
 import { firesAt, gapsSince } from './gaps.ts';
 import type { IdSet } from './id-set.ts';
 import { rowsOf } from './pages.ts';
-import { limitsState } from './reducers.ts';
+import { limitsState, tracksValues } from './reducers.ts';
 import { alertsPerStep } from './routing.ts';
 import {
   isFreedSince,
@@ -33,6 +33,7 @@ import { stateLimitsOf } from './state-limits.ts';
 import type { Steps } from './steps.ts';
 import { breachOf, isDeferred, WHEN_THERE_IS_ROOM, type Breach } from './tables/series.ts';
 import type { Transaction } from './transaction.ts';
+import { valueOfBreach } from './values.ts';
 import { rowsVisited } from './visited.ts';
 
 /** The key prefix of the timers of `missing` checks. */
@@ -202,17 +203,23 @@ function judge(
   watching: readonly CompiledCheck[],
 ): void {
   const breaches = tx.breachesAt(id);
+  let isOtherValue = false;
   for (const compiled of watching) {
     const breach = breachOf(breaches, compiled.id);
     const condition = compiled.check.condition;
     if (condition.kind === 'missing') markSeen(tx, id, watching);
     const isInBreach = inBreach(condition, value, breach !== undefined);
+    isOtherValue ||= isInBreach && breach !== undefined && breach.value !== value;
     if (isInBreach === (breach !== undefined)) continue;
     if (isInBreach) beginBreach(tx, id, compiled, value);
     else endBreach(tx, id, compiled);
     // During a breach there was no timer, so it is set again for the next missing reading.
     if (condition.kind === 'missing') watchFrom(tx, id, compiled, watching);
   }
+  if (breaches === undefined || !tracksValues(tx)) return;
+  // This comes last, because an alert that the reading resolves keeps the reading before it.
+  const newest = tx.rowAt('values', id);
+  if (newest === undefined ? isOtherValue : newest !== value) tx.setRow('values', id, value);
 }
 
 function markSeen(tx: Transaction, id: number, watching: readonly CompiledCheck[]): void {
@@ -227,14 +234,20 @@ function beginBreach(tx: Transaction, id: number, compiled: CompiledCheck, value
   const series = seriesName(tx, id);
   tx.note({ kind: 'breach', check, series, value: reading, firesAt: endsAt });
   const breach = { checkId: compiled.id, since: tx.at, value, firesAt: endsAt };
-  if (check.forMs === 0) return fireOrDefer(tx, id, compiled, breach);
+  if (check.forMs === 0) return fireOrDefer(tx, id, compiled, breach, value);
   setBreach(tx, id, breach);
   tx.setTimer('foldTimers', pendingTimer(compiled.id, id), endsAt);
 }
 
 /** A breach has lasted. */
-function fireOrDefer(tx: Transaction, id: number, compiled: CompiledCheck, breach: Breach): void {
-  const limit = fireCheck(tx, compiled, id, breach.value);
+function fireOrDefer(
+  tx: Transaction,
+  id: number,
+  compiled: CompiledCheck,
+  breach: Breach,
+  value: number,
+): void {
+  const limit = fireCheck(tx, compiled, id, value);
   setBreach(tx, id, { ...breach, firesAt: limit === null ? 0 : WHEN_THERE_IS_ROOM });
   if (limit === null) return;
   countDeferred(tx, id, 1);
@@ -250,7 +263,7 @@ export function* fireDeferred(tx: Transaction): Steps<void> {
       if (limitReachedIn(tx) !== null) return;
       const compiled = checks.byId.get(breach.checkId);
       if (compiled === undefined) throw new Error(`series ${id} is deferred by no check`);
-      fireCheck(tx, compiled, id, breach.value);
+      fireCheck(tx, compiled, id, newestValue(tx, id, breach));
       setBreach(tx, id, { ...breach, firesAt: 0 });
       countDeferred(tx, id, -1);
     }
@@ -258,6 +271,10 @@ export function* fireDeferred(tx: Transaction): Steps<void> {
     yield;
     pauseAt = tx.transitions.length + alertsPerStep(tx);
   }
+}
+
+function newestValue(tx: Transaction, id: number, breach: Breach): number {
+  return valueOfBreach(tx, breach, tx.rowAt('values', id));
 }
 
 /** Adds a breach, or replaces that of the same check. */
@@ -276,7 +293,7 @@ export function endBreach(
   compiled: CompiledCheck,
   cause: 'recovered' | 'series forgotten' = 'recovered',
 ): void {
-  const breach = dropBreach(tx, id, compiled.id);
+  const breach = breachOf(tx.breachesAt(id), compiled.id);
   if (breach === undefined) return;
   if (breach.firesAt === 0) {
     resolveCheck(tx, compiled.check, id, cause);
@@ -284,20 +301,21 @@ export function endBreach(
     const series = seriesName(tx, id);
     tx.note({ kind: 'recovered', check: compiled.check, series });
   }
+  dropBreach(tx, id, compiled.id);
 }
 
-/** Removes the row of a breach and its timer, and returns the row. */
-export function dropBreach(tx: Transaction, id: number, check: number): Breach | undefined {
+/** Removes the row of a breach and its timer. Its alert is resolved before, while the value is still known. */
+export function dropBreach(tx: Transaction, id: number, check: number): void {
   const breaches = tx.breachesAt(id);
   const breach = breachOf(breaches, check);
-  if (breaches === undefined || breach === undefined) return undefined;
+  if (breaches === undefined || breach === undefined) return;
   if (breaches.length === 1) tx.removeRow('breaches', id);
   else tx.setRow('breaches', id, breaches.toSpliced(breaches.indexOf(breach), 1));
+  if (breaches.length === 1 && tx.rowAt('values', id) !== undefined) tx.removeRow('values', id);
   if (breach.firesAt > 0) {
     tx.clearTimer('foldTimers', pendingTimer(check, id), breach.firesAt);
   }
   if (isDeferred(breach)) countDeferred(tx, id, -1);
-  return breach;
 }
 
 /** `for` has elapsed: the pending breach becomes a firing alert. */
@@ -310,7 +328,7 @@ export function pendingDue(tx: Transaction, check: number, id: number): void {
     if (dueAt !== breach.firesAt) postpone(tx, id, breach, dueAt);
     return;
   }
-  fireOrDefer(tx, id, compiled, breach);
+  fireOrDefer(tx, id, compiled, breach, newestValue(tx, id, breach));
 }
 
 /** After a gap the rest of `for` must still pass. */

@@ -20,7 +20,7 @@ import { MEMBERS } from './tables/members.ts';
 import { NOTIFICATIONS } from './tables/notifications.ts';
 import { REDUCERS } from './tables/reducers.ts';
 import { REQUESTS } from './tables/requests.ts';
-import { BREACHES, DEFERRED, SEEN, SERIES } from './tables/series.ts';
+import { BREACHES, DEFERRED, SEEN, SERIES, VALUES } from './tables/series.ts';
 import { SILENCES } from './tables/silences.ts';
 import { ATTEMPT_TIMERS, FLUSH_TIMERS, FOLD_TIMERS } from './tables/timers.ts';
 import { WITHHELD } from './tables/withheld.ts';
@@ -32,6 +32,7 @@ export const TABLES = {
   series: SERIES,
   generations: GENERATIONS,
   breaches: BREACHES,
+  values: VALUES,
   deferred: DEFERRED,
   seen: SEEN,
   alerts: ALERTS,

@@ -20,12 +20,13 @@ import type { Suppressions } from './suppressions.ts';
 import { entries, existing, get } from './table.ts';
 import { isDeferred, type Breach } from './tables/series.ts';
 import type { AlertLimit } from './transitions.ts';
+import { valueOf, valueOfBreach } from './values.ts';
 
 /** What the annotations of an alert are rendered from. */
 export interface AlertTexts {
   readonly annotations: Labels;
   readonly labels: Labels;
-  /** The reading that made a check fire; null for a pushed alert, whose texts are not templates. */
+  /** The reading of a check; null for a pushed alert, whose texts are not templates. */
   readonly value: number | null;
 }
 
@@ -54,7 +55,7 @@ export function alertView(
   return {
     fingerprint,
     labels: labelsObject(alert.labels),
-    texts: textsOf(alert),
+    texts: textsOf(state, alert),
     generatorUrl: alert.generatorUrl,
     startsAt: alert.startsAt,
     endsAt: alert.endsAt,
@@ -75,8 +76,8 @@ export function causesOf(
   return suppressions.inAllOf(fingerprint, labels, routes);
 }
 
-export function textsOf({ annotations, labels, origin }: Alert): AlertTexts {
-  return { annotations, labels, value: origin?.value ?? null };
+export function textsOf(state: State, alert: Alert): AlertTexts {
+  return { annotations: alert.annotations, labels: alert.labels, value: valueOf(state, alert) };
 }
 
 /** Whether it fires at a log time. */
@@ -100,6 +101,8 @@ export interface WaitingBreach {
   readonly check: Check;
   readonly series: string;
   readonly breach: Breach;
+  /** The newest reading; `breach` has the first. */
+  readonly value: number;
 }
 
 /** Breaches whose alerts wait for the end of `for` or for room, in the order of series ids. */
@@ -112,7 +115,7 @@ export function* waitingBreaches(state: State): Generator<WaitingBreach> {
       if (check === undefined || breach.firesAt === 0) continue;
       const series = rowAt(state.series, id);
       if (series === undefined) throw new Error(`series ${id} is in breach and has no name`);
-      yield { check, series, breach };
+      yield { check, series, breach, value: valueOfBreach(state, breach, rowAt(state.values, id)) };
     }
   }
 }
@@ -120,9 +123,9 @@ export function* waitingBreaches(state: State): Generator<WaitingBreach> {
 /** The same breaches, as the API and the status page show them. */
 export function* pendingAlerts(state: State): Generator<PendingView> {
   const limit = limitReached(state);
-  for (const { breach, check, series } of waitingBreaches(state)) {
+  for (const { breach, check, series, value } of waitingBreaches(state)) {
     const labels = { ...labelsObject(check.labels), series };
-    const { since, value } = breach;
+    const { since } = breach;
     const waits = isDeferred(breach)
       ? { firesAt: 0, deferredBy: limit }
       : { firesAt: firesAt(state.facts, breach), deferredBy: null };

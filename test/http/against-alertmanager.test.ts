@@ -222,7 +222,6 @@ ${onlyIn(theirs, ours)}`);
       const { alerts, labels, comment } = row as { alerts?: Row[]; labels?: Row; comment?: string };
       if (alerts !== undefined) {
         const inner = [...this.#normal(alerts)] as { fingerprint: string }[];
-        inner.sort((a, b) => (a.fingerprint < b.fingerprint ? -1 : 1));
         return inner.length === 0
           ? []
           : [sorted({ ...row, alerts: inner, routeLabels: undefined })];

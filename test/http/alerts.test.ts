@@ -3,7 +3,7 @@
 import { gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { HTTP_LIMITS } from '../../src/io/http/limits.ts';
-import { matchers, receiver, route } from '../support/scenario-config.ts';
+import { check, matchers, receiver, route } from '../support/scenario-config.ts';
 import { NOON, openDesk, type Answer, type Desk } from './harness.ts';
 
 interface GettableAlert {
@@ -462,7 +462,40 @@ describe('GET /api/v2/alerts: filters', () => {
   });
 });
 
+it('the alert of a check shows its newest reading, and links to the web interface', async () => {
+  const checks = [check({ annotations: { summary: 'is {{ $value }}' } })];
+  const desk = await openDesk({}, { checks }, 8);
+  for (const value of [92.5, 100]) {
+    await desk.post('/tocsin/v1/observations', [{ series: 'servers.a.cpu', value }]);
+    const [alert] = await alertsOf(desk);
+    expect(alert).toMatchObject({
+      annotations: { summary: `is ${value}` },
+      generatorURL: `http://n1/#/alerts/${alert?.fingerprint}`,
+    });
+  }
+});
+
 describe('GET /api/v2/alerts/groups', () => {
+  it('has the order of Alertmanager: groups with fewer labels first, alerts by job and labels', async () => {
+    const desk = await openDesk({}, { route: route({ by: ['a', 'b'] }) });
+    const sets = [
+      { b: '1', n: '1', job: 'x' },
+      { b: '1', n: '2', job: 'y' },
+      { b: '1', n: '3' },
+      { b: '1', n: '4' },
+      { a: '1', n: '5' },
+      { a: '1', b: '1', n: '6' },
+    ];
+    await desk.post(
+      '/api/v2/alerts',
+      sets.toReversed().map((labels) => ({ labels })),
+    );
+    const groups = (await desk.get('/api/v2/alerts/groups')).json() as {
+      alerts: GettableAlert[];
+    }[];
+    expect(groups.flatMap(({ alerts }) => alerts.map(({ labels }) => labels))).toEqual(sets);
+  });
+
   it('shows groups by labels and receiver, without those in which the filter leaves no alert', async () => {
     const desk = await openDesk(
       {},

@@ -188,6 +188,7 @@ function modulesOf(classicNames: boolean, parts: Parts): HttpModules {
     failedReloads: parts.failedReloads,
     history: { ask: () => Promise.resolve(NO_HISTORY) },
     testReceiver: () => Promise.resolve([]),
+    externalUrl: () => 'http://n1',
     previewMessage: (state, id) =>
       previewMessage({ id, clusterId: 'c', externalUrl: 'http://n1' }, { state, notifiers }),
     page: createStatusPage({ version: '0.1.0', localTimeIn }),

@@ -57,7 +57,7 @@ it('gives alerts by fingerprint, however many there are', () => {
 it('a list that is being read holds little more than a reference for each alert', async () => {
   const world = await new World().start();
   await world.push(...Array.from({ length: 1_000 }, (_, i) => ({ alertname: 'A', n: `${i}` })));
-  const moment = { state: world.state, now: world.clock.now(), localTimeIn };
+  const moment = { state: world.state, now: world.clock.now(), localTimeIn, externalUrl: '' };
   const all = (): boolean => true;
   const query = { hasExpressions: false, wantsLabels: all, wantsReceivers: all, wantsStatus: all };
   const before = await collectGarbage();

@@ -61,7 +61,7 @@ it('pauses after each alert on whose labels an expression is tried', () => {
     wantsReceivers: () => true,
     wantsStatus: () => true,
   };
-  const moment = { state: desk.state, now: desk.now, localTimeIn };
+  const moment = { state: desk.state, now: desk.now, localTimeIn, externalUrl: '' };
   const pauses = Array.from(urgentList(moment, query, 5)).filter((part) => part === undefined);
   expect(pauses.length).toBeGreaterThanOrEqual(count);
 });

@@ -147,6 +147,7 @@ function eachHour(cluster: Cluster, hour: number): readonly Command[] {
     ...(hour % 3 === 0 ? [{ kind: 'lead', node: 'node-1', previousAt: at - 2_000 } as const] : []),
     ...(hour % 24 === 0 ? eachDay(hour, at) : []),
     cluster.readings(series, (name) => (name.endsWith('-0.cpu') ? 99 : 1)),
+    cluster.readings(series, (name) => (name.endsWith('-0.cpu') ? 98 : 1)),
     alerts('Crashing', ['lasting', ...podsOf(hour, 2)], at, 1.5 * HOUR),
     alerts('JobFailed', podsOf(hour + 1, 2).slice(1), at, 0.5 * HOUR),
     ...silences(hour, at),

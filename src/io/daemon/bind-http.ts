@@ -116,6 +116,7 @@ async function listen(
       backupKey,
       reload,
       failedReloads: modules.failedReloads,
+      externalUrl: modules.externalUrl,
       testReceiver: (receiver, labels) => {
         const { clusterId, name } = node.status();
         return sendTest(

@@ -94,6 +94,8 @@ export interface HttpModules {
     receiver: string,
     labels: Readonly<Record<string, string>>,
   ) => Promise<ReceiverTestAnswer['sent'] | null>;
+  /** What notifications link to where the configuration names no external URL. */
+  readonly externalUrl: () => string;
   /** Answers queries about the history. */
   readonly history: History;
   /** The message of a notification of this state; null without such a notification. */

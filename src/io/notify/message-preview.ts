@@ -11,6 +11,7 @@ import { receiptFor } from '../../projections/notifications.ts';
 import type { Notification, NotifiedAlert, State } from '../../projections/state.ts';
 import type { Steps } from '../../projections/steps.ts';
 import { get } from '../../projections/table.ts';
+import { valueOf } from '../../projections/values.ts';
 import type { Delivery, Notifier, RenderedMessage } from '../ports.ts';
 import { inParts } from './long-work.ts';
 
@@ -95,8 +96,9 @@ function* alertsNow(
   const alerts: NotifiedAlert[] = [];
   for (const fingerprint of [...firing, ...resolved]) {
     const alert = get(state.alerts, fingerprint);
-    if (alert !== undefined) alerts.push(notifiedAlert(fingerprint, alert, ended.has(fingerprint)));
     yield;
+    if (alert === undefined) continue;
+    alerts.push(notifiedAlert(fingerprint, alert, ended.has(fingerprint), valueOf(state, alert)));
   }
   return alerts;
 }

@@ -10,7 +10,7 @@ export interface Alert extends ByClientClock {
   /** As the check or the sender wrote them; the texts of a check may contain templates. */
   readonly annotations: Labels;
   readonly generatorUrl: string;
-  /** The reading that made a check fire; null for a pushed alert. */
+  /** Null for a pushed alert. `value` is the reading with which it fired or was resolved: see `values.ts`. */
   readonly origin: {
     readonly check: string;
     readonly series: number;

@@ -87,6 +87,9 @@ export const BREACHES = {
   ]),
 } as const;
 
+/** The newest reading of a series in breach; absent while each of its breaches began with that value. */
+export const VALUES = { ...numbered<number>(), counted: 'never', section: null } as const;
+
 /** The series that have a deferred breach, so that finding one does not read those that fire. */
 export const DEFERRED = { ...numbered<true>(), counted: 'never', section: null } as const;
 

@@ -17,6 +17,10 @@ export function pastRoutesOf(
   { classicNames, dataDirectory, version }: HistorySettings,
   node: PastNode,
 ): Hono<HttpEnv> {
+  const externalUrl = (): string => {
+    const { members, nodeId } = node.status();
+    return `http://${members.find((member) => member.nodeId === nodeId)?.httpAddress ?? ''}`;
+  };
   const modules: HttpModules = {
     ...httpTexts(classicNames),
     node,
@@ -29,12 +33,13 @@ export function pastRoutesOf(
     reload: () => Promise.resolve(refused),
     failedReloads: () => [],
     testReceiver: () => Promise.resolve(null),
-    previewMessage: (state, id) => {
-      const { clusterId, members, nodeId } = node.status();
-      const address = members.find((member) => member.nodeId === nodeId)?.httpAddress ?? '';
-      const options = { id, clusterId, externalUrl: `http://${address}` };
-      return recordedMessage(state, options);
-    },
+    externalUrl,
+    previewMessage: (state, id) =>
+      recordedMessage(state, {
+        id,
+        clusterId: node.status().clusterId,
+        externalUrl: externalUrl(),
+      }),
     webApp: null,
     history: {
       ask: () => Promise.resolve({ ok: false, status: 503, message: 'the past has no past' }),

@@ -6,7 +6,8 @@
  */
 
 import { causesByField } from '../../../commands/causes.ts';
-import { labelValue, type Labels } from '../../../commands/labels.ts';
+import { labelValue } from '../../../commands/labels.ts';
+import { byAlertLabels, byLabelSet } from '../../../projections/alert-order.ts';
 import type { Alert, Group, State } from '../../../projections/state.ts';
 import { firstOf, sorted, type Steps } from '../../../projections/steps.ts';
 import { Suppressions } from '../../../projections/suppressions.ts';
@@ -14,6 +15,7 @@ import type { StateAtTime } from '../../../projections/suppressors/suppressor.ts
 import { entries, existing, get, pagesOf } from '../../../projections/table.ts';
 import { isFiring, textsOf } from '../../../projections/views.ts';
 import { SEVERITY_RANKS, severityOf } from '../../api/severity.ts';
+import { alertLink } from '../../lib/alert-link.ts';
 import { alertTexts } from '../../template/alert-texts.ts';
 import { labelsJson, textJson, textsJson } from '../json-text.ts';
 import { ByFingerprint } from './by-fingerprint.ts';
@@ -22,14 +24,19 @@ import { alertmanagerTime } from './times.ts';
 
 type Parts = Generator<string | void>;
 
+/** A state at a time, and the external URL under which the alerts of checks are linked. */
+export interface ListedState extends StateAtTime {
+  readonly externalUrl: string;
+}
+
 /** The parts of the state that the lists need. */
 export function sourcesOf({ state }: StateAtTime): readonly unknown[] {
-  return [state.alerts, state.groups, state.silences, state.config];
+  return [state.alerts, state.values, state.groups, state.silences, state.config];
 }
 
 /** Firing alerts by fingerprint: all of them, or those that are named. */
 export function* alertList(
-  moment: StateAtTime,
+  moment: ListedState,
   query: AlertQuery,
   fingerprints: readonly string[] | null = null,
 ): Parts {
@@ -82,7 +89,7 @@ const CANDIDATES = 4;
  * The most urgent alerts that are not muted, at most `countMax`: by severity, then the newest. The
  * list may be shorter than the number of such alerts, if many of the most urgent ones are muted.
  */
-export function* urgentList(moment: StateAtTime, query: AlertQuery, countMax: number): Parts {
+export function* urgentList(moment: ListedState, query: AlertQuery, countMax: number): Parts {
   const firing: string[] = [];
   yield* wantedAlerts(moment, query, (fingerprint) => void firing.push(fingerprint));
   const first = yield* firstOf(withAlerts(moment.state, firing), countMax * CANDIDATES, byUrgency);
@@ -116,7 +123,7 @@ function rankOf({ labels }: Alert): number {
 }
 
 /** Groups with at least one alert that the query selects, by labels and then by receiver. */
-export function* groupList(moment: StateAtTime, query: AlertQuery): Parts {
+export function* groupList(moment: ListedState, query: AlertQuery): Parts {
   const { state, now } = moment;
   const suppressions = yield* Suppressions.at(moment);
   const writer = new AlertWriter(moment, suppressions, query);
@@ -126,21 +133,20 @@ export function* groupList(moment: StateAtTime, query: AlertQuery): Parts {
     yield;
   }
   const byLabelsAndReceiver = (a: Group, b: Group): number =>
-    byLabels(a.labels, b.labels) || (a.receiver < b.receiver ? -1 : 1);
+    byLabelSet(a.labels, b.labels) || (a.receiver < b.receiver ? -1 : 1);
   yield '[';
   let beforeGroup = '';
   for (const group of yield* sorted(groups, byLabelsAndReceiver)) {
-    const alerts = new ByFingerprint();
+    const alerts: AlertEntry[] = [];
     for (const fingerprint of group.alerts) {
       const alert = get(state.alerts, fingerprint);
       if (alert !== undefined && isFiring(alert, now) && query.wantsLabels(alert.labels)) {
-        alerts.add(fingerprint);
+        alerts.push([fingerprint, alert]);
       }
       yield;
     }
     let before = `${beforeGroup}{"alerts":[`;
-    for (const fingerprint of alerts.sorted()) {
-      const alert = existing(state.alerts, fingerprint);
+    for (const [fingerprint, alert] of yield* sorted(alerts, byLabels)) {
       yield* suppressions.lookInto(alert.labels);
       const json = writer.json(fingerprint, alert, group);
       yield json === null ? undefined : before + json;
@@ -156,9 +162,14 @@ export function* groupList(moment: StateAtTime, query: AlertQuery): Parts {
   yield ']';
 }
 
+function byLabels([, a]: AlertEntry, [, b]: AlertEntry): number {
+  return byAlertLabels(a.labels, b.labels);
+}
+
 /** Writes alerts as `alertSchema` of `io/api` describes them. */
 class AlertWriter {
   readonly #state: State;
+  readonly #externalUrl: string;
   readonly #suppressions: Suppressions;
   readonly #query: AlertQuery;
   /** The alert of a check has no end while it fires; clients expect one, so it is always ahead. */
@@ -169,8 +180,13 @@ class AlertWriter {
    */
   readonly #receivers = new Map<string, Receivers>();
 
-  constructor({ state, now }: StateAtTime, suppressions: Suppressions, query: AlertQuery) {
+  constructor(
+    { externalUrl, now, state }: ListedState,
+    suppressions: Suppressions,
+    query: AlertQuery,
+  ) {
     this.#state = state;
+    this.#externalUrl = externalUrl;
     this.#suppressions = suppressions;
     this.#query = query;
     this.#endAhead = now + (state.config?.command.config.resolveTimeoutMs ?? 0);
@@ -187,13 +203,15 @@ class AlertWriter {
     const causes = this.#suppressions.inAllOf(fingerprint, alert.labels, routes);
     const status: AlertStatus = { causes, isRouted: receivers.routes.length > 0 };
     if (!this.#query.wantsStatus(status)) return null;
+    const source =
+      alert.origin === null ? alert.generatorUrl : alertLink(this.#externalUrl, fingerprint);
     return (
-      `{"annotations":${annotationsJson(alert)},` +
+      `{"annotations":${annotationsJson(this.#state, alert)},` +
       `"endsAt":"${alertmanagerTime(alert.endsAt === 0 ? this.#endAhead : alert.endsAt)}",` +
       `"fingerprint":"${fingerprint}","receivers":${receivers.json},` +
       `"startsAt":"${alertmanagerTime(alert.startsAt)}","status":${statusJson(status)},` +
       `"updatedAt":"${alertmanagerTime(alert.updatedAt)}",` +
-      `"generatorURL":${textJson(alert.generatorUrl)},"labels":${labelsJson(alert.labels)}}`
+      `"generatorURL":${textJson(source)},"labels":${labelsJson(alert.labels)}}`
     );
   }
 
@@ -223,9 +241,9 @@ interface Receivers {
 }
 
 /** The texts of a pushed alert are used as they are; those of a check are templates. */
-function annotationsJson(alert: Alert): string {
+function annotationsJson(state: State, alert: Alert): string {
   if (alert.origin === null) return labelsJson(alert.annotations);
-  return JSON.stringify(alertTexts(textsOf(alert)));
+  return JSON.stringify(alertTexts(textsOf(state, alert)));
 }
 
 function statusJson(status: AlertStatus): string {
@@ -238,13 +256,4 @@ function statusJson(status: AlertStatus): string {
     `{"inhibitedBy":${textsJson(inhibitedBy)},"mutedBy":${textsJson(mutedBy)},` +
     `"silencedBy":${textsJson(silencedBy)},"state":"${state}"}`
   );
-}
-
-/** Alertmanager's order of label sets: pair by pair, and a shorter set first. */
-function byLabels(a: Labels, b: Labels): number {
-  for (let i = 0; i < Math.min(a.length, b.length); i++) {
-    const [left = '', right = ''] = [a[i], b[i]];
-    if (left !== right) return left < right ? -1 : 1;
-  }
-  return a.length - b.length;
 }

@@ -30,8 +30,7 @@ import type { ReadLimit } from '../read-limit.ts';
 import { jsonBody, listBody, refusedBody, requireMemory } from '../request-body.ts';
 import { SharedLists } from '../shared-lists.ts';
 import { expressionTurn } from '../work-middleware.ts';
-import { alertList, groupList, sourcesOf } from './alert-rows.ts';
-import type { StateAtTime } from '../../../projections/suppressors/suppressor.ts';
+import { alertList, groupList, sourcesOf, type ListedState } from './alert-rows.ts';
 import { PostedAlerts, pushCommands } from './posted-alerts.ts';
 import { readPostedSilence } from './posted-silence.ts';
 import { QueryText } from './query-text.ts';
@@ -100,10 +99,11 @@ export function removedRoutes(): Hono<HttpEnv> {
   return app;
 }
 
-export function stateAtTime(modules: HttpModules): StateAtTime {
+export function stateAtTime(modules: HttpModules): ListedState {
   const { node } = modules;
-  const view = node.view();
-  return { state: view.state, now: readingTime(node), localTimeIn: localTimeOf(modules) };
+  const { state } = node.view();
+  const externalUrl = state.config?.command.externalUrl ?? modules.externalUrl();
+  return { state, now: readingTime(node), localTimeIn: localTimeOf(modules), externalUrl };
 }
 
 function statusJson(

@@ -5,6 +5,9 @@
  * snapshot of the leader. Renewals by senders without a visible effect do not count as changes.
  */
 
+import { fingerprint } from '../../../commands/labels.ts';
+import { alertLabels, checksOf } from '../../../projections/checks.ts';
+import { comparedRows, rowAt } from '../../../projections/pages.ts';
 import {
   changedDirectories,
   changesIn,
@@ -18,18 +21,42 @@ import { HTTP_LIMITS } from '../limits.ts';
 type ChangedRows = Omit<Changed, 'members'>;
 
 export function stateChanges(before: State, after: State): ChangedRows {
+  const values = valueChanges(before, after);
   return {
-    alerts: changedKeys(before.alerts, after.alerts, isVisible),
+    alerts: bothKeys(changedKeys(before.alerts, after.alerts, isVisible), values.alerts),
     // The record of withheld alerts is shown with the silence, and has its id.
     silences: bothKeys(
       changedKeys(before.silences, after.silences),
       changedKeys(before.withheld, after.withheld, hasWithheldMore),
     ),
     notifications: changedKeys(before.notifications, after.notifications),
-    pending: before.breaches !== after.breaches,
+    pending: before.breaches !== after.breaches || values.pending,
     config: before.config !== after.config,
   };
 }
+
+/** What newer readings change: the alerts whose texts show their value, and waiting breaches. */
+function valueChanges(before: State, after: State): Pick<Changed, 'alerts' | 'pending'> {
+  const alerts: string[] = [];
+  let pending = false;
+  let compared = 0;
+  for (const [id, isChanged] of comparedRows(before.values, after.values)) {
+    const isTooMany =
+      ++compared > HTTP_LIMITS.rowsCompared || alerts.length > HTTP_LIMITS.changesNamed;
+    if (isTooMany) return { alerts: null, pending: true };
+    if (!isChanged) continue;
+    for (const { checkId, firesAt } of rowAt(after.breaches, id) ?? []) {
+      const check = checksOf(after.config, after.facts).byId.get(checkId)?.check;
+      if (firesAt !== 0) pending = true;
+      else if (check?.annotations.some((text) => MENTIONS_VALUE.test(text)) === true) {
+        alerts.push(fingerprint(alertLabels(check, rowAt(after.series, id) ?? '')));
+      }
+    }
+  }
+  return { alerts, pending };
+}
+
+const MENTIONS_VALUE = /\$value|\.Value/;
 
 /** Null if there are too many changes to name, or too many rows to compare. */
 function changedKeys<Row>(
