@@ -10,6 +10,7 @@ import { IngestCounters } from '../../src/io/monitors/ingest-counters.ts';
 import { Monitors, type MonitorsOptions } from '../../src/io/monitors/monitors.ts';
 import type { Random } from '../../src/io/ports.ts';
 import { KeepingIntake, KeepingLogger, realClock } from './world.ts';
+import { BASE, configOf } from '../config/reading.ts';
 import { rawServer } from '../http-client/servers.ts';
 
 /** The first poll comes at once, and the others keep their interval. */
@@ -33,7 +34,15 @@ function running(
   const ledger = new IngestCounters({ clock: realClock, logger });
   const monitors = new Monitors(
     { version: '0.1.0', carbon },
-    { clock: realClock, intake, ledger, logger, random: steadyChance(), scheduler },
+    {
+      clock: realClock,
+      intake,
+      ledger,
+      logger,
+      random: steadyChance(),
+      scheduler,
+      conditionsOf: () => [],
+    },
   );
   closers.push(() => monitors.stop());
   return { intake, ledger, logger, monitors };
@@ -191,7 +200,9 @@ describe('a graphite monitor', () => {
     const { intake, monitors } = running();
     monitors.apply([monitor('graphite', settings(`${url}/graphite/`))]);
     await intake.until(6);
-    expect(asked[0]).toBe('GET /graphite/render?from=-5min&format=json&target=servers.*.load');
+    expect(asked[0]).toBe(
+      'GET /graphite/render?from=-5min&format=json&target=servers.*.load&noCache=1',
+    );
     expect(intake.readings().slice(0, 6)).toEqual([
       ['a.load', 2],
       ['cpu;dc=x;host=b', 5],
@@ -433,6 +444,25 @@ describe('a graphite monitor', () => {
     expect(monitors.reports().filter(({ shared }) => shared !== null)).toHaveLength(1);
   });
 
+  it('sends the query of its URL as it is written, and reads an answer with a byte order mark', async () => {
+    const { asked, url } = await server((_, response) => response.end('\uFEFF[]'));
+    const { intake, monitors } = running();
+    monitors.apply([
+      monitor('graphite', settings(`${url}/?storage_step=30s&q=a:b%20c&format=csv`)),
+    ]);
+    await intake.until(1);
+    expect(asked[0]).toBe(
+      'GET /render?storage_step=30s&q=a:b%20c&from=-5min&format=json&target=servers.*.load&noCache=1',
+    );
+    expect(intake.readings()[0]).toEqual(['home.up', 1]);
+  });
+
+  it('logs once that its targets give no point', async () => {
+    const { intake, logger } = await answering('[]', { intervalMs: 100 });
+    await intake.until(2);
+    expect(logger.lines).toMatchObject([{ level: 'warn', message: 'monitor has no readings' }]);
+  });
+
   it('sends many targets as a form, because a URL could be too long', async () => {
     let form = '';
     const { asked, url } = await server((request, response) => {
@@ -460,6 +490,59 @@ describe('a graphite monitor', () => {
     await intake.until(1);
     expect(intake.readings()[0]).toEqual(['home.up', 0]);
     expect(logger.lines[0]?.fields['problem']).toContain(problem);
+  });
+});
+
+describe.each(['http', 'graphite'] as const)('the http_config of a %s monitor', (type) => {
+  const targets = type === 'graphite' ? ['a'] : undefined;
+
+  /** Whether the target is up at the first poll of a monitor that the reader has made. */
+  async function polled(url: string, http_config: object | undefined) {
+    const monitors = [{ name: 'home', [type]: { url, targets, http_config } }];
+    const [read] = configOf(`${BASE}monitors: ${JSON.stringify(monitors)}`).monitors;
+    const world = running();
+    world.monitors.apply([{ ...(read as Monitor), intervalMs: 60_000, timeoutMs: 20_000 }]);
+    await world.intake.until(1);
+    return { up: world.intake.readings()[0]?.[1], logger: world.logger };
+  }
+
+  it('gives it a token, headers and a proxy', async () => {
+    let headers = {};
+    const proxy = await server((request, response) => {
+      ({ headers } = request);
+      response.end('[]');
+    });
+    const { url } = await server((_, response) => response.writeHead(500).end());
+    const { up } = await polled(url, {
+      authorization: { credentials: 'canary' },
+      http_headers: { 'X-Scope-OrgID': { values: ['ops'] } },
+      proxy_url: proxy.url,
+    });
+    expect(up).toBe(1);
+    expect(proxy.asked[0]).toContain(`GET ${url}/`);
+    expect(headers).toMatchObject({ authorization: 'Bearer canary', 'x-scope-orgid': 'ops' });
+  });
+
+  it('logs in with OAuth 2, and again after a 401', async () => {
+    let tokens = 0;
+    const { url } = await server((request, response) => {
+      response.setHeader('content-type', 'application/json');
+      if (request.url === '/token') response.end(`{"access_token": "t${++tokens}"}`);
+      else response.writeHead(request.headers.authorization === 'Bearer t2' ? 200 : 401).end('[]');
+    });
+    const oauth2 = { client_id: 'a', client_secret: 'b', token_url: `${url}/token` };
+    expect(await polled(url, { oauth2 })).toMatchObject({ up: 1 });
+  });
+
+  it('decides about redirects, which only Graphite follows by default', async () => {
+    const { url } = await server((request, response) => {
+      if (request.url === '/moved') response.end('[]');
+      else response.writeHead(302, { location: '/moved' }).end();
+    });
+    const configs = [{ follow_redirects: true }, { follow_redirects: false }, undefined];
+    const results = await Promise.all(configs.map((config) => polled(url, config)));
+    expect(results.map(({ up }) => up)).toEqual([1, 0, type === 'graphite' ? 1 : 0]);
+    expect(results[1]?.logger.lines[0]?.fields['problem']).toMatch(/302: .*follow_redirects/);
   });
 });
 

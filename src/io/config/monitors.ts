@@ -2,13 +2,18 @@
  * `monitors`: targets that this node polls, with the defaults filled in.
  *
  * Promise: the settings of each type are complete, so that the monitor needs no default of its own.
+ * Only `http_config` and `skip_open_step` are absent unless given: a file without them makes the
+ * command that earlier releases make of it.
  */
 
+import { posix } from 'node:path';
 import type { z } from 'zod';
 import type { Monitor } from '../../commands/config.ts';
 import { LIMITS } from '../../commands/limits.ts';
 import { DAY_MS, durationText, SECOND_MS } from './durations.ts';
 import { duration, fields, flag, leaf, list, listOr, maybe, name, url, whole } from './fields.ts';
+import { warnOfExpressions, warnOfQuery } from './graphite-warnings.ts';
+import { httpConfig, withFilesIn, type HttpConfig } from './http-config.ts';
 import { bad, good } from './parsed.ts';
 import { jsonOf } from './json.ts';
 import type { Path } from './problems.ts';
@@ -25,6 +30,7 @@ export interface HttpMonitorSettings {
   readonly method: string;
   /** Statuses that count as healthy; empty for any 2xx. */
   readonly expect_status: readonly number[];
+  readonly http_config: HttpConfig | undefined;
 }
 
 /** {@link Monitor.settings} of a `graphite` monitor. */
@@ -34,6 +40,8 @@ export interface GraphiteMonitorSettings {
   readonly targets: readonly string[];
   /** Start of the window asked for, in Graphite's words. */
   readonly from: string;
+  readonly skip_open_step: boolean | undefined;
+  readonly http_config: HttpConfig | undefined;
 }
 
 const method = leaf((text) =>
@@ -55,6 +63,7 @@ const httpFields = fields({
       status.transform((code) => [code]),
     ),
   ),
+  http_config: maybe(httpConfig),
 });
 
 const graphiteFields = fields({
@@ -63,6 +72,8 @@ const graphiteFields = fields({
   interval: maybe(duration),
   timeout: maybe(duration),
   from: maybe(name(LIMITS.name)),
+  skip_open_step: maybe(flag),
+  http_config: maybe(httpConfig),
 });
 
 const hostFields = fields({ interval: maybe(duration), demo: maybe(flag) });
@@ -86,22 +97,28 @@ const TYPES = ['http', 'graphite', 'host'] as const;
 
 export function readMonitors(reader: Reader): readonly Monitor[] {
   const placeByName = new Map<string, Path>();
-  return reader.items(reader.sections['monitors'], ['monitors']).flatMap(([value, path]) => {
-    const given = reader.read(monitorFields, value, path);
-    if (given === undefined) return [];
-    const other = placeByName.get(given.name);
-    if (other !== undefined) {
-      const message = `a monitor "${given.name}" is already on line ${reader.placeOf(other).line}`;
-      reader.problem([...path, 'name'], message, 'names are unique: rename one');
-    }
-    placeByName.set(given.name, [...path, 'name']);
-    const types = TYPES.filter((type) => given[type] !== undefined);
-    if (types.length !== 1) {
-      const message = types.length === 0 ? 'has no type' : `is ${types.join(' and ')} at once`;
-      reader.problem(path, message, TYPE_HINT);
-    }
-    return readTyped(reader, given, path) ?? [];
-  });
+  const targets = new Set<string>();
+  const monitors = reader
+    .items(reader.sections['monitors'], ['monitors'])
+    .flatMap(([value, path]) => {
+      const given = reader.read(monitorFields, value, path);
+      if (given === undefined) return [];
+      const other = placeByName.get(given.name);
+      if (other !== undefined) {
+        const message = `a monitor "${given.name}" is already on line ${reader.placeOf(other).line}`;
+        reader.problem([...path, 'name'], message, 'names are unique: rename one');
+      }
+      placeByName.set(given.name, [...path, 'name']);
+      const types = TYPES.filter((type) => given[type] !== undefined);
+      if (types.length !== 1) {
+        const message = types.length === 0 ? 'has no type' : `is ${types.join(' and ')} at once`;
+        reader.problem(path, message, TYPE_HINT);
+      }
+      for (const target of given.graphite?.targets ?? []) targets.add(target);
+      return readTyped(reader, given, path) ?? [];
+    });
+  warnOfExpressions(reader, targets);
+  return monitors;
 }
 
 const TYPE_HINT =
@@ -112,13 +129,27 @@ function readTyped(reader: Reader, given: Given, path: Path): Monitor | null {
   const build = { reader, name: given.name, path };
   if (http !== undefined) {
     const { url: page, method: verb = 'GET', expect_status: statuses = [] } = http;
-    const settings: HttpMonitorSettings = { url: page, method: verb, expect_status: statuses };
+    const settings: HttpMonitorSettings = {
+      url: page,
+      method: verb,
+      expect_status: statuses,
+      http_config: http.http_config,
+    };
     return polling(build, 'http', http, settings, 15 * SECOND_MS);
   }
   if (graphite !== undefined) {
     checkTargets(reader, graphite.targets, path);
-    const { url: base, targets, from = '-5min' } = graphite;
-    const settings: GraphiteMonitorSettings = { url: base, targets, from };
+    const { url: base, targets, skip_open_step, http_config } = graphite;
+    const query = new URL(base).searchParams;
+    const from = graphite.from ?? (query.get('from') || '-5min');
+    warnOfQuery(reader, query, from, [...path, 'graphite']);
+    const settings: GraphiteMonitorSettings = {
+      url: base,
+      targets,
+      from,
+      skip_open_step,
+      http_config,
+    };
     return polling(build, 'graphite', graphite, settings, 30 * SECOND_MS);
   }
   if (host === undefined) return null;
@@ -149,5 +180,6 @@ function polling(
     const hint = `it must be over 0 and at most the interval, ${durationText(intervalMs)}`;
     reader.problem([...path, type, 'timeout'], message, hint);
   }
-  return { name: monitorName, type, intervalMs, timeoutMs, settings: jsonOf(settings) };
+  const located = withFilesIn(posix.dirname(reader.file), settings);
+  return { name: monitorName, type, intervalMs, timeoutMs, settings: jsonOf(located) };
 }

@@ -1,6 +1,6 @@
 /**
- * The files of secrets and certificates that receivers name: they are read when a notification is
- * sent.
+ * The files of secrets and certificates that receivers and monitors name: they are read for each
+ * notification or poll.
  */
 
 import { access, constants } from 'node:fs/promises';
@@ -34,7 +34,7 @@ export function readNamedFiles(reader: Reader): readonly NamedFile[] {
       for (const [i, inner] of value.entries()) walk(inner, [...path, i], isFile);
     }
   };
-  for (const section of ['global', 'receivers'] as const) {
+  for (const section of ['global', 'receivers', 'monitors'] as const) {
     walk(reader.sections[section] ?? null, [section], false);
   }
   return files;
@@ -55,7 +55,7 @@ export async function warnOfUnreadable(
     } catch (error) {
       const { code = 'unreadable' } = error as NodeJS.ErrnoException;
       const message = `${resolved(name, folder)} cannot be read here (${code})`;
-      const hint = 'each member reads it when it notifies';
+      const hint = `each member reads it when it ${place.path.startsWith('monitors') ? 'polls' : 'notifies'}`;
       warnings.push({ file, ...place, message, hint });
     }
   }

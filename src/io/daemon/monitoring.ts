@@ -6,6 +6,7 @@
 
 import { asyncScheduler } from 'rxjs';
 import type { Monitor } from '../../commands/config.ts';
+import { checksOf, checksOfSeries } from '../../projections/checks.ts';
 import type { IngestCounters } from '../monitors/ingest-counters.ts';
 import { Monitors } from '../monitors/monitors.ts';
 import { parseAddress } from '../net/addresses.ts';
@@ -34,6 +35,10 @@ export function runMonitors(
     { version, carbon: { host: reachable(host), port }, lateAfterMs },
     {
       clock: senderClock(node, realClock),
+      conditionsOf: (series) => {
+        const { config, facts } = node.view().state;
+        return checksOfSeries(checksOf(config, facts), series).map(({ check }) => check.condition);
+      },
       intake: node,
       ledger,
       logger,

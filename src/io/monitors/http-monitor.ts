@@ -9,7 +9,7 @@ import { defer, map, type Observable } from 'rxjs';
 import { z } from 'zod';
 import type { Monitor } from '../../commands/config.ts';
 import type { Clock } from '../ports.ts';
-import { sendPoll } from './http-poll.ts';
+import { httpConfigSchema, sendPoll } from './http-poll.ts';
 import { abortable, polling, type PollingModules, type PollResult } from './polling.ts';
 
 export interface HttpMonitorModules extends PollingModules {
@@ -22,6 +22,7 @@ const settingsSchema = z.object({
   method: z.string(),
   /** Statuses that count as healthy; empty for any 2xx. */
   expect_status: z.array(z.number()),
+  http_config: httpConfigSchema,
 });
 
 export function httpMonitor(monitor: Monitor, modules: HttpMonitorModules): Observable<PollResult> {
@@ -30,14 +31,18 @@ export function httpMonitor(monitor: Monitor, modules: HttpMonitorModules): Obse
     url,
     method,
     expect_status: expected,
+    http_config: http,
   } = settingsSchema.parse(JSON.parse(monitor.settings));
-  const poll = { url, method, userAgent, bodyBytesMax: BODY_BYTES_MAX };
+  // A redirect to a login page or an error page must not count as healthy unasked.
+  const followsRedirects = http.follow_redirects ?? false;
+  const poll = { url, method, userAgent, http, followsRedirects, bodyBytesMax: BODY_BYTES_MAX };
   const ask = defer(() => {
     const startMs = clock.monotonicMs();
     return abortable((signal) => sendPoll(poll, modules, signal)).pipe(
-      map(({ status, isBroken }) => ({
+      map(({ status, isBroken, refusal }) => ({
         status,
         isBroken,
+        refusal,
         latencyMs: clock.monotonicMs() - startMs,
       })),
     );
@@ -58,6 +63,7 @@ export function httpMonitor(monitor: Monitor, modules: HttpMonitorModules): Obse
 interface Answer {
   readonly status: number;
   readonly isBroken: boolean;
+  readonly refusal: string | null;
   readonly latencyMs: number;
 }
 
@@ -66,7 +72,8 @@ class Unhealthy extends Error {
   readonly answer: Answer;
 
   constructor(answer: Answer) {
-    super(`answered ${answer.status}${answer.isBroken ? ', which broke off' : ''}`);
+    const why = answer.refusal === null ? '' : `: ${answer.refusal}`;
+    super(`answered ${answer.status}${answer.isBroken ? ', which broke off' : why}`);
     this.answer = answer;
   }
 }

@@ -1,23 +1,26 @@
 /**
  * One GET-like request of a polling monitor, and a safe message for its failure.
  *
- * Promise: a body is read only up to a limit, redirects are not followed, and error messages
- * contain the host but neither path nor credentials.
+ * Promise: `http_config` means what it means for a receiver, a body is read only up to a limit, and
+ * error messages contain the host but neither path nor credentials.
  */
 
-import {
-  basicAuthorization,
-  CONNECT_MS_MAX,
-  credentialsOf,
-  type Route,
-} from '../http-client/connection.ts';
-import { exchange } from '../http-client/exchange.ts';
+import { z } from 'zod';
+import type { HttpConfig } from '../config/http-config.ts';
+import { basicAuthorization, credentialsOf } from '../http-client/connection.ts';
+import { logIn } from '../http-client/oauth2.ts';
+import { exchangeFollowing } from '../http-client/redirects.ts';
 import type { Clock } from '../ports.ts';
+
+/** `http_config` in stored settings, which the reader of the configuration has checked. */
+export const httpConfigSchema = z.custom<HttpConfig>().default({});
 
 export interface HttpPoll {
   readonly url: string;
   readonly method: string;
   readonly userAgent: string;
+  readonly http: HttpConfig;
+  readonly followsRedirects: boolean;
   /** Form fields, sent as `application/x-www-form-urlencoded`. */
   readonly form?: URLSearchParams;
   /**
@@ -32,6 +35,8 @@ export interface HttpAnswer {
   readonly body: Buffer;
   /** Whether the body was incomplete, within the limit. */
   readonly isBroken: boolean;
+  /** Why a redirect was not followed, or null. */
+  readonly refusal: string | null;
 }
 
 /** Sends the request. Rejects with an error whose message is safe for logs. */
@@ -43,18 +48,28 @@ export async function sendPoll(
   const url = new URL(poll.url);
   const pair = credentialsOf(url);
   const { bodyBytesMax, form, method } = poll;
+  const http = await logIn(poll.http, modules, signal);
   const headers = {
     'user-agent': poll.userAgent,
     ...(pair === null ? {} : { authorization: basicAuthorization(...pair) }),
+    ...http.headers,
     ...(form === undefined ? {} : { 'content-type': FORM }),
   };
   const body = form === undefined ? null : Buffer.from(form.toString());
-  const options = { route: ROUTE, bodyBytesMax, restMsMax: Infinity };
-  const exchanged = await exchange({ url, method, headers, body }, options, modules, signal);
+  const options = { route: http.route, bodyBytesMax, restMsMax: Infinity };
+  const rules = {
+    follows: poll.followsRedirects,
+    holdsSecret: pair !== null || Object.keys(http.headers).length > 0,
+    // A form holds the targets, which a GET would lose.
+    asGet: form === undefined ? [301, 302, 303] : [],
+  };
+  const request = { url, method, headers, body };
+  const { exchanged, refusal } = await exchangeFollowing(request, rules, options, modules, signal);
   switch (exchanged.kind) {
     case 'response': {
       const { body: read, isWhole, status } = exchanged.response;
-      return { status, body: read, isBroken: !isWhole && read.length <= bodyBytesMax };
+      if (status === 401) http.forgetToken?.();
+      return { status, body: read, isBroken: !isWhole && read.length <= bodyBytesMax, refusal };
     }
     case 'unreadable':
       throw new Error(`${url.host}: answered what is no HTTP`);
@@ -65,5 +80,3 @@ export async function sendPoll(
 }
 
 const FORM = 'application/x-www-form-urlencoded';
-
-const ROUTE: Route = { tls: {}, proxy: null, connectMsMax: CONNECT_MS_MAX };

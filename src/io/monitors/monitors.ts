@@ -7,7 +7,7 @@
  */
 
 import { defer, type Observable, type SchedulerLike, type Subscription } from 'rxjs';
-import type { Monitor } from '../../commands/config.ts';
+import type { Condition, Monitor } from '../../commands/config.ts';
 import type { Clock, DroppedOfMonitor, Ingest, Logger, MonitorReport, Random } from '../ports.ts';
 import { CarbonWriter, type CarbonWriterOptions } from './carbon-writer.ts';
 import { graphiteMonitor } from './graphite-monitor.ts';
@@ -33,6 +33,8 @@ export interface MonitorsOptions {
 
 export interface MonitorsModules {
   readonly clock: Clock;
+  /** The conditions of the checks that watch a series now. */
+  readonly conditionsOf: (series: string) => readonly Condition[];
   readonly intake: Ingest;
   readonly ledger: IngestCounters;
   readonly logger: Logger;
@@ -116,12 +118,18 @@ export class Monitors {
       shared: null,
       dropped: new Map(),
     };
+    let hasWarned = false;
     const subscription: Subscription = defer(() => this.#resultsOf(monitor)).subscribe({
       next: (result) => {
         counters.polls++;
         if (result.problem !== null) counters.failures++;
         this.#logChange(monitor, watched.problem, result.problem);
         watched.problem = result.problem;
+        if (result.warning !== undefined && !hasWarned) {
+          hasWarned = true;
+          const fields = { monitor: monitor.name, problem: result.warning };
+          this.#modules.logger.warn('monitor has no readings', fields);
+        }
         const sound = this.#soundOf(result);
         this.#countFaults(monitor, watched, sound.faults);
         this.#noteShared(monitor, watched, sound.readings);

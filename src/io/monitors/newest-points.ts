@@ -1,15 +1,24 @@
 /**
- * Returns the newest point with a value of each series that Graphite returns, once; and each
- * invalid part of an answer, also once.
+ * Returns the newest point with a value of each series that Graphite returns, when it is new or its
+ * value has changed; and each invalid part of an answer, once. The time of a point is the start of
+ * its step, not the time of its last change. revised-points.ts has the rule for older points.
  *
  * Promise: series do not affect each other. Memory is bounded by the size of the answers, also when
  * series appear and disappear.
  */
 
+import type { Condition } from '../../commands/config.ts';
 import type { DropReason } from './ingest-counters.ts';
 import { lateBeforeSeconds } from './point-time.ts';
 import type { Fault, Reading } from './polling.ts';
 import { describe, type RawPoint, type Rendered, type RenderedSeries } from './rendered-json.ts';
+import {
+  missedBreach,
+  packed,
+  revisionsOf,
+  type GoodPoint,
+  type PackedPoints,
+} from './revised-points.ts';
 import { monitorSeriesName } from './series-name.ts';
 
 export interface NewestPointsOptions {
@@ -18,6 +27,12 @@ export interface NewestPointsOptions {
   readonly intervalMs: number;
   /** Points whose time is further back are late, unless their series has steps that are as long. */
   readonly lateAfterMs: number;
+  /** How far back the answers reach; 0 if that is not known. */
+  readonly windowMs: number;
+  /** Whether a point counts only after its step has ended. */
+  readonly skipsOpenStep: boolean;
+  /** The conditions of the checks that watch a series. */
+  readonly conditionsOf: (series: string) => readonly Condition[];
 }
 
 export interface Taken {
@@ -25,24 +40,31 @@ export interface Taken {
   readonly faults: readonly Fault[];
   /** Series whose newest point is late. */
   readonly mentions: readonly string[];
+  /** Whether no series has a point to judge, new or not. */
+  readonly isEmpty: boolean;
 }
 
 /** The times of the newest points of a name that were observed or counted, in seconds. */
 interface Seen {
   observed: number;
+  /** The value that was observed last; NaN after an older point was judged in place of the newest. */
+  value: number;
   bad: number;
   /** A point of another series with the same name. */
   duplicate: number;
 }
 
-interface GoodPoint {
-  readonly value: number;
-  readonly seconds: number;
+/** A series in the answer before. */
+interface Earlier {
+  readonly points: PackedPoints;
+  /** The time of its last point, with a value or without. */
+  readonly lastSeconds: number;
 }
 
 export class NewestPoints {
   readonly #options: NewestPointsOptions;
   readonly #seen = new Map<string, Seen>();
+  #earlier: ReadonlyMap<string, Earlier> = new Map();
 
   constructor(options: NewestPointsOptions) {
     this.#options = options;
@@ -54,11 +76,24 @@ export class NewestPoints {
     const readings: Reading[] = [];
     const mentions: string[] = [];
     const inAnswer = new Map<string, GoodPoint | null>([[this.#options.ownName, null]]);
+    const current = new Map<string, Earlier>();
+    let isEmpty = true;
     for (const rendered of series) {
       const name = monitorSeriesName(rendered.target);
       const seen = this.#seenOf(name ?? rendered.target.slice(0, BAD_NAME_LENGTH_MAX));
-      const newest = takeNewest(rendered, seen, faults);
-      if (newest === null) continue;
+      const step = stepMs(rendered);
+      const before = this.#options.skipsOpenStep ? openFrom(rendered, step, nowMs) : Infinity;
+      const points = goodPoints(rendered, before, seen, faults);
+      const newest = points.at(-1);
+      if (name !== null && !inAnswer.has(name)) {
+        const lastSeconds = rendered.points.at(-1)?.seconds ?? NaN;
+        // The answer of a replica that is behind must not make known points new again.
+        const isBehind = (newest?.seconds ?? -Infinity) < seen.observed;
+        const known = isBehind ? this.#earlier.get(name) : undefined;
+        current.set(name, known ?? { points: packed(points), lastSeconds });
+      }
+      if (newest === undefined) continue;
+      isEmpty = false;
       if (name === null) {
         if (newest.seconds > seen.observed) faults.add('bad-name', rendered.target);
         seen.observed = Math.max(seen.observed, newest.seconds);
@@ -74,33 +109,70 @@ export class NewestPoints {
         continue;
       }
       inAnswer.set(name, newest);
-      if (newest.seconds <= seen.observed) continue;
-      seen.observed = newest.seconds;
-      if (newest.seconds < this.#lateBefore(rendered, nowMs)) {
+      const lateBefore = this.#lateBefore(step, nowMs);
+      const isCurrent = newest.seconds >= seen.observed;
+      const isNew = newest.seconds > seen.observed || (isCurrent && newest.value !== seen.value);
+      if (isCurrent) [seen.observed, seen.value] = [newest.seconds, newest.value];
+      const missed = isCurrent
+        ? this.#missedBreach(name, rendered, points, lateBefore, nowMs)
+        : undefined;
+      if (missed !== undefined) {
+        // Both in one command would start and end the alert at one instant, and notify nobody.
+        readings.push([name, missed.value]);
+        seen.value = NaN;
+      } else if (isNew && newest.seconds < lateBefore) {
         faults.add('late', `${name} ${newest.value} ${newest.seconds}`);
         mentions.push(name);
-      } else {
+      } else if (isNew) {
         readings.push([name, newest.value]);
       }
     }
+    this.#earlier = current;
     this.#forgetAllBut(series);
-    return { readings, mentions, faults: faults.all };
+    return { readings, mentions, faults: faults.all, isEmpty };
+  }
+
+  #missedBreach(
+    name: string,
+    { points: all }: RenderedSeries,
+    points: readonly GoodPoint[],
+    lateBefore: number,
+    nowMs: number,
+  ): GoodPoint | undefined {
+    const earlier = this.#earlier.get(name);
+    const newest = points.at(-1);
+    if (earlier === undefined || newest === undefined) return undefined;
+    const { conditionsOf, windowMs } = this.#options;
+    // Steps that are aligned to the start of the window have other times in each answer.
+    const { lastSeconds } = earlier;
+    const firstSeconds = all[0]?.seconds ?? NaN;
+    const isPast = lastSeconds < firstSeconds;
+    if (!isPast && !all.some(({ seconds }) => seconds === lastSeconds)) return undefined;
+    // The first bucket loses values as the window moves on; it counts only as it closes.
+    const isCut =
+      firstSeconds < (nowMs - windowMs) / 1_000 && firstSeconds !== earlier.points.at(-2);
+    const cutSeconds = isCut ? firstSeconds : NaN;
+    const revisions = revisionsOf(points, earlier.points).filter(
+      ({ seconds }) => seconds < newest.seconds && seconds >= lateBefore && seconds !== cutSeconds,
+    );
+    if (revisions.length === 0) return undefined;
+    return missedBreach(revisions, newest.value, conditionsOf(name));
   }
 
   /**
    * A series with one point a day is not late after an hour, nor is a point that the monitor did
    * not poll in the meantime.
    */
-  #lateBefore(rendered: RenderedSeries, nowMs: number): number {
+  #lateBefore(step: number, nowMs: number): number {
     const { intervalMs, lateAfterMs } = this.#options;
-    const limitMs = Math.max(lateAfterMs, 2 * intervalMs, 3 * stepMs(rendered));
+    const limitMs = Math.max(lateAfterMs, 2 * intervalMs, 3 * step);
     return lateBeforeSeconds(nowMs, limitMs);
   }
 
   #seenOf(key: string): Seen {
     const entry = this.#seen.get(key);
     if (entry !== undefined) return entry;
-    const seen = { observed: -Infinity, bad: -Infinity, duplicate: -Infinity };
+    const seen = { observed: -Infinity, value: NaN, bad: -Infinity, duplicate: -Infinity };
     this.#seen.set(key, seen);
     return seen;
   }
@@ -121,17 +193,21 @@ const BAD_NAME_LENGTH_MAX = 256;
 /** Ten times what one answer can hold. */
 const NAMES_MAX = 100_000;
 
-/** The newest point with a value; an invalid value counts as a fault once. */
-function takeNewest(rendered: RenderedSeries, seen: Seen, faults: Faults): GoodPoint | null {
-  let newest: GoodPoint | null = null;
+/** The points with a value from before a time, oldest first; an invalid value counts as a fault once. */
+function goodPoints(
+  rendered: RenderedSeries,
+  before: number,
+  seen: Seen,
+  faults: Faults,
+): GoodPoint[] {
+  const points: GoodPoint[] = [];
   let newestBad = seen.bad;
   for (const point of rendered.points) {
     const { value, seconds } = point;
-    if (value === null) continue;
+    if (value === null || seconds >= before) continue;
     const reason = faultOf(point);
     if (reason === null) {
-      if (newest === null || seconds >= newest.seconds)
-        newest = { value: value as number, seconds };
+      points.push(point as GoodPoint);
       continue;
     }
     // A point without a time looks the same in the next answer: it counts each time.
@@ -140,7 +216,18 @@ function takeNewest(rendered: RenderedSeries, seen: Seen, faults: Faults): GoodP
     faults.add(reason, `${rendered.target} ${describe(value)} ${seconds}`);
   }
   seen.bad = newestBad;
-  return newest;
+  return points.sort((a, b) => a.seconds - b.seconds);
+}
+
+/**
+ * The time from which points belong to a step that has not ended. Graphite's last point is that of
+ * the open step, also when its clock is a little behind ours; other servers may end with an old one.
+ */
+function openFrom({ points }: RenderedSeries, step: number, nowMs: number): number {
+  const last = points.at(-1)?.seconds ?? Infinity;
+  if (step === 0) return last;
+  if (last * 1_000 + 2 * step <= nowMs) return Infinity;
+  return Math.min(last, (nowMs - step + 1) / 1_000);
 }
 
 function faultOf({ value, seconds }: RawPoint): DropReason | null {

@@ -36,6 +36,8 @@ export interface PollResult {
   readonly problem: string | null;
   /** The invalid parts of an answer; they are not among the readings. */
   readonly faults?: readonly Fault[];
+  /** What is probably wrong with the settings although the poll succeeded; logged once. */
+  readonly warning?: string;
   /** Existing series without a current reading. */
   readonly mentions?: readonly string[];
 }

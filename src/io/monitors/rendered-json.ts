@@ -5,6 +5,7 @@
  */
 
 import { isUtf8 } from 'node:buffer';
+import { toUtf8 } from '../lib/text.ts';
 
 /** A point as received: any JSON value as its value, and its time in seconds or NaN. */
 export interface RawPoint {
@@ -24,7 +25,10 @@ export interface Rendered {
 }
 
 /** Null when the whole answer is invalid: not a JSON list, or a list without any series. */
-export function readRendered(body: Buffer): Rendered | null {
+export function readRendered(bytes: Buffer): Rendered | null {
+  const utf8 = toUtf8(bytes);
+  if (!utf8.ok) return null;
+  const body = utf8.value;
   const answer = parsedJson(body.toString());
   if (!Array.isArray(answer)) return null;
   const hasBadBytes = !isUtf8(body);
