@@ -51,9 +51,12 @@ const OF_THE_CONNECTION =
   /^(?:host|connection|content-length|accept-encoding|user-agent|proxy-.*)$/;
 
 /** The answer of the provider; null closes the connection instead. */
-export type Answer = (
-  request: SunkRequest,
-) => { readonly status: number; readonly body: string; readonly location?: string } | null;
+export type Answer = (request: SunkRequest) => {
+  readonly status: number;
+  readonly body: string;
+  readonly location?: string;
+  readonly headers?: Readonly<Record<string, string>>;
+} | null;
 
 export async function startSink(
   answer: Answer = (request) => ({ status: 200, body: answerTo(request) }),
@@ -82,7 +85,9 @@ export async function startSink(
       }
       const { status, body: text, location } = answered;
       if (location !== undefined) response.setHeader('location', location);
-      response.writeHead(status, { 'content-type': 'application/json' }).end(text);
+      response
+        .writeHead(status, { 'content-type': 'application/json', ...answered.headers })
+        .end(text);
     };
   const plain = http.createServer((...both) => void handle('http')(...both));
   const secure = https.createServer({ cert: CERTIFICATE, key: KEY }, (...both) => {

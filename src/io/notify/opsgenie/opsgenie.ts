@@ -6,27 +6,45 @@
  * may be repeated.
  */
 
+import { valueLengthFor } from '../../lib/cut-labels.ts';
 import type { Delivery } from '../../ports.ts';
+import { cutTitle, inUnits, unlessBlank, wordOf } from '../fitted-fields.ts';
 import { goJson, goMap, unlessEmpty } from '../go-json.ts';
 import { httpIntegration, judgeByStatus, readUrl, type HttpMessage } from '../http-integration.ts';
 import { readSecret } from '../http-settings.ts';
 import { incidentKey } from '../incident.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
 import { optionalText } from '../optional-text.ts';
-import { truncateRunes } from '../text-limits.ts';
+import { cutMessage, cutText, inRunes } from '../text-limits.ts';
 import { opsgenieSchema } from './schema.ts';
 
 type OpsgenieSettings = ReturnType<typeof opsgenieSchema.stored.parse>;
 
-/** Code points of a message; the description has no limit here. */
-const MESSAGE_MAX = 130;
+/** The limits of the Alert API. It answers 202 before it has looked at all of them. */
+const LIMITS = {
+  message: inRunes(130),
+  description: inUnits(15_000),
+  source: inUnits(100),
+  note: inUnits(25_000),
+  entity: inUnits(512),
+  /** A tag or an action. */
+  item: inUnits(50),
+};
+const COUNTS_MAX = { responders: 50, tags: 20, actions: 10 };
+
+/** Characters of all names and values of the details, and of a value that is cut to fit. */
+const DETAILS_MAX = 8_000;
+const DETAIL_MIN = 100;
+
+const PRIORITIES = ['P1', 'P2', 'P3', 'P4', 'P5'];
+const RESPONDER_TYPES = ['team', 'user', 'escalation', 'schedule'];
 
 export const opsgenie = httpIntegration({
   schema: opsgenieSchema,
   repeatability: 'freely',
   url: (settings) => readUrl('api_url', settings.api_url, undefined),
   message: async (delivery, settings, texts) => {
-    const { exact, text, data } = texts;
+    const { exact, data } = texts;
     const key = exact(await readSecret('api_key', settings.api_key, settings.api_key_file));
     const home = await readUrl('api_url', settings.api_url, undefined);
     const request = (method: 'POST' | 'PUT', path: string, body: object): HttpMessage => ({
@@ -39,7 +57,7 @@ export const opsgenie = httpIntegration({
     const alias = incidentKey(delivery.notification);
     const byAlias = (what: string): string => `/${alias}/${what}?identifierType=alias`;
     if (data.Status === 'resolved') {
-      return request('POST', byAlias('close'), { source: text(settings.source) });
+      return request('POST', byAlias('close'), { source: sourceOf(settings, texts) });
     }
     const alert = alertBody(delivery, settings, texts);
     if (!settings.update_alerts) return request('POST', '', alert);
@@ -67,22 +85,77 @@ function alertBody(
   settings: OpsgenieSettings,
   texts: NotificationTexts,
 ) {
-  const { text, data } = texts;
-  const optional = optionalText(texts);
-  const own = Object.entries(settings.details ?? {}).map(([key, each]) => [key, text(each, '')]);
+  const { text } = texts;
+  const message = unlessBlank(texts, 'message', text(settings.message));
+  const description = text(settings.description, '');
+  const short = (field: 'entity' | 'note'): string | undefined =>
+    unlessEmpty(cutText(texts, field, text(settings[field] ?? '', ''), LIMITS[field]));
+  const listed = (field: 'actions' | 'tags'): readonly string[] | undefined => {
+    const items = text(settings[field] ?? '', '').split(',');
+    const kept = firstOf(
+      texts,
+      field,
+      items.filter((item) => item !== ''),
+    );
+    return kept?.map((item) => cutText(texts, field, item, LIMITS.item));
+  };
+  const named = (settings.responders ?? []).flatMap((each) => responders(each, texts));
   return {
     alias: incidentKey(notification),
-    message: truncateRunes(text(settings.message), MESSAGE_MAX),
-    description: optional(settings.description),
-    details: goMap({ ...data.CommonLabels, ...(Object.fromEntries(own) as object) }),
-    source: text(settings.source),
-    responders: unlessEmpty((settings.responders ?? []).flatMap((each) => responders(each, texts))),
-    tags: listed(text(settings.tags ?? '', '')),
-    note: optional(settings.note),
-    priority: optional(settings.priority),
-    entity: optional(settings.entity),
-    actions: listed(text(settings.actions ?? '', '')),
+    message: cutTitle(texts, 'message', message, LIMITS.message),
+    description: unlessEmpty(cutMessage(texts, 'description', description, LIMITS.description)),
+    details: goMap(detailsOf(settings, texts)),
+    source: sourceOf(settings, texts),
+    responders: firstOf(texts, 'responders', named),
+    tags: listed('tags'),
+    note: short('note'),
+    priority: priorityOf(settings, texts),
+    entity: short('entity'),
+    actions: listed('actions'),
   };
+}
+
+function sourceOf({ source }: OpsgenieSettings, texts: NotificationTexts): string {
+  return cutText(texts, 'source', texts.text(source), LIMITS.source);
+}
+
+/** Without one, an alert has P3. */
+function priorityOf({ priority }: OpsgenieSettings, texts: NotificationTexts): string | undefined {
+  const wanted = texts.text(priority ?? '', '');
+  const word = wordOf(texts, 'priority', wanted, PRIORITIES);
+  if (word === undefined && wanted !== '') texts.adjustments.add('invalid priority left out');
+  return word;
+}
+
+/** The common labels and the details of the settings; labels are left out first. */
+function detailsOf(
+  { details = {} }: OpsgenieSettings,
+  texts: NotificationTexts,
+): Readonly<Record<string, string>> {
+  const { CommonLabels: labels } = texts.data;
+  const own = Object.entries(details).map(([name, each]) => [name, texts.text(each, '')] as const);
+  const rank = ([name]: readonly [string, string]): number =>
+    name === 'alertname' ? 0 : Object.hasOwn(details, name) ? 1 : 2;
+  const all = [...new Map([...Object.entries(labels), ...own])].sort((a, b) => rank(a) - rank(b));
+  let length = 0;
+  const kept = all.filter(
+    ([name, value]) => (length += name.length + Math.min(value.length, DETAIL_MIN)) <= DETAILS_MAX,
+  );
+  if (kept.length < all.length) texts.adjustments.add('details cut');
+  const limit = inUnits(valueLengthFor(kept.flat(), DETAILS_MAX));
+  return Object.fromEntries(
+    kept.map(([name, value]) => [name, cutText(texts, 'details', value, limit)]),
+  );
+}
+
+function firstOf<Item>(
+  { adjustments }: NotificationTexts,
+  field: keyof typeof COUNTS_MAX,
+  items: readonly Item[],
+): readonly Item[] | undefined {
+  const max = COUNTS_MAX[field];
+  if (items.length > max) adjustments.add(`${field} beyond the first ${max} left out`);
+  return unlessEmpty(items.slice(0, max));
 }
 
 interface Responder {
@@ -100,11 +173,13 @@ function responders(
   const optional = optionalText(texts);
   const [id, name, username] = [responder.id, responder.name, responder.username].map(optional);
   if (id === undefined && name === undefined && username === undefined) return [];
-  const type = texts.exact(responder.type ?? '');
-  if (type !== 'teams') return [{ id, name, username, type: unlessEmpty(type) }];
-  return (name ?? '').split(',').map((team) => ({ name: unlessEmpty(team), type: 'team' }));
-}
-
-function listed(text: string): readonly string[] | undefined {
-  return unlessEmpty(text.split(',').filter((item) => item !== ''));
+  const wanted = texts.text(responder.type ?? '', '').trim();
+  if (wanted.toLowerCase() === 'teams') {
+    const teams = (name ?? '').split(',').filter((team) => team.trim() !== '');
+    return teams.map((team) => ({ name: team, type: 'team' }));
+  }
+  if (RESPONDER_TYPES.includes(wanted.toLowerCase())) return [{ id, name, username, type: wanted }];
+  const type = username === undefined ? 'team' : 'user';
+  texts.adjustments.add(`invalid type of a responder replaced by ${type}`);
+  return [{ id, name, username, type }];
 }

@@ -5,6 +5,8 @@
  */
 
 import type { Delivery } from '../../ports.ts';
+import { alertList } from '../alert-list.ts';
+import { cutTitle, unlessBlank, wordOf } from '../fitted-fields.ts';
 import { goJson, unlessEmpty } from '../go-json.ts';
 import {
   httpIntegration,
@@ -18,23 +20,28 @@ import { incidentKey } from '../incident.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
 import { optionalText } from '../optional-text.ts';
 import { renderedTrees } from '../template-tree.ts';
-import { truncateRunes } from '../text-limits.ts';
+import { inJsonBytes, inRunes } from '../text-limits.ts';
 import { pagerdutySchema } from './schema.ts';
 
 type PagerdutySettings = ReturnType<typeof pagerdutySchema.stored.parse>;
 
-/** Code points of a summary. */
-const SUMMARY_MAX = 1024;
+const SUMMARY = inRunes(1_024);
+
+const SEVERITIES = ['critical', 'error', 'warning', 'info'];
 
 /** Bytes of an event: PagerDuty refuses larger ones. */
 const EVENT_BYTES_MAX = 512_000;
 
 const V1_URL = 'https://events.pagerduty.com/generic/2010-04-15/create_event.json';
 
-const DETAILS_REMOVED = {
-  error:
-    'Custom details have been removed because the original event exceeds the maximum size of 512KB',
-};
+/** In an event that is too large: the list of its alerts, all details that stay, and each other text. */
+const LIST = inJsonBytes(200_000);
+const KEPT_DETAILS_BYTES_MAX = 100_000;
+const FIELD = inJsonBytes(4_096);
+
+/** Alertmanager's words. */
+const DETAILS_REMOVED =
+  'Custom details have been removed because the original event exceeds the maximum size of 512KB';
 
 export const pagerduty = httpIntegration({
   schema: pagerdutySchema,
@@ -48,17 +55,17 @@ export const pagerduty = httpIntegration({
     const [setting, inline, file] = version1
       ? ['service_key', settings.service_key, settings.service_key_file]
       : ['routing_key', settings.routing_key, settings.routing_key_file];
-    const key = texts.exact(await readSecret(setting, inline, file));
+    const key = texts.exact(await readSecret(setting, inline, file)).trim();
     if (key === '') throw new UnsendableText(`${setting}: is empty`);
     const event = version1 ? eventV1 : eventV2;
-    const build = (details: unknown) =>
-      Buffer.from(goJson(event(delivery, settings, texts, key, details)));
-    const whole = build(detailsOf(settings, texts));
-    return {
-      headers: { 'content-type': 'application/json' },
-      body: whole.length > EVENT_BYTES_MAX ? build(DETAILS_REMOVED) : whole,
-      secrets: [key],
-    };
+    const build = (from: NotificationTexts, details: unknown): Buffer =>
+      Buffer.from(goJson(event(delivery, settings, from, key, details)));
+    const details = renderedTrees({ ...DEFAULT_DETAILS, ...settings.details }, texts.text);
+    let body = build(texts, details);
+    if (body.length > EVENT_BYTES_MAX) {
+      body = build(withShortTexts(texts), fewerDetails(details, texts));
+    }
+    return { headers: { 'content-type': 'application/json' }, body, secrets: [key] };
   },
   judge: judgePagerduty,
 });
@@ -67,11 +74,35 @@ function isVersion1(settings: PagerdutySettings): boolean {
   return (settings.service_key ?? settings.service_key_file ?? '') !== '';
 }
 
-/** Those of the settings, and what fires and is resolved unless they say it. */
-function detailsOf({ details = {} }: PagerdutySettings, { text }: NotificationTexts): unknown {
-  return renderedTrees({ ...DEFAULT_DETAILS, ...details }, text);
+function summaryOf({ description }: PagerdutySettings, texts: NotificationTexts): string {
+  const text = unlessBlank(texts, 'description', texts.text(description));
+  return cutTitle(texts, 'description', text, SUMMARY);
 }
 
+function severityOf({ severity }: PagerdutySettings, texts: NotificationTexts): string {
+  const word = wordOf(texts, 'severity', texts.text(severity || 'error', 'error'), SEVERITIES);
+  if (word === undefined) texts.adjustments.add('invalid severity replaced by error');
+  return word ?? 'error';
+}
+
+/** The small details, such as the link to a runbook, and a list of the alerts in place of the others. */
+function fewerDetails(details: ReadonlyMap<string, unknown>, texts: NotificationTexts): unknown {
+  texts.adjustments.add('large details replaced by a list of the alerts');
+  const share = KEPT_DETAILS_BYTES_MAX / details.size;
+  return new Map([
+    ...[...details].filter((detail) => Buffer.byteLength(goJson(detail)) <= share),
+    ['alerts', alertList(texts, LIST.max, LIST.size).trim()],
+    ['error', DETAILS_REMOVED],
+  ]);
+}
+
+function withShortTexts(texts: NotificationTexts): NotificationTexts {
+  const text: NotificationTexts['text'] = (template, instead) =>
+    cutTitle(texts, 'long text', texts.text(template, instead), FIELD);
+  return { ...texts, text };
+}
+
+/** What fires and what is resolved, unless the settings have these keys. */
 const DEFAULT_DETAILS = {
   firing: '{{ .Alerts.Firing | toJson }}',
   resolved: '{{ .Alerts.Resolved | toJson }}',
@@ -102,9 +133,14 @@ function eventV2(
     dedup_key: incidentKey(notification),
     event_action: data.Status === 'firing' ? 'trigger' : 'resolve',
     payload: {
-      summary: truncateRunes(text(settings.description), SUMMARY_MAX),
-      source: text(settings.source ?? settings.client),
-      severity: text(settings.severity ?? 'error', 'error'),
+      summary: summaryOf(settings, texts),
+      source: unlessBlank(
+        texts,
+        'source',
+        text(settings.source ?? settings.client),
+        'Alertmanager',
+      ),
+      severity: severityOf(settings, texts),
       class: optional(settings.class),
       component: optional(settings.component),
       group: optional(settings.group),
@@ -120,16 +156,17 @@ function eventV2(
 function eventV1(
   { notification }: Delivery,
   settings: PagerdutySettings,
-  { text, data }: NotificationTexts,
+  texts: NotificationTexts,
   key: string,
   details: unknown,
 ) {
+  const { text, data } = texts;
   const isFiring = data.Status === 'firing';
   return {
     service_key: key,
     incident_key: incidentKey(notification),
     event_type: isFiring ? 'trigger' : 'resolve',
-    description: truncateRunes(text(settings.description), SUMMARY_MAX),
+    description: summaryOf(settings, texts),
     // Alertmanager sends these two keys of version 2, too.
     event_action: '',
     payload: null,

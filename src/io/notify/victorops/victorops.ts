@@ -3,36 +3,55 @@
  * that any attempt may be repeated.
  */
 
+import { jsonObject } from '../../lib/json-answer.ts';
+import { cutTitle, inUnits } from '../fitted-fields.ts';
 import { goJson, goMap } from '../go-json.ts';
-import { httpIntegration, judgeByStatus, readUrl } from '../http-integration.ts';
+import {
+  httpIntegration,
+  judgeByStatus,
+  readUrl,
+  type HttpAnswer,
+  type Verdict,
+} from '../http-integration.ts';
 import { readSecret } from '../http-settings.ts';
 import { incidentKey } from '../incident.ts';
-import { truncateRunes } from '../text-limits.ts';
+import type { NotificationTexts } from '../notification-texts.ts';
+import { cutAsAlertmanager, cutText, inRunes } from '../text-limits.ts';
 import { victoropsSchema } from './schema.ts';
 
-/** Code points of a message. */
-const MESSAGE_MAX = 20_480;
+const MESSAGE = inRunes(20_480);
+
+/** Every other field. */
+const FIELD = inUnits(1_024);
 
 export const victorops = httpIntegration({
   schema: victoropsSchema,
   repeatability: 'freely',
   url: (settings) => readUrl('api_url', settings.api_url, undefined),
-  message: async ({ notification }, settings, { exact, text, data }) => {
+  message: async ({ notification }, settings, texts) => {
+    const { exact, text } = texts;
     const key = await readSecret('api_key', settings.api_key, settings.api_key_file);
     const url = await readUrl('api_url', settings.api_url, undefined);
     const home = url.pathname.replace(/\/?$/, '/');
-    url.pathname = `${home}${key}/${exact(settings.routing_key ?? '')}`;
+    // The setter escapes all that a path needs but the percent sign.
+    url.pathname = `${home}${key}/${exact(settings.routing_key ?? '').replaceAll('%', '%25')}`;
     const own = Object.entries(settings.custom_fields ?? {}).map(([name, each]) => [
       name,
-      text(each, ''),
+      cutText(texts, 'custom field', text(each, ''), FIELD),
     ]);
+    const title = text(settings.entity_display_name);
     const body = {
       ...(Object.fromEntries(own) as Record<string, string>),
-      message_type: messageType(data.Status === 'firing', text(settings.message_type, '')),
+      message_type: messageType(text(settings.message_type, ''), texts),
       entity_id: incidentKey(notification),
-      entity_display_name: text(settings.entity_display_name),
-      state_message: truncateRunes(text(settings.state_message), MESSAGE_MAX),
-      monitoring_tool: text(settings.monitoring_tool, ''),
+      entity_display_name: cutTitle(texts, 'entity_display_name', title, FIELD),
+      state_message: cutAsAlertmanager(
+        texts,
+        'state_message',
+        text(settings.state_message),
+        MESSAGE,
+      ),
+      monitoring_tool: cutText(texts, 'monitoring_tool', text(settings.monitoring_tool, ''), FIELD),
     };
     return {
       url,
@@ -41,10 +60,19 @@ export const victorops = httpIntegration({
       secrets: [key],
     };
   },
-  judge: judgeByStatus,
+  judge: judgeVictorops,
 });
 
-function messageType(isFiring: boolean, wanted: string): string {
-  if (!isFiring) return 'RECOVERY';
-  return ['INFO', 'WARNING', 'CRITICAL'].includes(wanted) ? wanted : 'CRITICAL';
+function messageType(wanted: string, { adjustments, data }: NotificationTexts): string {
+  if (data.Status !== 'firing') return 'RECOVERY';
+  if (['INFO', 'WARNING', 'CRITICAL'].includes(wanted)) return wanted;
+  adjustments.add('invalid message_type replaced by CRITICAL');
+  return 'CRITICAL';
+}
+
+/** A refusal may have the status 200. */
+function judgeVictorops(answer: HttpAnswer): Verdict {
+  const verdict = judgeByStatus(answer);
+  const isFailure = jsonObject(answer.body)?.['result'] === 'failure';
+  return verdict === 'delivered' && isFailure ? 'rejected' : verdict;
 }

@@ -27,19 +27,28 @@ export const webhook = httpIntegration({
   message: async (
     { notification, idempotencyKey, try: attempt },
     settings,
-    { data, text },
-    room,
-  ) => ({
-    headers: {
-      'content-type': 'application/json',
-      'idempotency-key': idempotencyKey,
-      'tocsin-attempt': String(attempt),
-      ...(notification.uncertain ? { 'tocsin-possible-duplicate': '1' } : {}),
-    },
-    body:
-      settings.payload === undefined
-        ? await inParts(webhookPayload(notification, data, settings.max_alerts, room))
-        : Buffer.from(goJson(renderedTree(settings.payload, text))),
-  }),
+    { adjustments, data, text },
+    { mayGrow, omit },
+  ) => {
+    const room = {
+      mayGrow,
+      omit: (count: number): void => {
+        adjustments.add(`${count} alerts left out for lack of memory`);
+        omit?.(count);
+      },
+    };
+    return {
+      headers: {
+        'content-type': 'application/json',
+        'idempotency-key': idempotencyKey,
+        'tocsin-attempt': String(attempt),
+        ...(notification.uncertain ? { 'tocsin-possible-duplicate': '1' } : {}),
+      },
+      body:
+        settings.payload === undefined
+          ? await inParts(webhookPayload(notification, data, settings.max_alerts, room))
+          : Buffer.from(goJson(renderedTree(settings.payload, text))),
+    };
+  },
   judge: judgeByStatus,
 });
