@@ -63,8 +63,12 @@ const DIFFERENCES: readonly Difference[] = [
   ],
   [
     /^sns/,
-    'the AWS library has headers of its own, and the signature has the time',
-    (request) => ({ ...request, headers: {} }),
+    'the AWS library has headers of its own, and the signature has the time; with one deduplication id for a group, a FIFO topic would drop its changes',
+    ({ body, ...request }) => ({
+      ...request,
+      headers: {},
+      body: body.replace(/(?<=MessageDeduplicationId=)\w+/, ''),
+    }),
   ],
   [
     /^opsgenie: every key/,

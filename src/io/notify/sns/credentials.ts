@@ -1,229 +1,167 @@
 /**
- * The credentials for AWS, from the first source that has some: the settings, the environment, the role of a
- * service account, the shared file, the container, the virtual machine. A role of the settings is assumed with them.
+ * The credentials for AWS: the keys of the settings, or what the providers of the AWS SDK find. A role
+ * of the settings is assumed with them. The SDK is loaded when it is first needed.
  *
- * Promise: temporary credentials are asked for again shortly before they expire.
+ * Promise: temporary credentials are fetched again shortly before they expire, others for each
+ * attempt. The metadata services of the machine and the container get nothing of `http_config`.
  */
 
-import { readFile } from 'node:fs/promises';
-import { homedir } from 'node:os';
-import { join } from 'node:path';
-import type { Clock } from '../../ports.ts';
-import type { Ask } from '../http-integration.ts';
-import { readSecretFile, UnusableSetting } from '../http-settings.ts';
-import { jsonObject } from '../../lib/json-answer.ts';
+import type * as providers from '@aws-sdk/credential-providers';
+import { Canceller, type Cancellation } from '../../cancellation.ts';
+import { HttpClientError, unlessAborted } from '../../http-client/errors.ts';
+import { UnusableSetting } from '../../lib/secret-files.ts';
 import { TemporaryValues } from '../../lib/temporary-values.ts';
-import type { snsSchema } from './schema.ts';
-import { awsEncoded, signed, type AwsCredentials } from './sigv4.ts';
+import type { Clock } from '../../ports.ts';
+import { printable } from '../redaction.ts';
+import type { SnsSettings } from './schema.ts';
+import { sdkRequests } from './sdk-requests.ts';
+import type { AwsCredentials } from './sigv4.ts';
 
-type Sigv4 = Partial<NonNullable<ReturnType<typeof snsSchema.stored.parse>['sigv4']>>;
+type Sdk = typeof providers;
+type Identity = Awaited<ReturnType<ReturnType<Sdk['fromEnv']>>>;
 
-export interface AwsModules {
-  readonly ask: Ask;
-  readonly clock: Pick<Clock, 'now'>;
-  readonly region: string;
+interface ClientConfig {
+  readonly logger: typeof logger;
+  readonly maxAttempts: number;
+  readonly requestHandler: Awaited<ReturnType<typeof sdkRequests>>;
+}
+
+export interface AwsLogin {
+  readonly credentials: AwsCredentials;
+  /** Called when AWS refuses them, so that the next attempt fetches others. */
+  readonly forget: () => void;
 }
 
 /** Before temporary credentials expire: a request takes a while, and clocks differ. */
 const RENEWED_MS_BEFORE = 5 * 60 * 1_000;
 
-const temporary = new TemporaryValues<AwsCredentials>();
+/** For one fetch, which may be a chain of roles or a process that never ends. */
+const FETCH_MS_MAX = 20_000;
 
-/** Throws {@link UnusableSetting} when there are none. */
-export async function awsCredentials(settings: Sigv4, aws: AwsModules): Promise<AwsCredentials> {
-  const { role_arn: role = '', external_id: externalId = '' } = settings;
-  if (role === '') return ownCredentials(settings, aws);
-  return kept(`role ${role} ${externalId}`, aws, async () => {
-    const own = await ownCredentials(settings, aws);
-    const query = {
-      Action: 'AssumeRole',
-      RoleArn: role,
-      RoleSessionName: 'tocsin',
-      ...(externalId === '' ? {} : { ExternalId: externalId }),
-    };
-    return askSts(query, settings.use_fips_sts_endpoint === true, aws, own);
-  });
-}
+/** Without it the SDK writes to the console, and the log of a node is JSON. */
+const logger = { debug: ignore, info: ignore, warn: ignore, error: ignore };
 
-async function ownCredentials(settings: Sigv4, aws: AwsModules): Promise<AwsCredentials> {
-  const { access_key: accessKey = '', secret_key: secretKey = '', profile = '' } = settings;
-  if (accessKey !== '') return { accessKey, secretKey, sessionToken: '' };
-  const found =
-    (profile === '' ? (fromEnvironment() ?? (await fromServiceAccount(aws))) : null) ??
-    (await fromSharedFile(profile)) ??
-    (await fromContainer(aws)) ??
-    (await fromMachine(aws));
-  if (found !== null) return found;
-  throw new UnusableSetting(
-    'sigv4: there are no credentials; add access_key and secret_key, or give this host a role',
-  );
-}
+function ignore(): void {}
 
-function variable(name: string): string {
-  return process.env[name] ?? '';
-}
+const temporary = new TemporaryValues<Identity>();
 
-function fromEnvironment(): AwsCredentials | null {
-  const [accessKey, secretKey] = [variable('AWS_ACCESS_KEY_ID'), variable('AWS_SECRET_ACCESS_KEY')];
-  if (accessKey === '' || secretKey === '') return null;
-  return { accessKey, secretKey, sessionToken: variable('AWS_SESSION_TOKEN') };
-}
+/** Attempts share a fetch that is under way; there is at most one for each receiver. */
+const fetching = new Map<string, Promise<Identity>>();
 
-/** As Kubernetes gives it to a pod. */
-async function fromServiceAccount(aws: AwsModules): Promise<AwsCredentials | null> {
-  const [file, role] = [variable('AWS_WEB_IDENTITY_TOKEN_FILE'), variable('AWS_ROLE_ARN')];
-  if (file === '' || role === '') return null;
-  return kept(`identity ${role}`, aws, async () => {
-    const query = {
-      Action: 'AssumeRoleWithWebIdentity',
-      RoleArn: role,
-      RoleSessionName: variable('AWS_ROLE_SESSION_NAME') || 'tocsin',
-      WebIdentityToken: await readSecretFile('AWS_WEB_IDENTITY_TOKEN_FILE', file),
-    };
-    return askSts(query, false, aws, null);
-  });
-}
-
-async function fromSharedFile(profile: string): Promise<AwsCredentials | null> {
-  const file = variable('AWS_SHARED_CREDENTIALS_FILE') || join(homedir(), '.aws', 'credentials');
-  const wanted = profile || variable('AWS_PROFILE') || 'default';
-  let text: string;
-  try {
-    text = await readFile(file, 'utf8');
-  } catch {
-    return null;
-  }
-  const keys = new Map<string, string>();
-  let section = '';
-  for (const line of text.split('\n')) {
-    section = /^\s*\[(?:profile\s+)?(.*?)\]/.exec(line)?.[1] ?? section;
-    const [, key, value] = /^\s*(\w+)\s*=\s*(.*?)\s*$/.exec(line) ?? [];
-    if (section === wanted && key !== undefined) keys.set(key.toLowerCase(), value ?? '');
-  }
-  const [accessKey, secretKey] = [keys.get('aws_access_key_id'), keys.get('aws_secret_access_key')];
-  if (accessKey === undefined || secretKey === undefined) return null;
-  return { accessKey, secretKey, sessionToken: keys.get('aws_session_token') ?? '' };
-}
-
-/** As ECS and EKS Pod Identity give it to a container. */
-async function fromContainer(aws: AwsModules): Promise<AwsCredentials | null> {
-  const relative = variable('AWS_CONTAINER_CREDENTIALS_RELATIVE_URI');
-  const full = variable('AWS_CONTAINER_CREDENTIALS_FULL_URI');
-  const address = relative === '' ? full : `http://169.254.170.2${relative}`;
-  if (!URL.canParse(address)) return null;
-  return kept(`container ${address}`, aws, async () => {
-    const file = variable('AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE');
-    const token =
-      file === ''
-        ? variable('AWS_CONTAINER_AUTHORIZATION_TOKEN')
-        : await readSecretFile('AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE', file);
-    const headers = token === '' ? {} : { authorization: token };
-    const answer = await aws.ask({
-      url: new URL(address),
-      method: 'GET',
-      headers,
-      body: null,
-      secrets: [token],
-      isQuestion: true,
+/** `settings` have a region. Throws {@link UnusableSetting} when there are no credentials. */
+export async function awsLogin(settings: SnsSettings, clock: Clock): Promise<AwsLogin> {
+  const { sigv4, http_config: http } = settings;
+  const { access_key: accessKeyId = '', secret_key: secretAccessKey = '' } = sigv4 ?? {};
+  const { profile = '', region = '', role_arn: role = '', external_id: id = '' } = sigv4 ?? {};
+  const keys: string[] = [];
+  const kept = (
+    about: readonly string[],
+    provide: (sdk: Sdk, client: ClientConfig) => Promise<Identity>,
+  ): Promise<Identity> => {
+    const key = JSON.stringify([region, ...about]);
+    keys.push(key);
+    return keptIdentity(key, clock, async (signal) => {
+      const requestHandler = await sdkRequests(http, clock, signal);
+      return provide(await loadSdk(), { logger, maxAttempts: 1, requestHandler });
     });
-    return fromJson(answer.body);
-  });
-}
-
-const MACHINE = 'http://169.254.169.254/latest';
-
-/** As EC2 gives it to a virtual machine that has a role. */
-async function fromMachine(aws: AwsModules): Promise<AwsCredentials | null> {
-  if (variable('AWS_EC2_METADATA_DISABLED').toLowerCase() === 'true') return null;
-  return kept('machine', aws, async () => {
-    const get = async (path: string, token: string): Promise<string> => {
-      const headers = { 'x-aws-ec2-metadata-token': token };
-      const url = new URL(`${MACHINE}/meta-data/iam/security-credentials/${path}`);
-      return (await aws.ask({ url, method: 'GET', headers, body: null, isQuestion: true })).body;
-    };
-    const { body: token } = await aws.ask({
-      url: new URL(`${MACHINE}/api/token`),
-      method: 'PUT',
-      headers: { 'x-aws-ec2-metadata-token-ttl-seconds': '300' },
-      body: Buffer.alloc(0),
-      isQuestion: true,
-    });
-    return fromJson(await get((await get('', token)).trim(), token));
-  });
-}
-
-interface Temporary {
-  readonly credentials: AwsCredentials;
-  readonly until: number;
-}
-
-async function kept(
-  key: string,
-  { clock }: AwsModules,
-  ask: () => Promise<Temporary>,
-): Promise<AwsCredentials> {
-  const known = temporary.get(key, clock);
-  if (known !== undefined) return known;
-  const { credentials, until } = await ask();
-  temporary.keep(key, credentials, until - RENEWED_MS_BEFORE);
-  return credentials;
-}
-
-function fromJson(body: string): Temporary {
-  const answer = jsonObject(body) ?? {};
-  return temporaryOf((name) => {
-    const value = answer[name];
-    return typeof value === 'string' ? value : '';
-  }, 'Token');
-}
-
-/** One request to the Security Token Service, which answers XML. */
-async function askSts(
-  query: Readonly<Record<string, string>>,
-  isFips: boolean,
-  { ask, clock, region }: AwsModules,
-  own: AwsCredentials | null,
-): Promise<Temporary> {
-  const url = new URL(`https://${awsHost(isFips ? 'sts-fips' : 'sts', region)}/`);
-  const body = Buffer.from(formOf({ ...query, Version: '2011-06-15' }));
-  const headers = { 'content-type': 'application/x-www-form-urlencoded' };
-  const scope = { region, service: 'sts', atMs: clock.now() };
-  const answer = await ask({
-    url,
-    headers: own === null ? headers : signed({ method: 'POST', url, headers, body }, own, scope),
-    body,
-    isQuestion: true,
-    secrets: own === null ? [query['WebIdentityToken'] ?? ''] : [own.secretKey, own.sessionToken],
-  });
-  if (answer.status !== 200) {
-    throw new UnusableSetting(`sigv4: AWS refuses the role: ${answer.status} ${answer.detail}`);
-  }
-  const element = (name: string): string =>
-    new RegExp(`<${name}>([^<]*)</${name}>`).exec(answer.body)?.[1] ?? '';
-  return temporaryOf(element, 'SessionToken');
-}
-
-function temporaryOf(value: (name: string) => string, tokenName: string): Temporary {
-  const credentials = {
-    accessKey: value('AccessKeyId'),
-    secretKey: value('SecretAccessKey'),
-    sessionToken: value(tokenName),
   };
-  const until = Date.parse(value('Expiration'));
-  if (credentials.accessKey !== '' && Number.isFinite(until)) return { credentials, until };
-  throw new UnusableSetting('sigv4: the answer to the request for credentials has none');
+  const own: Identity =
+    accessKeyId === ''
+      ? await kept([profile], (sdk, client) => ownIdentity(sdk, client, profile, region))
+      : { accessKeyId, secretAccessKey };
+  const assume = (sdk: Sdk, client: ClientConfig): Promise<Identity> =>
+    sdk.fromTemporaryCredentials({
+      masterCredentials: own,
+      params: { RoleArn: role, RoleSessionName: 'tocsin', ExternalId: id || undefined },
+      clientConfig: {
+        ...client,
+        region,
+        ...(sigv4?.use_fips_sts_endpoint === true ? { useFipsEndpoint: true } : {}),
+      },
+      logger,
+    })();
+  const used =
+    role === '' ? own : await kept([own.accessKeyId, own.secretAccessKey, role, id], assume);
+  return {
+    credentials: {
+      accessKey: used.accessKeyId,
+      secretKey: used.secretAccessKey,
+      sessionToken: used.sessionToken ?? '',
+    },
+    forget: () => keys.forEach((key) => temporary.forget(key)),
+  };
 }
 
-/** The host of a service in a region. */
-export function awsHost(service: string, region: string): string {
-  const isChina = region.startsWith('cn-');
-  return `${service}.${region}.amazonaws.com${isChina ? '.cn' : ''}`;
+function loadSdk(): Promise<Sdk> {
+  // It warns on stderr of Node.js lines that its later versions will not support.
+  process.env['AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED'] ??= 'true';
+  return import('@aws-sdk/credential-providers');
 }
 
-/** The body of a request in AWS's query protocol, in the order of the names. */
-export function formOf(query: Readonly<Record<string, string>>): string {
-  return Object.entries(query)
-    .map((pair) => pair.map((text) => awsEncoded(text).replaceAll('%20', '+')).join('='))
-    .toSorted()
-    .join('&');
+/** In Go's order, which has the variables before `AWS_PROFILE`, and after a profile of the settings. */
+async function ownIdentity(
+  sdk: Sdk,
+  clientConfig: ClientConfig,
+  profile: string,
+  region: string,
+): Promise<Identity> {
+  const { env } = process;
+  const parentClientConfig = { ...clientConfig, region };
+  const init = { clientConfig, parentClientConfig, logger, ignoreCache: true };
+  if (profile === '' && env['AWS_ACCESS_KEY_ID'] && env['AWS_SECRET_ACCESS_KEY']) {
+    return sdk.fromEnv(init)();
+  }
+  if (profile === '' && env['AWS_WEB_IDENTITY_TOKEN_FILE'] && env['AWS_ROLE_ARN']) {
+    const roleSessionName = env['AWS_ROLE_SESSION_NAME'] || 'tocsin';
+    return sdk.fromTokenFile({ ...init, roleSessionName })();
+  }
+  const ofProfile = { ...init, ...(profile === '' ? {} : { profile }) };
+  try {
+    return await sdk.fromIni(ofProfile)();
+  } catch (error) {
+    // The chain would hide the fault of a profile, and go on as the role of the machine.
+    if (!(error as Error).message.startsWith('Could not resolve credentials')) throw error;
+    return sdk.fromNodeProviderChain(ofProfile)();
+  }
+}
+
+async function keptIdentity(
+  key: string,
+  clock: Clock,
+  fetch: (signal: Cancellation) => Promise<Identity>,
+): Promise<Identity> {
+  const known = temporary.get(key, clock) ?? fetching.get(key);
+  if (known !== undefined) return known;
+  const ends = new Canceller();
+  const late = new HttpClientError(`no answer within ${FETCH_MS_MAX} ms`);
+  const cancel = clock.after(FETCH_MS_MAX, () => ends.abort(late));
+  const fetched = unlessAborted(fetch(ends), ends).catch((error: unknown) => {
+    throw error instanceof UnusableSetting ? error : new UnusableSetting(problemText(error));
+  });
+  fetching.set(key, fetched);
+  try {
+    const identity = await fetched;
+    const until = identity.expiration?.getTime();
+    if (until !== undefined) temporary.keep(key, identity, until - RENEWED_MS_BEFORE);
+    return identity;
+  } finally {
+    cancel();
+    fetching.delete(key);
+  }
+}
+
+/** Characters of a message of the SDK, which may quote an answer. */
+const MESSAGE_MAX = 400;
+
+function problemText(error: unknown): string {
+  const { message = '', name = '' } = error as Partial<Error>;
+  if (message.startsWith('Could not load credentials from any')) {
+    return 'sigv4: there are no credentials; add access_key and secret_key, or give this host a role';
+  }
+  // The message has the command line and what it printed, which may hold secrets.
+  if (message.startsWith('Command failed')) {
+    return 'sigv4: the credential_process of the profile failed; run it to see why';
+  }
+  const code = name.endsWith('Error') ? '' : `${name}: `;
+  return `sigv4: no credentials from AWS: ${printable(code + message.slice(0, MESSAGE_MAX))}`;
 }

@@ -55,3 +55,5 @@ export const snsSchema = integrationSchema({
     refuse(context, [], message, "add topic_arn: 'arn:aws:sns:…'");
   },
 });
+
+export type SnsSettings = ReturnType<typeof snsSchema.stored.parse>;

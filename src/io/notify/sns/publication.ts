@@ -1,0 +1,134 @@
+/**
+ * The parameters of one `Publish`, within the limits of Amazon SNS. Pure.
+ *
+ * A first-in-first-out topic accepts a known deduplication id for five minutes and delivers
+ * nothing. So the id is that of the notification; only the message group is that of the incident.
+ */
+
+import { createHash } from 'node:crypto';
+import type { Delivery } from '../../ports.ts';
+import { cutTitle, lostNames, onOneLine, unlessBlank } from '../fitted-fields.ts';
+import { incidentKey, markedText } from '../incident.ts';
+import type { NotificationTexts } from '../notification-texts.ts';
+import { cutMessage, cutText, fits, inBytes } from '../text-limits.ts';
+import type { SnsSettings } from './schema.ts';
+
+/** Bytes of a message with its attributes. */
+const BYTES_MAX = 256 * 1024;
+const SMS = inBytes(1_600);
+const SUBJECT_MAX = 99;
+const NAME_MAX = 256;
+
+/** A queue with raw message delivery discards a message that has more. */
+const ATTRIBUTES_MAX = 10;
+
+type Attribute = readonly [name: string, value: string];
+
+const TYPE = 'String';
+
+/** Alertmanager's mark of a message that was cut. */
+const TRUNCATED: Attribute = ['truncated', 'true'];
+
+export function publication(
+  { idempotencyKey, notification }: Delivery,
+  settings: SnsSettings,
+  texts: NotificationTexts,
+): Readonly<Record<string, string>> {
+  const { exact, text } = texts;
+  const topic = exact(settings.topic_arn ?? '').trim();
+  const phone = exact(settings.phone_number ?? '').trim();
+  const target = exact(settings.target_arn ?? '').trim();
+  const subject = subjectOf(text(settings.subject), texts);
+  const whole = markedText(notification, unlessBlank(texts, 'message', text(settings.message)));
+  const given = attributesOf(settings, texts);
+  const bytesMax = BYTES_MAX - Buffer.byteLength(subject);
+  const isWithin = fits(whole, inBytes(bytesMax - bytesOf(given)));
+  const own = isWithin ? given : cutAttributes(given, texts);
+  const rest = inBytes(bytesMax - bytesOf(isWithin ? own : [...own, TRUNCATED]));
+  const message = phone === '' ? cutMessage(texts, 'message', whole, rest) : smsOf(whole, texts);
+  const isMarked = message !== whole && own.length !== ATTRIBUTES_MAX;
+  const attributes = new Map([...own, ...(isMarked ? [TRUNCATED] : [])]);
+  return {
+    Action: 'Publish',
+    Version: '2010-03-31',
+    Message: message,
+    ...Object.fromEntries([...attributes].flatMap(attributeParameters)),
+    ...(topic.endsWith('.fifo') || target.endsWith('.fifo')
+      ? {
+          MessageDeduplicationId: createHash('sha256').update(idempotencyKey).digest('hex'),
+          MessageGroupId: incidentKey(notification),
+        }
+      : {}),
+    ...(phone === '' ? {} : { PhoneNumber: phone }),
+    ...(subject === '' ? {} : { Subject: subject }),
+    ...(target === '' ? {} : { TargetArn: target }),
+    ...(topic === '' ? {} : { TopicArn: topic }),
+  };
+}
+
+/** Under 100 characters on one line; the first must not be a blank. */
+function subjectOf(text: string, texts: NotificationTexts): string {
+  const line = onOneLine(texts, 'subject', text).trimStart();
+  if (line.length <= SUBJECT_MAX) return line;
+  // Three dots keep an ASCII subject in ASCII.
+  const size = (part: string): number => withDots(part).length;
+  const cut = withDots(cutTitle(texts, 'subject', line, { max: SUBJECT_MAX, size }));
+  return onOneLine(texts, 'subject', cut);
+}
+
+function withDots(text: string): string {
+  return text.replaceAll('…', '...');
+}
+
+/** Its start, as Alertmanager sends it, unless that loses an alert name. */
+function smsOf(text: string, texts: NotificationTexts): string {
+  if (fits(text, SMS)) return text;
+  texts.adjustments.add('message cut');
+  const bytes = Buffer.from(text.slice(0, SMS.max + 1)).subarray(0, SMS.max);
+  const start = new TextDecoder().decode(bytes, { stream: true });
+  if (lostNames(texts, text, start).length === 0) return start;
+  // One character outside of the GSM alphabet halves what each part of an SMS holds.
+  return withDots(cutMessage(texts, 'message', text, SMS));
+}
+
+function attributesOf({ attributes = {} }: SnsSettings, texts: NotificationTexts): Attribute[] {
+  return Object.entries(attributes).flatMap(([key, template]): Attribute[] => {
+    const wanted = texts.text(key, '');
+    const name = validName(wanted);
+    // SNS accepts a control character here, and then does not deliver to a queue with a filter.
+    const value = onOneLine(texts, 'attribute', texts.text(template, ''));
+    if (name === '' || value === '') {
+      texts.adjustments.add('empty attribute left out');
+      return [];
+    }
+    if (name !== wanted) texts.adjustments.add('attribute renamed');
+    return [[name, value]];
+  });
+}
+
+/** Names that start with `AWS.` or `Amazon.` are reserved; those for SMS and mobile push are options. */
+function validName(name: string): string {
+  return name
+    .slice(0, NAME_MAX)
+    .replace(/[^\w.-]|^\.|\.$|\.(?=\.)/g, '_')
+    .replace(/^(?!AWS\.(?:SNS|MM)\.)(aws|amazon)\./i, '$1_');
+}
+
+/** Leaves at least half of the size to the message. */
+function cutAttributes(given: readonly Attribute[], texts: NotificationTexts): Attribute[] {
+  const share = Math.floor(BYTES_MAX / 2 / given.length) - NAME_MAX - TYPE.length;
+  return given.map(([name, value]) => [name, cutText(texts, 'attribute', value, inBytes(share))]);
+}
+
+function bytesOf(attributes: readonly Attribute[]): number {
+  return attributes.reduce((sum, [name, value]) => sum + Buffer.byteLength(name + TYPE + value), 0);
+}
+
+function attributeParameters([name, value]: Attribute, at: number): readonly Attribute[] {
+  const entry = `MessageAttributes.entry.${at + 1}`;
+  return [
+    [`${entry}.Name`, name],
+    [`${entry}.Value.DataType`, TYPE],
+    [`${entry}.Value.StringValue`, value],
+  ];
+}

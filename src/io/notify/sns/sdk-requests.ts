@@ -1,0 +1,76 @@
+/**
+ * Sends the requests of the AWS SDK to STS and SSO through our HTTP client, so that they follow the
+ * rules of all connections. They take the receiver's proxy and TLS settings, and not its headers.
+ */
+
+import type { Cancellation } from '../../cancellation.ts';
+import type { HttpConfig } from '../../config/http-config.ts';
+import { HttpClientError } from '../../http-client/errors.ts';
+import { exchange } from '../../http-client/exchange.ts';
+import { readHttpSettings } from '../../http-client/settings.ts';
+import type { Clock } from '../../ports.ts';
+import { blankOut } from '../redaction.ts';
+
+interface SdkRequest {
+  readonly method: string;
+  readonly protocol: string;
+  readonly hostname: string;
+  readonly port?: number;
+  readonly path: string;
+  readonly query?: Record<string, string>;
+  readonly headers: Readonly<Record<string, string>>;
+  readonly body?: string | Uint8Array;
+}
+
+interface SdkResponse {
+  readonly statusCode: number;
+  readonly headers: Readonly<Record<string, string>>;
+  readonly body: Uint8Array;
+}
+
+/** Credentials take some kilobytes. */
+const BODY_BYTES_MAX = 256 * 1024;
+
+/** The `requestHandler` of the SDK's clients. Throws `UnusableSetting`. */
+export async function sdkRequests(
+  config: HttpConfig,
+  clock: Clock,
+  signal: Cancellation,
+): Promise<{ handle(request: SdkRequest): Promise<{ response: SdkResponse }> }> {
+  const { route } = await readHttpSettings(config);
+  const options = { route, bodyBytesMax: BODY_BYTES_MAX, restMsMax: Infinity };
+  return {
+    handle: async ({ method, protocol, hostname, port, path, query, ...request }) => {
+      const url = new URL(`${protocol}//${hostname}${port === undefined ? '' : `:${port}`}${path}`);
+      url.search = new URLSearchParams(query).toString();
+      const body = request.body === undefined ? null : Buffer.from(request.body);
+      const headers = Object.fromEntries(
+        Object.entries(request.headers).map(([name, value]) => [name.toLowerCase(), value]),
+      );
+      const exchanged = await exchange({ url, method, headers, body }, options, { clock }, signal);
+      if (exchanged.kind !== 'response') {
+        const problem = exchanged.kind === 'unreadable' ? 'it answers no HTTP' : exchanged.problem;
+        throw new HttpClientError(`cannot reach ${url.host}: ${problem}`);
+      }
+      const { response } = exchanged;
+      const text = response.body.toString();
+      // The text of a refusal becomes part of the outcome.
+      const shown = response.status < 300 ? text : blankOut(text, tokensOf(headers, body));
+      return {
+        response: {
+          statusCode: response.status,
+          headers: Object.fromEntries(
+            [...response.headers].map(([name, all]) => [name, all.join()]),
+          ),
+          body: Buffer.from(shown),
+        },
+      };
+    },
+  };
+}
+
+function tokensOf(headers: SdkRequest['headers'], body: Buffer | null): readonly string[] {
+  return [...Object.entries(headers), ...new URLSearchParams(body?.toString())]
+    .filter(([name]) => /token$/i.test(name))
+    .map(([, value]) => value);
+}
