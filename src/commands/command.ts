@@ -96,7 +96,7 @@ function appends(absent: 0 | null): Upcaster {
 
 /** A number that was zero before there was one. */
 const withZero = appends(0);
-/** An actor, a receipt, templates or limits, which were absent before. */
+/** An actor, a receipt, templates, limits or route labels, which were absent before. */
 const withNull = appends(null);
 
 /** Tags are forever: a removed kind keeps its number. */
@@ -105,9 +105,9 @@ const FAMILIES: { readonly [K in CommandKind]: Family } = {
   alerts: { tag: 2, version: 2, schema: pushAlertsSchema, upcasters: [withZero] },
   config: {
     tag: 3,
-    version: 4,
+    version: 5,
     schema: applyConfigSchema,
-    upcasters: [withNull, withNull, withNull],
+    upcasters: [withNull, withNull, withNull, withNull],
   },
   silence: { tag: 4, version: 3, schema: setSilenceSchema, upcasters: [withZero, withNull] },
   expireSilence: { tag: 5, version: 2, schema: expireSilenceSchema, upcasters: [withNull] },

@@ -236,6 +236,24 @@ const limitsField: Schema<StateLimits | undefined> = {
   decode: (wire, where) => (wire === null ? undefined : stateLimitsSchema.decode(wire, where)),
 };
 
+const ownLabelsSchema = record({
+  /** The place of the route in the tree, depth first; the root is 0. */
+  route: whole(0, LIMITS.configText),
+  /** Templates; an empty one replaces an inherited label. */
+  labels: annotationsSchema,
+});
+
+/** The labels that one route sets itself. */
+export type RouteLabels = TypeOf<typeof ownLabelsSchema>;
+
+const routeLabelsList = list(ownLabelsSchema, 65_536);
+
+/** Absent is written as null. */
+const routeLabelsField: Schema<readonly RouteLabels[] | undefined> = {
+  encode: (value, where) => (value === undefined ? null : routeLabelsList.encode(value, where)),
+  decode: (wire, where) => (wire === null ? undefined : routeLabelsList.decode(wire, where)),
+};
+
 export const applyConfigSchema = record({
   /** The path of the file as the user wrote it. */
   origin: text(LIMITS.seriesName),
@@ -250,11 +268,13 @@ export const applyConfigSchema = record({
   templates: templatesField,
   /** The limits of the file; absent if it has none. */
   limits: limitsField,
+  /** The labels of routes, in the order of the tree; absent if no route has any. */
+  routeLabels: routeLabelsField,
 });
 
 export type ApplyConfig = { readonly kind: 'config' } & Since2<
   typeof applyConfigSchema,
-  'actor' | 'templates' | 'limits'
+  'actor' | 'templates' | 'limits' | 'routeLabels'
 >;
 
 /** The key of an integration in decisions, metrics and tables: `team-web/webhook[0]`. */

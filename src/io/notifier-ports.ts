@@ -1,6 +1,7 @@
 /** The ports between the node and the senders of notifications. Others import them from `ports.ts`. */
 
 import type { TemplateFile } from '../commands/config.ts';
+import type { Labels } from '../commands/labels.ts';
 import type { Receipt } from '../commands/delivery.ts';
 import type { Notification } from '../projections/state.ts';
 import type { Cancellation } from './cancellation.ts';
@@ -32,6 +33,8 @@ export interface Delivery {
   readonly externalUrl: string;
   /** The template files of the applied configuration; one object for each configuration. */
   readonly templates?: readonly TemplateFile[] | undefined;
+  /** The labels of its route, as templates. */
+  readonly routeLabels?: Labels;
   /**
    * Asks a quorum whether this process leads. A sender asks when it is connected, and writes the first
    * byte only while the confirmation is fresh; otherwise its result is `retry`.

@@ -23,7 +23,7 @@ import type { Transaction } from './transaction.ts';
 export function* applyConfig(tx: Transaction, command: ApplyConfig): Steps<void> {
   const before = checksOf(tx.config, tx.facts);
   tx.facts = yield* withCheckIds(tx.facts, command.config.checks, limitsState(tx));
-  const { actor, origin, source, externalUrl, config, limits, templates } = command;
+  const { actor, origin, source, externalUrl, config, limits, routeLabels, templates } = command;
   audit(tx, { action: 'applyConfig', subject: origin, actor });
   tx.note({ kind: 'config', origin, config, actor: actor ?? null });
   const last = tx.config;
@@ -34,6 +34,7 @@ export function* applyConfig(tx: Transaction, command: ApplyConfig): Steps<void>
     config,
     ...(templates === undefined ? {} : { templates }),
     ...(limits === undefined ? {} : { limits }),
+    ...(routeLabels === undefined ? {} : { routeLabels }),
   };
   tx.config = { index: tx.index, at: tx.at, command: applied };
   const checks = yield* recompileChecks(last, tx.config, tx.facts);

@@ -5,6 +5,7 @@
 
 import type { Command } from '../commands/command.ts';
 import {
+  appliesRouteLabels,
   appliesTemplates,
   defersAlerts,
   limitsState,
@@ -34,6 +35,7 @@ const NOVELTIES: readonly Novelty[] = [
   { isRead: limitsState, fields: ['limits', 'generation'], kind: 'forgetSeries' },
   { isRead: recordsLosses, fields: [], kind: 'lost' },
   { isRead: defersAlerts, fields: [], kind: 'room' },
+  { isRead: appliesRouteLabels, fields: ['routeLabels'] },
 ];
 
 /** The commands without what a member may not be able to read. */

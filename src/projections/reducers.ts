@@ -167,3 +167,8 @@ export function tracksValues(state: Pick<State, 'reducers'>): boolean {
 export function appliesTemplates(state: Pick<State, 'reducers'>): boolean {
   return state.reducers.version >= 4;
 }
+
+/** Whether every member reads configurations with the labels of routes. */
+export function appliesRouteLabels(state: Pick<State, 'reducers'>): boolean {
+  return state.reducers.version >= 8;
+}

@@ -181,6 +181,7 @@ const FIELDS: {
     actor,
     templates: fc.option(list(fc.record({ name: text, text })), { nil: undefined }),
     limits,
+    routeLabels: fc.option(list(fc.record({ route: fc.nat(99), labels })), { nil: undefined }),
   }),
   forgetSeries: fc.record({
     ids: fc.array(fc.nat(2_147_483_647), { maxLength: 20 }).map((ids) => Int32Array.from(ids)),

@@ -13,6 +13,7 @@ import {
 } from '../../src/io/daemon/configuration.ts';
 import { INITIAL_STATE } from '../../src/projections/initial.ts';
 import { Projection } from '../../src/projections/projection.ts';
+import { readableCommands } from '../../src/projections/readable-commands.ts';
 import type { State } from '../../src/projections/state.ts';
 import { config } from '../support/scenario-config.ts';
 
@@ -58,5 +59,27 @@ describe('a file with templates', () => {
     const state = applied(4, file('newer'));
     expect(commandFor(given, state, configHash(file('x'), state))).toBeNull();
     expect(commandFor(given, state, 'that of an earlier file')).toEqual(given);
+  });
+});
+
+describe('a file with labels of routes', () => {
+  const before = file('x', [page]);
+  const given = { ...before, routeLabels: [{ route: 0, labels: ['owner', 'ops'] }] };
+
+  it('is the file of the previous build until every member reads them, and the reload says so', () => {
+    const state = applied(7, before);
+    expect(configHash(given, state)).toBe(configHash(before, state));
+    expect(commandFor(given, state, null)).toBeNull();
+    expect(readableCommands(state, [given])).toEqual([before]);
+    expect(reloadWarnings({ ok: true, command: given, warnings: [] }, state)).toEqual([
+      expect.stringMatching(/^labels of routes: /),
+    ]);
+  });
+
+  it('is then applied with them, unless another member has reloaded', () => {
+    const announced = configHash(given, applied(7, before));
+    expect(commandFor(given, applied(8, before), announced)).toEqual(given);
+    expect(commandFor(given, applied(8, given), announced)).toBeNull();
+    expect(commandFor(given, applied(8, file('other')), announced)).toBeNull();
   });
 });

@@ -18,6 +18,7 @@ import type { Source } from '../template/ast.ts';
 import { dataFromJson } from '../template/data-json.ts';
 import { DEFAULT_TEMPLATES } from '../template/default-texts.ts';
 import { TemplateError } from '../template/errors.ts';
+import { routeLabelRenderer, routeLabelsIn } from '../template/route-labels.ts';
 import { Templates } from '../template/templates.ts';
 import type { GoValue } from '../template/values.ts';
 import type { CommandIo, Terminals } from './command-io.ts';
@@ -85,7 +86,8 @@ export async function renderTemplate(
     const templates = Templates.parse([...DEFAULT_TEMPLATES, ...(await filesOf(globs, stderr))]);
     const context = { nowMs: Date.now(), zones: timeZones };
     const value = data === undefined ? exampleData(context.nowMs) : await readData(data);
-    await new Output(stdout).text(templates[type](text, value, context));
+    const routeLabel = routeLabelRenderer(routeLabelsIn(value), templates, value, context);
+    await new Output(stdout).text(templates[type](text, value, { ...context, routeLabel }));
     return EXIT.ok;
   } catch (error) {
     if (!(error instanceof TemplateError) && !(error instanceof Refused)) throw error;

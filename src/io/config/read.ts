@@ -25,7 +25,7 @@ import { isSecret } from './redact.ts';
 import { withSecretsOf, type Environment } from './secrets-of-environment.ts';
 import { readReceiverTexts, type ReceiverText } from './templates.ts';
 import { readReceivers } from './receivers.ts';
-import { countRoutes, readRoute } from './routes.ts';
+import { countRoutes, placedLabels, readRoute } from './routes.ts';
 import { LIMIT_KEYS, readStateLimits } from './state-limits.ts';
 import { Scalar, type Fields, type Place, type Value } from './yaml.ts';
 
@@ -106,14 +106,15 @@ export function readConfig(source: string, options: ReadConfigOptions): ReadConf
   if (reader.problems.length > 0) return { ok: false, problems: reader.problems };
   const canFill = (options.environment ?? null) === null;
   warnOfOddValues(reader, reader.sections, [], canFill);
-  const config = readSections(reader, options.localZone);
-  const limits = readStateLimits(reader, config?.checks ?? []);
+  const sections = readSections(reader, options.localZone);
+  const limits = readStateLimits(reader, sections?.config.checks ?? []);
   const templates = readTemplates(reader);
   const texts = readReceiverTexts(reader);
-  if (config === undefined || reader.problems.length > 0) {
+  if (sections === undefined || reader.problems.length > 0) {
     return { ok: false, problems: reader.problems };
   }
-  const said = { origin: file, source, externalUrl, config };
+  const { config } = sections;
+  const said = { origin: file, source, externalUrl, ...sections };
   const command = limits === undefined ? said : { ...said, limits };
   const unfit = whyUnfit(command);
   if (unfit !== null) return refused(file, unfit);
@@ -122,7 +123,10 @@ export function readConfig(source: string, options: ReadConfigOptions): ReadConf
   return { ok: true, command, warnings, summary: summaryOf(config), templates, files, texts };
 }
 
-function readSections(reader: Reader, localZone: string | undefined): Config | undefined {
+function readSections(
+  reader: Reader,
+  localZone: string | undefined,
+): Pick<ApplyConfig, 'config' | 'routeLabels'> | undefined {
   for (const section of Object.keys(reader.sections)) {
     if (!SECTIONS.includes(section)) reader.unknownKey([], section, SECTIONS);
     if (IGNORED_SECTIONS.includes(section)) reader.warning([section], 'this section is ignored');
@@ -130,7 +134,7 @@ function readSections(reader: Reader, localZone: string | undefined): Config | u
   const global = readGlobal(reader);
   const receivers = readReceivers(reader, global);
   const timeIntervals = readIntervals(reader, localZone);
-  const route = readRoute(reader, {
+  const tree = readRoute(reader, {
     receivers: namesIn(reader, ['receivers']),
     intervals: namesIn(reader, ['time_intervals', 'mute_time_intervals']),
   });
@@ -142,7 +146,10 @@ function readSections(reader: Reader, localZone: string | undefined): Config | u
     checks: readChecks(reader),
     monitors: readMonitors(reader),
   };
-  return route === undefined ? undefined : withDeliveryFailures(reader, { ...config, route });
+  if (tree === undefined) return undefined;
+  const whole = withDeliveryFailures(reader, { ...config, route: tree.root });
+  if (tree.labels.size === 0) return { config: whole };
+  return { config: whole, routeLabels: placedLabels(tree, whole.route) };
 }
 
 /**

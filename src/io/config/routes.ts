@@ -7,7 +7,8 @@
 
 import { z } from 'zod';
 import type { Matcher } from '../../commands/matchers.ts';
-import type { Route } from '../../commands/config.ts';
+import type { Route, RouteLabels } from '../../commands/config.ts';
+import { annotationsFrom, type Labels } from '../../commands/labels.ts';
 import { LIMITS } from '../../commands/limits.ts';
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from './durations.ts';
 import { duration, fields, flag, isFields, list, maybe, text } from './fields.ts';
@@ -16,6 +17,7 @@ import { sortedMatchers } from './matcher-text.ts';
 import type { Path } from './problems.ts';
 import { missingName } from './nearest.ts';
 import { ROUTE_HINT, type Reader } from './reader.ts';
+import { warnOfRouteLabel } from './templates.ts';
 import type { Value } from './yaml.ts';
 
 /** The names that routes may refer to. */
@@ -58,8 +60,14 @@ const DEFAULTS: Inherited = {
   repeatIntervalMs: 4 * HOUR_MS,
 };
 
+export interface RouteTree {
+  readonly root: Route;
+  /** The labels that routes set themselves. */
+  readonly labels: ReadonlyMap<Route, Labels>;
+}
+
 /** The tree; undefined after its problems have been noted. */
-export function readRoute(reader: Reader, names: Names): Route | undefined {
+export function readRoute(reader: Reader, names: Names): RouteTree | undefined {
   const root = reader.sections['route'];
   if (root === undefined || root === null) {
     const checks = reader.sections['checks'];
@@ -70,7 +78,19 @@ export function readRoute(reader: Reader, names: Names): Route | undefined {
     reader.problem(checks === undefined ? ['route'] : ['checks'], what, ROUTE_HINT);
     return undefined;
   }
-  return new RouteReader(reader, names).read(root, ['route'], DEFAULTS, 0);
+  const routes = new RouteReader(reader, names);
+  const read = routes.read(root, ['route'], DEFAULTS, 0);
+  return read === undefined ? undefined : { root: read, labels: routes.labels };
+}
+
+/** The labels of `tree` by the places of their routes under `root`, which may have more children. */
+export function placedLabels(tree: RouteTree, root: Route): readonly RouteLabels[] {
+  const below = ({ routes }: Route): readonly Route[] =>
+    routes.flatMap((child) => [child, ...below(child)]);
+  return [tree.root, ...below(root)].flatMap((each, route) => {
+    const labels = tree.labels.get(each);
+    return labels === undefined ? [] : [{ route, labels }];
+  });
 }
 
 /** All routes of a tree, the root included. */
@@ -79,6 +99,7 @@ export function countRoutes(route: Route): number {
 }
 
 class RouteReader {
+  readonly labels = new Map<Route, Labels>();
   readonly #reader: Reader;
   readonly #names: Names;
   readonly #fields: ReturnType<typeof routeFields>;
@@ -98,10 +119,7 @@ class RouteReader {
     this.#checkNames(given, path);
     this.#checkGrouping(given, path);
     if (depth === 0) this.#checkRoot(given, path);
-    if (given.labels !== undefined) {
-      this.#reader.warning([...path, 'labels'], 'labels of routes are not used by this build');
-    }
-    return {
+    const route = {
       ...own,
       matchers: sortedMatchers(matchersOf(given)),
       continue: given.continue ?? false,
@@ -109,6 +127,11 @@ class RouteReader {
       activeIntervals: given.active_time_intervals ?? [],
       routes,
     };
+    const { labels = [] } = given;
+    for (const [name, value] of labels)
+      warnOfRouteLabel(this.#reader, value, [...path, 'labels', name]);
+    if (labels.length > 0) this.labels.set(route, annotationsFrom(labels));
+    return route;
   }
 
   #children(value: Value | undefined, path: Path, own: Inherited, depth: number): Route[] {

@@ -80,6 +80,16 @@ function surveyed(reader: Reader, text: string, path: Path): Survey {
   }
 }
 
+/** A label that is no template is left out when it is rendered; earlier builds took any text. */
+export function warnOfRouteLabel(reader: Reader, text: string, path: Path): void {
+  try {
+    if (text.includes('{{')) surveyOf({ name: '', text });
+  } catch (error) {
+    if (!(error instanceof TemplateError)) throw error;
+    reader.warning(path, `is not a template, and is left out: ${error.reason}`);
+  }
+}
+
 export interface FoundInFiles {
   readonly problems: readonly Problem[];
   readonly warnings: readonly Problem[];

@@ -9,7 +9,11 @@ import type { ApplyConfig } from '../../commands/config.ts';
 import { labelPairs, labelsFrom } from '../../commands/labels.ts';
 import { encodeBatch } from '../../log/codec.ts';
 import { without } from '../../projections/readable-commands.ts';
-import { limitsState, readsEmptyAnnotations } from '../../projections/reducers.ts';
+import {
+  appliesRouteLabels,
+  limitsState,
+  readsEmptyAnnotations,
+} from '../../projections/reducers.ts';
 import type { State } from '../../projections/state.ts';
 import { readConfigFile } from '../config/file.ts';
 import type { Environment } from '../config/secrets-of-environment.ts';
@@ -49,16 +53,19 @@ export function asReadBy(command: ApplyConfig, state: State): ApplyConfig {
   return { ...readable, config: { ...readable.config, checks } };
 }
 
-/** Fields that members fold from version 4 on. */
-const NEW_FIELDS = ['templates', 'limits'] as const;
+/** Fields that members fold from version 8 on, and with them those from version 4 on. */
+const SINCE_8 = ['routeLabels'] as const;
+const SINCE_4 = ['templates', 'limits', ...SINCE_8] as const;
 
-const plain = new WeakMap<ApplyConfig, ApplyConfig>();
+const before8 = new WeakMap<ApplyConfig, ApplyConfig>();
+const before4 = new WeakMap<ApplyConfig, ApplyConfig>();
 
 /** The same object for the same command, since the node asks for its hash with every tick. */
 function withNewFieldsFor(command: ApplyConfig, state: State): ApplyConfig {
-  const isPlain = NEW_FIELDS.every((field) => command[field] === undefined);
-  if (isPlain || state.config === null || limitsState(state)) return command;
-  const known = plain.get(command) ?? without(command, NEW_FIELDS);
+  if (state.config === null || appliesRouteLabels(state)) return command;
+  const [fields, plain] = limitsState(state) ? [SINCE_8, before8] : [SINCE_4, before4];
+  if (fields.every((field) => command[field] === undefined)) return command;
+  const known = plain.get(command) ?? without(command, fields);
   plain.set(command, known);
   return known;
 }
@@ -71,10 +78,13 @@ export function reloadWarnings(
   { command, warnings }: Extract<ReadConfiguration, { ok: true }>,
   state: State,
 ): readonly string[] {
-  if (withNewFieldsFor(command, state) === command) return warnings;
+  const said = withNewFieldsFor(command, state);
   const later = [
-    ...(command.templates === undefined ? [] : ['templates: their files are']),
-    ...(command.limits === undefined ? [] : ['max_series and other limits of the state: they are']),
+    ...(command.templates === said.templates ? [] : ['templates: their files are']),
+    ...(command.limits === said.limits
+      ? []
+      : ['max_series and other limits of the state: they are']),
+    ...(command.routeLabels === said.routeLabels ? [] : ['labels of routes: they are']),
   ];
   return [
     ...warnings,
@@ -97,13 +107,14 @@ export function commandFor(
 ): ApplyConfig | null {
   const said = asReadBy(file, state);
   if (isApplied(said, state)) return null;
-  const isPlain = NEW_FIELDS.every((field) => said[field] === undefined);
+  const fields = said.routeLabels === undefined ? SINCE_4 : SINCE_8;
+  const isPlain = fields.every((field) => said[field] === undefined);
   if (state.config === null || isPlain) return said;
   // If the file has not changed and only these fields are new to the cluster, a reload on another
   // member may have replaced it: then it is not applied again.
-  const rest = without(said, NEW_FIELDS);
+  const rest = without(said, fields);
   const isTouched = announced !== hashOf(rest);
-  const applied = { kind: 'config', ...without(state.config.command, NEW_FIELDS) } as const;
+  const applied = { kind: 'config', ...without(state.config.command, fields) } as const;
   return isTouched || hashOf(rest) === hashOf(applied) ? said : null;
 }
 
@@ -113,7 +124,7 @@ function isApplied(command: ApplyConfig, { config }: State): boolean {
 }
 
 /**
- * Hex SHA-256 of the content of a file: equal for equal configurations. Templates and limits count
+ * Hex SHA-256 of the content of a file: equal for equal configurations. Newer fields count
  * from when they can be applied, so that each member applies those of its file then.
  */
 export function configHash(file: ApplyConfig, state: State): string {

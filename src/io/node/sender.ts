@@ -19,6 +19,7 @@ import { LIMITS } from '../../commands/limits.ts';
 import { receiptFor } from '../../projections/notifications.ts';
 import { tracksFailures } from '../../projections/reducers.ts';
 import { keyOf } from '../../projections/uncertain-deliveries.ts';
+import { routeLabelsOf } from '../../projections/route-labels.ts';
 import type { Notification, State } from '../../projections/state.ts';
 import { get } from '../../projections/table.ts';
 import type { Steps } from '../../projections/steps.ts';
@@ -241,6 +242,7 @@ export class Sender {
       settings: integration.settings,
       externalUrl: command.externalUrl ?? this.#options.externalUrl(),
       templates: command.templates,
+      routeLabels: routeLabelsOf(command, notification),
       // A node that lost leadership and regained it may not send for an attempt that another leader
       // has ended.
       confirm: async () => {

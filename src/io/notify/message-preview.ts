@@ -8,6 +8,7 @@
 import { integrationKey } from '../../commands/config.ts';
 import { notifiedAlert } from '../../projections/flushes.ts';
 import { receiptFor } from '../../projections/notifications.ts';
+import { routeLabelsOf } from '../../projections/route-labels.ts';
 import type { Notification, NotifiedAlert, State } from '../../projections/state.ts';
 import type { Steps } from '../../projections/steps.ts';
 import { get } from '../../projections/table.ts';
@@ -65,6 +66,7 @@ export async function previewMessage(
     settings: integration.settings,
     externalUrl: command?.externalUrl ?? externalUrl,
     templates: command?.templates,
+    routeLabels: routeLabelsOf(command, row),
     confirm: () => Promise.reject(new Error('a preview is never sent')),
   };
   try {

@@ -6,11 +6,13 @@
  */
 
 import type { NotifiedAlert } from '../../projections/state.ts';
+import { labelsObject } from '../../projections/views.ts';
 import type { Clock, Delivery } from '../ports.ts';
 import { TemplateError } from '../template/errors.ts';
 import { TEMPLATE_LIMITS } from '../template/limits.ts';
 import { htmlEscaped } from '../template/quoting.ts';
-import type { GoValue, StepBudget, Zones } from '../template/values.ts';
+import { routeLabelRenderer } from '../template/route-labels.ts';
+import type { GoValue, RenderContext, StepBudget, Zones } from '../template/values.ts';
 import { inParts, turnToRender } from './long-work.ts';
 import {
   templateData,
@@ -50,7 +52,7 @@ export interface TextsModules {
   readonly zones: Zones;
 }
 
-type Described = Pick<Delivery, 'externalUrl' | 'notification' | 'templates'>;
+type Described = Pick<Delivery, 'externalUrl' | 'notification' | 'routeLabels' | 'templates'>;
 
 /** The texts of a notification that may be about thousands of alerts. */
 export async function preparedTexts(
@@ -63,16 +65,19 @@ export async function preparedTexts(
   return notificationTexts(delivery, modules, data);
 }
 
-/** `data` is that of the notification. */
+/** `group` is the data of the notification. */
 export function notificationTexts(
   delivery: Described,
   { clock, zones }: TextsModules,
-  data = templateData(delivery.notification, delivery.externalUrl),
+  group = templateData(delivery.notification, delivery.externalUrl),
 ): NotificationTexts {
   const { externalUrl, notification, templates: files } = delivery;
   const budget = { used: 0, limit: TEMPLATE_LIMITS.notificationSteps };
-  const context = { nowMs: clock.now(), zones };
   const faults: string[] = [];
+  const outside = { nowMs: clock.now(), zones };
+  const data = withRouteLabels(group, delivery, outside, faults);
+  const { RouteLabels } = data;
+  const context = { ...outside, routeLabel: (name: string): string => RouteLabels[name] ?? '' };
   /** That of the text that is being rendered. */
   let own: StepBudget = budget;
   const spend = (steps: number): void => void (own.used += steps);
@@ -107,7 +112,11 @@ export function notificationTexts(
   const shortened = (type: 'text' | 'html', template: string): string => {
     const { alerts } = notification;
     const shown = alerts.slice(0, SHOWN_MAX);
-    const some = templateValue(templateData(notification, externalUrl, shown), shown, spend);
+    const some = templateValue(
+      { ...templateData(notification, externalUrl, shown), RouteLabels },
+      shown,
+      spend,
+    );
     try {
       own = { used: 0, limit: TEMPLATE_LIMITS.shownSteps };
       const text = templatesOf(files)[type](template, some, { ...context, budget: own });
@@ -130,6 +139,37 @@ export function notificationTexts(
     faults,
     adjustments: new Set(),
   };
+}
+
+/** As in Alertmanager, labels do not know the reason of the notification, and one that fails is left out. */
+function withRouteLabels(
+  data: GroupData,
+  { notification, routeLabels = [], templates }: Described,
+  context: RenderContext,
+  faults: string[],
+): GroupData {
+  const RouteLabels = labelsObject(routeLabels);
+  if (!routeLabels.some((text) => text.includes('{{'))) return { ...data, RouteLabels };
+  const budget = { used: 0, limit: TEMPLATE_LIMITS.shownSteps };
+  const dot = templateValue(
+    { ...data, RouteLabels, NotificationReason: 'unknown' },
+    notification.alerts,
+    (steps) => void (budget.used += steps),
+  );
+  const render = routeLabelRenderer(RouteLabels, templatesOf(templates), dot, {
+    ...context,
+    budget,
+  });
+  const rendered = Object.keys(RouteLabels).flatMap((name) => {
+    try {
+      return [name, render(name)];
+    } catch (error) {
+      if (!(error instanceof TemplateError)) throw error;
+      faults.push(`route label ${JSON.stringify(name)}: ${error.message}`);
+      return [];
+    }
+  });
+  return { ...data, RouteLabels: labelsObject(rendered) };
 }
 
 const SUMMARY = '{{ template "__subject" . }}';

@@ -56,7 +56,7 @@ export function* templateDataInSteps(
     GroupLabels: labelsObject(notification.groupLabels),
     CommonLabels: yield* inCommon(alerts, ({ labels }) => labelsObject(labels)),
     CommonAnnotations: yield* inCommon(alerts, alertTexts),
-    // A route has no labels in this build, and Alertmanager always has the field.
+    // They are templates, so `notificationTexts` fills them in.
     RouteLabels: {},
     ExternalURL: externalUrl,
   };

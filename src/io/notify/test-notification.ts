@@ -8,6 +8,7 @@
 
 import { integrationKey, type Integration, type Receiver } from '../../commands/config.ts';
 import { fingerprint, labelsFrom, labelsText } from '../../commands/labels.ts';
+import { routeLabelsOf } from '../../projections/route-labels.ts';
 import type { Notification, State } from '../../projections/state.ts';
 import { HttpClientError } from '../http-client/errors.ts';
 import type { Clock, Delivery, DeliveryResult, Notifier } from '../ports.ts';
@@ -154,6 +155,7 @@ function deliveryOf(
     settings: integration.settings,
     externalUrl: command?.externalUrl ?? externalUrl,
     templates: command?.templates,
+    routeLabels: routeLabelsOf(command, notification),
     // Any member sends a test, not only the leader.
     confirm: () => Promise.resolve({ isFresh: () => true }),
   };

@@ -31,6 +31,8 @@ export function changesBetween(before: Applied, after: Applied): readonly string
     resolveTimeoutMs: fieldChanges('global', globalOf(a), globalOf(b)),
     limits: fieldChanges('limits', limitsOf(before), limitsOf(after)),
     templates: namedChanges('template file', before.templates ?? [], after.templates ?? []),
+    routeLabels:
+      textOf(before.routeLabels) === textOf(after.routeLabels) ? [] : ['other labels of routes'],
     // A URL may hold a password.
     externalUrl: before.externalUrl === after.externalUrl ? [] : ['other external URL'],
     // The path and the text of the file take effect only through the other fields.
@@ -42,12 +44,13 @@ export function changesBetween(before: Applied, after: Applied): readonly string
 
 /** Equal for two configurations if they differ at most in the path of their file. */
 export function contentOf(applied: Applied): string {
-  const { config, externalUrl, source, templates = [] } = applied;
+  const { config, externalUrl, routeLabels = [], source, templates = [] } = applied;
   const content: Required<Omit<Applied, 'origin'>> = {
     config,
     externalUrl,
     source,
     templates,
+    routeLabels,
     limits: limitsOf(applied),
   };
   return textOf(content) ?? '';

@@ -55,6 +55,10 @@ export const ALERTMANAGER_FUNCTIONS: Readonly<Record<string, GoFunction>> = {
       return formatTime(time as GoTime, text, run.context.zones);
     },
   },
+  routeLabels: {
+    parameters: ['string'],
+    call: ([name], run) => run.context.routeLabel?.(textArgument(name)) ?? '',
+  },
   tz: { parameters: ['string', 'time.Time'], call: zoned },
   now: { parameters: [], call: (_args, run) => GoTime.ofMs(run.context.nowMs, 'Local') },
   since: {

@@ -70,6 +70,8 @@ export interface RenderContext {
   /** Epoch milliseconds: the time for `now` and `since`. */
   readonly nowMs: number;
   readonly zones: Zones;
+  /** Gives a label of the route, for `routeLabels`; there are none by default. */
+  readonly routeLabel?: (name: string) => string;
   /** Shared by renderings that belong together; a new one by default. */
   readonly budget?: StepBudget;
 }

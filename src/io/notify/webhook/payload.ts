@@ -37,7 +37,7 @@ export function* webhookPayload(
       groupLabels: goMap(data.GroupLabels),
       commonLabels: goMap(data.CommonLabels),
       commonAnnotations: goMap(data.CommonAnnotations),
-      routeLabels: goMap(data.RouteLabels),
+      routeLabels: goMap(whole.RouteLabels),
       externalURL: data.ExternalURL,
       version,
       groupKey: notification.groupText,

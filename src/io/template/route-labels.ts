@@ -1,0 +1,39 @@
+/**
+ * The labels of a route, which are templates that may call one another with `routeLabels`. Pure.
+ *
+ * Promise: each label is rendered once, and its result is never read as a template again.
+ */
+
+import type { KeyValues } from './data.ts';
+import type { Templates } from './templates.ts';
+import type { GoMap, GoStruct, GoValue, RenderContext } from './values.ts';
+
+/** Gives the rendered label of a name; a missing one is empty. Throws `TemplateError`. */
+export function routeLabelRenderer(
+  labels: KeyValues,
+  templates: Templates,
+  data: GoValue,
+  context: RenderContext,
+): (name: string) => string {
+  const done = new Map<string, string>();
+  const open = new Set<string>();
+  const routeLabel = (name: string): string => {
+    const known = Object.hasOwn(labels, name) ? done.get(name) : '';
+    if (known !== undefined) return known;
+    if (open.has(name)) throw new Error(`route label ${JSON.stringify(name)} refers to itself`);
+    open.add(name);
+    try {
+      const text = templates.text(labels[name] ?? '', data, { ...context, routeLabel });
+      done.set(name, text);
+      return text;
+    } finally {
+      open.delete(name);
+    }
+  };
+  return routeLabel;
+}
+
+/** The labels in the data of a notification. */
+export function routeLabelsIn(data: GoValue): KeyValues {
+  return ((data as GoStruct).fields['RouteLabels'] as GoMap).entries as KeyValues;
+}

@@ -1,0 +1,85 @@
+/** The labels of routes, from the configuration file to the texts of a notification. */
+
+import { describe, expect, it } from 'vitest';
+import { labelsFrom } from '../../src/commands/labels.ts';
+import { readConfig } from '../../src/io/config/read.ts';
+import { notificationTexts } from '../../src/io/notify/notification-texts.ts';
+import type { Clock } from '../../src/io/ports.ts';
+import { routeLabelsOf } from '../../src/projections/route-labels.ts';
+import { groupOf, routesOf, routingOf } from '../../src/projections/routing.ts';
+import { CONTEXT } from '../template/sample.ts';
+import { alert, notification, STARTED } from './notifications.ts';
+
+const clock: Clock = { now: () => STARTED, monotonicMs: () => 0, after: () => () => undefined };
+
+const SOURCE = `
+receivers: [{name: team}]
+delivery_failures: {receiver: team}
+route:
+  receiver: team
+  labels: {owner: ops, title: '{{ len .Alerts }} for {{ routeLabels "owner" }}'}
+  routes:
+    - matchers: [service=db]
+      labels: {owner: dba}
+      routes:
+        - {matchers: [env=test], labels: {owner: ''}}
+        - {matchers: [env=live], continue: true, labels: {owner: first}}
+        - {matchers: [env=live]}
+    - matchers: [service=web]
+    - matchers: [service=odd]
+      labels:
+        a: '{{ routeLabels "b" }}'
+        b: '{{ routeLabels "a" }}'
+        broken: '{{ end }}'
+        owner: '{{ .CommonLabels.owner }} {{ .NotificationReason }}'
+`;
+
+const read = readConfig(SOURCE, { file: 'c' });
+if (!read.ok) throw new Error(JSON.stringify(read.problems));
+const { command, warnings } = read;
+
+/** The texts of each notification about an alert. */
+function textsFor(given: Record<string, string>) {
+  const labels = labelsFrom(Object.entries(given));
+  return routesOf(routingOf(command.config), labels).map((node) => {
+    const { key, text } = groupOf(node, labels);
+    const about = notification({
+      group: key,
+      groupText: text,
+      receiver: 'team',
+      alerts: [alert(given)],
+    });
+    const routeLabels = routeLabelsOf(command, about);
+    const delivery = { externalUrl: '', notification: about, routeLabels };
+    return notificationTexts(delivery, { clock, zones: CONTEXT.zones });
+  });
+}
+
+describe('labels of routes', () => {
+  it.each<[Record<string, string>, readonly string[]]>([
+    [{ service: 'other' }, ['ops|1 for ops|']],
+    [{ service: 'web' }, ['ops|1 for ops|']],
+    [{ service: 'db' }, ['dba|1 for dba|']],
+    [{ service: 'db', env: 'test' }, ['|1 for |']],
+    [{ service: 'db', env: 'live' }, ['first|1 for first|', 'dba|1 for dba|']],
+  ])('are inherited and replaced on the way of %j', (labels, expected) => {
+    const template =
+      '{{ .RouteLabels.owner }}|{{ routeLabels "title" }}|{{ routeLabels "constructor" }}';
+    expect(textsFor(labels).map(({ text }) => text(template))).toEqual(expected);
+  });
+
+  it('are rendered once, and left out if they fail', () => {
+    const [texts] = textsFor({ service: 'odd', owner: '{{ 1 }}' });
+    expect(texts?.data.RouteLabels).toEqual({
+      owner: '{{ 1 }} unknown',
+      title: '1 for {{ 1 }} unknown',
+    });
+    expect(texts?.text('{{ routeLabels "owner" }}')).toBe('{{ 1 }} unknown');
+    expect(texts?.faults).toEqual([
+      expect.stringMatching(/^route label "a": .*route label "a" refers to itself$/),
+      expect.stringMatching(/^route label "b": /),
+      expect.stringMatching(/^route label "broken": /),
+    ]);
+    expect(warnings.map(({ path }) => path)).toEqual(['route.routes[2].labels.broken']);
+  });
+});
