@@ -159,7 +159,7 @@ describe('PagerDuty', () => {
   });
 
   test('gets 512 KB with the small details and every alert name', async () => {
-    const long = `'${'<'.repeat(50_000)}'`;
+    const long = `'{{ range .Alerts }}${'<'.repeat(250)}{{ end }}'`;
     const keys = `details: {runbook: here}, class: ${long}, group: ${long}`;
     const { payload, detail, bytes } = await event(keys, storm(200));
     expect(bytes).toBeLessThanOrEqual(512_000);
