@@ -1,6 +1,7 @@
 /** Logs attempts that failed, or whose outcome is unknown, in the log of the leader. */
 
 import { OWN_FAULT_STATUS } from '../../commands/delivery.ts';
+import { REFUSED_DETAIL } from '../notify/email/recipients.ts';
 import type { AppliedEntry, Logger } from '../ports.ts';
 
 /**
@@ -12,7 +13,14 @@ export function warnOfFailedAttempts({ transitions }: AppliedEntry, logger: Logg
   for (const transition of transitions) {
     if (transition.kind !== 'notification') continue;
     const { detail, id, outcome, row } = transition;
-    if (outcome === undefined || outcome.result === 'delivered') continue;
+    if (outcome === undefined) continue;
+    if (outcome.result === 'delivered') {
+      if (!outcome.detail.includes(REFUSED_DETAIL) || !row.integration.includes('/email['))
+        continue;
+      const fields = { notification: id, integration: row.integration, group: row.groupText };
+      logger.warn('mail not delivered to all recipients', { ...fields, detail });
+      continue;
+    }
     const isUnknown = outcome.result === 'unknown';
     if (isUnknown && outcome.status === OWN_FAULT_STATUS) {
       interrupted++;

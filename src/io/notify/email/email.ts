@@ -6,18 +6,14 @@
  * of the server.
  */
 
-import { Canceller } from '../../cancellation.ts';
-import { HttpClientError } from '../../http-client/errors.ts';
 import { TemplateError } from '../../template/errors.ts';
 import { readTls } from '../../http-client/settings.ts';
 import { readSecret, UnsendableText, UnusableSetting } from '../http-settings.ts';
-import type { Integration, IntegrationContext } from '../integration.ts';
+import type { Integration } from '../integration.ts';
 import { composeMail, readableMail, type EmailSettings } from './mail.ts';
+import { sendToRest } from './recipients.ts';
 import { emailSchema } from './schema.ts';
 import { openSession, sendMail, type SmtpServer } from './smtp.ts';
-
-/** Mail servers delay unknown senders on purpose, and scan a mail before they answer. */
-const SEND_MS_MAX = 60_000;
 
 /** The port at which TLS begins at once unless the settings say otherwise. */
 const SMTPS_PORT = 465;
@@ -26,14 +22,14 @@ export const email: Integration<EmailSettings> = {
   schema: emailSchema,
   repeatability: 'same-id',
   send: async (delivery, settings, { clock, texts }, signal) => {
-    const ends = new Canceller(signal);
-    const cancel = clock.after(SEND_MS_MAX, () =>
-      ends.abort(new HttpClientError(`no answer within ${SEND_MS_MAX} ms`)),
-    );
     try {
       const mail = await composeMail(delivery, settings, texts);
       const server = await serverOf(settings);
-      return await sendMail(mail, server, delivery.confirm, ends);
+      const { idempotencyKey, notification, confirm } = delivery;
+      const addressed = { idempotencyKey, integration: notification.integration, to: mail.to };
+      return await sendToRest(addressed, clock, (to) =>
+        sendMail({ ...mail, to }, server, confirm, clock, signal),
+      );
     } catch (error) {
       if (error instanceof TemplateError) throw error;
       if (error instanceof UnsendableText) {
@@ -41,15 +37,12 @@ export const email: Integration<EmailSettings> = {
       }
       const why = error instanceof UnusableSetting ? error.message : String(error);
       return { result: 'retry', status: 0, detail: `cannot be sent: ${why}`, connected: false };
-    } finally {
-      cancel();
-      ends.release();
     }
   },
   render: (_, settings, { texts }) => Promise.resolve([readableMail(settings, texts)]),
-  probe: async (settings, _: IntegrationContext, signal) => {
+  probe: async (settings, { clock }, signal) => {
     try {
-      const connection = await openSession(await serverOf(settings), null, signal);
+      const connection = await openSession(await serverOf(settings), clock, signal);
       connection.close();
       return true;
     } catch {

@@ -7,6 +7,7 @@
 
 import addressparser from 'nodemailer/lib/addressparser';
 import MailComposer from 'nodemailer/lib/mail-composer';
+import { encodeWords, foldLines } from 'nodemailer/lib/mime-funcs';
 import { createHash } from 'node:crypto';
 import type { Delivery, RenderedMessage } from '../../ports.ts';
 import { UnsendableText } from '../http-settings.ts';
@@ -15,6 +16,8 @@ import type { NotificationTexts } from '../notification-texts.ts';
 import type { emailSchema } from './schema.ts';
 
 const DEFAULT_SUBJECT = '{{ template "email.default.subject" . }}';
+
+const ADDRESS_HEADERS = ['From', 'Sender', 'To', 'Cc', 'Bcc', 'Reply-To'];
 
 export type EmailSettings = ReturnType<typeof emailSchema.stored.parse>;
 
@@ -52,12 +55,16 @@ export async function composeMail(
     headers.delete(name);
     return template === undefined ? undefined : text(template);
   };
+  const usual: Readonly<Record<string, string>> = { From: fromText, To: toText };
+  const named = ADDRESS_HEADERS.map(
+    (name) => [name, taken(name.toLowerCase()) ?? usual[name] ?? ''] as const,
+  ).filter(([, value]) => value.trim() !== '');
+  // The composer would drop what is no address, such as `To: Ops Team`, and every Bcc.
+  const asGiven = named.filter(([name, value]) => name === 'Bcc' || addressesIn(value) === null);
   const textPart = text(settings.text);
   const htmlPart = html(settings.html);
   const thread = threadOf(delivery, settings);
   const composer = new MailComposer({
-    from: taken('from') ?? fromText,
-    to: taken('to') ?? toText,
     subject: taken('subject') ?? '',
     messageId: taken('message-id') ?? messageId(delivery, from),
     date: new Date(notification.decidedAt),
@@ -65,6 +72,7 @@ export async function composeMail(
     ...(textPart === '' ? {} : { text: textPart }),
     ...(htmlPart === '' ? {} : { html: htmlPart }),
     headers: {
+      ...Object.fromEntries(named.filter((header) => !asGiven.includes(header))),
       ...Object.fromEntries([...headers].map(([name, template]) => [name, text(template)])),
       ...(notification.uncertain ? { 'tocsin-possible-duplicate': '1' } : {}),
     },
@@ -74,8 +82,14 @@ export async function composeMail(
     disableFileAccess: true,
     disableUrlAccess: true,
   });
-  const bytes = await composer.compile().build();
+  const head = asGiven.map(([name, value]) => headerLine(name, value)).join('');
+  const bytes = Buffer.concat([Buffer.from(head), await composer.compile().build()]);
   return { from, to: addressesOf('to', toText), bytes };
+}
+
+function headerLine(name: string, value: string): string {
+  const oneLine = value.replaceAll(/[\p{Cc}\s]+/gu, ' ').trim();
+  return `${foldLines(`${name}: ${encodeWords(oneLine, 'Q', 52)}`)}\r\n`;
 }
 
 /** The readable content of the mail: its subject, and its text or the text of its HTML. */
@@ -113,10 +127,16 @@ const ENTITIES: Readonly<Record<string, string>> = {
 };
 
 function addressesOf(setting: string, text: string): readonly string[] {
-  const addresses = addressparser(text, { flatten: true }).map(({ address }) => address);
-  const broken = addresses.find((address) => !/^[^\s@]+@[^\s@]+$/.test(address));
-  if (addresses.length > 0 && broken === undefined) return addresses;
+  const addresses = addressesIn(text);
+  if (addresses !== null) return [...new Set(addresses)];
   throw new UnsendableText(`${setting}: is not an address such as team@example.com`);
+}
+
+/** Null unless the text is a list of addresses. */
+function addressesIn(text: string): readonly string[] | null {
+  const addresses = addressparser(text, { flatten: true }).map(({ address }) => address);
+  const isList = addresses.every((address) => /^[^\s@]+@[^\s@]+$/.test(address));
+  return addresses.length > 0 && isList ? addresses : null;
 }
 
 function messageId({ idempotencyKey }: Delivery, from: string): string {

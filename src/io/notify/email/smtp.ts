@@ -9,9 +9,12 @@
 
 import SMTPConnection from 'nodemailer/lib/smtp-connection';
 import { Readable } from 'node:stream';
-import type { ConnectionOptions } from 'node:tls';
-import type { Cancellation } from '../../cancellation.ts';
-import type { Confirmation, DeliveryResult } from '../../ports.ts';
+import { Canceller, type Cancellation } from '../../cancellation.ts';
+import { connectTcp } from '../../http-client/connection.ts';
+import { HttpClientError, problemOf } from '../../http-client/errors.ts';
+import { Patience } from '../../lib/patience.ts';
+import { tlsOptionsFor, type TlsSettings } from '../../lib/trusted-roots.ts';
+import type { Clock, Confirmation, DeliveryResult } from '../../ports.ts';
 import { blankOut, printable } from '../redaction.ts';
 import type { Mail } from './mail.ts';
 
@@ -22,7 +25,7 @@ export interface SmtpServer {
   readonly isImplicitTls: boolean;
   /** Whether a server without STARTTLS is refused. */
   readonly requireTls: boolean;
-  readonly tls: ConnectionOptions;
+  readonly tls: TlsSettings;
   /** The name of this client in EHLO. */
   readonly hello: string;
   readonly login: SmtpLogin | null;
@@ -38,36 +41,73 @@ export interface SmtpLogin {
   readonly identity: string;
 }
 
-/** For each step of a session; the caller limits the whole. */
-const STEP_MS_MAX = 30_000;
+/** A recipient that the server has not accepted. */
+export interface Refusal {
+  readonly address: string;
+  readonly status: number;
+  readonly answer: string;
+}
+
+/** The end of a session. Both lists are empty unless the fate of each recipient is known. */
+export interface Sent {
+  readonly result: DeliveryResult;
+  readonly accepted: readonly string[];
+  readonly refusals: readonly Refusal[];
+}
+
+/** For all that comes before the message; mail servers delay unknown senders on purpose. */
+const PRELUDE_MS_MAX = 30_000;
+const patience = new Patience({ longMs: 120_000, remembersMs: 24 * 60 * 60_000 });
+
+/**
+ * For the whole session, within the five minutes of an attempt. A server may scan the message for
+ * minutes before it answers, and to give up then makes a duplicate (RFC 5321, 4.5.3.2.6).
+ */
+const SESSION_MS_MAX = 280_000;
 
 /** The most bytes of a server's answer. */
 const DETAIL_LENGTH_MAX = 512;
 
 /** Connects and says hello. Rejects with a reason that names no secret. */
 export async function openSession(
-  { host, port, isImplicitTls, requireTls, tls, hello }: SmtpServer,
-  login: SmtpLogin | null,
+  { host, port, isImplicitTls, requireTls, tls, hello, login }: SmtpServer,
+  clock: Clock,
   signal: Cancellation,
 ): Promise<SMTPConnection> {
+  const usesTls = isImplicitTls || requireTls;
+  const options = usesTls ? await tlsOptionsFor(host, tls) : {};
+  // Nodemailer itself would ask DNS before the hosts file.
+  const socket = await connectTcp({ host, port }, clock, signal).catch((error: unknown) => {
+    throw new Error(`cannot reach ${host}:${port}: ${problemOf(error)}`);
+  });
   const connection = new SMTPConnection({
     host,
     port,
+    connection: socket,
     secure: isImplicitTls,
     requireTLS: requireTls && !isImplicitTls,
-    ignoreTLS: !requireTls && !isImplicitTls,
+    ignoreTLS: !usesTls,
     name: hello,
-    tls,
-    connectionTimeout: STEP_MS_MAX,
-    greetingTimeout: STEP_MS_MAX,
-    socketTimeout: STEP_MS_MAX,
+    tls: options,
+    connectionTimeout: SESSION_MS_MAX,
+    greetingTimeout: SESSION_MS_MAX,
+    socketTimeout: SESSION_MS_MAX,
     socketCloseTimeout: 0,
     customAuth: { PLAIN: (context) => context.sendCommand(plainCommand(login)).then(accepted) },
   });
   // Nothing waits for an error between two steps; the next step finds the connection closed.
-  connection.on('error', () => undefined);
+  connection.on('error', () => undefined).once('end', () => socket.destroy());
   await settled(connection, signal, (done) => connection.connect(done));
   return connection;
+}
+
+/** What nodemailer says of a sent mail, and in its errors. */
+interface Report {
+  readonly response?: string | undefined;
+  readonly responseCode?: number | undefined;
+  readonly accepted?: readonly string[];
+  readonly recipient?: string | undefined;
+  readonly rejectedErrors?: readonly Report[] | undefined;
 }
 
 /** Sends the mail. Never rejects. */
@@ -75,39 +115,60 @@ export async function sendMail(
   mail: Mail,
   server: SmtpServer,
   confirm: () => Promise<Confirmation>,
+  clock: Clock,
   signal: Cancellation,
-): Promise<DeliveryResult> {
-  const { login } = server;
+): Promise<Sent> {
+  const { host, port, login } = server;
   const secrets = login === null ? [] : [login.password, login.secret];
   const say = (error: unknown): string => {
     const words = error instanceof Error ? error.message : String(error);
     return printable(blankOut(words, secrets).slice(0, DETAIL_LENGTH_MAX));
   };
+  const sent = (result: DeliveryResult, report: Report = {}): Sent => ({
+    result,
+    accepted: report.accepted ?? [],
+    refusals: (report.rejectedErrors ?? []).map(({ recipient = '', response = '' }) => {
+      return { address: recipient, status: codeOf(response), answer: say(response) };
+    }),
+  });
+  const ends = new Canceller(signal);
+  const onLate = (limitMs: number): void =>
+    ends.abort(new HttpClientError(`no answer within ${limitMs} ms`));
+  const endPrelude = patience.start(`${host}:${port}`, PRELUDE_MS_MAX, clock, onLate);
+  const endSession = clock.after(SESSION_MS_MAX, () => onLate(SESSION_MS_MAX));
   let connection: SMTPConnection | undefined;
   let isWhole = false;
   try {
-    connection = await openSession(server, login, signal);
+    connection = await openSession(server, clock, ends);
     const open = connection;
-    if (login !== null) await logIn(open, server, login, signal);
-    const message = new Message(mail.bytes, confirm, () => (isWhole = true));
-    if (!(await message.confirmed())) return retry('leadership was not confirmed', true);
-    const info = await settled<{ readonly response: string; readonly rejected: readonly string[] }>(
-      open,
-      signal,
-      (done) => open.send({ from: mail.from, to: [...mail.to] }, message, done),
+    if (login !== null) await logIn(open, server, login, ends);
+    const message = new Message(mail.bytes, confirm, () => {
+      isWhole = true;
+      endPrelude();
+    });
+    if (!(await message.confirmed())) return sent(retry('leadership was not confirmed', true));
+    const report = await settled<Report>(open, ends, (done) =>
+      open.send({ from: mail.from, to: [...mail.to] }, message, done),
     );
-    const refused = info.rejected.length === 0 ? '' : `; refused for ${info.rejected.join(', ')}`;
-    const detail = say(info.response) + refused;
-    return { result: 'delivered', status: codeOf(info.response), detail, connected: true };
+    const { response = '' } = report;
+    const status = codeOf(response);
+    return sent({ result: 'delivered', status, detail: say(response), connected: true }, report);
   } catch (error) {
-    const status = (error as { readonly responseCode?: number }).responseCode ?? 0;
+    const { responseCode: status = 0, rejectedErrors = [] } = error as Report;
     const connected = connection !== undefined;
     if (isWhole && status === 0) {
-      const detail = `${server.host} may have taken it: ${say(error)}`;
-      return { result: 'unknown', status, detail, connected };
+      const detail = `${host} may have taken it: ${say(error)}`;
+      return sent({ result: 'unknown', status, detail, connected });
     }
-    return { ...retry(say(error), connected), status };
+    const isEachRefused = rejectedErrors.length === mail.to.length;
+    return sent(
+      { ...retry(say(error), connected), status },
+      isEachRefused ? { rejectedErrors } : {},
+    );
   } finally {
+    endPrelude();
+    endSession();
+    ends.release();
     connection?.close();
   }
 }
