@@ -56,6 +56,9 @@ interface Flags {
   readonly join: readonly string[];
   readonly bootstrapExpect?: number;
   readonly etcd?: string;
+  readonly etcdCa?: string;
+  readonly etcdCert?: string;
+  readonly etcdKey?: string;
   readonly cluster: string;
   readonly standalone: boolean;
   readonly shadow: boolean;
@@ -176,6 +179,9 @@ export function startCommand(finish: (code: ExitCode) => void): Command {
       ).argParser(parseExpected),
     )
     .addOption(env(new Option('--etcd <urls>', 'find the members through etcd, URL[,URL]')))
+    .addOption(env(new Option('--etcd-ca <file>', "authority of etcd, in place of the machine's")))
+    .addOption(env(new Option('--etcd-cert <file>', 'certificate of this node for etcd')))
+    .addOption(env(new Option('--etcd-key <file>', 'key of --etcd-cert')))
     .addOption(
       env(new Option('--cluster <name>', 'name of the cluster in etcd and Graphite'))
         .default('tocsin')
@@ -305,6 +311,7 @@ function optionsOf(flags: Flags): Omit<DaemonOptions, 'peerTls' | 'programs'> {
     join: flags.join,
     bootstrapExpect: flags.bootstrapExpect ?? null,
     etcd: flags.etcd ?? null,
+    etcdTls: { ca: flags.etcdCa, cert: flags.etcdCert, key: flags.etcdKey },
     cluster: flags.cluster,
     standalone: flags.standalone,
     shadow: flags.shadow,

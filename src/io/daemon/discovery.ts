@@ -15,11 +15,11 @@ export interface DiscoveryModules {
 
 /** Null without `--etcd`. Rejects with a {@link StartupError} when its value cannot be used. */
 export async function openDiscovery(
-  { cluster, etcd }: Pick<DaemonOptions, 'cluster' | 'etcd'>,
+  { cluster, etcd, etcdTls: tls }: Pick<DaemonOptions, 'cluster' | 'etcd' | 'etcdTls'>,
   { clock, logger, cleanups }: DiscoveryModules,
 ): Promise<EtcdDiscovery | null> {
   if (etcd === null) return null;
-  const opened = await openEtcdDiscovery({ urls: etcd, cluster }, { clock, logger });
+  const opened = await openEtcdDiscovery({ urls: etcd, cluster, tls }, { clock, logger });
   if (!opened.ok) throw new StartupError(opened.message, EXIT.usage);
   const { discovery } = opened;
   cleanups.add('discovery', () => discovery.close());

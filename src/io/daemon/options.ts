@@ -1,5 +1,6 @@
 /** The options of the command line, and the signals for the daemon. */
 
+import type { EtcdTlsFiles } from '../discovery/etcd-way.ts';
 import type { HttpOptions } from '../http/modules.ts';
 import type { FlagNames } from './flag-names.ts';
 import type { LogLevel } from './system-ports.ts';
@@ -61,6 +62,7 @@ export interface DaemonOptions {
   readonly bootstrapExpect: number | 'listed' | null;
   /** `URL[,URL]` of etcd, or null. */
   readonly etcd: string | null;
+  readonly etcdTls?: EtcdTlsFiles;
   /** The name of the cluster in etcd and in Graphite. */
   readonly cluster: string;
   readonly standalone: boolean;

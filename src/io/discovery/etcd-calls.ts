@@ -8,8 +8,15 @@
  */
 
 import type { Etcd3 } from 'etcd3';
+import { Patience } from '../lib/patience.ts';
+import { UnusableSetting } from '../lib/secret-files.ts';
 import type { Clock } from '../ports.ts';
-import { trustedRoots } from '../lib/trusted-roots.ts';
+import {
+  grpcProxyVariables,
+  readCredentials,
+  type EtcdCredentials,
+  type EtcdTlsFiles,
+} from './etcd-way.ts';
 import type { EtcdSettings, Refused } from './settings.ts';
 import { within } from './within.ts';
 
@@ -53,26 +60,60 @@ const ANSWER_MS_MAX = 1_500;
  */
 const RECONNECT_MS = { least: 100, most: 1_000 };
 
+/** After a call without an answer: enough for slow look-ups, of which each channel makes its own. */
+const SLOW_ANSWERS = { longMs: 15_000, remembersMs: 10 * 60_000 };
+
+/** Etcd refuses a JWT after any change of users or roles; etcd3 logs in again only for an expired token. */
+const OUTDATED_LOGIN = /revision (?:of auth store|in header) is old|user name is empty/;
+
 /** Opens the client; connections are made when they are needed. */
 export async function openEtcdCalls(
   settings: EtcdSettings,
+  files: EtcdTlsFiles,
   clock: Clock,
 ): Promise<{ readonly ok: true; readonly calls: EtcdCalls } | Refused> {
-  const isSecure = settings.hosts.some((host) => host.startsWith('https:'));
-  const roots = isSecure ? await trustedRoots() : null;
-  if (roots !== null && roots.problem !== null)
-    return { ok: false, message: `--etcd: ${roots.problem}.` };
-  const client = await openClient(
-    settings,
-    roots === null ? null : Buffer.from(roots.certificates.join('\n')),
-  );
-  return { ok: true, calls: callsOver(client, settings, clock) };
+  try {
+    const open = await clientOpener(settings, await readCredentials(settings.hosts, files));
+    return { ok: true, calls: callsOver(open, settings, clock) };
+  } catch (error) {
+    if (error instanceof UnusableSetting) return { ok: false, message: `${error.message}.` };
+    throw error;
+  }
 }
 
-function callsOver(client: Etcd3, settings: EtcdSettings, clock: Clock): EtcdCalls {
-  // Each member has its own deadline. This one applies if the client loses a call.
-  const limitMs = ANSWER_MS_MAX * (settings.hosts.length + 1);
-  const ask = <T>(call: () => Promise<T>): Promise<T> => within(call(), limitMs, clock);
+type Deadline = () => { readonly deadline: number };
+
+function callsOver(
+  open: (deadline: Deadline) => Etcd3,
+  { auth, hosts }: EtcdSettings,
+  clock: Clock,
+): EtcdCalls {
+  const patience = new Patience(SLOW_ANSWERS);
+  const answerMs = (): number => patience.limitMs('etcd', ANSWER_MS_MAX, clock);
+  // gRPC compares deadlines with the clock of the machine, not with the injected clock.
+  const deadline: Deadline = () => ({ deadline: Date.now() + answerMs() });
+  let client = open(deadline);
+  let isClosed = false;
+  const once = <T>(call: () => Promise<T>): Promise<T> =>
+    // Each member has its own deadline. This one applies if the client loses a call.
+    within(call(), answerMs() * (hosts.length + 1), clock).catch((error: unknown) => {
+      if (/deadline.exceeded|no answer within/i.test(String(error)))
+        patience.noteSlow('etcd', clock);
+      throw error;
+    });
+  const ask = async <T>(call: () => Promise<T>): Promise<T> => {
+    const used = client;
+    try {
+      return await once(call);
+    } catch (error) {
+      if (isClosed || auth === null || !OUTDATED_LOGIN.test(String(error))) throw error;
+      if (client === used) {
+        used.close();
+        client = open(deadline);
+      }
+      return once(call);
+    }
+  };
   return {
     // Any member of etcd may answer, so that addresses are there also while etcd has no majority.
     list: (prefix, countMax) =>
@@ -84,46 +125,47 @@ function callsOver(client: Etcd3, settings: EtcdSettings, clock: Clock): EtcdCal
     read: (key) => ask(() => client.get(key).string()),
     replace: (key, expected, value) => ask(() => replace(client, key, expected, value)),
     grant: (seconds) => ask(async () => (await client.leaseClient.leaseGrant({ TTL: seconds })).ID),
-    renew: (lease) => ask(() => renew(client, lease)),
+    renew: (lease) => ask(() => renew(client, lease, deadline)),
     keep: (key, value, lease) => ask(() => keep(client, key, value, lease)),
     revoke: (lease) => ask(async () => void (await client.leaseClient.leaseRevoke({ ID: lease }))),
-    close: () => client.close(),
+    close: () => {
+      isClosed = true;
+      client.close();
+    },
   };
 }
 
 /**
  * Loads the client only here: it takes 150 ms and 26 MB, which a node without etcd does not need.
  */
-async function openClient({ hosts, auth }: EtcdSettings, roots: Buffer | null): Promise<Etcd3> {
+async function clientOpener(
+  { hosts, auth }: EtcdSettings,
+  credentials: EtcdCredentials | null,
+): Promise<(deadline: Deadline) => Etcd3> {
   const { Etcd3, isRecoverableError } = await import('etcd3');
   const { ConstantBackoff, handleWhen, noop, retry } = await import('cockatiel');
-  return new Etcd3({
-    hosts: [...hosts],
-    ...(auth === null ? {} : { auth: { ...auth } }),
-    ...(roots === null ? {} : { credentials: { rootCertificate: roots } }),
-    // gRPC compares deadlines with the clock of the machine, not with the injected clock.
-    defaultCallOptions: ({ isStream }) => (isStream ? {} : deadline()),
-    faultHandling: {
-      // Callers retry by themselves, so the client never excludes a member for a time.
-      host: () => noop,
-      global: retry(handleWhen(isRecoverableError), {
-        maxAttempts: hosts.length - 1,
-        backoff: new ConstantBackoff(0),
-      }),
-    },
-    grpcOptions: {
-      // The back-off belongs to a connection, so connections are not shared with other clients.
-      'grpc.use_local_subchannel_pool': 1,
-      'grpc.initial_reconnect_backoff_ms': RECONNECT_MS.least,
-      'grpc.max_reconnect_backoff_ms': RECONNECT_MS.most,
-      // An `http_proxy` in the environment is for the web, not for etcd.
-      'grpc.enable_http_proxy': 0,
-    },
-  });
-}
-
-function deadline(): { readonly deadline: number } {
-  return { deadline: Date.now() + ANSWER_MS_MAX };
+  Object.assign(process.env, grpcProxyVariables(hosts, process.env));
+  return (deadline) =>
+    new Etcd3({
+      hosts: [...hosts],
+      ...(auth === null ? {} : { auth: { ...auth } }),
+      ...(credentials === null ? {} : { credentials }),
+      defaultCallOptions: ({ isStream }) => (isStream ? {} : deadline()),
+      faultHandling: {
+        // Callers retry by themselves, so the client never excludes a member for a time.
+        host: () => noop,
+        global: retry(handleWhen(isRecoverableError), {
+          maxAttempts: hosts.length - 1,
+          backoff: new ConstantBackoff(0),
+        }),
+      },
+      grpcOptions: {
+        // The back-off belongs to a connection, so connections are not shared with other clients.
+        'grpc.use_local_subchannel_pool': 1,
+        'grpc.initial_reconnect_backoff_ms': RECONNECT_MS.least,
+        'grpc.max_reconnect_backoff_ms': RECONNECT_MS.most,
+      },
+    });
 }
 
 async function replace(
@@ -154,7 +196,7 @@ async function keep(client: Etcd3, key: string, value: string, lease: string): P
 /**
  * One request and one answer on a separate stream, because etcd renews leases only over streams.
  */
-async function renew(client: Etcd3, lease: string): Promise<void> {
+async function renew(client: Etcd3, lease: string, deadline: Deadline): Promise<void> {
   const stream = await client.leaseClient.leaseKeepAlive(deadline());
   try {
     const { TTL } = await new Promise<{ TTL: string }>((resolve, reject) => {

@@ -13,6 +13,7 @@ import type { Clock, Logger } from '../ports.ts';
 import { addressBook, watchBook, type Announced } from './address-book.ts';
 import { createAnnouncer } from './announcer.ts';
 import { openEtcdCalls } from './etcd-calls.ts';
+import type { EtcdTlsFiles } from './etcd-way.ts';
 import { claim, restate, type Claimed, type Restated } from './identity.ts';
 import { outageLog } from './outage.ts';
 import { parseClusterName, parseEtcdUrls } from './settings.ts';
@@ -22,6 +23,7 @@ export interface EtcdDiscoveryOptions {
   readonly urls: string;
   /** Clusters of different names do not see one another. */
   readonly cluster: string;
+  readonly tls?: EtcdTlsFiles | undefined;
   /** How long a dead node stays announced. */
   readonly leaseSeconds?: number;
 }
@@ -68,7 +70,7 @@ const LEASE_SECONDS = 10;
 
 /** Refuses invalid settings; it does not check whether etcd is reachable. */
 export async function openEtcdDiscovery(
-  { urls, cluster, leaseSeconds = LEASE_SECONDS }: EtcdDiscoveryOptions,
+  { urls, cluster, tls = {}, leaseSeconds = LEASE_SECONDS }: EtcdDiscoveryOptions,
   { clock, logger }: EtcdDiscoveryModules,
 ): Promise<EtcdDiscoveryOpened> {
   const parsed = parseEtcdUrls(urls);
@@ -76,7 +78,7 @@ export async function openEtcdDiscovery(
   const named = parseClusterName(cluster);
   if (!named.ok) return named;
   const { hosts } = parsed.settings;
-  const opened = await openEtcdCalls(parsed.settings, clock);
+  const opened = await openEtcdCalls(parsed.settings, tls, clock);
   if (!opened.ok) return opened;
   const { calls } = opened;
   const identityKey = `/tocsin/${cluster}/identity`;

@@ -1,0 +1,73 @@
+/** The way to etcd: its certificates and its proxy, by the rules of all other connections. */
+
+import { environmentProxies, proxyFor } from '../lib/proxy.ts';
+import { readSecretFile, UnusableSetting } from '../lib/secret-files.ts';
+import { certificatesIn, secureContextOf, trustedRoots } from '../lib/trusted-roots.ts';
+
+/** Those of `--etcd-ca`, `--etcd-cert` and `--etcd-key`. */
+export interface EtcdTlsFiles {
+  readonly ca?: string | undefined;
+  readonly cert?: string | undefined;
+  readonly key?: string | undefined;
+}
+
+export interface EtcdCredentials {
+  readonly rootCertificate: Buffer;
+  readonly certChain?: Buffer;
+  readonly privateKey?: Buffer;
+}
+
+/** Null for `http`. Throws {@link UnusableSetting}. */
+export async function readCredentials(
+  hosts: readonly string[],
+  files: EtcdTlsFiles,
+): Promise<EtcdCredentials | null> {
+  if (!hosts.some((host) => host.startsWith('https:'))) {
+    if ((files.ca ?? files.cert ?? files.key) === undefined) return null;
+    throw new UnusableSetting('--etcd-ca, --etcd-cert and --etcd-key need https:// in --etcd');
+  }
+  const rootCertificate = Buffer.from((await authorities(files.ca)).join('\n'));
+  if (files.cert === undefined && files.key === undefined) return { rootCertificate };
+  if (files.cert === undefined || files.key === undefined) {
+    throw new UnusableSetting('--etcd-cert and --etcd-key go together: give both');
+  }
+  const cert = await readSecretFile('--etcd-cert', files.cert);
+  const key = await readSecretFile('--etcd-key', files.key);
+  await secureContextOf({ cert, key, rejectUnauthorized: false }).catch(() => {
+    throw new UnusableSetting('--etcd-cert and --etcd-key: not a certificate and its key in PEM');
+  });
+  return { rootCertificate, certChain: Buffer.from(cert), privateKey: Buffer.from(key) };
+}
+
+async function authorities(file: string | undefined): Promise<readonly string[]> {
+  if (file === undefined) {
+    const { certificates, problem } = await trustedRoots();
+    if (problem !== null) throw new UnusableSetting(`--etcd: ${problem}`);
+    return certificates;
+  }
+  const certificates = certificatesIn(await readSecretFile('--etcd-ca', file));
+  if (certificates.length > 0) return certificates;
+  throw new UnusableSetting(`--etcd-ca: ${file} has no certificate in PEM`);
+}
+
+/**
+ * Go's gRPC takes the proxy of an `https` URL for every target. That of Node.js has other rules, and
+ * only its own two variables override them for all channels: etcd3 logs in over one without options.
+ */
+export function grpcProxyVariables(
+  hosts: readonly string[],
+  environment: NodeJS.ProcessEnv,
+): { readonly grpc_proxy: string; readonly no_grpc_proxy: string } {
+  const rules = environmentProxies(environment);
+  const ways = hosts.map((host) => {
+    const address = host.replace(/^https?:\/\//, '');
+    const proxy = proxyFor(new URL(`https://${address}`), rules);
+    return { name: address.replace(/:\d+$/, '').replace(/^\[(.*)\]$/, '$1'), proxy };
+  });
+  const direct = ways.filter(({ proxy }) => proxy === null).map(({ name }) => name);
+  return {
+    grpc_proxy: ways.find(({ proxy }) => proxy !== null)?.proxy?.href ?? '',
+    // With an empty list, `no_proxy` would count; no host has this name.
+    no_grpc_proxy: direct.join(',') || 'none.invalid',
+  };
+}
