@@ -10,7 +10,7 @@ import type { Terminals } from './command-io.ts';
 import { errorText, parseUrl, parseWebClient } from './client.ts';
 import { Output } from './render-output.ts';
 import { formatOf, problemOfReport, writeReport } from './report-file.ts';
-import type { WebClient } from './web-client.ts';
+import { connectOptions, type WebClient } from './web-client.ts';
 
 /** The node may answer another query first, and the first line of a long log takes a while. */
 const PATIENCE_MS = 300_000;
@@ -59,7 +59,7 @@ export async function askTool(
   const dispatcher = new Agent({
     headersTimeout: PATIENCE_MS,
     bodyTimeout: PATIENCE_MS,
-    ...(web === undefined ? {} : { connect: web.tls }),
+    connect: await connectOptions(url, web),
   });
   const authorization = web?.authorization ?? null;
   try {

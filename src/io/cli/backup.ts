@@ -18,7 +18,7 @@ import { nodeOptions } from './client.ts';
 import type { CommandIo, Terminals } from './command-io.ts';
 import { Output } from './render-output.ts';
 import { withoutRemains } from './unfinished.ts';
-import type { WebClient } from './web-client.ts';
+import { connectOptions, type WebClient } from './web-client.ts';
 
 interface Flags {
   readonly url: string;
@@ -96,7 +96,7 @@ async function fetchTo(
   const dispatcher = new Agent({
     headersTimeout: timeout,
     bodyTimeout: timeout,
-    ...(web === undefined ? {} : { connect: web.tls }),
+    connect: await connectOptions(url, web),
   });
   const authorization = web?.authorization ?? null;
   const headers = authorization === null ? {} : { authorization };

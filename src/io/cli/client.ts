@@ -7,7 +7,7 @@ import { InvalidArgumentError, Option } from 'commander';
 import { Agent, request } from 'undici';
 import { parseDuration } from '../config/durations.ts';
 import { env } from './environment.ts';
-import { readWebClient, type WebClient } from './web-client.ts';
+import { connectOptions, readWebClient, type WebClient } from './web-client.ts';
 
 export interface Call {
   readonly method: 'GET' | 'POST' | 'DELETE';
@@ -41,7 +41,7 @@ export async function call({
 }: Call): Promise<CallAnswer> {
   const dispatcher = new Agent({
     maxResponseSize: answerBytesMax,
-    ...(web === undefined ? {} : { connect: web.tls }),
+    connect: await connectOptions(url, web),
   });
   const authorization = web?.authorization ?? null;
   try {

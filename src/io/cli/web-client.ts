@@ -13,11 +13,12 @@ import { httpConfig, withFilesIn, type HttpConfig } from '../config/http-config.
 import { problemText } from '../config/problems.ts';
 import { Reader } from '../config/reader.ts';
 import { decodeText, textProblemLine } from '../lib/text.ts';
+import { secureContextOf, type TlsSettings } from '../lib/trusted-roots.ts';
 
 export interface WebClient {
   /** The value of the header `Authorization`, or null. */
   readonly authorization: string | null;
-  readonly tls: buildConnector.BuildOptions;
+  readonly tls: TlsSettings;
 }
 
 type ReadWebClient =
@@ -57,6 +58,20 @@ export function readWebClient(file: string): ReadWebClient {
   } catch (error) {
     return { ok: false, message: `${file}: ${(error as Error).message}` };
   }
+}
+
+/** For undici's connections to `url`: without a CA of the client, those of the machine count. */
+export async function connectOptions(
+  url: string,
+  web: WebClient | undefined,
+): Promise<buildConnector.BuildOptions> {
+  if (!/^https:/i.test(url)) return {};
+  const tls = web?.tls ?? {};
+  // With a key that cannot be used, the request fails and says why.
+  return secureContextOf(tls).then(
+    (secureContext) => ({ ...tls, secureContext }),
+    () => tls,
+  );
 }
 
 function clientOf(config: HttpConfig): WebClient {

@@ -41,7 +41,7 @@ const RENEWED_MS_BEFORE = 10_000;
 
 /** By the settings, including the secret: another secret gets another token. */
 const tokens = new TemporaryValues<string>();
-const requested = new Map<string, Promise<string>>();
+const requested = new Map<string, { readonly token: Promise<string>; readonly ends: Canceller }>();
 
 export interface LoggedIn extends HttpSettings {
   /** With OAuth 2: call it after a 401, so that the next request has a new token. */
@@ -72,6 +72,11 @@ export async function logIn(
   };
 }
 
+/** For a process that stops: a request that nobody waits for would keep it alive. */
+export function endTokenRequests(): void {
+  for (const { ends } of requested.values()) ends.abort();
+}
+
 /** The credentials of the client: the key that signs assertions, or the secret. */
 function readOwnSecret(config: OAuth2): Promise<string> {
   const { client_certificate_key: key, client_certificate_key_file: keyFile } = config;
@@ -87,7 +92,7 @@ function sharedRequest(
   modules: Modules,
 ): Promise<string> {
   const running = requested.get(key);
-  if (running !== undefined) return running;
+  if (running !== undefined) return running.token;
   const { clock } = modules;
   const ends = new Canceller();
   const cancel = patience.start(config.token_url, ANSWER_MS_MAX, clock, (limitMs) =>
@@ -102,7 +107,7 @@ function sharedRequest(
       cancel();
       requested.delete(key);
     });
-  requested.set(key, request);
+  requested.set(key, { token: request, ends });
   return request;
 }
 

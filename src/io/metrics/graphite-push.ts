@@ -7,6 +7,7 @@
  */
 
 import net from 'node:net';
+import { lookUp } from '../lib/look-up.ts';
 import type { Clock, Logger } from '../ports.ts';
 import { graphiteLines, pathNode } from './graphite-lines.ts';
 import type { Metrics } from './metrics.ts';
@@ -199,7 +200,7 @@ function deliver(
 ): Promise<void> {
   return new Promise((resolve, reject) => {
     signal.throwIfAborted();
-    const socket = net.connect({ host, port });
+    const socket = net.connect({ host, port, lookup: lookUp });
     const giveUp = (reason: string) => (): void => void socket.destroy(new Error(reason));
     const cancel = clock.after(
       DELIVERY_MS_MAX,

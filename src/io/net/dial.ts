@@ -7,6 +7,7 @@
 
 import { connect, type Socket } from 'node:net';
 import type { Clock } from '../ports.ts';
+import { lookUp } from '../lib/look-up.ts';
 import { parseAddress, type HostPort } from './addresses.ts';
 import {
   BlockReader,
@@ -139,7 +140,8 @@ class Greeting {
     this.#tls = tls !== null;
     this.#secret = secret;
     this.#resolve = resolve;
-    this.#socket = tls === null ? connect(target) : tls.dial(target);
+    const way = { ...target, lookup: lookUp };
+    this.#socket = tls === null ? connect(way) : tls.dial(way);
     this.#undo.push(clock.after(to.limitMs, () => this.#fail(this.#lateProblem())));
     const stop = (): void => this.#fail('stopped');
     signal.addEventListener('abort', stop);

@@ -8,6 +8,7 @@
 import { Canceller, type Cancellation } from '../cancellation.ts';
 import { KeptConnections } from '../http-client/kept-connections.ts';
 import type { Line } from '../http-client/line.ts';
+import { endTokenRequests } from '../http-client/oauth2.ts';
 import type { Delivery, DeliveryResult, Notifier } from '../ports.ts';
 import { TemplateError } from '../template/errors.ts';
 import { BodyMemory, PREVIEW_ROOM } from './body-memory.ts';
@@ -72,6 +73,7 @@ export function createNotifiers(
       closed = true;
       for (const ends of running.keys()) ends.abort();
       await Promise.all(running.values());
+      endTokenRequests();
       connections.close();
     },
   };
