@@ -78,7 +78,7 @@ export async function openSession(
   const options = usesTls ? await tlsOptionsFor(host, tls) : {};
   // Nodemailer itself would ask DNS before the hosts file.
   const socket = await connectTcp({ host, port }, clock, signal).catch((error: unknown) => {
-    throw new Error(`cannot reach ${host}:${port}: ${problemOf(error)}`);
+    throw signal.aborted ? error : new Error(`cannot reach ${host}:${port}: ${problemOf(error)}`);
   });
   const connection = new SMTPConnection({
     host,
