@@ -172,3 +172,8 @@ export function appliesTemplates(state: Pick<State, 'reducers'>): boolean {
 export function appliesRouteLabels(state: Pick<State, 'reducers'>): boolean {
   return state.reducers.version >= 8;
 }
+
+/** Whether a silence also counts the notifications that it has withheld. */
+export function countsWithheldNotifications(state: Pick<State, 'reducers'>): boolean {
+  return state.reducers.version >= 8;
+}

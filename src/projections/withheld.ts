@@ -9,7 +9,8 @@
 import { causeFrom } from '../commands/causes.ts';
 import type { Flush, Muted } from '../commands/decisions.ts';
 import { labelsText } from '../commands/labels.ts';
-import { countsWithheld } from './reducers.ts';
+import { countsWithheld, countsWithheldNotifications } from './reducers.ts';
+import { routeOfGroup } from './routing.ts';
 import type { Group, Withheld, WithheldAlert } from './state.ts';
 import type { Transaction } from './transaction.ts';
 
@@ -28,15 +29,52 @@ export const NOTHING_WITHHELD: Withheld = {
 };
 
 /** Counts what a decision about a group withheld because of silences; `group` is as it was before. */
-export function countWithheld(tx: Transaction, { muted }: Flush, group: Group): void {
+export function countWithheld(tx: Transaction, flush: Flush, group: Group): void {
+  const { muted } = flush;
   if (muted.length === 0 || !countsWithheld(tx)) return;
   const before = bySilence(group.last?.muted ?? []);
   for (const [silence, fingerprints] of bySilence(muted)) {
     // The silence may have been removed since the decision.
     if (tx.get('silences', silence) === undefined) continue;
     const row = tx.get('withheld', silence) ?? NOTHING_WITHHELD;
-    tx.put('withheld', silence, withMore(tx, row, fingerprints, before.get(silence)));
+    const known = before.get(silence) ?? new Set();
+    const counted = withMore(tx, row, fingerprints, known);
+    // A count that began late would be too low.
+    const isCounted = row.decisions === 0 || row.notifications !== undefined;
+    if (!isCounted || !countsWithheldNotifications(tx)) {
+      tx.put('withheld', silence, counted);
+      continue;
+    }
+    const more = notificationsOf(tx, flush, group, fingerprints, known);
+    tx.put('withheld', silence, { ...counted, notifications: (row.notifications ?? 0) + more });
   }
+}
+
+/**
+ * The notifications of this decision that the silence has prevented: one for each integration to which a
+ * withheld alert is new, or whose repeat is due. Most ticks of a group would have sent nothing.
+ */
+function notificationsOf(
+  tx: Transaction,
+  { verdicts }: Flush,
+  group: Group,
+  withheld: Fingerprints,
+  known: Fingerprints,
+): number {
+  const fresh = [...withheld].filter(
+    (each) => !known.has(each) && tx.get('alerts', each)?.resolved === false,
+  );
+  const { groupIntervalMs, groupWaitMs, repeatIntervalMs } = routeOfGroup(tx, group).route;
+  // A repeat waits for the next tick.
+  const periodMs = Math.max(1, Math.ceil(repeatIntervalMs / groupIntervalMs)) * groupIntervalMs;
+  return verdicts.filter(({ integration }) => {
+    const told = group.told[integration];
+    const notified = new Set(fresh.length === 0 ? [] : told?.firing);
+    if (fresh.some((each) => !notified.has(each))) return true;
+    const since = told?.at ?? group.createdAt + groupWaitMs;
+    const repeatsBy = (at: number): number => Math.floor(Math.max(0, at - since) / periodMs);
+    return repeatsBy(tx.at) > repeatsBy(group.last?.at ?? tx.at);
+  }).length;
 }
 
 /** Called when the silence is removed: also removes this record. */
@@ -67,7 +105,7 @@ function withMore(
   tx: Transaction,
   row: Withheld,
   fingerprints: Fingerprints,
-  known: Fingerprints = new Set(),
+  known: Fingerprints,
 ): Withheld {
   let count = 0;
   for (const each of fingerprints) {

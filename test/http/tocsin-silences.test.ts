@@ -70,6 +70,7 @@ describe('the list of silences', () => {
     expect(details.withheld).toEqual({
       alerts: 1,
       decisions: 1,
+      notifications: null,
       firstAt: decidedAt,
       lastAt: decidedAt,
     });

@@ -30,6 +30,30 @@ describe('a silence', () => {
     expect(withheldBy(desk, 's2')).toBe('1 in 2: {alertname="Down", host="b"}');
   });
 
+  it('counts the notifications that would have been sent, not the ticks of the group', () => {
+    const course = (desk: Desk): Desk =>
+      desk.push(down('a'), LONG).at('20:00').push(down('b'), LONG).at('9:00:00');
+    const desk = new Desk({ reducers: 8 });
+    course(desk.silence('s1', ['alertname=Down'], LONG));
+    const sent = course(new Desk({ reducers: 8 })).state.notifications.size;
+    expect(sent).toBe(4);
+    expect(get(desk.state.withheld, 's1')).toMatchObject({ decisions: 108, notifications: sent });
+  });
+
+  it('counts no notification for an alert that was notified before, until its repeat', () => {
+    const desk = new Desk({ reducers: 8 }).push(down('a'), LONG).at('1:00');
+    desk.silence('s1', ['alertname=Down'], LONG).at('3:00:00');
+    expect(get(desk.state.withheld, 's1')?.notifications).toBe(0);
+    expect(get(desk.at('5:00:00').state.withheld, 's1')?.notifications).toBe(1);
+  });
+
+  it('has no count of notifications if it withheld some before version 8', () => {
+    const desk = new Desk({ reducers: 7 });
+    desk.silence('s1', ['alertname=Down'], LONG).push(down('a'), LONG).at('1:00');
+    desk.append({ kind: 'reducers', version: 8 }).push(down('b'), LONG).at('11:00');
+    expect(get(desk.state.withheld, 's1')).not.toHaveProperty('notifications');
+  });
+
   it('counts all withheld alerts and names some of them', () => {
     const desk = new Desk({ reducers: 5 });
     desk.silence('s1', ['alertname=Down'], { until: '1:00:00' });

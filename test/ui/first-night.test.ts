@@ -66,7 +66,7 @@ describe.skipIf(CHROMIUM === '')('the first night of a new user', () => {
 
       // What has it withheld? The next decision about the group counts.
       await page.getByRole('heading', { name: reason }).waitFor();
-      await page.getByText(/^1 alert in \d+ decisions?$/).waitFor();
+      await page.getByText(/^1 alert in \d+ notifications?$/).waitFor();
       await expectUsable(page);
 
       // Before that, nothing was silenced; the page marks this as the past.

@@ -10,6 +10,12 @@ import { labels, optionalTime, time } from './words.ts';
 const withheldSchema = z.object({
   alerts: z.number().describe('Alerts that it has withheld so far.'),
   decisions: z.number().describe('Decisions about groups in which it withheld an alert.'),
+  notifications: z
+    .number()
+    .nullable()
+    .describe(
+      'One for each integration when a withheld alert is new to it, and one for each repeat; null where counting began late.',
+    ),
   firstAt: optionalTime,
   lastAt: optionalTime,
 });

@@ -11,6 +11,8 @@ export interface Withheld {
   readonly alerts: number;
   /** Decisions in which it withheld an alert; each is about one group. */
   readonly decisions: number;
+  /** Notifications that would have named a withheld alert. Absent in a row from before version 8. */
+  readonly notifications?: number;
   readonly firstAt: number;
   readonly lastAt: number;
   /** The alerts that it withheld last, by fingerprint. */

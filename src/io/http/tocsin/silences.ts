@@ -111,8 +111,16 @@ function listed(
   silence: Silence,
   matching: number,
 ): ListedSilence {
-  const { alerts, decisions, firstAt, lastAt } = get(state.withheld, id) ?? NOTHING_WITHHELD;
-  const withheld = { alerts, decisions, firstAt: timeOrNull(firstAt), lastAt: timeOrNull(lastAt) };
+  const row = get(state.withheld, id) ?? NOTHING_WITHHELD;
+  const { alerts, decisions, firstAt, lastAt } = row;
+  const notifications = decisions === 0 ? 0 : (row.notifications ?? null);
+  const withheld = {
+    alerts,
+    decisions,
+    notifications,
+    firstAt: timeOrNull(firstAt),
+    lastAt: timeOrNull(lastAt),
+  };
   return {
     ...silenceJson(id, silence, now),
     matching: silenceStatus(silence, now) === 'expired' ? null : matching,

@@ -100,12 +100,12 @@ function Withheld({ latest, withheld }: SilenceDetails) {
         <>
           <p class="figure">
             <strong>{withheld.alerts.toLocaleString('en')}</strong>{' '}
-            {withheld.alerts === 1 ? 'alert' : 'alerts'} in{' '}
-            {withheld.decisions.toLocaleString('en')}{' '}
-            {withheld.decisions === 1 ? 'decision' : 'decisions'}
+            {withheld.alerts === 1 ? 'alert' : 'alerts'}
+            {withheld.notifications !== null &&
+              ` in ${withheld.notifications.toLocaleString('en')} ${withheld.notifications === 1 ? 'notification' : 'notifications'}`}
           </p>
           {withheld.alerts === 0 ? (
-            <p class="soft">No notification would have been sent without it.</p>
+            <p class="soft">No decision so far was about an alert that it matches.</p>
           ) : (
             <AlertRows
               rows={latest.map(({ fingerprint, firstAt, labels, lastAt }) => ({
