@@ -168,6 +168,14 @@ describe('the story of an alert', () => {
     expect(lines[0]).toContain('fired before the range, still fires');
   });
 
+  test('has the newest reading in its summary, also once the alert is forgotten', async () => {
+    const desk = new Desk({ config: WEB, reducers: 8 }).reading('servers.a.cpu', 92);
+    desk.at('1:00').reading('servers.a.cpu', 100);
+    expect((await explained(desk, 'HighCpu')).lines[1]).toBe('  CPU at 100 %');
+    desk.at('2:00').reading('servers.a.cpu', 1).at('1:00:00');
+    expect((await explained(desk, 'HighCpu')).lines[1]).toBe('  CPU at 100 %');
+  });
+
   test('says that a resolved alert is pending again', async () => {
     const desk = breached().at('1:00').reading('servers.a.cpu', 1);
     const { lines } = await explained(desk.at('2:00').reading('servers.a.cpu', 99), 'HighCpu');

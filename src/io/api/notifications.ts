@@ -157,7 +157,7 @@ export const explainedAlertSchema = z.object({
         .describe('Of the check as it is configured now; null when it is gone.'),
     })
     .nullable()
-    .describe('The reading that made it fire; null when it was pushed.'),
+    .describe('Its check and its newest reading in breach; null when it was pushed.'),
   silencedBy: z.array(z.string()).readonly(),
   inhibitedBy: fingerprints,
   inhibitors: z

@@ -17,6 +17,7 @@ import { firstOf, type First, type Steps } from '../../../projections/steps.ts';
 import { Suppressions } from '../../../projections/suppressions.ts';
 import type { StateAtTime } from '../../../projections/suppressors/suppressor.ts';
 import { entries, get } from '../../../projections/table.ts';
+import { valueOf } from '../../../projections/values.ts';
 import {
   alertView,
   isFiring,
@@ -167,14 +168,15 @@ function alertJson(
   };
 }
 
-/** The reading that made it fire, or null when it was pushed. */
-function originOf(state: State, { origin, labels }: Alert): ExplainedAlert['origin'] {
+/** Its check and its newest reading in breach, or null when it was pushed. */
+function originOf(state: State, alert: Alert): ExplainedAlert['origin'] {
+  const { origin, labels } = alert;
   if (origin === null) return null;
   const series = labelsObject(labels)['series'] ?? String(origin.series);
   const checks = state.config?.command.config.checks ?? [];
   const condition = checks.find(({ name }) => name === origin.check)?.condition;
   const limits = condition === undefined ? null : limitsOf(condition);
-  return { check: origin.check, series, value: origin.value, limits };
+  return { check: origin.check, series, value: valueOf(state, alert) ?? origin.value, limits };
 }
 
 /** Only the ones that this kind of condition uses. */

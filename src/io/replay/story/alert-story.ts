@@ -13,6 +13,7 @@ import type { State } from '../../../projections/state.ts';
 import { matchesAll } from '../../../projections/matching.ts';
 import { get } from '../../../projections/table.ts';
 import type { AlertLimit } from '../../../projections/transitions.ts';
+import { valueOf } from '../../../projections/values.ts';
 import { durationText } from '../../config/durations.ts';
 import { alertTexts } from '../../template/alert-texts.ts';
 import { conditionText } from '../fact-events.ts';
@@ -71,11 +72,16 @@ export class AlertStory {
     }
     this.#state = row.resolved ? 'resolved' : 'firing';
     this.#check = row.origin?.check ?? null;
-    const { annotations, generatorUrl, labels: own, origin } = row;
-    this.#texts = {
-      annotations: alertTexts({ annotations, labels: own, value: origin?.value ?? null }),
-      generatorUrl,
-    };
+    this.#readTexts(state);
+  }
+
+  /** Its texts with the newest value, as long as the state has the alert. */
+  #readTexts(state: State | null): void {
+    const row = state === null ? undefined : get(state.alerts, this.fingerprint);
+    if (state === null || row === undefined) return;
+    const { annotations, generatorUrl, labels } = row;
+    const value = valueOf(state, row);
+    this.#texts = { annotations: alertTexts({ annotations, labels, value }), generatorUrl };
   }
 
   /** Whether nothing goes on: it has ended, and no check is in breach again. */
@@ -153,7 +159,8 @@ export class AlertStory {
     this.#lines.add(event, { what: 'firing', text, key: 'fires' });
   }
 
-  resolved(event: EventOf<'resolved'>): void {
+  resolved(event: EventOf<'resolved'>, state: State | null): void {
+    this.#readTexts(state);
     const { at, cause } = event;
     this.#resolvedAt = at;
     this.#receiversAtEnd = this.#receivers;
@@ -316,6 +323,7 @@ export class AlertStory {
 
   /** `why` asks why a receiver was not notified; null for nobody asks. `waiting` is its breach in `state`. */
   told(why: string | null, state: State | null, waiting: Story['breach']): Story {
+    this.#readTexts(state);
     const breach = waiting ?? this.#breach;
     const owed = [...this.#ways].flatMap(([integration, way]) =>
       way.owed === null || way.failed.size > 0 ? [] : [{ integration, ...way.owed }],

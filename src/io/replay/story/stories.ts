@@ -137,7 +137,7 @@ export class StoryTeller {
         if (event.what === 'firing') story?.firing(event, state);
         else if (event.what === 'breach') story?.breach(event);
         else if (event.what === 'recovered') story?.recovered(event);
-        else story?.resolved(event);
+        else story?.resolved(event, state);
         return;
       }
       case 'deferred':
