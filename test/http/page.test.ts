@@ -106,7 +106,7 @@ describe('GET /status', () => {
       'series=servers.a.cpu',
       'CPU is 99',
       '30 s ago</time>',
-      '● notified',
+      '● notify',
       'first notification',
       '✓ delivered',
       'delivered 200',

@@ -3,11 +3,12 @@
  */
 
 import { causeWords } from '../../commands/causes.ts';
+import { labelValue } from '../../commands/labels.ts';
 import type { LocalTimeIn } from '../../projections/muting.ts';
 import type { Alert, State } from '../../projections/state.ts';
 import { firstOf, type Steps } from '../../projections/steps.ts';
 import { Suppressions } from '../../projections/suppressions.ts';
-import { entries } from '../../projections/table.ts';
+import { entries, get } from '../../projections/table.ts';
 import {
   alertView,
   isFiring,
@@ -51,7 +52,7 @@ export function* alertsSection(
     columns: ['State', 'Alert', 'Since', 'Receivers'],
     items,
     count: firing.count,
-    row: (view) => alertRow(view, now),
+    row: (view) => alertRow(state, view, now),
     empty: 'No alert is firing.',
   });
   return { markup, count: firing.count };
@@ -61,12 +62,12 @@ function* firingAlerts(state: State, now: number): Generator<readonly [string, A
   for (const entry of entries(state.alerts)) yield isFiring(entry[1], now) ? entry : undefined;
 }
 
-function alertRow(view: AlertView, now: number): Markup {
+function alertRow(state: State, view: AlertView, now: number): Markup {
   const texts = alertTexts(view.texts);
   const summary = texts['summary'] ?? texts['description'] ?? '';
   const receivers = view.receivers.length === 0 ? html`none` : view.receivers.map(receiverChip);
   return html`<tr>
-    <td data-name="State">${stateMark(view)}</td>
+    <td data-name="State">${stateMark(state, view)}</td>
     <td data-name="Alert">
       <strong>${untrusted(view.labels['alertname'] ?? view.fingerprint)}</strong>
       ${summary === '' ? '' : html`<p>${untrusted(summary)}</p>`}
@@ -82,8 +83,12 @@ function receiverChip(name: string): Markup {
 }
 
 /** Whether notifications are sent for it, and if not, why. */
-function stateMark(view: AlertView): Markup {
-  const causes = view.causes.map(causeWords);
+function stateMark(state: State, view: AlertView): Markup {
+  const causes = view.causes.map((cause) => {
+    const inhibitor = cause.kind === 'inhibition' ? get(state.alerts, cause.subject) : undefined;
+    const name = labelValue(inhibitor?.labels ?? [], 'alertname');
+    return causeWords(name === '' ? cause : { ...cause, subject: name });
+  });
   if (causes.length === 0) return html`<span class="mark bad">▲ firing</span>`;
   return html`<span class="mark calm">◇ held back</span>
     <p class="why">${untrusted(causes.join(', '))}</p>`;

@@ -42,10 +42,10 @@ function lastDecision({ last }: Group, now: number): Markup {
   if (last === null) return html`none yet`;
   const verdicts = last.verdicts.map(
     ({ integration, notify, reason }) =>
-      html`<p>${notify ? '● notified' : '○ not notified'} ${untrusted(integration)}: ${reason}</p>`,
+      html`<p>${notify ? '● notify' : '○ do not notify'} ${untrusted(integration)}: ${reason}</p>`,
   );
   return html`<p>${timeElement(last.at, now)}, log index ${last.index}</p>
-    ${verdicts}`;
+    ${verdicts.length === 0 ? html`<p>○ the receiver has no integrations</p>` : verdicts}`;
 }
 
 /** The latest notifications, with their results. */
@@ -95,7 +95,7 @@ function notificationRow(id: string, row: Notification, now: number): Markup {
     <td data-name="Outcome">
       <span class="mark ${tone}">${text}</span>
       ${row.lastResult === '' ? '' : html`<p class="why">${untrusted(row.lastResult)}</p>`}
-      ${row.uncertain ? html`<p class="why">may have arrived twice</p>` : ''}
+      ${row.uncertain ? html`<p class="why">may have arrived${row.status === 'delivered' ? ' twice' : ''}</p>` : ''}
     </td>
     <td data-name="Integration">${untrusted(row.integration)}</td>
     <td data-name="Why">

@@ -157,7 +157,7 @@ function ClusterTrouble() {
   if (leader !== null && down.length === 0) return null;
   const isOne = down.length === 1;
   return (
-    <p class="stale" role="alert">
+    <p class={leader === null ? 'stale' : 'stale lasting'} role="alert">
       {leader === null &&
         `${member} has no leader. Either it is cut off and what you see is old, or nobody is notified until the cluster has one. `}
       {down.length > 0 && (

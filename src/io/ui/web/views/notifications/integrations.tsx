@@ -71,7 +71,7 @@ function Card({ isChosen, onTest, ...each }: CardProps) {
         </Mark>
       ) : (
         <Mark tone="calm" icon="pause">
-          not used today
+          {each.rejected + each.owed > 0 ? 'nothing delivered today' : 'not used today'}
         </Mark>
       )}
       <p class="soft small">

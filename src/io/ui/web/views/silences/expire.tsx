@@ -48,7 +48,7 @@ export function ExpireButton({ kind, onDone, silences }: ExpireProps) {
 
 function Effect({ comment, createdBy, matchers, matching, status }: ListedSilence) {
   return (
-    <>
+    <div class="effect">
       <p>
         <bdi>{comment}</bdi>{' '}
         <span class="soft">
@@ -61,6 +61,6 @@ function Effect({ comment, createdBy, matchers, matching, status }: ListedSilenc
           ? 'It has not begun, and will not.'
           : `It matches ${alertsText(matching ?? 0)} now. What it withholds is sent with the next decision about each group.`}
       </p>
-    </>
+    </div>
   );
 }
