@@ -1,8 +1,12 @@
 /** An etcd with authentication, and one with TLS. */
 
+import { generateKeyPairSync } from 'node:crypto';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { createServer } from 'node:http';
+import { connect, type AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { Etcd3 } from 'etcd3';
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { openEtcdDiscovery } from '../../src/io/discovery/etcd-discovery.ts';
 import { KeepingLogger, realClock } from '../monitors/world.ts';
@@ -41,6 +45,45 @@ describe.skipIf(!hasEtcd)('an etcd with users', () => {
     expect(await ended).toEqual(new Error('told to stop'));
   });
 
+  it('logs in again when a change of users outdates its JWT', async () => {
+    const { key } = await certificateFiles();
+    const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
+    await writeFile(key, privateKey.export({ type: 'sec1', format: 'pem' }));
+    vi.stubEnv('ETCD_AUTH_TOKEN', `jwt,priv-key=${key},sign-method=ES256`);
+    const etcd = await guarded();
+    const { discovery } = await seeker(etcd.url.replace('//', '//root:p%40ss@'));
+    expect(await discovery.addresses()).toEqual([]);
+    const root = new Etcd3({ hosts: etcd.url, auth: { username: 'root', password: 'p@ss' } });
+    onTestFinished(() => root.close());
+    await root.role('new').create();
+    expect(await discovery.addresses()).toEqual([]);
+  });
+
+  it('is reached through the proxy of the environment, also when that is slow', async () => {
+    const etcd = await guarded();
+    const port = Number(new URL(etcd.url).port);
+    const targets = new Set<string | undefined>();
+    const proxy = createServer().on('connect', ({ url }, socket) => {
+      targets.add(url);
+      const through = connect(port, '127.0.0.1').on('error', () => socket.destroy());
+      socket.on('error', () => through.destroy());
+      // Longer than the first deadline, which gRPC measures by the clock of the machine.
+      setTimeout(() => {
+        socket.write('HTTP/1.1 200 OK\r\n\r\n');
+        through.pipe(socket).pipe(through);
+      }, 1_600);
+    });
+    await new Promise<void>((resolve) => proxy.listen(0, '127.0.0.1', resolve));
+    onTestFinished(() => void proxy.close());
+    // Discovery sets it; the stub removes it after the test.
+    vi.stubEnv('grpc_proxy', '');
+    vi.stubEnv('HTTPS_PROXY', `127.0.0.1:${(proxy.address() as AddressInfo).port}`);
+    const { discovery } = await seeker('http://root:p%40ss@etcd.test');
+    await expect(discovery.addresses()).rejects.toThrow(/deadline|no answer/i);
+    expect(await discovery.addresses()).toEqual([]);
+    expect([...targets]).toEqual(['etcd.test:2379']);
+  });
+
   it('reports a missing password', async () => {
     const etcd = await guarded();
     const { discovery } = await seeker(etcd.url);
@@ -76,6 +119,18 @@ describe.skipIf(!hasEtcd)('an etcd behind TLS', () => {
     expect(await discovery.addresses()).toEqual([]);
   });
 
+  it('gets the client certificate that it asks for', async () => {
+    const files = await certificateFiles();
+    vi.stubEnv('ETCD_CLIENT_CERT_AUTH', 'true');
+    vi.stubEnv('ETCD_TRUSTED_CA_FILE', files.certificate);
+    const etcd = await Etcd.start(files);
+    const ca = files.certificate;
+    const known = await seeker(etcd.url, { tls: { ca, cert: ca, key: files.key } });
+    const unknown = await seeker(etcd.url, { tls: { ca } });
+    expect(await known.discovery.addresses()).toEqual([]);
+    await expect(unknown.discovery.addresses()).rejects.toThrow(/UNAVAILABLE/);
+  });
+
   it('is refused when its CA is unknown', async () => {
     const etcd = await Etcd.start(await certificateFiles());
     const { discovery } = await seeker(etcd.url);
@@ -92,6 +147,15 @@ describe('invalid settings', () => {
   ])('are refused before anything is opened: %s, %s', async (urls, cluster, message) => {
     const opened = await openEtcdDiscovery({ urls, cluster }, modules);
     expect(opened).toMatchObject({ ok: false });
+    expect(opened).toHaveProperty('message', expect.stringContaining(message));
+  });
+
+  it.each([
+    ['http://etcd', { ca: 'a' }, 'need https://'],
+    ['https://etcd', { cert: 'a' }, 'give both'],
+    ['https://etcd', { ca: '/nowhere/ca.pem' }, '--etcd-ca: cannot read /nowhere/ca.pem'],
+  ])('of TLS are refused: %s, %j', async (urls, tls, message) => {
+    const opened = await openEtcdDiscovery({ urls, cluster: 'tocsin', tls }, modules);
     expect(opened).toHaveProperty('message', expect.stringContaining(message));
   });
 

@@ -4,6 +4,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import net, { type AddressInfo, type Socket } from 'node:net';
 import tls from 'node:tls';
+import { gzipSync } from 'node:zlib';
 import { afterEach, describe, expect, it } from 'vitest';
 import { proxyOf } from '../../src/io/http-client/settings.ts';
 import type { Confirmation } from '../../src/io/ports.ts';
@@ -152,6 +153,19 @@ describe('a request', () => {
   it('that is cancelled before it connects was not sent', async () => {
     const { url } = await server((socket) => socket.end(OK));
     expect(await ask(url, {}, {}, AbortSignal.abort())).toMatchObject({ kind: 'not-sent' });
+  });
+});
+
+describe('a compressed body', () => {
+  it('is decompressed only up to the limit', async () => {
+    const body = gzipSync(Buffer.alloc(10_000_000));
+    const head = `HTTP/1.1 200 OK\r\nContent-Encoding: gzip\r\nContent-Length: ${body.length}\r\n\r\n`;
+    const { url } = await server((socket) => socket.end(Buffer.concat([Buffer.from(head), body])));
+    const exchanged = await ask(url, { bodyBytesMax: 100_000 });
+    const response = exchanged.kind === 'response' ? exchanged.response : null;
+    expect(response?.isWhole).toBe(false);
+    expect(response?.body.length).toBeGreaterThan(100_000);
+    expect(response?.body.length).toBeLessThan(500_000);
   });
 });
 

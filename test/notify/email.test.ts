@@ -4,16 +4,21 @@
  */
 
 import { once } from 'node:events';
+import { writeFile } from 'node:fs/promises';
 import { createServer, type AddressInfo, type Socket } from 'node:net';
-import { describe, expect, onTestFinished, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { warnOfFailedAttempts } from '../../src/io/daemon/failed-attempts.ts';
 import { timeZones } from '../../src/io/daemon/time-zones.ts';
 import { readConfig } from '../../src/io/config/read.ts';
 import { createNotifiers } from '../../src/io/notify/notifiers.ts';
-import type { Delivery, DeliveryResult } from '../../src/io/ports.ts';
+import type { AppliedEntry, Delivery, DeliveryResult } from '../../src/io/ports.ts';
 import type { Notification } from '../../src/projections/state.ts';
-import { until } from '../blackbox/program.ts';
+import { scratch, until } from '../blackbox/program.ts';
+import { KeepingLogger } from '../monitors/world.ts';
+import { HandClock } from '../support/hand-clock.ts';
 import { socketEvents } from '../support/socket-events.ts';
 import { startAlertmanager } from '../http/alertmanager/oracle.ts';
+import { CERTIFICATE } from './certificate.ts';
 import { alert, notification } from './notifications.ts';
 import { hasSmtpServer, startSmtpServer, type TakenMail } from './smtp-server.ts';
 import { systemClock } from './system-clock.ts';
@@ -39,13 +44,11 @@ async function send(
   about: Partial<Notification> = {},
   others: Partial<Delivery> = {},
   signal = new AbortController().signal,
+  clock = systemClock,
 ): Promise<DeliveryResult> {
   const read = readConfig(configWith(port, item), { file: 'c.yml' });
   if (!read.ok) throw new Error(JSON.stringify(read.problems));
-  const { byType } = createNotifiers(
-    { version: '0.1.0' },
-    { clock: systemClock, zones: timeZones },
-  );
+  const { byType } = createNotifiers({ version: '0.1.0' }, { clock, zones: timeZones });
   const delivery = {
     id: '7.0',
     notification: notification(about),
@@ -198,6 +201,81 @@ describe.skipIf(!hasSmtpServer)('a mail', { timeout: 60_000 }, () => {
     expect(result.detail).toContain('nobody@example.com');
     await until(() => server.mails.length > 0);
     expect(server.mails).toMatchObject([{ to: ['a@example.com'] }]);
+    const logger = new KeepingLogger();
+    const row = notification({ integration: 'team/email[0]' });
+    const transitions = [{ kind: 'notification', outcome: result, row, detail: result.detail }];
+    warnOfFailedAttempts({ transitions } as unknown as AppliedEntry, logger);
+    expect(logger.lines).toMatchObject([{ level: 'warn', fields: { detail: result.detail } }]);
+  });
+
+  test('reaches a deferred recipient later, and the others once; an hour of deferrals ends it', async () => {
+    const server = await startSmtpServer({ tls: 'none' });
+    const clock = new HandClock(0);
+    const to = 'a@example.com, later@example.com, full@example.com, nobody@example.com';
+    const item = `require_tls: false, to: '${to}'`;
+
+    const results: DeliveryResult[] = [];
+    while (results.length < 10 && results.at(-1)?.result !== 'delivered') {
+      results.push(await send(server.port, item, {}, { idempotencyKey: 'c/8' }, undefined, clock));
+      clock.advance(9 * 60_000);
+    }
+
+    expect(results).toHaveLength(8);
+    expect(results[0]).toMatchObject({ result: 'unknown', status: 450 });
+    expect(results[0]?.detail).toContain('deferred for later@example.com (450 4.2.0 greylisted)');
+    expect(results[7]?.detail).toMatch(/^refused for nobody@.*550.*full@.*452/);
+    await until(() => server.mails.length > 1);
+    expect(server.mails).toMatchObject([{ to: ['a@example.com'] }, { to: ['later@example.com'] }]);
+  });
+
+  test('has address headers that hold no address', async () => {
+    const server = await startSmtpServer({ tls: 'none' });
+    const given = `To: Ops, From: Störung, Reply-To: 'Zoë <z@example.com>', Cc: 'all:;', Sender: "a\\r\\nX-Own: 1"`;
+
+    await send(server.port, `require_tls: false, headers: {${given}}`);
+
+    await until(() => server.mails.length > 0);
+    expect(server.mails[0]).toMatchObject({
+      to: ['team@example.com', 'b@example.com'],
+      headers: { to: 'Ops', from: 'Störung', 'reply-to': 'Zoë <z@example.com>', cc: 'all:;' },
+    });
+    expect(server.mails[0]?.headers).not.toHaveProperty('x-own');
+  });
+
+  test.each(['starttls', 'implicit'] as const)(
+    'trusts the machine’s authorities: %s',
+    async (tls) => {
+      const server = await startSmtpServer({ tls });
+      const file = `${await scratch()}/company.pem`;
+      await writeFile(file, CERTIFICATE);
+      vi.stubEnv('SSL_CERT_FILE', file);
+      onTestFinished(() => void vi.unstubAllEnvs());
+
+      const item = `force_implicit_tls: ${tls === 'implicit'}, tls_config: {server_name: hook.example.com}`;
+      expect(await send(server.port, item)).toMatchObject({ result: 'delivered' });
+    },
+  );
+
+  test('reaches a server that is slow to greet at the second try, and waits for its scan', async () => {
+    const clock = new HandClock(0);
+    const server = createServer((socket) => {
+      socket.on('error', () => undefined).write('220 mail.example.com\r\n');
+      let isInMessage = false;
+      socket.on('data', (bytes) => {
+        const text = bytes.toString();
+        if (isInMessage && !text.endsWith('.\r\n')) return;
+        if (isInMessage || text.startsWith('EHLO')) clock.advance(isInMessage ? 180_000 : 45_000);
+        isInMessage = text === 'DATA\r\n';
+        socket.write(isInMessage ? '354 go on\r\n' : '250 ok\r\n');
+      });
+    }).listen(0, '127.0.0.1');
+    onTestFinished(() => void server.close());
+    await once(server, 'listening');
+    const { port } = server.address() as AddressInfo;
+    const attempt = () => send(port, `require_tls: false, html: ''`, {}, {}, undefined, clock);
+
+    expect(await attempt()).toMatchObject({ result: 'retry', detail: 'no answer within 30000 ms' });
+    expect(await attempt()).toMatchObject({ result: 'delivered' });
   });
 
   test('cannot get a header from a label, and is rejected for an invalid address', async () => {

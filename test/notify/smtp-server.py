@@ -17,6 +17,7 @@ import sys
 from aiosmtpd.smtp import SMTP, AuthResult, MISSING
 
 settings = json.loads(sys.argv[1])
+asked = set()
 USER = b"user"
 PASSWORD = b"password"
 
@@ -58,6 +59,11 @@ class Handler:
     async def handle_RCPT(self, server, session, envelope, address, options):
         if address.startswith("nobody@"):
             return "550 5.1.1 no such user"
+        if address.startswith("full@"):
+            return "452 4.2.2 mailbox full"
+        if address.startswith("later@") and address not in asked:
+            asked.add(address)
+            return "450 4.2.0 greylisted"
         envelope.rcpt_tos.append(address)
         return "250 OK"
 

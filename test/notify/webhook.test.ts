@@ -1,14 +1,19 @@
+import { once } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import http, { type IncomingMessage, type RequestListener, type Server } from 'node:http';
 import https from 'node:https';
 import net, { type AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { brotliCompressSync, gzipSync } from 'node:zlib';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { UNREADABLE_STATUS } from '../../src/commands/delivery.ts';
 import { timeZones } from '../../src/io/daemon/time-zones.ts';
 import { createNotifiers } from '../../src/io/notify/notifiers.ts';
 import type { Clock, Delivery, DeliveryResult } from '../../src/io/ports.ts';
+import { CERTIFICATE as OTHER_CERTIFICATE } from '../discovery/certificate.ts';
+import { HandClock } from '../support/hand-clock.ts';
+import { hasOpenssl, webCertificate } from '../support/web-certificates.ts';
 import { CERTIFICATE, KEY } from './certificate.ts';
 import { notification } from './notifications.ts';
 
@@ -34,6 +39,7 @@ beforeEach(async () => {
 });
 
 afterEach(async () => {
+  vi.unstubAllEnvs();
   for (const close of closers.splice(0)) close();
   await rm(folder, { recursive: true });
 });
@@ -96,10 +102,12 @@ async function send(
   settings: Record<string, unknown>,
   delivery: Partial<Delivery> = {},
   signal = new AbortController().signal,
+  time = clock,
 ): Promise<DeliveryResult> {
-  const webhook = createNotifiers({ version: '0.1.0' }, { clock, zones: timeZones }).byType.get(
-    'webhook',
-  );
+  const webhook = createNotifiers(
+    { version: '0.1.0' },
+    { clock: time, zones: timeZones },
+  ).byType.get('webhook');
   if (webhook === undefined) throw new Error('there is no webhook');
   return webhook.send(
     {
@@ -483,7 +491,11 @@ describe('a redirect', () => {
     const { url } = await receiver((_, response) =>
       response.writeHead(302, { location: target.url }).end(),
     );
-    expect(await send({ url })).toMatchObject({ result: 'rejected', status: 302 });
+    expect(await send({ url })).toMatchObject({
+      result: 'rejected',
+      status: 302,
+      detail: expect.stringContaining(`redirects to 127.0.0.1:${target.port} as a GET`),
+    });
     expect(target.heard).toHaveLength(0);
   });
 
@@ -496,6 +508,27 @@ describe('a redirect', () => {
     expect(await send({ url, http_config })).toMatchObject({ result: 'rejected', status: 307 });
     expect(target.heard).toHaveLength(0);
   });
+
+  it.each([
+    ['/result/7', 200, 'delivered'],
+    ['/result/7', 404, 'delivered'],
+    ['/result/7', 503, 'delivered'],
+    ['http://127.0.0.1:9/', 0, 'delivered'],
+    ['/result/7', 401, 'rejected'],
+    ['/users/sign_in', 200, 'rejected'],
+    ['/portal?rd=%2Fhook', 200, 'rejected'],
+  ])(
+    'with 303 to %s, which answers %d, is %s and not repeated',
+    async (location, status, result) => {
+      const { heard, url } = await receiver((request, response) =>
+        request.method === 'POST'
+          ? response.writeHead(303, { location }).end()
+          : response.writeHead(status).end(),
+      );
+      expect(await send({ url })).toMatchObject({ result });
+      expect(heard.filter(({ body }) => body !== '')).toHaveLength(1);
+    },
+  );
 
   it('in a circle ends', async () => {
     const { heard, url } = await receiver((request, response) =>
@@ -532,6 +565,20 @@ describe('credentials', () => {
     const { heard, url } = await receiver();
     await send({ url, http_config });
     expect(heard[0]?.headers.authorization).toBe(expected);
+  });
+
+  it('of a file in UTF-16 are read, and in Latin-1 refused with its name', async () => {
+    const { heard, url } = await receiver();
+    const file = path.join(folder, 'token');
+    const http_config = { bearer_token_file: file };
+    await writeFile(file, '\uFEFFabc\r\n', 'utf16le');
+    await send({ url, http_config });
+    await writeFile(file, 'ab\xe4', 'latin1');
+    const { detail } = await send({ url, http_config });
+
+    expect(heard.map(({ headers }) => headers.authorization)).toEqual(['Bearer abc']);
+    expect(detail).toContain(`${file}:1:3: is not UTF-8`);
+    expect(detail).not.toContain('0xE4');
   });
 
   it('of the URL are a header, and no part of the request line', async () => {
@@ -682,6 +729,50 @@ describe('TLS', () => {
     expect(heard).toHaveLength(0);
   });
 
+  it.each(['SSL_CERT_FILE', 'SSL_CERT_DIR', 'NODE_EXTRA_CA_CERTS'])(
+    'trusts what %s names, also behind a damaged certificate, unless ca_file replaces it',
+    async (variable) => {
+      const { url } = await secureReceiver();
+      const file = path.join(folder, 'company.crt');
+      const damaged = '-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n';
+      await writeFile(file, `# B\xfcro\n${damaged}${CERTIFICATE}`, 'latin1');
+      vi.stubEnv(variable, variable === 'SSL_CERT_DIR' ? `${folder}/none:${folder}` : file);
+      const sendWith = async (tls: object) => {
+        const tls_config = { server_name: 'hook.example.com', ...tls };
+        return (await send({ url, http_config: { tls_config } })).result;
+      };
+
+      expect(await sendWith({})).toBe('delivered');
+      expect(await sendWith({ ca_file: file })).toBe('delivered');
+      expect(await sendWith({ ca: OTHER_CERTIFICATE })).toBe('retry');
+    },
+  );
+
+  it.skipIf(!hasOpenssl)('trusts a proxy and a token server by the same authorities', async () => {
+    const { cert, key, certFile } = await webCertificate(folder, 'company');
+    const heard: Heard[] = [];
+    const answer: RequestListener = (_, response) => response.end('{"access_token":"company"}');
+    const server = https.createServer({ cert, key }, noting(heard, answer));
+    const at = `https://127.0.0.1:${await portOf(server)}`;
+    closers.push(() => server.closeAllConnections());
+    const sendWith = async (http: object) =>
+      (await send({ url: 'http://hook.test/', http_config: { proxy_url: at, ...http } })).result;
+
+    expect(await sendWith({})).toBe('retry');
+    expect(await sendWith({ tls_config: { ca_file: certFile } })).toBe('delivered');
+    vi.stubEnv('SSL_CERT_FILE', certFile);
+    expect(await sendWith({ oauth2: { client_id: 'a', token_url: at } })).toBe('delivered');
+    expect(heard.at(-1)?.headers.authorization).toBe('Bearer company');
+  });
+
+  it('names a file of authorities that has none', async () => {
+    const { url } = await secureReceiver();
+    const ca_file = path.join(folder, 'ca.pem');
+    await writeFile(ca_file, KEY);
+    const { detail } = await send({ url, http_config: { tls_config: { ca_file } } });
+    expect(detail).toContain(`${ca_file}: has no certificate`);
+  });
+
   it('can be set to trust any certificate', async () => {
     const { url } = await secureReceiver();
     const http_config = { tls_config: { insecure_skip_verify: true } };
@@ -701,6 +792,16 @@ describe('a proxy', () => {
     });
   });
 
+  it('of the environment may be HOST:PORT, and gets no header that it would pass on', async () => {
+    const proxy = await receiver();
+    vi.stubEnv('HTTP_PROXY', `127.0.0.1:${proxy.port}`);
+    const proxy_connect_header = { 'X-Tunnel-Key': ['a'], 'Proxy-Authorization': ['b'] };
+    const http_config = { proxy_from_environment: true, proxy_connect_header };
+    await send({ url: 'http://hook.test/', http_config });
+    expect(proxy.heard).toMatchObject([{ headers: { 'proxy-authorization': 'b' } }]);
+    expect(proxy.heard[0]?.headers).not.toHaveProperty('x-tunnel-key');
+  });
+
   it('that refuses the tunnel means that the receiver certainly did not get the notification', async () => {
     const proxy = http.createServer();
     proxy.on('connect', (_, socket) => socket.end('HTTP/1.1 403 Forbidden\r\n\r\n'));
@@ -710,5 +811,101 @@ describe('a proxy', () => {
       result: 'retry',
       status: 0,
     });
+  });
+});
+
+describe('a compressed answer', () => {
+  it.each([
+    ['gzip', gzipSync],
+    ['br', brotliCompressSync],
+    ['gzip', (text: string) => text],
+  ])('is read: %s', async (coding, compress) => {
+    const { url } = await receiver((_, response) =>
+      response.writeHead(400, { 'content-encoding': coding }).end(compress('no such room')),
+    );
+    expect(await send({ url })).toMatchObject({ result: 'rejected', detail: 'no such room' });
+  });
+});
+
+describe('a token of OAuth 2', () => {
+  it('may come as a form and behind a redirect, once for all who wait', async () => {
+    const tokens = await receiver((_, response) => response.end('access_token=formed&scope=a'));
+    const moved = await receiver((_, response) =>
+      response.writeHead(308, { location: tokens.url }).end(),
+    );
+    const { heard, url } = await receiver();
+    const http_config = { oauth2: { client_id: 'a', client_secret: 'b', token_url: moved.url } };
+
+    await Promise.all([1, 2, 3].map(() => send({ url, http_config })));
+
+    expect(heard.map(({ headers }) => headers.authorization)).toEqual(
+      [1, 2, 3].map(() => 'Bearer formed'),
+    );
+    expect(tokens.heard).toMatchObject([{ body: 'grant_type=client_credentials' }]);
+  });
+
+  it('that was revoked is replaced within the attempt', async () => {
+    const tokens = await receiver((_, response) =>
+      response.end(`{"access_token":"t${tokens.heard.length}"}`),
+    );
+    const { url } = await receiver(({ headers }, response) =>
+      response.writeHead(headers.authorization === 'Bearer t1' ? 401 : 200).end(),
+    );
+    const http_config = { oauth2: { client_id: 'a', token_url: tokens.url } };
+    expect(await send({ url, http_config })).toMatchObject({ result: 'delivered' });
+  });
+});
+
+describe('a way that is slow each time', () => {
+  /** The results of attempts until one is delivered, by a clock that only the servers move. */
+  async function attempts(time: HandClock, settings: Record<string, unknown>): Promise<string[]> {
+    const about = { notification: notification({ integration: String(settings['url']) }) };
+    const results: string[] = [];
+    while (results.length < 4 && results.at(-1) !== 'delivered') {
+      results.push((await send(settings, about, undefined, time)).result);
+    }
+    return results;
+  }
+
+  it.each([5_000, 25_000])('carries the second attempt when TLS takes %d ms', async (tookMs) => {
+    const time = new HandClock(0);
+    const secure = https.createServer({ cert: CERTIFICATE, key: KEY }, (_, to) => to.end());
+    const slow = net.createServer((socket) => {
+      closers.push(() => socket.destroy());
+      void once(
+        socket.on('error', () => undefined),
+        'readable',
+      ).then(() => {
+        time.advance(tookMs);
+        return secure.emit('connection', socket);
+      });
+    });
+    const url = `https://127.0.0.1:${await portOf(slow)}/`;
+    const http_config = { tls_config: { insecure_skip_verify: true } };
+    expect(await attempts(time, { url, http_config })).toEqual(['retry', 'delivered']);
+  });
+
+  it('gives a receiver that answers after 40 s one copy, and later notifications none', async () => {
+    const time = new HandClock(0);
+    const { url } = await receiver((_, response) => {
+      time.advance(40_000);
+      response.end();
+    });
+    expect(await attempts(time, { url })).toEqual(['unknown', 'delivered']);
+    time.advance(4 * 3_600_000);
+    expect(await attempts(time, { url })).toEqual(['delivered']);
+    expect(await attempts(time, { url, timeout_ms: 20_000 })).not.toContain('delivered');
+  });
+
+  it('gets a token that takes longer than the timeout of the receiver', async () => {
+    const time = new HandClock(0);
+    const tokens = await receiver((_, response) => {
+      time.advance(5_000);
+      response.end('{"access_token":"late"}');
+    });
+    const { url } = await receiver();
+    const http_config = { oauth2: { client_id: 'a', token_url: tokens.url } };
+    const results = await attempts(time, { url, http_config, timeout_ms: 3_000 });
+    expect(results).toEqual(['retry', 'delivered']);
   });
 });
