@@ -10,7 +10,7 @@ import { spawn } from 'node:child_process';
 import { appendFileSync, copyFileSync, readdirSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
-import { ensureBenchTools, pythonPath, toolsPath } from './debian-tools.mjs';
+import { ensureBenchTools, PATH, pythonPath } from './debian-tools.mjs';
 import { ensureBuilt, ensureInstalled, root, run } from './prepare.mjs';
 
 const results = path.join(root, 'bench/results.jsonl');
@@ -50,7 +50,7 @@ function measure(name) {
     cwd: root,
     env: {
       ...process.env,
-      PATH: `${process.env.PATH}:${toolsPath}`,
+      PATH,
       PYTHONPATH: [process.env.PYTHONPATH, pythonPath].filter(Boolean).join(':'),
     },
     stdio: ['ignore', 'pipe', 'inherit'],

@@ -1,19 +1,20 @@
 /**
  * Installs the third-party programs from Debian that black-box tests and benchmarks use.
  *
- * Promise: nothing is installed and nothing is started. A package that is missing is downloaded
- * and unpacked into node_modules/.cache, so deleting that folder undoes it; where that cannot be
- * done, the tests that need the program are skipped and the reason is given.
+ * Promise: nothing is installed and nothing is started. Packages are downloaded and unpacked into
+ * node_modules/.cache, so deleting that folder undoes it. Their programs precede those of the machine,
+ * which may have other versions. Tests without their program are skipped, and the reason is given.
  */
 
-import { mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { root, run } from './prepare.mjs';
 
 const cache = path.join(root, 'node_modules/.cache/debian-tools');
 
-/** Folder that holds the unpacked programs; the tests find it at the end of PATH. */
-export const toolsPath = path.join(cache, 'usr/bin');
+/** Folder that holds the unpacked programs; tests and benchmarks run with {@link PATH}. */
+const toolsPath = path.join(cache, 'usr/bin');
+export const PATH = `${toolsPath}:${process.env.PATH}`;
 
 /** Program a test calls → packages that have it, and what cannot be shown without it. */
 const tools = [
@@ -33,6 +34,7 @@ const tools = [
   },
   {
     program: 'strace',
+    anyVersion: true,
     packages: ['strace'],
     shows: 'a leader whose disk is slow transfers leadership',
   },
@@ -87,6 +89,7 @@ const laterTools = [
 const browsers = [
   {
     program: 'chromium',
+    anyVersion: true,
     packages: ['chromium', 'fonts-dejavu-core'],
     shows: 'the web interface works in a browser',
   },
@@ -125,22 +128,24 @@ export async function ensureBenchTools() {
 }
 
 async function ensure(wanted, fetch = fetchPackages) {
-  const missing = await missingOf(wanted);
+  const pinned = ({ program, anyVersion }) =>
+    anyVersion ? isOnPath(program) : existsSync(path.join(toolsPath, program));
+  const missing = await missingOf(wanted, pinned);
   if (missing.length === 0) return [];
   const failure = await fetch([...new Set(missing.flatMap((tool) => tool.packages))]);
-  return (await missingOf(wanted)).map(
+  return (await missingOf(wanted, ({ program }) => isOnPath(program))).map(
     ({ program, shows }) => `skipped, because ${program} is missing (${failure}): ${shows}`,
   );
 }
 
-async function missingOf(wanted) {
-  const found = await Promise.all(wanted.map(({ program }) => isOnPath(program)));
+async function missingOf(wanted, isThere) {
+  const found = await Promise.all(wanted.map(async (tool) => isThere(tool)));
   return wanted.filter((_, index) => !found[index]);
 }
 
 async function isOnPath(program) {
   const { code } = await run(['sh', '-c', `command -v ${program}`], {
-    env: { ...process.env, PATH: `${process.env.PATH}:${toolsPath}` },
+    env: { ...process.env, PATH },
   });
   return code === 0;
 }

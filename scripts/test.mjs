@@ -9,7 +9,7 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { ensureDebianTools, toolsPath } from './debian-tools.mjs';
+import { ensureDebianTools, PATH } from './debian-tools.mjs';
 import { ensureBuilt, ensureInstalled, root, run } from './prepare.mjs';
 
 await ensureInstalled();
@@ -39,7 +39,6 @@ async function runChecks() {
 async function runTests(args) {
   const folder = mkdtempSync(path.join(tmpdir(), 'tocsin-test-'));
   const file = path.join(folder, 'report.json');
-  const PATH = `${process.env.PATH}:${toolsPath}`;
   try {
     const { code } = await run(
       [

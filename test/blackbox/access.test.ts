@@ -6,10 +6,10 @@ import { rename, writeFile } from 'node:fs/promises';
 import { expect, it, onTestFinished } from 'vitest';
 import { hasOpenssl, webCertificate, type WebCertificate } from '../support/web-certificates.ts';
 import { freePort } from '../support/ports.ts';
+import { hasTool } from '../support/tools.ts';
 import {
   command,
   configFile,
-  has,
   Receiver,
   refused,
   scratch,
@@ -27,9 +27,9 @@ const ANN = '$2b$10$Dbokpt62uFCA7N.wHdnc.epidMbT4RlN6ao0nwvreQNg4dR1qbpCe';
 const PUSH = 'push-token-0123456789abcdef';
 const ADMIN = 'admin-token-0123456789abcdef';
 
-const amtoolHere = await has('amtool');
-const prometheusHere = await has('prometheus');
-const curlHere = await has('curl');
+const amtoolHere = hasTool('amtool');
+const prometheusHere = hasTool('prometheus');
+const curlHere = hasTool('curl');
 
 async function secured(certificate: WebCertificate | null, folder: string) {
   const receiver = await Receiver.listen();

@@ -8,7 +8,8 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { command, configFile, has, scratch, start, tocsin, type Daemon } from './program.ts';
+import { hasTool } from '../support/tools.ts';
+import { command, configFile, scratch, start, tocsin, type Daemon } from './program.ts';
 
 const CONFIG = `
 route:
@@ -83,7 +84,7 @@ it('silences are exported to another cluster and to amtool, and are imported onl
     /^[\da-f-]{36}\n$/,
   );
 
-  if (!(await has('amtool-later'))) return skip('amtool cannot be fetched here');
+  if (!hasTool('amtool-later')) return skip('amtool cannot be fetched here');
   const url = `--alertmanager.url=${to.url('')}`;
   const imported = await command('amtool-later', url, 'silence', 'import', '--force', file);
   expect(imported).toMatchObject({ code: 0 });
@@ -126,7 +127,7 @@ describe('tocsin check routes', () => {
     expect(wrong).toMatchObject({ code: 1 });
     expect(wrong.stderr).toContain('it goes to team');
 
-    if (!(await has('amtool-later'))) return skip('amtool cannot be fetched here');
+    if (!hasTool('amtool-later')) return skip('amtool cannot be fetched here');
     const test = ['config', 'routes', 'test', `--config.file=${file}`, ...labels];
     expect((await command('amtool-later', ...test)).stdout.trim()).toBe(receivers.join(','));
   });

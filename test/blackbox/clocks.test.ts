@@ -2,13 +2,13 @@
  * Wall clocks of real processes that step; libfaketime changes the time that the kernel returns.
  */
 
-import { readdirSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { hasTool } from '../support/tools.ts';
 import {
   command,
   configFile,
-  has,
   Receiver,
   scratch,
   start,
@@ -25,7 +25,7 @@ checks: [{name: Hi, series: 'p.*', above: 90, for: 4s}]
 const HOUR_S = 3_600;
 const PATIENCE_MS = 120_000;
 
-const isThere = await has('faketime');
+const isThere = hasTool('faketime');
 
 /** The clock of one process: the real one plus an offset in seconds. */
 class Leaping {
@@ -54,11 +54,11 @@ class Leaping {
 async function library(): Promise<string> {
   const { stdout } = await command('sh', '-c', 'command -v faketime');
   const lib = path.join(path.dirname(stdout.trim()), '../lib');
-  const found = readdirSync(lib, { recursive: true, encoding: 'utf8' }).find((file) =>
-    file.endsWith('faketime/libfaketimeMT.so.1'),
-  );
+  const found = ['', ...readdirSync(lib)]
+    .map((folder) => path.join(lib, folder, 'faketime/libfaketimeMT.so.1'))
+    .find((file) => existsSync(file));
   if (found === undefined) throw new Error(`no libfaketime under ${lib}`);
-  return path.join(lib, found);
+  return found;
 }
 
 function sleep(ms: number): Promise<void> {

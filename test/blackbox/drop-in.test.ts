@@ -10,15 +10,8 @@ import { expect, it, onTestFinished } from 'vitest';
 import { startSink } from '../notify/sink.ts';
 import { hasSmtpServer, startSmtpServer } from '../notify/smtp-server.ts';
 import { freePorts } from '../support/ports.ts';
-import {
-  configFile,
-  has,
-  leaderOf,
-  scratch,
-  startAsAlertmanager,
-  together,
-  until,
-} from './program.ts';
+import { hasTool } from '../support/tools.ts';
+import { configFile, leaderOf, scratch, startAsAlertmanager, together, until } from './program.ts';
 
 /** A usual configuration; only the addresses of the providers lead to this machine. */
 const configuration = (proxyUrl: string, smtpPort: number): string => `
@@ -43,7 +36,7 @@ const TEMPLATE =
 const rules = (expression: string): string =>
   `groups: [{name: g, interval: 1s, rules: [{alert: HostDown, expr: '${expression}', labels: {host: h1}}]}]`;
 
-const areHere = hasSmtpServer && (await has('prometheus'));
+const areHere = hasSmtpServer && hasTool('prometheus');
 
 it.runIf(areHere)(
   'each receiver gets one notification about the alert and one about its end',

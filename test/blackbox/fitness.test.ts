@@ -6,10 +6,10 @@
 import { spawn } from 'node:child_process';
 import path from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { hasTool } from '../support/tools.ts';
 import {
   command,
   configFile,
-  has,
   members,
   Receiver,
   scratch,
@@ -160,7 +160,7 @@ test(
   PATIENCE_MS,
 );
 
-const prlimit = (await has('prlimit')) ? '' : ' (skipped: there is no prlimit here)';
+const prlimit = hasTool('prlimit') ? '' : ' (skipped: there is no prlimit here)';
 test.skipIf(prlimit !== '')(
   `a leader without file descriptors transfers leadership to a member that has some${prlimit}`,
   async () => {
@@ -213,7 +213,7 @@ function slowSyncs({ daemon }: Member, ms: number): void {
 
 /** Why syncs cannot be slowed down here; empty when they can. */
 async function whyNoStrace(): Promise<string> {
-  if (!(await has('strace'))) return ' (skipped: there is no strace here)';
+  if (!hasTool('strace')) return ' (skipped: there is no strace here)';
   const sleeping = spawn('sleep', ['60'], { stdio: 'ignore' });
   try {
     const args = ['-qq', '-o', '/dev/null', '-e', 'trace=none', '-p', String(sleeping.pid)];

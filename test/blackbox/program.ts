@@ -333,11 +333,6 @@ export async function together(daemons: readonly Daemon[]): Promise<void> {
   }
 }
 
-/** Whether a program of somebody else is there; `npm test` fetches what it can. */
-export async function has(program: string): Promise<boolean> {
-  return (await command('sh', '-c', `command -v ${program}`)).code === 0;
-}
-
 function hostPort(address: string): { host: string; port: number } {
   const at = address.lastIndexOf(':');
   return { host: address.slice(0, at), port: Number(address.slice(at + 1)) };

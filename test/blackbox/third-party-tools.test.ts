@@ -4,15 +4,16 @@ import { spawn } from 'node:child_process';
 import { writeFile } from 'node:fs/promises';
 import { expect, it, onTestFinished } from 'vitest';
 import { freePort } from '../support/ports.ts';
-import { command, configFile, has, Receiver, scratch, start, until } from './program.ts';
+import { hasTool } from '../support/tools.ts';
+import { command, configFile, Receiver, scratch, start, until } from './program.ts';
 
 const CONFIG = `
 route: {receiver: team, group_by: [alertname], group_wait: 0s, group_interval: 1s}
 receivers: [{name: team, webhook_configs: [{url: 'URL'}]}]
 `;
 
-const amtoolHere = await has('amtool');
-const prometheusHere = await has('prometheus');
+const amtoolHere = hasTool('amtool');
+const prometheusHere = hasTool('prometheus');
 
 it.runIf(amtoolHere)('amtool adds, queries and silences alerts', async () => {
   const folder = await scratch();

@@ -5,9 +5,10 @@ import type { IntervalPart } from '../../src/commands/config.ts';
 import { integrationKey } from '../../src/commands/config.ts';
 import { readConfig } from '../../src/io/config/read.ts';
 import { DEFAULT_STATE_LIMITS } from '../../src/projections/state-limits.ts';
+import { hasTool } from '../support/tools.ts';
 import { BASE, configOf, warningsOf } from './reading.ts';
 
-const amtool = spawnSync('amtool', ['--version']).status === 0;
+const amtool = hasTool('amtool');
 
 test('limits of the state are part of the command, and those that the file leaves out have defaults', () => {
   const limitsOf = (lines: string): unknown => {

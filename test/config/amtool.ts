@@ -4,6 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { hasTool } from '../support/tools.ts';
 
 export type Verdict =
   | { readonly kind: 'accepted' }
@@ -14,8 +15,8 @@ export type Verdict =
 /** The version of Debian stable, 0.25, and that of the newest Debian. */
 export type AmtoolProgram = 'amtool' | 'amtool-later';
 
-export const hasAmtool = spawnSync('amtool', ['--version']).status === 0;
-export const hasLaterAmtool = spawnSync('amtool-later', ['--version']).status === 0;
+export const hasAmtool = hasTool('amtool');
+export const hasLaterAmtool = hasTool('amtool-later');
 
 /** Files of one process; a panic ends it, and the rest goes to the next one. */
 const BATCH = 400;

@@ -3,7 +3,7 @@
  * again, and the nodes that use it for discovery.
  */
 
-import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
+import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -19,8 +19,9 @@ import {
 import type { Clock } from '../../src/io/ports.ts';
 import { KeepingLogger, realClock } from '../monitors/world.ts';
 import { freePort } from '../support/ports.ts';
+import { hasTool } from '../support/tools.ts';
 
-export const hasEtcd = spawnSync('etcd', ['--version']).status === 0;
+export const hasEtcd = hasTool('etcd');
 
 export interface EtcdFiles {
   readonly certificate: string;

@@ -6,7 +6,6 @@
  * its own sections.
  */
 
-import { spawnSync } from 'node:child_process';
 import { writeFile } from 'node:fs/promises';
 import { expect, it } from 'vitest';
 import {
@@ -18,6 +17,7 @@ import {
   until,
   type Finished,
 } from '../blackbox/program.ts';
+import { hasTool } from '../support/tools.ts';
 import { startAlertmanager } from './alertmanager/oracle.ts';
 
 const SHARED = `
@@ -93,7 +93,7 @@ monitors:
 checks: [{name: Hi, series: 'a.*', above: 1}]
 `;
 
-const hasAmtool = spawnSync('amtool', ['--version']).status === 0;
+const hasAmtool = hasTool('amtool');
 
 it(
   'amtool prints the same of Alertmanager and of Tocsin',

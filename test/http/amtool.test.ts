@@ -1,11 +1,12 @@
 /** The real amtool (Debian's prometheus-alertmanager), unmodified, against the server. */
 
-import { execFile, spawnSync } from 'node:child_process';
+import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { describe, expect, it } from 'vitest';
+import { hasTool } from '../support/tools.ts';
 import { openDesk, type Desk } from './harness.ts';
 
-const hasAmtool = spawnSync('amtool', ['--version']).status === 0;
+const hasAmtool = hasTool('amtool');
 const execute = promisify(execFile);
 
 /** amtool sends and compares the time of day, so the clock of the server follows it. */

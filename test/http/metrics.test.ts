@@ -5,6 +5,7 @@ import { describe, expect, it } from 'vitest';
 import type { Outcome } from '../../src/commands/delivery.ts';
 import type { Notification } from '../../src/projections/state.ts';
 import { receiver } from '../support/scenario-config.ts';
+import { hasTool } from '../support/tools.ts';
 import { NOON, openDesk, type Desk } from './harness.ts';
 import { collectGarbage } from '../support/garbage.ts';
 
@@ -15,7 +16,7 @@ async function scrape(desk: Desk): Promise<string> {
   return answer.text;
 }
 
-const hasPromtool = spawnSync('promtool', ['--version']).status === 0;
+const hasPromtool = hasTool('promtool');
 
 describe('GET /metrics', () => {
   it('every contract name and every label set exists from the first scrape', async () => {

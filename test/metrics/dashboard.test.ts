@@ -1,6 +1,6 @@
 /** The published Grafana dashboard uses only metrics that a node has. */
 
-import { execFileSync, spawnSync } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -8,6 +8,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { createMetrics } from '../../src/io/metrics/metrics.ts';
 import { StandingClock } from '../monitors/world.ts';
 import { InstantNode } from '../support/instant-node.ts';
+import { hasTool } from '../support/tools.ts';
 
 interface Panel {
   readonly id: number;
@@ -40,7 +41,7 @@ const { panels, templating } = dashboard;
 const expressions = panels.flatMap(({ targets = [] }) => targets.map(({ expr }) => expr));
 const questions = [...expressions, ...templating.list.flatMap(({ definition = [] }) => definition)];
 
-const hasPromtool = spawnSync('promtool', ['--version']).status === 0;
+const hasPromtool = hasTool('promtool');
 
 /** The `/metrics` of a new node. */
 async function figures(): Promise<readonly string[]> {

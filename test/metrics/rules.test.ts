@@ -13,12 +13,13 @@ import { configCommand, pushed, START } from '../node/world.ts';
 import { HandClock } from '../support/hand-clock.ts';
 import { InstantNode } from '../support/instant-node.ts';
 import { config, route } from '../support/scenario-config.ts';
+import { hasTool } from '../support/tools.ts';
 
 const folder = path.resolve(import.meta.dirname, '../../examples/prometheus');
 const rules = readFileSync(path.join(folder, 'tocsin-rules.yml'), 'utf8');
 const stories = readFileSync(path.join(folder, 'tocsin-rules-test.yml'), 'utf8');
 
-const hasPromtool = spawnSync('promtool', ['--version']).status === 0;
+const hasPromtool = hasTool('promtool');
 
 function metricsOf(node: InstantNode, integrations: readonly string[]): Metrics {
   const metrics = createMetrics({

@@ -7,6 +7,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { parseSamples, samplesText } from '../../src/io/pipeline-test/series-notation.ts';
 import { temporaryFolder } from '../cli/recording.ts';
+import { hasTool } from '../support/tools.ts';
 
 const _ = null;
 
@@ -49,7 +50,7 @@ describe('the values of a series', () => {
   });
 });
 
-const hasPromtool = spawnSync('promtool', ['--version']).status === 0;
+const hasPromtool = hasTool('promtool');
 
 it.skipIf(!hasPromtool)('promtool reads the same values', async () => {
   const number = fc.constantFrom('0', '7', '1.25', '.1', '1e2', '017', '3.', '2E-1');

@@ -7,6 +7,7 @@ import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { labelsFrom } from '../../src/commands/labels.ts';
 import { alertTexts, faultOfText } from '../../src/io/template/alert-texts.ts';
+import { hasTool } from '../support/tools.ts';
 
 const LABELS = { alertname: 'Test', host: 'web-1.example.org:9100', job: 'node', empty: '' };
 
@@ -36,7 +37,7 @@ const TEXTS = [
 
 const VALUES = [95.5, 0, -12.5, 0.000123, 1_234_567.8, 86_461, 3];
 
-const hasPromtool = spawnSync('promtool', ['--version']).status === 0;
+const hasPromtool = hasTool('promtool');
 
 describe('the texts of a check', () => {
   it.skipIf(!hasPromtool)('are what `promtool test rules` expects of those of a rule', () => {

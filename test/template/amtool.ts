@@ -4,16 +4,17 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { hasTool } from '../support/tools.ts';
 
 /** The output, or why there is none. */
 export type Rendering =
   | { readonly ok: true; readonly text: string }
   | { readonly ok: false; readonly why: string };
 
-export const hasAmtool = spawnSync('amtool', ['--version']).status === 0;
+export const hasAmtool = hasTool('amtool');
 
 /** That of a newer Debian, with the default templates of its Alertmanager. */
-export const hasLaterAmtool = spawnSync('amtool-later', ['--version']).status === 0;
+export const hasLaterAmtool = hasTool('amtool-later');
 
 export interface AmtoolOptions {
   /** `amtool` unless given. */

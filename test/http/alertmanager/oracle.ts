@@ -9,12 +9,10 @@ import path from 'node:path';
 import { onTestFinished } from 'vitest';
 import { scratch, until } from '../../blackbox/program.ts';
 import { freePort } from '../../support/ports.ts';
+import { hasTool } from '../../support/tools.ts';
 
 /** The one of the stable Debian, 0.25, and the one of the newest. */
 export type AlertmanagerProgram = 'prometheus-alertmanager' | 'alertmanager-later';
-
-/** Where its package would have put its templates; it does not start without them. */
-const TEMPLATES = '/usr/share/prometheus/alertmanager';
 
 /**
  * Starts it on a free port; returns the address, or null if it is not installed or does not start.
@@ -41,8 +39,8 @@ export async function runAlertmanager(
   program: AlertmanagerProgram,
   flags: readonly string[] = [],
 ): Promise<RunningAlertmanager | null> {
+  if (!hasTool(program)) return null;
   const found = spawnSync('sh', ['-c', `command -v ${program}`], { encoding: 'utf8' });
-  if (found.status !== 0) return null;
   const file = realpathSync(found.stdout.trim());
   const folder = await scratch();
   await writeFile(`${folder}/alertmanager.yml`, config);
@@ -76,9 +74,12 @@ export async function runAlertmanager(
   return { address, storage: `${folder}/data`, stop };
 }
 
-/** A private mount shows it the unpacked templates. */
+/**
+ * It reads its default templates from /usr/share, which may have none, or those of another version. A
+ * private mount shows it its own.
+ */
 function shownTemplates(share: string): readonly string[] {
-  if (existsSync(TEMPLATES) || !existsSync(`${share}/prometheus/alertmanager`)) return [];
+  if (share === '/usr/share' || !existsSync(`${share}/prometheus/alertmanager`)) return [];
   const mount = `mount -t overlay overlay -o lowerdir=${share}:/usr/share /usr/share`;
   return ['unshare', '--mount', '--map-root-user', 'sh', '-c', `${mount} && exec "$@"`, 'sh'];
 }
