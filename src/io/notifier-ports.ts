@@ -28,6 +28,11 @@ export interface Delivery {
    * message; undefined without one, and for a group that fires again after its end was notified.
    */
   readonly receipt?: Receipt | undefined;
+  /**
+   * Milliseconds since the last attempt of unknown outcome for this group and integration ended, at
+   * least; undefined if there was none since the last delivery.
+   */
+  readonly uncertainForMs?: number | undefined;
   /** JSON of the integration's own settings. */
   readonly settings: string;
   readonly externalUrl: string;

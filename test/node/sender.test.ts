@@ -9,7 +9,7 @@ import { OWN_FAULT_STATUS, type Outcome } from '../../src/commands/delivery.ts';
 import { LIMITS } from '../../src/commands/limits.ts';
 import type { ApplyConfig } from '../../src/commands/config.ts';
 import { INITIAL_STATE } from '../../src/projections/initial.ts';
-import type { Notification, State } from '../../src/projections/state.ts';
+import type { Group, Notification, State } from '../../src/projections/state.ts';
 import { config } from '../support/scenario-config.ts';
 import { finished } from '../../src/projections/steps.ts';
 import { changedTable, emptyTable } from '../../src/projections/table.ts';
@@ -158,6 +158,48 @@ test.for(ANSWERS)('it records the part of %s that fits', async ([, result, rest]
     detail,
   } as const;
   expect(reported).toEqual([{ ...said, result: result.result, ...rest }]);
+});
+
+test.for([
+  ['of the same notification', '7.0', 7_500],
+  ['of a notification that this one replaced', '5.0', 7_500],
+  ['that a delivery has settled', null, undefined],
+] as const)('it tells the time since an unknown outcome %s', async ([, uncertain, expected]) => {
+  const time = new VirtualTime();
+  const attempts = [
+    { startedAt: 1_000, tookMs: 500, node: 'n1', result: 'unknown: no answer' },
+    { startedAt: 2_000, tookMs: 500, node: 'n1', result: 'retry 200: waiting' },
+  ];
+  const row = { ...TRYING, lastAt: 9_000 };
+  const doubt = { notification: uncertain, surely: [], maybe: [] };
+  const doubts = uncertain === null ? {} : { [row.integration]: doubt };
+  const group = { told: {}, doubts } as unknown as Group;
+  const base = stateWith(row);
+  const state = {
+    ...base,
+    groups: changedTable(base.groups, [[row.group, group]]),
+    notifications: changedTable(base.notifications, [[uncertain ?? '5.0', { ...row, attempts }]]),
+  };
+  const told: (number | undefined)[] = [];
+  const send: Notifier['send'] = ({ uncertainForMs }) => {
+    told.push(uncertainForMs);
+    return Promise.resolve(answered('delivered', {}));
+  };
+  const sender = new Sender(
+    { node: 'n1', clusterId: 'c', externalUrl: () => '' },
+    {
+      clock: new VirtualClock({ epochMs: 0 }, { time }),
+      logger: { debug: quiet, info: quiet, warn: quiet, error: quiet },
+      notifiers: new Map([['webhook', { type: 'webhook', probe: async () => true, send }]]),
+      state: () => state,
+      confirmLeadership: () => Promise.resolve({ isFresh: () => true }),
+      report: quiet,
+      onConnect: quiet,
+    },
+  );
+  sender.start({ kind: 'attempt', notification: '7.0', try: 1, node: 'n1' });
+  await time.run(1);
+  expect(told).toEqual([expected]);
 });
 
 function answered(

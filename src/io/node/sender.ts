@@ -239,6 +239,7 @@ export class Sender {
       try: notification.tries,
       idempotencyKey: `${this.#options.clusterId}/${keyOf(id, notification)}`,
       receipt: receiptFor(state(), notification),
+      uncertainForMs: uncertainForMs(state(), notification),
       settings: integration.settings,
       externalUrl: command.externalUrl ?? this.#options.externalUrl(),
       templates: command.templates,
@@ -282,4 +283,17 @@ export class Sender {
  */
 function attemptKey(id: string, tries: number): string {
   return `${id}/${tries}`;
+}
+
+/** For a notification whose attempt has begun. The uncertain attempt may be of one that it replaced. */
+function uncertainForMs(
+  { groups, notifications }: State,
+  { group, integration, lastAt: startedAt }: Notification,
+): number | undefined {
+  const doubt = get(groups, group)?.doubts?.[integration];
+  if (doubt === undefined) return undefined;
+  const attempts = get(notifications, doubt.notification)?.attempts ?? [];
+  // A row keeps only its last attempts; the oldest of them followed the uncertain one.
+  const last = attempts.findLast(({ result }) => result.startsWith('unknown')) ?? attempts[0];
+  return last === undefined ? undefined : Math.max(0, startedAt - last.startedAt - last.tookMs);
 }

@@ -1,54 +1,65 @@
 /** The fields of an issue of Jira, as a template makes them. */
 
 import type { Delivery } from '../../ports.ts';
-import { UnsendableText } from '../http-settings.ts';
+import { cutTitle, inUnits, onOneLine, unlessBlank } from '../fitted-fields.ts';
 import { incidentKey } from '../incident.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
 import { renderedTrees } from '../template-tree.ts';
-import { truncateRunes } from '../text-limits.ts';
+import { cutText } from '../text-limits.ts';
+import { documentDescription, textDescription } from './description.ts';
 import type { jiraSchema } from './schema.ts';
 
 export type JiraSettings = ReturnType<typeof jiraSchema.stored.parse>;
 
-/** Code points that Jira takes. */
-const MAX = { summary: 255, description: 32_767 };
+/** A summary or a label. */
+const LINE = inUnits(255);
 
-/** The fields of a new issue, or those that are changed of one that exists. Throws {@link UnsendableText}. */
+/** The label by which the issue of a group is found. */
+export function incidentLabel({ notification }: Delivery): string {
+  return `ALERT{${incidentKey(notification)}}`;
+}
+
+/** The fields of a new issue, or those that are changed of one that exists. */
 export function issueFields(
-  { notification }: Delivery,
+  delivery: Delivery,
   settings: JiraSettings,
-  { exact, text }: NotificationTexts,
+  texts: NotificationTexts,
   isNew: boolean,
 ): ReadonlyMap<string, unknown> {
-  const priority = text(settings.priority, '');
-  const labels = (settings.labels ?? []).map((label) => exact(label));
+  const { exact, text } = texts;
+  const priority = text(settings.priority, '').trim();
+  const labels = (settings.labels ?? []).flatMap((label) => labelOf(text(label, ''), texts));
   const fields = new Map<string, unknown>([
     ['project', { key: exact(settings.project ?? '') }],
     ['issuetype', { name: exact(settings.issue_type ?? '') }],
-    ['labels', [...labels, `ALERT{${incidentKey(notification)}}`].toSorted(byBytes)],
+    ['labels', [...labels, incidentLabel(delivery)].toSorted(byBytes)],
     ...(priority === '' ? [] : [['priority', { name: priority }] as const]),
   ]);
   if (isNew || isUpdated(settings.summary)) {
-    fields.set('summary', truncateRunes(text(templateOf(settings.summary)), MAX.summary));
+    const line = onOneLine(texts, 'summary', text(templateOf(settings.summary)));
+    const summary = cutTitle(texts, 'summary', unlessBlank(texts, 'summary', line), LINE);
+    // The names of alerts that were added may have line breaks, too.
+    fields.set('summary', onOneLine(texts, 'summary', summary));
   }
   if (isNew || isUpdated(settings.description)) {
     const whole = text(templateOf(settings.description));
-    const description = descriptionOf(truncateRunes(whole, MAX.description), settings);
+    const isVersion3 = /\/3\/*$/.test(new URL(settings.api_url ?? '').pathname);
+    const description = (isVersion3 ? documentDescription : textDescription)(whole, texts);
     if (description !== undefined) fields.set('description', description);
   }
   for (const [key, value] of renderedTrees(settings.fields ?? {}, exact)) fields.set(key, value);
   return fields;
 }
 
-/** Version 3 of the API takes a document in JSON, and version 2 text. */
-function descriptionOf(text: string, { api_url: home = '' }: JiraSettings): unknown {
-  if (!new URL(home).pathname.endsWith('/3')) return text;
-  if (text === '') return undefined;
-  try {
-    return JSON.parse(text) as unknown;
-  } catch {
-    throw new UnsendableText('description: version 3 of the API of Jira takes a document in JSON');
+/** A label is one word. */
+function labelOf(text: string, texts: NotificationTexts): readonly string[] {
+  const word = text.trim().replace(/[\s\p{Cc}]+/gu, '_');
+  if (word === '') {
+    texts.adjustments.add('empty label left out');
+    return [];
   }
+  if (word !== text) texts.adjustments.add('blanks in a label replaced');
+  return [cutText(texts, 'label', word, LINE)];
 }
 
 type UpdatedField = JiraSettings['summary'];

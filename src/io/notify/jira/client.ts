@@ -1,0 +1,167 @@
+/** The requests to Jira's REST API, and what their answers mean. */
+
+import { jsonObject } from '../../lib/json-answer.ts';
+import { goJson } from '../go-json.ts';
+import { judgeByStatus, type Ask, type HttpAnswer, type Judgement } from '../http-integration.ts';
+
+export interface Issue {
+  readonly key: string;
+  /** Empty if the answer has none. */
+  readonly id: string;
+  /** Whether its status is one of those that end an issue. */
+  readonly isDone: boolean;
+}
+
+/** Ends an attempt with what the last response means. */
+export class Refused extends Error {
+  readonly judgement: Judgement;
+
+  constructor(judgement: Judgement) {
+    super('refused');
+    this.judgement = judgement;
+  }
+}
+
+/** Hosts of Jira Cloud: a site, and the gateway for scoped tokens and OAuth. */
+const CLOUD_HOST = /(?:atlassian\.net|^api\.atlassian\.com)$/;
+
+/** With these statuses a gateway or Jira itself may have failed after the issue was stored. */
+const UNCERTAIN_STATUSES = [500, 502, 504];
+
+type Method = 'GET' | 'POST' | 'PUT';
+type Fields = ReadonlyMap<string, unknown>;
+
+/** Each method throws {@link Refused} unless its requests are accepted. */
+export class JiraClient {
+  readonly #ask: Ask;
+  readonly #home: URL;
+  readonly #type: string;
+  readonly #adjustments: Set<string>;
+
+  /** `type` is `api_type`. */
+  constructor(ask: Ask, home: URL, type: string, adjustments: Set<string>) {
+    this.#ask = ask;
+    this.#home = home;
+    this.#type = type;
+    this.#adjustments = adjustments;
+  }
+
+  /** The first issue of a search, or null. Jira Cloud reads the issue `knownId` past its index. */
+  async find(jql: string, knownId = ''): Promise<Issue | null> {
+    const query = { fields: ['status'], jql, maxResults: 2 };
+    const mayBeCloud = this.#type !== 'datacenter';
+    const isCloud = this.#type === 'cloud' || (mayBeCloud && CLOUD_HOST.test(this.#home.hostname));
+    let answer = isCloud ? null : await this.#request('POST', this.#url('search'), query);
+    // Jira Cloud has removed that search; it may have a host name of the customer.
+    if (answer === null || (answer.status === 410 && mayBeCloud)) {
+      const url = this.#url('search/jql');
+      url.pathname = url.pathname.replace('/rest/api/2/', '/rest/api/3/');
+      const reconcileIssues = /^\d{1,15}$/.test(knownId) ? [Number(knownId)] : undefined;
+      answer = await this.#request('POST', url, { ...query, reconcileIssues });
+    }
+    const { issues } = objectOf(answer);
+    return issueOf(Array.isArray(issues) ? issues[0] : undefined);
+  }
+
+  /** The issue of a key, or null if it was deleted or does not have the label. */
+  async read(key: string, label: string): Promise<Issue | null> {
+    const url = this.#url(`issue/${key}`);
+    url.searchParams.set('fields', 'status,labels');
+    const answer = await this.#request('GET', url, null);
+    if (judgeByStatus(answer) === 'rejected') return null;
+    const found: FoundIssue = objectOf(answer);
+    const labels = found.fields?.labels;
+    return Array.isArray(labels) && !labels.includes(label) ? null : issueOf(found);
+  }
+
+  /** Null if the answer does not name the new issue. */
+  async create(fields: Fields): Promise<Issue | null> {
+    const answer = await this.#write('POST', 'issue', fields);
+    if (UNCERTAIN_STATUSES.includes(answer.status)) throw new Refused({ result: 'unknown' });
+    return issueOf(jsonObject(accepted(answer).body));
+  }
+
+  async update({ key }: Issue, fields: Fields): Promise<void> {
+    accepted(await this.#write('PUT', `issue/${key}`, fields));
+  }
+
+  /** Moves an issue through the transition of that name. */
+  async move({ key }: Issue, name: string): Promise<void> {
+    const url = this.#url(`issue/${key}/transitions`);
+    const answer = objectOf(await this.#request('GET', url, null));
+    const { transitions } = answer as { readonly transitions?: readonly Transition[] };
+    const id = (transitions ?? []).find((each) => each.name === name)?.id;
+    if (id === undefined) {
+      const detail = `the issue is up to date, and has no transition "${name}" now`;
+      throw new Refused({ result: 'rejected', detail });
+    }
+    accepted(await this.#request('POST', url, { transition: { id } }));
+  }
+
+  /** A project may lack the priorities of the default template, or the field. */
+  async #write(method: Method, path: string, fields: Fields): Promise<HttpAnswer> {
+    const answer = await this.#request(method, this.#url(path), { fields });
+    if (answer.status !== 400 || !fields.has('priority')) return answer;
+    const errors = jsonObject(answer.body)?.['errors'] as { priority?: unknown } | undefined;
+    if (errors?.priority === undefined) return answer;
+    this.#adjustments.add('priority left out, which Jira refuses');
+    return this.#write(method, path, new Map([...fields].filter(([name]) => name !== 'priority')));
+  }
+
+  async #request(method: Method, url: URL, body: object | null): Promise<HttpAnswer> {
+    const answer = await this.#ask({
+      url,
+      method,
+      headers: { 'content-type': 'application/json', 'accept-language': 'en' },
+      body: body === null ? null : Buffer.from(goJson(body)),
+      isQuestion: method === 'GET' || url.pathname.includes('/search'),
+    });
+    // With an expired token Jira answers as to a stranger: a search succeeds and finds nothing.
+    const login = answer.headers.get('x-seraph-loginreason')?.join() ?? '';
+    const [failure] = /AUTHENTICATED_FAILED|AUTHENTICATION_DENIED/.exec(login) ?? [];
+    if (failure === undefined) return answer;
+    const detail = `Jira refuses the login (${failure}); renew the token in http_config`;
+    throw new Refused({ result: 'rejected', detail });
+  }
+
+  #url(path: string): URL {
+    const url = new URL(this.#home);
+    url.pathname = `${url.pathname.replace(/\/+$/, '')}/${path}`;
+    return url;
+  }
+}
+
+interface FoundIssue {
+  readonly id?: unknown;
+  readonly key?: unknown;
+  readonly fields?: {
+    readonly labels?: unknown;
+    readonly status?: { readonly statusCategory?: { readonly key?: unknown } };
+  };
+}
+
+interface Transition {
+  readonly id?: string;
+  readonly name?: string;
+}
+
+function issueOf(found: unknown): Issue | null {
+  const { fields, id, key } = (found ?? {}) as FoundIssue;
+  if (typeof key !== 'string') return null;
+  const isDone = fields?.status?.statusCategory?.key === 'done';
+  return { key, id: typeof id === 'string' ? id : '', isDone };
+}
+
+function accepted(answer: HttpAnswer): HttpAnswer {
+  const result = judgeByStatus(answer);
+  if (result !== 'delivered') throw new Refused({ result });
+  return answer;
+}
+
+/** The answer to a query, which may always be repeated. */
+function objectOf(answer: HttpAnswer): Readonly<Record<string, unknown>> {
+  const object = jsonObject(accepted(answer).body);
+  if (object !== null) return object;
+  if (!answer.isWhole) throw new Refused({ result: 'retry', detail: "Jira's answer broke off" });
+  throw new Refused({ result: 'rejected', detail: 'Jira answered something that is no JSON' });
+}
