@@ -138,9 +138,6 @@ function reasonOf(integration: string, lastResult: string): (typeof REASONS)[num
   return status >= 400 ? 'clientError' : 'other';
 }
 
-/** A member from which the leader has no message for this long counts as failed. */
-const FAILED_AFTER_MS = 5_000;
-
 /** The values that each scrape reads from the node and its state. */
 export function alertmanagerGauges(
   node: NodeHandle,
@@ -152,9 +149,8 @@ export function alertmanagerGauges(
   const numbers: ReadGauges = {
     alertmanager_cluster_members: ['Members of the cluster.', () => node.status().members.length],
     alertmanager_cluster_failed_peers: [
-      'Members that do not answer the leader, as far as this node knows.',
-      () =>
-        node.status().members.filter(({ silentMs }) => (silentMs ?? 0) > FAILED_AFTER_MS).length,
+      'Members that are down, as far as this node knows.',
+      () => node.status().members.filter(({ health }) => health === 'down').length,
     ],
     alertmanager_cluster_enabled: ['Always 1: a node alone is a cluster of one.', () => 1],
     alertmanager_config_hash: [

@@ -3,10 +3,9 @@
  * endpoint and its certificate authorities. The SDK's providers do not return these.
  */
 
-import { readFile } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
-import { UnusableSetting } from '../../lib/secret-files.ts';
+import { readSecretFile, UnusableSetting } from '../../lib/secret-files.ts';
 import { turnToRender } from '../long-work.ts';
 import type { SnsSettings } from './schema.ts';
 
@@ -47,7 +46,7 @@ async function readProfile(name: string): Promise<ReadonlyMap<string, string>> {
   for (const file of files) {
     let section = '';
     let indent = Infinity;
-    for (const line of (await readFile(file, 'utf8').catch(() => '')).split('\n')) {
+    for (const line of (await readSecretFile('sigv4.profile', file).catch(() => '')).split('\n')) {
       const heading = /^\s*\[\s*(?:profile\s+)?(.*?)\s*\]/.exec(line)?.[1];
       if (heading !== undefined) [section, indent] = [heading, Infinity];
       const [, blanks, key = '', value = ''] =
