@@ -71,6 +71,17 @@ describe('a template that fails while a notification is sent', () => {
     expect(given.faults).toEqual([expect.stringContaining('steps with this data')]);
   });
 
+  it('shows one alert of each name among those', () => {
+    const names = [...Array.from({ length: 999 }, () => 'A'), 'Z'];
+    const alerts = names.map((alertname) => alert({ alertname }));
+    const delivery = { externalUrl: '', notification: notification({ alerts }) };
+    const slow =
+      '{{ range .Alerts }}{{ range $.Alerts }}x{{ end }}{{ .Labels.alertname }}{{ end }}';
+    expect(notificationTexts(delivery, modules).text(slow)).toMatch(
+      /^Shows 200 .*\n(?:x+A){199}x+Z$/,
+    );
+  });
+
   it('is not reported for other files than its own', () => {
     const given = texts([
       { name: 'broken.tmpl', text: '{{ define "a" }}{{ end' },

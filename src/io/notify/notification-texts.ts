@@ -7,12 +7,14 @@
 
 import type { NotifiedAlert } from '../../projections/state.ts';
 import { labelsObject } from '../../projections/views.ts';
+import { finished } from '../../projections/steps.ts';
 import type { Clock, Delivery } from '../ports.ts';
 import { TemplateError } from '../template/errors.ts';
 import { TEMPLATE_LIMITS } from '../template/limits.ts';
 import { htmlEscaped } from '../template/quoting.ts';
 import { routeLabelRenderer } from '../template/route-labels.ts';
 import type { GoValue, RenderContext, StepBudget, Zones } from '../template/values.ts';
+import { byPriority } from './alert-priority.ts';
 import { inParts, turnToRender } from './long-work.ts';
 import {
   templateData,
@@ -108,10 +110,11 @@ export function notificationTexts(
         return summary(type, error);
       }
     };
-  /** A group of thousands of alerts: shows some of them. */
+  /** A group of thousands of alerts: shows some of them, with one of each name. */
   const shortened = (type: 'text' | 'html', template: string): string => {
     const { alerts } = notification;
-    const shown = alerts.slice(0, SHOWN_MAX);
+    const chosen = new Set(finished(byPriority(alerts)).slice(0, SHOWN_MAX));
+    const shown = alerts.filter((alert) => chosen.has(alert));
     const some = templateValue(
       { ...templateData(notification, externalUrl, shown), RouteLabels },
       shown,

@@ -5,10 +5,11 @@
  * of each name, and firing ones before resolved ones. `truncatedAlerts` counts the others.
  */
 
-import { labelValue, type Labels } from '../../../commands/labels.ts';
+import type { Labels } from '../../../commands/labels.ts';
 import type { Notification, NotifiedAlert } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/steps.ts';
 import { cutText, valueLengthFor } from '../../lib/cut-labels.ts';
+import { byPriority } from '../alert-priority.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
 import { alertData, templateDataInSteps } from '../template-data.ts';
 import { webhookPayload } from '../webhook/payload.ts';
@@ -62,21 +63,6 @@ export function* incidentioBody(
     adjustments.add(`${wanted.length - fitting} of ${wanted.length} alerts left out`);
   }
   return yield* webhookPayload(short, shortData, fitting, ROOM, VERSION);
-}
-
-function* byPriority(alerts: readonly NotifiedAlert[]): Steps<readonly NotifiedAlert[]> {
-  const names = new Set<string>();
-  const [named, others]: [NotifiedAlert[], NotifiedAlert[]] = [[], []];
-  for (const resolved of [false, true]) {
-    for (const alert of alerts) {
-      if (alert.resolved !== resolved) continue;
-      const name = labelValue(alert.labels, 'alertname');
-      (names.has(name) ? others : named).push(alert);
-      names.add(name);
-      yield;
-    }
-  }
-  return named.concat(others);
 }
 
 function shortened(
