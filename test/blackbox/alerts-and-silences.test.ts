@@ -108,6 +108,8 @@ it('a refused command names the reason and has its own exit code', async () => {
   expect((await tocsin('silence', 'import', file, ...url)).stderr).toContain(
     `${file}:2:3: is not JSON: a comma comes before "]" (hint: remove the comma)\n`,
   );
+  await writeFile(file, '[{"endsAt": "2999-01-01T00:00:00Z"}]');
+  expect((await tocsin('silence', 'import', file, ...url)).stderr).toContain('silence 1: ');
   const nobody = await tocsin('alert', 'ls', '--url', 'http://127.0.0.1:1');
   expect(nobody).toMatchObject({ code: 4, stdout: '' });
 });

@@ -28,6 +28,7 @@ export async function importParts(
   parts: Iterable<ImportRequest>,
   flags: NodeFlags,
   io: Terminals,
+  nameOf = (id: string): string => id,
 ): Promise<Imported | ExitCode> {
   let exit: ExitCode = EXIT.ok;
   const total = { silences: 0, known: 0, ended: 0, groups: 0 };
@@ -39,7 +40,7 @@ export async function importParts(
       total[kind] += asked.value[kind];
     }
     for (const { id, reason } of asked.value.refused) {
-      exit = await refusal({ exit: EXIT.refused, message: `silence ${id}: ${reason}` }, io);
+      exit = await refusal({ exit: EXIT.refused, message: `silence ${nameOf(id)}: ${reason}` }, io);
     }
   }
   const { ended, groups, known, silences } = total;

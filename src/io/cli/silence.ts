@@ -233,20 +233,24 @@ async function each(
   return exit;
 }
 
-/** A silence that was written by hand has no id, and is a new one, as for amtool. */
-const givenSilenceSchema = z
-  .looseObject({ id: z.string().nullish() })
-  .transform((silence): unknown => ({ ...silence, id: silence.id || randomUUID() }))
-  .pipe(importSchema.shape.silences.unwrap().unwrap().element);
-
 async function importSilences(
   file: string | undefined,
   flags: NodeFlags,
   io: Terminals,
 ): Promise<ExitCode> {
-  const silences = await readJsonList(file, 'silence', givenSilenceSchema);
+  // A silence that was written by hand has no id, and is a new one, as for amtool.
+  const newIds = new Set<string>();
+  const withId = z.looseObject({ id: z.string().nullish() }).transform((silence): unknown => {
+    const id = silence.id || randomUUID();
+    if (id !== silence.id) newIds.add(id);
+    return { ...silence, id };
+  });
+  const schema = withId.pipe(importSchema.shape.silences.unwrap().unwrap().element);
+  const silences = await readJsonList(file, 'silence', schema);
   if (typeof silences === 'string') return refusal({ exit: EXIT.refused, message: silences }, io);
-  const imported = await importParts(partsOf({ silences, notifications: [] }), flags, io);
+  const nameOf = (id: string): string =>
+    newIds.has(id) ? String(silences.findIndex((silence) => silence.id === id) + 1) : id;
+  const imported = await importParts(partsOf({ silences, notifications: [] }), flags, io, nameOf);
   if (typeof imported === 'number') return imported;
   await new Output(io.stdout).lines([imported.silences]);
   return imported.exit;

@@ -135,6 +135,7 @@ function* wordEnd(bytes: Buffer, start: number): Generator<undefined, number | F
 function unexpected(bytes: Buffer, at: number, expected: Expected, closer = ''): Fault {
   const [char = ''] = bytes.toString('utf8', at, at + 4);
   if (char === '/' || char === '#') return [at, 'a comment begins here', 'remove it'];
+  if (char === '`') return [at, 'a fence of Markdown is here', 'remove its lines'];
   const [wanted, hint] = {
     value: ['a value', 'add the value, or remove this character'],
     key: ['a key', 'put the key in double quotes'],
