@@ -15,6 +15,7 @@ import { fittedFlush } from '../commands/entry-size.ts';
 import { LIMITS } from '../commands/limits.ts';
 import { certainlyNotified } from './uncertain-deliveries.ts';
 import { gapsSince } from './gaps.ts';
+import { isDecidedNext, STILL_SENDING } from './missed-ticks.ts';
 import type { LocalTimeIn } from './muting.ts';
 import { configOf, integrationsOf, routeOfGroup, routingOf, type RouteNode } from './routing.ts';
 import type { Alert, UncertainDelivery, Group, State, LastNotified } from './state.ts';
@@ -108,12 +109,13 @@ function* flushOf(
     }
     if (++count % ALERTS_PER_STEP === 0) yield;
   }
-  const verdicts = integrationsOf(routing, group.receiver).map((integration): Verdict => {
+  const verdicts = integrationsOf(routing, group.receiver).flatMap((integration): Verdict[] => {
     const name = integrationKey(group.receiver, integration);
+    if (!isDecidedNext(group, name)) return [];
     const reason = senders.has(integration.type)
       ? reasonFor(state, now, { group, name, node, integration, firing, resolved })
       : 'this build has no such integration';
-    return { integration: name, notify: isNotify(reason), reason };
+    return [{ integration: name, notify: isNotify(reason), reason }];
   });
   const about = { kind: 'flush', group: key, tick: group.nextFlush, firing, resolved } as const;
   let flush = fittedFlush({ ...about, muted: named(muted), verdicts });
@@ -156,7 +158,7 @@ function reasonFor(state: State, now: number, each: Case): Reason {
   const { group, name, node, integration, firing, resolved } = each;
   const owedId = group.owed[name];
   const owed = owedId === undefined ? undefined : get(state.notifications, owedId);
-  if (owed?.status === 'trying') return 'the last notification is still being sent';
+  if (owed?.status === 'trying') return STILL_SENDING;
   if (firing.length === 0 && resolved.length === 0) return 'every alert is muted';
   const told = group.told[name];
   const doubt = group.doubts?.[name];

@@ -10,6 +10,7 @@ import type { Flush, Reason } from '../commands/decisions.ts';
 import { byClientClock } from './client-time.ts';
 import { gapsSince } from './gaps.ts';
 import { MEMBERS_PER_STEP, removeMembers, removeResolved } from './groups.ts';
+import { catchUp, STILL_SENDING } from './missed-ticks.ts';
 import { oweNotification, replaceNotification, type NotificationContent } from './notifications.ts';
 import { allowsLateDecisions, endsAllRows } from './reducers.ts';
 import { configOf, integrationsOf, routeOfGroup, routingOf } from './routing.ts';
@@ -19,9 +20,6 @@ import type { Transaction } from './transaction.ts';
 import type { GivenUp } from './transitions.ts';
 import { valueIn } from './values.ts';
 import { countWithheld } from './withheld.ts';
-
-/** The verdict that leaves a notification unchanged. */
-const STILL_SENDING = 'the last notification is still being sent';
 
 /** How long a group offers the end of an alert to an integration that does not accept it. */
 const END_OFFERED_MS = 24 * 3_600_000;
@@ -50,6 +48,8 @@ export function* flush(tx: Transaction, command: Flush): Steps<void> {
       .filter(({ reason }) => reason === STILL_SENDING)
       .map((each) => each.integration),
   );
+  const undecided = undecidedBy(tx, group, command);
+  for (const integration of undecided) keeps.add(integration);
   // Each verdict to notify uses an id, also if the earlier notification stays.
   const ids = command.verdicts.map(({ notify }) => (notify ? tx.newNotificationId() : null));
   for (const [integration, id] of Object.entries(group.owed)) {
@@ -98,13 +98,17 @@ export function* flush(tx: Transaction, command: Flush): Steps<void> {
       told[integration] = { at: tx.at, firing, resolved, notification: '' };
     }
   }
-  const nextFlush = tickAfter(group.nextFlush, groupIntervalMs, tx.at);
+  const { regularTick, ...rest } = group;
+  const nextFlush =
+    regularTick !== undefined && undecided.length > 0
+      ? regularTick
+      : tickAfter(group.nextFlush, groupIntervalMs, tx.at);
   tx.clearTimer('flushTimers', key, group.nextFlush);
   tx.setTimer('flushTimers', key, nextFlush);
   countWithheld(tx, command, group);
   const { muted, verdicts } = command;
   const flushed: Group = {
-    ...group,
+    ...rest,
     told,
     owed,
     nextFlush,
@@ -116,6 +120,16 @@ export function* flush(tx: Transaction, command: Flush): Steps<void> {
   tx.put('groups', key, flushed);
   if (Object.keys(owed).length === 0) yield* removeResolved(tx, key, flushed);
   else if (endsAllRows(tx)) yield* dropOverdue(tx, command, flushed);
+  // The attempt may have ended since the decision was made.
+  if (keeps.size > 0) catchUp(tx, key);
+}
+
+/** The integrations that the decision of a missed tick leaves to the regular one. */
+function undecidedBy(tx: Transaction, group: Group, { verdicts }: Flush): readonly string[] {
+  if (group.regularTick === undefined) return [];
+  return integrationsOf(routingOf(configOf(tx).command.config), group.receiver)
+    .map((each) => integrationKey(group.receiver, each))
+    .filter((name) => !verdicts.some(({ integration }) => integration === name));
 }
 
 /** Receivers get the reason, so it must not report an end that an alert has undone since the decision. */

@@ -8,12 +8,20 @@
  */
 
 import { castDraft } from 'immer';
+import { integrationKey } from '../commands/config.ts';
 import { logTimeOf } from './client-time.ts';
 import { withUncertain, uncertainWithout } from './uncertain-deliveries.ts';
 import { isEmpty } from './pages.ts';
 import { forgetImported, wasNotifiedBefore, withImported } from './imported.ts';
-import { allowsLateDecisions } from './reducers.ts';
-import { groupOf, routesOf, routingOf, type RouteNode } from './routing.ts';
+import { allowsLateDecisions, catchesUpTicks } from './reducers.ts';
+import {
+  configOf,
+  groupOf,
+  integrationsOf,
+  routesOf,
+  routingOf,
+  type RouteNode,
+} from './routing.ts';
 import type { Alert, UncertainDelivery, Group, Notification, LastNotified } from './state.ts';
 import type { Steps } from './steps.ts';
 import type { Transaction } from './transaction.ts';
@@ -28,6 +36,7 @@ export function* postponeGroups(tx: Transaction, stepMs: number): Steps<void> {
     tx.setTimer('flushTimers', key, nextFlush);
     tx.update('groups', key, (row) => {
       row.nextFlush = nextFlush;
+      if (row.regularTick !== undefined) row.regularTick += stepMs;
     });
   }
 }
@@ -182,7 +191,30 @@ function* settle(
   );
   const settled = { ...group, owed };
   tx.put('groups', key, settled);
-  if (Object.keys(owed).length === 0) yield* removeResolved(tx, key, settled);
+  if (Object.keys(owed).length > 0) return;
+  const isUnknown = catchesUpTicks(tx) && settled.leaving.length === 0;
+  const leaving = isUnknown ? yield* endsNotifiedToAll(tx, settled, integration) : [];
+  yield* removeResolved(tx, key, leaving.length === 0 ? settled : { ...settled, leaving });
+}
+
+/**
+ * The ends that an integration and all others were notified of. A decision that finds an attempt running lets no alert
+ * leave, so with a slow receiver each further notification would repeat them.
+ */
+function* endsNotifiedToAll(
+  tx: Transaction,
+  { doubts, receiver, told }: Group,
+  integration: string,
+): Steps<readonly string[]> {
+  let ends = told[integration]?.resolved ?? [];
+  if (ends.length === 0 || doubts !== undefined) return [];
+  for (const each of integrationsOf(routingOf(configOf(tx).command.config), receiver)) {
+    if (!each.sendResolved) continue;
+    const known = new Set(told[integrationKey(receiver, each)]?.resolved);
+    ends = ends.filter((fingerprint) => known.has(fingerprint));
+    yield;
+  }
+  return ends;
 }
 
 /** Alerts of a group that are read between two pauses: a group may have a quarter of a million. */

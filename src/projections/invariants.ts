@@ -9,7 +9,7 @@
  *    missing readings may be left behind, by a series that was forgotten.
  * 4. An alert is stored under its fingerprint and names exactly the groups that hold it; a resolved one has
  *    a time at which it is looked at again, so it can be forgotten.
- * 5. A group holds alerts that exist, and those that leave are among them.
+ * 5. A group holds alerts that exist, and those that leave are among them. A missed tick is before the regular one.
  * 6. What a group owes to an integration is a notification that names both and is not final. It is marked as
  *    a possible repetition exactly while the result of a delivery to the integration is uncertain.
  * 7. What an integration was last notified of came from a notification to it that was delivered, or from none
@@ -210,6 +210,7 @@ export function checkGroup(state: Pick<State, 'alerts'>, key: string, group: Gro
   hold(5, alerts.size === group.alerts.length, `group ${key} has an alert twice`);
   for (const each of alerts) hold(5, get(state.alerts, each) !== undefined, `${key}: no ${each}`);
   for (const each of group.leaving) hold(5, alerts.has(each), `${each} leaves ${key} twice`);
+  hold(5, group.nextFlush < (group.regularTick ?? Infinity), `${key} has missed a later tick`);
 }
 
 /** 6. */

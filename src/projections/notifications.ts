@@ -17,7 +17,14 @@ import {
 import { reusableKey, repeatsContent } from './uncertain-deliveries.ts';
 import { markUncertain, markFailed, markNotified } from './groups.ts';
 import { noteAttempt } from './failures.ts';
-import { endsAllRows, limitsState, recordsAttempts, tracksFailures } from './reducers.ts';
+import { catchUp, hasMissedTick } from './missed-ticks.ts';
+import {
+  endsAllRows,
+  limitsState,
+  recordsAttempts,
+  retriesAsAlertmanager,
+  tracksFailures,
+} from './reducers.ts';
 import { configOf, integrationsOf, routeOfGroup, routingOf } from './routing.ts';
 import type {
   UncertainDelivery,
@@ -45,7 +52,7 @@ const FINAL_KEEP_IN_STORM_MS = 60_000;
 /** How many of its last attempts a notification has, and the length of the result of each. */
 const ATTEMPTS_KEPT = 10;
 const RESULT_MAX = 200;
-/** The pause before the second attempt; it doubles with each further one. */
+/** The pause before the second attempt; it grows with each further one. */
 const BACKOFF_FIRST_MS = 500;
 /** {@link hashOf} gives a number below this. */
 const HASHES = 4_096;
@@ -167,6 +174,16 @@ export function* outcome(tx: Transaction, command: Outcome): Steps<void> {
     ignore(tx, 'outcome', command, row);
     return;
   }
+  yield* endAttempt(tx, id, row, command);
+  catchUp(tx, row.group);
+}
+
+function* endAttempt(
+  tx: Transaction,
+  id: string,
+  row: Notification,
+  command: Outcome,
+): Steps<void> {
   const isUnreadable = tx.reducers.version >= 2 && command.status === UNREADABLE_STATUS;
   const isOwnFault = tracksFailures(tx) && command.status === OWN_FAULT_STATUS;
   const hasStatus = command.status !== 0 && !isUnreadable && !isOwnFault;
@@ -197,14 +214,14 @@ export function* outcome(tx: Transaction, command: Outcome): Steps<void> {
       return;
     case 'retry': {
       // Few receivers send a Retry-After.
-      const waitMs = Math.max(backoffMs(tx, id, row.tries), command.retryAfterMs ?? 0);
+      const waitMs = Math.max(pauseAfter(tx, id, row), command.retryAfterMs ?? 0);
       tryAgain(tx, id, tried, command, waitMs);
       return;
     }
     case 'unknown':
       markUncertain(tx, id, tried);
       if (isUnreadable) notUnderstood(tx, id, { ...tried, uncertain: true }, command);
-      else tryAgain(tx, id, { ...tried, uncertain: true }, command);
+      else tryAgain(tx, id, { ...tried, uncertain: true }, command, pauseAfter(tx, id, row));
       return;
   }
 }
@@ -281,7 +298,7 @@ function notUnderstood(tx: Transaction, id: string, row: Notification, command: 
   const counted: Notification = { ...row, unreadable: copies };
   const group = tx.get('groups', row.group);
   if (copies < UNREADABLE_COPIES_MAX || group === undefined) {
-    tryAgain(tx, id, counted, command);
+    tryAgain(tx, id, counted, command, backoffMs(tx, id, row.tries));
     return;
   }
   const lastResult = `${row.lastResult} (after ${copies} copies the next ones follow by repeat_interval)`;
@@ -294,7 +311,7 @@ function tryAgain(
   id: string,
   row: Notification,
   command: Outcome,
-  waitMs = backoffMs(tx, id, row.tries),
+  waitMs: number,
 ): void {
   const givenUp = supersededBy(tx, id, row);
   if (givenUp !== null) {
@@ -346,13 +363,27 @@ function finish(
   note(tx, id, final, row.lastResult, ended);
 }
 
+/** The rest of the back-off of a running attempt that has failed. As in Alertmanager, it counts from the start. */
+function pauseAfter(tx: Transaction, id: string, row: Notification): number {
+  const pauseMs = backoffMs(tx, id, row.tries);
+  if (!retriesAsAlertmanager(tx)) return pauseMs;
+  const group = tx.get('groups', row.group);
+  // The missed tick is decided now, and replaces this notification unless another attempt has begun.
+  if (group !== undefined && hasMissedTick(group, row.integration)) return pauseMs;
+  return Math.max(0, row.lastAt + pauseMs - tx.at);
+}
+
 /**
- * The pause after a failed attempt. It is shortened by up to half, by a hash of the notification
+ * The back-off after a failed attempt. It is shortened by up to half, by a hash of the notification
  * and the attempt, so that a thousand notifications that failed together are not sent again
  * together, and every node computes the same due time.
  */
 function backoffMs(tx: Transaction, id: string, tries: number): number {
-  const pauseMs = Math.min(BACKOFF_LAST_MS, BACKOFF_FIRST_MS * (1 << Math.min(tries - 1, 16)));
+  const factor = retriesAsAlertmanager(tx) ? 1.5 : 2;
+  let pauseMs = BACKOFF_FIRST_MS;
+  for (let i = 1; i < tries && pauseMs < BACKOFF_LAST_MS; i++) {
+    pauseMs = Math.min(BACKOFF_LAST_MS, pauseMs * factor);
+  }
   if (!tracksFailures(tx)) return pauseMs;
   return Math.round(pauseMs * (1 - hashOf(`${id}/${tries}`) / HASHES / 2));
 }

@@ -163,6 +163,19 @@ export function tracksValues(state: Pick<State, 'reducers'>): boolean {
   return state.reducers.version >= 8;
 }
 
+/**
+ * Whether a tick that fell into an attempt is decided when the attempt ends. Earlier versions wait for the next tick, and
+ * keep resolved alerts until a tick finds no attempt running.
+ */
+export function catchesUpTicks(state: Pick<State, 'reducers'>): boolean {
+  return state.reducers.version >= 8;
+}
+
+/** Whether retries have Alertmanager's pace. Earlier versions double the pause, and count it from the end of an attempt. */
+export function retriesAsAlertmanager(state: Pick<State, 'reducers'>): boolean {
+  return state.reducers.version >= 8;
+}
+
 /** Whether every member reads configurations with the texts of template files. */
 export function appliesTemplates(state: Pick<State, 'reducers'>): boolean {
   return state.reducers.version >= 4;

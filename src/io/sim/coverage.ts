@@ -43,6 +43,7 @@ const EXPECTED = [
   'log damaged and quarantined',
   'log given up without its snapshot',
   'members of two builds',
+  'missed tick made due',
   'node stopped by its disk',
   'old entries read from disk',
   'older data directory detected',
@@ -55,6 +56,7 @@ const EXPECTED = [
   'sendSnapshot',
   'snapshot installed',
   'torn tail cut',
+  'value changed in a breach',
 ] as const;
 
 export class Coverage {

@@ -39,6 +39,7 @@ import { ACTIONS, scheduleOf, type Action, type ActionKind } from './schedule.ts
 import { SeededRandom } from './seeded-random.ts';
 import { Coverage } from './coverage.ts';
 import { countEffect, countMessage, isOfDisk } from './conditions.ts';
+import { expectTimely } from './timeliness.ts';
 
 export interface SimulationOptions {
   readonly seed: number;
@@ -249,7 +250,7 @@ class Simulation implements Witness {
     const hosts = this.#cluster.living();
     const host = hosts[Math.floor(this.#clients.next() * hosts.length)];
     const isPush = this.#clients.next() < 0.6;
-    const value = this.#clients.next() < 0.5 ? 95 : 20;
+    const value = this.#clients.next() < 0.5 ? 95 + (this.#commands % 3) : 20;
     const series = `servers.${Math.floor(this.#clients.next() * 4)}.cpu`;
     if (host !== undefined) {
       if (isPush) this.#push(host, `op-${++this.#commands}`);
@@ -398,6 +399,7 @@ class Simulation implements Witness {
     if (index > this.#foldedIndex) {
       this.#foldedIndex = index;
       this.#listening.applied(entry, this.#cluster.wallMs());
+      expectTimely(host, batch, this.#coverage.count);
     }
     this.#watchFold(host);
     const unknown = batch.commands.find((command) => !canRead(host.build, command));
@@ -413,16 +415,14 @@ class Simulation implements Witness {
 
   #watchFold(host: Host): void {
     const version = host.process?.node.view().state.reducers.version ?? 1;
+    const folds = `${host.name} folds by version ${version}`;
     if (version > buildAt(host.build).reducersMax) {
-      throw new LawBroken(
-        'a build folds by rules that it has',
-        `${host.name} folds by version ${version}`,
-      );
+      throw new LawBroken('a build folds by rules that it has', folds);
     }
     if (version <= this.#foldVersion) return;
     this.#foldVersion = version;
     this.#coverage.count('reducers switched');
-    this.#note(`${host.name} folds by version ${version}`);
+    this.#note(folds);
   }
 
   logged(host: Host, level: 'info' | 'warn' | 'error', message: string): void {

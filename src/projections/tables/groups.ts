@@ -19,6 +19,8 @@ export interface Group {
   readonly createdAt: number;
   /** Its next tick, which the decision for it names. */
   readonly nextFlush: number;
+  /** The tick after it, while `nextFlush` is one that some integrations have missed; see `missed-ticks.ts`. */
+  readonly regularTick?: number;
   /** True after its first flush, when new alerts wait for the next tick. */
   readonly flushed: boolean;
   /** The last notification of each integration, by integration key. */
