@@ -7,7 +7,8 @@ const TOKEN_LENGTH_MIN = 8;
 export function secretsOfUrl(url: URL): readonly string[] {
   const { pathname, search, searchParams } = url;
   const segments = pathname.split('/').filter((segment) => segment.length >= TOKEN_LENGTH_MIN);
-  const parts = [pathname + search, pathname, ...segments, ...searchParams.values()];
+  const values = [...searchParams.values()].filter((value) => !/^(?:true|false)$/.test(value));
+  const parts = [pathname + search, pathname, ...segments, ...values];
   return [...parts, ...parts.map(decodedPart), ...secretsOfUser(url)];
 }
 
