@@ -17,6 +17,7 @@ const MINUTE_MS = 60_000;
 
 /** Most changes are in the search within seconds. A longer wait delays an issue that was never created. */
 const SEARCH_LAG_MS = 30_000;
+const SEARCH_PAUSE_MS = 3_000;
 
 export const jira = httpDialogue({
   schema: jiraSchema,
@@ -60,7 +61,7 @@ async function keepIssue(
   if ((delivery.uncertainForMs ?? Infinity) < SEARCH_LAG_MS) {
     const detail =
       'an earlier attempt may have created the issue; waiting for the search to show it';
-    return { result: 'retry', detail };
+    return { result: 'retry', detail, retryAfterMs: SEARCH_PAUSE_MS };
   }
   if (!isFiring) {
     return { result: 'delivered', detail: 'resolved, and there is no issue to change' };
