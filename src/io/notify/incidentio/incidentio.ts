@@ -6,8 +6,10 @@
 import { httpIntegration, judgeByStatus, readUrl } from '../http-integration.ts';
 import { readSecret } from '../http-settings.ts';
 import { inParts } from '../long-work.ts';
-import { incidentioBody } from './body.ts';
+import { limitedPayload } from '../webhook/limited-payload.ts';
 import { incidentioSchema } from './schema.ts';
+
+const BYTES_MAX = 512 * 1024;
 
 export const incidentio = httpIntegration({
   schema: incidentioSchema,
@@ -16,13 +18,14 @@ export const incidentio = httpIntegration({
   message: async (delivery, settings, texts) => {
     const { alert_source_token: inline, alert_source_token_file: file } = settings;
     const token = await readSecret('alert_source_token', inline, file);
+    const limits = { alertsMax: settings.max_alerts, bytesMax: BYTES_MAX, version: '1' };
     return {
       headers: {
         'content-type': 'application/json',
         'idempotency-key': delivery.idempotencyKey,
         ...(token === '' ? {} : { authorization: `Bearer ${token}` }),
       },
-      body: await inParts(incidentioBody(delivery.notification, texts, settings.max_alerts)),
+      body: await inParts(limitedPayload(delivery.notification, texts, limits)),
       secrets: [token],
     };
   },

@@ -1,7 +1,7 @@
 /**
- * The body for incident.io, within its size.
+ * The body of a webhook for a receiver that limits its size.
  *
- * Promise: a body that fits is that of a webhook. A larger one has as many alerts as fit: first one
+ * Promise: a body that fits is not changed. A larger one has as many alerts as fit: first one
  * of each name, and firing ones before resolved ones. `truncatedAlerts` counts the others.
  */
 
@@ -12,36 +12,40 @@ import { cutText, valueLengthFor } from '../../lib/cut-labels.ts';
 import { byPriority } from '../alert-priority.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
 import { alertData, templateDataInSteps } from '../template-data.ts';
-import { webhookPayload } from '../webhook/payload.ts';
+import { webhookPayload } from './payload.ts';
 
-const BYTES_MAX = 512 * 1024;
-const ROOM = { mayGrow: (bytes: number): boolean => bytes <= BYTES_MAX };
-const VERSION = '1';
+export interface PayloadLimits {
+  /** 0 asks for all alerts. */
+  readonly alertsMax: number;
+  /** A body with one alert may exceed a small limit. */
+  readonly bytesMax: number;
+  readonly version: string;
+}
 
-/** More never fit: the keys and times of an alert take over 128 bytes. */
-const ALERTS_MAX = BYTES_MAX / 128;
+/** The keys and times of an alert take more. */
+const ALERT_BYTES_MIN = 128;
 
 /**
  * Characters of the labels, and of the annotations, of an alert in a body that is too large. Six
- * such texts fit beside the key of the group when each character is escaped.
+ * such texts fit into 512 KB when each character is escaped.
  */
 const TEXT_MAX = 12 * 1024;
 
 /** Characters of a value that is cut, which ends in a mark and a hash. */
 const VALUE_MIN = 32;
 
-/** `alertsMax` 0 asks for all alerts. */
-export function* incidentioBody(
+export function* limitedPayload(
   notification: Notification,
-  { adjustments, data }: NotificationTexts,
-  alertsMax: number,
+  { adjustments, data }: Pick<NotificationTexts, 'adjustments' | 'data'>,
+  { alertsMax, bytesMax, version }: PayloadLimits,
 ): Steps<Buffer> {
-  const whole = yield* webhookPayload(notification, data, alertsMax, ROOM, VERSION);
-  if (whole.length <= BYTES_MAX) return whole;
+  const room = { mayGrow: (bytes: number): boolean => bytes <= bytesMax };
+  const whole = yield* webhookPayload(notification, data, alertsMax, room, version);
+  if (whole.length <= bytesMax) return whole;
   const { alerts: all } = notification;
   const wanted = alertsMax === 0 ? all : all.slice(0, alertsMax);
   const first: NotifiedAlert[] = [];
-  for (const alert of (yield* byPriority(wanted)).slice(0, ALERTS_MAX)) {
+  for (const alert of (yield* byPriority(wanted)).slice(0, Math.ceil(bytesMax / ALERT_BYTES_MIN))) {
     first.push(shortened(alert, data.ExternalURL, adjustments));
     yield;
   }
@@ -55,14 +59,14 @@ export function* incidentioBody(
   let [fitting, tooMany] = [1, first.length + 1];
   while (tooMany - fitting > 1) {
     const count = (fitting + tooMany) >>> 1;
-    const { length } = yield* webhookPayload(short, shortData, count, ROOM, VERSION);
-    if (length <= BYTES_MAX) fitting = count;
+    const { length } = yield* webhookPayload(short, shortData, count, room, version);
+    if (length <= bytesMax) fitting = count;
     else tooMany = count;
   }
   if (fitting < wanted.length) {
     adjustments.add(`${wanted.length - fitting} of ${wanted.length} alerts left out`);
   }
-  return yield* webhookPayload(short, shortData, fitting, ROOM, VERSION);
+  return yield* webhookPayload(short, shortData, fitting, room, version);
 }
 
 function shortened(
