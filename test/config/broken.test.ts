@@ -422,11 +422,6 @@ receivers:
     '6:18: receivers[0].slack_configs[0].channel: is not a template: function "default" not defined: use or: {{ or .CommonLabels.team "nobody" }}, at 1:26 of the text',
     '7:15: receivers[0].slack_configs[0].text: is not a template: unexpected end of file: an {{end}} is missing, at 3:1 of the text',
   ],
-  [
-    'an annotation that asks for other series',
-    check('above: 1, annotations: {summary: \'{{ query "up" }}\'}'),
-    '6:61: checks[0].annotations.summary: is not a template: function "query" not defined: a check has its reading and no other series',
-  ],
 ];
 
 describe('a file that is wrong', () => {

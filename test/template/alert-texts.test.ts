@@ -7,6 +7,7 @@ import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { labelsFrom } from '../../src/commands/labels.ts';
 import { alertTexts, faultOfText } from '../../src/io/template/alert-texts.ts';
+import { BASE, configOf, warningsOf } from '../config/reading.ts';
 import { hasTool } from '../support/tools.ts';
 
 const LABELS = { alertname: 'Test', host: 'web-1.example.org:9100', job: 'node', empty: '' };
@@ -98,8 +99,9 @@ describe('the texts of a check', () => {
     expect(rendered([endless], 1)[0]).toContain('over 10000 steps');
   });
 
-  it('remain unchanged when an earlier build has accepted text that is not a template', () => {
+  it('remain unchanged where they are not templates', () => {
     expect(rendered(['{{ $value }} {{ unknown }}'], 1)).toEqual(['1 {{ unknown }}']);
+    expect(rendered(['{{ $value }}: ssh {{ .Host }}'], 1)).toEqual(['1: ssh {{ .Host }}']);
   });
 });
 
@@ -118,3 +120,16 @@ describe('a text that is not a template', () => {
     expect(faultOfText(text)).toBe(fault);
   });
 });
+
+it.each(['ssh {{host}}', 'ssh {{ .Host }}', '{{ query "up" }}', '{{'])(
+  'the annotation %s of a check is no template: it is taken with a warning',
+  (text) => {
+    const source = `${BASE}checks: [{name: a, series: a, above: 1, annotations: {run: '${text}'}}]\n`;
+    expect(configOf(source).checks[0]?.annotations).toEqual(['run', text]);
+    expect(warningsOf(source)).toEqual([
+      expect.stringContaining(
+        'checks[0].annotations.run: is not a template, and is sent as text: ',
+      ),
+    ]);
+  },
+);

@@ -34,7 +34,9 @@ const series = leaf((written) => {
   const parsed = parseGlob(value);
   if (parsed.ok) return good(value);
   const at = parsed.position + 1;
-  const hint = "write for example 'servers.*.cpu.{user,system}' or 'cpu.user;host=web-*'";
+  const hint = /[ (]/.test(value)
+    ? 'a pattern cannot name this: give the Graphite target a plain name with alias(TARGET, "web.rps") and write that here'
+    : "write for example 'servers.*.cpu.{user,system}' or 'cpu.user;host=web-*'";
   return bad(`"${value}" is not a series pattern: ${parsed.message}, at character ${at}`, hint);
 });
 
@@ -86,12 +88,13 @@ export function readChecks(reader: Reader): readonly Check[] {
   });
 }
 
-/** Annotations are templates, as in the rules of Prometheus. */
+/** Annotations are templates, as in the rules of Prometheus. Other texts with braces have always been taken. */
 function checkTexts(reader: Reader, { annotations = [] }: Given, path: Path): void {
   for (const [annotation, text] of annotations) {
     const fault = faultOfText(text);
     if (fault === null) continue;
-    reader.problem([...path, 'annotations', annotation], `is not a template: ${fault}`);
+    const message = `is not a template, and is sent as text: ${fault}`;
+    reader.warning([...path, 'annotations', annotation], message);
   }
 }
 

@@ -45,12 +45,39 @@ export function alertTexts(
 /** Why a text cannot be a template, or null. */
 export function faultOfText(text: string): string | null {
   try {
-    if (text.includes('{{')) parsed(text);
-    return null;
+    return text.includes('{{') ? unknownField(parsed(text)) : null;
   } catch (error) {
     if (error instanceof TemplateError) return error.reason;
     throw error;
   }
+}
+
+/** `{{ .Host }}` can be parsed and never be rendered: it is a placeholder of another program. */
+function unknownField({ main, source }: ReturnType<typeof parsed>): string | null {
+  const budget = { used: 0, limit: TEMPLATE_LIMITS.annotationSteps };
+  const program = programOf(main, RULE_FUNCTIONS);
+  try {
+    rendered(
+      program,
+      { source, offset: 0 },
+      dataOf([], 0),
+      { ...CONTEXT, budget },
+      () => undefined,
+    );
+    return null;
+  } catch (error) {
+    if (!(error instanceof TemplateError)) throw error;
+    // Other faults may depend on the labels and the value.
+    return error.reason.endsWith(` in type ${DATA.name}`) ? error.reason : null;
+  }
+}
+
+function dataOf(labels: Labels, value: number): GoStruct {
+  return new GoStruct(DATA, {
+    Labels: mapOf(STRING_MAP, [...labelPairs(labels)]),
+    Value: value,
+    PlainValue: String(value),
+  });
 }
 
 type Ready = (labels: Labels, value: number, spend?: Spend) => string;
@@ -106,16 +133,11 @@ const SHOWN_VALUE = /(\{\{-?\s+|\{\{)(?:\$value|\.Value)(?=\s*\}\}|\s+-\}\})/g;
 
 function templateText(text: string): Ready {
   const { main, source } = parsedOrNull(text) ?? {};
-  // An earlier build accepted this text, and printed everything except labels and the value
-  // unchanged.
+  // A text that is no template is sent unchanged, except for labels and the value.
   if (main === undefined || source === undefined) return plainText(text);
   const program = programOf(main, RULE_FUNCTIONS);
   return (labels, value, spend) => {
-    const data = new GoStruct(DATA, {
-      Labels: mapOf(STRING_MAP, [...labelPairs(labels)]),
-      Value: value,
-      PlainValue: String(value),
-    });
+    const data = dataOf(labels, value);
     const budget = { used: 0, limit: TEMPLATE_LIMITS.annotationSteps };
     try {
       const at = { source, offset: 0 };
