@@ -33,7 +33,6 @@ const VALUES: readonly unknown[] = [
 /** Where the verdicts differ on purpose: `type path = value`. */
 const EXCEPTIONS: readonly (readonly [about: RegExp, why: string])[] = [
   [/ = 1\.5$/, 'Go cuts fractions off; no number here has one'],
-  [/\.\d+ = null$/, 'an item without a value would be shown as an empty field'],
   [/^telegram parse_mode = null$/, 'amtool reads null as an unknown key here'],
 ];
 

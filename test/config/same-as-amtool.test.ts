@@ -81,10 +81,6 @@ describe.skipIf(!hasAmtool)('amtool check-config and this reader agree', PATIENC
     expect(cases.length).toBeGreaterThan(300);
     expect(
       differences(cases, [
-        [
-          /^inhibit_rules\.0 = null$/,
-          'amtool takes it, and the Alertmanager that loads it ends with a nil pointer',
-        ],
         [/oauth2\.client_secret = /, 'later ones accept a client without a secret'],
       ]),
     ).toEqual([]);
@@ -375,6 +371,15 @@ describe('a value that is left out is the empty one, as in Go', () => {
       sourceMatchers: [{ name: 'x', op: '=', value: '' }],
       equal: ['y'],
     });
+  });
+
+  test.each([
+    ['inhibit_rules[0]', `${BASE}inhibit_rules:\n-\n`],
+    ['time_intervals[0]', `${BASE}time_intervals: [~]\n`],
+    ['mute_time_intervals[0]', `${BASE}mute_time_intervals: [~]\n`],
+  ])('in %s: nothing, with a warning', (at, source) => {
+    expect(configOf(source)).toEqual(configOf(BASE));
+    expect(warningsOf(source)).toEqual([expect.stringContaining(`${at}: an item without a value`)]);
   });
 
   test('in a time interval: no condition, Sunday, and days that never come', () => {

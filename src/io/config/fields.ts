@@ -63,6 +63,12 @@ export function list<T>(item: z.ZodType<T>, zero?: T) {
   return withStoredForm(read, () => z.array(storedForm(item)));
 }
 
+/** A list of maps, without the items that have no value: Alertmanager takes them, and they say nothing. */
+export function maps<T>(item: z.ZodType<T>): z.ZodType<T[]> {
+  const read = list<T | null>(item, null).transform((all) => all.filter((each) => each !== null));
+  return withStoredForm(read, () => z.array(storedForm(item)));
+}
+
 /** A map with free keys, as pairs in the order of the file. `zero` as in {@link list}. */
 export function pairs<T>(
   item: z.ZodType<T>,

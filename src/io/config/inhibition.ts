@@ -35,7 +35,7 @@ function inhibitFields(labels: LabelFields) {
 
 export function readInhibitRules(reader: Reader): readonly InhibitRule[] {
   const ruleFields = inhibitFields(reader.labels);
-  const items = reader.items(reader.sections['inhibit_rules'], ['inhibit_rules']);
+  const items = reader.presentItems(reader.sections['inhibit_rules'], ['inhibit_rules']);
   return items.flatMap(([value, path]) => {
     const given = reader.read(ruleFields, value, path);
     if (given === undefined) return [];

@@ -123,7 +123,7 @@ export function readIntervals(reader: Reader, localZone?: string): readonly Time
   });
   const placeByName = new Map<string, Path>();
   return ['mute_time_intervals', 'time_intervals'].flatMap((section) =>
-    reader.items(reader.sections[section], [section]).flatMap(([value, path]) => {
+    reader.presentItems(reader.sections[section], [section]).flatMap(([value, path]) => {
       const given = reader.read(intervalFields, value, path);
       if (given === undefined) return [];
       const other = placeByName.get(given.name);

@@ -87,6 +87,11 @@ export class Reader {
     return [];
   }
 
+  /** The same without the items that have no value, for lists in which Alertmanager takes such items. */
+  presentItems(value: Value | undefined, path: Path): readonly (readonly [Value, Path])[] {
+    return this.items(value, path).filter(([item]) => item !== null);
+  }
+
   placeOf(path: Path): Place {
     return this.#yaml.locate(path);
   }

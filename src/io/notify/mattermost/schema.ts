@@ -1,6 +1,6 @@
 /** The settings of `mattermost_configs`, as Alertmanager 0.34 has them. */
 
-import { fields, flag, list, maybe, refuse, templated } from '../../config/fields.ts';
+import { fields, flag, maps, maybe, refuse, templated } from '../../config/fields.ts';
 import { bad, good } from '../../config/parsed.ts';
 import { exclusive } from '../../config/fields.ts';
 import { integrationSchema, webhookUrlKeys, isGiven } from '../integration-schema.ts';
@@ -25,7 +25,7 @@ const attachmentKeys = {
   author_icon: template,
   title: template,
   title_link: template,
-  fields: maybe(list(field)),
+  fields: maybe(maps(field)),
   thumb_url: template,
   footer: template,
   footer_icon: template,
@@ -42,7 +42,7 @@ export const mattermostSchema = integrationSchema({
     username: template,
     icon_url: template,
     icon_emoji: template,
-    attachments: maybe(list(fields(attachmentKeys))),
+    attachments: maybe(maps(fields(attachmentKeys))),
     type: template,
     props: maybe(fields({ card: template })),
     priority: maybe(
