@@ -99,12 +99,13 @@ function readIntegration(
 ): StoredIntegration | undefined {
   const read = reader.read(schema.item, value, path);
   if (read === undefined) return undefined;
-  for (const { key, message } of read.warnings) reader.warning([...path, key], message);
   const settings = read.settings(global);
   if (!settings.ok) {
     reader.problem(path, settings.message, settings.hint);
     return undefined;
   }
+  const ending = schema.ending?.(settings.value) ?? null;
+  if (ending !== null) reader.warning(path, ending.message, ending.hint);
   const located = withFilesIn(posix.dirname(reader.file), settings.value);
   return { sendResolved: read.sendResolved, settings: jsonOf(located) };
 }

@@ -23,7 +23,7 @@ import {
 import type { GlobalSettings } from '../config/global.ts';
 import { httpConfig, type HttpConfig } from '../config/http-config.ts';
 import { good, type Parsed } from '../config/parsed.ts';
-import type { IntegrationSchema } from './integration.ts';
+import type { Ending, IntegrationSchema } from './integration.ts';
 
 /** A text that stays as it is: a secret, a name of a file, a word. All other texts are templates. */
 export const plainText = maybe(text(LIMITS.labelValue));
@@ -71,9 +71,8 @@ export interface SchemaDefinition<
     given: Given<S> & CommonKeys,
     global: GlobalSettings,
   ) => Parsed<Partial<Given<S> & Pick<HttpKeys, 'http_config'>>>;
-  readonly warnings?: (
-    given: Given<S>,
-  ) => readonly { readonly key: string; readonly message: string }[];
+  /** See {@link IntegrationSchema.ending}. */
+  readonly ending?: (settings: SettingsOf<S, D, H>) => Ending | null;
 }
 
 interface CommonKeys {
@@ -104,11 +103,11 @@ export function integrationSchema<
       ...Object.keys(keys).filter((key) => keys[key] === plainText),
       ...(definition.plainKeys ?? []),
     ],
+    ending: (settings) => definition.ending?.(settings) ?? null,
     item: file.transform((read) => {
       const given = read as Given<S> & CommonKeys & { readonly timeout?: number };
       return {
         sendResolved: given.send_resolved,
-        warnings: definition.warnings?.(given) ?? [],
         settings: (global: GlobalSettings): Parsed<SettingsOf<S, D, H>> => {
           const inherited = definition.fromGlobal?.(given, global) ?? good({});
           if (!inherited.ok) return inherited;

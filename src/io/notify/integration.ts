@@ -18,13 +18,16 @@ import type { NotificationTexts } from './notification-texts.ts';
 export interface ReadIntegration<Settings> {
   /** Undefined when the file does not have it. */
   readonly sendResolved: boolean | undefined;
-  /** What is accepted and probably not meant; `key` is the key of the item. */
-  readonly warnings: readonly { readonly key: string; readonly message: string }[];
   /**
    * What the configuration command stores, with all defaults, as JSON with sorted keys; or why it is
    * refused, because neither the item nor `global` has what is needed.
    */
   readonly settings: (global: GlobalSettings) => Parsed<Settings>;
+}
+
+export interface Ending {
+  readonly message: string;
+  readonly hint: string;
 }
 
 /** The settings of one type, in the file and as they are stored. */
@@ -37,6 +40,8 @@ export interface IntegrationSchema<Settings> {
   readonly secretKeys: readonly string[];
   /** Keys whose texts are no templates, beside `http_config`. */
   readonly plainKeys: readonly string[];
+  /** Says that the service of these settings ends, and what replaces it; null if it does not. */
+  ending?(settings: Settings): Ending | null;
   /** Reads one item of `<type>_configs`. */
   readonly item: z.ZodType<ReadIntegration<Settings>>;
   /** Reads what this build, or one before or after it, has stored. */

@@ -58,6 +58,14 @@ export const opsgenieSchema = integrationSchema({
     update_alerts: false,
   },
   check: (given, context) => exclusive(context, given, ['api_key', 'api_key_file']),
+  // Jira Service Management has the same API, and stays.
+  ending: ({ api_url: api = '' }) =>
+    api.includes('/jsm/ops/')
+      ? null
+      : {
+          message: 'Opsgenie ends on 2027-04-05',
+          hint: 'for Jira Service Management set api_url: https://api.atlassian.com/jsm/ops/integration/',
+        },
   fromGlobal: (given, global) => {
     const api_url = global.opsgenie_api_url;
     if (isGiven(given.api_key, given.api_key_file)) return good({ api_url });
