@@ -37,7 +37,7 @@ describe('an answer', () => {
     const answers: readonly (readonly [number, string, Verdict])[] = [
       [200, OK, 'delivered'],
       [503, `we cannot take ${SECRET}`, 'retry'],
-      [429, `too much for ${SECRET}`, 'retry'],
+      [429, `too much for ${SECRET}`, type === 'pushover' ? 'rejected' : 'retry'],
       [400, `we refuse ${SECRET}`, type === 'wechat' ? 'retry' : 'rejected'],
     ];
     for (const [status, body, verdict] of answers) {

@@ -133,8 +133,12 @@ function titleOf({ name, count, resolved }: Line): string {
   return `\n- ${shown(name) || 'without a name'}${number}`;
 }
 
-/** A value on one line. */
+/** A value on one line, which opens no tag and mentions nobody in any markup. */
 function shown(value: string): string {
-  const start = value.slice(0, VALUE_MAX).toWellFormed().replace(/\s+/g, ' ');
+  const start = value
+    .slice(0, VALUE_MAX)
+    .toWellFormed()
+    .replace(/\s+/g, ' ')
+    .replace(/<(?=[!@#/a-z])|@(?=(?:all|channel|everyone|here)\b)/gi, '$& ');
   return value.length > VALUE_MAX ? `${start}…` : start;
 }

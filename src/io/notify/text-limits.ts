@@ -20,6 +20,11 @@ export function inRunes(max: number): TextLimit {
   return { max, size: (text) => Array.from(text).length };
 }
 
+/** Units of UTF-16, the length of a string in JavaScript. */
+export function inUnits(max: number): TextLimit {
+  return { max, size: (text) => text.length };
+}
+
 /** Bytes of UTF-8. */
 export function inBytes(max: number): TextLimit {
   return { max, size: (text) => Buffer.byteLength(text) };
@@ -67,14 +72,20 @@ export function cutAsAlertmanager(
 ): string {
   const cut = cutText(texts, field, text, limit);
   if (cut === text) return text;
-  const whole = text.slice(0, SEARCHED_MAX);
-  const names = alertNames(texts.alerts);
-  const losesName = names.some((name) => !cut.includes(name) && whole.includes(name));
+  const isInText = (name: string): boolean => text.length > SEARCHED_MAX || text.includes(name);
+  const losesName = alertNames(texts.alerts).some((name) => !cut.includes(name) && isInText(name));
   return losesName ? cutMessage(texts, field, text, limit) : cut;
 }
 
-/** Characters of a text that are searched for the names of its alerts. */
-const SEARCHED_MAX = 256 * 1024;
+/** A longer text is not searched for the names of its alerts, and counts as having them all. */
+const SEARCHED_MAX = 64 * 1024;
+
+/** A text that the service refuses when it is blank: the subject of the group stands in. */
+export function filled(texts: NotificationTexts, field: string, text: string): string {
+  if (text.trim() !== '') return text;
+  texts.adjustments.add(`empty ${field} replaced`);
+  return texts.text('{{ template "__subject" . }}');
+}
 
 /** At most `max` code points. */
 export function truncateRunes(text: string, max: number): string {

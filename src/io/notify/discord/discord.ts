@@ -4,13 +4,17 @@
  */
 
 import { goJson, unlessEmpty } from '../go-json.ts';
-import { httpIntegration, judgeByStatus, readUrl } from '../http-integration.ts';
+import { httpIntegration, judgeByStatus, readUrl, type HttpMessage } from '../http-integration.ts';
 import { markedText } from '../incident.ts';
-import { truncateRunes } from '../text-limits.ts';
+import { cutAsAlertmanager, cutText, filled, inRunes } from '../text-limits.ts';
 import { discordSchema } from './schema.ts';
 
-/** Code points that Discord takes. */
-const MAX = { content: 2_000, title: 256, description: 4_096 };
+const LIMITS = {
+  content: inRunes(2_000),
+  title: inRunes(256),
+  description: inRunes(4_096),
+  username: inRunes(80),
+};
 
 const COLORS = { firing: 10_038_562, resolved: 3_066_993 };
 
@@ -18,22 +22,37 @@ export const discord = httpIntegration({
   schema: discordSchema,
   repeatability: 'marked',
   url: (settings) => readUrl('webhook_url', settings.webhook_url, settings.webhook_url_file),
-  message: ({ notification }, settings, { text, data }) => {
+  message: ({ notification }, settings, texts) => {
+    const title = markedText(notification, texts.text(settings.title));
+    const text = texts.text(settings.message);
+    // Discord refuses an embed that shows nothing.
+    const description = title.trim() === '' ? filled(texts, 'message', text) : text;
     const embed = {
-      title: truncateRunes(markedText(notification, text(settings.title)), MAX.title),
-      description: truncateRunes(text(settings.message), MAX.description),
-      color: COLORS[data.Status],
+      title: cutText(texts, 'title', title, LIMITS.title),
+      description: cutAsAlertmanager(texts, 'message', description, LIMITS.description),
+      color: COLORS[texts.data.Status],
     };
-    return {
+    const content = cutAsAlertmanager(
+      texts,
+      'content',
+      texts.text(settings.content, ''),
+      LIMITS.content,
+    );
+    const messageOf = (sender: object): HttpMessage => ({
       headers: { 'content-type': 'application/json' },
-      body: Buffer.from(
-        goJson({
-          content: truncateRunes(text(settings.content, ''), MAX.content),
-          embeds: [embed],
-          username: unlessEmpty(settings.username),
-          avatar_url: unlessEmpty(settings.avatar_url),
-        }),
-      ),
+      body: Buffer.from(goJson({ content, embeds: [embed], ...sender })),
+    });
+    return {
+      ...messageOf({
+        username: unlessEmpty(cutText(texts, 'username', settings.username ?? '', LIMITS.username)),
+        avatar_url: unlessEmpty(settings.avatar_url),
+      }),
+      // Discord does not publish all the names that it refuses.
+      instead: ({ status, body }) => {
+        if (status !== 400 || !/username|avatar_url/i.test(body)) return null;
+        texts.adjustments.add('refused username and avatar_url left out');
+        return messageOf({});
+      },
     };
   },
   judge: judgeByStatus,

@@ -9,25 +9,47 @@ import { httpIntegration, judgeByStatus, readUrl } from '../http-integration.ts'
 import { markedText } from '../incident.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
 import { optionalText, type OptionalText } from '../optional-text.ts';
-import { truncateRunes } from '../text-limits.ts';
+import { smallerIfRefused } from '../smaller-message.ts';
+import { cutAsAlertmanager, cutMessage, cutText, inRunes } from '../text-limits.ts';
 import { mattermostSchema } from './schema.ts';
 
 type MattermostSettings = ReturnType<typeof mattermostSchema.stored.parse>;
 type Attachment = NonNullable<MattermostSettings['attachments']>[number];
 
-/** Code points that Mattermost takes. */
-const TEXT_MAX = 16_383;
+const TEXT = inRunes(16_383);
+
+/** Code points of each text of the attachments and the card, which Mattermost limits together. */
+const SIZES = [Infinity, 4_000] as const;
 
 export const mattermost = httpIntegration({
   schema: mattermostSchema,
   repeatability: 'marked',
   url: (settings) => readUrl('webhook_url', settings.webhook_url, settings.webhook_url_file),
-  message: ({ notification }, settings, texts) => ({
-    headers: { 'content-type': 'application/json' },
-    body: Buffer.from(goJson(messageBody(notification, settings, texts))),
-  }),
+  message: ({ notification }, settings, texts) => {
+    const whole = messageBody(notification, settings, texts);
+    return smallerIfRefused(
+      SIZES,
+      (max) => ({
+        headers: { 'content-type': 'application/json' },
+        body: Buffer.from(goJson(max === Infinity ? whole : shortened(whole, max, texts))),
+      }),
+      ({ status, body }) => status >= 400 && body.includes('split_props_length'),
+    );
+  },
   judge: judgeByStatus,
 });
+
+/** The body with each of its texts cut to `max`. */
+function shortened(value: unknown, max: number, texts: NotificationTexts, key = ''): unknown {
+  if (typeof value === 'string') {
+    return (key === 'text' ? cutMessage : cutText)(texts, key, value, inRunes(max));
+  }
+  if (Array.isArray(value)) return value.map((each) => shortened(each, max, texts));
+  if (typeof value !== 'object' || value === null) return value;
+  return Object.fromEntries(
+    Object.entries(value).map(([name, each]) => [name, shortened(each, max, texts, name)]),
+  );
+}
 
 function messageBody(
   notification: Notification,
@@ -38,7 +60,9 @@ function messageBody(
   const optional = optionalText(texts);
   const own = settings.attachments ?? [];
   // With attachments of its own a message has the text above them; otherwise the text is in the only one.
-  const body = truncateRunes(text(settings.text), TEXT_MAX);
+  const rendered = text(settings.text);
+  const marked = own.length > 0 ? markedText(notification, rendered) : rendered;
+  const body = cutAsAlertmanager(texts, 'text', marked, TEXT);
   const attachments =
     own.length > 0
       ? own.map((each) => attachmentBody(each, texts, optional))
@@ -50,7 +74,7 @@ function messageBody(
           },
         ];
   return {
-    text: own.length > 0 ? unlessEmpty(markedText(notification, body)) : undefined,
+    text: own.length > 0 ? unlessEmpty(body) : undefined,
     channel: unlessEmpty(exact(settings.channel ?? '')),
     username: optional(settings.username),
     icon_url: optional(settings.icon_url),

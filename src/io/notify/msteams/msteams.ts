@@ -3,9 +3,10 @@
  * it gets, so that a possible repeat is marked.
  */
 
-import { goJson } from '../go-json.ts';
-import { httpIntegration, judgeByStatus, readUrl } from '../http-integration.ts';
+import { httpIntegration, readUrl } from '../http-integration.ts';
 import { markedText } from '../incident.ts';
+import { judgeTeams, teamsMessage } from '../teams.ts';
+import { filled } from '../text-limits.ts';
 import { msteamsSchema } from './schema.ts';
 
 const COLORS = { firing: '8C1A1A', resolved: '2DC72D' };
@@ -14,18 +15,24 @@ export const msteams = httpIntegration({
   schema: msteamsSchema,
   repeatability: 'marked',
   url: (settings) => readUrl('webhook_url', settings.webhook_url, settings.webhook_url_file),
-  message: ({ notification }, settings, { text, data }) => ({
-    headers: { 'content-type': 'application/json' },
-    body: Buffer.from(
-      goJson({
-        '@context': 'http://schema.org/extensions',
-        type: 'MessageCard',
-        title: markedText(notification, text(settings.title)),
-        summary: text(settings.summary),
-        text: text(settings.text),
-        themeColor: COLORS[data.Status],
-      }),
-    ),
-  }),
-  judge: judgeByStatus,
+  message: ({ notification }, settings, texts) => {
+    const title = markedText(notification, texts.text(settings.title));
+    const summary = texts.text(settings.summary);
+    const text = texts.text(settings.text);
+    // A connector refuses a card that has neither a summary nor a text.
+    const whole = {
+      title,
+      summary,
+      text: summary.trim() === '' ? filled(texts, 'text', text) : text,
+    };
+    return teamsMessage(texts, whole, (parts) => ({
+      '@context': 'http://schema.org/extensions',
+      type: 'MessageCard',
+      title: parts.title,
+      summary: parts.summary,
+      text: parts.text,
+      themeColor: COLORS[texts.data.Status],
+    }));
+  },
+  judge: judgeTeams,
 });

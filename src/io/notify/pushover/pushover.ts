@@ -3,51 +3,107 @@
  * gets, so that a possible repeat is marked.
  */
 
-import { httpIntegration, judgeByStatus } from '../http-integration.ts';
+import { jsonObject } from '../../lib/json-answer.ts';
+import {
+  httpIntegration,
+  judgeByStatus,
+  type HttpAnswer,
+  type Judgement,
+} from '../http-integration.ts';
 import { readSecret } from '../http-settings.ts';
 import { markedText } from '../incident.ts';
-import { truncateRunes } from '../text-limits.ts';
+import type { NotificationTexts } from '../notification-texts.ts';
+import { cutAsAlertmanager, cutText, inRunes } from '../text-limits.ts';
+import { paced } from './pace.ts';
 import { pushoverSchema } from './schema.ts';
+
+type PushoverSettings = ReturnType<typeof pushoverSchema.stored.parse>;
 
 const API_URL = 'https://api.pushover.net/1/messages.json';
 
-/** Code points that Pushover takes. */
-const MAX = { title: 250, message: 1_024, url: 512 };
+const LIMITS = {
+  title: inRunes(250),
+  message: inRunes(1_024),
+  url: inRunes(512),
+  urlTitle: inRunes(100),
+};
 
-export const pushover = httpIntegration({
-  schema: pushoverSchema,
-  repeatability: 'marked',
-  url: () => Promise.resolve(new URL(API_URL)),
-  message: async ({ notification }, settings, { exact, text, html }) => {
-    const user = exact(await readSecret('user_key', settings.user_key, settings.user_key_file));
-    const token = exact(await readSecret('token', settings.token, settings.token_file));
-    const message = settings.html ? html(settings.message) : text(settings.message);
-    const seconds = (durationMs: number): string => String(Math.floor(durationMs / 1_000));
-    const parameters = new URLSearchParams({
-      device: text(settings.device ?? '', ''),
-      expire: seconds(settings.expire),
-      ...(settings.html ? { html: '1' } : {}),
-      // Pushover refuses an empty message.
-      message: truncateRunes(message, MAX.message).trim() || '(no details)',
-      ...(settings.monospace ? { monospace: '1' } : {}),
-      priority: text(settings.priority, '0'),
-      retry: seconds(settings.retry),
-      sound: text(settings.sound ?? '', ''),
-      title: truncateRunes(markedText(notification, text(settings.title)), MAX.title),
-      token,
-      ...(settings.ttl > 0 ? { ttl: seconds(settings.ttl) } : {}),
-      url: truncateRunes(text(settings.url, ''), MAX.url),
-      url_title: text(settings.url_title ?? '', ''),
-      user,
-    });
-    const url = new URL(API_URL);
-    url.search = parameters.toString();
-    return {
-      url,
-      headers: { 'content-type': 'text/plain' },
-      body: Buffer.alloc(0),
-      secrets: [user, token],
-    };
-  },
-  judge: judgeByStatus,
-});
+/** The priority that repeats until it is acknowledged, and the bounds of its `retry` and `expire`. */
+const EMERGENCY = { priority: '2', retryMsMin: 30_000, expireMsMax: 10_800_000 };
+
+export const pushover = paced(
+  httpIntegration({
+    schema: pushoverSchema,
+    repeatability: 'marked',
+    url: () => Promise.resolve(new URL(API_URL)),
+    message: async ({ notification }, settings, texts) => {
+      const { exact, text, html } = texts;
+      const user = exact(await readSecret('user_key', settings.user_key, settings.user_key_file));
+      const token = exact(await readSecret('token', settings.token, settings.token_file));
+      const message = settings.html ? html(settings.message) : text(settings.message);
+      const seconds = (durationMs: number): string => String(Math.floor(durationMs / 1_000));
+      const { priority, retry, expire } = urgencyOf(settings, texts);
+      const parameters = new URLSearchParams({
+        device: text(settings.device ?? '', ''),
+        expire: seconds(expire),
+        ...(settings.html ? { html: '1' } : {}),
+        // Pushover refuses an empty message.
+        message:
+          cutAsAlertmanager(texts, 'message', message, LIMITS.message).trim() || '(no details)',
+        ...(settings.monospace ? { monospace: '1' } : {}),
+        priority,
+        retry: seconds(retry),
+        sound: text(settings.sound ?? '', ''),
+        title: cutText(
+          texts,
+          'title',
+          markedText(notification, text(settings.title)),
+          LIMITS.title,
+        ),
+        token,
+        ...(settings.ttl > 0 ? { ttl: seconds(settings.ttl) } : {}),
+        url: cutText(texts, 'url', text(settings.url, ''), LIMITS.url),
+        url_title: cutText(texts, 'url_title', text(settings.url_title ?? '', ''), LIMITS.urlTitle),
+        user,
+      });
+      const url = new URL(API_URL);
+      url.search = parameters.toString();
+      return {
+        url,
+        headers: { 'content-type': 'text/plain' },
+        body: Buffer.alloc(0),
+        secrets: [user, token],
+      };
+    },
+    judge: judgePushover,
+  }),
+);
+
+/** The priority and its times in milliseconds, within what Pushover takes. */
+function urgencyOf(
+  settings: PushoverSettings,
+  { adjustments, text }: NotificationTexts,
+): { readonly priority: string; readonly retry: number; readonly expire: number } {
+  let priority = text(settings.priority, '0').trim();
+  if (!/^(?:-[12]|[012])?$/.test(priority)) {
+    adjustments.add('priority is not -2 to 2 (0 sent)');
+    priority = '0';
+  }
+  if (priority !== EMERGENCY.priority)
+    return { priority, retry: settings.retry, expire: settings.expire };
+  const retry = Math.max(settings.retry, EMERGENCY.retryMsMin);
+  const expire = Math.min(settings.expire, EMERGENCY.expireMsMax);
+  if (retry !== settings.retry) adjustments.add('retry raised to 30s');
+  if (expire !== settings.expire) adjustments.add('expire lowered to 3h');
+  return { priority, retry, expire };
+}
+
+/** No 4xx passes with time, and many of them block the address. */
+function judgePushover(answer: HttpAnswer): Judgement {
+  if (answer.status === 429) {
+    return { result: 'rejected', detail: `the quota of this month is used up: ${answer.detail}` };
+  }
+  const result = judgeByStatus(answer);
+  const { status = 1 } = jsonObject(answer.body) ?? {};
+  return { result: result === 'delivered' && status !== 1 ? 'rejected' : result };
+}

@@ -4,6 +4,7 @@
  */
 
 import type { Delivery } from '../../ports.ts';
+import { judgeCutOff } from '../cut-off-answer.ts';
 import { goJson, unlessEmpty } from '../go-json.ts';
 import {
   httpIntegration,
@@ -17,13 +18,16 @@ import { markedText } from '../incident.ts';
 import { jsonObject } from '../../lib/json-answer.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
 import { optionalText } from '../optional-text.ts';
-import { truncateRunes } from '../text-limits.ts';
+import { smallerIfRefused } from '../smaller-message.ts';
+import { cutMessage, cutText, inRunes, inUnits } from '../text-limits.ts';
 import { rocketchatSchema } from './schema.ts';
 
 type RocketchatSettings = ReturnType<typeof rocketchatSchema.stored.parse>;
 
-/** Code points of a title. */
-const TITLE_MAX = 1024;
+const TITLE = inRunes(1_024);
+
+/** The limit of a text is the server's setting `Message_MaxAllowedSize`, by default 5,000. */
+const SIZES = [Infinity, 5_000, 1_000] as const;
 
 export const rocketchat = httpIntegration({
   schema: rocketchatSchema,
@@ -36,60 +40,75 @@ export const rocketchat = httpIntegration({
   message: async (delivery, settings, texts) => {
     const token = await readSecret('token', settings.token, settings.token_file);
     const user = await readSecret('token_id', settings.token_id, settings.token_id_file);
-    return {
-      headers: { 'content-type': 'application/json', 'x-auth-token': token, 'x-user-id': user },
-      body: Buffer.from(goJson(messageBody(delivery, settings, texts))),
-      secrets: [token, user],
-    };
+    const { attachment, ...head } = messageParts(delivery, settings, texts);
+    return smallerIfRefused(
+      SIZES,
+      (max) => {
+        const text = unlessEmpty(cutMessage(texts, 'text', attachment.text, inUnits(max)));
+        return {
+          headers: { 'content-type': 'application/json', 'x-auth-token': token, 'x-user-id': user },
+          body: Buffer.from(goJson({ ...head, attachments: [{ ...attachment, text }] })),
+          secrets: [token, user],
+        };
+      },
+      ({ body }) => String(jsonObject(body)?.['error']).includes('error-message-size-exceeded'),
+    );
   },
   judge: judgeRocketchat,
 });
 
-function messageBody(
+function messageParts(
   { notification }: Delivery,
   settings: RocketchatSettings,
   texts: NotificationTexts,
 ) {
-  const { exact, text } = texts;
+  const { adjustments, exact, text } = texts;
   const optional = optionalText(texts);
+  // Rocket.Chat refuses the whole message for a link that is no URL, and for an empty field.
+  const link = (key: string, template: string | undefined): string | undefined => {
+    const url = optional(template);
+    if (url === undefined || /^(?:https?:\/\/|data:|\/file-upload\/)/.test(url)) return url;
+    adjustments.add(`${key} left out (not a URL)`);
+    return undefined;
+  };
+  const fields = (settings.fields ?? []).map((field) => ({
+    short: field.short ?? settings.short_fields,
+    title: optional(field.title),
+    value: optional(field.value),
+  }));
+  const whole = fields.filter(({ title, value }) => title !== undefined && value !== undefined);
+  if (whole.length < fields.length) adjustments.add('empty field left out');
   const title = markedText(notification, text(settings.title));
   return {
     channel: unlessEmpty(exact(settings.channel ?? '')),
     emoji: optional(settings.emoji),
     avatar: optional(settings.icon_url),
-    attachments: [
-      {
-        title: unlessEmpty(truncateRunes(title, TITLE_MAX)),
-        title_link: optional(settings.title_link),
-        text: unlessEmpty(text(settings.text)),
-        image_url: optional(settings.image_url),
-        thumb_url: optional(settings.thumb_url),
-        color: optional(settings.color),
-        fields: unlessEmpty(
-          (settings.fields ?? []).map((field) => ({
-            short: field.short ?? settings.short_fields,
-            title: optional(field.title),
-            value: optional(field.value),
-          })),
-        ),
-        actions: unlessEmpty(
-          (settings.actions ?? []).map((action) => ({
-            type: 'button',
-            text: optional(action.text),
-            url: optional(action.url),
-            is_webview: false,
-            msg: optional(action.msg),
-            msg_in_chat_window: false,
-          })),
-        ),
-      },
-    ],
+    attachment: {
+      title: unlessEmpty(cutText(texts, 'title', title, TITLE)),
+      title_link: link('title_link', settings.title_link),
+      text: text(settings.text),
+      image_url: link('image_url', settings.image_url),
+      thumb_url: link('thumb_url', settings.thumb_url),
+      color: optional(settings.color),
+      fields: unlessEmpty(whole),
+      actions: unlessEmpty(
+        (settings.actions ?? []).map((action) => ({
+          type: 'button',
+          text: optional(action.text),
+          url: link('url of an action', action.url),
+          is_webview: false,
+          msg: optional(action.msg),
+          msg_in_chat_window: false,
+        })),
+      ),
+    },
   };
 }
 
-/** A refusal may have the status 200. */
+/** A refusal may have the status 200. `success` comes last, behind the echo of the message. */
 function judgeRocketchat(answer: HttpAnswer): Judgement {
   const result = judgeByStatus(answer);
-  if (result !== 'delivered' || jsonObject(answer.body)?.['success'] === true) return { result };
-  return { result: answer.isWhole ? 'rejected' : 'unknown' };
+  if (result !== 'delivered') return { result };
+  if (!answer.isWhole) return judgeCutOff(answer, /"message":\s*\{|"success":\s*true/);
+  return { result: jsonObject(answer.body)?.['success'] === true ? result : 'rejected' };
 }

@@ -129,7 +129,9 @@ export const slackSchema = integrationSchema({
       return bad(message, 'keep the app token or http_config.authorization');
     }
     const url = hasToken ? target.app_url : target.api_url;
-    if (given.update_message === true && url !== POST_MESSAGE) {
+    // An app may have its API elsewhere, as on GovSlack.
+    const canUpdate = hasToken ? url?.endsWith('/chat.postMessage') : url === POST_MESSAGE;
+    if (given.update_message === true && canUpdate !== true) {
       return bad(`update_message needs the URL ${POST_MESSAGE}`, 'add an app_token, or remove it');
     }
     return good(target);

@@ -2,60 +2,105 @@
  * Sends notifications to Slack: to an incoming webhook, or to `chat.postMessage` with an app token.
  *
  * With `update_message` the receipt of a message is its `ts` and `channel`, and the next notification of
- * the group changes that message. An update may be repeated; a first message may be shown twice, and is
- * marked then.
+ * the group changes that message, or posts a new one if it cannot be changed. An update may be repeated;
+ * a new message may be shown twice, and is marked then.
  */
 
 import type { Delivery } from '../../ports.ts';
+import { judgeCutOff } from '../cut-off-answer.ts';
 import { goJson, unlessEmpty } from '../go-json.ts';
 import {
   httpIntegration,
   judgeByStatus,
   readUrl,
   type HttpAnswer,
+  type HttpMessage,
   type Judgement,
+  type Verdict,
 } from '../http-integration.ts';
 import { readSecret } from '../http-settings.ts';
 import { markedText } from '../incident.ts';
 import { jsonObject } from '../../lib/json-answer.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
 import { optionalText, type OptionalText } from '../optional-text.ts';
-import { truncateRunes } from '../text-limits.ts';
+import { cutMessage, cutText, inRunes, type TextLimit } from '../text-limits.ts';
 import { slackSchema } from './schema.ts';
 
 type SlackSettings = ReturnType<typeof slackSchema.stored.parse>;
 
-/** Code points of a title. */
-const TITLE_MAX = 1024;
+/** Slack cuts a longer `text` or `message_text` without a word, and refuses such an update. */
+const LIMITS = {
+  title: inRunes(1_024),
+  text: inRunes(8_000),
+  posted: inRunes(40_000),
+  updated: {
+    max: 4_000,
+    size: (text) => Buffer.byteLength(text.replaceAll('&', '&amp;').replace(/[<>]/g, '&lt;')),
+  },
+} satisfies Record<string, TextLimit>;
 
-const UPDATE = 'https://slack.com/api/chat.update';
+/** Errors of `chat.update` that concern the old message, so that a new one may be taken. */
+const NOT_UPDATABLE = new Set<unknown>([
+  'message_not_found',
+  'edit_window_closed',
+  'cant_update_message',
+  'channel_not_found',
+  'not_in_channel',
+  'is_archived',
+  'is_inactive',
+  'msg_too_long',
+]);
+
+/** Errors that pass. After a fault of Slack the message may have been posted. */
+const TRANSIENT = new Map<unknown, Verdict>([
+  ['internal_error', 'unknown'],
+  ['fatal_error', 'unknown'],
+  ['service_unavailable', 'retry'],
+  ['request_timeout', 'retry'],
+  ['ratelimited', 'retry'],
+  ['rate_limited', 'retry'],
+  ['team_added_to_org', 'retry'],
+  ['org_login_required', 'retry'],
+]);
 
 export const slack = httpIntegration({
   schema: slackSchema,
   repeatability: 'marked',
-  url: (settings) =>
-    usesToken(settings)
-      ? readUrl('app_url', settings.app_url, undefined)
-      : readUrl('api_url', settings.api_url, settings.api_url_file),
+  url: urlOf,
   message: async (delivery, settings, texts) => {
     const { channel, ts } = (settings.update_message ? delivery.receipt : undefined) ?? {};
-    const isUpdate = channel !== undefined && ts !== undefined;
     const token = usesToken(settings)
       ? await readSecret('app_token', settings.app_token, settings.app_token_file)
       : '';
-    const body = slackBody(delivery, settings, texts, isUpdate ? { channel, ts } : undefined);
-    return {
-      ...(isUpdate ? { url: new URL(UPDATE) } : {}),
+    const messageOf = (body: object): HttpMessage => ({
       headers: {
         'content-type': 'application/json',
         ...(token === '' ? {} : { authorization: `Bearer ${token}` }),
       },
       body: Buffer.from(goJson(body)),
       secrets: [token],
+    });
+    const post = (): HttpMessage => messageOf(slackBody(delivery, settings, texts, undefined));
+    if (channel === undefined || ts === undefined) return post();
+    return {
+      ...messageOf(slackBody(delivery, settings, texts, { channel, ts })),
+      url: new URL('chat.update', await urlOf(settings)),
+      instead: ({ body }) => {
+        const error = jsonObject(body)?.['error'];
+        if (!NOT_UPDATABLE.has(error)) return null;
+        texts.adjustments.add(`posted as a new message (${String(error)})`);
+        return post();
+      },
     };
   },
   judge: judgeSlack,
 });
+
+function urlOf(settings: SlackSettings): Promise<URL> {
+  return usesToken(settings)
+    ? readUrl('app_url', settings.app_url, undefined)
+    : readUrl('api_url', settings.api_url, settings.api_url_file);
+}
 
 function usesToken({ app_token: token, app_token_file: file }: SlackSettings): boolean {
   return (token ?? file ?? '') !== '';
@@ -72,6 +117,7 @@ function slackBody(
   // An update leaves one message, however often it is made.
   const mark = (title: string): string =>
     updated === undefined ? markedText(notification, title) : title;
+  const limit = updated === undefined ? LIMITS.posted : LIMITS.updated;
   return {
     channel: updated?.channel ?? unlessEmpty(exact(settings.channel ?? '')),
     ts: updated?.ts,
@@ -79,13 +125,15 @@ function slackBody(
     icon_emoji: optional(settings.icon_emoji),
     icon_url: optional(settings.icon_url),
     link_names: unlessEmpty(settings.link_names),
-    text: optional(settings.message_text),
+    text: unlessEmpty(
+      cutMessage(texts, 'message_text', optional(settings.message_text) ?? '', limit),
+    ),
     attachments: [
       {
-        title: unlessEmpty(truncateRunes(mark(text(settings.title)), TITLE_MAX)),
+        title: unlessEmpty(cutText(texts, 'title', mark(text(settings.title)), LIMITS.title)),
         title_link: optional(settings.title_link),
         pretext: optional(settings.pretext),
-        text: text(settings.text),
+        text: cutMessage(texts, 'text', text(settings.text), LIMITS.text),
         fallback: text(settings.fallback, ''),
         callback_id: text(settings.callback_id, ''),
         fields: unlessEmpty(
@@ -138,12 +186,13 @@ function slackAction(
 function judgeSlack(answer: HttpAnswer, { update_message: keeps }: SlackSettings): Judgement {
   const result = judgeByStatus(answer);
   if (result !== 'delivered') return { result };
-  // The message may be there: only the rest of the answer did not come.
-  if (!answer.isWhole) return { result: 'unknown', detail: 'the answer of Slack was cut off' };
-  const body = jsonObject(answer.body);
-  if (body === null) return { result: answer.body.trim() === 'ok' ? 'delivered' : 'rejected' };
-  const { ok, channel, ts } = body;
-  if (ok !== true) return { result: 'rejected' };
+  if (answer.body.trim() === 'ok') return { result };
+  // What identifies the message comes before its echo.
+  const [start] = answer.body.split(/,\s*"(?:text|message)":/, 1);
+  const body = jsonObject(answer.body) ?? (answer.isWhole ? {} : jsonObject(`${start}}`));
+  if (body === null) return judgeCutOff(answer, /^\{\s*"ok":\s*true/);
+  const { ok, error, channel, ts } = body;
+  if (ok !== true) return { result: TRANSIENT.get(error) ?? 'rejected' };
   const isReceipt = keeps && typeof channel === 'string' && typeof ts === 'string';
   return isReceipt ? { result, receipt: { channel, ts } } : { result };
 }

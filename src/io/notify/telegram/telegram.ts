@@ -1,25 +1,49 @@
 /**
  * Sends notifications as messages of a Telegram bot. Telegram shows every message that it gets, so that
  * a possible repeat is marked.
+ *
+ * Markup is never cut: a message that is too long, or whose markup Telegram refuses, is sent as plain text.
  */
 
+import { judgeCutOff } from '../cut-off-answer.ts';
 import { goJson, goMap } from '../go-json.ts';
-import { httpIntegration, readUrl, type HttpAnswer, type Judgement } from '../http-integration.ts';
+import {
+  httpIntegration,
+  readUrl,
+  type HttpAnswer,
+  type HttpMessage,
+  type Judgement,
+} from '../http-integration.ts';
 import { readSecret, UnusableSetting } from '../http-settings.ts';
 import { markedText } from '../incident.ts';
 import { jsonObject } from '../../lib/json-answer.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
-import { truncateRunes } from '../text-limits.ts';
+import { cutAsAlertmanager, cutMessage, filled, fits, inRunes, inUnits } from '../text-limits.ts';
+import { escaped, parsedText, plainText } from './markup.ts';
 import { telegramSchema } from './schema.ts';
 
 type TelegramSettings = ReturnType<typeof telegramSchema.stored.parse>;
 
-/** Code points of a message. */
+/** Characters of a message once its markup is parsed. */
 const MESSAGE_MAX = 4_096;
 
-/** HTML that is cut leaves tags open, and Telegram refuses it. */
-const TOO_LONG =
-  'The message is too long for Telegram.\nThe alerts are in the web interface of the alerter.';
+/** Characters of a rendered text that are read: markup does not make a message this much longer. */
+const SOURCE_MAX = 16 * MESSAGE_MAX;
+
+interface Content {
+  readonly text: string;
+  /** Empty for plain text. */
+  readonly mode: string;
+}
+
+interface Draft extends Content {
+  readonly chat: string;
+  /** 0 for none. */
+  readonly thread: number;
+}
+
+/** Requests of one attempt after the first: for another chat, without its topic, and as plain text. */
+const REVISIONS_MAX = 3;
 
 export const telegram = httpIntegration({
   schema: telegramSchema,
@@ -30,23 +54,20 @@ export const telegram = httpIntegration({
     if (token === '') throw new UnusableSetting('bot_token: is empty');
     const url = await readUrl('api_url', settings.api_url, undefined);
     url.pathname = `${url.pathname.replace(/\/$/, '')}/bot${token}/sendMessage`;
-    const body = {
-      chat_id: await chatId(settings),
-      disable_web_page_preview: 'true',
-      text: messageText(settings, texts, (text) => markedText(notification, text)),
-      ...(settings.disable_notifications ? { disable_notification: 'true' } : {}),
-      ...(settings.parse_mode === '' ? {} : { parse_mode: settings.parse_mode }),
-      ...((settings.message_thread_id ?? 0) === 0
-        ? {}
-        : { message_thread_id: String(settings.message_thread_id) }),
-    };
-    return {
+    const { first, plain } = contentsOf(settings, texts, markedText(notification, ''));
+    const messageOf = (draft: Draft, revisions: number): HttpMessage => ({
       url,
       headers: { 'content-type': 'application/json' },
-      body: Buffer.from(goJson(goMap(body))),
+      body: Buffer.from(goJson(goMap(bodyOf(draft, settings)))),
       // What follows the number of the bot is the secret.
       secrets: [token, token.slice(token.indexOf(':') + 1)],
-    };
+      instead: (answer) => {
+        const next = revisions < REVISIONS_MAX ? revised(draft, answer, plain, texts) : null;
+        return next === null ? null : messageOf(next, revisions + 1);
+      },
+    });
+    const thread = settings.message_thread_id ?? 0;
+    return messageOf({ ...first, chat: await chatId(settings), thread }, 0);
   },
   judge: judgeTelegram,
 });
@@ -58,20 +79,75 @@ async function chatId({ chat_id: id, chat_id_file: file }: TelegramSettings): Pr
   throw new UnusableSetting('chat_id_file: has no number');
 }
 
-function messageText(
+function bodyOf(
+  { chat, mode, text, thread }: Draft,
+  { disable_notifications: isSilent }: TelegramSettings,
+): Readonly<Record<string, string>> {
+  return {
+    chat_id: chat,
+    disable_web_page_preview: 'true',
+    text,
+    ...(isSilent ? { disable_notification: 'true' } : {}),
+    ...(mode === '' ? {} : { parse_mode: mode }),
+    ...(thread === 0 ? {} : { message_thread_id: String(thread) }),
+  };
+}
+
+/** What is sent first, and the plain text that fits however Telegram counts. Each begins with `mark`. */
+function contentsOf(
   { message, parse_mode: mode }: TelegramSettings,
-  { text, html }: NotificationTexts,
-  mark: (text: string) => string,
-): string {
-  if (mode !== 'HTML') return truncateRunes(mark(text(message)), MESSAGE_MAX);
-  const rendered = mark(html(message));
-  return truncateRunes(rendered, MESSAGE_MAX) === rendered ? rendered : mark(TOO_LONG);
+  texts: NotificationTexts,
+  mark: string,
+): { readonly first: Content; readonly plain: () => Content } {
+  const source = mode === 'HTML' ? texts.html(message) : texts.text(message);
+  const start = source.slice(0, SOURCE_MAX);
+  const whole = (): string =>
+    mark + filled(texts, 'message', mode === '' ? source : plainText(start, mode));
+  const plain = (): Content => {
+    if (mode !== '') texts.adjustments.add('sent as plain text');
+    if (start !== source) texts.adjustments.add('message cut');
+    return { text: cutMessage(texts, 'message', whole(), inUnits(MESSAGE_MAX)), mode: '' };
+  };
+  const limit = inRunes(MESSAGE_MAX);
+  if (mode === '') {
+    return { first: { text: cutAsAlertmanager(texts, 'message', whole(), limit), mode }, plain };
+  }
+  const shown = parsedText(start, mode);
+  const isSendable = start === source && shown.trim() !== '' && fits(mark + shown, limit);
+  return { first: isSendable ? { text: escaped(mark, mode) + source, mode } : plain(), plain };
+}
+
+/** The draft without what Telegram has refused; null for any other answer. */
+function revised(
+  draft: Draft,
+  { status, body }: HttpAnswer,
+  plain: () => Content,
+  { adjustments }: NotificationTexts,
+): Draft | null {
+  if (status !== 400) return null;
+  const { description, parameters } = jsonObject(body) ?? {};
+  const { migrate_to_chat_id: chat } = (parameters ?? {}) as Readonly<Record<string, unknown>>;
+  if (typeof chat === 'number') {
+    adjustments.add(`the group became a supergroup (set chat_id: ${chat})`);
+    return { ...draft, chat: String(chat) };
+  }
+  const reason = String(description);
+  if (draft.thread !== 0 && /thread not found|TOPIC_(?:CLOSED|DELETED)/.test(reason)) {
+    adjustments.add('sent without message_thread_id (the topic is closed or deleted)');
+    return { ...draft, thread: 0 };
+  }
+  if (!/entit|too.long|empty/i.test(reason)) return null;
+  const content = plain();
+  return draft.mode === '' && content.text === draft.text ? null : { ...draft, ...content };
 }
 
 /** Alertmanager repeats whatever fails. What Telegram refuses for good is not repeated here. */
-function judgeTelegram({ status, body, isWhole }: HttpAnswer): Judgement {
+function judgeTelegram(answer: HttpAnswer): Judgement {
+  const { status, body, isWhole } = answer;
   if (jsonObject(body)?.['ok'] === true) return { result: 'delivered' };
-  if (status >= 200 && status < 300) return { result: isWhole ? 'rejected' : 'unknown' };
+  if (status >= 200 && status < 300) {
+    return isWhole ? { result: 'rejected' } : judgeCutOff(answer, /^\{\s*"ok":\s*true/);
+  }
   const isFinal = status >= 400 && status < 500 && status !== 429;
   return { result: isFinal ? 'rejected' : 'retry' };
 }

@@ -6,27 +6,38 @@
 import { goJson, unlessEmpty } from '../go-json.ts';
 import { httpIntegration, judgeByStatus, readUrl } from '../http-integration.ts';
 import { markedText } from '../incident.ts';
-import { truncateBytes } from '../text-limits.ts';
+import { smallerIfRefused } from '../smaller-message.ts';
+import { cutAsAlertmanager, cutMessage, filled, inBytes } from '../text-limits.ts';
 import { webexSchema } from './schema.ts';
 
 /** Bytes that Webex takes. */
 const MESSAGE_BYTES_MAX = 7_439;
 
+/** Webex also limits what it makes of a message, which only its answer tells. */
+const SIZES = [MESSAGE_BYTES_MAX, 3_500, 1_500] as const;
+
+/** The room is unavailable for a while. */
+const LOCKED = 423;
+
 export const webex = httpIntegration({
   schema: webexSchema,
   repeatability: 'marked',
   url: (settings) => readUrl('api_url', settings.api_url, undefined),
-  message: ({ notification }, settings, { exact, text }) => ({
-    headers: { 'content-type': 'application/json' },
-    body: Buffer.from(
-      goJson({
-        markdown: truncateBytes(
-          markedText(notification, text(settings.message)),
-          MESSAGE_BYTES_MAX,
-        ),
-        roomId: unlessEmpty(exact(settings.room_id ?? '')),
-      }),
-    ),
-  }),
-  judge: judgeByStatus,
+  message: ({ notification }, settings, texts) => {
+    const whole = markedText(notification, filled(texts, 'message', texts.text(settings.message)));
+    const roomId = unlessEmpty(texts.exact(settings.room_id ?? ''));
+    return smallerIfRefused(
+      SIZES,
+      (max) => {
+        const cut = max === MESSAGE_BYTES_MAX ? cutAsAlertmanager : cutMessage;
+        const markdown = cut(texts, 'message', whole, inBytes(max));
+        return {
+          headers: { 'content-type': 'application/json' },
+          body: Buffer.from(goJson({ markdown, roomId })),
+        };
+      },
+      ({ status, body }) => status === 400 && /length limited/i.test(body),
+    );
+  },
+  judge: (answer) => (answer.status === LOCKED ? 'retry' : judgeByStatus(answer)),
 });

@@ -6,23 +6,37 @@
  */
 
 import type { Delivery } from '../../ports.ts';
+import { judgeCutOff } from '../cut-off-answer.ts';
 import { goJson, unlessEmpty } from '../go-json.ts';
-import { httpDialogue, readUrl, type Ask, type Judgement } from '../http-integration.ts';
+import {
+  httpDialogue,
+  readUrl,
+  type Ask,
+  type HttpAnswer,
+  type Judgement,
+} from '../http-integration.ts';
 import { readSecret } from '../http-settings.ts';
 import { markedText } from '../incident.ts';
 import { jsonObject } from '../../lib/json-answer.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
 import { optionalText } from '../optional-text.ts';
 import { TemporaryValues } from '../../lib/temporary-values.ts';
+import { cutMessage, filled, inBytes } from '../text-limits.ts';
 import { wechatSchema } from './schema.ts';
 
 type WechatSettings = ReturnType<typeof wechatSchema.stored.parse>;
 
-/** WeChat's tokens hold for two hours. */
+/** WeChat's tokens hold for two hours, unless the answer says less. */
 const TOKEN_MS_MAX = 2 * 60 * 60 * 1_000;
 
-/** The code for a token that is no longer valid. */
-const EXPIRED = 42_001;
+/** WeChat cuts a longer text without a word. */
+const CONTENT = inBytes(2_048);
+
+/** Codes for a token that is invalid or has expired, which may happen before its time. */
+const DEAD_TOKEN = new Set<unknown>([40_001, 40_014, 42_001]);
+
+/** Codes for a busy system, too many calls, and too many calls at once. */
+const TRANSIENT = new Set<unknown>([-1, 45_009, 45_033]);
 
 /** By the URL that gives them, which has the company and its secret. */
 const tokens = new TemporaryValues<string>();
@@ -37,27 +51,37 @@ export const wechat = httpDialogue({
       corpid: settings.corp_id ?? '',
       corpsecret: secret,
     });
-    const known = tokens.get(source.href, clock);
-    const token = known ?? (await newToken(ask, source));
-    if (typeof token !== 'string') return token;
-    if (known === undefined) tokens.keep(source.href, token, clock.now() + TOKEN_MS_MAX);
+    let token = tokens.get(source.href, clock);
+    if (token === undefined) {
+      const fresh = await newToken(ask, source);
+      if ('result' in fresh) return fresh;
+      token = fresh.token;
+      tokens.keep(source.href, token, clock.now() + fresh.holdsMs);
+    }
     const answer = await ask({
       url: await wechatUrl(settings, 'message/send', { access_token: token }),
       headers: { 'content-type': 'application/json' },
       body: Buffer.from(goJson(messageBody(delivery, settings, texts))),
       secrets: [secret, token],
     });
+    if (answer.isTaken === true) return { result: 'delivered' };
     if (answer.status !== 200) return { result: 'retry' };
-    const { errcode: code } = jsonObject(answer.body) ?? {};
+    if (!answer.isWhole) return judgeCutOff(answer, /"errcode":\s*0\b/);
+    const code = codeOf(answer);
     if (code === 0) return { result: 'delivered' };
-    if (!answer.isWhole) return { result: 'unknown' };
-    if (code !== EXPIRED) return { result: 'rejected' };
-    tokens.forget(source.href);
-    return { result: 'retry' };
+    if (DEAD_TOKEN.has(code)) tokens.forget(source.href);
+    return { result: DEAD_TOKEN.has(code) || TRANSIENT.has(code) ? 'retry' : 'rejected' };
   },
 });
 
-async function newToken(ask: Ask, source: URL): Promise<string | Judgement> {
+function codeOf({ body }: HttpAnswer): unknown {
+  return jsonObject(body)?.['errcode'];
+}
+
+async function newToken(
+  ask: Ask,
+  source: URL,
+): Promise<{ readonly token: string; readonly holdsMs: number } | Judgement> {
   const answer = await ask({
     url: source,
     method: 'GET',
@@ -65,9 +89,13 @@ async function newToken(ask: Ask, source: URL): Promise<string | Judgement> {
     body: null,
     isQuestion: true,
   });
-  const token = jsonObject(answer.body)?.['access_token'];
-  if (typeof token === 'string' && token !== '') return token;
-  return { result: answer.status === 200 && answer.isWhole ? 'rejected' : 'retry' };
+  const { access_token: token, expires_in: seconds } = jsonObject(answer.body) ?? {};
+  if (typeof token === 'string' && token !== '') {
+    const holdsMs = typeof seconds === 'number' ? seconds * 1_000 : Infinity;
+    return { token, holdsMs: Math.min(holdsMs, TOKEN_MS_MAX) };
+  }
+  const isFinal = answer.status === 200 && answer.isWhole && !TRANSIENT.has(codeOf(answer));
+  return { result: isFinal ? 'rejected' : 'retry' };
 }
 
 async function wechatUrl(
@@ -87,7 +115,8 @@ function messageBody(
   texts: NotificationTexts,
 ) {
   const optional = optionalText(texts);
-  const content = markedText(notification, texts.text(settings.message));
+  const whole = markedText(notification, filled(texts, 'message', texts.text(settings.message)));
+  const content = cutMessage(texts, 'message', whole, CONTENT);
   const isMarkdown = settings.message_type === 'markdown';
   return {
     text: { content: isMarkdown ? '' : content },
