@@ -1,0 +1,56 @@
+/**
+ * A program written against a release keeps working: each fact in `COMMIT.txt` holds for this build,
+ * and the example configuration of the release, `COMMIT.yml`, is accepted.
+ *
+ * To record a release: `TOCSIN_RECORD_RELEASE=COMMIT=PATH/TO/main.js npx vitest run test/released`.
+ */
+
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { expect, it } from 'vitest';
+import { PROGRAM, tocsin } from '../blackbox/program.ts';
+import { survey } from './survey.ts';
+
+const fileOf = (name: string) => path.join(import.meta.dirname, name);
+const RELEASES = readdirSync(import.meta.dirname)
+  .filter((name) => name.endsWith('.yml'))
+  .map((name) => path.parse(name).name);
+
+/** Where two releases contradict each other, only one can hold. */
+const CONTRADICTED = [
+  // Bare arrays in 5502540, documents in 5dea275c.
+  /^json (members list|snapshot (ls|verify)) .*-o json \[\]/,
+  // 5502540 took a range beyond the end, and 5dea275c refused it.
+  /^exit replay DATA --from 0 --to 1000000 2$/,
+];
+
+async function record(release: string, main: string): Promise<void> {
+  // Only what all runs show: some keys depend on timing.
+  const [first, ...others] = [await survey(main), await survey(main), await survey(main)];
+  const facts = [...first].filter((fact) => others.every((run) => run.has(fact)));
+  const isImplied = (fact: string) => facts.some((other) => other.startsWith(`${fact}:`));
+  const lines = facts.filter((fact) => !isImplied(fact)).toSorted();
+  writeFileSync(fileOf(`${release}.txt`), `${lines.join('\n')}\n`);
+}
+
+it('everything that a release offered is there', { timeout: 900_000 }, async () => {
+  const [recorded, main] = process.env['TOCSIN_RECORD_RELEASE']?.split('=') ?? [];
+  if (recorded !== undefined && main !== undefined) await record(recorded, main);
+
+  const offered = await survey(PROGRAM[1] ?? '');
+  for (const release of RELEASES) {
+    const facts = readFileSync(fileOf(`${release}.txt`), 'utf8')
+      .trimEnd()
+      .split('\n');
+    const gone = facts.filter(
+      (fact) => !offered.has(fact) && !CONTRADICTED.some((kind) => kind.test(fact)),
+    );
+    expect(facts.length).toBeGreaterThan(500);
+    expect.soft(gone, `gone since ${release}`).toEqual([]);
+  }
+});
+
+it.each(RELEASES)('the example configuration of %s is accepted', async (release) => {
+  const checked = await tocsin('check', 'config', fileOf(`${release}.yml`));
+  expect(checked).toMatchObject({ code: 0, stdout: expect.stringContaining('is good') });
+});
