@@ -6,7 +6,7 @@
  */
 
 import { LIMITS } from './limits.ts';
-import { oneOf, record, text, type Schema, type TypeOf } from './schema.ts';
+import { oneOf, omittable, record, text, type Schema, type TypeOf } from './schema.ts';
 
 /**
  * `user`: of basic authentication. `token`: the name of a bearer token. `address`: of the client,
@@ -27,10 +27,7 @@ export function actorOf(kind: ActorKind, name: string): Actor {
 }
 
 /** The last field of a command that a user causes; absent is written as null. */
-export const actorField: Schema<Actor | undefined> = {
-  encode: (value, where) => (value === undefined ? null : actorSchema.encode(value, where)),
-  decode: (wire, where) => (wire === null ? undefined : actorSchema.decode(wire, where)),
-};
+export const actorField: Schema<Actor | undefined> = omittable(actorSchema);
 
 /** As text: `user ann`. */
 export function actorText(actor: Actor | null): string {

@@ -109,7 +109,12 @@ const FAMILIES: { readonly [K in CommandKind]: Family } = {
     schema: applyConfigSchema,
     upcasters: [withNull, withNull, withNull, withNull],
   },
-  silence: { tag: 4, version: 3, schema: setSilenceSchema, upcasters: [withZero, withNull] },
+  silence: {
+    tag: 4,
+    version: 4,
+    schema: setSilenceSchema,
+    upcasters: [withZero, withNull, withNull],
+  },
   expireSilence: { tag: 5, version: 2, schema: expireSilenceSchema, upcasters: [withNull] },
   flush: { tag: 6, version: 1, schema: flushSchema, upcasters: [] },
   attempt: { tag: 7, version: 1, schema: attemptSchema, upcasters: [] },

@@ -19,6 +19,7 @@ import {
   list,
   oneOf,
   optional,
+  omittable,
   record,
   recursive,
   span,
@@ -231,10 +232,7 @@ export const stateLimitsSchema = record({
 export type StateLimits = TypeOf<typeof stateLimitsSchema>;
 
 /** Absent is written as null. */
-const limitsField: Schema<StateLimits | undefined> = {
-  encode: (value, where) => (value === undefined ? null : stateLimitsSchema.encode(value, where)),
-  decode: (wire, where) => (wire === null ? undefined : stateLimitsSchema.decode(wire, where)),
-};
+const limitsField: Schema<StateLimits | undefined> = omittable(stateLimitsSchema);
 
 const ownLabelsSchema = record({
   /** The place of the route in the tree, depth first; the root is 0. */
@@ -249,10 +247,7 @@ export type RouteLabels = TypeOf<typeof ownLabelsSchema>;
 const routeLabelsList = list(ownLabelsSchema, 65_536);
 
 /** Absent is written as null. */
-const routeLabelsField: Schema<readonly RouteLabels[] | undefined> = {
-  encode: (value, where) => (value === undefined ? null : routeLabelsList.encode(value, where)),
-  decode: (wire, where) => (wire === null ? undefined : routeLabelsList.decode(wire, where)),
-};
+const routeLabelsField: Schema<readonly RouteLabels[] | undefined> = omittable(routeLabelsList);
 
 export const applyConfigSchema = record({
   /** The path of the file as the user wrote it. */

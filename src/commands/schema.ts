@@ -165,6 +165,14 @@ export function optional<T>(inner: Schema<T>): Schema<T | null> {
   };
 }
 
+/** A field that a later version of a command has added: absent is `undefined`, and is written as null. */
+export function omittable<T>(inner: Schema<T>): Schema<T | undefined> {
+  return {
+    encode: (value, where) => (value === undefined ? null : inner.encode(value, where)),
+    decode: (wire, where) => (wire === null ? undefined : inner.decode(wire, where)),
+  };
+}
+
 type Fields = Readonly<Record<string, Schema<unknown>>>;
 type RecordOf<F> = { readonly [K in keyof F]: TypeOf<F[K]> };
 

@@ -10,7 +10,7 @@ import { actorField } from './actor.ts';
 import { annotationsSchema } from './labels.ts';
 import { LIMITS } from './limits.ts';
 import { matchersSchema } from './matchers.ts';
-import { mintedId, offset, record, text, time, type Since2 } from './schema.ts';
+import { mintedId, offset, omittable, record, text, time, type Since2 } from './schema.ts';
 
 export const setSilenceSchema = record({
   /** The silence to edit, or the empty string for a new one. */
@@ -27,11 +27,13 @@ export const setSilenceSchema = record({
   offsetMs: offset,
   /** The authenticated actor; `createdBy` is the name that the client gives. */
   actor: actorField,
+  /** When another alerter last changed it. Only an imported silence has this, and it keeps a start in the past. */
+  updatedAt: omittable(time),
 });
 
 export type SetSilence = { readonly kind: 'silence' } & Since2<
   typeof setSilenceSchema,
-  'offsetMs' | 'actor'
+  'offsetMs' | 'actor' | 'updatedAt'
 >;
 
 export const expireSilenceSchema = record({ id: text(LIMITS.name), actor: actorField });

@@ -8,6 +8,7 @@ import {
   appliesRouteLabels,
   appliesTemplates,
   defersAlerts,
+  keepsImportedTimes,
   limitsState,
   readsImported,
   readsReceipts,
@@ -36,6 +37,7 @@ const NOVELTIES: readonly Novelty[] = [
   { isRead: recordsLosses, fields: [], kind: 'lost' },
   { isRead: defersAlerts, fields: [], kind: 'room' },
   { isRead: appliesRouteLabels, fields: ['routeLabels'] },
+  { isRead: keepsImportedTimes, fields: ['updatedAt'] },
 ];
 
 /** The commands without what a member may not be able to read. */

@@ -176,6 +176,11 @@ export function retriesAsAlertmanager(state: Pick<State, 'reducers'>): boolean {
   return state.reducers.version >= 8;
 }
 
+/** Whether every member reads silences with the times that another alerter gave them. With earlier versions they start anew. */
+export function keepsImportedTimes(state: Pick<State, 'reducers'>): boolean {
+  return state.reducers.version >= 8;
+}
+
 /** Whether every member reads configurations with the texts of template files. */
 export function appliesTemplates(state: Pick<State, 'reducers'>): boolean {
   return state.reducers.version >= 4;

@@ -9,6 +9,7 @@ import type { ExpireSilence, SetSilence } from '../commands/silences.ts';
 import { matcherText, type Matcher } from '../commands/matchers.ts';
 import { audit } from './audit.ts';
 import { byClientClock, clientTimeOf, logTimeOf, postponeRow } from './client-time.ts';
+import { keepsImportedTimes } from './reducers.ts';
 import type { Silence, State } from './state.ts';
 import type { Steps } from './steps.ts';
 import { get } from './table.ts';
@@ -37,15 +38,16 @@ export function setSilence(tx: Transaction, command: SetSilence): void {
   }
   const clock = byClientClock(tx.reducers.version < 2 ? 0 : command.offsetMs);
   const now = clientTimeOf(tx.at, clock);
+  const importedAt = keepsImportedTimes(tx) ? command.updatedAt : undefined;
   const silence: Silence = {
     ...clock,
     matchers: command.matchers,
-    startsAt: Math.max(command.startsAt, now),
+    startsAt: importedAt === undefined ? Math.max(command.startsAt, now) : command.startsAt,
     endsAt: command.endsAt,
     createdBy: command.createdBy,
     comment: command.comment,
     annotations: command.annotations,
-    updatedAt: tx.at,
+    updatedAt: importedAt ?? tx.at,
   };
   const { actor, createdBy, freshId, id } = command;
   if (old !== undefined && changesInPlace(old, command, { at: tx.at, now })) {

@@ -44,7 +44,12 @@ async function push(address: string, host: string, changes: object = {}): Promis
 
 const STARTED = new Date(Date.now() - 60_000).toISOString();
 
-async function silence(address: string): Promise<string> {
+interface ListedSilence {
+  readonly id: string;
+}
+
+/** Returns it as the API lists it. */
+async function silence(address: string): Promise<ListedSilence> {
   const headers = { 'content-type': 'application/json' };
   const body = JSON.stringify({
     matchers: [{ name: 'host', value: 'quiet.*', isRegex: true, isEqual: true }],
@@ -52,15 +57,16 @@ async function silence(address: string): Promise<string> {
     endsAt: new Date(Date.now() + 3_600_000).toISOString(),
     createdBy: 'alice',
     comment: 'works on it',
+    annotations: { ticket: 'OPS-1' },
   });
   const url = `http://${address}/api/v2/silences`;
-  const answer = await fetch(url, { method: 'POST', headers, body });
-  return ((await answer.json()) as { readonly silenceID: string }).silenceID;
+  await fetch(url, { method: 'POST', headers, body });
+  return (await silencesOf(address))[0] as ListedSilence;
 }
 
-async function silencesOf(address: string): Promise<readonly string[]> {
+async function silencesOf(address: string): Promise<readonly ListedSilence[]> {
   const answer = await fetch(`http://${address}/api/v2/silences`);
-  return ((await answer.json()) as readonly { readonly id: string }[]).map(({ id }) => id);
+  return (await answer.json()) as readonly ListedSilence[];
 }
 
 /**
@@ -78,7 +84,7 @@ it('a node that starts with the flags of Alertmanager imports its storage', asyn
   const { sent, url } = await webhook();
   const before = await runAlertmanager(CONFIG(url), 'alertmanager-later');
   if (before === null) return skip('Alertmanager cannot be fetched here');
-  const id = await silence(before.address);
+  const theirs = await silence(before.address);
   await push(before.address, 'h1');
   await until(() => sent.length === 1);
   await untilRecorded(before.address);
@@ -93,7 +99,7 @@ it('a node that starts with the flags of Alertmanager imports its storage', asyn
   ];
   const first = await startAsAlertmanager(flags);
   expect(first.log.join('\n')).toMatch(/taken over from Alertmanager.*"msg":"listening"/s);
-  expect(await silencesOf(first.addresses.http)).toEqual([id]);
+  expect(await silencesOf(first.addresses.http)).toEqual([theirs]);
   await push(first.addresses.http, 'h1');
   await push(first.addresses.http, 'quiet1');
   // Its group is notified after those that came before it.
@@ -104,10 +110,10 @@ it('a node that starts with the flags of Alertmanager imports its storage', asyn
   expect(sent).toEqual(['firing h1', 'firing h2', 'resolved h1']);
 
   // A silence that was expired here does not return from the old files.
-  await fetch(`http://${first.addresses.http}/api/v2/silence/${id}`, { method: 'DELETE' });
+  await fetch(`http://${first.addresses.http}/api/v2/silence/${theirs.id}`, { method: 'DELETE' });
   await first.kill('SIGKILL');
   const second = await startAsAlertmanager(flags);
-  const again = await fetch(`http://${second.addresses.http}/api/v2/silence/${id}`);
+  const again = await fetch(`http://${second.addresses.http}/api/v2/silence/${theirs.id}`);
   expect(await again.json()).toMatchObject({ status: { state: 'expired' } });
 });
 
@@ -115,7 +121,7 @@ it('a running cluster imports the storage of an Alertmanager, once', async ({ sk
   const { sent, url } = await webhook();
   const before = await runAlertmanager(CONFIG(url), 'alertmanager-later');
   if (before === null) return skip('Alertmanager cannot be fetched here');
-  const id = await silence(before.address);
+  const theirs = await silence(before.address);
   await push(before.address, 'h1');
   await until(() => sent.length === 1);
   await untilRecorded(before.address);
@@ -134,9 +140,9 @@ it('a running cluster imports the storage of an Alertmanager, once', async ({ sk
   await push(node.addresses.http, 'h2');
   await until(() => sent.includes('firing h2'));
   expect(sent).toEqual(['firing h1', 'firing h2']);
-  expect(await silencesOf(node.addresses.http)).toEqual([id]);
+  expect(await silencesOf(node.addresses.http)).toEqual([theirs]);
   expect(await imports()).toMatchObject({ code: 0 });
-  expect(await silencesOf(node.addresses.http)).toEqual([id]);
+  expect(await silencesOf(node.addresses.http)).toEqual([theirs]);
 });
 
 it('a folder that is not that of an Alertmanager is refused by name', async () => {

@@ -204,6 +204,7 @@ const FIELDS: {
     annotations,
     offsetMs: offset,
     actor,
+    updatedAt: fc.option(time, { nil: undefined }),
   }),
   expireSilence: fc.record({ id: text, actor }),
   flush: fc.record({

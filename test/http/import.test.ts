@@ -54,6 +54,20 @@ describe('an import', () => {
     expect(answers).toMatchObject([{ groups: 1 }]);
   });
 
+  it.each([
+    [8, { startsAt: '2020-01-02T03:04:05.678Z', updatedAt: '2021-01-01T00:00:00.000Z' }],
+    [7, { startsAt: new Date(NOON).toISOString(), updatedAt: new Date(NOON).toISOString() }],
+  ])('by version %i of the fold gives a silence the times %j', async (version, times) => {
+    const desk = await openDesk({}, {}, version);
+    const theirs = { startsAt: '2020-01-02T03:04:05.678Z', updatedAt: '2021-01-01T00:00:00Z' };
+    await desk.post(PATH, { silences: [{ ...silence(0), ...theirs }] });
+    const shown = (await desk.get('/api/v2/silence/silence-0')).json() as object;
+    expect(shown).toMatchObject({ ...times, status: { state: 'active' } });
+    // An edit that repeats the start keeps the id.
+    const edited = await desk.post('/api/v2/silences', { ...shown, comment: 'longer' });
+    expect(edited.json()).toEqual({ silenceID: 'silence-0' });
+  });
+
   it('names the first item that is malformed', async () => {
     const desk = await openDesk({}, {}, 5);
     const notifications = [notification(0, 1), { ...notification(1, 0), firing: ['x', 'y'] }];

@@ -10,7 +10,7 @@ import { auditEvents, oldestAudited } from '../../src/projections/audit.ts';
 import { INITIAL_STATE } from '../../src/projections/initial.ts';
 import { rowsOf } from '../../src/projections/pages.ts';
 import { Projection } from '../../src/projections/projection.ts';
-import { readableCommands } from '../../src/projections/readable-commands.ts';
+import { readableCommands, without } from '../../src/projections/readable-commands.ts';
 import { pagesOf, stateFrom } from '../../src/projections/snapshot-pages.ts';
 import type { State } from '../../src/projections/state.ts';
 import { batches } from '../commands/arbitraries.ts';
@@ -197,6 +197,8 @@ describe('while members of an earlier build may be in the cluster', () => {
           receipt: undefined,
           limits: undefined,
           generation: undefined,
+          routeLabels: undefined,
+          updatedAt: undefined,
         };
         const news = new Set(['imported', 'forgetSeries', 'lost', 'room']);
         const known = commands.filter(({ kind }) => !news.has(kind));
@@ -208,11 +210,14 @@ describe('while members of an earlier build may be in the cluster', () => {
     );
   });
 
+  const before8 = (commands: readonly Command[]): readonly Command[] =>
+    commands.map((each) => without(each, ['routeLabels', 'updatedAt']));
+
   it('with version 4 nothing is written that needs version 5', () => {
     fc.assert(
       fc.property(batches, ({ commands }: Batch) => {
         const known = commands.filter(({ kind }) => kind !== 'lost' && kind !== 'room');
-        expect(readableCommands({ reducers: { version: 4 } }, commands)).toEqual(known);
+        expect(readableCommands({ reducers: { version: 4 } }, commands)).toEqual(before8(known));
       }),
     );
   });
@@ -221,15 +226,16 @@ describe('while members of an earlier build may be in the cluster', () => {
     fc.assert(
       fc.property(batches, ({ commands }: Batch) => {
         const known = commands.filter(({ kind }) => kind !== 'room');
-        expect(readableCommands({ reducers: { version: 6 } }, commands)).toEqual(known);
+        expect(readableCommands({ reducers: { version: 6 } }, commands)).toEqual(before8(known));
       }),
     );
   });
 
-  it('with version 7 everything is written as given', () => {
+  it('with version 7 nothing is written that needs version 8, and with 8 everything', () => {
     fc.assert(
       fc.property(batches, ({ commands }: Batch) => {
-        expect(readableCommands({ reducers: { version: 7 } }, commands)).toBe(commands);
+        expect(readableCommands({ reducers: { version: 7 } }, commands)).toEqual(before8(commands));
+        expect(readableCommands({ reducers: { version: 8 } }, commands)).toBe(commands);
       }),
     );
   });

@@ -33,8 +33,10 @@ const root = protobuf.Root.fromJSON({
         matchers: { rule: 'repeated', type: 'Matcher', id: 2 },
         startsAt: { type: 'Timestamp', id: 3 },
         endsAt: { type: 'Timestamp', id: 4 },
+        updatedAt: { type: 'Timestamp', id: 5 },
         createdBy: { type: 'string', id: 8 },
         comment: { type: 'string', id: 9 },
+        annotations: { keyType: 'string', type: 'string', id: 10 } as protobuf.IMapField,
         matcherSets: { rule: 'repeated', type: 'MatcherSet', id: 11 },
       },
     },
@@ -78,8 +80,10 @@ interface StoredSilence {
   readonly matcherSets: readonly { readonly matchers: readonly StoredMatcher[] }[];
   readonly startsAt: StoredTime | null;
   readonly endsAt: StoredTime | null;
+  readonly updatedAt: StoredTime | null;
   readonly createdBy: string;
   readonly comment: string;
+  readonly annotations: Readonly<Record<string, string>>;
 }
 
 interface StoredEntry {
@@ -152,8 +156,12 @@ function readSilences(bytes: Uint8Array): readonly ImportedSilence[] {
         })),
         startsAt: new Date(msOf(startsAt)).toISOString(),
         endsAt: new Date(msOf(endsAt)).toISOString(),
+        ...(silence.updatedAt === null
+          ? {}
+          : { updatedAt: new Date(msOf(silence.updatedAt)).toISOString() }),
         createdBy,
         comment,
+        annotations: silence.annotations,
       }));
     },
   );

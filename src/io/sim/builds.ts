@@ -77,6 +77,7 @@ const READ_SINCE: Partial<Record<CommandKind, number>> = {
 export function canRead(place: number, command: Command): boolean {
   const { reducersMax } = buildAt(place);
   if (reducersMax < (READ_SINCE[command.kind] ?? 1)) return false;
+  if (command.kind === 'silence' && command.updatedAt !== undefined) return reducersMax >= 8;
   if ('actor' in command && command.actor !== undefined) return reducersMax >= 3;
   const isAnswer = command.kind === 'outcome';
   if (isAnswer && (command.receipt ?? command.retryAfterMs) !== undefined) return reducersMax >= 4;

@@ -1,8 +1,8 @@
 /**
  * `POST /tocsin/v1/import`: silences and sent notifications of another alerter.
  *
- * Promise: a silence keeps its id, so the same import may be repeated; one that cannot be stored is
- * named and does not affect the others.
+ * Promise: a silence keeps its times and its id, so the same import may be repeated; one that cannot be
+ * stored is named and does not affect the others.
  */
 
 import type { Context } from 'hono';
@@ -14,6 +14,7 @@ import type { Steps } from '../../../projections/steps.ts';
 import { get } from '../../../projections/table.ts';
 import { importSchema, type ImportAnswer, type ImportRequest } from '../../api/import.ts';
 import { readPostedSilence, type PostedSilenceRules } from '../alertmanager/posted-silence.ts';
+import { readTime, storedTime } from '../alertmanager/times.ts';
 import { problem, refused } from '../answers.ts';
 import type { HttpEnv } from '../env.ts';
 import { HTTP_LIMITS } from '../limits.ts';
@@ -88,7 +89,8 @@ export function* importCommands(
       continue;
     }
     const read = readPostedSilence({ ...silence, id: '' }, rules);
-    if (read.ok) commands.push({ kind: 'silence', ...read.value, freshId: id });
+    const updatedAt = storedTime(readTime(silence['updatedAt']) ?? 0) || rules.now;
+    if (read.ok) commands.push({ kind: 'silence', ...read.value, freshId: id, updatedAt });
     else refusals.push({ id, reason: read.message });
     // Compiling the expressions of one silence may take some ten milliseconds.
     yield;
