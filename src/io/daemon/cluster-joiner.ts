@@ -243,7 +243,9 @@ export class ClusterJoiner {
       this.#logRarely(address, answer.code, answer.message);
       throw new Error(answer.message);
     });
-    if (asked.length === 0) this.#logRarely('', 'retry', 'nobody is announced yet');
+    // A list that names only this node leaves nobody to wait for.
+    const waits = asked.length === 0 && this.#options.bootstrapExpect !== 'listed';
+    if (waits) this.#logRarely('', 'retry', 'nobody is announced yet');
     return Promise.any(asked).catch(() => null);
   }
 
