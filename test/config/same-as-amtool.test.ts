@@ -375,6 +375,7 @@ describe('a value that is left out is the empty one, as in Go', () => {
 
   test.each([
     ['inhibit_rules[0]', `${BASE}inhibit_rules:\n-\n`],
+    ['receivers[1]', `${BASE}  -\n`],
     ['time_intervals[0]', `${BASE}time_intervals: [~]\n`],
     ['mute_time_intervals[0]', `${BASE}mute_time_intervals: [~]\n`],
   ])('in %s: nothing, with a warning', (at, source) => {

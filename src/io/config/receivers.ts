@@ -33,7 +33,7 @@ const KNOWN_KEYS = ['name', 'labels', ...SCHEMAS.map(({ type }) => type + SUFFIX
 export function readReceivers(reader: Reader, global: GlobalConfig): readonly Receiver[] {
   const receivers: Receiver[] = [];
   const placeByName = new Map<string, Path>();
-  for (const [value, path] of reader.items(reader.sections['receivers'], ['receivers'])) {
+  for (const [value, path] of reader.presentItems(reader.sections['receivers'], ['receivers'])) {
     if (!isFields(value)) {
       reader.problem(path, 'must be a map with a name');
       continue;

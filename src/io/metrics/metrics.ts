@@ -196,7 +196,7 @@ function counters({ integrations, limits }: MetricsOptions, registers: Registers
   for (const integration of integrations) unreadable.inc({ integration }, 0);
   const overLimit = new Counter({
     name: 'tocsin_over_limit_total',
-    help: 'Requests over HTTP, or parts of them, that were refused, by the limit that they exceed.',
+    help: 'Requests over HTTP, or parts of them, that were refused or cut, by the limit that they exceed.',
     labelNames: ['limit'],
     registers,
   });
