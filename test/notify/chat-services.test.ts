@@ -307,7 +307,7 @@ test('Discord is asked to confirm, and gets the message without a name that it r
     `username: clyde${'x'.repeat(80)}`,
     replies,
   );
-  expect(posts[0]?.url).toBe('https://a.example.com/hook?thread_id=5');
+  expect(posts[0]?.url).toBe('https://a.example.com/hook?thread_id=5&wait=true');
   expect(textAt(bodies[0], 'username')).toHaveLength(80);
   expect(bodies[1]).not.toHaveProperty('username');
   expect(result).toMatchObject({

@@ -53,6 +53,11 @@ const DIFFERENCES: readonly Difference[] = [
     }),
   ],
   [
+    /^discord/,
+    'without wait=true Discord does not say when it drops a message',
+    (request) => ({ ...request, url: request.url.replace('?wait=true', '') }),
+  ],
+  [
     /^incidentio/,
     'routeLabels came with 0.34, and the key by which a receiver recognises a repeat is ours',
     ({ body, headers, ...request }) => ({

@@ -21,7 +21,12 @@ const COLORS = { firing: 10_038_562, resolved: 3_066_993 };
 export const discord = httpIntegration({
   schema: discordSchema,
   repeatability: 'marked',
-  url: (settings) => readUrl('webhook_url', settings.webhook_url, settings.webhook_url_file),
+  url: async (settings) => {
+    const url = await readUrl('webhook_url', settings.webhook_url, settings.webhook_url_file);
+    // Without it Discord answers 204 also for a message that it does not save.
+    url.searchParams.set('wait', 'true');
+    return url;
+  },
   message: ({ notification }, settings, texts) => {
     const title = markedText(notification, texts.text(settings.title));
     const text = texts.text(settings.message);
