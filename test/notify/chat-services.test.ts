@@ -150,6 +150,17 @@ describe('a message that is too long', () => {
   );
 });
 
+test.each([
+  ['discord', 'embeds.0.title'],
+  ['pushover', 'title'],
+  ['rocketchat', 'attachments.0.title'],
+  ['slack', 'attachments.0.title'],
+] as const)('a title that is cut for %s keeps the last alert name', async (service, path) => {
+  const keys = "title: '{{ range .Alerts }}{{ .Labels.alertname }} {{ end }}'";
+  const { bodies } = await send(service, keys, [], storm(80));
+  expect(textAt(bodies[0], path)).toMatch(/… ZoneDown$/);
+});
+
 describe('an answer', () => {
   test.each([
     ['msteams', teamsSays(429), 'retry'],
@@ -184,9 +195,9 @@ test.each([
   ['telegram', "message: '<b>{{ .CommonLabels.none }}</b>'", 'text'],
   ['webex', "message: ' '", 'markdown'],
   ['wechat', "message: '{{ .CommonLabels.none }}'", 'text.content'],
-] as const)('an empty message, which %s refuses, names the group', async (service, keys, path) => {
+] as const)('an empty message, which %s refuses, names the alerts', async (service, keys, path) => {
   const { result, bodies } = await send(service, keys);
-  expect(textAt(bodies[0], path)).toContain('[FIRING:1] HighCpu');
+  expect(textAt(bodies[0], path)).toContain('[FIRING] HighCpu');
   expect(result.detail).toMatch(/empty \w+ replaced/);
 });
 

@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
 import { goJson, goMap, goTime, unlessEmpty } from '../../src/io/notify/go-json.ts';
-import { truncateBytes, truncateRunes } from '../../src/io/notify/text-limits.ts';
 import { incidentKey, markedText } from '../../src/io/notify/incident.ts';
 
 test('JSON has the escapes of Go, raw letters, and one line break at its end', () => {
@@ -22,25 +21,6 @@ test.each([
   [Date.UTC(2026, 2, 29, 10, 50, 0), '2026-03-29T10:50:00Z'],
 ])('the time %d is %s', (atMs, text) => {
   expect(goTime(atMs)).toBe(text);
-});
-
-test.each([
-  ['abc', 3, 'abc'],
-  ['abcde', 4, 'abc…'],
-  ['😀😀😀😀😀', 4, '😀😀😀…'],
-  ['😀😀', 2, '😀😀'],
-])('%s is cut to %d code points as %s', (text, max, cut) => {
-  expect(truncateRunes(text, max)).toBe(cut);
-});
-
-test.each([
-  ['abcde', 5, 'abcde'],
-  ['abcde', 4, 'a…'],
-  ['abcde', 3, '…'],
-  ['世界世界', 7, '世…'],
-  ['世界世界', 5, '…'],
-])('%s is cut to %d bytes as %s', (text, max, cut) => {
-  expect(truncateBytes(text, max)).toBe(cut);
 });
 
 test('an incident has the key that Alertmanager gives it', () => {

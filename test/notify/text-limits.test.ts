@@ -45,6 +45,16 @@ describe('a cut text', () => {
     },
   );
 
+  test.each([
+    ['😀😀😀😀😀', inRunes(4), '😀😀😀…'],
+    ['abcde', inBytes(5), 'abcde'],
+    ['abcde', inBytes(4), 'a…'],
+    ['世界世界', inBytes(7), '世…'],
+    ['世界世界', inBytes(5), '…'],
+  ])("%s has Alertmanager's ellipsis", (text, limit, cut) => {
+    expect(cutText(textsOf(pods(1)), 'text', text, limit)).toBe(cut);
+  });
+
   test('is noted, and one that fits is not', () => {
     const texts = textsOf(pods(1));
     expect(cutMessage(texts, 'text', '👍👍', inRunes(2))).toBe('👍👍');

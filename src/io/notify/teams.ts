@@ -9,7 +9,8 @@ import {
 } from './http-integration.ts';
 import type { NotificationTexts } from './notification-texts.ts';
 import { smallerIfRefused } from './smaller-message.ts';
-import { cutMessage, cutText, fits } from './text-limits.ts';
+import { cutTitle } from './fitted-fields.ts';
+import { cutMessage, fits } from './text-limits.ts';
 
 /**
  * Bytes of a request, and what is tried after a refusal. Teams takes 28,672 bytes of what it makes
@@ -38,8 +39,8 @@ export function teamsMessage(
     });
     if (fits(whole.text, room(whole))) return whole;
     const heading = { max: HEADING_MAX, size: sizeOfText };
-    const title = cutText(texts, 'title', whole.title, heading);
-    const summary = cutText(texts, 'summary', whole.summary, heading);
+    const title = cutTitle(texts, 'title', whole.title, heading);
+    const summary = cutTitle(texts, 'summary', whole.summary, heading);
     const text = cutMessage(texts, 'text', whole.text, room({ title, summary, text: '' }));
     return { title, summary, text };
   };

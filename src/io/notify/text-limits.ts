@@ -2,7 +2,7 @@
  * Texts cut to what a service takes, in the unit that the service counts.
  *
  * Promise: no code point is cut, and the work depends on the limit, not on the length of the text.
- * The `cut…` functions note each cut in `texts.adjustments`.
+ * Each cut is noted in `texts.adjustments`.
  */
 
 import { alertList, alertNames } from './alert-list.ts';
@@ -80,28 +80,9 @@ export function cutAsAlertmanager(
 /** A longer text is not searched for the names of its alerts, and counts as having them all. */
 const SEARCHED_MAX = 64 * 1024;
 
-/** A text that the service refuses when it is blank: the subject of the group stands in. */
-export function filled(texts: NotificationTexts, field: string, text: string): string {
-  if (text.trim() !== '') return text;
-  texts.adjustments.add(`empty ${field} replaced`);
-  return texts.text('{{ template "__subject" . }}');
-}
-
-/** At most `max` code points. */
-export function truncateRunes(text: string, max: number): string {
-  return truncate(text, inRunes(max));
-}
-
-/** At most `max` bytes of UTF-8. */
-export function truncateBytes(text: string, max: number): string {
-  return truncate(text, inBytes(max));
-}
-
 const ELLIPSIS = '…';
 
-function truncate(text: string, limit: TextLimit): string {
-  if (fits(text, limit)) return text;
-  const { max, size } = limit;
+function truncate(text: string, { max, size }: TextLimit): string {
   const room = max - size(ELLIPSIS);
   if (room < 0) return '';
   // Bisects the length: a size is cheaper for a long text than for each of its code points.

@@ -6,7 +6,8 @@
 import { goJson, unlessEmpty } from '../go-json.ts';
 import { httpIntegration, judgeByStatus, readUrl, type HttpMessage } from '../http-integration.ts';
 import { markedText } from '../incident.ts';
-import { cutAsAlertmanager, cutText, filled, inRunes } from '../text-limits.ts';
+import { cutTitle, unlessBlank } from '../fitted-fields.ts';
+import { cutAsAlertmanager, cutText, inRunes } from '../text-limits.ts';
 import { discordSchema } from './schema.ts';
 
 const LIMITS = {
@@ -31,9 +32,9 @@ export const discord = httpIntegration({
     const title = markedText(notification, texts.text(settings.title));
     const text = texts.text(settings.message);
     // Discord refuses an embed that shows nothing.
-    const description = title.trim() === '' ? filled(texts, 'message', text) : text;
+    const description = title.trim() === '' ? unlessBlank(texts, 'message', text) : text;
     const embed = {
-      title: cutText(texts, 'title', title, LIMITS.title),
+      title: cutTitle(texts, 'title', title, LIMITS.title),
       description: cutAsAlertmanager(texts, 'message', description, LIMITS.description),
       color: COLORS[texts.data.Status],
     };

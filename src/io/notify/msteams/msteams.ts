@@ -6,7 +6,7 @@
 import { httpIntegration, readUrl } from '../http-integration.ts';
 import { markedText } from '../incident.ts';
 import { judgeTeams, teamsMessage } from '../teams.ts';
-import { filled } from '../text-limits.ts';
+import { unlessBlank } from '../fitted-fields.ts';
 import { msteamsSchema } from './schema.ts';
 
 const COLORS = { firing: '8C1A1A', resolved: '2DC72D' };
@@ -23,7 +23,7 @@ export const msteams = httpIntegration({
     const whole = {
       title,
       summary,
-      text: summary.trim() === '' ? filled(texts, 'text', text) : text,
+      text: summary.trim() === '' ? unlessBlank(texts, 'text', text) : text,
     };
     return teamsMessage(texts, whole, (parts) => ({
       '@context': 'http://schema.org/extensions',

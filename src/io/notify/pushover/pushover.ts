@@ -13,6 +13,7 @@ import {
 import { readSecret } from '../http-settings.ts';
 import { markedText } from '../incident.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
+import { cutTitle } from '../fitted-fields.ts';
 import { cutAsAlertmanager, cutText, inRunes } from '../text-limits.ts';
 import { paced } from './pace.ts';
 import { pushoverSchema } from './schema.ts';
@@ -54,7 +55,7 @@ export const pushover = paced(
         priority,
         retry: seconds(retry),
         sound: text(settings.sound ?? '', ''),
-        title: cutText(
+        title: cutTitle(
           texts,
           'title',
           markedText(notification, text(settings.title)),

@@ -19,7 +19,8 @@ import { jsonObject } from '../../lib/json-answer.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
 import { optionalText } from '../optional-text.ts';
 import { smallerIfRefused } from '../smaller-message.ts';
-import { cutMessage, cutText, inRunes, inUnits } from '../text-limits.ts';
+import { cutTitle } from '../fitted-fields.ts';
+import { cutMessage, inRunes, inUnits } from '../text-limits.ts';
 import { rocketchatSchema } from './schema.ts';
 
 type RocketchatSettings = ReturnType<typeof rocketchatSchema.stored.parse>;
@@ -84,7 +85,7 @@ function messageParts(
     emoji: optional(settings.emoji),
     avatar: optional(settings.icon_url),
     attachment: {
-      title: unlessEmpty(cutText(texts, 'title', title, TITLE)),
+      title: unlessEmpty(cutTitle(texts, 'title', title, TITLE)),
       title_link: link('title_link', settings.title_link),
       text: text(settings.text),
       image_url: link('image_url', settings.image_url),

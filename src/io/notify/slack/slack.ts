@@ -23,7 +23,8 @@ import { markedText } from '../incident.ts';
 import { jsonObject } from '../../lib/json-answer.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
 import { optionalText, type OptionalText } from '../optional-text.ts';
-import { cutMessage, cutText, inRunes, type TextLimit } from '../text-limits.ts';
+import { cutTitle } from '../fitted-fields.ts';
+import { cutMessage, inRunes, type TextLimit } from '../text-limits.ts';
 import { slackSchema } from './schema.ts';
 
 type SlackSettings = ReturnType<typeof slackSchema.stored.parse>;
@@ -130,7 +131,7 @@ function slackBody(
     ),
     attachments: [
       {
-        title: unlessEmpty(cutText(texts, 'title', mark(text(settings.title)), LIMITS.title)),
+        title: unlessEmpty(cutTitle(texts, 'title', mark(text(settings.title)), LIMITS.title)),
         title_link: optional(settings.title_link),
         pretext: optional(settings.pretext),
         text: cutMessage(texts, 'text', text(settings.text), LIMITS.text),

@@ -18,7 +18,8 @@ import { readSecret, UnusableSetting } from '../http-settings.ts';
 import { markedText } from '../incident.ts';
 import { jsonObject } from '../../lib/json-answer.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
-import { cutAsAlertmanager, cutMessage, filled, fits, inRunes, inUnits } from '../text-limits.ts';
+import { unlessBlank } from '../fitted-fields.ts';
+import { cutAsAlertmanager, cutMessage, fits, inRunes, inUnits } from '../text-limits.ts';
 import { escaped, parsedText, plainText } from './markup.ts';
 import { telegramSchema } from './schema.ts';
 
@@ -102,7 +103,7 @@ function contentsOf(
   const source = mode === 'HTML' ? texts.html(message) : texts.text(message);
   const start = source.slice(0, SOURCE_MAX);
   const whole = (): string =>
-    mark + filled(texts, 'message', mode === '' ? source : plainText(start, mode));
+    mark + unlessBlank(texts, 'message', mode === '' ? source : plainText(start, mode));
   const plain = (): Content => {
     if (mode !== '') texts.adjustments.add('sent as plain text');
     if (start !== source) texts.adjustments.add('message cut');

@@ -7,7 +7,8 @@ import { goJson, unlessEmpty } from '../go-json.ts';
 import { httpIntegration, judgeByStatus, readUrl } from '../http-integration.ts';
 import { markedText } from '../incident.ts';
 import { smallerIfRefused } from '../smaller-message.ts';
-import { cutAsAlertmanager, cutMessage, filled, inBytes } from '../text-limits.ts';
+import { unlessBlank } from '../fitted-fields.ts';
+import { cutAsAlertmanager, cutMessage, inBytes } from '../text-limits.ts';
 import { webexSchema } from './schema.ts';
 
 /** Bytes that Webex takes. */
@@ -24,7 +25,10 @@ export const webex = httpIntegration({
   repeatability: 'marked',
   url: (settings) => readUrl('api_url', settings.api_url, undefined),
   message: ({ notification }, settings, texts) => {
-    const whole = markedText(notification, filled(texts, 'message', texts.text(settings.message)));
+    const whole = markedText(
+      notification,
+      unlessBlank(texts, 'message', texts.text(settings.message)),
+    );
     const roomId = unlessEmpty(texts.exact(settings.room_id ?? ''));
     return smallerIfRefused(
       SIZES,

@@ -21,7 +21,8 @@ import { jsonObject } from '../../lib/json-answer.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
 import { optionalText } from '../optional-text.ts';
 import { TemporaryValues } from '../../lib/temporary-values.ts';
-import { cutMessage, filled, inBytes } from '../text-limits.ts';
+import { unlessBlank } from '../fitted-fields.ts';
+import { cutMessage, inBytes } from '../text-limits.ts';
 import { wechatSchema } from './schema.ts';
 
 type WechatSettings = ReturnType<typeof wechatSchema.stored.parse>;
@@ -115,7 +116,10 @@ function messageBody(
   texts: NotificationTexts,
 ) {
   const optional = optionalText(texts);
-  const whole = markedText(notification, filled(texts, 'message', texts.text(settings.message)));
+  const whole = markedText(
+    notification,
+    unlessBlank(texts, 'message', texts.text(settings.message)),
+  );
   const content = cutMessage(texts, 'message', whole, CONTENT);
   const isMarkdown = settings.message_type === 'markdown';
   return {
