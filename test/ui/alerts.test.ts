@@ -62,7 +62,7 @@ describe.skipIf(CHROMIUM === '')('alerts in a browser', () => {
 
   it('heads an inhibited alert by its inhibitor, with a link', async () => {
     await open('#/alerts');
-    await page.getByRole('button', { name: 'ReplicationLagHigh' }).first().click();
+    await page.locator('button.open', { hasText: 'ReplicationLagHigh' }).first().click();
     const heading = page.getByRole('region', { name: 'Why' }).getByRole('heading');
     expect(await heading.innerText()).toBe(
       'Inhibited by DatabaseDown: withheld from database-pager',

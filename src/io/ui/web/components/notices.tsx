@@ -42,3 +42,19 @@ export function Loading() {
     </p>
   );
 }
+
+interface UnreadProps {
+  readonly title: string;
+  readonly problem: string | null;
+}
+
+/** A view before its first answer. One that cannot be read still has its heading. */
+export function Unread({ title, problem }: UnreadProps) {
+  if (problem === null) return <Loading />;
+  return (
+    <div class="page">
+      <h1>{title}</h1>
+      <Problem message={problem} />
+    </div>
+  );
+}

@@ -6,7 +6,7 @@
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { Button, ButtonLink } from '../../components/button.tsx';
 import { FilterBar } from '../../components/filter-bar.tsx';
-import { Empty, Loading, Problem } from '../../components/notices.tsx';
+import { Empty, Loading, Problem, Unread } from '../../components/notices.tsx';
 import {
   faultOf,
   filtersOf,
@@ -104,7 +104,7 @@ export function Alerts({ path, query }: Route) {
       </>
     );
   }
-  if (rows === null) return problem === null ? <Loading /> : <Problem message={problem} />;
+  if (rows === null) return <Unread title="Alerts" problem={problem} />;
   const chosen =
     selected.size === 0 ? NO_ROWS : shown.filter(({ alert }) => selected.has(alert.fingerprint));
   const linked = path[0];
