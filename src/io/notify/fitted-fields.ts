@@ -10,11 +10,6 @@ import { cutText, type TextLimit } from './text-limits.ts';
 
 type Texts = Pick<NotificationTexts, 'adjustments' | 'alerts' | 'data'>;
 
-/** UTF-16 units, as Java counts characters; a text within it also fits a limit in code points. */
-export function inUnits(max: number): TextLimit {
-  return { max, size: (text) => text.length };
-}
-
 /** For a field that must not be blank: `instead`, or the status and the names of the alerts. */
 export function unlessBlank(texts: Texts, field: string, text: string, instead?: string): string {
   if (text.trim() !== '') return text;

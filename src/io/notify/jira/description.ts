@@ -1,9 +1,8 @@
 /** The description of an issue: text for version 2 of Jira's API, a document for version 3. Pure. */
 
 import { jsonObject } from '../../lib/json-answer.ts';
-import { inUnits } from '../fitted-fields.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
-import { cutAsAlertmanager, cutMessage, type TextLimit } from '../text-limits.ts';
+import { cutAsAlertmanager, cutMessage, inUnits, type TextLimit } from '../text-limits.ts';
 
 /** Characters of a text, or of the JSON of a document. */
 const LENGTH_MAX = 32_767;

@@ -1,11 +1,11 @@
 /** The fields of an issue of Jira, as a template makes them. */
 
 import type { Delivery } from '../../ports.ts';
-import { cutTitle, inUnits, onOneLine, unlessBlank } from '../fitted-fields.ts';
+import { cutTitle, onOneLine, unlessBlank } from '../fitted-fields.ts';
 import { incidentKey } from '../incident.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
 import { renderedTrees } from '../template-tree.ts';
-import { cutText } from '../text-limits.ts';
+import { cutText, inUnits } from '../text-limits.ts';
 import { documentDescription, textDescription } from './description.ts';
 import type { jiraSchema } from './schema.ts';
 

@@ -8,14 +8,14 @@
 
 import { valueLengthFor } from '../../lib/cut-labels.ts';
 import type { Delivery } from '../../ports.ts';
-import { cutTitle, inUnits, unlessBlank, wordOf } from '../fitted-fields.ts';
+import { cutTitle, unlessBlank, wordOf } from '../fitted-fields.ts';
 import { goJson, goMap, unlessEmpty } from '../go-json.ts';
 import { httpIntegration, judgeByStatus, readUrl, type HttpMessage } from '../http-integration.ts';
 import { readSecret } from '../http-settings.ts';
 import { incidentKey } from '../incident.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
 import { optionalText } from '../optional-text.ts';
-import { cutMessage, cutText, inRunes } from '../text-limits.ts';
+import { cutMessage, cutText, inRunes, inUnits } from '../text-limits.ts';
 import { opsgenieSchema } from './schema.ts';
 
 type OpsgenieSettings = ReturnType<typeof opsgenieSchema.stored.parse>;

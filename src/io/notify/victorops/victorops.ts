@@ -4,7 +4,7 @@
  */
 
 import { jsonObject } from '../../lib/json-answer.ts';
-import { cutTitle, inUnits } from '../fitted-fields.ts';
+import { cutTitle } from '../fitted-fields.ts';
 import { goJson, goMap } from '../go-json.ts';
 import {
   httpIntegration,
@@ -16,7 +16,7 @@ import {
 import { readSecret } from '../http-settings.ts';
 import { incidentKey } from '../incident.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
-import { cutAsAlertmanager, cutText, inRunes } from '../text-limits.ts';
+import { cutAsAlertmanager, cutText, inRunes, inUnits } from '../text-limits.ts';
 import { victoropsSchema } from './schema.ts';
 
 const MESSAGE = inRunes(20_480);
