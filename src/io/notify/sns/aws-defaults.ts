@@ -39,8 +39,8 @@ export async function withAwsDefaults(settings: SnsSettings): Promise<SnsSetting
 /** The keys of a profile; those of the credentials file replace those of the configuration file. */
 async function readProfile(name: string): Promise<ReadonlyMap<string, string>> {
   const files = [
-    process.env['AWS_CONFIG_FILE'] || join(homedir(), '.aws', 'config'),
-    process.env['AWS_SHARED_CREDENTIALS_FILE'] || join(homedir(), '.aws', 'credentials'),
+    process.env['AWS_CONFIG_FILE'] || inHome('config'),
+    process.env['AWS_SHARED_CREDENTIALS_FILE'] || inHome('credentials'),
   ];
   const keys = new Map<string, string>();
   for (const file of files) {
@@ -58,4 +58,13 @@ async function readProfile(name: string): Promise<ReadonlyMap<string, string>> {
     }
   }
   return keys;
+}
+
+function inHome(file: string): string {
+  try {
+    return join(homedir(), '.aws', file);
+  } catch {
+    // The user of a container may have no home, and a receiver with keys needs none.
+    return '';
+  }
 }
