@@ -33,6 +33,7 @@ import type { CommandIo, Terminals } from './command-io.ts';
 import { POINT_HELP, rangeOf, rangeOptions, sentenceOf, type RangeFlags } from './range-options.ts';
 import { inRecording } from './recorded-range.ts';
 import { Output } from './render-output.ts';
+import { abridged } from './render-width.ts';
 import { Progress } from './replay-progress.ts';
 import { worstOf } from './replay-summary.ts';
 import {
@@ -323,5 +324,5 @@ function valueText(value: unknown): string {
       ? each.text
       : each;
   });
-  return text.length <= VALUE_CHARACTERS ? text : `${text.slice(0, VALUE_CHARACTERS)}…`;
+  return abridged(text, VALUE_CHARACTERS);
 }

@@ -12,6 +12,7 @@ import type { TimelineEvent } from '../replay/timeline-event.ts';
 import { detailText, whoText } from '../replay/timeline-event-text.ts';
 import { csvHead, csvLine, fitted, markdownHead, markdownLine } from './render-cells.ts';
 import { cellText, type Format } from './render-table.ts';
+import { padded, widthOf } from './render-width.ts';
 
 /** The summary at the end of `-o json` and `-o jsonl`. */
 export type Summary = Readonly<Record<string, unknown>>;
@@ -131,14 +132,14 @@ function rowLine(
   widths: readonly number[],
   { isColored, width }: PrintOptions,
 ): string {
-  const padded = cells.map((cell, i) => cell.padEnd(widths[i] ?? 0));
-  const detail = padded.at(-1) ?? '';
+  const filled = cells.map((cell, i) => padded(cell, widths[i] ?? 0));
+  const detail = filled.at(-1) ?? '';
   const line = isNarrow(widths, width)
     ? [
-        fitted(padded.slice(0, -1).join('  ').trimEnd(), width),
+        fitted(filled.slice(0, -1).join('  ').trimEnd(), width),
         fitted(' '.repeat((widths[0] ?? 0) + 2) + detail, width),
       ].join('\n')
-    : fitted(padded.join('  '), width);
+    : fitted(filled.join('  '), width);
   const color = isColored ? COLORS[what] : undefined;
   return color === undefined ? line : `\u001b[${color}m${line}\u001b[0m`;
 }
@@ -168,7 +169,7 @@ const COLORS: Partial<Readonly<Record<TimelineEvent['what'], string>>> = {
 function widthsOf(rows: readonly Row[], least: readonly number[]): readonly number[] {
   return least.map((width, i) =>
     rows.reduce(
-      (max, { cells }) => Math.max(max, Math.min(cells[i]?.length ?? 0, WIDTH_MAX)),
+      (max, { cells }) => Math.max(max, Math.min(widthOf(cells[i] ?? ''), WIDTH_MAX)),
       width,
     ),
   );

@@ -9,6 +9,7 @@ import type { Manifest } from '../snapshot-ports.ts';
 import type { Damage } from './snapshot-damage.ts';
 import type { ShownRows } from './snapshot-filter.ts';
 import { bytesText, cellText, tableLines, type Column } from './render-table.ts';
+import { padded, widthOf } from './render-width.ts';
 import { timeText } from '../replay/time-text.ts';
 
 /** A table on a terminal; `-o jsonl` has all rows. */
@@ -151,6 +152,6 @@ function columnsOf(titles: readonly string[]): readonly Column<readonly string[]
 }
 
 function pairLines(pairs: readonly (readonly string[])[]): readonly string[] {
-  const width = pairs.reduce((max, [name = '']) => Math.max(max, name.length), 0);
-  return pairs.map(([name = '', value = '']) => `${name.padEnd(width)}  ${cellText(value)}`);
+  const width = pairs.reduce((max, [name = '']) => Math.max(max, widthOf(name)), 0);
+  return pairs.map(([name = '', value = '']) => `${padded(name, width)}  ${cellText(value)}`);
 }
