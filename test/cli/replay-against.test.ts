@@ -141,7 +141,7 @@ describe('other decisions', () => {
     expect(verdict).toBe('0 notifications the same, 3 only in A, 4 only in B, 0 later than 30s');
     expect(lines).toContain(
       '00:05:10.000Z | only in A | team/webhook[0] | {alertname="Load"} | Load firing, Load firing | ' +
-        'B notified {host="b"} at 00:05:10.000Z: first notification',
+        'B notified {host="b"} at 00:05:10.000Z: first notification, without Load{host="a"} firing',
     );
     expect(code).toBe(1);
   });

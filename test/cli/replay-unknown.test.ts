@@ -171,7 +171,6 @@ describe('a log that the retention has cut', () => {
     expect(all.talk).toContain(
       'no alert of that description was seen, but whether one fired in the unknown part cannot be known',
     );
-    expect(all.talk).toMatch(/note: \d+ recorded decisions and tries there may be about it/);
     expect(after.code).toBe(0);
     expect(after.talk).toContain('no alert of that description fired in what was replayed');
   });

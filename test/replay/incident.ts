@@ -34,8 +34,8 @@ function configOf(source: string): Config {
 }
 
 /** A desk whose log has the text of its configuration, as that of a node has. */
-export function deskWith(source = FILE): Desk {
-  const desk = new Desk({ config: null, reducers: 4 });
+export function deskWith(source = FILE, reducers = 4): Desk {
+  const desk = new Desk({ config: null, reducers });
   return desk.append({
     kind: 'config',
     origin: 'tocsin.yml',
@@ -76,7 +76,12 @@ export async function recorded(
 export async function ask(
   commandOf: (io: CommandIo) => Command,
   ...flags: readonly string[]
-): Promise<{ readonly code: number; readonly lines: readonly string[]; readonly talk: string }> {
+): Promise<{
+  readonly code: number;
+  readonly lines: readonly string[];
+  readonly text: string;
+  readonly talk: string;
+}> {
   const [stdout, stderr] = [new Captured(), new Captured()];
   let code = -1;
   const io = { stdout, stderr, finish: (given: number) => void (code = given) };
@@ -84,5 +89,5 @@ export async function ask(
   const lines = stdout.lines.map((line) =>
     line.replace(/ {2,}/g, ' | ').replaceAll(/2026-01-05T00:|\.000Z/g, ''),
   );
-  return { code, lines, talk: stderr.text };
+  return { code, lines, text: stdout.text, talk: stderr.text };
 }

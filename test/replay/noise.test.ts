@@ -7,6 +7,7 @@ import { noiseCommand } from '../../src/io/cli/noise.ts';
 import { Desk } from '../support/scenario.ts';
 import { check, config, receiver, route } from '../support/scenario-config.ts';
 import { Captured, record, temporaryFolder } from '../cli/recording.ts';
+import { deskWith, FILE, recorded } from './incident.ts';
 
 /** Two hosts whose latency flaps, a disk that is full for a while, and a receiver that is down at first. */
 async function week(): Promise<string> {
@@ -88,4 +89,23 @@ test('by any label, and in a range', async () => {
     'db-1 1',
   ]);
   await expect(noise('x', '--by', '{')).rejects.toThrow('write up to 5 of check, receiver');
+});
+
+test('counts each message that failed, however often it was tried, though none is delivered between them', async () => {
+  const desk = deskWith(FILE, 7);
+  desk.answers('web-pager', ...Array.from({ length: 1_000 }, () => 503));
+  desk.answers('chat', ...Array.from({ length: 1_000 }, () => 400));
+  for (const minute of [0, 10, 20]) {
+    desk.at(`${minute}:00`).reading('servers.a.cpu', 95);
+    desk.push({ alertname: 'Disk' }, { until: `${minute + 3}:00` });
+    desk.at(`${minute + 3}:00`).reading('servers.a.cpu', 20);
+  }
+  desk.at('30:00').reading('servers.a.cpu', 95).at('33:00').reading('servers.b.cpu', 95);
+
+  const { lines } = await noise(await recorded(desk.at('36:00')), '-o', 'jsonl');
+
+  expect(lines.map((line): unknown => JSON.parse(line))).toMatchObject([
+    { by: { check: 'HighCpu' }, notified: 0, failed: 5 },
+    { by: { check: 'Disk' }, notified: 0, failed: 3 },
+  ]);
 });

@@ -2,13 +2,16 @@
 
 import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { bisectCommand } from '../../src/io/cli/bisect.ts';
 import { exportCommand } from '../../src/io/cli/export.ts';
 import { noiseCommand } from '../../src/io/cli/noise.ts';
 import { replayCommand } from '../../src/io/cli/replay.ts';
 import { reportCommand } from '../../src/io/cli/report.ts';
 import { tuneCommand } from '../../src/io/cli/tune.ts';
+import { whatIfOver } from '../../src/io/cli/what-if-run.ts';
+import { openRecording } from '../../src/io/replay/recording.ts';
+import { record, temporaryFolder } from '../cli/recording.ts';
 import { ask, FILE, incident, recorded } from './incident.ts';
 
 test.for(['99999', '2030-01-01T00:00:00Z'])('--to %s ends with the log', async (to) => {
@@ -33,6 +36,41 @@ test.for(['99999', '2030-01-01T00:00:00Z'])('--to %s ends with the log', async (
   }
   const out = path.join(folder, '../export');
   expect(await ask(exportCommand, folder, '--to', to, '--out', out)).toMatchObject({ code: 0 });
+});
+
+test('every read of a growing log ends where the first one did', async () => {
+  const folder = await temporaryFolder();
+  const { log: batches } = incident();
+  const log = await record(folder, { batches: batches.slice(0, 10) });
+  const opened = await openRecording(folder);
+  if (!opened.ok) throw new Error(opened.message);
+  const { recording } = opened;
+  onTestFinished(() => recording.close());
+  const tried = async (): Promise<number> => {
+    const asked = { wanted: [], start: -Infinity, end: Infinity, toleranceMs: 0 };
+    const { run } = await whatIfOver(recording, { ...asked, onProgress: () => undefined });
+    return run.replay.tally.lastIndex;
+  };
+
+  const first = await tried();
+  const entries = batches.map((data, i) => ({ term: 1, index: i + 1, type: 1, data }));
+  await log.append({ entries: entries.slice(10) });
+
+  expect([first, await tried()]).toEqual([10, 10]);
+});
+
+test('--against leaves out what a running node appended between the reads of both logs', async () => {
+  const desk = incident();
+  const earlier = await recorded(desk);
+  const later = await recorded(desk.push({ alertname: 'Disk' }).at('12:05'));
+  const stopped = await ask(replayCommand, earlier, '--against', later);
+  vi.useFakeTimers({ toFake: ['Date'], now: desk.now - 1 });
+  onTestFinished(() => void vi.useRealTimers());
+
+  const running = await ask(replayCommand, earlier, '--against', later);
+
+  expect([stopped.code, running.code]).toEqual([1, 0]);
+  expect(running.talk).toContain('to 2026-01-05T00:12:03.999Z');
 });
 
 test('--against takes a tolerance of over an hour', async () => {

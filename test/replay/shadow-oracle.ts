@@ -210,6 +210,7 @@ function recordingOf({ disk }: Host): Recording {
     read: (range) => readLog(range, modules),
     load: (range) => loadEntries(range, modules),
     exportedFrom: null,
+    exportedLeader: null,
     commitIndex: () => Promise.resolve(0),
     healed: new Set(),
     clusterId: null,

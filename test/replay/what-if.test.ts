@@ -35,8 +35,9 @@ describe('another configuration', () => {
       'web-pager/webhook[0] | 2 | 2 | · | · | · | 2',
       '',
       'TIME | WHAT | WHO | ALERTS | BECAUSE',
-      '01:15 | later B | web-pager/webhook[0] | HighCpu servers.a.cpu firing; HighCpu servers.b.cpu resolved' +
-        ' | 5s later; B: its group decides at 01:20',
+      '01:15 | later B | web-pager/webhook[0] | A: HighCpu servers.a.cpu firing; HighCpu servers.b.cpu resolved' +
+        ' / B: HighCpu servers.a.cpu firing' +
+        ' | 5s later; only in A: HighCpu{series="servers.b.cpu", team="web"} resolved; B: its group decides at 01:20',
       '05:15 | later B | web-pager/webhook[0] | HighCpu servers.a.cpu resolved' +
         ' | 5s later; B: its group decides at 05:20',
       '',
@@ -153,7 +154,7 @@ describe('silences', () => {
     );
 
     expect(lines.find((line) => line.includes('| later B |'))).toContain(
-      '| 3m later; B: withheld by silence',
+      '; B: withheld by silence',
     );
     expect(code).toBe(0);
   });

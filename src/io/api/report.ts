@@ -35,6 +35,11 @@ export const reportSchema = z.object({
   lost: z
     .array(span.extend({ node: z.string(), count: z.number() }))
     .describe('Readings that a member got and that are not in the log.'),
+  configurationInForce: z
+    .object({ index: z.number(), at: time, origin: z.string() })
+    .nullable()
+    .optional()
+    .describe('The one that was applied before the range.'),
   configurations: z.array(
     z.object({
       index: z.number(),
@@ -92,6 +97,12 @@ export const reportSchema = z.object({
       from: time,
       until: time,
       times: z.number().describe('Decisions at which it held.'),
+      notifications: z
+        .number()
+        .optional()
+        .describe(
+          'Those that would have notified: an alert was new, or `repeat_interval` had passed.',
+        ),
     }),
   ),
   deferred: z

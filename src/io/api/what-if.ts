@@ -17,8 +17,20 @@ const latency = z
   })
   .describe('From the breach, or from when it was pushed, until the page was delivered.');
 
+const names = z.array(z.string());
+
 const page = z
   .object({
+    group: z.string().default(''),
+    firing: names.default([]).describe('The alerts of this side.'),
+    resolved: names.default([]),
+    only: z
+      .object({ firing: names, resolved: names })
+      .nullable()
+      .default(null)
+      .describe(
+        'Those that the page of the other side lacks, with all labels; null where it has no page.',
+      ),
     decidedIndex: z
       .number()
       .describe('Log index of the first decision; in B of the recorded entry before it.'),
@@ -71,7 +83,7 @@ export const whatIfSchema = z.object({
     model: z.enum(['recorded', 'ideal', 'down']),
     kept: z.number().describe('Notifications whose recorded outcome holds for B.'),
     modelled: z.number().describe('Tries that a model answered.'),
-    assumed: z.number().describe('Those of them to integrations that were never tried.'),
+    assumed: z.number().describe('Those of them to integrations of which no try is known.'),
   }),
   receivers: z.array(
     z.object({
@@ -98,8 +110,8 @@ export const whatIfSchema = z.object({
       at: time,
       integration: z.string(),
       group: z.string(),
-      firing: z.array(z.string()),
-      resolved: z.array(z.string()),
+      firing: names.describe('Those of A, or of B where A has no page.'),
+      resolved: names,
       a: page,
       b: page,
       deltaMs: z.number().nullable(),

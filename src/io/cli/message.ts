@@ -6,15 +6,16 @@
  */
 
 import { Command, InvalidArgumentError, Option } from 'commander';
-import { entries } from '../../projections/table.ts';
+import { entries, get } from '../../projections/table.ts';
 import type { State } from '../../projections/state.ts';
 import { EXIT, type ExitCode } from '../daemon/exit.ts';
 import { recordedMessage } from '../daemon/history/recorded-message.ts';
 import { entryUpTo } from '../replay/range.ts';
-import type { Recording } from '../replay/recording.ts';
+import { recordedState, type Recording } from '../replay/recording.ts';
 import { Replay } from '../replay/run.ts';
-import { stateAt, whyUnknown } from '../replay/state-at.ts';
+import { stateAt, whyUnknown, type StateAt } from '../replay/state-at.ts';
 import { timeText } from '../replay/time-text.ts';
+import { PageHashes } from '../snapshots/root.ts';
 import type { CommandIo, Terminals } from './command-io.ts';
 import { inRecording } from './recorded-range.ts';
 import { Output } from './render-output.ts';
@@ -109,7 +110,8 @@ async function printMessage(
   const index = Number.parseInt(id, 10);
   const point = { kind: 'index', index } as const;
   const damages: string[] = [];
-  const found = await stateAt(recording, point, { damages });
+  const found: Found | null =
+    (await stateAt(recording, point, { damages })) ?? (await stateThatOwes(recording, id));
   // A log begins with entries of consensus, before which and in which there is no state.
   const isBefore = recording.segments[0] === 1 && (await entryUpTo(recording, point)) === null;
   if (found === null && !isBefore) {
@@ -131,10 +133,28 @@ async function printMessage(
   } else {
     await out.lines(messages.flatMap(({ text, to }) => [`${id} to ${to}`, text]));
   }
-  await talk.lines(found.replay.damages.map((damage) => `damaged: ${damage}`));
+  await talk.lines((found.replay?.damages ?? []).map((damage) => `damaged: ${damage}`));
   if (problem !== null) await talk.lines([`error: ${id} has no text: ${problem}`]);
-  return problem === null ? exitOf(found.replay) : EXIT.refused;
+  if (problem !== null) return EXIT.refused;
+  return found.replay === undefined ? EXIT.ok : exitOf(found.replay);
 }
+
+/**
+ * Where the state of its decision is gone: that of the next snapshot, if the notification is still owed there under
+ * the same configuration. Its time is that of the decision.
+ */
+async function stateThatOwes(recording: Recording, id: string): Promise<Found | null> {
+  const decidedIndex = Number.parseInt(id, 10);
+  const next = recording.manifests.find(({ index }) => index >= decidedIndex);
+  const state = next === undefined ? null : await recordedState(recording, next, new PageHashes());
+  if (state === null || typeof state === 'string') return null;
+  const row = get(state.notifications, id);
+  const isOwed = row?.status === 'owed' || row?.status === 'trying';
+  const isSameConfig = state.config !== null && state.config.index <= decidedIndex;
+  return isOwed && isSameConfig ? { state, at: row.decidedAt } : null;
+}
+
+type Found = Pick<StateAt, 'state' | 'at'> & Partial<Pick<StateAt, 'replay'>>;
 
 function messageIn(
   state: State,

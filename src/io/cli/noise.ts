@@ -82,9 +82,14 @@ async function printNoise(
   const began = performance.now();
   const progress = new Progress(stderr, recording.segments);
   const onProgress = (index: number): void => progress.at(index);
-  const run = new Replay(recording, { range, alertFilter: null, onProgress });
   const noise = new Noise(by, tz ?? 'UTC');
-  for await (const event of run.events()) noise.take(event, run.state);
+  const run = new Replay(recording, {
+    range,
+    alertFilter: null,
+    onProgress,
+    onStart: (state) => noise.begin(state),
+  });
+  for await (const event of run.events()) noise.take(event, run);
   progress.clear();
   const unknown = by.find((name) => noise.rows.every((row) => (row.by[name] ?? '') === ''));
   if (unknown !== undefined && noise.rows.length > 0) {

@@ -18,16 +18,20 @@ import { fitted } from './render-cells.ts';
 import { cellLines, tableLines, terminalWidth, type Column, type Format } from './render-table.ts';
 import { spanText, timeText } from '../replay/time-text.ts';
 import {
+  alertsOnlyIn,
   compare,
   LATE_MS_MAX,
   type Comparison,
+  type Content,
   type Difference,
   type Span,
 } from '../replay/compare.ts';
 import { Decisions, type Decision } from '../replay/decisions.ts';
 import type { Summary } from './replay-print.ts';
 import { Progress } from './replay-progress.ts';
+import { endOf } from '../replay/range.ts';
 import { openRecording, type Recording } from '../replay/recording.ts';
+import { alertName } from '../replay/story/names.ts';
 import { Replay } from '../replay/run.ts';
 import { AlertFilter, type AlertQuery } from '../replay/alert-filter.ts';
 import { closingLines, exitOf, summaryOf } from './replay-summary.ts';
@@ -67,12 +71,30 @@ export async function replayAgainst(args: AgainstArgs, terminals: Terminals): Pr
       return EXIT.usage;
     }
     if (relation !== 'same') await talk.lines([`note: ${otherClusters(first, second)}`]);
-    const a = await read('A', first, args, terminals);
-    const b = await read('B', second, args, terminals);
-    return await report(a, b, args, terminals);
+    const asked = { ...args, to: await commonEnd(recordings, args.to) };
+    const a = await read('A', first, asked, terminals);
+    const b = await read('B', second, asked, terminals);
+    return await report(a, b, asked, terminals);
   } finally {
     for (const recording of recordings) await recording.close();
   }
+}
+
+/** How long an entry may take from its time to the disk of a member. */
+const WRITE_MS = 1_000;
+
+/** Fixes the ends of the logs. Where one grows meanwhile, the range ends before: the other was read too early for that. */
+async function commonEnd(
+  recordings: readonly Recording[],
+  to: number | null,
+): Promise<number | null> {
+  const began = Date.now();
+  let isGrowing = false;
+  for (const recording of recordings) {
+    const { at } = await endOf(recording);
+    isGrowing ||= at >= began && at <= Date.now() + WRITE_MS;
+  }
+  return isGrowing ? Math.min(to ?? Infinity, began - WRITE_MS) : to;
 }
 
 type Relation = 'same' | 'shadow' | 'unrelated';
@@ -201,8 +223,15 @@ async function read(
   const onProgress = (index: number): void => progress.at(index);
   // An event may be inside the range in one log, and outside of it in the other.
   const marginMs = Math.max(LATE_MS_MAX, toleranceMs);
-  const run = new Replay(recording, { range, marginMs, alertFilter, onProgress });
-  const decisions = await Decisions.of(run);
+  const decisions = new Decisions();
+  const run = new Replay(recording, {
+    range,
+    marginMs,
+    alertFilter,
+    onProgress,
+    onStart: (state) => decisions.begin(state),
+  });
+  await decisions.read(run);
   progress.clear();
   const directory = name === 'A' ? a : b;
   return { name, directory, run, decisions, tookMs: performance.now() - began };
@@ -215,9 +244,8 @@ function beyondTheEnd(
   b: Side,
   toleranceMs: number,
 ): readonly string[] {
-  const endOf = ({ run }: Side): number => run.endedAt;
-  const [shorter, longer] = endOf(a) <= endOf(b) ? [a, b] : [b, a];
-  const end = endOf(shorter);
+  const [shorter, longer] = a.run.endedAt <= b.run.endedAt ? [a, b] : [b, a];
+  const end = shorter.run.endedAt;
   const count = differences.filter(
     ({ what, at }) => what === `only in ${longer.name}` && at > end + toleranceMs,
   ).length;
@@ -282,30 +310,32 @@ function columnsFor(labels: LabelsOf): readonly Column<Difference>[] {
     { title: 'WHO', text: ({ page }) => page.integration },
     { title: 'GROUP', text: ({ page }) => page.group },
     { title: 'ALERTS', text: ({ page }) => alertsText(page, labels) },
-    { title: 'WHY', text: whyText },
+    { title: 'WHY', text: (difference) => whyText(difference, labels) },
   ];
 }
 
 /** A notification may have thousands of alerts; the first few identify it. */
 const ALERTS_SHOWN = 3;
 
-function alertsText({ firing, resolved }: Decision, labels: LabelsOf): string {
+function alertsText({ firing, resolved }: Content, labelsOf: LabelsOf, nameOf = shortName): string {
+  const text = (fingerprint: string): string => {
+    const labels = labelsOf(fingerprint);
+    return labels === null ? fingerprint : nameOf(labels);
+  };
   const all = [
-    ...firing.map((fingerprint) => `${alertText(fingerprint, labels)} firing`),
-    ...resolved.map((fingerprint) => `${alertText(fingerprint, labels)} resolved`),
+    ...firing.map((fingerprint) => `${text(fingerprint)} firing`),
+    ...resolved.map((fingerprint) => `${text(fingerprint)} resolved`),
   ];
   const rest = all.length - ALERTS_SHOWN;
   return [...all.slice(0, ALERTS_SHOWN), ...(rest > 0 ? [`${rest} more`] : [])].join(', ');
 }
 
-function alertText(fingerprint: string, labelsOf: LabelsOf): string {
-  const labels = labelsOf(fingerprint);
-  if (labels === null) return fingerprint;
+function shortName(labels: Labels): string {
   const name = labelValue(labels, 'alertname');
   return name === '' ? labelsText(labels) : name;
 }
 
-function whyText({ what, a, b, laterMs, instead }: Difference): string {
+function whyText({ what, a, b, laterMs, instead, page }: Difference, labels: LabelsOf): string {
   if (a !== null && b !== null) return `by ${spanText(laterMs)}; ${(a ?? b).reason}`;
   const other = what === 'only in A' ? 'B' : 'A';
   if (instead === null) return `${other} decided nothing about it`;
@@ -314,7 +344,17 @@ function whyText({ what, a, b, laterMs, instead }: Difference): string {
   const mutedText = causes.length === 0 ? '' : `, muted by ${causes.join(', ')}`;
   const verb = instead.what === 'notify' ? `notified ${group}` : 'withheld';
   const when = until === at ? timeText(at) : `${timeText(at)} to ${timeText(until)}`;
-  return `${other} ${verb} at ${when}: ${reason}${mutedText}`;
+  const alerts = instead.what === 'notify' ? otherAlertsText(page, instead, labels) : '';
+  return `${other} ${verb} at ${when}: ${reason}${alerts}${mutedText}`;
+}
+
+/** What the notification of the other log lacks, and what it has in addition. */
+function otherAlertsText(page: Decision, instead: Decision, labels: LabelsOf): string {
+  const only = (word: string, one: Decision, other: Decision): string => {
+    const text = alertsText(alertsOnlyIn(one, other), labels, alertName);
+    return text === '' ? '' : `, ${word} ${text}`;
+  };
+  return only('without', page, instead) + only('with', instead, page);
 }
 
 function causesOf(muted: readonly Muted[]): readonly string[] {
@@ -323,10 +363,6 @@ function causesOf(muted: readonly Muted[]): readonly string[] {
 
 function jsonOf({ what, at, a, b, page, laterMs, instead }: Difference, labels: LabelsOf): object {
   const { integration, group, firing, resolved } = page;
-  const alerts = [...firing, ...resolved].map((fingerprint) => {
-    const known = labels(fingerprint);
-    return { fingerprint, labels: known === null ? null : labelsObject(known) };
-  });
   return {
     what,
     at: timeText(at),
@@ -334,12 +370,20 @@ function jsonOf({ what, at, a, b, page, laterMs, instead }: Difference, labels: 
     group,
     firing,
     resolved,
-    alerts,
+    alerts: alertsJson(page, labels),
     laterMs,
     a: a === null ? null : pageJson(a),
     b: b === null ? null : pageJson(b),
-    instead: instead === null ? null : insteadJson(instead),
+    instead:
+      instead === null ? null : { ...insteadJson(instead), alerts: alertsJson(instead, labels) },
   };
+}
+
+function alertsJson({ firing, resolved }: Content, labels: LabelsOf): readonly object[] {
+  return [...firing, ...resolved].map((fingerprint) => {
+    const known = labels(fingerprint);
+    return { fingerprint, labels: known === null ? null : labelsObject(known) };
+  });
 }
 
 function pageJson({ index, at, until, times, reason }: Decision) {

@@ -5,6 +5,7 @@
 
 import { EXIT, type ExitCode } from '../daemon/exit.ts';
 import { cellText } from './render-table.ts';
+import { abridged } from './render-width.ts';
 import { timeText } from '../replay/time-text.ts';
 import type { Difference, Origin, RowDifference } from '../replay/proof.ts';
 import type { Summary } from './replay-print.ts';
@@ -106,11 +107,11 @@ function alertFilterLines({ alertFilter, unknown, possiblyMatching }: Replay): r
     possiblyMatching === 0
       ? []
       : [
-          `note: ${counted(possiblyMatching, 'recorded decisions and tries')} there may be about it`,
+          `note: ${counted(possiblyMatching, 'recorded decisions and tries')} there may be about it, or about other alerts`,
         ];
   if (unknown.length > 0) {
     const what =
-      alertFilter.size === 0
+      alertFilter.size === 0 && !alertFilter.hasRecorded
         ? 'no alert of that description was seen, but whether one fired'
         : 'whether more happened to it';
     return [`note: ${what} in the unknown part cannot be known`, ...possibly];
@@ -174,5 +175,5 @@ const VALUE_CHARACTERS = 200;
 function valueText(value: unknown): string {
   if (value === null) return 'nothing';
   const text = cellText(JSON.stringify(value));
-  return text.length <= VALUE_CHARACTERS ? text : `${text.slice(0, VALUE_CHARACTERS)}…`;
+  return abridged(text, VALUE_CHARACTERS);
 }

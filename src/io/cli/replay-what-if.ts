@@ -103,7 +103,7 @@ async function compared(
   const isKnown = knowledgeOf(run, args) === EXIT.ok;
   const unused = asked.edits.filter(({ hasApplied }) => !hasApplied());
   // A range before the log has no configuration at all.
-  if (unused.length > 0 && end >= run.replay.beganAt) {
+  if (unused.length > 0 && end >= run.replay.knownAt) {
     const texts = unused.map(({ wanted }) => (wanted.kind === 'edit' ? wanted.text : ''));
     await talk.lines([
       `error: no configuration of the range has what is to be changed: ${texts.join(', ')}`,

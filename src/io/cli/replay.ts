@@ -279,7 +279,7 @@ async function* filtered(
   found: { count: number },
 ): AsyncGenerator<TimelineEvent> {
   for await (const event of events) {
-    if (!isShown(event, filter, run.state)) continue;
+    if (!isShown(event, filter, run)) continue;
     if (!isNeverHidden(event)) found.count++;
     yield event;
   }

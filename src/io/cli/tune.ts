@@ -202,7 +202,11 @@ async function rowsOf(
       end,
       toleranceMs: 0,
       onProgress: (index) => progress.at(index),
-      onBegin: (state) => counts.begin(state),
+      onBegin: (state) => {
+        counts.begin(state);
+        const first = state.config?.command.config;
+        if (value === null && first !== undefined) inForce.add(knob.valueOf(first, check));
+      },
       onFacts: (at, facts) => {
         if (at > end) return;
         counts.take(at, facts);

@@ -11,7 +11,9 @@ import { configurationsOf } from '../replay/configurations.ts';
 import type { Outage } from '../replay/outcome-models.ts';
 import { parsePoint, type Clock, type Point } from '../replay/point.ts';
 import { entryUpTo } from '../replay/range.ts';
-import type { Recording } from '../replay/recording.ts';
+import { recordedState, type Recording } from '../replay/recording.ts';
+import { PageHashes } from '../snapshots/root.ts';
+import { entries } from '../../projections/table.ts';
 import { pointIn } from '../replay/written-range.ts';
 import type { Wanted } from '../replay/what-if/changes.ts';
 import type { OutcomeModel } from '../replay/what-if/receivers.ts';
@@ -158,23 +160,38 @@ async function recordedThing(
   const written = parsePoint(text, clock);
   if (!written.ok) return written;
   const found = await pointIn(recording, written.value);
-  return found.ok ? good({ kind: 'without silence', id: text.slice('silence:'.length) }) : found;
+  const id = text.slice('silence:'.length);
+  const isKnown = found.ok || (await isOneBeforeLog(recording, id));
+  return isKnown ? good({ kind: 'without silence', id }) : found;
+}
+
+/** Whether exactly one silence of the first state of a log whose start is gone has such an id. */
+async function isOneBeforeLog(recording: Recording, id: string): Promise<boolean> {
+  const logFrom = recording.segments[0] ?? 1;
+  const first = recording.manifests.find(({ index }) => index >= logFrom - 1);
+  if (logFrom === 1 || first === undefined) return false;
+  const state = await recordedState(recording, first, new PageHashes(), ['silences']);
+  if (typeof state === 'string') return false;
+  return [...entries(state.silences)].filter(([key]) => key.startsWith(id)).length === 1;
 }
 
 /** The configuration of this number or, where there are not so many, that of the entry with this index. */
 async function configurationOf(recording: Recording, text: string): Promise<Parsed<Wanted>> {
   const wanted = Number(text.slice('config:'.length));
   let before: ApplyConfig | null = null;
-  let byIndex: Wanted | null = null;
+  let byIndex: Parsed<Wanted> | null = null;
   let count = 0;
   for await (const { command, index, number } of configurationsOf(recording, { damages: [] })) {
-    const found: Wanted = { kind: 'without config', index, before };
-    if (number === wanted) return good(found);
+    const found: Parsed<Wanted> =
+      before === null && (recording.segments[0] ?? 1) > 1
+        ? bad(`the configuration before ${text} is not in this log`, 'name its file with --what-if')
+        : good({ kind: 'without config', index, before });
+    if (number === wanted) return found;
     if (index === wanted) byIndex = found;
     before = { kind: 'config', ...command };
     count = number;
   }
-  if (byIndex !== null) return good(byIndex);
+  if (byIndex !== null) return byIndex;
   return bad(
     `there is no ${text}: the log holds config:1 to config:${count}`,
     'tocsin config log lists them',

@@ -103,14 +103,28 @@ const pageColumns = (zone: string | null): readonly Column<Page>[] => [
   { title: 'TIME', text: ({ at }) => inZone(at, zone) },
   { title: 'WHAT', text: ({ what }) => what },
   { title: 'WHO', text: ({ integration }) => integration },
-  { title: 'ALERTS', text: alertsText },
+  { title: 'ALERTS', text: sidesText },
   { title: 'BECAUSE', text: (page) => inZone(becauseText(page), zone) },
 ];
 
 /** Alerts that a line names: the first ones identify the rest. */
 const NAMES_MAX = 3;
 
-function alertsText({ firing, resolved }: Page): string {
+/** The alerts of both sides, where they differ. */
+function sidesText(page: Page): string {
+  const { a, b } = page;
+  if (a === null || b === null || onlyTexts(page).length === 0) return alertsText(page);
+  return `A: ${alertsText(a)} / B: ${alertsText(b)}`;
+}
+
+function onlyTexts({ a, b }: Page): readonly string[] {
+  return Object.entries({ A: a, B: b }).flatMap(([name, side]) => {
+    const text = alertsText(side?.only ?? { firing: [], resolved: [] });
+    return text === '' ? [] : [`only in ${name}: ${text}`];
+  });
+}
+
+function alertsText({ firing, resolved }: Pick<Page, 'firing' | 'resolved'>): string {
   const parts = [namesText(firing, 'firing'), namesText(resolved, 'resolved')];
   return parts.filter((part) => part !== '').join('; ');
 }
@@ -126,10 +140,12 @@ function namesText(names: readonly string[], what: string): string {
   return `${shown}${more} ${what}`;
 }
 
-function becauseText({ a, b, because, deltaMs }: Page): string {
+function becauseText(page: Page): string {
+  const { a, b, because, deltaMs } = page;
   // Of two messages the later one needs a reason.
   const told = because.filter((each) => deltaMs === null || (each.a === null) === deltaMs >= 0);
   const sentences = told.map((each) => (each.a === null ? `B: ${each.b ?? ''}` : `A: ${each.a}`));
+  sentences.unshift(...onlyTexts(page));
   if (deltaMs !== null && Math.abs(deltaMs) >= 1_000) {
     const from = b?.deliveredFrom ?? null;
     const away = spanText(Math.abs(deltaMs));
@@ -189,9 +205,9 @@ export function unknownOf(
     const until = each.to === null ? 'on' : `to ${each.to}`;
     return `the state is not known from entry ${each.from} ${until} (${each.cause}): nothing is compared there`;
   });
-  if (end < replay.beganAt) {
+  if (end < replay.knownAt) {
     sentences.push(
-      `the range ends before what is known, which begins at ${timeText(replay.beganAt)}`,
+      `the range ends before what is known, which begins at ${timeText(replay.knownAt)}`,
     );
   }
   if (from > replay.endedAt) {
@@ -199,14 +215,16 @@ export function unknownOf(
       `the range begins after what is known, which ends at ${timeText(replay.endedAt)}`,
     );
   }
-  if (from !== -Infinity && replay.beganAt > from) {
-    sentences.push(`B begins at ${timeText(replay.beganAt)}, where the state is known first`);
+  if (from !== -Infinity && replay.knownAt > from) {
+    sentences.push(`B begins at ${timeText(replay.knownAt)}, where the state is known first`);
   }
   if (carried > 0) {
-    const began = timeText(replay.beganAt);
+    const began = timeText(replay.knownAt);
+    const hasEarlier = replay.tally.firstIndex > replay.logFrom && parts.length === 0;
+    const hint = hasEarlier ? 'a longer --warm-up begins earlier' : 'no earlier state is known';
     sentences.push(
       `${carried} notifications of A are about alerts that fired already when B began (${began}), and fire in B ` +
-        'whatever would have changed that: a longer --warm-up begins earlier',
+        `whatever would have changed that: ${hint}`,
     );
   }
   sentences.push(...deferred.map(deferredSentence));
@@ -221,8 +239,10 @@ export function unknownOf(
     sentences.push(`time intervals go by the rules of time zones of Node.js ${process.version}`);
   }
   if (receivers.assumed > 0) {
+    const isWhole = replay.tally.firstIndex === 1 && parts.length === 0 && end === Infinity;
+    const untried = isWhole ? 'never tried' : 'not tried in the replayed part of the log';
     sentences.push(
-      `${triesText(receivers.assumed)} to an integration that was never tried, and counted as delivered`,
+      `${triesText(receivers.assumed)} to an integration that was ${untried}, and counted as delivered`,
     );
   }
   if (rootOfB === null) sentences.push('the state is not known anywhere in the range');

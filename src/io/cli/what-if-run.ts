@@ -76,7 +76,7 @@ export function knowledgeOf({ replay }: WhatIf, { end, start }: Span): ExitCode 
   if (replay.damages.length > 0) return EXIT.corrupt;
   if (replay.unreadable.length > 0 || replay.proof.differences.length > 0) return EXIT.refused;
   // The replay reads more than the range, so it may find entries where the range has none.
-  if (end < replay.beganAt || start > replay.endedAt) return EXIT.unknown;
+  if (end < replay.knownAt || start > replay.endedAt) return EXIT.unknown;
   const range = {
     from: start === -Infinity ? null : ({ kind: 'time', at: start } as const),
     to: end === Infinity ? null : ({ kind: 'time', at: end } as const),

@@ -6,7 +6,7 @@
  * Gaps and damage concern every alert.
  */
 
-import { fingerprint, type Labels } from '../../commands/labels.ts';
+import { fingerprint, labelValue, type Labels } from '../../commands/labels.ts';
 import type { Matcher } from '../../commands/matchers.ts';
 import { matchesAll } from '../../projections/matching.ts';
 import type { State } from '../../projections/state.ts';
@@ -14,6 +14,7 @@ import { entries } from '../../projections/table.ts';
 import type { Transition } from '../../projections/transitions.ts';
 import { parseMatchers } from '../config/matcher-text.ts';
 import { bad, good, type Parsed } from '../config/parsed.ts';
+import { labelsInKey } from './recorded-lookup.ts';
 import type { TimelineEvent } from './timeline-event.ts';
 
 /** A fingerprint, or matchers on labels. */
@@ -101,11 +102,17 @@ function* partsOf(text: string, from: number, to: number): Generator<Part> {
   yield { text: text.slice(start, to), start, end: to };
 }
 
+type Verdict = 'yes' | 'no' | 'maybe';
+
 /** Chooses the events of one alert out of a time line that is given to it from its beginning. */
 export class AlertFilter {
   readonly #subject: AlertQuery;
   /** The alerts that matched so far, by fingerprint. */
   readonly #alerts = new Map<string, Labels>();
+  /** Those that only the record of a part without a state names, or the snapshot that ends it. */
+  readonly #foreseen = new Map<string, Labels>();
+  /** Whether such a part has a decision or an attempt about one of them. */
+  hasRecorded = false;
 
   constructor(subject: AlertQuery) {
     this.#subject = subject;
@@ -124,6 +131,13 @@ export class AlertFilter {
   /** Records the alerts of a state from a snapshot. */
   begin(state: State): void {
     for (const [key, { labels }] of entries(state.alerts)) this.#isOurs(key, labels);
+  }
+
+  /** Records the alerts of the snapshot that ends a part without a state, for the silences of that part. */
+  foresee(state: State): void {
+    for (const [key, { labels }] of entries(state.alerts)) {
+      if (this.#matches(key, labels)) this.#foreseen.set(key, labels);
+    }
   }
 
   /** Records the alerts that an entry fires, for callers without a time line. */
@@ -178,19 +192,39 @@ export class AlertFilter {
     }
   }
 
-  /** Whether an event that was recorded where the state is not known may concern the alert. */
-  mayInclude(moment: TimelineEvent): boolean {
-    if (moment.effectUnknown !== true) return false;
-    switch (moment.what) {
-      case 'notify':
-      case 'withhold':
-        return this.#subject.kind === 'matchers';
-      case 'attempt':
-      case 'outcome':
-        return true;
-      default:
-        return false;
+  /**
+   * Whether an event that was recorded where the state is not known, and that {@link includes} left out, concerns the
+   * alert. Where the labels of an alert are gone, those of its group may answer.
+   */
+  judgeRecorded(moment: TimelineEvent, labelsOf: (key: string) => Labels | undefined): Verdict {
+    if (!('firing' in moment)) return 'no';
+    if (moment.group === '') return 'maybe';
+    const muted = 'muted' in moment ? moment.muted.map((each) => each.fingerprint) : [];
+    let ofGroup: Verdict | null = null;
+    for (const key of [...moment.firing, ...moment.resolved, ...muted]) {
+      const labels = labelsOf(key);
+      if (labels === undefined) ofGroup ??= this.#judgeGroup(labelsInKey(moment.group));
+      else if (this.#matches(key, labels)) this.#foreseen.set(key, labels);
+      if (ofGroup !== 'yes' && !this.#foreseen.has(key)) continue;
+      this.hasRecorded = true;
+      return 'yes';
     }
+    return ofGroup ?? 'no';
+  }
+
+  #judgeGroup(labels: Labels): Verdict {
+    if (this.#subject.kind === 'fingerprint') return 'no';
+    const { matchers } = this.#subject;
+    const decidable = matchers.filter(({ name }) => labelValue(labels, name) !== '');
+    if (!matchesAll(decidable, labels)) return 'no';
+    return decidable.length === matchers.length ? 'yes' : 'maybe';
+  }
+
+  #matches(key: string, labels: Labels): boolean {
+    const subject = this.#subject;
+    return subject.kind === 'matchers'
+      ? matchesAll(subject.matchers, labels)
+      : subject.fingerprint === key;
   }
 
   /**
@@ -215,6 +249,7 @@ export class AlertFilter {
   }
 
   #isMatchedBy(matchers: readonly Matcher[]): boolean {
-    return [...this.#alerts.values()].some((labels) => matchesAll(matchers, labels));
+    const all = [...this.#alerts.values(), ...this.#foreseen.values()];
+    return all.some((labels) => matchesAll(matchers, labels));
   }
 }

@@ -107,6 +107,18 @@ export function compare(a: Decisions, b: Decisions, scope: Scope): Comparison {
   };
 }
 
+/** The alerts of a notification, by fingerprint. */
+export type Content = Pick<Decision, 'firing' | 'resolved'>;
+
+/** What one notification says and the other does not. */
+export function alertsOnlyIn(one: Content, other: Content): Content {
+  const only = (what: keyof Content): readonly string[] => {
+    const others = new Set(other[what]);
+    return one[what].filter((fingerprint) => !others.has(fingerprint));
+  };
+  return { firing: only('firing'), resolved: only('resolved') };
+}
+
 function isKnown(one: number, other: number, { a, b }: Scope['unknown']): boolean {
   const [from, to] = [Math.min(one, other), Math.max(one, other)];
   return isOutside(from, to, a) && isOutside(from, to, b);

@@ -8,7 +8,9 @@
  */
 
 import { labelsText, type Labels } from '../../commands/labels.ts';
-import { get } from '../../projections/table.ts';
+import type { State } from '../../projections/state.ts';
+import { entries, get } from '../../projections/table.ts';
+import { labelsTextInKey } from './recorded-lookup.ts';
 import type { TimelineEvent } from './timeline-event.ts';
 import type { Replay } from './run.ts';
 
@@ -56,11 +58,32 @@ export class Decisions {
   /** The latest episode of each alert. */
   readonly #episodes = new Map<string, Mutable<Episode>>();
 
+  /** Takes the messages that are not delivered in the state before a range: a tick that repeats one makes no new one. */
+  begin(state: State): void {
+    const rows = [...entries(state.notifications)].sort(
+      ([, a], [, b]) => a.decidedAt - b.decidedAt,
+    );
+    for (const [id, row] of rows) {
+      const { decidedAt: at, firing, integration, reason, resolved, status } = row;
+      const place = nameOf(integration, row.group);
+      this.#undelivered.delete(place);
+      if (status === 'delivered' || status === 'replaced') continue;
+      const episodes = [...firing, ...resolved].map((fingerprint) => this.#episodeOf(fingerprint));
+      const about = { integration, reason, firing, resolved, muted: [], episodes };
+      const taken = { index: Number.parseInt(id, 10), at, until: at, times: 1 };
+      this.#undelivered.set(place, {
+        what: 'notify',
+        group: labelsText(row.groupLabels),
+        ...taken,
+        ...about,
+      });
+      this.#owed.set(id, place);
+    }
+  }
+
   /** Reads a replay to its end. */
-  static async of(run: Replay): Promise<Decisions> {
-    const decisions = new Decisions();
-    for await (const moment of run.events()) decisions.#take(moment, run);
-    return decisions;
+  async read(run: Replay): Promise<void> {
+    for await (const moment of run.events()) this.#take(moment, run);
   }
 
   /**
@@ -165,7 +188,7 @@ export class Decisions {
     const known = this.#groups.get(key);
     if (known !== undefined) return known;
     const row = state === null ? undefined : get(state.groups, key);
-    const labels = row === undefined ? labelsInKey(key) : labelsText(row.labels);
+    const labels = row === undefined ? labelsTextInKey(key) : labelsText(row.labels);
     this.#groups.set(key, labels);
     return labels;
   }
@@ -189,9 +212,4 @@ function isSame(a: Decision, b: DecisionEvent, episodes: readonly Episode[]): bo
     JSON.stringify([firing.toSorted(), resolved.toSorted()]);
   const before = new Set(a.episodes);
   return episodes.every((episode) => before.has(episode)) && said(a) === said(b);
-}
-
-/** The labels at the end of a group's key, for a group that is gone or was never known. */
-function labelsInKey(key: string): string {
-  return /:(\{(?:[^"{}]|"(?:[^"\\]|\\.)*")*\})$/s.exec(key)?.[1] ?? key.replace(/^\d+ /, '');
 }

@@ -6,9 +6,8 @@
  */
 
 import { labelPairs } from '../../commands/labels.ts';
-import type { State } from '../../projections/state.ts';
-import { get } from '../../projections/table.ts';
 import { bad, good, type Parsed } from '../config/parsed.ts';
+import type { Replay } from './run.ts';
 import { EVENT_KINDS } from './time-line.ts';
 import type { TimelineEvent } from './timeline-event.ts';
 import { detailText, whoText } from './timeline-event-text.ts';
@@ -74,8 +73,8 @@ export function isNeverHidden(event: TimelineEvent): boolean {
   return event.what === 'gap' && event.cause !== 'nobody listened';
 }
 
-/** `state` is the one after the event; it has the labels of the alerts that the event only names. */
-export function isShown(event: TimelineEvent, filter: EventFilter, state: State | null): boolean {
+/** `run` has the labels of the alerts that the event only names. */
+export function isShown(event: TimelineEvent, filter: EventFilter, run: Replay): boolean {
   if (isNeverHidden(event)) return true;
   const { by, isFailed, isUncertain, receiver, text, what } = filter;
   if (what !== null && !what.has(event.what)) return false;
@@ -83,7 +82,7 @@ export function isShown(event: TimelineEvent, filter: EventFilter, state: State 
   if (by !== null && !causesOf(event).some((cause) => isCause(cause, by))) return false;
   if (isFailed && !hasFailed(event)) return false;
   if (isUncertain && !mayBeTwice(event)) return false;
-  return text === null || hasText(event, text.toLowerCase(), state);
+  return text === null || hasText(event, text.toLowerCase(), run);
 }
 
 function concerns(event: TimelineEvent, receiver: string): boolean {
@@ -118,12 +117,12 @@ function mayBeTwice(event: TimelineEvent): boolean {
 /** Alerts of a decision whose labels are searched: a group may have thousands. */
 const SEARCHED_MAX = 1_000;
 
-function hasText(event: TimelineEvent, word: string, state: State | null): boolean {
+function hasText(event: TimelineEvent, word: string, run: Replay): boolean {
   const has = (text: string): boolean => text.toLowerCase().includes(word);
   if (has(whoText(event)) || has(detailText(event))) return true;
-  if (!('firing' in event) || state === null) return false;
+  if (!('firing' in event)) return false;
   return [...event.firing, ...event.resolved].slice(0, SEARCHED_MAX).some((fingerprint) => {
-    const labels = get(state.alerts, fingerprint)?.labels ?? [];
+    const labels = run.labelsOf(fingerprint) ?? [];
     return [...labelPairs(labels)].some(([, value]) => has(value));
   });
 }

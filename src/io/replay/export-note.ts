@@ -11,6 +11,8 @@ export interface ExportNote {
   readonly firstIndex: number;
   readonly lastIndex: number;
   readonly clusterId: string;
+  /** Who led at its first entry; absent where that is not known, or names are replaced. */
+  readonly leader?: string | undefined;
   /** The version that wrote it. */
   readonly build: string;
   /** Whether labels, names and texts are replaced: then its hashes are those of the replaced content. */
@@ -23,6 +25,7 @@ export async function exportNoteIn(directory: string): Promise<ExportNote | null
     const note = JSON.parse(
       await readFile(path.join(directory, EXPORT_FILE), 'utf8'),
     ) as ExportNote;
+    if (note.leader !== undefined && typeof note.leader !== 'string') return null;
     return note.schema === 'tocsin.export/1' && Number.isSafeInteger(note.firstIndex) ? note : null;
   } catch {
     return null;

@@ -10,7 +10,9 @@ import { labelValue, sameLabels, type Labels } from '../../commands/labels.ts';
 import { alertLabels } from '../../projections/checks.ts';
 import { routesOf, routingOf } from '../../projections/routing.ts';
 import type { State } from '../../projections/state.ts';
-import { get } from '../../projections/table.ts';
+import { entries } from '../../projections/table.ts';
+import { labelsInKey } from './recorded-lookup.ts';
+import type { Replay } from './run.ts';
 import { receiverOf } from './story/names.ts';
 import type { TimelineEvent } from './timeline-event.ts';
 import { offsetAt } from './zone.ts';
@@ -30,7 +32,7 @@ export interface NoiseRow {
   quietForMs: number | null;
   /** Notifications that were delivered. */
   notified: number;
-  /** Messages that a receiver did not take at first; once until one is delivered. */
+  /** Messages that a receiver did not take at first; further tries of the same content do not count. */
   failed: number;
   /** Attempts without an answer: the receiver may have been notified. */
   uncertain: number;
@@ -56,6 +58,8 @@ interface Life {
   endedAt: number;
   /** Whether it began soon after the one before. */
   readonly isFlap: boolean;
+  /** Whether it began before the range. */
+  readonly isCarried: boolean;
 }
 
 interface Kept {
@@ -69,8 +73,8 @@ export class Noise {
   readonly #rows = new Map<string, Kept>();
   /** The last life of each alert that may still flap. */
   readonly #lives = new Map<string, Life>();
-  /** Integrations of groups that have not taken a message since the last one. */
-  readonly #failing = new Set<string>();
+  /** The content of the message that an integration of a group has not taken yet. */
+  readonly #failing = new Map<string, string>();
 
   /** `zone` is that of hours and nights. */
   constructor(dimensions: readonly Dimension[], zone: string) {
@@ -87,8 +91,16 @@ export class Noise {
     return rows.sort((a, b) => b.firings - a.firings || b.notified - a.notified || byText(a, b));
   }
 
-  /** `state` is the one after the event. */
-  take(event: TimelineEvent, state: State | null): void {
+  /** Takes the alerts of the state with which the range begins: they may end in it, and fire again. */
+  begin(state: State): void {
+    for (const [key, { endsAt, resolved, startsAt }] of entries(state.alerts)) {
+      const life = { firedAt: startsAt, endedAt: resolved ? endsAt : 0 };
+      this.#lives.set(key, { ...life, isFlap: false, isCarried: true });
+    }
+  }
+
+  take(event: TimelineEvent, run: Replay): void {
+    const { state } = run;
     switch (event.what) {
       case 'firing':
         this.#fired(event, state);
@@ -97,7 +109,13 @@ export class Noise {
         this.#ended(event, state);
         return;
       case 'outcome':
-        if (event.effectUnknown !== true) this.#answered(event, state);
+        if (event.integration !== '') this.#answered(event, run);
+        return;
+      case 'withhold':
+        this.#failing.delete(placeOf(event));
+        return;
+      case 'replaced':
+        if (event.replacedBy === null) this.#failing.delete(placeOf(event));
         return;
       default:
     }
@@ -108,7 +126,7 @@ export class Noise {
     const lastedMs = before === undefined ? 0 : before.endedAt - before.firedAt;
     const soonMs = Math.max(FLAP_LIVES * lastedMs, intervalOf(labels, state));
     const isFlap = before !== undefined && at - before.endedAt <= soonMs;
-    this.#lives.set(fingerprint, { firedAt: at, endedAt: 0, isFlap });
+    this.#lives.set(fingerprint, { firedAt: at, endedAt: 0, isFlap, isCarried: false });
     for (const { row } of this.#rowsOf([labels], receiversOf(labels, state), at)) {
       row.firings++;
       if (isFlap) row.flaps++;
@@ -119,6 +137,7 @@ export class Noise {
     const life = this.#lives.get(fingerprint);
     if (life === undefined) return;
     life.endedAt = at;
+    if (life.isCarried) return;
     const lastedMs = at - life.firedAt;
     const forMs = checkOf(labels, state)?.forMs;
     for (const { lives, row } of this.#rowsOf([labels], receiversOf(labels, state), life.firedAt)) {
@@ -138,16 +157,19 @@ export class Noise {
     }
   }
 
-  #answered(event: EventOf<'outcome'>, state: State | null): void {
+  #answered(event: EventOf<'outcome'>, run: Replay): void {
     const { at, firing, group, integration, resolved, result } = event;
-    const place = `${integration} ${group}`;
-    const isFirstFailure = result !== 'delivered' && !this.#failing.has(place);
-    if (result === 'delivered') this.#failing.delete(place);
-    else this.#failing.add(place);
-    const labels = [...firing, ...resolved]
-      .slice(0, ALERTS_MAX)
-      .map((fingerprint) => (state === null ? undefined : get(state.alerts, fingerprint)?.labels))
-      .filter((each) => each !== undefined);
+    const place = placeOf(event);
+    const content =
+      result === 'delivered' ? null : `${firing.toSorted().join()} ${resolved.toSorted().join()}`;
+    const isFirstFailure = content !== null && this.#failing.get(place) !== content;
+    if (content === null) this.#failing.delete(place);
+    else this.#failing.set(place, content);
+    const labels = [...firing, ...resolved].slice(0, ALERTS_MAX).flatMap((fingerprint) => {
+      const known = run.labelsOf(fingerprint);
+      return known === undefined ? [] : [known];
+    });
+    if (labels.length === 0) labels.push(labelsInKey(group));
     const isNeedless =
       firing.length > 0 && firing.every((each) => (this.#lives.get(each)?.endedAt ?? 0) !== 0);
     const hour = new Date(at + offsetAt(at, this.#zone)).getUTCHours();
@@ -165,7 +187,7 @@ export class Noise {
   /** The rows to which something belongs: one for each combination of values. */
   #rowsOf(all: readonly Labels[], receivers: readonly string[], at: number): readonly Kept[] {
     const found = new Map<string, Kept>();
-    for (const labels of all.length === 0 ? [[]] : all) {
+    for (const labels of all) {
       for (const receiver of this.#dimensions.includes('receiver') ? receivers : ['']) {
         const values = this.#dimensions.map((dimension) =>
           this.#valueOf(dimension, labels, receiver, at),
@@ -213,6 +235,13 @@ export class Noise {
     this.#rows.set(key, kept);
     return kept;
   }
+}
+
+function placeOf({
+  group,
+  integration,
+}: Pick<EventOf<'outcome'>, 'group' | 'integration'>): string {
+  return `${integration} ${group}`;
 }
 
 function byText(a: NoiseRow, b: NoiseRow): number {

@@ -63,6 +63,8 @@ export interface Recording {
   readonly problems: readonly string[];
   /** The first entry of an export, which begins there on purpose; null for the directory of a node. */
   readonly exportedFrom: number | null;
+  /** Who led at the first entry of an export; null where it does not say. */
+  readonly exportedLeader: string | null;
   /** How the directory is read. */
   readonly remarks: readonly string[];
   /** What changes the meaning of all that a tool says: that the record is an export, and redacted. */
@@ -97,7 +99,26 @@ export async function openRecording(given: string): Promise<OpenedRecording> {
   }
   const [first, ...others] = parts;
   if (first === undefined) return { ok: false, code: 'refused', message: 'no directory is named' };
-  return others.length === 0 ? { ok: true, recording: first } : joined(parts);
+  const opened: OpenedRecording =
+    others.length === 0 ? { ok: true, recording: first } : await joined(parts);
+  return opened.ok ? { ok: true, recording: withFixedEnd(opened.recording) } : opened;
+}
+
+/** The log of a running node grows. Once a read has reached its end, all later reads end there. */
+function withFixedEnd(recording: Recording): Recording {
+  let end = Infinity;
+  return {
+    ...recording,
+    async *read(range) {
+      let last = Infinity;
+      for await (const item of recording.read(range)) {
+        if (item.kind === 'entry') last = item.entry.index;
+        if (item.kind === 'entry' && last > end) return;
+        yield item;
+      }
+      if (range.to === undefined) end = Math.min(end, last);
+    },
+  };
 }
 
 /**
@@ -161,6 +182,8 @@ async function joined(parts: readonly Part[]): Promise<OpenedRecording> {
     exportedFrom: sorted.every(({ exportedFrom }) => exportedFrom !== null)
       ? (first.segments[0] ?? null)
       : null,
+    exportedLeader:
+      sorted.find(({ segments }) => segments[0] === Math.min(...starts))?.exportedLeader ?? null,
     remarks: sorted.flatMap(({ remarks }) => remarks),
     notes: sorted.flatMap(({ notes }) => notes),
     close: async () => {
@@ -207,6 +230,7 @@ async function openPart(directory: string): Promise<OpenedPart> {
       snapshots,
       problems: [...problem, ...problems],
       exportedFrom: note?.firstIndex ?? null,
+      exportedLeader: note?.leader ?? null,
       notes: note === null ? [] : [noteText(note, directory)],
       remarks: [`reading ${log.disk.directory} in place: it only ever grows`, remark],
       close: async () => snapshots?.close(),

@@ -7,15 +7,18 @@
  * Whatever of the range is not known is named.
  */
 
+import type { Labels } from '../../commands/labels.ts';
 import type { LogEntry } from '../../log/entry.ts';
 import type { LogItem } from '../../log/read-log.ts';
 import { INITIAL_STATE } from '../../projections/initial.ts';
 import type { State } from '../../projections/state.ts';
+import { get } from '../../projections/table.ts';
 import { PageHashes, rootOf } from '../snapshots/root.ts';
 import { Fold, type Folded, type Tally } from './fold.ts';
 import type { TimelineEvent } from './timeline-event.ts';
 import { isAfter, isBefore, type Range } from './point.ts';
 import { Proof } from './proof.ts';
+import { RecordedLookup } from './recorded-lookup.ts';
 import { recordedState, type ManifestHead, type Recording } from './recording.ts';
 import type { AlertFilter } from './alert-filter.ts';
 import { TimeLine } from './time-line.ts';
@@ -36,6 +39,11 @@ export interface Follower {
 export interface ReplayOptions {
   readonly range: Range;
   readonly follower?: Follower;
+  /**
+   * Called with the state before the first known entry of the range, and before the first one after each part
+   * that is not known.
+   */
+  readonly onStart?: (state: State, entry: { readonly index: number; readonly at: number }) => void;
   /** False when the events of entries are not needed; in a storm they cost more than the fold. */
   readonly hasEvents?: boolean;
   /** So many milliseconds around a range of times are given, too; what is unknown there is not named. */
@@ -73,6 +81,12 @@ export class Replay {
   readonly #hashes = new PageHashes();
   /** The snapshot to take up when its index is reached, after entries were missing. */
   #ahead: Ahead | null = null;
+  /** Null while the state is known. */
+  #lookup: RecordedLookup | null = null;
+  /** The state before the last entry. */
+  #before: State | null = null;
+  /** Whether `onStart` has got the state that is being folded. */
+  #hasStarted = false;
   #chain: Uint8Array | null = null;
   /** The time of the snapshot with which the replay began. */
   #resumedAt: number | null = null;
@@ -110,6 +124,12 @@ export class Replay {
     return this.#resumedAt ?? this.tally.firstAt;
   }
 
+  /** The time from which the state is known: later than {@link beganAt} where the log begins before its first snapshot. */
+  get knownAt(): number {
+    const cut = this.#unknown.find(({ cause, from }) => cause === 'before the log' && from > 0);
+    return Math.max(this.beganAt, cut?.toAt ?? 0);
+  }
+
   /** The time of the last entry that was reached; 0 where there is nothing. */
   get endedAt(): number {
     return Math.max(this.tally.lastAt, this.#resumedAt ?? 0);
@@ -128,6 +148,15 @@ export class Replay {
   /** The state after the last entry; null where it is not known. */
   get state(): State | null {
     return this.#fold.state;
+  }
+
+  /** The labels of an alert that an event of the last entry names, also of one that the entry removed. */
+  labelsOf(fingerprint: string): Labels | undefined {
+    for (const state of [this.state, this.#before]) {
+      const alert = state === null ? undefined : get(state.alerts, fingerprint);
+      if (alert !== undefined) return alert.labels;
+    }
+    return this.#lookup?.labelsOf(fingerprint);
   }
 
   /** The id of a series after the last entry, or -1. */
@@ -246,6 +275,8 @@ export class Replay {
   #resumeFrom({ index, at }: ManifestHead, state: State): void {
     this.resumedAt.push(index);
     if (this.tally.entries === 0) this.#resumedAt = at;
+    this.#lookup = null;
+    this.#hasStarted = false;
     this.#fold.resumeFrom(index, state);
     this.#timeLine.begin(state, at);
     this.proof.resumeFrom(index, state);
@@ -266,8 +297,10 @@ export class Replay {
     // A gap of the state is no point: it was asked whether it touches the range.
     const isGap = moment.what === 'gap' && moment.cause !== 'nobody listened';
     if (!isGap && !isInRange(this.#range, moment.index, moment.at)) return false;
-    if (!isIncluded && alertFilter.mayInclude(moment)) this.possiblyMatching++;
-    return isIncluded;
+    if (isIncluded || moment.effectUnknown !== true) return isIncluded;
+    const verdict = alertFilter.judgeRecorded(moment, (key) => this.labelsOf(key));
+    if (verdict === 'maybe') this.possiblyMatching++;
+    return verdict !== 'no';
   }
 
   async #eventsOf(item: LogItem): Promise<readonly TimelineEvent[]> {
@@ -312,9 +345,17 @@ export class Replay {
       return this.#unreadable(entry, (error as Error).message);
     }
     if (folded === null) return NONE;
-    const { follower, hasEvents = true } = this.#options;
+    const { follower, hasEvents = true, onStart } = this.#options;
+    const { batch, before, index } = folded;
+    this.#before = before;
+    if (!this.#hasStarted && before !== null && isInRange(this.#range, index, batch.at)) {
+      this.#hasStarted = true;
+      onStart?.(before, { index, at: batch.at });
+    }
     follower?.entry(folded);
     if (!hasEvents) return NONE;
+    // Also before the range: an attempt in it may be of an earlier decision.
+    if (this.#lookup !== null) return this.#lookup.completed(folded, this.#timeLine.events(folded));
     if (!this.#isBefore(folded)) return this.#timeLine.events(folded);
     this.#timeLine.pass(folded);
     return NONE;
@@ -374,8 +415,10 @@ export class Replay {
       const state = await this.#stateOf(manifest);
       if (state === null) continue;
       this.#ahead = { manifest, state };
-      return;
+      this.#options.alertFilter?.foresee(state);
+      break;
     }
+    this.#lookup = new RecordedLookup(this.#ahead?.state ?? null);
   }
 
   #resume({ manifest, state }: Ahead): readonly TimelineEvent[] {

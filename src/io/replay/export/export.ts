@@ -12,6 +12,7 @@ import type { State } from '../../../projections/state.ts';
 import { PageHashes, rootOf } from '../../snapshots/root.ts';
 import { decodeBatch } from '../../../log/codec.ts';
 import { COMMANDS, Fold } from '../fold.ts';
+import { leaderAt } from '../leader-at.ts';
 import type { Point, Range } from '../point.ts';
 import { entryUpTo } from '../range.ts';
 import { recordedState, type ManifestHead, type Recording } from '../recording.ts';
@@ -59,7 +60,8 @@ export async function exportRange(
       onProgress(entry.index);
     }
     const differing = await copy.end();
-    const about = { firstIndex: first, lastIndex: last, clusterId, build };
+    const leader = isRedacted ? undefined : ((await leaderAt(recording, first)) ?? undefined);
+    const about = { firstIndex: first, lastIndex: last, clusterId, leader, build };
     await writer.close({ schema: 'tocsin.export/1', ...about, isRedacted });
     return { firstIndex: first, lastIndex: last, differing };
   } catch (error) {

@@ -1,9 +1,10 @@
 /** When each alert was pending and firing in the range, as spans of time. */
 
 import { fingerprint, type Labels } from '../../../commands/labels.ts';
+import { alertLabels } from '../../../projections/checks.ts';
 import type { State } from '../../../projections/state.ts';
 import { entries } from '../../../projections/table.ts';
-import { isFiring } from '../../../projections/views.ts';
+import { isFiring, waitingBreaches } from '../../../projections/views.ts';
 import type { TimelineEvent } from '../timeline-event.ts';
 
 type AlertEvent = Extract<
@@ -49,11 +50,14 @@ export class ReportedAlerts {
     return this.#alerts.get(key)?.labels;
   }
 
-  /** Those that fire when the range begins. */
+  /** Those that fire or are pending when the range begins, or when its state is known again. */
   begin(state: State, at: number): void {
     for (const [key, alert] of entries(state.alerts)) {
-      if (!isFiring(alert, at)) continue;
-      this.#alertOf(key, alert.labels, true)?.firing.push({ from: at, to: Infinity });
+      if (isFiring(alert, at)) carry(this.#alertOf(key, alert.labels, true)?.firing, at);
+    }
+    for (const { check, series } of waitingBreaches(state)) {
+      const labels = alertLabels(check, series);
+      carry(this.#alertOf(fingerprint(labels), labels, false)?.pending, at);
     }
   }
 
@@ -89,6 +93,10 @@ export class ReportedAlerts {
     this.#alerts.set(key, alert);
     return alert;
   }
+}
+
+function carry(spans: Span[] | undefined, from: number): void {
+  if (spans?.at(-1)?.to !== Infinity) spans?.push({ from, to: Infinity });
 }
 
 function end(spans: readonly Span[], at: number): void {

@@ -11,7 +11,7 @@ import { matcherText } from '../../../commands/matchers.ts';
 import { logTimeOf } from '../../../projections/client-time.ts';
 import { intervalHolds, type LocalTimeIn } from '../../../projections/muting.ts';
 import { silenceStatus } from '../../../projections/silences.ts';
-import type { State } from '../../../projections/state.ts';
+import type { AppliedConfig, State } from '../../../projections/state.ts';
 import { entries } from '../../../projections/table.ts';
 import type { Folded } from '../fold.ts';
 import type { TimelineEvent } from '../timeline-event.ts';
@@ -75,20 +75,28 @@ export class Facts {
   endedAt = 0;
   firstIndex = 0;
   lastIndex = 0;
+  /** The configuration of the first known state of the range, if it was applied before the range. */
+  inForce: AppliedConfig | null = null;
+  /** Whether the range begins in the time of a leader that began before it. */
+  lacksFirstLeader = false;
   /** The configuration that was in force when the range began, then each that was applied. */
   #command: AppliedConfiguration['command'] | null = null;
 
   /** Called with each entry of the range, before its events. */
   entry(folded: Folded): void {
-    const { after, batch, before, index } = folded;
+    const { after, batch, index } = folded;
     this.deferrals.entry(folded);
-    if (this.firstIndex === 0) this.#begin(before, index, batch.at);
+    if (this.firstIndex === 0) {
+      this.firstIndex = index;
+      this.beganAt = batch.at;
+      this.lacksFirstLeader = index > 1 && !batch.commands.some(({ kind }) => kind === 'lead');
+    }
     this.lastIndex = index;
     this.endedAt = batch.at;
-    const command = after?.config?.command ?? this.#command;
-    if (command === null || command === this.#command) return;
     const applied = batch.commands.find(({ kind }) => kind === 'config');
     if (applied?.kind !== 'config') return;
+    const command = after === null ? applied : after.config?.command;
+    if (command === undefined || command === this.#command) return;
     if (this.configurations.length < CONFIGURATIONS_MAX) {
       const by = actorText(applied.actor ?? null);
       this.configurations.push({ index, at: batch.at, by, command, before: this.#command });
@@ -158,13 +166,14 @@ export class Facts {
     }
   }
 
-  #begin(before: State | null, index: number, at: number): void {
-    this.firstIndex = index;
-    this.beganAt = at;
-    if (before === null) return;
+  /** Takes what is in force in the state before the entry of `at`: the first of the range, or after an unknown part. */
+  begin(before: State, at: number): void {
+    if (this.#command === null) this.inForce = before.config;
     this.#command = before.config?.command ?? null;
     this.alerts.begin(before, at);
+    this.notifications.begin(before);
     for (const [id, silence] of entries(before.silences)) {
+      if (this.silences.has(id)) continue;
       if (silenceStatus(silence, at) === 'expired' || this.silences.size >= SILENCES_MAX) continue;
       this.silences.set(id, {
         id,
@@ -176,6 +185,15 @@ export class Facts {
         ending: '',
       });
     }
+  }
+
+  /** Adds who led when the range began, after all events; null where the log does not show it. */
+  ledFirst(node: string | null): void {
+    if (node === null) return;
+    const [next] = this.leaders;
+    const gap = this.leaderless.find(({ to }) => to === next?.from);
+    const to = Math.max(this.beganAt, gap?.from ?? next?.from ?? Infinity);
+    this.leaders.unshift({ node, from: this.beganAt, to });
   }
 
   #led({ at, leaderlessMs, node }: Extract<TimelineEvent, { readonly what: 'leader' }>): void {

@@ -6,7 +6,7 @@ import type { Report } from './report.ts';
 
 export function jsonOf(report: Report): string {
   const { build, chain, clusterId, configurations, entries, facts, readings, root } = report;
-  const { alerts, beganAt, endedAt, firstIndex, lastIndex } = facts;
+  const { alerts, beganAt, endedAt, firstIndex, inForce, lastIndex } = facts;
   const document = {
     schema: 'tocsin.report/1',
     title: report.title,
@@ -18,6 +18,10 @@ export function jsonOf(report: Report): string {
     leaderless: facts.leaderless,
     gaps: facts.gaps,
     lost: facts.lost,
+    configurationInForce:
+      inForce === null
+        ? null
+        : { index: inForce.index, at: inForce.at, origin: inForce.command.origin },
     configurations,
     silences: [...facts.silences.values()],
     alerts: alerts.all.map(({ labels, ...alert }) => ({ ...alert, labels: labelsObject(labels) })),

@@ -8,6 +8,7 @@
 
 import { integrationName } from '../story/names.ts';
 import type { State } from '../../../projections/state.ts';
+import { entries } from '../../../projections/table.ts';
 import type { TimelineEvent } from '../timeline-event.ts';
 
 type EventOf<What extends TimelineEvent['what']> = Extract<TimelineEvent, { readonly what: What }>;
@@ -60,6 +61,22 @@ export class Notifications {
   more = 0;
   readonly #open = new Map<string, Open>();
   #named = 0;
+
+  /** Takes those that are under way in the state before the range: they may wait through all of it. */
+  begin(state: State): void {
+    const open = [...entries(state.notifications)]
+      .filter(
+        ([id, { status }]) => (status === 'owed' || status === 'trying') && !this.#open.has(id),
+      )
+      .sort(([a], [b]) => Number.parseFloat(a) - Number.parseFloat(b) || (a < b ? -1 : 1));
+    for (const [id, row] of open) {
+      const { decidedAt, firing, integration, reason, resolved } = row;
+      const receiver = integrationName(integration, state);
+      const index = Number.parseInt(id, 10);
+      const about = { integration, receiver, reason, firing, resolved, index, decidedAt };
+      Object.assign(this.#begin(id, about), { detail: row.lastResult, isUncertain: row.uncertain });
+    }
+  }
 
   decided(event: EventOf<'notify' | 'withhold'>, state: State | null): void {
     const { at, firing, index, integration, notification, reason, resolved } = event;
@@ -130,7 +147,7 @@ export class Notifications {
     return this.#named <= NAMED_MAX ? fingerprints : fingerprints.slice(0, NAMED_BEYOND);
   }
 
-  /** One that was decided before the range is known by its attempts. */
+  /** One that was decided where the state is not known is known by its attempts. */
   #openOf(event: EventOf<'outcome' | 'replaced'>, state: State | null): Open {
     const { at, firing, index, integration, notification, resolved } = event;
     const known = this.#open.get(notification);

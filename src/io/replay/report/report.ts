@@ -13,6 +13,7 @@ import type { Stories } from '../../api/stories.ts';
 import { PageHashes, rootOf } from '../../snapshots/root.ts';
 import { AlertFilter } from '../alert-filter.ts';
 import { changesBetween } from '../configuration-changes.ts';
+import { leaderAt } from '../leader-at.ts';
 import { Noise, type NoiseRow } from '../noise.ts';
 import type { Range } from '../point.ts';
 import type { Recording } from '../recording.ts';
@@ -81,18 +82,26 @@ export async function reportOf(
   const teller = new StoryTeller(every);
   const noise = new Noise(['alertname'], zone ?? 'UTC');
   let last: { readonly state: State | null; readonly chain: string } = { state: null, chain: '' };
+  /** Who led before the range, if the replay has passed the beginning of that. */
+  let leader = null as string | null;
   let [entries, readings] = [0, 0];
   const run: Replay = new Replay(recording, {
     range,
     alertFilter: null,
     onProgress,
+    onStart: (state, { at, index }) => {
+      every.begin(state);
+      teller.begin(state, index - 1);
+      noise.begin(state);
+      facts.begin(state, at);
+    },
     follower: { begin: () => undefined, entry: (folded) => take(folded) },
   });
   const take = (folded: Folded): void => {
-    if (!isInRange(range, folded.index, folded.batch.at)) return;
-    if (entries === 0 && folded.before !== null) {
-      every.begin(folded.before);
-      teller.begin(folded.before, folded.index - 1);
+    if (!isInRange(range, folded.index, folded.batch.at)) {
+      const lead = folded.batch.commands.find((command) => command.kind === 'lead');
+      if (entries === 0) leader = lead?.node ?? leader;
+      return;
     }
     facts.entry(folded);
     entries++;
@@ -101,10 +110,12 @@ export async function reportOf(
   };
   for await (const event of run.events()) {
     facts.event(event, run.state);
-    noise.take(event, run.state);
+    noise.take(event, run);
     every.includes(event);
     teller.take(event, run);
   }
+  if (facts.lacksFirstLeader)
+    facts.ledFirst(leader ?? (await leaderAt(recording, facts.firstIndex)));
   const report = {
     title,
     notes,
@@ -113,7 +124,7 @@ export async function reportOf(
     localTimeIn,
     clusterId: recording.clusterId ?? '',
     facts,
-    stories: teller.told(null, run).stories,
+    stories: teller.told(null, last).stories,
     noise: noise.rows,
     without:
       senders === null

@@ -1,6 +1,7 @@
 /** The content of a report: the results in tables and sentences, the most important first. */
 
 import type { Labels } from '../../../commands/labels.ts';
+import { timeTextIn } from '../time-text.ts';
 import { detailText } from '../timeline-event-text.ts';
 import { AlertNames } from './alert-names.ts';
 import type { Block, Cell, Figure, Section, Sheet } from './blocks.ts';
@@ -230,7 +231,7 @@ function notNotifiedSection({ names, report, times }: Page): Section {
     receiver: each.receiver,
     about: names.all(each.alerts),
     why: each.why,
-    times: counted(each.times, 'decision'),
+    times: counted(each.notifications, 'notification'),
     tone: 'soft' as const,
   }));
   const deferred = deferredRows(deferrals.all, names);
@@ -318,6 +319,7 @@ function changeSection({ report, times }: Page): readonly Section[] {
             0,
           ),
         ]),
+    ...inForceBlocks(report),
     ...configurations.flatMap(({ at, by, changes, diff, index, origin }): readonly Block[] => {
       const head = `Configuration ${origin}, applied at ${times.time(at)} (entry ${index}), by ${by}`;
       const what = changes.length === 0 ? 'nothing that matters changed' : changes.join('; ');
@@ -349,6 +351,15 @@ function changeSection({ report, times }: Page): readonly Section[] {
         ]),
   ];
   return blocks.length === 0 ? [] : [{ id: 'changes', title: 'What people changed', blocks }];
+}
+
+function inForceBlocks({ facts: { inForce }, zone }: Report): readonly Block[] {
+  if (inForce === null) return [];
+  const { at, command, index } = inForce;
+  const applied = `applied at ${timeTextIn(at, zone)} (entry ${index})`;
+  return [
+    { kind: 'text', text: `In force at the start: configuration ${command.origin}, ${applied}.` },
+  ];
 }
 
 /** What each silence and each reload did, by what would have been without it. */

@@ -3,7 +3,9 @@
  * held to the last.
  */
 
+import { routeOfGroup } from '../../../projections/routing.ts';
 import type { State } from '../../../projections/state.ts';
+import { get } from '../../../projections/table.ts';
 import { causeName, integrationName } from '../story/names.ts';
 import type { TimelineEvent } from '../timeline-event.ts';
 
@@ -23,9 +25,15 @@ export interface Withheld {
   readonly until: number;
   /** Decisions at which it held. */
   readonly times: number;
+  /** Those of them that would have notified of these alerts: one was new, or `repeat_interval` had passed. */
+  readonly notifications: number;
 }
 
-type Open = { -readonly [K in keyof Withheld]: Withheld[K] } & { readonly named: Set<string> };
+type Open = { -readonly [K in keyof Withheld]: Withheld[K] } & {
+  readonly named: Set<string>;
+  /** The alerts of the last decision, and the time of the last notification that it stands for. */
+  last: { readonly alerts: ReadonlySet<string>; readonly at: number } | null;
+};
 
 /** More are counted only. */
 const WITHHELD_MAX = 10_000;
@@ -36,7 +44,10 @@ export class WithheldNotifications {
   more = 0;
 
   get all(): readonly Withheld[] {
-    return Array.from(this.#rows.values(), ({ named, ...row }) => ({ ...row, alerts: [...named] }));
+    return Array.from(this.#rows.values(), ({ last: _last, named, ...row }) => ({
+      ...row,
+      alerts: [...named],
+    }));
   }
 
   decided(event: Decision, state: State | null): void {
@@ -52,14 +63,16 @@ export class WithheldNotifications {
   }
 
   #add(
-    { at, group, index, integration }: Decision,
+    event: Decision,
     { alerts, cause }: { readonly cause: string; readonly alerts: readonly string[] },
     state: State | null,
   ): void {
+    const { at, group, index, integration } = event;
     // One alert may inhibit as many others as there are, each by itself.
     const key = JSON.stringify([integration, group, cause]);
     const known = this.#rows.get(key);
     if (known !== undefined) {
+      count(known, { event, alerts }, state);
       known.until = at;
       known.times++;
       for (const alert of alerts) known.named.add(alert);
@@ -73,6 +86,27 @@ export class WithheldNotifications {
     const why = causeName(cause, state);
     const times = { from: at, until: at, times: 1 };
     const named = new Set(alerts);
-    this.#rows.set(key, { integration, receiver, cause, why, alerts: [], index, ...times, named });
+    const about = { integration, receiver, cause, why, alerts: [], index };
+    const row: Open = { ...about, ...times, notifications: 0, named, last: null };
+    count(row, { event, alerts }, state);
+    this.#rows.set(key, row);
   }
+}
+
+/** Counts a decision at which the integration would have been notified of the muted alerts. */
+function count(
+  row: Open,
+  { alerts, event }: { readonly event: Decision; readonly alerts: readonly string[] },
+  state: State | null,
+): void {
+  const group = state === null ? undefined : get(state.groups, event.group);
+  const told = group?.told[event.integration];
+  const last = row.last ?? { alerts: new Set(told?.firing), at: told?.at ?? event.at };
+  const repeatMs =
+    state === null || group === undefined
+      ? Infinity
+      : routeOfGroup(state, group).route.repeatIntervalMs;
+  const isDue = alerts.some((alert) => !last.alerts.has(alert)) || event.at - last.at > repeatMs;
+  if (isDue) row.notifications++;
+  row.last = { alerts: new Set(alerts), at: isDue ? event.at : last.at };
 }

@@ -15,6 +15,8 @@ export interface Addition {
   readonly commands: readonly Command[];
   /** Whether groups go on with the ticks of the recorded state, though a configuration is applied. */
   readonly keepsTicks: boolean;
+  /** Whether it only brings the first state in line with the change, so that it is no difference by itself. */
+  readonly isSetup?: boolean;
 }
 
 export interface Change {

@@ -103,7 +103,7 @@ class Configurations {
     const recorded: ApplyConfig = { kind: 'config', ...command };
     const own = this.instead(recorded, { at, index }) ?? this.#before(index) ?? recorded;
     if (own === recorded) return [];
-    return [{ at, commands: [own], keepsTicks: true }];
+    return [{ at, commands: [own], keepsTicks: true, isSetup: true }];
   }
 
   /** Configurations that hold from a point on. */
@@ -175,7 +175,7 @@ class Silences {
     }
     if (ids.length === 0) return [];
     const commands = ids.map((id): Command => ({ kind: 'expireSilence', id }));
-    return [{ at, commands, keepsTicks: false }];
+    return [{ at, commands, keepsTicks: false, isSetup: true }];
   }
 
   later(beganAt: number): readonly Addition[] {

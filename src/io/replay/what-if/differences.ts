@@ -169,10 +169,14 @@ function byIntegration(messages: readonly Message[]): ReadonlyMap<string, readon
   return all;
 }
 
-/** A pair belongs to the range when the earlier of both does: the other may lie behind its border. */
+/**
+ * A pair belongs to the range when the earlier of both does: the other may lie behind its border. So does one that was
+ * decided before the range, and first delivered in it.
+ */
 function isIn(pair: Pair, { from, to }: Span): boolean {
-  const at = timeOf(pair);
-  return at >= from && at <= to;
+  const delivered = pair.flatMap((each) => (each?.end === 'delivered' ? [each.endedAt] : []));
+  const times = delivered.length === 0 ? [] : [Math.min(...delivered)];
+  return [timeOf(pair), ...times].some((at) => at >= from && at <= to);
 }
 
 function timeOf(pair: Pair): number {

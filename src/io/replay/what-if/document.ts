@@ -2,7 +2,9 @@
 
 import { labelPairs, type Labels } from '../../../commands/labels.ts';
 import type { WhatIfDocument } from '../../api/what-if.ts';
+import { alertsOnlyIn } from '../compare.ts';
 import type { Outage } from '../outcome-models.ts';
+import { alertName } from '../story/names.ts';
 import { timeText } from '../time-text.ts';
 import { textOfWanted, type Wanted } from './changes.ts';
 import type { Differences, MessageDifference } from './differences.ts';
@@ -120,8 +122,8 @@ function pageOf(run: WhatIf, difference: MessageDifference): WhatIfDocument['pag
     group: message.group,
     firing: namesIn(message, 'firing'),
     resolved: namesIn(message, 'resolved'),
-    a: a === null ? null : sideOf(run, a),
-    b: b === null ? null : sideOf(run, b),
+    a: a === null ? null : sideOf(run, a, b),
+    b: b === null ? null : sideOf(run, b, a),
     deltaMs,
     carried: isCarried(message),
     because: because.map((each) => ({ ...each })),
@@ -134,7 +136,20 @@ export function namesIn({ alerts }: Message, what: 'firing' | 'resolved'): strin
   return alerts.filter(({ resolved }) => resolved === isWanted).map(({ labels }) => nameOf(labels));
 }
 
-function sideOf(run: WhatIf, message: Message): NonNullable<WhatIfDocument['pages'][number]['a']> {
+type Side = NonNullable<WhatIfDocument['pages'][number]['a']>;
+
+/** With all labels, because alerts of one name differ in the others. */
+function onlyIn(message: Message, other: Message): NonNullable<Side['only']> {
+  const labels = new Map(message.alerts.map((alert) => [alert.fingerprint, alert.labels]));
+  const name = (fingerprint: string): string => {
+    const known = labels.get(fingerprint);
+    return known === undefined ? fingerprint : alertName(known);
+  };
+  const { firing, resolved } = alertsOnlyIn(message, other);
+  return { firing: firing.map(name).sort(), resolved: resolved.map(name).sort() };
+}
+
+function sideOf(run: WhatIf, message: Message, other: Message | null): Side {
   const {
     alerts,
     decidedAt,
@@ -148,6 +163,10 @@ function sideOf(run: WhatIf, message: Message): NonNullable<WhatIfDocument['page
   } = message;
   const isDelivered = end === 'delivered';
   return {
+    group: message.group,
+    firing: namesIn(message, 'firing'),
+    resolved: namesIn(message, 'resolved'),
+    only: other === null ? null : onlyIn(message, other),
     decidedIndex,
     decidedAt: timeText(decidedAt),
     deliveredAt: isDelivered ? timeText(endedAt) : null,
@@ -165,7 +184,7 @@ function textsOf(annotations: Labels): Record<string, string> {
   return Object.fromEntries(labelPairs(annotations));
 }
 
-type Latency = NonNullable<NonNullable<WhatIfDocument['pages'][number]['a']>['latency']>;
+type Latency = NonNullable<Side['latency']>;
 
 /**
  * Of news about a firing alert: from the breach of the alert that came last, until the notification

@@ -1,6 +1,8 @@
 /** When alerts fired, from one beginning to one end each, in one fold. */
 
-import type { State } from '../../../projections/state.ts';
+import { checksOf } from '../../../projections/checks.ts';
+import { rowAt } from '../../../projections/pages.ts';
+import type { Alert, Breach, State } from '../../../projections/state.ts';
 import { get } from '../../../projections/table.ts';
 import type { Transition } from '../../../projections/transitions.ts';
 import { Breaches } from './breaches.ts';
@@ -50,9 +52,20 @@ export class Lives {
     const alert = this.#first === null ? undefined : get(this.#first.alerts, fingerprint);
     const from = alert?.startsAt ?? at;
     const isCarried = alert !== undefined && !alert.resolved;
-    const life = { breachedAt: from, deferredMs: 0, from, to: Infinity, isCarried };
+    const breachedAt = this.#breachOf(alert)?.since ?? from;
+    const life = { breachedAt, deferredMs: 0, from, to: Infinity, isCarried };
     this.#latest.set(fingerprint, life);
     return life;
+  }
+
+  /** The breach that made an alert of the first state fire. */
+  #breachOf(alert: Alert | undefined): Breach | undefined {
+    const [state, origin] = [this.#first, alert?.origin ?? null];
+    if (state === null || origin === null) return undefined;
+    const { byId } = checksOf(state.config, state.facts);
+    return rowAt(state.breaches, origin.series)?.find(
+      ({ checkId, firesAt }) => firesAt === 0 && byId.get(checkId)?.check.name === origin.check,
+    );
   }
 }
 

@@ -115,7 +115,8 @@ export class Messages {
   begin(state: State): void {
     // oxlint-disable-next-line walks/in-steps -- once, by a tool
     for (const [id, row] of entries(state.notifications)) {
-      if (row.status === 'owed' || row.status === 'trying') this.#decided(id, row, 0);
+      if (row.status === 'owed' || row.status === 'trying')
+        this.#decided(id, row, Number.parseInt(id, 10));
     }
   }
 

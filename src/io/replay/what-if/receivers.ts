@@ -6,7 +6,8 @@
  * RecordedReceivers.failingUntil} is the earliest possible time.
  */
 
-import type { Notification } from '../../../projections/state.ts';
+import type { Notification, State } from '../../../projections/state.ts';
+import { entries } from '../../../projections/table.ts';
 import type { Transition } from '../../../projections/transitions.ts';
 import {
   delivering,
@@ -38,9 +39,10 @@ const ASSUMED_MS = 100;
 export class RecordedReceivers implements ReceiversOfB {
   readonly #known = new Map<string, Known>();
   readonly #outages: readonly Outage[];
-  /** Tries that a model answered, and those of them of integrations that were never tried. */
+  /** Tries that a model answered. */
   modelled = 0;
-  assumed = 0;
+  /** Those of them that had no recorded try to go by, by integration. */
+  readonly #assumed = new Map<string, number>();
 
   constructor(outages: readonly Outage[] = []) {
     this.#outages = outages;
@@ -51,22 +53,42 @@ export class RecordedReceivers implements ReceiversOfB {
     return this.#outages.length > 0;
   }
 
+  /** Modelled tries of integrations of which no try is known, earlier or later. */
+  get assumed(): number {
+    const untried = [...this.#assumed].filter(([integration]) => !this.#known.has(integration));
+    return untried.reduce((sum, [, tries]) => sum + tries, 0);
+  }
+
+  /** Takes what a state says about the tries before it. */
+  begin({ failures, groups, notifications }: State): void {
+    for (const [, { told }] of entries(groups)) for (const key of Object.keys(told)) this.#of(key);
+    const rows = Array.from(entries(notifications), ([, row]) => row);
+    for (const row of rows.sort((a, b) => a.lastAt - b.lastAt)) {
+      if (row.tries === 0) continue;
+      const known = this.#of(row.integration);
+      const tookMs = row.attempts?.at(-1)?.tookMs ?? ASSUMED_MS;
+      if (row.status === 'delivered') delivered(known, tookMs);
+      else if (row.status !== 'rejected' && row.lastResult !== '') {
+        failed(known, row.lastAt, { status: 0, detail: row.lastResult, tookMs });
+      }
+    }
+    // The notifications of an integration that fails may be gone.
+    for (const [key, { count, isDown, lastAt, lastResult: detail }] of entries(failures)) {
+      const known = this.#of(key);
+      if (count === 0 || !isDown || known.failure !== null) continue;
+      failed(known, lastAt, { status: 0, detail, tookMs: ASSUMED_MS });
+    }
+  }
+
   /** Records the outcomes of recorded attempts. */
   take(at: number, transitions: readonly Transition[]): void {
     for (const fact of transitions) {
       if (fact.kind !== 'notification' || fact.outcome === undefined) continue;
       const { detail, result, status, tookMs } = fact.outcome;
-      // A refusal concerns one message, and not the others.
-      if (result === 'rejected') continue;
       const known = this.#of(fact.row.integration);
-      if (result === 'delivered') {
-        known.failure = null;
-        known.tookMs[known.next] = tookMs;
-        known.next = (known.next + 1) % DELIVERIES_KEPT;
-      } else {
-        known.failure = { result: 'retry', status, detail, tookMs };
-        known.failedAt = at;
-      }
+      if (result === 'delivered') delivered(known, tookMs);
+      // A refusal concerns one message, and not the others.
+      else if (result !== 'rejected') failed(known, at, { status, detail, tookMs });
     }
   }
 
@@ -90,12 +112,14 @@ export class RecordedReceivers implements ReceiversOfB {
     return downDuring(this.#outages, (each) => this.#recorded(each))(attempt);
   };
 
-  #recorded({ notification }: ModelledTry): ModelledOutcome {
-    const known = this.#known.get(notification.integration);
+  #recorded({ notification: { integration } }: ModelledTry): ModelledOutcome {
+    const known = this.#known.get(integration);
     if (known?.failure !== null && known !== undefined) return known.failure;
     const times = known?.tookMs.toSorted((a, b) => a - b) ?? [];
     const tookMs = times[times.length >>> 1];
-    if (tookMs === undefined) this.assumed++;
+    if (known === undefined) {
+      this.#assumed.set(integration, (this.#assumed.get(integration) ?? 0) + 1);
+    }
     return { result: 'delivered', status: 0, detail: '', tookMs: tookMs ?? ASSUMED_MS };
   }
 
@@ -107,6 +131,17 @@ export class RecordedReceivers implements ReceiversOfB {
     }
     return known;
   }
+}
+
+function delivered(known: Known, tookMs: number): void {
+  known.failure = null;
+  known.tookMs[known.next] = tookMs;
+  known.next = (known.next + 1) % DELIVERIES_KEPT;
+}
+
+function failed(known: Known, at: number, answer: Omit<ModelledOutcome, 'result'>): void {
+  known.failure = { result: 'retry', ...answer };
+  known.failedAt = at;
 }
 
 /** Receivers that accept everything at once, as those of a shadow. */

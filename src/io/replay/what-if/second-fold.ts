@@ -192,7 +192,7 @@ export class SecondFold {
       this.#additions = rest;
       this.#advance(Math.min(next.at, actsUntil));
       this.#modules.onChange();
-      this.#append(next.at, next.commands);
+      this.#append(next.at, next.commands, next.isSetup);
       if (next.keepsTicks)
         this.#projection = new Projection(withTicksOf(this.#a, this.state, this.#at));
     }
@@ -209,7 +209,7 @@ export class SecondFold {
   }
 
   /** An entry that only B has. */
-  #append(given: number, commands: readonly Command[]): void {
+  #append(given: number, commands: readonly Command[], isSetup = false): void {
     const at = Math.max(given, this.#at);
     const index = this.#index + ++this.#ownEntries / INDEX_PARTS;
     for (const { kind } of commands) {
@@ -217,7 +217,8 @@ export class SecondFold {
       if (kind === 'outcome') this.#underWay--;
     }
     const [first] = commands;
-    if (first !== undefined) this.#differs({ index: this.#index, at }, first, 'only B has it');
+    if (first !== undefined && !isSetup)
+      this.#differs({ index: this.#index, at }, first, 'only B has it');
     this.#fold({ index, at }, false, () => this.#projection.apply(index, { at, commands }));
   }
 

@@ -218,6 +218,7 @@ export class WhatIf {
     const { localTimeIn, receivers } = this.#modules;
     this.#last = { at, index };
     this.#options.alertFilter?.begin(state);
+    receivers.begin(state);
     this.#a.begin(state);
     this.#b.begin(state);
     this.#modules.onBegin?.(state);
