@@ -10,7 +10,9 @@ import { ensureBuilt, ensureInstalled, root } from './prepare.mjs';
 // npm passes --global on to the installation in its temporary clone, and so installs a link to a
 // folder that it then deletes.
 if (process.env._PACOTE_NO_PREPARE_ && process.env.npm_config_global === 'true') {
-  console.error('npm cannot build a git URL with --global. Run: npm install -g "$(npm pack URL)"');
+  console.error(
+    'npm cannot build a git URL with --global. Run: npm pack URL && npm install -g ./tocsin-*.tgz',
+  );
   process.exit(1);
 }
 if (!existsSync(path.join(root, 'node_modules/vite'))) await ensureInstalled();
