@@ -67,12 +67,12 @@ describe('bodies', () => {
   });
 
   it.each([
-    ['a list that nests for ever', '['.repeat(300_000), 'it ends in the middle'],
-    ['objects in objects', `[${'{"a":'.repeat(300_000)}`, 'it ends in the middle'],
+    ['a list that nests for ever', '['.repeat(300_000), 'nested over 10000 deep'],
+    ['objects in objects', `[${'{"a":'.repeat(300_000)}`, 'nested over 10000 deep'],
     [
       'a string of escapes that never ends',
       `["${'\\u0041'.repeat(100_000)}`,
-      'it ends in the middle',
+      'this string is never closed',
     ],
     ['an alert that nests deep', `[${'['.repeat(99)}${']'.repeat(99)}]`, 'nests over 16 deep'],
     ['a number of ten million digits', `[{"labels":${'9'.repeat(1e7)}}]`, 'of over 1024 digits'],
