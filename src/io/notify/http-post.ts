@@ -121,14 +121,14 @@ function afterSeeOther(
     : { ...answer, detail: `taken; its result is at ${host}`, isTaken: true };
 }
 
-/** By its name, or because it is told to return to `home`. */
+const LOGIN_PATH = /\/(?:log[-_]?[io]n|sign[-_]?in|sso|auth|authorize|oauth2?)(?:[/.]|$)/i;
+
+/** By its name, unless the receiver has such a name too, or because it is told to return to `home`. */
 function isLoginPage({ pathname, searchParams }: URL, home: URL): boolean {
   const isHome = (value: string): boolean =>
     /^(?:https?:)?\//.test(value) && URL.parse(value, home.href)?.pathname === home.pathname;
-  return (
-    /\/(?:log[-_]?[io]n|sign[-_]?in|sso|auth|authorize|oauth2?)(?:[/.]|$)/i.test(pathname) ||
-    [...searchParams.values()].some(isHome)
-  );
+  const isNamed = LOGIN_PATH.test(pathname) && !LOGIN_PATH.test(home.pathname);
+  return isNamed || [...searchParams.values()].some(isHome);
 }
 
 /** Of the body of a response: enough to see what the receiver refuses. */
