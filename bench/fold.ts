@@ -13,6 +13,7 @@ import { labelsFrom } from '../src/commands/labels.ts';
 import { INITIAL_STATE } from '../src/projections/initial.ts';
 import { nextCommands } from '../src/projections/next-commands.ts';
 import { Projection } from '../src/projections/projection.ts';
+import { REDUCERS_MAX } from '../src/projections/reducers.ts';
 import { freezeStates } from '../src/projections/transaction.ts';
 import { check, config, receiver, route } from '../test/support/scenario-config.ts';
 
@@ -68,10 +69,22 @@ const FIRING_CASES: readonly Case[] = [
   { name: '1 % changing readings, for: 0s', count: READINGS * READING_ENTRIES, run: read },
 ];
 
+/** Each reading has another value than the one before. The second case begins the breaches. */
+const STEADY_CASES: readonly Case[] = [
+  { name: 'readings outside a breach', count: READINGS * READING_ENTRIES, run: readAbove(50) },
+  {
+    name: 'readings of which a quarter begin a breach',
+    count: READINGS * READING_ENTRIES,
+    run: readAbove(95),
+  },
+  { name: 'readings during a breach', count: READINGS * READING_ENTRIES, run: readAbove(96) },
+];
+
 freezeStates(false);
 const fastest = new Map<string, number>();
 for (let round = 0; round < ROUNDS; round++) {
   measure(historyWith('1h'), READING_CASES);
+  measure(historyWith('1h'), STEADY_CASES);
   measure(historyWith('0s'), FIRING_CASES);
   measure(historyWith('1h'), ALERT_CASES);
 }
@@ -96,6 +109,7 @@ function historyWith(lasting: string): History {
     receivers: [receiver('team')],
     checks: [check({ series: 'servers.*.cpu', above: 90, for: lasting })],
   });
+  history.append({ kind: 'reducers', version: REDUCERS_MAX });
   history.append({ kind: 'config', origin: 'bench', source: '', externalUrl: null, config: model });
   const names = Array.from({ length: SERIES }, (_, i) => `servers.web-${i}.cpu`);
   const ids = Int32Array.from(names, (_, i) => -1 - i);
@@ -112,7 +126,7 @@ function historyWith(lasting: string): History {
 function read(history: History): void {
   const isHigh = new Uint8Array(SERIES);
   for (let entry = 0; entry < READING_ENTRIES; entry++) {
-    const ids = Int32Array.from({ length: READINGS }, (_, i) => (entry * READINGS + i) % SERIES);
+    const ids = idsOf(entry);
     const values = Float64Array.from(ids, (id, i) => {
       if (i % CHANGING === 0) isHigh[id] = 1 - (isHigh[id] ?? 0);
       return isHigh[id] === 1 ? 95 : 50;
@@ -120,6 +134,20 @@ function read(history: History): void {
     history.at += 100;
     history.append({ kind: 'observe', source: 'bench', names: [], ids, values });
   }
+}
+
+function readAbove(base: number): Case['run'] {
+  return (history) => {
+    for (let entry = 0; entry < READING_ENTRIES; entry++) {
+      const values = new Float64Array(READINGS).fill(base + entry / READING_ENTRIES);
+      history.at += 100;
+      history.append({ kind: 'observe', source: 'bench', names: [], ids: idsOf(entry), values });
+    }
+  };
+}
+
+function idsOf(entry: number): Int32Array {
+  return Int32Array.from({ length: READINGS }, (_, i) => (entry * READINGS + i) % SERIES);
 }
 
 /** Pushes each alert once; `endsAt` 0 leaves its end to the time after which it counts as resolved. */

@@ -50,6 +50,7 @@ checks:
     for: 5m
     severity: warning
     labels: {team: ops}
+    # Annotations are templates, labels are not. $value is the newest reading in breach.
     annotations:
       summary: 'Load of {{ $labels.series }} is {{ $value }}'
 
