@@ -39,6 +39,7 @@ const CURRENT = [
   { reducers: 5, golden: path.join(GOLDENS, `v${SNAPSHOT_FORMAT}-fold-5`) },
   { reducers: 6, golden: path.join(GOLDENS, `v${SNAPSHOT_FORMAT}-fold-6`) },
   { reducers: 7, golden: path.join(GOLDENS, `v${SNAPSHOT_FORMAT}-fold-7`) },
+  { reducers: 8, golden: path.join(GOLDENS, `v${SNAPSHOT_FORMAT}-fold-8`) },
 ] as const;
 
 beforeAll(async () => {
@@ -48,7 +49,7 @@ beforeAll(async () => {
 
 afterAll(removeTemporaryFolders);
 
-describe.each(['v1', 'v2', 'v2-fold-3', 'v2-fold-5', 'v2-fold-6', 'v2-fold-7'])(
+describe.each(['v1', 'v2', 'v2-fold-3', 'v2-fold-5', 'v2-fold-6', 'v2-fold-7', 'v2-fold-8'])(
   'the golden store %s',
   (version) => {
     const golden = path.join(GOLDENS, version);
@@ -99,6 +100,7 @@ describe('the golden store of this format', () => {
 
 /** A bit of everything that a state can hold, in a handful of commands. */
 function story(reducers: number, onHalf: (desk: Desk) => void = () => undefined): Desk {
+  if (reducers >= 8) return slowReceiver(reducers, onHalf);
   if (reducers >= 7) return littleRoom(reducers, onHalf);
   if (reducers >= 5) return daysOfFailures(reducers, onHalf);
   const desk = new Desk({
@@ -180,6 +182,24 @@ function littleRoom(reducers: number, onHalf: (desk: Desk) => void): Desk {
     .append({ kind: 'room', rows: 6 })
     .reading('servers.c.cpu', 1)
     .at('20:00');
+}
+
+/** What version 8 keeps: newer readings of breaches, and a missed tick that is due. */
+function slowReceiver(reducers: number, onHalf: (desk: Desk) => void): Desk {
+  const model = config({
+    checks: [check({ for: '1m' })],
+    receivers: [receiver('team', true, true)],
+  });
+  const desk = new Desk({ reducers: 7, config: model }).answers('team', 'hangs');
+  desk.readings({ 'servers.a.cpu': 92.5, 'servers.b.cpu': 93 }).at('2:00');
+  onHalf(desk);
+  return desk
+    .append({ kind: 'reducers', version: reducers })
+    .readings({ 'servers.a.cpu': 100, 'servers.b.cpu': 99 })
+    .reading('servers.b.cpu', 1)
+    .at('7:00')
+    .dies()
+    .answersNow('team', 503);
 }
 
 function actors(desk: Desk): void {

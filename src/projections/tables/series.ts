@@ -1,6 +1,8 @@
 /** Series and the results of checks on them: names, breaches, the time of the last reading. */
 
+import { labelsText } from '../../commands/labels.ts';
 import { rowAt, rowsOf, type Pages } from '../pages.ts';
+import type { AppliedConfig } from './config.ts';
 import type { Facts } from './facts.ts';
 import { numbered, section, type StoredForm } from './layout.ts';
 
@@ -105,14 +107,23 @@ interface ShownBreach extends StoredBreach {
 function* shownBreaches(state: {
   readonly breaches: Pages<SeriesBreaches>;
   readonly series: Pages<string>;
+  readonly values: Pages<number>;
+  readonly config: AppliedConfig | null;
   readonly facts: Facts;
 }): Generator<ShownBreach> {
   const checks = new Map(Object.entries(state.facts.checkIds).map(([key, id]) => [id, key]));
+  const withoutReading = new Set(
+    (state.config?.command.config.checks ?? [])
+      .filter(({ condition }) => condition.kind === 'missing')
+      .map(({ labels }) => labelsText(labels)),
+  );
   // oxlint-disable-next-line walks/in-steps -- tools print it
   for (const [id, breaches] of rowsOf(state.breaches)) {
     const series = rowAt(state.series, id) ?? `series ${id}`;
     for (const { checkId, ...breach } of breaches) {
-      yield { ...breach, series, check: checks.get(checkId) ?? `check ${checkId}` };
+      const check = checks.get(checkId) ?? `check ${checkId}`;
+      const newest = withoutReading.has(check) ? undefined : rowAt(state.values, id);
+      yield { ...breach, value: newest ?? breach.value, series, check };
     }
   }
 }
