@@ -57,6 +57,7 @@ describe('the changes between two configurations', () => {
       externalUrl: 'http://tocsin.example',
       limits: DEFAULT_STATE_LIMITS,
       templates: ['a', 'b'].map((name) => ({ name, text: name })),
+      routeLabels: [{ route: 1, labels: ['owner', 'dba'] }],
       config: {
         resolveTimeoutMs: 60_000,
         route: route({ to: 'ops', routes: [route({ to: 'db', when: ['team=db'] })] }),
