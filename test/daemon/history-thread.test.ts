@@ -62,6 +62,7 @@ function open() {
       now: 0,
       offsetMs: 0,
       status: node.status(),
+      externalUrl: '',
     }),
   });
   closing.push(thread);

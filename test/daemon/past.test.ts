@@ -12,7 +12,7 @@ it.each([-5, 0, 5])(
   async (offsetMs) => {
     const now = Date.UTC(2026, 0, 5);
     const status = new InstantNode(new HandClock(now), 2).status();
-    const present = { appliedIndex: 1, appliedAt: now, now, offsetMs, status };
+    const present = { appliedIndex: 1, appliedAt: now, now, offsetMs, status, externalUrl: '' };
     const past = new Past('no-such-directory', () => new Hono<HttpEnv>());
     const asked = { present, onProgress: () => undefined };
     const answer = await past.answer(new URL('http://past/?at=now'), asked);

@@ -143,7 +143,7 @@ async function listen(
 
 function historyOf(
   { classicNames, dataDirectory, programs, retentionBytes }: DaemonOptions,
-  { logger, metrics, node }: HttpPortModules,
+  { externalUrl, logger, metrics, node }: HttpPortModules,
 ): HistoryThread {
   const settings = {
     dataDirectory: path.resolve(dataDirectory),
@@ -159,7 +159,14 @@ function historyOf(
     present: () => {
       const { at, index } = node.view();
       const { at: now, offsetMs } = node.time();
-      return { appliedIndex: index, appliedAt: at, now, offsetMs, status: node.status() };
+      return {
+        appliedIndex: index,
+        appliedAt: at,
+        now,
+        offsetMs,
+        status: node.status(),
+        externalUrl: externalUrl(),
+      };
     },
   });
 }

@@ -41,6 +41,10 @@ export class PastNode implements NodeHandle {
     return { ...this.#present.status, appliedIndex: this.#view.index };
   }
 
+  externalUrl(): string {
+    return this.#present?.externalUrl ?? '';
+  }
+
   ready(): boolean {
     return true;
   }

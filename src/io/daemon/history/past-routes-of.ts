@@ -17,10 +17,7 @@ export function pastRoutesOf(
   { classicNames, dataDirectory, version }: HistorySettings,
   node: PastNode,
 ): Hono<HttpEnv> {
-  const externalUrl = (): string => {
-    const { members, nodeId } = node.status();
-    return `http://${members.find((member) => member.nodeId === nodeId)?.httpAddress ?? ''}`;
-  };
+  const externalUrl = (): string => node.externalUrl();
   const modules: HttpModules = {
     ...httpTexts(classicNames),
     node,

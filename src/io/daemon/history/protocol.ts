@@ -22,6 +22,8 @@ export interface Present {
   /** How far the believed clock is ahead of it. */
   readonly offsetMs: number;
   readonly status: NodeStatus;
+  /** What notifications link to where the configuration names no external URL. */
+  readonly externalUrl: string;
 }
 
 export type ToThread =
