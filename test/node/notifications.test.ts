@@ -132,19 +132,18 @@ describe('a receiver', () => {
     route: route({ by: 'all', routes: [route({ to: 'other', when: ['to=other'], by: 'all' })] }),
   });
 
-  test('that answers 5xx gets further attempts after 0.5 s, 1 s, 2 s … up to 30 s', async () => {
+  test('that answers 5xx gets further attempts after 0.5 s, 0.75 s, 1.1 s … up to 30 s', async () => {
     const world = await new World({ config: WATCHED }).start();
     world.receivers.usually('team/webhook[0]', { status: 503 });
     await world.push({ alertname: 'Down' });
-    await world.wait('2m');
+    await world.wait('5m');
     const times = world.receivers.notifications.map(({ atMs }) => atMs);
     const pauses = times.slice(1).map((atMs, i) => atMs - (times[i] ?? 0));
-    const longest = [500, 1_000, 2_000, 4_000, 8_000, 16_000, 30_000, 30_000, 30_000];
-    expect(pauses.length).toBeGreaterThan(6);
-    // Each attempt fails after a millisecond; the back-off begins then, and is shortened by up to
-    // half.
+    const longest = pauses.map((_, i) => Math.min(30_000, 500 * 1.5 ** i));
+    expect(pauses.length).toBeGreaterThan(12);
+    // The back-off is shortened by up to half, and rounded.
     for (const [i, ms] of pauses.entries()) {
-      expect(ms - 1).toBeGreaterThanOrEqual((longest[i] ?? 0) / 2);
+      expect(ms + 1).toBeGreaterThanOrEqual((longest[i] ?? 0) / 2);
       expect(ms - 1).toBeLessThanOrEqual(longest[i] ?? 0);
     }
     expect(
@@ -249,7 +248,7 @@ describe('a receiver', () => {
     await world.wait('6m');
     expect(soon(world.notified())).toEqual([
       '0:30 team | first notification | firing Down',
-      '5:30… team | first notification | firing Down | may be a duplicate',
+      '5:30 team | first notification | firing Down | may be a duplicate',
     ]);
   });
 
@@ -260,7 +259,7 @@ describe('a receiver', () => {
     world.receivers.next('team/webhook[0]', { status: 503, afterMs: 300_000 });
     await world.push({ alertname: 'Down' });
     await world.wait('10m');
-    expect(soon(world.notified()).map((line) => line.split(' ')[0])).toEqual(['0:30', '5:30…']);
+    expect(soon(world.notified()).map((line) => line.split(' ')[0])).toEqual(['0:30', '5:30']);
   });
 
   test('that is removed from the configuration while a notification is owed gets none', async () => {

@@ -14,8 +14,11 @@ test('also if they are more than one entry can hold', async () => {
   const count = LIMITS.commandsPerBatch;
   const receivers = [receiver('team', true, true, true, true)];
   const world = await new World({ config: config({ receivers }), sendConcurrency: count }).start();
+  // The second attempts begin at once, because their back-off has passed.
   const open = (): number =>
-    [...entries(world.state.notifications)].filter(([, row]) => row.status === 'trying').length;
+    [...entries(world.state.notifications)].filter(
+      ([, row]) => row.status === 'trying' && row.tries === 1,
+    ).length;
   world.receivers.trouble = 'never';
   await world.push(...Array.from({ length: count / 4 }, (_, i) => ({ alertname: `A${i}` })));
   await world.wait('31s');
