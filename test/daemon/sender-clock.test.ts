@@ -31,6 +31,9 @@ async function intakes() {
     ownName: 'g.up',
     intervalMs: MINUTE_MS,
     lateAfterMs: LATE_AFTER_MS,
+    windowMs: 0,
+    skipsOpenStep: false,
+    conditionsOf: () => [],
   });
   let points = 0;
   /** Whether a point with the present time of its sender is judged. */

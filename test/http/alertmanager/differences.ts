@@ -96,8 +96,12 @@ export const STATUS_DIFFERENCES: readonly Difference[] = [
   },
   {
     name: 'text-after-the-body',
-    explains: ({ theirs, ours }) =>
-      isTaken(theirs) && /after JSON at position|stands behind the list/.test(ours.text),
+    explains: ({ theirs, ours }) => isTaken(theirs) && ours.text.includes('expected the end'),
+  },
+  {
+    name: 'byte-order-mark',
+    explains: ({ theirs, ours, sent }) =>
+      bodyText(sent).startsWith('\ufeff') && isRefused(theirs) && isTaken(ours),
   },
   {
     name: 'required-fields',
