@@ -24,7 +24,7 @@ receivers: [{name: team}, {name: other}]
 
 it('every difference is documented, and nothing else is', async () => {
   const text = await readFile(new URL('../../docs/alertmanager.md', import.meta.url), 'utf8');
-  const documented = [...text.matchAll(/^\| `([\w-]+)` \|/gm)].map(([, name]) => name);
+  const documented = [...text.matchAll(/^\| `([a-z\d-]+)` \|/gm)].map(([, name]) => name);
   const known = [...STATUS_DIFFERENCES, ...CONTENT_DIFFERENCES].map(({ name }) => name);
   expect(new Set(documented)).toEqual(new Set([...known, ...ALWAYS]));
 });
