@@ -61,16 +61,16 @@ function notificationsOf(
   withheld: Fingerprints,
   known: Fingerprints,
 ): number {
-  const fresh = [...withheld].filter(
-    (each) => !known.has(each) && tx.get('alerts', each)?.resolved === false,
-  );
+  const fresh = [...withheld].filter((each) => !known.has(each));
   const { groupIntervalMs, groupWaitMs, repeatIntervalMs } = routeOfGroup(tx, group).route;
   // A repeat waits for the next tick.
   const periodMs = Math.max(1, Math.ceil(repeatIntervalMs / groupIntervalMs)) * groupIntervalMs;
   return verdicts.filter(({ integration }) => {
     const told = group.told[integration];
     const notified = new Set(fresh.length === 0 ? [] : told?.firing);
-    if (fresh.some((each) => !notified.has(each))) return true;
+    const isNew = (each: string): boolean =>
+      !notified.has(each) && tx.get('alerts', each)?.resolved === false;
+    if (fresh.some(isNew)) return true;
     const since = told?.at ?? group.createdAt + groupWaitMs;
     const repeatsBy = (at: number): number => Math.floor(Math.max(0, at - since) / periodMs);
     return repeatsBy(tx.at) > repeatsBy(group.last?.at ?? tx.at);
