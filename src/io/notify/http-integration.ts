@@ -56,7 +56,7 @@ export interface HttpMessage {
   /** Whether it is only a query: it notifies nobody, so it may always be repeated. */
   readonly isQuestion?: boolean;
   /** What to send in its place, in the same attempt, after this answer; null if nothing else can help. */
-  readonly instead?: (answer: HttpAnswer) => HttpMessage | null;
+  readonly instead?: (answer: HttpAnswer) => HttpMessage | null | Promise<HttpMessage | null>;
 }
 
 /** A response whose status could be read. */
@@ -158,7 +158,7 @@ export function httpIntegration<Settings extends HttpIntegrationSettings>(
 
 async function lastAnswer(message: HttpMessage, ask: Ask): Promise<HttpAnswer> {
   const answer = await ask(message);
-  const next = answer.isTaken === true ? null : (message.instead?.(answer) ?? null);
+  const next = answer.isTaken === true ? null : ((await message.instead?.(answer)) ?? null);
   return next === null ? answer : lastAnswer(next, ask);
 }
 
