@@ -9,12 +9,12 @@
 
 import { isFields } from './fields.ts';
 import { HiddenTexts } from './hidden-texts.ts';
-import { ALERTMANAGER_SECTIONS } from './read.ts';
+import { ALERTMANAGER_SECTIONS } from './sections.ts';
 import { isSecret, SECRET, withoutUrlSecrets } from './redact.ts';
 import { parseYaml, Scalar, type Value } from './yaml.ts';
 
 /** Sections that we ignore do not belong to Alertmanager's file, like our own sections. */
-const SECTIONS: ReadonlySet<string> = new Set(ALERTMANAGER_SECTIONS);
+const SECTIONS: ReadonlySet<string> = new Set(Object.keys(ALERTMANAGER_SECTIONS));
 
 /** Empty when the source is not a configuration. */
 export function alertmanagerConfig(source: string): string {

@@ -13,7 +13,8 @@ import { withPlainDots } from '../../commands/series-path.ts';
 import { parseGlob } from '../../projections/glob.ts';
 import { faultOfText } from '../template/alert-texts.ts';
 import { parseDuration, YEAR_MS } from './durations.ts';
-import { fields, leaf, list, listOr, maybe, name, number, text } from './fields.ts';
+import { duration, fields, leaf, list, listOr, maybe, name, number, text } from './fields.ts';
+import { jsonSchemaOf, writtenAs } from './json-schema.ts';
 import { bad, good } from './parsed.ts';
 import type { LabelFields } from './label-fields.ts';
 import type { Path } from './problems.ts';
@@ -45,10 +46,11 @@ const holdFor = leaf((value) => {
   if (!parsed.ok || parsed.value <= YEAR_MS) return parsed;
   return bad(`"${value}" is over a year`, 'an alert would never fire: use a shorter time');
 });
+writtenAs(holdFor, () => jsonSchemaOf(duration));
 
 const bounds = list(number);
 
-function checkFields(labels: LabelFields) {
+export function checkFields(labels: LabelFields) {
   return fields({
     name: name(LIMITS.labelValue),
     series,

@@ -20,7 +20,7 @@ const SECTION = 'delivery_failures';
 const ALERT_NAME = 'TocsinDeliveryFailing';
 const AFTER_MS = 5 * MINUTE_MS;
 
-const section = maybe(
+export const deliveryFailuresFields = maybe(
   fields({
     receiver: name(LIMITS.name),
     after: maybe(duration),
@@ -33,7 +33,7 @@ const section = maybe(
  * not have it.
  */
 export function withDeliveryFailures(reader: Reader, config: Config): Config {
-  const given = reader.read(section, reader.sections[SECTION], [SECTION]);
+  const given = reader.read(deliveryFailuresFields, reader.sections[SECTION], [SECTION]);
   if (given === undefined) return config;
   const { after = AFTER_MS, receiver, severity } = given;
   const receivers = config.receivers.map((each) => each.name);

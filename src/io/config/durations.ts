@@ -15,7 +15,8 @@ export const YEAR_MS = 365 * DAY_MS;
 const DURATION_MAX_MS = 9_223_372_036_854;
 
 const UNITS_MS = [YEAR_MS, 7 * DAY_MS, DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS, 1];
-const DURATION = /^(?:(\d+)y)?(?:(\d+)w)?(?:(\d+)d)?(?:(\d+)h)?(?:(\d+)m)?(?:(\d+)s)?(?:(\d+)ms)?$/;
+export const DURATION =
+  /^(?:(\d+)y)?(?:(\d+)w)?(?:(\d+)d)?(?:(\d+)h)?(?:(\d+)m)?(?:(\d+)s)?(?:(\d+)ms)?$/;
 
 /** Milliseconds of a Prometheus duration; `0` needs no unit. */
 export function parseDuration(text: string): Parsed<number> {
@@ -28,7 +29,7 @@ export function parseDuration(text: string): Parsed<number> {
   );
 }
 
-const GO_DURATION = /^\+?(?:(?:\d+(?:\.\d*)?|\.\d+)(?:w|d|h|ms|m|s|us|µs|μs|ns))+$/;
+export const GO_DURATION = /^\+?(?:(?:\d+(?:\.\d*)?|\.\d+)(?:w|d|h|ms|m|s|us|µs|μs|ns))+$/;
 const GO_UNITS_MS = new Map([
   // Alertmanager's flags have days and weeks.
   ['w', 7 * DAY_MS],

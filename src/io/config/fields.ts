@@ -8,7 +8,8 @@
 
 import { z } from 'zod';
 import { LIMITS } from '../../commands/limits.ts';
-import { parseDuration, parseGoDuration } from './durations.ts';
+import { DURATION, GO_DURATION, parseDuration, parseGoDuration } from './durations.ts';
+import { jsonSchemaOf, matching, orNull, TEXT, writtenAs, type JsonSchema } from './json-schema.ts';
 import { bad, good, type Parsed } from './parsed.ts';
 import { parseHttpUrl, parseProxyUrl } from './urls.ts';
 import { Scalar, type Fields, type Value } from './yaml.ts';
@@ -43,6 +44,12 @@ export function fields<S extends Shape>(shape: S) {
   const known = Object.keys(shape).join(' ');
   const object = z.strictObject(shape, { error: () => known });
   const read = z.preprocess((value, context) => passed(checkMap(value), value, context), object);
+  writtenAs(read, () => ({
+    type: ['object'],
+    properties: asObject(Object.entries(shape).map(([key, each]) => [key, jsonSchemaOf(each)])),
+    required: Object.keys(shape).filter((key) => shape[key]?.safeParse(undefined).success !== true),
+    additionalProperties: false,
+  }));
   return withStoredForm(read, () =>
     z.object(
       Object.fromEntries(Object.entries(shape).map(([key, each]) => [key, storedForm(each)])),
@@ -60,6 +67,7 @@ export function list<T>(item: z.ZodType<T>, zero?: T) {
       ? good(value)
       : bad(`${must(value)} be a list`, 'write [a, b] or one "- item" a line'),
   ).pipe(z.array(orZero(item, zero)));
+  writtenAs(read, () => ({ type: ['array'], items: jsonSchemaOf(orZero(item, zero)) }));
   return withStoredForm(read, () => z.array(storedForm(item)));
 }
 
@@ -74,12 +82,14 @@ export function pairs<T>(
   item: z.ZodType<T>,
   zero?: T,
 ): z.ZodType<readonly (readonly [string, T])[]> {
-  return checked(checkMap).transform((value, context) =>
+  const each = orZero(item, zero);
+  const all = checked(checkMap).transform((value, context) =>
     Object.keys(value).flatMap((key) => {
-      const read = inner(orZero(item, zero), value[key], context, [key]);
+      const read = inner(each, value[key], context, [key]);
       return read.ok ? [[key, read.value] as const] : [];
     }),
   );
+  return writtenAs(all, () => ({ type: ['object'], additionalProperties: jsonSchemaOf(each) }));
 }
 
 /** A map with free keys, as an object without a prototype: a key `__proto__` is only a key. */
@@ -97,19 +107,21 @@ export function asObject<T>(entries: readonly (readonly [string, T])[]): Record<
 /** Go does not call the unmarshaller of a type for null: it uses the zero value, unchecked. */
 function orZero<T>(item: z.ZodType<T>, zero: T | undefined): z.ZodType<T> {
   if (zero === undefined) return item;
-  return z.unknown().transform((value, context): T => {
+  const either = z.unknown().transform((value, context): T => {
     if (value === null) return zero;
     const read = inner(item, value, context, []);
     return read.ok ? read.value : z.NEVER;
   });
+  return writtenAs(either, () => orNull(jsonSchemaOf(item)));
 }
 
 /** One of two forms: a list, or a single value. */
 export function listOr<L, S>(many: z.ZodType<L>, single: z.ZodType<S>): z.ZodType<L | S> {
-  return z.unknown().transform((value, context): L | S => {
+  const either = z.unknown().transform((value, context): L | S => {
     const read = inner<L | S>(Array.isArray(value) ? many : single, value, context, []);
     return read.ok ? read.value : z.NEVER;
   });
+  return writtenAs(either, () => ({ anyOf: [single, many].map(jsonSchemaOf) }));
 }
 
 /** One of two forms: a single value, or a map. */
@@ -119,28 +131,34 @@ export function valueOr<S, P>(single: z.ZodType<S>, parts: z.ZodType<P>): z.ZodT
     const result = inner<S | P>(form, value, context, []);
     return result.ok ? result.value : z.NEVER;
   });
+  writtenAs(read, () => ({ anyOf: [single, parts].map(jsonSchemaOf) }));
   return withStoredForm(read, () => z.union([storedForm(single), storedForm(parts)]));
 }
 
 /** A key that may be left out. */
 export function maybe<T>(schema: z.ZodType<T>): z.ZodType<T | undefined> {
   const read = z.preprocess((value) => value ?? undefined, schema.optional());
+  writtenAs(read, () => orNull(jsonSchemaOf(schema)));
   return withStoredForm(read, () => storedForm(schema).optional());
 }
 
 /**
  * A leaf: text, in quotes or not, that `read` turns into a value. `stored` is the type of that value
- * in JSON: text unless given.
+ * in JSON, and `written` is its type in the file; both are text unless given.
  */
 export function leaf<T>(
   read: (text: string, scalar: Scalar) => Parsed<T>,
   stored: z.ZodType = z.string(),
+  written: JsonSchema = TEXT,
 ): z.ZodType<T> {
   const leafOf = checked((value) => {
     if (value instanceof Scalar) return read(value.text, value);
     return bad(`${must(value)} be a single value`);
   });
-  return withStoredForm(leafOf, () => stored);
+  return withStoredForm(
+    writtenAs(leafOf, () => written),
+    () => stored,
+  );
 }
 
 export function text(lengthMax: number): z.ZodType<string> {
@@ -163,42 +181,68 @@ export function name(lengthMax: number): z.ZodType<string> {
 const TRUE_WORDS = /^(y|Y|yes|Yes|YES|true|True|TRUE|on|On|ON)$/;
 const FALSE_WORDS = /^(n|N|no|No|NO|false|False|FALSE|off|Off|OFF)$/;
 
-/** `true` and `false` in all spellings of YAML 1.1, without quotes, as Go reads them. */
-export const flag: z.ZodType<boolean> = leaf((value, scalar) => {
-  if (scalar.plain && TRUE_WORDS.test(value)) return good(true);
-  if (scalar.plain && FALSE_WORDS.test(value)) return good(false);
-  return bad(`"${value}" is not true or false`, scalar.plain ? '' : 'write it without quotes');
-}, z.boolean());
+const FLAG: JsonSchema = {
+  type: ['boolean', 'string'],
+  ...matching([TRUE_WORDS, FALSE_WORDS], 'Write true or false.'),
+};
+/** `1_000` and `0b11` are numbers in YAML 1.1 and text in YAML 1.2. */
+const INTEGER: JsonSchema = {
+  type: ['integer', 'string'],
+  ...matching([/^[-+]?(?:\d\w*_|0b)/], 'Write a whole number.'),
+};
 
-export const number: z.ZodType<number> = leaf((value, scalar) => {
-  if (!scalar.plain) return bad(`"${value}" is text, not a number`, 'write it without quotes');
-  if (!/^[-+]?(\d+(?:\.\d*)?|\.\d+)([eE][-+]?\d+)?$/.test(value)) {
-    const bare = /^[-+]?\d+(\.\d+)?/.exec(value)?.[0];
-    const hint = bare === undefined ? '' : `write ${bare}, in the unit of the series`;
-    return bad(`"${value}" is not a number`, hint);
-  }
-  const parsed = Number(value);
-  return Number.isFinite(parsed) ? good(parsed) : bad(`"${value}" is too large`);
-}, z.number());
+/** `true` and `false` in all spellings of YAML 1.1, without quotes, as Go reads them. */
+export const flag: z.ZodType<boolean> = leaf(
+  (value, scalar) => {
+    if (scalar.plain && TRUE_WORDS.test(value)) return good(true);
+    if (scalar.plain && FALSE_WORDS.test(value)) return good(false);
+    return bad(`"${value}" is not true or false`, scalar.plain ? '' : 'write it without quotes');
+  },
+  z.boolean(),
+  FLAG,
+);
+
+export const number: z.ZodType<number> = leaf(
+  (value, scalar) => {
+    if (!scalar.plain) return bad(`"${value}" is text, not a number`, 'write it without quotes');
+    if (!/^[-+]?(\d+(?:\.\d*)?|\.\d+)([eE][-+]?\d+)?$/.test(value)) {
+      const bare = /^[-+]?\d+(\.\d+)?/.exec(value)?.[0];
+      const hint = bare === undefined ? '' : `write ${bare}, in the unit of the series`;
+      return bad(`"${value}" is not a number`, hint);
+    }
+    const parsed = Number(value);
+    return Number.isFinite(parsed) ? good(parsed) : bad(`"${value}" is too large`);
+  },
+  z.number(),
+  { type: ['number'] },
+);
 
 /** A whole number without a sign. */
 export function whole(min: number, max: number): z.ZodType<number> {
-  return leaf((value, scalar) => {
-    const parsed = scalar.plain ? goInteger(value) : NaN;
-    if (parsed >= min && parsed <= max) return good(parsed);
-    return bad(`"${value}" is not a whole number from ${min} to ${max}`);
-  }, z.number());
+  return leaf(
+    (value, scalar) => {
+      const parsed = scalar.plain ? goInteger(value) : NaN;
+      if (parsed >= min && parsed <= max) return good(parsed);
+      return bad(`"${value}" is not a whole number from ${min} to ${max}`);
+    },
+    z.number(),
+    { ...INTEGER, minimum: min, maximum: max },
+  );
 }
 
 /** A whole number with or without a sign that has an exact value here. */
-export const integer: z.ZodType<number> = leaf((value, scalar) => {
-  const isNegative = value.startsWith('-');
-  const size = scalar.plain ? goInteger(isNegative ? value.slice(1) : value) : NaN;
-  if (size <= Number.MAX_SAFE_INTEGER) return good(isNegative ? -size : size);
-  const isQuoted = !scalar.plain && Number.isSafeInteger(goInteger(value.replace(/^-/, '')));
-  const hint = isQuoted ? 'write it without quotes' : 'write digits alone, such as 300';
-  return bad(`"${value}" is not a whole number`, hint);
-}, z.number());
+export const integer: z.ZodType<number> = leaf(
+  (value, scalar) => {
+    const isNegative = value.startsWith('-');
+    const size = scalar.plain ? goInteger(isNegative ? value.slice(1) : value) : NaN;
+    if (size <= Number.MAX_SAFE_INTEGER) return good(isNegative ? -size : size);
+    const isQuoted = !scalar.plain && Number.isSafeInteger(goInteger(value.replace(/^-/, '')));
+    const hint = isQuoted ? 'write it without quotes' : 'write digits alone, such as 300';
+    return bad(`"${value}" is not a whole number`, hint);
+  },
+  z.number(),
+  INTEGER,
+);
 
 /** A whole number as Go reads YAML 1.1: `0x10` and `0b11`, octal `010` and `0o10`, `1_000` and `1e3`. */
 function goInteger(text: string): number {
@@ -209,11 +253,20 @@ function goInteger(text: string): number {
   return Number.isInteger(value) ? value : NaN;
 }
 
+function durationForm(...patterns: readonly RegExp[]): JsonSchema {
+  const text = matching([/^0$/, ...patterns], 'Write a duration such as 30s, 5m or 1h30m.');
+  return { anyOf: [{ type: ['string'], ...text }, { const: 0 }] };
+}
+
 /** Milliseconds of a Prometheus duration. */
-export const duration: z.ZodType<number> = leaf((value) => parseDuration(value), z.number());
+export const duration: z.ZodType<number> = leaf(parseDuration, z.number(), durationForm(DURATION));
 
 /** Milliseconds of a Go duration. */
-export const goDuration: z.ZodType<number> = leaf((value) => parseGoDuration(value), z.number());
+export const goDuration: z.ZodType<number> = leaf(
+  parseGoDuration,
+  z.number(),
+  durationForm(DURATION, GO_DURATION),
+);
 
 /** An http or https URL. */
 export const url: z.ZodType<string> = leaf(readUrl);

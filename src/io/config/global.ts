@@ -30,7 +30,7 @@ const DEFAULTS = {
   rocketchat_api_url: 'https://open.rocket.chat/',
 };
 
-const globalFields = fields({
+export const globalFields = fields({
   resolve_timeout: maybe(duration),
   http_config: maybe(httpConfig),
   smtp_from: someText,

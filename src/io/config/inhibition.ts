@@ -13,7 +13,7 @@ import type { LabelFields } from './label-fields.ts';
 import { matchesAbsent, sortedMatchers } from './matcher-text.ts';
 import type { Reader } from './reader.ts';
 
-function inhibitFields(labels: LabelFields) {
+export function inhibitFields(labels: LabelFields) {
   const names = maybe(labels.equal);
   return fields({
     name: maybe(text(LIMITS.name)),

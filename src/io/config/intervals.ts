@@ -116,15 +116,19 @@ const ALWAYS: IntervalPart = {
 };
 
 /** `localZone` is what `location: Local` means, as an IANA name; that of this machine by default. */
-export function readIntervals(reader: Reader, localZone?: string): readonly TimeInterval[] {
-  const intervalFields = fields({
+export function intervalFields(localZone?: string) {
+  return fields({
     name: name(LIMITS.name),
     time_intervals: maybe(list(partFields(localZone), ALWAYS)),
   });
+}
+
+export function readIntervals(reader: Reader, localZone?: string): readonly TimeInterval[] {
+  const schema = intervalFields(localZone);
   const placeByName = new Map<string, Path>();
   return ['mute_time_intervals', 'time_intervals'].flatMap((section) =>
     reader.presentItems(reader.sections[section], [section]).flatMap(([value, path]) => {
-      const given = reader.read(intervalFields, value, path);
+      const given = reader.read(schema, value, path);
       if (given === undefined) return [];
       const other = placeByName.get(given.name);
       if (other !== undefined) {

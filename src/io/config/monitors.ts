@@ -84,7 +84,7 @@ interface Polling {
   readonly timeout?: number | undefined;
 }
 
-const monitorFields = fields({
+export const monitorFields = fields({
   name: name(LIMITS.name),
   http: maybe(httpFields),
   graphite: maybe(graphiteFields),

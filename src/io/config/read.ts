@@ -13,7 +13,7 @@ import { encodeBatch } from '../../log/codec.ts';
 import { counted } from '../template/counted.ts';
 import { readChecks } from './checks.ts';
 import { withDeliveryFailures } from './delivery-failures.ts';
-import { isFields, list, maybe, text } from './fields.ts';
+import { isFields } from './fields.ts';
 import { readGlobal } from './global.ts';
 import { readInhibitRules } from './inhibition.ts';
 import { readIntervals } from './intervals.ts';
@@ -26,7 +26,8 @@ import { withSecretsOf, type Environment } from './secrets-of-environment.ts';
 import { readReceiverTexts, type ReceiverText } from './templates.ts';
 import { readReceivers } from './receivers.ts';
 import { countRoutes, placedLabels, readRoute } from './routes.ts';
-import { LIMIT_KEYS, readStateLimits } from './state-limits.ts';
+import { IGNORED_SECTIONS, SECTIONS } from './sections.ts';
+import { readStateLimits } from './state-limits.ts';
 import { Scalar, type Fields, type Place, type Value } from './yaml.ts';
 
 export interface ReadConfigOptions {
@@ -63,32 +64,6 @@ export type ReadConfig =
       readonly texts: readonly ReceiverText[];
     }
   | { readonly ok: false; readonly problems: readonly Problem[] };
-
-/** The sections that every version of Alertmanager loads. */
-export const ALERTMANAGER_SECTIONS = [
-  'global',
-  'route',
-  'receivers',
-  'inhibit_rules',
-  'time_intervals',
-  'mute_time_intervals',
-  'templates',
-];
-
-const SECTIONS = [
-  ...ALERTMANAGER_SECTIONS,
-  'monitors',
-  'checks',
-  ...LIMIT_KEYS,
-  'delivery_failures',
-  'tracing',
-  'event_recorder',
-];
-
-/** Sections of Alertmanager that have no counterpart here. */
-const IGNORED_SECTIONS = ['tracing', 'event_recorder'];
-
-const templateFields = maybe(list(text(LIMITS.seriesName), ''));
 
 export function readConfig(source: string, options: ReadConfigOptions): ReadConfig {
   const { file, externalUrl = null, classicNames = false } = options;
@@ -128,8 +103,9 @@ function readSections(
   localZone: string | undefined,
 ): Pick<ApplyConfig, 'config' | 'routeLabels'> | undefined {
   for (const section of Object.keys(reader.sections)) {
-    if (!SECTIONS.includes(section)) reader.unknownKey([], section, SECTIONS);
-    if (IGNORED_SECTIONS.includes(section)) reader.warning([section], 'this section is ignored');
+    if (!Object.hasOwn(SECTIONS, section)) reader.unknownKey([], section, Object.keys(SECTIONS));
+    if (Object.hasOwn(IGNORED_SECTIONS, section))
+      reader.warning([section], 'this section is ignored');
   }
   const global = readGlobal(reader);
   const receivers = readReceivers(reader, global);
@@ -182,7 +158,8 @@ function warnOfOddValues(reader: Reader, value: Value, path: Path, canFill: bool
 }
 
 function readTemplates(reader: Reader): readonly TemplatePattern[] {
-  const patterns = reader.read(templateFields, reader.sections['templates'], ['templates']) ?? [];
+  const patterns =
+    reader.read(SECTIONS.templates, reader.sections['templates'], ['templates']) ?? [];
   return patterns.map((pattern, i) => {
     const path = ['templates', i];
     return { pattern, path: pathText(path), ...reader.placeOf(path) };

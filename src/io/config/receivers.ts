@@ -9,26 +9,37 @@ import type { Integration, Receiver } from '../../commands/config.ts';
 import { LIMITS } from '../../commands/limits.ts';
 import type { IntegrationSchema } from '../notify/integration.ts';
 import { INTEGRATIONS } from '../notify/registry.ts';
-import { isFields, name } from './fields.ts';
+import { fields, isFields, list, maybe, name } from './fields.ts';
 import type { GlobalConfig } from './global.ts';
 import { withFilesIn } from './http-config.ts';
 import { jsonOf } from './json.ts';
+import type { LabelFields } from './label-fields.ts';
 import type { Path } from './problems.ts';
 import type { Reader } from './reader.ts';
 import type { Fields, Value } from './yaml.ts';
 
 const SUFFIX = '_configs';
 
-/** In alphabetical order, which is the order of a receiver's integrations in the log. */
 /** The types of integrations: `webhook`, `email` and the others. */
 export const INTEGRATION_TYPES: ReadonlySet<string> = new Set(
   INTEGRATIONS.map(({ schema }) => schema.type),
 );
 
+/** In alphabetical order, which is the order of a receiver's integrations in the log. */
 const SCHEMAS = INTEGRATIONS.map(({ schema }) => schema).toSorted((a, b) =>
   a.type < b.type ? -1 : 1,
 );
 const KNOWN_KEYS = ['name', 'labels', ...SCHEMAS.map(({ type }) => type + SUFFIX)];
+
+/** A whole receiver. `readReceivers` reads it key by key, to report the problems of all integrations. */
+export function receiverFields({ labels }: LabelFields) {
+  const integrations = SCHEMAS.map(({ type, item }) => [type + SUFFIX, maybe(list(item))] as const);
+  return fields({
+    name: name(LIMITS.name),
+    labels: maybe(labels),
+    ...Object.fromEntries(integrations),
+  });
+}
 
 export function readReceivers(reader: Reader, global: GlobalConfig): readonly Receiver[] {
   const receivers: Receiver[] = [];

@@ -12,6 +12,7 @@ import { annotationsFrom, type Labels } from '../../commands/labels.ts';
 import { LIMITS } from '../../commands/limits.ts';
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from './durations.ts';
 import { duration, fields, flag, isFields, list, maybe, text } from './fields.ts';
+import { writtenAs } from './json-schema.ts';
 import type { LabelFields } from './label-fields.ts';
 import { sortedMatchers } from './matcher-text.ts';
 import type { Path } from './problems.ts';
@@ -26,7 +27,7 @@ export interface Names {
   readonly intervals: readonly string[];
 }
 
-function routeFields(labels: LabelFields) {
+export function routeFields(labels: LabelFields) {
   return fields({
     receiver: maybe(text(LIMITS.name)),
     group_by: maybe(labels.groupBy),
@@ -40,7 +41,10 @@ function routeFields(labels: LabelFields) {
     mute_time_intervals: maybe(list(text(LIMITS.name))),
     active_time_intervals: maybe(list(text(LIMITS.name))),
     labels: maybe(labels.labels),
-    routes: maybe(z.unknown()),
+    // Each child is read on its own, so that a problem of its parent does not hide its own.
+    routes: maybe(
+      writtenAs(z.unknown(), () => ({ type: ['array'], items: { $ref: '#/definitions/route' } })),
+    ),
   });
 }
 

@@ -12,20 +12,24 @@ import { durationText, MINUTE_MS } from './durations.ts';
 import { duration, maybe, whole } from './fields.ts';
 import type { Reader } from './reader.ts';
 
-/** The keys of the file, at its top level. */
-export const LIMIT_KEYS = ['max_series', 'series_expiry', 'max_alerts', 'max_silences'] as const;
-
 const ROWS_MAX = 100_000_000;
-const series = maybe(whole(1, LIMITS.seriesIds));
-const rows = maybe(whole(1, ROWS_MAX));
+
+/** The keys of the file, at its top level. */
+export const LIMIT_FIELDS = {
+  max_series: maybe(whole(1, LIMITS.seriesIds)),
+  series_expiry: maybe(duration),
+  max_alerts: maybe(whole(1, ROWS_MAX)),
+  max_silences: maybe(whole(1, ROWS_MAX)),
+};
 
 export function readStateLimits(reader: Reader, checks: readonly Check[]): StateLimits | undefined {
-  const { max_alerts, max_series, max_silences, series_expiry } = reader.sections;
+  const read = (key: keyof typeof LIMIT_FIELDS): number | undefined =>
+    reader.read(LIMIT_FIELDS[key], reader.sections[key], [key]);
   const given = {
-    maxSeries: reader.read(series, max_series, ['max_series']),
-    seriesExpiryMs: reader.read(maybe(duration), series_expiry, ['series_expiry']),
-    maxAlerts: reader.read(rows, max_alerts, ['max_alerts']),
-    maxSilences: reader.read(rows, max_silences, ['max_silences']),
+    maxSeries: read('max_series'),
+    seriesExpiryMs: read('series_expiry'),
+    maxAlerts: read('max_alerts'),
+    maxSilences: read('max_silences'),
   };
   checkExpiry(reader, given.seriesExpiryMs, checks);
   const said = Object.entries(given).filter(([, value]) => value !== undefined);

@@ -25,6 +25,7 @@ import {
   whole,
 } from './fields.ts';
 import { withFilesIn } from './http-config.ts';
+import { writtenAs } from './json-schema.ts';
 import { missingName } from './nearest.ts';
 import { bad, good } from './parsed.ts';
 import { pathText, type Path, type Problem } from './problems.ts';
@@ -46,12 +47,13 @@ const pem = maybe(text(PEM_MAX));
 const fileName = maybe(text(LIMITS.labelValue));
 
 function oneOf<T extends string>(words: readonly T[]) {
-  return leaf<T>((value) => {
+  const known = leaf<T>((value) => {
     const word = words.find((each) => each === value);
     return word === undefined
       ? bad(`"${value}" is not known here`, `write one of ${words.join(', ')}`)
       : good(word);
   });
+  return writtenAs(known, () => ({ enum: words }));
 }
 
 const TLS_VERSIONS = {
@@ -198,7 +200,7 @@ const token = fields({
 
 const rateLimit = fields({ interval: maybe(goDuration), burst: maybe(whole(0, 1_000_000)) });
 
-const webFile = fields({
+export const webFile = fields({
   tls_server_config: maybe(tlsServerConfig),
   http_server_config: maybe(httpServerConfig),
   basic_auth_users: maybe(pairs(bcryptHash)),

@@ -1,0 +1,44 @@
+/**
+ * The keys at the top level of the configuration file, each with its schema. The reader refuses
+ * other keys, and the JSON Schema for editors is made from this table.
+ */
+
+import { z } from 'zod';
+import { LIMITS } from '../../commands/limits.ts';
+import { checkFields } from './checks.ts';
+import { deliveryFailuresFields } from './delivery-failures.ts';
+import { list, maps, maybe, text } from './fields.ts';
+import { globalFields } from './global.ts';
+import { inhibitFields } from './inhibition.ts';
+import { intervalFields } from './intervals.ts';
+import { labelFields } from './label-fields.ts';
+import { monitorFields } from './monitors.ts';
+import { receiverFields } from './receivers.ts';
+import { routeFields } from './routes.ts';
+import { LIMIT_FIELDS } from './state-limits.ts';
+
+const labels = labelFields(false);
+const intervals = maybe(maps(intervalFields()));
+
+/** The sections that every version of Alertmanager loads. */
+export const ALERTMANAGER_SECTIONS = {
+  global: maybe(globalFields),
+  route: routeFields(labels),
+  receivers: maybe(maps(receiverFields(labels))),
+  inhibit_rules: maybe(maps(inhibitFields(labels))),
+  time_intervals: intervals,
+  mute_time_intervals: intervals,
+  templates: maybe(list(text(LIMITS.seriesName), '')),
+};
+
+/** Sections of Alertmanager that have no counterpart here. */
+export const IGNORED_SECTIONS = { tracing: maybe(z.unknown()), event_recorder: maybe(z.unknown()) };
+
+export const SECTIONS = {
+  ...ALERTMANAGER_SECTIONS,
+  monitors: maybe(list(monitorFields)),
+  checks: maybe(list(checkFields(labels))),
+  ...LIMIT_FIELDS,
+  delivery_failures: deliveryFailuresFields,
+  ...IGNORED_SECTIONS,
+};
