@@ -1,4 +1,4 @@
-/** The `tocsin` program: the list of its subcommands. Results go to stdout, messages to stderr. */
+/** The `tocsin` program: parses the command line and runs a subcommand. Results go to stdout, messages to stderr. */
 
 import { writeSync } from 'node:fs';
 import { Command, CommanderError } from 'commander';
@@ -8,6 +8,7 @@ import { VERSION } from '../daemon/version.ts';
 import { PRIVATE_UMASK } from '../disk/private-files.ts';
 import { forgetEmptyVariables } from './environment.ts';
 import { withAges } from './ages.ts';
+import { commandList } from './command-list.ts';
 import { NODE_TOOLS } from './node-tools.ts';
 import { isGone, OutputFailed } from './render-output.ts';
 import { nameUnknownFlagsFirst, withSubcommands } from './subcommands.ts';
@@ -23,39 +24,7 @@ const finish = (code: number): void => {
 const io = { stdout: process.stdout, stderr: process.stderr, finish };
 
 const exit = (code: number): never => process.exit(code);
-
-/**
- * In the order of the help. Each is loaded when it is called, because loading all of them takes
- * half a second.
- */
-const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
-  init: async () => (await import('./init.ts')).initCommand(io),
-  demo: async () => (await import('./demo.ts')).demoCommand(io, finish),
-  start: async () => (await import('./start.ts')).startCommand(exit),
-  status: async () => (await import('./status.ts')).statusCommand(io),
-  members: async () => (await import('./members.ts')).membersCommand(io),
-  alert: async () => (await import('./alert.ts')).alertCommand(io),
-  silence: async () => (await import('./silence.ts')).silenceCommand(io),
-  check: async () => (await import('./check.ts')).checkCommand(io),
-  test: async () => (await import('./test.ts')).testCommand(io),
-  template: async () => (await import('./template.ts')).templateCommand(io),
-  config: async () => (await import('./config.ts')).configCommand(io),
-  explain: async () => (await import('./explain.ts')).explainCommand(io),
-  message: async () => (await import('./message.ts')).messageCommand(io),
-  noise: async () => (await import('./noise.ts')).noiseCommand(io),
-  replay: async () => (await import('./replay.ts')).replayCommand(io),
-  tune: async () => (await import('./tune.ts')).tuneCommand(io),
-  bisect: async () => (await import('./bisect.ts')).bisectCommand(io),
-  report: async () => (await import('./report.ts')).reportCommand(io),
-  export: async () => (await import('./export.ts')).exportCommand(io),
-  verify: async () => (await import('./verify.ts')).verifyCommand(io),
-  snapshot: async () => (await import('./snapshot.ts')).snapshotCommand(io),
-  backup: async () => (await import('./backup.ts')).backupCommand(io),
-  restore: async () => (await import('./restore.ts')).restoreCommand(io),
-  import: async () => (await import('./import.ts')).importCommand(io),
-  chaos: async () => (await import('./chaos.ts')).chaosCommand(io),
-  alertmanager: async () => (await import('./alertmanager.ts')).alertmanagerCommand(exit),
-};
+const COMMANDS = commandList(io, exit);
 
 const NODE_HELP = `
 With --url URL in place of a data directory, a running node answers from its own log;

@@ -84,8 +84,7 @@ export interface Metrics extends NodeObserver {
 /** karma requires at least 0.22; this is the Alertmanager version whose API we implement. */
 const ALERTMANAGER_VERSION = '0.28.0';
 
-export function createMetrics(options: MetricsOptions): Metrics {
-  const registry = new Registry();
+export function createMetrics(options: MetricsOptions, registry = new Registry()): Metrics {
   const registers = [registry];
   buildInfo(options, registers);
   const counts = counters(options, registers);
