@@ -13,7 +13,8 @@ const ASCII = /^[ -~]*$/;
 export function widthOf(text: string): number {
   if (ASCII.test(text)) return text.length;
   let width = 0;
-  for (const cluster of clustersOf(text)) width += clusterWidth(cluster);
+  // A sum needs no boundaries of clusters, which are slow to find.
+  for (const part of partsOf(text, (piece) => [piece])) width += knownWidth(part);
   return width;
 }
 
@@ -26,8 +27,8 @@ export function padded(text: string, width: number): string {
 export function prefixOf(text: string, width: number): string {
   if (ASCII.test(text)) return text.slice(0, width);
   let [end, used] = [0, 0];
-  for (const cluster of clustersOf(text)) {
-    used += clusterWidth(cluster);
+  for (const cluster of partsOf(text, clustersOf)) {
+    used += knownWidth(cluster);
     if (used > width) break;
     end += cluster.length;
   }
@@ -47,26 +48,30 @@ const JOINING =
 const PIECE = /[ -~]?[^ -~]+|[ -~]/g;
 const segmenter = new Intl.Segmenter();
 
-function clustersOf(text: string): Iterable<string> {
-  return JOINING.test(text) ? joinedClustersOf(text) : text;
+type Split = (piece: string) => Iterable<string>;
+
+/** Its characters; `split` gets the pieces in which characters join. */
+function partsOf(text: string, split: Split): Iterable<string> {
+  return JOINING.test(text) ? joinedPartsOf(text, split) : text;
 }
 
-function* joinedClustersOf(text: string): Generator<string> {
-  for (const [piece] of text.matchAll(PIECE)) {
-    if (!JOINING.test(piece)) yield* piece;
-    else for (const { segment } of segmenter.segment(piece)) yield segment;
-  }
+function* joinedPartsOf(text: string, split: Split): Generator<string> {
+  for (const piece of text.match(PIECE) ?? []) yield* JOINING.test(piece) ? split(piece) : piece;
+}
+
+function* clustersOf(piece: string): Generator<string> {
+  for (const { segment } of segmenter.segment(piece)) yield segment;
 }
 
 const WIDTHS_KEPT_MAX = 20_000;
 const widths = new Map<string, number>();
 
-function clusterWidth(cluster: string): number {
-  let width = widths.get(cluster);
+function knownWidth(part: string): number {
+  let width = widths.get(part);
   if (width === undefined) {
     if (widths.size >= WIDTHS_KEPT_MAX) widths.clear();
-    width = stringWidth(cluster);
-    widths.set(cluster, width);
+    width = stringWidth(part);
+    widths.set(part, width);
   }
   return width;
 }
