@@ -1,4 +1,4 @@
-/** What SNS, PagerDuty, Opsgenie, VictorOps and incident.io get is within their documented limits. */
+/** What SNS, PagerDuty, Opsgenie, VictorOps, incident.io and a webhook get is within their limits. */
 
 import { describe, expect, test } from 'vitest';
 import type { Delivery } from '../../src/io/ports.ts';
@@ -294,5 +294,33 @@ describe('incident.io', () => {
       truncatedAlerts: 0,
     });
     expect(detail).toContain('long labels and annotations cut');
+  });
+});
+
+describe('a webhook that answers 413', () => {
+  const through = (bytesMax: number, others: Partial<Delivery>) =>
+    sendThrough(
+      'webhook',
+      "{url: 'http://a.example.com/'}",
+      ({ body }) => ({ status: body.length > bytesMax ? 413 : 200, body: '' }),
+      others,
+    );
+
+  test('gets fewer alerts, with every name', async () => {
+    const { requests, result } = await through(100_000, storm(300));
+    const last = requests.at(-1)?.body ?? '';
+    const { truncatedAlerts } = JSON.parse(last) as { truncatedAlerts: number };
+    expect(last.length).toBeGreaterThan(50_000);
+    expect(last).toContain('NodeDown');
+    expect(result).toMatchObject({
+      result: 'delivered',
+      detail: `adjusted: body made smaller after a 413, ${truncatedAlerts} of 300 alerts left out; `,
+    });
+  });
+
+  test('to every size refuses the notification', async () => {
+    const [one, many] = [await through(0, storm(1)), await through(0, storm(8))];
+    expect([one.result.result, many.result.result]).toEqual(['rejected', 'rejected']);
+    expect([one.requests.length, many.requests.length]).toEqual([1, 3]);
   });
 });

@@ -2,16 +2,29 @@
  * Sends notifications to a URL as Alertmanager's webhook does.
  *
  * Promise: all attempts of a notification carry one `Idempotency-Key`, and an attempt that may be a
- * duplicate has the header `Tocsin-Possible-Duplicate`.
+ * duplicate has the header `Tocsin-Possible-Duplicate`. A body that is refused as too large is sent
+ * again at half the size, with fewer alerts, until one is left.
  */
 
-import { httpIntegration, judgeByStatus, KnownWhenSent, readUrl } from '../http-integration.ts';
+import {
+  httpIntegration,
+  judgeByStatus,
+  KnownWhenSent,
+  readUrl,
+  type HttpMessage,
+} from '../http-integration.ts';
 import { goJson } from '../go-json.ts';
 import { readSecretFile, UnsendableText } from '../http-settings.ts';
 import { inParts } from '../long-work.ts';
 import { renderedTree } from '../template-tree.ts';
+import { limitedPayload } from './limited-payload.ts';
 import { webhookPayload } from './payload.ts';
 import { webhookSchema } from './schema.ts';
+
+const TOO_LARGE = 413;
+
+/** The usual limit of a reverse proxy is 1 MiB. */
+const SMALLER_BYTES_MAX = 1_000_000;
 
 export const webhook = httpIntegration({
   schema: webhookSchema,
@@ -24,12 +37,35 @@ export const webhook = httpIntegration({
     if (URL.canParse(rendered) && /^https?:/i.test(rendered)) return new URL(rendered);
     throw new UnsendableText('url: the template gives no http or https URL');
   },
-  message: async (
-    { notification, idempotencyKey, try: attempt },
-    settings,
-    { adjustments, data, text },
-    { mayGrow, omit },
-  ) => {
+  message: async (delivery, settings, texts, { mayGrow, omit }) => {
+    const { notification, idempotencyKey, try: attempt } = delivery;
+    const { adjustments, data, text } = texts;
+    const { max_alerts: alertsMax, payload } = settings;
+    const headers = {
+      'content-type': 'application/json',
+      'idempotency-key': idempotencyKey,
+      'tocsin-attempt': String(attempt),
+      ...(notification.uncertain ? { 'tocsin-possible-duplicate': '1' } : {}),
+    };
+    if (payload !== undefined) {
+      return { headers, body: Buffer.from(goJson(renderedTree(payload, text))) };
+    }
+    const shrinking = (body: Buffer): HttpMessage => ({
+      headers,
+      body,
+      instead: async ({ status }) => {
+        if (status !== TOO_LARGE) return null;
+        const bytesMax = Math.min(SMALLER_BYTES_MAX, body.length >>> 1);
+        const notes = { adjustments: new Set(['body made smaller after a 413']), data };
+        const limits = { alertsMax, bytesMax, version: '4' };
+        const smaller = await inParts(limitedPayload(notification, notes, limits));
+        if (smaller.length >= body.length) return null;
+        // The outcome describes the last body.
+        adjustments.clear();
+        for (const note of notes.adjustments) adjustments.add(note);
+        return shrinking(smaller);
+      },
+    });
     const room = {
       mayGrow,
       omit: (count: number): void => {
@@ -37,18 +73,7 @@ export const webhook = httpIntegration({
         omit?.(count);
       },
     };
-    return {
-      headers: {
-        'content-type': 'application/json',
-        'idempotency-key': idempotencyKey,
-        'tocsin-attempt': String(attempt),
-        ...(notification.uncertain ? { 'tocsin-possible-duplicate': '1' } : {}),
-      },
-      body:
-        settings.payload === undefined
-          ? await inParts(webhookPayload(notification, data, settings.max_alerts, room))
-          : Buffer.from(goJson(renderedTree(settings.payload, text))),
-    };
+    return shrinking(await inParts(webhookPayload(notification, data, alertsMax, room)));
   },
   judge: judgeByStatus,
 });
