@@ -21,7 +21,7 @@ const templates = 'template/';
 const httpClients = 'monitors|notify';
 
 /** What the schemas of integrations are written in. */
-const schemaWords = '^src/io/config/(fields|global|http-config|parsed)\\.ts$';
+const schemaWords = '^src/io/(config/(fields|sections/global|http-config)|lib/parsed)\\.ts$';
 
 const INNER = '^src/(commands|io/template|log|projections|raft)/';
 
@@ -105,7 +105,7 @@ module.exports = {
       to: {
         path: '^src/io/',
         pathNot:
-          `^src/io/(replay/|api/|template/|config/(durations|matcher-text|parsed)\\.ts$|${ports}` +
+          `^src/io/(replay/|api/|template/|config/matcher-text\\.ts$|${ports}` +
           '|disk/(compressor|digest|real-disk)\\.ts$|snapshots/(read-only|root)\\.ts$)',
       },
     },
@@ -115,7 +115,7 @@ module.exports = {
       from: { path: '^src/io/replay/export/' },
       to: {
         path: '^src/io/',
-        pathNot: `^src/io/(replay/|config/durations\\.ts$|${ports}|disk/(compressor|digest|real-disk)\\.ts$|snapshots/(open|root)\\.ts$)`,
+        pathNot: `^src/io/(replay/|${ports}|disk/(compressor|digest|real-disk)\\.ts$|snapshots/(open|root)\\.ts$)`,
       },
     },
     {
@@ -180,9 +180,9 @@ module.exports = {
     },
     {
       name: 'ports-know-the-inner-folders',
-      comment: 'All of io/ imports the ports and lib/, so they import nothing else of io/.',
+      comment: 'All of io/ imports the ports and lib/, so they import only what is pure.',
       from: { path: `^src/io/${ports}` },
-      to: { path: '^src/io/', pathNot: `^src/io/${ports}` },
+      to: { path: '^src/io/', pathNot: `^src/io/(${templates}|${ports})` },
     },
     {
       name: 'sim-brings-its-own-world',

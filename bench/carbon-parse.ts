@@ -6,10 +6,10 @@
  * the second come in another order than at first, which is the worst case of the series table.
  */
 
-import { CarbonLines } from '../src/io/monitors/carbon-lines.ts';
+import { CarbonLines } from '../src/io/monitors/carbon/carbon-lines.ts';
 import { IngestCounters } from '../src/io/monitors/ingest-counters.ts';
 import { ReadingBatch } from '../src/io/monitors/reading-batch.ts';
-import { SeriesTable } from '../src/io/monitors/series-table.ts';
+import { SeriesTable } from '../src/io/monitors/carbon/series-table.ts';
 import type { Clock, Ingest, Logger } from '../src/io/ports.ts';
 
 const SERIES = 100_000;

@@ -14,7 +14,7 @@ import { nodeDigest } from '../src/io/disk/digest.ts';
 import { createRealDisk } from '../src/io/disk/real-disk.ts';
 import { readingsOf } from '../src/io/replay/readings/readings.ts';
 import { minutesIn } from '../src/io/replay/readings/segment-readings.ts';
-import { openRecording } from '../src/io/replay/recording.ts';
+import { openRecording } from '../src/io/replay/recording/recording.ts';
 import { encodeBatch } from '../src/log/codec.ts';
 import { openLog } from '../src/log/log.ts';
 

@@ -12,7 +12,7 @@ import path from 'node:path';
 import { Writable } from 'node:stream';
 import { crc32 } from 'node:zlib';
 import type { Command } from '../src/commands/command.ts';
-import { replay } from '../src/io/cli/replay.ts';
+import { replay } from '../src/io/cli/history/replay.ts';
 import { brotliCompressor } from '../src/io/disk/compressor.ts';
 import { nodeDigest } from '../src/io/disk/digest.ts';
 import { createRealDisk } from '../src/io/disk/real-disk.ts';

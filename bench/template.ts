@@ -9,7 +9,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import type { Source } from '../src/io/template/ast.ts';
+import type { Source } from '../src/io/template/parse/ast.ts';
 import { dataValue, type TemplateData } from '../src/io/template/data.ts';
 import { DEFAULT_TEMPLATES } from '../src/io/template/default-texts.ts';
 import { Templates } from '../src/io/template/templates.ts';

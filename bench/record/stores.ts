@@ -6,9 +6,9 @@
 
 import type { Command } from '../../src/commands/command.ts';
 import type { Observe } from '../../src/commands/observe.ts';
-import { localTimeIn } from '../../src/io/daemon/local-time.ts';
-import { delivering } from '../../src/io/replay/outcome-models.ts';
-import { VirtualLeader } from '../../src/io/replay/virtual-leader.ts';
+import { localTimeIn } from '../../src/io/lib/time/local-time.ts';
+import { delivering } from '../../src/io/replay/what-if/outcome-models.ts';
+import { VirtualLeader } from '../../src/io/replay/what-if/virtual-leader.ts';
 import { SeededRandom } from '../../src/io/sim/seeded-random.ts';
 import { check, config, receiver, route } from '../../test/support/scenario-config.ts';
 import { RecordWriter } from './record-writer.ts';

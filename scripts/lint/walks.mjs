@@ -3,7 +3,7 @@
  *
  * Promise: a call that gives all rows of a table (`entries`, `rowsOf`, `allDue`, and the walks of a
  * transaction) is reported unless a generator calls it, and pauses for each row where it loops over them.
- * What is known to be small says so beside it. test/node/turns.test.ts counts the rows of a turn.
+ * What is known to be small says so beside it. test/lib/turns.test.ts counts the rows of a turn.
  */
 
 const WALKS = new Set(['entries', 'pagesOf', 'rowsOf', 'allDue', 'entriesOf']);
@@ -12,7 +12,7 @@ const MODULES = /\/(?:table|pages|timers|table-changes)\.ts$/;
 const SMALL = new Set(['members', 'requests', 'audit']);
 
 const message =
-  'A table may have millions of rows: walk it in a generator that pauses (projections/steps.ts).';
+  'A table may have millions of rows: walk it in a generator that pauses (projections/store/steps.ts).';
 
 const inSteps = {
   create(context) {

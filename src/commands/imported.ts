@@ -6,7 +6,7 @@
 import { LIMITS } from './limits.ts';
 import { hexText, list, record, text, time, type TypeOf } from './schema.ts';
 
-/** 16 hexadecimal digits each: see `projections/label-hash.ts`. */
+/** 16 hexadecimal digits each: see `projections/notifications/label-hash.ts`. */
 const hashes = list(hexText(16), LIMITS.alertsPerGroup);
 
 export const importedSchema = record({

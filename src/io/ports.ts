@@ -11,7 +11,7 @@ import type { Admin } from '../commands/admin.ts';
 import type { Batch, Command } from '../commands/command.ts';
 import type { Observe } from '../commands/observe.ts';
 import type { State } from '../projections/state.ts';
-import type { Steps } from '../projections/steps.ts';
+import type { Steps } from '../projections/store/steps.ts';
 import type { Transition } from '../projections/transitions.ts';
 import type { Effect } from '../raft/types.ts';
 import type { SnapshotWritten } from './snapshot-ports.ts';

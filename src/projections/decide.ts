@@ -13,16 +13,22 @@ import type { Flush, Muted, Reason, Verdict } from '../commands/decisions.ts';
 import { integrationKey, type Integration } from '../commands/config.ts';
 import { fittedFlush } from '../commands/entry-size.ts';
 import { LIMITS } from '../commands/limits.ts';
-import { certainlyNotified } from './uncertain-deliveries.ts';
-import { gapsSince } from './gaps.ts';
-import { isDecidedNext, STILL_SENDING } from './missed-ticks.ts';
-import type { LocalTimeIn } from './muting.ts';
-import { configOf, integrationsOf, routeOfGroup, routingOf, type RouteNode } from './routing.ts';
+import { certainlyNotified } from './notifications/uncertain-deliveries.ts';
+import { gapsSince } from './series/gaps.ts';
+import { isDecidedNext, STILL_SENDING } from './alerts/missed-ticks.ts';
+import type { LocalTimeIn } from './suppressors/muting.ts';
+import {
+  configOf,
+  integrationsOf,
+  routeOfGroup,
+  routingOf,
+  type RouteNode,
+} from './match/routing.ts';
 import type { Alert, UncertainDelivery, Group, State, LastNotified } from './state.ts';
-import { sorted, type Steps } from './steps.ts';
-import { Suppressions } from './suppressions.ts';
-import { get } from './table.ts';
-import { someDue } from './timers.ts';
+import { sorted, type Steps } from './store/steps.ts';
+import { Suppressions } from './suppressors/suppressions.ts';
+import { get } from './store/table.ts';
+import { someDue } from './store/timers.ts';
 
 export interface DecideOptions {
   readonly localTimeIn: LocalTimeIn;

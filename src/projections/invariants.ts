@@ -28,16 +28,16 @@
 
 import { fingerprint } from '../commands/labels.ts';
 import { LIMITS } from '../commands/limits.ts';
-import { deferredCount, limitReached } from './deferrals.ts';
-import { NOT_OURS } from './imported.ts';
-import { rowAt, rowsOf } from './pages.ts';
+import { deferredCount, limitReached } from './series/deferrals.ts';
+import { NOT_OURS } from './notifications/imported.ts';
+import { rowAt, rowsOf } from './store/pages.ts';
 import { defersAlerts } from './reducers.ts';
 import type { Group, Notification, State } from './state.ts';
-import { entries, get, type Table } from './table.ts';
+import { entries, get, type Table } from './store/table.ts';
 import { namesOf } from './tables.ts';
 import { isDeferred } from './tables/series.ts';
-import type { KeysAndRows } from './row-page.ts';
-import { dueTimers, type Timers } from './timers.ts';
+import type { KeysAndRows } from './store/row-page.ts';
+import { dueTimers, type Timers } from './store/timers.ts';
 
 /** All of them. Takes time for each row. */
 export function checkState(state: State): void {

@@ -7,16 +7,20 @@
  */
 
 import type { Command } from '../commands/command.ts';
-import { AttemptQueue, type DueAttemptsOptions, type SendLimits } from './attempt-queue.ts';
+import {
+  AttemptQueue,
+  type DueAttemptsOptions,
+  type SendLimits,
+} from './notifications/attempt-queue.ts';
 import type { Attempt } from '../commands/delivery.ts';
 import { bytesOf, ENTRY_BYTES, ENTRY_COMMANDS } from '../commands/entry-size.ts';
 import { decide, type DecideOptions } from './decide.ts';
-import { hasPending } from './gaps.ts';
-import type { LocalTimeIn } from './muting.ts';
+import { hasPending } from './series/gaps.ts';
+import type { LocalTimeIn } from './suppressors/muting.ts';
 import type { State } from './state.ts';
-import { finished, type Steps } from './steps.ts';
-import { existing } from './table.ts';
-import { nextTimer } from './timers.ts';
+import { finished, type Steps } from './store/steps.ts';
+import { existing } from './store/table.ts';
+import { nextTimer } from './store/timers.ts';
 import { notificationId } from './transaction.ts';
 
 /**

@@ -3,7 +3,7 @@
  */
 
 import type { StateLimits } from '../commands/config.ts';
-import { checksOf } from './checks.ts';
+import { checksOf } from './match/checks.ts';
 import type { State } from './state.ts';
 
 export const DEFAULT_STATE_LIMITS: StateLimits = {

@@ -7,18 +7,18 @@
  */
 
 import { produce, setAutoFreeze, type Draft } from 'immer';
-import type { Checks, Watchers } from './checks.ts';
-import type { IdSet } from './id-set.ts';
-import { LargeMap } from './large-map.ts';
-import type { NameIndex } from './name-index.ts';
-import { changedPagesInSteps, rowAt, rowsOf, type Pages } from './pages.ts';
+import type { Checks, Watchers } from './match/checks.ts';
+import type { IdSet } from './store/id-set.ts';
+import { LargeMap } from './store/large-map.ts';
+import type { NameIndex } from './store/name-index.ts';
+import { changedPagesInSteps, rowAt, rowsOf, type Pages } from './store/pages.ts';
 import type { AppliedConfig, Facts } from './state.ts';
-import type { Steps } from './steps.ts';
-import { changedTableInSteps, entries, get, type Table } from './table.ts';
+import type { Steps } from './store/steps.ts';
+import { changedTableInSteps, entries, get, type Table } from './store/table.ts';
 import { namesOf, type NameOf, type State } from './tables.ts';
-import { changedTimersInSteps, type TimerChange, type Timers } from './timers.ts';
+import { changedTimersInSteps, type TimerChange, type Timers } from './store/timers.ts';
 import type { Transition } from './transitions.ts';
-import { visitRow } from './visited.ts';
+import { visitRow } from './store/visited.ts';
 
 type KeyedName = NameOf<'keyed'>;
 type NumberedName = NameOf<'numbered'>;

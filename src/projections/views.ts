@@ -9,18 +9,18 @@
 import type { Cause } from '../commands/causes.ts';
 import type { Check } from '../commands/config.ts';
 import { labelPairs, type Labels } from '../commands/labels.ts';
-import { checksOf } from './checks.ts';
+import { checksOf } from './match/checks.ts';
 import { logTimeOf } from './client-time.ts';
-import { limitReached } from './deferrals.ts';
-import { firesAt } from './gaps.ts';
-import { rowAt, rowsOf } from './pages.ts';
+import { limitReached } from './series/deferrals.ts';
+import { firesAt } from './series/gaps.ts';
+import { rowAt, rowsOf } from './store/pages.ts';
 import type { Alert, Member, Notification, State } from './state.ts';
-import { finished, type Steps } from './steps.ts';
-import type { Suppressions } from './suppressions.ts';
-import { entries, existing, get } from './table.ts';
+import { finished, type Steps } from './store/steps.ts';
+import type { Suppressions } from './suppressors/suppressions.ts';
+import { entries, existing, get } from './store/table.ts';
 import { isDeferred, type Breach } from './tables/series.ts';
 import type { AlertLimit } from './transitions.ts';
-import { valueOf, valueOfBreach } from './values.ts';
+import { valueOf, valueOfBreach } from './series/values.ts';
 
 /** What the annotations of an alert are rendered from. */
 export interface AlertTexts {

@@ -1,7 +1,7 @@
 import { chmod, mkdir, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { checkCommand } from '../../src/io/cli/check.ts';
+import { checkCommand } from '../../src/io/cli/check/check.ts';
 import { Captured, temporaryFolder } from './recording.ts';
 
 const GOOD = `

@@ -5,8 +5,11 @@
 
 import { describe, expect, it } from 'vitest';
 import type { Config } from '../../src/commands/config.ts';
-import { configCommand } from '../../src/io/cli/config.ts';
-import { changesBetween, type Applied } from '../../src/io/replay/configuration-changes.ts';
+import { configCommand } from '../../src/io/cli/history/config.ts';
+import {
+  changesBetween,
+  type Applied,
+} from '../../src/io/replay/timeline/configuration-changes.ts';
 import { Desk } from '../support/scenario.ts';
 import { check, config, receiver, route } from '../support/scenario-config.ts';
 import { Captured, record, temporaryFolder } from './recording.ts';

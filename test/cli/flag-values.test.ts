@@ -1,7 +1,7 @@
 /** Values of flags that `tocsin start` and `tocsin alertmanager` read as Alertmanager does. */
 
 import { expect, it } from 'vitest';
-import { parseExternalUrl, parsePrefix } from '../../src/io/cli/flag-values.ts';
+import { parseExternalUrl, parsePrefix } from '../../src/io/cli/shared/flag-values.ts';
 
 it.each([
   ['am', '/am'],

@@ -3,7 +3,7 @@
  */
 
 import { describe, expect, test } from 'vitest';
-import { membersCommand } from '../../src/io/cli/members.ts';
+import { membersCommand } from '../../src/io/cli/client/members.ts';
 import { openDesk } from '../http/harness.ts';
 import { Captured } from './recording.ts';
 

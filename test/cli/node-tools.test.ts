@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { toolLineSchema } from '../../src/io/api/history.ts';
-import { askTool } from '../../src/io/cli/ask-tool.ts';
+import { askTool } from '../../src/io/cli/history/ask-tool.ts';
 import { runTool } from '../../src/io/cli/node-tools.ts';
 import { incident, recorded } from '../replay/incident.ts';
 import { Captured } from './recording.ts';

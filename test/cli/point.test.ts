@@ -4,11 +4,11 @@
 
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { replayCommand } from '../../src/io/cli/replay.ts';
-import { withAges } from '../../src/io/cli/ages.ts';
-import { assumptionOf, parsePoint, type Clock } from '../../src/io/replay/point.ts';
-import { timeTextIn } from '../../src/io/replay/time-text.ts';
-import { zoneNamed } from '../../src/io/replay/zone.ts';
+import { replayCommand } from '../../src/io/cli/history/replay.ts';
+import { withAges } from '../../src/io/cli/shared/ages.ts';
+import { assumptionOf, parsePoint, type Clock } from '../../src/io/replay/recording/point.ts';
+import { timeTextIn } from '../../src/io/lib/time/time-text.ts';
+import { zoneNamed } from '../../src/io/lib/time/zone.ts';
 import { Desk } from '../support/scenario.ts';
 import { config } from '../support/scenario-config.ts';
 import { Captured, record, temporaryFolder } from './recording.ts';

@@ -12,7 +12,7 @@ import { brotliCompressor } from '../../src/io/disk/compressor.ts';
 import { nodeDigest } from '../../src/io/disk/digest.ts';
 import { createRealDisk } from '../../src/io/disk/real-disk.ts';
 import { openSnapshotStore } from '../../src/io/snapshots/open.ts';
-import { hex } from '../../src/io/node/restore.ts';
+import { hex } from '../../src/io/node/storage/restore.ts';
 import { decodeBatch } from '../../src/log/codec.ts';
 import type { LogEntry } from '../../src/log/entry.ts';
 import { openLog, type Log } from '../../src/log/log.ts';

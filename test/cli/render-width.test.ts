@@ -3,9 +3,9 @@
 import fc from 'fast-check';
 import stringWidth from 'string-width';
 import { expect, test } from 'vitest';
-import { fitted, wrapped } from '../../src/io/cli/render-cells.ts';
-import { tableLines } from '../../src/io/cli/render-table.ts';
-import { abridged, widthOf } from '../../src/io/cli/render-width.ts';
+import { fitted, wrapped } from '../../src/io/cli/shared/render-cells.ts';
+import { tableLines } from '../../src/io/cli/shared/render-table.ts';
+import { abridged, widthOf } from '../../src/io/cli/shared/render-width.ts';
 
 const CLUSTERS = [
   'a',

@@ -1,14 +1,14 @@
 import { Writable } from 'node:stream';
 import type { Command } from 'commander';
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { chaosCommand } from '../../src/io/cli/chaos.ts';
-import { checkCommand } from '../../src/io/cli/check.ts';
-import { forgetEmptyVariables } from '../../src/io/cli/environment.ts';
-import { membersCommand } from '../../src/io/cli/members.ts';
-import { replayCommand } from '../../src/io/cli/replay.ts';
-import { snapshotCommand } from '../../src/io/cli/snapshot.ts';
-import { startCommand } from '../../src/io/cli/start.ts';
-import { statusCommand } from '../../src/io/cli/status.ts';
+import { chaosCommand } from '../../src/io/cli/chaos/chaos.ts';
+import { checkCommand } from '../../src/io/cli/check/check.ts';
+import { forgetEmptyVariables } from '../../src/io/cli/shared/environment.ts';
+import { membersCommand } from '../../src/io/cli/client/members.ts';
+import { replayCommand } from '../../src/io/cli/history/replay.ts';
+import { snapshotCommand } from '../../src/io/cli/snapshot/snapshot.ts';
+import { startCommand } from '../../src/io/cli/run/start.ts';
+import { statusCommand } from '../../src/io/cli/client/status.ts';
 
 afterEach(() => vi.unstubAllEnvs());
 

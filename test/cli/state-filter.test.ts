@@ -1,7 +1,7 @@
 /** `--table` and `--where` of `tocsin snapshot`: the same rows from a snapshot and from the log. */
 
 import { beforeEach, describe, expect, it } from 'vitest';
-import { snapshotCommand } from '../../src/io/cli/snapshot.ts';
+import { snapshotCommand } from '../../src/io/cli/snapshot/snapshot.ts';
 import { check, config } from '../support/scenario-config.ts';
 import { Desk } from '../support/scenario.ts';
 import { Captured, record, temporaryFolder } from './recording.ts';

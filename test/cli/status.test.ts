@@ -1,7 +1,7 @@
 import { createServer, type RequestListener } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { status, statusCommand, type StatusArgs } from '../../src/io/cli/status.ts';
+import { status, statusCommand, type StatusArgs } from '../../src/io/cli/client/status.ts';
 import { Captured } from './recording.ts';
 
 const NODE = {

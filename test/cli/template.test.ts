@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { beforeEach, describe, expect, test } from 'vitest';
-import { templateCommand } from '../../src/io/cli/template.ts';
+import { templateCommand } from '../../src/io/cli/check/template.ts';
 import { hasLaterAmtool } from '../template/amtool.ts';
 import { SAMPLE } from '../template/sample.ts';
 import { Captured, temporaryFolder } from './recording.ts';

@@ -3,9 +3,9 @@
 import { readdir, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { replay } from '../../src/io/cli/replay.ts';
-import { snapshotCommand } from '../../src/io/cli/snapshot.ts';
-import { verifyCommand } from '../../src/io/cli/verify.ts';
+import { replay } from '../../src/io/cli/history/replay.ts';
+import { snapshotCommand } from '../../src/io/cli/snapshot/snapshot.ts';
+import { verifyCommand } from '../../src/io/cli/history/verify.ts';
 import { Desk } from '../support/scenario.ts';
 import { Captured, flipByte, record, temporaryFolder } from './recording.ts';
 

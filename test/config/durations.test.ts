@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { durationText, parseDuration, parseGoDuration } from '../../src/io/config/durations.ts';
+import { durationText, parseDuration, parseGoDuration } from '../../src/io/lib/time/durations.ts';
 
 describe('a duration', () => {
   test.each([

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { LIMITS } from '../../src/commands/limits.ts';
-import { readConfigFile } from '../../src/io/config/file.ts';
+import { readConfigFile } from '../../src/io/config/files/file.ts';
 import { problemText } from '../../src/io/config/problems.ts';
 import { BASE } from './reading.ts';
 

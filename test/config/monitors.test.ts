@@ -1,7 +1,7 @@
 /** Settings of monitors that would have no effect, and their secrets. */
 
 import { expect, test } from 'vitest';
-import { redactedConfig } from '../../src/io/cli/snapshot-redact.ts';
+import { redactedConfig } from '../../src/io/cli/snapshot/snapshot-redact.ts';
 import { readConfig } from '../../src/io/config/read.ts';
 import { redactSecrets } from '../../src/io/config/redact.ts';
 import { shareableConfig } from '../../src/io/pipeline-test/shareable-config.ts';

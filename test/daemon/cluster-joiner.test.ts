@@ -1,8 +1,8 @@
 /** How many nodes a list of peers names, when it has several addresses of one node. */
 
 import { expect, it } from 'vitest';
-import { ClusterJoiner } from '../../src/io/daemon/cluster-joiner.ts';
-import { realClock, realRandom } from '../../src/io/daemon/system-ports.ts';
+import { ClusterJoiner } from '../../src/io/daemon/cluster/cluster-joiner.ts';
+import { realClock, realRandom } from '../../src/io/daemon/process/system-ports.ts';
 import { NO_VOTE, voteOn, type BootstrapRecord } from '../../src/io/discovery/bootstrap.ts';
 import type { Logger } from '../../src/io/ports.ts';
 

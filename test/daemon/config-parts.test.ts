@@ -2,9 +2,9 @@
 
 import { expect, it } from 'vitest';
 import type { ApplyConfig } from '../../src/commands/config.ts';
-import { fromParts, inParts } from '../../src/io/daemon/config-parts.ts';
+import { fromParts, inParts } from '../../src/io/daemon/config/config-parts.ts';
 import { decodeBatch, encodeBatch, encodeCommands, joinBatch } from '../../src/log/codec.ts';
-import { finished } from '../../src/projections/steps.ts';
+import { finished } from '../../src/projections/store/steps.ts';
 import { check, config, route } from '../support/scenario-config.ts';
 
 const many = <Item>(count: number, item: (name: string) => Item): readonly Item[] =>

@@ -10,7 +10,7 @@ import {
   commandFor,
   configHash,
   reloadWarnings,
-} from '../../src/io/daemon/configuration.ts';
+} from '../../src/io/daemon/config/configuration.ts';
 import { INITIAL_STATE } from '../../src/projections/initial.ts';
 import { Projection } from '../../src/projections/projection.ts';
 import { readableCommands } from '../../src/projections/readable-commands.ts';

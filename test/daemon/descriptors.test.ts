@@ -7,12 +7,12 @@ import path from 'node:path';
 import { promisify } from 'node:util';
 import { ModuleKind, ScriptTarget, transpileModule } from 'typescript';
 import { expect, onTestFinished, test } from 'vitest';
-import { Descriptors } from '../../src/io/daemon/descriptors.ts';
+import { Descriptors } from '../../src/io/daemon/process/descriptors.ts';
 import { HandClock } from '../support/hand-clock.ts';
 
 const HAS_PROC = existsSync('/proc/self/fd');
 const WHY = HAS_PROC ? '' : ' (skipped: this system has no /proc)';
-const SOURCE = path.resolve(import.meta.dirname, '../../src/io/daemon/descriptors.ts');
+const SOURCE = path.resolve(import.meta.dirname, '../../src/io/daemon/process/descriptors.ts');
 
 /** Reads again until the number is right; the time-out of the test is the limit. */
 async function look(clock: HandClock, isRight: () => boolean): Promise<void> {

@@ -2,7 +2,7 @@
 
 import { getHeapStatistics } from 'node:v8';
 import { expect, it, onTestFinished } from 'vitest';
-import { Heap, oldGenerationLimit } from '../../src/io/daemon/heap.ts';
+import { Heap, oldGenerationLimit } from '../../src/io/daemon/process/heap.ts';
 import { HandClock } from '../support/hand-clock.ts';
 
 const MIB = 1024 * 1024;

@@ -9,7 +9,10 @@ import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { expect, onTestFinished, test } from 'vitest';
 
-const SYSTEM_PORTS = path.resolve(import.meta.dirname, '../../dist/io/daemon/system-ports.js');
+const SYSTEM_PORTS = path.resolve(
+  import.meta.dirname,
+  '../../dist/io/daemon/process/system-ports.js',
+);
 const LINES = 20_000;
 
 const SCRIPT = `

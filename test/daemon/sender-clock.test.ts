@@ -5,12 +5,12 @@
 
 import { describe, expect, it } from 'vitest';
 import { senderClock } from '../../src/io/daemon/sender-clock.ts';
-import { CarbonLines } from '../../src/io/monitors/carbon-lines.ts';
+import { CarbonLines } from '../../src/io/monitors/carbon/carbon-lines.ts';
 import { IngestCounters } from '../../src/io/monitors/ingest-counters.ts';
-import { NewestPoints } from '../../src/io/monitors/newest-points.ts';
+import { NewestPoints } from '../../src/io/monitors/graphite/newest-points.ts';
 import { lateness } from '../../src/io/monitors/point-time.ts';
 import { ReadingBatch } from '../../src/io/monitors/reading-batch.ts';
-import { SeriesTable } from '../../src/io/monitors/series-table.ts';
+import { SeriesTable } from '../../src/io/monitors/carbon/series-table.ts';
 import { KeepingIntake, KeepingLogger } from '../monitors/world.ts';
 import { World } from '../node/world.ts';
 

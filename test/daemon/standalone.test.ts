@@ -4,10 +4,10 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { forceNewCluster } from '../../src/io/daemon/standalone.ts';
-import { openStorage, type Storage } from '../../src/io/daemon/storage.ts';
-import { realClock, realRandom } from '../../src/io/daemon/system-ports.ts';
-import { forkAsSingleNode } from '../../src/io/node/epoch.ts';
+import { forceNewCluster } from '../../src/io/daemon/data/standalone.ts';
+import { openStorage, type Storage } from '../../src/io/daemon/data/storage.ts';
+import { realClock, realRandom } from '../../src/io/daemon/process/system-ports.ts';
+import { forkAsSingleNode } from '../../src/io/node/storage/epoch.ts';
 import type { Log } from '../../src/log/log.ts';
 
 const quiet = () => undefined;

@@ -2,8 +2,8 @@
 
 import { randomUUID } from 'node:crypto';
 import { expect, it } from 'vitest';
-import { openStorage, type Storage } from '../../src/io/daemon/storage.ts';
-import { SYSTEM_PORTS } from '../../src/io/daemon/system-ports.ts';
+import { openStorage, type Storage } from '../../src/io/daemon/data/storage.ts';
+import { SYSTEM_PORTS } from '../../src/io/daemon/process/system-ports.ts';
 import { scratch } from '../blackbox/program.ts';
 import { collectGarbage } from '../support/garbage.ts';
 

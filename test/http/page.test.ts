@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { html } from '../../src/io/template/markup.ts';
-import { spanText } from '../../src/io/ui/words.ts';
+import { spanText } from '../../src/io/ui/status/words.ts';
 import { check, config } from '../support/scenario-config.ts';
 import { NOON, openDesk } from './harness.ts';
 

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { jsonProblem, parseJson } from '../../src/io/lib/json-syntax.ts';
+import { jsonProblem, parseJson } from '../../src/io/lib/text/json-syntax.ts';
 
 test.each([
   ['[\n  {"ü": 1},\n]', '2:11 a comma comes before "]"', 'remove the comma'],

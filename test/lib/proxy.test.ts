@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import { grpcProxyVariables } from '../../src/io/discovery/etcd-way.ts';
 import { proxyOf } from '../../src/io/http-client/settings.ts';
-import { environmentProxies, proxyFor } from '../../src/io/lib/proxy.ts';
+import { environmentProxies, proxyFor } from '../../src/io/lib/net/proxy.ts';
 
 const PROXY = 'http://proxy.test:3128/';
 

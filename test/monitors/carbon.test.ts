@@ -7,7 +7,7 @@ import {
   listenCarbon,
   type CarbonListener,
   type CarbonOptions,
-} from '../../src/io/monitors/carbon.ts';
+} from '../../src/io/monitors/carbon/carbon.ts';
 import { IngestCounters } from '../../src/io/monitors/ingest-counters.ts';
 import { KeepingIntake, KeepingLogger, realClock, StandingClock } from './world.ts';
 

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { readDecimal, type Cursor } from '../../src/io/monitors/decimal.ts';
+import { readDecimal, type Cursor } from '../../src/io/monitors/carbon/decimal.ts';
 
 function read(text: string): { readonly value: number; readonly length: number } {
   const cursor: Cursor = { at: 0 };

@@ -2,7 +2,10 @@
 
 import { expect, it } from 'vitest';
 import type { Condition } from '../../src/commands/config.ts';
-import { NewestPoints, type NewestPointsOptions } from '../../src/io/monitors/newest-points.ts';
+import {
+  NewestPoints,
+  type NewestPointsOptions,
+} from '../../src/io/monitors/graphite/newest-points.ts';
 
 const T = 1_700_000_000;
 const STEP = 15;

@@ -2,7 +2,11 @@
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { CarbonStream, piecesOf, ReadingTurns } from '../../src/io/monitors/reading-turns.ts';
+import {
+  CarbonStream,
+  piecesOf,
+  ReadingTurns,
+} from '../../src/io/monitors/carbon/reading-turns.ts';
 
 const LINE_BYTES = 32;
 const CHUNK_BYTES = 65_536;

@@ -17,7 +17,7 @@ import {
   type Loss,
   type SimulatedDisk,
 } from '../../src/io/sim/simulated-disk.ts';
-import { entryTypeOf } from '../../src/io/node/entries.ts';
+import { entryTypeOf } from '../../src/io/node/consensus/entries.ts';
 import type { NodeObserver, Proposed } from '../../src/io/ports.ts';
 import type { SnapshotWritten } from '../../src/io/snapshot-ports.ts';
 import {
@@ -37,7 +37,7 @@ import type { State } from '../../src/projections/state.ts';
 import type { Transition } from '../../src/projections/transitions.ts';
 import { decodeConfState } from '../../src/raft/confchange.ts';
 import type { EntryType } from '../../src/raft/types.ts';
-import { localTimeIn } from '../../src/io/daemon/local-time.ts';
+import { localTimeIn } from '../../src/io/lib/time/local-time.ts';
 import { config as defaultConfig, matchers, span } from '../support/scenario-config.ts';
 
 /** The time at which each world begins. */

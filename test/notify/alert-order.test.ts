@@ -1,13 +1,13 @@
 /** The order of the alerts in a message, and the links of those that checks raise. */
 
 import { describe, expect, it } from 'vitest';
-import { timeZones } from '../../src/io/daemon/time-zones.ts';
+import { timeZones } from '../../src/io/lib/time/time-zones.ts';
 import { previewMessage } from '../../src/io/notify/message-preview.ts';
 import { createNotifiers } from '../../src/io/notify/notifiers.ts';
 import { withSortedAlerts } from '../../src/io/notify/template-data.ts';
 import type { NotifiedAlert } from '../../src/projections/state.ts';
-import { finished } from '../../src/projections/steps.ts';
-import { entries } from '../../src/projections/table.ts';
+import { finished } from '../../src/projections/store/steps.ts';
+import { entries } from '../../src/projections/store/table.ts';
 import { configOf } from '../config/reading.ts';
 import { Desk } from '../support/scenario.ts';
 import { alert, notification } from './notifications.ts';

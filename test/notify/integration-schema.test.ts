@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { exclusive, maybe, text, textTrees, url } from '../../src/io/config/fields.ts';
-import type { GlobalSettings } from '../../src/io/config/global.ts';
-import { bad, good } from '../../src/io/config/parsed.ts';
-import { parseYaml } from '../../src/io/config/yaml.ts';
+import type { GlobalSettings } from '../../src/io/config/sections/global.ts';
+import { bad, good } from '../../src/io/lib/parsed.ts';
+import { parseYaml } from '../../src/io/config/files/yaml.ts';
 import { integrationSchema } from '../../src/io/notify/integration-schema.ts';
 
 const schema = integrationSchema({

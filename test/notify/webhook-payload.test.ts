@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { templateData } from '../../src/io/notify/template-data.ts';
 import { webhookPayload } from '../../src/io/notify/webhook/payload.ts';
 import type { Notification } from '../../src/projections/state.ts';
-import { finished } from '../../src/projections/steps.ts';
+import { finished } from '../../src/projections/store/steps.ts';
 import { alert, notification, STARTED } from './notifications.ts';
 
 function payload(others: Partial<Notification>, alertsMax = 0) {

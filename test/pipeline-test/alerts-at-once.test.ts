@@ -2,8 +2,8 @@
 
 import { expect, test } from 'vitest';
 import { labelsFrom } from '../../src/commands/labels.ts';
-import { readConfigFile } from '../../src/io/config/file.ts';
-import { localTimeIn } from '../../src/io/daemon/local-time.ts';
+import { readConfigFile } from '../../src/io/config/files/file.ts';
+import { localTimeIn } from '../../src/io/lib/time/local-time.ts';
 import { firstNotifications } from '../../src/io/pipeline-test/alerts-at-once.ts';
 
 test('one notification for each group, none for muted alerts', async () => {

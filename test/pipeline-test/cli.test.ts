@@ -3,7 +3,7 @@
 import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { testCommand } from '../../src/io/cli/test.ts';
+import { testCommand } from '../../src/io/cli/check/test.ts';
 import { Captured, temporaryFolder } from '../cli/recording.ts';
 
 const HERE = 'test/pipeline-test';

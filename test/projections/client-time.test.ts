@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Command } from '../../src/commands/command.ts';
 import { labelsFrom } from '../../src/commands/labels.ts';
-import { get } from '../../src/projections/table.ts';
+import { get } from '../../src/projections/store/table.ts';
 import { check, config, matchers, route } from '../support/scenario-config.ts';
 import { pageBytes, reloaded } from '../support/scenario-fold.ts';
 import { Desk } from '../support/scenario.ts';

@@ -6,7 +6,7 @@
 import { describe, expect, test } from 'vitest';
 import { checkState } from '../../src/projections/invariants.ts';
 import type { Group, Notification, State } from '../../src/projections/state.ts';
-import { changedTable, entries, type Table } from '../../src/projections/table.ts';
+import { changedTable, entries, type Table } from '../../src/projections/store/table.ts';
 import { Desk } from '../support/scenario.ts';
 import { check, config, route } from '../support/scenario-config.ts';
 

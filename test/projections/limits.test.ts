@@ -5,9 +5,9 @@
 
 import { expect, it, onTestFinished } from 'vitest';
 import { LIMITS } from '../../src/commands/limits.ts';
-import { localTimeIn } from '../../src/io/daemon/local-time.ts';
+import { localTimeIn } from '../../src/io/lib/time/local-time.ts';
 import { decide } from '../../src/projections/decide.ts';
-import { finished } from '../../src/projections/steps.ts';
+import { finished } from '../../src/projections/store/steps.ts';
 import { config, receiver, route } from '../support/scenario-config.ts';
 import { Desk } from '../support/scenario.ts';
 

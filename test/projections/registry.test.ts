@@ -2,15 +2,15 @@
 
 import { describe, expect, it, test } from 'vitest';
 import { INITIAL_STATE } from '../../src/projections/initial.ts';
-import { IdSet } from '../../src/projections/id-set.ts';
-import { NameIndex } from '../../src/projections/name-index.ts';
-import { rowsOfPage } from '../../src/projections/page-rows.ts';
-import { changedPages } from '../../src/projections/pages.ts';
-import { pagesOf } from '../../src/projections/snapshot-pages.ts';
-import { changedTable, emptyTable } from '../../src/projections/table.ts';
-import { finished } from '../../src/projections/steps.ts';
+import { IdSet } from '../../src/projections/store/id-set.ts';
+import { NameIndex } from '../../src/projections/store/name-index.ts';
+import { rowsOfPage } from '../../src/projections/store/page-rows.ts';
+import { changedPages } from '../../src/projections/store/pages.ts';
+import { pagesOf } from '../../src/projections/store/snapshot-pages.ts';
+import { changedTable, emptyTable } from '../../src/projections/store/table.ts';
+import { finished } from '../../src/projections/store/steps.ts';
 import { TABLES, type State, type TableName } from '../../src/projections/tables.ts';
-import { changedTimers } from '../../src/projections/timers.ts';
+import { changedTimers } from '../../src/projections/store/timers.ts';
 import { Transaction } from '../../src/projections/transaction.ts';
 import { reloaded } from '../support/scenario-fold.ts';
 

@@ -7,11 +7,11 @@ import type { Command } from '../../src/commands/command.ts';
 import { labelsFrom } from '../../src/commands/labels.ts';
 import type { Matcher } from '../../src/commands/matchers.ts';
 import { INITIAL_STATE } from '../../src/projections/initial.ts';
-import { IndexPart, MatcherIndex } from '../../src/projections/matcher-index.ts';
-import { matchesAll } from '../../src/projections/matching.ts';
+import { IndexPart, MatcherIndex } from '../../src/projections/match/matcher-index.ts';
+import { matchesAll } from '../../src/projections/match/matching.ts';
 import { Projection } from '../../src/projections/projection.ts';
-import { routesOf, routingOf } from '../../src/projections/routing.ts';
-import { finished } from '../../src/projections/steps.ts';
+import { routesOf, routingOf } from '../../src/projections/match/routing.ts';
+import { finished } from '../../src/projections/store/steps.ts';
 import {
   activeTargetsOf,
   inhibitionRulesOf,

@@ -2,10 +2,13 @@
 
 import { describe, expect, test } from 'vitest';
 import type { Config } from '../../src/commands/config.ts';
-import { configCommand } from '../../src/io/cli/config.ts';
-import { replayCommand } from '../../src/io/cli/replay.ts';
-import { report } from '../../src/io/cli/report.ts';
-import { changesBetween, type Applied } from '../../src/io/replay/configuration-changes.ts';
+import { configCommand } from '../../src/io/cli/history/config.ts';
+import { replayCommand } from '../../src/io/cli/history/replay.ts';
+import { report } from '../../src/io/cli/history/report.ts';
+import {
+  changesBetween,
+  type Applied,
+} from '../../src/io/replay/timeline/configuration-changes.ts';
 import { DEFAULT_STATE_LIMITS } from '../../src/projections/state-limits.ts';
 import { Captured } from '../cli/recording.ts';
 import { Desk } from '../support/scenario.ts';

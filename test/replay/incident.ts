@@ -4,7 +4,7 @@ import { mkdir } from 'node:fs/promises';
 import path from 'node:path';
 import type { Command } from 'commander';
 import type { Config } from '../../src/commands/config.ts';
-import type { CommandIo } from '../../src/io/cli/command-io.ts';
+import type { CommandIo } from '../../src/io/cli/shared/command-io.ts';
 import { readConfig } from '../../src/io/config/read.ts';
 import { Captured, record, temporaryFolder } from '../cli/recording.ts';
 import { Desk } from '../support/scenario.ts';

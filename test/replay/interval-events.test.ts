@@ -1,7 +1,7 @@
 /** Time intervals begin and end without an entry; the time line shows it. */
 
 import { expect, test } from 'vitest';
-import { replayCommand } from '../../src/io/cli/replay.ts';
+import { replayCommand } from '../../src/io/cli/history/replay.ts';
 import { Desk } from '../support/scenario.ts';
 import { check, config, interval, receiver, route } from '../support/scenario-config.ts';
 import { ask, recorded } from './incident.ts';

@@ -3,7 +3,7 @@
  */
 
 import { expect, test } from 'vitest';
-import { noiseCommand } from '../../src/io/cli/noise.ts';
+import { noiseCommand } from '../../src/io/cli/history/noise.ts';
 import { Desk } from '../support/scenario.ts';
 import { check, config, receiver, route } from '../support/scenario-config.ts';
 import { Captured, record, temporaryFolder } from '../cli/recording.ts';

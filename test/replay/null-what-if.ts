@@ -3,10 +3,10 @@
  * nothing else.
  */
 
-import { localTimeIn } from '../../src/io/daemon/local-time.ts';
+import { localTimeIn } from '../../src/io/lib/time/local-time.ts';
 import { nodeDigest } from '../../src/io/disk/digest.ts';
-import { Fold } from '../../src/io/replay/fold.ts';
-import { delivering } from '../../src/io/replay/outcome-models.ts';
+import { Fold } from '../../src/io/replay/recording/fold.ts';
+import { delivering } from '../../src/io/replay/what-if/outcome-models.ts';
 import { NO_CHANGE } from '../../src/io/replay/what-if/change.ts';
 import { SecondFold } from '../../src/io/replay/what-if/second-fold.ts';
 import { rootOf } from '../../src/io/sim/end-state.ts';

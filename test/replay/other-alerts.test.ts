@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { whatIfSchema } from '../../src/io/api/what-if.ts';
-import { replayCommand } from '../../src/io/cli/replay.ts';
+import { replayCommand } from '../../src/io/cli/history/replay.ts';
 import { ask, deskWith, recorded } from './incident.ts';
 
 /** Three hosts are down, and a silence hides one of them. */

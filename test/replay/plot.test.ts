@@ -8,7 +8,7 @@ import { RollupFiles } from '../../src/io/daemon/history/rollup-files.ts';
 import { readingsOf, type ReadingsOptions } from '../../src/io/replay/readings/readings.ts';
 import { minutesIn } from '../../src/io/replay/readings/segment-readings.ts';
 import { identityOf } from '../../src/io/replay/readings/series-identity.ts';
-import { openRecording, type Recording } from '../../src/io/replay/recording.ts';
+import { openRecording, type Recording } from '../../src/io/replay/recording/recording.ts';
 import { encodeBatch } from '../../src/log/codec.ts';
 import { REDUCERS_MAX } from '../../src/projections/reducers.ts';
 import { flipByte, record, temporaryFolder } from '../cli/recording.ts';

@@ -3,14 +3,14 @@
 import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { bisectCommand } from '../../src/io/cli/bisect.ts';
-import { exportCommand } from '../../src/io/cli/export.ts';
-import { noiseCommand } from '../../src/io/cli/noise.ts';
-import { replayCommand } from '../../src/io/cli/replay.ts';
-import { reportCommand } from '../../src/io/cli/report.ts';
-import { tuneCommand } from '../../src/io/cli/tune.ts';
-import { whatIfOver } from '../../src/io/cli/what-if-run.ts';
-import { openRecording } from '../../src/io/replay/recording.ts';
+import { bisectCommand } from '../../src/io/cli/what-if/bisect.ts';
+import { exportCommand } from '../../src/io/cli/history/export.ts';
+import { noiseCommand } from '../../src/io/cli/history/noise.ts';
+import { replayCommand } from '../../src/io/cli/history/replay.ts';
+import { reportCommand } from '../../src/io/cli/history/report.ts';
+import { tuneCommand } from '../../src/io/cli/what-if/tune.ts';
+import { whatIfOver } from '../../src/io/cli/what-if/what-if-run.ts';
+import { openRecording } from '../../src/io/replay/recording/recording.ts';
 import { record, temporaryFolder } from '../cli/recording.ts';
 import { ask, FILE, incident, recorded } from './incident.ts';
 

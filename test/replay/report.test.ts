@@ -6,7 +6,7 @@ import path from 'node:path';
 import { promisify } from 'node:util';
 import { describe, expect, it } from 'vitest';
 import { reportSchema } from '../../src/io/api/report.ts';
-import { report, type ReportArgs } from '../../src/io/cli/report.ts';
+import { report, type ReportArgs } from '../../src/io/cli/history/report.ts';
 import { Captured, record, temporaryFolder } from '../cli/recording.ts';
 import { Desk } from '../support/scenario.ts';
 import { config, route } from '../support/scenario-config.ts';

@@ -6,11 +6,11 @@
 import type { Command } from '../../src/commands/command.ts';
 import type { ApplyConfig, Config, Route } from '../../src/commands/config.ts';
 import { labelsFrom } from '../../src/commands/labels.ts';
-import { localTimeIn } from '../../src/io/daemon/local-time.ts';
+import { localTimeIn } from '../../src/io/lib/time/local-time.ts';
 import { brotliCompressor } from '../../src/io/disk/compressor.ts';
 import { nodeDigest } from '../../src/io/disk/digest.ts';
-import { Fold } from '../../src/io/replay/fold.ts';
-import type { Recording } from '../../src/io/replay/recording.ts';
+import { Fold } from '../../src/io/replay/recording/fold.ts';
+import type { Recording } from '../../src/io/replay/recording/recording.ts';
 import { differencesOf, type Differences } from '../../src/io/replay/what-if/differences.ts';
 import { Lives } from '../../src/io/replay/what-if/lives.ts';
 import { Messages, type Message } from '../../src/io/replay/what-if/messages.ts';

@@ -1,9 +1,9 @@
 /** What the tools say about checks that share a name, such as a warning and a critical one. */
 
 import { expect, test } from 'vitest';
-import { noiseCommand } from '../../src/io/cli/noise.ts';
-import { replayCommand } from '../../src/io/cli/replay.ts';
-import { tuneCommand } from '../../src/io/cli/tune.ts';
+import { noiseCommand } from '../../src/io/cli/history/noise.ts';
+import { replayCommand } from '../../src/io/cli/history/replay.ts';
+import { tuneCommand } from '../../src/io/cli/what-if/tune.ts';
 import { ask, deskWith, recorded } from './incident.ts';
 
 const FILE = `

@@ -3,8 +3,8 @@
 import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { beforeEach, describe, expect, test } from 'vitest';
-import { bisectCommand } from '../../src/io/cli/bisect.ts';
-import { tuneCommand } from '../../src/io/cli/tune.ts';
+import { bisectCommand } from '../../src/io/cli/what-if/bisect.ts';
+import { tuneCommand } from '../../src/io/cli/what-if/tune.ts';
 import { ask, deskWith, FILE, incident, recorded } from './incident.ts';
 
 let folder = '';

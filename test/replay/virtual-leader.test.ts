@@ -7,7 +7,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Batch, Command } from '../../src/commands/command.ts';
 import { labelsFrom } from '../../src/commands/labels.ts';
-import { localTimeIn } from '../../src/io/daemon/local-time.ts';
+import { localTimeIn } from '../../src/io/lib/time/local-time.ts';
 import { nodeDigest } from '../../src/io/disk/digest.ts';
 import type { AppliedEntry } from '../../src/io/ports.ts';
 import {
@@ -15,13 +15,13 @@ import {
   downDuring,
   type Outage,
   type Outcomes,
-} from '../../src/io/replay/outcome-models.ts';
-import { EntryLimitReached, VirtualLeader } from '../../src/io/replay/virtual-leader.ts';
+} from '../../src/io/replay/what-if/outcome-models.ts';
+import { EntryLimitReached, VirtualLeader } from '../../src/io/replay/what-if/virtual-leader.ts';
 import { EPOCH_MS, SimulatedCluster } from '../../src/io/sim/cluster.ts';
 import { INITIAL_STATE } from '../../src/projections/initial.ts';
 import { Projection } from '../../src/projections/projection.ts';
 import type { State } from '../../src/projections/state.ts';
-import { entries } from '../../src/projections/table.ts';
+import { entries } from '../../src/projections/store/table.ts';
 import type { Transition } from '../../src/projections/transitions.ts';
 import { witness } from '../sim/cluster-by-hand.ts';
 import { check, config, interval, matchers, receiver, route } from '../support/scenario-config.ts';

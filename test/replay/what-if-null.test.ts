@@ -1,9 +1,9 @@
 /** A what-if without a change reproduces what happened, over logs that simulated clusters under faults leave. */
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { localTimeIn } from '../../src/io/daemon/local-time.ts';
+import { localTimeIn } from '../../src/io/lib/time/local-time.ts';
 import { nodeDigest } from '../../src/io/disk/digest.ts';
-import { toLogEntry } from '../../src/io/node/entries.ts';
+import { toLogEntry } from '../../src/io/node/consensus/entries.ts';
 import { simulate } from '../../src/io/sim/simulation.ts';
 import type { LogEntry } from '../../src/log/entry.ts';
 import { freezeStates, notificationId } from '../../src/projections/transaction.ts';

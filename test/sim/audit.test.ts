@@ -4,12 +4,12 @@
 
 import { expect, test } from 'vitest';
 import type { Command } from '../../src/commands/command.ts';
-import { localTimeIn } from '../../src/io/daemon/local-time.ts';
+import { localTimeIn } from '../../src/io/lib/time/local-time.ts';
 import { nodeDigest } from '../../src/io/disk/digest.ts';
 import { canRead } from '../../src/io/sim/builds.ts';
 import { SimulatedCluster } from '../../src/io/sim/cluster.ts';
 import { type Host, type Witness } from '../../src/io/sim/host.ts';
-import { auditEvents } from '../../src/projections/audit.ts';
+import { auditEvents } from '../../src/projections/cluster/audit.ts';
 import { witness } from './cluster-by-hand.ts';
 import { CONFIG } from './runs.ts';
 

@@ -6,9 +6,9 @@
 
 import fc from 'fast-check';
 import type { Wire } from '../../src/commands/schema.ts';
-import { localTimeIn } from '../../src/io/daemon/local-time.ts';
+import { localTimeIn } from '../../src/io/lib/time/local-time.ts';
 import { nodeDigest } from '../../src/io/disk/digest.ts';
-import { StateDiffers } from '../../src/io/node/roots.ts';
+import { StateDiffers } from '../../src/io/node/storage/roots.ts';
 import { SimulatedCluster } from '../../src/io/sim/cluster.ts';
 import type { Host } from '../../src/io/sim/host.ts';
 import { decodeCanonical } from '../../src/log/codec.ts';

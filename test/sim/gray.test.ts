@@ -4,7 +4,7 @@
  */
 
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { FAILED_TRANSFER_PAUSE_MS, TRANSFER_PAUSE_MS } from '../../src/io/node/fitness.ts';
+import { FAILED_TRANSFER_PAUSE_MS, TRANSFER_PAUSE_MS } from '../../src/io/node/cluster/fitness.ts';
 import type { SimulatedCluster } from '../../src/io/sim/cluster.ts';
 import type { Host } from '../../src/io/sim/host.ts';
 import { GRAY_ACTIONS } from '../../src/io/sim/schedule.ts';

@@ -8,12 +8,12 @@ import fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
 import type { Batch, Command } from '../../src/commands/command.ts';
 import { MalformedCommand } from '../../src/commands/schema.ts';
-import { requireFoldable } from '../../src/io/node/foldable.ts';
+import { requireFoldable } from '../../src/io/node/proposals/foldable.ts';
 import { INITIAL_STATE } from '../../src/projections/initial.ts';
 import { Projection } from '../../src/projections/projection.ts';
 import { THIS_BUILD } from '../../src/projections/reducers.ts';
 import type { State } from '../../src/projections/state.ts';
-import { entries } from '../../src/projections/table.ts';
+import { entries } from '../../src/projections/store/table.ts';
 import { batches } from '../commands/arbitraries.ts';
 import { crashImage, openStore, removeTemporaryFolders } from './store.ts';
 

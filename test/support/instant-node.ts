@@ -23,14 +23,14 @@ import type {
   View,
 } from '../../src/io/ports.ts';
 import { decide } from '../../src/projections/decide.ts';
-import { finished } from '../../src/projections/steps.ts';
+import { finished } from '../../src/projections/store/steps.ts';
 import { INITIAL_STATE } from '../../src/projections/initial.ts';
 import { readableCommands } from '../../src/projections/readable-commands.ts';
 import { recordsActors } from '../../src/projections/reducers.ts';
 import { Projection } from '../../src/projections/projection.ts';
 import type { Transition } from '../../src/projections/transitions.ts';
-import { seriesGenerationOf } from '../../src/projections/series-ids.ts';
-import { localTimeIn } from '../../src/io/daemon/local-time.ts';
+import { seriesGenerationOf } from '../../src/projections/series/series-ids.ts';
+import { localTimeIn } from '../../src/io/lib/time/local-time.ts';
 
 export class InstantNode implements NodeHandle {
   readonly #clock: Clock;

@@ -8,7 +8,7 @@ import {
   restoredPage,
   stateFrom,
   storedPage,
-} from '../../src/projections/snapshot-pages.ts';
+} from '../../src/projections/store/snapshot-pages.ts';
 import type { State } from '../../src/projections/state.ts';
 
 /** Every page of a state by its path, as the hexadecimal text of its canonical bytes. */

@@ -1,8 +1,8 @@
 /** The parser: which templates are none, and what the message says of each. */
 
 import { describe, expect, it } from 'vitest';
-import { placeOf } from '../../src/io/template/ast.ts';
-import { parseSource } from '../../src/io/template/parser.ts';
+import { placeOf } from '../../src/io/template/parse/ast.ts';
+import { parseSource } from '../../src/io/template/parse/parser.ts';
 
 const options = {
   hasFunction: (name: string) => ['len', 'print', 'eq'].includes(name),

@@ -2,9 +2,9 @@
 
 import { existsSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { timeZones, zonesWith } from '../../src/io/daemon/time-zones.ts';
-import { machineZone, machineZoneName } from '../../src/io/lib/machine-zone.ts';
-import { readZoneFile } from '../../src/io/lib/zone-file.ts';
+import { timeZones, zonesWith } from '../../src/io/lib/time/time-zones.ts';
+import { machineZone, machineZoneName } from '../../src/io/lib/time/machine-zone.ts';
+import { readZoneFile } from '../../src/io/lib/time/zone-file.ts';
 import { dataFromJson } from '../../src/io/template/data-json.ts';
 import { Templates } from '../../src/io/template/templates.ts';
 import { amtoolRenderings, hasLaterAmtool } from './amtool.ts';

@@ -1,13 +1,13 @@
 /**
- * The program of the thread in which a node reads configurations: src/io/daemon/config-thread.ts.
+ * The program of the thread in which a node reads configurations: src/io/daemon/config/config-thread.ts.
  */
 
 import { parentPort } from 'node:worker_threads';
 import { alertmanagerConfig } from '../config/alertmanager-text.ts';
 import { redactSecrets } from '../config/redact.ts';
-import { inParts } from '../daemon/config-parts.ts';
-import type { ConfigAnswer, ConfigQuestion } from '../daemon/config-thread.ts';
-import { readConfiguration } from '../daemon/configuration.ts';
+import { inParts } from '../daemon/config/config-parts.ts';
+import type { ConfigAnswer, ConfigQuestion } from '../daemon/config/config-thread.ts';
+import { readConfiguration } from '../daemon/config/configuration.ts';
 
 async function answerTo({ about, kind }: ConfigQuestion): Promise<ConfigAnswer> {
   try {

@@ -3,15 +3,15 @@
 import { writeSync } from 'node:fs';
 import { Command, CommanderError } from 'commander';
 import { freezeStates } from '../../projections/transaction.ts';
-import { EXIT } from '../daemon/exit.ts';
+import { EXIT } from '../daemon/process/exit.ts';
 import { VERSION } from '../daemon/version.ts';
 import { PRIVATE_UMASK } from '../disk/private-files.ts';
-import { forgetEmptyVariables } from './environment.ts';
-import { withAges } from './ages.ts';
+import { forgetEmptyVariables } from './shared/environment.ts';
+import { withAges } from './shared/ages.ts';
 import { commandList } from './command-list.ts';
 import { NODE_TOOLS } from './node-tools.ts';
-import { isGone, OutputFailed } from './render-output.ts';
-import { nameUnknownFlagsFirst, withSubcommands } from './subcommands.ts';
+import { isGone, OutputFailed } from './shared/render-output.ts';
+import { nameUnknownFlagsFirst, withSubcommands } from './shared/subcommands.ts';
 
 // Files of a node and its tools contain secrets. The umask also applies to the files of LevelDB.
 process.umask(PRIVATE_UMASK);
@@ -73,7 +73,7 @@ process.stderr.on('error', () => undefined);
 try {
   if (NODE_TOOLS.has(called) && asksNode(process.argv)) {
     // The HTTP client takes a third of the time in which the program starts, and a daemon has no use for it.
-    const { askTool } = await import('./ask-tool.ts');
+    const { askTool } = await import('./history/ask-tool.ts');
     finish(await askTool(process.argv.slice(2), io));
   } else await program.parseAsync(TAKE_POINTS.has(called) ? withAges(process.argv) : process.argv);
 } catch (error) {

@@ -9,10 +9,10 @@
 import { PassThrough, Readable, Writable } from 'node:stream';
 import { CommanderError, type Command } from 'commander';
 import type { ToolLine } from '../api/history.ts';
-import { EXIT, type ExitCode } from '../daemon/exit.ts';
-import { withAges } from './ages.ts';
-import type { CommandIo, Terminals } from './command-io.ts';
-import { withSubcommands } from './subcommands.ts';
+import { EXIT, type ExitCode } from '../daemon/process/exit.ts';
+import { withAges } from './shared/ages.ts';
+import type { CommandIo, Terminals } from './shared/command-io.ts';
+import { withSubcommands } from './shared/subcommands.ts';
 
 interface Tool {
   readonly load: (io: CommandIo) => Promise<Command>;
@@ -29,7 +29,7 @@ const TOOLS: ReadonlyMap<string, Tool> = new Map<string, Tool>([
   [
     'replay',
     {
-      load: async (io) => (await import('./replay.ts')).replayCommand(io),
+      load: async (io) => (await import('./history/replay.ts')).replayCommand(io),
       onData: (args, directory) => [directory, ...args],
       flags: [...RANGE, ...OUTPUT, ...FILTERS, '--alert', '--full', '--no-color'],
     },
@@ -37,7 +37,7 @@ const TOOLS: ReadonlyMap<string, Tool> = new Map<string, Tool>([
   [
     'explain',
     {
-      load: async (io) => (await import('./explain.ts')).explainCommand(io),
+      load: async (io) => (await import('./history/explain.ts')).explainCommand(io),
       onData: (args, directory) => ['--data', directory, ...args],
       flags: [...RANGE, ...OUTPUT, '--receiver', '--why-not', '--full'],
     },
@@ -45,7 +45,7 @@ const TOOLS: ReadonlyMap<string, Tool> = new Map<string, Tool>([
   [
     'message',
     {
-      load: async (io) => (await import('./message.ts')).messageCommand(io),
+      load: async (io) => (await import('./history/message.ts')).messageCommand(io),
       onData: (args, directory) => [directory, ...args],
       flags: OUTPUT,
     },
@@ -53,7 +53,7 @@ const TOOLS: ReadonlyMap<string, Tool> = new Map<string, Tool>([
   [
     'noise',
     {
-      load: async (io) => (await import('./noise.ts')).noiseCommand(io),
+      load: async (io) => (await import('./history/noise.ts')).noiseCommand(io),
       onData: (args, directory) => [directory, ...args],
       flags: [...RANGE, ...OUTPUT, '--by'],
     },
@@ -61,7 +61,7 @@ const TOOLS: ReadonlyMap<string, Tool> = new Map<string, Tool>([
   [
     'config',
     {
-      load: async (io) => (await import('./config.ts')).configCommand(io),
+      load: async (io) => (await import('./history/config.ts')).configCommand(io),
       onData: ([verb = '', ...args], directory) => [verb, directory, ...withAges(args)],
       flags: [...OUTPUT, '--tz'],
     },
@@ -69,7 +69,7 @@ const TOOLS: ReadonlyMap<string, Tool> = new Map<string, Tool>([
   [
     'report',
     {
-      load: async (io) => (await import('./report.ts')).reportCommand(io),
+      load: async (io) => (await import('./history/report.ts')).reportCommand(io),
       onData: (args, directory) => [directory, ...args],
       flags: [...RANGE, ...OUTPUT, '--title', '--what-if'],
     },
@@ -77,7 +77,7 @@ const TOOLS: ReadonlyMap<string, Tool> = new Map<string, Tool>([
   [
     'snapshot',
     {
-      load: async (io) => (await import('./snapshot.ts')).snapshotCommand(io),
+      load: async (io) => (await import('./snapshot/snapshot.ts')).snapshotCommand(io),
       onData: ([verb = '', ...args], directory) => [verb, directory, ...withAges(args)],
       flags: [...OUTPUT, '--tz', '--path', '--table', '--where'],
     },

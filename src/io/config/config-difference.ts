@@ -7,7 +7,7 @@
  */
 
 import { asObject, isFields } from './fields.ts';
-import { Scalar, type Fields, type Value } from './yaml.ts';
+import { Scalar, type Fields, type Value } from './files/yaml.ts';
 
 /** An item of a list: the key that identifies it, and its position when it is new. */
 interface Item {

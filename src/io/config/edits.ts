@@ -7,8 +7,8 @@
  */
 
 import { asObject, isFields } from './fields.ts';
-import { bad, good, type Parsed } from './parsed.ts';
-import { parseYaml, Scalar, type Fields, type Value } from './yaml.ts';
+import { bad, good, type Parsed } from '../lib/parsed.ts';
+import { parseYaml, Scalar, type Fields, type Value } from './files/yaml.ts';
 
 export interface Edit {
   /** As it was written. */

@@ -8,11 +8,11 @@
 
 import { z } from 'zod';
 import { LIMITS } from '../../commands/limits.ts';
-import { DURATION, GO_DURATION, parseDuration, parseGoDuration } from './durations.ts';
+import { DURATION, GO_DURATION, parseDuration, parseGoDuration } from '../lib/time/durations.ts';
 import { jsonSchemaOf, matching, orNull, TEXT, writtenAs, type JsonSchema } from './json-schema.ts';
-import { bad, good, type Parsed } from './parsed.ts';
+import { bad, good, type Parsed } from '../lib/parsed.ts';
 import { parseHttpUrl, parseProxyUrl } from './urls.ts';
-import { Scalar, type Fields, type Value } from './yaml.ts';
+import { Scalar, type Fields, type Value } from './files/yaml.ts';
 
 export type Shape = Readonly<Record<string, z.ZodType>>;
 

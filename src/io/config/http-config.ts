@@ -22,7 +22,7 @@ import {
   exclusive,
   refuse,
 } from './fields.ts';
-import { bad, good } from './parsed.ts';
+import { bad, good } from '../lib/parsed.ts';
 
 const anyText = text(LIMITS.labelValue);
 const someText = maybe(anyText);

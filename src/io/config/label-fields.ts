@@ -8,11 +8,11 @@
 import { z } from 'zod';
 import { LIMITS } from '../../commands/limits.ts';
 import type { Matcher } from '../../commands/matchers.ts';
-import { cutMatcher } from '../lib/cut-labels.ts';
+import { cutMatcher } from '../lib/text/cut-labels.ts';
 import { leaf, list, pairs, text } from './fields.ts';
-import { bad, good, type Parsed } from './parsed.ts';
+import { bad, good, type Parsed } from '../lib/parsed.ts';
 import { checkExpression, parseMatchers } from './matcher-text.ts';
-import { Scalar } from './yaml.ts';
+import { Scalar } from './files/yaml.ts';
 
 export type Pairs = readonly (readonly [string, string])[];
 

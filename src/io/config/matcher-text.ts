@@ -7,9 +7,9 @@
  */
 
 import type { Matcher } from '../../commands/matchers.ts';
-import { expressionFault, listFault } from '../../projections/expressions.ts';
-import { matches } from '../../projections/matching.ts';
-import { bad, good, type Parsed } from './parsed.ts';
+import { expressionFault, listFault } from '../../projections/match/expressions.ts';
+import { matches } from '../../projections/match/matching.ts';
+import { bad, good, type Parsed } from '../lib/parsed.ts';
 
 /** Reads one or more matchers. `classicNames` leaves only the classic parser. */
 export function parseMatchers(text: string, classicNames: boolean): Parsed<readonly Matcher[]> {

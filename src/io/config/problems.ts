@@ -5,7 +5,7 @@
  * Promise: the printed form is one line that an editor can jump to. Independent of YAML.
  */
 
-import { printable } from '../lib/characters.ts';
+import { printable } from '../lib/text/characters.ts';
 
 export interface Problem {
   /** The file as the user wrote it. */

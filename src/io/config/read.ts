@@ -10,25 +10,25 @@ import type { ApplyConfig, Config } from '../../commands/config.ts';
 import { LIMITS } from '../../commands/limits.ts';
 import { MalformedCommand } from '../../commands/schema.ts';
 import { encodeBatch } from '../../log/codec.ts';
-import { counted } from '../template/counted.ts';
-import { readChecks } from './checks.ts';
-import { withDeliveryFailures } from './delivery-failures.ts';
+import { counted } from '../lib/text/counted.ts';
+import { readChecks } from './sections/checks.ts';
+import { withDeliveryFailures } from './sections/delivery-failures.ts';
 import { isFields } from './fields.ts';
-import { readGlobal } from './global.ts';
-import { readInhibitRules } from './inhibition.ts';
-import { readIntervals } from './intervals.ts';
-import { readMonitors } from './monitors.ts';
-import { readNamedFiles, type NamedFile } from './named-files.ts';
+import { readGlobal } from './sections/global.ts';
+import { readInhibitRules } from './sections/inhibition.ts';
+import { readIntervals } from './sections/intervals.ts';
+import { readMonitors } from './sections/monitors.ts';
+import { readNamedFiles, type NamedFile } from './files/named-files.ts';
 import { pathText, type Path, type Problem } from './problems.ts';
 import { Reader } from './reader.ts';
 import { isSecret } from './redact.ts';
 import { withSecretsOf, type Environment } from './secrets-of-environment.ts';
-import { readReceiverTexts, type ReceiverText } from './templates.ts';
-import { readReceivers } from './receivers.ts';
-import { countRoutes, placedLabels, readRoute } from './routes.ts';
+import { readReceiverTexts, type ReceiverText } from './sections/templates.ts';
+import { readReceivers } from './sections/receivers.ts';
+import { countRoutes, placedLabels, readRoute } from './sections/routes.ts';
 import { IGNORED_SECTIONS, SECTIONS } from './sections.ts';
-import { readStateLimits } from './state-limits.ts';
-import { Scalar, type Fields, type Place, type Value } from './yaml.ts';
+import { readStateLimits } from './sections/state-limits.ts';
+import { Scalar, type Fields, type Place, type Value } from './files/yaml.ts';
 
 export interface ReadConfigOptions {
   /** The path as the user wrote it, for messages and the command. */

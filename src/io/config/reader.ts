@@ -17,7 +17,7 @@ import {
   type ParsedYaml,
   type Place,
   type Value,
-} from './yaml.ts';
+} from './files/yaml.ts';
 import { isFields } from './fields.ts';
 
 /** The most problems to report; a broken file often has the same problem many times. */

@@ -11,7 +11,7 @@ import { isAlias, isMap, isPair, isScalar, isSeq, visit, type Scalar } from 'yam
 import { INTEGRATIONS } from '../notify/registry.ts';
 import { composeYaml } from './compose.ts';
 import { HiddenTexts } from './hidden-texts.ts';
-import { scalarText } from './yaml.ts';
+import { scalarText } from './files/yaml.ts';
 
 export const SECRET = '<secret>';
 

@@ -10,7 +10,7 @@ import { asObject, isFields } from './fields.ts';
 import type { Path } from './problems.ts';
 import type { Reader } from './reader.ts';
 import { isSecret } from './redact.ts';
-import { Scalar, type Fields, type Value } from './yaml.ts';
+import { Scalar, type Fields, type Value } from './files/yaml.ts';
 
 /** The variables of a process; null leaves the configuration as it is. */
 export type Environment = Readonly<Record<string, string | undefined>> | null;

@@ -5,17 +5,17 @@
 
 import { z } from 'zod';
 import { LIMITS } from '../../commands/limits.ts';
-import { checkFields } from './checks.ts';
-import { deliveryFailuresFields } from './delivery-failures.ts';
+import { checkFields } from './sections/checks.ts';
+import { deliveryFailuresFields } from './sections/delivery-failures.ts';
 import { list, maps, maybe, text } from './fields.ts';
-import { globalFields } from './global.ts';
-import { inhibitFields } from './inhibition.ts';
-import { intervalFields } from './intervals.ts';
+import { globalFields } from './sections/global.ts';
+import { inhibitFields } from './sections/inhibition.ts';
+import { intervalFields } from './sections/intervals.ts';
 import { labelFields } from './label-fields.ts';
-import { monitorFields } from './monitors.ts';
-import { receiverFields } from './receivers.ts';
-import { routeFields } from './routes.ts';
-import { LIMIT_FIELDS } from './state-limits.ts';
+import { monitorFields } from './sections/monitors.ts';
+import { receiverFields } from './sections/receivers.ts';
+import { routeFields } from './sections/routes.ts';
+import { LIMIT_FIELDS } from './sections/state-limits.ts';
 
 const labels = labelFields(false);
 const intervals = maybe(maps(intervalFields()));

@@ -8,7 +8,7 @@
  */
 
 import { LIMITS } from '../../commands/limits.ts';
-import { bad, good, type Parsed } from './parsed.ts';
+import { bad, good, type Parsed } from '../lib/parsed.ts';
 
 const EXAMPLE = 'write for example http://host:8080/path';
 

@@ -27,10 +27,10 @@ import {
 import { withFilesIn } from './http-config.ts';
 import { writtenAs } from './json-schema.ts';
 import { missingName } from './nearest.ts';
-import { bad, good } from './parsed.ts';
+import { bad, good } from '../lib/parsed.ts';
 import { pathText, type Path, type Problem } from './problems.ts';
 import { Reader } from './reader.ts';
-import { parseYaml } from './yaml.ts';
+import { parseYaml } from './files/yaml.ts';
 
 /** What a caller may do; scopes are independent, except that `admin` includes all others. */
 const SCOPES = ['read', 'push', 'silence', 'admin'] as const;

@@ -1,15 +1,15 @@
 /** Binds the carbon port, and closes it with the daemon. */
 
-import { listenCarbon } from '../monitors/carbon.ts';
+import { listenCarbon } from '../monitors/carbon/carbon.ts';
 import type { IngestCounters } from '../monitors/ingest-counters.ts';
 import type { Logger, NodeHandle } from '../ports.ts';
-import type { Cleanups } from './cleanups.ts';
-import { addressTaken } from './failure.ts';
+import type { Cleanups } from './process/cleanups.ts';
+import { addressTaken } from './process/failure.ts';
 import type { DaemonOptions } from './options.ts';
-import { connectionShares } from './connection-shares.ts';
+import { connectionShares } from './process/connection-shares.ts';
 import { senderClock } from './sender-clock.ts';
-import { StartupError } from './startup-error.ts';
-import { realClock } from './system-ports.ts';
+import { StartupError } from './process/startup-error.ts';
+import { realClock } from './process/system-ports.ts';
 
 export interface CarbonModules {
   readonly node: NodeHandle;

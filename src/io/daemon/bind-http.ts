@@ -15,18 +15,18 @@ import { previewMessage } from '../notify/message-preview.ts';
 import { sendTest } from '../notify/test-notification.ts';
 import type { Logger, MonitorReport, NodeHandle } from '../ports.ts';
 import { readWebApp } from '../ui/web-files.ts';
-import type { Cleanups } from './cleanups.ts';
-import type { ConfigThread } from './config-thread.ts';
-import { connectionShares } from './connection-shares.ts';
-import { listenError } from './failure.ts';
+import type { Cleanups } from './process/cleanups.ts';
+import type { ConfigThread } from './config/config-thread.ts';
+import { connectionShares } from './process/connection-shares.ts';
+import { listenError } from './process/failure.ts';
 import { rollupBytesOf } from './history/rollup-bytes.ts';
 import { HistoryThread } from './history/history-thread.ts';
 import { httpTexts } from './http-texts.ts';
 import type { DaemonOptions, HostPort } from './options.ts';
 import { VERSION } from './version.ts';
-import { exposure, type WebAccess } from './web-access.ts';
-import { realClock, realRandom } from './system-ports.ts';
-import { writeBackupKey } from './backup-key.ts';
+import { exposure, type WebAccess } from './config/web-access.ts';
+import { realClock, realRandom } from './process/system-ports.ts';
+import { writeBackupKey } from './data/backup-key.ts';
 
 /** The build puts it next to the compiled program; the path is the same from the sources. */
 const WEB_FOLDER = path.join(import.meta.dirname, '../../../dist/ui');

@@ -1,10 +1,10 @@
 /** Starts the push of metrics to Graphite, where the command line asks for it. */
 
 import { startGraphitePush, type GraphitePushModules } from '../metrics/graphite-push.ts';
-import type { Cleanups } from './cleanups.ts';
-import { EXIT } from './exit.ts';
+import type { Cleanups } from './process/cleanups.ts';
+import { EXIT } from './process/exit.ts';
 import type { DaemonOptions } from './options.ts';
-import { StartupError } from './startup-error.ts';
+import { StartupError } from './process/startup-error.ts';
 
 type GraphiteOptions = Pick<DaemonOptions, 'cluster' | 'graphite' | 'graphitePrefix' | 'name'>;
 

@@ -8,8 +8,8 @@ import { redactSecrets } from '../config/redact.ts';
 import { backupOf } from '../disk/backup-format.ts';
 import type { HttpModules } from '../http/modules.ts';
 import { normalSeriesName } from '../monitors/series-name.ts';
-import { createStatusPage } from '../ui/page.ts';
-import { localTimeIn } from './local-time.ts';
+import { createStatusPage } from '../ui/status/page.ts';
+import { localTimeIn } from '../lib/time/local-time.ts';
 import { VERSION } from './version.ts';
 
 export function httpTexts(classicNames: boolean) {

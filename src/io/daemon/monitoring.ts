@@ -6,13 +6,13 @@
 
 import { asyncScheduler } from 'rxjs';
 import type { Monitor } from '../../commands/config.ts';
-import { checksOf, checksOfSeries } from '../../projections/checks.ts';
+import { checksOf, checksOfSeries } from '../../projections/match/checks.ts';
 import type { IngestCounters } from '../monitors/ingest-counters.ts';
 import { Monitors } from '../monitors/monitors.ts';
 import { parseAddress } from '../net/addresses.ts';
 import type { Logger, MonitorReport, NodeHandle } from '../ports.ts';
 import { senderClock } from './sender-clock.ts';
-import { realClock, realRandom } from './system-ports.ts';
+import { realClock, realRandom } from './process/system-ports.ts';
 
 export interface MonitoringOptions {
   readonly version: string;

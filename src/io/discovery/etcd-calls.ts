@@ -8,7 +8,7 @@
  */
 
 import type { Etcd3 } from 'etcd3';
-import { Patience } from '../lib/patience.ts';
+import { Patience } from '../lib/net/patience.ts';
 import { UnusableSetting } from '../lib/secret-files.ts';
 import type { Clock } from '../ports.ts';
 import {

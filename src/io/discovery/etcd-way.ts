@@ -1,8 +1,8 @@
 /** The way to etcd: its certificates and its proxy, by the rules of all other connections. */
 
-import { environmentProxies, proxyFor } from '../lib/proxy.ts';
+import { environmentProxies, proxyFor } from '../lib/net/proxy.ts';
 import { readSecretFile, UnusableSetting } from '../lib/secret-files.ts';
-import { certificatesIn, secureContextOf, trustedRoots } from '../lib/trusted-roots.ts';
+import { certificatesIn, secureContextOf, trustedRoots } from '../lib/net/trusted-roots.ts';
 
 /** Those of `--etcd-ca`, `--etcd-cert` and `--etcd-key`. */
 export interface EtcdTlsFiles {

@@ -25,7 +25,7 @@ import {
   restoredPage,
   storedPageInSteps,
   type StatePage,
-} from '../../projections/snapshot-pages.ts';
+} from '../../projections/store/snapshot-pages.ts';
 import type { View } from '../ports.ts';
 
 const MAGIC = Buffer.from('TOCSINBK', 'latin1');

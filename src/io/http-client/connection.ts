@@ -8,10 +8,10 @@
 import net from 'node:net';
 import tls from 'node:tls';
 import type { Cancellation } from '../cancellation.ts';
-import { lookUp } from '../lib/look-up.ts';
-import { Patience } from '../lib/patience.ts';
-import { proxyFor, type ProxyRules } from '../lib/proxy.ts';
-import { tlsOptionsFor, type TlsSettings } from '../lib/trusted-roots.ts';
+import { lookUp } from '../lib/net/look-up.ts';
+import { Patience } from '../lib/net/patience.ts';
+import { proxyFor, type ProxyRules } from '../lib/net/proxy.ts';
+import { tlsOptionsFor, type TlsSettings } from '../lib/net/trusted-roots.ts';
 import type { Clock } from '../ports.ts';
 import { HttpClientError, unlessAborted } from './errors.ts';
 import { headText, type Headers } from './head.ts';

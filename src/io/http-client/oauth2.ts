@@ -9,8 +9,8 @@
 
 import { Canceller, type Cancellation } from '../cancellation.ts';
 import { JWT_BEARER, type HttpConfig } from '../config/http-config.ts';
-import { jsonObject } from '../lib/json-answer.ts';
-import { Patience } from '../lib/patience.ts';
+import { jsonObject } from '../lib/text/json-answer.ts';
+import { Patience } from '../lib/net/patience.ts';
 import { readSecret, UnusableSetting } from '../lib/secret-files.ts';
 import { TemporaryValues } from '../lib/temporary-values.ts';
 import { basicAuthorization, CONNECT_MS_MAX } from './connection.ts';

@@ -8,9 +8,9 @@
 
 import type { SecureVersion } from 'node:tls';
 import type { HttpConfig } from '../config/http-config.ts';
-import { environmentProxies, proxyUrlOf } from '../lib/proxy.ts';
+import { environmentProxies, proxyUrlOf } from '../lib/net/proxy.ts';
 import { readSecret, readSecretFile, UnusableSetting } from '../lib/secret-files.ts';
-import { certificatesIn, type TlsSettings } from '../lib/trusted-roots.ts';
+import { certificatesIn, type TlsSettings } from '../lib/net/trusted-roots.ts';
 import { basicAuthorization, CONNECT_MS_MAX, type Route } from './connection.ts';
 import { secretsOfUser } from './url-secrets.ts';
 

@@ -2,9 +2,9 @@
 
 import type { HttpBindings } from '@hono/node-server';
 import type { Actor } from '../../commands/actor.ts';
-import type { Exchange } from './exchange.ts';
-import type { RequestWork } from './request-work.ts';
-import type { Scope } from './web-settings.ts';
+import type { Exchange } from './server/exchange.ts';
+import type { RequestWork } from './server/request-work.ts';
+import type { Scope } from './auth/web-settings.ts';
 
 /** The type of a hono context here: with Node's own request and answer. */
 export interface HttpEnv {

@@ -7,9 +7,9 @@
  */
 
 import type { Context, Hono, MiddlewareHandler } from 'hono';
-import { rowAt } from '../../projections/pages.ts';
+import { rowAt } from '../../projections/store/pages.ts';
 import { ALERTMANAGER_PAST, OPERATIONS, TOCSIN_API } from '../api/operations.ts';
-import { problem } from './answers.ts';
+import { problem } from './body/answers.ts';
 import type { HttpEnv } from './env.ts';
 import type { History } from './history-port.ts';
 import type { HttpModules } from './modules.ts';

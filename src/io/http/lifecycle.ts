@@ -3,11 +3,11 @@
  */
 
 import { Hono } from 'hono';
-import { onlyMethods } from './answers.ts';
+import { onlyMethods } from './body/answers.ts';
 import type { HttpEnv } from './env.ts';
 import type { HttpModules } from './modules.ts';
-import { sameSiteChanges } from './origins.ts';
-import type { ReadLimit } from './read-limit.ts';
+import { sameSiteChanges } from './auth/origins.ts';
+import type { ReadLimit } from './server/read-limit.ts';
 
 export function lifecycleRoutes(modules: HttpModules, scrapes: ReadLimit): Hono<HttpEnv> {
   const { node, metrics } = modules;

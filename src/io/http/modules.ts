@@ -7,10 +7,10 @@ import type { MessageAnswer } from '../api/notifications.ts';
 import type { ReceiverTestAnswer } from '../api/receivers.ts';
 import type { Actor } from '../../commands/actor.ts';
 import type { Matcher } from '../../commands/matchers.ts';
-import type { LocalTimeIn } from '../../projections/muting.ts';
+import type { LocalTimeIn } from '../../projections/suppressors/muting.ts';
 import type { State } from '../../projections/state.ts';
-import type { Steps } from '../../projections/steps.ts';
-import type { Network } from './client-address.ts';
+import type { Steps } from '../../projections/store/steps.ts';
+import type { Network } from './server/client-address.ts';
 import type { History } from './history-port.ts';
 import type { HttpCounters } from './counters.ts';
 import type { ConnectionLimits } from './limits.ts';
@@ -24,7 +24,7 @@ import type {
   View,
   WebApp,
 } from '../ports.ts';
-import type { WebSettings } from './web-settings.ts';
+import type { WebSettings } from './auth/web-settings.ts';
 
 export interface HttpOptions {
   readonly host: string;

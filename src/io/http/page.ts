@@ -4,10 +4,10 @@
  */
 
 import { Hono, type MiddlewareHandler } from 'hono';
-import { problem } from './answers.ts';
+import { problem } from './body/answers.ts';
 import type { HttpEnv } from './env.ts';
 import { readingTime, type HttpModules } from './modules.ts';
-import type { ReadLimit } from './read-limit.ts';
+import type { ReadLimit } from './server/read-limit.ts';
 
 /** No scripts, no forms, and no resources of other servers. */
 const POLICY = [

@@ -7,10 +7,10 @@ import { Hono } from 'hono';
 import { actorOf } from '../../commands/actor.ts';
 import { TOCSIN_API } from '../api/operations.ts';
 import { alertmanagerRoutes } from './alertmanager/routes.ts';
-import { problem } from './answers.ts';
+import { problem } from './body/answers.ts';
 import type { HttpEnv } from './env.ts';
 import type { HttpModules, HttpOptions } from './modules.ts';
-import { RequestWork } from './request-work.ts';
+import { RequestWork } from './server/request-work.ts';
 import { tocsinRoutes } from './tocsin/routes.ts';
 
 /** The request was already authorised; there is no connection, and nothing can be changed. */

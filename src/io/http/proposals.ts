@@ -5,7 +5,7 @@
 
 import type { Command } from '../../commands/command.ts';
 import type { Ingest, Proposed } from '../ports.ts';
-import { counted } from '../template/counted.ts';
+import { counted } from '../lib/text/counted.ts';
 
 /**
  * Proposes each command in turn; each is generated after the previous one is committed. The result

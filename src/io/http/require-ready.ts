@@ -5,7 +5,7 @@
 
 import type { Context } from 'hono';
 import { createMiddleware } from 'hono/factory';
-import { problem } from './answers.ts';
+import { problem } from './body/answers.ts';
 import type { HttpEnv } from './env.ts';
 import type { HttpModules } from './modules.ts';
 

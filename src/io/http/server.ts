@@ -10,29 +10,29 @@
 import { Hono } from 'hono';
 import { TOCSIN_API } from '../api/operations.ts';
 import { alertmanagerRoutes, removedRoutes } from './alertmanager/routes.ts';
-import { problem } from './answers.ts';
-import { Access } from './auth.ts';
-import { routeKey } from './auth-routes.ts';
-import { TrustedProxies } from './client-address.ts';
-import { Connections } from './connections.ts';
+import { problem } from './body/answers.ts';
+import { Access } from './auth/auth.ts';
+import { routeKey } from './auth/auth-routes.ts';
+import { TrustedProxies } from './server/client-address.ts';
+import { Connections } from './server/connections.ts';
 import { pastAnswers } from './history.ts';
 import { lifecycleRoutes } from './lifecycle.ts';
 import { HTTP_LIMITS } from './limits.ts';
-import { Listener } from './listener.ts';
+import { Listener } from './server/listener.ts';
 import type { HttpEnv } from './env.ts';
 import type { HttpModules, HttpOptions } from './modules.ts';
-import { origins } from './origins.ts';
+import { origins } from './auth/origins.ts';
 import { pageRoutes } from './page.ts';
-import { cleanPaths, pathReader } from './paths.ts';
+import { cleanPaths, pathReader } from './server/paths.ts';
 import { rarely } from './rarely.ts';
-import { ReadLimit } from './read-limit.ts';
-import { RequestWork } from './request-work.ts';
-import { requestWork } from './work-middleware.ts';
+import { ReadLimit } from './server/read-limit.ts';
+import { RequestWork } from './server/request-work.ts';
+import { requestWork } from './server/work-middleware.ts';
 import { EventStreams } from './tocsin/events.ts';
 import { tocsinRoutes } from './tocsin/routes.ts';
 import { webAppRoutes } from './web-app.ts';
-import { urgentUnder } from './urgent.ts';
-import { OPEN, type WebSettings } from './web-settings.ts';
+import { urgentUnder } from './server/urgent.ts';
+import { OPEN, type WebSettings } from './auth/web-settings.ts';
 
 export interface HttpServer {
   /** `HOST:PORT` as it really listens. */

@@ -1,7 +1,7 @@
 /** Secrets, certificates and keys that a setting holds, or whose file it names. */
 
 import { readFile } from 'node:fs/promises';
-import { decodeText } from './text.ts';
+import { decodeText } from './text/text.ts';
 
 /** A setting that cannot be used now; the message names the setting and the problem. */
 export class UnusableSetting extends Error {}

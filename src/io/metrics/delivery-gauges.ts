@@ -4,7 +4,7 @@
  */
 
 import { Gauge, type Registry } from 'prom-client';
-import { deliveries, type DeliveryView } from '../../projections/deliveries.ts';
+import { deliveries, type DeliveryView } from '../../projections/notifications/deliveries.ts';
 import type { NodeHandle } from '../ports.ts';
 
 /**

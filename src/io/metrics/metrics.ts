@@ -8,8 +8,8 @@
 
 import { Counter, Gauge, Histogram, Registry } from 'prom-client';
 import { UNREADABLE_STATUS, type Outcome } from '../../commands/delivery.ts';
-import { deliveriesInSteps } from '../../projections/deliveries.ts';
-import type { Steps } from '../../projections/steps.ts';
+import { deliveriesInSteps } from '../../projections/notifications/deliveries.ts';
+import type { Steps } from '../../projections/store/steps.ts';
 import type {
   AppliedEntry,
   TransferReason,

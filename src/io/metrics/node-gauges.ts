@@ -4,8 +4,8 @@
  */
 
 import { Gauge, type Registry } from 'prom-client';
-import { seriesTotal } from '../../projections/series-ids.ts';
-import { nextTimer } from '../../projections/timers.ts';
+import { seriesTotal } from '../../projections/series/series-ids.ts';
+import { nextTimer } from '../../projections/store/timers.ts';
 import type { FitnessReport, NodeHandle, Role } from '../ports.ts';
 import { alertmanagerGauges } from './alertmanager-names.ts';
 import { deliveryGauges } from './delivery-gauges.ts';

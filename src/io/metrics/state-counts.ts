@@ -6,8 +6,8 @@
  */
 
 import { logTimeOf } from '../../projections/client-time.ts';
-import { deferredCount } from '../../projections/deferrals.ts';
-import { silenceStatus, type SilenceStatus } from '../../projections/silences.ts';
+import { deferredCount } from '../../projections/series/deferrals.ts';
+import { silenceStatus, type SilenceStatus } from '../../projections/suppressors/silences.ts';
 import type {
   Alert,
   Notification,
@@ -15,9 +15,9 @@ import type {
   Silence,
   State,
 } from '../../projections/state.ts';
-import { finished, type Steps } from '../../projections/steps.ts';
-import type { RowPage } from '../../projections/row-page.ts';
-import { get, pagesOf, type Table } from '../../projections/table.ts';
+import { finished, type Steps } from '../../projections/store/steps.ts';
+import type { RowPage } from '../../projections/store/row-page.ts';
+import { get, pagesOf, type Table } from '../../projections/store/table.ts';
 import { isFiring } from '../../projections/views.ts';
 
 export interface StateCounts {

@@ -9,10 +9,10 @@
 import { defer, type Observable, type SchedulerLike, type Subscription } from 'rxjs';
 import type { Condition, Monitor } from '../../commands/config.ts';
 import type { Clock, DroppedOfMonitor, Ingest, Logger, MonitorReport, Random } from '../ports.ts';
-import { CarbonWriter, type CarbonWriterOptions } from './carbon-writer.ts';
-import { graphiteMonitor } from './graphite-monitor.ts';
-import { hostMonitor } from './host-monitor.ts';
-import { httpMonitor } from './http-monitor.ts';
+import { CarbonWriter, type CarbonWriterOptions } from './carbon/carbon-writer.ts';
+import { graphiteMonitor } from './graphite/graphite-monitor.ts';
+import { hostMonitor } from './host/host-monitor.ts';
+import { httpMonitor } from './http/http-monitor.ts';
 import type { IngestCounters } from './ingest-counters.ts';
 import type { Fault, PollResult, Reading } from './polling.ts';
 import { ReadingBatch } from './reading-batch.ts';

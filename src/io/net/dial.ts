@@ -7,7 +7,7 @@
 
 import { connect, type Socket } from 'node:net';
 import type { Clock } from '../ports.ts';
-import { lookUp } from '../lib/look-up.ts';
+import { lookUp } from '../lib/net/look-up.ts';
 import { parseAddress, type HostPort } from './addresses.ts';
 import {
   BlockReader,

@@ -13,7 +13,7 @@ import { HEADER_BYTES, plainSeals, type BlockProblem, type Seals } from './block
 import { frameTag, framesLevelOf, type PeerHello } from './hello.ts';
 import type { Inbound } from './inbound.ts';
 import type { Session } from './listener.ts';
-import type { QuietLines } from './quiet-lines.ts';
+import type { QuietLines } from '../lib/quiet-lines.ts';
 import type { Traffic } from './traffic.ts';
 
 export interface InboundPeersOptions {

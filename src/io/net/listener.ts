@@ -33,7 +33,7 @@ import {
 } from './hello.ts';
 import { Inbound } from './inbound.ts';
 import { transcriptOf, type Key, type Keyring } from './secret.ts';
-import type { QuietLines } from './quiet-lines.ts';
+import type { QuietLines } from '../lib/quiet-lines.ts';
 
 export interface PeerListener {
   /** HOST:PORT at which it actually listens. */

@@ -9,7 +9,7 @@ import type { Channel, Clock, Logger, Random } from '../ports.ts';
 import type { Dialled } from './dial.ts';
 import type { Hello, PeerHello } from './hello.ts';
 import { Link, type Failure } from './link.ts';
-import type { QuietLines } from './quiet-lines.ts';
+import type { QuietLines } from '../lib/quiet-lines.ts';
 import type { Traffic } from './traffic.ts';
 
 export interface OutgoingPeerOptions {

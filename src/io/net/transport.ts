@@ -39,7 +39,7 @@ import {
 } from './listener.ts';
 import { OutgoingPeer } from './outgoing-peer.ts';
 import { Keyring } from './secret.ts';
-import { QuietLines } from './quiet-lines.ts';
+import { QuietLines } from '../lib/quiet-lines.ts';
 import { noTraffic, type Traffic } from './traffic.ts';
 
 export interface TransportOptions {

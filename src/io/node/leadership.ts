@@ -13,20 +13,20 @@ import type { SetReducers } from '../../commands/membership.ts';
 import type { FirstAttempts } from '../../projections/next-commands.ts';
 import { readableCommands } from '../../projections/readable-commands.ts';
 import type { Build } from '../../projections/reducers.ts';
-import type { Steps } from '../../projections/steps.ts';
+import type { Steps } from '../../projections/store/steps.ts';
 import type { Effect, NodeId } from '../../raft/types.ts';
 import type { Clock, Confirmation, Logger, Proposed, Role } from '../ports.ts';
-import type { Announcement } from './announcement.ts';
-import type { ClusterView } from './cluster-view.ts';
-import type { Decider } from './decider.ts';
-import type { LogTimeKeeper } from './log-time.ts';
-import { roleIn } from './member-status.ts';
-import type { Proposer } from './proposer.ts';
-import { ELECTION_TICKS, type RaftDriver } from './raft-driver.ts';
-import type { ReadIndex } from './read-index.ts';
-import type { Sender } from './sender.ts';
-import type { StateMachine } from './state-machine.ts';
-import { Turns } from './turns.ts';
+import type { Announcement } from './cluster/announcement.ts';
+import type { ClusterView } from './cluster/cluster-view.ts';
+import type { Decider } from './delivery/decider.ts';
+import type { LogTimeKeeper } from './time/log-time.ts';
+import { roleIn } from './cluster/member-status.ts';
+import type { Proposer } from './proposals/proposer.ts';
+import { ELECTION_TICKS, type RaftDriver } from './consensus/raft-driver.ts';
+import type { ReadIndex } from './consensus/read-index.ts';
+import type { Sender } from './delivery/sender.ts';
+import type { StateMachine } from './consensus/state-machine.ts';
+import { Turns } from '../lib/turns.ts';
 
 /**
  * How long the confirmation by a quorum lets this node send. A member that confirmed it does not

@@ -13,7 +13,7 @@ import type { Admin } from '../../commands/admin.ts';
 import type { Command } from '../../commands/command.ts';
 import type { Observe } from '../../commands/observe.ts';
 import { isLaterEpoch } from '../../log/epoch.ts';
-import { hasPending } from '../../projections/gaps.ts';
+import { hasPending } from '../../projections/series/gaps.ts';
 import type { NodeId, RaftStatus } from '../../raft/types.ts';
 import type {
   AppliedListener,
@@ -30,13 +30,13 @@ import type {
   Proposed,
   View,
 } from '../ports.ts';
-import { recordAdmin } from './admin-records.ts';
-import { isShadowCluster, joinProblem } from './cluster-id.ts';
-import { memberStatuses } from './member-status.ts';
+import { recordAdmin } from './proposals/admin-records.ts';
+import { isShadowCluster, joinProblem } from './cluster/cluster-id.ts';
+import { memberStatuses } from './cluster/member-status.ts';
 import type { NodeModules, NodeOptions } from './options.ts';
 import { makeParts, type NodeParts } from './parts.ts';
-import { ELECTION_TICKS, HEARTBEAT_TICKS } from './raft-driver.ts';
-import type { StartPoint } from './restore.ts';
+import { ELECTION_TICKS, HEARTBEAT_TICKS } from './consensus/raft-driver.ts';
+import type { StartPoint } from './storage/restore.ts';
 import { Ticker } from './ticker.ts';
 
 /** How long a stop waits for notifications that are being sent, and for the disk. */

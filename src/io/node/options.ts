@@ -2,12 +2,12 @@
 
 import type { ApplyConfig } from '../../commands/config.ts';
 import type { Log } from '../../log/log.ts';
-import type { LocalTimeIn } from '../../projections/muting.ts';
+import type { LocalTimeIn } from '../../projections/suppressors/muting.ts';
 import type { Build } from '../../projections/reducers.ts';
 import type { State } from '../../projections/state.ts';
 import type { Clock, Logger, NodeObserver, Notifier, Random, Transport, Vitals } from '../ports.ts';
 import type { SnapshotStore } from '../snapshot-ports.ts';
-import type { HousekeepingOptions } from './housekeeping.ts';
+import type { HousekeepingOptions } from './storage/housekeeping.ts';
 
 /** The configuration file of this process. */
 export interface NodeConfiguration {

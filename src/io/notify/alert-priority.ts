@@ -2,7 +2,7 @@
 
 import { labelValue } from '../../commands/labels.ts';
 import type { NotifiedAlert } from '../../projections/state.ts';
-import type { Steps } from '../../projections/steps.ts';
+import type { Steps } from '../../projections/store/steps.ts';
 
 /** First one alert of each name, then the others; in each part, firing ones before resolved ones. */
 export function* byPriority(alerts: readonly NotifiedAlert[]): Steps<readonly NotifiedAlert[]> {

@@ -8,7 +8,7 @@
 
 import type { Canceller } from '../cancellation.ts';
 import { HttpClientError } from '../http-client/errors.ts';
-import { Patience } from '../lib/patience.ts';
+import { Patience } from '../lib/net/patience.ts';
 import type { Clock, Delivery } from '../ports.ts';
 
 const ANSWER_MS_MAX = 10_000;

@@ -7,7 +7,7 @@
  */
 
 import { byCodePoint } from '../../commands/labels.ts';
-import type { Steps } from '../../projections/steps.ts';
+import type { Steps } from '../../projections/store/steps.ts';
 
 /** The document with its line break. Pure. */
 export function goJson(value: unknown): string {

@@ -31,7 +31,7 @@ import type {
   IntegrationSchema,
   Repeatability,
 } from './integration.ts';
-import { turnToRender } from './long-work.ts';
+import { turnToRender } from '../lib/long-work.ts';
 import type { NotificationTexts } from './notification-texts.ts';
 import { blankOut, blankOutCut, secretsOfUrl } from './redaction.ts';
 

@@ -6,7 +6,7 @@
  */
 
 import * as files from '../lib/secret-files.ts';
-import { turnToRender } from './long-work.ts';
+import { turnToRender } from '../lib/long-work.ts';
 
 export { UnusableSetting } from '../lib/secret-files.ts';
 

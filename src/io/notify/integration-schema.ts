@@ -20,9 +20,9 @@ import {
   url,
   type Shape,
 } from '../config/fields.ts';
-import type { GlobalSettings } from '../config/global.ts';
+import type { GlobalSettings } from '../config/sections/global.ts';
 import { httpConfig, type HttpConfig } from '../config/http-config.ts';
-import { good, type Parsed } from '../config/parsed.ts';
+import { good, type Parsed } from '../lib/parsed.ts';
 import type { Ending, IntegrationSchema } from './integration.ts';
 
 /** A text that stays as it is: a secret, a name of a file, a word. All other texts are templates. */

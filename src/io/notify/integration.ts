@@ -5,8 +5,8 @@
 
 import type { z } from 'zod';
 import type { Cancellation } from '../cancellation.ts';
-import type { GlobalSettings } from '../config/global.ts';
-import type { Parsed } from '../config/parsed.ts';
+import type { GlobalSettings } from '../config/sections/global.ts';
+import type { Parsed } from '../lib/parsed.ts';
 import type { KeptConnections } from '../http-client/kept-connections.ts';
 import type { Line } from '../http-client/line.ts';
 import type { Clock, Delivery, DeliveryResult, RenderedMessage } from '../ports.ts';

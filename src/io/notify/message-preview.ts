@@ -6,15 +6,15 @@
  */
 
 import { integrationKey } from '../../commands/config.ts';
-import { notifiedAlert } from '../../projections/flushes.ts';
-import { receiptFor } from '../../projections/notifications.ts';
-import { routeLabelsOf } from '../../projections/route-labels.ts';
+import { notifiedAlert } from '../../projections/alerts/flushes.ts';
+import { receiptFor } from '../../projections/notifications/notifications.ts';
+import { routeLabelsOf } from '../../projections/match/route-labels.ts';
 import type { Notification, NotifiedAlert, State } from '../../projections/state.ts';
-import type { Steps } from '../../projections/steps.ts';
-import { get } from '../../projections/table.ts';
-import { valueOf } from '../../projections/values.ts';
+import type { Steps } from '../../projections/store/steps.ts';
+import { get } from '../../projections/store/table.ts';
+import { valueOf } from '../../projections/series/values.ts';
 import type { Delivery, Notifier, RenderedMessage } from '../ports.ts';
-import { inParts } from './long-work.ts';
+import { inParts } from '../lib/long-work.ts';
 
 export interface PreviewOptions {
   /** The id of the notification. */

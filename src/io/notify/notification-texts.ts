@@ -7,7 +7,7 @@
 
 import type { NotifiedAlert } from '../../projections/state.ts';
 import { labelsObject } from '../../projections/views.ts';
-import { finished } from '../../projections/steps.ts';
+import { finished } from '../../projections/store/steps.ts';
 import type { Clock, Delivery } from '../ports.ts';
 import { TemplateError } from '../template/errors.ts';
 import { TEMPLATE_LIMITS } from '../template/limits.ts';
@@ -15,7 +15,7 @@ import { htmlEscaped } from '../template/quoting.ts';
 import { routeLabelRenderer } from '../template/route-labels.ts';
 import type { GoValue, RenderContext, StepBudget, Zones } from '../template/values.ts';
 import { byPriority } from './alert-priority.ts';
-import { inParts, turnToRender } from './long-work.ts';
+import { inParts, turnToRender } from '../lib/long-work.ts';
 import {
   templateData,
   templateDataInSteps,

@@ -13,7 +13,7 @@ import type { Delivery, DeliveryResult, Notifier } from '../ports.ts';
 import { TemplateError } from '../template/errors.ts';
 import { BodyMemory, PREVIEW_ROOM } from './body-memory.ts';
 import type { Integration, IntegrationContext, IntegrationSchema } from './integration.ts';
-import { inParts } from './long-work.ts';
+import { inParts } from '../lib/long-work.ts';
 import { preparedTexts, type NotificationTexts } from './notification-texts.ts';
 import { INTEGRATIONS } from './registry.ts';
 import { withSortedAlerts } from './template-data.ts';

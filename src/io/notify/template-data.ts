@@ -7,9 +7,9 @@
  * many times as large as its state.
  */
 
-import { byAlertLabels } from '../../projections/alert-order.ts';
+import { byAlertLabels } from '../../projections/alerts/alert-order.ts';
 import type { Notification, NotifiedAlert } from '../../projections/state.ts';
-import { finished, sorted, type Steps } from '../../projections/steps.ts';
+import { finished, sorted, type Steps } from '../../projections/store/steps.ts';
 import { labelsObject } from '../../projections/views.ts';
 import { alertLink } from '../lib/alert-link.ts';
 import { alertTexts, type Spend } from '../template/alert-texts.ts';

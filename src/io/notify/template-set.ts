@@ -8,7 +8,7 @@
 
 import type { TemplateFile } from '../../commands/config.ts';
 import type { Clock } from '../ports.ts';
-import type { Definition } from '../template/ast.ts';
+import type { Definition } from '../template/parse/ast.ts';
 import { DEFAULT_TEMPLATES } from '../template/default-texts.ts';
 import { TemplateError } from '../template/errors.ts';
 import { Templates, templatesOfFile } from '../template/templates.ts';

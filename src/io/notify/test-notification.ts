@@ -8,7 +8,7 @@
 
 import { integrationKey, type Integration, type Receiver } from '../../commands/config.ts';
 import { fingerprint, labelsFrom, labelsText } from '../../commands/labels.ts';
-import { routeLabelsOf } from '../../projections/route-labels.ts';
+import { routeLabelsOf } from '../../projections/match/route-labels.ts';
 import type { Notification, State } from '../../projections/state.ts';
 import { HttpClientError } from '../http-client/errors.ts';
 import type { Clock, Delivery, DeliveryResult, Notifier } from '../ports.ts';

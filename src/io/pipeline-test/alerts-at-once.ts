@@ -5,9 +5,9 @@
 
 import type { ApplyConfig } from '../../commands/config.ts';
 import { fingerprint, type Labels } from '../../commands/labels.ts';
-import type { LocalTimeIn } from '../../projections/muting.ts';
-import { routingOf } from '../../projections/routing.ts';
-import { SECOND_MS } from '../config/durations.ts';
+import type { LocalTimeIn } from '../../projections/suppressors/muting.ts';
+import { routingOf } from '../../projections/match/routing.ts';
+import { SECOND_MS } from '../lib/time/durations.ts';
 import { play } from './play.ts';
 
 export interface FirstNotifications {

@@ -8,7 +8,7 @@
 import type { Config } from '../../commands/config.ts';
 import { causeFrom } from '../../commands/causes.ts';
 import { labelPairs, labelValue, type Labels } from '../../commands/labels.ts';
-import { SECOND_MS } from '../config/durations.ts';
+import { SECOND_MS } from '../lib/time/durations.ts';
 import { notificationsTo } from './judge.ts';
 import type {
   AlertPattern,

@@ -11,16 +11,16 @@ import type { Labels } from '../../commands/labels.ts';
 import type { Matcher } from '../../commands/matchers.ts';
 import { decodeBatch } from '../../log/codec.ts';
 import { INITIAL_STATE } from '../../projections/initial.ts';
-import { rowAt, rowsOf } from '../../projections/pages.ts';
-import { silenceStatus } from '../../projections/silences.ts';
+import { rowAt, rowsOf } from '../../projections/store/pages.ts';
+import { silenceStatus } from '../../projections/suppressors/silences.ts';
 import type { State } from '../../projections/state.ts';
-import { entries } from '../../projections/table.ts';
+import { entries } from '../../projections/store/table.ts';
 import type { Transition } from '../../projections/transitions.ts';
-import { bad, good, type Parsed } from '../config/parsed.ts';
-import { COMMANDS, Fold } from '../replay/fold.ts';
-import { entryUpTo } from '../replay/range.ts';
-import type { Recording } from '../replay/recording.ts';
-import { stateAt, stateBeforeLog, type StateAt } from '../replay/state-at.ts';
+import { bad, good, type Parsed } from '../lib/parsed.ts';
+import { COMMANDS, Fold } from '../replay/recording/fold.ts';
+import { entryUpTo } from '../replay/recording/range.ts';
+import type { Recording } from '../replay/recording/recording.ts';
+import { stateAt, stateBeforeLog, type StateAt } from '../replay/recording/state-at.ts';
 
 /** All times are epoch milliseconds. */
 export interface Incident {

@@ -6,7 +6,7 @@
  */
 
 import { causeFrom } from '../../commands/causes.ts';
-import { durationText } from '../config/durations.ts';
+import { durationText } from '../lib/time/durations.ts';
 import { alertsText, isNamed, nameAll, nameSome } from './alert-patterns.ts';
 import { ALWAYS, isIn, spanText } from './test-times.ts';
 import { paired } from './pairing.ts';

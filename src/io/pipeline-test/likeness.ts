@@ -1,7 +1,7 @@
 /** How similar the run of a test is to the recorded incident. Pure. */
 
 import { fingerprint } from '../../commands/labels.ts';
-import { durationText } from '../config/durations.ts';
+import { durationText } from '../lib/time/durations.ts';
 import type { Incident, RecordedAttempt } from './incident.ts';
 import { paired } from './pairing.ts';
 import type { PipelineTest } from './pipeline-test.ts';

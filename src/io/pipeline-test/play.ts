@@ -8,12 +8,12 @@
 import type { Command } from '../../commands/command.ts';
 import type { ApplyConfig, Config } from '../../commands/config.ts';
 import { fingerprint, type Labels } from '../../commands/labels.ts';
-import { alertLabels } from '../../projections/checks.ts';
+import { alertLabels } from '../../projections/match/checks.ts';
 import { INITIAL_STATE } from '../../projections/initial.ts';
-import type { LocalTimeIn } from '../../projections/muting.ts';
+import type { LocalTimeIn } from '../../projections/suppressors/muting.ts';
 import { Projection } from '../../projections/projection.ts';
 import { REDUCERS_MAX } from '../../projections/reducers.ts';
-import { get } from '../../projections/table.ts';
+import { get } from '../../projections/store/table.ts';
 import type { State } from '../../projections/state.ts';
 import type { Transition } from '../../projections/transitions.ts';
 import {
@@ -21,8 +21,8 @@ import {
   downDuring,
   type ModelledTry,
   type Outcomes,
-} from '../replay/outcome-models.ts';
-import { VirtualLeader, type VirtualLog } from '../replay/virtual-leader.ts';
+} from '../replay/what-if/outcome-models.ts';
+import { VirtualLeader, type VirtualLog } from '../replay/what-if/virtual-leader.ts';
 import { inputsOf } from './inputs.ts';
 import type { PipelineTest } from './pipeline-test.ts';
 

@@ -7,7 +7,7 @@
  * port.
  */
 
-import { bad, good, type Parsed } from '../config/parsed.ts';
+import { bad, good, type Parsed } from '../lib/parsed.ts';
 
 /** A value for each interval; null where there is no reading. */
 export type Samples = readonly (number | null)[];

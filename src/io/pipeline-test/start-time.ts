@@ -1,8 +1,8 @@
 /** The start time of a test: with a zone offset, or a local time with a time zone. */
 
-import { bad, good, type Parsed } from '../config/parsed.ts';
-import { parsePoint } from '../replay/point.ts';
-import { zoneNamed } from '../replay/zone.ts';
+import { bad, good, type Parsed } from '../lib/parsed.ts';
+import { parsePoint } from '../replay/recording/point.ts';
+import { zoneNamed } from '../lib/time/zone.ts';
 
 /** A Monday; the default for tests that do not depend on the start time. */
 export const DEFAULT_START_AT = Date.parse('2026-01-05T00:00:00Z');

@@ -5,7 +5,7 @@
  * Promise: pure; the result can be written to a file and read back.
  */
 
-import { MINUTE_MS, SECOND_MS } from '../config/durations.ts';
+import { MINUTE_MS, SECOND_MS } from '../lib/time/durations.ts';
 import type { Incident, Reading, RecordedAttempt } from './incident.ts';
 import type { PersonsDeed, PipelineTest, TestReceiver } from './pipeline-test.ts';
 import type { Samples } from './series-notation.ts';

@@ -10,7 +10,7 @@ import type { CauseKind } from '../../commands/causes.ts';
 import { NOTIFY_REASONS, WITHHOLD_REASONS } from '../../commands/decisions.ts';
 import { labelsFrom, annotationsFrom } from '../../commands/labels.ts';
 import { LIMITS } from '../../commands/limits.ts';
-import { parseDuration } from '../config/durations.ts';
+import { parseDuration } from '../lib/time/durations.ts';
 import {
   duration,
   exclusive,
@@ -27,7 +27,7 @@ import {
 import { labelFields } from '../config/label-fields.ts';
 import { parseMatchers } from '../config/matcher-text.ts';
 import { didYouMean } from '../config/nearest.ts';
-import { bad, good, type Parsed } from '../config/parsed.ts';
+import { bad, good, type Parsed } from '../lib/parsed.ts';
 import { parseSpan, type Span } from './test-times.ts';
 import type { AlertPattern } from './pipeline-test.ts';
 import { parseSamples } from './series-notation.ts';

@@ -2,7 +2,7 @@
 
 import { Document, isMap, isScalar, isSeq, type Node } from 'yaml';
 import { labelPairs, type Labels } from '../../commands/labels.ts';
-import { durationText } from '../config/durations.ts';
+import { durationText } from '../lib/time/durations.ts';
 import { matcherLine } from './matchers-text.ts';
 import type {
   ExpectedNotification,

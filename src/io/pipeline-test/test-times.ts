@@ -1,7 +1,7 @@
 /** Times of a test: spans since its start, such as `72s`, and ranges such as `72s..75s`. */
 
-import { durationText, parseDuration, SECOND_MS } from '../config/durations.ts';
-import { bad, good, type Parsed } from '../config/parsed.ts';
+import { durationText, parseDuration, SECOND_MS } from '../lib/time/durations.ts';
+import { bad, good, type Parsed } from '../lib/parsed.ts';
 
 /** Milliseconds since the start of the test; both ends belong to it. */
 export interface Span {

@@ -2,7 +2,7 @@
 
 import { causeFrom, causeWords } from '../../commands/causes.ts';
 import { fingerprint, type Labels } from '../../commands/labels.ts';
-import { durationText } from '../config/durations.ts';
+import { durationText } from '../lib/time/durations.ts';
 import { alertsText, isNamed } from './alert-patterns.ts';
 import { matchersText } from './matchers-text.ts';
 import type { ExpectedNotification, PipelineTest } from './pipeline-test.ts';

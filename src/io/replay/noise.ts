@@ -7,15 +7,15 @@
 
 import type { Check } from '../../commands/config.ts';
 import { labelValue, sameLabels, type Labels } from '../../commands/labels.ts';
-import { alertLabels } from '../../projections/checks.ts';
-import { routesOf, routingOf } from '../../projections/routing.ts';
+import { alertLabels } from '../../projections/match/checks.ts';
+import { routesOf, routingOf } from '../../projections/match/routing.ts';
 import type { State } from '../../projections/state.ts';
-import { entries } from '../../projections/table.ts';
-import { labelsInKey } from './recorded-lookup.ts';
-import type { Replay } from './run.ts';
+import { entries } from '../../projections/store/table.ts';
+import { labelsInKey } from './recording/recorded-lookup.ts';
+import type { Replay } from './recording/run.ts';
 import { receiverOf } from './story/names.ts';
-import type { TimelineEvent } from './timeline-event.ts';
-import { offsetAt } from './zone.ts';
+import type { TimelineEvent } from './timeline/timeline-event.ts';
+import { offsetAt } from '../lib/time/zone.ts';
 
 /** What rows are made by: `check`, `receiver`, `hour`, or any label. */
 export type Dimension = string;

@@ -7,7 +7,7 @@
 import { encodeCanonical } from '../../log/codec.ts';
 import type { Digest } from '../../log/disk.ts';
 import { checkState } from '../../projections/invariants.ts';
-import { pagesOf, storedPage } from '../../projections/snapshot-pages.ts';
+import { pagesOf, storedPage } from '../../projections/store/snapshot-pages.ts';
 import type { State } from '../../projections/state.ts';
 import { buildAt } from './builds.ts';
 import { LawBroken } from './checker.ts';

@@ -11,8 +11,8 @@ import { buildAt } from './builds.ts';
 import { LawBroken } from './checker.ts';
 import type { SimulatedCluster } from './cluster.ts';
 import type { Host } from './host.ts';
-import { DESCRIPTORS_MIN, TRANSFER_PAUSE_MS } from '../node/fitness.ts';
-import { FITNESS_LEVEL } from '../node/wire.ts';
+import { DESCRIPTORS_MIN, TRANSFER_PAUSE_MS } from '../node/cluster/fitness.ts';
+import { FITNESS_LEVEL } from '../node/consensus/wire.ts';
 import { FAIR_WEATHER } from './network.ts';
 
 /** The longest time from the loss of outgoing connections until notifications continue. */

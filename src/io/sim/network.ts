@@ -6,7 +6,7 @@
  * give the same arrivals. A frame in transit to a killed process is lost.
  */
 
-import { FITNESS_LEVEL, numberIn } from '../node/wire.ts';
+import { FITNESS_LEVEL, numberIn } from '../node/consensus/wire.ts';
 import type { Channel, PeerAddress, PeerReceiver, Transport } from '../ports.ts';
 import type { SeededRandom } from './seeded-random.ts';
 import type { VirtualClock } from './virtual-clock.ts';

@@ -9,11 +9,11 @@
 import type { Compressor, Digest, Disk } from '../../log/disk.ts';
 import type { LogIdentity } from '../../log/entry.ts';
 import type { Log } from '../../log/log.ts';
-import type { LocalTimeIn } from '../../projections/muting.ts';
-import { SyncTimes, timedDisk } from '../node/sync-times.ts';
+import type { LocalTimeIn } from '../../projections/suppressors/muting.ts';
+import { SyncTimes, timedDisk } from '../node/cluster/sync-times.ts';
 import { Node } from '../node/node.ts';
 import type { NodeOptions } from '../node/options.ts';
-import { openData } from '../node/open.ts';
+import { openData } from '../node/storage/open.ts';
 import type { HeapUse, Logger, NodeObserver, Notifier, Random, Transport } from '../ports.ts';
 import type { SnapshotStore } from '../snapshot-ports.ts';
 import type { Build } from '../../projections/reducers.ts';

@@ -1,12 +1,12 @@
 /** The laws of version 8 of the fold: no tick is lost in a send, and no alert shows an old reading. */
 
 import type { Batch } from '../../commands/command.ts';
-import { hasMissedTick } from '../../projections/missed-ticks.ts';
-import { rowAt } from '../../projections/pages.ts';
+import { hasMissedTick } from '../../projections/alerts/missed-ticks.ts';
+import { rowAt } from '../../projections/store/pages.ts';
 import { catchesUpTicks, tracksValues } from '../../projections/reducers.ts';
 import type { State } from '../../projections/state.ts';
-import { get } from '../../projections/table.ts';
-import { valueOfBreach } from '../../projections/values.ts';
+import { get } from '../../projections/store/table.ts';
+import { valueOfBreach } from '../../projections/series/values.ts';
 import { LawBroken } from './checker.ts';
 import type { Host } from './host.ts';
 

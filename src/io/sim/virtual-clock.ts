@@ -6,7 +6,7 @@
  * process runs. A task that reads too many rows of the state without a pause is an error.
  */
 
-import { rowsVisited } from '../../projections/visited.ts';
+import { rowsVisited } from '../../projections/store/visited.ts';
 import type { Clock } from '../ports.ts';
 import type { VirtualTime } from './virtual-time.ts';
 

@@ -13,9 +13,9 @@ import {
   stateFrom,
   storedPageInSteps,
   type StatePage,
-} from '../../projections/snapshot-pages.ts';
+} from '../../projections/store/snapshot-pages.ts';
 import type { State } from '../../projections/state.ts';
-import type { Steps } from '../../projections/steps.ts';
+import type { Steps } from '../../projections/store/steps.ts';
 import type { Manifest } from '../snapshot-ports.ts';
 import { CHUNK_KEYS, chunkKey, MANIFEST_KEYS, sha256Hex, type Chunk } from './format.ts';
 import {
@@ -31,7 +31,7 @@ import {
 import { READ_AHEAD, readChunk, readPages } from './read.ts';
 import { PageHashes } from './root.ts';
 import { notificationsFirst, SharedTexts } from './shared-texts.ts';
-import type { EventLoopYield } from './event-loop-yield.ts';
+import type { EventLoopYield } from '../lib/event-loop-yield.ts';
 import type { KeyValues, KeyValueWrite } from './key-value.ts';
 import { BATCH_KEYS_MAX, type SnapshotWrites } from './writes.ts';
 

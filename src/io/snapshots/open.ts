@@ -1,6 +1,6 @@
 /** Opens the snapshot store of a data directory, in LevelDB. */
 
-import { realPace, type Pace } from './event-loop-yield.ts';
+import { realPace, type Pace } from '../lib/event-loop-yield.ts';
 import { LevelKeyValues } from './leveldb/key-values.ts';
 import { openLevel, type LevelRefusalCode } from './leveldb/open.ts';
 import { openStoreIn, type OpenedSnapshotStore, type StoreOptions } from './store.ts';

@@ -8,7 +8,7 @@
  */
 
 import { createHash } from 'node:crypto';
-import type { Steps } from '../../projections/steps.ts';
+import type { Steps } from '../../projections/store/steps.ts';
 
 /** The length of each part but the last. */
 export const PART_BYTES = 1024 * 1024;

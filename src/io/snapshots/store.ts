@@ -10,7 +10,7 @@
 
 import { INITIAL_STATE } from '../../projections/initial.ts';
 import { REDUCERS_MAX } from '../../projections/reducers.ts';
-import { UnusableSnapshot } from '../../projections/snapshot-pages.ts';
+import { UnusableSnapshot } from '../../projections/store/snapshot-pages.ts';
 import type { State } from '../../projections/state.ts';
 import type {
   FoldedReadings,
@@ -46,7 +46,7 @@ import {
   wasReceived,
 } from './read.ts';
 import { ChunkReferences } from './references.ts';
-import { realPace, EventLoopYield, type Pace } from './event-loop-yield.ts';
+import { realPace, EventLoopYield, type Pace } from '../lib/event-loop-yield.ts';
 import { SnapshotWrites } from './writes.ts';
 
 export interface StoreOptions {

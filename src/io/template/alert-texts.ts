@@ -10,10 +10,10 @@ import { labelPairs, labelValue, type Labels } from '../../commands/labels.ts';
 import type { AlertTexts } from '../../projections/views.ts';
 import { TemplateError } from './errors.ts';
 import { programOf, rendered } from './executor.ts';
-import { mapOf } from './functions.ts';
+import { mapOf } from './functions/functions.ts';
 import { TEMPLATE_LIMITS } from './limits.ts';
-import { parseSource } from './parser.ts';
-import { QUERY_FUNCTIONS, RULE_FUNCTIONS } from './rule-functions.ts';
+import { parseSource } from './parse/parser.ts';
+import { QUERY_FUNCTIONS, RULE_FUNCTIONS } from './functions/rule-functions.ts';
 import { STRING_MAP } from './types.ts';
 import { GoStruct, type GoStructType, type RenderContext } from './values.ts';
 

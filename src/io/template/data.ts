@@ -4,7 +4,7 @@
  */
 
 import { byBytes } from './bytes.ts';
-import { joined, mapOf } from './functions.ts';
+import { joined, mapOf } from './functions/functions.ts';
 import { ZERO_TIME } from './time.ts';
 import { getter, STRINGS } from './types.ts';
 import {

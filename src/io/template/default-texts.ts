@@ -5,7 +5,7 @@
  * Names that begin with `__` are shared parts; users call them in their own templates, too.
  */
 
-import type { Source } from './ast.ts';
+import type { Source } from './parse/ast.ts';
 import { DEFAULT_EMAIL } from './default-email.ts';
 
 const PARTS = String.raw`

@@ -1,6 +1,6 @@
 /** An error in a template or its execution, with its place. */
 
-import { placeOf, type At, type Place } from './ast.ts';
+import { placeOf, type At, type Place } from './parse/ast.ts';
 
 export class TemplateError extends Error {
   override readonly name = 'TemplateError';

@@ -6,7 +6,7 @@
  * `TEMPLATE_LIMITS.output` characters, for every template.
  */
 
-import type { At, BranchNode, CallNode, Node, Pipeline, RangeNode } from './ast.ts';
+import type { At, BranchNode, CallNode, Node, Pipeline, RangeNode } from './parse/ast.ts';
 import { joinedBytes } from './bytes.ts';
 import { TemplateError } from './errors.ts';
 import { sortedKeys, textOf } from './format.ts';

@@ -3,7 +3,7 @@
  * arguments are checked as Go does, with its messages. Pure.
  */
 
-import type { At, Command, Operand, Pipeline } from './ast.ts';
+import type { At, Command, Operand, Pipeline } from './parse/ast.ts';
 import { TemplateError } from './errors.ts';
 import { faultOf, type Frame } from './run.ts';
 import { DURATION, LOCATION, duration, TIME_METHODS } from './time.ts';

@@ -1,6 +1,6 @@
 /** One rendering: its output, its used steps, and its variables. Pure. */
 
-import type { At } from './ast.ts';
+import type { At } from './parse/ast.ts';
 import { TemplateError } from './errors.ts';
 import { TEMPLATE_LIMITS } from './limits.ts';
 import type { GoRun, GoValue, RenderContext, StepBudget, Zones } from './values.ts';

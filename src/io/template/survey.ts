@@ -2,7 +2,7 @@
  * The templates that a source defines and calls, to check a configuration before it is used. Pure.
  */
 
-import type { CallNode, Definition, Node, Source } from './ast.ts';
+import type { CallNode, Definition, Node, Source } from './parse/ast.ts';
 import { parsedSource, templatesOfFile } from './templates.ts';
 
 export interface Survey {

@@ -5,16 +5,16 @@
  * template; a fault is a {@link TemplateError} that names file, line and column.
  */
 
-import { isBlank, type Definition, type Node, type Source } from './ast.ts';
-import { BUILTINS } from './builtins.ts';
+import { isBlank, type Definition, type Node, type Source } from './parse/ast.ts';
+import { BUILTINS } from './functions/builtins.ts';
 import { TemplateError } from './errors.ts';
 import { programOf, rendered } from './executor.ts';
-import { ALERTMANAGER_FUNCTIONS } from './functions.ts';
-import { hintForFunction } from './foreign-functions.ts';
+import { ALERTMANAGER_FUNCTIONS } from './functions/functions.ts';
+import { hintForFunction } from './functions/foreign-functions.ts';
 import { HtmlPrograms } from './html/programs.ts';
 import { TEMPLATE_LIMITS } from './limits.ts';
 import type { FunctionSet } from './operands.ts';
-import { parseSource, type ParsedSource } from './parser.ts';
+import { parseSource, type ParsedSource } from './parse/parser.ts';
 import type { Lookup, Program } from './run.ts';
 import type { GoValue, RenderContext } from './values.ts';
 

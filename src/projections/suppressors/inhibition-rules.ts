@@ -3,8 +3,8 @@
 import type { Config, InhibitRule } from '../../commands/config.ts';
 import { labelValue, type Labels } from '../../commands/labels.ts';
 import type { Matcher } from '../../commands/matchers.ts';
-import { IndexPart, MatcherIndex } from '../matcher-index.ts';
-import type { Steps } from '../steps.ts';
+import { IndexPart, MatcherIndex } from '../match/matcher-index.ts';
+import type { Steps } from '../store/steps.ts';
 
 /** The source matchers and the `equal` labels, which many rules share. */
 export interface SourceKind {

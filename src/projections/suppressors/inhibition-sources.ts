@@ -8,11 +8,11 @@
  */
 
 import type { Labels } from '../../commands/labels.ts';
-import { placeOf } from '../row-page.ts';
+import { placeOf } from '../store/row-page.ts';
 import type { Alert } from '../state.ts';
-import { sorted, type Steps } from '../steps.ts';
-import { changedDirectories, changesIn, type RowChange } from '../table-changes.ts';
-import { changedTableInSteps, emptyTable, get, type Table } from '../table.ts';
+import { sorted, type Steps } from '../store/steps.ts';
+import { changedDirectories, changesIn, type RowChange } from '../store/table-changes.ts';
+import { changedTableInSteps, emptyTable, get, type Table } from '../store/table.ts';
 import {
   sourceKey,
   type InhibitionRules,

@@ -1,7 +1,7 @@
 /** Time intervals mute the alerts of a route, inside mute intervals and outside active ones. */
 
-import { mutingIntervalsOf } from '../muting.ts';
-import { routingOf } from '../routing.ts';
+import { mutingIntervalsOf } from './muting.ts';
+import { routingOf } from '../match/routing.ts';
 import type { Suppressor } from './suppressor.ts';
 
 /** The subjects are the names of the intervals. */

@@ -1,12 +1,12 @@
 /** Silences mute the alerts that all their matchers match, while they are active. */
 
 import type { Labels } from '../../commands/labels.ts';
-import { IndexPart, MatcherIndex } from '../matcher-index.ts';
-import { silenceStatus } from '../silences.ts';
+import { IndexPart, MatcherIndex } from '../match/matcher-index.ts';
+import { silenceStatus } from './silences.ts';
 import type { Silence } from '../state.ts';
-import type { Steps } from '../steps.ts';
-import { entriesOf } from '../table-changes.ts';
-import type { Table } from '../table.ts';
+import type { Steps } from '../store/steps.ts';
+import { entriesOf } from '../store/table-changes.ts';
+import type { Table } from '../store/table.ts';
 import type { Suppressor } from './suppressor.ts';
 
 /** The subjects are the ids of the silences. */

@@ -7,7 +7,7 @@
 
 import type { CauseKind } from '../../commands/causes.ts';
 import type { Labels } from '../../commands/labels.ts';
-import type { LocalTimeIn } from '../muting.ts';
+import type { LocalTimeIn } from './muting.ts';
 import type { State } from '../state.ts';
 
 export interface StateAtTime {

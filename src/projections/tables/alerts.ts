@@ -2,7 +2,7 @@
 
 import { labelsText, type Labels } from '../../commands/labels.ts';
 import type { ByClientClock } from '../client-time.ts';
-import { entries, type Table } from '../table.ts';
+import { entries, type Table } from '../store/table.ts';
 import { keyed, section } from './layout.ts';
 
 export interface Alert extends ByClientClock {

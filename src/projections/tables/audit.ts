@@ -2,7 +2,7 @@
 
 import { actorText, type Actor } from '../../commands/actor.ts';
 import type { AdminAction } from '../../commands/admin.ts';
-import { rowsOf, type Pages } from '../pages.ts';
+import { rowsOf, type Pages } from '../store/pages.ts';
 import { numbered, section } from './layout.ts';
 
 /** An action of a user, or of a node for a user. Numbered from 1 in the order of the log. */

@@ -3,7 +3,7 @@
  * row.
  */
 
-import { entries, type Table } from '../table.ts';
+import { entries, type Table } from '../store/table.ts';
 import { keyed, section } from './layout.ts';
 
 /**

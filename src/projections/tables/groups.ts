@@ -3,8 +3,8 @@
 import type { Muted, Reason } from '../../commands/decisions.ts';
 import type { Receipt } from '../../commands/delivery.ts';
 import type { Labels } from '../../commands/labels.ts';
-import { sorted } from '../steps.ts';
-import { entries, type Table } from '../table.ts';
+import { sorted } from '../store/steps.ts';
+import { entries, type Table } from '../store/table.ts';
 import { keyed, section, type StoredForm } from './layout.ts';
 
 export interface Group {

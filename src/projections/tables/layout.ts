@@ -3,11 +3,11 @@
  * prints them. A file of this folder defines each table; `../tables.ts` lists them.
  */
 
-import type { Pages } from '../pages.ts';
-import type { UnderKeys } from '../row-page.ts';
-import type { Steps } from '../steps.ts';
-import { emptyTable, type Table } from '../table.ts';
-import type { Timers } from '../timers.ts';
+import type { Pages } from '../store/pages.ts';
+import type { UnderKeys } from '../store/row-page.ts';
+import type { Steps } from '../store/steps.ts';
+import { emptyTable, type Table } from '../store/table.ts';
+import type { Timers } from '../store/timers.ts';
 
 /** One row, which is one page. */
 export interface WholeLayout<Row> {

@@ -1,7 +1,7 @@
 /** Series and the results of checks on them: names, breaches, the time of the last reading. */
 
 import { labelsText } from '../../commands/labels.ts';
-import { rowAt, rowsOf, type Pages } from '../pages.ts';
+import { rowAt, rowsOf, type Pages } from '../store/pages.ts';
 import type { AppliedConfig } from './config.ts';
 import type { Facts } from './facts.ts';
 import { numbered, section, type StoredForm } from './layout.ts';

@@ -3,7 +3,7 @@
 import type { Labels } from '../../commands/labels.ts';
 import { matcherText, type Matcher } from '../../commands/matchers.ts';
 import type { ByClientClock } from '../client-time.ts';
-import { entries, type Table } from '../table.ts';
+import { entries, type Table } from '../store/table.ts';
 import { keyed, section } from './layout.ts';
 
 export interface Silence extends ByClientClock {

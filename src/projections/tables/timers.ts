@@ -1,6 +1,6 @@
 /** Deadlines: three indexes of timers. */
 
-import { dueTimers, type Timers } from '../timers.ts';
+import { dueTimers, type Timers } from '../store/timers.ts';
 import { section, timers } from './layout.ts';
 
 interface AllTimers {

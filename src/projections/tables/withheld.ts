@@ -1,6 +1,6 @@
 /** What each silence has withheld, by the id of the silence. */
 
-import { entries, type Table } from '../table.ts';
+import { entries, type Table } from '../store/table.ts';
 import { keyed, section } from './layout.ts';
 
 export interface Withheld {

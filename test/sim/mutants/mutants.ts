@@ -14,12 +14,12 @@ export interface Mutant {
 
 import { FRAME_MUTANTS } from './frame-mutants.ts';
 
-const ANNOUNCEMENT = 'src/io/node/announcement.ts';
-const DRIVER = 'src/io/node/raft-driver.ts';
+const ANNOUNCEMENT = 'src/io/node/cluster/announcement.ts';
+const DRIVER = 'src/io/node/consensus/raft-driver.ts';
 const LEADERSHIP = 'src/io/node/leadership.ts';
-const MACHINE = 'src/io/node/state-machine.ts';
-const PROPOSER = 'src/io/node/proposer.ts';
-const SENDER = 'src/io/node/sender.ts';
+const MACHINE = 'src/io/node/consensus/state-machine.ts';
+const PROPOSER = 'src/io/node/proposals/proposer.ts';
+const SENDER = 'src/io/node/delivery/sender.ts';
 
 export const MUTANTS: readonly Mutant[] = [
   ...FRAME_MUTANTS,
@@ -105,7 +105,7 @@ export const MUTANTS: readonly Mutant[] = [
     name: 'the session of a request is not remembered',
     edits: [
       {
-        file: 'src/projections/requests.ts',
+        file: 'src/projections/cluster/requests.ts',
         was: '  return isNew;\n',
         becomes: '  return true;\n',
       },
@@ -125,7 +125,7 @@ export const MUTANTS: readonly Mutant[] = [
     name: 'a notification is sent when its attempt is decided, before it is committed',
     edits: [
       {
-        file: 'src/io/node/decider.ts',
+        file: 'src/io/node/delivery/decider.ts',
         was: 'const result = await propose([command]);',
         becomes: `if (command.kind === 'attempt') sender.start(command);\nconst result = await propose([command]);`,
       },
@@ -161,7 +161,7 @@ export const MUTANTS: readonly Mutant[] = [
     name: 'a possible duplicate is not marked as one',
     edits: [
       {
-        file: 'src/projections/notifications.ts',
+        file: 'src/projections/notifications/notifications.ts',
         was: 'else tryAgain(tx, id, { ...tried, uncertain: true }, command);',
         becomes: 'else tryAgain(tx, id, tried, command);',
       },
@@ -195,7 +195,7 @@ export const MUTANTS: readonly Mutant[] = [
     name: 'time in which nothing listened counts towards `for`',
     edits: [
       {
-        file: 'src/projections/series.ts',
+        file: 'src/projections/series/series.ts',
         was: 'const dueAt = firesAt(tx.facts, breach);',
         becomes: 'const dueAt = breach.firesAt; void firesAt;',
       },
@@ -205,7 +205,7 @@ export const MUTANTS: readonly Mutant[] = [
     name: 'the wall clock of a leader goes into the log as it is',
     edits: [
       {
-        file: 'src/io/node/log-clock.ts',
+        file: 'src/io/node/time/log-clock.ts',
         was: 'this.#time += elapsed;',
         becomes: 'this.#time = Math.max(this.#time + elapsed, this.#modules.clock.now());',
       },
@@ -215,18 +215,22 @@ export const MUTANTS: readonly Mutant[] = [
     name: 'a leader follows its own clock whatever the clocks of the others show',
     edits: [
       {
-        file: 'src/io/node/log-clock.ts',
+        file: 'src/io/node/time/log-clock.ts',
         was: 'return Math.min(Math.max(before, own + low), own + high);',
         becomes: 'void [before, low, high]; return own;',
       },
-      { file: 'src/io/node/clock-check.ts', was: 'far.length > voters / 2', becomes: 'voters < 0' },
+      {
+        file: 'src/io/node/time/clock-check.ts',
+        was: 'far.length > voters / 2',
+        becomes: 'voters < 0',
+      },
     ],
   },
   {
     name: 'messages that carry more than two entries are never sent',
     edits: [
       {
-        file: 'src/io/node/peers.ts',
+        file: 'src/io/node/consensus/peers.ts',
         was: "if (message.type === 'append') {",
         becomes: `if (message.type === 'append' && message.entries.length > 2) continue;\nif (message.type === 'append') {`,
       },
@@ -246,7 +250,7 @@ export const MUTANTS: readonly Mutant[] = [
     name: 'a member ignores what others remember of it',
     edits: [
       {
-        file: 'src/io/node/rollback-check.ts',
+        file: 'src/io/node/cluster/rollback-check.ts',
         was: 'if (isBefore(this.#options.start, place))',
         becomes: 'if (isBefore(place, place))',
       },
@@ -256,22 +260,22 @@ export const MUTANTS: readonly Mutant[] = [
     name: 'a member votes before others have reported what they remember of it',
     edits: [
       {
-        file: 'src/io/node/rollback-check.ts',
+        file: 'src/io/node/cluster/rollback-check.ts',
         was: 'this.#ticks >= WAIT_TICKS ||',
         becomes: 'this.#ticks < WAIT_TICKS ||',
       },
       {
-        file: 'src/io/node/rollback-check.ts',
+        file: 'src/io/node/cluster/rollback-check.ts',
         was: 'return this.#isOver || !isOfElection(type);',
         becomes: 'return true || isOfElection(type);',
       },
       {
-        file: 'src/io/node/rollback-check.ts',
+        file: 'src/io/node/cluster/rollback-check.ts',
         was: '    this.#ask(from);\n    return this.#isOver;',
         becomes: '    return true;',
       },
       {
-        file: 'src/io/node/rollback-check.ts',
+        file: 'src/io/node/cluster/rollback-check.ts',
         was: 'for (const node of others()) this.#ask(node);',
         becomes: 'if (this.#ticks % 30 === 29) for (const node of others()) this.#ask(node);',
       },
@@ -281,7 +285,7 @@ export const MUTANTS: readonly Mutant[] = [
     name: 'an uncommitted place of a follower is remembered as one that it holds',
     edits: [
       {
-        file: 'src/io/node/held-places.ts',
+        file: 'src/io/node/cluster/held-places.ts',
         was: "type === 'appendReply' && message.ok ? message.index : 0",
         becomes: "type === 'appendReply' ? message.index : 0",
       },
@@ -331,7 +335,7 @@ export const MUTANTS: readonly Mutant[] = [
     name: 'a build proposes the new rules of the fold as soon as it has them',
     edits: [
       {
-        file: 'src/io/node/membership.ts',
+        file: 'src/io/node/cluster/membership.ts',
         was: 'Math.min(this.#build.reducersWanted, ...runnable)',
         becomes: 'Math.min(this.#build.reducersMax, ...runnable)',
       },
@@ -351,7 +355,7 @@ export const MUTANTS: readonly Mutant[] = [
     name: 'the actor is written before every member can read it',
     edits: [
       {
-        file: 'src/io/node/admin-records.ts',
+        file: 'src/io/node/proposals/admin-records.ts',
         was: 'if (!recordsActors(state)) return null;',
         becomes: '',
       },
@@ -361,7 +365,7 @@ export const MUTANTS: readonly Mutant[] = [
     name: 'a log that begins after a snapshot is folded without it',
     edits: [
       {
-        file: 'src/io/node/restore.ts',
+        file: 'src/io/node/storage/restore.ts',
         was: 'return log.firstIndex <= 1 ? null : noBase(log, problems);',
         becomes: 'return log.firstIndex < 0 ? noBase(log, problems) : null;',
       },
@@ -371,7 +375,7 @@ export const MUTANTS: readonly Mutant[] = [
     name: 'a snapshot that came from the leader is put over a newer log at the next start',
     edits: [
       {
-        file: 'src/io/node/restore.ts',
+        file: 'src/io/node/storage/restore.ts',
         was: 'if (index <= log.hardState.commit || (chain !== undefined && hex(chain) === manifest.chain))',
         becomes: 'if (index < 0 && chain !== undefined)',
       },
@@ -381,7 +385,7 @@ export const MUTANTS: readonly Mutant[] = [
     name: 'a frame is sent to a member whose build does not read it',
     edits: [
       {
-        file: 'src/io/node/fitness-watch.ts',
+        file: 'src/io/node/cluster/fitness-watch.ts',
         was: 'return (this.#modules.framesLevel(node) ?? 0) >= FITNESS_LEVEL;',
         becomes: 'return (this.#modules.framesLevel(node) ?? 0) >= 0 && FITNESS_LEVEL > 0;',
       },

@@ -1,6 +1,6 @@
 /** The report as a table or as JSON. */
 
-import { tableLines, type Column } from '../render-table.ts';
+import { tableLines, type Column } from '../shared/render-table.ts';
 import type { Spread, ChaosReport } from './report.ts';
 
 export interface Run {

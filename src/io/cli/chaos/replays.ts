@@ -2,8 +2,8 @@
  * The logs of all members, replayed to one index: they must give the same state.
  */
 
-import { openRecording } from '../../replay/recording.ts';
-import { Replay } from '../../replay/run.ts';
+import { openRecording } from '../../replay/recording/recording.ts';
+import { Replay } from '../../replay/recording/run.ts';
 import type { Member } from './member.ts';
 
 export interface Replayed {

@@ -4,7 +4,7 @@
  * Pure: knows no process, no clock and no stream.
  */
 
-import { EXIT, type ExitCode } from '../../daemon/exit.ts';
+import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import type { FaultKind } from './faults.ts';
 import type { ReceivedNotification } from './inbox.ts';
 import type { Push } from './load.ts';

@@ -5,7 +5,7 @@ import type { HttpEnv } from '../../http/env.ts';
 import type { HttpModules } from '../../http/modules.ts';
 import { pastRoutes } from '../../http/past-routes.ts';
 import { httpTexts } from '../http-texts.ts';
-import { realClock, realRandom } from '../system-ports.ts';
+import { realClock, realRandom } from '../process/system-ports.ts';
 import type { PastNode } from './past-node.ts';
 import { recordedMessage } from './recorded-message.ts';
 import type { HistorySettings } from './protocol.ts';

@@ -8,12 +8,12 @@
 import type { Hono } from 'hono';
 import type { LogTime, View } from '../../ports.ts';
 import type { HttpEnv } from '../../http/env.ts';
-import { parsePoint, type Point } from '../../replay/point.ts';
-import { limitedTo, openRecording, type Recording } from '../../replay/recording.ts';
-import { earliestKnown } from '../../replay/range.ts';
-import { stateAt } from '../../replay/state-at.ts';
-import { timeText } from '../../replay/time-text.ts';
-import { pointIn } from '../../replay/written-range.ts';
+import { parsePoint, type Point } from '../../replay/recording/point.ts';
+import { limitedTo, openRecording, type Recording } from '../../replay/recording/recording.ts';
+import { earliestKnown } from '../../replay/recording/range.ts';
+import { stateAt } from '../../replay/recording/state-at.ts';
+import { timeText } from '../../lib/time/time-text.ts';
+import { pointIn } from '../../replay/recording/written-range.ts';
 import { PastNode } from './past-node.ts';
 import type { Present } from './protocol.ts';
 

@@ -7,17 +7,17 @@
 
 import { causesByField } from '../../../commands/causes.ts';
 import { labelValue } from '../../../commands/labels.ts';
-import { byAlertLabels, byLabelSet } from '../../../projections/alert-order.ts';
+import { byAlertLabels, byLabelSet } from '../../../projections/alerts/alert-order.ts';
 import type { Alert, Group, State } from '../../../projections/state.ts';
-import { firstOf, sorted, type Steps } from '../../../projections/steps.ts';
-import { Suppressions } from '../../../projections/suppressions.ts';
+import { firstOf, sorted, type Steps } from '../../../projections/store/steps.ts';
+import { Suppressions } from '../../../projections/suppressors/suppressions.ts';
 import type { StateAtTime } from '../../../projections/suppressors/suppressor.ts';
-import { entries, existing, get, pagesOf } from '../../../projections/table.ts';
+import { entries, existing, get, pagesOf } from '../../../projections/store/table.ts';
 import { isFiring, textsOf } from '../../../projections/views.ts';
 import { SEVERITY_RANKS, severityOf } from '../../api/severity.ts';
 import { alertLink } from '../../lib/alert-link.ts';
 import { alertTexts } from '../../template/alert-texts.ts';
-import { labelsJson, textJson, textsJson } from '../json-text.ts';
+import { labelsJson, textJson, textsJson } from '../body/json-text.ts';
 import { ByFingerprint } from './by-fingerprint.ts';
 import { stateOf, type AlertQuery, type AlertStatus } from './query.ts';
 import { alertmanagerTime } from './times.ts';

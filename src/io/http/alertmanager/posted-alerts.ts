@@ -7,8 +7,8 @@
  */
 
 import type { PushAlerts, PushedAlert } from '../../../commands/alerts.ts';
-import { Problems } from '../answers.ts';
-import { Oversized } from '../json-slices.ts';
+import { Problems } from '../body/answers.ts';
+import { Oversized } from '../body/json-slices.ts';
 import { HTTP_LIMITS } from '../limits.ts';
 import { fieldNames, fieldsOf, textOf } from './posted-fields.ts';
 import { readAnnotations, readLabels, textLengthOf, type LabelRules } from './posted-labels.ts';

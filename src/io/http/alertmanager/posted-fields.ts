@@ -6,7 +6,7 @@
  */
 
 import { LIMITS } from '../../../commands/limits.ts';
-import { cutText } from '../../lib/cut-labels.ts';
+import { cutText } from '../../lib/text/cut-labels.ts';
 import type { Query } from './query.ts';
 
 export type Fields = Readonly<Record<string, unknown>>;

@@ -8,7 +8,7 @@
 
 import { LIMITS } from '../../../commands/limits.ts';
 import { annotationsFromList, labelsFromList, type Labels } from '../../../commands/labels.ts';
-import { cutName, cutText, fewerPairs, valueLengthFor } from '../../lib/cut-labels.ts';
+import { cutName, cutText, fewerPairs, valueLengthFor } from '../../lib/text/cut-labels.ts';
 import { nameFault } from './names.ts';
 import { wellFormed } from './posted-fields.ts';
 import { HTTP_LIMITS, type LimitName } from '../limits.ts';

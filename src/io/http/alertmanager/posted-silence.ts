@@ -5,9 +5,9 @@
 import { LIMITS } from '../../../commands/limits.ts';
 import type { Matcher } from '../../../commands/matchers.ts';
 import type { SetSilence } from '../../../commands/silences.ts';
-import { expressionFault, listFault } from '../../../projections/expressions.ts';
-import { matches } from '../../../projections/matching.ts';
-import { cutMatcher } from '../../lib/cut-labels.ts';
+import { expressionFault, listFault } from '../../../projections/match/expressions.ts';
+import { matches } from '../../../projections/match/matching.ts';
+import { cutMatcher } from '../../lib/text/cut-labels.ts';
 import { nameFault } from './names.ts';
 import { fieldNames, fieldsOf, textOf, type Fields } from './posted-fields.ts';
 import { readAnnotations, type LabelRules } from './posted-labels.ts';

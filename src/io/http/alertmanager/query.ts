@@ -14,9 +14,9 @@ import {
   expressionFault,
   isOverLimit,
   listFault,
-} from '../../../projections/expressions.ts';
-import { matchesAll } from '../../../projections/matching.ts';
-import { cutMatcher } from '../../lib/cut-labels.ts';
+} from '../../../projections/match/expressions.ts';
+import { matchesAll } from '../../../projections/match/matching.ts';
+import { cutMatcher } from '../../lib/text/cut-labels.ts';
 import type { HttpEnv } from '../env.ts';
 import type { HttpModules } from '../modules.ts';
 import { QueryText } from './query-text.ts';

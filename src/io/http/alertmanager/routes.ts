@@ -9,9 +9,9 @@ import { Hono, type Context } from 'hono';
 import { LIMITS } from '../../../commands/limits.ts';
 import type { Command } from '../../../commands/command.ts';
 import { readsEmptyAnnotations } from '../../../projections/reducers.ts';
-import { EXPIRED_KEEP_MS, silenceStatus } from '../../../projections/silences.ts';
-import { get } from '../../../projections/table.ts';
-import { jsonList, onlyMethods, problem, refused } from '../answers.ts';
+import { EXPIRED_KEEP_MS, silenceStatus } from '../../../projections/suppressors/silences.ts';
+import { get } from '../../../projections/store/table.ts';
+import { jsonList, onlyMethods, problem, refused } from '../body/answers.ts';
 import type { ClusterStatusAnswer, SilenceIdAnswer } from '../../api/alertmanager.ts';
 import { notReady, requireReady, requireState } from '../require-ready.ts';
 import { configText } from '../config-text.ts';
@@ -24,12 +24,12 @@ import {
   type HttpModules,
   type HttpOptions,
 } from '../modules.ts';
-import { sameSiteChanges, cors } from '../origins.ts';
+import { sameSiteChanges, cors } from '../auth/origins.ts';
 import { proposeInTurn } from '../proposals.ts';
-import type { ReadLimit } from '../read-limit.ts';
-import { jsonBody, listBody, refusedBody, requireMemory } from '../request-body.ts';
-import { SharedLists } from '../shared-lists.ts';
-import { expressionTurn } from '../work-middleware.ts';
+import type { ReadLimit } from '../server/read-limit.ts';
+import { jsonBody, listBody, refusedBody, requireMemory } from '../body/request-body.ts';
+import { SharedLists } from '../body/shared-lists.ts';
+import { expressionTurn } from '../server/work-middleware.ts';
 import { alertList, groupList, sourcesOf, type ListedState } from './alert-rows.ts';
 import { PostedAlerts, pushCommands } from './posted-alerts.ts';
 import { readPostedSilence } from './posted-silence.ts';

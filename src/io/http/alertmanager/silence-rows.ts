@@ -3,10 +3,10 @@
  */
 
 import type { Matcher } from '../../../commands/matchers.ts';
-import { silenceStatus, type SilenceStatus } from '../../../projections/silences.ts';
+import { silenceStatus, type SilenceStatus } from '../../../projections/suppressors/silences.ts';
 import type { Silence, State } from '../../../projections/state.ts';
-import { sorted, type Steps } from '../../../projections/steps.ts';
-import { entries } from '../../../projections/table.ts';
+import { sorted, type Steps } from '../../../projections/store/steps.ts';
+import { entries } from '../../../projections/store/table.ts';
 import { labelsObject } from '../../../projections/views.ts';
 import type { SilenceAnswer } from '../../api/alertmanager.ts';
 import { alertmanagerTime } from './times.ts';

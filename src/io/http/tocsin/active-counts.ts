@@ -1,9 +1,9 @@
 /** Counts what is in force: the tables also keep resolved alerts and expired silences for a while. */
 
-import { silenceStatus } from '../../../projections/silences.ts';
-import type { Steps } from '../../../projections/steps.ts';
+import { silenceStatus } from '../../../projections/suppressors/silences.ts';
+import type { Steps } from '../../../projections/store/steps.ts';
 import type { StateAtTime } from '../../../projections/suppressors/suppressor.ts';
-import { entries } from '../../../projections/table.ts';
+import { entries } from '../../../projections/store/table.ts';
 import { isFiring } from '../../../projections/views.ts';
 import type { NodeStatusAnswer } from '../../api/status.ts';
 

@@ -1,11 +1,11 @@
 /** `GET audit`: the recorded actions with their actors, the newest first. */
 
 import type { Context } from 'hono';
-import { auditEvents, oldestAudited } from '../../../projections/audit.ts';
+import { auditEvents, oldestAudited } from '../../../projections/cluster/audit.ts';
 import { recordsActors } from '../../../projections/reducers.ts';
 import type { AuditEvent } from '../../../projections/state.ts';
 import type { AuditAnswer } from '../../api/administration.ts';
-import { problem } from '../answers.ts';
+import { problem } from '../body/answers.ts';
 import { HTTP_LIMITS } from '../limits.ts';
 import type { HttpEnv } from '../env.ts';
 import type { HttpModules } from '../modules.ts';

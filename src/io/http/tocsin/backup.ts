@@ -12,7 +12,7 @@ import { setImmediate } from 'node:timers/promises';
 import { ReadableStream } from 'node:stream/web';
 import type { Context } from 'hono';
 import { BACKUP_KEY_FILE_HEADER, BACKUP_KEY_HEADER } from '../../api/backup-key.ts';
-import { problem } from '../answers.ts';
+import { problem } from '../body/answers.ts';
 import { HTTP_LIMITS } from '../limits.ts';
 import type { HttpEnv } from '../env.ts';
 import type { BackupKey, HttpModules } from '../modules.ts';

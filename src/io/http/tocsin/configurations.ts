@@ -1,6 +1,6 @@
 /** `GET configurations`: which configurations were applied, when and by whom, as far as the state knows. */
 
-import { auditEvents } from '../../../projections/audit.ts';
+import { auditEvents } from '../../../projections/cluster/audit.ts';
 import type { State } from '../../../projections/state.ts';
 import type { ConfigurationsAnswer } from '../../api/administration.ts';
 import { timeOrNull } from './times.ts';

@@ -10,10 +10,10 @@
 
 import type { AppliedFact, Clock, Happened, NodeHandle, View } from '../../ports.ts';
 import type { AppliedEvent, Changed, EventLine, ReloadEvent } from '../../api/events.ts';
-import { deferredCount } from '../../../projections/deferrals.ts';
-import { failingCount } from '../../../projections/deliveries.ts';
-import { eventsOf } from '../../replay/fact-events.ts';
-import { detailText, whoText } from '../../replay/timeline-event-text.ts';
+import { deferredCount } from '../../../projections/series/deferrals.ts';
+import { failingCount } from '../../../projections/notifications/deliveries.ts';
+import { eventsOf } from '../../replay/timeline/fact-events.ts';
+import { detailText, whoText } from '../../replay/timeline/timeline-event-text.ts';
 import { HTTP_LIMITS } from '../limits.ts';
 import { bothChanges, isNothing, stateChanges } from './state-changes.ts';
 

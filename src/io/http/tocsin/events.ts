@@ -9,11 +9,11 @@
 
 import { ReadableStream, type ReadableStreamDefaultController } from 'node:stream/web';
 import type { Context } from 'hono';
-import { problem } from '../answers.ts';
+import { problem } from '../body/answers.ts';
 import type { HttpEnv } from '../env.ts';
 import { HTTP_LIMITS } from '../limits.ts';
 import type { HttpModules } from '../modules.ts';
-import type { RequestWork } from '../request-work.ts';
+import type { RequestWork } from '../server/request-work.ts';
 import { EventFeed } from './event-feed.ts';
 import { MutingWatch } from './muting-watch.ts';
 

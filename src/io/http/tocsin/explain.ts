@@ -8,16 +8,21 @@
 
 import { integrationKey, type Condition } from '../../../commands/config.ts';
 import { causesByField } from '../../../commands/causes.ts';
-import { matchesAll } from '../../../projections/matching.ts';
+import { matchesAll } from '../../../projections/match/matching.ts';
 import { repeatsAt } from '../../../projections/decide.ts';
-import { configOf, integrationsOf, routeOfGroup, routingOf } from '../../../projections/routing.ts';
+import {
+  configOf,
+  integrationsOf,
+  routeOfGroup,
+  routingOf,
+} from '../../../projections/match/routing.ts';
 import { fingerprint as fingerprintOf, labelsFrom, type Labels } from '../../../commands/labels.ts';
 import type { Alert, Group, Notification, State } from '../../../projections/state.ts';
-import { firstOf, type First, type Steps } from '../../../projections/steps.ts';
-import { Suppressions } from '../../../projections/suppressions.ts';
+import { firstOf, type First, type Steps } from '../../../projections/store/steps.ts';
+import { Suppressions } from '../../../projections/suppressors/suppressions.ts';
 import type { StateAtTime } from '../../../projections/suppressors/suppressor.ts';
-import { entries, get } from '../../../projections/table.ts';
-import { valueOf } from '../../../projections/values.ts';
+import { entries, get } from '../../../projections/store/table.ts';
+import { valueOf } from '../../../projections/series/values.ts';
 import {
   alertView,
   isFiring,

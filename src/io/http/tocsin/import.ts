@@ -10,17 +10,17 @@ import type { Command } from '../../../commands/command.ts';
 import type { Imported } from '../../../commands/imported.ts';
 import { readsEmptyAnnotations, readsImported } from '../../../projections/reducers.ts';
 import type { State } from '../../../projections/state.ts';
-import type { Steps } from '../../../projections/steps.ts';
-import { get } from '../../../projections/table.ts';
+import type { Steps } from '../../../projections/store/steps.ts';
+import { get } from '../../../projections/store/table.ts';
 import { importSchema, type ImportAnswer, type ImportRequest } from '../../api/import.ts';
 import { readPostedSilence, type PostedSilenceRules } from '../alertmanager/posted-silence.ts';
 import { readTime, storedTime } from '../alertmanager/times.ts';
-import { problem, refused } from '../answers.ts';
+import { problem, refused } from '../body/answers.ts';
 import type { HttpEnv } from '../env.ts';
 import { HTTP_LIMITS } from '../limits.ts';
 import { clientTime, type HttpModules, type HttpOptions } from '../modules.ts';
 import { proposeInTurn } from '../proposals.ts';
-import { jsonBody, refusedBody } from '../request-body.ts';
+import { jsonBody, refusedBody } from '../body/request-body.ts';
 import { notReady } from '../require-ready.ts';
 
 export async function postImport(

@@ -1,9 +1,9 @@
 /** The deliveries of each integration, from the notifications that the state still has. */
 
-import { deliveriesInSteps } from '../../../projections/deliveries.ts';
+import { deliveriesInSteps } from '../../../projections/notifications/deliveries.ts';
 import type { Notification, State } from '../../../projections/state.ts';
-import type { Steps } from '../../../projections/steps.ts';
-import { entries } from '../../../projections/table.ts';
+import type { Steps } from '../../../projections/store/steps.ts';
+import { entries } from '../../../projections/store/table.ts';
 import type { IntegrationAnswer } from '../../api/notifications.ts';
 import { timeOrNull } from './times.ts';
 

@@ -3,10 +3,10 @@
 import type { Context } from 'hono';
 import type { MembershipAnswer, NodeHandle } from '../../ports.ts';
 import { transferSchema, type DoneAnswer } from '../../api/administration.ts';
-import { problem } from '../answers.ts';
+import { problem } from '../body/answers.ts';
 import type { HttpEnv } from '../env.ts';
 import type { HttpModules } from '../modules.ts';
-import { jsonBody, refusedBody } from '../request-body.ts';
+import { jsonBody, refusedBody } from '../body/request-body.ts';
 
 /** `DELETE /tocsin/v1/members/:node`, with a name or a node id. */
 export async function removeMember(c: Context<HttpEnv>, { node }: HttpModules): Promise<Response> {

@@ -3,8 +3,11 @@
  * log. Answers from the state say so, because an empty list would deny alerts that may have fired.
  */
 
-import { RESOLVED_KEEP_MS } from '../../../projections/alerts.ts';
-import { FINAL_KEEP_MS, notificationsKnownSince } from '../../../projections/notifications.ts';
+import { RESOLVED_KEEP_MS } from '../../../projections/alerts/alerts.ts';
+import {
+  FINAL_KEEP_MS,
+  notificationsKnownSince,
+} from '../../../projections/notifications/notifications.ts';
 import type { State } from '../../../projections/state.ts';
 import { selectorText, type AlertSelector } from './alert-selector.ts';
 import { timeOrNull } from './times.ts';

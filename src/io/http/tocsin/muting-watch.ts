@@ -8,16 +8,16 @@
 
 import { hash } from 'node:crypto';
 import { causeText } from '../../../commands/causes.ts';
-import { silenceStatus } from '../../../projections/silences.ts';
-import type { Steps } from '../../../projections/steps.ts';
-import { Suppressions } from '../../../projections/suppressions.ts';
+import { silenceStatus } from '../../../projections/suppressors/silences.ts';
+import type { Steps } from '../../../projections/store/steps.ts';
+import { Suppressions } from '../../../projections/suppressors/suppressions.ts';
 import type { StateAtTime } from '../../../projections/suppressors/suppressor.ts';
-import { entries } from '../../../projections/table.ts';
+import { entries } from '../../../projections/store/table.ts';
 import { causesOf } from '../../../projections/views.ts';
 import type { Changed } from '../../api/events.ts';
 import { HTTP_LIMITS } from '../limits.ts';
 import { localTimeOf, readingTime, type HttpModules } from '../modules.ts';
-import type { RequestWork } from '../request-work.ts';
+import type { RequestWork } from '../server/request-work.ts';
 
 export type StatusChanges = Pick<Changed, 'alerts' | 'silences'>;
 

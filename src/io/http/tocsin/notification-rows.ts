@@ -3,8 +3,8 @@
  */
 
 import type { Notification, NotificationStatus, State } from '../../../projections/state.ts';
-import { sorted, type Steps } from '../../../projections/steps.ts';
-import { entries } from '../../../projections/table.ts';
+import { sorted, type Steps } from '../../../projections/store/steps.ts';
+import { entries } from '../../../projections/store/table.ts';
 import { labelsObject } from '../../../projections/views.ts';
 import { NOTIFICATION_STATUSES, type NotificationAnswer } from '../../api/notifications.ts';
 import { timeOrNull } from './times.ts';

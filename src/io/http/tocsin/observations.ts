@@ -10,10 +10,10 @@
  */
 
 import type { Observe } from '../../../commands/observe.ts';
-import { printable } from '../../lib/characters.ts';
+import { printable } from '../../lib/text/characters.ts';
 import type { Ingest } from '../../ports.ts';
-import { Problems } from '../answers.ts';
-import { BodyFault, Oversized } from '../json-slices.ts';
+import { Problems } from '../body/answers.ts';
+import { BodyFault, Oversized } from '../body/json-slices.ts';
 import { HTTP_LIMITS, type LimitName } from '../limits.ts';
 import type { HttpModules } from '../modules.ts';
 

@@ -2,10 +2,10 @@
 
 import type { Context } from 'hono';
 import { receiverTestSchema, type ReceiverTestAnswer } from '../../api/receivers.ts';
-import { problem } from '../answers.ts';
+import { problem } from '../body/answers.ts';
 import type { HttpEnv } from '../env.ts';
 import type { HttpModules } from '../modules.ts';
-import { jsonBody, refusedBody } from '../request-body.ts';
+import { jsonBody, refusedBody } from '../body/request-body.ts';
 
 /** One at a time, so that repeated tests that hang do not use up the sockets. */
 export class ReceiverTests {

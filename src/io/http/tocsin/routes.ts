@@ -12,9 +12,12 @@ import {
   problem,
   refused,
   type RefusedProposal,
-} from '../answers.ts';
-import { seriesTotal } from '../../../projections/series-ids.ts';
-import { deliveriesInSteps, type DeliveryView } from '../../../projections/deliveries.ts';
+} from '../body/answers.ts';
+import { seriesTotal } from '../../../projections/series/series-ids.ts';
+import {
+  deliveriesInSteps,
+  type DeliveryView,
+} from '../../../projections/notifications/deliveries.ts';
 import type { State } from '../../../projections/state.ts';
 import { requireReady, requireState } from '../require-ready.ts';
 import { configText } from '../config-text.ts';
@@ -32,11 +35,11 @@ import { alertList, urgentList } from '../alertmanager/alert-rows.ts';
 import { alertQuery, matchersOf } from '../alertmanager/query.ts';
 import { QueryText } from '../alertmanager/query-text.ts';
 import { stateAtTime } from '../alertmanager/routes.ts';
-import { ownPages, sameSiteChanges } from '../origins.ts';
+import { ownPages, sameSiteChanges } from '../auth/origins.ts';
 import { proposeInTurn } from '../proposals.ts';
-import type { ReadLimit } from '../read-limit.ts';
-import { readingsBody, refusedBody, requireMemory } from '../request-body.ts';
-import { expressionTurn } from '../work-middleware.ts';
+import type { ReadLimit } from '../server/read-limit.ts';
+import { readingsBody, refusedBody, requireMemory } from '../body/request-body.ts';
+import { expressionTurn } from '../server/work-middleware.ts';
 import type { AccessAnswer, ConfigAnswer, ObservedAnswer } from '../../api/administration.ts';
 import type { ExplanationAnswer } from '../../api/notifications.ts';
 import { openApiDocument } from '../../api/openapi.ts';
@@ -58,7 +61,7 @@ import { isStatus, notificationRows, STATUS_WORDS } from './notification-rows.ts
 import { observeCommands, Readings } from './observations.ts';
 import { ReceiverTests } from './receivers.ts';
 import { silenceRoutes } from './silences.ts';
-import { SCOPES } from '../web-settings.ts';
+import { SCOPES } from '../auth/web-settings.ts';
 import { timeOrNull } from './times.ts';
 
 export function tocsinRoutes(

@@ -6,16 +6,16 @@
 
 import type { Context, Hono } from 'hono';
 import type { Matcher } from '../../../commands/matchers.ts';
-import { matchesAll } from '../../../projections/matching.ts';
+import { matchesAll } from '../../../projections/match/matching.ts';
 import { countsWithheld } from '../../../projections/reducers.ts';
-import { matchesOfSilences } from '../../../projections/silence-matches.ts';
-import { silenceStatus } from '../../../projections/silences.ts';
+import { matchesOfSilences } from '../../../projections/suppressors/silence-matches.ts';
+import { silenceStatus } from '../../../projections/suppressors/silences.ts';
 import type { Alert, Silence, State } from '../../../projections/state.ts';
-import { firstOf, type Steps } from '../../../projections/steps.ts';
+import { firstOf, type Steps } from '../../../projections/store/steps.ts';
 import { matchingSilences } from '../../../projections/suppressors/silence.ts';
-import { entries, get } from '../../../projections/table.ts';
+import { entries, get } from '../../../projections/store/table.ts';
 import { isFiring, labelsObject } from '../../../projections/views.ts';
-import { NOTHING_WITHHELD } from '../../../projections/withheld.ts';
+import { NOTHING_WITHHELD } from '../../../projections/suppressors/withheld.ts';
 import type {
   ListedSilence,
   MatchedAlert,
@@ -26,11 +26,11 @@ import { isMetByNothing } from '../alertmanager/posted-silence.ts';
 import { filtersOf } from '../alertmanager/query.ts';
 import { QueryText } from '../alertmanager/query-text.ts';
 import { matcherJson, silenceJson, silencesInOrder } from '../alertmanager/silence-rows.ts';
-import { jsonList, problem } from '../answers.ts';
+import { jsonList, problem } from '../body/answers.ts';
 import type { HttpEnv } from '../env.ts';
 import { HTTP_LIMITS } from '../limits.ts';
 import { readingTime, type HttpModules } from '../modules.ts';
-import { expressionTurn } from '../work-middleware.ts';
+import { expressionTurn } from '../server/work-middleware.ts';
 import { timeOrNull } from './times.ts';
 
 export function silenceRoutes(app: Hono<HttpEnv>, modules: HttpModules): void {

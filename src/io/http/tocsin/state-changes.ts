@@ -6,14 +6,14 @@
  */
 
 import { fingerprint } from '../../../commands/labels.ts';
-import { alertLabels, checksOf } from '../../../projections/checks.ts';
-import { comparedRows, rowAt } from '../../../projections/pages.ts';
+import { alertLabels, checksOf } from '../../../projections/match/checks.ts';
+import { comparedRows, rowAt } from '../../../projections/store/pages.ts';
 import {
   changedDirectories,
   changesIn,
   type RowChange,
-} from '../../../projections/table-changes.ts';
-import type { Table } from '../../../projections/table.ts';
+} from '../../../projections/store/table-changes.ts';
+import type { Table } from '../../../projections/store/table.ts';
 import type { Alert, State, Withheld } from '../../../projections/state.ts';
 import type { Changed } from '../../api/events.ts';
 import { HTTP_LIMITS } from '../limits.ts';

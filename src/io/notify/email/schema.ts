@@ -2,7 +2,7 @@
 
 import { fields, flag, hostPort, maybe, record, refuse, templated } from '../../config/fields.ts';
 import { tlsConfig } from '../../config/http-config.ts';
-import { bad, good } from '../../config/parsed.ts';
+import { bad, good } from '../../lib/parsed.ts';
 import { integrationSchema, plainText, isGiven } from '../integration-schema.ts';
 
 const template = maybe(templated);

@@ -5,7 +5,7 @@
 
 import { httpIntegration, judgeByStatus, readUrl } from '../http-integration.ts';
 import { readSecret } from '../http-settings.ts';
-import { inParts } from '../long-work.ts';
+import { inParts } from '../../lib/long-work.ts';
 import { limitedPayload } from '../webhook/limited-payload.ts';
 import { incidentioSchema } from './schema.ts';
 

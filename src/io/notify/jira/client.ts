@@ -1,6 +1,6 @@
 /** The requests to Jira's REST API, and what their answers mean. */
 
-import { jsonObject } from '../../lib/json-answer.ts';
+import { jsonObject } from '../../lib/text/json-answer.ts';
 import { goJson } from '../go-json.ts';
 import { judgeByStatus, type Ask, type HttpAnswer, type Judgement } from '../http-integration.ts';
 

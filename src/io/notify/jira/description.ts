@@ -1,6 +1,6 @@
 /** The description of an issue: text for version 2 of Jira's API, a document for version 3. Pure. */
 
-import { jsonObject } from '../../lib/json-answer.ts';
+import { jsonObject } from '../../lib/text/json-answer.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
 import { cutAsAlertmanager, cutMessage, inUnits, type TextLimit } from '../text-limits.ts';
 

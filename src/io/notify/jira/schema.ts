@@ -13,7 +13,7 @@ import {
   url,
   valueOr,
 } from '../../config/fields.ts';
-import { bad, good } from '../../config/parsed.ts';
+import { bad, good } from '../../lib/parsed.ts';
 import { integrationSchema, plainText } from '../integration-schema.ts';
 
 const template = maybe(templated);

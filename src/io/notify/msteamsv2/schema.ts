@@ -1,7 +1,7 @@
 /** The settings of `msteamsv2_configs`, as Alertmanager 0.34 has them. */
 
 import { maybe, templated } from '../../config/fields.ts';
-import { good } from '../../config/parsed.ts';
+import { good } from '../../lib/parsed.ts';
 import { checkWebhookUrl, integrationSchema, webhookUrlKeys } from '../integration-schema.ts';
 
 export const msteamsv2Schema = integrationSchema({

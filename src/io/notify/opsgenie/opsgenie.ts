@@ -6,7 +6,7 @@
  * may be repeated.
  */
 
-import { valueLengthFor } from '../../lib/cut-labels.ts';
+import { valueLengthFor } from '../../lib/text/cut-labels.ts';
 import type { Delivery } from '../../ports.ts';
 import { cutTitle, unlessBlank, wordOf } from '../fitted-fields.ts';
 import { goJson, goMap, unlessEmpty } from '../go-json.ts';

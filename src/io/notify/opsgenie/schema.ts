@@ -11,7 +11,7 @@ import {
   templated,
   url,
 } from '../../config/fields.ts';
-import { bad, good } from '../../config/parsed.ts';
+import { bad, good } from '../../lib/parsed.ts';
 import { integrationSchema, plainText, isGiven } from '../integration-schema.ts';
 
 const template = maybe(templated);

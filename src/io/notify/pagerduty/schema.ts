@@ -10,7 +10,7 @@ import {
   textTrees,
   url,
 } from '../../config/fields.ts';
-import { good } from '../../config/parsed.ts';
+import { good } from '../../lib/parsed.ts';
 import { integrationSchema, plainText } from '../integration-schema.ts';
 
 const template = maybe(templated);

@@ -3,7 +3,7 @@
  * gets, so that a possible repeat is marked.
  */
 
-import { jsonObject } from '../../lib/json-answer.ts';
+import { jsonObject } from '../../lib/text/json-answer.ts';
 import {
   httpIntegration,
   judgeByStatus,

@@ -15,7 +15,7 @@ import {
 } from '../http-integration.ts';
 import { readSecret } from '../http-settings.ts';
 import { markedText } from '../incident.ts';
-import { jsonObject } from '../../lib/json-answer.ts';
+import { jsonObject } from '../../lib/text/json-answer.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
 import { optionalText } from '../optional-text.ts';
 import { smallerIfRefused } from '../smaller-message.ts';

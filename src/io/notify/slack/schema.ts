@@ -13,9 +13,9 @@ import {
   text,
   url,
 } from '../../config/fields.ts';
-import type { GlobalSettings } from '../../config/global.ts';
+import type { GlobalSettings } from '../../config/sections/global.ts';
 import type { HttpConfig } from '../../config/http-config.ts';
-import { bad, good } from '../../config/parsed.ts';
+import { bad, good } from '../../lib/parsed.ts';
 import { integrationSchema, plainText, isGiven } from '../integration-schema.ts';
 
 const template = maybe(templated);

@@ -6,7 +6,7 @@
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { readSecretFile, UnusableSetting } from '../../lib/secret-files.ts';
-import { turnToRender } from '../long-work.ts';
+import { turnToRender } from '../../lib/long-work.ts';
 import type { SnsSettings } from './schema.ts';
 
 /** The settings with these defaults. Throws {@link UnusableSetting} without a region. */

@@ -10,7 +10,7 @@ import {
   templated,
   url,
 } from '../../config/fields.ts';
-import { bad, good } from '../../config/parsed.ts';
+import { bad, good } from '../../lib/parsed.ts';
 import { integrationSchema, plainText, isGiven } from '../integration-schema.ts';
 
 const PARSE_MODES = ['', 'Markdown', 'MarkdownV2', 'HTML'];

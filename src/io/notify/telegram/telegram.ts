@@ -16,7 +16,7 @@ import {
 } from '../http-integration.ts';
 import { readSecret, UnusableSetting } from '../http-settings.ts';
 import { markedText } from '../incident.ts';
-import { jsonObject } from '../../lib/json-answer.ts';
+import { jsonObject } from '../../lib/text/json-answer.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
 import { unlessBlank } from '../fitted-fields.ts';
 import { cutAsAlertmanager, cutMessage, fits, inRunes, inUnits } from '../text-limits.ts';

@@ -3,7 +3,7 @@
  * that any attempt may be repeated.
  */
 
-import { jsonObject } from '../../lib/json-answer.ts';
+import { jsonObject } from '../../lib/text/json-answer.ts';
 import { cutTitle } from '../fitted-fields.ts';
 import { goJson, goMap } from '../go-json.ts';
 import {

@@ -1,7 +1,7 @@
 /** The settings of `webex_configs`, as Alertmanager 0.34 has them. */
 
 import { maybe, refuse, templated, url } from '../../config/fields.ts';
-import { good } from '../../config/parsed.ts';
+import { good } from '../../lib/parsed.ts';
 import { integrationSchema } from '../integration-schema.ts';
 
 export const webexSchema = integrationSchema({

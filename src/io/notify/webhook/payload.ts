@@ -6,7 +6,7 @@
  */
 
 import type { Notification, NotifiedAlert } from '../../../projections/state.ts';
-import type { Steps } from '../../../projections/steps.ts';
+import type { Steps } from '../../../projections/store/steps.ts';
 import type { BodyRoom } from '../body-memory.ts';
 import { goJsonWithList, goMap, goTime } from '../go-json.ts';
 import type { TemplateAlert } from '../../template/data.ts';

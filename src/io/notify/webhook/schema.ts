@@ -22,7 +22,7 @@ import {
   type TextTree,
 } from '../../config/fields.ts';
 import { httpConfig, type HttpConfig } from '../../config/http-config.ts';
-import { good } from '../../config/parsed.ts';
+import { good } from '../../lib/parsed.ts';
 import type { IntegrationSchema } from '../integration.ts';
 
 /** What the configuration command stores. */

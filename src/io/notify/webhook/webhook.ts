@@ -15,7 +15,7 @@ import {
 } from '../http-integration.ts';
 import { goJson } from '../go-json.ts';
 import { readSecretFile, UnsendableText } from '../http-settings.ts';
-import { inParts } from '../long-work.ts';
+import { inParts } from '../../lib/long-work.ts';
 import { renderedTree } from '../template-tree.ts';
 import { limitedPayload } from './limited-payload.ts';
 import { webhookPayload } from './payload.ts';

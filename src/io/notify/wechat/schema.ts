@@ -1,7 +1,7 @@
 /** The settings of `wechat_configs`, as Alertmanager 0.34 has them. */
 
 import { exclusive, leaf, maybe, templated, url } from '../../config/fields.ts';
-import { bad, good } from '../../config/parsed.ts';
+import { bad, good } from '../../lib/parsed.ts';
 import { integrationSchema, plainText, isGiven } from '../integration-schema.ts';
 
 const template = maybe(templated);

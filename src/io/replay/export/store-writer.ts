@@ -19,7 +19,7 @@ import { nodeDigest } from '../../disk/digest.ts';
 import { createRealDisk } from '../../disk/real-disk.ts';
 import { openSnapshotStore } from '../../snapshots/open.ts';
 import type { SnapshotStore } from '../../snapshot-ports.ts';
-import { EXPORT_FILE, type ExportNote } from '../export-note.ts';
+import { EXPORT_FILE, type ExportNote } from '../recording/export-note.ts';
 
 /** Bytes of entries in one append. */
 const APPEND_BYTES = 1_000_000;

@@ -7,8 +7,8 @@
  */
 
 import { decodeBatch } from '../../../log/codec.ts';
-import { COMMANDS } from '../fold.ts';
-import type { Recording } from '../recording.ts';
+import { COMMANDS } from '../recording/fold.ts';
+import type { Recording } from '../recording/recording.ts';
 import { MINUTE_MS, MinuteColumns, type Minutes } from './columns.ts';
 import type { Rollup } from './rollup.ts';
 import { readingsIn, type SegmentRange } from './segment-readings.ts';

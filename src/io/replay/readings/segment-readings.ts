@@ -8,8 +8,8 @@
 import { decodeBatch } from '../../../log/codec.ts';
 import { takeEncoded, type TakeColumns } from '../../../log/encoded-readings.ts';
 import type { LogEntry } from '../../../log/entry.ts';
-import { COMMANDS } from '../fold.ts';
-import type { Recording } from '../recording.ts';
+import { COMMANDS } from '../recording/fold.ts';
+import type { Recording } from '../recording/recording.ts';
 import { MinuteColumns } from './columns.ts';
 import type { SegmentMinutes } from './rollup.ts';
 import type { SeriesIdentity } from './series-identity.ts';

@@ -5,10 +5,10 @@
  * an id, readings before the first of these snapshots are left out.
  */
 
-import { rowAt, rowsOf } from '../../../projections/pages.ts';
+import { rowAt, rowsOf } from '../../../projections/store/pages.ts';
 import type { State } from '../../../projections/state.ts';
 import { PageHashes } from '../../snapshots/root.ts';
-import { recordedState, type ManifestHead, type Recording } from '../recording.ts';
+import { recordedState, type ManifestHead, type Recording } from '../recording/recording.ts';
 
 export interface SeriesIdentity {
   readonly name: string;

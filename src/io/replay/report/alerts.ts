@@ -1,11 +1,11 @@
 /** When each alert was pending and firing in the range, as spans of time. */
 
 import { fingerprint, type Labels } from '../../../commands/labels.ts';
-import { alertLabels } from '../../../projections/checks.ts';
+import { alertLabels } from '../../../projections/match/checks.ts';
 import type { State } from '../../../projections/state.ts';
-import { entries } from '../../../projections/table.ts';
+import { entries } from '../../../projections/store/table.ts';
 import { isFiring, waitingBreaches } from '../../../projections/views.ts';
-import type { TimelineEvent } from '../timeline-event.ts';
+import type { TimelineEvent } from '../timeline/timeline-event.ts';
 
 type AlertEvent = Extract<
   TimelineEvent,

@@ -1,13 +1,13 @@
 /** The alerts of checks that waited for room in the range (docs/adr/0041), and what became of each. */
 
 import { fingerprint, labelsText, type Labels } from '../../../commands/labels.ts';
-import { alertLabels } from '../../../projections/checks.ts';
-import { limitReached } from '../../../projections/deferrals.ts';
+import { alertLabels } from '../../../projections/match/checks.ts';
+import { limitReached } from '../../../projections/series/deferrals.ts';
 import type { State } from '../../../projections/state.ts';
 import { isDeferred } from '../../../projections/tables/series.ts';
 import type { AlertLimit } from '../../../projections/transitions.ts';
 import { waitingBreaches, type WaitingBreach } from '../../../projections/views.ts';
-import type { Folded } from '../fold.ts';
+import type { Folded } from '../recording/fold.ts';
 import type { Span } from './alerts.ts';
 
 export interface Deferral extends Span {

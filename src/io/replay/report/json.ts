@@ -1,7 +1,7 @@
 /** A report as one JSON document of the schema `tocsin.report/1`, with all rows. */
 
 import { labelsObject } from '../../../projections/views.ts';
-import { timeText } from '../time-text.ts';
+import { timeText } from '../../lib/time/time-text.ts';
 import type { Report } from './report.ts';
 
 export function jsonOf(report: Report): string {

@@ -7,7 +7,7 @@
  */
 
 import { labelValue } from '../../../commands/labels.ts';
-import type { LocalTimeIn } from '../../../projections/muting.ts';
+import type { LocalTimeIn } from '../../../projections/suppressors/muting.ts';
 import type { ReportedAlert, Span } from './alerts.ts';
 import type { Facts } from './facts.ts';
 import type { ReportedNotification } from './notifications.ts';

@@ -8,8 +8,8 @@
 
 import { integrationName } from '../story/names.ts';
 import type { State } from '../../../projections/state.ts';
-import { entries } from '../../../projections/table.ts';
-import type { TimelineEvent } from '../timeline-event.ts';
+import { entries } from '../../../projections/store/table.ts';
+import type { TimelineEvent } from '../timeline/timeline-event.ts';
 
 type EventOf<What extends TimelineEvent['what']> = Extract<TimelineEvent, { readonly what: What }>;
 

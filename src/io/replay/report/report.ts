@@ -7,18 +7,18 @@
 
 import { createTwoFilesPatch } from 'diff';
 import { readingsIn } from '../../../commands/command.ts';
-import type { LocalTimeIn } from '../../../projections/muting.ts';
+import type { LocalTimeIn } from '../../../projections/suppressors/muting.ts';
 import type { State } from '../../../projections/state.ts';
 import type { Stories } from '../../api/stories.ts';
 import { PageHashes, rootOf } from '../../snapshots/root.ts';
-import { AlertFilter } from '../alert-filter.ts';
-import { changesBetween } from '../configuration-changes.ts';
-import { leaderAt } from '../leader-at.ts';
+import { AlertFilter } from '../timeline/alert-filter.ts';
+import { changesBetween } from '../timeline/configuration-changes.ts';
+import { leaderAt } from '../recording/leader-at.ts';
 import { Noise, type NoiseRow } from '../noise.ts';
-import type { Range } from '../point.ts';
-import type { Recording } from '../recording.ts';
-import type { Folded } from '../fold.ts';
-import { isInRange, Replay } from '../run.ts';
+import type { Range } from '../recording/point.ts';
+import type { Recording } from '../recording/recording.ts';
+import type { Folded } from '../recording/fold.ts';
+import { isInRange, Replay } from '../recording/run.ts';
 import { StoryTeller } from '../story/stories.ts';
 import { Facts, type AppliedConfiguration } from './facts.ts';
 import { withoutEach, type Without } from './without.ts';

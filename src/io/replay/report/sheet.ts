@@ -1,8 +1,8 @@
 /** The content of a report: the results in tables and sentences, the most important first. */
 
 import type { Labels } from '../../../commands/labels.ts';
-import { timeTextIn } from '../time-text.ts';
-import { detailText } from '../timeline-event-text.ts';
+import { timeTextIn } from '../../lib/time/time-text.ts';
+import { detailText } from '../timeline/timeline-event-text.ts';
 import { AlertNames } from './alert-names.ts';
 import type { Block, Cell, Figure, Section, Sheet } from './blocks.ts';
 import type { Deferral } from './deferred.ts';

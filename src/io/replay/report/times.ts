@@ -1,7 +1,7 @@
 /** Times and spans of a report, in UTC or as the clocks of a zone show them: with a day only where it needs one. */
 
-import { durationText } from '../../config/durations.ts';
-import { timeTextIn } from '../time-text.ts';
+import { durationText } from '../../lib/time/durations.ts';
+import { timeTextIn } from '../../lib/time/time-text.ts';
 
 export class ReportTimes {
   /** An IANA name; null is UTC. */

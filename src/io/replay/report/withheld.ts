@@ -3,11 +3,11 @@
  * held to the last.
  */
 
-import { routeOfGroup } from '../../../projections/routing.ts';
+import { routeOfGroup } from '../../../projections/match/routing.ts';
 import type { State } from '../../../projections/state.ts';
-import { get } from '../../../projections/table.ts';
+import { get } from '../../../projections/store/table.ts';
 import { causeName, integrationName } from '../story/names.ts';
-import type { TimelineEvent } from '../timeline-event.ts';
+import type { TimelineEvent } from '../timeline/timeline-event.ts';
 
 type Decision = Extract<TimelineEvent, { readonly what: 'notify' | 'withhold' }>;
 

@@ -6,8 +6,8 @@
  * same, so the answer does not depend on where a store begins.
  */
 
-import type { LocalTimeIn } from '../../../projections/muting.ts';
-import type { Recording } from '../recording.ts';
+import type { LocalTimeIn } from '../../../projections/suppressors/muting.ts';
+import type { Recording } from '../recording/recording.ts';
 import { ChangeRefused, type Wanted } from '../what-if/changes.ts';
 import { deferredSentence, lacksMemory } from '../what-if/deferrals.ts';
 import { TooManyMessages } from '../what-if/messages.ts';

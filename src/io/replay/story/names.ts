@@ -5,9 +5,9 @@
 
 import { integrationKey } from '../../../commands/config.ts';
 import { labelPairs, labelsText, labelValue, type Labels } from '../../../commands/labels.ts';
-import { routingOf } from '../../../projections/routing.ts';
+import { routingOf } from '../../../projections/match/routing.ts';
 import type { State } from '../../../projections/state.ts';
-import { get } from '../../../projections/table.ts';
+import { get } from '../../../projections/store/table.ts';
 
 /** `HighCpu{series="servers.a.cpu"}`: the name in front, as PromQL writes it. */
 export function alertName(labels: Labels): string {

@@ -4,22 +4,22 @@
  */
 
 import { fingerprint, type Labels } from '../../../commands/labels.ts';
-import { alertLabels } from '../../../projections/checks.ts';
-import { limitReached } from '../../../projections/deferrals.ts';
-import { firesAt } from '../../../projections/gaps.ts';
+import { alertLabels } from '../../../projections/match/checks.ts';
+import { limitReached } from '../../../projections/series/deferrals.ts';
+import { firesAt } from '../../../projections/series/gaps.ts';
 import type { State } from '../../../projections/state.ts';
-import { get } from '../../../projections/table.ts';
+import { get } from '../../../projections/store/table.ts';
 import { isDeferred } from '../../../projections/tables/series.ts';
 import { waitingBreaches } from '../../../projections/views.ts';
 import type { Stories, Story } from '../../api/stories.ts';
-import { AlertFilter, type AlertQuery } from '../alert-filter.ts';
-import type { Folded } from '../fold.ts';
-import { isAfter, type Range } from '../point.ts';
-import type { Recording } from '../recording.ts';
-import { isInRange, Replay } from '../run.ts';
-import { timeText } from '../time-text.ts';
-import type { TimelineEvent } from '../timeline-event.ts';
-import { detailText } from '../timeline-event-text.ts';
+import { AlertFilter, type AlertQuery } from '../timeline/alert-filter.ts';
+import type { Folded } from '../recording/fold.ts';
+import { isAfter, type Range } from '../recording/point.ts';
+import type { Recording } from '../recording/recording.ts';
+import { isInRange, Replay } from '../recording/run.ts';
+import { timeText } from '../../lib/time/time-text.ts';
+import type { TimelineEvent } from '../timeline/timeline-event.ts';
+import { detailText } from '../timeline/timeline-event-text.ts';
 import { AlertStory } from './alert-story.ts';
 
 /** More alerts than this are only counted: the query must be more specific. */

@@ -6,7 +6,7 @@
  */
 
 import type { Latency, StoryLine } from '../../api/stories.ts';
-import { parseDuration } from '../../config/durations.ts';
+import { parseDuration } from '../../lib/time/durations.ts';
 
 export const LINES_MAX = 2_000;
 

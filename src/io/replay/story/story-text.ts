@@ -2,7 +2,7 @@
 
 import type { Latency, Stories, Story, StoryLine } from '../../api/stories.ts';
 import { labelsFrom } from '../../../commands/labels.ts';
-import { timeTextIn } from '../time-text.ts';
+import { timeTextIn } from '../../lib/time/time-text.ts';
 import { alertName } from './names.ts';
 import { END_NOT_KNOWN, folded } from './story-lines.ts';
 import { breachText } from './waiting.ts';

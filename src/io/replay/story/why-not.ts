@@ -1,7 +1,7 @@
 /** Why a receiver was not notified of an alert: the first stage that stopped it. */
 
 import type { Story } from '../../api/stories.ts';
-import { timeText } from '../time-text.ts';
+import { timeText } from '../../lib/time/time-text.ts';
 import type { StageClock } from './stage-clock.ts';
 import type { Line } from './story-lines.ts';
 import { breachText } from './waiting.ts';

@@ -9,8 +9,8 @@ import { decodeBatch } from '../../../log/codec.ts';
 import type { LogEntry } from '../../../log/entry.ts';
 import { chainAfter } from '../../../log/group.ts';
 import { nodeDigest } from '../../disk/digest.ts';
-import { COMMANDS } from '../fold.ts';
-import type { Recording } from '../recording.ts';
+import { COMMANDS } from '../recording/fold.ts';
+import type { Recording } from '../recording/recording.ts';
 
 /** Between two marks an entry is looked for by reading: a few milliseconds. */
 export const MARK_ENTRIES = 4_096;

@@ -6,7 +6,7 @@
  * off may end in entries that no majority had; those are named, and are no difference.
  */
 
-import type { ManifestHead, Recording } from '../recording.ts';
+import type { ManifestHead, Recording } from '../recording/recording.ts';
 import { hexOf, surveyOf, type Survey } from './survey.ts';
 
 export interface NamedRecording {

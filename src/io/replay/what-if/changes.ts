@@ -10,9 +10,9 @@ import type { ApplyConfig } from '../../../commands/config.ts';
 import type { Matcher } from '../../../commands/matchers.ts';
 import { matcherText } from '../../../commands/matchers.ts';
 import type { State } from '../../../projections/state.ts';
-import { silenceStatus } from '../../../projections/silences.ts';
-import { entries } from '../../../projections/table.ts';
-import { timeText } from '../time-text.ts';
+import { silenceStatus } from '../../../projections/suppressors/silences.ts';
+import { entries } from '../../../projections/store/table.ts';
+import { timeText } from '../../lib/time/time-text.ts';
 import type { Addition, Change, Place } from './change.ts';
 
 /** The kinds of `change` in the JSON document. */

@@ -6,7 +6,7 @@
  */
 
 import { labelsText } from '../../../commands/labels.ts';
-import { alertLabels } from '../../../projections/checks.ts';
+import { alertLabels } from '../../../projections/match/checks.ts';
 import type { AlertLimit, Transition } from '../../../projections/transitions.ts';
 
 export interface DeferredInB {

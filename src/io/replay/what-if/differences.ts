@@ -8,7 +8,7 @@
  * differences.
  */
 
-import type { Span } from '../compare.ts';
+import type { Span } from './compare.ts';
 import { isSameLife, type Life } from './lives.ts';
 import { isTo, type Message } from './messages.ts';
 import type { OtherSide } from './other-side.ts';

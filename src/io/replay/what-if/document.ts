@@ -2,10 +2,10 @@
 
 import { labelPairs, type Labels } from '../../../commands/labels.ts';
 import type { WhatIfDocument } from '../../api/what-if.ts';
-import { alertsOnlyIn } from '../compare.ts';
-import type { Outage } from '../outcome-models.ts';
+import { alertsOnlyIn } from './compare.ts';
+import type { Outage } from './outcome-models.ts';
 import { alertName } from '../story/names.ts';
-import { timeText } from '../time-text.ts';
+import { timeText } from '../../lib/time/time-text.ts';
 import { textOfWanted, type Wanted } from './changes.ts';
 import type { Differences, MessageDifference } from './differences.ts';
 import { isCarried, type Message } from './messages.ts';

@@ -7,7 +7,7 @@
 
 import type { Labels } from '../../../commands/labels.ts';
 import type { Notification, NotifiedAlert, State } from '../../../projections/state.ts';
-import { entries } from '../../../projections/table.ts';
+import { entries } from '../../../projections/store/table.ts';
 import type { GivenUp, Transition } from '../../../projections/transitions.ts';
 import type { OtherSide } from './other-side.ts';
 import type { Life, Lives } from './lives.ts';

@@ -5,7 +5,7 @@
 
 import type { Flush } from '../../../commands/decisions.ts';
 import type { State } from '../../../projections/state.ts';
-import { entries } from '../../../projections/table.ts';
+import { entries } from '../../../projections/store/table.ts';
 import type { Transition } from '../../../projections/transitions.ts';
 
 export class NotificationPairs {

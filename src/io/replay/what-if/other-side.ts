@@ -14,14 +14,14 @@ import {
   type Labels,
 } from '../../../commands/labels.ts';
 import { matcherText } from '../../../commands/matchers.ts';
-import { alertLabels, checksOf, checksOfSeries } from '../../../projections/checks.ts';
-import { integrationsOf, routingOf } from '../../../projections/routing.ts';
+import { alertLabels, checksOf, checksOfSeries } from '../../../projections/match/checks.ts';
+import { integrationsOf, routingOf } from '../../../projections/match/routing.ts';
 import type { Alert, Group, NotifiedAlert, State } from '../../../projections/state.ts';
-import { get } from '../../../projections/table.ts';
-import { firesAt } from '../../../projections/gaps.ts';
-import { rowAt } from '../../../projections/pages.ts';
+import { get } from '../../../projections/store/table.ts';
+import { firesAt } from '../../../projections/series/gaps.ts';
+import { rowAt } from '../../../projections/store/pages.ts';
 import { breachOf, isDeferred, type Breach } from '../../../projections/tables/series.ts';
-import { timeText } from '../time-text.ts';
+import { timeText } from '../../lib/time/time-text.ts';
 
 /** From the reading to the receiver. */
 export type Stage = 'check' | 'route' | 'mute' | 'group' | 'receiver';

@@ -7,7 +7,7 @@
  */
 
 import type { Notification, State } from '../../../projections/state.ts';
-import { entries } from '../../../projections/table.ts';
+import { entries } from '../../../projections/store/table.ts';
 import type { Transition } from '../../../projections/transitions.ts';
 import {
   delivering,
@@ -15,7 +15,7 @@ import {
   type ModelledOutcome,
   type ModelledTry,
   type Outage,
-} from '../outcome-models.ts';
+} from './outcome-models.ts';
 import type { ReceiversOfB } from './second-fold.ts';
 
 export type OutcomeModel = 'recorded' | 'ideal' | 'down';

@@ -6,9 +6,9 @@
  */
 
 import type { Config } from '../../../commands/config.ts';
-import { groupOf, routingOf, type Routing } from '../../../projections/routing.ts';
+import { groupOf, routingOf, type Routing } from '../../../projections/match/routing.ts';
 import type { Group, State } from '../../../projections/state.ts';
-import { get } from '../../../projections/table.ts';
+import { get } from '../../../projections/store/table.ts';
 
 export interface KeyedGroup {
   readonly key: string;

@@ -2,7 +2,7 @@
 
 import type { Config, Route } from '../../../commands/config.ts';
 import { PageHashes } from '../../snapshots/root.ts';
-import { recordedState, type Recording } from '../recording.ts';
+import { recordedState, type Recording } from '../recording/recording.ts';
 import { edited, type Wanted } from './changes.ts';
 
 const WARM_UP_MS_MAX = 4 * 3_600_000;

@@ -8,16 +8,16 @@
  */
 
 import type { Batch } from '../../../commands/command.ts';
-import type { LocalTimeIn } from '../../../projections/muting.ts';
+import type { LocalTimeIn } from '../../../projections/suppressors/muting.ts';
 import type { State } from '../../../projections/state.ts';
 import type { Transition } from '../../../projections/transitions.ts';
 import { PageHashes, rootOf } from '../../snapshots/root.ts';
-import type { AlertFilter } from '../alert-filter.ts';
-import type { Span } from '../compare.ts';
-import type { Folded } from '../fold.ts';
-import type { Recording } from '../recording.ts';
-import { delivering } from '../outcome-models.ts';
-import { Replay, type Follower } from '../run.ts';
+import type { AlertFilter } from '../timeline/alert-filter.ts';
+import type { Span } from './compare.ts';
+import type { Folded } from '../recording/fold.ts';
+import type { Recording } from '../recording/recording.ts';
+import { delivering } from './outcome-models.ts';
+import { Replay, type Follower } from '../recording/run.ts';
 import { changeOf, type Wanted } from './changes.ts';
 import { NO_CHANGE, type Place } from './change.ts';
 import { Deferrals, type DeferredInB } from './deferrals.ts';

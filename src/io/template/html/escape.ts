@@ -19,7 +19,7 @@ import {
   type Pipeline,
   type RangeNode,
   type TextNode,
-} from '../ast.ts';
+} from '../parse/ast.ts';
 import { TemplateError } from '../errors.ts';
 import {
   contextKey,

@@ -7,8 +7,8 @@
  */
 
 import { bytesOf, lowerAscii } from '../bytes.ts';
-import { jsonText } from '../json.ts';
-import { sprint } from '../printf.ts';
+import { jsonText } from '../functions/json.ts';
+import { sprint } from '../functions/printf.ts';
 import { HTML, URL } from '../types.ts';
 import { GoNamed, type GoFunction, type GoRun, type GoValue } from '../values.ts';
 import { isHarmlessName } from './attributes.ts';

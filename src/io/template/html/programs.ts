@@ -1,9 +1,9 @@
 /** Templates for HTML, prepared once for each context in which they are called. Pure. */
 
-import type { Definition } from '../ast.ts';
-import { BUILTINS } from '../builtins.ts';
+import type { Definition } from '../parse/ast.ts';
+import { BUILTINS } from '../functions/builtins.ts';
 import { programOf } from '../executor.ts';
-import { ALERTMANAGER_FUNCTIONS } from '../functions.ts';
+import { ALERTMANAGER_FUNCTIONS } from '../functions/functions.ts';
 import type { FunctionSet } from '../operands.ts';
 import type { Lookup, Program } from '../run.ts';
 import { HtmlEscaper } from './escape.ts';

@@ -16,7 +16,7 @@ import type {
 } from '../../../../commands/config.ts';
 import { labelPairs } from '../../../../commands/labels.ts';
 import { matcherText } from '../../../../commands/matchers.ts';
-import { durationText } from '../../../config/durations.ts';
+import { durationText } from '../../../lib/time/durations.ts';
 import type { Pseudonyms } from './pseudonyms.ts';
 import type { Words } from './words.ts';
 

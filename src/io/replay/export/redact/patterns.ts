@@ -10,8 +10,8 @@ import { labelPairs } from '../../../../commands/labels.ts';
 import { LIMITS } from '../../../../commands/limits.ts';
 import type { Matcher } from '../../../../commands/matchers.ts';
 import { FAILURES_SERIES } from '../../../../projections/tables/failures.ts';
-import { globMatches, parseGlob } from '../../../../projections/glob.ts';
-import { matches } from '../../../../projections/matching.ts';
+import { globMatches, parseGlob } from '../../../../projections/match/glob.ts';
+import { matches } from '../../../../projections/match/matching.ts';
 import type { Pseudonyms } from './pseudonyms.ts';
 import { NotExported } from '../not-exported.ts';
 

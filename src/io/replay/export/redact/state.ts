@@ -6,9 +6,9 @@
 import type { Check, Config } from '../../../../commands/config.ts';
 import type { Muted } from '../../../../commands/decisions.ts';
 import type { Actor } from '../../../../commands/actor.ts';
-import { checkKey } from '../../../../projections/checks.ts';
-import type { Pages } from '../../../../projections/pages.ts';
-import { groupOf, routingOf, type GroupIdentity } from '../../../../projections/routing.ts';
+import { checkKey } from '../../../../projections/match/checks.ts';
+import type { Pages } from '../../../../projections/store/pages.ts';
+import { groupOf, routingOf, type GroupIdentity } from '../../../../projections/match/routing.ts';
 import type { Alert, Group, Notification, State } from '../../../../projections/state.ts';
 import {
   changedTable,
@@ -16,8 +16,8 @@ import {
   entries,
   get,
   type Table,
-} from '../../../../projections/table.ts';
-import { changedTimers, dueTimers, type Timers } from '../../../../projections/timers.ts';
+} from '../../../../projections/store/table.ts';
+import { changedTimers, dueTimers, type Timers } from '../../../../projections/store/timers.ts';
 import type { RedactedConfig, Words } from './words.ts';
 
 /** The state with pseudonyms; `redacted` gives the configuration in its new form. */

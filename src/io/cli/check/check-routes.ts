@@ -1,0 +1,217 @@
+/**
+ * `tocsin check routes FILE [LABELS…]`: which receivers an alert goes to, without a running node.
+ *
+ * Promise: it uses the same function as the cluster, so the result is the same.
+ */
+
+import { Command, Option } from 'commander';
+import { z } from 'zod';
+import type { ApplyConfig } from '../../../commands/config.ts';
+import { labelsFrom, type Labels } from '../../../commands/labels.ts';
+import { matcherText } from '../../../commands/matchers.ts';
+import {
+  groupOf,
+  routesOf,
+  routingOf,
+  type RouteNode,
+} from '../../../projections/match/routing.ts';
+import { durationText } from '../../lib/time/durations.ts';
+import { readConfigFile } from '../../config/files/file.ts';
+import { problemText } from '../../config/problems.ts';
+import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
+import { localTimeIn } from '../../lib/time/local-time.ts';
+import { firstNotifications } from '../../pipeline-test/alerts-at-once.ts';
+import type { CommandIo, Terminals } from '../shared/command-io.ts';
+import { toggle } from '../shared/environment.ts';
+import { readJsonList } from '../shared/json-file.ts';
+import { collectLabels, type LabelPairs } from '../shared/label-arguments.ts';
+import { Output } from '../shared/render-output.ts';
+import { listLines, outputOption, type Column, type Format } from '../shared/render-table.ts';
+
+interface Flags {
+  readonly output: Format;
+  readonly alerts?: string;
+  readonly expect?: readonly string[];
+  readonly classicNames: boolean;
+}
+
+export function checkRoutesCommand(io: CommandIo): Command {
+  return new Command('routes')
+    .description('show which receivers alerts go to, or the whole tree of routes')
+    .argument('<file>', 'a configuration file')
+    .argument('[labels...]', 'those of an alert, such as alertname=Down team=web', collectLabels)
+    .option(
+      '--alerts <file>',
+      'count notifications for a JSON list of alerts, as GET /api/v2/alerts returns it, if all fire now',
+    )
+    .option('--expect <receivers>', 'fail unless the alert goes to exactly these', (text) =>
+      text.split(','),
+    )
+    .addOption(outputOption())
+    .addOption(toggle(new Option('--classic-names', 'only classic label names')))
+    .addHelpText('after', HELP)
+    .action(async (file: string, labels: LabelPairs = [], flags: Flags) =>
+      io.finish(await checkRoutes(file, labels, flags, io)),
+    );
+}
+
+const HELP = `
+Exit codes: 0 shown, and as expected; 1 not as expected, or a file cannot be used; 2 wrong usage.
+
+Examples:
+  tocsin check routes alertmanager.yml
+  tocsin check routes alertmanager.yml severity=critical team=web --expect web-pager
+  curl -s localhost:9093/api/v2/alerts | tocsin check routes new.yml --alerts /dev/stdin`;
+
+async function checkRoutes(
+  file: string,
+  labels: LabelPairs,
+  { alerts, classicNames, expect, output }: Flags,
+  io: Terminals,
+): Promise<ExitCode> {
+  const stderr = new Output(io.stderr);
+  const stdout = new Output(io.stdout);
+  const read = await readConfigFile({ file, classicNames });
+  if (!read.ok) {
+    await stderr.lines(read.problems.map((problem) => `error: ${problemText(problem)}`));
+    return EXIT.refused;
+  }
+  const routing = routingOf(read.command.config);
+  if (alerts !== undefined) {
+    const list = await readAlerts(alerts);
+    if (typeof list === 'string') {
+      await stderr.lines([`error: ${list}`]);
+      return EXIT.refused;
+    }
+    await stdout.lines(listLines('receivers', COUNT_COLUMNS, countsOf(read.command, list), output));
+    return EXIT.ok;
+  }
+  if (labels.length === 0 && expect === undefined) {
+    await stdout.lines(
+      output === 'table' || output === 'wide'
+        ? treeLines(routing.root, 0)
+        : listLines('routes', ROUTE_COLUMNS, routing.nodes.map(rowOf), output),
+    );
+    return EXIT.ok;
+  }
+  const alert = labelsFrom(labels);
+  const taken = routesOf(routing, alert).map((node) => ({
+    ...rowOf(node),
+    group: groupOf(node, alert).text,
+  }));
+  await stdout.lines(listLines('routes', TAKEN_COLUMNS, taken, output));
+  const receivers = taken.map(({ receiver }) => receiver);
+  if (expect === undefined || expect.join() === receivers.join()) return EXIT.ok;
+  await stderr.lines([
+    `error: expected ${expect.join(', ')}, and it goes to ${receivers.join(', ')}`,
+  ]);
+  return EXIT.refused;
+}
+
+interface RouteRow {
+  readonly receiver: string;
+  readonly matchers: readonly string[];
+  readonly groupWait: string;
+  readonly groupInterval: string;
+  readonly repeatInterval: string;
+}
+
+interface TakenRoute extends RouteRow {
+  readonly group: string;
+}
+
+function rowOf({ route }: RouteNode): RouteRow {
+  return {
+    receiver: route.receiver,
+    matchers: route.matchers.map(matcherText),
+    groupWait: durationText(route.groupWaitMs),
+    groupInterval: durationText(route.groupIntervalMs),
+    repeatInterval: durationText(route.repeatIntervalMs),
+  };
+}
+
+const TIME_COLUMNS: readonly Column<RouteRow>[] = [
+  { title: 'RECEIVER', text: ({ receiver }) => receiver },
+  { title: 'WAIT', text: ({ groupWait }) => groupWait },
+  { title: 'INTERVAL', text: ({ groupInterval }) => groupInterval },
+  { title: 'REPEAT', text: ({ repeatInterval }) => repeatInterval },
+];
+
+const ROUTE_COLUMNS: readonly Column<RouteRow>[] = [
+  ...TIME_COLUMNS,
+  { title: 'MATCHERS', text: ({ matchers }) => matchers.join(' ') },
+];
+
+const TAKEN_COLUMNS: readonly Column<TakenRoute>[] = [
+  ...TIME_COLUMNS,
+  { title: 'GROUP', text: ({ group }) => group },
+];
+
+function* treeLines(node: RouteNode, depth: number): Generator<string> {
+  const { groupInterval, groupWait, matchers, receiver, repeatInterval } = rowOf(node);
+  const when = matchers.length === 0 ? (depth === 0 ? 'default' : 'all') : matchers.join(' ');
+  const further = node.route.continue ? ', continue' : '';
+  const times = `wait ${groupWait}, interval ${groupInterval}, repeat ${repeatInterval}${further}`;
+  yield `${'  '.repeat(depth)}${when} → ${receiver} (${times})`;
+  for (const child of node.children) yield* treeLines(child, depth + 1);
+}
+
+interface ReceiverCount {
+  readonly receiver: string;
+  readonly alerts: number;
+  readonly groups: number;
+  /** The first notifications, if all of the alerts began to fire now. */
+  readonly notifications: number;
+  /** Alerts that an inhibition or a time interval mutes now. */
+  readonly withheld: number;
+}
+
+const COUNT_COLUMNS: readonly Column<ReceiverCount>[] = [
+  { title: 'RECEIVER', text: ({ receiver }) => receiver },
+  { title: 'ALERTS', text: ({ alerts }) => String(alerts) },
+  { title: 'GROUPS', text: ({ groups }) => String(groups) },
+  { title: 'NOTIFICATIONS', text: ({ notifications }) => String(notifications) },
+  { title: 'WITHHELD', text: ({ withheld }) => String(withheld) },
+];
+
+/** Every receiver of the routes, also those without a notification. */
+function countsOf(
+  command: Omit<ApplyConfig, 'kind'>,
+  alerts: readonly Labels[],
+): readonly ReceiverCount[] {
+  const routing = routingOf(command.config);
+  const found = new Map(
+    routing.nodes.map(({ route }) => [
+      route.receiver,
+      { alerts: new Set<Labels>(), groups: new Set<string>() },
+    ]),
+  );
+  for (const labels of alerts) {
+    for (const node of routesOf(routing, labels)) {
+      const counts = found.get(node.route.receiver);
+      counts?.alerts.add(labels);
+      counts?.groups.add(groupOf(node, labels).key);
+    }
+  }
+  const first = firstNotifications(
+    alerts,
+    { kind: 'config', ...command },
+    { at: Date.now(), localTimeIn },
+  );
+  return [...found].map(([receiver, counts]) => ({
+    receiver,
+    alerts: counts.alerts.size,
+    groups: counts.groups.size,
+    notifications: first.get(receiver)?.notifications ?? 0,
+    withheld: first.get(receiver)?.withheld.size ?? 0,
+  }));
+}
+
+const alertSchema = z.object({ labels: z.record(z.string(), z.string()) });
+
+/** The labels of each alert, or a sentence. */
+async function readAlerts(file: string): Promise<readonly Labels[] | string> {
+  const alerts = await readJsonList(file, 'alert', alertSchema);
+  if (typeof alerts === 'string') return alerts;
+  return alerts.map(({ labels }) => labelsFrom(Object.entries(labels)));
+}

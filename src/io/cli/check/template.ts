@@ -1,0 +1,178 @@
+/**
+ * `tocsin template render`: renders a template for a notification, with the flags and the output of
+ * `amtool template render`.
+ *
+ * Promise: renders as a notification does, with the default templates; only the result is on stdout, to
+ * the byte.
+ */
+
+import { Command, Option } from 'commander';
+import { readConfigText } from '../../config/files/file.ts';
+import { BadPattern, matchingPaths } from '../../config/files/file-glob.ts';
+import { problemText } from '../../config/problems.ts';
+import { parseJson } from '../../lib/text/json-syntax.ts';
+import { textProblemLine } from '../../lib/text/text.ts';
+import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
+import { timeZones } from '../../lib/time/time-zones.ts';
+import type { Source } from '../../template/parse/ast.ts';
+import { dataFromJson } from '../../template/data-json.ts';
+import { DEFAULT_TEMPLATES } from '../../template/default-texts.ts';
+import { TemplateError } from '../../template/errors.ts';
+import { routeLabelRenderer, routeLabelsIn } from '../../template/route-labels.ts';
+import { Templates } from '../../template/templates.ts';
+import type { GoValue } from '../../template/values.ts';
+import type { CommandIo, Terminals } from '../shared/command-io.ts';
+import { Output } from '../shared/render-output.ts';
+
+export interface RenderArgs {
+  readonly globs: readonly string[];
+  readonly text: string;
+  readonly type: 'text' | 'html';
+  /** A file with JSON; an example unless given. */
+  readonly data: string | undefined;
+}
+
+interface Flags {
+  readonly 'template.glob': readonly string[];
+  readonly 'template.text': string;
+  readonly 'template.type': RenderArgs['type'];
+  readonly 'template.data'?: string;
+}
+
+export function templateCommand(io: CommandIo): Command {
+  const render = new Command('render')
+    .description('render a template as a notification would have it')
+    .addOption(
+      new Option('--template.glob <pattern...>', 'files with templates').default([], 'none'),
+    )
+    .addOption(new Option('--template.text <template>', 'what to render').makeOptionMandatory())
+    .addOption(
+      new Option('--template.type <type>', 'how to escape values')
+        .choices(['text', 'html'])
+        .default('text'),
+    )
+    .option('--template.data <file>', 'JSON with the data of a notification (default: an example)')
+    .addHelpText('after', HELP)
+    .action(async (flags: Flags) => {
+      const args = {
+        globs: flags['template.glob'],
+        text: flags['template.text'],
+        type: flags['template.type'],
+        data: flags['template.data'],
+      };
+      io.finish(await renderTemplate(args, io));
+    });
+  return new Command('template').description('try templates').addCommand(render);
+}
+
+const HELP = `
+The default templates are there without any file; a file replaces those of the same names.
+Exit codes: 0 rendered; 1 a file, the data or a template has a fault; 2 wrong usage.
+
+Examples:
+  tocsin template render --template.text '{{ template "slack.default.title" . }}'
+  tocsin template render --template.glob 'templates/*.tmpl' --template.type html \\
+    --template.text '{{ template "email.mine" . }}' --template.data alerts.json > mail.html`;
+
+/** An error in a file, in the data or in a template. */
+class Refused extends Error {}
+
+/** Renders one template; returns the exit code. */
+export async function renderTemplate(
+  { data, globs, text, type }: RenderArgs,
+  { stderr, stdout }: Terminals,
+): Promise<ExitCode> {
+  try {
+    const templates = Templates.parse([...DEFAULT_TEMPLATES, ...(await filesOf(globs, stderr))]);
+    const context = { nowMs: Date.now(), zones: timeZones };
+    const value = data === undefined ? exampleData(context.nowMs) : await readData(data);
+    const routeLabel = routeLabelRenderer(routeLabelsIn(value), templates, value, context);
+    await new Output(stdout).text(templates[type](text, value, { ...context, routeLabel }));
+    return EXIT.ok;
+  } catch (error) {
+    if (!(error instanceof TemplateError) && !(error instanceof Refused)) throw error;
+    await new Output(stderr).lines([`error: ${error.message}`]);
+    return EXIT.refused;
+  }
+}
+
+/** A byte that is not UTF-8 is a warning, as it is for a node. */
+async function filesOf(
+  globs: readonly string[],
+  stderr: Terminals['stderr'],
+): Promise<readonly Source[]> {
+  const files: Source[] = [];
+  for (const glob of globs) {
+    for (const name of await pathsOf(glob)) {
+      const read = await readConfigText(name, 'the command line');
+      if (read.ok) {
+        files.push({ name, text: read.value });
+        continue;
+      }
+      if (read.lossy === undefined) throw new Refused(problemText(read.problem));
+      await new Output(stderr).lines([`warning: ${problemText(read.problem)}`]);
+      files.push({ name, text: read.lossy });
+    }
+  }
+  return files;
+}
+
+async function pathsOf(glob: string): Promise<readonly string[]> {
+  try {
+    return await matchingPaths(glob, '.');
+  } catch (error) {
+    if (error instanceof BadPattern) throw new Refused(`--template.glob: ${error.message}`);
+    throw error;
+  }
+}
+
+async function readData(file: string): Promise<GoValue> {
+  const read = await readConfigText(file, 'the command line');
+  if (!read.ok) throw new Refused(problemText(read.problem));
+  const json = parseJson(read.value);
+  if (!json.ok) throw new Refused(textProblemLine(file, json));
+  try {
+    return dataFromJson(read.value);
+  } catch (error) {
+    throw new Refused(`${file}: ${(error as Error).message}`);
+  }
+}
+
+const COMMON = { commonlabelkey1: 'commonlabelvalue1', commonlabelkey2: 'commonlabelvalue2' };
+const COMMON_TEXTS = {
+  commonannotationkey1: 'commonannotationvalue1',
+  commonannotationkey2: 'commonannotationvalue2',
+};
+
+/** The example notification of amtool: one alert is firing, one is resolved. */
+function exampleData(nowMs: number): GoValue {
+  const minutesAgo = (minutes: number): string => new Date(nowMs - minutes * 60_000).toISOString();
+  const alert = { endsAt: minutesAgo(0), generatorURL: 'https://generatorurl.com' };
+  const data = {
+    receiver: 'receiver',
+    status: 'alertstatus',
+    alerts: [
+      {
+        ...alert,
+        status: 'firing',
+        labels: { ...COMMON, label1: 'value1', label2: 'value2', instance: 'foo.bar:1234' },
+        annotations: { ...COMMON_TEXTS, annotation1: 'value1', annotation2: 'value2' },
+        startsAt: minutesAgo(5),
+        fingerprint: 'fingerprint1',
+      },
+      {
+        ...alert,
+        status: 'resolved',
+        labels: { ...COMMON, foo: 'bar', baz: 'qux' },
+        annotations: { ...COMMON_TEXTS, aaa: 'bbb', ccc: 'ddd' },
+        startsAt: minutesAgo(10),
+        fingerprint: 'fingerprint2',
+      },
+    ],
+    groupLabels: { grouplabelkey1: 'grouplabelvalue1', grouplabelkey2: 'grouplabelvalue2' },
+    commonLabels: COMMON,
+    commonAnnotations: COMMON_TEXTS,
+    externalURL: 'https://example.com',
+  };
+  return dataFromJson(JSON.stringify(data));
+}

@@ -1,0 +1,121 @@
+/**
+ * The results of tests of the pipeline: text for people, TAP and JUnit for programs.
+ *
+ * Promise: TAP is version 14, with the differences as YAML; JUnit has a suite for each file. Names and labels
+ * cannot break the format.
+ */
+
+import type { Comparison, Judgement } from '../../pipeline-test/judge.ts';
+import type { PipelineTest } from '../../pipeline-test/pipeline-test.ts';
+import { cellText, tableLines, type Column } from '../shared/render-table.ts';
+
+export const TEST_FORMATS = ['text', 'tap', 'junit'] as const;
+
+export type TestFormat = (typeof TEST_FORMATS)[number];
+
+export interface TestResult {
+  /** The file as the user wrote it. */
+  readonly file: string;
+  readonly test: PipelineTest;
+  readonly judgement: Judgement;
+  readonly tookMs: number;
+}
+
+export function resultLines(results: readonly TestResult[], format: TestFormat): readonly string[] {
+  switch (format) {
+    case 'text':
+      return [...results.flatMap(textLines), sumOf(results)];
+    case 'tap':
+      return ['TAP version 14', `1..${results.length}`, ...results.flatMap(tapLines)];
+    case 'junit':
+      return junitLines(results);
+  }
+}
+
+/** The most lines of one test in the text output; the formats for programs have all of them. */
+const LINES_SHOWN = 60;
+
+const COLUMNS: readonly Column<Comparison>[] = [
+  { title: 'EXPECTED', text: ({ expected }) => expected },
+  { title: 'ACTUAL', text: ({ actual }) => actual },
+  { title: 'WHY IT FAILS', text: ({ problem }) => problem },
+];
+
+function textLines({ file, test, judgement }: TestResult): readonly string[] {
+  const name = cellText(test.name);
+  if (judgement.passed) return [`ok    ${name}`];
+  const differences = judgement.comparisons.filter(({ problem }) => problem !== '');
+  const isLong = judgement.comparisons.length > LINES_SHOWN;
+  const rows = isLong ? differences.slice(0, LINES_SHOWN) : judgement.comparisons;
+  const left = isLong ? differences.length - rows.length : 0;
+  return [
+    `FAIL  ${name}  (${file}:${test.line})`,
+    ...tableLines(COLUMNS, rows).map((line) => `      ${line}`),
+    ...(left > 0 ? [`      … and ${left} more differences`] : []),
+  ];
+}
+
+function sumOf(results: readonly TestResult[]): string {
+  const failed = results.filter(({ judgement }) => !judgement.passed).length;
+  const passed = results.length - failed;
+  return failed === 0 ? `${passed} passed` : `${failed} failed, ${passed} passed`;
+}
+
+function tapLines({ file, test, judgement }: TestResult, place: number): readonly string[] {
+  const name = cellText(`${file}: ${test.name}`).replace(/[\\#]/g, '\\$&');
+  if (judgement.passed) return [`ok ${place + 1} - ${name}`];
+  // JSON is valid YAML, whatever characters a name has.
+  const differences = judgement.comparisons
+    .filter(({ problem }) => problem !== '')
+    .map((each) => `    - ${JSON.stringify(each)}`);
+  const at = `  at: ${JSON.stringify({ file, line: test.line })}`;
+  return [`not ok ${place + 1} - ${name}`, '  ---', at, '  differences:', ...differences, '  ...'];
+}
+
+function junitLines(results: readonly TestResult[]): readonly string[] {
+  const files = [...new Set(results.map(({ file }) => file))];
+  return [
+    '<?xml version="1.0" encoding="UTF-8"?>',
+    `<testsuites ${countsOf(results)}>`,
+    ...files.flatMap((file) => {
+      const own = results.filter((result) => result.file === file);
+      const start = `  <testsuite name="${xmlText(file)}" ${countsOf(own)}>`;
+      return [start, ...own.flatMap(junitCase), '  </testsuite>'];
+    }),
+    '</testsuites>',
+  ];
+}
+
+function countsOf(results: readonly TestResult[]): string {
+  const failures = results.filter(({ judgement }) => !judgement.passed).length;
+  const seconds = results.reduce((sum, { tookMs }) => sum + tookMs, 0) / 1_000;
+  return `tests="${results.length}" failures="${failures}" errors="0" time="${seconds.toFixed(3)}"`;
+}
+
+function junitCase({ file, test, tookMs, judgement }: TestResult): readonly string[] {
+  const time = (tookMs / 1_000).toFixed(3);
+  const start = `    <testcase classname="${xmlText(file)}" name="${xmlText(test.name)}" time="${time}"`;
+  if (judgement.passed) return [`${start}/>`];
+  const differences = judgement.comparisons.filter(({ problem }) => problem !== '');
+  const message = `${file}:${test.line}, differences: ${differences.length}`;
+  const table = tableLines(COLUMNS, differences).join('\n');
+  return [
+    `${start}>`,
+    `      <failure message="${xmlText(message)}">${xmlText(table)}</failure>`,
+    '    </testcase>',
+  ];
+}
+
+/** XML cannot hold most control characters, not even escaped. */
+function xmlText(text: string): string {
+  return (
+    text
+      .toWellFormed()
+      // oxlint-disable-next-line no-control-regex
+      .replace(/[\u0000-\u0008\u000b\u000c\u000e-\u001f\ufffe\uffff]/g, '\ufffd')
+      .replaceAll('&', '&amp;')
+      .replaceAll('<', '&lt;')
+      .replaceAll('>', '&gt;')
+      .replaceAll('"', '&quot;')
+  );
+}

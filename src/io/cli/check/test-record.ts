@@ -1,0 +1,149 @@
+/**
+ * `tocsin test --record DATA-DIR … FILE`: writes a test of what happened in a range of the recorded log.
+ *
+ * Promise: the data directory is only read, and no file is replaced. The written test has no
+ * secrets, is read back, and passes; a comment in it says how many notifications of the record it
+ * has.
+ */
+
+import { open } from 'node:fs/promises';
+import path from 'node:path';
+import type { ApplyConfig } from '../../../commands/config.ts';
+import { readConfigFile } from '../../config/files/file.ts';
+import { bad, good, type Parsed } from '../../lib/parsed.ts';
+import { problemText } from '../../config/problems.ts';
+import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
+import { localTimeIn } from '../../lib/time/local-time.ts';
+import { expectationsOf } from '../../pipeline-test/expectations-of-run.ts';
+import { readIncident, type Incident } from '../../pipeline-test/incident.ts';
+import { judge } from '../../pipeline-test/judge.ts';
+import { likenessOf } from '../../pipeline-test/likeness.ts';
+import { play } from '../../pipeline-test/play.ts';
+import { readTests } from '../../pipeline-test/read-tests.ts';
+import { shareableConfig } from '../../pipeline-test/shareable-config.ts';
+import { testOfIncident } from '../../pipeline-test/test-of-incident.ts';
+import { testText } from '../../pipeline-test/test-text.ts';
+import type { Point, Range } from '../../replay/recording/point.ts';
+import { earliestKnown, entryUpTo } from '../../replay/recording/range.ts';
+import type { Recording } from '../../replay/recording/recording.ts';
+import { timeText } from '../../lib/time/time-text.ts';
+import type { ReadRange } from '../../replay/recording/written-range.ts';
+import type { Terminals } from '../shared/command-io.ts';
+import { sentenceOf } from '../history/range-options.ts';
+import { inRange } from '../history/recorded-range.ts';
+import { Output } from '../shared/render-output.ts';
+import { withoutRemains } from '../shared/unfinished.ts';
+
+export interface RecordArgs {
+  readonly directory: string;
+  readonly range: ReadRange;
+  /** Where the test is written. */
+  readonly file: string;
+  /** The configuration that it names; by default the recorded one is written next to the test. */
+  readonly config: string | undefined;
+}
+
+export function recordTest(args: RecordArgs, { stderr }: Terminals): Promise<ExitCode> {
+  const talk = new Output(stderr);
+  const fail = async (code: ExitCode, message: string): Promise<ExitCode> => {
+    await talk.lines([`error: ${message}`]);
+    return code;
+  };
+  const { directory } = args;
+  return inRange({ directory, written: args.range.range }, { stderr }, async (recording, range) => {
+    const incident = await readIncident(recording, await timesOf(recording, range));
+    if (!incident.ok) return fail(EXIT.unknown, sentenceOf(incident));
+    const written = await writeTest(incident.value, args);
+    if (!written.ok) return fail(EXIT.refused, sentenceOf(written));
+    await talk.lines([...args.range.remarks, ...written.value]);
+    return EXIT.ok;
+  });
+}
+
+async function timesOf(
+  recording: Recording,
+  { from, to }: Range,
+): Promise<{ readonly from: number; readonly to: number }> {
+  const last: Point = { kind: 'index', index: Number.MAX_SAFE_INTEGER };
+  const timeOf = async (point: Point): Promise<number> =>
+    point.kind === 'time' ? point.at : ((await entryUpTo(recording, point))?.at ?? 0);
+  // An export begins late on purpose.
+  const first = recording.exportedFrom === null ? null : await earliestKnown(recording);
+  return {
+    from: from === null ? (first?.at ?? 0) : await timeOf(from),
+    to: await timeOf(to ?? last),
+  };
+}
+
+/** Writes the files; returns the text to print. If one cannot be written or used, none is left. */
+async function writeTest(
+  incident: Incident,
+  { config: named, file }: RecordArgs,
+): Promise<Parsed<readonly string[]>> {
+  const written: string[] = [];
+  const unfinished = new Set<string>();
+  const write = async (name: string, text: string): Promise<void> => {
+    const handle = await open(name, 'wx');
+    unfinished.add(name);
+    written.push(name);
+    try {
+      await handle.writeFile(text);
+    } finally {
+      await handle.close();
+    }
+  };
+  const folder = path.dirname(file);
+  const stem = path.basename(file).replace(/\.ya?ml$/, '');
+  const configName = named === undefined ? `${stem}-config.yml` : path.relative(folder, named);
+  const writeAll = async (): Promise<Parsed<readonly string[]>> => {
+    if (named === undefined) {
+      for (const { name, text } of shareableConfig(incident.config, configName)) {
+        await write(path.join(folder, name), text);
+      }
+    }
+    const command = await readConfig(path.join(folder, configName));
+    const { remarks, text } = textOf(incident, stem, configName, command);
+    await write(file, text);
+    await requirePassing(file);
+    unfinished.clear();
+    return good([...remarks.map((remark) => `note: ${remark}`), `wrote ${written.join(', ')}`]);
+  };
+  try {
+    return await withoutRemains(unfinished, writeAll);
+  } catch (error) {
+    const { code, message } = error as NodeJS.ErrnoException;
+    if (code === 'EEXIST') return bad(`${message.replace(/^EEXIST: /, '')}`, 'name another file');
+    return bad(message);
+  }
+}
+
+function textOf(incident: Incident, name: string, config: string, command: ApplyConfig) {
+  const inputs = testOfIncident(name, incident);
+  const run = play(inputs, command, { localTimeIn });
+  const test = { ...inputs, expect: expectationsOf(run, command.config) };
+  const range = `Recorded from ${timeText(incident.from)} to ${timeText(incident.to)}.`;
+  const remarks = [likenessOf(incident, test, run), ...incident.remarks];
+  return { remarks, text: testText(test, { config, remarks: [range, ...remarks] }) };
+}
+
+async function readConfig(file: string): Promise<ApplyConfig> {
+  const read = await readConfigFile({ file });
+  if (read.ok) return { kind: 'config', ...read.command };
+  const [problem] = read.problems;
+  const why = problem === undefined ? '' : problemText(problem);
+  throw new Error(`the recorded configuration cannot be used without its secrets: ${why}`);
+}
+
+async function requirePassing(file: string): Promise<void> {
+  const read = await readTests({ file });
+  const problem = read.ok ? undefined : read.problems[0];
+  if (problem !== undefined)
+    throw new Error(`what was written is refused: ${problemText(problem)}`);
+  if (!read.ok) return;
+  for (const test of read.file.tests) {
+    const { comparisons } = judge(test, play(test, read.file.config, { localTimeIn }));
+    const difference = comparisons.find(({ problem: why }) => why !== '');
+    if (difference === undefined) continue;
+    throw new Error(`what was written does not pass: ${JSON.stringify(difference)}`);
+  }
+}

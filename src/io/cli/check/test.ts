@@ -1,0 +1,141 @@
+/**
+ * `tocsin test FILE…`: tests of the whole pipeline, from readings to notifications, in virtual time.
+ *
+ * Promise: the configuration is read, folded and decided as by a node; nothing is sent, and a week
+ * takes well under a second. If a file has a mistake, no test runs.
+ */
+
+import { Command, InvalidArgumentError, Option } from 'commander';
+import { problemText } from '../../config/problems.ts';
+import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
+import { localTimeIn } from '../../lib/time/local-time.ts';
+import { judge } from '../../pipeline-test/judge.ts';
+import type { TestFile } from '../../pipeline-test/pipeline-test.ts';
+import { play } from '../../pipeline-test/play.ts';
+import { readTests } from '../../pipeline-test/read-tests.ts';
+import { EntryLimitReached } from '../../replay/what-if/virtual-leader.ts';
+import type { CommandIo, Terminals } from '../shared/command-io.ts';
+import { POINT_HELP, rangeOf, rangeOptions, type RangeFlags } from '../history/range-options.ts';
+import { Output } from '../shared/render-output.ts';
+import { recordTest } from './test-record.ts';
+import { resultLines, TEST_FORMATS, type TestFormat, type TestResult } from './test-output.ts';
+
+interface Flags extends RangeFlags {
+  readonly run?: RegExp;
+  readonly record?: string;
+  readonly config?: string;
+  readonly output: TestFormat;
+}
+
+export function testCommand(io: CommandIo): Command {
+  const command: Command = new Command('test')
+    .description('test a configuration: given inputs, and the expected notifications')
+    .argument('<files...>', 'files of tests')
+    .addOption(
+      new Option('--run <name>', 'only tests whose name this expression matches').argParser(
+        expression,
+      ),
+    )
+    .option('--config <file>', 'test this configuration in place of the one that the files name')
+    .addOption(
+      new Option('-o, --output <format>', 'how to print').choices(TEST_FORMATS).default('text'),
+    )
+    .option(
+      '--record <data-dir>',
+      'write a test of the events in this data directory to the named file',
+    )
+    .addHelpText('after', HELP);
+  for (const option of rangeOptions()) command.addOption(option);
+  return command.action(async (files: readonly string[], flags: Flags) => {
+    const { config, record: directory } = flags;
+    if (directory === undefined) {
+      const isRanged = flags.from ?? flags.to ?? flags.around ?? flags.within;
+      if (isRanged !== undefined) command.error('error: a range goes with --record');
+      io.finish(await runTests(files, flags, io));
+      return;
+    }
+    const [file, second] = files;
+    if (file === undefined || second !== undefined) {
+      command.error('error: with --record, name the one file that is to be written');
+    }
+    const range = rangeOf(flags, command);
+    io.finish(await recordTest({ directory, range, file, config }, io));
+  });
+}
+
+const HELP = `
+A test lists readings, pushed alerts, what people do and which receivers fail, each with its time, and
+what is expected. docs/testing.md describes the file.
+
+With --record, the file is written: a test of what happened in a range of the recorded log. It names a
+configuration that is written beside it, without secrets, or the one of --config.
+${POINT_HELP}
+
+Exit codes: 0 all passed; 1 a test failed; 2 wrong usage, or a file with a mistake; 3 with --record, part of the
+range is not known.
+
+Examples:
+  tocsin test examples/tests.yml
+  tocsin test tests/*.yml --run 'disk' --config new.yml
+  tocsin test tests/*.yml -o junit > results.xml
+  tocsin test --record /var/lib/tocsin --around 03:10 --within 30m tests/disk-of-monday.yml`;
+
+function expression(text: string): RegExp {
+  try {
+    return new RegExp(text, 'u');
+  } catch (error) {
+    throw new InvalidArgumentError((error as Error).message);
+  }
+}
+
+async function runTests(
+  paths: readonly string[],
+  { config, output, run }: Flags,
+  io: Terminals,
+): Promise<ExitCode> {
+  const talk = new Output(io.stderr);
+  const files: TestFile[] = [];
+  const problems: string[] = [];
+  for (const file of paths) {
+    const read = await readTests({ file, config });
+    if (read.ok) files.push(read.file);
+    else problems.push(...read.problems.map((problem) => `error: ${problemText(problem)}`));
+  }
+  if (problems.length > 0) {
+    await talk.lines(new Set(problems));
+    return EXIT.usage;
+  }
+  let results: readonly TestResult[];
+  try {
+    results = files.flatMap((file) => resultsOf(file, run));
+  } catch (error) {
+    if (!(error instanceof TooLong)) throw error;
+    await talk.lines([`error: ${error.message}`]);
+    return EXIT.usage;
+  }
+  if (results.length === 0) {
+    await talk.lines(['error: there is no such test (hint: --run takes a part of its name)']);
+    return EXIT.usage;
+  }
+  await new Output(io.stdout).lines(resultLines(results, output));
+  return results.every(({ judgement }) => judgement.passed) ? EXIT.ok : EXIT.refused;
+}
+
+/** The error for a test that would run for hours. */
+class TooLong extends Error {}
+
+function resultsOf({ config, file, tests }: TestFile, run?: RegExp): readonly TestResult[] {
+  return tests
+    .filter(({ name }) => run?.test(name) ?? true)
+    .map((test) => {
+      const began = performance.now();
+      try {
+        const judgement = judge(test, play(test, config, { localTimeIn }));
+        return { file, test, judgement, tookMs: performance.now() - began };
+      } catch (error) {
+        if (!(error instanceof EntryLimitReached)) throw error;
+        const hint = 'end it earlier, or repeat notifications less often';
+        throw new TooLong(`${file}:${test.line}: ${error.message} (hint: ${hint})`);
+      }
+    });
+}

@@ -1,0 +1,142 @@
+/**
+ * `tocsin alert`: the alerts of a running cluster, with the verbs of amtool.
+ *
+ * Promise: exit 0 means that the answer is complete, or that the alert is committed.
+ */
+
+import { Command, Option } from 'commander';
+import { z } from 'zod';
+import type { Matcher } from '../../../commands/matchers.ts';
+import { alertSchema, type AlertAnswer, type PostedAlert } from '../../api/alertmanager.ts';
+import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
+import { askNode, refusal, type NodeFlags } from '../shared/ask-node.ts';
+import { nodeOptions } from '../shared/client.ts';
+import type { CommandIo, Terminals } from '../shared/command-io.ts';
+import {
+  collectLabels,
+  collectMatchers,
+  collectPairs,
+  filterQuery,
+  parseInstant,
+  type LabelPairs,
+} from '../shared/label-arguments.ts';
+import { Output } from '../shared/render-output.ts';
+import { listLines, outputOption, type Column, type Format } from '../shared/render-table.ts';
+
+interface ListFlags extends NodeFlags {
+  readonly output: Format;
+  readonly active?: boolean;
+  readonly silenced?: boolean;
+  readonly inhibited?: boolean;
+  readonly unprocessed?: boolean;
+  readonly receiver?: string;
+}
+
+interface AddFlags extends NodeFlags {
+  readonly annotation: LabelPairs;
+  readonly start?: string;
+  readonly end?: string;
+  readonly generatorUrl?: string;
+}
+
+export function alertCommand(io: CommandIo): Command {
+  const list = new Command('ls')
+    .alias('query')
+    .description('list alerts; only those that are not muted, unless a state is given')
+    .argument('[matchers...]', 'such as severity=critical or team=~"web|db"', collectMatchers)
+    .option('-a, --active', 'those that are not muted')
+    .option('-s, --silenced', 'silenced ones')
+    .option('-i, --inhibited', 'inhibited ones')
+    .option('-u, --unprocessed', 'those that no route has handled yet')
+    .option('-r, --receiver <expression>', 'those that go to such a receiver')
+    .addOption(outputOption())
+    .action(async (matchers: readonly Matcher[], flags: ListFlags) =>
+      io.finish(await listAlerts(matchers, flags, io)),
+    );
+  const add = new Command('add')
+    .description('push an alert, as Prometheus does')
+    .argument('<labels...>', 'such as alertname=Down host=h1', collectLabels)
+    .addOption(
+      new Option('--annotation <name=value>', 'may be repeated')
+        .default([], 'none')
+        .argParser(collectPairs),
+    )
+    .option('--start <time>', 'when it began; now unless given', parseInstant)
+    .option('--end <time>', 'when it ends; after resolve_timeout unless given', parseInstant)
+    .option('--generator-url <url>', 'where it comes from')
+    .action(async (labels: LabelPairs, flags: AddFlags) =>
+      io.finish(await addAlert(labels, flags, io)),
+    );
+  const command = new Command('alert')
+    .description('show and push alerts')
+    .addHelpText('after', HELP);
+  for (const each of [list, add]) {
+    for (const option of nodeOptions()) each.addOption(option);
+    command.addCommand(each);
+  }
+  return command;
+}
+
+const HELP = `
+A first word without an operator is the value of alertname.
+Exit codes: 0 done; 1 refused; 2 wrong usage; 4 no answer, or not now: try again.
+
+Examples:
+  tocsin alert ls severity=critical
+  tocsin alert ls --silenced --inhibited -o json
+  tocsin alert add Down host=h1 --annotation summary="h1 is down"`;
+
+const COLUMNS: readonly Column<AlertAnswer>[] = [
+  { title: 'ALERT', text: ({ labels }) => labels['alertname'] ?? '' },
+  { title: 'STATE', text: ({ status }) => status.state },
+  { title: 'STARTS', text: ({ startsAt }) => startsAt },
+  { title: 'LABELS', text: ({ labels }) => labelText(labels) },
+  {
+    title: 'SUMMARY',
+    text: ({ annotations }) => annotations['summary'] ?? annotations['description'] ?? '',
+  },
+];
+
+async function listAlerts(
+  matchers: readonly Matcher[],
+  flags: ListFlags,
+  io: Terminals,
+): Promise<ExitCode> {
+  const { active, inhibited, output, receiver, silenced, unprocessed } = flags;
+  const states = { active, silenced, inhibited, unprocessed };
+  const isAnyGiven = Object.values(states).some((state) => state === true);
+  const query = filterQuery(matchers);
+  for (const [state, isGiven] of Object.entries(states)) {
+    query.set(state, String(isAnyGiven ? isGiven === true : state === 'active'));
+  }
+  if (receiver !== undefined) query.set('receiver', receiver);
+  const asked = await askNode(
+    { method: 'GET', path: '/api/v2/alerts', query },
+    z.array(alertSchema),
+    flags,
+  );
+  if (!asked.ok) return refusal(asked, io);
+  await new Output(io.stdout).lines(listLines('alerts', COLUMNS, asked.value, output));
+  return EXIT.ok;
+}
+
+async function addAlert(labels: LabelPairs, flags: AddFlags, io: Terminals): Promise<ExitCode> {
+  const { annotation: annotations, end, generatorUrl, start } = flags;
+  const alert: PostedAlert = {
+    labels: Object.fromEntries(labels),
+    annotations: Object.fromEntries(annotations),
+    ...(start === undefined ? {} : { startsAt: start }),
+    ...(end === undefined ? {} : { endsAt: end }),
+    ...(generatorUrl === undefined ? {} : { generatorURL: generatorUrl }),
+  };
+  const request = { method: 'POST', path: '/api/v2/alerts', body: [alert] } as const;
+  const asked = await askNode(request, z.unknown(), flags);
+  return asked.ok ? EXIT.ok : refusal(asked, io);
+}
+
+function labelText(labels: Readonly<Record<string, string>>): string {
+  return Object.entries(labels)
+    .filter(([name]) => name !== 'alertname')
+    .map(([name, value]) => `${name}=${JSON.stringify(value)}`)
+    .join(' ');
+}

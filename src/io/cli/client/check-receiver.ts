@@ -1,0 +1,77 @@
+/**
+ * `tocsin check receiver NAME`: makes a running node send a marked test, so that the settings, the
+ * network and the credentials are those of real notifications.
+ */
+
+import { Command, Option } from 'commander';
+import { receiverTestedSchema, type ReceiverTestAnswer } from '../../api/receivers.ts';
+import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
+import { askNode, refusal, type NodeFlags } from '../shared/ask-node.ts';
+import { nodeOptions } from '../shared/client.ts';
+import type { CommandIo, Terminals } from '../shared/command-io.ts';
+import { collectPairs, type LabelPairs } from '../shared/label-arguments.ts';
+import { Output } from '../shared/render-output.ts';
+import { listLines, outputOption, type Column, type Format } from '../shared/render-table.ts';
+
+interface Flags extends NodeFlags {
+  readonly output: Format;
+  readonly label: LabelPairs;
+}
+
+/** Longer than the time limit of the node for two messages of one integration. */
+const ANSWER_MS = 65_000;
+
+export function checkReceiverCommand(io: CommandIo): Command {
+  const command = new Command('receiver')
+    .description('make a running node send a marked test to a receiver')
+    .argument('<name>', 'a receiver of the applied configuration')
+    .addOption(
+      new Option('--label <name=value>', 'of the test alert; may be repeated')
+        .default([], 'none')
+        .argParser(collectPairs),
+    )
+    .addOption(outputOption())
+    .addHelpText('after', HELP)
+    .action(async (name: string, flags: Flags) => io.finish(await checkReceiver(name, flags, io)));
+  const [url, , web] = nodeOptions();
+  return command.addOption(url).addOption(web);
+}
+
+const HELP = `
+Each integration is notified that an alert named TocsinTest fires, and that it is resolved if it takes such messages.
+Exit codes: 0 all were delivered; 1 one was not; 2 wrong usage; 4 no answer from the node.
+
+Examples:
+  tocsin check receiver team-web
+  tocsin check receiver pager --label severity=critical --url http://10.0.0.7:9093`;
+
+type Sent = ReceiverTestAnswer['sent'][number];
+
+const COLUMNS: readonly Column<Sent>[] = [
+  { title: 'INTEGRATION', text: ({ integration }) => integration },
+  { title: 'ALERT', text: ({ alert }) => alert },
+  { title: 'RESULT', text: ({ result }) => result },
+  { title: 'STATUS', text: ({ status }) => (status === 0 ? '' : String(status)) },
+  { title: 'TOOK', text: ({ tookMs }) => `${tookMs} ms` },
+  { title: 'DETAIL', text: ({ detail }) => detail },
+];
+
+async function checkReceiver(
+  name: string,
+  { label, output, ...flags }: Flags,
+  io: Terminals,
+): Promise<ExitCode> {
+  const path = `/tocsin/v1/receivers/${encodeURIComponent(name)}/test`;
+  const request = { method: 'POST', path, body: { labels: Object.fromEntries(label) } } as const;
+  const asked = await askNode(request, receiverTestedSchema, { ...flags, timeout: ANSWER_MS });
+  if (!asked.ok) return refusal(asked, io);
+  const { sent } = asked.value;
+  if (sent.length === 0) {
+    return refusal(
+      { exit: EXIT.refused, message: `${name} has no integration: it notifies nobody` },
+      io,
+    );
+  }
+  await new Output(io.stdout).lines(listLines('deliveries', COLUMNS, sent, output));
+  return sent.every(({ result }) => result === 'delivered') ? EXIT.ok : EXIT.refused;
+}

@@ -1,0 +1,84 @@
+/**
+ * `POST /tocsin/v1/import` in parts that a node accepts, for the commands that import something.
+ */
+
+import {
+  importedSchema,
+  type ImportAnswer,
+  type ImportedNotification,
+  type ImportRequest,
+} from '../../api/import.ts';
+import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
+import { askNode, refusal, type NodeFlags } from '../shared/ask-node.ts';
+import type { Terminals } from '../shared/command-io.ts';
+
+/** Items and bytes of one request, which stay below the limits of a node. */
+const ITEMS_PER_REQUEST = 200;
+const BYTES_PER_REQUEST = 256 * 1024;
+
+/** Two lines for the user, and the exit code. */
+export interface Imported {
+  readonly silences: string;
+  readonly groups: string;
+  readonly exit: ExitCode;
+}
+
+/** Names each refused silence. Returns an exit code if the node refuses a part. */
+export async function importParts(
+  parts: Iterable<ImportRequest>,
+  flags: NodeFlags,
+  io: Terminals,
+  nameOf = (id: string): string => id,
+): Promise<Imported | ExitCode> {
+  let exit: ExitCode = EXIT.ok;
+  const total = { silences: 0, known: 0, ended: 0, groups: 0 };
+  for (const body of parts) {
+    const request = { method: 'POST', path: '/tocsin/v1/import', body } as const;
+    const asked = await askNode<ImportAnswer>(request, importedSchema, flags);
+    if (!asked.ok) return refusal(asked, io);
+    for (const kind of ['silences', 'known', 'ended', 'groups'] as const) {
+      total[kind] += asked.value[kind];
+    }
+    for (const { id, reason } of asked.value.refused) {
+      exit = await refusal({ exit: EXIT.refused, message: `silence ${nameOf(id)}: ${reason}` }, io);
+    }
+  }
+  const { ended, groups, known, silences } = total;
+  return {
+    silences: `${silences} silences taken over, ${known} were here, ${ended} have ended`,
+    groups: `${groups} notified groups taken over`,
+    exit,
+  };
+}
+
+/**
+ * All notifications of a group stay in one part, because an import replaces the earlier record of
+ * the group.
+ */
+export function* partsOf({ notifications, silences }: ImportRequest): Generator<ImportRequest> {
+  for (const part of packed(silences)) yield { silences: part, notifications: [] };
+  const byGroup = new Map<string, ImportedNotification[]>();
+  for (const notification of notifications) {
+    const key = JSON.stringify([notification.receiver, notification.group]);
+    const before = byGroup.get(key);
+    if (before === undefined) byGroup.set(key, [notification]);
+    else before.push(notification);
+  }
+  for (const part of packed(byGroup.values())) yield { silences: [], notifications: part.flat() };
+}
+
+/** An item that is larger than a request should be has one of its own. */
+function* packed<Item>(items: Iterable<Item>): Generator<Item[]> {
+  let part: Item[] = [];
+  let bytes = 0;
+  for (const item of items) {
+    const more = Buffer.byteLength(JSON.stringify(item));
+    if (part.length === ITEMS_PER_REQUEST || (bytes > 0 && bytes + more > BYTES_PER_REQUEST)) {
+      yield part;
+      [part, bytes] = [[], 0];
+    }
+    part.push(item);
+    bytes += more;
+  }
+  if (part.length > 0) yield part;
+}

@@ -1,0 +1,54 @@
+/**
+ * `tocsin import alertmanager STORAGE-DIR`: gives a running node the silences and the sent notifications that
+ * Alertmanager has stored.
+ *
+ * Promise: the files are only read. Exit 0 means that all of them were imported; importing them
+ * again changes nothing.
+ */
+
+import { Command } from 'commander';
+import { readStorage } from '../../daemon/data/alertmanager-files.ts';
+import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
+import { refusal, type NodeFlags } from '../shared/ask-node.ts';
+import { nodeOptions } from '../shared/client.ts';
+import type { CommandIo, Terminals } from '../shared/command-io.ts';
+import { importParts, partsOf } from './import-parts.ts';
+import { Output } from '../shared/render-output.ts';
+
+export function importCommand(io: CommandIo): Command {
+  const alertmanager = new Command('alertmanager')
+    .description("take over Alertmanager's silences and sent notifications")
+    .argument('<storage-dir>', 'its --storage.path, with the files silences and nflog')
+    .addHelpText('after', HELP)
+    .action(async (folder: string, flags: NodeFlags) =>
+      io.finish(await importAlertmanager(folder, flags, io)),
+    );
+  for (const option of nodeOptions()) alertmanager.addOption(option);
+  return new Command('import')
+    .description('take over what another alerter has stored')
+    .addCommand(alertmanager);
+}
+
+const HELP = `
+Stop Alertmanager first: it writes its files when it ends. Import before alerts reach the new cluster, or with
+--start-delay, so that nobody is notified twice.
+Exit codes: 0 everything is taken over, 1 something is not, 2 wrong usage, 4 no answer, or not now: try again.
+
+Example:
+  tocsin import alertmanager /var/lib/alertmanager --url http://127.0.0.1:9093`;
+
+async function importAlertmanager(
+  folder: string,
+  flags: NodeFlags,
+  io: Terminals,
+): Promise<ExitCode> {
+  const read = await readStorage(folder).catch((error: Error) => error);
+  if (read instanceof Error || read === null) {
+    const nothing = `${folder} has neither silences nor nflog: name Alertmanager's --storage.path`;
+    return refusal({ exit: EXIT.refused, message: read?.message ?? nothing }, io);
+  }
+  const imported = await importParts(partsOf(read), flags, io);
+  if (typeof imported === 'number') return imported;
+  await new Output(io.stdout).lines([imported.silences, imported.groups]);
+  return imported.exit;
+}

@@ -1,0 +1,281 @@
+/**
+ * `tocsin silence`: the silences of a running cluster, with the verbs of amtool.
+ *
+ * Promise: what is written to stdout is an id, a table, or JSON that `amtool silence import` and
+ * `tocsin silence import` read.
+ */
+
+import { randomUUID } from 'node:crypto';
+import { userInfo } from 'node:os';
+import { Command, InvalidArgumentError, Option } from 'commander';
+import { z } from 'zod';
+import { matcherText, type Matcher } from '../../../commands/matchers.ts';
+import { silenceIdSchema, silenceSchema, type SilenceAnswer } from '../../api/alertmanager.ts';
+import { importSchema } from '../../api/import.ts';
+import { parseDuration } from '../../lib/time/durations.ts';
+import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
+import { askNode, refusal, type Asked, type NodeFlags } from '../shared/ask-node.ts';
+import { nodeOptions } from '../shared/client.ts';
+import type { CommandIo, Terminals } from '../shared/command-io.ts';
+import { importParts, partsOf } from './import-parts.ts';
+import { readJsonList } from '../shared/json-file.ts';
+import {
+  collectMatchers,
+  collectPairs,
+  filterQuery,
+  parseInstant,
+  type LabelPairs,
+} from '../shared/label-arguments.ts';
+import { Output } from '../shared/render-output.ts';
+import { listLines, outputOption, type Column, type Format } from '../shared/render-table.ts';
+
+const PATH = '/api/v2/silences';
+
+interface ListFlags extends NodeFlags {
+  readonly output: Format;
+  readonly expired?: boolean;
+  readonly quiet?: boolean;
+  readonly within?: number;
+  readonly createdBy?: string;
+}
+
+interface TimeFlags extends NodeFlags {
+  readonly duration?: number;
+  readonly start?: string;
+  readonly end?: string;
+  readonly comment?: string;
+}
+
+interface AddFlags extends TimeFlags {
+  readonly author: string;
+  readonly annotation: LabelPairs;
+}
+
+export function silenceCommand(io: CommandIo): Command {
+  const command = new Command('silence')
+    .description('show, add, change and end silences')
+    .addHelpText('after', HELP);
+  sub('ls', 'list silences that have not ended')
+    .alias('query')
+    .argument('[matchers...]', 'only those with these matchers', collectMatchers)
+    .option('--expired', 'those that have ended')
+    .option('--within <duration>', 'those that end, or have ended, within a time', durationOf)
+    .option('--created-by <name>', 'those of one author')
+    .option('-q, --quiet', 'only their ids')
+    .addOption(outputOption())
+    .action(async (matchers: readonly Matcher[], flags: ListFlags) =>
+      io.finish(await listSilences(matchers, flags, io)),
+    );
+  timed(sub('add', 'mute all alerts that match; prints the id'))
+    .argument('<matchers...>', 'such as alertname=Down host=~"web.*"', collectMatchers)
+    .option('-a, --author <name>', 'who asks for it', userName())
+    .addOption(
+      new Option('--annotation <name=value>', 'may be repeated')
+        .default([], 'none')
+        .argParser(collectPairs),
+    )
+    .action(async (matchers: readonly Matcher[], flags: AddFlags) =>
+      io.finish(await addSilence(matchers, flags, io)),
+    );
+  timed(sub('update', 'change when silences begin or end, or why; prints their ids'))
+    .argument('<ids...>')
+    .action(async (ids: readonly string[], flags: TimeFlags) =>
+      io.finish(await each(ids, io, (id) => updateSilence(id, flags))),
+    );
+  sub('expire', 'end silences now')
+    .argument('<ids...>')
+    .action(async (ids: readonly string[], flags: NodeFlags) =>
+      io.finish(await each(ids, io, (id) => expireSilence(id, flags))),
+    );
+  sub('export', 'print all silences that have not ended, as JSON').action(
+    async (flags: NodeFlags) => io.finish(await exportSilences(flags, io)),
+  );
+  sub(
+    'import',
+    'take silences over from JSON, with their ids if they have any; those that are known stay as they are',
+  )
+    .argument(
+      '[file]',
+      'from tocsin silence export or amtool silence query -o json; stdin unless given',
+    )
+    .action(async (file: string | undefined, flags: NodeFlags) =>
+      io.finish(await importSilences(file, flags, io)),
+    );
+  return command;
+
+  function sub(name: string, description: string): Command {
+    const created = command.command(name).description(description);
+    return nodeOptions().reduce((made, option) => made.addOption(option), created);
+  }
+}
+
+const HELP = `
+A first word without an operator is the value of alertname.
+Exit codes: 0 done; 1 refused; 2 wrong usage; 4 no answer, or not now: try again.
+
+Examples:
+  tocsin silence add Down host=h1 --duration 2h --comment "new disk"
+  tocsin silence update 5c1f… --duration 4h
+  tocsin silence expire $(tocsin silence ls -q --created-by alice)
+  tocsin silence export | amtool silence import --force`;
+
+function timed(command: Command): Command {
+  return command
+    .option('-d, --duration <duration>', 'how long it lasts; 1h unless given', durationOf)
+    .option('--start <time>', 'when it begins; now unless given', parseInstant)
+    .option('--end <time>', 'when it ends, instead of a duration', parseInstant)
+    .option('-c, --comment <text>', 'why');
+}
+
+const COLUMNS: readonly Column<SilenceAnswer>[] = [
+  { title: 'ID', text: ({ id }) => id },
+  { title: 'STATE', text: ({ status }) => status.state },
+  { title: 'ENDS', text: ({ endsAt }) => endsAt },
+  { title: 'MATCHERS', text: (silence) => matchersOf(silence).map(matcherText).join(' ') },
+  { title: 'BY', text: ({ createdBy }) => createdBy },
+  { title: 'COMMENT', text: ({ comment }) => comment },
+];
+
+async function listSilences(
+  matchers: readonly Matcher[],
+  flags: ListFlags,
+  io: Terminals,
+): Promise<ExitCode> {
+  const { createdBy, expired: wantsExpired = false, output, quiet = false, within } = flags;
+  const asked = await askSilences(matchers, flags);
+  if (!asked.ok) return refusal(asked, io);
+  const found = asked.value.filter(
+    (silence) =>
+      (silence.status.state === 'expired') === wantsExpired &&
+      (createdBy === undefined || silence.createdBy === createdBy) &&
+      (within === undefined || Math.abs(Date.parse(silence.endsAt) - Date.now()) <= within),
+  );
+  const lines = quiet ? found.map(({ id }) => id) : listLines('silences', COLUMNS, found, output);
+  await new Output(io.stdout).lines(lines);
+  return EXIT.ok;
+}
+
+/** A plain list, as amtool prints and takes it. */
+async function exportSilences(flags: NodeFlags, io: Terminals): Promise<ExitCode> {
+  const asked = await askSilences([], flags);
+  if (!asked.ok) return refusal(asked, io);
+  const open = asked.value.filter(({ status }) => status.state !== 'expired');
+  await new Output(io.stdout).lines([JSON.stringify(open, null, 2)]);
+  return EXIT.ok;
+}
+
+function askSilences(
+  matchers: readonly Matcher[],
+  flags: NodeFlags,
+): Promise<Asked<readonly SilenceAnswer[]>> {
+  const query = filterQuery(matchers);
+  return askNode({ method: 'GET', path: PATH, query }, z.array(silenceSchema), flags);
+}
+
+async function addSilence(
+  matchers: readonly Matcher[],
+  flags: AddFlags,
+  io: Terminals,
+): Promise<ExitCode> {
+  const { annotation, author, comment = '', duration = HOUR_MS, end, start } = flags;
+  const startsAt = start ?? new Date().toISOString();
+  const body = {
+    matchers: matchers.map(({ name, op, value }) => ({
+      name,
+      value,
+      isRegex: op.endsWith('~'),
+      isEqual: op.startsWith('='),
+    })),
+    startsAt,
+    endsAt: end ?? new Date(Date.parse(startsAt) + duration).toISOString(),
+    createdBy: author,
+    comment,
+    annotations: Object.fromEntries(annotation),
+  };
+  return each([''], io, () => post(body, flags));
+}
+
+async function updateSilence(id: string, flags: TimeFlags): Promise<Asked<string>> {
+  const path = `/api/v2/silence/${encodeURIComponent(id)}`;
+  const asked = await askNode({ method: 'GET', path }, silenceSchema, flags);
+  if (!asked.ok) return asked;
+  const { status: _status, updatedAt: _updatedAt, ...silence } = asked.value;
+  const { comment = silence.comment, duration, end, start = silence.startsAt } = flags;
+  // As amtool has it: a duration counts from the start, or from now where that is past.
+  const from = Math.max(Date.parse(start), Date.now());
+  const lasting = duration === undefined ? silence.endsAt : new Date(from + duration).toISOString();
+  return post({ ...silence, comment, startsAt: start, endsAt: end ?? lasting }, flags);
+}
+
+async function post(body: object, flags: NodeFlags): Promise<Asked<string>> {
+  const asked = await askNode({ method: 'POST', path: PATH, body }, silenceIdSchema, flags);
+  return asked.ok ? { ok: true, value: asked.value.silenceID } : asked;
+}
+
+async function expireSilence(id: string, flags: NodeFlags): Promise<Asked<string>> {
+  const path = `/api/v2/silence/${encodeURIComponent(id)}`;
+  const asked = await askNode({ method: 'DELETE', path }, z.unknown(), flags);
+  return asked.ok ? { ok: true, value: id } : asked;
+}
+
+/** Prints the id that each step returns; a failed step does not prevent the others. */
+async function each(
+  ids: readonly string[],
+  io: Terminals,
+  step: (id: string) => Promise<Asked<string>>,
+): Promise<ExitCode> {
+  let exit: ExitCode = EXIT.ok;
+  for (const id of ids) {
+    const asked = await step(id);
+    if (asked.ok) await new Output(io.stdout).lines([asked.value]);
+    else exit = await refusal(asked, io);
+  }
+  return exit;
+}
+
+async function importSilences(
+  file: string | undefined,
+  flags: NodeFlags,
+  io: Terminals,
+): Promise<ExitCode> {
+  // A silence that was written by hand has no id, and is a new one, as for amtool.
+  const newIds = new Set<string>();
+  const withId = z.looseObject({ id: z.string().nullish() }).transform((silence): unknown => {
+    const id = silence.id || randomUUID();
+    if (id !== silence.id) newIds.add(id);
+    return { ...silence, id };
+  });
+  const schema = withId.pipe(importSchema.shape.silences.unwrap().unwrap().element);
+  const silences = await readJsonList(file, 'silence', schema);
+  if (typeof silences === 'string') return refusal({ exit: EXIT.refused, message: silences }, io);
+  const nameOf = (id: string): string =>
+    newIds.has(id) ? String(silences.findIndex((silence) => silence.id === id) + 1) : id;
+  const imported = await importParts(partsOf({ silences, notifications: [] }), flags, io, nameOf);
+  if (typeof imported === 'number') return imported;
+  await new Output(io.stdout).lines([imported.silences]);
+  return imported.exit;
+}
+
+function matchersOf({ matchers }: SilenceAnswer): readonly Matcher[] {
+  return matchers.map(({ isEqual, isRegex, name, value }) => {
+    const op = isRegex ? (isEqual ? '=~' : '!~') : isEqual ? '=' : '!=';
+    return { name, op, value };
+  });
+}
+
+const HOUR_MS = 3_600_000;
+
+function durationOf(text: string): number {
+  const parsed = parseDuration(text);
+  if (parsed.ok && parsed.value > 0) return parsed.value;
+  throw new InvalidArgumentError(parsed.ok ? 'must be longer than 0.' : `${parsed.hint}.`);
+}
+
+/** Containers may run as a user without a name. */
+function userName(): string {
+  try {
+    return userInfo().username;
+  } catch {
+    return process.env['USER'] ?? 'unknown';
+  }
+}

@@ -1,0 +1,275 @@
+/**
+ * `tocsin status`: prints the status of a running node and its cluster as a table, as kubectl does.
+ *
+ * Promise: exit 0 means that the node answered and knows a leader; 4 that it knows none, or that
+ * there was no answer in time, with the address and the cause in the message. Members that do not
+ * answer also have a row.
+ */
+
+import { Command, Option } from 'commander';
+import { z } from 'zod';
+import { memberSchema, nodeStatusSchema } from '../../api/status.ts';
+import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
+import { call, errorText, nodeOptions, urlOfMember } from '../shared/client.ts';
+import type { WebClient } from '../shared/web-client.ts';
+import type { CommandIo, Terminals } from '../shared/command-io.ts';
+import { downWarnings } from './member-health.ts';
+import { Output } from '../shared/render-output.ts';
+import { bytesText, tableLines, type Column } from '../shared/render-table.ts';
+
+const STATUS_FORMATS = ['table', 'json'] as const;
+
+export interface StatusArgs {
+  /** The HTTP address of the node, with its `--http-prefix` if it has one. */
+  readonly url: string;
+  readonly timeoutMs: number;
+  readonly web?: WebClient | undefined;
+  readonly format: (typeof STATUS_FORMATS)[number];
+}
+
+interface Flags {
+  readonly url: string;
+  readonly timeout: number;
+  readonly output: StatusArgs['format'];
+  readonly webClientConfig?: WebClient;
+}
+
+export function statusCommand(io: CommandIo): Command {
+  const command = new Command('status').description(
+    'show the status of a running node and its cluster',
+  );
+  for (const option of nodeOptions()) command.addOption(option);
+  return command
+    .addOption(
+      new Option('-o, --output <format>', 'how to print it')
+        .choices(STATUS_FORMATS)
+        .default('table'),
+    )
+    .addHelpText('after', HELP)
+    .action(async (flags: Flags) =>
+      io.finish(
+        await status(
+          {
+            url: flags.url,
+            timeoutMs: flags.timeout,
+            format: flags.output,
+            web: flags.webClientConfig,
+          },
+          io,
+        ),
+      ),
+    );
+}
+
+const HELP = `
+One row for each member: LAG is what it lacks of the leader's log, CLOCK how far its clock is ahead
+of the leader's, DISK what its log takes, ALERTS those that fire, SILENCES those in force.
+A shadow decides everything and notifies nobody. A second table has
+the integrations that cannot be notified. Members whose last reload failed follow, with the reason.
+Exit codes: 0 the node answered and knows a leader; 2 wrong usage; 4 no leader, or no answer.
+
+Examples:
+  tocsin status
+  tocsin status --url http://10.0.0.7:9093/alerts -o json`;
+
+/** Requests the status and prints it; returns the exit code. */
+export async function status(
+  { url, timeoutMs, format, web }: StatusArgs,
+  { stdout, stderr }: Terminals,
+): Promise<ExitCode> {
+  const base = url.replace(/\/+$/, '');
+  const answer = await fetchStatus(base, timeoutMs, web);
+  if (!answer.ok) {
+    await new Output(stderr).lines([`error: ${answer.message}`]);
+    return EXIT.unavailable;
+  }
+  const { node } = answer;
+  const others = node.members.filter(({ nodeId }) => nodeId !== node.nodeId);
+  const asked = await Promise.all(
+    others.map(async (member) => ({
+      member,
+      answer: await fetchStatus(urlOfMember(base, member.httpAddress), timeoutMs, web),
+    })),
+  );
+  const answers = [node, ...asked.flatMap(({ answer: its }) => (its.ok ? [its.node] : []))];
+  const seen = answers.find(({ role }) => role === 'leader') ?? node;
+  if (format === 'json') {
+    const cluster = asked.map(({ member, answer: its }) => ({
+      ...member,
+      status: its.ok ? its.json : null,
+      ...(its.ok ? {} : { problem: its.message }),
+    }));
+    const json = {
+      schema: 'tocsin.status/1',
+      ...(answer.json as object),
+      ...(cluster.length === 0 ? {} : { cluster }),
+    };
+    await new Output(stdout).lines([JSON.stringify(json, null, 2)]);
+  } else {
+    const silent = asked.flatMap(({ member, answer: its }) => (its.ok ? [] : [member]));
+    const rows = [
+      ...answers.map((each): Row => ({ name: each.name, node: each, seen })),
+      ...silent.map(({ name, nodeId }): Row => ({ name, node: null, nodeId, seen })),
+    ];
+    const failing = (seen.deliveries ?? []).filter(({ failingSince }) => failingSince !== null);
+    await new Output(stdout).lines([
+      ...tableLines(COLUMNS, rows.toSorted(byName)),
+      ...(failing.length === 0 ? [] : ['', ...tableLines(FAILING_COLUMNS, failing)]),
+      ...answers.toSorted(byName).flatMap(reloadLines),
+    ]);
+  }
+  await new Output(stderr).lines(downWarnings(seen.members));
+  if (node.leader !== null) return EXIT.ok;
+  await new Output(stderr).lines([`error: ${node.name} knows no leader`]);
+  return EXIT.unavailable;
+}
+
+/** The fields of the answer that are read. Members of an earlier build may not have the others. */
+const nodeSchema = nodeStatusSchema
+  .pick({
+    name: true,
+    nodeId: true,
+    role: true,
+    shadow: true,
+    term: true,
+    leader: true,
+    ready: true,
+    commitIndex: true,
+    appliedIndex: true,
+    snapshotIndex: true,
+    logBytes: true,
+    tables: true,
+    active: true,
+    deliveries: true,
+    failedReload: true,
+    failedReloads: true,
+  })
+  .partial({
+    active: true,
+    shadow: true,
+    logBytes: true,
+    deliveries: true,
+    failedReload: true,
+    failedReloads: true,
+  })
+  .extend({
+    members: z
+      .array(
+        memberSchema
+          .pick({
+            name: true,
+            nodeId: true,
+            httpAddress: true,
+            lag: true,
+            clockOffsetMs: true,
+            silentMs: true,
+            health: true,
+          })
+          .partial({ health: true, silentMs: true }),
+      )
+      .default([]),
+  });
+
+type NodeAnswer = z.infer<typeof nodeSchema>;
+
+interface Row {
+  readonly name: string;
+  /** Null for a member that did not answer. */
+  readonly node: NodeAnswer | null;
+  readonly nodeId?: string;
+  /** The member whose data about the others is shown: the leader, if it answered. */
+  readonly seen: NodeAnswer;
+}
+
+function byName(a: Pick<Row, 'name'>, b: Pick<Row, 'name'>): number {
+  return a.name < b.name ? -1 : a.name > b.name ? 1 : 0;
+}
+
+function memberOf({ node, nodeId, seen }: Row): NodeAnswer['members'][number] | undefined {
+  return seen.members.find((member) => member.nodeId === (node?.nodeId ?? nodeId));
+}
+
+function reloadLines({ failedReload, failedReloads, name }: NodeAnswer): readonly string[] {
+  // An earlier build has no list.
+  const all = failedReloads ?? [failedReload ?? []].flat();
+  return all.flatMap((failed) => failedLines(name, failed));
+}
+
+function failedLines(
+  name: string,
+  { at, file, problems, result }: NonNullable<NodeAnswer['failedReload']>,
+): readonly string[] {
+  const [which, kept] = file === 'config' ? ['', 'configuration'] : [` of --${file}`, 'one'];
+  const [what, effect] =
+    result === 'refused'
+      ? ['refused', `the running ${kept} stays`]
+      : ['not confirmed', 'it may be applied yet'];
+  const why = problems ?? ['the reason is in its log, and is shown here with the scope admin'];
+  return [
+    '',
+    `${name}: the last reload${which} was ${what} at ${at ?? '?'}: ${effect}`,
+    ...why.map((line) => `  ${line}`),
+  ];
+}
+
+function roleText({ role, shadow }: NodeAnswer): string {
+  return shadow === true ? `${role}, shadow` : role;
+}
+
+const of = (text: (node: NodeAnswer) => string | number) => (row: Row) =>
+  row.node === null ? '' : String(text(row.node));
+
+const COLUMNS: readonly Column<Row>[] = [
+  { title: 'NAME', text: ({ name }) => name },
+  { title: 'ROLE', text: ({ node }) => (node === null ? 'no answer' : roleText(node)) },
+  { title: 'LEADER', text: of((node) => node.leader ?? '') },
+  { title: 'READY', text: of((node) => (node.ready ? 'yes' : 'no')) },
+  { title: 'TERM', text: of((node) => node.term) },
+  { title: 'COMMITTED', text: of((node) => node.commitIndex) },
+  { title: 'APPLIED', text: of((node) => node.appliedIndex) },
+  { title: 'LAG', text: (row) => String(memberOf(row)?.lag ?? '') },
+  { title: 'SNAPSHOT', text: of((node) => node.snapshotIndex) },
+  {
+    title: 'DISK',
+    text: of((node) => (node.logBytes === undefined ? '' : bytesText(node.logBytes))),
+  },
+  {
+    title: 'CLOCK',
+    text: (row) => {
+      const ms = memberOf(row)?.clockOffsetMs;
+      return ms === undefined || ms === null ? '' : `${ms > 0 ? '+' : ''}${Math.round(ms)} ms`;
+    },
+  },
+  { title: 'SERIES', text: of((node) => node.tables.series) },
+  { title: 'ALERTS', text: of((node) => node.active?.alerts ?? '') },
+  { title: 'SILENCES', text: of((node) => node.active?.silences ?? '') },
+];
+
+const FAILING_COLUMNS: readonly Column<NonNullable<NodeAnswer['deliveries']>[number]>[] = [
+  { title: 'CANNOT NOTIFY', text: ({ integration }) => integration },
+  { title: 'SINCE', text: ({ failingSince }) => failingSince ?? '' },
+  { title: 'ATTEMPTS', text: ({ failures }) => String(failures) },
+  { title: 'OWED', text: ({ owed }) => String(owed) },
+  { title: 'LAST ANSWER', text: ({ lastResult }) => lastResult },
+];
+
+type Answer =
+  | { readonly ok: true; readonly node: NodeAnswer; readonly json: unknown }
+  | { readonly ok: false; readonly message: string };
+
+async function fetchStatus(
+  base: string,
+  timeoutMs: number,
+  web: WebClient | undefined,
+): Promise<Answer> {
+  const url = `${base}/tocsin/v1/status`;
+  const answer = await call({ method: 'GET', url, timeoutMs, web });
+  if (!answer.ok) return answer;
+  const { json, status: code } = answer;
+  if (code !== 200) {
+    return { ok: false, message: errorText(url, answer) };
+  }
+  const parsed = nodeSchema.safeParse(json);
+  if (parsed.success) return { ok: true, node: parsed.data, json };
+  return { ok: false, message: `${url} is not a tocsin: it answered something else` };
+}

@@ -1,0 +1,138 @@
+/** `--url` in place of a data directory: a running node runs the tool on its own data, and its output is printed here. */
+
+import type { Readable } from 'node:stream';
+import { InvalidArgumentError } from 'commander';
+import { Agent, request } from 'undici';
+import { toolLineSchema } from '../../api/history.ts';
+import { HISTORY_PATHS } from '../../api/operations.ts';
+import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
+import type { Terminals } from '../shared/command-io.ts';
+import { errorText, parseUrl, parseWebClient } from '../shared/client.ts';
+import { Output } from '../shared/render-output.ts';
+import { formatOf, problemOfReport, writeReport } from './report-file.ts';
+import { connectOptions, type WebClient } from '../shared/web-client.ts';
+
+/** The node may answer another query first, and the first line of a long log takes a while. */
+const PATIENCE_MS = 300_000;
+
+const OWN_FLAGS = ['--url', '--web-client-config'] as const;
+/** The file of a report, which is written on this machine. */
+const FILE_FLAG = '--out';
+
+interface Given {
+  readonly own: ReadonlyMap<string, string>;
+  /** The remaining arguments, for the tool. */
+  readonly args: readonly string[];
+}
+
+/** The node that is asked, and how. */
+interface AskedNode {
+  readonly url: string;
+  readonly web: WebClient | undefined;
+}
+
+/** `args` begin with the name of the tool. */
+export async function askTool(
+  args: readonly string[],
+  { stderr, stdout }: Terminals,
+): Promise<ExitCode> {
+  const [out, talk] = [new Output(stdout), new Output(stderr)];
+  const { args: rest, own } = withoutOwnFlags(args);
+  let node: AskedNode;
+  try {
+    node = readNode(own);
+  } catch (error) {
+    if (!(error instanceof InvalidArgumentError)) throw error;
+    await talk.lines([`error: ${error.message}`]);
+    return EXIT.usage;
+  }
+  const { web } = node;
+  const file = own.get(FILE_FLAG);
+  const refused = file === undefined ? null : await problemOfReport(file, talk);
+  if (refused !== null) return refused;
+  const [name = '', ...flags] = rest;
+  // Of two formats the last one counts, which is that of the command line.
+  const format = file === undefined ? [] : [`--output=${formatOf(file)}`];
+  const query = new URLSearchParams();
+  for (const arg of [name, ...format, ...flags]) query.append('arg', arg);
+  const url = `${node.url}${HISTORY_PATHS.output}`;
+  const dispatcher = new Agent({
+    headersTimeout: PATIENCE_MS,
+    bodyTimeout: PATIENCE_MS,
+    connect: await connectOptions(url, web),
+  });
+  const authorization = web?.authorization ?? null;
+  try {
+    const headers = authorization === null ? {} : { authorization };
+    const answer = await request(`${url}?${query.toString()}`, { dispatcher, headers });
+    const { body, statusCode: status } = answer;
+    if (status !== 200) {
+      const json: unknown = JSON.parse(await body.text());
+      await talk.lines([`error: ${errorText(url, { status, json })}`]);
+      return status === 429 || status >= 500 ? EXIT.unavailable : EXIT.refused;
+    }
+    // The request is aborted when the reader closes the output.
+    body.on('error', () => undefined);
+    let report = '';
+    for await (const text of linesOf(body)) {
+      const line = toolLineSchema.parse(JSON.parse(text));
+      if ('exit' in line) {
+        const exit = line.exit as ExitCode;
+        return file === undefined || report === ''
+          ? exit
+          : await writeReport(file, report, { exit, talk });
+      }
+      if ('err' in line) await talk.text(line.err);
+      else if (file === undefined) await out.text(line.out);
+      else report += line.out;
+      if (out.isGone) return EXIT.ok;
+    }
+    await talk.lines([`error: ${url} broke off its answer`]);
+    return EXIT.unavailable;
+  } catch (error) {
+    await talk.lines([`error: ${url} gave no answer: ${(error as Error).message}`]);
+    return EXIT.unavailable;
+  } finally {
+    await dispatcher.destroy();
+  }
+}
+
+/** Throws InvalidArgumentError with the flag that cannot be read. */
+function readNode(own: ReadonlyMap<string, string>): AskedNode {
+  const read = <T>(flag: (typeof OWN_FLAGS)[number], parse: (text: string) => T): T => {
+    const text = own.get(flag) ?? '';
+    try {
+      return parse(text);
+    } catch (error) {
+      throw new InvalidArgumentError(
+        `${flag} ${JSON.stringify(text)}: ${(error as Error).message}`,
+      );
+    }
+  };
+  return {
+    url: read('--url', parseUrl),
+    web: own.has('--web-client-config') ? read('--web-client-config', parseWebClient) : undefined,
+  };
+}
+
+async function* linesOf(body: Readable): AsyncGenerator<string> {
+  let rest = '';
+  for await (const text of body.setEncoding('utf8') as AsyncIterable<string>) {
+    const lines = (rest + text).split('\n');
+    rest = lines.pop() ?? '';
+    yield* lines;
+  }
+}
+
+function withoutOwnFlags(given: readonly string[]): Given {
+  const flags = given[0] === 'report' ? [...OWN_FLAGS, FILE_FLAG] : OWN_FLAGS;
+  const own = new Map<string, string>();
+  const args: string[] = [];
+  for (let i = 0; i < given.length; i++) {
+    const arg = given[i] as string;
+    const flag = flags.find((name) => arg === name || arg.startsWith(`${name}=`));
+    if (flag === undefined) args.push(arg);
+    else own.set(flag, arg === flag ? (given[++i] ?? '') : arg.slice(flag.length + 1));
+  }
+  return { own, args };
+}

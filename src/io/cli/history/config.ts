@@ -1,0 +1,323 @@
+/**
+ * `tocsin config`: which configuration was in force at which time, who applied it, and what it
+ * changed.
+ *
+ * Promise: the directory is only read, also while a node runs on it; secrets are redacted; exit 0 only when
+ * the whole log could be read.
+ */
+
+import { createHash } from 'node:crypto';
+import { Command } from 'commander';
+import { createTwoFilesPatch } from 'diff';
+import { integrationKey, type Config } from '../../../commands/config.ts';
+import { routesOf, routingOf } from '../../../projections/match/routing.ts';
+import type { Alert } from '../../../projections/state.ts';
+import { entries } from '../../../projections/store/table.ts';
+import { isFiring } from '../../../projections/views.ts';
+import { bad, good, type Parsed } from '../../lib/parsed.ts';
+import { redactSecrets } from '../../config/redact.ts';
+import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
+import {
+  changesBetween,
+  contentOf,
+  type Applied,
+} from '../../replay/timeline/configuration-changes.ts';
+import {
+  configurationsOf,
+  type ConfigurationsRead,
+  type RecordedConfiguration,
+} from '../../replay/recording/configurations.ts';
+import { parsePoint, type Clock, type Point } from '../../replay/recording/point.ts';
+import type { Recording } from '../../replay/recording/recording.ts';
+import { stateAt } from '../../replay/recording/state-at.ts';
+import { timeText } from '../../lib/time/time-text.ts';
+import { alertLabels } from '../../../projections/match/checks.ts';
+import { labelValue, sameLabels, type Labels } from '../../../commands/labels.ts';
+import { pointIn } from '../../replay/recording/written-range.ts';
+import type { CommandIo, Terminals } from '../shared/command-io.ts';
+import { clockOf, POINT_HELP, sentenceOf, zoneOption, type ZoneFlag } from './range-options.ts';
+import { inRecording } from './recorded-range.ts';
+import { Output } from '../shared/render-output.ts';
+import { listLines, outputOption, type Column, type Format } from '../shared/render-table.ts';
+
+interface Flags {
+  readonly output: Format;
+}
+
+export function configCommand(io: CommandIo): Command {
+  const command = new Command('config')
+    .description('show which configuration was in force when, from the recorded log')
+    .addHelpText('after', HELP);
+  command
+    .command('log')
+    .description('list the configurations, with what each changed')
+    .argument('<data-dir>', DATA_DIR)
+    .addOption(outputOption())
+    .action(async (directory: string, { output }: Flags) =>
+      io.finish(await inSession(directory, io, (session) => log(session, output))),
+    );
+  command
+    .command('show')
+    .description('print the file that was in force')
+    .argument('<data-dir>', DATA_DIR)
+    .argument('[point]', POINT, 'latest')
+    .addOption(zoneOption())
+    .action(async (directory: string, point: string, flags: ZoneFlag) =>
+      io.finish(await inSession(directory, io, (session) => show(session, point), flags)),
+    );
+  command
+    .command('diff')
+    .description('show what changed, as text and by its effect on the alerts of that moment')
+    .argument('<data-dir>', DATA_DIR)
+    .argument('[from]', POINT, 'previous')
+    .argument('[to]', POINT, 'latest')
+    .addOption(zoneOption())
+    .action(async (directory: string, from: string, to: string, flags: ZoneFlag) =>
+      io.finish(await inSession(directory, io, (session) => diff(session, from, to), flags)),
+    );
+  return command;
+}
+
+const DATA_DIR = 'the directory of a node; it is only read, also while the node runs';
+const POINT = 'config:N, any other point, latest or previous';
+
+const HELP = `${POINT_HELP}
+A point in time stands for the configuration that was in force then. Secrets are redacted.
+Exit codes: 0 done; 1 there is no such configuration; 2 wrong usage; 3 log: the beginning is no longer in the log;
+5 part of the log is damaged.
+
+Examples:
+  tocsin config log /var/lib/tocsin
+  tocsin config show /var/lib/tocsin 2026-01-05T03:00:00Z
+  tocsin config diff /var/lib/tocsin config:3 config:4`;
+
+interface Session {
+  readonly recording: Recording;
+  readonly read: ConfigurationsRead;
+  readonly out: Output;
+  readonly talk: Output;
+  readonly clock: Clock;
+}
+
+function inSession(
+  directory: string,
+  io: Terminals,
+  run: (session: Session) => Promise<ExitCode>,
+  flags: ZoneFlag = {},
+): Promise<ExitCode> {
+  const { stderr, stdout } = io;
+  const talk = new Output(stderr);
+  return inRecording(directory, io, async (recording) => {
+    const damages: string[] = [];
+    const clock = clockOf(flags);
+    const session = { recording, read: { damages }, out: new Output(stdout), talk, clock };
+    const exit = await run(session);
+    await talk.lines(new Set(damages.map((damage) => `damaged: ${damage}`)));
+    return damages.length > 0 && exit !== EXIT.usage ? EXIT.corrupt : exit;
+  });
+}
+
+interface LogRow {
+  readonly number: number;
+  readonly index: number;
+  readonly at: string;
+  readonly by: string;
+  readonly origin: string;
+  readonly changes: readonly string[];
+  /** The number of an earlier one with the same text and settings: a roll-back, or a reload that changed nothing. */
+  readonly sameAs: number | null;
+}
+
+const COLUMNS: readonly Column<LogRow>[] = [
+  { title: '#', text: ({ number }) => String(number) },
+  { title: 'INDEX', text: ({ index }) => String(index) },
+  { title: 'TIME', text: ({ at }) => at },
+  { title: 'BY', text: ({ by }) => by },
+  { title: 'CHANGES', text: changesText },
+];
+
+async function log({ out, read, recording, talk }: Session, format: Format): Promise<ExitCode> {
+  const rows: LogRow[] = [];
+  /** The number of the first configuration with a content, by the hash of that content. */
+  const first = new Map<string, number>();
+  let before: Applied | null = null;
+  for await (const { at, by, command, index, number } of configurationsOf(recording, read)) {
+    const changes = before === null ? ['first'] : changesBetween(before, command);
+    const hash = createHash('sha256').update(contentOf(command)).digest('hex');
+    const sameAs = first.get(hash) ?? null;
+    if (sameAs === null) first.set(hash, number);
+    rows.push({ number, index, at: timeText(at), by, origin: command.origin, changes, sameAs });
+    before = command;
+  }
+  await out.lines(listLines('configurations', COLUMNS, rows, format));
+  const [logFrom = 1] = recording.segments;
+  if (logFrom === 1 || recording.exportedFrom !== null) return EXIT.ok;
+  await talk.lines([
+    `unknown: the log begins at entry ${logFrom}; which configurations came before these is not known`,
+  ]);
+  return EXIT.unknown;
+}
+
+function changesText({ changes, sameAs }: LogRow): string {
+  return sameAs === null ? shortened(changes) : `as config:${sameAs}; ${shortened(changes)}`;
+}
+
+const CHANGES_SHOWN = 3;
+
+function shortened(changes: readonly string[]): string {
+  if (changes.length === 0) return 'none';
+  const more = changes.length - CHANGES_SHOWN;
+  const shown = changes.slice(0, CHANGES_SHOWN).join('; ');
+  return more > 0 ? `${shown}; and ${more} more` : shown;
+}
+
+async function show(session: Session, name: string): Promise<ExitCode> {
+  const found = await choose(session, [name]);
+  if (typeof found === 'number') return found;
+  const [configuration] = found;
+  if (configuration === undefined) return EXIT.refused;
+  await session.talk.lines([headOf(configuration)]);
+  await session.out.lines([redactSecrets(configuration.command.source).trimEnd()]);
+  return EXIT.ok;
+}
+
+async function diff(session: Session, from: string, to: string): Promise<ExitCode> {
+  const found = await choose(session, [from, to]);
+  if (typeof found === 'number') return found;
+  const [a, b] = found;
+  if (a === undefined || b === undefined) return EXIT.refused;
+  const texts = [a, b].map(({ command }) => redactSecrets(command.source));
+  const patch = createTwoFilesPatch(headOf(a), headOf(b), texts[0] ?? '', texts[1] ?? '', '', '', {
+    context: 3,
+    timeout: DIFF_MS_MAX,
+  });
+  const text = patch?.trimEnd().split('\n').slice(1) ?? [
+    'the files have too little in common to be compared',
+  ];
+  if (a.command.source === b.command.source) {
+    await session.talk.lines(['note: both have the same text']);
+  } else if (texts[0] === texts[1]) {
+    await session.talk.lines(['note: the texts differ only in what is redacted']);
+  }
+  const changes = changesBetween(a.command, b.command);
+  const moved = await movedAlerts(session.recording, a, b);
+  await session.out.lines([
+    ...text,
+    ...changes.map((change) => `# ${change}`),
+    ...moved.map((sentence) => `# ${sentence}`),
+  ]);
+  return EXIT.ok;
+}
+
+/** Two files of 4 MB without a common line would take minutes. */
+const DIFF_MS_MAX = 5_000;
+
+function headOf({ at, by, command, index, number }: RecordedConfiguration): string {
+  const who = by === '' ? '' : ` by ${by}`;
+  return `config:${number} ${command.origin}, applied at ${index} (${timeText(at)})${who}`;
+}
+
+/**
+ * The named configurations, in the order of the names; or an exit code, after the error was
+ * printed.
+ */
+async function choose(
+  session: Session,
+  names: readonly string[],
+): Promise<readonly RecordedConfiguration[] | ExitCode> {
+  const { read, recording, talk } = session;
+  const wanted: Wanted[] = [];
+  for (const name of names) {
+    const point = await wantedBy(name, session);
+    if (!point.ok) {
+      await talk.lines([`error: ${sentenceOf(point)}`]);
+      return EXIT.usage;
+    }
+    wanted.push(point.value);
+  }
+  const found = new Map<number, RecordedConfiguration>();
+  let [previous, latest]: (RecordedConfiguration | undefined)[] = [];
+  for await (const configuration of configurationsOf(recording, read)) {
+    [previous, latest] = [latest, configuration];
+    for (const [i, want] of wanted.entries()) {
+      if (isInForce(want, configuration)) found.set(i, configuration);
+    }
+  }
+  const chosen = names.map((name, i) =>
+    name === 'latest' ? latest : name === 'previous' ? previous : found.get(i),
+  );
+  const missing = names.find((_, i) => chosen[i] === undefined);
+  if (missing === undefined) return chosen.filter((each) => each !== undefined);
+  const last = latest === undefined ? 'none' : `config:1 to config:${latest.number}`;
+  await talk.lines([`error: no configuration is known for ${missing}; there are ${last}`]);
+  return EXIT.refused;
+}
+
+type Wanted = Point | { readonly kind: 'number'; readonly number: number };
+
+async function wantedBy(name: string, { clock, recording }: Session): Promise<Parsed<Wanted>> {
+  // These two are found by their position.
+  if (name === 'latest' || name === 'previous') return good({ kind: 'number', number: 0 });
+  const parsed = parsePoint(name, clock);
+  if (!parsed.ok) return bad(parsed.message, `${parsed.hint}, latest or previous`);
+  const { value } = parsed;
+  return value.kind === 'config'
+    ? good({ kind: 'number', number: value.number })
+    : pointIn(recording, value);
+}
+
+/** Called in the order of the log: the last configuration for which it returns true is chosen. */
+function isInForce(want: Wanted, { at, index, number }: RecordedConfiguration): boolean {
+  if (want.kind === 'number') return want.number === number;
+  return want.kind === 'index' ? index <= want.index : at <= want.at;
+}
+
+/**
+ * Integrations that would notify about other alerts, of those that fired when the later
+ * configuration was applied.
+ */
+async function movedAlerts(
+  recording: Recording,
+  a: RecordedConfiguration,
+  b: RecordedConfiguration,
+): Promise<readonly string[]> {
+  const later = a.index > b.index ? a : b;
+  if (later.index <= 1) return [];
+  const found = await stateAt(recording, { kind: 'index', index: later.index - 1 });
+  if (found === null) return ['which alerts fired then is not known: entries are missing'];
+  const lost = new Map<string, number>();
+  const gained = new Map<string, number>();
+  const count = (counts: Map<string, number>, key: string): void =>
+    void counts.set(key, (counts.get(key) ?? 0) + 1);
+  for (const [, alert] of entries(found.state.alerts)) {
+    if (!isFiring(alert, found.at)) continue;
+    const [old, now] = [a, b].map(({ command }) => new Set(integrationsFor(command.config, alert)));
+    for (const key of old ?? []) if (now?.has(key) !== true) count(lost, key);
+    for (const key of now ?? []) if (old?.has(key) !== true) count(gained, key);
+  }
+  const said = (counts: Map<string, number>, what: string): readonly string[] =>
+    Array.from(counts, ([key, alerts]) => `${key} ${what} ${alerts} of the alerts that fired then`);
+  return [...said(lost, 'no longer gets'), ...said(gained, 'now gets')];
+}
+
+/** An alert of a check has the labels that this configuration gives it; none where it lacks the check. */
+function integrationsFor(config: Config, alert: Alert): readonly string[] {
+  const labels = labelsUnder(config, alert);
+  if (labels === null) return [];
+  const routing = routingOf(config);
+  return routesOf(routing, labels).flatMap(({ route: { receiver } }) =>
+    (routing.receivers.get(receiver)?.integrations ?? []).map((each) =>
+      integrationKey(receiver, each),
+    ),
+  );
+}
+
+function labelsUnder({ checks }: Config, { labels, origin }: Alert): Labels | null {
+  if (origin === null) return labels;
+  const series = labelValue(labels, 'series');
+  const name = labelValue(labels, 'alertname');
+  const ofName = checks.filter((check) => check.name === name);
+  // Checks may share a name: one with the same labels is the same check.
+  const all = ofName.map((check) => alertLabels(check, series));
+  return all.find((each) => sameLabels(each, labels)) ?? all[0] ?? null;
+}

@@ -1,0 +1,168 @@
+/**
+ * `tocsin explain ALERT`: the history of one alert from the recorded log: its breach, when it
+ * fired, which receivers were notified, what delayed that, and why others were not.
+ *
+ * Promise: exit 0 only where the alert was found and all of the range is known.
+ */
+
+import { Command, Option } from 'commander';
+import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
+import type { Stories, Story } from '../../api/stories.ts';
+import { parseAlertQuery, type AlertQuery } from '../../replay/timeline/alert-filter.ts';
+import type { Range } from '../../replay/recording/point.ts';
+import type { Recording } from '../../replay/recording/recording.ts';
+import { integrationName } from '../../replay/story/names.ts';
+import { explain } from '../../replay/story/stories.ts';
+import { overviewRows, storyMarkdown, storyText } from '../../replay/story/story-text.ts';
+import type { CommandIo, Terminals } from '../shared/command-io.ts';
+import { POINT_HELP, rangeOf, rangeOptions, sentenceOf, type RangeFlags } from './range-options.ts';
+import { receiverProblem } from './receiver-names.ts';
+import { inRange } from './recorded-range.ts';
+import { Output } from '../shared/render-output.ts';
+import { wrapped } from '../shared/render-cells.ts';
+import { terminalLines, terminalWidth } from '../shared/render-table.ts';
+import { Progress } from './replay-progress.ts';
+import { closingLines, exitOf } from './replay-summary.ts';
+
+const EXPLAIN_FORMATS = ['text', 'md', 'json'] as const;
+
+interface Flags extends RangeFlags {
+  readonly data?: string;
+  readonly receiver?: string;
+  readonly whyNot?: string;
+  readonly full?: true;
+  readonly output: (typeof EXPLAIN_FORMATS)[number];
+}
+
+export function explainCommand(io: CommandIo): Command {
+  const command: Command = new Command('explain')
+    .description('explain an alert: who was notified, when, and why others were not')
+    .argument(
+      '<alert>',
+      'its name, matchers such as alertname=HighCpu,host=~"web-.*", or a fingerprint',
+    )
+    .option(
+      '--data <data-dir>',
+      'the directory of a node; it is only read, also while the node runs',
+    )
+    .option('--receiver <name>', 'only what concerns this receiver')
+    .option('--why-not <receiver>', 'say what kept this receiver from being notified')
+    .option('--full', 'every line, however many')
+    .addOption(
+      new Option('-o, --output <format>', 'how to print').choices(EXPLAIN_FORMATS).default('text'),
+    )
+    .addHelpText('after', HELP);
+  for (const option of rangeOptions()) command.addOption(option);
+  return command.action(async (text: string, flags: Flags) => {
+    const query = parseAlertQuery(text);
+    if (!query.ok) command.error(`error: ${sentenceOf(query)}`);
+    const { range, remarks } = rangeOf(flags, command);
+    await new Output(io.stderr).lines(remarks);
+    if (flags.data === undefined)
+      command.error('error: say where the record is: --data DATA-DIR or --url URL');
+    const where = { directory: flags.data, written: range };
+    const args = { ...flags, text, query: query.value };
+    io.finish(
+      await inRange(where, io, (recording, at) => explainRecording(recording, at, args, io)),
+    );
+  });
+}
+
+const HELP = `${POINT_HELP}
+
+Without --from the whole log is read. Several alerts that match get a line each; --full tells every story.
+Exit codes: 0 done; 1 no such alert fired, or the replay differs from a snapshot; 2 wrong usage; 3 part of the
+range is not known; 5 stored data is damaged.
+
+Examples:
+  tocsin explain HighCpu --data /var/lib/tocsin --from -2h
+  tocsin explain 'alertname=HighCpu,host="web-07"' --data /var/lib/tocsin --why-not db-pager`;
+
+interface ExplainArgs extends Flags {
+  readonly text: string;
+  readonly query: AlertQuery;
+}
+
+async function explainRecording(
+  recording: Recording,
+  range: Range,
+  args: ExplainArgs,
+  io: Terminals,
+): Promise<ExitCode> {
+  const began = performance.now();
+  const progress = new Progress(io.stderr, recording.segments);
+  const { run, stories } = await explain(recording, {
+    query: args.query,
+    text: args.text,
+    range,
+    whyNot: args.whyNot ?? null,
+    onProgress: (index) => progress.at(index),
+  });
+  progress.clear();
+  const talk = new Output(io.stderr);
+  const asked = args.whyNot ?? args.receiver;
+  const isDoubtful =
+    asked !== undefined && stories.stories.length > 0 && !isNamedIn(stories, asked);
+  const problem = isDoubtful ? receiverProblem(asked, [run.state]) : null;
+  if (problem !== null) {
+    await talk.lines([`error: ${problem}`]);
+    return EXIT.usage;
+  }
+  const only =
+    args.receiver === undefined ? {} : { receiver: integrationName(args.receiver, run.state) };
+  await new Output(io.stdout).lines(linesOf(stories, { ...args, ...only }));
+  await talk.lines(closingLines(run, performance.now() - began));
+  if (stories.more > 0) {
+    await talk.lines([`error: ${stories.more} more alerts match (hint: add matchers or a range)`]);
+    return EXIT.usage;
+  }
+  const exit = exitOf(run);
+  if (stories.stories.length > 0 || exit !== EXIT.ok) return exit;
+  await talk.lines([`error: no alert ${args.text} fired or was in breach in this range`]);
+  return EXIT.refused;
+}
+
+/** Whether a receiver had this name when something was sent to it. */
+function isNamedIn({ stories }: Stories, name: string): boolean {
+  const isNamed = (other: string): boolean => other === name || other.startsWith(`${name}/`);
+  return stories.some(({ lines }) => lines.some(({ receiver }) => isNamed(receiver)));
+}
+
+/** More stories than this are a list. */
+const STORIES_TOLD = 3;
+
+function linesOf(stories: Stories, flags: Flags): readonly string[] {
+  const options = { zone: flags.tz ?? null, isFull: flags.full === true };
+  const all = stories.stories.map((story) => about(story, flags.receiver));
+  if (flags.output === 'json') return [JSON.stringify({ ...stories, stories: all }, null, 2)];
+  if (flags.output === 'md') return all.flatMap((story) => [...storyMarkdown(story, options), '']);
+  if (all.length <= STORIES_TOLD || options.isFull) {
+    const lines = all.flatMap((story, i) => [
+      ...(i === 0 ? [] : ['']),
+      ...storyText(story, options),
+    ]);
+    return lines.flatMap((line) => [...wrapped(line, terminalWidth())]);
+  }
+  const column = (title: string, name: string) => ({
+    title,
+    text: (row: Readonly<Record<string, string>>) => row[name] ?? '',
+  });
+  const columns = [
+    column('FINGERPRINT', 'fingerprint'),
+    column('ALERT', 'alert'),
+    column('STATE', 'state'),
+    column('FIRED', 'firings'),
+    column('LAST', 'last'),
+    column('NOTIFIED', 'notified'),
+    ...(flags.whyNot === undefined ? [] : [column('WHY-NOT', 'whyNot')]),
+  ];
+  return terminalLines(columns, overviewRows(stories), terminalWidth());
+}
+
+/** Leaves out events of other receivers; events of the alert itself stay. */
+function about(story: Story, receiver: string | undefined): Story {
+  if (receiver === undefined) return story;
+  const isOwn = (name: string): boolean =>
+    name === '' || name === receiver || name.startsWith(`${receiver}/`);
+  return { ...story, lines: story.lines.filter((line) => isOwn(line.receiver)) };
+}

@@ -1,0 +1,144 @@
+/**
+ * `tocsin export DATA-DIR --out FOLDER`: one incident as a small data directory, to keep longer than the retention
+ * and to give to others.
+ *
+ * Promise: the directory is only read; the folder is complete or does not exist, and an existing
+ * one is never changed.
+ */
+
+import { mkdir, readdir, rename } from 'node:fs/promises';
+import path from 'node:path';
+import { Command, Option } from 'commander';
+import { readConfig } from '../../config/read.ts';
+import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
+import { VERSION } from '../../daemon/version.ts';
+import { exportRange } from '../../replay/export/export.ts';
+import { NotExported } from '../../replay/export/not-exported.ts';
+import { Redaction, type ReadFile } from '../../replay/export/redact/redaction.ts';
+import type { Range } from '../../replay/recording/point.ts';
+import type { Recording } from '../../replay/recording/recording.ts';
+import type { WrittenRange } from '../../replay/recording/written-range.ts';
+import type { CommandIo, Terminals } from '../shared/command-io.ts';
+import { notEmpty } from '../shared/flag-values.ts';
+import { POINT_HELP, rangeOf, rangeOptions, type RangeFlags } from './range-options.ts';
+import { inRange } from './recorded-range.ts';
+import { Output } from '../shared/render-output.ts';
+import { Progress } from './replay-progress.ts';
+import { withoutRemains } from '../shared/unfinished.ts';
+
+interface Flags extends RangeFlags {
+  readonly out: string;
+  readonly redact?: true;
+  readonly keep?: readonly string[];
+}
+
+export function exportCommand(io: CommandIo): Command {
+  const command: Command = new Command('export')
+    .description('write one incident as a small data directory that every tool reads')
+    .argument('<data-dir>', 'the directory of a node; it is only read, also while the node runs')
+    .addOption(
+      new Option('--out <folder>', 'where to; it must not exist, or be empty')
+        .argParser(notEmpty)
+        .makeOptionMandatory(),
+    )
+    .option('--redact', 'replace labels, names, series and texts, and leave out all settings')
+    .addOption(
+      new Option(
+        '--keep <labels>',
+        'with --redact: labels whose values stay, such as alertname,severity',
+      ).argParser((text) => text.split(',').map((each) => each.trim())),
+    )
+    .addHelpText('after', HELP);
+  for (const option of rangeOptions()) command.addOption(option);
+  return command.action(async (directory: string, flags: Flags) => {
+    const { range, remarks } = rangeOf(flags, command);
+    await new Output(io.stderr).lines(remarks);
+    const { keep, out, redact } = flags;
+    if (keep !== undefined && redact !== true) command.error('error: --keep goes with --redact');
+    const keptLabels = redact === true ? (keep ?? []) : null;
+    io.finish(await exportTo({ directory, range, out, keptLabels }, io));
+  });
+}
+
+const HELP = `${POINT_HELP}
+
+The folder has the state before the range and the log of it. tocsin replay, explain, report, config, snapshot and verify
+read it as the directory of a node. It has the secrets of the configuration, unless --redact is given: then each
+label value, name and part of a series name is the same pseudonym everywhere, and texts, addresses and the settings of
+integrations are left out. Label names, times, values and the types of integrations stay.
+Exit codes: 0 done; 1 refused; 2 wrong usage; 3 part of the range is not known; 5 the format is newer; 6 the
+folder cannot be written.
+
+Examples:
+  tocsin export /var/lib/tocsin --around 03:12 --within 30m --out incident-42
+  tocsin export /var/lib/tocsin --from -2h --redact --keep alertname,severity --out for-the-bug-report`;
+
+export interface ExportArgs {
+  readonly directory: string;
+  readonly range: WrittenRange;
+  readonly out: string;
+  /** Labels whose values a redacted export keeps; null for one that is not redacted. */
+  readonly keptLabels: readonly string[] | null;
+}
+
+export function exportTo(args: ExportArgs, io: Terminals): Promise<ExitCode> {
+  return inRange({ directory: args.directory, written: args.range }, io, (recording, range) =>
+    write(recording, range, args, io),
+  );
+}
+
+async function write(
+  recording: Recording,
+  range: Range,
+  { keptLabels, out }: ExportArgs,
+  { stderr }: Terminals,
+): Promise<ExitCode> {
+  const talk = new Output(stderr);
+  const target = path.resolve(out);
+  const folder = `${target}.unfinished-${process.pid}`;
+  const progress = new Progress(stderr, recording.segments);
+  try {
+    const listed = await readdir(target).catch((error: NodeJS.ErrnoException) => {
+      if (error.code === 'ENOENT') return [];
+      if (error.code === 'ENOTDIR') return null;
+      throw error;
+    });
+    if (listed === null || listed.length > 0) {
+      const what = listed === null ? 'is a file' : 'is not empty';
+      await talk.lines([`error: ${out} ${what}: give a folder that is empty or missing`]);
+      return EXIT.refused;
+    }
+    const onProgress = (index: number): void => progress.at(index);
+    const redaction = keptLabels === null ? null : new Redaction(new Set(keptLabels), readRedacted);
+    const how = { range, folder, build: VERSION, redaction, onProgress };
+    const done = await withoutRemains([folder], async () => {
+      await mkdir(folder, { recursive: true, mode: 0o700 });
+      const exported = await exportRange(recording, how);
+      progress.clear();
+      await rename(folder, target);
+      return exported;
+    });
+    const { differing, firstIndex, lastIndex } = done;
+    await talk.lines([
+      ...Array.from(recording.healed, (each) => `healed: ${each}`),
+      ...differing.map(
+        (index) => `differs: the recorded state at ${index} is not what the log gives`,
+      ),
+      `${out}: entries ${firstIndex} to ${lastIndex}, with the state before them`,
+    ]);
+    return differing.length > 0 ? EXIT.refused : EXIT.ok;
+  } catch (error) {
+    progress.clear();
+    const { code, message } = error as NodeJS.ErrnoException;
+    if (!(error instanceof NotExported) && code === undefined) throw error;
+    await talk.lines([`error: ${message}`]);
+    return error instanceof NotExported ? EXIT.unknown : EXIT.disk;
+  }
+}
+
+const readRedacted: ReadFile = (source) => {
+  const read = readConfig(source, { file: 'redacted.yml', localZone: 'UTC' });
+  if (read.ok) return read.command;
+  const [problem] = read.problems;
+  throw new NotExported(`the redacted configuration is not valid: ${problem?.message ?? ''}`);
+};

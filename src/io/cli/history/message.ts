@@ -1,0 +1,172 @@
+/**
+ * `tocsin message DATA-DIR NOTIFICATION`: the text that a receiver got, rendered again from the
+ * recorded log.
+ *
+ * Promise: nothing is sent, and no secret is shown; exit 0 only if there is a text.
+ */
+
+import { Command, InvalidArgumentError, Option } from 'commander';
+import { entries, get } from '../../../projections/store/table.ts';
+import type { State } from '../../../projections/state.ts';
+import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
+import { recordedMessage } from '../../daemon/history/recorded-message.ts';
+import { entryUpTo } from '../../replay/recording/range.ts';
+import { recordedState, type Recording } from '../../replay/recording/recording.ts';
+import { Replay } from '../../replay/recording/run.ts';
+import { stateAt, whyUnknown, type StateAt } from '../../replay/recording/state-at.ts';
+import { timeText } from '../../lib/time/time-text.ts';
+import { PageHashes } from '../../snapshots/root.ts';
+import type { CommandIo, Terminals } from '../shared/command-io.ts';
+import { inRecording } from './recorded-range.ts';
+import { Output } from '../shared/render-output.ts';
+import { exitOf, worstOf } from './replay-summary.ts';
+
+interface Flags {
+  readonly output: 'text' | 'json';
+}
+
+export function messageCommand(io: CommandIo): Command {
+  return new Command('message')
+    .description('show the text of a notification')
+    .argument('<data-dir>', 'the directory of a node; it is only read, also while the node runs')
+    .argument('<notification>', 'its id, such as 45.0, or the index of an entry about it', parseId)
+    .addOption(
+      new Option('-o, --output <format>', 'how to print').choices(['text', 'json']).default('text'),
+    )
+    .addHelpText('after', HELP)
+    .action(async (directory: string, asked: Asked, { output }: Flags) => {
+      const run = (recording: Recording): Promise<ExitCode> =>
+        printMessages(recording, asked, output, io);
+      io.finish(await inRecording(directory, io, run));
+    });
+}
+
+const HELP = `
+The index of an entry is what tocsin explain shows as #47. The text is made of the alerts, the templates and the
+configuration of the moment in which the notification was decided. Secrets are hidden, and long texts are cut.
+Exit codes: 0 done; 1 there is no such notification, or no text of it; 2 wrong usage; 3 the state of that moment
+is not known; 5 stored data is damaged.
+
+Examples:
+  tocsin message /var/lib/tocsin 45.0
+  tocsin message /var/lib/tocsin 47 -o json`;
+
+/** The index of the decision, and the place of the notification in its entry; or the index of any entry about it. */
+const ID = /^#?([1-9]\d{0,14})(\.\d{1,6})?$/;
+
+function parseId(text: string): Asked {
+  const [, index, place] = ID.exec(text) ?? [];
+  if (index === undefined) {
+    throw new InvalidArgumentError(
+      'write the id of a notification, 45.0, or the index of an entry.',
+    );
+  }
+  return { index: Number(index), id: place === undefined ? null : index + place };
+}
+
+interface Asked {
+  readonly index: number;
+  /** Null for all notifications whose decision, attempt or outcome is in the entry. */
+  readonly id: string | null;
+}
+
+async function printMessages(
+  recording: Recording,
+  { id, index }: Asked,
+  format: Flags['output'],
+  io: Terminals,
+): Promise<ExitCode> {
+  const ids = id === null ? await notificationsAt(recording, index) : [id];
+  const exits: ExitCode[] = [];
+  for (const each of ids) exits.push(await printMessage(recording, each, format, io));
+  if (ids.length > 0) return worstOf(exits);
+  await new Output(io.stderr).lines([
+    `error: entry ${index} is about no notification (hint: ${HINT})`,
+  ]);
+  return EXIT.refused;
+}
+
+const HINT = 'tocsin replay and explain show which are';
+
+async function notificationsAt(recording: Recording, index: number): Promise<readonly string[]> {
+  const point = { kind: 'index', index } as const;
+  const range = { from: point, to: point };
+  const run = new Replay(recording, { range, alertFilter: null, onProgress: () => undefined });
+  const ids = new Set<string>();
+  for await (const event of run.events()) {
+    const isAbout = event.what === 'notify' || event.what === 'attempt' || event.what === 'outcome';
+    if (isAbout && event.notification !== null) ids.add(event.notification);
+  }
+  return [...ids];
+}
+
+async function printMessage(
+  recording: Recording,
+  id: string,
+  format: Flags['output'],
+  { stderr, stdout }: Terminals,
+): Promise<ExitCode> {
+  const [out, talk] = [new Output(stdout), new Output(stderr)];
+  const index = Number.parseInt(id, 10);
+  const point = { kind: 'index', index } as const;
+  const damages: string[] = [];
+  const found: Found | null =
+    (await stateAt(recording, point, { damages })) ?? (await stateThatOwes(recording, id));
+  // A log begins with entries of consensus, before which and in which there is no state.
+  const isBefore = recording.segments[0] === 1 && (await entryUpTo(recording, point)) === null;
+  if (found === null && !isBefore) {
+    await talk.lines([
+      ...damages.map((damage) => `damaged: ${damage}`),
+      `error: the state at ${index} is not known: ${await whyUnknown(recording, point)}`,
+    ]);
+    return damages.length > 0 ? EXIT.corrupt : EXIT.unknown;
+  }
+  const message = found === null ? null : await messageIn(found.state, id, recording);
+  if (found === null || message === null) {
+    await talk.lines([`error: there is no notification ${id} (hint: ${HINT})`]);
+    return EXIT.refused;
+  }
+  const { messages, problem } = message;
+  if (format === 'json') {
+    const document = { schema: 'tocsin.message/1', notification: id, at: timeText(found.at) };
+    await out.lines([JSON.stringify({ ...document, ...message }, null, 2)]);
+  } else {
+    await out.lines(messages.flatMap(({ text, to }) => [`${id} to ${to}`, text]));
+  }
+  await talk.lines((found.replay?.damages ?? []).map((damage) => `damaged: ${damage}`));
+  if (problem !== null) await talk.lines([`error: ${id} has no text: ${problem}`]);
+  if (problem !== null) return EXIT.refused;
+  return found.replay === undefined ? EXIT.ok : exitOf(found.replay);
+}
+
+/**
+ * Where the state of its decision is gone: that of the next snapshot, if the notification is still owed there under
+ * the same configuration. Its time is that of the decision.
+ */
+async function stateThatOwes(recording: Recording, id: string): Promise<Found | null> {
+  const decidedIndex = Number.parseInt(id, 10);
+  const next = recording.manifests.find(({ index }) => index >= decidedIndex);
+  const state = next === undefined ? null : await recordedState(recording, next, new PageHashes());
+  if (state === null || typeof state === 'string') return null;
+  const row = get(state.notifications, id);
+  const isOwed = row?.status === 'owed' || row?.status === 'trying';
+  const isSameConfig = state.config !== null && state.config.index <= decidedIndex;
+  return isOwed && isSameConfig ? { state, at: row.decidedAt } : null;
+}
+
+type Found = Pick<StateAt, 'state' | 'at'> & Partial<Pick<StateAt, 'replay'>>;
+
+function messageIn(
+  state: State,
+  id: string,
+  { clusterId }: Recording,
+): ReturnType<typeof recordedMessage> {
+  const options = { id, clusterId: clusterId ?? '', externalUrl: addressIn(state) };
+  return recordedMessage(state, options);
+}
+
+/** Messages contain the address of the member if the configuration has no external URL. */
+function addressIn(state: State): string {
+  for (const [, { http }] of entries(state.members)) if (http !== '') return `http://${http}`;
+  return '';
+}

@@ -1,0 +1,122 @@
+/**
+ * `tocsin noise DATA-DIR`: which alerts fired and flapped most, which receivers were notified, and
+ * which notifications were unnecessary.
+ *
+ * Promise: the directory is only read; exit 0 only where all of the range is known.
+ */
+
+import { Command, InvalidArgumentError, Option } from 'commander';
+import { durationText } from '../../lib/time/durations.ts';
+import { spanText } from '../../lib/time/time-text.ts';
+import type { ExitCode } from '../../daemon/process/exit.ts';
+import { Noise, type NoiseRow } from '../../replay/noise.ts';
+import type { Range } from '../../replay/recording/point.ts';
+import type { Recording } from '../../replay/recording/recording.ts';
+import { Replay } from '../../replay/recording/run.ts';
+import type { CommandIo, Terminals } from '../shared/command-io.ts';
+import { POINT_HELP, rangeOf, rangeOptions, type RangeFlags } from './range-options.ts';
+import { inRange } from './recorded-range.ts';
+import { Output } from '../shared/render-output.ts';
+import { listLines, outputOption, type Column, type Format } from '../shared/render-table.ts';
+import { Progress } from './replay-progress.ts';
+import { closingLines, exitOf } from './replay-summary.ts';
+
+interface Flags extends RangeFlags {
+  readonly by: readonly string[];
+  readonly output: Format;
+}
+
+export function noiseCommand(io: CommandIo): Command {
+  const command: Command = new Command('noise')
+    .description('count what fired, what flapped, and who was notified of it')
+    .argument('<data-dir>', 'the directory of a node; it is only read, also while the node runs')
+    .addOption(
+      new Option(
+        '--by <what>',
+        'check, receiver, hour, host, team or any other label; several with commas',
+      )
+        .default(['check'], 'check')
+        .argParser(parseDimensions),
+    )
+    .addOption(outputOption())
+    .addHelpText('after', HELP);
+  for (const option of rangeOptions()) command.addOption(option);
+  return command.action(async (directory: string, flags: Flags) => {
+    const { range: written, remarks } = rangeOf(flags, command);
+    await new Output(io.stderr).lines(remarks);
+    const run = (recording: Recording, range: Range): Promise<ExitCode> =>
+      printNoise(recording, range, flags, io);
+    io.finish(await inRange({ directory, written }, io, run));
+  });
+}
+
+const HELP = `${POINT_HELP}
+
+FLAPS are firings soon after the one before; QUIET-FOR is the \`for\` by which they would not have fired.
+NEEDLESS notifications were delivered after all that they said to fire had ended; ASLEEP ones between 22:00
+and 7:00 in --tz. What concerns several receivers, hosts or teams counts for each.
+Exit codes: 0 done; 1 the replay differs from a snapshot; 2 wrong usage; 3 part of the range is not known;
+5 stored data is damaged.
+
+Examples:
+  tocsin noise /var/lib/tocsin --from -7d
+  tocsin noise /var/lib/tocsin --by receiver,hour --tz Europe/Berlin -o csv`;
+
+const DIMENSIONS_MAX = 5;
+
+function parseDimensions(text: string): readonly string[] {
+  const words = text.split(',').map((word) => word.trim());
+  const areGood = words.every((word) => /^[\p{L}_][\p{L}\p{N}_.-]*$/u.test(word));
+  if (areGood && words.length <= DIMENSIONS_MAX) return [...new Set(words)];
+  throw new InvalidArgumentError(
+    `write up to ${DIMENSIONS_MAX} of check, receiver, hour, host or labels.`,
+  );
+}
+
+async function printNoise(
+  recording: Recording,
+  range: Range,
+  { by, output, tz }: Flags,
+  { stderr, stdout }: Terminals,
+): Promise<ExitCode> {
+  const began = performance.now();
+  const progress = new Progress(stderr, recording.segments);
+  const onProgress = (index: number): void => progress.at(index);
+  const noise = new Noise(by, tz ?? 'UTC');
+  const run = new Replay(recording, {
+    range,
+    alertFilter: null,
+    onProgress,
+    onStart: (state) => noise.begin(state),
+  });
+  for await (const event of run.events()) noise.take(event, run);
+  progress.clear();
+  const unknown = by.find((name) => noise.rows.every((row) => (row.by[name] ?? '') === ''));
+  if (unknown !== undefined && noise.rows.length > 0) {
+    await new Output(stderr).lines([`note: no alert of the range has a label ${unknown}`]);
+  }
+  await new Output(stdout).lines(listLines('noise', columnsFor(by), noise.rows, output));
+  await new Output(stderr).lines(closingLines(run, performance.now() - began));
+  return exitOf(run);
+}
+
+function columnsFor(by: readonly string[]): readonly Column<NoiseRow>[] {
+  return [
+    ...by.map((name): Column<NoiseRow> => ({
+      title: name.toUpperCase(),
+      text: (row) => row.by[name] ?? '',
+    })),
+    { title: 'FIRINGS', text: ({ firings }) => String(firings) },
+    { title: 'MEDIAN', text: ({ medianMs }) => (medianMs === null ? '' : spanText(medianMs)) },
+    { title: 'FLAPS', text: ({ flaps }) => String(flaps) },
+    {
+      title: 'QUIET-FOR',
+      text: ({ quietForMs }) => (quietForMs === null ? '' : durationText(quietForMs)),
+    },
+    { title: 'NOTIFIED', text: ({ notified }) => String(notified) },
+    { title: 'FAILED', text: ({ failed }) => String(failed) },
+    { title: 'UNCERTAIN', text: ({ uncertain }) => String(uncertain) },
+    { title: 'NEEDLESS', text: ({ needless }) => String(needless) },
+    { title: 'ASLEEP', text: ({ asleep }) => String(asleep) },
+  ];
+}

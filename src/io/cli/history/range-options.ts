@@ -1,0 +1,71 @@
+/**
+ * The flags with which every command that reads a recording takes a point or a range, and their texts
+ * as points.
+ */
+
+import { InvalidArgumentError, Option, type Command } from 'commander';
+import type { Parsed } from '../../lib/parsed.ts';
+import type { Clock } from '../../replay/recording/point.ts';
+import { parseRange, type ReadRange } from '../../replay/recording/written-range.ts';
+import { zoneNamed } from '../../lib/time/zone.ts';
+import { env } from '../shared/environment.ts';
+import { durationFlag } from '../shared/flag-values.ts';
+
+/** What {@link rangeOptions} give. */
+export interface RangeFlags extends ZoneFlag {
+  readonly from?: string;
+  readonly to?: string;
+  readonly around?: string;
+  /** Milliseconds. */
+  readonly within?: number;
+}
+
+export interface ZoneFlag {
+  readonly tz?: string;
+}
+
+/** For the help of commands that take points. */
+export const POINT_HELP = `
+A point is an index (1200), a time (2026-01-05T03:00:00Z; 03:00 for today), @1767582000 in seconds or
+@1767582000123ms in milliseconds since 1970, -2h, now, config:3 (where the third configuration was
+applied) or silence:ID (where it was made). Times without a zone are UTC, or those of --tz.`;
+
+export function rangeOptions(): readonly Option[] {
+  return [
+    new Option('--from <point>', 'begin at an index, a time, -2h, config:N, …'),
+    new Option('--to <point>', 'end there'),
+    new Option('--around <point>', 'instead: the time around a point'),
+    new Option('--within <duration>', 'with --around: how far to both sides (5m)').argParser(
+      durationFlag,
+    ),
+    zoneOption(),
+  ];
+}
+
+export function zoneOption(): Option {
+  const option = new Option('--tz <zone>', 'zone of local times, such as Europe/Berlin, or local');
+  return env(option).argParser((text) => {
+    const zone = zoneNamed(text);
+    if (zone !== null) return zone;
+    throw new InvalidArgumentError('write a name such as Europe/Berlin, UTC, or local.');
+  });
+}
+
+export function clockOf({ tz }: ZoneFlag): Clock {
+  return { now: Date.now(), zone: tz ?? null };
+}
+
+/** Ends the program with a usage error if the texts are not a valid range. */
+export function rangeOf(flags: RangeFlags, command: Command): ReadRange {
+  const { around, from, to, within: withinMs } = flags;
+  return valueOr(parseRange({ around, from, to, withinMs }, clockOf(flags)), command);
+}
+
+function valueOr<Value>(parsed: Parsed<Value>, command: Command): Value {
+  return parsed.ok ? parsed.value : command.error(`error: ${sentenceOf(parsed)}`);
+}
+
+/** The problem, with its hint if there is one. */
+export function sentenceOf({ hint, message }: { readonly hint: string; readonly message: string }) {
+  return hint === '' ? message : `${message} (hint: ${hint})`;
+}

@@ -1,0 +1,425 @@
+/**
+ * `tocsin replay A --against B`: folds two recorded logs and prints how their decisions differ, such
+ * as those of a cluster and of its shadow.
+ *
+ * Promise: both directories are only read. The differences go to stdout, all else to stderr; the
+ * exit code is 0 only when both logs are complete and have the same notifications.
+ */
+
+import type { Muted } from '../../../commands/decisions.ts';
+import { labelsText, labelValue, type Labels } from '../../../commands/labels.ts';
+import { epochOf } from '../../../log/epoch.ts';
+import { labelsObject } from '../../../projections/views.ts';
+import { durationText } from '../../lib/time/durations.ts';
+import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
+import type { Terminals } from '../shared/command-io.ts';
+import { Output } from '../shared/render-output.ts';
+import { fitted } from '../shared/render-cells.ts';
+import {
+  cellLines,
+  tableLines,
+  terminalWidth,
+  type Column,
+  type Format,
+} from '../shared/render-table.ts';
+import { spanText, timeText } from '../../lib/time/time-text.ts';
+import {
+  alertsOnlyIn,
+  compare,
+  LATE_MS_MAX,
+  type Comparison,
+  type Content,
+  type Difference,
+  type Span,
+} from '../../replay/what-if/compare.ts';
+import { Decisions, type Decision } from '../../replay/what-if/decisions.ts';
+import type { Summary } from './replay-print.ts';
+import { Progress } from './replay-progress.ts';
+import { endOf } from '../../replay/recording/range.ts';
+import { openRecording, type Recording } from '../../replay/recording/recording.ts';
+import { alertName } from '../../replay/story/names.ts';
+import { Replay } from '../../replay/recording/run.ts';
+import { AlertFilter, type AlertQuery } from '../../replay/timeline/alert-filter.ts';
+import { closingLines, exitOf, summaryOf } from './replay-summary.ts';
+
+export interface AgainstArgs {
+  readonly a: string;
+  readonly b: string;
+  /** Epoch milliseconds, as the flags say; null for as far as there is something to compare. */
+  readonly from: number | null;
+  readonly to: number | null;
+  readonly alert: AlertQuery | null;
+  readonly toleranceMs: number;
+  /** Whether the logs may be of two unrelated clusters. */
+  readonly isOtherCluster: boolean;
+  readonly format: Format;
+}
+
+/** Compares two directories; returns the exit code. */
+export async function replayAgainst(args: AgainstArgs, terminals: Terminals): Promise<ExitCode> {
+  const talk = new Output(terminals.stderr);
+  const recordings: Recording[] = [];
+  try {
+    // Both are opened before one is folded: a wrong name is reported at once.
+    for (const directory of [args.a, args.b]) {
+      const opened = await openRecording(directory);
+      if (!opened.ok) {
+        await talk.lines([`error: ${opened.message}`]);
+        return EXIT[opened.code];
+      }
+      recordings.push(opened.recording);
+    }
+    const [first, second] = recordings;
+    if (first === undefined || second === undefined) return EXIT.refused;
+    const relation = relationOf(first.clusterId, second.clusterId);
+    if (relation === 'unrelated' && !args.isOtherCluster) {
+      await talk.lines([`error: ${unrelated(first, second)}`]);
+      return EXIT.usage;
+    }
+    if (relation !== 'same') await talk.lines([`note: ${otherClusters(first, second)}`]);
+    const asked = { ...args, to: await commonEnd(recordings, args.to) };
+    const a = await read('A', first, asked, terminals);
+    const b = await read('B', second, asked, terminals);
+    return await report(a, b, asked, terminals);
+  } finally {
+    for (const recording of recordings) await recording.close();
+  }
+}
+
+/** How long an entry may take from its time to the disk of a member. */
+const WRITE_MS = 1_000;
+
+/** Fixes the ends of the logs. Where one grows meanwhile, the range ends before: the other was read too early for that. */
+async function commonEnd(
+  recordings: readonly Recording[],
+  to: number | null,
+): Promise<number | null> {
+  const began = Date.now();
+  let isGrowing = false;
+  for (const recording of recordings) {
+    const { at } = await endOf(recording);
+    isGrowing ||= at >= began && at <= Date.now() + WRITE_MS;
+  }
+  return isGrowing ? Math.min(to ?? Infinity, began - WRITE_MS) : to;
+}
+
+type Relation = 'same' | 'shadow' | 'unrelated';
+
+/** A recovered cluster continues under the id of a later epoch; a shadow has its own id. */
+function relationOf(a: string | null, b: string | null): Relation {
+  if (a === null || b === null) return 'unrelated';
+  if (epochOf(a).origin === epochOf(b).origin) return 'same';
+  return [a, b].some((id) => id.startsWith(SHADOW_MARK)) ? 'shadow' : 'unrelated';
+}
+
+/** How the id of a cluster of shadows begins, as src/io/node/cluster/cluster-id.ts has it for ever. */
+const SHADOW_MARK = 'shadow-';
+
+function unrelated(a: Recording, b: Recording): string {
+  return (
+    `A is of cluster ${a.clusterId ?? '(unknown)'} and B of cluster ${b.clusterId ?? '(unknown)'}, ` +
+    'and neither is a shadow: their notifications have nothing to do with each other ' +
+    '(hint: where both got the same input, --other-cluster compares them all the same)'
+  );
+}
+
+function otherClusters(a: Recording, b: Recording): string {
+  return (
+    `A is of cluster ${a.clusterId ?? '(unknown)'} and B of cluster ${b.clusterId ?? '(unknown)'}; ` +
+    'whether both got the same input is not recorded'
+  );
+}
+
+async function report(
+  a: Side,
+  b: Side,
+  args: AgainstArgs,
+  terminals: Terminals,
+): Promise<ExitCode> {
+  const talk = new Output(terminals.stderr);
+  const { toleranceMs } = args;
+  const range: Span = {
+    // Before one of the logs begins, or is known, there is nothing to compare with.
+    from: Math.max(args.from ?? 0, knownSince(a.run), knownSince(b.run)),
+    to: args.to ?? Infinity,
+  };
+  const unknown = { a: spansOf(a.run), b: spansOf(b.run) };
+  const isCommon = range.from <= Math.min(range.to, a.run.endedAt, b.run.endedAt);
+  // An event that only one of them can have recorded is not a difference.
+  const scope = { range: isCommon ? range : NEVER, toleranceMs, unknown };
+  const comparison = compare(a.decisions, b.decisions, scope);
+  await new Output(terminals.stdout).lines(linesOf(comparison, { a, b, range }, args));
+  for (const side of [a, b]) await talk.lines(closingLines(side.run, side.tookMs).map(of(side)));
+  await talk.lines([
+    ...(isCommon ? [comparedLine(range)] : [NOTHING_IN_COMMON]),
+    ...undecidedLines(comparison),
+    ...(isCommon && comparison.same + comparison.differences.length === 0 ? [NO_PAGE] : []),
+    ...beyondTheEnd(comparison, a, b, toleranceMs),
+    verdict(comparison, toleranceMs),
+  ]);
+  const exits = [exitOf(a.run), exitOf(b.run)];
+  for (const exit of [EXIT.corrupt, EXIT.refused]) if (exits.includes(exit)) return exit;
+  if (exits.includes(EXIT.unknown) || comparison.undecided > 0 || !isCommon) return EXIT.unknown;
+  return comparison.differences.length === 0 ? EXIT.ok : EXIT.refused;
+}
+
+const NEVER: Span = { from: Infinity, to: -Infinity };
+
+/** Since when a log is known; Infinity where it never is. */
+function knownSince({ unknownOfAll, beganAt }: Replay): number {
+  const beginning = unknownOfAll.find(({ cause }) => cause === 'before the log');
+  if (beginning === undefined) return beganAt;
+  // An entry of the same millisecond as the last unknown one may be that one.
+  return beginning.to === null ? Infinity : beginning.toAt + 1;
+}
+
+function spansOf({ unknownOfAll }: Replay): readonly Span[] {
+  return unknownOfAll
+    .filter(({ cause }) => cause !== 'after the log')
+    .map(({ cause, fromAt, to, toAt }) => ({
+      from: cause === 'before the log' ? -Infinity : fromAt,
+      to: to === null ? Infinity : toAt,
+    }));
+}
+
+function comparedLine({ from, to }: Span): string {
+  return `compared from ${timeText(from)}${to === Infinity ? ' on' : ` to ${timeText(to)}`}`;
+}
+
+const NOTHING_IN_COMMON =
+  'unknown: there is no time in the range of which both logs know: nothing was compared';
+
+function undecidedLines({ undecided }: Comparison): readonly string[] {
+  if (undecided === 0) return [];
+  return [
+    `unknown: ${undecided} ${undecided === 1 ? 'notification is' : 'notifications are'} so near to ` +
+      'what is not known of the other log that nobody can say whether it has them',
+  ];
+}
+
+const NO_PAGE = 'note: neither log has a notification in that time';
+
+interface Side {
+  readonly name: 'A' | 'B';
+  readonly directory: string;
+  readonly run: Replay;
+  readonly decisions: Decisions;
+  readonly tookMs: number;
+}
+
+const of =
+  ({ name }: Pick<Side, 'name'>) =>
+  (line: string): string =>
+    `${name}: ${line}`;
+
+async function read(
+  name: Side['name'],
+  recording: Recording,
+  { a, b, alert, from, to, toleranceMs }: AgainstArgs,
+  { stderr }: Terminals,
+): Promise<Side> {
+  await new Output(stderr).lines([...recording.notes, ...recording.remarks].map(of({ name })));
+  const began = performance.now();
+  const progress = new Progress(stderr, recording.segments);
+  const range = {
+    from: from === null ? null : ({ kind: 'time', at: from } as const),
+    to: to === null ? null : ({ kind: 'time', at: to } as const),
+  };
+  const alertFilter = alert === null ? null : new AlertFilter(alert);
+  const onProgress = (index: number): void => progress.at(index);
+  // An event may be inside the range in one log, and outside of it in the other.
+  const marginMs = Math.max(LATE_MS_MAX, toleranceMs);
+  const decisions = new Decisions();
+  const run = new Replay(recording, {
+    range,
+    marginMs,
+    alertFilter,
+    onProgress,
+    onStart: (state) => decisions.begin(state),
+  });
+  await decisions.read(run);
+  progress.clear();
+  const directory = name === 'A' ? a : b;
+  return { name, directory, run, decisions, tookMs: performance.now() - began };
+}
+
+/** Notifications after the end of a log that ends early are not differences. */
+function beyondTheEnd(
+  { differences }: Comparison,
+  a: Side,
+  b: Side,
+  toleranceMs: number,
+): readonly string[] {
+  const [shorter, longer] = a.run.endedAt <= b.run.endedAt ? [a, b] : [b, a];
+  const end = shorter.run.endedAt;
+  const count = differences.filter(
+    ({ what, at }) => what === `only in ${longer.name}` && at > end + toleranceMs,
+  ).length;
+  if (count === 0) return [];
+  return [
+    `note: ${count} of them ${count === 1 ? 'is' : 'are'} later than the last entry of ` +
+      `${shorter.name}; --to ${timeText(end)} leaves them out`,
+  ];
+}
+
+/** `12 notifications the same, 1 only in A, 2 only in B, 0 later than 30s` */
+function verdict({ same, onlyInA, onlyInB, later }: Comparison, toleranceMs: number): string {
+  const counts = [
+    `${same} ${same === 1 ? 'notification' : 'notifications'} the same`,
+    `${onlyInA} only in A`,
+    `${onlyInB} only in B`,
+    `${later} later than ${durationText(toleranceMs)}`,
+  ];
+  return counts.join(', ');
+}
+
+interface Sides {
+  readonly a: Side;
+  readonly b: Side;
+  readonly range: Span;
+}
+
+function* linesOf(
+  comparison: Comparison,
+  sides: Sides,
+  { format, toleranceMs }: AgainstArgs,
+): Generator<string> {
+  const labels: LabelsOf = (fingerprint) =>
+    sides.a.decisions.labels.get(fingerprint) ?? sides.b.decisions.labels.get(fingerprint) ?? null;
+  const { differences } = comparison;
+  if (format === 'table' || format === 'wide') {
+    const width = format === 'table' ? terminalWidth() : undefined;
+    const lines = differences.length === 0 ? [] : tableLines(columnsFor(labels), differences);
+    yield* lines.map((line) => fitted(line, width));
+    return;
+  }
+  if (format === 'csv' || format === 'md') {
+    yield* cellLines(columnsFor(labels), differences, format);
+    return;
+  }
+  const rows = differences.map((difference) => JSON.stringify(jsonOf(difference, labels)));
+  const summary = summaryFor(comparison, sides, toleranceMs);
+  if (format === 'json') {
+    yield `{"schema":"tocsin.against/1","differences":[${rows.join(',\n')}],"summary":${JSON.stringify(summary)}}`;
+    return;
+  }
+  yield* rows;
+  yield JSON.stringify({ what: 'summary', schema: 'tocsin.against/1', ...summary });
+}
+
+type LabelsOf = (fingerprint: string) => Labels | null;
+
+function columnsFor(labels: LabelsOf): readonly Column<Difference>[] {
+  return [
+    { title: 'TIME', text: ({ at }) => timeText(at) },
+    { title: 'WHAT', text: ({ what }) => what },
+    { title: 'WHO', text: ({ page }) => page.integration },
+    { title: 'GROUP', text: ({ page }) => page.group },
+    { title: 'ALERTS', text: ({ page }) => alertsText(page, labels) },
+    { title: 'WHY', text: (difference) => whyText(difference, labels) },
+  ];
+}
+
+/** A notification may have thousands of alerts; the first few identify it. */
+const ALERTS_SHOWN = 3;
+
+function alertsText({ firing, resolved }: Content, labelsOf: LabelsOf, nameOf = shortName): string {
+  const text = (fingerprint: string): string => {
+    const labels = labelsOf(fingerprint);
+    return labels === null ? fingerprint : nameOf(labels);
+  };
+  const all = [
+    ...firing.map((fingerprint) => `${text(fingerprint)} firing`),
+    ...resolved.map((fingerprint) => `${text(fingerprint)} resolved`),
+  ];
+  const rest = all.length - ALERTS_SHOWN;
+  return [...all.slice(0, ALERTS_SHOWN), ...(rest > 0 ? [`${rest} more`] : [])].join(', ');
+}
+
+function shortName(labels: Labels): string {
+  const name = labelValue(labels, 'alertname');
+  return name === '' ? labelsText(labels) : name;
+}
+
+function whyText({ what, a, b, laterMs, instead, page }: Difference, labels: LabelsOf): string {
+  if (a !== null && b !== null) return `by ${spanText(laterMs)}; ${(a ?? b).reason}`;
+  const other = what === 'only in A' ? 'B' : 'A';
+  if (instead === null) return `${other} decided nothing about it`;
+  const { at, until, group, muted, reason } = instead;
+  const causes = causesOf(muted);
+  const mutedText = causes.length === 0 ? '' : `, muted by ${causes.join(', ')}`;
+  const verb = instead.what === 'notify' ? `notified ${group}` : 'withheld';
+  const when = until === at ? timeText(at) : `${timeText(at)} to ${timeText(until)}`;
+  const alerts = instead.what === 'notify' ? otherAlertsText(page, instead, labels) : '';
+  return `${other} ${verb} at ${when}: ${reason}${alerts}${mutedText}`;
+}
+
+/** What the notification of the other log lacks, and what it has in addition. */
+function otherAlertsText(page: Decision, instead: Decision, labels: LabelsOf): string {
+  const only = (word: string, one: Decision, other: Decision): string => {
+    const text = alertsText(alertsOnlyIn(one, other), labels, alertName);
+    return text === '' ? '' : `, ${word} ${text}`;
+  };
+  return only('without', page, instead) + only('with', instead, page);
+}
+
+function causesOf(muted: readonly Muted[]): readonly string[] {
+  return [...new Set(muted.flatMap(({ by }) => by))];
+}
+
+function jsonOf({ what, at, a, b, page, laterMs, instead }: Difference, labels: LabelsOf): object {
+  const { integration, group, firing, resolved } = page;
+  return {
+    what,
+    at: timeText(at),
+    integration,
+    group,
+    firing,
+    resolved,
+    alerts: alertsJson(page, labels),
+    laterMs,
+    a: a === null ? null : pageJson(a),
+    b: b === null ? null : pageJson(b),
+    instead:
+      instead === null ? null : { ...insteadJson(instead), alerts: alertsJson(instead, labels) },
+  };
+}
+
+function alertsJson({ firing, resolved }: Content, labels: LabelsOf): readonly object[] {
+  return [...firing, ...resolved].map((fingerprint) => {
+    const known = labels(fingerprint);
+    return { fingerprint, labels: known === null ? null : labelsObject(known) };
+  });
+}
+
+function pageJson({ index, at, until, times, reason }: Decision) {
+  return { index, at: timeText(at), until: timeText(until), times, reason };
+}
+
+function insteadJson({ what, index, at, until, group, firing, resolved, muted, reason }: Decision) {
+  const times = { at: timeText(at), until: timeText(until) };
+  return { what, index, ...times, group, firing, resolved, muted, reason };
+}
+
+function summaryFor(
+  { same, onlyInA, onlyInB, later, undecided }: Comparison,
+  { a, b, range }: Sides,
+  toleranceMs: number,
+): Summary {
+  const sideOf = ({ directory, run, tookMs }: Side): object => ({
+    directory,
+    ...summaryOf(run, tookMs),
+  });
+  return {
+    same,
+    onlyInA,
+    onlyInB,
+    later,
+    undecided,
+    toleranceMs,
+    from: Number.isFinite(range.from) ? timeText(range.from) : null,
+    to: range.to === Infinity ? null : timeText(range.to),
+    a: sideOf(a),
+    b: sideOf(b),
+  };
+}

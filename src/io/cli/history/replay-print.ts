@@ -1,0 +1,179 @@
+/**
+ * The time line as text: a table that is printed while it grows, cells for other programs, JSON lines, or one JSON
+ * document.
+ *
+ * Promise: the first lines do not wait for the last, and memory does not grow with the log.
+ */
+
+import { eventJson } from '../../replay/timeline/event-json.ts';
+import { Repeats, type Repeated } from '../../replay/timeline/repeats.ts';
+import { timeTextIn } from '../../lib/time/time-text.ts';
+import type { TimelineEvent } from '../../replay/timeline/timeline-event.ts';
+import { detailText, whoText } from '../../replay/timeline/timeline-event-text.ts';
+import { csvHead, csvLine, fitted, markdownHead, markdownLine } from '../shared/render-cells.ts';
+import { cellText, type Format } from '../shared/render-table.ts';
+import { padded, widthOf } from '../shared/render-width.ts';
+
+/** The summary at the end of `-o json` and `-o jsonl`. */
+export type Summary = Readonly<Record<string, unknown>>;
+
+export interface PrintOptions {
+  readonly format: Format;
+  readonly isColored: boolean;
+  /** Of the terminal; left out, lines are as long as they are. */
+  readonly width?: number | undefined;
+  /** Of the times in tables; null or left out is UTC. JSON is always in UTC. */
+  readonly zone?: string | null;
+  /** Names what mutes an alert, as of the event that was given last. */
+  readonly causeText?: (recorded: string) => string;
+}
+
+/** The lines of a replay in a format; `summary` is called after the last event. */
+export async function* linesOf(
+  moments: AsyncIterable<TimelineEvent>,
+  summary: () => Summary,
+  options: PrintOptions,
+): AsyncGenerator<string> {
+  switch (options.format) {
+    case 'table':
+      yield* tableLines(repeatsIn(moments), options);
+      return;
+    case 'wide':
+      yield* tableLines(each(moments), { ...options, width: undefined });
+      return;
+    case 'csv':
+      yield csvHead([...TITLES, DETAIL]);
+      for await (const row of each(moments)) yield csvLine(cellsOf(row, options));
+      return;
+    case 'md':
+      yield* markdownHead([...TITLES, DETAIL]);
+      for await (const row of repeatsIn(moments)) yield markdownLine(cellsOf(row, options));
+      return;
+    case 'jsonl':
+      for await (const moment of moments) yield JSON.stringify(eventJson(moment));
+      yield JSON.stringify({ what: 'summary', schema: SCHEMA, ...summary() });
+      return;
+    case 'json': {
+      let before = `{"schema":"${SCHEMA}","moments":[`;
+      for await (const moment of moments) {
+        yield before + JSON.stringify(eventJson(moment));
+        before = ',';
+      }
+      yield `${before === ',' ? '' : before}],"summary":${JSON.stringify(summary())}}`;
+    }
+  }
+}
+
+const SCHEMA = 'tocsin.replay/1';
+
+const TITLES = ['INDEX', 'TIME', 'WHAT', 'WHO/ALERT'] as const;
+const DETAIL = 'DETAIL';
+
+async function* repeatsIn(moments: AsyncIterable<TimelineEvent>): AsyncGenerator<Repeated> {
+  const repeats = new Repeats();
+  for await (const moment of moments) yield* repeats.take(moment);
+  yield* repeats.end();
+}
+
+async function* each(moments: AsyncIterable<TimelineEvent>): AsyncGenerator<Repeated> {
+  for await (const event of moments) yield { event, times: 1, since: event.at };
+}
+
+/** Widths are those of the rows printed first; a wider cell later only shifts its own line. */
+const MEASURED_ROWS = 200;
+
+interface Row {
+  readonly what: TimelineEvent['what'];
+  readonly cells: readonly string[];
+}
+
+async function* tableLines(
+  repeated: AsyncIterable<Repeated>,
+  options: PrintOptions,
+): AsyncGenerator<string> {
+  let waiting: Row[] | null = [];
+  let widths: readonly number[] = TITLES.map((title) => title.length);
+  for await (const each of repeated) {
+    // Names are those of this moment, so the cells are made before the next one is read.
+    const row = { what: each.event.what, cells: cellsOf(each, options).map(cellText) };
+    if (waiting === null) {
+      yield rowLine(row, widths, options);
+    } else if (waiting.push(row) === MEASURED_ROWS) {
+      widths = widthsOf(waiting, widths);
+      yield* firstLines(waiting, widths, options);
+      waiting = null;
+    }
+  }
+  if (waiting !== null) yield* firstLines(waiting, widthsOf(waiting, widths), options);
+}
+
+function* firstLines(
+  rows: readonly Row[],
+  widths: readonly number[],
+  options: PrintOptions,
+): Generator<string> {
+  const titles = TITLES.map((title, i) => title.padEnd(widths[i] ?? 0)).join('  ');
+  yield isNarrow(widths, options.width)
+    ? fitted(titles.trimEnd(), options.width)
+    : `${titles}  ${DETAIL}`;
+  for (const row of rows) yield rowLine(row, widths, options);
+}
+
+function cellsOf({ event, since, times }: Repeated, options: PrintOptions): readonly string[] {
+  const { causeText, zone = null } = options;
+  const detail = detailText(event, causeText);
+  const often = times === 1 ? '' : `×${times} since ${timeTextIn(since, zone)}: `;
+  const place = [String(event.index), timeTextIn(event.at, zone)];
+  return [...place, event.what, whoText(event), often + detail];
+}
+
+function rowLine(
+  { cells, what }: Row,
+  widths: readonly number[],
+  { isColored, width }: PrintOptions,
+): string {
+  const filled = cells.map((cell, i) => padded(cell, widths[i] ?? 0));
+  const detail = filled.at(-1) ?? '';
+  const line = isNarrow(widths, width)
+    ? [
+        fitted(filled.slice(0, -1).join('  ').trimEnd(), width),
+        fitted(' '.repeat((widths[0] ?? 0) + 2) + detail, width),
+      ].join('\n')
+    : fitted(filled.join('  '), width);
+  const color = isColored ? COLORS[what] : undefined;
+  return color === undefined ? line : `\u001b[${color}m${line}\u001b[0m`;
+}
+
+/** Details that are shorter say nothing: where there is no room for more, they have a line of their own. */
+const DETAIL_MIN = 40;
+
+function isNarrow(widths: readonly number[], width: number | undefined): boolean {
+  if (width === undefined) return false;
+  return width - widths.reduce((sum, each) => sum + each + 2, 0) < DETAIL_MIN;
+}
+
+/**
+ * Emphasizes important rows: notifications in bold, firing alerts in red, resolved ones in green.
+ */
+const COLORS: Partial<Readonly<Record<TimelineEvent['what'], string>>> = {
+  firing: '31',
+  resolved: '32',
+  notify: '1',
+  withhold: '33',
+  damage: '1;31',
+  unreadable: '1;31',
+  gap: '35',
+};
+
+/** Of the cells but the last, whose width does not matter. */
+function widthsOf(rows: readonly Row[], least: readonly number[]): readonly number[] {
+  return least.map((width, i) =>
+    rows.reduce(
+      (max, { cells }) => Math.max(max, Math.min(widthOf(cells[i] ?? ''), WIDTH_MAX)),
+      width,
+    ),
+  );
+}
+
+/** A single alert with many labels must not push the details of all others off the screen. */
+const WIDTH_MAX = 60;

@@ -1,0 +1,179 @@
+/**
+ * The summary of a replay: the number of entries, the result of the proof, differences, and
+ * unreadable parts. As sentences for users, and as the summary of the JSON formats.
+ */
+
+import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
+import { cellText } from '../shared/render-table.ts';
+import { abridged } from '../shared/render-width.ts';
+import { timeText } from '../../lib/time/time-text.ts';
+import type { Difference, Origin, RowDifference } from '../../replay/recording/proof.ts';
+import type { Summary } from './replay-print.ts';
+import type { Replay } from '../../replay/recording/run.ts';
+import type { Unknown } from '../../replay/recording/unknown.ts';
+
+export function summaryOf(run: Replay, tookMs: number): Summary {
+  const { tally, proof, resumedAt, damages, unreadable, tail } = run;
+  const { entries, readings, firstIndex, lastIndex } = tally;
+  return {
+    entries,
+    readings,
+    firstIndex,
+    lastIndex,
+    lastAt: timeOrNull(tally.lastAt),
+    snapshotsTaken: resumedAt,
+    unknown: run.unknown.map(({ fromAt, toAt, ...rest }) => ({
+      ...rest,
+      fromAt: timeOrNull(fromAt),
+      toAt: timeOrNull(toAt),
+    })),
+    tookMs: Math.round(tookMs),
+    roots: { compared: proof.compared, matched: proof.matched },
+    differences: proof.differences.map((each) => ({ ...each, at: timeText(each.at) })),
+    damages,
+    unreadable,
+    tail,
+  };
+}
+
+function timeOrNull(at: number): string | null {
+  return at === 0 ? null : timeText(at);
+}
+
+/** The reliability of a replay, the worst first; `ok` when all of the range is known. */
+export function exitOf({ damages, unreadable, proof, unknown }: Replay): ExitCode {
+  if (damages.length > 0) return EXIT.corrupt;
+  if (unreadable.length > 0 || proof.differences.length > 0) return EXIT.refused;
+  return unknown.length > 0 ? EXIT.unknown : EXIT.ok;
+}
+
+/** The exit code of an answer from several replays: the first that applies to one of them. */
+export function worstOf(exits: readonly ExitCode[]): ExitCode {
+  const order = [EXIT.corrupt, EXIT.refused, EXIT.unknown];
+  return order.find((exit) => exits.includes(exit)) ?? EXIT.ok;
+}
+
+/** Sentences for stderr, the verdict last. */
+export function closingLines(run: Replay, tookMs: number): readonly string[] {
+  const { damages, unreadable, proof, tail, resumedAt } = run;
+  return [
+    ...Array.from(run.healed, (each) => `healed: ${each}`),
+    ...damages.map((damage) => `damaged: ${damage}`),
+    ...unreadable.map((problem) => `unreadable: ${problem}`),
+    ...(tail === null ? [] : [`note: ${tail}: being written just now, or cut off by a crash`]),
+    ...proof.differences.flatMap(differenceLines),
+    ...resumedAt.map((index) => `the state was taken from the snapshot at ${index}`),
+    ...knowledgeLines(run),
+    ...(run.entriesInRange === 0 ? ['note: the range holds no entry of the log'] : []),
+    ...alertFilterLines(run),
+    verdict(run, tookMs),
+  ];
+}
+
+function knowledgeLines({ unknown, logFrom, tally }: Replay): readonly string[] {
+  if (unknown.length > 0) return unknown.map((each) => unknownLine(each, tally.lastIndex));
+  if (logFrom === 1) return [];
+  return [`note: the log begins at entry ${logFrom}; all of the range is known`];
+}
+
+function unknownLine(unknown: Unknown, lastIndex: number): string {
+  const { cause, from, fromAt, to, toAt, missingFrom, missingTo } = unknown;
+  if (cause === 'after the log') {
+    const ends = fromAt === 0 ? '' : ` (${timeText(fromAt)})`;
+    return `unknown: nothing is recorded behind entry ${from - 1}${ends}; what happened later is not known`;
+  }
+  if (cause === 'before the log' && missingTo === 0) {
+    return `unknown: the log begins at ${timeText(toAt + 1)}; what happened before is not in it`;
+  }
+  const what =
+    cause === 'entry unreadable'
+      ? `entry ${from} cannot be read by this build`
+      : `${entriesText(missingFrom, missingTo)} not in this log`;
+  const effect = 'what fired or resolved is not known, and of the rest only what was recorded';
+  if (to === null) return `unknown: ${what}, and no snapshot gives the state behind: ${effect}`;
+  const hint = to < lastIndex ? `; --from ${to + 1} begins where all is known` : '';
+  return `unknown: ${what}; up to entry ${to} (${timeText(toAt)}) ${effect}${hint}`;
+}
+
+function entriesText(from: number, to: number | null): string {
+  if (to === null) return `entries from ${from} on are`;
+  return from === to ? `entry ${from} is` : `entries ${from} to ${to} are`;
+}
+
+/** Prevents that a gap is mistaken for proof that an alert did not fire. */
+function alertFilterLines({ alertFilter, unknown, possiblyMatching }: Replay): readonly string[] {
+  if (alertFilter === null) return [];
+  const possibly =
+    possiblyMatching === 0
+      ? []
+      : [
+          `note: ${counted(possiblyMatching, 'recorded decisions and tries')} there may be about it, or about other alerts`,
+        ];
+  if (unknown.length > 0) {
+    const what =
+      alertFilter.size === 0 && !alertFilter.hasRecorded
+        ? 'no alert of that description was seen, but whether one fired'
+        : 'whether more happened to it';
+    return [`note: ${what} in the unknown part cannot be known`, ...possibly];
+  }
+  if (alertFilter.size > 0) return [];
+  return ['note: no alert of that description fired in what was replayed'];
+}
+
+/** `replayed 12,345 entries (1,234,567 readings) in 1.2 s; 7 of 7 root hashes match` */
+function verdict({ tally, proof }: Replay, tookMs: number): string {
+  const { entries, readings } = tally;
+  const what = `replayed ${counted(entries, 'entries')} (${counted(readings, 'readings')})`;
+  const took = `${(tookMs / 1000).toFixed(1)} s`;
+  return `${what} in ${took}; ${proofText(proof)}`;
+}
+
+function proofText({ compared, matched, differences }: Replay['proof']): string {
+  const chains = differences.filter(({ what }) => what === 'chain').length;
+  const chainText = chains === 0 ? '' : `; ${counted(chains, 'chain hashes')} differ`;
+  if (compared === 0) return `there was no snapshot to compare with${chainText}`;
+  return `${matched} of ${counted(compared, 'root hashes')} match${chainText}`;
+}
+
+function counted(count: number, things: string): string {
+  return `${count.toLocaleString('en-US')} ${things}`;
+}
+
+function differenceLines(difference: Difference): readonly string[] {
+  const { index, at, what, recorded, replayed, reducerVersion, origin } = difference;
+  const place = `the snapshot of index ${index} (${timeText(at)}, fold version ${reducerVersion})`;
+  const hashes = `recorded ${recorded.slice(0, 16)}, replayed ${replayed.slice(0, 16)}`;
+  const line = `differs: the ${what} hash at ${place}: ${hashes}`;
+  if (what === 'chain') return [line, CHAIN_LINE];
+  return origin === null ? [line] : [line, ...originLines(index, origin)];
+}
+
+const CHAIN_LINE = '  the snapshot was taken of another log: do not mix folders of two directories';
+
+function originLines(index: number, origin: Origin): readonly string[] {
+  const { provenUpTo, firstWriter, rows, rowCount } = origin;
+  const since = provenUpTo === 0 ? 'the beginning' : `entry ${provenUpTo}, which is proven`;
+  const writer =
+    firstWriter === 0
+      ? 'no entry in between writes what differs: it was lost, or written by another build'
+      : `entry ${firstWriter} is the first in between that writes what differs`;
+  return [
+    `  it came about after ${since}, and not after entry ${index}; ${writer}`,
+    `  rows that differ, of those that were looked at: ${rowCount}`,
+    ...rows.map(rowLine),
+    ...(rows.length < rowCount ? [`  … and ${rowCount - rows.length} more`] : []),
+  ];
+}
+
+function rowLine({ table, key, recorded, replayed }: RowDifference): string {
+  return `  ${table} ${cellText(key)}: recorded ${valueText(recorded)}, replayed ${valueText(replayed)}`;
+}
+
+/** A row may hold thousands of fingerprints; its beginning identifies it. */
+const VALUE_CHARACTERS = 200;
+
+function valueText(value: unknown): string {
+  if (value === null) return 'nothing';
+  const text = cellText(JSON.stringify(value));
+  return abridged(text, VALUE_CHARACTERS);
+}

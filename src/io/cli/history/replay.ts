@@ -1,0 +1,290 @@
+/**
+ * `tocsin replay DATA-DIR`: folds the recorded log and prints the time line of events,
+ * notifications and their reasons, and proves by the root hashes of the snapshots that it is
+ * correct.
+ *
+ * With `--against` it folds a second log, and prints what the two decided differently; a what-if folds the same log
+ * once more with a change.
+ *
+ * Promise: the directory is only read, also while a daemon runs on it; the time line goes to
+ * stdout, everything else to stderr; the exit code shows whether the replay is reliable.
+ */
+
+import { Command, Option } from 'commander';
+import { parseDuration } from '../../lib/time/durations.ts';
+import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
+import { localTimeIn } from '../../lib/time/local-time.ts';
+import type { CommandIo, Terminals } from '../shared/command-io.ts';
+import { valueOf } from '../shared/flag-values.ts';
+import { Output } from '../shared/render-output.ts';
+import { FORMATS, type Format } from '../shared/render-table.ts';
+import { replayAgainst } from './replay-against.ts';
+import {
+  isNeverHidden,
+  isShown,
+  parseCause,
+  parseEventKinds,
+  type EventFilter,
+} from '../../replay/timeline/event-filter.ts';
+import { withIntervals } from '../../replay/timeline/interval-events.ts';
+import { causeName } from '../../replay/story/names.ts';
+import type { TimelineEvent } from '../../replay/timeline/timeline-event.ts';
+import type { Range, WrittenPoint } from '../../replay/recording/point.ts';
+import { linesOf, type Summary } from './replay-print.ts';
+import { Progress } from './replay-progress.ts';
+import type { Recording } from '../../replay/recording/recording.ts';
+import { Replay } from '../../replay/recording/run.ts';
+import {
+  parseAlertQuery,
+  AlertFilter,
+  type AlertQuery,
+} from '../../replay/timeline/alert-filter.ts';
+import type { WrittenRange } from '../../replay/recording/written-range.ts';
+import { clockOf, POINT_HELP, rangeOf, rangeOptions, type RangeFlags } from './range-options.ts';
+import { receiverProblem } from './receiver-names.ts';
+import { inRange } from './recorded-range.ts';
+import { isWhatIf, whatIfOptions, type WhatIfFlags } from '../what-if/what-if-options.ts';
+import { closingLines, exitOf, summaryOf } from './replay-summary.ts';
+
+export interface ReplayArgs extends WrittenRange {
+  readonly directory: string;
+  readonly alert: AlertQuery | null;
+  readonly format: Format;
+  /** Null or left out shows all events. */
+  readonly filter?: EventFilter | null;
+  /** Of the times in tables. */
+  readonly zone?: string | null;
+  /** Whether colours may be used at all; they never are where stdout is no terminal. */
+  readonly color: boolean;
+}
+
+interface Flags extends RangeFlags, WhatIfFlags {
+  readonly receiver?: string;
+  readonly what?: EventFilter['what'];
+  readonly by?: string;
+  readonly text?: string;
+  readonly failed?: true;
+  readonly uncertain?: true;
+  readonly full?: true;
+  readonly alert?: AlertQuery;
+  readonly against?: string;
+  readonly tolerance?: number;
+  readonly otherCluster?: true;
+  readonly output: Format;
+  readonly color: boolean;
+}
+
+export function replayCommand(io: CommandIo): Command {
+  const command: Command = new Command('replay')
+    .description('show what happened, from the recorded log alone, and prove it')
+    .argument('<data-dir>', 'the directory of a node; it is only read, also while the node runs')
+    .addOption(
+      new Option(
+        '--alert <alert>',
+        'the events of one alert: its name, matchers or fingerprint',
+      ).argParser((text) => valueOf(parseAlertQuery(text))),
+    )
+    .option('--against <other-data-dir>', 'show only where its decisions differ from those there')
+    .addOption(
+      new Option(
+        '--tolerance <duration>',
+        'how far apart in time is the same: 30s with --against, 1s in a what-if',
+      ).argParser((text) => valueOf(parseDuration(text))),
+    )
+    .option('--other-cluster', 'with --against: also where the logs are of unrelated clusters')
+    .addOption(
+      new Option('-o, --output <format>', 'format of the time line')
+        .choices(FORMATS)
+        .default('table'),
+    )
+    .option('--receiver <name>', 'what was decided about and sent to this receiver')
+    .addOption(
+      new Option('--what <kinds>', 'events of these kinds, such as firing,notify').argParser(
+        (text) => valueOf(parseEventKinds(text)),
+      ),
+    )
+    .option(
+      '--by <cause>',
+      'with this cause: silence, silence:ID, inhibited, interval:NAME, reload, …',
+      (text) => valueOf(parseCause(text)),
+    )
+    .option('--text <word>', 'with this word in a label, a name or a detail')
+    .option('--failed', 'attempts that did not deliver, and notifications that were given up')
+    .option('--uncertain', 'where nobody knows whether the receiver was notified, or twice')
+    .option('--full', 'in tables: whole lines, and each repetition; -o wide is the same')
+    .option('--no-color', 'no colours on a terminal; NO_COLOR does the same')
+    .addHelpText('after', HELP);
+  for (const option of [...rangeOptions(), ...whatIfOptions()]) command.addOption(option);
+  return command.action(async (directory: string, flags: Flags) => {
+    const { alert = null, against, output, color } = flags;
+    const { range, remarks } = rangeOf(flags, command);
+    await new Output(io.stderr).lines(remarks);
+    if (against !== undefined) {
+      const [first, last] = timesOf(range);
+      if (first === 'place' || last === 'place') command.error(PLACES_DIFFER);
+      const toleranceMs = flags.tolerance ?? TOLERANCE_MS;
+      const sides = { a: directory, b: against, from: first, to: last };
+      const allowed = { isOtherCluster: flags.otherCluster === true };
+      const how = { ...sides, ...allowed, alert, toleranceMs, format: output };
+      io.finish(await replayAgainst(how, io));
+      return;
+    }
+    if (isWhatIf(flags, command)) {
+      const [refused] = NOT_IN_WHAT_IF.filter((flag) => flags[flag] !== undefined);
+      if (refused !== undefined) command.error(`error: --${refused} does not go with a what-if`);
+      const { replayWhatIf, WHAT_IF_TOLERANCE_MS } = await import('../what-if/replay-what-if.ts');
+      const toleranceMs = flags.tolerance ?? WHAT_IF_TOLERANCE_MS;
+      const asked = {
+        directory,
+        ...range,
+        flags,
+        clock: clockOf(flags),
+        toleranceMs,
+        format: output,
+      };
+      io.finish(await replayWhatIf(asked, io));
+      return;
+    }
+    if (flags.tolerance !== undefined) {
+      command.error('error: --tolerance goes with --against or a what-if');
+    }
+    if (flags.otherCluster) command.error('error: --other-cluster goes with --against');
+    const isColored = color && (process.env['NO_COLOR'] ?? '') === '';
+    const filter = filterOf(flags);
+    const format = flags.full && output === 'table' ? 'wide' : output;
+    const zone = flags.tz ?? null;
+    const args = { directory, ...range, alert, format, color: isColored, filter, zone };
+    io.finish(await replay(args, io));
+  });
+}
+
+function filterOf(flags: Flags): EventFilter | null {
+  const { by = null, failed = false, receiver = null, text = null, uncertain = false } = flags;
+  const { what = null } = flags;
+  const isAny = failed || uncertain || [by, receiver, text, what].some((each) => each !== null);
+  return isAny ? { by, isFailed: failed, isUncertain: uncertain, receiver, text, what } : null;
+}
+
+/** Filters of events: a what-if shows notifications, by `--alert`, `--receiver` and `--text`. */
+const NOT_IN_WHAT_IF = ['what', 'by', 'failed', 'uncertain'] as const;
+
+const TOLERANCE_MS = 30_000;
+
+const PLACES_DIFFER =
+  'error: with --against, a range takes times: an index, config:N and silence:ID mean nothing in another log';
+
+type TimeOrPlace = number | null | 'place';
+
+/** Both ends as epoch milliseconds, null for an open one; `place` for what only one log can find. */
+function timesOf({
+  around,
+  from,
+  to,
+}: WrittenRange): readonly [from: TimeOrPlace, to: TimeOrPlace] {
+  const timeOf = (point: WrittenPoint | null): TimeOrPlace => {
+    if (point === null) return null;
+    return point.kind === 'time' ? point.at : 'place';
+  };
+  if (around === undefined) return [timeOf(from), timeOf(to)];
+  const middle = timeOf(around.point);
+  if (typeof middle !== 'number') return [middle, middle];
+  return [middle - around.withinMs, middle + around.withinMs];
+}
+
+const HELP = `${POINT_HELP}
+
+Without --from everything is replayed and proved; with it, the replay begins at the newest snapshot
+before that point.
+
+Readings that cross a condition are shown, all others only counted. For each integration of a group
+there is a line "notify" or "withhold" with the reason. JSON has more fields than the table:
+docs/replay.md lists them.
+
+With --against both logs are folded, and there is a line for each page that only one of them sent,
+with what the other decided instead, and for each that came later than the tolerance. DATA-DIR is A,
+the other is B.
+
+--what-if, --set, --without, --with-silence and --outcomes ask what would have happened (B) beside what did
+(A), and print who would have been notified otherwise, with the reason. --tolerance is 1s there.
+
+Exit codes, the first that applies: 2 wrong usage; 70 the proof of a what-if failed; 5 stored data is damaged; 1 the replay differs from
+a snapshot, or cannot be done; 3 part of the range is not known, because entries are not in the log
+and no snapshot stands for them; 1 with --against or a what-if: both are known, and decided differently;
+3 with a what-if: one side still waits at the end for a notification that the other has sent;
+0 the replay is what happened, and with --against or a what-if both decided the same.
+
+Examples:
+  tocsin replay /var/lib/tocsin --from -2h
+  tocsin replay /var/lib/tocsin --around config:3 --within 10m
+  tocsin replay /var/lib/tocsin --from 2026-01-05T03:00:00Z --to 2026-01-05T04:00:00Z
+  tocsin replay /var/lib/tocsin --alert 'alertname=HighCpu,series=~"servers.web-1.*"'
+  tocsin replay /var/lib/tocsin --against /var/lib/tocsin-shadow --from -1d
+  tocsin replay /var/lib/tocsin --from -2h --set checks.HighCpu.for=30s --without silence:4f1c
+  tocsin replay /var/lib/tocsin -o jsonl | jq 'select(.what == "withhold")'`;
+
+/** Replays a directory; returns the exit code. */
+export function replay(args: ReplayArgs, io: Terminals): Promise<ExitCode> {
+  const { directory } = args;
+  const { stderr, stdout } = io;
+  return inRange({ directory, written: args }, io, async (recording, range) => {
+    const talk = new Output(stderr);
+    await talk.lines(recording.remarks);
+    return replayRecording(recording, { ...args, range }, { stdout, stderr, talk });
+  });
+}
+
+async function replayRecording(
+  recording: Recording,
+  {
+    range,
+    alert,
+    format,
+    color,
+    filter = null,
+    zone = null,
+  }: ReplayArgs & { readonly range: Range },
+  { stdout, stderr, talk }: Terminals & { readonly talk: Output },
+): Promise<ExitCode> {
+  const began = performance.now();
+  const progress = new Progress(stderr, recording.segments);
+  const alertFilter = alert === null ? null : new AlertFilter(alert);
+  const onProgress = (index: number): void => progress.at(index);
+  const run = new Replay(recording, { range, alertFilter, onProgress });
+  const out = new Output(stdout, () => progress.clear());
+  const isColored = color && stdout.isTTY === true;
+  const tookMs = (): number => performance.now() - began;
+  const found = { count: 0 };
+  const all = withIntervals(run, { localTimeIn, range });
+  const events = filter === null ? all : filtered(all, run, filter, found);
+  const causeText = (recorded: string): string => causeName(recorded, run.state);
+  const options = { format, isColored, width: stdout.columns, zone, causeText };
+  const summary = (): Summary => summaryOf(run, tookMs());
+  await out.lines(linesOf(events, summary, options));
+  progress.clear();
+  // A reader that closes the output early does not need the proof of the rest.
+  if (out.isGone) return EXIT.ok;
+  const receiver = filter?.receiver ?? null;
+  const isNothing = filter !== null && found.count === 0;
+  const problem = !isNothing || receiver === null ? null : receiverProblem(receiver, [run.state]);
+  if (problem !== null) {
+    await talk.lines([`error: ${problem}`]);
+    return EXIT.usage;
+  }
+  await talk.lines(closingLines(run, tookMs()));
+  if (isNothing) await talk.lines(['note: the filters leave out all events of the range']);
+  return exitOf(run);
+}
+
+/** `found` counts the events that the filter was asked for. */
+async function* filtered(
+  events: AsyncIterable<TimelineEvent>,
+  run: Replay,
+  filter: EventFilter,
+  found: { count: number },
+): AsyncGenerator<TimelineEvent> {
+  for await (const event of events) {
+    if (!isShown(event, filter, run)) continue;
+    if (!isNeverHidden(event)) found.count++;
+    yield event;
+  }
+}

@@ -1,0 +1,46 @@
+/** The notes of people about an incident, which `tocsin report --incident` shows: a file of text or Markdown. */
+
+import { open } from 'node:fs/promises';
+import { bad, good, type Parsed } from '../../lib/parsed.ts';
+import { decodeText, textProblemLine } from '../../lib/text/text.ts';
+
+/** Ten thousand words. A report stays below half a megabyte. */
+const NOTES_BYTES_MAX = 64 * 1024;
+
+/** Reads no more than the limit, so a file of any size, or a pipe without end, is refused at once. */
+export async function notesIn(file: string): Promise<Parsed<string>> {
+  let bytes: Uint8Array;
+  try {
+    bytes = await firstBytes(file, NOTES_BYTES_MAX + 1);
+  } catch (error) {
+    const why = (error as Error).message.replace(/, \w+(?: '.*)?$/s, '');
+    return bad(`--incident ${file} cannot be read: ${why}`);
+  }
+  if (bytes.length > NOTES_BYTES_MAX) {
+    return bad(`--incident ${file} has more than 64 KiB`, 'link to longer notes from a short text');
+  }
+  const text = decodeText(bytes);
+  if (!text.ok) return bad(`--incident ${textProblemLine(file, text)}`);
+  const lines = text.value.replace(/\r\n?/g, '\n').replace(CONTROL, '\ufffd').trim();
+  return lines === '' ? bad(`--incident ${file} has no text`) : good(lines);
+}
+
+/** Controls that are neither a line break nor a tab, and marks that turn the direction of text. */
+// oxlint-disable-next-line no-control-regex
+const CONTROL = /[\u0000-\u0008\u000b-\u001f\u007f-\u009f\u202a-\u202e\u2066-\u2069]/g;
+
+async function firstBytes(file: string, count: number): Promise<Uint8Array> {
+  const handle = await open(file, 'r');
+  try {
+    const bytes = new Uint8Array(count);
+    let length = 0;
+    while (length < count) {
+      const { bytesRead } = await handle.read(bytes, length, count - length, null);
+      if (bytesRead === 0) break;
+      length += bytesRead;
+    }
+    return bytes.subarray(0, length);
+  } finally {
+    await handle.close();
+  }
+}

@@ -1,0 +1,153 @@
+/**
+ * `tocsin report DATA-DIR`: what happened in a range of the log as one document.
+ *
+ * Promise: the directory is only read; a file is written completely or not at all; the directories
+ * of all members give the same bytes.
+ */
+
+import { Command, Option } from 'commander';
+import { INTEGRATION_TYPES } from '../../config/sections/receivers.ts';
+import { redactSecrets } from '../../config/redact.ts';
+import { good } from '../../lib/parsed.ts';
+import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
+import { localTimeIn } from '../../lib/time/local-time.ts';
+import { VERSION } from '../../daemon/version.ts';
+import type { Range } from '../../replay/recording/point.ts';
+import type { Recording } from '../../replay/recording/recording.ts';
+import { htmlOf } from '../../replay/report/html.ts';
+import { jsonOf } from '../../replay/report/json.ts';
+import { markdownOf } from '../../replay/report/markdown.ts';
+import { reportOf, type Report } from '../../replay/report/report.ts';
+import { sheetOf } from '../../replay/report/sheet.ts';
+import type { WrittenRange } from '../../replay/recording/written-range.ts';
+import type { CommandIo, Terminals } from '../shared/command-io.ts';
+import { notEmpty } from '../shared/flag-values.ts';
+import { POINT_HELP, rangeOf, rangeOptions, sentenceOf, type RangeFlags } from './range-options.ts';
+import { inRange } from './recorded-range.ts';
+import { Output } from '../shared/render-output.ts';
+import { Progress } from './replay-progress.ts';
+import { closingLines, exitOf } from './replay-summary.ts';
+import { notesIn } from './report-notes.ts';
+import {
+  formatOf,
+  problemOfReport,
+  REPORT_FORMATS,
+  writeReport,
+  type ReportFormat,
+} from './report-file.ts';
+
+interface Flags extends RangeFlags {
+  readonly title?: string;
+  readonly incident?: string;
+  readonly whatIf?: true;
+  readonly out?: string;
+  readonly output?: ReportFormat;
+}
+
+export function reportCommand(io: CommandIo): Command {
+  const command: Command = new Command('report')
+    .description('write what happened as one document, for a post-mortem')
+    .argument('<data-dir>', 'the directory of a node; it is only read, also while the node runs')
+    .addOption(
+      new Option(
+        '-o, --output <format>',
+        'html is one file without scripts (default: html)',
+      ).choices(REPORT_FORMATS),
+    )
+    .addOption(
+      new Option('--out <file>', 'write to a file; its ending names the format').argParser(
+        notEmpty,
+      ),
+    )
+    .addOption(new Option('--title <text>', 'the title of the document'))
+    .addOption(
+      new Option(
+        '--incident <file>',
+        'notes of people about the incident, shown at the top',
+      ).argParser(notEmpty),
+    )
+    .option('--what-if', 'add what would have been without each silence and each reload')
+    .addHelpText('after', HELP);
+  for (const option of rangeOptions()) command.addOption(option);
+  return command.action(async (directory: string, flags: Flags) => {
+    const { range, remarks } = rangeOf(flags, command);
+    await new Output(io.stderr).lines(remarks);
+    io.finish(await report({ directory, range, ...flags }, io));
+  });
+}
+
+const HELP = `${POINT_HELP}
+
+--incident takes a text or Markdown file of up to 64 KiB: what people saw and did. It is shown as it is written.
+Without a range the whole log is reported. The report has no secrets of the configuration; it has labels, names and
+comments. Every member gives the same document, which names the command that makes it again.
+Exit codes: as those of tocsin replay; 6 the file cannot be written.
+
+Examples:
+  tocsin report /var/lib/tocsin --from 03:00 --to 04:30 --title 'Database outage' --out outage.html
+  tocsin report /var/lib/tocsin --from 03:00 --to 04:30 --incident notes.md --out outage.html
+  tocsin report /var/lib/tocsin --around config:7 -o md`;
+
+export interface ReportArgs extends Pick<
+  Flags,
+  'title' | 'incident' | 'out' | 'output' | 'tz' | 'whatIf'
+> {
+  readonly directory: string;
+  readonly range: WrittenRange;
+}
+
+export async function report(args: ReportArgs, io: Terminals): Promise<ExitCode> {
+  const { out } = args;
+  const refused = out === undefined ? null : await problemOfReport(out, new Output(io.stderr));
+  if (refused !== null) return refused;
+  const notes = args.incident === undefined ? good(null) : await notesIn(args.incident);
+  if (!notes.ok) {
+    await new Output(io.stderr).lines([`error: ${sentenceOf(notes)}`]);
+    return EXIT.usage;
+  }
+  return inRange({ directory: args.directory, written: args.range }, io, (recording, range) =>
+    write(recording, range, { ...args, notes: notes.value }, io),
+  );
+}
+
+async function write(
+  recording: Recording,
+  range: Range,
+  {
+    notes,
+    out,
+    output,
+    title = 'Incident',
+    tz,
+    whatIf,
+  }: ReportArgs & { readonly notes: string | null },
+  io: Terminals,
+): Promise<ExitCode> {
+  const began = performance.now();
+  const talk = new Output(io.stderr);
+  const progress = new Progress(io.stderr, recording.segments);
+  const read = await reportOf(recording, {
+    range,
+    title,
+    notes,
+    zone: tz ?? null,
+    build: VERSION,
+    localTimeIn,
+    redact: redactSecrets,
+    senders: whatIf === true ? INTEGRATION_TYPES : null,
+    onProgress: (index) => progress.at(index),
+  });
+  progress.clear();
+  const text = textOf(read.report, output ?? formatOf(out));
+  await talk.lines(closingLines(read.run, performance.now() - began));
+  if (out === undefined) {
+    await new Output(io.stdout).text(text);
+    return exitOf(read.run);
+  }
+  return writeReport(out, text, { exit: exitOf(read.run), talk });
+}
+
+function textOf(read: Report, format: ReportFormat): string {
+  if (format === 'json') return jsonOf(read);
+  return format === 'md' ? markdownOf(sheetOf(read)) : htmlOf(sheetOf(read));
+}

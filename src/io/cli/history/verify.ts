@@ -1,0 +1,194 @@
+/**
+ * `tocsin verify DATA-DIR…`: whether the directories of several members contain one record, and if
+ * not, from which entry on they differ.
+ *
+ * Promise: the directories are only read, also while nodes run on them; exit 0 only when every entry of every
+ * log was read and all are the same.
+ */
+
+import { Command } from 'commander';
+import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
+import { openRecording } from '../../replay/recording/recording.ts';
+import { timeText } from '../../lib/time/time-text.ts';
+import {
+  differingRoots,
+  verify,
+  type NamedRecording,
+  type StoreReport,
+  type Verification,
+} from '../../replay/verify/verify.ts';
+import type { CommandIo, Terminals } from '../shared/command-io.ts';
+import { Output } from '../shared/render-output.ts';
+import {
+  cellLines,
+  outputOption,
+  terminalLines,
+  terminalWidth,
+  type Column,
+  type Format,
+} from '../shared/render-table.ts';
+
+export function verifyCommand(io: CommandIo): Command {
+  return new Command('verify')
+    .description('prove that the directories of several members contain one record')
+    .argument('<data-dir...>', 'directories of nodes; they are only read, also while nodes run')
+    .addOption(outputOption())
+    .addHelpText('after', HELP)
+    .action(async (directories: readonly string[], { output }: { readonly output: Format }) => {
+      io.finish(await verifyDirectories(directories, output, io));
+    });
+}
+
+const HELP = `
+Reads every entry, compares the hash chains of the logs at the last index that all have, finds the first entry
+that differs, and compares the root hashes of the snapshots. A member that was cut off may end in entries that
+were never committed: they are named, and do not count as a difference. One directory is checked by itself.
+
+Exit codes, the first that applies: 2 wrong usage; 5 stored data is damaged or missing; 1 the records differ,
+or a directory cannot be read; 3 the logs have no entry in common; 0 one record.
+
+Examples:
+  tocsin verify /backup/n1 /backup/n2 /backup/n3
+  tocsin verify n1 n2 -o json | jq .common`;
+
+async function verifyDirectories(
+  directories: readonly string[],
+  format: Format,
+  { stderr, stdout }: Terminals,
+): Promise<ExitCode> {
+  const talk = new Output(stderr);
+  const stores: NamedRecording[] = [];
+  try {
+    for (const directory of new Set(directories)) {
+      const opened = await openRecording(directory);
+      if (!opened.ok) {
+        await talk.lines([`error: ${opened.message}`]);
+        return EXIT[opened.code];
+      }
+      stores.push({ directory, recording: opened.recording });
+      await new Output(stderr).lines(opened.recording.notes);
+    }
+    const verification = await verify(stores);
+    const exit = exitOf(verification);
+    await new Output(stdout).lines(linesOf(verification, exit, format));
+    return exit;
+  } finally {
+    for (const { recording } of stores) await recording.close();
+  }
+}
+
+function exitOf(verification: Verification): ExitCode {
+  const { clusterIds, common, stores } = verification;
+  if (stores.some((store) => isDamaged(store))) return EXIT.corrupt;
+  const differs = stores.some(({ isUncommitted, partsAt }) => partsAt !== null && !isUncommitted);
+  if (differs || differingRoots(verification).length > 0) return EXIT.refused;
+  return common === null || clusterIds.length > 1 ? EXIT.unknown : EXIT.ok;
+}
+
+function isDamaged({ damages, missing }: StoreReport): boolean {
+  return damages.length > 0 || missing.length > 0;
+}
+
+function linesOf(verification: Verification, exit: ExitCode, format: Format): readonly string[] {
+  switch (format) {
+    case 'table':
+      return textLines(verification, terminalWidth());
+    case 'wide':
+      return textLines(verification, undefined);
+    case 'csv':
+    case 'md':
+      return cellLines(COLUMNS, verification.stores, format);
+    case 'json':
+    case 'jsonl':
+      return [jsonText(verification, exit, format)];
+  }
+}
+
+/** One document, whose fields docs/replay.md lists. */
+function jsonText(verification: Verification, exit: ExitCode, format: Format): string {
+  const { clusterIds, common, snapshots, stores } = verification;
+  const document = {
+    schema: 'tocsin.verify/1',
+    isOneRecord: exit === EXIT.ok,
+    clusterIds,
+    common,
+    stores: stores.map(({ lastAt, ...store }) => ({ ...store, lastAt: timeOrNull(lastAt) })),
+    snapshots: snapshots.map(({ at, ...each }) => ({ ...each, at: timeOrNull(at) })),
+  };
+  return JSON.stringify(document, null, format === 'json' ? 2 : undefined);
+}
+
+function timeOrNull(at: number): string | null {
+  return at === 0 ? null : timeText(at);
+}
+
+const HASH_CHARACTERS = 16;
+
+const COLUMNS: readonly Column<StoreReport>[] = [
+  { title: 'DIRECTORY', text: ({ directory }) => directory },
+  { title: 'FIRST', text: ({ firstIndex }) => String(firstIndex) },
+  { title: 'LAST', text: ({ lastIndex }) => String(lastIndex) },
+  { title: 'LAST TIME', text: ({ lastAt }) => timeText(lastAt) },
+  { title: 'COMMON CHAIN', text: ({ chain }) => chain?.slice(0, HASH_CHARACTERS) ?? '' },
+  { title: 'SNAPSHOTS', text: ({ snapshots }) => String(snapshots) },
+  { title: 'STATE', text: stateText },
+];
+
+function stateText(store: StoreReport): string {
+  if (isDamaged(store)) return 'damaged';
+  if (store.partsAt === null) return 'good';
+  return store.isUncommitted ? 'good, uncommitted end' : `differs from ${store.partsAt} on`;
+}
+
+function textLines(verification: Verification, width: number | undefined): readonly string[] {
+  const { snapshots, stores } = verification;
+  const shared = snapshots.filter(({ roots }) => roots.some((each) => each.directories.length > 1));
+  const differing = differingRoots(verification);
+  return [
+    ...terminalLines(COLUMNS, stores, width),
+    ...stores.flatMap(storeLines),
+    ...differing.map(({ index, roots }) => {
+      const each = roots.map(
+        ({ directories, root }) => `${directories.join(', ')} ${root.slice(0, HASH_CHARACTERS)}`,
+      );
+      return `the states at ${index} differ: ${each.join('; ')}`;
+    }),
+    verdict(verification),
+    ...(stores.length > 1 && differing.length === 0
+      ? [
+          `root hashes are equal at ${shared.length} of ${snapshots.length} snapshots; the others are in one store only`,
+        ]
+      : []),
+  ];
+}
+
+function storeLines(store: StoreReport): readonly string[] {
+  const { damages, directory, isUncommitted, lastIndex, missing, partsAt } = store;
+  return [
+    ...damages.map((damage) => `damaged: ${damage}`),
+    ...missing.map(([from, to]) => `missing: ${directory} lacks entries ${from} to ${to}`),
+    ...(partsAt === null || !isUncommitted
+      ? []
+      : [
+          `note: ${directory} ends in entries ${partsAt} to ${lastIndex}, which were never committed`,
+        ]),
+  ];
+}
+
+function verdict(verification: Verification): string {
+  const { clusterIds, common, stores } = verification;
+  const what = stores.length === 1 ? '1 directory' : `${stores.length} directories`;
+  const parting = stores.flatMap(({ isUncommitted, partsAt }) =>
+    partsAt === null || isUncommitted ? [] : [partsAt],
+  );
+  if (parting.length > 0)
+    return `${what}, not one record: entry ${Math.min(...parting)} is the first that differs`;
+  const [differing] = differingRoots(verification);
+  if (differing !== undefined)
+    return `${what}, not one record: the states at ${differing.index} differ`;
+  const damaged = stores.filter(isDamaged).length;
+  if (damaged > 0) return `${what}, ${damaged} damaged: the record is not proven`;
+  if (common === null) return `${what} without an entry in common: nothing can be compared`;
+  const clusters = clusterIds.length > 1 ? `, of clusters ${clusterIds.join(' and ')}` : '';
+  return `${what}, one record${clusters}: entries ${common.from} to ${common.to}, chain ${common.chain}`;
+}

@@ -1,0 +1,132 @@
+/**
+ * `tocsin demo`: one node with examples/quickstart.yml, and the inbox of examples/inbox.mjs, which
+ * prints its notifications.
+ *
+ * Promise: flags go to `tocsin start`, a signal reaches the node exactly once, and the exit code is
+ * the node's. Its log goes to a file, so that the terminal shows only notifications and problems.
+ */
+
+import { spawn, type ChildProcess } from 'node:child_process';
+import { once } from 'node:events';
+import { createWriteStream, mkdirSync, openSync, type WriteStream } from 'node:fs';
+import type { Server } from 'node:http';
+import { constants } from 'node:os';
+import path from 'node:path';
+import { createInterface } from 'node:readline';
+import { fileURLToPath } from 'node:url';
+import { Command } from 'commander';
+import { EXIT } from '../../daemon/process/exit.ts';
+import type { Terminals } from '../shared/command-io.ts';
+import { example, MAIN } from '../programs.ts';
+import { replaceSignalHandlers } from './signals.ts';
+
+/** npm and the terminal both pass on one Ctrl-C; a signal within this time is the same one. */
+const ECHO_MS = 500;
+/** The port that examples/quickstart.yml notifies. */
+const INBOX_PORT = 9095;
+const DATA = '.tocsin/quickstart';
+const LOG = `${DATA}.log`;
+
+interface Inbox {
+  readonly startInbox: (port: number, print: (line: string) => void) => Promise<Server>;
+}
+
+interface LogLine {
+  readonly level?: string;
+  readonly msg?: string;
+  readonly http?: string;
+  readonly carbon?: string;
+}
+
+export function demoCommand(io: Terminals, finish: (code: number) => void): Command {
+  return new Command('demo')
+    .description('run a node that monitors this machine and prints its notifications')
+    .argument('[flags...]', 'flags of tocsin start, such as --http 127.0.0.1:9193')
+    .allowUnknownOption()
+    .addHelpText('after', `\nData goes to ${DATA} in the current directory. Ctrl-C stops it.`)
+    .action(async (flags: readonly string[]) => finish(await demo(flags, io)));
+}
+
+async function demo(flags: readonly string[], io: Terminals): Promise<number> {
+  const log = openLog(io);
+  if (log === null) return EXIT.refused;
+  const inbox = await openInbox(io);
+  const config = fileURLToPath(example('quickstart.yml'));
+  const args = [MAIN, 'start', `--config=${config}`, `--data-dir=${DATA}`, ...flags];
+  // In its own process group, the node gets the terminal's Ctrl-C only from this process.
+  const node = spawn(process.execPath, args, {
+    stdio: ['ignore', 'inherit', 'pipe'],
+    detached: true,
+  });
+  forwardSignals(node);
+  createInterface({ input: node.stderr }).on('line', (line) => {
+    log.write(`${line}\n`);
+    const entry = parsed(line);
+    if (entry?.msg === 'listening') io.stdout.write(welcome(entry));
+    else if (entry?.level !== 'info' && entry?.level !== 'debug') io.stderr.write(`${line}\n`);
+  });
+  const [code, signal] = (await once(node, 'close')) as [number | null, NodeJS.Signals];
+  inbox?.closeAllConnections();
+  inbox?.close();
+  log.end();
+  return code ?? 128 + constants.signals[signal];
+}
+
+function openLog({ stderr }: Terminals): WriteStream | null {
+  try {
+    mkdirSync(path.dirname(LOG), { recursive: true });
+    return createWriteStream(LOG, { fd: openSync(LOG, 'a') });
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    stderr.write(
+      `error: cannot create ${LOG}: ${code} (hint: run the demo in a directory that you can write to)\n`,
+    );
+    return null;
+  }
+}
+
+async function openInbox({ stdout }: Terminals): Promise<Server | null> {
+  const { startInbox } = (await import(/* @vite-ignore */ example('inbox.mjs').href)) as Inbox;
+  try {
+    return await startInbox(INBOX_PORT, (line) => stdout.write(`${line}\n`));
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    stdout.write(
+      `No inbox: port ${INBOX_PORT} cannot be used (${code}). Notifications go to the program that uses it.\n`,
+    );
+    return null;
+  }
+}
+
+function forwardSignals(node: ChildProcess): void {
+  let forwardedAtMs = -Infinity;
+  // SIGHUP means that the terminal has closed; to the node it would mean a reload.
+  replaceSignalHandlers(['SIGINT', 'SIGTERM', 'SIGHUP'], () => {
+    if (performance.now() - forwardedAtMs < ECHO_MS) return;
+    forwardedAtMs = performance.now();
+    node.kill('SIGTERM');
+  });
+}
+
+function parsed(line: string): LogLine | null {
+  try {
+    return JSON.parse(line) as LogLine;
+  } catch {
+    return null;
+  }
+}
+
+function welcome({ http = '', carbon = '' }: LogLine): string {
+  const [host, port] = carbon.split(/:(?=\d+$)/);
+  const tocsin = process.env['npm_command'] === undefined ? 'tocsin' : 'npx tocsin';
+  return `
+Tocsin runs; Ctrl-C stops it.
+  look        http://${http}/
+  send        echo "demo.wave 99" > /dev/tcp/${host}/${port}      (bash; or pipe it to nc)
+  silence     ${tocsin} silence add alertname=DemoWaveHigh -d 2m -c demo --url http://${http}
+  afterwards  ${tocsin} replay ${DATA}
+  its log     ${LOG}
+Notifications are printed here as the inbox receives them; the first about the demo wave comes within a minute.
+
+`;
+}

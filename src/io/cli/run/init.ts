@@ -1,0 +1,40 @@
+/** `tocsin init`: writes a first configuration. An existing file is never replaced. */
+
+import { readFile, writeFile } from 'node:fs/promises';
+import { Command } from 'commander';
+import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
+import type { CommandIo } from '../shared/command-io.ts';
+import { notEmpty } from '../shared/flag-values.ts';
+import { example } from '../programs.ts';
+
+export function initCommand(io: CommandIo): Command {
+  return new Command('init')
+    .description('write a first configuration')
+    .argument('[file]', 'the file to create', notEmpty, 'tocsin.yml')
+    .action(async (file: string) => io.finish(await init(file, io)));
+}
+
+async function init(file: string, { stdout, stderr }: CommandIo): Promise<ExitCode> {
+  const text = await readFile(example('starter.yml'));
+  const start = `tocsin start --config ${shellWord(file)}`;
+  try {
+    await writeFile(file, text, { flag: 'wx' });
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    stderr.write(
+      code === 'EEXIST'
+        ? `error: ${file} exists and is left as it is (hint: run \`${start}\`, or name another file: tocsin init FILE)\n`
+        : `error: cannot create ${file}: ${code} (hint: name a file in a directory that you can write to)\n`,
+    );
+    return EXIT.refused;
+  }
+  stdout.write(`Wrote ${file}. It works as it is; its comments show how to add a receiver. Next:
+
+  ${start}
+`);
+  return EXIT.ok;
+}
+
+function shellWord(text: string): string {
+  return /^[\w./-]+$/.test(text) ? text : `'${text.replaceAll("'", String.raw`'\''`)}'`;
+}

@@ -1,0 +1,24 @@
+/**
+ * Runs the daemon in this process: SIGHUP reloads, SIGUSR2 accepts the wall clock, the first SIGTERM or
+ * SIGINT stops in order, the second one stops at once.
+ */
+
+import type { DaemonOptions } from '../../daemon/options.ts';
+import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
+import { CONFIG_THREAD, HISTORY_THREAD } from '../programs.ts';
+import { replaceSignalHandlers } from './signals.ts';
+
+export async function runNode(options: Omit<DaemonOptions, 'programs'>): Promise<ExitCode> {
+  // Before the daemon is loaded, which takes a while: a signal in that time must not be lost.
+  const stop = new AbortController();
+  const reload = new EventTarget();
+  process.on('SIGHUP', () => reload.dispatchEvent(new Event('reload')));
+  process.on('SIGUSR2', () => reload.dispatchEvent(new Event('clock')));
+  replaceSignalHandlers(['SIGTERM', 'SIGINT'], () => {
+    if (stop.signal.aborted) process.exit(EXIT.ok);
+    stop.abort();
+  });
+  const { runDaemon } = await import('../../daemon/daemon.ts');
+  const programs = { config: CONFIG_THREAD, history: HISTORY_THREAD };
+  return runDaemon({ ...options, programs }, { stop: stop.signal, reload });
+}

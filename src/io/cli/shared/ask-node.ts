@@ -1,0 +1,65 @@
+/** One request to a running node, for commands that print its answer or exit with its error. */
+
+import type { z } from 'zod';
+import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
+import { call, errorText, type Call } from './client.ts';
+import type { Terminals } from './command-io.ts';
+import { Output } from './render-output.ts';
+import type { WebClient } from './web-client.ts';
+
+/** The flags of `nodeOptions`. */
+export interface NodeFlags {
+  readonly url: string;
+  readonly timeout: number;
+  readonly webClientConfig?: WebClient;
+}
+
+/** The list of alerts can be long in a large outage. */
+const LIST_BYTES_MAX = 256 * 1024 * 1024;
+
+interface Request extends Pick<Call, 'method' | 'body'> {
+  readonly path: string;
+  readonly query?: URLSearchParams;
+}
+
+export type Asked<Answer> =
+  | { readonly ok: true; readonly value: Answer }
+  | { readonly ok: false; readonly exit: ExitCode; readonly message: string };
+
+/** `path` is that of the API. Never rejects. */
+export async function askNode<Answer>(
+  { method, path, query, body }: Request,
+  schema: z.ZodType<Answer>,
+  { timeout: timeoutMs, url: base, webClientConfig: web }: NodeFlags,
+): Promise<Asked<Answer>> {
+  const asked = query?.toString() ?? '';
+  const url = `${base}${path}${asked === '' ? '' : '?'}${asked}`;
+  const answer = await call({
+    method,
+    url,
+    timeoutMs,
+    web,
+    answerBytesMax: LIST_BYTES_MAX,
+    ...(body === undefined ? {} : { body }),
+  });
+  if (!answer.ok) return { ok: false, exit: EXIT.unavailable, message: answer.message };
+  if (answer.status !== 200) {
+    // After 429, and after the answer of a node without a leader, a retry can succeed.
+    const isRefusal = answer.status < 500 && answer.status !== 429;
+    const exit = isRefusal ? EXIT.refused : EXIT.unavailable;
+    return { ok: false, exit, message: errorText(url, answer) };
+  }
+  const parsed = schema.safeParse(answer.json);
+  if (parsed.success) return { ok: true, value: parsed.data };
+  const message = `${url} is neither an Alertmanager nor a tocsin: it answered something else`;
+  return { ok: false, exit: EXIT.unavailable, message };
+}
+
+/** Says why there is no answer. */
+export async function refusal(
+  { exit, message }: { readonly exit: ExitCode; readonly message: string },
+  { stderr }: Terminals,
+): Promise<ExitCode> {
+  await new Output(stderr).lines([`error: ${message}`]);
+  return exit;
+}

@@ -1,0 +1,167 @@
+/**
+ * Reads the values of flags. Each function throws an error of commander with the correct syntax.
+ */
+
+import { isIPv6 } from 'node:net';
+import { posix } from 'node:path';
+import { InvalidArgumentError } from 'commander';
+import { parseDuration } from '../../lib/time/durations.ts';
+import { parseNetwork } from '../../config/networks.ts';
+import type { Parsed } from '../../lib/parsed.ts';
+import { parseHttpUrl } from '../../config/urls.ts';
+import type { DaemonOptions, HostPort } from '../../daemon/options.ts';
+
+export interface Retention {
+  readonly ms: number;
+  readonly bytes: number;
+}
+
+export const DEFAULT_RETENTION: Retention = { ms: 14 * 86_400_000, bytes: 20e9 };
+
+/** Connections to one receiver: more than this are a load test. */
+const SENDS_MAX = 4_096;
+/** The most members that a list may have; no cluster needs more. */
+const BOOTSTRAP_NODES_MAX = 15;
+
+/** `HOST:PORT`, `[::1]:PORT` or `:PORT`, which listens on all addresses as Go programs do. */
+export function parseAddress(text: string): HostPort {
+  const match = /^(?:\[([^\]]*)\]|([^:]*)):(\d{1,5})$/.exec(text);
+  const port = Number(match?.[3]);
+  const host = (match?.[1] ?? match?.[2]) || '0.0.0.0';
+  if (match === null || port > 65_535 || !isHost(host)) {
+    throw new InvalidArgumentError('write HOST:PORT, for example 127.0.0.1:9093.');
+  }
+  return { host, port };
+}
+
+/**
+ * A host name never has the characters of a variable that was not substituted, such as `${HOST}`.
+ */
+function isHost(text: string): boolean {
+  return isIPv6(text) || /^[\p{L}\p{N}_.-]+$/u.test(text);
+}
+
+export function parseHost(text: string): string {
+  if (isHost(text)) return text;
+  throw new InvalidArgumentError('write a host name or an IP address, without a port.');
+}
+
+/** A list of HOST:PORT; an empty text is an empty list. */
+export function parseJoin(text: string): readonly string[] {
+  // Go takes brackets around any host, and scripts write them for both families of addresses.
+  const addresses = partsOf(text).map((each) => each.replace(/^\[([^:\]]+)\]/, '$1'));
+  const wrong = addresses.find((address) => !isMemberAddress(address));
+  if (wrong === undefined) return addresses;
+  throw new InvalidArgumentError(
+    `${wrong} is not an address of a member. Write HOST:PORT, as --peer of that member has it: 10.0.0.7:9094.`,
+  );
+}
+
+export function parseExpected(text: string): number {
+  const count = Number(text);
+  if (/^\d+$/.test(text) && count >= 1 && count <= BOOTSTRAP_NODES_MAX) return count;
+  throw new InvalidArgumentError(`write the number of nodes, from 1 to ${BOOTSTRAP_NODES_MAX}.`);
+}
+
+/** How many notifications may be sent to one integration at once. */
+export function parseConcurrency(text: string): number {
+  const count = Number(text);
+  if (/^\d+$/.test(text) && count >= 1 && count <= SENDS_MAX) return count;
+  throw new InvalidArgumentError(`write a number from 1 to ${SENDS_MAX}.`);
+}
+
+/**
+ * Validated as the transport does, because the transport would retry an invalid address for ever.
+ */
+function isMemberAddress(text: string): boolean {
+  const [, v6, host, port] = /^(?:\[(.+)\]|([\w.-]+)):([1-9]\d{0,4})$/.exec(text) ?? [];
+  return Number(port) <= 65_535 && (host !== undefined || isIPv6(v6 ?? ''));
+}
+
+export function parseHostNames(text: string): readonly string[] {
+  const names = partsOf(text);
+  const wrong = names.find((name) => !/^[\w-]+(?:\.[\w-]+)*$/.test(name));
+  if (wrong === undefined) return names.map((name) => name.toLowerCase());
+  throw new InvalidArgumentError(
+    `${wrong} is not a host name. Write alerts.example.com, without a port.`,
+  );
+}
+
+export function parseOrigins(text: string): readonly string[] {
+  const all = partsOf(text);
+  const wrong = all.find((each) => !/^https?:/.test(each) || !isOrigin(each));
+  if (wrong === undefined) return all;
+  throw new InvalidArgumentError(`${wrong} is not an origin. Write https://karma.example.com.`);
+}
+
+/** Appends to the values of earlier occurrences of the flag. */
+export function parseProxies(
+  text: string,
+  before: DaemonOptions['trustedProxies'],
+): DaemonOptions['trustedProxies'] {
+  const networks = partsOf(text).map((each) => {
+    const network = parseNetwork(each);
+    if (network !== null) return network;
+    throw new InvalidArgumentError(
+      `${each} is neither an IP address nor a network. Write 10.0.0.7 or 10.0.0.0/24.`,
+    );
+  });
+  return [...before, ...networks];
+}
+
+function isOrigin(text: string): boolean {
+  return URL.canParse(text) && new URL(text).origin === text;
+}
+
+function partsOf(text: string): readonly string[] {
+  const parts = text.split(',').map((part) => part.trim());
+  return parts.filter((part) => part !== '');
+}
+
+/** An unset variable of a shell must not become a path or a name. */
+export function notEmpty(text: string): string {
+  if (text.trim() === '') throw new InvalidArgumentError('it may not be empty.');
+  return text;
+}
+
+export function durationFlag(text: string): number {
+  const parsed = parseDuration(text);
+  if (!parsed.ok) throw new InvalidArgumentError(`${parsed.message}. Write 5s, 10m or 14d.`);
+  return parsed.value;
+}
+
+/** The URL without slashes at the end of its path, because links append to it. */
+export function parseExternalUrl(text: string): string {
+  const parsed = parseHttpUrl(text);
+  if (parsed.ok) return text.replace(/^[^?#]*/, (start) => start.replace(/\/+$/, ''));
+  throw new InvalidArgumentError(`it ${parsed.message}. Write http://host:9093/path.`);
+}
+
+/** `am`, `/am/` and `//am` are `/am`; the root is the empty text. */
+export function parsePrefix(text: string): string {
+  const prefix = posix.normalize(`/${text}`).replace(/\/$/, '');
+  // The router would read other characters as patterns.
+  if (/^[\p{L}\p{N}/_.~@+,= -]*$/u.test(prefix)) return prefix;
+  throw new InvalidArgumentError('write a path such as /alerts.');
+}
+
+const SIZES: Readonly<Record<string, number>> = { MB: 1e6, GB: 1e9, TB: 1e12 };
+
+export function parseRetention(text: string): Retention {
+  let retention: Retention = DEFAULT_RETENTION;
+  for (const part of text.split(',')) {
+    const size = /^(\d+(?:\.\d+)?)(MB|GB|TB)$/.exec(part.trim());
+    retention =
+      size === null
+        ? { ...retention, ms: durationFlag(part.trim()) }
+        : { ...retention, bytes: Number(size[1]) * (SIZES[size[2] ?? ''] ?? 1) };
+  }
+  return retention;
+}
+
+/** What a text means; ends the program with its problem if it means nothing. */
+export function valueOf<T>(parsed: Parsed<T>): T {
+  if (parsed.ok) return parsed.value;
+  const hint = parsed.hint === '' ? '' : ` (hint: ${parsed.hint})`;
+  throw new InvalidArgumentError(`${parsed.message}${hint}.`);
+}

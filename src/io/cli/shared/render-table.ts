@@ -1,0 +1,184 @@
+/**
+ * Tables for people, as kubectl prints them: titles in capitals, two spaces between columns, no
+ * lines. And the formats that every listing command offers.
+ */
+
+import { Option } from 'commander';
+import type { ListName, ListRow } from '../../api/documents.ts';
+import {
+  csvHead,
+  csvLine,
+  markdownHead,
+  markdownLine,
+  SET_IN,
+  WIDTH_MIN,
+  wrapped,
+} from './render-cells.ts';
+import { padded, widthOf } from './render-width.ts';
+
+/**
+ * `table` fits the terminal, `wide` has all of each row; `json` is one document, `jsonl` one object a line; `csv` is
+ * for spreadsheets, `md` for reports.
+ */
+export const FORMATS = ['table', 'wide', 'json', 'jsonl', 'csv', 'md'] as const;
+
+export type Format = (typeof FORMATS)[number];
+
+/** The flag of commands that list something. */
+export function outputOption(): Option {
+  return new Option('-o, --output <format>', 'how to print').choices(FORMATS).default('table');
+}
+
+export interface Column<Row> {
+  readonly title: string;
+  readonly text: (row: Row) => string;
+}
+
+/** The lines of a table, its titles first. */
+export function tableLines<Row>(
+  columns: readonly Column<Row>[],
+  rows: readonly Row[],
+): readonly string[] {
+  const { lines, widths } = measured(columns, rows);
+  return lines.map((line) => joined(line, widths));
+}
+
+/**
+ * The lines of a table for a terminal. Where it is too narrow for all columns, the last ones follow below
+ * the others, set in, so that nothing that a table says is hidden.
+ */
+export function terminalLines<Row>(
+  columns: readonly Column<Row>[],
+  rows: readonly Row[],
+  width: number | undefined,
+): readonly string[] {
+  const { lines, widths } = measured(columns, rows);
+  const decks = decksOf(widths, width);
+  return lines.flatMap((line, row) =>
+    decks.flatMap(({ from, to }) => {
+      const cells = line.slice(from, to);
+      if (from === 0) return [joined(cells, widths)];
+      if (row > 0 && cells.every((cell) => cell === '-')) return [];
+      const text = SET_IN + joined(cells, widths.slice(from, to));
+      return to - from > 1 ? [text] : shortened([...wrapped(text, width)]);
+    }),
+  );
+}
+
+/** Lines of one cell; `-o wide` has all of it. */
+const CELL_LINES_MAX = 4;
+
+function shortened(lines: readonly string[]): readonly string[] {
+  if (lines.length <= CELL_LINES_MAX) return lines;
+  const shown = lines.slice(0, CELL_LINES_MAX);
+  return [...shown.slice(0, -1), `${shown.at(-1) ?? ''} …`];
+}
+
+interface Deck {
+  readonly from: number;
+  readonly to: number;
+}
+
+/** Which columns stand beside each other. */
+function decksOf(widths: readonly number[], width: number | undefined): readonly Deck[] {
+  const decks: Deck[] = [];
+  let from = 0;
+  let used = 0;
+  for (const [i, own] of widths.entries()) {
+    if (i > from && width !== undefined && width >= WIDTH_MIN && used + own > width) {
+      decks.push({ from, to: i });
+      [from, used] = [i, SET_IN.length];
+    }
+    used += own + 2;
+  }
+  return [...decks, { from, to: widths.length }];
+}
+
+interface Measured {
+  /** The cells of each line, the titles first. */
+  readonly lines: readonly (readonly string[])[];
+  readonly widths: readonly number[];
+}
+
+function measured<Row>(columns: readonly Column<Row>[], rows: readonly Row[]): Measured {
+  const cells = rows.map((row) => columns.map(({ text }) => cellText(text(row))));
+  const lines = [columns.map(({ title }) => title), ...cells];
+  const widths = columns.map((_, i) => lines.reduce((max, line) => widest(max, line[i]), 0));
+  return { lines, widths };
+}
+
+function joined(cells: readonly string[], widths: readonly number[]): string {
+  return cells
+    .map((cell, i) => (i === cells.length - 1 ? cell : padded(cell, widths[i] ?? 0)))
+    .join('  ')
+    .trimEnd();
+}
+
+/** A list in the format that was asked for; `name` says which document it is as JSON. */
+export function listLines<Name extends ListName, Row extends ListRow<Name>>(
+  name: Name,
+  columns: readonly Column<Row>[],
+  rows: readonly Row[],
+  format: Format,
+): readonly string[] {
+  switch (format) {
+    case 'json':
+      return [JSON.stringify({ schema: `tocsin.${name}/1`, [name]: rows }, null, 2)];
+    case 'jsonl':
+      return rows.map((row) => JSON.stringify(row));
+    case 'table':
+      return terminalLines(columns, rows, terminalWidth());
+    case 'wide':
+      return tableLines(columns, rows);
+    case 'csv':
+    case 'md':
+      return cellLines(columns, rows, format);
+  }
+}
+
+/** Columns of the terminal to which results go; undefined where they go elsewhere. */
+export function terminalWidth(): number | undefined {
+  return process.stdout.isTTY ? process.stdout.columns : undefined;
+}
+
+/** For other programs: every cell in full. */
+export function cellLines<Row>(
+  columns: readonly Column<Row>[],
+  rows: readonly Row[],
+  format: 'csv' | 'md',
+): readonly string[] {
+  const titles = columns.map(({ title }) => title);
+  const cells = rows.map((row) => columns.map(({ text }) => text(row)));
+  return format === 'csv'
+    ? [csvHead(titles), ...cells.map(csvLine)]
+    : [...markdownHead(titles), ...cells.map(markdownLine)];
+}
+
+/** `512 B`, `12.3 kB`, `4.5 MB`: powers of 1,000. */
+export function bytesText(bytes: number): string {
+  const units = ['B', 'kB', 'MB', 'GB', 'TB'];
+  let value = bytes;
+  let unit = 0;
+  while (value >= 999.95 && unit < units.length - 1) {
+    value /= 1000;
+    unit++;
+  }
+  return `${unit === 0 ? value : value.toFixed(1)} ${units[unit] ?? ''}`;
+}
+
+function widest(max: number, cell: string | undefined): number {
+  return Math.max(max, widthOf(cell ?? ''));
+}
+
+/**
+ * Escapes control characters, so that untrusted text cannot move the cursor, colour the terminal or
+ * begin a new line.
+ */
+export function cellText(text: string): string {
+  if (text === '') return '-';
+  return text.replace(CONTROL, (character) => JSON.stringify(character).slice(1, -1));
+}
+
+/** C0 and C1 controls, the line separators, and the marks that turn the direction of text. */
+// oxlint-disable-next-line no-control-regex
+const CONTROL = /[\u0000-\u001f\u007f-\u009f\u2028\u2029\u202a-\u202e\u2066-\u2069]/g;

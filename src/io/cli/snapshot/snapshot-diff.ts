@@ -1,0 +1,208 @@
+/**
+ * `tocsin snapshot diff`: which rows were added, removed or changed between two snapshots. Pages
+ * that both share are not read, so the cost is what changed.
+ */
+
+import { pagesOf, stateFrom, type StatePage } from '../../../projections/store/snapshot-pages.ts';
+import { isSameData } from '../../../log/codec.ts';
+import { rowAt } from '../../../projections/store/pages.ts';
+import type { AppliedConfig, State } from '../../../projections/state.ts';
+import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
+import type { Clock } from '../../replay/recording/point.ts';
+import { exitOf, worstOf } from '../history/replay-summary.ts';
+import type { Manifest } from '../../snapshot-ports.ts';
+import type { Format } from '../shared/render-table.ts';
+import type { RowFilter } from './snapshot-filter.ts';
+import { changeLines, type Change } from './snapshot-diff-text.ts';
+import { atPoints, indexOf, isSnapshot, type FoldedPoint } from './snapshot-points.ts';
+import { redactedConfig, redactedState, type Redact } from './snapshot-redact.ts';
+import { rowsOfPage, type StateRow } from '../../../projections/store/page-rows.ts';
+import { inSessionOrLog, type Session, type SnapshotIo } from './snapshot-session.ts';
+
+export interface DiffArgs {
+  readonly dataDir: string;
+  /** An index, `latest` or `previous`. */
+  readonly from: string;
+  readonly to: string;
+  readonly filter: RowFilter;
+  readonly format: Format;
+  readonly clock: Clock;
+}
+
+export function diffCommand(args: DiffArgs, io: SnapshotIo): Promise<ExitCode> {
+  return inSessionOrLog(args.dataDir, io, async (session) => {
+    const listed = await session.listed();
+    if (![args.from, args.to].every((name) => isSnapshot(listed, name))) {
+      const names = [args.from, args.to].map((name) => indexOf(listed, name));
+      const compare = (ends: readonly FoldedPoint[]): Promise<ExitCode> =>
+        diffPoints(session, ends, args, io.redact);
+      const exit = await atPoints(session, args, names, compare);
+      // The store can also be read without its log.
+      if (exit !== null) return exit;
+    }
+    const from = await session.choose(listed, args.from);
+    if (typeof from === 'number') return from;
+    const to = await session.choose(listed, args.to);
+    if (typeof to === 'number') return to;
+    const { filter } = args;
+    if (filter.selects) {
+      for (const each of [from, to]) filter.select(await stateFor(filter, session, each));
+    }
+    const { changes, unreadable } = await changesOf(session, from, to, filter);
+    const rows = changes.map((change) => redacted(change, io.redact));
+    const shown = [...rows, ...unreadableRows(unreadable)];
+    const which = `from ${from.index} to ${to.index}`;
+    await session.printNotice(
+      unreadable.length === 0
+        ? `${which}: ${rowsText(rows)}`
+        : `${which}: ${rowsText(rows)}, and ${unreadable.length} pages that differ cannot be compared`,
+    );
+    await printChanges(session, shown, args.format);
+    return EXIT.ok;
+  });
+}
+
+function rowsText({ length }: readonly Change[]): string {
+  return length === 1 ? '1 row differs' : `${length} rows differ`;
+}
+
+async function printChanges(
+  session: Session,
+  changes: readonly Change[],
+  format: Format,
+  seriesName?: (id: number) => string | undefined,
+): Promise<void> {
+  const { leftOut, lines } = changeLines(changes, format, seriesName);
+  await session.out.lines(lines);
+  if (leftOut > 0) {
+    await session.printNotice(
+      `note: ${leftOut} are timers, and alerts that were only confirmed: -o wide shows them`,
+    );
+  }
+}
+
+/** The rows that differ between the states at two points. */
+async function diffPoints(
+  session: Session,
+  [from, to]: readonly FoldedPoint[],
+  { filter, format }: DiffArgs,
+  redact: Redact,
+): Promise<ExitCode> {
+  if (from === undefined || to === undefined) return EXIT.refused;
+  for (const { state } of [from, to]) filter.select(state);
+  const [before, after] = [from, to].map(
+    ({ state }) =>
+      new Map([...pagesOf(redactedState(state, redact))].map((each) => [each.path, each.page])),
+  );
+  const rowsAtPath = (pages: typeof before, path: string): Rows => {
+    const page = pages?.get(path);
+    return page === undefined
+      ? NO_ROWS
+      : new Map([...rowsOfPage(path, page)].map((row) => [row.key, row]));
+  };
+  const paths = [...new Set([...(before?.keys() ?? []), ...(after?.keys() ?? [])])].sort();
+  const changes = paths
+    .filter((path) => filter.shows(path))
+    .flatMap((path) => changesBetween(rowsAtPath(before, path), rowsAtPath(after, path)))
+    .filter((change) => filter.has(change));
+  await session.printNotice(`from ${from.index} to ${to.index}: ${rowsText(changes)}`);
+  await printChanges(session, changes, format, (id) => rowAt(to.state.series, id));
+  return worstOf([from, to].map(({ replay }) => exitOf(replay)));
+}
+
+/** A row for each table of which pages cannot be compared. */
+function unreadableRows(paths: readonly string[]): readonly Change[] {
+  const counts = new Map<string, number>();
+  for (const each of paths) {
+    const [table = ''] = each.split('/');
+    counts.set(table, (counts.get(table) ?? 0) + 1);
+  }
+  return [...counts].map(([table, pages]) => ({ change: 'unreadable', table, key: '', pages }));
+}
+
+/** The part of a snapshot out of which a filter selects rows. */
+async function stateFor(filter: RowFilter, session: Session, manifest: Manifest): Promise<State> {
+  const chunks = manifest.chunks.filter(([path]) => filter.reads(path));
+  const pages: StatePage[] = [];
+  for await (const read of session.snapshots.pages({ ...manifest, chunks })) {
+    if (read.ok) pages.push(read);
+    else session.lostPage(manifest.index, read);
+  }
+  return stateFrom(pages);
+}
+
+/** The rows that differ, and the paths of pages that differ and cannot be read. */
+async function changesOf(
+  session: Session,
+  from: Manifest,
+  to: Manifest,
+  filter: RowFilter,
+): Promise<{ readonly changes: readonly Change[]; readonly unreadable: readonly string[] }> {
+  const before = new Map(from.chunks);
+  const after = new Map(to.chunks);
+  const paths = [...new Set([...before.keys(), ...after.keys()])]
+    .filter((path) => filter.shows(path) && before.get(path) !== after.get(path))
+    .sort();
+  const rowsBefore = await rowsAt(session, from, new Set(paths));
+  const rowsAfter = await rowsAt(session, to, new Set(paths));
+  const unreadable: string[] = [];
+  const changes = paths.flatMap((path) => {
+    const was = before.has(path) ? rowsBefore.get(path) : NO_ROWS;
+    const is = after.has(path) ? rowsAfter.get(path) : NO_ROWS;
+    if (was !== undefined && is !== undefined) {
+      return changesBetween(was, is).filter((change) => filter.has(change));
+    }
+    // Its rows are not called removed.
+    unreadable.push(path);
+    return [];
+  });
+  return { changes, unreadable };
+}
+
+type Rows = ReadonlyMap<string, StateRow>;
+
+const NO_ROWS: Rows = new Map();
+
+/** The rows of some pages of a snapshot, by path and then by key. */
+async function rowsAt(
+  session: Session,
+  manifest: Manifest,
+  paths: ReadonlySet<string>,
+): Promise<ReadonlyMap<string, Rows>> {
+  const byPath = new Map<string, Rows>();
+  const chunks = manifest.chunks.filter(([path]) => paths.has(path));
+  for await (const read of session.snapshots.pages({ ...manifest, chunks })) {
+    if (!read.ok) {
+      session.lostPage(manifest.index, read);
+      continue;
+    }
+    const rows = [...rowsOfPage(read.path, read.page)];
+    byPath.set(read.path, new Map(rows.map((row) => [row.key, row])));
+  }
+  return byPath;
+}
+
+function changesBetween(before: Rows, after: Rows): readonly Change[] {
+  const changes: Change[] = [];
+  for (const [key, { table, row }] of before) {
+    const now = after.get(key);
+    if (now === undefined) changes.push({ change: 'removed', table, key, before: row });
+    else if (!isSameData(row, now.row)) {
+      changes.push({ change: 'changed', table, key, before: row, after: now.row });
+    }
+  }
+  for (const [key, { table, row }] of after) {
+    if (!before.has(key)) changes.push({ change: 'added', table, key, after: row });
+  }
+  return changes;
+}
+
+function redacted(change: Change, redact: Redact): Change {
+  if (change.table !== 'config') return change;
+  const { before, after } = change;
+  return {
+    ...change,
+    ...(before === undefined ? {} : { before: redactedConfig(before as AppliedConfig, redact) }),
+    ...(after === undefined ? {} : { after: redactedConfig(after as AppliedConfig, redact) }),
+  };
+}

@@ -1,0 +1,259 @@
+/**
+ * Which rows of a state `tocsin snapshot` shows: `--table` names tables, `--where` selects the rows about
+ * some alerts.
+ *
+ * Promise: a filter keeps the keys of the selected rows and no state, so two states can be compared
+ * that were read one after the other.
+ */
+
+import { InvalidArgumentError, Option, type Command } from 'commander';
+import { fingerprint, labelPairs, type Labels } from '../../../commands/labels.ts';
+import { matcherText } from '../../../commands/matchers.ts';
+import { alertLabels, checksOf } from '../../../projections/match/checks.ts';
+import { matchesAll } from '../../../projections/match/matching.ts';
+import { IndexPart, MatcherIndex } from '../../../projections/match/matcher-index.ts';
+import { rowsOfPage, type StateRow } from '../../../projections/store/page-rows.ts';
+import { rowAt, rowsOf } from '../../../projections/store/pages.ts';
+import type { KeysAndRows } from '../../../projections/store/row-page.ts';
+import {
+  pagesOf,
+  stateFrom,
+  tableOf,
+  type StatePage,
+} from '../../../projections/store/snapshot-pages.ts';
+import type { Notification, State } from '../../../projections/state.ts';
+import { finished } from '../../../projections/store/steps.ts';
+import { entries } from '../../../projections/store/table.ts';
+import { TABLES, type TableName } from '../../../projections/tables.ts';
+import { parseAlertQuery, type AlertQuery } from '../../replay/timeline/alert-filter.ts';
+import { valueOf } from '../shared/flag-values.ts';
+
+const NAMES = Object.keys(TABLES) as readonly TableName[];
+
+/** The tables whose rows are about alerts; the others have none for `--where`. */
+const ABOUT_ALERTS = [
+  'breaches',
+  'alerts',
+  'groups',
+  'silences',
+  'withheld',
+  'notifications',
+] as const satisfies readonly TableName[];
+
+type TableAboutAlerts = (typeof ABOUT_ALERTS)[number];
+
+/** The tables out of which rows about alerts are found. */
+const READ_FOR_ALERTS: readonly TableName[] = [...ABOUT_ALERTS, 'config', 'facts', 'series'];
+/** The tables that have the names of series and checks in breach. */
+const READ_FOR_BREACHES: readonly TableName[] = ['facts', 'series'];
+
+export interface FilterFlags {
+  readonly table?: readonly TableName[] | undefined;
+  readonly where?: AlertQuery | undefined;
+}
+
+export function filterOptions(): readonly Option[] {
+  return [
+    new Option('--table <names>', 'only these tables, such as alerts,groups').argParser(
+      parseTables,
+    ),
+    new Option(
+      '--where <alert>',
+      'only rows about some alerts: a name, matchers, or a fingerprint',
+    ).argParser((text) => valueOf(parseAlertQuery(text))),
+  ];
+}
+
+function parseTables(text: string): readonly TableName[] {
+  const names = text.split(',').map((name) => name.trim());
+  const unknown = names.find((name) => !(NAMES as readonly string[]).includes(name));
+  if (unknown === undefined) return NAMES.filter((name) => names.includes(name));
+  throw new InvalidArgumentError(
+    `there is no table ${JSON.stringify(unknown)}. Write some of ${NAMES.join(', ')}.`,
+  );
+}
+
+/** Ends the program with a usage error if the flags contradict each other. */
+export function filterOf({ table, where }: FilterFlags, command: Command): RowFilter {
+  const others = where === undefined ? [] : (table ?? []).filter((name) => !isAboutAlerts(name));
+  if (others.length === 0) return new RowFilter({ table, where });
+  return command.error(
+    `error: --where selects rows about alerts, and ${others.join(', ')} has none; these have: ${ABOUT_ALERTS.join(', ')}`,
+  );
+}
+
+/** What a filter selects, for people and for documents. */
+export interface ShownRows {
+  readonly tables: readonly TableName[];
+  /** Null for all rows. */
+  readonly where: string | null;
+}
+
+export class RowFilter {
+  /** The tables that are shown, in the order in which they are printed; null for all. */
+  readonly tables: readonly TableName[] | null;
+  readonly #where: AlertQuery | null;
+  readonly #read: ReadonlySet<string> | null;
+  /** The selected rows of the states that were read. */
+  readonly #keys: Readonly<Record<TableAboutAlerts, Set<string>>> = {
+    breaches: new Set(),
+    alerts: new Set(),
+    groups: new Set(),
+    silences: new Set(),
+    withheld: new Set(),
+    notifications: new Set(),
+  };
+
+  constructor({ table, where }: FilterFlags) {
+    this.tables = table ?? (where === undefined ? null : ABOUT_ALERTS);
+    this.#where = where ?? null;
+    if (this.tables === null) this.#read = null;
+    else {
+      const more = where === undefined ? READ_FOR_BREACHES : READ_FOR_ALERTS;
+      const needsMore = where !== undefined || this.tables.includes('breaches');
+      this.#read = new Set([...this.tables, ...(needsMore ? more : [])]);
+    }
+  }
+
+  /** Null for everything. */
+  get about(): ShownRows | null {
+    const where = this.#where;
+    if (this.tables === null) return null;
+    return { tables: this.tables, where: where === null ? null : queryText(where) };
+  }
+
+  /** Whether {@link select} must see the states before {@link has} knows their rows. */
+  get selects(): boolean {
+    return this.#where !== null;
+  }
+
+  /** Whether the page at `path` must be read to show and to select rows. */
+  reads(path: string): boolean {
+    return this.#read?.has(tableOf(path)) ?? true;
+  }
+
+  /** Whether rows of the page at `path` may be shown. */
+  shows(path: string): boolean {
+    return this.tables === null || (this.tables as readonly string[]).includes(tableOf(path));
+  }
+
+  has({ key, table }: Pick<StateRow, 'table' | 'key'>): boolean {
+    if (!this.shows(table)) return false;
+    return this.#where === null || (isAboutAlerts(table) && this.#keys[table].has(key));
+  }
+
+  /** Selects the rows of a state, in addition to those of earlier ones. */
+  select(state: State): void {
+    const where = this.#where;
+    if (where === null) return;
+    const { alerts, breaches, groups, notifications, silences, withheld } = this.#keys;
+    const found = new Map<string, Labels>();
+    // oxlint-disable-next-line walks/in-steps -- a tool has nothing else to do
+    for (const [key, { labels }] of entries(state.alerts)) {
+      if (isWanted(where, labels, key)) found.set(key, labels);
+    }
+    for (const key of found.keys()) alerts.add(key);
+    for (const [series, labels] of breachesIn(state)) {
+      if (!isWanted(where, labels)) continue;
+      breaches.add(String(series));
+      found.set(fingerprint(labels), labels);
+    }
+    // oxlint-disable-next-line walks/in-steps -- a tool has nothing else to do
+    for (const [key, group] of entries(state.groups)) {
+      if (group.alerts.some((alert) => found.has(alert))) groups.add(key);
+    }
+    // oxlint-disable-next-line walks/in-steps -- a tool has nothing else to do
+    for (const [key, notification] of entries(state.notifications)) {
+      if (isNotificationAbout(where, notification, found)) notifications.add(key);
+    }
+    for (const id of silencesOf(state, where, found)) silences.add(id);
+    // oxlint-disable-next-line walks/in-steps -- a tool has nothing else to do
+    for (const [id] of entries(state.withheld)) if (silences.has(id)) withheld.add(id);
+  }
+
+  /** The state with the selected rows; tables that are not about alerts stay as they are. */
+  narrowed(state: State): State {
+    if (this.#where === null) return state;
+    return stateFrom([...pagesOf(state)].flatMap((each) => this.#keptOf(each)));
+  }
+
+  #keptOf(each: StatePage): readonly StatePage[] {
+    const { page, path } = each;
+    const table = tableOf(path);
+    if (!isAboutAlerts(table)) return [each];
+    const isKept = Array.from(rowsOfPage(path, page), ({ key }) => this.#keys[table].has(key));
+    if (!isKept.includes(true)) return [];
+    const { keys, rows } = page as KeysAndRows;
+    const kept = (all: readonly unknown[]): readonly unknown[] => all.filter((_, i) => isKept[i]);
+    return [{ path, page: { keys: kept(keys), rows: kept(rows) } }];
+  }
+}
+
+function isAboutAlerts(table: string): table is TableAboutAlerts {
+  return (ABOUT_ALERTS as readonly string[]).includes(table);
+}
+
+function queryText(query: AlertQuery): string {
+  return query.kind === 'fingerprint'
+    ? query.fingerprint
+    : query.matchers.map(matcherText).join(', ');
+}
+
+function isWanted(query: AlertQuery, labels: Labels, key?: string): boolean {
+  return query.kind === 'matchers'
+    ? matchesAll(query.matchers, labels)
+    : query.fingerprint === (key ?? fingerprint(labels));
+}
+
+/** The alerts of checks in breach, pending and firing, with the ids of their series. */
+function* breachesIn(state: State): Generator<readonly [series: number, labels: Labels]> {
+  const checks = checksOf(state.config, state.facts).byId;
+  for (const [id, breaches] of rowsOf(state.breaches)) {
+    const series = rowAt(state.series, id);
+    for (const { checkId } of breaches) {
+      const compiled = checks.get(checkId);
+      // A damaged snapshot may lack the page with the name.
+      if (compiled === undefined || series === undefined) continue;
+      yield [id, alertLabels(compiled.check, series)];
+    }
+  }
+}
+
+/**
+ * A notification that was delivered outlives its alerts. All of them have the labels of its group, so
+ * these answer for matchers on no others.
+ */
+function isNotificationAbout(
+  query: AlertQuery,
+  { firing, groupLabels, resolved }: Notification,
+  found: ReadonlyMap<string, Labels>,
+): boolean {
+  const alerts = [...firing, ...resolved];
+  if (alerts.some((alert) => found.has(alert))) return true;
+  if (query.kind === 'fingerprint') return alerts.includes(query.fingerprint);
+  const names = new Set(Array.from(labelPairs(groupLabels), ([name]) => name));
+  return (
+    query.matchers.every(({ name }) => names.has(name)) && matchesAll(query.matchers, groupLabels)
+  );
+}
+
+/** Silences that match one of the alerts, and those with exactly these matchers, as `tocsin silence ls` finds them. */
+function silencesOf(
+  { silences }: State,
+  query: AlertQuery,
+  found: ReadonlyMap<string, Labels>,
+): ReadonlySet<string> {
+  // oxlint-disable-next-line walks/in-steps -- a tool has nothing else to do
+  const all = [...entries(silences)];
+  const part = new IndexPart(all.map(([id, { matchers }]) => [id, matchers] as const));
+  const index = finished(MatcherIndex.of([part]));
+  const ids = new Set<string>();
+  for (const labels of found.values()) for (const id of index.matching(labels)) ids.add(id);
+  if (query.kind === 'fingerprint') return ids;
+  const wanted = query.matchers.map(matcherText);
+  for (const [id, { matchers }] of all) {
+    const own = new Set(matchers.map(matcherText));
+    if (wanted.every((text) => own.has(text))) ids.add(id);
+  }
+  return ids;
+}

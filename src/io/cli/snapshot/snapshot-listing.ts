@@ -1,0 +1,32 @@
+/** Prints one row for each snapshot of a store, in the format that the command line names. */
+
+import type { ListName, ListRow } from '../../api/documents.ts';
+import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
+import { listLines, type Column, type Format } from '../shared/render-table.ts';
+import { inSession, type Session, type SnapshotIo } from './snapshot-session.ts';
+
+export interface ListingArgs {
+  readonly dataDir: string;
+  readonly format: Format;
+}
+
+export interface Listing<Name extends ListName, Row> {
+  /** Of the document. */
+  readonly name: Name;
+  readonly columns: readonly Column<Row>[];
+  /** The rows, the newest snapshot first. */
+  readonly rowsOf: (session: Session) => Promise<readonly Row[]>;
+}
+
+/** Reads the store of `args.dataDir` and prints it; the result is the exit code. */
+export function printListing<Name extends ListName, Row extends ListRow<Name>>(
+  args: ListingArgs,
+  io: SnapshotIo,
+  { columns, name, rowsOf }: Listing<Name, Row>,
+): Promise<ExitCode> {
+  return inSession(args.dataDir, io, async (session) => {
+    const rows = await rowsOf(session);
+    await session.out.lines(listLines(name, columns, rows, args.format));
+    return EXIT.ok;
+  });
+}

@@ -1,0 +1,128 @@
+/**
+ * States at any point of the log, for the subcommands of `tocsin snapshot`: folded from the log if
+ * there is no snapshot at the point.
+ */
+
+import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
+import { assumptionOf, parsePoint, type Clock } from '../../replay/recording/point.ts';
+import { provedBehind } from '../../replay/recording/proof-behind.ts';
+import { limitedTo, openRecording, type Recording } from '../../replay/recording/recording.ts';
+import { stateAt, whyUnknown, type StateAt } from '../../replay/recording/state-at.ts';
+import { pointIn } from '../../replay/recording/written-range.ts';
+import { sentenceOf } from '../history/range-options.ts';
+import { worstOf } from '../history/replay-summary.ts';
+import type { ListedSnapshot, Session } from './snapshot-session.ts';
+
+export type FoldedPoint = StateAt;
+
+interface Where {
+  readonly dataDir: string;
+  readonly clock: Clock;
+}
+
+const WORDS: readonly string[] = ['latest', 'previous'];
+
+/** Whether a name is that of a snapshot, for which nothing needs to be folded. */
+export function isSnapshot(listed: readonly ListedSnapshot[], name: string): boolean {
+  if (name === 'latest') return listed.some(({ ok }) => ok);
+  return name === 'previous' || listed.some(({ index }) => String(index) === name);
+}
+
+/** The index of the snapshot that `latest` or `previous` means; any other name as it is. */
+export function indexOf(listed: readonly ListedSnapshot[], name: string): string {
+  // The latest state that a log without snapshots gives is that of its end.
+  if (name === 'latest' && !isSnapshot(listed, name)) return 'now';
+  const named = listed.filter(({ ok }) => ok)[WORDS.indexOf(name)];
+  return named === undefined ? name : String(named.index);
+}
+
+/**
+ * Folds the states at some points and passes them to `run`; returns its exit code, or that of an
+ * error. Null if there is no log.
+ */
+export async function atPoints(
+  session: Session,
+  { clock, dataDir }: Where,
+  names: readonly string[],
+  run: (points: readonly FoldedPoint[]) => Promise<ExitCode>,
+): Promise<ExitCode | null> {
+  const opened = await openRecording(dataDir);
+  if (!opened.ok) {
+    if (opened.code === 'refused') return null;
+    await session.printNotice(`error: ${opened.message}`);
+    return EXIT[opened.code];
+  }
+  const { lastIndex } = session;
+  const recording =
+    lastIndex === undefined ? opened.recording : limitedTo(opened.recording, lastIndex);
+  try {
+    const points: FoldedPoint[] = [];
+    for (const name of names) {
+      const point = await foldedAt(session, recording, name, clock);
+      if (typeof point === 'number') return point;
+      points.push(point);
+    }
+    const exit = await run(points);
+    const proofs: ExitCode[] = [];
+    for (const point of points) proofs.push(await proved(session, recording, point));
+    return exit === EXIT.ok ? worstOf(proofs) : exit;
+  } finally {
+    await recording.close();
+  }
+}
+
+/**
+ * Prints what proves the state of a point, after the answer, so that the answer does not wait for
+ * the proof.
+ */
+async function proved(
+  session: Session,
+  recording: Recording,
+  { index, replay, state }: FoldedPoint,
+): Promise<ExitCode> {
+  const { result, snapshot } = await provedBehind(recording, { index, state });
+  const [before] = replay.resumedAt;
+  const next = `the snapshot at ${snapshot}`;
+  if (result === 'differs') {
+    await session.printNotice(
+      `error: the state at ${index} does not lead to that of ${next} (hint: tocsin replay says where they part)`,
+    );
+    return EXIT.refused;
+  }
+  const from = before === undefined ? 'the whole log before it' : `the snapshot at ${before}`;
+  await session.printNotice(
+    result === 'same'
+      ? `the state at ${index} is proved by ${from} and ${next}`
+      : `note: no snapshot behind ${index} proves its state; it is folded from ${from}`,
+  );
+  return EXIT.ok;
+}
+
+async function foldedAt(
+  session: Session,
+  recording: Recording,
+  name: string,
+  clock: Clock,
+): Promise<FoldedPoint | ExitCode> {
+  const parsed = parsePoint(name, clock);
+  const point = parsed.ok ? await pointIn(recording, parsed.value) : parsed;
+  if (!point.ok) {
+    await session.printNotice(`error: ${sentenceOf(point)}`);
+    return EXIT.usage;
+  }
+  const assumption = assumptionOf(name, point.value, clock);
+  if (assumption !== null) await session.printNotice(`note: ${assumption}`);
+  const damages: string[] = [];
+  const found = await stateAt(recording, point.value, { damages });
+  if (found === null) {
+    for (const damage of damages) session.damage.addSentence(damage);
+    await session.printNotice(
+      `error: the state at ${name} is not known: ${await whyUnknown(recording, point.value)}`,
+    );
+    return EXIT.unknown;
+  }
+  const [snapshot] = found.replay.resumedAt;
+  const from = snapshot === undefined ? 'the beginning of the log' : `the snapshot at ${snapshot}`;
+  await session.printNotice(`folded from ${from}, up to entry ${found.index}`);
+  return found;
+}

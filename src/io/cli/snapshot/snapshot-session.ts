@@ -1,0 +1,200 @@
+/**
+ * One run of a `tocsin snapshot` subcommand: opens the store for reading, and derives the exit code
+ * from the damage that was found.
+ */
+
+import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
+import { directoriesIn } from '../../replay/recording/directories.ts';
+import { exportNotesOf } from '../../replay/recording/export-note.ts';
+import { openSnapshotsOf, openSnapshotsOrNone } from '../../replay/recording/joined-snapshots.ts';
+import type { ReadOnlySnapshots } from '../../snapshots/read-only.ts';
+import type { Manifest } from '../../snapshot-ports.ts';
+import { Output, type Streams } from '../shared/render-output.ts';
+import { cellText } from '../shared/render-table.ts';
+import { timeText } from '../../lib/time/time-text.ts';
+import { DamageReport, type LostPage } from './snapshot-damage.ts';
+import type { Redact } from './snapshot-redact.ts';
+
+export interface SnapshotIo extends Streams {
+  /** Epoch milliseconds. */
+  now(): number;
+  readonly redact: Redact;
+  /** The last entry of the log that may be shown; all when left out. */
+  readonly lastIndex?: number | undefined;
+}
+
+/** Runs `run` over the store of a data directory; returns the exit code. */
+export async function inSession(
+  dataDir: string,
+  io: SnapshotIo,
+  run: (session: Session) => Promise<ExitCode>,
+): Promise<ExitCode> {
+  const found = { opened: await openSnapshotsOf(dataDir), lacks: null };
+  return inOpened({ ...found, directories: directoriesIn(dataDir) }, io, run);
+}
+
+/** The same for what the log can answer, too: a directory with a log may have no store, or one that cannot be read. */
+export async function inSessionOrLog(
+  dataDir: string,
+  io: SnapshotIo,
+  run: (session: Session) => Promise<ExitCode>,
+): Promise<ExitCode> {
+  const found = await openSnapshotsOrNone(dataDir);
+  return inOpened({ ...found, directories: directoriesIn(dataDir) }, io, run);
+}
+
+async function inOpened(
+  {
+    directories,
+    lacks,
+    opened,
+  }: Awaited<ReturnType<typeof openSnapshotsOrNone>> & { readonly directories: readonly string[] },
+  io: SnapshotIo,
+  run: (session: Session) => Promise<ExitCode>,
+): Promise<ExitCode> {
+  const talk = new Output(io.stderr);
+  if (!opened.ok) {
+    await talk.lines([`error: ${opened.message}`]);
+    return opened.code === 'damaged' ? EXIT.corrupt : EXIT.refused;
+  }
+  const { snapshots } = opened;
+  try {
+    const session = new Session(
+      { snapshots, lastIndex: io.lastIndex },
+      new Output(io.stdout),
+      talk,
+    );
+    await talk.lines(await exportNotesOf(directories));
+    if (lacks?.isDamage === true) session.damage.addSentence(lacks.message);
+    await session.printNotice(
+      lacks === null
+        ? `reading ${snapshots.folder} in place, as it was at ${timeText(io.now())}`
+        : `${lacks.message}: states are folded from the log alone`,
+    );
+    const code = await run(session);
+    await talk.lines(session.damage.lines());
+    return !session.damage.isEmpty && code !== EXIT.usage ? EXIT.corrupt : code;
+  } finally {
+    await snapshots.close();
+  }
+}
+
+/** `unreadable` when its manifest is damaged, `damaged` when pages are. */
+export type SnapshotState = 'good' | 'damaged' | 'unreadable' | 'newer' | 'lost';
+
+/** `good`, `3 damaged` or `unreadable`, as the tables show it. */
+export function stateText(row: {
+  readonly state: SnapshotState;
+  readonly damagedChunks: number;
+}): string {
+  return row.state === 'damaged' ? `${row.damagedChunks} damaged` : row.state;
+}
+
+/** A snapshot that exists or existed. */
+export type ListedSnapshot =
+  | { readonly ok: true; readonly index: number; readonly manifest: Manifest }
+  | {
+      readonly ok: false;
+      readonly index: number;
+      readonly state: Exclude<SnapshotState, 'good' | 'damaged'>;
+      readonly problem: string;
+    };
+
+export class Session {
+  readonly snapshots: ReadOnlySnapshots;
+  readonly lastIndex: SnapshotIo['lastIndex'];
+  readonly out: Output;
+  /** The damage that was found; it is printed at the end of the command. */
+  readonly damage = new DamageReport();
+  readonly #talk: Output;
+
+  constructor(
+    { lastIndex, snapshots }: Pick<Session, 'lastIndex' | 'snapshots'>,
+    out: Output,
+    talk: Output,
+  ) {
+    this.snapshots = snapshots;
+    this.lastIndex = lastIndex;
+    this.out = out;
+    this.#talk = talk;
+  }
+
+  /** Prints a line on stderr. */
+  printNotice(sentence: string): Promise<void> {
+    return this.#talk.lines([sentence]);
+  }
+
+  /** Records an unreadable page, which also affects the exit code. */
+  lostPage(index: number, page: LostPage): void {
+    this.damage.addPage(index, page);
+  }
+
+  /** All snapshots, the newest first. Unreadable ones are included, and recorded as damage. */
+  async listed(): Promise<readonly ListedSnapshot[]> {
+    const { indexes, problems, lost } = await this.snapshots.list();
+    for (const problem of problems) this.damage.addSentence(problem);
+    const listed: ListedSnapshot[] = [];
+    if (lost !== null) {
+      const problem = `snapshot ${lost}: it was saved last and is gone`;
+      listed.push({ ok: false, index: lost, state: 'lost', problem });
+    }
+    for (const index of indexes) {
+      const read = await this.snapshots.manifest(index);
+      if (read.ok) {
+        listed.push({ ok: true, index, manifest: read.manifest });
+        continue;
+      }
+      this.damage.addManifest(index, read.problem);
+      const state = read.code === 'newer-format' ? 'newer' : 'unreadable';
+      listed.push({ ok: false, index, state, problem: read.problem });
+    }
+    return listed.sort((a, b) => b.index - a.index);
+  }
+
+  /**
+   * The snapshot that a person named by its index, or as `latest` or `previous`; or an exit code,
+   * after the reason was printed. The two words skip unreadable snapshots, with a message.
+   */
+  async choose(listed: readonly ListedSnapshot[], name: string): Promise<Manifest | ExitCode> {
+    const readable = listed.flatMap((each) => (each.ok ? [each.manifest] : []));
+    const place = ['latest', 'previous'].indexOf(name);
+    if (place < 0 && !/^\d{1,16}$/.test(name)) {
+      await this.printNotice(
+        `error: ${cellText(name)} is neither an index nor latest nor previous`,
+      );
+      return EXIT.usage;
+    }
+    const manifest =
+      place < 0 ? readable.find(({ index }) => index === Number(name)) : readable[place];
+    const passed = place < 0 ? undefined : listed.slice(0, place + 1).find((each) => !each.ok);
+    if (manifest === undefined) {
+      await this.printNotice(`error: ${this.#whyNone(listed, name)}`);
+      return this.damage.isEmpty ? EXIT.refused : EXIT.corrupt;
+    }
+    if (passed !== undefined) {
+      const instead = `${name} is taken to be ${manifest.index}`;
+      await this.printNotice(`snapshot ${passed.index} is newer and cannot be read: ${instead}`);
+    }
+    return manifest;
+  }
+
+  #whyNone(listed: readonly ListedSnapshot[], name: string): string {
+    const named = listed.find(({ index }) => index === Number(name));
+    if (named !== undefined && !named.ok) return named.problem;
+    const indexes = listed.filter(({ ok }) => ok).map(({ index }) => index);
+    if (this.damage.isEmpty && listed.length < 2 && !/^\d/.test(name)) {
+      const { folder } = this.snapshots;
+      return listed.length === 0
+        ? `no snapshot has been saved in ${folder}`
+        : `${folder} has one snapshot, ${indexes.join()}, and none before it`;
+    }
+    const some = indexes.slice(0, INDEXES_NAMED_MAX).join(', ') || 'none';
+    const more = indexes.length - INDEXES_NAMED_MAX;
+    const readable = more > 0 ? `${some} and ${more} older ones` : some;
+    return this.damage.isEmpty
+      ? `there is no snapshot ${name}; readable are: ${readable}`
+      : `snapshot ${name} is not found, and the store is damaged, so it may have been lost; readable are: ${readable}`;
+  }
+}
+
+const INDEXES_NAMED_MAX = 10;

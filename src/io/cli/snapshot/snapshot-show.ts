@@ -1,0 +1,215 @@
+/** `tocsin snapshot show`: a snapshot, or the state at any point of the log, as tables or as JSON. */
+
+import {
+  pagesOf,
+  stateFrom,
+  storedPage,
+  type StatePage,
+} from '../../../projections/store/snapshot-pages.ts';
+import type { AppliedConfig, State } from '../../../projections/state.ts';
+import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
+import type { Clock } from '../../replay/recording/point.ts';
+import { exitOf } from '../history/replay-summary.ts';
+import type { Manifest } from '../../snapshot-ports.ts';
+import type { Format } from '../shared/render-table.ts';
+import { damageOf, type LostPage } from './snapshot-damage.ts';
+import type { RowFilter } from './snapshot-filter.ts';
+import { atPoints, indexOf, isSnapshot, type FoldedPoint } from './snapshot-points.ts';
+import { redactedConfig, redactedState, type Redact } from './snapshot-redact.ts';
+import { rowsOfPage } from '../../../projections/store/page-rows.ts';
+import { inSessionOrLog, type Session, type SnapshotIo } from './snapshot-session.ts';
+import { pointLines, stateLines, summaryLines, type Summary } from './snapshot-tables.ts';
+
+export interface ShowArgs {
+  readonly dataDir: string;
+  /** `latest`, `previous`, the index of a snapshot, or any point of the log. */
+  readonly index: string;
+  /** One page, such as `alerts/3/17`; null for all of them. */
+  readonly path: string | null;
+  readonly filter: RowFilter;
+  readonly format: Format;
+  readonly clock: Clock;
+}
+
+export function showCommand(args: ShowArgs, io: SnapshotIo): Promise<ExitCode> {
+  return inSessionOrLog(args.dataDir, io, async (session) => {
+    const listed = await session.listed();
+    if (!isSnapshot(listed, args.index)) {
+      const show = ([folded]: readonly FoldedPoint[]): Promise<ExitCode> =>
+        folded === undefined
+          ? Promise.resolve(EXIT.refused)
+          : showFolded(session, folded, args, io.redact);
+      const exit = await atPoints(session, args, [indexOf(listed, args.index)], show);
+      // A store may be looked into without the log that belongs to it.
+      if (exit !== null) return exit;
+    }
+    const manifest = await session.choose(listed, args.index);
+    if (typeof manifest === 'number') return manifest;
+    return args.path === null
+      ? showState(session, manifest, args, io.redact)
+      : showPage(session, manifest, args.path, io.redact);
+  });
+}
+
+/** Between two snapshots: the fold of the log from the one before. */
+async function showFolded(
+  session: Session,
+  folded: FoldedPoint,
+  { filter, format, index: name, path }: ShowArgs,
+  redact: Redact,
+): Promise<ExitCode> {
+  const { at, index, replay, root } = folded;
+  const state = redactedState(folded.state, redact);
+  const head = { index, at, root, folded: true };
+  if (path !== null) {
+    const pages = [...pagesOf(state)].filter((each) => each.path === path);
+    await session.out.lines(pages.map(pageText));
+    if (pages.length > 0) return exitOf(replay);
+    await session.printNotice(`error: the state at ${name} has no page ${path}`);
+    return EXIT.refused;
+  }
+  await session.out.lines(
+    linesOf({ head, lines: pointLines(folded, filter.about), state }, filter, format),
+  );
+  return exitOf(replay);
+}
+
+async function showState(
+  session: Session,
+  manifest: Manifest,
+  { filter, format }: ShowArgs,
+  redact: Redact,
+): Promise<ExitCode> {
+  const chunks = manifest.chunks.filter(([path]) => filter.reads(path));
+  const read = { ...manifest, chunks };
+  const { pages, bytes, lost } = await goodPages(session, read, redact);
+  const state = stateFrom(pages);
+  const head = summaryOf(read, bytes, lost);
+  await session.out.lines(
+    linesOf({ head, lines: summaryLines(head, filter.about), state }, filter, format),
+  );
+  return EXIT.ok;
+}
+
+interface Shown {
+  readonly head: object;
+  /** The head as text. */
+  readonly lines: readonly string[];
+  readonly state: State;
+}
+
+/** The selected rows of a state. */
+function linesOf(
+  { head, lines, state }: Shown,
+  filter: RowFilter,
+  format: Format,
+): Iterable<string> {
+  filter.select(state);
+  const narrowed = filter.narrowed(state);
+  const about = filter.about === null ? head : { ...head, shown: filter.about };
+  switch (format) {
+    case 'json':
+      return documentLines(about, narrowed, filter);
+    case 'jsonl':
+      return objectLines(about, narrowed, filter);
+    default:
+      return concatenated(lines, stateLines(narrowed, filter.about));
+  }
+}
+
+function* concatenated(...parts: readonly Iterable<string>[]): Generator<string> {
+  for (const part of parts) yield* part;
+}
+
+async function showPage(
+  session: Session,
+  manifest: Manifest,
+  path: string,
+  redact: Redact,
+): Promise<ExitCode> {
+  const chunks = manifest.chunks.filter(([each]) => each === path);
+  if (chunks.length === 0) {
+    const example = manifest.chunks[0]?.[0] ?? 'none';
+    await session.printNotice(
+      `error: snapshot ${manifest.index} has no page ${path}; one is ${example}`,
+    );
+    return EXIT.refused;
+  }
+  const { pages } = await goodPages(session, { ...manifest, chunks }, redact);
+  await session.out.lines(pages.map(pageText));
+  return EXIT.ok;
+}
+
+function pageText(page: StatePage): string {
+  return JSON.stringify(storedPage(page), null, 2);
+}
+
+/** The pages that can be read, with secrets hidden; the others are named and left out. */
+async function goodPages(
+  session: Session,
+  manifest: Manifest,
+  redact: Redact,
+): Promise<{
+  readonly pages: readonly StatePage[];
+  readonly bytes: number;
+  readonly lost: readonly LostPage[];
+}> {
+  const pages: StatePage[] = [];
+  const lost: LostPage[] = [];
+  let bytes = 0;
+  for await (const read of session.snapshots.pages(manifest)) {
+    if (!read.ok) {
+      session.lostPage(manifest.index, read);
+      lost.push(read);
+      continue;
+    }
+    bytes += read.size;
+    const { path, page } = read;
+    const isConfig = path === 'config';
+    pages.push({ path, page: isConfig ? redactedConfig(page as AppliedConfig, redact) : page });
+  }
+  return { pages, bytes, lost };
+}
+
+function summaryOf(manifest: Manifest, bytes: number, lost: readonly LostPage[]): Summary {
+  const state = lost.length === 0 ? 'good' : 'damaged';
+  const damage = { state, damagedChunks: lost.length, damage: damageOf(lost) } as const;
+  return { ...manifest, chunks: manifest.chunks.length, bytes, ...damage };
+}
+
+/** One JSON document, written row by row: a million series do not fit in one string. */
+function* documentLines(summary: object, state: State, filter: RowFilter): Generator<string> {
+  yield `{"schema": "tocsin.snapshot/1", "snapshot": ${JSON.stringify(summary)},`;
+  yield `"state": {`;
+  let table = '';
+  for (const { path, page } of pagesOf(state)) {
+    if (!filter.shows(path)) continue;
+    for (const each of rowsOfPage(path, page)) {
+      const isSingle = each.table === each.key;
+      const row = isSingle
+        ? JSON.stringify(each.row)
+        : `${JSON.stringify(each.key)}: ${JSON.stringify(each.row)}`;
+      if (each.table === table) {
+        yield `,${row}`;
+        continue;
+      }
+      if (table !== '') yield `${closing(table)},`;
+      table = each.table;
+      yield `${JSON.stringify(table)}: ${isSingle ? '' : '{'}${row}`;
+    }
+  }
+  yield `${closing(table)}}}`;
+}
+
+/** `config` and `facts` are one row, not a table of rows. */
+function closing(table: string): string {
+  return table === 'config' || table === 'facts' || table === '' ? '' : '}';
+}
+
+function* objectLines(summary: object, state: State, filter: RowFilter): Generator<string> {
+  yield JSON.stringify({ snapshot: summary });
+  for (const { path, page } of pagesOf(state)) {
+    if (!filter.shows(path)) continue;
+    for (const row of rowsOfPage(path, page)) yield JSON.stringify(row);
+  }
+}

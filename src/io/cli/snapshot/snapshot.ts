@@ -1,0 +1,107 @@
+/**
+ * `tocsin snapshot`: reads the snapshots of a data directory, in place. It only
+ * reads, so the daemon may run, and the store may be damaged or on read-only media.
+ */
+
+import { Command, Option } from 'commander';
+import { redactSecrets } from '../../config/redact.ts';
+import type { CommandIo } from '../shared/command-io.ts';
+import { clockOf, POINT_HELP, zoneOption, type ZoneFlag } from '../history/range-options.ts';
+import { FORMATS, type Format } from '../shared/render-table.ts';
+import { diffCommand } from './snapshot-diff.ts';
+import { filterOf, filterOptions, type FilterFlags } from './snapshot-filter.ts';
+import { listCommand } from './snapshot-ls.ts';
+import type { SnapshotIo } from './snapshot-session.ts';
+import { showCommand } from './snapshot-show.ts';
+import { verifyCommand } from './snapshot-verify.ts';
+
+interface Flags extends ZoneFlag, FilterFlags {
+  readonly output: Format;
+  readonly path?: string;
+}
+
+/** Builds the subcommand with its own subcommands. */
+export function snapshotCommand({ finish, lastIndex, stderr, stdout }: CommandIo): Command {
+  const io: SnapshotIo = { stdout, stderr, lastIndex, now: Date.now, redact: redactSecrets };
+  const ls = sub('ls', 'list the snapshots, the newest first')
+    .argument('<data-dir>', DATA_DIR)
+    .action(async (dataDir: string, { output }: Flags) =>
+      finish(await listCommand({ dataDir, format: output }, io)),
+    );
+  const show: Command = sub(
+    'show',
+    'show a snapshot, or the state at any point of the log',
+    STATE_FORMATS,
+  )
+    .argument('<data-dir>', DATA_DIR)
+    .argument('[point]', WHICH, 'latest')
+    .addOption(new Option('--path <page>', 'show one page, such as alerts/3/17').conflicts(FILTERS))
+    .addOption(zoneOption())
+    .action(async (dataDir: string, index: string, flags: Flags) => {
+      const { output: format, path = null } = flags;
+      const [clock, filter] = [clockOf(flags), filterOf(flags, show)];
+      finish(await showCommand({ dataDir, index, path, filter, format, clock }, io));
+    });
+  const diff: Command = sub(
+    'diff',
+    'list the rows that differ between two snapshots, or two points',
+  )
+    .argument('<data-dir>', DATA_DIR)
+    .argument('[from]', WHICH, 'previous')
+    .argument('[to]', WHICH, 'latest')
+    .addOption(zoneOption())
+    .action(async (dataDir: string, from: string, to: string, flags: Flags) => {
+      const { output: format } = flags;
+      const [clock, filter] = [clockOf(flags), filterOf(flags, diff)];
+      finish(await diffCommand({ dataDir, from, to, filter, format, clock }, io));
+    });
+  for (const option of filterOptions()) for (const each of [show, diff]) each.addOption(option);
+  const verify = sub('verify', 'read every chunk and report damage')
+    .argument('<data-dir>', DATA_DIR)
+    .action(async (dataDir: string, { output }: Flags) =>
+      finish(await verifyCommand({ dataDir, format: output }, io)),
+    );
+  return [ls, show, diff, verify].reduce(
+    (parent, each) => parent.addCommand(each),
+    new Command('snapshot')
+      .description('read the snapshots of a data directory')
+      .addHelpText('after', HELP),
+  );
+}
+
+const DATA_DIR = 'the data directory, or the snapshot store in it';
+/** The names of their values, as commander has them. */
+const FILTERS = ['table', 'where'];
+const WHICH = 'latest, previous, the index of a snapshot, or any point of the log';
+
+const HELP = `${POINT_HELP}
+
+--where shows what concerns the alerts that match, and takes a name (HighCpu), matchers (team="db",host=~"web.*") or a
+fingerprint: the alerts, breaches of their checks, their groups and notifications, and the silences that match one of
+them or have these matchers. Other tables are not about alerts, and are left out.
+
+The store is only read, also while it is in use. Secrets of the configuration are hidden.
+Damage is shown in the row of each snapshot, and on stderr with a line for each cause.
+Exit codes: 0 done, 1 failed, 2 wrong usage, 3 the state of a point is not known, 5 damage was found.
+
+Examples:
+  tocsin snapshot ls data
+  tocsin snapshot show data latest -o json
+  tocsin snapshot show data 2026-01-05T03:12:30Z
+  tocsin snapshot show data 03:12 --table alerts,groups --where team=db
+  tocsin snapshot diff data 1200 latest
+  tocsin snapshot diff data 03:10 03:12
+  tocsin snapshot verify data`;
+
+/** A state is several tables, so it has no CSV format. */
+const STATE_FORMATS = ['table', 'json', 'jsonl'] as const;
+
+function sub(name: string, description: string, formats: readonly Format[] = FORMATS): Command {
+  return new Command(name)
+    .description(description)
+    .addOption(
+      new Option('-o, --output <format>', 'how to print it').choices(formats).default('table'),
+    )
+    .showHelpAfterError('(add --help for the flags)')
+    .exitOverride();
+}

@@ -1,0 +1,334 @@
+/**
+ * `tocsin bisect DATA-DIR A.yml B.yml --expect 'to=db-pager alertname=DiskLow'`: which difference
+ * between two configurations decides whether a notification is sent, for the events in a range of
+ * the log.
+ */
+
+import { Command } from 'commander';
+import { integrationKey, type ApplyConfig } from '../../../commands/config.ts';
+import type { Matcher } from '../../../commands/matchers.ts';
+import { matchesAll } from '../../../projections/match/matching.ts';
+import { integrationsOf, routesOf, routingOf } from '../../../projections/match/routing.ts';
+import type { NotifiedAlert } from '../../../projections/state.ts';
+import {
+  differencesBetween,
+  withDifferences,
+  type Difference,
+} from '../../config/config-difference.ts';
+import { isFields } from '../../config/fields.ts';
+import { readConfigFile } from '../../config/files/file.ts';
+import { bad, good, type Parsed } from '../../lib/parsed.ts';
+import { problemText } from '../../config/problems.ts';
+import { readConfig } from '../../config/read.ts';
+import { redactSecrets, SECRET } from '../../config/redact.ts';
+import { parseYaml, type Fields } from '../../config/files/yaml.ts';
+import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
+import { parseStrictly } from '../../replay/timeline/alert-filter.ts';
+import type { Recording } from '../../replay/recording/recording.ts';
+import { TooManyMessages, type Message } from '../../replay/what-if/messages.ts';
+import { smallestWithEffect, type Probe } from '../../replay/what-if/smallest.ts';
+import type { WhatIf } from '../../replay/what-if/what-if.ts';
+import type { WrittenRange } from '../../replay/recording/written-range.ts';
+import type { CommandIo, Terminals } from '../shared/command-io.ts';
+import {
+  POINT_HELP,
+  rangeOf,
+  rangeOptions,
+  sentenceOf,
+  type RangeFlags,
+} from '../history/range-options.ts';
+import { inRecording } from '../history/recorded-range.ts';
+import { Output } from '../shared/render-output.ts';
+import { abridged } from '../shared/render-width.ts';
+import { Progress } from '../history/replay-progress.ts';
+import { worstOf } from '../history/replay-summary.ts';
+import {
+  knowledgeOf,
+  NOT_WHOLE,
+  spanOf,
+  STILL_WAITS,
+  whatIfOver,
+  type Span,
+} from './what-if-run.ts';
+
+interface Flags extends RangeFlags {
+  readonly expect: string;
+}
+
+/** What-ifs that are made at most; each reads the range once. */
+const PROBES_MAX = 200;
+
+export function bisectCommand(io: CommandIo): Command {
+  const command: Command = new Command('bisect')
+    .description('find the edit of a configuration that decides who is notified')
+    .argument('<data-dir>', 'the directory of a node; it is only read')
+    .argument('<a-file>', 'a configuration')
+    .argument('<b-file>', 'another one')
+    .requiredOption('--expect <notification>', "such as 'to=db-pager alertname=DiskLow'")
+    .addHelpText('after', HELP);
+  for (const option of rangeOptions()) command.addOption(option);
+  return command.action(async (directory: string, a: string, b: string, flags: Flags) => {
+    const expected = parseExpected(flags.expect);
+    if (!expected.ok) return command.error(`error: --expect: ${sentenceOf(expected)}`);
+    const { range, remarks } = rangeOf(flags, command);
+    await new Output(io.stderr).lines(remarks);
+    const args = {
+      ...range,
+      directory,
+      a,
+      b,
+      expected: expected.value,
+      text: flags.expect.replace(/^\s*page\s+/, ''),
+    };
+    io.finish(await bisect(args, io));
+  });
+}
+
+const HELP = `${POINT_HELP}
+
+Both files are tried on the range. Where only one of them leads to such a notification, parts of their
+differences are tried, until the smallest is found that decides it.
+
+Exit codes: 0 found; 1 both files lead to it, or neither does, or they say the same; 2 wrong
+usage; 3 part of the range is not known, or the notification still waits at its end; 5 stored data is
+damaged; 70 the proof of a what-if failed.
+
+Example:
+  tocsin bisect /var/lib/tocsin before.yml after.yml --expect 'to=db-pager alertname=DiskLow' --from -2h`;
+
+interface Expected {
+  /** The name of a receiver; empty for any. */
+  readonly to: string;
+  readonly matchers: readonly Matcher[];
+}
+
+/** Reads `to=db-pager alertname=DiskLow`; a leading `page` is ignored. */
+function parseExpected(text: string): Parsed<Expected> {
+  const words = text.trim().split(/\s+/);
+  if (words[0] === 'page') words.shift();
+  const to = words.find((word) => word.startsWith('to='))?.slice('to='.length) ?? '';
+  const labels = words.filter((word) => !word.startsWith('to='));
+  if (to === '' && labels.length === 0) {
+    return bad('it names no notification', "write for example 'to=db-pager alertname=DiskLow'");
+  }
+  const matchers = labels.length === 0 ? good([]) : parseStrictly(labels.join(','));
+  return matchers.ok ? good({ to, matchers: matchers.value }) : matchers;
+}
+
+interface BisectArgs extends WrittenRange {
+  readonly directory: string;
+  readonly a: string;
+  readonly b: string;
+  readonly expected: Expected;
+  readonly text: string;
+}
+
+/** Ends the search with a sentence. */
+class Refused extends Error {
+  readonly code: ExitCode;
+
+  constructor(code: ExitCode, message: string) {
+    super(message);
+    this.code = code;
+  }
+}
+
+function bisect(args: BisectArgs, terminals: Terminals): Promise<ExitCode> {
+  const talk = new Output(terminals.stderr);
+  return inRecording(args.directory, terminals, async (recording) => {
+    try {
+      const span = await spanOf(recording, args, talk);
+      if (!span.ok) throw new Refused(EXIT.usage, sentenceOf(span));
+      const known: ExitCode[] = [];
+      const { isOpen, lines } = await found(
+        recording,
+        { ...args, ...span.value, known },
+        terminals,
+      );
+      await new Output(terminals.stdout).lines(lines);
+      if (worstOf(known) !== EXIT.ok) await talk.lines([NOT_WHOLE]);
+      if (isOpen) await talk.lines([`unknown: with one file, ${STILL_WAITS}`]);
+      return worstOf([...known, isOpen ? EXIT.unknown : EXIT.ok]);
+    } catch (error) {
+      if (!(error instanceof Refused) && !(error instanceof TooManyMessages)) throw error;
+      await talk.lines([`error: ${error.message}`]);
+      return error instanceof Refused ? error.code : EXIT.usage;
+    }
+  });
+}
+
+interface Search extends BisectArgs, Span {
+  /** Called with the exit code of each what-if that did not cover the whole range. */
+  readonly known: ExitCode[];
+}
+
+async function found(
+  recording: Recording,
+  args: Search,
+  terminals: Terminals,
+): Promise<{ readonly lines: readonly string[]; readonly isOpen: boolean }> {
+  const [before, after] = [await read(args.a), await read(args.b)];
+  const differences = differencesBetween(before.sections, after.sections);
+  if (differences.length === 0) throw new Refused(EXIT.refused, 'both files say the same');
+  const probe = (command: ApplyConfig): Promise<WhatIf> =>
+    runWith(recording, command, args, terminals);
+  const { inA, inB, isOpen } = verdictOf(
+    await probe(before.command),
+    await probe(after.command),
+    args,
+  );
+  if (inA === inB) {
+    const both = `${inA ? 'both files lead' : 'neither file leads'} to the notification ${args.text}`;
+    const known = worstOf(args.known);
+    if (known === EXIT.ok && isOpen)
+      throw new Refused(EXIT.unknown, `${both} so far; ${STILL_WAITS}`);
+    if (known === EXIT.ok) throw new Refused(EXIT.refused, both);
+    throw new Refused(known, `${both} in what is known; part of the range is not`);
+  }
+  const { changes, probes } = await smallestWithEffect(
+    differences,
+    async (some): Promise<Probe> => {
+      const command = withSome(before, some);
+      if (command === null) return 'unresolved';
+      return isNotified(await probe(command), args) === inB ? 'effect' : 'none';
+    },
+    PROBES_MAX,
+  );
+  const shown = differencesBetween(
+    sectionsOf(redactSecrets(before.source)),
+    sectionsOf(redactSecrets(after.source)),
+  );
+  const [adds, loses] = isOpen ? ['adds or sends earlier', 'delays or loses'] : ['adds', 'loses'];
+  const what = `${args.b} ${inB ? adds : loses}`;
+  const lines = [
+    `${what} the notification ${args.text} by ${changes.length} of ${differences.length} edits (${probes + 2} what-ifs):`,
+    ...changes.map(
+      ({ name }) => `  ${name}: ${editText(shown.find((each) => each.name === name))}`,
+    ),
+  ];
+  return { lines, isOpen };
+}
+
+/** Which files lead to the notification, and whether one that does not still waits for it. */
+function verdictOf(a: WhatIf, b: WhatIf, search: Search) {
+  const alerts = stillFiring([...a.messages.a, ...a.messages.b, ...b.messages.b], search);
+  const isOpen = [a, b].some(
+    (run) =>
+      !isNotified(run, search) && alerts.some((alert) => waitsFor(run, alert, search.expected)),
+  );
+  return { inA: isNotified(a, search), inB: isNotified(b, search), isOpen };
+}
+
+/** Alerts for which a wait is looked up; each look-up may read a whole group. */
+const WAITS_ASKED = 100;
+
+/** The expected alerts of these messages that began by the end of the range, and have not ended. */
+function stillFiring(
+  messages: readonly Message[],
+  { end, expected }: Search,
+): readonly NotifiedAlert[] {
+  const all = new Map<string, NotifiedAlert>();
+  for (const { alerts, decidedAt, firing, firingLives } of messages) {
+    if (decidedAt > end) continue;
+    const open = new Set(firing.filter((_, i) => firingLives[i]?.to === Infinity));
+    for (const alert of alerts) {
+      if (open.has(alert.fingerprint) && matchesAll(expected.matchers, alert.labels))
+        all.set(alert.fingerprint, alert);
+    }
+  }
+  return [...all.values()].slice(-WAITS_ASKED);
+}
+
+function waitsFor(run: WhatIf, alert: NotifiedAlert, { to }: Expected): boolean {
+  const config = run.stateOfB?.config?.command.config;
+  if (config === undefined) return false;
+  const routing = routingOf(config);
+  return routesOf(routing, alert.labels).some(({ route: { receiver } }) => {
+    if (to !== '' && receiver !== to) return false;
+    return integrationsOf(routing, receiver).some((each) =>
+      run.waitsFor({ alerts: [alert], integration: integrationKey(receiver, each), receiver }),
+    );
+  });
+}
+
+interface ReadFile {
+  readonly file: string;
+  readonly source: string;
+  readonly sections: Fields;
+  readonly command: ApplyConfig;
+}
+
+async function read(file: string): Promise<ReadFile> {
+  const config = await readConfigFile({ file }, 'the command line');
+  if (!config.ok) throw new Refused(EXIT.usage, config.problems.map(problemText).join('\n'));
+  const { source } = config.command;
+  const sections = sectionsOf(source);
+  return { file, source, sections, command: { kind: 'config', ...config.command } };
+}
+
+function sectionsOf(source: string): Fields {
+  const { root } = parseYaml(source);
+  return isFields(root) ? root : {};
+}
+
+/** The first file with some of the edits; null if they cannot be combined. */
+function withSome(
+  { command, file, sections, source }: ReadFile,
+  some: readonly Difference[],
+): ApplyConfig | null {
+  const edited = readConfig(source, { file, prepare: () => withDifferences(sections, some) });
+  if (!edited.ok) return null;
+  const { templates } = command;
+  return { kind: 'config', ...edited.command, ...(templates === undefined ? {} : { templates }) };
+}
+
+async function runWith(
+  recording: Recording,
+  command: ApplyConfig,
+  { end, known, start }: Search,
+  { stderr }: Terminals,
+): Promise<WhatIf> {
+  const progress = new Progress(stderr, recording.segments);
+  const { run } = await whatIfOver(recording, {
+    wanted: [{ kind: 'config', command, from: null, text: command.origin }],
+    start,
+    end,
+    toleranceMs: 0,
+    onProgress: (index) => progress.at(index),
+  });
+  progress.clear();
+  if (run.fault !== null) {
+    throw new Refused(EXIT.fault, `the proof failed, so there is no answer: ${run.fault}`);
+  }
+  known.push(knowledgeOf(run, { start, end }));
+  return run;
+}
+
+function isNotified(run: WhatIf, { end, expected, start }: Search): boolean {
+  return run.messages.b.some((message) => {
+    return message.endedAt >= start && message.endedAt <= end && isExpected(message, expected);
+  });
+}
+
+function isExpected({ alerts, end, receiver }: Message, { matchers, to }: Expected): boolean {
+  if (end !== 'delivered' || (to !== '' && receiver !== to)) return false;
+  return alerts.some(({ labels, resolved }) => !resolved && matchesAll(matchers, labels));
+}
+
+/** An edit that the redacted files do not have changes only secrets. */
+function editText(edit: Difference | undefined): string {
+  return edit === undefined ? SECRET : `${valueText(edit.before)} → ${valueText(edit.after)}`;
+}
+
+/** A whole section may be new. */
+const VALUE_CHARACTERS = 120;
+
+function valueText(value: unknown): string {
+  if (value === undefined) return 'nothing';
+  const text = JSON.stringify(value, (_key, each: unknown) => {
+    return typeof each === 'object' && each !== null && 'text' in each && 'plain' in each
+      ? each.text
+      : each;
+  });
+  return abridged(text, VALUE_CHARACTERS);
+}

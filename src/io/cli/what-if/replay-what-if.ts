@@ -1,0 +1,177 @@
+/**
+ * `tocsin replay DATA-DIR --what-if …`: the notifications that would have been sent with another
+ * configuration, without a silence, or with a receiver that is down.
+ *
+ * Promise: nothing is printed where the proof fails that B without its change is the record. The exit code is 0 only
+ * where all of the range is known and nothing would differ.
+ */
+
+import type { WhatIfDocument } from '../../api/what-if.ts';
+import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
+import { VERSION } from '../../daemon/version.ts';
+import { AlertFilter } from '../../replay/timeline/alert-filter.ts';
+import type { Clock } from '../../replay/recording/point.ts';
+import type { Recording } from '../../replay/recording/recording.ts';
+import { timeText } from '../../lib/time/time-text.ts';
+import { ChangeRefused } from '../../replay/what-if/changes.ts';
+import { lacksMemory } from '../../replay/what-if/deferrals.ts';
+import { documentOf } from '../../replay/what-if/document.ts';
+import { isTo, TooManyMessages } from '../../replay/what-if/messages.ts';
+import type { WhatIf } from '../../replay/what-if/what-if.ts';
+import type { WrittenRange } from '../../replay/recording/written-range.ts';
+import type { Terminals } from '../shared/command-io.ts';
+import { sentenceOf } from '../history/range-options.ts';
+import { receiverProblem } from '../history/receiver-names.ts';
+import { inRecording } from '../history/recorded-range.ts';
+import { Output } from '../shared/render-output.ts';
+import type { Format } from '../shared/render-table.ts';
+import { Progress } from '../history/replay-progress.ts';
+import {
+  filtered,
+  inZone,
+  proofLines,
+  reportLines,
+  undecidedOf,
+  unknownOf,
+} from './what-if-print.ts';
+import { askedIn, type Asked, type WhatIfFlags } from './what-if-options.ts';
+import { knowledgeOf, spanOf, whatIfOver, type Span } from './what-if-run.ts';
+
+export interface WhatIfArgs extends WrittenRange {
+  readonly directory: string;
+  readonly flags: WhatIfFlags;
+  readonly clock: Clock;
+  readonly toleranceMs: number;
+  readonly format: Format;
+}
+
+/** Closer times count as the same time. */
+export const WHAT_IF_TOLERANCE_MS = 1_000;
+
+export function replayWhatIf(args: WhatIfArgs, terminals: Terminals): Promise<ExitCode> {
+  const talk = new Output(terminals.stderr);
+  return inRecording(args.directory, terminals, async (recording) => {
+    try {
+      const asked = await askedIn(recording, args.flags, args.clock);
+      if (!asked.ok) return await refused(talk, asked);
+      const range = await spanOf(recording, args, talk);
+      if (!range.ok) return await refused(talk, range);
+      await talk.lines(recording.remarks);
+      return await compared(recording, { ...args, asked: asked.value, ...range.value }, terminals);
+    } catch (error) {
+      if (!(error instanceof ChangeRefused) && !(error instanceof TooManyMessages)) throw error;
+      await talk.lines([`error: ${error.message}`]);
+      return EXIT.usage;
+    }
+  });
+}
+
+async function refused(
+  talk: Output,
+  problem: { readonly hint: string; readonly message: string },
+): Promise<ExitCode> {
+  await talk.lines([`error: ${sentenceOf(problem)}`]);
+  return EXIT.usage;
+}
+
+async function compared(
+  recording: Recording,
+  args: WhatIfArgs & Span & { readonly asked: Asked },
+  terminals: Terminals,
+): Promise<ExitCode> {
+  const { asked, end, flags, format, start, toleranceMs } = args;
+  const talk = new Output(terminals.stderr);
+  const progress = new Progress(terminals.stderr, recording.segments);
+  const alertFilter = flags.alert === undefined ? undefined : new AlertFilter(flags.alert);
+  const { differences, receivers, run } = await whatIfOver(recording, {
+    wanted: asked.wanted,
+    outcomes: asked,
+    start,
+    end,
+    warmUpMs: flags.warmUp,
+    toleranceMs,
+    isEverySender: flags.senders === 'all',
+    receiver: flags.receiver,
+    alertFilter,
+    onProgress: (index) => progress.at(index),
+  });
+  progress.clear();
+  if (run.fault !== null) {
+    await talk.lines([`error: the proof failed, so there is no answer: ${run.fault}`, FAULT_HINT]);
+    return EXIT.fault;
+  }
+  const isKnown = knowledgeOf(run, args) === EXIT.ok;
+  const unused = asked.edits.filter(({ hasApplied }) => !hasApplied());
+  // A range before the log has no configuration at all.
+  if (unused.length > 0 && end >= run.replay.knownAt) {
+    const texts = unused.map(({ wanted }) => (wanted.kind === 'edit' ? wanted.text : ''));
+    await talk.lines([
+      `error: no configuration of the range has what is to be changed: ${texts.join(', ')}`,
+    ]);
+    return EXIT.usage;
+  }
+  const { endedAt } = run.replay;
+  const last = Math.min(end, endedAt);
+  const isLate = asked.wanted.some((each) => each.kind === 'config' && (each.from ?? 0) > last);
+  if (isLate && isKnown) {
+    const message = `--what-if begins after the end of the ${end < endedAt ? 'range' : 'log'}`;
+    return refused(talk, { message, hint: `name a point up to ${timeText(last)}` });
+  }
+  const whole = documentOf(run, differences, {
+    build: VERSION,
+    node: process.version,
+    tz: args.clock.zone ?? 'UTC',
+    directory: args.directory,
+    clusterId: recording.clusterId,
+    from: start,
+    to: end,
+    wanted: asked.wanted,
+    model: asked.model,
+    outages: asked.outages,
+    modelled: receivers.modelled,
+    assumed: receivers.assumed,
+    unknown: [...unknownOf(run, receivers, args), ...undecidedOf(differences)],
+  });
+  for (const { receiver } of asked.outages) {
+    const isNotified = [...run.messages.a, ...run.messages.b].some((each) => isTo(each, receiver));
+    const problem = receiverProblem(receiver, [run.replay.state, run.stateOfB]);
+    if (!isNotified && problem !== null) return refused(talk, { message: problem, hint: '' });
+  }
+  const document = filtered(whole, flags.text);
+  const { receiver } = flags;
+  if (receiver !== undefined && document.receivers.length === 0) {
+    const problem = receiverProblem(receiver, [run.replay.state, run.stateOfB]);
+    if (problem !== null) return refused(talk, { message: problem, hint: '' });
+  }
+  if (alertFilter?.size === 0 && isKnown) {
+    const message = 'no alert that --alert names fired in A or in B';
+    return refused(talk, { message, hint: 'tocsin replay --what firing lists those of A' });
+  }
+  const overdue = differences.overdue.length;
+  const { zone } = args.clock;
+  await talk.lines(proofLines(document).map((line) => inZone(line, zone)));
+  await new Output(terminals.stdout).lines(
+    reportLines(document, { format, zone, overdue, isKnown }),
+  );
+  await talk.lines(run.replay.damages.map((damage) => `damaged: ${damage}`));
+  await talk.lines(document.unknown.map((each) => `note: ${inZone(each, zone)}`));
+  const isStrict = flags.failIfLost !== true;
+  const exit = exitOf(run, document, { start, end, isStrict });
+  const isOpen = isStrict
+    ? overdue > 0 || document.deferred.some(lacksMemory)
+    : differences.mayLose;
+  return exit === EXIT.ok && isOpen ? EXIT.unknown : exit;
+}
+
+const FAULT_HINT =
+  'This is a fault of Tocsin: please report it with the range, and the log if you can.';
+
+function exitOf(
+  run: WhatIf,
+  { lost, pages }: WhatIfDocument,
+  { isStrict, ...span }: Span & { readonly isStrict: boolean },
+): ExitCode {
+  const known = knowledgeOf(run, span);
+  if (known !== EXIT.ok) return known;
+  return (isStrict ? pages.length : lost.length) === 0 ? EXIT.ok : EXIT.refused;
+}

@@ -1,0 +1,318 @@
+/**
+ * `tocsin tune DATA-DIR --check NAME --for 5s,10s,30s`: what a check, or the waits of groups, would have done with
+ * other values: one what-if for each.
+ */
+
+import { Command, Option } from 'commander';
+import type { Config } from '../../../commands/config.ts';
+import type { ListRow } from '../../api/documents.ts';
+import { durationText } from '../../lib/time/durations.ts';
+import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
+import type { Recording } from '../../replay/recording/recording.ts';
+import { ChangeRefused, type Wanted } from '../../replay/what-if/changes.ts';
+import { CheckCounts } from '../../replay/what-if/check-counts.ts';
+import { deferredSentence } from '../../replay/what-if/deferrals.ts';
+import { TooManyMessages, type Message } from '../../replay/what-if/messages.ts';
+import type { WrittenRange } from '../../replay/recording/written-range.ts';
+import { counted } from '../../lib/text/counted.ts';
+import type { CommandIo, Terminals } from '../shared/command-io.ts';
+import {
+  POINT_HELP,
+  rangeOf,
+  rangeOptions,
+  sentenceOf,
+  type RangeFlags,
+} from '../history/range-options.ts';
+import { inRecording } from '../history/recorded-range.ts';
+import { Output } from '../shared/render-output.ts';
+import { listLines, outputOption, type Column, type Format } from '../shared/render-table.ts';
+import { Progress } from '../history/replay-progress.ts';
+import { settingOf } from './what-if-edits.ts';
+import {
+  knowledgeOf,
+  NOT_WHOLE,
+  spanOf,
+  STILL_WAITS,
+  whatIfOver,
+  type Span,
+} from './what-if-run.ts';
+
+/** What can be tuned: the flag, the place in the file, and the value that is in force. */
+interface Knob {
+  readonly flag: string;
+  readonly isOfCheck: boolean;
+  readonly placeOf: (check: string) => string;
+  readonly valueOf: (config: Config, check: string) => string;
+}
+
+const ofCheck = (flag: string, valueOf: (check: Config['checks'][number]) => string): Knob => ({
+  flag,
+  isOfCheck: true,
+  placeOf: (check) => `checks.${check}.${flag}`,
+  valueOf: ({ checks }, name) => {
+    const check = checks.find((each) => each.name === name);
+    return check === undefined ? '' : valueOf(check);
+  },
+});
+
+const KNOBS: readonly Knob[] = [
+  ofCheck('for', ({ forMs }) => durationText(forMs)),
+  ofCheck('above', ({ condition }) => String(condition.high)),
+  ofCheck('below', ({ condition }) => String(condition.low)),
+  ofCheck('recover', ({ condition }) =>
+    String(condition.kind === 'below' ? condition.recoverLow : condition.recoverHigh),
+  ),
+  ofCheck('missing', ({ condition }) => durationText(condition.missingMs)),
+  ...(['groupWait', 'groupInterval', 'repeatInterval'] as const).map((key): Knob => {
+    const flag = key.replace(/[A-Z]/, (letter) => `-${letter.toLowerCase()}`);
+    return {
+      flag,
+      isOfCheck: false,
+      placeOf: () => `route.${flag.replace('-', '_')}`,
+      valueOf: ({ route }) => durationText(route[`${key}Ms`]),
+    };
+  }),
+];
+
+/** Each value is a what-if of its own. */
+const VALUES_MAX = 20;
+
+interface Flags extends RangeFlags {
+  readonly check: string;
+  readonly output: Format;
+}
+
+export function tuneCommand(io: CommandIo): Command {
+  const command: Command = new Command('tune')
+    .description('show what a check would have done with other values')
+    .argument('<data-dir>', 'the directory of a node; it is only read')
+    .requiredOption('--check <name>', 'whose alerts are counted')
+    .addOption(outputOption())
+    .addHelpText('after', HELP);
+  for (const { flag } of KNOBS) {
+    const list = new Option(`--${flag} <values>`, `values to try, separated by commas`);
+    command.addOption(list.argParser((text) => text.split(',').filter((each) => each !== '')));
+  }
+  for (const option of rangeOptions()) command.addOption(option);
+  return command.action(async (directory: string, flags: Flags) => {
+    const given = command.opts<Readonly<Record<string, readonly string[] | undefined>>>();
+    const knobs = KNOBS.flatMap((knob) => {
+      const name = knob.flag.replace(/-[a-z]/, (letter) => letter.slice(1).toUpperCase());
+      const values = given[name];
+      return values === undefined ? [] : [{ knob, values }];
+    });
+    const [chosen, second] = knobs;
+    if (chosen === undefined || second !== undefined) {
+      const names = KNOBS.map(({ flag }) => `--${flag}`).join(', ');
+      return command.error(`error: name one thing to try: ${names}`);
+    }
+    if (chosen.values.length === 0) {
+      command.error(
+        `error: --${chosen.knob.flag} names no value (hint: separate values by commas)`,
+      );
+    }
+    if (chosen.values.length > VALUES_MAX) {
+      command.error(`error: at most ${VALUES_MAX} values can be tried at once`);
+    }
+    const { range, remarks } = rangeOf(flags, command);
+    await new Output(io.stderr).lines(remarks);
+    const { check, output: format } = flags;
+    io.finish(await tune({ ...chosen, ...range, directory, check, format }, io));
+  });
+}
+
+const HELP = `${POINT_HELP}
+
+Each value is one what-if over the range (tocsin replay --set). NOT-FIRED counts breaches that ended before
+they had lasted for \`for\`, and LONGEST is the longest of them. DELAY is the median time from a breach to the
+first notification of it. Breaches that had lasted and ended while their alerts were deferred are counted in a
+note, and as endedDeferred in JSON.
+
+Exit codes: 0 shown; 2 wrong usage; 1 the directory cannot be used; 3 part of the range is not known, or a
+notification still waits at its end; 5 stored data is damaged; 70 the proof of a what-if failed.
+
+Examples:
+  tocsin tune /var/lib/tocsin --check Latency --for 5s,10s,15s,30s --from -1d
+  tocsin tune /var/lib/tocsin --check Latency --group-wait 5s,30s,1m`;
+
+interface TuneArgs extends WrittenRange {
+  readonly directory: string;
+  readonly check: string;
+  readonly knob: Knob;
+  readonly values: readonly string[];
+  readonly format: Format;
+}
+
+type Row = ListRow<'values'>;
+
+function tune(args: TuneArgs, terminals: Terminals): Promise<ExitCode> {
+  const talk = new Output(terminals.stderr);
+  return inRecording(args.directory, terminals, async (recording) => {
+    try {
+      const span = await spanOf(recording, args, talk);
+      if (!span.ok) {
+        await talk.lines([`error: ${sentenceOf(span)}`]);
+        return EXIT.usage;
+      }
+      const tried = await rowsOf(recording, { ...args, ...span.value }, terminals);
+      if (typeof tried === 'string') {
+        await talk.lines([`error: ${tried}`]);
+        return EXIT.fault;
+      }
+      const { known, rows, waiting } = tried;
+      if (known !== EXIT.ok) await talk.lines([NOT_WHOLE]);
+      if (rows.length === 0) return known;
+      await new Output(terminals.stdout).lines(
+        listLines('values', columnsOf(args.knob), rows, args.format),
+      );
+      if (waiting.length === 0) return known;
+      await talk.lines([`unknown: with ${waiting.join(' and ')}, ${STILL_WAITS}`]);
+      return known === EXIT.ok ? EXIT.unknown : known;
+    } catch (error) {
+      if (!(error instanceof ChangeRefused) && !(error instanceof TooManyMessages)) throw error;
+      await talk.lines([`error: ${error.message}`]);
+      return EXIT.usage;
+    }
+  });
+}
+
+interface Tried {
+  readonly rows: readonly Row[];
+  /** The exit code of a range that is not wholly known. */
+  readonly known: ExitCode;
+  /** The values with which a recorded notification still waits at the end. */
+  readonly waiting: readonly string[];
+}
+
+/** The present value first, then each given value; a sentence if a proof failed. */
+async function rowsOf(
+  recording: Recording,
+  args: TuneArgs & Span,
+  { stderr }: Terminals,
+): Promise<Tried | string> {
+  const { check, knob, values } = args;
+  const rows: Row[] = [];
+  const waiting: string[] = [];
+  const inForce = new Set<string>();
+  let known: ExitCode = EXIT.ok;
+  for (const value of [null, ...values]) {
+    const progress = new Progress(stderr, recording.segments);
+    const setting = value === null ? null : settingOf(`${knob.placeOf(check)}=${value}`);
+    if (setting !== null && !setting.ok) throw new ChangeRefused(sentenceOf(setting));
+    const wanted: readonly Wanted[] = setting === null ? [] : [setting.value.wanted];
+    const { start, end } = args;
+    const counts = new CheckCounts(check, start);
+    const { differences, run } = await whatIfOver(recording, {
+      wanted,
+      start,
+      end,
+      toleranceMs: 0,
+      onProgress: (index) => progress.at(index),
+      onBegin: (state) => {
+        counts.begin(state);
+        const first = state.config?.command.config;
+        if (value === null && first !== undefined) inForce.add(knob.valueOf(first, check));
+      },
+      onFacts: (at, facts) => {
+        if (at > end) return;
+        counts.take(at, facts);
+        for (const fact of facts) {
+          if (value !== null || fact.kind !== 'config') continue;
+          // Of those before the range only the last one was in force in it.
+          if (at < start) inForce.clear();
+          inForce.add(knob.valueOf(fact.config, check));
+        }
+      },
+    });
+    progress.clear();
+    if (run.fault !== null) return `the proof failed, so there is no answer: ${run.fault}`;
+    known = knowledgeOf(run, args);
+    if (run.stateOfB === null) return { known, rows: [], waiting };
+    const config = run.stateOfB.config?.command.config;
+    const named = config?.checks.filter(({ name }) => name === check).length ?? 0;
+    if (config === undefined || named === 0) {
+      throw new ChangeRefused(`there is no check ${check} at the end of the range`);
+    }
+    if (value === null && named > 1) await new Output(stderr).lines([sharedNote(named, args)]);
+    const messages = run.messages.b.filter((message) => isAbout(message, check, args));
+    const isOpen = differences.overdue.some(({ a }) => a !== null && isAbout(a, check, args));
+    if (value !== null && isOpen) waiting.push(value);
+    const notes = [...run.deferred.map(deferredSentence), ...endedSentences(counts)];
+    await new Output(stderr).lines(
+      notes.map((note) => `note: with ${value ?? 'no change'}, ${note}`),
+    );
+    rows.push({
+      value: value ?? knob.valueOf(config, check),
+      isNow: value === null,
+      firings: counts.firings,
+      delivered: deliveredIn(messages),
+      notFired: counts.notFired,
+      longestMs: counts.longestMs,
+      endedDeferred: counts.endedDeferred,
+      delayMs: delayOf(messages),
+    });
+  }
+  if (inForce.size > 1) {
+    const all = [...inForce].join(' and ');
+    await new Output(stderr).lines([
+      `note: the value changed in the range: the first row is what happened with ${all}`,
+    ]);
+  }
+  return { known, rows, waiting };
+}
+
+function sharedNote(checks: number, { check, knob }: TuneArgs): string {
+  const values = knob.isOfCheck ? 'the values are those of the first, and ' : '';
+  return `note: ${checks} checks have the name ${check}: ${values}the alerts of all are counted`;
+}
+
+function endedSentences({ endedDeferred }: CheckCounts): readonly string[] {
+  if (endedDeferred === 0) return [];
+  const why = 'the breach lasted for `for`, and ended before there was room';
+  return [`${counted(endedDeferred, 'deferred alert')} never fired: ${why}`];
+}
+
+function isAbout({ alerts, end, endedAt }: Message, check: string, span: Span): boolean {
+  if (end !== 'delivered' || endedAt < span.start || endedAt > span.end) return false;
+  return alerts.some(({ labels }) =>
+    labels.some((text, i) => {
+      return i % 2 === 0 && text === 'alertname' && labels[i + 1] === check;
+    }),
+  );
+}
+
+function deliveredIn(messages: readonly Message[]): Record<string, number> {
+  const counts = new Map<string, number>();
+  for (const { receiver } of messages) counts.set(receiver, (counts.get(receiver) ?? 0) + 1);
+  return Object.fromEntries([...counts].sort(([a], [b]) => (a < b ? -1 : 1)));
+}
+
+function delayOf(messages: readonly Message[]): number | null {
+  const delays = messages.flatMap(({ decidedAt, endedAt, lives, reason }) => {
+    const life = lives.findLast(({ from }) => from <= decidedAt);
+    return reason === 'first notification' && life !== undefined ? [endedAt - life.breachedAt] : [];
+  });
+  return delays.sort((a, b) => a - b)[delays.length >> 1] ?? null;
+}
+
+function columnsOf({ flag }: Knob): readonly Column<Row>[] {
+  const count = (value: number): string => (value === 0 ? '·' : String(value));
+  return [
+    { title: flag.toUpperCase(), text: ({ value }) => value },
+    { title: 'FIRINGS', text: ({ firings }) => count(firings) },
+    { title: 'NOTIFIED', text: ({ delivered }) => deliveredText(delivered) },
+    { title: 'DELAY', text: ({ delayMs }) => (delayMs === null ? '·' : secondsText(delayMs)) },
+    { title: 'NOT-FIRED', text: ({ notFired }) => count(notFired) },
+    { title: 'LONGEST', text: ({ longestMs }) => (longestMs === 0 ? '·' : secondsText(longestMs)) },
+    { title: 'NOW', text: ({ isNow }) => (isNow ? 'now' : '·') },
+  ];
+}
+
+function deliveredText(delivered: Row['delivered']): string {
+  const texts = Object.entries(delivered).map(([receiver, times]) => `${receiver} ${times}`);
+  return texts.length === 0 ? '·' : texts.join(', ');
+}
+
+function secondsText(ms: number): string {
+  return `${(ms / 1_000).toFixed(1)}s`;
+}

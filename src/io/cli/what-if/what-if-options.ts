@@ -1,0 +1,268 @@
+/** The flags of `tocsin replay` for a what-if, and their meaning in one recording. */
+
+import { existsSync } from 'node:fs';
+import { Option, type Command } from 'commander';
+import type { ApplyConfig } from '../../../commands/config.ts';
+import { parseMatchers } from '../../config/matcher-text.ts';
+import { bad, good, type Parsed } from '../../lib/parsed.ts';
+import { problemText } from '../../config/problems.ts';
+import type { AlertQuery } from '../../replay/timeline/alert-filter.ts';
+import { configurationsOf } from '../../replay/recording/configurations.ts';
+import type { Outage } from '../../replay/what-if/outcome-models.ts';
+import { parsePoint, type Clock, type Point } from '../../replay/recording/point.ts';
+import { entryUpTo } from '../../replay/recording/range.ts';
+import { recordedState, type Recording } from '../../replay/recording/recording.ts';
+import { PageHashes } from '../../snapshots/root.ts';
+import { entries } from '../../../projections/store/table.ts';
+import { pointIn } from '../../replay/recording/written-range.ts';
+import type { Wanted } from '../../replay/what-if/changes.ts';
+import type { OutcomeModel } from '../../replay/what-if/receivers.ts';
+import { durationFlag } from '../shared/flag-values.ts';
+import type { WantedEdit } from './what-if-edits.ts';
+
+export interface WhatIfFlags {
+  readonly whatIf?: string;
+  readonly set?: readonly string[];
+  readonly without?: readonly string[];
+  readonly withSilence?: readonly string[];
+  readonly outcomes?: string;
+  /** Milliseconds. */
+  readonly warmUp?: number;
+  readonly senders?: 'all';
+  readonly failIfLost?: true;
+  /** Only notifications of this receiver, and those with this word in an alert, a group or a reason. */
+  readonly receiver?: string;
+  readonly text?: string;
+  readonly alert?: AlertQuery;
+}
+
+const several = (text: string, before: readonly string[] = []): readonly string[] => [
+  ...before,
+  text,
+];
+
+export function whatIfOptions(): readonly Option[] {
+  return [
+    new Option(
+      '--what-if <file[@point]>',
+      'compare with what another configuration would have done',
+    ),
+    new Option(
+      '--set <path=value>',
+      'what if: one value, such as checks.HighCpu.for=30s',
+    ).argParser(several),
+    new Option(
+      '--without <thing>',
+      'what if: without silence:ID, config:N, inhibition:N, interval:NAME, …',
+    ).argParser(several),
+    new Option('--with-silence <matchers@from..to>', 'what if: with one silence more').argParser(
+      several,
+    ),
+    new Option('--outcomes <model>', 'what if: recorded, ideal, or down:RECEIVER@FROM..TO'),
+    new Option('--warm-up <duration>', 'what if: begin so long before the range').argParser(
+      durationFlag,
+    ),
+    new Option(
+      '--senders <all>',
+      'what if: count integrations that this build cannot send',
+    ).choices(['all']),
+    new Option('--fail-if-lost', 'what if: exit 1 only when an alert would reach nobody any more'),
+  ];
+}
+
+const PARTS = ['whatIf', 'set', 'without', 'withSilence', 'outcomes'] as const;
+
+/**
+ * Whether the flags request a what-if. Ends the program if flags that need one are given without
+ * it.
+ */
+export function isWhatIf(flags: WhatIfFlags, command: Command): boolean {
+  if (PARTS.some((part) => flags[part] !== undefined)) return true;
+  const [flag] = (['warmUp', 'senders', 'failIfLost'] as const).filter(
+    (each) => flags[each] !== undefined,
+  );
+  if (flag === undefined) return false;
+  const name = flag.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
+  return command.error(
+    `error: --${name} goes with --what-if, --set, --without, --with-silence or --outcomes`,
+  );
+}
+
+export interface Asked {
+  readonly wanted: readonly Wanted[];
+  readonly edits: readonly WantedEdit[];
+  readonly model: OutcomeModel;
+  readonly outages: readonly Outage[];
+}
+
+/** What the flags mean in this recording. */
+export async function askedIn(
+  recording: Recording,
+  flags: WhatIfFlags,
+  clock: Clock,
+): Promise<Parsed<Asked>> {
+  // What reads configurations is loaded where one is asked for: every replay has these flags.
+  const { leavingOut, settingOf } = await import('./what-if-edits.ts');
+  const wanted: Wanted[] = [];
+  const edits: WantedEdit[] = [];
+  if (flags.whatIf !== undefined) {
+    const file = await fileOf(recording, flags.whatIf, clock);
+    if (!file.ok) return file;
+    wanted.push(file.value);
+  }
+  for (const text of flags.without ?? []) {
+    const isEdit = !/^(config|silence):/.test(text);
+    const left = isEdit ? leavingOut(text) : await recordedThing(recording, text, clock);
+    if (!left.ok) return left;
+    if ('wanted' in left.value) edits.push(left.value);
+    else wanted.push(left.value);
+  }
+  for (const text of flags.set ?? []) {
+    const setting = settingOf(text);
+    if (!setting.ok) return setting;
+    edits.push(setting.value);
+  }
+  for (const text of flags.withSilence ?? []) {
+    const silence = await silenceOf(recording, text, clock);
+    if (!silence.ok) return silence;
+    wanted.push(silence.value);
+  }
+  const outcomes = await outcomesOf(recording, flags.outcomes ?? 'recorded', clock);
+  if (!outcomes.ok) return outcomes;
+  return good({
+    wanted: [...wanted, ...edits.map((each) => each.wanted)],
+    edits,
+    ...outcomes.value,
+  });
+}
+
+/** `FILE` or `FILE@POINT`; a file may have an @ in its name. */
+async function fileOf(recording: Recording, text: string, clock: Clock): Promise<Parsed<Wanted>> {
+  const [, before = '', point] = /^(.+?)@(@?[^@]+)$/.exec(text) ?? [];
+  const isWhole = point === undefined || existsSync(text);
+  const file = isWhole ? text : before;
+  const { readConfigFile } = await import('../../config/files/file.ts');
+  const read = await readConfigFile({ file }, '--what-if');
+  if (!read.ok) return bad(read.problems.map(problemText).join('\n'));
+  const from = isWhole ? good(null) : await timeOf(recording, point, clock);
+  if (!from.ok) return from;
+  const command: ApplyConfig = { kind: 'config', ...read.command };
+  return good({ kind: 'config', command, from: from.value, text: file });
+}
+
+/** `config:N` and `silence:ID`. */
+async function recordedThing(
+  recording: Recording,
+  text: string,
+  clock: Clock,
+): Promise<Parsed<Wanted>> {
+  if (text.startsWith('config:')) return configurationOf(recording, text);
+  const written = parsePoint(text, clock);
+  if (!written.ok) return written;
+  const found = await pointIn(recording, written.value);
+  const id = text.slice('silence:'.length);
+  const isKnown = found.ok || (await isOneBeforeLog(recording, id));
+  return isKnown ? good({ kind: 'without silence', id }) : found;
+}
+
+/** Whether exactly one silence of the first state of a log whose start is gone has such an id. */
+async function isOneBeforeLog(recording: Recording, id: string): Promise<boolean> {
+  const logFrom = recording.segments[0] ?? 1;
+  const first = recording.manifests.find(({ index }) => index >= logFrom - 1);
+  if (logFrom === 1 || first === undefined) return false;
+  const state = await recordedState(recording, first, new PageHashes(), ['silences']);
+  if (typeof state === 'string') return false;
+  return [...entries(state.silences)].filter(([key]) => key.startsWith(id)).length === 1;
+}
+
+/** The configuration of this number or, where there are not so many, that of the entry with this index. */
+async function configurationOf(recording: Recording, text: string): Promise<Parsed<Wanted>> {
+  const wanted = Number(text.slice('config:'.length));
+  let before: ApplyConfig | null = null;
+  let byIndex: Parsed<Wanted> | null = null;
+  let count = 0;
+  for await (const { command, index, number } of configurationsOf(recording, { damages: [] })) {
+    const found: Parsed<Wanted> =
+      before === null && (recording.segments[0] ?? 1) > 1
+        ? bad(`the configuration before ${text} is not in this log`, 'name its file with --what-if')
+        : good({ kind: 'without config', index, before });
+    if (number === wanted) return found;
+    if (index === wanted) byIndex = found;
+    before = { kind: 'config', ...command };
+    count = number;
+  }
+  if (byIndex !== null) return byIndex;
+  return bad(
+    `there is no ${text}: the log holds config:1 to config:${count}`,
+    'tocsin config log lists them',
+  );
+}
+
+async function silenceOf(
+  recording: Recording,
+  text: string,
+  clock: Clock,
+): Promise<Parsed<Wanted>> {
+  const span = await spanOf(recording, text, clock);
+  if (!span.ok) return span;
+  const matchers = parseMatchers(span.value.before, false);
+  if (!matchers.ok) return matchers;
+  return good({
+    kind: 'with silence',
+    matchers: matchers.value,
+    from: span.value.from,
+    to: span.value.to,
+  });
+}
+
+async function outcomesOf(
+  recording: Recording,
+  text: string,
+  clock: Clock,
+): Promise<Parsed<Pick<Asked, 'model' | 'outages'>>> {
+  if (text === 'recorded' || text === 'ideal') return good({ model: text, outages: [] });
+  if (!text.startsWith('down:')) {
+    return bad(
+      `"${text}" is not a model of receivers`,
+      'write recorded, ideal, or down:RECEIVER@FROM..TO',
+    );
+  }
+  const span = await spanOf(recording, text.slice('down:'.length), clock);
+  if (!span.ok) return span;
+  const { before: receiver, from, to: until } = span.value;
+  return good({ model: 'down', outages: [{ receiver, from, until }] });
+}
+
+/** `WHAT@FROM..TO`, with both ends as points. */
+async function spanOf(
+  recording: Recording,
+  text: string,
+  clock: Clock,
+): Promise<Parsed<{ readonly before: string; readonly from: number; readonly to: number }>> {
+  const [, before, first, last] = /^(.+?)@(@?[^@]+?)\.\.(@?[^@]+)$/.exec(text) ?? [];
+  if (before === undefined || first === undefined || last === undefined) {
+    return bad(`"${text}" has no time`, 'write …@FROM..TO, such as team@12:00..12:30');
+  }
+  const from = await timeOf(recording, first, clock);
+  if (!from.ok) return from;
+  const to = await timeOf(recording, last, clock);
+  if (!to.ok) return to;
+  if (to.value <= from.value) return bad(`"${text}" ends before it begins`, 'exchange both ends');
+  return good({ before, from: from.value, to: to.value });
+}
+
+async function timeOf(recording: Recording, text: string, clock: Clock): Promise<Parsed<number>> {
+  const written = parsePoint(text, clock);
+  if (!written.ok) return written;
+  const point = await pointIn(recording, written.value);
+  return point.ok ? timeAt(recording, point.value) : point;
+}
+
+/** The time of a point of this log, in epoch milliseconds. */
+export async function timeAt(recording: Recording, point: Point): Promise<Parsed<number>> {
+  if (point.kind === 'time') return good(point.at);
+  const entry = await entryUpTo(recording, point);
+  return entry === null
+    ? bad(`the time of entry ${point.index} is not in this log`, 'name a time')
+    : good(entry.at);
+}

@@ -1,0 +1,250 @@
+/** What a what-if prints: its proof, one line for each receiver, and one for each message that would differ. */
+
+import type { WhatIfDocument } from '../../api/what-if.ts';
+import { spanText, timeText, timeTextIn } from '../../lib/time/time-text.ts';
+import { deferredSentence, deferredText, lacksMemory } from '../../replay/what-if/deferrals.ts';
+import type { Differences } from '../../replay/what-if/differences.ts';
+import type { RecordedReceivers } from '../../replay/what-if/receivers.ts';
+import type { WhatIf } from '../../replay/what-if/what-if.ts';
+import {
+  cellLines,
+  tableLines,
+  terminalLines,
+  terminalWidth,
+  type Column,
+  type Format,
+} from '../shared/render-table.ts';
+import type { Span } from './what-if-run.ts';
+
+type Page = WhatIfDocument['pages'][number];
+type ReceiverLine = WhatIfDocument['receivers'][number];
+
+/** Sentences about the assumptions of the result. */
+export function proofLines({ change, proof }: WhatIfDocument): readonly string[] {
+  const { firstDifference: first, nullRoots } = proof;
+  const changed = change.map(({ text }) => text).join(', ');
+  const roots =
+    nullRoots.compared === 0
+      ? 'there is no snapshot to compare with'
+      : `B without the change is the record: ${nullRoots.matched} of ${nullRoots.compared} roots`;
+  const difference =
+    first === null
+      ? 'nothing is decided otherwise'
+      : `first difference at ${first.index}, ${first.at}${first.group === '' ? '' : `, group ${first.group}`}`;
+  return [
+    `A is what happened; B is A ${changed === '' ? 'once more' : changed}`,
+    `proof: ${roots}; ${difference}`,
+  ];
+}
+
+/** A sentence of the document, whose times are UTC, with the times of a zone. */
+export function inZone(sentence: string, zone: string | null): string {
+  return sentence.replace(/\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z/g, (time) => {
+    const at = Date.parse(time);
+    return at > 0 ? timeTextIn(at, zone) : time;
+  });
+}
+
+interface Shown {
+  readonly format: Format;
+  /** Of the times in tables; null is UTC. */
+  readonly zone: string | null;
+  /** The number of notifications for which one side still waits at the end. */
+  readonly overdue: number;
+  /** Whether all of the range is known. */
+  readonly isKnown: boolean;
+}
+
+export function reportLines(document: WhatIfDocument, shown: Shown): readonly string[] {
+  const { format, zone } = shown;
+  switch (format) {
+    case 'json':
+      return [JSON.stringify(document, null, 2)];
+    case 'jsonl':
+      return document.pages.map((page) => JSON.stringify(page));
+    case 'csv':
+    case 'md':
+      return cellLines(pageColumns(zone), document.pages, format);
+    case 'table':
+    case 'wide': {
+      const width = format === 'table' ? terminalWidth() : undefined;
+      const pages = terminalLines(pageColumns(zone), document.pages, width);
+      return [
+        ...(document.receivers.length === 0
+          ? []
+          : [...tableLines(RECEIVERS, document.receivers), '']),
+        ...(document.pages.length === 0 ? [] : [...pages, '']),
+        verdict(document, shown),
+      ];
+    }
+  }
+}
+
+/** The document with the notifications that have a word in their description. */
+export function filtered(document: WhatIfDocument, text = ''): WhatIfDocument {
+  const word = text.toLowerCase();
+  const pages = document.pages.filter((page) => JSON.stringify(page).toLowerCase().includes(word));
+  return { ...document, pages };
+}
+
+const count = (value: number): string => (value === 0 ? '·' : String(value));
+
+const RECEIVERS: readonly Column<ReceiverLine>[] = [
+  { title: 'RECEIVER', text: ({ name }) => name },
+  { title: 'A', text: ({ a }) => String(a) },
+  { title: 'B', text: ({ b }) => String(b) },
+  { title: 'ONLY-A', text: ({ onlyA }) => count(onlyA) },
+  { title: 'ONLY-B', text: ({ onlyB }) => count(onlyB) },
+  { title: 'EARLIER-B', text: ({ earlierB }) => count(earlierB) },
+  { title: 'LATER-B', text: ({ laterB }) => count(laterB) },
+];
+
+const pageColumns = (zone: string | null): readonly Column<Page>[] => [
+  { title: 'TIME', text: ({ at }) => inZone(at, zone) },
+  { title: 'WHAT', text: ({ what }) => what },
+  { title: 'WHO', text: ({ integration }) => integration },
+  { title: 'ALERTS', text: sidesText },
+  { title: 'BECAUSE', text: (page) => inZone(becauseText(page), zone) },
+];
+
+/** Alerts that a line names: the first ones identify the rest. */
+const NAMES_MAX = 3;
+
+/** The alerts of both sides, where they differ. */
+function sidesText(page: Page): string {
+  const { a, b } = page;
+  if (a === null || b === null || onlyTexts(page).length === 0) return alertsText(page);
+  return `A: ${alertsText(a)} / B: ${alertsText(b)}`;
+}
+
+function onlyTexts({ a, b }: Page): readonly string[] {
+  return Object.entries({ A: a, B: b }).flatMap(([name, side]) => {
+    const text = alertsText(side?.only ?? { firing: [], resolved: [] });
+    return text === '' ? [] : [`only in ${name}: ${text}`];
+  });
+}
+
+function alertsText({ firing, resolved }: Pick<Page, 'firing' | 'resolved'>): string {
+  const parts = [namesText(firing, 'firing'), namesText(resolved, 'resolved')];
+  return parts.filter((part) => part !== '').join('; ');
+}
+
+function namesText(names: readonly string[], what: string): string {
+  if (names.length === 0) return '';
+  const counts = new Map<string, number>();
+  for (const name of names) counts.set(name, (counts.get(name) ?? 0) + 1);
+  // Pushed alerts of one name differ in labels that the name does not have.
+  const all = Array.from(counts, ([name, times]) => (times === 1 ? name : `${name} ×${times}`));
+  const shown = all.slice(0, NAMES_MAX).join(', ');
+  const more = all.length > NAMES_MAX ? ` and ${all.length - NAMES_MAX} more` : '';
+  return `${shown}${more} ${what}`;
+}
+
+function becauseText(page: Page): string {
+  const { a, b, because, deltaMs } = page;
+  // Of two messages the later one needs a reason.
+  const told = because.filter((each) => deltaMs === null || (each.a === null) === deltaMs >= 0);
+  const sentences = told.map((each) => (each.a === null ? `B: ${each.b ?? ''}` : `A: ${each.a}`));
+  sentences.unshift(...onlyTexts(page));
+  if (deltaMs !== null && Math.abs(deltaMs) >= 1_000) {
+    const from = b?.deliveredFrom ?? null;
+    const away = spanText(Math.abs(deltaMs));
+    const known =
+      from === null ? '' : `, or as early as ${from}: nobody knows when the receiver was back`;
+    sentences.unshift(`${away} ${deltaMs < 0 ? 'sooner' : 'later'}${known}`);
+  }
+  if (a !== null && b === null) sentences.unshift(`A: ${a.reason}`);
+  if (b !== null && a === null) sentences.unshift(`B: ${b.reason}`);
+  return sentences.join('; ');
+}
+
+function verdict(
+  { deferred, lost, outcomes, pages, receivers }: WhatIfDocument,
+  { isKnown, overdue }: Shown,
+): string {
+  const sum = (side: 'a' | 'b'): number => receivers.reduce((total, each) => total + each[side], 0);
+  const none =
+    isKnown && !deferred.some(lacksMemory)
+      ? 'nothing would differ'
+      : 'whether anything would differ is not known';
+  const parts = [
+    `notifications: ${sum('a')} in A, ${sum('b')} in B`,
+    ...(pages.length + overdue === 0 ? [none] : []),
+    ...(pages.length === 0 ? [] : [`${pages.length} would differ`]),
+    ...(overdue === 0 ? [] : [`${overdue} would come later on one side, or never`]),
+    ...(lost.length === 0
+      ? []
+      : [`${lost.length} of A about alerts of which nobody would be notified`]),
+    ...deferred.map(deferredText),
+    ...(outcomes.modelled === 0 ? [] : [`${triesText(outcomes.modelled)} modelled`]),
+  ];
+  return parts.join('; ');
+}
+
+function triesText(tries: number): string {
+  return tries === 1 ? '1 try is' : `${tries} tries are`;
+}
+
+/** The log ends before one side has decided what the other one has. */
+export function undecidedOf({ undecided }: Differences): readonly string[] {
+  if (undecided === 0) return [];
+  return [
+    `${undecided} notifications at the end of the log are not compared: one side decides later`,
+  ];
+}
+
+/** What cannot be known from a log, as far as it matters here. */
+export function unknownOf(
+  { carried, deferred, replay, rootOfB, stateOfB }: WhatIf,
+  receivers: RecordedReceivers,
+  { end, start: from }: Span,
+): readonly string[] {
+  // The time before the first entry of a cluster has no entries to name.
+  const parts = replay.unknownOfAll.filter(({ to }) => to !== 0);
+  const sentences = parts.map((each) => {
+    const until = each.to === null ? 'on' : `to ${each.to}`;
+    return `the state is not known from entry ${each.from} ${until} (${each.cause}): nothing is compared there`;
+  });
+  if (end < replay.knownAt) {
+    sentences.push(
+      `the range ends before what is known, which begins at ${timeText(replay.knownAt)}`,
+    );
+  }
+  if (from > replay.endedAt) {
+    sentences.push(
+      `the range begins after what is known, which ends at ${timeText(replay.endedAt)}`,
+    );
+  }
+  if (from !== -Infinity && replay.knownAt > from) {
+    sentences.push(`B begins at ${timeText(replay.knownAt)}, where the state is known first`);
+  }
+  if (carried > 0) {
+    const began = timeText(replay.knownAt);
+    const hasEarlier = replay.tally.firstIndex > replay.logFrom && parts.length === 0;
+    const hint = hasEarlier ? 'a longer --warm-up begins earlier' : 'no earlier state is known';
+    sentences.push(
+      `${carried} notifications of A are about alerts that fired already when B began (${began}), and fire in B ` +
+        `whatever would have changed that: ${hint}`,
+    );
+  }
+  sentences.push(...deferred.map(deferredSentence));
+  const [a, b] = [replay.state?.config?.command.config, stateOfB?.config?.command.config];
+  const polled = new Set(a?.monitors.map(({ name }) => name));
+  const others = (b?.monitors ?? []).filter(({ name }) => !polled.has(name));
+  if (others.length > 0) {
+    const names = others.map(({ name }) => name).join(', ');
+    sentences.push(`what these monitors would have read is not recorded: ${names}`);
+  }
+  if ((b?.timeIntervals.length ?? 0) > 0) {
+    sentences.push(`time intervals go by the rules of time zones of Node.js ${process.version}`);
+  }
+  if (receivers.assumed > 0) {
+    const isWhole = replay.tally.firstIndex === 1 && parts.length === 0 && end === Infinity;
+    const untried = isWhole ? 'never tried' : 'not tried in the replayed part of the log';
+    sentences.push(
+      `${triesText(receivers.assumed)} to an integration that was ${untried}, and counted as delivered`,
+    );
+  }
+  if (rootOfB === null) sentences.push('the state is not known anywhere in the range');
+  return sentences;
+}

@@ -1,0 +1,109 @@
+/** One what-if over a range, for the commands that make several of them. */
+
+import { INTEGRATION_TYPES } from '../../config/sections/receivers.ts';
+import { good, type Parsed } from '../../lib/parsed.ts';
+import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
+import { localTimeIn } from '../../lib/time/local-time.ts';
+import type { AlertFilter } from '../../replay/timeline/alert-filter.ts';
+import type { Recording } from '../../replay/recording/recording.ts';
+import { touches } from '../../replay/recording/unknown.ts';
+import type { Wanted } from '../../replay/what-if/changes.ts';
+import type { Differences } from '../../replay/what-if/differences.ts';
+import { IdealReceivers, RecordedReceivers } from '../../replay/what-if/receivers.ts';
+import { warmUpOf } from '../../replay/what-if/warm-up.ts';
+import { WhatIf, type WhatIfModules } from '../../replay/what-if/what-if.ts';
+import { clampNotes, rangeIn, type WrittenRange } from '../../replay/recording/written-range.ts';
+import type { Output } from '../shared/render-output.ts';
+import type { Asked } from './what-if-options.ts';
+import { timeAt } from './what-if-options.ts';
+
+/** Epoch milliseconds; infinite where the range has no end. */
+export interface Span {
+  readonly start: number;
+  readonly end: number;
+}
+
+export interface WhatIfRun extends Span, Pick<WhatIfModules, 'onBegin' | 'onFacts'> {
+  readonly wanted: readonly Wanted[];
+  /** What was recorded, when left out. */
+  readonly outcomes?: Pick<Asked, 'model' | 'outages'>;
+  /** Milliseconds; as long as the configurations wait, when left out. */
+  readonly warmUpMs?: number | undefined;
+  readonly toleranceMs: number;
+  readonly isEverySender?: boolean;
+  /** Only notifications to this receiver, and about these alerts, are compared. */
+  readonly receiver?: string | undefined;
+  readonly alertFilter?: AlertFilter | undefined;
+  readonly onProgress: (index: number) => void;
+}
+
+export interface WhatIfResult {
+  readonly run: WhatIf;
+  readonly differences: Differences;
+  readonly receivers: RecordedReceivers;
+}
+
+export async function whatIfOver(recording: Recording, asked: WhatIfRun): Promise<WhatIfResult> {
+  const { end, onBegin, onFacts, onProgress, outcomes, start, toleranceMs, wanted } = asked;
+  const receivers =
+    outcomes?.model === 'ideal' ? new IdealReceivers() : new RecordedReceivers(outcomes?.outages);
+  const run = new WhatIf(
+    recording,
+    {
+      wanted,
+      from: start,
+      to: end,
+      warmUpMs: asked.warmUpMs ?? (await warmUpOf(recording, start, wanted)),
+      toleranceMs,
+      senders: asked.isEverySender === true ? new AllSenders() : INTEGRATION_TYPES,
+      receiver: asked.receiver,
+      alertFilter: asked.alertFilter,
+      onProgress,
+    },
+    { localTimeIn, receivers, onBegin, onFacts },
+  );
+  return { run, differences: await run.run(), receivers };
+}
+
+export const NOT_WHOLE =
+  'unknown: part of the range is not known, and nothing is counted there: tocsin replay says which';
+
+export const STILL_WAITS =
+  'a notification still waits (for, group_wait) at the end: it comes later, or never';
+
+/** `ok` if all of the range was read and is known; otherwise the exit code. */
+export function knowledgeOf({ replay }: WhatIf, { end, start }: Span): ExitCode {
+  if (replay.damages.length > 0) return EXIT.corrupt;
+  if (replay.unreadable.length > 0 || replay.proof.differences.length > 0) return EXIT.refused;
+  // The replay reads more than the range, so it may find entries where the range has none.
+  if (end < replay.knownAt || start > replay.endedAt) return EXIT.unknown;
+  const range = {
+    from: start === -Infinity ? null : ({ kind: 'time', at: start } as const),
+    to: end === Infinity ? null : ({ kind: 'time', at: end } as const),
+  };
+  return replay.unknownOfAll.some((each) => touches(range, each)) ? EXIT.unknown : EXIT.ok;
+}
+
+/** Every type counts as one that can be sent. */
+class AllSenders extends Set<string> {
+  override has(): boolean {
+    return true;
+  }
+}
+
+/** A range as times. */
+export async function spanOf(
+  recording: Recording,
+  written: WrittenRange,
+  talk: Output,
+): Promise<Parsed<Span>> {
+  const range = await rangeIn(recording, written);
+  if (!range.ok) return range;
+  await talk.lines(clampNotes(written, range.value));
+  const { from, to } = range.value;
+  const start = from === null ? null : await timeAt(recording, from);
+  if (start !== null && !start.ok) return start;
+  const end = to === null ? null : await timeAt(recording, to);
+  if (end !== null && !end.ok) return end;
+  return good({ start: start?.value ?? -Infinity, end: end?.value ?? Infinity });
+}

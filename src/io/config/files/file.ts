@@ -1,0 +1,166 @@
+/**
+ * A configuration from the disk: reads the file and the files of its templates.
+ *
+ * Promise: an unreadable file is a problem with a hint, like any other; the function never throws.
+ */
+
+import { open, type FileHandle } from 'node:fs/promises';
+import { dirname } from 'node:path';
+import type { TemplateFile } from '../../../commands/config.ts';
+import { LIMITS } from '../../../commands/limits.ts';
+import { decodeText } from '../../lib/text/text.ts';
+import { warnOfUnreadable } from './named-files.ts';
+import type { Problem } from '../problems.ts';
+import { BadPattern, matchingPaths, resolved } from './file-glob.ts';
+import {
+  readConfig,
+  refused,
+  whyUnfit,
+  type ReadConfig,
+  type ReadConfigOptions,
+  type TemplatePattern,
+} from '../read.ts';
+import { checkTemplateFiles } from '../sections/templates.ts';
+
+/** `flag` is the command-line flag that names the file. */
+export async function readConfigFile(
+  options: ReadConfigOptions,
+  flag = '--config',
+): Promise<ReadConfig> {
+  const text = await readConfigText(options.file, flag);
+  if (!text.ok) return { ok: false, problems: [text.problem] };
+  const read = readConfig(text.value, options);
+  if (!read.ok) return read;
+  const { file } = options;
+  const folder = dirname(file);
+  const found = await readTemplates(file, read.templates);
+  const checked = await checkTemplateFiles(found.files, read.texts, file);
+  // Template names are relative to the configuration; an editor opens paths relative to its own
+  // folder.
+  const names = new Set(found.files.map(({ name }) => name));
+  const located = (each: Problem): Problem =>
+    names.has(each.file) ? { ...each, file: resolved(each.file, folder) } : each;
+  const problems = [...found.problems, ...checked.problems.map(located)];
+  if (problems.length > 0) return { ok: false, problems };
+  const command =
+    found.files.length === 0 ? read.command : { ...read.command, templates: found.files };
+  const unfit = whyUnfit(command);
+  if (unfit !== null) return refused(file, unfit);
+  const warnings = [
+    ...read.warnings,
+    ...(await warnOfUnreadable(read.files, { file, folder })),
+    ...found.warnings,
+    ...checked.warnings.map(located),
+  ];
+  return { ...read, command, warnings };
+}
+
+export type ConfigText =
+  | { readonly ok: true; readonly value: string }
+  /** `lossy` is the text with U+FFFD for bytes that are not UTF-8, if that is the only problem. */
+  | { readonly ok: false; readonly problem: Problem; readonly lossy?: string | undefined };
+
+/** The text of a file that `flag` names. */
+export async function readConfigText(
+  file: string,
+  flag: string,
+  bytesMax: number = LIMITS.configText,
+): Promise<ConfigText> {
+  let handle: FileHandle | undefined;
+  try {
+    handle = await open(file, 'r');
+    // Reads one byte more than the limit, because the size that the file system reports can be
+    // wrong.
+    const buffer = new Uint8Array(bytesMax + 1);
+    const length = await readInto(handle, buffer);
+    if (length > bytesMax) {
+      return problem(file, `is larger than ${bytesMax} bytes`, 'is it a configuration file?');
+    }
+    const text = decodeText(buffer.subarray(0, length));
+    if (text.ok) return text;
+    const { column, hint, line, lossy, message } = text;
+    return { ok: false, problem: { file, line, column, path: '', message, hint }, lossy };
+  } catch (error) {
+    return unreadable(file, flag, error as NodeJS.ErrnoException);
+  } finally {
+    await handle?.close();
+  }
+}
+
+async function readInto(handle: FileHandle, buffer: Uint8Array): Promise<number> {
+  let length = 0;
+  for (;;) {
+    const { bytesRead } = await handle.read(buffer, length, buffer.length - length);
+    length += bytesRead;
+    if (bytesRead === 0 || length === buffer.length) return length;
+  }
+}
+
+function unreadable(file: string, flag: string, error: NodeJS.ErrnoException): ConfigText {
+  switch (error.code) {
+    case 'ENOENT':
+      return problem(file, 'there is no such file', `check the path given with ${flag}`);
+    case 'EISDIR':
+      return problem(file, 'is a folder, not a file', 'name the file in it');
+    case 'EACCES':
+      return problem(file, 'may not be read by this user', 'check its owner and mode');
+    default:
+      return problem(file, `cannot be read: ${error.message}`, '');
+  }
+}
+
+function problem(file: string, message: string, hint: string): ConfigText {
+  return { ok: false, problem: { file, line: 1, column: 1, path: '', message, hint } };
+}
+
+interface FoundTemplates {
+  readonly files: readonly TemplateFile[];
+  readonly problems: readonly Problem[];
+  readonly warnings: readonly Problem[];
+}
+
+/**
+ * The files that the patterns match, in the order in which their definitions override each other.
+ */
+async function readTemplates(
+  file: string,
+  patterns: readonly TemplatePattern[],
+): Promise<FoundTemplates> {
+  const folder = dirname(file);
+  const texts = new Map<string, string>();
+  const problems: Problem[] = [];
+  const warnings: Problem[] = [];
+  for (const { pattern, ...place } of patterns) {
+    const at = (message: string, hint: string): Problem => ({ file, ...place, message, hint });
+    const paths = await pathsOf(pattern, folder);
+    if (typeof paths === 'string') problems.push(at(paths, 'write \\[ for a [ in a name'));
+    else if (paths.length === 0) {
+      const hint = 'the path is relative to the folder of the configuration file';
+      warnings.push(at(`"${pattern}" matches no file`, hint));
+    }
+    for (const path of typeof paths === 'string' ? [] : paths) {
+      if (texts.size > LIMITS.templateFiles) break;
+      const read = await readConfigText(resolved(path, folder), 'templates', LIMITS.templateText);
+      // Alertmanager takes a template in any encoding, and one damaged word must not stop a start.
+      const text = read.ok ? read.value : read.lossy;
+      if (!read.ok && !texts.has(path))
+        (text === undefined ? problems : warnings).push(read.problem);
+      if (text === undefined) continue;
+      // A file that two patterns match is applied at its last position.
+      texts.delete(path);
+      texts.set(path, text);
+    }
+  }
+  const files = [...texts].map(([name, text]) => ({ name, text }));
+  return { files, problems, warnings };
+}
+
+/** The paths that a pattern matches, or the problem with the pattern. */
+async function pathsOf(pattern: string, folder: string): Promise<readonly string[] | string> {
+  try {
+    return await matchingPaths(pattern, folder);
+  } catch (error) {
+    if (error instanceof BadPattern) return error.message;
+    throw error;
+  }
+}

@@ -1,0 +1,63 @@
+/**
+ * The files of secrets and certificates that receivers and monitors name: they are read for each
+ * notification or poll.
+ */
+
+import { access, constants } from 'node:fs/promises';
+import { isFields } from '../fields.ts';
+import { resolved } from './file-glob.ts';
+import { pathText, type Path, type Problem } from '../problems.ts';
+import type { Reader } from '../reader.ts';
+import { Scalar, type Place, type Value } from './yaml.ts';
+
+/** The name of a file, and its place in the configuration. */
+export interface NamedFile extends Place {
+  readonly name: string;
+  readonly path: string;
+}
+
+/** Settings end in `_file`; `http_headers` have lists of `files`. */
+export function readNamedFiles(reader: Reader): readonly NamedFile[] {
+  const files: NamedFile[] = [];
+  const walk = (value: Value, path: Path, isFile: boolean): void => {
+    if (value instanceof Scalar) {
+      const { text: name } = value;
+      if (isFile && name !== '')
+        files.push({ name, path: pathText(path), ...reader.placeOf(path) });
+    } else if (isFields(value)) {
+      for (const [key, inner] of Object.entries(value)) {
+        const namesFiles =
+          key.endsWith('_file') || (key === 'files' && path.includes('http_headers'));
+        walk(inner, [...path, key], namesFiles);
+      }
+    } else if (value !== null) {
+      for (const [i, inner] of value.entries()) walk(inner, [...path, i], isFile);
+    }
+  };
+  for (const section of ['global', 'receivers', 'monitors'] as const) {
+    walk(reader.sections[section] ?? null, [section], false);
+  }
+  return files;
+}
+
+/**
+ * A warning for each file that this process cannot read; it is not an error, because another member
+ * may be able to read it, and the file may be created later.
+ */
+export async function warnOfUnreadable(
+  files: readonly NamedFile[],
+  { file, folder }: { readonly file: string; readonly folder: string },
+): Promise<readonly Problem[]> {
+  const warnings: Problem[] = [];
+  for (const { name, ...place } of files) {
+    try {
+      await access(resolved(name, folder), constants.R_OK);
+    } catch (error) {
+      const { code = 'unreadable' } = error as NodeJS.ErrnoException;
+      const message = `${resolved(name, folder)} cannot be read here (${code})`;
+      const hint = `each member reads it when it ${place.path.startsWith('monitors') ? 'polls' : 'notifies'}`;
+      warnings.push({ file, ...place, message, hint });
+    }
+  }
+  return warnings;
+}

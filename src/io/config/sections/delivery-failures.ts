@@ -1,0 +1,82 @@
+/**
+ * `delivery_failures`: one receiver is notified when notifications to an integration of another one
+ * fail.
+ *
+ * Promise: the section becomes a check and a route like any other, so that grouping, silences,
+ * repeats and resolved notifications work as for other alerts. The fold gives the check its
+ * readings.
+ */
+
+import type { Check, Config } from '../../../commands/config.ts';
+import { annotationsFrom, labelsFrom } from '../../../commands/labels.ts';
+import { LIMITS } from '../../../commands/limits.ts';
+import { FAILURES_SERIES } from '../../../projections/tables/failures.ts';
+import { MINUTE_MS } from '../../lib/time/durations.ts';
+import { duration, fields, maybe, name, text } from '../fields.ts';
+import { missingName } from '../nearest.ts';
+import type { Reader } from '../reader.ts';
+
+const SECTION = 'delivery_failures';
+const ALERT_NAME = 'TocsinDeliveryFailing';
+const AFTER_MS = 5 * MINUTE_MS;
+
+export const deliveryFailuresFields = maybe(
+  fields({
+    receiver: name(LIMITS.name),
+    after: maybe(duration),
+    severity: maybe(text(LIMITS.labelValue)),
+  }),
+);
+
+/**
+ * The configuration with the check and the route of the section; the same one when the file does
+ * not have it.
+ */
+export function withDeliveryFailures(reader: Reader, config: Config): Config {
+  const given = reader.read(deliveryFailuresFields, reader.sections[SECTION], [SECTION]);
+  if (given === undefined) return config;
+  const { after = AFTER_MS, receiver, severity } = given;
+  const receivers = config.receivers.map((each) => each.name);
+  if (!receivers.includes(receiver)) {
+    const { message, hint } = missingName('receiver', receiver, receivers);
+    reader.problem([SECTION, 'receiver'], message, hint);
+  }
+  const taken = config.checks.findIndex((check) => check.name === ALERT_NAME);
+  if (taken >= 0) {
+    const hint = `it is the alert of ${SECTION}: give the check another name`;
+    reader.problem(['checks', taken, 'name'], `the name ${ALERT_NAME} is taken`, hint);
+  }
+  const { route } = config;
+  const own = {
+    ...route,
+    receiver,
+    matchers: [{ name: 'alertname', op: '=', value: ALERT_NAME }] as const,
+    groupBy: ['series'],
+    groupByAll: false,
+    groupWaitMs: 0,
+    routes: [],
+  };
+  return {
+    ...config,
+    checks: [...config.checks, checkFor(after, severity)],
+    route: { ...route, routes: [own, ...route.routes] },
+  };
+}
+
+function checkFor(forMs: number, severity: string | undefined): Check {
+  const bounds = { low: 0, high: 0, recoverLow: 0, recoverHigh: 0, missingMs: 0 };
+  return {
+    name: ALERT_NAME,
+    series: `${FAILURES_SERIES};integration=*`,
+    condition: { kind: 'above', ...bounds },
+    forMs,
+    labels: labelsFrom([
+      ['alertname', ALERT_NAME],
+      ...(severity === undefined ? [] : [['severity', severity] as const]),
+    ]),
+    annotations: annotationsFrom([
+      ['summary', 'Tocsin cannot notify the integration that the label series names'],
+      ['description', 'Every attempt fails. `tocsin status` says since when, and what it answers.'],
+    ]),
+  };
+}

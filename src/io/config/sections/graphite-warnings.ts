@@ -1,0 +1,55 @@
+/** Settings of Graphite monitors, and of checks on their targets, that are valid and have no effect. */
+
+import { globMatches, parseGlob } from '../../../projections/match/glob.ts';
+import { isFields } from '../fields.ts';
+import type { Path } from '../problems.ts';
+import type { Reader } from '../reader.ts';
+import { Scalar } from '../files/yaml.ts';
+
+/** Warns of parameters in the URL that the monitor replaces. `path` is that of `graphite`. */
+export function warnOfQuery(
+  reader: Reader,
+  query: URLSearchParams,
+  from: string,
+  path: Path,
+): void {
+  const at = [...path, 'url'];
+  if (query.getAll('format').some((format) => format !== 'json')) {
+    reader.warning(at, 'its parameter format is replaced by json', 'remove it');
+  }
+  if (query.getAll('from').some((given) => given !== from)) {
+    reader.warning(at, `its parameter from is replaced by ${from}`, 'keep one of them');
+  }
+}
+
+/** Functions that name their result by the text of their call, or of one call for each series. */
+const KEEPS_ITS_TEXT =
+  /^(?:(?:sum|average|min|max|diff|divide|count|multiply)Series|scale|offset|absolute|integral|derivative|nonNegativeDerivative|perSecond)$/;
+
+const ALIAS_HINT =
+  'name the target with alias(TARGET, "my.name") or aliasByNode, and write that name here';
+
+/** Warns of checks whose `series` is a call of a function, which Graphite may name otherwise. */
+export function warnOfExpressions(reader: Reader, targets: ReadonlySet<string>): void {
+  const checks = reader.sections['checks'];
+  if (targets.size === 0 || !Array.isArray(checks)) return;
+  const calls = new Set([...targets].map((target) => target.replaceAll(' ', '')));
+  for (const [value, path] of reader.items(checks, ['checks'])) {
+    const series = isFields(value) ? value['series'] : null;
+    if (!(series instanceof Scalar) || !series.text.includes('(')) continue;
+    const why = calls.has(series.text) ? whyUnmatched(series.text) : null;
+    if (why === null) continue;
+    reader.warning([...path, 'series'], `may never match its target: ${why}`, ALIAS_HINT);
+  }
+}
+
+function whyUnmatched(call: string): string | null {
+  const parsed = parseGlob(call);
+  if (!parsed.ok) return null;
+  if (!globMatches(parsed.glob, call)) {
+    return 'braces and brackets are a choice here, and text in the name that Graphite returns';
+  }
+  const names = call.match(/\w+(?=\()/g) ?? [];
+  const other = names.find((name) => !KEEPS_ITS_TEXT.test(name));
+  return other === undefined ? null : `Graphite gives the result of ${other} a name of its own`;
+}

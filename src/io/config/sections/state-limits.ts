@@ -1,0 +1,52 @@
+/**
+ * `max_series`, `series_expiry`, `max_alerts` and `max_silences`: the limits of the state of the
+ * cluster.
+ *
+ * Promise: a command of a file without these keys has no limits in it, so that defaults may change.
+ */
+
+import type { Check, StateLimits } from '../../../commands/config.ts';
+import { LIMITS } from '../../../commands/limits.ts';
+import { DEFAULT_STATE_LIMITS } from '../../../projections/state-limits.ts';
+import { durationText, MINUTE_MS } from '../../lib/time/durations.ts';
+import { duration, maybe, whole } from '../fields.ts';
+import type { Reader } from '../reader.ts';
+
+const ROWS_MAX = 100_000_000;
+
+/** The keys of the file, at its top level. */
+export const LIMIT_FIELDS = {
+  max_series: maybe(whole(1, LIMITS.seriesIds)),
+  series_expiry: maybe(duration),
+  max_alerts: maybe(whole(1, ROWS_MAX)),
+  max_silences: maybe(whole(1, ROWS_MAX)),
+};
+
+export function readStateLimits(reader: Reader, checks: readonly Check[]): StateLimits | undefined {
+  const read = (key: keyof typeof LIMIT_FIELDS): number | undefined =>
+    reader.read(LIMIT_FIELDS[key], reader.sections[key], [key]);
+  const given = {
+    maxSeries: read('max_series'),
+    seriesExpiryMs: read('series_expiry'),
+    maxAlerts: read('max_alerts'),
+    maxSilences: read('max_silences'),
+  };
+  checkExpiry(reader, given.seriesExpiryMs, checks);
+  const said = Object.entries(given).filter(([, value]) => value !== undefined);
+  if (said.length === 0) return undefined;
+  return { ...DEFAULT_STATE_LIMITS, ...Object.fromEntries(said) };
+}
+
+function checkExpiry(reader: Reader, expiryMs: number | undefined, checks: readonly Check[]): void {
+  if (expiryMs === undefined) return;
+  if (expiryMs < MINUTE_MS) {
+    const hint = 'a series is forgotten only between two of its readings: give an hour or more';
+    reader.problem(['series_expiry'], 'is under a minute', hint);
+  }
+  const patient = checks.find(({ condition }) => condition.missingMs >= expiryMs);
+  if (patient === undefined) return;
+  const { condition, name } = patient;
+  const message = `is not longer than "missing: ${durationText(condition.missingMs)}" of the check ${name}`;
+  const hint = 'its series would be forgotten before it can fire: use a longer time';
+  reader.problem(['series_expiry'], message, hint);
+}

@@ -1,0 +1,164 @@
+/**
+ * The templates of a configuration: the texts of receivers, and the files that `templates` names.
+ *
+ * Promise: a syntax error is a problem with its line, and an undefined template is a warning, when
+ * the configuration is read and not when a notification is sent.
+ */
+
+import { setImmediate } from 'node:timers/promises';
+import type { TemplateFile } from '../../../commands/config.ts';
+import { placeOf } from '../../template/parse/ast.ts';
+import { DEFAULT_TEMPLATES } from '../../template/default-texts.ts';
+import { TemplateError } from '../../template/errors.ts';
+import { surveyOf, type Survey } from '../../template/survey.ts';
+import { INTEGRATIONS } from '../../notify/registry.ts';
+import { Templates } from '../../template/templates.ts';
+import { isFields } from '../fields.ts';
+import { didYouMean } from '../nearest.ts';
+import { pathText, type Path, type Problem } from '../problems.ts';
+import type { Reader } from '../reader.ts';
+import { Scalar, type Fields, type Value } from '../files/yaml.ts';
+
+/** A text of a receiver. */
+export interface ReceiverText extends Pick<Problem, 'line' | 'column' | 'path'> {
+  readonly text: string;
+  readonly isHtml: boolean;
+  /** The templates that it uses from files. */
+  readonly calls: Survey['calls'];
+}
+
+const HTML_TEXT = /\.email_configs\[\d+\]\.html$/;
+
+/** Parses the texts of all integrations that are templates. */
+export function readReceiverTexts(reader: Reader): readonly ReceiverText[] {
+  const texts: ReceiverText[] = [];
+  const read = (value: Value, path: Path): void => {
+    if (value instanceof Scalar) {
+      if (!value.text.includes('{{')) return;
+      const { calls: all, definitions } = surveyed(reader, value.text, path);
+      const calls = all.filter((call) => !definitions.has(call.name));
+      const place = { ...reader.placeOf(path), path: pathText(path) };
+      texts.push({ ...place, text: value.text, isHtml: HTML_TEXT.test(place.path), calls });
+    } else if (isFields(value)) {
+      for (const [key, inner] of Object.entries(value)) read(inner, [...path, key]);
+    } else if (value !== null) {
+      for (const [i, inner] of value.entries()) read(inner, [...path, i]);
+    }
+  };
+  for (const [receiver, at] of itemsOf(reader.sections['receivers'], ['receivers'])) {
+    for (const { schema } of INTEGRATIONS) {
+      const list = `${schema.type}_configs`;
+      for (const [item, path] of itemsOf(receiver[list], [...at, list])) {
+        for (const [key, value] of Object.entries(item)) {
+          const isPlain = key === 'http_config' || schema.plainKeys.includes(key);
+          if (!isPlain) read(value, [...path, key]);
+        }
+      }
+    }
+  }
+  return texts;
+}
+
+/** The items of a list that are maps; other values are reported elsewhere. */
+function itemsOf(value: Value | undefined, path: Path): readonly (readonly [Fields, Path])[] {
+  if (!Array.isArray(value)) return [];
+  return (value as readonly Value[]).flatMap((item, i) =>
+    isFields(item) ? [[item, [...path, i]] as const] : [],
+  );
+}
+
+const NOTHING: Survey = { definitions: new Map(), calls: [] };
+
+function surveyed(reader: Reader, text: string, path: Path): Survey {
+  try {
+    return surveyOf({ name: '', text });
+  } catch (error) {
+    if (!(error instanceof TemplateError)) throw error;
+    const { line, column } = error.place;
+    reader.problem(path, `is not a template: ${error.reason}, at ${line}:${column} of the text`);
+    return NOTHING;
+  }
+}
+
+/** A label that is no template is left out when it is rendered; earlier builds took any text. */
+export function warnOfRouteLabel(reader: Reader, text: string, path: Path): void {
+  try {
+    if (text.includes('{{')) surveyOf({ name: '', text });
+  } catch (error) {
+    if (!(error instanceof TemplateError)) throw error;
+    reader.warning(path, `is not a template, and is left out: ${error.reason}`);
+  }
+}
+
+export interface FoundInFiles {
+  readonly problems: readonly Problem[];
+  readonly warnings: readonly Problem[];
+}
+
+/** Parses the files of templates. `file` is the configuration that has `texts`. */
+export async function checkTemplateFiles(
+  files: readonly TemplateFile[],
+  texts: readonly ReceiverText[],
+  file: string,
+): Promise<FoundInFiles> {
+  const problems: Problem[] = [];
+  const surveys: Survey[] = [];
+  for (const source of [...DEFAULT_TEMPLATES, ...files]) {
+    // A large set takes as long as many heartbeat intervals, so the event loop gets turns in
+    // between.
+    await setImmediate();
+    try {
+      surveys.push(surveyOf(source));
+    } catch (error) {
+      if (!(error instanceof TemplateError)) throw error;
+      problems.push({ ...error.place, path: '', message: error.reason, hint: '' });
+    }
+  }
+  // The definitions of a broken file are unknown.
+  if (problems.length > 0) return { problems, warnings: [] };
+  const warnings = undefinedTemplates(surveys, texts, file);
+  return warnings.length > 0
+    ? { problems, warnings }
+    : { problems: unsafeHtml(surveys, texts, file), warnings };
+}
+
+function undefinedTemplates(
+  surveys: readonly Survey[],
+  texts: readonly ReceiverText[],
+  file: string,
+): readonly Problem[] {
+  const defined = new Set(surveys.flatMap(({ definitions }) => [...definitions.keys()]));
+  const missing = (name: string): Pick<Problem, 'message' | 'hint'> => ({
+    message: `calls the template "${name}", which no file defines`,
+    hint: didYouMean(name, [...defined]) || 'add its file to templates',
+  });
+  const undefinedIn = (some: Survey['calls']) => some.filter(({ name }) => !defined.has(name));
+  const ofTexts = texts.flatMap(({ calls, line, column, path }) =>
+    undefinedIn(calls).map(({ name }) => ({ file, line, column, path, ...missing(name) })),
+  );
+  const ofFiles = undefinedIn(surveys.flatMap(({ calls }) => calls)).map((call) => ({
+    ...placeOf(call),
+    path: '',
+    ...missing(call.name),
+  }));
+  return [...ofTexts, ...ofFiles];
+}
+
+/** Places of mails in which no value is safe. */
+function unsafeHtml(
+  surveys: readonly Survey[],
+  texts: readonly ReceiverText[],
+  file: string,
+): readonly Problem[] {
+  const templates = Templates.of(surveys.map(({ definitions }) => definitions));
+  return texts.flatMap(({ text, isHtml, line, column, path }) => {
+    try {
+      if (isHtml) templates.prepareHtml(text);
+      return [];
+    } catch (error) {
+      if (!(error instanceof TemplateError)) throw error;
+      const message = `cannot be made safe HTML: ${error.message}`;
+      return [{ file, line, column, path, message, hint: '' }];
+    }
+  });
+}

@@ -1,0 +1,132 @@
+/**
+ * The file of `--cluster-secret-file`: read at the start, at SIGHUP and when it changes.
+ *
+ * Promise: a file that cannot be read, or holds no secret, changes nothing while the node runs.
+ */
+
+import { readFile, stat } from 'node:fs/promises';
+import type { FailedReload } from '../../http/modules.ts';
+import { decodeText } from '../../lib/text/text.ts';
+import { parseSecrets, SECRETS_MAX } from '../../net/secret.ts';
+import type { Clock, Logger } from '../../ports.ts';
+import { StartupError } from '../process/startup-error.ts';
+
+/** Rejects with a {@link StartupError} that names the flag. */
+export async function readSecretFile(file: string): Promise<readonly string[]> {
+  try {
+    return secretsIn(await readFile(file));
+  } catch (error) {
+    throw new StartupError(
+      `--cluster-secret-file ${file} cannot be used: ${(error as Error).message}.`,
+    );
+  }
+}
+
+/**
+ * Random bytes are a good secret, so no encoding is refused. Earlier releases read UTF-16 as UTF-8:
+ * what they made of it stays accepted, so that members with one file still agree.
+ */
+function secretsIn(bytes: Buffer): readonly string[] {
+  const text = decodeText(bytes);
+  const asUtf8 = bytes.toString();
+  const earlier = secretsOrNone(asUtf8);
+  if (earlier.length === 0) return parseSecrets(text.ok ? text.value : asUtf8);
+  const all = new Set([...earlier, ...(text.ok ? secretsOrNone(text.value) : [])]);
+  return [...all].slice(0, SECRETS_MAX);
+}
+
+function secretsOrNone(text: string): readonly string[] {
+  try {
+    return parseSecrets(text);
+  } catch {
+    return [];
+  }
+}
+
+/**
+ * Warns about each file of a secret that users other than its owner may read; `what` names the
+ * secret.
+ */
+export async function warnOfReaders(
+  what: string,
+  files: readonly string[],
+  logger: Logger,
+): Promise<void> {
+  for (const file of files) {
+    const found = await stat(file).catch(() => null);
+    if (found === null || (found.mode & 0o077) === 0) continue;
+    logger.warn(`others than its owner may read ${what}`, { file, hint: `chmod 600 ${file}` });
+  }
+}
+
+/**
+ * The file is polled, because changes by a rename, on a network disk or in a container are not
+ * always reported.
+ */
+const LOOK_EVERY_MS = 5_000;
+
+export interface SecretFileOptions {
+  readonly file: string;
+  readonly secrets: readonly string[];
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly onChange: (secrets: readonly string[]) => void;
+}
+
+export class SecretFile {
+  readonly #options: SecretFileOptions;
+  #secrets: string;
+  #failedReload: FailedReload | null = null;
+  #cancel: () => void = () => undefined;
+  #isStopped = false;
+
+  constructor(options: SecretFileOptions) {
+    this.#options = options;
+    this.#secrets = JSON.stringify(options.secrets);
+    this.#waitAndLook();
+  }
+
+  /** Null once the file can be used again. */
+  get failedReload(): FailedReload | null {
+    return this.#failedReload;
+  }
+
+  /** Reads the file now. */
+  async look(): Promise<void> {
+    const { clock, file, logger, onChange } = this.#options;
+    try {
+      const secrets = await readSecretFile(file);
+      if (this.#isStopped) return;
+      this.#failedReload = null;
+      const text = JSON.stringify(secrets);
+      if (text === this.#secrets) return;
+      this.#secrets = text;
+      onChange(secrets);
+      logger.info('secret of the cluster changed', { file, accepted: secrets.length });
+    } catch (error) {
+      const { message } = error as Error;
+      if (message === this.#failedReload?.problems) return;
+      logger.error('secret of the cluster not read: the one before stays', { problem: message });
+      const at = clock.now();
+      this.#failedReload = {
+        file: 'cluster-secret-file',
+        at,
+        result: 'refused',
+        problems: message,
+      };
+    }
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#cancel();
+  }
+
+  #waitAndLook(): void {
+    this.#cancel = this.#options.clock.after(LOOK_EVERY_MS, () => {
+      void this.look().finally(() => {
+        if (!this.#isStopped) this.#waitAndLook();
+      });
+    });
+  }
+}

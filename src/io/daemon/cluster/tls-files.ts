@@ -1,0 +1,36 @@
+/** The PEM files of the peer port, as they are named on the command line. */
+
+import { readFile } from 'node:fs/promises';
+import { textProblemLine, toUtf8 } from '../../lib/text/text.ts';
+import type { TlsOptions } from '../../net/certificates.ts';
+import { StartupError } from '../process/startup-error.ts';
+
+/** Paths. */
+export interface TlsFiles {
+  readonly certificate: string;
+  readonly key: string;
+  readonly ca: string;
+}
+
+/**
+ * Rejects with a {@link StartupError} that names the flag. The content of the files is validated
+ * later.
+ */
+export async function readTlsFiles(files: TlsFiles): Promise<TlsOptions> {
+  const [certificate, key, ca] = await Promise.all([
+    read('--peer-cert', files.certificate),
+    read('--peer-key', files.key),
+    read('--peer-ca', files.ca),
+  ]);
+  return { certificate, key, ca };
+}
+
+/** OpenSSL skips the text around the blocks, whatever its encoding. */
+async function read(flag: string, file: string): Promise<Uint8Array> {
+  const bytes = await readFile(file).catch((error: Error) => {
+    throw new StartupError(`${flag} ${file} cannot be read: ${error.message}.`);
+  });
+  const text = toUtf8(bytes);
+  if (!text.ok) throw new StartupError(`${flag} ${textProblemLine(file, text)}`);
+  return text.value;
+}

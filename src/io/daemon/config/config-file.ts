@@ -1,0 +1,156 @@
+/**
+ * The configuration file while the daemon runs: its content at the start, and each reload.
+ *
+ * Promise: the node announces the content that was last applied, and each refusal is logged and shown in the metrics and
+ * the status.
+ */
+
+import type { Actor } from '../../../commands/actor.ts';
+import type { ApplyConfig } from '../../../commands/config.ts';
+import { encodeConfig, keepEncoded } from '../../../log/codec.ts';
+import type { State } from '../../../projections/state.ts';
+import type { FailedReload, Reloaded } from '../../http/modules.ts';
+import type { Metrics } from '../../metrics/metrics.ts';
+import type { NodeConfiguration } from '../../node/options.ts';
+import { finishedInTurns } from '../../lib/turns.ts';
+import type { Clock, Logger, NodeHandle } from '../../ports.ts';
+import { fromParts } from './config-parts.ts';
+import type { ConfigThread } from './config-thread.ts';
+import {
+  asReadBy,
+  commandFor,
+  configHash,
+  readConfiguration,
+  reloadWarnings,
+  type ConfigurationOptions,
+  type ReadConfiguration,
+} from './configuration.ts';
+import { StartupError } from '../process/startup-error.ts';
+
+export interface ConfigFileModules {
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly metrics: Pick<Metrics, 'configReloaded'>;
+  readonly thread: Pick<ConfigThread, 'ask'>;
+}
+
+/** A reload waits for its node as long as a proposal waits for a leader. */
+const READY_PATIENCE_MS = 10_000;
+const READY_LOOK_MS = 50;
+const NOT_READY = 'this node is not ready: it still reads its log, or has no leader; reload again';
+
+export class ConfigFile implements NodeConfiguration {
+  readonly #options: ConfigurationOptions;
+  readonly #modules: ConfigFileModules;
+  /** The content of the file at the start, or when a reload last applied it. */
+  #command: ApplyConfig;
+  /** Whether the file of the start is neither accepted nor replaced by a reload. */
+  #isStartOpen = true;
+  #failedReload: FailedReload | null = null;
+  /** All reloads wait for the same promise, so that they keep their order. */
+  #waiting: Promise<void> | null = null;
+
+  private constructor(
+    command: ApplyConfig,
+    options: ConfigurationOptions,
+    modules: ConfigFileModules,
+  ) {
+    this.#command = command;
+    this.#options = options;
+    this.#modules = modules;
+  }
+
+  /** Rejects with a StartupError if the file has a problem. */
+  static async open(
+    options: ConfigurationOptions,
+    modules: ConfigFileModules,
+  ): Promise<ConfigFile> {
+    const config = await readConfiguration(options);
+    if (!config.ok) throw new StartupError(config.message);
+    for (const warning of config.warnings) modules.logger.warn('configuration', { warning });
+    // Not a failure while there is no leader, and not yet a success: the cluster may refuse it.
+    modules.metrics.configReloaded(true, null);
+    // Now, while nothing waits for the event loop.
+    const encoded = keepEncoded(encodeConfig(config.command.config));
+    return new ConfigFile({ ...config.command, config: encoded }, options, modules);
+  }
+
+  /** Null once a later one has succeeded. */
+  get failedReload(): FailedReload | null {
+    return this.#failedReload;
+  }
+
+  hash(state: State): string {
+    return configHash(this.#command, state);
+  }
+
+  commandFor(state: State, announced: string | null): ApplyConfig | null {
+    return commandFor(this.#command, state, announced);
+  }
+
+  onRefused(message: string): void {
+    this.#refuse(message);
+  }
+
+  onAnnounced(): void {
+    if (this.#isStartOpen) this.#accept();
+  }
+
+  /** Reads the file again and appends it; the timers of groups restart even if nothing changed. */
+  async reload(
+    node: Pick<NodeHandle, 'propose' | 'ready' | 'view'>,
+    actor: Actor,
+  ): Promise<Reloaded> {
+    const { logger } = this.#modules;
+    const config = await this.#read().catch(({ message }: Error): ReadConfiguration => ({
+      ok: false,
+      message,
+    }));
+    this.#isStartOpen = false;
+    if (!config.ok) return this.#refuse(config.message);
+    // The state decides which fields every member can read, and whether the new groups fit: an old one is wrong about both.
+    if (!node.ready()) this.#waiting ??= this.#waitFor(node);
+    if (this.#waiting !== null) await this.#waiting;
+    if (!node.ready()) return this.#refuse(NOT_READY);
+    const result = await node.propose([{ ...asReadBy(config.command, node.view().state), actor }]);
+    if (!result.ok) return this.#refuse(result.message, result.code === 'indeterminate');
+    this.#accept();
+    this.#command = config.command;
+    const warnings = reloadWarnings(config, node.view().state);
+    for (const warning of warnings) logger.warn('configuration', { warning });
+    logger.info('configuration applied', { file: this.#options.file });
+    return { ok: true };
+  }
+
+  async #waitFor(node: Pick<NodeHandle, 'ready'>): Promise<void> {
+    const { clock } = this.#modules;
+    const untilMs = clock.monotonicMs() + READY_PATIENCE_MS;
+    do await new Promise<void>((resolve) => clock.after(READY_LOOK_MS, resolve));
+    while (!node.ready() && clock.monotonicMs() < untilMs);
+    this.#waiting = null;
+  }
+
+  async #read(): Promise<ReadConfiguration> {
+    const { clock, thread } = this.#modules;
+    const read = await thread.ask('read', this.#options);
+    if (!read.ok) return read;
+    return { ...read, command: await finishedInTurns(clock, fromParts(read.command)) };
+  }
+
+  #accept(): void {
+    this.#isStartOpen = false;
+    this.#failedReload = null;
+    this.#modules.metrics.configReloaded(true, this.#modules.clock.now());
+  }
+
+  #refuse(message: string, isOpen = false): Reloaded {
+    const { clock, logger, metrics } = this.#modules;
+    const at = clock.now();
+    const result = isOpen ? 'unconfirmed' : 'refused';
+    this.#failedReload = { file: 'config', at, result, problems: message };
+    metrics.configReloaded(false, at);
+    const what = isOpen ? 'not confirmed: it may be applied yet' : 'refused: the running one stays';
+    logger.error(`configuration ${what}`, { problems: message });
+    return { ok: false, message };
+  }
+}

@@ -1,0 +1,142 @@
+/**
+ * Reads configurations in a thread of its own: a file of a thousand receivers takes seconds to
+ * parse, and a leader that is busy for so long loses its leadership.
+ *
+ * Promise: one question at a time; questions that are the same and wait share an answer; a thread that
+ * fails rejects its question and has no effect on the next one. The thread ends after a while
+ * without questions.
+ */
+
+import { Worker } from 'node:worker_threads';
+import type { Clock } from '../../ports.ts';
+import type { ConfigInParts } from './config-parts.ts';
+import type { ConfigurationOptions, ReadConfiguration } from './configuration.ts';
+
+export const CONFIG_THREAD_LIMITS = {
+  /** Megabytes of its heap: some twenty times what the largest configuration needs. */
+  heapMb: 1_024,
+  /** The thread is ended after this time without a question. */
+  idleMs: 10_000,
+} as const;
+
+/** The answer to each kind of question. */
+interface Answers {
+  /** The file and all that it names, as a reload applies it. */
+  readonly read: ReadConfiguration<ConfigInParts>;
+  /** The text without its secrets. */
+  readonly redact: string;
+  /** The part that Alertmanager supports, without secrets. */
+  readonly alertmanager: string;
+}
+
+interface Subjects {
+  readonly read: ConfigurationOptions;
+  readonly redact: string;
+  readonly alertmanager: string;
+}
+
+export type ConfigQuestion = {
+  readonly [Kind in keyof Subjects]: { readonly kind: Kind; readonly about: Subjects[Kind] };
+}[keyof Subjects];
+
+export type ConfigAnswer = { readonly value: Answers[keyof Answers] } | { readonly error: string };
+
+interface Job {
+  readonly question: ConfigQuestion;
+  readonly answer: Promise<Answers[keyof Answers]>;
+  readonly resolve: (value: Answers[keyof Answers]) => void;
+  readonly reject: (error: Error) => void;
+}
+
+export class ConfigThread {
+  readonly #program: URL;
+  readonly #clock: Pick<Clock, 'after'>;
+  readonly #waiting: Job[] = [];
+  #running: Job | null = null;
+  #thread: Worker | null = null;
+  #stopIdling: () => void = () => undefined;
+
+  /** `program` is the file of the thread. */
+  constructor(program: URL, clock: Pick<Clock, 'after'>) {
+    this.#program = program;
+    this.#clock = clock;
+  }
+
+  /** Rejects when the thread fails. */
+  ask<Kind extends keyof Answers>(kind: Kind, about: Subjects[Kind]): Promise<Answers[Kind]> {
+    // One that is already being answered may have read the file before it was changed.
+    const same = this.#waiting.find(
+      ({ question }) => question.kind === kind && question.about === about,
+    );
+    const job = same ?? jobOf({ kind, about } as ConfigQuestion);
+    if (same === undefined) this.#waiting.push(job);
+    this.#next();
+    return job.answer as Promise<Answers[Kind]>;
+  }
+
+  async close(): Promise<void> {
+    this.#stopIdling();
+    const error = new Error('this node stops');
+    for (const job of this.#waiting.splice(0)) job.reject(error);
+    await this.#thread?.terminate();
+  }
+
+  #next(): void {
+    if (this.#running !== null) return;
+    this.#stopIdling();
+    const job = this.#waiting.shift();
+    if (job === undefined) {
+      const { idleMs } = CONFIG_THREAD_LIMITS;
+      this.#stopIdling = this.#clock.after(idleMs, () => this.#dropThread());
+      return;
+    }
+    this.#running = job;
+    this.#thread ??= this.#start();
+    this.#thread.postMessage(job.question);
+  }
+
+  #start(): Worker {
+    const thread = new Worker(this.#program, {
+      resourceLimits: { maxOldGenerationSizeMb: CONFIG_THREAD_LIMITS.heapMb },
+      // Options of the process, such as a heap limit, must not apply to this thread.
+      execArgv: [],
+    });
+    thread.unref();
+    thread.on('message', (answer: ConfigAnswer) => {
+      const job = this.#running;
+      this.#running = null;
+      if ('error' in answer) job?.reject(new Error(answer.error));
+      else job?.resolve(answer.value);
+      this.#next();
+    });
+    thread.on('error', ({ message }: Error) => this.#lost(thread, message));
+    thread.on('exit', () => this.#lost(thread, 'its thread has ended'));
+    return thread;
+  }
+
+  /** A question that comes before the thread has ended gets another one. */
+  #dropThread(): void {
+    const thread = this.#thread;
+    this.#thread = null;
+    void thread?.terminate();
+  }
+
+  #lost(thread: Worker, why: string): void {
+    if (this.#thread !== thread) return;
+    this.#thread = null;
+    const job = this.#running;
+    this.#running = null;
+    job?.reject(new Error(`the configuration was not read: ${why}`));
+    if (this.#waiting.length > 0) this.#next();
+  }
+}
+
+function jobOf(question: ConfigQuestion): Job {
+  let resolve: Job['resolve'] = () => undefined;
+  let reject: Job['reject'] = () => undefined;
+  const answer = new Promise<Answers[keyof Answers]>((onValue, onError) => {
+    resolve = onValue;
+    reject = onError;
+  });
+  return { question, answer, resolve, reject };
+}

@@ -1,0 +1,172 @@
+/**
+ * `node.json` in the data directory: the identity of this node, outside of its log.
+ *
+ * Promise: a change is on disk when the promise resolves, completely or not at all. The file is
+ * written twice, and the copy with more starts counts: with a file from an older copy the node
+ * would reuse request numbers, and the cluster would treat new requests as old ones. The file has
+ * only what the log cannot have: a node has an id before it belongs to a cluster, and when the log
+ * is damaged, the file says whether other members can restore it.
+ */
+
+import { open, readFile, rename } from 'node:fs/promises';
+import path from 'node:path';
+import { z } from 'zod';
+import { isEarlierStart } from '../../node/storage/latest-start.ts';
+import type { PeerAddress } from '../../ports.ts';
+
+const FILE = 'node.json';
+
+const round = z.object({ number: z.int().nonnegative(), by: z.string().max(100) });
+
+const schema = z.object({
+  format: z.literal(1),
+  nodeId: z.string().min(1).max(100),
+  /** The cluster of its log; null until there is one. */
+  clusterId: z.string().min(1).max(64).nullable(),
+  /** The number of the present start, or of the last one: it only ever rises. */
+  starts: z.int().positive(),
+  /** Whether this node creates the cluster itself. */
+  founds: z.boolean(),
+  /**
+   * Whether the cluster that it created still has to import the storage of Alertmanager; absent for
+   * no.
+   */
+  takesOver: z.boolean().optional(),
+  /** The other members with their last addresses; empty for an unknown address. */
+  others: z.array(z.object({ nodeId: z.string().min(1), address: z.string() })),
+  /** Whether --standalone has taken effect and has been on the command line since. */
+  isStandalone: z.boolean(),
+  /**
+   * Its vote on which node creates the cluster: see `discovery/bootstrap.ts`; absent without one.
+   */
+  bootstrap: z
+    .object({
+      promised: round,
+      accepted: z.object({ round, creator: z.string().min(1).max(100) }).nullable(),
+    })
+    .optional(),
+});
+
+export type NodeFacts = Omit<z.infer<typeof schema>, 'format'>;
+
+export interface Places {
+  /** The data directory. */
+  readonly directory: string;
+  /** The folder of the copy. */
+  readonly copies: string;
+}
+
+interface ReadNodeFile {
+  readonly facts: NodeFacts;
+  readonly problem: string | null;
+}
+
+export class NodeFile {
+  readonly #places: Places;
+  /** The problem of the file when only the copy was valid; null if there was none. */
+  readonly problem: string | null;
+  #facts: NodeFacts;
+  #writing: Promise<void> = Promise.resolve();
+
+  private constructor(places: Places, { facts, problem }: ReadNodeFile) {
+    this.#places = places;
+    this.#facts = facts;
+    this.problem = problem;
+  }
+
+  /** Reads the file, or creates it from `fresh`; counts this start. Rejects with a sentence. */
+  static async open(
+    places: Places,
+    fresh: Pick<NodeFacts, 'nodeId' | 'starts'>,
+  ): Promise<NodeFile> {
+    const known = await readBoth(places);
+    const blank = { clusterId: null, founds: false, others: [], isStandalone: false };
+    const file = new NodeFile(places, known ?? { facts: { ...fresh, ...blank }, problem: null });
+    await file.change({ starts: known === null ? fresh.starts : known.facts.starts + 1 });
+    return file;
+  }
+
+  get facts(): NodeFacts {
+    return this.#facts;
+  }
+
+  /** Durable when it resolves. Changes are written one after the other. */
+  change(changes: Partial<NodeFacts>): Promise<void> {
+    this.#facts = { ...this.#facts, ...changes };
+    const { directory, copies } = this.#places;
+    this.#writing = this.#writing.then(async () => {
+      await write(directory, this.#facts);
+      await write(copies, this.#facts);
+    });
+    return this.#writing;
+  }
+
+  /** Stores the other members, which are needed when the log is damaged. */
+  async remember(others: readonly PeerAddress[]): Promise<void> {
+    if (JSON.stringify(others) === JSON.stringify(this.#facts.others)) return;
+    await this.change({ others: others.map(({ nodeId, address }) => ({ nodeId, address })) });
+  }
+}
+
+/** Null if both are missing. Rejects with a sentence when neither can be read. */
+async function readBoth({ directory, copies }: Places): Promise<ReadNodeFile | null> {
+  const [own, copy] = await Promise.allSettled([read(directory), read(copies)]);
+  // A damaged copy is ignored.
+  const copied = copy.status === 'fulfilled' ? copy.value : null;
+  if (own.status === 'rejected') {
+    if (copied === null) throw own.reason;
+    return { facts: copied, problem: (own.reason as Error).message };
+  }
+  const file = path.join(directory, FILE);
+  if (own.value === null) {
+    return copied === null ? null : { facts: copied, problem: `${file} was missing` };
+  }
+  if (copied === null || !isEarlierStart(own.value, copied))
+    return { facts: own.value, problem: null };
+  const problem = `${file} was of start ${own.value.starts}, and start ${copied.starts} is known: put back from a copy?`;
+  return { facts: copied, problem };
+}
+
+async function read(directory: string): Promise<NodeFacts | null> {
+  const file = path.join(directory, FILE);
+  let text: string;
+  try {
+    text = await readFile(file, 'utf8');
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return null;
+    throw new Error(`${file} cannot be read: ${(error as Error).message}`, { cause: error });
+  }
+  const parsed = schema.safeParse(jsonOf(text));
+  if (parsed.success) return parsed.data;
+  const [issue] = parsed.error.issues;
+  throw new Error(
+    `${file} cannot be understood (${issue?.path.join('.') ?? ''}: ${issue?.message ?? ''}). ` +
+      'If the log folder next to it is intact, remove this file: it is created again from the log.',
+  );
+}
+
+function jsonOf(text: string): unknown {
+  try {
+    return JSON.parse(text) as unknown;
+  } catch {
+    return null;
+  }
+}
+
+async function write(directory: string, facts: NodeFacts): Promise<void> {
+  const file = path.join(directory, FILE);
+  const next = await open(`${file}.new`, 'w', 0o600);
+  try {
+    await next.writeFile(`${JSON.stringify({ format: 1, ...facts }, null, 2)}\n`);
+    await next.sync();
+  } finally {
+    await next.close();
+  }
+  await rename(`${file}.new`, file);
+  const folder = await open(directory, 'r');
+  try {
+    await folder.sync();
+  } finally {
+    await folder.close();
+  }
+}

@@ -1,0 +1,288 @@
+/**
+ * Opens the parts of a data directory in this order: the lock, the identity of the node, the
+ * snapshots, the log.
+ *
+ * Promise: a directory with data never creates a new cluster; inconsistent data is refused with a
+ * sentence that names the place and the fix. Only a snapshot store that cannot be opened is
+ * quarantined automatically, because a new one can be made from the log.
+ */
+
+import { rename } from 'node:fs/promises';
+import path from 'node:path';
+import { nextEpoch } from '../../../log/epoch.ts';
+import type { LogModules } from '../../../log/disk.ts';
+import type { LogIdentity } from '../../../log/entry.ts';
+import { isLaterEpoch } from '../../../log/epoch.ts';
+import { readLogIdentity } from '../../../log/recovery.ts';
+import { brotliCompressor } from '../../disk/compressor.ts';
+import { nodeDigest } from '../../disk/digest.ts';
+import { lockDataDirectory } from '../../snapshots/leveldb/lock.ts';
+import { makePrivate } from '../../disk/private-files.ts';
+import { createRealDisk } from '../../disk/real-disk.ts';
+import { SyncTimes, timedDisk } from '../../node/cluster/sync-times.ts';
+import type { LevelRefusalCode } from '../../snapshots/leveldb/open.ts';
+import { openSnapshotStore } from '../../snapshots/open.ts';
+import type { OpenedSnapshotStore } from '../../snapshots/store.ts';
+import { forkAsSingleNode, type ForkedCluster } from '../../node/storage/epoch.ts';
+import { openData, type OpenedData } from '../../node/storage/open.ts';
+import { START_ANEW } from '../../node/storage/restore.ts';
+import type { Clock, Logger, Random } from '../../ports.ts';
+import type { SnapshotStore } from '../../snapshot-ports.ts';
+import { EXIT, type ExitCode } from '../process/exit.ts';
+import { NodeFile } from './node-file.ts';
+
+/** Copies of data that must not be lost, outside of the folders that operators restore. */
+export const WITNESS_FOLDER = 'acknowledged';
+
+export interface StorageModules {
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly random: Random;
+}
+
+export interface StorageRefusal {
+  readonly ok: false;
+  readonly exit: ExitCode;
+  readonly message: string;
+}
+
+export type StorageResult = { readonly ok: true; readonly storage: Storage } | StorageRefusal;
+
+/** Opens a data directory, which is made when it is missing. */
+export async function openStorage(
+  directory: string,
+  modules: StorageModules,
+): Promise<StorageResult> {
+  const locked = await lockDataDirectory(directory);
+  if (!locked.ok) {
+    const exit = locked.code === 'in-use' ? EXIT.inUse : EXIT.refused;
+    return { ok: false, exit, message: locked.message };
+  }
+  const closers = [() => locked.lock.release()];
+  const result = await openParts(directory, modules, closers);
+  if (!result.ok) await closeAll(closers);
+  return result;
+}
+
+async function openParts(
+  directory: string,
+  { clock, logger, random }: StorageModules,
+  closers: (() => Promise<void>)[],
+): Promise<StorageResult> {
+  await closeToOthers(directory, logger);
+  const witness = path.join(directory, WITNESS_FOLDER);
+  const syncTimes = new SyncTimes(clock);
+  const log: LogModules = {
+    disk: timedDisk(await createRealDisk({ directory: path.join(directory, 'log') }), syncTimes),
+    witness: timedDisk(await createRealDisk({ directory: witness }), syncTimes),
+    digest: nodeDigest,
+    compressor: brotliCompressor,
+    // Checking a long log must not block other work of the process.
+    yieldToEventLoop: () => new Promise((resolve) => setImmediate(resolve)),
+  };
+  const opened = await openSnapshots(path.join(directory, 'snapshots'), logger);
+  if (!opened.ok) return corrupt(opened.message);
+  const snapshots = opened.store;
+  closers.push(() => snapshots.close());
+  const identity = (await readLogIdentity(log)) ?? null;
+  // If the file is missing, earlier starts are unknown: a number from the clock is higher than any
+  // that was counted.
+  const fresh = { nodeId: identity?.nodeId ?? random.uuid(), starts: clock.now() };
+  const places = { directory, copies: witness };
+  const file = await NodeFile.open(places, fresh).catch((error: Error) => error);
+  if (file instanceof Error) return corrupt(file.message);
+  if (file.problem !== null) logger.warn('node.json written anew', { problem: file.problem });
+  const problem = ownerProblem(directory, file, identity);
+  if (problem !== null) return corrupt(problem);
+  // The log is ahead by one epoch: a process ended during a recovery with --standalone.
+  const known = file.facts.clusterId;
+  const isRecovering =
+    identity !== null && known !== null && identity.clusterId === nextEpoch(known);
+  if (identity !== null && !isRecovering) await file.change({ clusterId: identity.clusterId });
+  return {
+    ok: true,
+    storage: new Storage(directory, {
+      file,
+      log,
+      syncTimes,
+      snapshots,
+      logger,
+      closers,
+      isRecovering,
+    }),
+  };
+}
+
+interface Parts {
+  readonly file: NodeFile;
+  readonly log: LogModules;
+  /** Of the disk of the log. */
+  readonly syncTimes: SyncTimes;
+  readonly snapshots: SnapshotStore;
+  readonly logger: Logger;
+  readonly closers: (() => Promise<void>)[];
+  readonly isRecovering: boolean;
+}
+
+export class Storage {
+  readonly #directory: string;
+  readonly #parts: Parts;
+
+  constructor(directory: string, parts: Parts) {
+    this.#directory = directory;
+    this.#parts = parts;
+  }
+
+  get file(): NodeFile {
+    return this.#parts.file;
+  }
+
+  /** The cluster of the log in this directory; null without a log. */
+  get clusterId(): string | null {
+    return this.#parts.file.facts.clusterId;
+  }
+
+  /** Whether {@link forkAsSingleNode} was begun by a process that ended before it was complete. */
+  get isRecovering(): boolean {
+    return this.#parts.isRecovering;
+  }
+
+  /** The sync times of the log. */
+  get syncTimes(): SyncTimes {
+    return this.#parts.syncTimes;
+  }
+
+  get snapshots(): SnapshotStore {
+    return this.#parts.snapshots;
+  }
+
+  /** Opens the log, or creates one for a cluster that this node creates or joins. */
+  async openData(
+    clusterId: string,
+    segmentBytesMax?: number,
+  ): Promise<{ readonly ok: true; readonly data: OpenedData } | StorageRefusal> {
+    const { closers, file } = this.#parts;
+    const opened = await this.#open(clusterId, segmentBytesMax);
+    if (!opened.ok) return opened;
+    // A function that uses `opened` would keep its state in memory.
+    const { log } = opened.data;
+    closers.push(() => log.close());
+    await file.change({ clusterId });
+    return opened;
+  }
+
+  /** Turns the existing log into that of a cluster of one; completes an interrupted conversion. */
+  async forkAsSingleNode(
+    clusterId: string,
+  ): Promise<{ readonly ok: true; readonly recovered: ForkedCluster } | StorageRefusal> {
+    const opened = await this.#open(clusterId);
+    if (!opened.ok) return opened;
+    const { log } = opened.data;
+    const recovered = await forkAsSingleNode(log, clusterId);
+    await log.close();
+    await this.file.change({ clusterId: recovered.clusterId, others: [], isStandalone: true });
+    return { ok: true, recovered };
+  }
+
+  async #open(
+    clusterId: string,
+    segmentBytesMax?: number,
+  ): Promise<{ readonly ok: true; readonly data: OpenedData } | StorageRefusal> {
+    const { file, log, logger, snapshots } = this.#parts;
+    const { founds, nodeId, others } = file.facts;
+    const opened = await openData(
+      {
+        fresh: { clusterId, nodeId },
+        founds,
+        hasOthers: others.length > 0,
+        ...(segmentBytesMax === undefined ? {} : { segmentBytesMax }),
+      },
+      { log, logger, snapshots },
+    );
+    return opened.ok ? opened : corrupt(`${this.#directory}: ${opened.message}`);
+  }
+
+  close(): Promise<void> {
+    return closeAll(this.#parts.closers);
+  }
+}
+
+async function closeAll(closers: (() => Promise<void>)[]): Promise<void> {
+  for (const closer of closers.splice(0).toReversed()) await closer();
+}
+
+function corrupt(message: string): StorageRefusal {
+  return { ok: false, exit: EXIT.corrupt, message };
+}
+
+/** A sentence when the parts of the directory do not belong together. */
+function ownerProblem(
+  directory: string,
+  { facts }: NodeFile,
+  identity: LogIdentity | null,
+): string | null {
+  if (identity === null) {
+    if (facts.clusterId === null) return null;
+    return (
+      `${directory}: this node is a member of cluster ${facts.clusterId}, and its log is gone. ` +
+      START_ANEW
+    );
+  }
+  if (identity.nodeId === facts.nodeId) return otherCluster(directory, facts.clusterId, identity);
+  return (
+    `${directory}: node.json is of node ${facts.nodeId} and the log is of node ${identity.nodeId}. ` +
+    'Do not mix two data directories; if the log is the right one, remove node.json.'
+  );
+}
+
+/**
+ * A later epoch in the log means an interrupted `--standalone`; everything else is a mix of
+ * directories.
+ */
+function otherCluster(
+  directory: string,
+  clusterId: string | null,
+  log: LogIdentity,
+): string | null {
+  if (clusterId === null || clusterId === log.clusterId) return null;
+  if (isLaterEpoch(log.clusterId, clusterId)) return null;
+  return (
+    `${directory}: node.json is of cluster ${clusterId} and the log is of cluster ${log.clusterId}: one of ` +
+    'them was put back from a copy. Do not mix two data directories, or two moments of one: start with an ' +
+    'empty data directory, a member with --join.'
+  );
+}
+
+/** A log contains all notifications, and the configuration with its secrets. */
+async function closeToOthers(directory: string, logger: Logger): Promise<void> {
+  const { count, left } = await makePrivate(directory);
+  if (count > 0) {
+    logger.warn('data directory was open to others than its owner: it is not any more', {
+      directory,
+      files: count,
+      hint: 'whoever could read it may know the secrets of the configuration: consider new ones',
+    });
+  }
+  if (left.length === 0) return;
+  logger.warn('data directory is open to others than its owner', {
+    directory,
+    files: left,
+    hint: 'take the rights of group and others away, or run this as the owner of the files',
+  });
+}
+
+/** Opens the snapshot store; one that LevelDB cannot open is quarantined and replaced. */
+async function openSnapshots(
+  folder: string,
+  logger: Logger,
+): Promise<OpenedSnapshotStore<LevelRefusalCode>> {
+  const opened = await openSnapshotStore({ folder });
+  if (opened.ok || opened.code !== 'damaged') return opened;
+  const aside = `${folder}.damaged-${Date.now()}`;
+  await rename(folder, aside);
+  logger.warn('snapshot store set aside: it cannot be opened; the log will make a new one', {
+    aside,
+    problem: opened.message,
+  });
+  return openSnapshotStore({ folder });
+}

@@ -1,0 +1,234 @@
+/**
+ * Authentication and authorisation: basic authentication and bearer tokens, checked against the web
+ * settings for every route of the server.
+ *
+ * Promise: no route runs before its scope is granted; a route without a scope needs `admin`;
+ * guessing is limited for each address, and never blocks the event loop. Valid credentials that
+ * were used before are accepted during an attack.
+ */
+
+import { createHash } from 'node:crypto';
+import type { Context, MiddlewareHandler } from 'hono';
+import { matchedRoutes } from 'hono/route';
+import { actorOf, actorText, type Actor } from '../../../commands/actor.ts';
+import { problem } from '../body/answers.ts';
+import { FailureLimit } from './auth-failures.ts';
+import { Passwords, Remembered } from './auth-passwords.ts';
+import { ROUTE_SCOPES, routeKey } from './auth-routes.ts';
+import type { TrustedProxies } from '../server/client-address.ts';
+import { HTTP_LIMITS } from '../limits.ts';
+import type { HttpEnv } from '../env.ts';
+import type { HttpModules } from '../modules.ts';
+import { asksWho, OPEN, type Scope, type WebSettings } from './web-settings.ts';
+
+const WARN_EVERY_MS = 10_000;
+
+interface Caller {
+  readonly actor: Actor;
+  /** Checks against the present settings; null once they no longer have the credentials. */
+  readonly scopes: () => readonly Scope[] | null;
+}
+
+type Identified =
+  | { readonly ok: true; readonly caller: Caller }
+  | { readonly ok: false; readonly why: 'nobody' | 'wrong' | 'limited' | 'busy' };
+
+export class Access {
+  readonly #modules: Pick<HttpModules, 'clock' | 'logger'>;
+  readonly #proxies: TrustedProxies;
+  readonly #failures: FailureLimit;
+  readonly #passwords = new Passwords();
+  readonly #wrongTokens = new Remembered();
+  #settings: WebSettings = OPEN;
+  #headers: readonly (readonly [name: string, value: string])[] = [];
+  #requestsLeft = 0;
+  #requestAtMs = -Infinity;
+  #warnedAtMs = -Infinity;
+
+  constructor(modules: Pick<HttpModules, 'clock' | 'logger'>, proxies: TrustedProxies) {
+    this.#modules = modules;
+    this.#proxies = proxies;
+    this.#failures = new FailureLimit(modules.clock);
+  }
+
+  /** Applies from the next request on. */
+  use(settings: WebSettings): void {
+    this.#settings = settings;
+    this.#headers = Object.entries(settings.headers);
+  }
+
+  needsCredentials(): boolean {
+    return asksWho(this.#settings);
+  }
+
+  close(): Promise<void> {
+    return this.#passwords.close();
+  }
+
+  /**
+   * Sets the headers that the file names: the headers of the operator have priority over those of a
+   * route.
+   */
+  readonly headers: MiddlewareHandler<HttpEnv> = async (c, next) => {
+    const headers = this.#headers;
+    if (headers.length === 0) return next();
+    await next();
+    for (const [name, value] of headers) c.header(name, value);
+  };
+
+  /** `rate_limit` of the file, for all clients together. */
+  readonly rate: MiddlewareHandler<HttpEnv> = async (c, next) => {
+    const { rateLimit } = this.#settings;
+    if (rateLimit === null) return next();
+    const nowMs = this.#modules.clock.monotonicMs();
+    const earned = (nowMs - this.#requestAtMs) / rateLimit.intervalMs;
+    this.#requestsLeft = Math.min(rateLimit.burst, this.#requestsLeft + earned);
+    this.#requestAtMs = nowMs;
+    if (this.#requestsLeft < 1) {
+      c.header('Retry-After', String(Math.ceil(rateLimit.intervalMs / 1_000)));
+      return problem(c, 429, 'too many requests: rate_limit of the web configuration file');
+    }
+    this.#requestsLeft -= 1;
+    return next();
+  };
+
+  /** Middleware for every route, which sets the actor; `prefix` is that of the server. */
+  guard(prefix: string): MiddlewareHandler<HttpEnv> {
+    return async (c, next) => {
+      const address = this.#proxies.clientOf(c.env.incoming);
+      c.set('clientAddress', address);
+      c.set('actor', actorOf('address', address));
+      c.set('mayStay', () => !asksWho(this.#settings));
+      c.set('scopes', ['admin']);
+      c.set('isRefused', false);
+      if (!asksWho(this.#settings) || isPreflight(c)) return next();
+      const route = matchedRoutes(c).find(({ method }) => method !== 'ALL');
+      // Without a route there is nothing to protect, but only an authenticated client learns that it does not exist.
+      const scope =
+        route === undefined
+          ? 'any'
+          : (ROUTE_SCOPES[routeKey(prefix, route.method, route.path)] ?? 'admin');
+      if (scope === 'public') return next();
+      const identified = await this.#identify(c);
+      if (!identified.ok) {
+        const refusal = this.#refuse(c, identified.why);
+        if (scope !== 'page' || refusal.status !== 401) return refusal;
+        c.set('isRefused', true);
+        return next();
+      }
+      const needed = scope === 'page' ? 'read' : scope;
+      const { actor, scopes } = identified.caller;
+      const known = scopes();
+      // The settings have changed while the password was compared.
+      if (known === null) return this.#refuse(c, 'wrong');
+      c.set('actor', actor);
+      c.set('mayStay', () => grants(scopes() ?? [], needed));
+      c.set('scopes', known);
+      if (grants(known, needed)) return next();
+      return problem(c, 403, `${actorText(actor)} may not do this: it needs the scope ${needed}`);
+    };
+  }
+
+  async #identify(c: Context<HttpEnv>): Promise<Identified> {
+    const [scheme, credentials] = schemeAndCredentials(c.req.header('authorization') ?? '');
+    if (scheme === '') return { ok: false, why: 'nobody' };
+    const address = c.get('clientAddress');
+    if (scheme.toLowerCase() === 'bearer') return this.#byToken(address, credentials);
+    if (scheme.toLowerCase() === 'basic') return this.#byPassword(address, credentials);
+    return { ok: false, why: 'nobody' };
+  }
+
+  /** A token cannot be guessed, so it needs no slow comparison: only its digest is compared. */
+  #byToken(address: string, token: string): Identified {
+    const digest = createHash('sha256').update(token).digest('hex');
+    const known = this.#settings.tokens.get(digest);
+    if (known !== undefined) {
+      const scopes = () => this.#settings.tokens.get(digest)?.scopes ?? null;
+      return { ok: true, caller: { actor: actorOf('token', known.name), scopes } };
+    }
+    // As with passwords: repeating an old token does not count as another guess.
+    if (this.#wrongTokens.has(digest)) return { ok: false, why: 'wrong' };
+    if (!this.#failures.take(address)) return { ok: false, why: 'limited' };
+    this.#wrongTokens.add(digest);
+    return { ok: false, why: 'wrong' };
+  }
+
+  async #byPassword(address: string, credentials: string): Promise<Identified> {
+    const text = Buffer.from(credentials, 'base64').toString('utf8');
+    const colon = text.indexOf(':');
+    const name = text.slice(0, Math.max(colon, 0));
+    const password = text.slice(colon + 1);
+    const user = this.#settings.users.get(name);
+    const remembered = this.#passwords.known(name, password, user?.hash);
+    // Repeating known wrong credentials does not count, so that a client with an old password does
+    // not lock out the others at its address.
+    if (remembered === 'wrong' || colon < 0) return { ok: false, why: 'wrong' };
+    if (remembered !== 'right') {
+      // The same credentials during their comparison do not count as another guess.
+      const isGuess = remembered === null;
+      if (isGuess && !this.#failures.take(address)) return { ok: false, why: 'limited' };
+      const result = await this.#passwords.compare(name, password, user?.hash);
+      if (isGuess && result !== 'wrong') this.#failures.giveBack(address);
+      if (result !== 'right') return { ok: false, why: result };
+    }
+    if (user === undefined) return { ok: false, why: 'wrong' };
+    const scopes = (): readonly Scope[] | null => {
+      const current = this.#settings.users.get(name);
+      return current?.hash === user.hash ? current.scopes : null;
+    };
+    return { ok: true, caller: { actor: actorOf('user', name), scopes } };
+  }
+
+  #refuse(c: Context<HttpEnv>, why: Extract<Identified, { readonly ok: false }>['why']): Response {
+    if (why === 'busy') {
+      c.header('Retry-After', '1');
+      return problem(c, 503, 'too many passwords are being checked, send it again');
+    }
+    if (why !== 'nobody') this.#warn(c.get('clientAddress'), why);
+    if (why === 'limited') {
+      c.header('Retry-After', String(HTTP_LIMITS.failureEveryMs / 1_000));
+      return problem(c, 429, 'too many wrong credentials from this address');
+    }
+    const { tokens, users } = this.#settings;
+    // A browser asks for a password when it gets a Basic challenge, so a page that sent a token
+    // does not get one.
+    const hasToken = /^\s*bearer\b/i.test(c.req.header('authorization') ?? '');
+    if (users.size > 0 && !(hasToken && tokens.size > 0))
+      c.header('WWW-Authenticate', 'Basic realm="tocsin", charset="UTF-8"');
+    if (tokens.size > 0) c.header('WWW-Authenticate', 'Bearer realm="tocsin"', { append: true });
+    const message = why === 'nobody' ? 'credentials are needed here' : 'the credentials are wrong';
+    return problem(c, 401, message);
+  }
+
+  /** The log line has no user name, because users sometimes type a password into that field. */
+  #warn(address: string, why: 'wrong' | 'limited'): void {
+    const { clock, logger } = this.#modules;
+    if (clock.monotonicMs() - this.#warnedAtMs < WARN_EVERY_MS) return;
+    this.#warnedAtMs = clock.monotonicMs();
+    const message =
+      why === 'wrong' ? 'wrong credentials' : 'wrong credentials: the address has to wait';
+    logger.warn(message, { address });
+  }
+}
+
+/**
+ * The two parts of an `Authorization` header. Not one regular expression: clients without credentials send
+ * the header, and one with thousands of spaces would take a third of a second.
+ */
+export function schemeAndCredentials(header: string): readonly [string, string] {
+  const text = header.trim();
+  const end = text.search(/\s/);
+  return end < 0 ? [text, ''] : [text.slice(0, end), text.slice(end).trim()];
+}
+
+function grants(scopes: readonly Scope[], needed: Scope | 'any'): boolean {
+  return needed === 'any' || scopes.includes(needed) || scopes.includes('admin');
+}
+
+/**
+ * Browsers send preflights without credentials, and the answer reveals nothing about the server.
+ */
+function isPreflight(c: Context<HttpEnv>): boolean {
+  const asked = c.req.header('access-control-request-method');
+  return c.req.method === 'OPTIONS' && asked !== undefined && c.req.header('origin') !== undefined;
+}

@@ -1,0 +1,336 @@
+/**
+ * The body of a request, read with limits while it arrives and parsed in slices.
+ *
+ * Promise: at most {@link HTTP_LIMITS.bodyBytes} are in memory for any body, also after
+ * decompression, and all requests together use what request-work.ts allows; an unreadable body
+ * leads to an answer, not an exception. The Content-Type is ignored, because common clients send
+ * JSON without one; lib/text/text.ts finds the encoding.
+ */
+
+import { pipeline } from 'node:stream';
+import type { Readable } from 'node:stream';
+import { createGunzip } from 'node:zlib';
+import type { Context } from 'hono';
+import { jsonProblem } from '../../lib/text/json-syntax.ts';
+import { toUtf8, utf8Problem, type TextProblem } from '../../lib/text/text.ts';
+import type { NodeHandle } from '../../ports.ts';
+import { problem } from './answers.ts';
+import {
+  BodyFault,
+  jsonSlices,
+  NotJson,
+  Oversized,
+  type ListShape,
+  type Slice,
+} from './json-slices.ts';
+import { HTTP_LIMITS } from '../limits.ts';
+import type { HttpEnv } from '../env.ts';
+import type { Holding } from '../server/request-work.ts';
+import { smallList } from './small-list.ts';
+
+export type Body<T> = { readonly ok: true; readonly value: T } | RefusedBody;
+
+export interface RefusedBody {
+  readonly ok: false;
+  readonly status: 400 | 413 | 415 | 429 | 503;
+  readonly message: string;
+}
+
+/** The answer to a body that was refused. */
+export function refusedBody(c: Context<HttpEnv>, { status, message }: RefusedBody): Response {
+  if (status === 503) c.header('Retry-After', '1');
+  if (status === 429) c.header('Retry-After', '60');
+  return problem(c, status, message);
+}
+
+/** Ends the parsing of a list while the node refuses all input: its items could fill the rest of the heap. */
+export function requireMemory(node: Pick<NodeHandle, 'shed'>, count: number): void {
+  const why = node.shed(count);
+  if (why !== null) throw new BodyFault(429, `not accepted: ${why}`);
+}
+
+/** A body with one value that is not a long list. */
+export async function jsonBody(
+  c: Context<HttpEnv>,
+  valuesMax: number = HTTP_LIMITS.itemValues,
+): Promise<Body<unknown>> {
+  const { documentBytes, sliceBytes } = HTTP_LIMITS;
+  const read = await textBody(c, documentBytes);
+  if (!read.ok) return read;
+  const { bytes } = read.value;
+  // Parsed as a list of one item, so that the same limits apply.
+  const list = Buffer.concat([bytes, Buffer.from(']')]);
+  let value: unknown;
+  const shape = { itemsMax: Infinity, valuesPerItemMax: valuesMax, sliceBytes };
+  const done = await inTurns(c, read.value, jsonSlices(list, 0, shape), {
+    use: ({ items }) => {
+      const [item, second] = items;
+      if (item === undefined) return;
+      if (value !== undefined || second !== undefined) throw new NotJson();
+      value = item;
+    },
+    end: (end) => {
+      if (end < list.length) throw new NotJson();
+      if (value === undefined) throw new NotJson();
+      if (value instanceof Oversized)
+        throw new BodyFault(413, `the body ${value.message}`, value.limit);
+    },
+  });
+  return done.ok ? { ok: true, value } : done;
+}
+
+export interface ListUse {
+  readonly itemsMax: number;
+  /** The bytes that an item counts in addition to its text. */
+  readonly bytesPerItem: number;
+  /**
+   * Called with some items at a time, and the position of the first of them; may throw a {@link
+   * BodyFault}.
+   */
+  readonly use: (items: readonly unknown[], first: number) => void;
+}
+
+/**
+ * Reads a body that is a list; null is an empty one, as in Go. The result is null if the body is
+ * not a list. Bytes that are not UTF-8 become U+FFFD, as in Alertmanager: a refused alert is lost.
+ */
+export async function listBody(c: Context<HttpEnv>, use: ListUse): Promise<Body<boolean>> {
+  const read = await bytesBody(c, HTTP_LIMITS.bodyBytes);
+  if (!read.ok) return read;
+  const { bytes } = read.value;
+  const head = bytes.toString('latin1', 0, 4_096);
+  if (/^\s*null\s*$/.test(head)) return { ok: true, value: true };
+  const [open] = /^[ \t\r\n]*\[/.exec(head) ?? [];
+  if (open !== undefined) return listFrom(c, read.value, open.length, '', use);
+  const other = await wholeJson(c, read.value);
+  return other.ok ? { ok: true, value: false } : other;
+}
+
+/** What a body of readings is read with. */
+export interface ReadingsUse {
+  readonly json: ListUse;
+  /** Given some lines at a time, and the place of the first of them. */
+  readonly lines: (lines: readonly string[], first: number) => void;
+}
+
+/**
+ * Reads `{"readings": […]}`, the bare list, or lines. The text itself shows its form, because the
+ * default Content-Type of curl is a form, and that of fetch plain text. The result is false for
+ * JSON of another form.
+ */
+export async function readingsBody(
+  c: Context<HttpEnv>,
+  { json, lines }: ReadingsUse,
+): Promise<Body<boolean>> {
+  const read = await textBody(c, HTTP_LIMITS.bodyBytes);
+  if (!read.ok) return read;
+  const { bytes, holding } = read.value;
+  const head = bytes.toString('latin1', 0, 4_096);
+  const [open] = /^\s*(?:\{\s*"readings"\s*:\s*)?\[/.exec(head) ?? [];
+  const close = open?.includes('{') === true ? '}' : '';
+  const isWhole = close === '' || /\]\s*\}\s*$/.test(bytes.toString('latin1', bytes.length - 256));
+  if (open !== undefined && isWhole) return listFrom(c, read.value, open.length, close, json);
+  if (/^\s*[[{]/.test(head)) {
+    const whole = await wholeJson(c, read.value);
+    if (!whole.ok) return whole;
+    const { readings } = Object(whole.value) as { readonly readings?: unknown };
+    if (!Array.isArray(readings)) return { ok: true, value: false };
+    return used(c, () => json.use(readings as readonly unknown[], 0));
+  }
+  const done = await inTurns(c, read.value, lineSlices(bytes), {
+    use: ({ first, items }) => {
+      if (!holding.take(items.length * json.bytesPerItem)) throw tooMuchInFlight();
+      lines(items, first);
+    },
+    end: () => undefined,
+  });
+  return done.ok ? { ok: true, value: true } : done;
+}
+
+async function listFrom(
+  c: Context<HttpEnv>,
+  read: Read,
+  at: number,
+  close: string,
+  { bytesPerItem, itemsMax, use }: ListUse,
+): Promise<Body<boolean>> {
+  const { bytes, holding } = read;
+  const { itemValues, sliceBytes } = HTTP_LIMITS;
+  const shape: ListShape = { itemsMax, valuesPerItemMax: itemValues, sliceBytes };
+  const slices = close === '' ? listSlices(bytes, at, shape) : jsonSlices(bytes, at, shape);
+  const done = await inTurns(c, read, slices, {
+    use: ({ items, first }) => {
+      if (!holding.take(items.length * bytesPerItem)) throw tooMuchInFlight();
+      for (const item of items) if (item instanceof Oversized) c.get('work').over(item.limit);
+      use(items, first);
+    },
+    end: (end) => {
+      const rest = bytes.toString('latin1', end, end + 4_096).trim();
+      if (rest !== close) throw new NotJson();
+    },
+  });
+  return done.ok ? { ok: true, value: true } : done;
+}
+
+/** A bare list, in one piece if that is the same. */
+function* listSlices(bytes: Buffer, at: number, shape: ListShape): Generator<Slice, number> {
+  const items = smallList(bytes, shape);
+  if (items === null) return yield* jsonSlices(bytes, at, shape);
+  yield { items, first: 0 };
+  return bytes.length;
+}
+
+/** JSON of any other form, which is parsed in one piece and so has to be short. */
+async function wholeJson(c: Context<HttpEnv>, { bytes, size }: Read): Promise<Body<unknown>> {
+  if (bytes.length > HTTP_LIMITS.bytesOfEach) {
+    const message = `a body of over ${HTTP_LIMITS.bytesOfEach} bytes must be a bare list`;
+    return bodyRefused(c, new BodyFault(413, message, 'body-bytes'));
+  }
+  try {
+    const value = await c.get('work').turn(size, (): unknown => JSON.parse(bytes.toString()));
+    return { ok: true, value };
+  } catch {
+    return notJson(c, bytes);
+  }
+}
+
+async function notJson(c: Context<HttpEnv>, bytes: Buffer): Promise<RefusedBody> {
+  const found = await c.get('work').steps(jsonProblem(bytes));
+  if (found === null) return bodyRefused(c, new NotJson());
+  return badText({ ...found, message: `is not JSON: ${found.message}` });
+}
+
+function badText({ column, hint, line, message }: TextProblem): RefusedBody {
+  const text = `the body ${message}, at line ${line}, column ${column} (hint: ${hint})`;
+  return { ok: false, status: 400, message: text };
+}
+
+interface Lines {
+  readonly items: readonly string[];
+  readonly first: number;
+}
+
+function* lineSlices(bytes: Buffer): Generator<Lines, number> {
+  let first = 0;
+  for (let at = 0; at < bytes.length;) {
+    const end = bytes.indexOf(0x0a, Math.min(bytes.length, at + HTTP_LIMITS.sliceBytes));
+    const text = bytes.toString('utf8', at, end < 0 ? bytes.length : end);
+    const items = text.split('\n');
+    yield { items, first };
+    first += items.length;
+    at = end < 0 ? bytes.length : end + 1;
+  }
+  return bytes.length;
+}
+
+interface Consumer<Slice> {
+  readonly use: (slice: Slice) => void;
+  /** Given what the generator returns. */
+  readonly end: (end: number) => void;
+}
+
+/** Runs through slices, each in a turn of its own. */
+async function inTurns<Slice>(
+  c: Context<HttpEnv>,
+  { bytes, size }: Read,
+  slices: Generator<Slice, number>,
+  { end, use }: Consumer<Slice>,
+): Promise<Body<true>> {
+  const work = c.get('work');
+  const step = (): boolean => {
+    const next = slices.next();
+    if (next.done === true) end(next.value);
+    else use(next.value);
+    return next.done === true;
+  };
+  try {
+    while (!(await work.turn(size, step)));
+    return { ok: true, value: true };
+  } catch (error) {
+    if (error instanceof NotJson) return notJson(c, bytes);
+    if (error instanceof BodyFault) return bodyRefused(c, error);
+    throw error;
+  }
+}
+
+function used(c: Context<HttpEnv>, use: () => void): Body<boolean> {
+  try {
+    use();
+    return { ok: true, value: true };
+  } catch (error) {
+    if (error instanceof BodyFault) return bodyRefused(c, error);
+    throw error;
+  }
+}
+
+function tooMuchInFlight(): BodyFault {
+  const message = `requests under way hold over ${HTTP_LIMITS.bytesInFlight} bytes: send it again`;
+  return new BodyFault(503, message, 'bytes-in-flight');
+}
+
+function bodyRefused(c: Context<HttpEnv>, { limit, message, status }: BodyFault): RefusedBody {
+  if (limit !== null) c.get('work').over(limit);
+  return { ok: false, status, message };
+}
+
+interface Read {
+  readonly bytes: Buffer;
+  /** The length of the body: small ones are worked on first. */
+  readonly size: number;
+  readonly holding: Holding;
+}
+
+/** As {@link bytesBody}, and refuses bytes that are not UTF-8. */
+async function textBody(c: Context<HttpEnv>, bytesMax: number): Promise<Body<Read>> {
+  const read = await bytesBody(c, bytesMax);
+  const found = read.ok ? utf8Problem(read.value.bytes) : null;
+  return found === null ? read : badText(found);
+}
+
+/** The body without a byte order mark, and converted if it is UTF-16. */
+async function bytesBody(c: Context<HttpEnv>, bytesMax: number): Promise<Body<Read>> {
+  const packing = c.req.header('content-encoding') ?? 'identity';
+  if (packing !== 'identity' && packing !== 'gzip') {
+    return { ok: false, status: 415, message: `Content-Encoding ${packing}: send gzip or none` };
+  }
+  const tooLarge = (): RefusedBody =>
+    bodyRefused(
+      c,
+      new BodyFault(413, `the body is over ${bytesMax} bytes: send it in parts`, 'body-bytes'),
+    );
+  if (Number(c.req.header('content-length') ?? 0) > bytesMax) return tooLarge();
+  const holding = c.get('work').holding(c.get('exchange'));
+  try {
+    const chunks: Buffer[] = [];
+    let length = 0;
+    const stream = unpacked(c.env.incoming, packing);
+    // The stream is not destroyed, because the connection must stay open for the answer.
+    for await (const chunk of stream.iterator({ destroyOnReturn: false })) {
+      const bytes = chunk as Buffer;
+      length += bytes.length;
+      if (length > bytesMax) return tooLarge();
+      if (!holding.take(bytes.length)) return bodyRefused(c, tooMuchInFlight());
+      chunks.push(bytes);
+    }
+    const [first] = chunks;
+    const whole =
+      chunks.length === 1 && first !== undefined ? first : Buffer.concat(chunks, length);
+    const text = toUtf8(whole);
+    if (!text.ok) return badText(text);
+    const growth = text.value.length - length;
+    if (growth > 0 && !holding.take(growth)) return bodyRefused(c, tooMuchInFlight());
+    return { ok: true, value: { bytes: text.value, size: length, holding } };
+  } catch (error) {
+    return {
+      ok: false,
+      status: 400,
+      message: `the body cannot be read: ${(error as Error).message}`,
+    };
+  }
+}
+
+function unpacked(incoming: Readable, packing: 'identity' | 'gzip'): Readable {
+  if (packing === 'identity') return incoming;
+  // An error of either stream reaches the reader through the unpacked one.
+  return pipeline(incoming, createGunzip(), () => {});
+}

@@ -1,0 +1,165 @@
+/**
+ * The certificate authorities of this machine, found as Go's crypto/x509 finds them. Node.js has a
+ * built-in list and ignores that of the system, which is where a company puts its own authority.
+ *
+ * Promise: the files are read once, and the certificates are parsed once for each client identity.
+ */
+
+import { readdir, readFile, stat } from 'node:fs/promises';
+import { isIP } from 'node:net';
+import path from 'node:path';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import tls from 'node:tls';
+import { decodeText } from '../text/text.ts';
+
+/** The first of them that can be read counts. */
+const BUNDLES = [
+  '/etc/ssl/certs/ca-certificates.crt',
+  '/etc/pki/tls/certs/ca-bundle.crt',
+  '/etc/ssl/ca-bundle.pem',
+  '/etc/pki/tls/cacert.pem',
+  '/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem',
+  '/etc/ssl/cert.pem',
+];
+
+/** Every file in them counts. */
+const FOLDERS = ['/etc/ssl/certs', '/etc/pki/tls/certs'];
+
+/** A larger file is no bundle; that of Debian has 220 kB. */
+const FILE_BYTES_MAX = 16 * 1024 * 1024;
+
+/** Files that are open at once. */
+const READS_MAX = 8;
+
+/** Parsed sets of authorities and client certificates; the oldest is parsed again when needed. */
+const CONTEXTS_MAX = 100;
+
+export interface TrustedRoots {
+  /** In PEM, each once. */
+  readonly certificates: readonly string[];
+  /** Names a variable whose file gives no certificate. */
+  readonly problem: string | null;
+}
+
+let known: { readonly key: string; readonly roots: Promise<TrustedRoots> } | undefined;
+
+/**
+ * `SSL_CERT_FILE` replaces the system's bundle and `SSL_CERT_DIR` its folders; `NODE_EXTRA_CA_CERTS`
+ * adds to them. The list of Node.js stands in where the system has none. Never rejects.
+ */
+export function trustedRoots(): Promise<TrustedRoots> {
+  const { SSL_CERT_FILE = '', SSL_CERT_DIR = '', NODE_EXTRA_CA_CERTS = '' } = process.env;
+  const key = `${SSL_CERT_FILE}\0${SSL_CERT_DIR}\0${NODE_EXTRA_CA_CERTS}`;
+  if (known?.key !== key) {
+    known = { key, roots: readRoots(SSL_CERT_FILE, SSL_CERT_DIR, NODE_EXTRA_CA_CERTS) };
+    contexts.clear();
+  }
+  return known.roots;
+}
+
+async function readRoots(file: string, folders: string, extra: string): Promise<TrustedRoots> {
+  const ofSystem = [
+    ...(file === '' ? await inFirstOf(BUNDLES) : []),
+    ...(folders === '' ? await inFolders(FOLDERS) : []),
+  ];
+  const isReplaced = file !== '' && folders !== '';
+  const [inFile, inExtra] = await Promise.all([inFirstOf([file]), inFirstOf([extra])]);
+  const all = [
+    ...(ofSystem.length > 0 || isReplaced ? ofSystem : tls.rootCertificates),
+    ...inFile,
+    ...(await inFolders(folders.split(':'))),
+    ...inExtra,
+  ];
+  const problem =
+    lacking('SSL_CERT_FILE', file, inFile) ?? lacking('NODE_EXTRA_CA_CERTS', extra, inExtra);
+  return { certificates: [...new Set(all)], problem };
+}
+
+function lacking(variable: string, file: string, found: readonly string[]): string | null {
+  if (file === '' || found.length > 0) return null;
+  return `${variable} names no file of certificates: ${file}`;
+}
+
+async function inFirstOf(files: readonly string[]): Promise<readonly string[]> {
+  for (const file of files) {
+    const about = await stat(file).catch(() => null);
+    if (about === null || !about.isFile() || about.size > FILE_BYTES_MAX) continue;
+    const bytes = await readFile(file).catch(() => null);
+    if (bytes === null) continue;
+    const text = decodeText(bytes);
+    // The comments between certificates may have any encoding.
+    return certificatesIn(text.ok ? text.value : bytes.toString('latin1'));
+  }
+  return [];
+}
+
+async function inFolders(folders: readonly string[]): Promise<readonly string[]> {
+  const found: (readonly string[])[] = [];
+  for (const folder of folders) {
+    const names = await readdir(folder).catch(() => []);
+    while (names.length > 0) {
+      const some = names.splice(0, READS_MAX).map((name) => inFirstOf([path.join(folder, name)]));
+      found.push(...(await Promise.all(some)));
+    }
+  }
+  return found.flat();
+}
+
+/** One by one, because OpenSSL reads a bundle only up to its first damaged certificate. */
+export function certificatesIn(text: string): string[] {
+  const blocks = text.match(/-----BEGIN ((?:TRUSTED )?CERTIFICATE)-----[^-]+-----END \1-----/g);
+  return (blocks ?? []).map((block) => block.replaceAll('\r', ''));
+}
+
+/** What a `tls_config` says. Without `ca` the authorities of the machine count. */
+export interface TlsSettings {
+  readonly ca?: string;
+  readonly cert?: string;
+  readonly key?: string;
+  readonly servername?: string;
+  readonly rejectUnauthorized?: boolean;
+  readonly minVersion?: tls.SecureVersion;
+  readonly maxVersion?: tls.SecureVersion;
+}
+
+/** The options of `tls.connect` for a socket to `host`. Rejects when a key cannot be used. */
+export async function tlsOptionsFor(
+  host: string,
+  settings: TlsSettings,
+): Promise<tls.ConnectionOptions> {
+  const { servername: name = host, rejectUnauthorized = true } = settings;
+  return {
+    secureContext: await secureContextOf(settings),
+    rejectUnauthorized,
+    // The certificate must have this name; only a name that is no address may be sent.
+    host: name,
+    ...(isIP(name) === 0 ? { servername: name } : {}),
+  };
+}
+
+const contexts = new Map<string, Promise<tls.SecureContext>>();
+/** The roots take some 25 ms to parse, so each context has its own turn of the event loop. */
+let lastParsed: Promise<unknown> = Promise.resolve();
+
+export async function secureContextOf(settings: TlsSettings): Promise<tls.SecureContext> {
+  const { servername: _name, ca, rejectUnauthorized = true, ...identity } = settings;
+  const needsRoots = ca === undefined && rejectUnauthorized;
+  const roots = needsRoots ? (await trustedRoots()).certificates : null;
+  const key = JSON.stringify([ca, needsRoots, identity]);
+  const kept = contexts.get(key);
+  if (kept !== undefined) return kept;
+  const context = lastParsed.then(async () => {
+    await nextTurn();
+    return tls.createSecureContext({
+      ...identity,
+      ca: roots === null ? certificatesIn(ca ?? '') : [...roots],
+      // As in Go, a listed certificate is trusted although it is not self-signed.
+      allowPartialTrustChain: true,
+    });
+  });
+  lastParsed = context.catch(() => undefined);
+  const [oldest] = contexts.keys();
+  if (contexts.size >= CONTEXTS_MAX && oldest !== undefined) contexts.delete(oldest);
+  contexts.set(key, context);
+  return context;
+}

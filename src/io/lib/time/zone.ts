@@ -1,0 +1,70 @@
+/**
+ * Local times in an IANA time zone, by the zone rules inside Node.js.
+ *
+ * Promise: a local time that the clocks skipped has no result, and one that they showed twice has
+ * both, so that callers do not guess.
+ */
+
+import { DAY_MS } from './durations.ts';
+
+/** The name of a zone, with `local` for that of this machine; null where no such zone is known. */
+export function zoneNamed(name: string): string | null {
+  try {
+    const timeZone = name === 'local' ? undefined : name;
+    return new Intl.DateTimeFormat('en-US', { timeZone }).resolvedOptions().timeZone;
+  } catch {
+    return null;
+  }
+}
+
+/** By how many milliseconds the clocks of a zone are ahead of UTC at an instant. */
+export function offsetAt(epochMs: number, zone: string): number {
+  const fields = new Map(
+    formatFor(zone)
+      .formatToParts(epochMs)
+      .map(({ type, value }) => [type, Number(value)]),
+  );
+  const field = (type: Intl.DateTimeFormatPartTypes): number => fields.get(type) ?? 0;
+  const local = Date.UTC(
+    field('year'),
+    field('month') - 1,
+    field('day'),
+    field('hour'),
+    field('minute'),
+    field('second'),
+  );
+  return local - Math.floor(epochMs / 1_000) * 1_000;
+}
+
+/**
+ * The instants at which the clocks of a zone show a time; `local` has its fields as milliseconds since 1970
+ * as if they were UTC. Empty for a time that was skipped, two for one that was shown twice.
+ */
+export function instantsOf(local: number, zone: string): readonly number[] {
+  const offsets = [local - DAY_MS, local, local + DAY_MS].map((at) => offsetAt(at, zone));
+  const instants = offsets
+    .map((offset) => local - offset)
+    .filter((at) => at + offsetAt(at, zone) === local);
+  return [...new Set(instants)].sort((a, b) => a - b);
+}
+
+const formats = new Map<string, Intl.DateTimeFormat>();
+
+/** Making a format costs a thousand times as much as using it. */
+function formatFor(zone: string): Intl.DateTimeFormat {
+  const known = formats.get(zone);
+  if (known !== undefined) return known;
+  const format = new Intl.DateTimeFormat('en-US', {
+    timeZone: zone,
+    calendar: 'gregory',
+    hourCycle: 'h23',
+    year: 'numeric',
+    month: 'numeric',
+    day: 'numeric',
+    hour: 'numeric',
+    minute: 'numeric',
+    second: 'numeric',
+  });
+  formats.set(zone, format);
+  return format;
+}

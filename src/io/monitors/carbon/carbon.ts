@@ -1,0 +1,243 @@
+/**
+ * Listens for carbon's plaintext protocol, over TCP and UDP on one address.
+ *
+ * Promise: a sender cannot use more than a few megabytes or keep others out with an unused connection, and
+ * gets no answer: readings that the node cannot accept are dropped and counted. {@link CarbonLines}
+ * parses the lines.
+ */
+
+import dgram, { type Socket as UdpSocket } from 'node:dgram';
+import { once } from 'node:events';
+import net, { type Server, type Socket } from 'node:net';
+import { toUtf8Stream } from '../../lib/text/text.ts';
+import type { Clock, Ingest, Logger } from '../../ports.ts';
+import {
+  CARBON,
+  CarbonLines,
+  type CarbonLinesModules,
+  type CarbonLinesOptions,
+} from './carbon-lines.ts';
+import type { IngestCounters } from '../ingest-counters.ts';
+import { ReadingBatch } from '../reading-batch.ts';
+import { CarbonStream, piecesOf, ReadingTurns, type ReadLines } from './reading-turns.ts';
+import { SeriesTable } from './series-table.ts';
+
+export interface CarbonOptions {
+  readonly host: string;
+  /** 0 chooses a port that is free for both TCP and UDP. */
+  readonly port: number;
+  /** The most concurrent senders; each costs a file descriptor, 8 KiB, and 128 KiB more while it is paused. */
+  readonly connectionsMax?: number;
+  /**
+   * After this long without a byte a connection may be closed, but only when no further one would
+   * fit: most senders notice a close by losing their next line.
+   */
+  readonly idleMs?: number;
+  /** Readings whose own time is further back than this are late; 0, the default, for no limit. */
+  readonly lateAfterMs?: number;
+}
+
+export interface CarbonModules {
+  readonly clock: Clock;
+  readonly intake: Ingest;
+  readonly ledger: IngestCounters;
+  readonly logger: Logger;
+}
+
+export interface CarbonListener {
+  /** `HOST:PORT`, with the chosen port. */
+  readonly address: string;
+  /** Closes both sockets and every connection, and hands over the readings so far. */
+  stop(): Promise<void>;
+}
+
+export type CarbonStarted =
+  | { readonly ok: true; readonly listener: CarbonListener }
+  | { readonly ok: false; readonly code: string; readonly message: string };
+
+/** Starts to listen. An error has the system's code, such as `EADDRINUSE`. */
+export async function listenCarbon(
+  options: CarbonOptions,
+  modules: CarbonModules,
+): Promise<CarbonStarted> {
+  const readers: Readers = {
+    turns: new ReadingTurns(modules.clock),
+    table: new SeriesTable(),
+    batch: new ReadingBatch({ source: CARBON }, modules),
+    ledger: modules.ledger,
+    clock: modules.clock,
+  };
+  const bound = await bindBoth(options);
+  if (!bound.ok) return bound;
+  const { server, udp } = bound;
+  const connections = acceptSenders(server, options, readers, modules);
+  readDatagrams(udp, options, readers, modules);
+  const stop = async (): Promise<void> => {
+    const closed = Promise.all([once(server, 'close'), once(udp, 'close')]);
+    server.close();
+    udp.close();
+    for (const socket of connections) socket.destroy();
+    await closed;
+    readers.turns.finish();
+    readers.batch.flush();
+  };
+  return { ok: true, listener: { address: addressText(server), stop } };
+}
+
+/** Some connections for each of a few hundred machines; their unfinished lines take 32 MiB. */
+export const CARBON_CONNECTIONS_MAX = 4_096;
+
+/** Ten times the slowest usual interval of a sender, which is a minute. */
+const IDLE_MS = 600_000;
+
+/** How many ports to try, when any port is allowed, until one is free for UDP, too. */
+const PORT_TRIES_MAX = 10;
+
+/**
+ * The receive buffer for a burst of datagrams while the process is busy; the system may grant less.
+ * As many bytes may wait in the process.
+ */
+const UDP_BUFFER_BYTES = 4 * 1024 * 1024;
+
+/** Refused connections are logged together, so that many of them do not write many log lines. */
+const SHOW_AFTER_MS = 1_000;
+
+interface Readers extends CarbonLinesModules {
+  readonly turns: ReadingTurns;
+}
+
+type Bound =
+  | { readonly ok: true; readonly server: Server; readonly udp: UdpSocket }
+  | { readonly ok: false; readonly code: string; readonly message: string };
+
+/** Binds TCP first and UDP to the port that it got. */
+async function bindBoth({ host, port }: CarbonOptions): Promise<Bound> {
+  let refusal: Bound = refusalOf(host, port, 'TCP', {});
+  for (let tries = 0; tries < (port === 0 ? PORT_TRIES_MAX : 1); tries++) {
+    const server = net.createServer({ keepAlive: true, noDelay: true });
+    try {
+      await listening(server, () => server.listen({ host, port, exclusive: true }));
+    } catch (error) {
+      return refusalOf(host, port, 'TCP', error);
+    }
+    const { address, family, port: picked } = boundTo(server);
+    const udp = dgram.createSocket(family === 'IPv6' ? 'udp6' : 'udp4');
+    try {
+      await listening(udp, () => udp.bind({ address, port: picked, exclusive: true }));
+      return { ok: true, server, udp };
+    } catch (error) {
+      refusal = refusalOf(host, picked, 'UDP', error);
+      server.close();
+      udp.close();
+    }
+  }
+  return refusal;
+}
+
+/** Resolves when the socket listens; rejects with the system's error when it cannot. */
+async function listening(socket: Server | UdpSocket, start: () => void): Promise<void> {
+  const listens = once(socket, 'listening');
+  start();
+  await listens;
+}
+
+function refusalOf(host: string, port: number, protocol: string, error: unknown): Bound {
+  const code = (error as NodeJS.ErrnoException).code ?? 'EUNKNOWN';
+  const hint =
+    code === 'EADDRINUSE' ? 'another process has it; stop it, or give another port' : code;
+  const message = `cannot listen for carbon on ${host}:${port} (${protocol}): ${hint}`;
+  return { ok: false, code, message };
+}
+
+function acceptSenders(
+  server: Server,
+  options: CarbonOptions,
+  readers: Readers,
+  { clock, logger }: CarbonModules,
+): ReadonlySet<Socket> {
+  const connections = new Set<Socket>();
+  // The longest idle comes first.
+  const idle = new Set<Socket>();
+  const keepOneFree = (): void => {
+    const [longest] = idle;
+    if (longest === undefined || connections.size < server.maxConnections) return;
+    idle.delete(longest);
+    connections.delete(longest);
+    longest.destroy();
+  };
+  let refused = 0;
+  server.maxConnections = options.connectionsMax ?? CARBON_CONNECTIONS_MAX;
+  server.on('error', ({ message }) => logger.warn('carbon TCP socket failed', { message }));
+  server.on('drop', (from) => {
+    refused++;
+    if (refused > 1) return;
+    const peer = from?.remoteAddress;
+    clock.after(SHOW_AFTER_MS, () => {
+      logger.warn('carbon connections refused: too many are open', { count: refused, peer });
+      refused = 0;
+    });
+  });
+  server.on('connection', (socket) => {
+    connections.add(socket);
+    keepOneFree();
+    const lines = new CarbonLines(
+      { ...linesOptions(options), host: socket.remoteAddress },
+      readers,
+    );
+    socket.setTimeout(options.idleMs ?? IDLE_MS);
+    socket.on('timeout', () => {
+      idle.add(socket);
+      keepOneFree();
+    });
+    const stream = new CarbonStream(socket.remoteAddress ?? '', socket);
+    const read: ReadLines = (bytes) => lines.read(bytes);
+    const toUtf8 = toUtf8Stream();
+    socket.on('data', (chunk: Buffer) => {
+      idle.delete(socket);
+      readers.turns.add(stream, piecesOf(toUtf8(chunk)), read);
+    });
+    // A reset that arrives together with data is reported as an end; an empty write fails after it.
+    socket.on('end', () => socket.write(''));
+    // Many senders end with a reset; `close` follows in any case.
+    socket.on('error', ({ message }) => logger.debug('carbon connection broke', { message }));
+    socket.on('close', (hadError) => {
+      connections.delete(socket);
+      idle.delete(socket);
+      const isOrderly = socket.readableEnded && !hadError;
+      readers.turns.end(stream, () => (isOrderly ? lines.end() : lines.abort()));
+    });
+  });
+  return connections;
+}
+
+function linesOptions({ lateAfterMs = 0 }: CarbonOptions): CarbonLinesOptions {
+  return { lateAfterMs };
+}
+
+function readDatagrams(
+  udp: UdpSocket,
+  options: CarbonOptions,
+  readers: Readers,
+  { logger }: CarbonModules,
+): void {
+  const lines = new CarbonLines(linesOptions(options), readers);
+  // Node.js cannot pause a UDP socket, and its senders would not notice.
+  const stream = new CarbonStream('UDP', { pause: () => undefined, resume: () => undefined });
+  udp.setRecvBufferSize(UDP_BUFFER_BYTES);
+  udp.on('message', (datagram, { address }) => {
+    if (stream.bytes >= UDP_BUFFER_BYTES) lines.dropDatagram(datagram);
+    else readers.turns.add(stream, [datagram], (bytes) => lines.readDatagram(bytes, address));
+  });
+  udp.on('error', ({ message }) => logger.warn('carbon UDP socket failed', { message }));
+}
+
+function boundTo(server: Server): net.AddressInfo {
+  const address = server.address();
+  if (address === null || typeof address === 'string') throw new Error('not a TCP address');
+  return address;
+}
+
+function addressText(server: Server): string {
+  const { address, family, port } = boundTo(server);
+  return family === 'IPv6' ? `[${address}]:${port}` : `${address}:${port}`;
+}

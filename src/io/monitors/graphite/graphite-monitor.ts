@@ -1,0 +1,134 @@
+/**
+ * Polls Graphite's render API: it observes the newest point with a value of each series that its
+ * targets return. `<name>.up` is whether Graphite answered.
+ *
+ * Promise: a point is observed again only when its value has changed; a failed poll changes
+ * only `<name>.up`; an invalid part of an answer is reported and does not affect the rest. A series
+ * has the name that Graphite returns, with sorted tags. Of several series with one name only the
+ * first is observed: otherwise their check would start and end with each poll.
+ */
+
+import { map, type Observable } from 'rxjs';
+import { z } from 'zod';
+import type { Condition, Monitor } from '../../../commands/config.ts';
+import { httpConfigSchema, sendPoll, type HttpAnswer, type HttpPoll } from '../http-poll.ts';
+import { abortable, polling, type PollingModules, type PollResult } from '../polling.ts';
+import { NewestPoints } from './newest-points.ts';
+import { readRendered, type Rendered } from './rendered-json.ts';
+import { monitorSeriesName } from '../series-name.ts';
+import type { Clock } from '../../ports.ts';
+
+export interface GraphiteMonitorModules extends PollingModules {
+  readonly clock: Clock;
+  readonly userAgent: string;
+  readonly conditionsOf: (series: string) => readonly Condition[];
+}
+
+export interface GraphiteMonitorOptions {
+  /** Points whose time is further back are late; 0 for the default. */
+  readonly lateAfterMs: number;
+}
+
+/** Far more than the difference of clocks, and than the delay of a slow carbon. */
+const LATE_AFTER_MS = 30 * 60_000;
+
+const settingsSchema = z.object({
+  /** Of Graphite-web, without `/render`. */
+  url: z.string(),
+  targets: z.array(z.string()),
+  /** Start of the window, in Graphite's words. */
+  from: z.string(),
+  skip_open_step: z.boolean().default(false),
+  http_config: httpConfigSchema,
+});
+
+export function graphiteMonitor(
+  { lateAfterMs }: GraphiteMonitorOptions,
+  monitor: Monitor,
+  modules: GraphiteMonitorModules,
+): Observable<PollResult> {
+  const { clock, conditionsOf, userAgent } = modules;
+  const settings = settingsSchema.parse(JSON.parse(monitor.settings));
+  const poll = renderPoll(settings, userAgent);
+  const up = `${monitor.name}.up`;
+  const newest = new NewestPoints({
+    ownName: monitorSeriesName(up) ?? up,
+    intervalMs: monitor.intervalMs,
+    lateAfterMs: lateAfterMs === 0 ? LATE_AFTER_MS : lateAfterMs,
+    windowMs: windowMsOf(settings.from),
+    skipsOpenStep: settings.skip_open_step,
+    conditionsOf,
+  });
+  const attempt = (): Observable<PollResult> =>
+    abortable((signal) => sendPoll(poll, modules, signal)).pipe(
+      map((answer) => {
+        const { isEmpty, readings, ...rest } = newest.take(renderedOf(answer), clock.now());
+        const result = { ...rest, readings: [...readings, [up, 1] as const], problem: null };
+        return isEmpty ? { ...result, warning: NO_POINTS } : result;
+      }),
+    );
+  return polling(monitor, modules, attempt, (error) => ({
+    readings: [[up, 0]],
+    problem: error instanceof Error ? error.message : 'failed',
+  }));
+}
+
+const NO_POINTS =
+  'Graphite returns no point to judge: check the targets, and that from spans three steps or more';
+
+/** Graphite knows a unit by its first letters. */
+const UNIT_SECONDS = { s: 1, min: 60, h: 3_600, d: 86_400, w: 604_800 } as const;
+
+/** The length of a window such as `-5min`; 0 for any other form. */
+function windowMsOf(from: string): number {
+  const [, count, unit] = /^(?:now)?-(\d+)(s|min|h|d|w)[a-z]*$/.exec(from) ?? [];
+  if (unit === undefined) return 0;
+  return Number(count) * UNIT_SECONDS[unit as keyof typeof UNIT_SECONDS] * 1_000;
+}
+
+/**
+ * An answer of this size has some 10,000 series; a larger one would block the process for too long.
+ */
+const ANSWER_BYTES_MAX = 16 * 1024 * 1024;
+
+/** Web servers take a request line of 8 KiB; a longer query is sent as a form. */
+const QUERY_LENGTH_MAX = 4_096;
+
+function renderPoll(settings: z.infer<typeof settingsSchema>, userAgent: string): HttpPoll {
+  const url = new URL(settings.url);
+  url.pathname = `${url.pathname.replace(/\/+$/, '')}/render`;
+  const query = new URLSearchParams({ from: settings.from, format: 'json' });
+  for (const target of settings.targets) query.append('target', target);
+  // Graphite-web otherwise repeats an answer for up to a minute.
+  if (!url.searchParams.has('noCache')) query.set('noCache', '1');
+  // The parameters of the URL stay as they are written, because a proxy may check their signature.
+  const given = url.search
+    .slice(1)
+    .split('&')
+    .filter((pair) => !/^(?:$|from=|format=)/.test(pair));
+  const { http_config: http } = settings;
+  const followsRedirects = http.follow_redirects ?? true;
+  const common = { userAgent, http, followsRedirects, bodyBytesMax: ANSWER_BYTES_MAX };
+  const isForm = query.toString().length > QUERY_LENGTH_MAX;
+  url.search = (isForm ? given : [...given, query.toString()]).join('&');
+  return {
+    ...common,
+    url: url.href,
+    ...(isForm ? { method: 'POST', form: query } : { method: 'GET' }),
+  };
+}
+
+/**
+ * Checks an answer. Throws an error with a message for users when it is not an answer of Graphite.
+ */
+function renderedOf({ status, body, isBroken, refusal }: HttpAnswer): Rendered {
+  if (status !== 200)
+    throw new Error(`answered ${status}${refusal === null ? '' : `: ${refusal}`}`);
+  if (isBroken) throw new Error(`answered ${status}, which broke off`);
+  if (body.length > ANSWER_BYTES_MAX) {
+    throw new Error(`answered over ${ANSWER_BYTES_MAX} bytes: use fewer or narrower targets`);
+  }
+  const rendered = readRendered(body);
+  if (rendered !== null) return rendered;
+  throw new Error('did not answer with a JSON list of series: is this the URL of Graphite?');
+}

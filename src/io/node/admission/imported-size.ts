@@ -1,0 +1,49 @@
+/**
+ * The size of imported notifications, which `max_alerts` limits: each counts as one, and so does each
+ * alert that it names.
+ *
+ * Promise: the sum of a page is cached with the page, so that another call reads only changed rows.
+ */
+
+import type { Imported } from '../../../commands/imported.ts';
+import { importedKey } from '../../../projections/notifications/imported.ts';
+import type { RowPage } from '../../../projections/store/row-page.ts';
+import type { State } from '../../../projections/state.ts';
+import { get } from '../../../projections/store/table.ts';
+import type { ImportedGroup, ImportedNotification } from '../../../projections/tables/imported.ts';
+
+const ofPages = new WeakMap<object, number>();
+
+export function importedSize({ imported }: State): number {
+  let size = 0;
+  for (const directory of Object.values(imported.directories)) {
+    for (const page of Object.values(directory)) size += sizeOfPage(page);
+  }
+  return size;
+}
+
+/** What a command adds to that; 0 if it repeats an import. */
+export function importedGrowth({ imported }: State, command: Imported): number {
+  const before = get(imported, importedKey(command.receiver, command.group))?.notified;
+  let growth = 0;
+  for (const each of command.notified) {
+    const known = before?.[each.integration];
+    if (known === undefined) growth += sizeOf(each);
+    else if (each.at > known.at) growth += Math.max(0, sizeOf(each) - sizeOf(known));
+  }
+  return growth;
+}
+
+function sizeOfPage(page: RowPage<ImportedGroup>): number {
+  const size =
+    ofPages.get(page) ??
+    page.rows
+      .flatMap(({ notified }) => Object.values(notified))
+      .reduce((sum, each) => sum + sizeOf(each), 0);
+  ofPages.set(page, size);
+  return size;
+}
+
+function sizeOf({ firing, resolved }: ImportedNotification): number {
+  return 1 + firing.length + resolved.length;
+}

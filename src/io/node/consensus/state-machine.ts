@@ -1,0 +1,187 @@
+/**
+ * The replicated state machine: the projection, and the last entry that was folded into it.
+ *
+ * Promise: only committed entries are folded, each once and in the order of the log; the time of the
+ * log never goes back past an entry that was folded. Listeners see the state after a whole group of
+ * entries, never in between.
+ */
+
+import type { Batch } from '../../../commands/command.ts';
+import { ShortTexts } from '../../../commands/short-texts.ts';
+import { decodeBatch } from '../../../log/codec.ts';
+import type { Checks, Watchers } from '../../../projections/match/checks.ts';
+import { INITIAL_STATE } from '../../../projections/initial.ts';
+import { Projection, seriesIdsOf } from '../../../projections/projection.ts';
+import type { Build } from '../../../projections/reducers.ts';
+import { seriesGenerationOf } from '../../../projections/series/series-ids.ts';
+import type { State } from '../../../projections/state.ts';
+import type { Steps } from '../../../projections/store/steps.ts';
+import type { Transition } from '../../../projections/transitions.ts';
+import type { Entry } from '../../../raft/types.ts';
+import type { AppliedFact, AppliedListener, NodeObserver, View } from '../../ports.ts';
+import type { Manifest } from '../../snapshot-ports.ts';
+import type { StartPoint } from '../storage/restore.ts';
+
+export interface StateMachineModules {
+  readonly observer: NodeObserver;
+  /** An entry of this time was folded. */
+  readonly advanceTo: (at: number) => void;
+}
+
+/**
+ * The most transitions that are passed to listeners at once: there may be thousands, and each
+ * listener sends them on.
+ */
+const FACTS_MAX = 32;
+
+export class StateMachine {
+  readonly #build: Build;
+  readonly #modules: StateMachineModules;
+  #projection: Projection;
+  #appliedIndex: number;
+  #appliedTerm: number;
+  #commandTerm: number;
+  #appliedAt: number;
+  #isReleased = false;
+  /** Entries that a leader sent, decoded when they came and not folded yet. */
+  readonly #batches = new WeakMap<Uint8Array, Batch>();
+  readonly #texts = new ShortTexts();
+  readonly #listeners = new Set<AppliedListener>();
+  /** The transitions since listeners were last called. */
+  #facts: AppliedFact[] = [];
+  #omitted = 0;
+
+  constructor(build: Build, start: StartPoint, modules: StateMachineModules) {
+    this.#build = build;
+    this.#modules = modules;
+    this.#projection = start.projection;
+    this.#appliedIndex = start.appliedIndex;
+    this.#appliedTerm = start.restored.snapshot?.term ?? 0;
+    this.#commandTerm = this.#appliedTerm;
+    this.#appliedAt = start.appliedAt;
+  }
+
+  get state(): State {
+    return this.#projection.state;
+  }
+
+  get appliedIndex(): number {
+    return this.#appliedIndex;
+  }
+
+  /** Epoch milliseconds of the last entry; 0 before there is one. */
+  get appliedAt(): number {
+    return this.#appliedAt;
+  }
+
+  /** The term of the last entry with commands, or of the snapshot that contains it. */
+  get commandTerm(): number {
+    return this.#commandTerm;
+  }
+
+  seriesId(name: string): number {
+    return this.#projection.seriesId(name);
+  }
+
+  watchers(checks: Checks): Readonly<Watchers> {
+    return this.#projection.watchers(checks);
+  }
+
+  seriesGeneration(): number {
+    return seriesGenerationOf(this.#projection.state.facts);
+  }
+
+  view(): View {
+    return {
+      state: this.#projection.state,
+      index: this.#isReleased ? 0 : this.#appliedIndex,
+      term: this.#appliedTerm,
+      at: this.#appliedAt,
+    };
+  }
+
+  /** Calls `listener` after each group of entries, until the result is called. */
+  onApplied(listener: AppliedListener): () => void {
+    this.#listeners.add(listener);
+    return () => this.#listeners.delete(listener);
+  }
+
+  notifyListeners(): void {
+    const view = this.view();
+    const happened = { facts: this.#facts, omitted: this.#omitted };
+    this.#facts = [];
+    this.#omitted = 0;
+    for (const listener of this.#listeners) listener(view, happened);
+  }
+
+  /** Keeps what the data of an entry decodes to, so that it is not decoded again. */
+  keepDecoded(data: Uint8Array, batch: Batch): void {
+    this.#batches.set(data, batch);
+  }
+
+  /**
+   * Folds a committed entry in steps; until the last one, the state is that before it. Gives its batch, or
+   * null where consensus alone is concerned.
+   */
+  *apply(entry: Entry): Steps<Batch | null> {
+    const batch = entry.type === 'command' ? yield* this.#fold(entry) : null;
+    this.#appliedIndex = entry.index;
+    this.#appliedTerm = entry.term;
+    return batch;
+  }
+
+  *#fold(entry: Entry): Steps<Batch> {
+    const decoded = this.#batches.get(entry.data) ?? this.#decodeStored(entry.data);
+    this.#batches.delete(entry.data);
+    const { batch, transitions } = yield* this.#projection.foldInSteps(entry.index, decoded);
+    this.#commandTerm = entry.term;
+    this.#appliedAt = batch.at;
+    this.#modules.advanceTo(batch.at);
+    this.#modules.observer.applied({ index: entry.index, batch, transitions });
+    this.#noteFacts(entry, batch.at, transitions);
+    return batch;
+  }
+
+  #decodeStored(data: Uint8Array): Batch {
+    const batch = decodeBatch(data);
+    for (const command of batch.commands) {
+      if (command.kind !== 'alerts') continue;
+      for (const { annotations, labels } of command.alerts) {
+        this.#texts.share(labels);
+        this.#texts.share(annotations);
+      }
+    }
+    return batch;
+  }
+
+  #noteFacts({ index, term }: Entry, at: number, transitions: readonly Transition[]): void {
+    const shown = transitions.slice(0, FACTS_MAX - this.#facts.length);
+    for (const transition of shown) this.#facts.push({ index, term, at, transition });
+    this.#omitted += transitions.length - shown.length;
+  }
+
+  /**
+   * Frees the memory of the state; nothing may be folded until {@link install}. As on a member that has
+   * just joined, the view has no configuration and index 0: the node is not ready, and takes no snapshot.
+   */
+  release(): void {
+    const { facts, members, reducers } = this.state;
+    this.#projection = new Projection({ ...INITIAL_STATE, facts, members, reducers }, this.#build);
+    this.#isReleased = true;
+    this.notifyListeners();
+  }
+
+  /** The state of a snapshot of the leader takes the place of this one. */
+  *install(index: number, term: number, { at }: Manifest, state: State): Steps<void> {
+    const ids = yield* seriesIdsOf(state);
+    this.#projection = new Projection(state, this.#build, ids);
+    this.#isReleased = false;
+    this.#appliedIndex = index;
+    this.#appliedTerm = term;
+    this.#commandTerm = term;
+    this.#appliedAt = at;
+    // The transitions up to the snapshot are not known here.
+    this.#omitted++;
+    this.#modules.advanceTo(at);
+  }
+}

@@ -1,0 +1,489 @@
+/**
+ * From a proposal to an entry of the log, and back to the proposer.
+ *
+ * A node that leads makes entries of what waits here and of what other members have handed over; one
+ * that follows hands its own requests to the leader.
+ *
+ * Promise: each proposal is answered once; with `ok` only when the entry is folded here. Requests
+ * of a cluster go into the log under their names, so one that is tried again takes effect once. What
+ * cannot be encoded harms nothing that waits beside it. Uses consensus by its inputs and effects.
+ */
+
+import type { Batch, Command } from '../../../commands/command.ts';
+import { ENTRY_BYTES } from '../../../commands/entry-size.ts';
+import type { Observe } from '../../../commands/observe.ts';
+import { MalformedCommand } from '../../../commands/schema.ts';
+import {
+  decodeCommands,
+  encodeBatch,
+  encodeCommands,
+  joinBatch,
+  type EncodedCommands,
+} from '../../../log/codec.ts';
+import type { FirstAttempts } from '../../../projections/next-commands.ts';
+import type { ConfChange, Effect, Input, NodeId } from '../../../raft/types.ts';
+import type { OnReadingsLost, Proposed } from '../../ports.ts';
+import {
+  answerOf,
+  forwardedFrame,
+  proposedOf,
+  type EntryOutcome,
+  type ForwardAnswer,
+} from './entry-outcome.ts';
+import { EntryPace } from './entry-pace.ts';
+import { requireFoldable } from './foldable.ts';
+import { ForwardedRequests, REQUEST_BYTES, type ForwardedRequest } from './forwarded-requests.ts';
+import { settleProposal, type Proposal, type ProposalQueue } from './proposals.ts';
+import type { ProposerModules, Refusal } from './proposer-modules.ts';
+import { Requests, type Request } from './requests.ts';
+import type { Frame } from '../consensus/wire.ts';
+
+/** This node, since this start. */
+export interface Self {
+  readonly nodeId: NodeId;
+  readonly incarnation: number;
+}
+
+/** Entries that may await their commit, beside one with new names: inputs leave a place for decisions. */
+const IN_FLIGHT_MAX = { input: 1, own: 2 } as const;
+/** Each proposal is answered within this, whatever the cluster does. */
+const PATIENCE_MS = 10_000;
+const QUEUE_FULL: Refusal = {
+  ok: false,
+  code: 'busy',
+  message: 'too much waits for the disk: try again',
+};
+
+/** An entry that this node has proposed and that is not applied yet. */
+interface Pending {
+  readonly own: readonly Proposal[];
+  readonly request: Request | null;
+  /** Whether the request is named in the entry, so that it may be proposed again. */
+  readonly isNamed: boolean;
+  readonly forwarded: readonly ForwardedRequest[];
+  readonly at: number;
+}
+
+type RequestNumber = Pick<ForwardedRequest, 'from' | 'incarnation' | 'sequence'>;
+type ForwardFrame = Extract<Frame, { kind: 'forward' }>;
+type ForwardedFrame = Extract<Frame, { kind: 'forwarded' }>;
+export class Proposer {
+  readonly #self: Self;
+  readonly #modules: ProposerModules;
+  readonly #queue: ProposalQueue;
+  readonly #requests: Requests;
+  readonly #pace: EntryPace;
+  readonly #forwarded = new ForwardedRequests();
+  /** Proposed entries by the ref under which consensus knows them, until it gives them an index. */
+  readonly #byRef = new Map<number, Pending>();
+  readonly #byIndex = new Map<number, Pending & { readonly term: number }>();
+  #isFlushScheduled = false;
+  #refusedAtTick = -1;
+  #appliedIndex = 0;
+  #ended: Refusal | null = null;
+
+  constructor(self: Self, modules: ProposerModules) {
+    this.#self = self;
+    this.#modules = modules;
+    this.#queue = modules.queue;
+    this.#requests = new Requests(this.#queue);
+    this.#pace = new EntryPace(modules.clock, () => this.flushSoon());
+  }
+
+  /** Nothing waits, and nothing is on its way. */
+  get isIdle(): boolean {
+    return this.#inFlight() === 0 && this.#queue.isEmpty && this.#requests.isEmpty;
+  }
+
+  // -------------------------------------------------------------------------------------------
+  // What is asked
+
+  propose(commands: readonly Command[]): Promise<Proposed> {
+    return new Promise((resolve) => {
+      const refusal = this.#modules.leadership.refusal();
+      if (refusal !== null) resolve(refusal);
+      else if (this.#queue.add(commands, this.#nowMs(), resolve)) this.flushSoon();
+      else resolve(QUEUE_FULL);
+    });
+  }
+
+  /** For what the node itself must propose as leader; the next leader proposes it anew. */
+  proposeOwn(commands: readonly Command[], firstAttempts?: FirstAttempts): Promise<Proposed> {
+    return new Promise((resolve) => {
+      const refusal = this.#modules.leadership.refusal();
+      if (refusal !== null) {
+        resolve(refusal);
+      } else {
+        this.#queue.addOwn({ commands, since: this.#nowMs(), settle: resolve, firstAttempts });
+        this.flushSoon();
+      }
+    });
+  }
+
+  /**
+   * Readings that nobody waits for; false when they are not taken. All that is lost is reported. They are taken until
+   * {@link fail}, because a node that stops may still hold some that waited for their names.
+   */
+  offer(readings: Observe, lost: OnReadingsLost, settled?: (isFolded: boolean) => void): boolean {
+    const refusal = this.#ended;
+    if (refusal === null && this.#queue.addOffered({ readings, lost, settled }, this.#nowMs())) {
+      this.flushSoon();
+      return true;
+    }
+    const { code, message: sample } = refusal ?? QUEUE_FULL;
+    lost({ code, count: readings.ids.length, sample });
+    return false;
+  }
+
+  /** Appends at once, before anything that waits: how a leader begins. */
+  proposeFirst(commands: readonly Command[], settle: (result: Proposed) => void): void {
+    this.#submit([{ commands, bytes: 0, since: this.#nowMs(), settle }], null, []);
+  }
+
+  changeConfig(changes: readonly ConfChange[], expectedIndex: number): Promise<Proposed> {
+    return new Promise((settle) => {
+      const own = [{ commands: [], bytes: 0, since: this.#nowMs(), settle }];
+      const at = this.#modules.gapDetector.noteLeading();
+      const pending = { own, request: null, isNamed: false, forwarded: [], at };
+      this.#propose(pending, (ref) => ({ type: 'confChange', ref, changes, expectedIndex }));
+    });
+  }
+
+  /** Leader: a member hands over a request of its own. */
+  onForward(from: NodeId, incarnation: number, frame: ForwardFrame): void {
+    const { sequence, settledBelow, batch } = frame;
+    const { leadership } = this.#modules;
+    if (!leadership.isLeading() || leadership.refusal() !== null) {
+      this.#answerForward({ from, incarnation, sequence }, { result: 'not-leader' });
+      return;
+    }
+    try {
+      const encoded = decodeCommands(batch);
+      const bytes = batch.length + REQUEST_BYTES;
+      const request = { from, incarnation, sequence, settledBelow, encoded, bytes };
+      if (this.#forwarded.add(request)) this.flushSoon();
+      else this.#answerForward(request, { result: 'busy' });
+    } catch (error) {
+      if (!(error instanceof MalformedCommand)) throw error;
+      const { message } = error;
+      this.#answerForward({ from, incarnation, sequence }, { result: 'malformed', message });
+    }
+  }
+
+  /** Follower: what became of a request. */
+  onForwarded(frame: ForwardedFrame): void {
+    const request = this.#requests.find(frame.sequence);
+    // A request of an earlier start of this node has the same number, and is not the same request.
+    if (request === undefined || frame.incarnation !== this.#self.incarnation) return;
+    if (frame.result === 'ok') {
+      this.#requests.commit(request, frame.index, frame.at);
+      this.#requests.applied(this.#appliedIndex);
+      this.flushSoon();
+    } else if (frame.result === 'malformed') {
+      this.#onRefused(request, frame.message);
+    } else {
+      // At once would be a storm.
+      this.#requests.retryNextTick(request, this.#modules.leadership.tick());
+    }
+  }
+
+  // -------------------------------------------------------------------------------------------
+  // What consensus and the fold report
+
+  tick(): void {
+    if (this.isIdle && this.#forwarded.isEmpty) return;
+    const { leader, tick } = this.#modules.leadership;
+    this.#requests.retryUnanswered(leader(), tick(), this.#self.nodeId);
+    this.#requests.expire(this.#nowMs() - PATIENCE_MS);
+    this.flushSoon();
+  }
+
+  /** Consensus has given an entry its place. */
+  accepted({ ref, index, term }: Extract<Effect, { type: 'accepted' }>): void {
+    const pending = this.#byRef.get(ref);
+    this.#byRef.delete(ref);
+    if (pending !== undefined) this.#byIndex.set(index, { ...pending, term });
+  }
+
+  rejected({ ref, reason, detail }: Extract<Effect, { type: 'rejected' }>): void {
+    const pending = this.#byRef.get(ref);
+    this.#byRef.delete(ref);
+    if (pending === undefined) return;
+    this.#refusedAtTick = this.#modules.leadership.tick();
+    const code =
+      reason === 'config-invalid' ? 'malformed' : reason === 'overloaded' ? 'busy' : 'not-leader';
+    const message = detail ?? `not taken: ${reason}`;
+    this.#close(pending, { type: 'refused', code, message });
+  }
+
+  /** Leadership was lost before the commit of the entry at `index` was known. */
+  lost(index: number): void {
+    const pending = this.#byIndex.get(index);
+    this.#byIndex.delete(index);
+    if (pending === undefined) return;
+    const message = 'leadership was lost before the commit was known: it may have happened';
+    this.#close(pending, { type: 'unknown', message });
+  }
+
+  /** Answers all who had a part in the entry at `index`; another entry there means theirs was lost. */
+  folded(index: number, term: number, batch: Batch | null): void {
+    const hasAttempt = batch?.commands.some(({ kind }) => kind === 'attempt') === true;
+    if (hasAttempt) this.#requests.noteAttempt(this.#nowMs());
+    const pending = this.#byIndex.get(index);
+    if (pending === undefined) return;
+    this.#byIndex.delete(index);
+    this.#close(
+      pending,
+      pending.term === term
+        ? { type: 'applied', index }
+        : { type: 'unknown', message: 'another entry took the place of this one' },
+    );
+  }
+
+  /** All entries up to `index` are folded, or a snapshot has taken their place. */
+  appliedUpTo(index: number): void {
+    this.#appliedIndex = index;
+    this.#requests.applied(index);
+    const { clock, leadership } = this.#modules;
+    // The decision that follows from a commit comes some promises later. It shares the next entry, and is not second to it.
+    const later = leadership.isLeading() ? clock.afterInput?.bind(clock) : undefined;
+    this.#flushBy(later ?? queueMicrotask);
+  }
+
+  /** This node leads no more: what others have handed over is not its business. */
+  loseLeadership(): void {
+    for (const each of this.#forwarded.takeAll()) {
+      this.#forwarded.done(each);
+      this.#answerForward(each, { result: 'not-leader' });
+    }
+  }
+
+  /** For a node that will propose nothing more: answers everybody. */
+  fail({ message }: Error): void {
+    const lost: Refusal = { ok: false, code: 'indeterminate', message };
+    this.#ended = { ...lost, code: 'failed' };
+    for (const { own } of [...this.#byRef.values(), ...this.#byIndex.values()]) {
+      for (const { settle } of own) settle?.(lost);
+    }
+    this.#requests.abandon(this.#ended);
+    for (const proposal of this.#queue.takeAll()) settleProposal(proposal, this.#ended);
+  }
+
+  // -------------------------------------------------------------------------------------------
+  // From the queue to consensus, or to the leader
+
+  /** Waits for the end of the current task, so that all it proposes shares one entry. */
+  flushSoon(): void {
+    this.#flushBy(queueMicrotask);
+  }
+
+  #flushBy(schedule: (flush: () => void) => void): void {
+    if (this.#isFlushScheduled) return;
+    this.#isFlushScheduled = true;
+    schedule(() => {
+      this.#isFlushScheduled = false;
+      this.#flush();
+    });
+  }
+
+  #flush(): void {
+    const { leadership } = this.#modules;
+    if (leadership.refusal()?.code === 'failed') return;
+    if (leadership.isLeading()) this.#fillEntries();
+    else if (!leadership.isLeader()) this.#forwardRequests();
+  }
+
+  /** Leader: makes entries of all that waits here. */
+  #fillEntries(): void {
+    while (this.#mayPropose()) {
+      const own = this.#queue.takeOwn();
+      let room = ENTRY_BYTES - own.reduce((sum, { bytes }) => sum + bytes, 0);
+      const isUrgent = own.length > 0 || this.#awaitsOwn();
+      const request = room > 0 ? this.#requests.next(room, this.#nowMs(), { isUrgent }) : null;
+      room -= request?.bytes ?? 0;
+      const isAlone = own.length === 0 && request === null;
+      const forwarded = room > 0 ? this.#forwarded.take(room, isAlone) : [];
+      if (isAlone && forwarded.length === 0) return;
+      this.#submit(own, request, forwarded);
+      // One that found no room follows at once: under steady input no later entry has more room.
+      const large = forwarded.length === 0 ? this.#forwarded.take(ENTRY_BYTES, true) : [];
+      if (large.length > 0) this.#submit([], null, large);
+    }
+  }
+
+  /** Consensus that takes no proposal just now is asked again with the next tick. */
+  #mayPropose(): boolean {
+    const { leadership } = this.#modules;
+    if (this.#refusedAtTick === leadership.tick()) return false;
+    if (this.#pace.isHolding && !this.#queue.hasUrgent) return false;
+    const countMax =
+      IN_FLIGHT_MAX[this.#queue.hasOwn ? 'own' : 'input'] + this.#requests.namedCount;
+    return leadership.isLeading() && this.#inFlight() < countMax;
+  }
+
+  /** Whether a decision, an attempt or an outcome of this node is on its way into the log. */
+  #awaitsOwn(): boolean {
+    return [...this.#byRef.values(), ...this.#byIndex.values()].some(({ own }) => own.length > 0);
+  }
+
+  #inFlight(): number {
+    return this.#byRef.size + this.#byIndex.size;
+  }
+
+  /** Makes one entry; a part that cannot be encoded does not harm the others. */
+  #submit(
+    own: readonly Proposal[],
+    request: Request | null,
+    forwarded: readonly ForwardedRequest[],
+  ): void {
+    const { gapDetector, build, leadership, nextIndex } = this.#modules;
+    const at = gapDetector.noteLeading();
+    const isNamed = request !== null && leadership.isCluster();
+    const pending: Pending = { own, request, isNamed, forwarded, at };
+    if (request !== null) this.#requests.markSent(request, this.#self.nodeId, leadership.tick());
+    try {
+      const first = [...gapDetector.pendingGap(), ...this.#commandsOf(pending)];
+      const parts = [encodeCommands(first), ...forwarded.flatMap((each) => this.#partsOf(each))];
+      const attempts = own.flatMap((each) => each.firstAttempts?.(nextIndex()) ?? []);
+      if (attempts.length > 0) parts.push(encodeCommands(attempts));
+      for (const { commands } of parts) requireFoldable(commands, build);
+      const { batch, data } = joinBatch(at, parts);
+      gapDetector.markWritten();
+      this.#pace.proposed(batch);
+      this.#modules.keepDecoded(data, batch);
+      this.#propose(pending, (ref) => ({ type: 'propose', ref, data }));
+    } catch (error) {
+      if (!(error instanceof MalformedCommand)) throw error;
+      this.#submitApart(pending, error.message);
+    }
+  }
+
+  #propose(pending: Pending, inputFor: (ref: number) => Input): void {
+    const ref = this.#modules.newRef();
+    this.#byRef.set(ref, pending);
+    this.#modules.step(inputFor(ref));
+  }
+
+  /** What the node itself proposes, then its own request. Those of others come after it. */
+  #commandsOf({ own, request, isNamed }: Pending): readonly Command[] {
+    const commands = own.flatMap((proposal) => proposal.commands);
+    if (request !== null) {
+      if (isNamed) {
+        const { incarnation, nodeId: node } = this.#self;
+        const { sequence } = request;
+        const { settledBelow } = this.#requests;
+        commands.push({ kind: 'request', node, incarnation, sequence, settledBelow });
+      }
+      for (const command of request.commands) commands.push(this.#accepted(command));
+    }
+    return commands;
+  }
+
+  /** A request of another member under its name, with the bytes that this member gave it. */
+  #partsOf({ encoded, from, ...number }: ForwardedRequest): readonly EncodedCommands[] {
+    const { incarnation, sequence, settledBelow } = number;
+    const name = { kind: 'request', node: from, incarnation, sequence, settledBelow } as const;
+    const commands = encoded.commands.map((command) => this.#accepted(command));
+    const isAsItCame = commands.every((command, i) => command === encoded.commands[i]);
+    return isAsItCame ? [encodeCommands([name]), encoded] : [encodeCommands([name, ...commands])];
+  }
+
+  /** With the relation of its times to log time, which only the node that stamps it can give. */
+  #accepted(command: Command): Command {
+    if (command.kind !== 'alerts' && command.kind !== 'silence') return command;
+    const offsetMs = this.#modules.offsetMs();
+    return offsetMs === 0 ? command : { ...command, offsetMs };
+  }
+
+  #submitApart(pending: Pending, problem: string): void {
+    const { own, request, forwarded } = pending;
+    const parts = own.length + (request === null ? 0 : 1) + forwarded.length;
+    if (parts > 1) {
+      for (const proposal of own) this.#submit([proposal], null, []);
+      if (request !== null) this.#submit([], request, []);
+      for (const each of forwarded) this.#submit([], null, [each]);
+    } else if (request !== null && this.#requests.retryValidParts(request)) {
+      this.flushSoon();
+    } else {
+      this.#close(pending, { type: 'refused', code: 'malformed', message: problem });
+    }
+  }
+
+  /** Follower: hands requests to the leader. */
+  #forwardRequests(): void {
+    const notLeading = {
+      ok: false,
+      code: 'not-leader',
+      message: 'this node does not lead',
+    } as const;
+    for (;;) {
+      const own = this.#queue.takeOwn();
+      if (own.length === 0) break;
+      for (const { settle } of own) settle?.(notLeading);
+    }
+    const to = this.#modules.leadership.leader();
+    if (to === null || to === this.#self.nodeId) return;
+    while (this.#requests.hasRoom()) {
+      const request = this.#requests.next(ENTRY_BYTES, this.#nowMs());
+      if (request === null) return;
+      this.#forward(request, to);
+    }
+  }
+
+  #forward(request: Request, to: NodeId): void {
+    try {
+      const batch = encodeBatch({ at: 0, commands: request.commands });
+      this.#requests.markSent(request, to, this.#modules.leadership.tick());
+      const { sequence } = request;
+      const { settledBelow } = this.#requests;
+      // One channel for all sizes keeps the readings of a series in their order.
+      this.#modules.send(to, { kind: 'forward', sequence, settledBelow, batch }, 'bulk');
+    } catch (error) {
+      if (!(error instanceof MalformedCommand)) throw error;
+      this.#refuseRequest(request, error.message);
+    }
+  }
+
+  // -------------------------------------------------------------------------------------------
+  // Answers
+
+  /** The leader found it malformed, which this node had not: which part of it is bad is not visible here. */
+  #onRefused(request: Request, message: string): void {
+    if (request.proposals.length > 1) this.#requests.replace(request, request.proposals);
+    else this.#requests.settle(request, { ok: false, code: 'malformed', message });
+    this.flushSoon();
+  }
+
+  /** It makes no sense as a whole, as this node finds. */
+  #refuseRequest(request: Request, message: string): void {
+    if (!this.#requests.retryValidParts(request)) {
+      this.#requests.settle(request, { ok: false, code: 'malformed', message });
+    }
+    this.flushSoon();
+  }
+
+  #answerForward({ from, incarnation, sequence }: RequestNumber, answer: ForwardAnswer): void {
+    this.#modules.send(from, forwardedFrame(incarnation, sequence, answer), 'control');
+  }
+
+  /** Answers all who had a part in an entry with its outcome. */
+  #close({ own, request, isNamed, forwarded, at }: Pending, outcome: EntryOutcome): void {
+    const result = proposedOf(outcome, at);
+    const answer = answerOf(outcome, at);
+    for (const { settle } of own) settle?.(result);
+    if (request !== null) {
+      const isFinal = result.ok || result.code === 'malformed';
+      if (isFinal || (outcome.type === 'unknown' && !isNamed))
+        this.#requests.settle(request, result);
+      else this.#requests.retry(request);
+    }
+    for (const each of forwarded) {
+      this.#forwarded.done(each);
+      this.#answerForward(each, answer);
+    }
+  }
+
+  #nowMs(): number {
+    return this.#modules.clock.monotonicMs();
+  }
+}

@@ -1,0 +1,154 @@
+/**
+ * Keeps the readings of a series in their order while its name is learnt.
+ *
+ * New names have a slower queue than other input (proposals.ts). A second reading in that queue would be overtaken by a
+ * third one that has the id, and an old value would then decide. Promise: while a name is in the queue, later
+ * readings wait here until it has its outcome, and follow before any reading can get its id.
+ */
+
+import type { Observe } from '../../../commands/observe.ts';
+import type { OnReadingsLost } from '../../ports.ts';
+import { inParts } from './reading-parts.ts';
+import { onlyReadings } from './valid-readings.ts';
+
+export interface WaitingNamesModules {
+  /** In the present state; -1 for an unknown name. */
+  readonly seriesId: (name: string) => number;
+  readonly seriesGeneration: () => number;
+  /** Queues readings; if it returns true, it calls `settled` later, when they are folded or lost. */
+  readonly offer: (readings: Observe, lost: OnReadingsLost, settled?: () => void) => boolean;
+}
+
+/** Readings that may wait for their names, at some 20 bytes each; all may be released in one turn. */
+export const LATER_READINGS_MAX = 300_000;
+/** Readings of a run: as many as a source offers at once. */
+const RUN_READINGS_MAX = 8_192;
+/** A run itself counts as so many readings, because it becomes a proposal. */
+const RUN_WEIGHT = 128;
+
+/** Names that are in the queue together, and the readings that came after them. */
+interface Part {
+  readonly names: readonly string[];
+  /** Of each name in `names`; made for the first later reading. */
+  places: ReadonlyMap<string, number> | null;
+  readonly later: Run[];
+}
+
+/** Consecutive readings of one source, with ids as in {@link Observe} for the names of their part. */
+interface Run {
+  readonly source: string;
+  readonly lost: OnReadingsLost;
+  readonly ids: number[];
+  readonly values: number[];
+}
+
+export class WaitingNames {
+  readonly #modules: WaitingNamesModules;
+  /** Bounded by the queue. */
+  readonly #parts = new Map<string, Part>();
+  #laterCount = 0;
+
+  constructor(modules: WaitingNamesModules) {
+    this.#modules = modules;
+  }
+
+  /** The id that a new reading may have, or -1. */
+  seriesId(name: string): number {
+    const id = this.#modules.seriesId(name);
+    return id >= 0 && this.#parts.has(name) ? -1 : id;
+  }
+
+  /** False when nothing is taken. All that is lost is reported. */
+  offer(readings: Observe, lost: OnReadingsLost): boolean {
+    const { ids, names } = readings;
+    const found = names.map((name) => this.#parts.get(name) ?? this.#modules.seriesId(name));
+    if (found.every((each) => each === -1)) return this.#queue(readings, lost);
+    const rest: number[] = [];
+    const known = { ids: [] as number[], values: [] as number[] };
+    let [held, dropped] = [0, 0];
+    for (let i = 0; i < ids.length; i++) {
+      const place = -1 - (ids[i] as number);
+      const [partOrId = -1, value] = [found[place], readings.values[i] as number];
+      if (partOrId === -1) {
+        rest.push(i);
+      } else if (typeof partOrId === 'number') {
+        known.ids.push(partOrId);
+        known.values.push(value);
+      } else if (this.#laterCount < LATER_READINGS_MAX) {
+        this.#hold(partOrId, names[place] as string, value, { source: readings.source, lost });
+        held++;
+      } else {
+        dropped++;
+      }
+    }
+    if (dropped > 0) {
+      lost({ code: 'busy', count: dropped, sample: 'too many readings wait for new names' });
+    }
+    const others = onlyReadings(readings, rest);
+    // A name may have no reading: the checks for missing ones begin with it.
+    const fresh = new Set([...others.names, ...names.filter((_, i) => found[i] === -1)]);
+    const taken = [this.#observe(readings.source, [], known), { ...others, names: [...fresh] }]
+      .filter((each) => each.ids.length > 0 || each.names.length > 0)
+      .map((each) => this.#queue(each, lost));
+    return held > 0 || taken.includes(true);
+  }
+
+  #queue(readings: Observe, lost: OnReadingsLost): boolean {
+    const { names } = readings;
+    if (names.length === 0) return this.#modules.offer(readings, lost);
+    const part: Part = { names, places: null, later: [] };
+    if (!this.#modules.offer(readings, lost, () => this.#release(part))) return false;
+    for (const name of names) this.#parts.set(name, part);
+    return true;
+  }
+
+  #hold(part: Part, name: string, value: number, from: Pick<Run, 'lost' | 'source'>): void {
+    let run = part.later.at(-1);
+    if (
+      run?.lost !== from.lost ||
+      run.source !== from.source ||
+      run.ids.length === RUN_READINGS_MAX
+    ) {
+      run = { ...from, ids: [], values: [] };
+      part.later.push(run);
+      this.#laterCount += RUN_WEIGHT;
+    }
+    part.places ??= new Map(part.names.map((each, i) => [each, i]));
+    run.ids.push(-1 - (part.places.get(name) as number));
+    run.values.push(value);
+    this.#laterCount++;
+  }
+
+  /**
+   * Later readings of a name that was not learnt bring it again, and so have an outcome of their own. They are queued
+   * all at once, so that none waits here twice; the name then belongs to the last of their parts.
+   */
+  #release(part: Part): void {
+    const { later, names } = part;
+    for (const name of names) if (this.#parts.get(name) === part) this.#parts.delete(name);
+    if (later.length === 0) return;
+    const learnt = names.map((name) => this.#modules.seriesId(name));
+    const idOf = learnt.map((id, place) => (id >= 0 ? id : -1 - place));
+    for (const { ids: held, lost, source, values } of later) {
+      this.#laterCount -= RUN_WEIGHT + held.length;
+      const ids = held.map((id) => idOf[-1 - id] as number);
+      const readings = ids.every((id) => id >= 0)
+        ? this.#observe(source, [], { ids, values })
+        : onlyReadings(this.#observe(source, names, { ids, values }), [...ids.keys()]);
+      for (const each of inParts(readings)) this.#queue(each, lost);
+    }
+  }
+
+  #observe(source: string, names: readonly string[], run: Pick<Run, 'ids' | 'values'>): Observe {
+    const generation = this.#modules.seriesGeneration();
+    const [ids, values] = [Int32Array.from(run.ids), Float64Array.from(run.values)];
+    return {
+      kind: 'observe',
+      ...(generation === 0 ? {} : { generation }),
+      source,
+      names,
+      ids,
+      values,
+    };
+  }
+}

@@ -1,0 +1,121 @@
+/**
+ * The snapshots of several members as one store: a page that one of them cannot read is taken from another.
+ *
+ * Promise: a page is known by its hash, so it does not matter whose it is.
+ */
+
+import { existsSync } from 'node:fs';
+import path from 'node:path';
+import { epochOf } from '../../../log/epoch.ts';
+import {
+  openSnapshotsReadOnly,
+  type OpenedReadOnlySnapshots,
+  type ReadOnlySnapshots,
+} from '../../snapshots/read-only.ts';
+import { directoriesIn } from './directories.ts';
+
+/** Opens the snapshots of all directories that a text names; one of them is enough. */
+export async function openSnapshotsOf(given: string): Promise<OpenedReadOnlySnapshots> {
+  const all = await Promise.all(directoriesIn(given).map(openSnapshotsReadOnly));
+  const stores = all.flatMap((each) => (each.ok ? [each.snapshots] : []));
+  const ids = new Set<string>();
+  if (stores.length > 1)
+    for (const store of stores) for (const id of await clusterOf(store)) ids.add(id);
+  const message = clustersProblem(ids);
+  if (message !== null) {
+    for (const store of stores) await store.close();
+    return { ok: false, code: 'failed', message };
+  }
+  const snapshots = joinSnapshots(stores);
+  if (snapshots !== null) return { ok: true, snapshots };
+  return all[0] ?? { ok: false, code: 'missing', message: 'no directory is named' };
+}
+
+/** What is wrong with directories of these clusters in the place of one; null for nothing. */
+export function clustersProblem(ids: ReadonlySet<string>): string | null {
+  const origins = new Set(Array.from(ids, (id) => epochOf(id).origin));
+  if (origins.size < 2) return null;
+  return `these are directories of different clusters (${[...ids].join(', ')}): name those of one`;
+}
+
+/** By the newest snapshot that can be read; nothing where there is none. */
+async function clusterOf(store: ReadOnlySnapshots): Promise<readonly string[]> {
+  for (const index of (await store.list()).indexes) {
+    const read = await store.manifest(index);
+    if (read.ok) return [read.manifest.clusterId];
+  }
+  return [];
+}
+
+/** Opens them where the log of a directory serves as well: a store that is missing or unreadable has no snapshots. */
+export async function openSnapshotsOrNone(given: string): Promise<{
+  readonly opened: OpenedReadOnlySnapshots;
+  /** Why there are none; null where there is a store. */
+  readonly lacks: { readonly message: string; readonly isDamage: boolean } | null;
+}> {
+  const opened = await openSnapshotsOf(given);
+  const withLog = directoriesIn(given).find((directory) => existsSync(path.join(directory, 'log')));
+  const isAnswer = opened.ok || opened.code === 'failed';
+  if (isAnswer || withLog === undefined) return { opened, lacks: null };
+  const { code, message } = opened;
+  const snapshots = noSnapshots(path.join(withLog, 'snapshots'));
+  return { opened: { ok: true, snapshots }, lacks: { message, isDamage: code !== 'missing' } };
+}
+
+function noSnapshots(folder: string): ReadOnlySnapshots {
+  return {
+    folder,
+    list: () => Promise.resolve({ indexes: [], problems: [], lost: null }),
+    manifest: (index) =>
+      Promise.resolve({ ok: false, code: 'damaged', problem: `there is no snapshot ${index}` }),
+    pages: async function* () {},
+    close: () => Promise.resolve(),
+  };
+}
+
+export function joinSnapshots(stores: readonly ReadOnlySnapshots[]): ReadOnlySnapshots | null {
+  const [first, ...others] = stores;
+  if (first === undefined || others.length === 0) return first ?? null;
+  return {
+    folder: stores.map(({ folder }) => folder).join(', '),
+    list: async () => {
+      const listings = await Promise.all(stores.map((store) => store.list()));
+      const indexes = new Set(listings.flatMap((listing) => listing.indexes));
+      return {
+        indexes: [...indexes].sort((a, b) => b - a),
+        // What one has lost, another one still has.
+        problems: listings.some(({ problems }) => problems.length === 0)
+          ? []
+          : listings.flatMap(({ problems }) => problems),
+        lost: null,
+      };
+    },
+    manifest: async (index) => {
+      const found = await first.manifest(index);
+      for (const store of others) {
+        if (found.ok) break;
+        const other = await store.manifest(index);
+        if (other.ok) return other;
+      }
+      return found;
+    },
+    pages: async function* (manifest) {
+      for await (const page of first.pages(manifest)) {
+        const chunks = page.ok ? [] : manifest.chunks.filter(([path]) => path === page.path);
+        yield page.ok ? page : ((await pageOf({ ...manifest, chunks }, others)) ?? page);
+      }
+    },
+    close: async () => {
+      await Promise.all(stores.map((store) => store.close()));
+    },
+  };
+}
+
+type Manifest = Parameters<ReadOnlySnapshots['pages']>[0];
+
+async function pageOf(manifest: Manifest, stores: readonly ReadOnlySnapshots[]) {
+  for (const store of stores) {
+    for await (const page of store.pages(manifest)) if (page.ok) return page;
+  }
+  return null;
+}

@@ -1,0 +1,47 @@
+/**
+ * Who led when an entry was appended. The state does not say, so this reads the log of that term.
+ *
+ * Promise: reads a few segments, however long the term has lasted.
+ */
+
+import { decodeBatch } from '../../../log/codec.ts';
+import { COMMANDS } from './fold.ts';
+import type { Recording } from './recording.ts';
+
+/** Segments that are searched from the first one that the log has of a term. */
+const SEGMENTS_MAX = 4;
+
+/** The name of the node; null where the log does not show it. */
+export async function leaderAt(recording: Recording, index: number): Promise<string | null> {
+  const { exportedLeader, segments } = recording;
+  const term = await termFrom(recording, index);
+  if (term === null) return null;
+  // The last segment that begins in an earlier term has the beginning of this one.
+  let [low, high] = [0, segments.length - 1];
+  while (low < high) {
+    const middle = Math.ceil((low + high) / 2);
+    if (((await termFrom(recording, segments[middle] ?? index)) ?? term) < term) low = middle;
+    else high = middle - 1;
+  }
+  const from = segments[low] ?? 1;
+  const until = segments[low + SEGMENTS_MAX] ?? Infinity;
+  for await (const item of recording.read({ from })) {
+    if (item.kind !== 'entry' || item.entry.term < term) continue;
+    const { entry } = item;
+    if (entry.index === segments[0] && exportedLeader !== null) return exportedLeader;
+    if (entry.term > term || entry.index >= until) break;
+    if (entry.type !== COMMANDS) continue;
+    // Only a leader makes attempts, so one names it where the beginning of its term is gone.
+    for (const command of decodeBatch(entry.data).commands) {
+      if (command.kind === 'lead' || command.kind === 'attempt') return command.node;
+    }
+  }
+  return null;
+}
+
+async function termFrom(recording: Recording, from: number): Promise<number | null> {
+  for await (const item of recording.read({ from })) {
+    if (item.kind === 'entry') return item.entry.term;
+  }
+  return null;
+}

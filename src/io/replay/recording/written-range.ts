@@ -1,0 +1,182 @@
+/**
+ * Finds ranges and points as users write them in one log: every tool, report and HTTP endpoint with
+ * `--from`, `--to` or a point uses this module.
+ *
+ * Promise: a returned range is valid in this log; every other one is refused with the fix.
+ */
+
+import { bad, good, type Parsed } from '../../lib/parsed.ts';
+import { decodeBatch } from '../../../log/codec.ts';
+import { configurationsOf } from './configurations.ts';
+import { COMMANDS } from './fold.ts';
+import {
+  assumptionOf,
+  isReversed,
+  parsePoint,
+  type Clock,
+  type Point,
+  type Range,
+  type WrittenPoint,
+} from './point.ts';
+import { clamped, entryUpTo, pointProblem } from './range.ts';
+import type { Recording } from './recording.ts';
+
+/** The range as written; an absent end is that of the log. */
+export interface RangeTexts {
+  readonly from?: string | undefined;
+  readonly to?: string | undefined;
+  /** Instead of both: the middle. */
+  readonly around?: string | undefined;
+  /** With `around`: how far to both sides, in milliseconds; default {@link WITHIN_MS}. */
+  readonly withinMs?: number | undefined;
+}
+
+export const WITHIN_MS = 5 * 60_000;
+
+/** A range whose texts can be read; {@link rangeIn} finds it in a log. */
+export interface WrittenRange {
+  readonly from: WrittenPoint | null;
+  readonly to: WrittenPoint | null;
+  readonly around?: { readonly point: WrittenPoint; readonly withinMs: number };
+}
+
+export interface ReadRange {
+  readonly range: WrittenRange;
+  /** How incomplete texts were interpreted: sentences for users. */
+  readonly remarks: readonly string[];
+}
+
+/** Reads texts without a log, so that errors are known before a file is opened. */
+export function parseRange(texts: RangeTexts, clock: Clock): Parsed<ReadRange> {
+  const { around, withinMs } = texts;
+  if (around !== undefined && (texts.from ?? texts.to) !== undefined) {
+    return bad(
+      '--around already says where the range begins and ends',
+      'leave out --from and --to',
+    );
+  }
+  if (around === undefined && withinMs !== undefined) {
+    return bad('--within says how far around a point', 'add --around POINT');
+  }
+  const remarks: string[] = [];
+  const points = new Map<string, WrittenPoint>();
+  for (const name of ['from', 'to', 'around'] as const) {
+    const text = texts[name];
+    // No entry has the index 0, so a range from there begins with the log.
+    if (text === undefined || (name === 'from' && /^0+$/.test(text))) continue;
+    const parsed = parsePoint(text, clock);
+    if (!parsed.ok) return bad(`--${name}: ${parsed.message}`, parsed.hint);
+    points.set(name, parsed.value);
+    const assumption = assumptionOf(text, parsed.value, clock);
+    if (assumption !== null) remarks.push(`note: --${name} ${assumption}`);
+  }
+  const middle = points.get('around');
+  const [from, to] = [points.get('from') ?? null, points.get('to') ?? null];
+  if (isReversed({ from: plain(from), to: plain(to) })) {
+    return bad('--from is after --to', 'exchange them');
+  }
+  const range =
+    middle === undefined
+      ? { from, to }
+      : { from, to, around: { point: middle, withinMs: withinMs ?? WITHIN_MS } };
+  return good({ range, remarks });
+}
+
+function plain(point: WrittenPoint | null): Point | null {
+  return point?.kind === 'index' || point?.kind === 'time' ? point : null;
+}
+
+/** The range in this log, at most up to its end. A refused range is an error of the caller: no part of it is read. */
+export async function rangeIn(recording: Recording, written: WrittenRange): Promise<Parsed<Range>> {
+  const { around } = written;
+  if (around !== undefined) {
+    const middle = await timeIn(recording, around.point);
+    if (!middle.ok) return middle;
+    const { withinMs } = around;
+    const [from, to] = [middle.value - withinMs, middle.value + withinMs];
+    return good({ from: { kind: 'time', at: from }, to: { kind: 'time', at: to } });
+  }
+  const ends: (Point | null)[] = [];
+  for (const point of [written.from, written.to]) {
+    const found = point === null ? good(null) : await placeOf(recording, point);
+    if (!found.ok) return found;
+    ends.push(found.value);
+  }
+  const [from = null, to = null] = ends;
+  const range = { from, to };
+  if (isReversed(range)) return bad('--from is after --to', 'exchange them');
+  return clamped(recording, range);
+}
+
+/** A note where {@link rangeIn} has cut the end of a range, which may have been meant as a time. */
+export function clampNotes({ to }: WrittenRange, found: Range): readonly string[] {
+  if (to?.kind !== 'index' || found.to !== null) return [];
+  const hint = `a time in seconds since 1970 is written @${to.index}`;
+  return [`note: --to ${to.index} is beyond the log, so the range ends with the log (${hint})`];
+}
+
+/** The point in this log. */
+export async function pointIn(recording: Recording, written: WrittenPoint): Promise<Parsed<Point>> {
+  const found = await placeOf(recording, written);
+  if (!found.ok) return found;
+  const problem = await pointProblem(recording, found.value);
+  return problem === null ? found : bad(problem);
+}
+
+/** Epoch milliseconds of a point of this log. */
+async function timeIn(recording: Recording, written: WrittenPoint): Promise<Parsed<number>> {
+  const point = await pointIn(recording, written);
+  if (!point.ok) return point;
+  if (point.value.kind === 'time') return good(point.value.at);
+  const entry = await entryUpTo(recording, point.value);
+  return entry === null
+    ? bad(`the time of entry ${point.value.index} is not in this log`, 'name a time')
+    : good(entry.at);
+}
+
+async function placeOf(recording: Recording, written: WrittenPoint): Promise<Parsed<Point>> {
+  switch (written.kind) {
+    case 'index':
+    case 'time':
+      return good(written);
+    case 'config':
+      return configurationNumber(recording, written.number);
+    case 'silence':
+      return silenceWith(recording, written.id);
+  }
+}
+
+async function configurationNumber(recording: Recording, wanted: number): Promise<Parsed<Point>> {
+  let last = 0;
+  for await (const { index, number } of configurationsOf(recording, { damages: [] })) {
+    if (number === wanted) return good({ kind: 'index', index });
+    last = number;
+  }
+  const there = last === 0 ? 'holds none' : `holds config:1 to config:${last}`;
+  return bad(`there is no config:${wanted}: the log ${there}`, 'tocsin config log lists them');
+}
+
+/** The entry that made the silence. Two silences with such an id are no answer. */
+async function silenceWith(recording: Recording, id: string): Promise<Parsed<Point>> {
+  const found = new Map<string, number>();
+  const written = Buffer.from(id);
+  for await (const item of recording.read({})) {
+    if (item.kind !== 'entry' || item.entry.type !== COMMANDS) continue;
+    const { data, index } = item.entry;
+    // Decoding costs much more than looking for the id in the bytes, where texts are as they are.
+    if (!Buffer.from(data.buffer, data.byteOffset, data.byteLength).includes(written)) continue;
+    for (const command of decodeBatch(data).commands) {
+      if (command.kind !== 'silence') continue;
+      const made = [command.id, command.freshId].find((each) => each !== '' && each.startsWith(id));
+      if (made !== undefined && !found.has(made)) found.set(made, index);
+    }
+  }
+  const [first, second] = found;
+  if (first === undefined) {
+    const begins = recording.segments[0] ?? 1;
+    const since = begins > 1 ? `, which begins at entry ${begins}` : '';
+    return bad(`no silence ${id} was made in this log${since}`, 'tocsin silence ls has the ids');
+  }
+  if (second === undefined) return good({ kind: 'index', index: first[1] });
+  return bad(`several silences begin with ${id}`, `write ${first[0]} or ${second[0]}`);
+}

@@ -1,0 +1,255 @@
+/**
+ * The alert that `--alert` names, and which events concern it.
+ *
+ * Promise: an event concerns the alert when it names a selected alert: its breaches
+ * and transitions, the decisions about its groups, its notifications, the silences that match it.
+ * Gaps and damage concern every alert.
+ */
+
+import { fingerprint, labelValue, type Labels } from '../../../commands/labels.ts';
+import type { Matcher } from '../../../commands/matchers.ts';
+import { matchesAll } from '../../../projections/match/matching.ts';
+import type { State } from '../../../projections/state.ts';
+import { entries } from '../../../projections/store/table.ts';
+import type { Transition } from '../../../projections/transitions.ts';
+import { parseMatchers } from '../../config/matcher-text.ts';
+import { bad, good, type Parsed } from '../../lib/parsed.ts';
+import { labelsInKey } from '../recording/recorded-lookup.ts';
+import type { TimelineEvent } from './timeline-event.ts';
+
+/** A fingerprint, or matchers on labels. */
+export type AlertQuery =
+  | { readonly kind: 'fingerprint'; readonly fingerprint: string }
+  | { readonly kind: 'matchers'; readonly matchers: readonly Matcher[] };
+
+const FINGERPRINT = /^[0-9a-f]{16}$/i;
+
+/** A bare word is the name of an alert, as amtool has it. */
+const NAME = /^[\w.:-]+$/;
+
+const HINT =
+  'write a name such as HighCpu, matchers such as alertname="HighCpu",team=~"web|db", or a fingerprint';
+
+export function parseAlertQuery(text: string): Parsed<AlertQuery> {
+  if (FINGERPRINT.test(text)) {
+    return good({ kind: 'fingerprint', fingerprint: text.toLowerCase() });
+  }
+  const parsed = parseStrictly(NAME.test(text) ? `alertname=${JSON.stringify(text)}` : text);
+  return parsed.ok ? good({ kind: 'matchers', matchers: parsed.value }) : parsed;
+}
+
+/**
+ * Reads matchers one by one, so that what is wrong has a place. A configuration forgives half a brace
+ * and takes nothing for a matcher of everything; here both would show events of other alerts.
+ */
+export function parseStrictly(text: string): Parsed<readonly Matcher[]> {
+  const opens = text.search(/\S/);
+  const closes = text.trimEnd().length - 1;
+  const isOpened = text[opens] === '{';
+  const isClosed = closes > opens && text[closes] === '}';
+  if (isOpened && !isClosed) return badAt(opens, 'this brace is not closed');
+  const [from, to] = isOpened ? [opens + 1, closes] : [0, text.length];
+  const matchers: Matcher[] = [];
+  for (const part of partsOf(text, from, to)) {
+    const isLast = part.end === to;
+    if (part.text.trim() === '' && isLast && matchers.length > 0) break;
+    if (part.text.trim() === '') return badAt(part.start, 'a matcher is expected');
+    const start = part.start + part.text.search(/\S/);
+    const parsed = parseMatchers(part.text, false);
+    if (!parsed.ok) return badAt(start, parsed.message, parsed.hint);
+    const [matcher] = parsed.value;
+    if (matcher === undefined || isAmbiguous(part.text, matcher)) {
+      const quoted = 'put names and values that hold { } = ~ or quotes into double quotes';
+      return badAt(start, `cannot read ${part.text.trim()} as one matcher`, quoted);
+    }
+    matchers.push(matcher);
+  }
+  return good(matchers);
+}
+
+/**
+ * Characters that Alertmanager's older parser accepts in a bare value, but that are usually a
+ * mistake.
+ */
+function isAmbiguous(text: string, { value }: Matcher): boolean {
+  const bare = text.replace(/"(?:[^"\\]|\\[^])*"/g, '""');
+  return /[{}'`]/.test(bare) || (!bare.includes('"') && /^[=~]/.test(value));
+}
+
+function badAt(offset: number, message: string, hint = HINT): Parsed<never> {
+  return bad(`at character ${offset + 1}: ${message}`, hint === '' ? HINT : hint);
+}
+
+interface Part {
+  readonly text: string;
+  readonly start: number;
+  readonly end: number;
+}
+
+/** Splits at the commas outside of quotes. */
+function* partsOf(text: string, from: number, to: number): Generator<Part> {
+  let start = from;
+  let isQuoted = false;
+  for (let at = from; at < to; at++) {
+    const character = text[at];
+    if (character === '\\') at++;
+    else if (character === '"') isQuoted = !isQuoted;
+    else if (character === ',' && !isQuoted) {
+      yield { text: text.slice(start, at), start, end: at };
+      start = at + 1;
+    }
+  }
+  yield { text: text.slice(start, to), start, end: to };
+}
+
+type Verdict = 'yes' | 'no' | 'maybe';
+
+/** Chooses the events of one alert out of a time line that is given to it from its beginning. */
+export class AlertFilter {
+  readonly #subject: AlertQuery;
+  /** The alerts that matched so far, by fingerprint. */
+  readonly #alerts = new Map<string, Labels>();
+  /** Those that only the record of a part without a state names, or the snapshot that ends it. */
+  readonly #foreseen = new Map<string, Labels>();
+  /** Whether such a part has a decision or an attempt about one of them. */
+  hasRecorded = false;
+
+  constructor(subject: AlertQuery) {
+    this.#subject = subject;
+  }
+
+  /** The alerts that were found, by fingerprint. */
+  get alerts(): ReadonlyMap<string, Labels> {
+    return this.#alerts;
+  }
+
+  /** How many alerts were found. */
+  get size(): number {
+    return this.#alerts.size;
+  }
+
+  /** Records the alerts of a state from a snapshot. */
+  begin(state: State): void {
+    for (const [key, { labels }] of entries(state.alerts)) this.#isOurs(key, labels);
+  }
+
+  /** Records the alerts of the snapshot that ends a part without a state, for the silences of that part. */
+  foresee(state: State): void {
+    for (const [key, { labels }] of entries(state.alerts)) {
+      if (this.#matches(key, labels)) this.#foreseen.set(key, labels);
+    }
+  }
+
+  /** Records the alerts that an entry fires, for callers without a time line. */
+  take(facts: readonly Transition[]): void {
+    for (const fact of facts)
+      if (fact.kind === 'firing') this.#isOurs(fact.fingerprint, fact.labels);
+  }
+
+  /** Records the alert that a breach may become, if it is one of those that are asked for. */
+  takeBreach(labels: Labels): boolean {
+    return this.#isOurs(null, labels);
+  }
+
+  includes(moment: TimelineEvent): boolean {
+    switch (moment.what) {
+      case 'breach':
+      case 'recovered':
+      case 'deferred':
+        return this.#isOurs(null, moment.labels);
+      case 'firing':
+      case 'resolved':
+      case 'dropped':
+        return this.#isOurs(moment.fingerprint, moment.labels);
+      case 'notify':
+      case 'withhold':
+        return this.#names([
+          ...moment.firing,
+          ...moment.resolved,
+          ...moment.muted.map((muted) => muted.fingerprint),
+        ]);
+      case 'attempt':
+      case 'outcome':
+      case 'replaced':
+        return this.#names([...moment.firing, ...moment.resolved]);
+      case 'silence':
+      case 'expired':
+        return this.#isMatchedBy(moment.matchers);
+      case 'config':
+      case 'leader':
+      case 'lost':
+      case 'interval':
+        // All notifications depend on them, from the first event of the alert on.
+        return this.#alerts.size > 0;
+      case 'admin':
+      case 'ignored':
+        return false;
+      case 'gap':
+      case 'damage':
+      case 'unreadable':
+      case 'snapshot':
+        return true;
+    }
+  }
+
+  /**
+   * Whether an event that was recorded where the state is not known, and that {@link includes} left out, concerns the
+   * alert. Where the labels of an alert are gone, those of its group may answer.
+   */
+  judgeRecorded(moment: TimelineEvent, labelsOf: (key: string) => Labels | undefined): Verdict {
+    if (!('firing' in moment)) return 'no';
+    if (moment.group === '') return 'maybe';
+    const muted = 'muted' in moment ? moment.muted.map((each) => each.fingerprint) : [];
+    let ofGroup: Verdict | null = null;
+    for (const key of [...moment.firing, ...moment.resolved, ...muted]) {
+      const labels = labelsOf(key);
+      if (labels === undefined) ofGroup ??= this.#judgeGroup(labelsInKey(moment.group));
+      else if (this.#matches(key, labels)) this.#foreseen.set(key, labels);
+      if (ofGroup !== 'yes' && !this.#foreseen.has(key)) continue;
+      this.hasRecorded = true;
+      return 'yes';
+    }
+    return ofGroup ?? 'no';
+  }
+
+  #judgeGroup(labels: Labels): Verdict {
+    if (this.#subject.kind === 'fingerprint') return 'no';
+    const { matchers } = this.#subject;
+    const decidable = matchers.filter(({ name }) => labelValue(labels, name) !== '');
+    if (!matchesAll(decidable, labels)) return 'no';
+    return decidable.length === matchers.length ? 'yes' : 'maybe';
+  }
+
+  #matches(key: string, labels: Labels): boolean {
+    const subject = this.#subject;
+    return subject.kind === 'matchers'
+      ? matchesAll(subject.matchers, labels)
+      : subject.fingerprint === key;
+  }
+
+  /**
+   * `known` is the fingerprint if the caller has computed it already, because that costs
+   * microseconds.
+   */
+  #isOurs(known: string | null, labels: Labels): boolean {
+    const subject = this.#subject;
+    if (subject.kind === 'matchers' && !matchesAll(subject.matchers, labels)) return false;
+    const key = known ?? fingerprint(labels);
+    if (subject.kind === 'fingerprint' && subject.fingerprint !== key) return false;
+    this.#alerts.set(key, labels);
+    return true;
+  }
+
+  #names(fingerprints: readonly string[]): boolean {
+    return fingerprints.some(
+      (key) =>
+        this.#alerts.has(key) ||
+        (this.#subject.kind === 'fingerprint' && this.#subject.fingerprint === key),
+    );
+  }
+
+  #isMatchedBy(matchers: readonly Matcher[]): boolean {
+    const all = [...this.#alerts.values(), ...this.#foreseen.values()];
+    return all.some((labels) => matchesAll(matchers, labels));
+  }
+}

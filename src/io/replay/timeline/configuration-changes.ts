@@ -1,0 +1,210 @@
+/**
+ * The differences between two configurations as sentences, which name receivers, routes and checks,
+ * and not lines of the file.
+ */
+
+import type { Check, Condition, Config, Route, StateLimits } from '../../../commands/config.ts';
+import { labelPairs, labelsText, labelValue, type Labels } from '../../../commands/labels.ts';
+import { matcherText } from '../../../commands/matchers.ts';
+import { DEFAULT_STATE_LIMITS } from '../../../projections/state-limits.ts';
+import type { AppliedConfig } from '../../../projections/state.ts';
+import { durationText } from '../../lib/time/durations.ts';
+import { counted } from '../../lib/text/counted.ts';
+import { conditionText } from './fact-events.ts';
+
+/** A configuration as the state holds it. */
+export type Applied = AppliedConfig['command'];
+
+/** Each field of a configuration has an entry, so that a new field does not compile until it is compared. */
+type ByField = Record<Exclude<keyof Applied, 'config'> | keyof Config, readonly string[]>;
+
+/** One sentence for each thing that is new, gone or different. No secrets: settings are only named. */
+export function changesBetween(before: Applied, after: Applied): readonly string[] {
+  const [a, b] = [before.config, after.config];
+  const changes: ByField = {
+    checks: checkChanges(a.checks, b.checks),
+    monitors: namedChanges('monitor', a.monitors, b.monitors),
+    route: routeChanges('default route', a.route, b.route),
+    receivers: namedChanges('receiver', a.receivers, b.receivers),
+    timeIntervals: namedChanges('time interval', a.timeIntervals, b.timeIntervals),
+    inhibitRules: countedChanges('inhibition rule', a.inhibitRules, b.inhibitRules),
+    resolveTimeoutMs: fieldChanges('global', globalOf(a), globalOf(b)),
+    limits: fieldChanges('limits', limitsOf(before), limitsOf(after)),
+    templates: namedChanges('template file', before.templates ?? [], after.templates ?? []),
+    routeLabels:
+      textOf(before.routeLabels) === textOf(after.routeLabels) ? [] : ['other labels of routes'],
+    // A URL may hold a password.
+    externalUrl: before.externalUrl === after.externalUrl ? [] : ['other external URL'],
+    // The path and the text of the file take effect only through the other fields.
+    origin: [],
+    source: [],
+  };
+  return Object.values(changes).flat();
+}
+
+/** Equal for two configurations if they differ at most in the path of their file. */
+export function contentOf(applied: Applied): string {
+  const { config, externalUrl, routeLabels = [], source, templates = [] } = applied;
+  const content: Required<Omit<Applied, 'origin'>> = {
+    config,
+    externalUrl,
+    source,
+    templates,
+    routeLabels,
+    limits: limitsOf(applied),
+  };
+  return textOf(content) ?? '';
+}
+
+function globalOf({ resolveTimeoutMs }: Config): object {
+  return { resolveTimeoutMs };
+}
+
+function limitsOf({ limits }: Applied): StateLimits {
+  return limits ?? DEFAULT_STATE_LIMITS;
+}
+
+/** Checks that share a name are told apart as the fold does it: by their labels. */
+function checkChanges(before: readonly Check[], after: readonly Check[]): readonly string[] {
+  const shared = new Set([...repeatedNames(before), ...repeatedNames(after)]);
+  const distinct = (check: Check): Check => {
+    if (!shared.has(check.name)) return check;
+    const labels = [...labelPairs(check.labels)].filter(([name]) => name !== 'alertname');
+    return { ...check, name: check.name + labelsText(labels.flat()) };
+  };
+  return namedChanges('check', before.map(distinct), after.map(distinct));
+}
+
+interface Named {
+  readonly name: string;
+}
+
+function* repeatedNames(items: readonly Named[]): Generator<string> {
+  const seen = new Set<string>();
+  for (const { name } of items) {
+    if (seen.has(name)) yield name;
+    seen.add(name);
+  }
+}
+
+function namedChanges(
+  what: string,
+  before: readonly Named[],
+  after: readonly Named[],
+): readonly string[] {
+  const byName = (items: readonly Named[]) => new Map(items.map((item) => [item.name, item]));
+  const [old, now] = [byName(before), byName(after)];
+  const changes: string[] = [];
+  for (const [name, item] of now) {
+    const was = old.get(name);
+    if (was === undefined) changes.push(`${what} ${name} is new`);
+    else changes.push(...fieldChanges(`${what} ${name}`, was, item));
+  }
+  for (const name of old.keys()) if (!now.has(name)) changes.push(`${what} ${name} is gone`);
+  return changes.length > 0 ? changes : listChanges(what, before, after);
+}
+
+/** For lists of the same items. Their order can matter: a later template file replaces the templates of an earlier one. */
+function listChanges(
+  what: string,
+  before: readonly unknown[],
+  after: readonly unknown[],
+): readonly string[] {
+  if (textOf(before) === textOf(after)) return [];
+  return [
+    `the same ${what}s, ${before.length === after.length ? 'in another order' : 'with other repetitions'}`,
+  ];
+}
+
+/** Fields whose values may hold secrets, or too much for a line. */
+const ONLY_NAMED = new Set(['integrations', 'settings', 'parts', 'annotations', 'text']);
+
+function fieldChanges(what: string, before: object, after: object): readonly string[] {
+  const values = (each: object): Readonly<Record<string, unknown>> => ({ ...each });
+  const [a, b] = [values(before), values(after)];
+  return Object.keys({ ...b, ...a }).flatMap((field) => {
+    if (field === 'routes' || textOf(a[field]) === textOf(b[field])) return [];
+    if (field === 'labels') return labelChanges(what, a[field] as Labels, b[field] as Labels);
+    if (ONLY_NAMED.has(field)) return [`${what}: other ${field}`];
+    const [was, is] = [valueText(field, a[field]), valueText(field, b[field])];
+    return [`${what}: ${keyOf(field)}${was} → ${is}`];
+  });
+}
+
+function labelChanges(what: string, before: Labels, after: Labels): readonly string[] {
+  const names = new Set(
+    Array.from([...labelPairs(before), ...labelPairs(after)], ([name]) => name),
+  );
+  return [...names].flatMap((name) => {
+    const [was, is] = [labelValue(before, name), labelValue(after, name)];
+    return was === is ? [] : [`${what}: label ${name} ${was || 'none'} → ${is || 'none'}`];
+  });
+}
+
+/** As the configuration file calls it. A condition says itself what it is. */
+function keyOf(field: string): string {
+  if (field === 'condition') return '';
+  const key = field.replace(/Ms$/, '').replace(/Intervals$/, 'TimeIntervals');
+  return `${key.replaceAll(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`)} `;
+}
+
+function valueText(field: string, value: unknown): string {
+  if (typeof value === 'string') return value;
+  if (field.endsWith('Ms') && typeof value === 'number') return durationText(value);
+  if (field === 'condition') return wholeText(value as Condition);
+  return textOf(value) ?? 'nothing';
+}
+
+function wholeText(condition: Condition): string {
+  const { high, kind, low, recoverHigh, recoverLow } = condition;
+  const until = [
+    ...(kind !== 'below' && recoverHigh !== high ? [String(recoverHigh)] : []),
+    ...(kind !== 'above' && recoverLow !== low ? [String(recoverLow)] : []),
+  ];
+  const recovers =
+    kind === 'missing' || until.length === 0 ? '' : `, recover ${until.join(' or ')}`;
+  return conditionText(condition) + recovers;
+}
+
+/** Routes have no names: the place in the tree and the matchers say which is meant. */
+function routeChanges(place: string, before: Route, after: Route): readonly string[] {
+  const readable = ({ matchers, ...route }: Route): object => ({
+    ...route,
+    matchers: matchers.map(matcherText).join(' '),
+  });
+  const changes = [...fieldChanges(place, readable(before), readable(after))];
+  const parent = place === 'default route' ? 'route ' : `${place}.`;
+  for (let i = 0; i < Math.max(before.routes.length, after.routes.length); i++) {
+    const [old, now] = [before.routes[i], after.routes[i]];
+    const child = `${parent}${i + 1}`;
+    if (old === undefined) changes.push(`${child} is new`);
+    else if (now === undefined) changes.push(`${child} is gone`);
+    else changes.push(...routeChanges(child, old, now));
+  }
+  return changes;
+}
+
+function countedChanges(
+  what: string,
+  before: readonly unknown[],
+  after: readonly unknown[],
+): readonly string[] {
+  const texts = (items: readonly unknown[]): readonly string[] =>
+    items.map((item) => textOf(item) ?? '');
+  const [old, now] = [texts(before), texts(after)];
+  const added = now.filter((text) => !old.includes(text)).length;
+  const removed = old.filter((text) => !now.includes(text)).length;
+  if (added + removed === 0) return listChanges(what, before, after);
+  return [
+    ...(added === 0 ? [] : [`${counted(added, what)} more`]),
+    ...(removed === 0 ? [] : [`${counted(removed, what)} fewer`]),
+  ];
+}
+
+/** JSON with sorted keys: a configuration out of a snapshot has its keys in another order than one out of the log. */
+function textOf(value: unknown): string | undefined {
+  return JSON.stringify(value, (_, each: unknown) => {
+    if (typeof each !== 'object' || each === null || Array.isArray(each)) return each;
+    return Object.fromEntries(Object.entries(each).sort(([a], [b]) => (a < b ? -1 : 1)));
+  });
+}

@@ -1,0 +1,128 @@
+/**
+ * Which events of a time line are shown: those about one receiver, of some kinds, with a cause or a word, or only what
+ * failed.
+ *
+ * Promise: unknown parts are always shown, so that a filter never hides a gap.
+ */
+
+import { labelPairs } from '../../../commands/labels.ts';
+import { bad, good, type Parsed } from '../../lib/parsed.ts';
+import type { Replay } from '../recording/run.ts';
+import { EVENT_KINDS } from './time-line.ts';
+import type { TimelineEvent } from './timeline-event.ts';
+import { detailText, whoText } from './timeline-event-text.ts';
+import { receiverOf } from '../story/names.ts';
+
+export interface EventFilter {
+  /** The name of a receiver, or the key of one of its integrations. */
+  readonly receiver: string | null;
+  readonly what: ReadonlySet<TimelineEvent['what']> | null;
+  /** `silence`, `silence:ID`, `inhibited`, `interval:NAME`, or the cause of an end such as `expired`. */
+  readonly by: string | null;
+  /** A word in a label, a name or a detail; upper and lower case are alike. */
+  readonly text: string | null;
+  /** Attempts that did not deliver, and notifications and ends of alerts that were given up. */
+  readonly isFailed: boolean;
+  /**
+   * Attempts after which it is unknown whether the receiver was notified, and possible duplicates.
+   */
+  readonly isUncertain: boolean;
+}
+
+export function parseEventKinds(text: string): Parsed<ReadonlySet<TimelineEvent['what']>> {
+  const words = text.split(',').map((word) => word.trim());
+  const known = EVENT_KINDS.filter((kind) => words.includes(kind));
+  const wrong = words.find((word) => !known.some((kind) => kind === word));
+  if (wrong === undefined) return good(new Set(known));
+  return bad(`"${wrong}" is no kind of event`, `write some of ${EVENT_KINDS.join(', ')}`);
+}
+
+/** Causes that may name their subject after a colon. */
+const MUTES = ['silence', 'inhibited', 'interval'];
+
+type Cause = Extract<TimelineEvent, { readonly what: 'resolved' | 'replaced' | 'gap' }>['cause'];
+
+const CAUSES = Object.keys({
+  recovered: true,
+  pushed: true,
+  expired: true,
+  'check changed': true,
+  'series forgotten': true,
+  'newer decision': true,
+  reload: true,
+  'group gone': true,
+  'alerts dropped': true,
+  'integration gone': true,
+  'nobody listened': true,
+  'before the log': true,
+  'entries missing': true,
+  'entry unreadable': true,
+  'after the log': true,
+} satisfies Record<Cause, true>);
+
+export function parseCause(text: string): Parsed<string> {
+  if (CAUSES.includes(text) || MUTES.some((kind) => isCause(text, kind))) return good(text);
+  return bad(`"${text}" is no cause`, `write one of ${[...MUTES, ...CAUSES].join(', ')}`);
+}
+
+const ALWAYS: ReadonlySet<TimelineEvent['what']> = new Set(['damage', 'unreadable', 'snapshot']);
+
+/** Shown with every filter. */
+export function isNeverHidden(event: TimelineEvent): boolean {
+  if (ALWAYS.has(event.what)) return true;
+  return event.what === 'gap' && event.cause !== 'nobody listened';
+}
+
+/** `run` has the labels of the alerts that the event only names. */
+export function isShown(event: TimelineEvent, filter: EventFilter, run: Replay): boolean {
+  if (isNeverHidden(event)) return true;
+  const { by, isFailed, isUncertain, receiver, text, what } = filter;
+  if (what !== null && !what.has(event.what)) return false;
+  if (receiver !== null && !concerns(event, receiver)) return false;
+  if (by !== null && !causesOf(event).some((cause) => isCause(cause, by))) return false;
+  if (isFailed && !hasFailed(event)) return false;
+  if (isUncertain && !mayBeTwice(event)) return false;
+  return text === null || hasText(event, text.toLowerCase(), run);
+}
+
+function concerns(event: TimelineEvent, receiver: string): boolean {
+  if (event.what === 'dropped') return event.receiver === receiver;
+  if (!('integration' in event)) return false;
+  return event.integration === receiver || receiverOf(event.integration) === receiver;
+}
+
+function causesOf(event: TimelineEvent): readonly string[] {
+  if ('muted' in event) return event.muted.flatMap(({ by }) => by);
+  if (event.what === 'silence' || event.what === 'expired') return [`silence:${event.id}`];
+  return 'cause' in event ? [event.cause] : [];
+}
+
+/** A kind of cause, or a cause as it is recorded; the beginning of an id is enough. */
+function isCause(recorded: string, by: string): boolean {
+  return by.includes(':') ? recorded.startsWith(by) : recorded.split(':', 1)[0] === by;
+}
+
+function hasFailed(event: TimelineEvent): boolean {
+  if (event.what === 'outcome') return event.result !== 'delivered';
+  if (event.what === 'dropped') return true;
+  return event.what === 'replaced' && event.cause !== 'newer decision';
+}
+
+function mayBeTwice(event: TimelineEvent): boolean {
+  return event.what === 'outcome'
+    ? event.result === 'unknown'
+    : event.what === 'attempt' && event.possibleDuplicate;
+}
+
+/** Alerts of a decision whose labels are searched: a group may have thousands. */
+const SEARCHED_MAX = 1_000;
+
+function hasText(event: TimelineEvent, word: string, run: Replay): boolean {
+  const has = (text: string): boolean => text.toLowerCase().includes(word);
+  if (has(whoText(event)) || has(detailText(event))) return true;
+  if (!('firing' in event)) return false;
+  return [...event.firing, ...event.resolved].slice(0, SEARCHED_MAX).some((fingerprint) => {
+    const labels = run.labelsOf(fingerprint) ?? [];
+    return [...labelPairs(labels)].some(([, value]) => has(value));
+  });
+}

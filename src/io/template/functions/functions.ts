@@ -1,0 +1,217 @@
+/**
+ * The functions that Alertmanager adds to those of Go's templates. Source: Alertmanager 0.34,
+ * template/template.go. Pure.
+ */
+
+import { bytesOf, textOfBytes } from '../bytes.ts';
+import { jsonText } from './json.ts';
+import { matches, replacedAll } from './regular-expressions.ts';
+import { lower, title, upper } from './text-case.ts';
+import { formatTime, parseTime } from '../time-layout.ts';
+import { between, duration, DURATION, humanizedSeconds, inZone, ZERO_TIME } from '../time.ts';
+import { ANY_LIST, ANY_MAP, HTML, STRINGS, typeName, URL } from '../types.ts';
+import {
+  GoList,
+  GoMap,
+  GoNamed,
+  GoTime,
+  textArgument,
+  type GoFunction,
+  type GoMapType,
+  type GoRun,
+  type GoValue,
+} from '../values.ts';
+
+export const ALERTMANAGER_FUNCTIONS: Readonly<Record<string, GoFunction>> = {
+  toUpper: ofText(upper),
+  toLower: ofText(lower),
+  title: ofText(title),
+  trimSpace: ofText(trimmed),
+  join: {
+    parameters: ['string', '[]string'],
+    call: ([separator, list], run) => joined(list as GoList, textArgument(separator), run),
+  },
+  match: {
+    parameters: ['string', 'string'],
+    call: ([expression, text], run) => matches(textArgument(expression), textArgument(text), run),
+  },
+  reReplaceAll: {
+    parameters: ['string', 'string', 'string'],
+    call: ([expression, replacement, text], run) =>
+      replacedAll(textArgument(expression), textArgument(replacement), textArgument(text), run),
+  },
+  safeHtml: ofText((text) => new GoNamed(HTML, text)),
+  safeUrl: ofText((text) => new GoNamed(URL, text)),
+  urlUnescape: ofText(queryUnescaped),
+  stringSlice: { parameters: [], rest: 'string', call: (items) => new GoList(STRINGS, items) },
+  list: { parameters: [], rest: 'any', call: (items) => new GoList(ANY_LIST, items) },
+  append: { parameters: ['[]interface {}'], rest: 'any', call: appended },
+  dict: { parameters: [], rest: 'any', call: dictionary },
+  date: {
+    parameters: ['string', 'time.Time'],
+    call: ([layout, time], run) => {
+      const text = textArgument(layout);
+      run.spend(8 + text.length);
+      return formatTime(time as GoTime, text, run.context.zones);
+    },
+  },
+  routeLabels: {
+    parameters: ['string'],
+    call: ([name], run) => run.context.routeLabel?.(textArgument(name)) ?? '',
+  },
+  tz: { parameters: ['string', 'time.Time'], call: zoned },
+  now: { parameters: [], call: (_args, run) => GoTime.ofMs(run.context.nowMs, 'Local') },
+  since: {
+    parameters: ['time.Time'],
+    call: ([time], run) => duration(between(time, GoTime.ofMs(run.context.nowMs))),
+  },
+  toDate: {
+    parameters: ['string', 'string'],
+    call: (args, run) => parsed(args, run) ?? ZERO_TIME,
+  },
+  mustToDate: { parameters: ['string', 'string'], call: (args, run) => parsed(args, run, true) },
+  humanizeDuration: {
+    parameters: ['any'],
+    call: ([value = null], run) => {
+      run.spend(24);
+      return humanizedSeconds(numberOf(value));
+    },
+  },
+  toJson: { parameters: ['any'], call: ([value = null], run) => jsonText(value, run) },
+  base64encode: ofText((text) => base64Of(bytesOf(text))),
+  base64decode: ofText((text) => textOfBytes(bytesOfBase64(text))),
+};
+
+/** Steps that a function takes for each character of its text, at most. */
+const TEXT_STEPS = 1;
+
+/** A function of one text, with a cost in proportion to its length. */
+export function ofText(make: (text: string) => GoValue): GoFunction {
+  return {
+    parameters: ['string'],
+    call: ([value], run) => {
+      const text = textArgument(value);
+      run.spend(text.length * TEXT_STEPS);
+      return make(text);
+    },
+  };
+}
+
+/** Not a regular expression, which would try each space inside of the text as the last one. */
+function trimmed(text: string): string {
+  let start = 0;
+  let end = text.length;
+  while (start < end && SPACE.test(text.charAt(start))) start++;
+  while (end > start && SPACE.test(text.charAt(end - 1))) end--;
+  return text.slice(start, end);
+}
+
+const SPACE = /[\s\x85]/;
+
+/** Joins the texts of a list; its length is counted before the result is created. */
+export function joined(list: GoList, separator: string, run: GoRun): string {
+  const texts = list.items.map(textArgument);
+  const length = texts.reduce((sum, text) => sum + text.length + separator.length, 0);
+  run.spend(length / 16);
+  return texts.join(separator);
+}
+
+/** A number as Prometheus's functions take it: a number, its text, or a duration in seconds. */
+export function numberOf(value: GoValue): number {
+  if (typeof value === 'number') return value;
+  if (typeof value === 'bigint') return Number(value);
+  if (value instanceof GoNamed && value.type === DURATION) return Number(value.value) / 1e9;
+  if (typeof value !== 'string') throw new Error(`can't convert ${typeName(value)} to float`);
+  const special = /^([+-]?)(?:(inf(?:inity)?)|nan)$/i.exec(value);
+  if (special !== null) return special[2] === undefined ? NaN : Number(`${special[1]}Infinity`);
+  const isNumber = /^[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][+-]?\d+)?$/.test(value);
+  if (isNumber && Number.isFinite(Number(value))) return Number(value);
+  throw new Error(`parsing "${value}": it is no number`);
+}
+
+function appended([list, ...items]: readonly GoValue[], run: GoRun): GoValue {
+  const before = (list as GoList | null)?.items ?? [];
+  run.spend(before.length);
+  return new GoList(ANY_LIST, [...before, ...items]);
+}
+
+function dictionary(values: readonly GoValue[], run: GoRun): GoValue {
+  run.spend(16 + values.length * 4);
+  if (values.length % 2 !== 0) throw new Error('dict requires an even number of arguments');
+  return mapOf(
+    ANY_MAP,
+    values.flatMap((key, i): [string, GoValue][] => {
+      if (i % 2 !== 0) return [];
+      if (typeof key !== 'string') throw new Error('dict keys must be strings');
+      return [[key, values[i + 1] ?? null]];
+    }),
+  );
+}
+
+/** A map without a prototype, so that a key may have any name. */
+export function mapOf(type: GoMapType, entries: readonly (readonly [string, GoValue])[]): GoMap {
+  const map = Object.create(null) as Record<string, GoValue>;
+  for (const [key, value] of entries) map[key] = value;
+  return new GoMap(type, map);
+}
+
+function zoned([name, time]: readonly GoValue[], run: GoRun): GoValue {
+  const { seconds } = time as GoTime;
+  const zone = name === '' ? 'UTC' : textArgument(name);
+  const isKnown = zone === 'UTC' || run.context.zones.at(zone, seconds) !== undefined;
+  if (!isKnown) throw new Error(`unknown time zone ${zone}`);
+  return inZone(time as GoTime, zone);
+}
+
+/** The time in a text; without one it is null, or an error. */
+function parsed([layout, text]: readonly GoValue[], run: GoRun, mustBe = false): GoTime | null {
+  run.spend(80 + textArgument(layout).length + textArgument(text).length);
+  const time = parseTime(textArgument(layout), textArgument(text));
+  if (typeof time !== 'string') return time;
+  if (mustBe) throw new Error(time);
+  return null;
+}
+
+function queryUnescaped(text: string): string {
+  const bad = /%(?![\da-fA-F]{2}).{0,2}/.exec(text);
+  if (bad !== null) throw new Error(`invalid URL escape "${bad[0]}"`);
+  if (!/[%+]/.test(text)) return text;
+  const bytes: number[] = [];
+  for (const part of text.match(/%..|[^%]+/gs) ?? []) {
+    if (part.startsWith('%')) bytes.push(Number.parseInt(part.slice(1), 16));
+    else bytes.push(...bytesOf(part.replaceAll('+', ' ')));
+  }
+  return textOfBytes(Uint8Array.from(bytes));
+}
+
+const BASE64 = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_';
+
+/** With the alphabet for URLs and with padding. */
+function base64Of(bytes: Uint8Array): string {
+  let text = '';
+  for (let at = 0; at < bytes.length; at += 3) {
+    const [a = 0, b = 0, c = 0] = bytes.subarray(at, at + 3);
+    const bits = a * 0x1_0000 + b * 0x100 + c;
+    const digits = [18, 12, 6, 0].map((shift) => BASE64[(bits >> shift) & 63]).join('');
+    text += digits.slice(0, Math.min(3, bytes.length - at) + 1).padEnd(4, '=');
+  }
+  return text;
+}
+
+function bytesOfBase64(text: string): Uint8Array {
+  const digits = text.replace(/[\r\n]/g, '');
+  const isBase64 = /^(?:[\w-]{4})*(?:[\w-]{2}==|[\w-]{3}=)?$/.test(digits);
+  if (!isBase64)
+    throw new Error('illegal base64 data: it takes the alphabet for URLs, with padding');
+  const bytes: number[] = [];
+  let bits = 0;
+  let count = 0;
+  for (const digit of digits.replace(/=+$/, '')) {
+    bits = ((bits << 6) | BASE64.indexOf(digit)) & 0xffff;
+    count += 6;
+    if (count < 8) continue;
+    count -= 8;
+    bytes.push((bits >> count) & 0xff);
+  }
+  return Uint8Array.from(bytes);
+}

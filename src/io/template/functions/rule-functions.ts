@@ -1,0 +1,132 @@
+/**
+ * The functions that Prometheus adds to Go's for the templates of rules; for the texts of checks.
+ * Source: Prometheus 3, template/template.go. Pure.
+ *
+ * Functions for queries are missing: a check has only its own reading.
+ */
+
+import { BUILTINS } from './builtins.ts';
+import { floatText } from '../floats.ts';
+import { ALERTMANAGER_FUNCTIONS, numberOf, ofText } from './functions.ts';
+import type { FunctionSet } from '../operands.ts';
+import { queryEscaped } from '../quoting.ts';
+import { title } from './text-case.ts';
+import { GoTime, type GoFunction, type GoValue } from '../values.ts';
+
+/** Prometheus's functions for queries, which are not supported. */
+export const QUERY_FUNCTIONS: readonly string[] = [
+  'query',
+  'first',
+  'label',
+  'value',
+  'strvalue',
+  'sortByLabel',
+  'graphLink',
+  'tableLink',
+];
+
+function ofNumber(make: (value: number) => GoValue): GoFunction {
+  return { parameters: ['any'], call: ([value = null]) => make(numberOf(value)) };
+}
+
+function needed(name: string): GoFunction {
+  const found = ALERTMANAGER_FUNCTIONS[name];
+  if (found === undefined) throw new Error(`there is no function ${name}`);
+  return found;
+}
+
+export const RULE_FUNCTIONS: FunctionSet = new Map<string, GoFunction>([
+  ...Object.entries(BUILTINS),
+  ...['toUpper', 'toLower', 'match', 'reReplaceAll', 'humanizeDuration', 'safeHtml'].map(
+    (name) => [name, needed(name)] as const,
+  ),
+  ['title', ofText((text) => title(text, true))],
+  ['humanize', ofNumber((value) => scaled(value, 1_000, PREFIXES, FRACTION_PREFIXES))],
+  ['humanize1024', ofNumber((value) => scaled(value, 1_024, BINARY_PREFIXES, []))],
+  ['humanizePercentage', ofNumber((value) => `${short(value * 100)}%`)],
+  [
+    'humanizeTimestamp',
+    ofNumber((value) => (Number.isFinite(value) ? timeOf(value) : short(value))),
+  ],
+  ['toTime', ofNumber(timeOf)],
+  ['parseDuration', ofText(secondsOf)],
+  ['stripPort', ofText((text) => splitHost(text)[0])],
+  ['stripDomain', ofText(withoutDomain)],
+  ['urlQueryEscape', ofText(queryEscaped)],
+]);
+
+/** Four digits, as `%.4g` has them. */
+function short(value: number): string {
+  return floatText(value, 'g', 4);
+}
+
+const PREFIXES = ['', 'k', 'M', 'G', 'T', 'P', 'E', 'Z', 'Y'];
+const FRACTION_PREFIXES = ['m', 'u', 'n', 'p', 'f', 'a', 'z', 'y'];
+const BINARY_PREFIXES = ['', 'ki', 'Mi', 'Gi', 'Ti', 'Pi', 'Ei', 'Zi', 'Yi'];
+
+/** `1.235M`, `12.3m`: `larger` has the prefixes from one on, `smaller` those of its fractions. */
+function scaled(
+  value: number,
+  base: number,
+  larger: readonly string[],
+  smaller: readonly string[],
+): string {
+  const size = Math.abs(value);
+  if (size === 0 || !Number.isFinite(value)) return short(value);
+  let rest = value;
+  let steps = 0;
+  const isSmall = size < 1;
+  const last = isSmall ? smaller.length : larger.length - 1;
+  while (steps < last && (isSmall ? Math.abs(rest) < 1 : Math.abs(rest) >= base)) {
+    rest = isSmall ? rest * base : rest / base;
+    steps++;
+  }
+  const prefix = isSmall ? (smaller[steps - 1] ?? '') : (larger[steps] ?? '');
+  return short(rest) + prefix;
+}
+
+/** Go has such times as nanoseconds in an `int64`. */
+const SECONDS_MAX = 9_223_372_036;
+
+/** Of Unix seconds, to the millisecond. */
+function timeOf(seconds: number): GoTime {
+  if (Math.abs(seconds) < SECONDS_MAX) return GoTime.ofMs(Math.trunc(seconds * 1_000));
+  const value = floatText(seconds, 'g', -1);
+  throw new Error(
+    `${value} cannot be represented as a nanoseconds timestamp since it overflows int64`,
+  );
+}
+
+const UNIT_SECONDS: Readonly<Record<string, number>> = {
+  y: 31_536_000,
+  w: 604_800,
+  d: 86_400,
+  h: 3_600,
+  m: 60,
+  s: 1,
+  ms: 0.001,
+};
+
+/** `1h30m` as 5400. */
+function secondsOf(text: string): number {
+  const isDuration = /^-?(?:\d+(?:ms|[ywdhms]))+$|^0$/.test(text);
+  if (!isDuration) throw new Error(`not a valid duration string: "${text}"`);
+  const parts = [...text.matchAll(/(\d+)(ms|[ywdhms])/g)];
+  const sum = parts.reduce((all, [, count, unit = 's']) => {
+    return all + Number(count) * (UNIT_SECONDS[unit] ?? 0);
+  }, 0);
+  return text.startsWith('-') ? -sum : sum;
+}
+
+/** `[::1]:80` as `::1` and `:80`; a text without a port as it is. */
+function splitHost(text: string): readonly [host: string, port: string] {
+  const [, inner, outer, port] = /^(?:\[([^\]]*)\]|([^:[\]]*)):([^:]*)$/.exec(text) ?? [];
+  return port === undefined ? [text, ''] : [inner ?? outer ?? '', `:${port}`];
+}
+
+/** `web-1.example.org:80` as `web-1:80`; an address stays. */
+function withoutDomain(text: string): string {
+  const [host, port] = splitHost(text);
+  const isAddress = host.includes(':') || /^\d+\.\d+\.\d+\.\d+$/.test(host);
+  return isAddress ? text : `${host.split('.')[0] ?? ''}${port}`;
+}

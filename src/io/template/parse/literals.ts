@@ -1,0 +1,126 @@
+/**
+ * Constants of the template language: Go's numbers, characters and strings (Go specification,
+ * "Lexical elements"). Pure.
+ */
+
+import { characterOfByte, joinedBytes, loneByte } from '../bytes.ts';
+
+const INT_MIN = -0x8000_0000_0000_0000n;
+const INT_MAX = 0x7fff_ffff_ffff_ffffn;
+
+const ESCAPE =
+  /\\(?:([abfnrtv\\'"])|x([\da-fA-F]{2})|u([\da-fA-F]{4})|U([\da-fA-F]{8})|([0-7]{3}))/y;
+const SIMPLE: Readonly<Record<string, string>> = {
+  a: '\x07',
+  b: '\b',
+  f: '\f',
+  n: '\n',
+  r: '\r',
+  t: '\t',
+  v: '\v',
+  '\\': '\\',
+  "'": "'",
+  '"': '"',
+};
+
+export interface GoNumber {
+  /** Null when it is not a 64-bit integer. */
+  readonly integer: bigint | null;
+  readonly float: number;
+  readonly isFloat: boolean;
+}
+
+/** The value of a quoted or raw string with its quotes, or null when its syntax is wrong. */
+export function stringValue(literal: string): string | null {
+  const inner = literal.slice(1, -1);
+  if (literal.startsWith('`')) return inner.replaceAll('\r', '');
+  return inner.includes('\\') ? unescaped(inner, '"') : inner;
+}
+
+/** The value of `'a'`, or null when it is not exactly one character. */
+export function characterValue(literal: string): bigint | null {
+  const value = unescaped(literal.slice(1, -1), "'");
+  const code = value?.codePointAt(0);
+  if (value === null || code === undefined || value.length !== (code > 0xffff ? 2 : 1)) return null;
+  // An escape for a byte is the number of that byte.
+  return BigInt(loneByte(code) ?? code);
+}
+
+/** The value of a number, or the reason why it is invalid. */
+export function numberValue(text: string): GoNumber | string {
+  const integer = integerValue(text);
+  const looksLikeFloat = /[.pP]/.test(text) || (/[eE]/.test(text) && !/^[+-]?0[xX]/.test(text));
+  if (integer !== null && !looksLikeFloat) {
+    if (integer > INT_MAX || integer < INT_MIN) return `${text} overflows int`;
+    return { integer, float: Number(integer), isFloat: false };
+  }
+  const float = looksLikeFloat ? floatValue(text) : null;
+  if (float === null) return `illegal number syntax: "${text}"`;
+  const whole = Number.isInteger(float) && Math.abs(float) < Number(INT_MAX);
+  return { integer: whole ? BigInt(float) : null, float, isFloat: true };
+}
+
+const INTEGER =
+  /^([+-]?)(?:(0[xX](?:_?[\da-fA-F])+)|(0[bB](?:_?[01])+)|0[oO]?((?:_?[0-7])+)|(0|[1-9](?:_?\d)*))$/;
+
+function integerValue(text: string): bigint | null {
+  const [matched, sign, hex, binary, octal, decimal] = INTEGER.exec(text) ?? [];
+  if (matched === undefined) return null;
+  const digits = hex ?? binary ?? (octal === undefined ? decimal : `0o${octal}`) ?? '';
+  const value = BigInt(digits.replaceAll('_', ''));
+  return sign === '-' ? -value : value;
+}
+
+const DECIMAL_FLOAT =
+  /^[+-]?(?:\d(?:_?\d)*(?:\.(?:\d(?:_?\d)*)?)?|\.\d(?:_?\d)*)(?:[eE][+-]?\d+)?$/;
+const HEX_FLOAT = /^([+-]?)0[xX]_?([\da-fA-F_]*)(?:\.([\da-fA-F_]*))?[pP]([+-]?\d+)$/;
+
+function floatValue(text: string): number | null {
+  if (DECIMAL_FLOAT.test(text)) {
+    const value = Number(text.replaceAll('_', ''));
+    return Number.isFinite(value) ? value : null;
+  }
+  const [matched, sign, whole = '', part = '', exponent = ''] = HEX_FLOAT.exec(text) ?? [];
+  const digits = (whole + part).replaceAll('_', '');
+  if (matched === undefined || digits === '') return null;
+  const power = Number(exponent) - 4 * part.replaceAll('_', '').length;
+  const value = scaled(Number.parseInt(digits, 16), power);
+  if (!Number.isFinite(value)) return null;
+  return sign === '-' ? -value : value;
+}
+
+/** A value times a power of two, exact as long as the result has a float64. */
+function scaled(value: number, power: number): number {
+  let result = value;
+  for (let left = Math.min(Math.abs(power), 4_096); left > 0; left--) {
+    result = power > 0 ? result * 2 : result / 2;
+  }
+  return result;
+}
+
+/** Replaces the escapes of a string or character in `quote`s; null when one is wrong. */
+function unescaped(text: string, quote: '"' | "'"): string | null {
+  let value = '';
+  let at = 0;
+  for (let next = text.indexOf('\\'); next >= 0; next = text.indexOf('\\', at)) {
+    value += text.slice(at, next);
+    ESCAPE.lastIndex = next;
+    const [escape = '', simple, hex, short, long, octal] = ESCAPE.exec(text) ?? [];
+    if (escape === '' || simple === (quote === '"' ? "'" : '"')) return null;
+    const part = simple === undefined ? codeText(hex, short ?? long, octal) : SIMPLE[simple];
+    if (part === undefined) return null;
+    value += part;
+    at = next + escape.length;
+  }
+  return joinedBytes(value + text.slice(at));
+}
+
+function codeText(hex?: string, unicode?: string, octal?: string): string | undefined {
+  if (unicode === undefined) {
+    const byte = hex === undefined ? Number.parseInt(octal ?? '', 8) : Number.parseInt(hex, 16);
+    return byte > 0xff ? undefined : characterOfByte(byte);
+  }
+  const code = Number.parseInt(unicode, 16);
+  const isCharacter = code <= 0x10_ffff && (code < 0xd800 || code > 0xdfff);
+  return isCharacter ? String.fromCodePoint(code) : undefined;
+}

@@ -1,0 +1,59 @@
+/** The summary at the top of the page: four numbers and one sentence. */
+
+import { deferredCount } from '../../../projections/series/deferrals.ts';
+import type { PageFacts } from '../../ports.ts';
+import { html, type Markup, type Part } from '../../template/markup.ts';
+import { untrusted } from './words.ts';
+
+export interface Counts {
+  readonly firing: number;
+  readonly pending: number;
+  readonly groups: number;
+  /** Notifications that have not arrived yet. */
+  readonly owed: number;
+}
+
+export function summary(counts: Counts, facts: PageFacts): Markup {
+  return html`<section class="summary" role="status" aria-label="Summary">
+    <p class="verdict">${verdict(counts, facts)}</p>
+    ${downWarning(facts)}
+    <dl>
+      ${tile('Firing', counts.firing, counts.firing > 0 ? 'bad' : 'good')}
+      ${tile('Pending', counts.pending, counts.pending > 0 ? 'warn' : 'calm')}
+      ${tile('Groups', counts.groups, 'calm')}
+      ${tile('Owed', counts.owed, counts.owed > 0 ? 'warn' : 'calm')}
+    </dl>
+  </section>`;
+}
+
+/** The names of the members that are down. */
+export function downNames({ status }: PageFacts): readonly string[] {
+  return status.members.filter(({ health }) => health === 'down').map(({ name }) => name);
+}
+
+function downWarning(facts: PageFacts): Part {
+  const names = downNames(facts);
+  if (names.length === 0) return '';
+  const [noun, verb] = names.length === 1 ? ['Member', 'is'] : ['Members', 'are'];
+  return html`<p class="verdict">✗ ${noun} ${untrusted(names.join(', '))} ${verb} down.</p>`;
+}
+
+function tile(name: string, count: number, tone: 'bad' | 'warn' | 'good' | 'calm'): Markup {
+  return html`<div class="tile ${tone}">
+    <dt>${name}</dt>
+    <dd>${count}</dd>
+  </div>`;
+}
+
+function verdict({ firing, pending }: Counts, facts: PageFacts): string {
+  const { view, status, isReady } = facts;
+  if (status.leader === null) return '✗ No leader is known: no notification can be sent now.';
+  if (!isReady) return '… Starting: the log is still being read.';
+  if (view.state.config === null) return '… No configuration has been applied yet.';
+  const deferred = deferredCount(view.state);
+  if (deferred > 0)
+    return `✗ Alerts of checks wait for room: ${deferred} deferred, ${firing} firing.`;
+  if (firing > 0) return `▲ ${firing} ${firing === 1 ? 'alert' : 'alerts'} firing.`;
+  if (pending > 0) return '◔ No alert is firing, but a check is in breach.';
+  return downNames(facts).length === 0 ? '✓ All quiet.' : '○ No alert is firing.';
+}

@@ -1,0 +1,312 @@
+/**
+ * The projection of alerts: one row per label set that fires or has just been resolved, whether a
+ * check raised it or a client pushed it. From here on both are treated alike.
+ *
+ * Promise: pushed alerts merge as in Alertmanager (`alert.Merge`); an alert joins its groups when
+ * it begins to fire and leaves them when its end has been notified, or was offered for a day.
+ */
+
+import type { PushAlerts, PushedAlert } from '../../commands/alerts.ts';
+import type { Check } from '../../commands/config.ts';
+import { fingerprint, sameLabels, type Labels } from '../../commands/labels.ts';
+import { alertLabels, type CompiledCheck } from '../match/checks.ts';
+import {
+  byClientClock,
+  clientTimeOf,
+  logTimeOf,
+  postponeRow,
+  type ByClientClock,
+} from '../client-time.ts';
+import { countCheckAlert, limitReachedIn } from '../series/deferrals.ts';
+import { lostSince } from '../series/gaps.ts';
+import { joinGroups, joinToEnd } from './groups.ts';
+import { alertsPerStep } from '../match/routing.ts';
+import { seriesName } from '../series/series-ids.ts';
+import type { Alert } from '../state.ts';
+import type { Steps } from '../store/steps.ts';
+import { integrationOfSeries } from '../tables/failures.ts';
+import type { Transaction } from '../transaction.ts';
+import type { AlertLimit, ResolvedCause, Transition } from '../transitions.ts';
+
+/** How long a resolved alert is kept after no group needs it any more. */
+export const RESOLVED_KEEP_MS = 15 * 60_000;
+
+/** Folds pushed alerts. */
+export function* pushAlerts(tx: Transaction, command: PushAlerts): Steps<void> {
+  const clock = byClientClock(tx.reducers.version < 2 ? 0 : command.offsetMs);
+  const perStep = alertsPerStep(tx);
+  for (const [i, alert] of command.alerts.entries()) {
+    if (i > 0 && i % perStep === 0) yield;
+    pushAlert(tx, alert, clock, command.source);
+  }
+}
+
+function pushAlert(
+  tx: Transaction,
+  pushed: PushedAlert,
+  clock: ByClientClock,
+  pushedBy: string,
+): void {
+  const key = fingerprint(pushed.labels);
+  const before = tx.get('alerts', key);
+  if (before === undefined) tx.added.alerts++;
+  else if (before.origin !== null) countCheckAlert(tx, -1);
+  const after = merged(before, rowOfPushed(tx, pushed, clock));
+  const begins = !after.resolved && (before === undefined || before.resolved);
+  if (begins) {
+    fire(tx, key, after, { check: null, value: null, pushedBy });
+  } else if (after.resolved && before !== undefined && !before.resolved) {
+    resolve(tx, key, after, 'pushed', pushedBy);
+  } else {
+    const row = withWakeUp(tx, key, after);
+    tx.put('alerts', key, before === undefined ? { ...row, groups: joinToEnd(tx, key, row) } : row);
+  }
+}
+
+/** Fills in the times that the sender left out (Alertmanager API v2, `POST /alerts`). */
+function rowOfPushed(tx: Transaction, pushed: PushedAlert, clock: ByClientClock): Alert {
+  const endsByTimeout = pushed.endsAt === 0;
+  const now = clientTimeOf(tx.at, clock);
+  const endsAt = endsByTimeout ? now + resolveTimeoutMs(tx) : pushed.endsAt;
+  const startsAt = pushed.startsAt !== 0 ? pushed.startsAt : endsByTimeout ? now : endsAt;
+  const row: Alert = {
+    labels: pushed.labels,
+    annotations: pushed.annotations,
+    generatorUrl: pushed.generatorUrl,
+    origin: null,
+    startsAt,
+    endsAt,
+    endsByTimeout,
+    resolved: endsAt <= now,
+    updatedAt: tx.at,
+    wakeAt: 0,
+    groups: [],
+  };
+  // A literal that begins with a spread is created much more slowly, and uses more memory.
+  return clock.offsetMs === undefined ? row : { ...row, ...clock };
+}
+
+/**
+ * Merges the stored alert with the pushed one: if their times overlap, the earlier start is kept,
+ * and so is a later explicit end when the push has none; otherwise the new alert replaces the old
+ * one. Times of one client are compared as it sent them, and are interpreted by its clock offset at
+ * the last push.
+ */
+function merged(before: Alert | undefined, pushed: Alert): Alert {
+  if (before === undefined) return pushed;
+  const { generatorUrl, offsetMs, origin, resolved, updatedAt } = pushed;
+  const { endsAt, endsByTimeout, startsAt } = mergedTimes(before, pushed);
+  const row: Alert = {
+    labels: reuseIfEqual(before.labels, pushed.labels),
+    annotations: reuseIfEqual(before.annotations, pushed.annotations),
+    // Keeps the existing string object instead of an equal new one.
+    generatorUrl: before.generatorUrl === generatorUrl ? before.generatorUrl : generatorUrl,
+    origin,
+    startsAt,
+    endsAt,
+    endsByTimeout,
+    resolved,
+    updatedAt,
+    wakeAt: before.wakeAt,
+    groups: before.groups,
+  };
+  return offsetMs === undefined ? row : { ...row, offsetMs };
+}
+
+function mergedTimes(
+  before: Alert,
+  pushed: Alert,
+): Pick<Alert, 'startsAt' | 'endsAt' | 'endsByTimeout'> {
+  const { endsAt, endsByTimeout } = pushed;
+  const beforeEnds = before.endsAt === 0 ? Infinity : before.endsAt;
+  const overlap = pushed.startsAt <= beforeEnds && endsAt >= before.startsAt;
+  if (!overlap) return { startsAt: pushed.startsAt, endsAt, endsByTimeout };
+  const startsAt = Math.min(before.startsAt, pushed.startsAt);
+  if (pushed.resolved) {
+    const latest = before.resolved ? Math.max(before.endsAt, endsAt) : endsAt;
+    return { startsAt, endsAt: latest, endsByTimeout };
+  }
+  const explicitEndStands = !before.resolved && !before.endsByTimeout && before.endsAt > endsAt;
+  return explicitEndStands
+    ? { startsAt, endsAt: before.endsAt, endsByTimeout: false }
+    : { startsAt, endsAt, endsByTimeout };
+}
+
+/**
+ * Returns the existing object if it is equal, so that long-lived rows do not get new objects with
+ * every push.
+ */
+function reuseIfEqual(before: Labels, pushed: Labels): Labels {
+  return sameLabels(before, pushed) ? before : pushed;
+}
+
+/** A check's breach has lasted: its alert begins to fire. Returns null, or the limit that leaves no room for it. */
+export function fireCheck(
+  tx: Transaction,
+  { check }: CompiledCheck,
+  series: number,
+  value: number,
+): AlertLimit | null {
+  const name = seriesName(tx, series);
+  const labels = alertLabels(check, name);
+  const key = fingerprint(labels);
+  const before = tx.get('alerts', key);
+  const needsRoom = (before === undefined || before.groups.length === 0) && !isFailing(tx, name);
+  const limit = needsRoom ? limitReachedIn(tx, before === undefined) : null;
+  if (limit !== null) return limit;
+  if (before === undefined) tx.added.alerts++;
+  if (before === undefined || before.origin === null) countCheckAlert(tx, 1);
+  const row: Alert = {
+    labels,
+    annotations: check.annotations,
+    generatorUrl: '',
+    origin: { check: check.name, series, value },
+    startsAt: tx.at,
+    endsAt: 0,
+    endsByTimeout: false,
+    resolved: false,
+    updatedAt: tx.at,
+    // A new alert has no timer yet, and is in no group.
+    wakeAt: before?.wakeAt ?? 0,
+    groups: before?.groups ?? [],
+  };
+  const reading = check.condition.kind === 'missing' ? null : value;
+  fire(tx, key, row, { check: check.name, value: reading, pushedBy: null });
+  return null;
+}
+
+/** Whether the series is that of an integration that fails. There are few, and a storm is when their alerts matter. */
+function isFailing(tx: Transaction, series: string): boolean {
+  const integration = integrationOfSeries(series);
+  return integration !== null && tx.get('failures', integration) !== undefined;
+}
+
+/** A check's breach has ended, or the check was removed: its alert is resolved. */
+export function resolveCheck(
+  tx: Transaction,
+  check: Check,
+  series: number,
+  cause: 'recovered' | 'check changed' | 'series forgotten',
+): void {
+  const key = fingerprint(alertLabels(check, seriesName(tx, series)));
+  const alert = tx.get('alerts', key);
+  if (alert === undefined || alert.resolved) return;
+  const endsAt = clientTimeOf(tx.at, alert);
+  // The table of values loses its row with the breach, so the alert keeps the last one.
+  const value = check.condition.kind === 'missing' ? undefined : tx.rowAt('values', series);
+  const origin =
+    alert.origin === null || value === undefined ? alert.origin : { ...alert.origin, value };
+  const ended = {
+    ...alert,
+    origin,
+    endsAt,
+    endsByTimeout: false,
+    resolved: true,
+    updatedAt: tx.at,
+  };
+  resolve(tx, key, ended, cause);
+}
+
+/** The origin of an alert: a check with its reading, or the client that pushed it. */
+type Source = Pick<Extract<Transition, { kind: 'firing' }>, 'check' | 'value' | 'pushedBy'>;
+
+function fire(tx: Transaction, key: string, alert: Alert, source: Source): void {
+  const { check, pushedBy, value } = source;
+  const { annotations, generatorUrl, labels, startsAt } = alert;
+  const about = { fingerprint: key, labels, startsAt, annotations, generatorUrl };
+  tx.note({ kind: 'firing', ...about, check, value, pushedBy });
+  const wakeAt = wakeUpAt(tx, key, alert);
+  tx.put('alerts', key, { ...alert, wakeAt, groups: joinGroups(tx, key, alert) });
+}
+
+function resolve(
+  tx: Transaction,
+  key: string,
+  alert: Alert,
+  cause: ResolvedCause,
+  pushedBy: string | null = null,
+): void {
+  tx.note({ kind: 'resolved', fingerprint: key, labels: alert.labels, cause, pushedBy });
+  tx.put('alerts', key, withWakeUp(tx, key, alert));
+}
+
+function withWakeUp(tx: Transaction, key: string, alert: Alert): Alert {
+  const wakeAt = wakeUpAt(tx, key, alert);
+  return wakeAt === alert.wakeAt ? alert : { ...alert, wakeAt };
+}
+
+/**
+ * Ensures that a timer exists that is not later than the next deadline of the alert, and returns
+ * its time. A timer that is too early is not moved, so an alert that is pushed every minute moves
+ * its timer once in four minutes.
+ */
+function wakeUpAt(tx: Transaction, key: string, alert: Alert): number {
+  const { wakeAt } = alert;
+  const dueAt = alert.resolved ? tx.at + RESOLVED_KEEP_MS : logTimeOf(alert.endsAt, alert);
+  if (dueAt === 0) return wakeAt;
+  if (wakeAt !== 0 && wakeAt <= dueAt) return wakeAt;
+  if (wakeAt !== 0) tx.clearTimer('foldTimers', alertTimer(key), wakeAt);
+  tx.setTimer('foldTimers', alertTimer(key), dueAt);
+  return dueAt;
+}
+
+/** Called when its timer fires: a pushed alert may have expired, a resolved one may be removed. */
+export function alertDue(tx: Transaction, key: string): void {
+  const stored = tx.get('alerts', key);
+  if (stored === undefined) return;
+  const alert = { ...stored, wakeAt: 0 };
+  const expiresAt = expiryOf(tx, alert);
+  if (!alert.resolved && expiresAt !== 0 && expiresAt <= tx.at) {
+    const endsAt = clientTimeOf(expiresAt, alert);
+    resolve(tx, key, { ...alert, endsAt, resolved: true, updatedAt: tx.at }, 'expired');
+  } else if (!alert.resolved && expiresAt > logTimeOf(alert.endsAt, alert)) {
+    // The gaps so far are compensated; the next one counts from here.
+    const updatedAt = tx.reducers.version < 2 ? alert.updatedAt : tx.at;
+    const endsAt = clientTimeOf(expiresAt, alert);
+    tx.put('alerts', key, withWakeUp(tx, key, { ...alert, endsAt, updatedAt }));
+  } else if (alert.resolved && alert.groups.length === 0 && isOld(alert, tx.at)) {
+    tx.remove('alerts', key);
+    if (alert.origin !== null) countCheckAlert(tx, -1);
+  } else {
+    tx.put('alerts', key, withWakeUp(tx, key, alert));
+  }
+}
+
+/**
+ * When a pushed alert ends, in log time, unless it is pushed again; 0 when nothing but its check
+ * can end it. Its sender could not renew it during a gap, so it gets `resolve_timeout` from the end
+ * of the gap; after a short gap, in which a sender may not have missed a push, its end moves by the
+ * length of the gap.
+ */
+function expiryOf(tx: Transaction, alert: Alert): number {
+  const { gaps, listeningSince } = tx.facts;
+  const timeoutMs = resolveTimeoutMs(tx);
+  const endsAt = logTimeOf(alert.endsAt, alert);
+  if (endsAt === 0) return 0;
+  if (alert.updatedAt < listeningSince) return Math.max(endsAt, listeningSince + timeoutMs);
+  const lostMs = lostSince(tx.facts, alert.updatedAt);
+  // Without a gap nothing was lost, and the end stays where it is.
+  const latest = (gaps?.at(-1)?.until ?? 0) + timeoutMs;
+  return Math.max(endsAt, Math.min(endsAt + lostMs, latest));
+}
+
+/** Called when log time was set forward: the end of the alert moves by the same amount. */
+export function* postponeAlerts(tx: Transaction, stepMs: number): Steps<void> {
+  for (const [key, alert] of tx.entries('alerts')) {
+    yield;
+    if (alert.endsAt === 0 || alert.resolved) continue;
+    tx.update('alerts', key, (row) => postponeRow(row, stepMs));
+  }
+}
+
+function resolveTimeoutMs(tx: Transaction): number {
+  return tx.config?.command.config.resolveTimeoutMs ?? 5 * 60_000;
+}
+
+function isOld(alert: Alert, now: number): boolean {
+  return alert.updatedAt + RESOLVED_KEEP_MS <= now;
+}
+
+function alertTimer(key: string): string {
+  return `alert:${key}`;
+}

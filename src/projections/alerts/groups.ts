@@ -1,0 +1,274 @@
+/**
+ * The projection of groups: which alerts are notified together, when, and what was notified.
+ *
+ * Promise: timing as in Alertmanager's dispatcher. A new group waits `group_wait`, counted from
+ * the start of its alert; afterwards it has a tick every `group_interval` (see `flushes.ts`).
+ * Resolved alerts are removed when their end was notified or needs no notification, or when
+ * `flushes.ts` drops them.
+ */
+
+import { castDraft } from 'immer';
+import { integrationKey } from '../../commands/config.ts';
+import { logTimeOf } from '../client-time.ts';
+import { withUncertain, uncertainWithout } from '../notifications/uncertain-deliveries.ts';
+import { isEmpty } from '../store/pages.ts';
+import { forgetImported, wasNotifiedBefore, withImported } from '../notifications/imported.ts';
+import { allowsLateDecisions, catchesUpTicks } from '../reducers.ts';
+import {
+  configOf,
+  groupOf,
+  integrationsOf,
+  routesOf,
+  routingOf,
+  type RouteNode,
+} from '../match/routing.ts';
+import type { Alert, UncertainDelivery, Group, Notification, LastNotified } from '../state.ts';
+import type { Steps } from '../store/steps.ts';
+import type { Transaction } from '../transaction.ts';
+import { withFields } from '../store/with-fields.ts';
+
+/** Called when log time was set forward: the ticks of groups move by the same amount. */
+export function* postponeGroups(tx: Transaction, stepMs: number): Steps<void> {
+  for (const [key, group] of tx.entries('groups')) {
+    yield;
+    const nextFlush = group.nextFlush + stepMs;
+    tx.clearTimer('flushTimers', key, group.nextFlush);
+    tx.setTimer('flushTimers', key, nextFlush);
+    tx.update('groups', key, (row) => {
+      row.nextFlush = nextFlush;
+      if (row.regularTick !== undefined) row.regularTick += stepMs;
+    });
+  }
+}
+
+/** Adds an alert to the groups of its routes; returns all groups that now have it. */
+export function joinGroups(tx: Transaction, fingerprint: string, alert: Alert): readonly string[] {
+  if (tx.config === null) return alert.groups;
+  const routing = routingOf(tx.config.command.config);
+  const joined = routesOf(routing, alert.labels).map((node) =>
+    joinGroup(tx, node, fingerprint, alert),
+  );
+  // The usual case: a new alert with one route.
+  if (alert.groups.length === 0 && joined.length === 1) return joined;
+  return [...new Set([...alert.groups, ...joined])];
+}
+
+/**
+ * If the first push of an alert is its end, the alert joins the groups whose receivers another
+ * alerter had notified of it, because they must be notified of the end.
+ */
+export function joinToEnd(tx: Transaction, fingerprint: string, alert: Alert): readonly string[] {
+  if (tx.config === null || !tx.mayHaveRows('imported')) return alert.groups;
+  const routing = routingOf(tx.config.command.config);
+  return routesOf(routing, alert.labels)
+    .filter((node) => {
+      const { text } = groupOf(node, alert.labels);
+      return wasNotifiedBefore(tx, { receiver: node.route.receiver, text }, alert);
+    })
+    .map((node) => joinGroup(tx, node, fingerprint, alert));
+}
+
+/** All new groups share these: a reload makes every group anew, and holds the old ones meanwhile. */
+const NEW_GROUP: Pick<Group, 'told' | 'owed' | 'leaving'> = { told: {}, owed: {}, leaving: [] };
+
+/** Puts an alert into the group of one route, where it is not in yet: its row says in which groups it is. */
+export function joinGroup(
+  tx: Transaction,
+  node: RouteNode,
+  fingerprint: string,
+  alert: Alert,
+  { key, text, labels } = groupOf(node, alert.labels),
+): string {
+  const waitedAt = logTimeOf(alert.startsAt, alert) + node.route.groupWaitMs;
+  const group = tx.get('groups', key);
+  if (group === undefined) {
+    const nextFlush = waitedAt <= tx.at ? tx.at : tx.at + node.route.groupWaitMs;
+    const created: Group = {
+      text,
+      route: node.index,
+      receiver: node.route.receiver,
+      labels,
+      alerts: tx.own([fingerprint]),
+      createdAt: tx.at,
+      nextFlush,
+      flushed: false,
+      told: NEW_GROUP.told,
+      owed: NEW_GROUP.owed,
+      leaving: NEW_GROUP.leaving,
+      last: null,
+    };
+    tx.added.groups++;
+    tx.put('groups', key, withImported(tx, created, [[fingerprint, alert]]));
+    tx.setTimer('flushTimers', key, nextFlush);
+    return key;
+  }
+  const alerts = tx.own(group.alerts);
+  if (!alert.groups.includes(key)) alerts.push(fingerprint);
+  // An entry that adds many alerts to a group has already created its row.
+  const holder = alerts === group.alerts ? group : { ...group, alerts };
+  const joined = withImported(tx, holder, [[fingerprint, alert]]);
+  if (!group.flushed && waitedAt <= tx.at && group.nextFlush > tx.at) {
+    tx.clearTimer('flushTimers', key, group.nextFlush);
+    tx.setTimer('flushTimers', key, tx.at);
+    tx.put('groups', key, { ...joined, nextFlush: tx.at });
+  } else {
+    tx.put('groups', key, joined);
+  }
+  return key;
+}
+
+/** The outcome of an attempt is unknown: until the next delivery its content is uncertain. */
+export function markUncertain(tx: Transaction, id: string, row: Notification): void {
+  const group = tx.get('groups', row.group);
+  if (group === undefined) return;
+  const { integration } = row;
+  const uncertain = castDraft(withUncertain(group.doubts?.[integration], id, row));
+  tx.update('groups', row.group, (draft) => {
+    (draft.doubts ??= {})[integration] = uncertain;
+  });
+  const newer = newerOwed(tx, group, integration, id);
+  if (newer === undefined || tx.get('notifications', newer) === undefined) return;
+  tx.update('notifications', newer, (draft) => {
+    draft.uncertain = true;
+  });
+}
+
+/** The notification that a group owes in place of `id`: an attempt can outlast its group, which may then begin again. */
+function newerOwed(
+  tx: Transaction,
+  group: Group,
+  integration: string,
+  id: string,
+): string | undefined {
+  const owed = group.owed[integration];
+  return owed !== id && allowsLateDecisions(tx) ? owed : undefined;
+}
+
+/** The group as it is when nothing that an integration received is uncertain. */
+function withoutUncertain(group: Group, integration: string): Group {
+  const { doubts = {}, ...rest } = group;
+  const { [integration]: _settled, ...others } = doubts;
+  return isEmpty(others) ? rest : { ...rest, doubts: others };
+}
+
+/** Called when a notification was delivered: records its content as last notified. */
+export function* markNotified(
+  tx: Transaction,
+  key: string,
+  integration: string,
+  told: LastNotified,
+): Steps<void> {
+  const group = tx.get('groups', key);
+  if (group === undefined) return;
+  // This delivery says nothing about the attempts of a newer notification.
+  const isLast = newerOwed(tx, group, integration, told.notification) === undefined;
+  yield* settle(tx, key, integration, told.notification, {
+    ...(isLast ? withoutUncertain(group, integration) : group),
+    told: withFields(group.told, { [integration]: told }),
+  });
+}
+
+/** Called when a notification will never be delivered: the next tick decides again. */
+export function* markFailed(
+  tx: Transaction,
+  key: string,
+  integration: string,
+  id: string,
+): Steps<void> {
+  const group = tx.get('groups', key);
+  if (group !== undefined) yield* settle(tx, key, integration, id, { ...group, leaving: [] });
+}
+
+function* settle(
+  tx: Transaction,
+  key: string,
+  integration: string,
+  id: string,
+  group: Group,
+): Steps<void> {
+  const owed = Object.fromEntries(
+    Object.entries(group.owed).filter(([name, each]) => name !== integration || each !== id),
+  );
+  const settled = { ...group, owed };
+  tx.put('groups', key, settled);
+  if (Object.keys(owed).length > 0) return;
+  const isUnknown = catchesUpTicks(tx) && settled.leaving.length === 0;
+  const leaving = isUnknown ? yield* endsNotifiedToAll(tx, settled, integration) : [];
+  yield* removeResolved(tx, key, leaving.length === 0 ? settled : { ...settled, leaving });
+}
+
+/**
+ * The ends that an integration and all others were notified of. A decision that finds an attempt running lets no alert
+ * leave, so with a slow receiver each further notification would repeat them.
+ */
+function* endsNotifiedToAll(
+  tx: Transaction,
+  { doubts, receiver, told }: Group,
+  integration: string,
+): Steps<readonly string[]> {
+  let ends = told[integration]?.resolved ?? [];
+  if (ends.length === 0 || doubts !== undefined) return [];
+  for (const each of integrationsOf(routingOf(configOf(tx).command.config), receiver)) {
+    if (!each.sendResolved) continue;
+    const known = new Set(told[integrationKey(receiver, each)]?.resolved);
+    ends = ends.filter((fingerprint) => known.has(fingerprint));
+    yield;
+  }
+  return ends;
+}
+
+/** Alerts of a group that are read between two pauses: a group may have a quarter of a million. */
+export const MEMBERS_PER_STEP = 1_024;
+
+/** Removes resolved alerts, and the group when it is empty. */
+export function* removeResolved(tx: Transaction, key: string, group: Group): Steps<void> {
+  // The usual case, without a copy of a group that may have a hundred thousand alerts.
+  if (group.leaving.length === 0 && group.alerts.length > 0) return;
+  yield* removeMembers(tx, key, { ...group, leaving: [] }, group.leaving);
+}
+
+/** Removes those of `members` that are still resolved, and the group when it is empty. */
+export function* removeMembers(
+  tx: Transaction,
+  key: string,
+  group: Group,
+  members: readonly string[],
+): Steps<void> {
+  const left = new Set<string>();
+  for (const [i, fingerprint] of members.entries()) {
+    if (i % MEMBERS_PER_STEP === 0) yield;
+    const alert = tx.get('alerts', fingerprint);
+    if (alert !== undefined && !alert.resolved) continue;
+    left.add(fingerprint);
+    if (alert !== undefined) {
+      const groups = alert.groups.filter((each) => each !== key);
+      tx.put('alerts', fingerprint, { ...alert, groups });
+    }
+  }
+  const alerts = group.alerts.filter((fingerprint) => !left.has(fingerprint));
+  if (alerts.length === 0) {
+    tx.clearTimer('flushTimers', key, group.nextFlush);
+    tx.remove('groups', key);
+    forgetImported(tx, group);
+  } else {
+    const leaving = group.leaving.filter((fingerprint) => !left.has(fingerprint));
+    tx.put('groups', key, { ...forgotten(group, left), alerts, leaving });
+  }
+}
+
+/** A removed alert no longer counts as notified: if it fires again, it is notified again. */
+function forgotten(group: Group, left: ReadonlySet<string>): Group {
+  if (left.size === 0) return group;
+  const told = Object.entries(group.told).map(([integration, each]): [string, LastNotified] => {
+    const firing = each.firing.filter((fingerprint) => !left.has(fingerprint));
+    return [integration, { ...each, firing }];
+  });
+  const stays: Group = { ...group, told: Object.fromEntries(told) };
+  if (group.doubts === undefined) return stays;
+  const doubts = Object.entries(group.doubts).map(
+    ([integration, each]): [string, UncertainDelivery] => {
+      return [integration, uncertainWithout(each, left)];
+    },
+  );
+  return { ...stays, doubts: Object.fromEntries(doubts) };
+}

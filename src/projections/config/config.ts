@@ -1,0 +1,127 @@
+/**
+ * The projection of the configuration: assigns ids to checks, removes the rows of removed checks,
+ * starts `missing` checks on new series, and routes all alerts again.
+ *
+ * Promise: a check with the same labels keeps its breaches after all other changes; the next
+ * reading is judged by the new condition.
+ */
+
+import type { ApplyConfig, Check } from '../../commands/config.ts';
+import { resolveCheck } from '../alerts/alerts.ts';
+import { audit } from '../cluster/audit.ts';
+import { checkKey, checksOf, recompileChecks, type Checks } from '../match/checks.ts';
+import { forgetFailures } from '../notifications/failures.ts';
+import { keepsMissingTimers, limitsState } from '../reducers.ts';
+import { regroup } from '../alerts/regroup.ts';
+import { routingInSteps } from '../match/routing.ts';
+import { dropBreach, intern, MISSING_TIMER, watch, watchers } from '../series/series.ts';
+import type { Facts, State } from '../state.ts';
+import type { Steps } from '../store/steps.ts';
+import type { Transaction } from '../transaction.ts';
+
+/** Folds a configuration that was applied, in steps: it may concern every series and every alert. */
+export function* applyConfig(tx: Transaction, command: ApplyConfig): Steps<void> {
+  const before = checksOf(tx.config, tx.facts);
+  tx.facts = yield* withCheckIds(tx.facts, command.config.checks, limitsState(tx));
+  const { actor, origin, source, externalUrl, config, limits, routeLabels, templates } = command;
+  audit(tx, { action: 'applyConfig', subject: origin, actor });
+  tx.note({ kind: 'config', origin, config, actor: actor ?? null });
+  const last = tx.config;
+  const applied = {
+    origin,
+    source,
+    externalUrl,
+    config,
+    ...(templates === undefined ? {} : { templates }),
+    ...(limits === undefined ? {} : { limits }),
+    ...(routeLabels === undefined ? {} : { routeLabels }),
+  };
+  tx.config = { index: tx.index, at: tx.at, command: applied };
+  const checks = yield* recompileChecks(last, tx.config, tx.facts);
+  const routing = yield* routingInSteps(config);
+  yield* forgetFailures(tx, config);
+  yield* dropUnwatched(tx, before);
+  if (setsMissingTimers(tx, last?.command.config.checks ?? [], config.checks))
+    yield* watchMissing(tx, checks);
+  yield* regroup(tx, routing);
+}
+
+/** Some milliseconds of work. */
+const CHECKS_PER_STEP = 2_048;
+
+/** Gives new checks their ids, and removes those of removed checks. Before version 4 all earlier ids were kept. */
+function* withCheckIds(facts: Facts, checks: readonly Check[], forgetsGone: boolean): Steps<Facts> {
+  const { checkIds: before } = facts;
+  const checkIds: Record<string, number> = forgetsGone ? {} : { ...before };
+  let { nextCheckId } = facts;
+  for (const [i, check] of checks.entries()) {
+    if (i % CHECKS_PER_STEP === 0) yield;
+    const key = checkKey(check);
+    if (Object.hasOwn(checkIds, key)) continue;
+    checkIds[key] = Object.hasOwn(before, key) ? (before[key] as number) : nextCheckId++;
+  }
+  return { ...facts, checkIds, nextCheckId };
+}
+
+function* dropUnwatched(tx: Transaction, before: Checks): Steps<void> {
+  for (const row of tx.rows('breaches')) {
+    yield* tx.pauseAmong('foldTimers');
+    if (row === undefined) continue;
+    const [series, breaches] = row;
+    const watching = watchers(tx, series);
+    for (const { checkId: id, firesAt } of breaches) {
+      if (watching.some((compiled) => compiled.id === id)) continue;
+      const gone = before.byId.get(id);
+      if (firesAt === 0 && gone !== undefined) {
+        resolveCheck(tx, gone.check, series, 'check changed');
+      }
+      dropBreach(tx, series, id);
+    }
+  }
+}
+
+/** Whether a reload from one list of checks to another sets the timer of each watched series again. */
+export function setsMissingTimers(
+  state: Pick<State, 'reducers'>,
+  before: readonly Check[],
+  after: readonly Check[],
+): boolean {
+  return !keepsMissingTimers(state) || missingOf(before) !== missingOf(after);
+}
+
+/** All that the timers of `missing` checks depend on. */
+function missingOf(checks: readonly Check[]): string {
+  const missing = checks.filter(({ condition }) => condition.kind === 'missing');
+  return JSON.stringify(
+    missing.map((each) => [checkKey(each), each.series, each.condition.missingMs]),
+  );
+}
+
+/**
+ * Starts the timers of series to which a `missing` check now applies. A pattern without wildcards
+ * names a series that must exist: it has a timer even if it never had a reading.
+ */
+function* watchMissing(tx: Transaction, checks: Checks): Steps<void> {
+  const missing = checks.all.filter(({ check }) => check.condition.kind === 'missing');
+  if (missing.length === 0 && !(yield* isAnyWatched(tx))) return;
+  // Each of these series gets its timers below; the old ones would accumulate.
+  yield* tx.clearTimersOf('foldTimers', MISSING_TIMER);
+  for (const { glob } of missing) if (glob.literal !== null) intern(tx, glob.literal);
+  for (const row of tx.rows('series')) {
+    yield* tx.pauseAmong('foldTimers');
+    if (row === undefined) continue;
+    const [series] = row;
+    const watching = watchers(tx, series);
+    const isWatched = watching.some(({ check }) => check.condition.kind === 'missing');
+    if (isWatched) watch(tx, series, watching);
+    else if (tx.rowAt('seen', series) !== undefined) tx.removeRow('seen', series);
+  }
+}
+
+function* isAnyWatched(tx: Transaction): Steps<boolean> {
+  for (const row of tx.rows('seen')) {
+    if (row !== undefined) return true;
+    yield;
+  }
+  return false;
+}

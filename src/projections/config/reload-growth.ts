@@ -1,0 +1,163 @@
+/**
+ * By how much a configuration would enlarge the state: the groups of its routes, the timers of its `missing` checks, and
+ * the breaches that its checks can have.
+ *
+ * Promise: it writes nothing and holds nothing for each row, so it also runs where memory is short. A configuration
+ * that keeps all groups and timers and adds no check has no growth, and no row is read for it.
+ */
+
+import type { Check, Config, Route } from '../../commands/config.ts';
+import { NO_BREACHES, type WorstBytes } from '../series/breach-bytes.ts';
+import { breachBytes } from '../match/checks.ts';
+import { setsMissingTimers } from './config.ts';
+import { GlobIndex } from '../match/glob-index.ts';
+import { parseGlob } from '../match/glob.ts';
+import { IdSet } from '../store/id-set.ts';
+import { rowsOf } from '../store/pages.ts';
+import { isGrouped } from '../alerts/regroup.ts';
+import { groupOf, integrationsOf, routesOf, routingInSteps } from '../match/routing.ts';
+import { seriesTotal } from '../series/series-ids.ts';
+import type { State } from '../state.ts';
+import type { Steps } from '../store/steps.ts';
+import { entries, get } from '../store/table.ts';
+import { textHash } from '../store/text-hash.ts';
+
+export interface Growth {
+  /** Groups after the reload. It may be a hundredth too low where there are a million. */
+  readonly groups: number;
+  /** Timers of `missing` checks that the fold would set. */
+  readonly timers: number;
+  /** What the additional rows take of the heap, with the work of the fold; 0 or less without any. */
+  readonly bytes: number;
+  /** What all new groups and timers take while the fold still holds those that they replace. */
+  readonly foldBytes: number;
+  /** By how much more the breaches of all series can take; 0 or less without further checks. */
+  readonly breaches: WorstBytes;
+}
+
+/** Measured at the peak of a fold. A group also has its text, and its key twice. */
+const BYTES = { group: 1_100, groupTexts: 3, notification: 600, member: 60, timer: 200 };
+/** Groups are counted by so many bits of a hash of their keys, because the keys themselves may not fit. */
+const HASH_BITS = 26;
+
+export function* growthBy(config: Config, state: State): Steps<Growth> {
+  const applied = state.config?.command.config ?? config;
+  const isRoutedAlike = yield* groupsAlike(applied.route, config.route);
+  const { groups, bytes, foldBytes } = isRoutedAlike
+    ? { groups: state.groups.size, bytes: 0, foldBytes: 0 }
+    : yield* groupsBy(config, state);
+  const { after: timers, before } = setsMissingTimers(state, applied.checks, config.checks)
+    ? yield* timersOf(state, missingPatterns(applied), missingPatterns(config))
+    : NO_TIMERS;
+  return {
+    groups,
+    timers,
+    bytes: bytes + (timers - before) * BYTES.timer,
+    foldBytes: foldBytes + timers * BYTES.timer,
+    breaches: yield* breachesBy(applied.checks, config.checks, state),
+  };
+}
+
+/** Matches the series only against patterns whose checks have changed. */
+function* breachesBy(
+  before: readonly Check[],
+  after: readonly Check[],
+  state: State,
+): Steps<WorstBytes> {
+  if (seriesTotal(state.facts) === 0) return NO_BREACHES;
+  const byPattern = new Map<string, number>();
+  for (const [checks, sign] of [
+    [before, -1],
+    [after, 1],
+  ] as const) {
+    for (const { forMs, series } of checks) {
+      yield;
+      byPattern.set(series, (byPattern.get(series) ?? 0) + sign * breachBytes(forMs > 0));
+    }
+  }
+  const changed = [...byPattern].filter(([, bytes]) => bytes !== 0);
+  if (changed.every(([, bytes]) => bytes < 0)) return NO_BREACHES;
+  const index = yield* indexOf(changed.map(([pattern]) => pattern));
+  let [worst, largest] = [0, 0];
+  for (const [, name] of rowsOf(state.series)) {
+    yield;
+    const bytes = index.matching(name).reduce((sum, place) => sum + (changed[place]?.[1] ?? 0), 0);
+    worst += bytes;
+    largest = Math.max(largest, bytes);
+  }
+  return { worst, largest };
+}
+
+/** Whether two trees put all alerts into the same groups. */
+function* groupsAlike(a: Route, b: Route): Steps<boolean> {
+  if (groupingOf(a) !== groupingOf(b)) return false;
+  for (const [i, child] of a.routes.entries()) {
+    yield;
+    if (!(yield* groupsAlike(child, b.routes[i] as Route))) return false;
+  }
+  return true;
+}
+
+function groupingOf(route: Route): string {
+  const matchers = route.matchers.map(({ name, op, value }) => [name, op, value]);
+  const { groupBy, groupByAll, routes } = route;
+  return JSON.stringify([matchers, groupBy, groupByAll, route.continue, routes.length]);
+}
+
+function* groupsBy(config: Config, state: State): Steps<Omit<Growth, 'breaches' | 'timers'>> {
+  const routing = yield* routingInSteps(config);
+  const counted = new IdSet();
+  let [groups, groupBytes, foldBytes, moreMembers] = [0, 0, 0, 0];
+  for (const [, alert] of entries(state.alerts)) {
+    yield;
+    if (!isGrouped(alert)) continue;
+    const nodes = routesOf(routing, alert.labels);
+    moreMembers += nodes.length - alert.groups.length;
+    for (const node of nodes) {
+      const { key, text } = groupOf(node, alert.labels);
+      const hash = textHash(key) >>> (32 - HASH_BITS);
+      if (counted.has(hash)) continue;
+      counted.add(hash);
+      groups++;
+      const own = BYTES.group + BYTES.groupTexts * text.length;
+      if (get(state.groups, key) === undefined) foldBytes += own;
+      groupBytes += own + BYTES.notification * integrationsOf(routing, node.route.receiver).length;
+    }
+  }
+  const moreGroups = groups - state.groups.size;
+  const bytes = (moreGroups * groupBytes) / Math.max(1, groups) + moreMembers * BYTES.member;
+  return { groups, bytes, foldBytes };
+}
+
+function missingPatterns({ checks }: Config): readonly string[] {
+  return checks.filter(({ condition }) => condition.kind === 'missing').map(({ series }) => series);
+}
+
+const NO_TIMERS = { before: 0, after: 0 };
+
+/** A series has one timer for each `missing` check that watches it. */
+function* timersOf(
+  state: State,
+  before: readonly string[],
+  after: readonly string[],
+): Steps<typeof NO_TIMERS> {
+  if (after.length === 0) return NO_TIMERS;
+  const [old, next] = [yield* indexOf(before), yield* indexOf(after)];
+  const timers = { ...NO_TIMERS };
+  for (const [, name] of rowsOf(state.series)) {
+    yield;
+    timers.before += old.matching(name).length;
+    timers.after += next.matching(name).length;
+  }
+  return timers;
+}
+
+function* indexOf(patterns: readonly string[]): Steps<GlobIndex> {
+  const index = new GlobIndex();
+  for (const [place, pattern] of patterns.entries()) {
+    yield;
+    const parsed = parseGlob(pattern);
+    if (parsed.ok) index.add(parsed.glob, place);
+  }
+  return index;
+}

@@ -1,0 +1,199 @@
+/**
+ * Evaluation of checks: which of them apply to a series, and whether a value is in breach.
+ *
+ * Promise: a pure function of the applied configuration and a name. The caches are derived from
+ * configuration objects, which never change; clearing them changes no result (a test folds with and
+ * without them). The cache by series id belongs to one projection, because two histories that
+ * continue from one state give the same id to different names.
+ */
+
+import type { Check, Condition } from '../../commands/config.ts';
+import { labelPairs, labelsFrom, labelsText, type Labels } from '../../commands/labels.ts';
+import { GlobIndex } from './glob-index.ts';
+import { parseGlob, type Glob } from './glob.ts';
+import type { AppliedConfig, Facts } from '../state.ts';
+import { finished, type Steps } from '../store/steps.ts';
+
+export interface CompiledCheck {
+  /** Stays with the check through reloads. */
+  readonly id: number;
+  readonly check: Check;
+  readonly glob: Glob;
+}
+
+export interface Checks {
+  readonly all: readonly CompiledCheck[];
+  readonly byId: ReadonlyMap<number, CompiledCheck>;
+  /** Finds them by series; its positions are those of `all`. */
+  readonly index: GlobIndex;
+  /**
+   * The checks for each answer of the index, so that series with the same answer share one list.
+   */
+  readonly lists: WeakMap<readonly number[], Watching>;
+  /** The most that the breaches of one series can take, among the names that were looked up so far. */
+  largestBytes: number;
+}
+
+/** The checks of a series. */
+export interface Watching {
+  /** In the order of the configuration. */
+  readonly checks: readonly CompiledCheck[];
+  /** Values from `low` to `high` change nothing in a series without a breach. With a `missing` check there are none. */
+  readonly low: number;
+  readonly high: number;
+  /** What a breach of each of the checks takes of the heap. */
+  readonly breachBytes: number;
+}
+
+/** Measured: a breach takes 104 bytes, its timer 100, and the list of a series 60, with its value 90. These figures are between the cases. */
+const BYTES = { breach: 150, timer: 80 };
+
+/** What a breach takes of the heap; it has a timer while `for` runs. */
+export function breachBytes(hasTimer: boolean): number {
+  return BYTES.breach + (hasTimer ? BYTES.timer : 0);
+}
+
+/** Checks that are compiled between two pauses: some milliseconds. */
+const CHECKS_PER_STEP = 64;
+
+/** Checks by series id, filled as series are seen: of one configuration and one projection. */
+export type Watchers = (Watching | undefined)[];
+
+/** What makes a check the same one after a reload: the labels of its alerts. */
+export function checkKey(check: Check): string {
+  return labelsText(check.labels);
+}
+
+const NO_CHECKS = finished(checksWith([]));
+const compiled = new WeakMap<AppliedConfig, Checks>();
+
+export function checksOf(config: AppliedConfig | null, facts: Facts): Checks {
+  if (config === null) return NO_CHECKS;
+  return compiled.get(config) ?? finished(compileAll(config, facts, NO_CHECKS));
+}
+
+/**
+ * Compiles the checks of a configuration that replaces another one. If the checks are the same, the
+ * result is the same object, so the cache by series is kept when a reload changes only other parts.
+ */
+export function* recompileChecks(
+  before: AppliedConfig | null,
+  config: AppliedConfig,
+  facts: Facts,
+): Steps<Checks> {
+  const known = checksOf(before, facts);
+  if (!(yield* areCompiledIn(known, config.command.config.checks))) {
+    return yield* compileAll(config, facts, known);
+  }
+  compiled.set(config, known);
+  return known;
+}
+
+function* areCompiledIn({ all }: Checks, checks: readonly Check[]): Steps<boolean> {
+  if (all.length !== checks.length) return false;
+  for (const [i, { check }] of all.entries()) {
+    if (JSON.stringify(check) !== JSON.stringify(checks[i])) return false;
+    if (i % CHECKS_PER_STEP === CHECKS_PER_STEP - 1) yield;
+  }
+  return true;
+}
+
+/** Reuses the parsed patterns of `known`, which are most of the work. */
+function* compileAll(config: AppliedConfig, facts: Facts, known: Checks): Steps<Checks> {
+  const globs = new Map(known.all.map(({ glob }) => [glob.text, glob]));
+  const all: CompiledCheck[] = [];
+  for (const check of config.command.config.checks) {
+    const id = facts.checkIds[checkKey(check)];
+    if (id === undefined)
+      throw new Error(`check ${check.name} has no id: the fold gives one first`);
+    all.push({ id, check, glob: globs.get(check.series) ?? globOf(check) });
+    if (all.length % CHECKS_PER_STEP === 0) yield;
+  }
+  const checks = yield* checksWith(all);
+  compiled.set(config, checks);
+  return checks;
+}
+
+function* checksWith(all: readonly CompiledCheck[]): Steps<Checks> {
+  const index = new GlobIndex();
+  for (const [place, { glob }] of all.entries()) {
+    index.add(glob, place);
+    if (place % CHECKS_PER_STEP === CHECKS_PER_STEP - 1) yield;
+  }
+  return {
+    all,
+    byId: new Map(all.map((each) => [each.id, each])),
+    index,
+    lists: new WeakMap(),
+    largestBytes: 0,
+  };
+}
+
+function globOf({ name, series }: Check): Glob {
+  const parsed = parseGlob(series);
+  if (!parsed.ok) throw new Error(`check ${name}: ${parsed.message}: refused before it gets here`);
+  return parsed.glob;
+}
+
+/** The checks that watch a series, in the order of the configuration. */
+export function checksOfSeries(checks: Checks, name: string): readonly CompiledCheck[] {
+  return watchingOf(checks, name).checks;
+}
+
+/** The same with the values that none of them reacts to. */
+export function watchingOf(of: Checks, name: string): Watching {
+  const { all, index, lists } = of;
+  const places = index.matching(name);
+  const known = lists.get(places);
+  if (known !== undefined) return known;
+  const checks = places.map((place) => all[place] as CompiledCheck);
+  let [low, high] = [-Infinity, Infinity];
+  for (const { check } of checks) {
+    const { condition } = check;
+    if (condition.kind === 'missing') low = Infinity;
+    if (condition.kind !== 'above') low = Math.max(low, condition.low);
+    if (condition.kind !== 'below') high = Math.min(high, condition.high);
+  }
+  const bytes = checks.reduce((sum, { check }) => sum + breachBytes(check.forMs > 0), 0);
+  const watching = { checks, low, high, breachBytes: bytes };
+  lists.set(places, watching);
+  of.largestBytes = Math.max(of.largestBytes, bytes);
+  return watching;
+}
+
+/**
+ * Whether a value is in breach, given whether the series was in breach before (hysteresis). A
+ * reading always ends a breach of `missing`.
+ */
+export function inBreach(condition: Condition, value: number, wasInBreach: boolean): boolean {
+  const low = wasInBreach ? condition.recoverLow : condition.low;
+  const high = wasInBreach ? condition.recoverHigh : condition.high;
+  switch (condition.kind) {
+    case 'above':
+      return value > high;
+    case 'below':
+      return value < low;
+    case 'outside':
+      return value < low || value > high;
+    case 'missing':
+      return false;
+  }
+}
+
+/** The labels of the alert that a check raises on a series. */
+export function alertLabels(check: Check, series: string): Labels {
+  return labelsFrom([...labelPairs(check.labels), ['series', series]]);
+}
+
+/**
+ * The resolution of the time of the last reading for a `missing` check, in milliseconds: a tenth
+ * of its period, so that a busy series writes its row ten times a period and not every reading.
+ */
+export function seenStepMs(watching: readonly CompiledCheck[]): number {
+  let step = Infinity;
+  for (const { check } of watching) {
+    if (check.condition.kind !== 'missing') continue;
+    step = Math.min(step, Math.max(100, Math.floor(check.condition.missingMs / 10)));
+  }
+  return step;
+}

@@ -1,0 +1,89 @@
+/**
+ * The room for alerts of checks, and the index of the breaches whose alerts wait for it (docs/adr/0041).
+ *
+ * Promise: a deferred breach has no timer and is not read again until it ends or there is room for it.
+ */
+
+import type { SetRoom } from '../../commands/room.ts';
+import { defersAlerts } from '../reducers.ts';
+import { stateLimitsOf } from '../state-limits.ts';
+import type { State } from '../state.ts';
+import type { Steps } from '../store/steps.ts';
+import { isDeferred } from '../tables/series.ts';
+import type { Transaction } from '../transaction.ts';
+import type { AlertLimit } from '../transitions.ts';
+
+type Limited = Pick<State, 'config' | 'facts' | 'reducers'>;
+
+/** A group with its notification takes about four times the memory of an alert. */
+const ROWS_OF_GROUP = 4;
+
+/** What alerts and groups take of the room. */
+export function rowsTaken(alerts: number, groups: number): number {
+  return alerts + ROWS_OF_GROUP * groups;
+}
+
+/** Folds the figure of a leader. */
+export function setRoom(tx: Transaction, { rows }: SetRoom): void {
+  if (defersAlerts(tx)) {
+    tx.facts = { ...tx.facts, room: rows };
+  } else {
+    const why = 'a member may not defer alerts';
+    tx.note({ kind: 'ignored', command: 'room', subject: `${rows} rows`, why });
+  }
+}
+
+/** The limit that leaves no room for another alert of a check; null if there is room. */
+export function limitReached(state: State): AlertLimit | null {
+  return limitAt(state, state.alerts.size, state.groups.size, true);
+}
+
+/**
+ * The same during an entry; `isNew` is false for an alert that has a row and needs only groups. Rows that the entry has
+ * removed still count: their room is given away at its end.
+ */
+export function limitReachedIn(tx: Transaction, isNew = true): AlertLimit | null {
+  const { added, base } = tx;
+  return limitAt(tx, base.alerts.size + added.alerts, base.groups.size + added.groups, isNew);
+}
+
+function limitAt(
+  state: Limited,
+  alerts: number,
+  groups: number,
+  isNew: boolean,
+): AlertLimit | null {
+  if (!defersAlerts(state)) return null;
+  if (Math.max(isNew ? alerts : 0, groups) >= stateLimitsOf(state).maxAlerts) return 'max_alerts';
+  return rowsTaken(alerts, groups) >= (state.facts.room ?? Infinity) ? 'memory' : null;
+}
+
+/** Called when an alert of a check is added (1), or is removed or replaced by a pushed one (-1). */
+export function countCheckAlert(tx: Transaction, change: 1 | -1): void {
+  const { checkAlerts } = tx.facts;
+  if (checkAlerts !== undefined) tx.facts = { ...tx.facts, checkAlerts: checkAlerts + change };
+}
+
+/** Called after a switch of the reducers: earlier versions did not count. */
+export function* countCheckAlerts(tx: Transaction): Steps<void> {
+  if (!defersAlerts(tx) || tx.facts.checkAlerts !== undefined) return;
+  let checkAlerts = 0;
+  for (const entry of tx.walk('alerts')) {
+    yield;
+    if (entry !== undefined && entry[1].origin !== null) checkAlerts++;
+  }
+  tx.facts = { ...tx.facts, checkAlerts };
+}
+
+export function deferredCount({ facts }: Pick<State, 'facts'>): number {
+  return facts.deferred ?? 0;
+}
+
+/** Called after a breach of a series has become deferred (1), or has ceased to be (-1). */
+export function countDeferred(tx: Transaction, series: number, change: 1 | -1): void {
+  const { deferred: before = 0, ...facts } = tx.facts;
+  const deferred = before + change;
+  tx.facts = deferred === 0 ? facts : { ...facts, deferred };
+  if (change === 1) tx.setRow('deferred', series, true);
+  else if (tx.breachesAt(series)?.some(isDeferred) !== true) tx.removeRow('deferred', series);
+}

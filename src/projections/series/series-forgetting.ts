@@ -1,0 +1,60 @@
+/**
+ * The removal of series: names without readings are removed from the state with all their rows.
+ *
+ * Promise: the alerts of a removed series are resolved, so that none fires for ever for a machine
+ * that no longer exists; a series that a `missing` check names without wildcards must exist, and is
+ * kept.
+ */
+
+import type { ForgetSeries } from '../../commands/series.ts';
+import { checksOf, checksOfSeries, type CompiledCheck } from '../match/checks.ts';
+import { countsFailures } from '../notifications/failures.ts';
+import { rowAt } from '../store/pages.ts';
+import { limitsState } from '../reducers.ts';
+import { freeSeriesIds } from './series-ids.ts';
+import { endBreach, unwatch, watchers } from './series.ts';
+import type { State } from '../state.ts';
+import type { Transaction } from '../transaction.ts';
+
+/** Folds the removal of series without readings. */
+export function forgetSeries(tx: Transaction, { ids, knownUntil }: ForgetSeries): void {
+  if (!limitsState(tx)) {
+    const subject = `${ids.length} series`;
+    const why = 'a member may not forget series';
+    tx.note({ kind: 'ignored', command: 'forgetSeries', subject, why });
+    return;
+  }
+  const freed: number[] = [];
+  for (const id of ids) {
+    const name = tx.rowAt('series', id);
+    if (name === undefined) continue;
+    const watching = watchers(tx, id);
+    if (watching.some(mustExist) || isNews(tx, id, knownUntil)) continue;
+    for (const compiled of watching) endBreach(tx, id, compiled, 'series forgotten');
+    tx.removeRow('seen', id);
+    tx.removeRow('series', id);
+    tx.series.ids.delete(name);
+    unwatch(tx, id);
+    freed.push(id);
+  }
+  freeSeriesIds(tx, freed);
+}
+
+/** Whether the state allows a series without readings to be removed. */
+export function mayForget(state: State, id: number): boolean {
+  const name = rowAt(state.series, id);
+  if (name === undefined || countsFailures(state, name)) return false;
+  return !checksOfSeries(checksOf(state.config, state.facts), name).some(mustExist);
+}
+
+/** Whether a check requires a series that it names, and does not only apply to existing ones. */
+function mustExist({ check, glob }: CompiledCheck): boolean {
+  return check.condition.kind === 'missing' && glob.literal !== null;
+}
+
+/** Whether a breach began after the leader had made its list: then a reading was being appended. */
+function isNews(tx: Transaction, id: number, knownUntil: number): boolean {
+  // A series without a breach has no row.
+  const breaches = tx.breachesAt(id) ?? [];
+  return breaches.some(({ since }) => since > knownUntil);
+}

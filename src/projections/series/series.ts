@@ -1,0 +1,362 @@
+/**
+ * The projection of series and of the results of checks: names, breaches, missing readings.
+ *
+ * Promise: a reading that changes nothing writes nothing; only the begin and the end of a breach,
+ * another value during it, and the coarse time of the last reading for a `missing` check, are written.
+ */
+
+import type { Observe } from '../../commands/observe.ts';
+import { fireCheck, resolveCheck } from '../alerts/alerts.ts';
+import {
+  checksOf,
+  inBreach,
+  seenStepMs,
+  watchingOf,
+  type Checks,
+  type CompiledCheck,
+  type Watchers,
+} from '../match/checks.ts';
+import { countDeferred, limitReachedIn } from './deferrals.ts';
+import { firesAt, gapsSince } from './gaps.ts';
+import type { IdSet } from '../store/id-set.ts';
+import { rowsOf } from '../store/pages.ts';
+import { limitsState, tracksValues } from '../reducers.ts';
+import { alertsPerStep } from '../match/routing.ts';
+import {
+  isFreedSince,
+  seriesGenerationOf,
+  seriesName,
+  seriesTotal,
+  takeSeriesId,
+} from './series-ids.ts';
+import { stateLimitsOf } from '../state-limits.ts';
+import type { Steps } from '../store/steps.ts';
+import { breachOf, isDeferred, WHEN_THERE_IS_ROOM, type Breach } from '../tables/series.ts';
+import type { Transaction } from '../transaction.ts';
+import { valueOfBreach } from './values.ts';
+import { rowsVisited } from '../store/visited.ts';
+
+/** The key prefix of the timers of `missing` checks. */
+export const MISSING_TIMER = 'missing:';
+
+/** New names between two pauses: some ten milliseconds. */
+const NAMES_PER_STEP = 2_048;
+/** The same in visited rows, with the search of their checks, which takes long where many globs are alike. */
+const ROWS_PER_STEP = 2_048;
+
+/** Folds readings: interns new names, then judges each value against the checks of its series. */
+export function* observe(tx: Transaction, command: Observe): Steps<void> {
+  const newIds = yield* internAll(tx, command);
+  let next = 0;
+  while ((next = judgeFrom(next, tx, command, newIds)) < command.ids.length) yield;
+}
+
+/**
+ * Judges readings until a pause is due, and returns the place of the next one. It is apart from the generator, in which
+ * V8 compiles this loop several times and less well.
+ */
+function judgeFrom(
+  first: number,
+  tx: Transaction,
+  command: Observe,
+  newIds: readonly number[],
+): number {
+  const checks = checksOf(tx.config, tx.facts);
+  if (checks.all.length === 0) return command.ids.length;
+  const { generation = 0, ids, values } = command;
+  const isOld = generation < seriesGenerationOf(tx.facts);
+  const bySeries = watchersOf(tx, checks);
+  const pauseAt = tx.transitions.length + alertsPerStep(tx);
+  const workMax = rowsVisited() + ROWS_PER_STEP;
+  for (let i = first; i < ids.length; i++) {
+    i = nextToJudge(i, command, bySeries, tx.series.withoutBreach);
+    if (i === ids.length) break;
+    // The schema has checked that both columns are equally long.
+    const raw = ids[i] as number;
+    const id = raw >= 0 ? raw : (newIds[-1 - raw] ?? REFUSED);
+    if (id === REFUSED || (isOld && raw >= 0 && isFreedSince(tx, raw, generation))) continue;
+    const known = bySeries[id];
+    if (known === undefined && rowsVisited() >= workMax) return i;
+    const watching = known?.checks ?? watchers(tx, id);
+    if (watching.length === 0) continue;
+    judge(tx, id, values[i] as number, watching);
+    // Only readings that begin or end a breach take long.
+    if (tx.transitions.length >= pauseAt) return i + 1;
+  }
+  return ids.length;
+}
+
+/** The place of the next reading that may change something. Nearly all readings end here, so the loop only reads. */
+function nextToJudge(
+  first: number,
+  { ids, values }: Observe,
+  bySeries: Watchers,
+  withoutBreach: IdSet,
+): number {
+  const { length } = ids;
+  for (let i = first; i < length; i++) {
+    const id = ids[i] as number;
+    const watching = id >= 0 && id < bySeries.length ? bySeries[id] : undefined;
+    if (watching === undefined) return i;
+    const value = values[i] as number;
+    if (value < watching.low || value > watching.high) return i;
+    if (!withoutBreach.has(id) && watching.checks.length > 0) return i;
+  }
+  return length;
+}
+
+/**
+ * Folds a reading that the fold itself generates. The limit of series does not apply, because there
+ * are few such names.
+ */
+export function observeOwn(tx: Transaction, name: string, value: number): void {
+  const id = intern(tx, name);
+  judge(tx, id, value, watchers(tx, id));
+}
+
+/** The id of a name that exceeds the limit. */
+const REFUSED = -1;
+
+/** The ids of names in a command with readings, as far as the limit of series allows. */
+function* internAll(tx: Transaction, { names, source }: Observe): Steps<readonly number[]> {
+  const seriesMax = limitsState(tx) ? stateLimitsOf(tx).maxSeries : Infinity;
+  const ids: number[] = [];
+  let refused = 0;
+  let pauseAt = rowsVisited() + ROWS_PER_STEP;
+  for (const name of names) {
+    const mayBeNew = seriesTotal(tx.facts) < seriesMax;
+    const id = mayBeNew ? intern(tx, name) : (tx.series.ids.get(name) ?? REFUSED);
+    if (id === REFUSED) refused++;
+    ids.push(id);
+    if (ids.length % NAMES_PER_STEP !== 0 && rowsVisited() < pauseAt) continue;
+    yield;
+    pauseAt = rowsVisited() + ROWS_PER_STEP;
+  }
+  if (refused > 0) {
+    const why = `${refused} new names: there are at least ${seriesMax} series already (max_series)`;
+    tx.note({ kind: 'ignored', command: 'observe', subject: source, why });
+  }
+  return ids;
+}
+
+/** The id of a name, giving a new name one. */
+export function intern(tx: Transaction, name: string): number {
+  const known = tx.series.ids.get(name);
+  if (known !== undefined) return known;
+  const id = takeSeriesId(tx);
+  tx.series.ids.set(name, id);
+  tx.setRow('series', id, name);
+  watch(tx, id, watchers(tx, id));
+  return id;
+}
+
+/** The checks of the present configuration that apply to a series. */
+export function watchers(tx: Transaction, id: number): readonly CompiledCheck[] {
+  const checks = checksOf(tx.config, tx.facts);
+  const bySeries = watchersOf(tx, checks);
+  const known = bySeries[id];
+  if (known !== undefined) return known.checks;
+  const name = tx.rowAt('series', id);
+  // An id that was never assigned can only come from a damaged or forged command.
+  if (name === undefined) return [];
+  return (bySeries[id] = watchingOf(checks, name)).checks;
+}
+
+function watchersOf(tx: Transaction, checks: Checks): Watchers {
+  const known = tx.series.watchers.get(checks);
+  if (known !== undefined) return known;
+  const bySeries: Watchers = [];
+  tx.series.watchers.set(checks, bySeries);
+  return bySeries;
+}
+
+/** Clears the cached checks of a series, because another name will have its id. */
+export function unwatch(tx: Transaction, id: number): void {
+  watchersOf(tx, checksOf(tx.config, tx.facts))[id] = undefined;
+}
+
+/** Starts the timers of `missing` checks for a series, or continues them after a reload. */
+export function watch(tx: Transaction, id: number, watching: readonly CompiledCheck[]): void {
+  for (const compiled of watching) {
+    if (compiled.check.condition.kind !== 'missing') continue;
+    if (tx.rowAt('seen', id) === undefined) tx.setRow('seen', id, tx.at);
+    watchFrom(tx, id, compiled, watching);
+  }
+}
+
+/** Sets the timer of a `missing` check for the end of its period since the last reading. */
+function watchFrom(
+  tx: Transaction,
+  id: number,
+  { id: check, check: { condition } }: CompiledCheck,
+  watching: readonly CompiledCheck[],
+): void {
+  const seen = tx.rowAt('seen', id) ?? tx.at;
+  const dueAt = seen + condition.missingMs + seenStepMs(watching);
+  tx.setTimer('foldTimers', missingTimer(check, id), dueAt);
+}
+
+function judge(
+  tx: Transaction,
+  id: number,
+  value: number,
+  watching: readonly CompiledCheck[],
+): void {
+  const breaches = tx.breachesAt(id);
+  let isOtherValue = false;
+  for (const compiled of watching) {
+    const breach = breachOf(breaches, compiled.id);
+    const condition = compiled.check.condition;
+    if (condition.kind === 'missing') markSeen(tx, id, watching);
+    const isInBreach = inBreach(condition, value, breach !== undefined);
+    isOtherValue ||= isInBreach && breach !== undefined && breach.value !== value;
+    if (isInBreach === (breach !== undefined)) continue;
+    if (isInBreach) beginBreach(tx, id, compiled, value);
+    else endBreach(tx, id, compiled);
+    // During a breach there was no timer, so it is set again for the next missing reading.
+    if (condition.kind === 'missing') watchFrom(tx, id, compiled, watching);
+  }
+  if (breaches === undefined || !tracksValues(tx)) return;
+  // This comes last, because an alert that the reading resolves keeps the reading before it.
+  const newest = tx.rowAt('values', id);
+  if (newest === undefined ? isOtherValue : newest !== value) tx.setRow('values', id, value);
+}
+
+function markSeen(tx: Transaction, id: number, watching: readonly CompiledCheck[]): void {
+  const seen = tx.rowAt('seen', id);
+  if (seen === undefined || tx.at - seen >= seenStepMs(watching)) tx.setRow('seen', id, tx.at);
+}
+
+function beginBreach(tx: Transaction, id: number, compiled: CompiledCheck, value: number): void {
+  const { check } = compiled;
+  const endsAt = tx.at + check.forMs;
+  const reading = check.condition.kind === 'missing' ? null : value;
+  const series = seriesName(tx, id);
+  tx.note({ kind: 'breach', check, series, value: reading, firesAt: endsAt });
+  const breach = { checkId: compiled.id, since: tx.at, value, firesAt: endsAt };
+  if (check.forMs === 0) return fireOrDefer(tx, id, compiled, breach, value);
+  setBreach(tx, id, breach);
+  tx.setTimer('foldTimers', pendingTimer(compiled.id, id), endsAt);
+}
+
+/** A breach has lasted. */
+function fireOrDefer(
+  tx: Transaction,
+  id: number,
+  compiled: CompiledCheck,
+  breach: Breach,
+  value: number,
+): void {
+  const limit = fireCheck(tx, compiled, id, value);
+  setBreach(tx, id, { ...breach, firesAt: limit === null ? 0 : WHEN_THERE_IS_ROOM });
+  if (limit === null) return;
+  countDeferred(tx, id, 1);
+  tx.note({ kind: 'deferred', check: compiled.check, series: seriesName(tx, id), limit });
+}
+
+/** Fires deferred alerts in the order of their series, until there is no room. */
+export function* fireDeferred(tx: Transaction): Steps<void> {
+  const checks = checksOf(tx.config, tx.facts);
+  let pauseAt = alertsPerStep(tx);
+  for (const [id] of rowsOf(tx.base.deferred)) {
+    for (const breach of (tx.breachesAt(id) ?? []).filter(isDeferred)) {
+      if (limitReachedIn(tx) !== null) return;
+      const compiled = checks.byId.get(breach.checkId);
+      if (compiled === undefined) throw new Error(`series ${id} is deferred by no check`);
+      fireCheck(tx, compiled, id, newestValue(tx, id, breach));
+      setBreach(tx, id, { ...breach, firesAt: 0 });
+      countDeferred(tx, id, -1);
+    }
+    if (tx.transitions.length < pauseAt) continue;
+    yield;
+    pauseAt = tx.transitions.length + alertsPerStep(tx);
+  }
+}
+
+function newestValue(tx: Transaction, id: number, breach: Breach): number {
+  return valueOfBreach(tx, breach, tx.rowAt('values', id));
+}
+
+/** Adds a breach, or replaces that of the same check. */
+function setBreach(tx: Transaction, id: number, breach: Breach): void {
+  const breaches = tx.breachesAt(id);
+  if (breaches === undefined) return tx.setRow('breaches', id, [breach]);
+  const place = breaches.findLastIndex(({ checkId }) => checkId < breach.checkId) + 1;
+  const replaced = breaches[place]?.checkId === breach.checkId ? 1 : 0;
+  tx.setRow('breaches', id, breaches.toSpliced(place, replaced, breach));
+}
+
+/** Ends a breach; an alert that it raised is resolved. */
+export function endBreach(
+  tx: Transaction,
+  id: number,
+  compiled: CompiledCheck,
+  cause: 'recovered' | 'series forgotten' = 'recovered',
+): void {
+  const breach = breachOf(tx.breachesAt(id), compiled.id);
+  if (breach === undefined) return;
+  if (breach.firesAt === 0) {
+    resolveCheck(tx, compiled.check, id, cause);
+  } else {
+    const series = seriesName(tx, id);
+    tx.note({ kind: 'recovered', check: compiled.check, series });
+  }
+  dropBreach(tx, id, compiled.id);
+}
+
+/** Removes the row of a breach and its timer. Its alert is resolved before, while the value is still known. */
+export function dropBreach(tx: Transaction, id: number, check: number): void {
+  const breaches = tx.breachesAt(id);
+  const breach = breachOf(breaches, check);
+  if (breaches === undefined || breach === undefined) return;
+  if (breaches.length === 1) tx.removeRow('breaches', id);
+  else tx.setRow('breaches', id, breaches.toSpliced(breaches.indexOf(breach), 1));
+  if (breaches.length === 1 && tx.rowAt('values', id) !== undefined) tx.removeRow('values', id);
+  if (breach.firesAt > 0) {
+    tx.clearTimer('foldTimers', pendingTimer(check, id), breach.firesAt);
+  }
+  if (isDeferred(breach)) countDeferred(tx, id, -1);
+}
+
+/** `for` has elapsed: the pending breach becomes a firing alert. */
+export function pendingDue(tx: Transaction, check: number, id: number): void {
+  const compiled = checksOf(tx.config, tx.facts).byId.get(check);
+  const breach = breachOf(tx.breachesAt(id), check);
+  if (compiled === undefined || breach === undefined || breach.firesAt <= 0) return;
+  const dueAt = firesAt(tx.facts, breach);
+  if (dueAt > tx.at) {
+    if (dueAt !== breach.firesAt) postpone(tx, id, breach, dueAt);
+    return;
+  }
+  fireOrDefer(tx, id, compiled, breach, newestValue(tx, id, breach));
+}
+
+/** After a gap the rest of `for` must still pass. */
+function postpone(tx: Transaction, id: number, breach: Breach, dueAt: number): void {
+  setBreach(tx, id, { ...breach, firesAt: dueAt, gapsMs: gapsSince(tx.facts, breach.since) });
+  tx.setTimer('foldTimers', pendingTimer(breach.checkId, id), dueAt);
+}
+
+/** The timer of a `missing` check: tests whether the series had no reading for the whole period. */
+export function missingDue(tx: Transaction, check: number, id: number): void {
+  const compiled = checksOf(tx.config, tx.facts).byId.get(check);
+  const seen = tx.rowAt('seen', id);
+  if (compiled === undefined || seen === undefined) return;
+  if (compiled.check.condition.kind !== 'missing') return;
+  const step = seenStepMs(watchers(tx, id));
+  const silentSince = Math.max(seen + gapsSince(tx.facts, seen), tx.facts.listeningSince);
+  const dueAt = silentSince + compiled.check.condition.missingMs + step;
+  if (dueAt > tx.at) {
+    tx.setTimer('foldTimers', missingTimer(check, id), dueAt);
+    return;
+  }
+  if (breachOf(tx.breachesAt(id), check) === undefined) beginBreach(tx, id, compiled, 0);
+}
+
+function pendingTimer(check: number, series: number): string {
+  return `pending:${check}:${series}`;
+}
+
+function missingTimer(check: number, series: number): string {
+  return `${MISSING_TIMER}${check}:${series}`;
+}

@@ -1,0 +1,179 @@
+/**
+ * The projection of silences, with Alertmanager's rules for edits: a silence is changed in place
+ * only if its history stays correct; otherwise the old one expires and a new one is created.
+ */
+
+import type { Draft } from 'immer';
+import type { Actor } from '../../commands/actor.ts';
+import type { ExpireSilence, SetSilence } from '../../commands/silences.ts';
+import { matcherText, type Matcher } from '../../commands/matchers.ts';
+import { audit } from '../cluster/audit.ts';
+import { byClientClock, clientTimeOf, logTimeOf, postponeRow } from '../client-time.ts';
+import { keepsImportedTimes } from '../reducers.ts';
+import type { Silence, State } from '../state.ts';
+import type { Steps } from '../store/steps.ts';
+import { get } from '../store/table.ts';
+import type { Transaction } from '../transaction.ts';
+import { forgetWithheld } from './withheld.ts';
+
+/** How long an expired silence is kept, and can be restored: Alertmanager's 120 h. */
+export const EXPIRED_KEEP_MS = 120 * 3_600_000;
+
+export type SilenceStatus = 'pending' | 'active' | 'expired';
+
+/** The status of a silence at a log time. */
+export function silenceStatus(silence: Silence, at: number): SilenceStatus {
+  const now = clientTimeOf(at, silence);
+  if (silence.endsAt <= now) return 'expired';
+  return silence.startsAt > now ? 'pending' : 'active';
+}
+
+/** Folds a new silence or an edit. */
+export function setSilence(tx: Transaction, command: SetSilence): void {
+  const old = command.id === '' ? undefined : tx.get('silences', command.id);
+  if (command.id !== '' && old === undefined) {
+    const why = `there is no silence ${command.id}`;
+    tx.note({ kind: 'ignored', command: 'silence', subject: command.id, why });
+    return;
+  }
+  const clock = byClientClock(tx.reducers.version < 2 ? 0 : command.offsetMs);
+  const now = clientTimeOf(tx.at, clock);
+  const importedAt = keepsImportedTimes(tx) ? command.updatedAt : undefined;
+  const silence: Silence = {
+    ...clock,
+    matchers: command.matchers,
+    startsAt: importedAt === undefined ? Math.max(command.startsAt, now) : command.startsAt,
+    endsAt: command.endsAt,
+    createdBy: command.createdBy,
+    comment: command.comment,
+    annotations: command.annotations,
+    updatedAt: importedAt ?? tx.at,
+  };
+  const { actor, createdBy, freshId, id } = command;
+  if (old !== undefined && changesInPlace(old, command, { at: tx.at, now })) {
+    const edited = { ...silence, startsAt: command.startsAt };
+    store(tx, id, edited);
+    tx.note({ kind: 'silence', id, edits: id, silence: edited, actor: actor ?? null });
+    audit(tx, { action: 'updateSilence', subject: id, actor, createdBy });
+    return;
+  }
+  if (old !== undefined) expire(tx, id, old, { cause: 'replaced', actor });
+  store(tx, freshId, silence);
+  const edits = old === undefined ? null : id;
+  tx.note({ kind: 'silence', id: freshId, edits, silence, actor: actor ?? null });
+  if (old === undefined) audit(tx, { action: 'createSilence', subject: freshId, actor, createdBy });
+  else {
+    const detail = `replaced by ${freshId}`;
+    audit(tx, { action: 'updateSilence', subject: id, detail, actor, createdBy });
+  }
+}
+
+/** Folds a request to expire a silence. */
+export function expireSilence(tx: Transaction, command: ExpireSilence): void {
+  const silence = tx.get('silences', command.id);
+  if (silence === undefined) {
+    const why = `there is no ${command.id}`;
+    tx.note({ kind: 'ignored', command: 'expireSilence', subject: command.id, why });
+    return;
+  }
+  const { actor, id } = command;
+  if (!expire(tx, id, silence, { cause: 'by hand', actor })) return;
+  audit(tx, { action: 'expireSilence', subject: id, actor, createdBy: silence.createdBy });
+}
+
+/** Called when log time was set forward: the times of a silence move by the same amount. */
+export function* postponeSilences(tx: Transaction, stepMs: number): Steps<void> {
+  for (const [id, silence] of tx.entries('silences')) {
+    yield;
+    if (silenceStatus(silence, tx.at - stepMs) === 'expired') continue;
+    change(tx, id, (row) => postponeRow(row, stepMs));
+  }
+}
+
+/** Called when its timer fires: a silence that expired long ago is removed. */
+export function silenceDue(tx: Transaction, id: string): void {
+  const silence = tx.get('silences', id);
+  if (silence === undefined || forgetAt(silence) > tx.at) return;
+  tx.remove('silences', id);
+  forgetWithheld(tx, id);
+}
+
+/** Whether a command adds a row: a new silence does, and so does an edit that replaces one. */
+export function addsSilence(
+  { silences }: State,
+  command: SetSilence,
+  time: { readonly at: number; readonly now: number },
+): boolean {
+  const old = get(silences, command.id);
+  return old === undefined || !changesInPlace(old, command, time);
+}
+
+/** `now` is in the clock of the client that edits. */
+function changesInPlace(
+  old: Silence,
+  command: SetSilence,
+  { at, now }: { readonly at: number; readonly now: number },
+): boolean {
+  if (!sameMatchers(old.matchers, command.matchers)) return false;
+  switch (silenceStatus(old, at)) {
+    case 'active':
+      return sameSecond(old.startsAt, command.startsAt) && command.endsAt >= now;
+    case 'pending':
+      return command.startsAt >= now;
+    case 'expired':
+      return false;
+  }
+}
+
+/** Expires a silence; returns false if it had already expired. */
+function expire(
+  tx: Transaction,
+  id: string,
+  silence: Silence,
+  { actor, cause }: { readonly actor: Actor | undefined; readonly cause: 'by hand' | 'replaced' },
+): boolean {
+  if (silenceStatus(silence, tx.at) === 'expired') return false;
+  const now = clientTimeOf(tx.at, silence);
+  const ended = change(tx, id, (row) => {
+    row.startsAt = Math.min(row.startsAt, now);
+    row.endsAt = now;
+    row.updatedAt = tx.at;
+  });
+  tx.note({ kind: 'expired', id, silence: ended, cause, actor: actor ?? null });
+  return true;
+}
+
+/** Changes a silence by a recipe, and moves the timer of its removal. */
+function change(tx: Transaction, id: string, recipe: (row: Draft<Silence>) => void): Silence {
+  const after = tx.update('silences', id, (row) => {
+    tx.clearTimer('foldTimers', silenceTimer(id), forgetAt(row));
+    recipe(row);
+  });
+  tx.setTimer('foldTimers', silenceTimer(id), forgetAt(after));
+  return after;
+}
+
+/** Stores a silence, and replaces the one with its id if there is one. */
+function store(tx: Transaction, id: string, silence: Silence): void {
+  const before = tx.get('silences', id);
+  if (before !== undefined) tx.clearTimer('foldTimers', silenceTimer(id), forgetAt(before));
+  tx.put('silences', id, silence);
+  tx.setTimer('foldTimers', silenceTimer(id), forgetAt(silence));
+}
+
+function forgetAt(silence: Silence): number {
+  return logTimeOf(silence.endsAt, silence) + EXPIRED_KEEP_MS;
+}
+
+function sameMatchers(a: readonly Matcher[], b: readonly Matcher[]): boolean {
+  const text = (matchers: readonly Matcher[]): string => matchers.map(matcherText).sort().join();
+  return text(a) === text(b);
+}
+
+function sameSecond(a: number, b: number): boolean {
+  return Math.floor(a / 1000) === Math.floor(b / 1000);
+}
+
+function silenceTimer(id: string): string {
+  return `silence:${id}`;
+}

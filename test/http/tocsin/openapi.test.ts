@@ -1,0 +1,161 @@
+/** The OpenAPI document agrees with the server: the same routes, and answers of the same shape. */
+
+import { describe, expect, it } from 'vitest';
+import { z } from 'zod';
+import {
+  alertGroupSchema,
+  alertSchema,
+  clusterStatusSchema,
+  silenceIdSchema,
+  silenceSchema,
+} from '../../../src/io/api/alertmanager.ts';
+import {
+  HISTORY_PATHS,
+  OPERATIONS,
+  TOCSIN_API,
+  type Operation,
+} from '../../../src/io/api/operations.ts';
+import { check, config, receiver } from '../../support/scenario-config.ts';
+import { NOON, openDesk, type Answer, type Desk } from '../harness.ts';
+
+type Json = Readonly<Record<string, unknown>>;
+
+/** Firing, silenced and pending alerts, notifications, a monitor, an audit event. */
+async function busyDesk(): Promise<Desk> {
+  const checks = [
+    check({ series: 'servers.*.cpu' }),
+    check({ name: 'Slow', series: 'disks.*', for: '5m' }),
+  ];
+  const desk = await openDesk(
+    {},
+    config({ checks, receivers: [receiver('team', true, false)] }),
+    3,
+  );
+  desk.monitors = [
+    {
+      name: 'graphite',
+      type: 'graphite',
+      polls: 3,
+      failures: 1,
+      problem: 'no answer',
+      dropped: [{ reason: 'late', count: 2, sample: 'a.b', at: NOON }],
+      shared: { monitor: 'other', series: 'a.b' },
+    },
+  ];
+  await desk.post('/api/v2/silences', {
+    matchers: [{ name: 'alertname', value: 'Quiet', isRegex: false }],
+    startsAt: new Date(NOON).toISOString(),
+    endsAt: new Date(NOON + 600_000).toISOString(),
+    createdBy: 'ann',
+    comment: 'planned',
+    annotations: { ticket: '7' },
+  });
+  await desk.post('/api/v2/alerts', [
+    { labels: { alertname: 'Loud' } },
+    { labels: { alertname: 'Quiet' } },
+  ]);
+  await desk.post('/tocsin/v1/observations', 'servers.a.cpu 99\ndisks.b 99');
+  desk.clock.advance(30_000);
+  desk.node.decide();
+  const notification = `${desk.node.view().index}.0`;
+  desk.node.fold([{ kind: 'attempt', notification, try: 1, node: 'n1' }]);
+  return desk;
+}
+
+/** What to send to each operation that has parameters or a body. */
+const REQUESTS: Readonly<Record<string, { readonly path: string; readonly body?: unknown }>> = {
+  'POST /observations': { path: '/observations', body: [{ series: 'a.b', value: 1 }] },
+  'DELETE /members/{node}': { path: '/members/n1' },
+  'POST /receivers/{name}/test': { path: '/receivers/team/test', body: {} },
+  'POST /import': { path: '/import', body: { silences: [] } },
+  'POST /leader': { path: '/leader', body: { to: null } },
+  'GET /silences/preview': { path: '/silences/preview?filter=alertname%3D%22Quiet%22' },
+  'GET /silences/{id}': { path: '/silences/fresh-1' },
+  'GET /alerts': { path: '/alerts?fingerprint=0000000000000000' },
+  'GET /notifications/{id}/message': { path: '/notifications/6.0/message' },
+  'GET /explain': { path: `/explain?alert=${encodeURIComponent('{alertname=~".+"}')}` },
+};
+
+function ask(desk: Desk, { method, path }: Operation): Promise<Answer> {
+  const request = REQUESTS[`${method} ${path}`] ?? { path };
+  const body = request.body === undefined ? {} : { body: JSON.stringify(request.body) };
+  return desk.request(`/tocsin/v1${request.path}`, { method, ...body });
+}
+
+/** Fails for a field that the schema does not have, too: parsing leaves it out. */
+function expectToBe(schema: z.ZodType, answer: unknown): void {
+  expect(schema.parse(answer)).toEqual(answer);
+}
+
+describe('/tocsin/v1/openapi.json', () => {
+  it('has each route of the server, and no other', async () => {
+    const desk = await openDesk({ prefix: '/ops' });
+    const document = (await desk.get('/ops/tocsin/v1/openapi.json')).json() as {
+      readonly servers: unknown;
+      readonly paths: Readonly<Record<string, Json>>;
+    };
+    const documented = Object.entries(document.paths).flatMap(([path, methods]) =>
+      Object.keys(methods).map((method) => `${method.toUpperCase()} ${path}`),
+    );
+    const served = desk
+      .routes()
+      .filter((route) => route.includes(' /tocsin/v1'))
+      .map((route) => route.replaceAll(/:(\w+)/g, '{$1}'));
+    expect(served.length).toBeGreaterThan(10);
+    expect(documented.toSorted()).toEqual([...new Set(served)].toSorted());
+    expect(document.servers).toEqual([{ url: '/ops' }]);
+  });
+
+  it('refers only to schemas that it has, and names each operation once', async () => {
+    const desk = await openDesk();
+    const { text, json } = await desk.get('/tocsin/v1/openapi.json');
+    const { components } = json() as { components: { schemas: Json } };
+    const named = [...text.matchAll(/"\$ref":"#\/components\/schemas\/(\w+)"/g)].map(
+      ([, id]) => id,
+    );
+    expect(named.length).toBeGreaterThan(10);
+    expect(Object.keys(components.schemas)).toEqual(expect.arrayContaining(named));
+    expect(text).not.toContain('inline');
+    const ids = [...text.matchAll(/"operationId":"(\w+)"/g)].map(([, id]) => id);
+    expect(new Set(ids).size).toBe(OPERATIONS.length);
+  });
+
+  // test/blackbox/history/history.test.ts tests the routes that a thread answers from a log.
+  const fromLog = new Set<string>(Object.values(HISTORY_PATHS));
+  const withJson = OPERATIONS.filter(
+    ({ answer, path }) => 'application/json' in answer && !fromLog.has(TOCSIN_API + path),
+  );
+  it.each(withJson.map((each) => [`${each.method} ${each.path}`, each] as const))(
+    '%s answers as its schema says',
+    async (_, operation) => {
+      const desk = await busyDesk();
+      const answer = await ask(desk, operation);
+      expect(answer).toMatchObject({ status: 200 });
+      expectToBe(operation.answer['application/json'] ?? z.never(), answer.json());
+    },
+  );
+});
+
+describe('the types of API v2 that our own clients use', () => {
+  it('are those of the answers', async () => {
+    const desk = await busyDesk();
+    const read = async (path: string): Promise<unknown> =>
+      (await desk.get(`/api/v2${path}`)).json();
+    const alerts = await read('/alerts');
+    expect(alerts).toHaveLength(3);
+    expectToBe(z.array(alertSchema), alerts);
+    expectToBe(z.array(alertGroupSchema), await read('/alerts/groups'));
+    const silences = await read('/silences');
+    expect(silences).toMatchObject([{ annotations: { ticket: '7' } }]);
+    expectToBe(z.array(silenceSchema), silences);
+    expectToBe(clusterStatusSchema, await read('/status'));
+    const posted = await desk.post('/api/v2/silences', {
+      matchers: [{ name: 'a', value: 'b', isRegex: false }],
+      startsAt: new Date(NOON).toISOString(),
+      endsAt: new Date(NOON + 600_000).toISOString(),
+      createdBy: 'ann',
+      comment: 'planned',
+    });
+    expectToBe(silenceIdSchema, posted.json());
+  });
+});

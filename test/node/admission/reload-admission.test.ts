@@ -1,0 +1,175 @@
+/** A reload is refused before it is proposed if its rows would not fit, and never if it adds none. */
+
+import { expect, test } from 'vitest';
+import type { ApplyConfig, Config, StateLimits } from '../../../src/commands/config.ts';
+import { ReloadAdmission } from '../../../src/io/node/admission/reload-admission.ts';
+import { NO_BREACHES } from '../../../src/projections/series/breach-bytes.ts';
+import { INITIAL_STATE } from '../../../src/projections/initial.ts';
+import { Projection } from '../../../src/projections/projection.ts';
+import { DEFAULT_STATE_LIMITS } from '../../../src/projections/state-limits.ts';
+import { freezeStates } from '../../../src/projections/transaction.ts';
+import { HandClock } from '../../support/hand-clock.ts';
+import { check, config, receiver, route } from '../../support/scenario-config.ts';
+import { configCommand, pushed, START } from '../world.ts';
+
+const ALERTS = 5_000;
+const SERIES = 20_000;
+const BY_NAME = config();
+const BY_INSTANCE = config({ route: route({ by: ['instance'] }) });
+
+function fileOf(model: Config, limits: Partial<StateLimits> = {}): ApplyConfig {
+  return { ...configCommand(model), limits: { ...DEFAULT_STATE_LIMITS, ...limits } };
+}
+
+function stormWith(model: Config): Projection {
+  freezeStates(false);
+  const projection = new Projection(INITIAL_STATE);
+  const alerts = Array.from({ length: ALERTS }, (_, i) => ({
+    alertname: 'Down',
+    instance: `${i}`,
+  }));
+  const names = Array.from({ length: SERIES }, (_, i) => `web-${i}`);
+  const [ids, values] = [Int32Array.from(names, (_, i) => -1 - i), new Float64Array(SERIES)];
+  projection.apply(1, {
+    at: START,
+    commands: [
+      { kind: 'reducers', version: 4 },
+      fileOf(model),
+      pushed(START, ...alerts),
+      { kind: 'observe', source: '', names, ids, values },
+    ],
+  });
+  freezeStates(true);
+  return projection;
+}
+
+const [fewGroups, manyGroups] = [stormWith(BY_NAME), stormWith(BY_INSTANCE)];
+
+/** The answer to a reload, where heaps of 100 MiB are so full. */
+async function reload(
+  { state }: Projection,
+  file: ApplyConfig,
+  { own = 10, garbage = 0, others = 10, asked = [] as string[], breaches = NO_BREACHES } = {},
+): Promise<string> {
+  let proposals = 0;
+  const admission = new ReloadAdmission({
+    clock: new HandClock(0),
+    state: () => state,
+    heap: (when) => {
+      asked.push(when);
+      const usedPercent = when === 'now' ? own + garbage : own;
+      return Promise.resolve({ usedPercent, limitBytes: 100 * 1024 * 1024 });
+    },
+    othersPercent: () => others,
+    breaches: () => Promise.resolve(breaches),
+    propose: () => Promise.resolve({ ok: true, index: ++proposals, at: START }),
+  });
+  const result = await admission.propose([file]);
+  expect(proposals).toBe(result.ok ? 1 : 0);
+  return result.ok ? 'proposed' : result.message;
+}
+
+test('one group for each alert is refused while any member lacks the memory for it', async () => {
+  const file = fileOf(BY_INSTANCE);
+  const refusal = /groups in place of 1, .* room for 3 MiB: group by fewer labels/;
+  expect(await reload(fewGroups, file)).toBe('proposed');
+  expect(await reload(fewGroups, file, { own: 77 })).toMatch(refusal);
+  expect(await reload(fewGroups, file, { others: 77 })).toMatch(refusal);
+});
+
+test.each([
+  ['does not wait for a collection if it fits beside the garbage', 10, ['now']],
+  ['is not refused for garbage', 80, ['now', 'collected']],
+])('a large reload %s', async (_, garbage, moments) => {
+  const asked: string[] = [];
+  expect(await reload(fewGroups, fileOf(BY_INSTANCE), { garbage, asked })).toBe('proposed');
+  expect(asked).toEqual(moments);
+});
+
+test('a reload that is taken back during its estimate is applied before the one that takes it back', async () => {
+  const proposed: unknown[] = [];
+  const admission = new ReloadAdmission({
+    clock: new HandClock(0),
+    state: () => fewGroups.state,
+    heap: () => new Promise((resolve) => setImmediate(() => resolve(null))),
+    othersPercent: () => 0,
+    breaches: () => Promise.resolve(NO_BREACHES),
+    propose: ([file]) => Promise.resolve({ ok: true, index: proposed.push(file), at: START }),
+  });
+  const files = [fileOf(BY_INSTANCE), fileOf(BY_NAME)];
+
+  await Promise.all(files.map((file) => admission.propose([file])));
+
+  expect(proposed).toEqual(files);
+});
+
+test('more groups than max_alerts are refused, unless the same file raises it', async () => {
+  expect(await reload(fewGroups, fileOf(BY_INSTANCE, { maxAlerts: 100 }))).toContain(
+    'max_alerts allows 100: group by fewer labels, or raise max_alerts',
+  );
+  expect(await reload(fewGroups, fileOf(BY_INSTANCE, { maxAlerts: ALERTS }))).toBe('proposed');
+});
+
+test('as many other groups are refused only if they do not fit beside the old ones', async () => {
+  const file = fileOf(config({ route: route({ by: ['instance', 'alertname'] }) }));
+  expect(await reload(manyGroups, file, { own: 90 })).toBe('proposed');
+  expect(await reload(manyGroups, file, { own: 96 })).toContain('other groups in place of 5000');
+});
+
+test('a `missing` check for all series is refused while memory is short', async () => {
+  const file = fileOf(config({ checks: [check({ series: '*', missing: '5m' })] }));
+  expect(await reload(fewGroups, file, { own: 79 })).toContain('set 20000 timers');
+});
+
+test.each([
+  ['another period', 6, '7m', 'set 20000 timers'],
+  ['the same period', 6, '5m', 'proposed'],
+  ['the same period under version 5, which sets all timers again', 5, '5m', 'set 20000 timers'],
+])('a full heap has no room for old and new timers: %s', async (_, version, missing, answer) => {
+  const watching = (period: string): ApplyConfig =>
+    fileOf(config({ checks: [check({ series: '*', missing: period })] }));
+  const projection = new Projection(fewGroups.state);
+  projection.apply(2, { at: START, commands: [{ kind: 'reducers', version }, watching('5m')] });
+
+  expect(await reload(projection, watching(missing), { own: 90 })).toBe('proposed');
+  expect(await reload(projection, watching(missing), { own: 98 })).toContain(answer);
+});
+
+test.each<[string, ApplyConfig]>([
+  ['raises a limit', fileOf(BY_INSTANCE, { maxSeries: 5_000_000 })],
+  ['lowers a limit below what there is', fileOf(BY_INSTANCE, { maxAlerts: 10 })],
+  ['repairs a receiver', fileOf({ ...BY_INSTANCE, receivers: [receiver('team', true, true)] })],
+  ['makes fewer groups', fileOf(BY_NAME)],
+  ['watches one series', fileOf(config({ checks: [check({ series: 'web-1', missing: '5m' })] }))],
+])('a reload that %s is proposed although all heaps are full', async (_, file) => {
+  expect(await reload(manyGroups, file, { own: 99, others: 99 })).toBe('proposed');
+});
+
+test('further checks are refused if the breaches of the known series would not fit', async () => {
+  const checks = ['A', 'B', 'C'].map((name) => check({ name, series: 'web-*', above: 9 }));
+  const file = fileOf(config({ checks }));
+  expect(await reload(fewGroups, file, { own: 60 })).toBe('proposed');
+  expect(await reload(fewGroups, file, { own: 75 })).toMatch(
+    /let more checks breach .* room for 5 MiB: let them watch fewer series, or raise/,
+  );
+
+  const projection = new Projection(fewGroups.state);
+  projection.apply(2, { at: START, commands: [file] });
+  const stricter = checks.map(({ name }) => check({ name, series: 'web-*', above: 5 }));
+  const answer = await reload(projection, fileOf(config({ checks: stricter })), { own: 99 });
+  expect(answer).toBe('proposed');
+});
+
+test('groups do not get the room that is kept for breaches', async () => {
+  const worst = 18 * 1024 * 1024;
+  const answer = (present: number): Promise<string> =>
+    reload(fewGroups, fileOf(BY_INSTANCE), { own: 60, breaches: { present, worst, largest: 150 } });
+  expect(await answer(0)).toContain('group by fewer labels');
+  expect(await answer(worst)).toBe('proposed');
+});
+
+test('a reload that changes no group copies no alert', () => {
+  const projection = new Projection(manyGroups.state);
+  projection.apply(2, { at: START + 1, commands: [fileOf(BY_INSTANCE)] });
+  expect(projection.state.alerts === manyGroups.state.alerts).toBe(true);
+});

@@ -1,0 +1,23 @@
+/** A value that is refused by its first characters is one that RE2 refuses, too. */
+
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import { compiledExpression, expressionFault } from '../../../src/projections/match/expressions.ts';
+import { matches } from '../../../src/projections/match/matching.ts';
+
+const VALUES = ['', 'a', 'b', 'A', 'aa', 'ab', 'ba', 'Ab', 'bb', 'aab', 'a\n'];
+const unit = fc.constantFrom('a', 'b', '.', '.*', '[ab]', '|', '*', '?', '{0}', '(?i)');
+
+it('matches what the engine alone matches', () => {
+  fc.assert(
+    fc.property(fc.string({ unit, maxLength: 4 }), (rest) => {
+      const matcher = { name: 'host', op: '=~', value: `a${rest}` } as const;
+      fc.pre(expressionFault(matcher.value) === null);
+      const engine = compiledExpression(matcher.value);
+      expect(VALUES.filter((value) => matches(matcher, value))).toEqual(
+        VALUES.filter((value) => engine.testExact(value)),
+      );
+    }),
+    { numRuns: 2_000 },
+  );
+});

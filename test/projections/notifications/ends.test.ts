@@ -1,0 +1,158 @@
+/** Rows that a failing receiver or a large group would keep in the state, and the rules that end them. */
+
+import { describe, expect, it } from 'vitest';
+import type { PushAlerts } from '../../../src/commands/alerts.ts';
+import type { Config } from '../../../src/commands/config.ts';
+import { labelsFrom } from '../../../src/commands/labels.ts';
+import { LIMITS } from '../../../src/commands/limits.ts';
+import { notificationsKnownSince } from '../../../src/projections/notifications/notifications.ts';
+import { entries } from '../../../src/projections/store/table.ts';
+import { config, receiver, route, span } from '../../support/scenario-config.ts';
+import { fold, pageBytes, reloaded } from '../../support/scenario-fold.ts';
+import { Desk, type Answer } from '../../support/scenario.ts';
+
+const LASTING = { until: '999:00:00' };
+const BROKEN = 'team/webhook[1]';
+/** Fewer attempts than with a 500, which is the same to the group. */
+const DOWN: Answer = { retryAfterMs: span('5m') };
+
+function always(answer: Answer): readonly Answer[] {
+  return Array<Answer>(5_000).fill(answer);
+}
+
+function twoWebhooks(interval = '1h'): Config {
+  return config({ route: route({ interval }), receivers: [receiver('team', true, true)] });
+}
+
+function pods({ state }: Desk): readonly string[] {
+  return [...entries(state.alerts)].map(([, { labels }]) => labels.at(-1) ?? '').sort();
+}
+
+function crowd(count: number, startsAt: number, endsAt: number, name = 'pod'): PushAlerts {
+  const alerts = Array.from({ length: count }, (_, i) => ({
+    labels: labelsFrom(Object.entries({ alertname: 'Down', pod: `${name}-${i}` })),
+    annotations: [],
+    generatorUrl: '',
+    startsAt,
+    endsAt,
+  }));
+  return { kind: 'alerts', source: 'Prometheus', alerts };
+}
+
+describe('a resolved alert whose end one of two webhooks never accepts', () => {
+  /** Both webhooks know of the alert, which ends at 0:10:00; from then on the second one fails. */
+  function failing(answer: Answer, reducers = 6, model = twoWebhooks()): Desk {
+    return new Desk({ config: model, reducers })
+      .push({ alertname: 'Down', pod: 'short' }, { until: '10:00' })
+      .at('5:00')
+      .answers(BROKEN, ...always(answer));
+  }
+
+  it.each([404, DOWN])('leaves its group after a day, and the others stay: %o', (answer) => {
+    const desk = failing(answer).push({ alertname: 'Down', pod: 'lasting' }, LASTING);
+    expect(pods(desk.at('25:00:00'))).toEqual(['lasting', 'short']);
+    expect(pods(desk.at('25:16:00'))).toEqual(['lasting']);
+    expect(desk.timeline('dropped')).toEqual(['25:00:30 dropped Down(short)']);
+
+    desk.answers(BROKEN).at('27:00:00').push({ alertname: 'Down', pod: 'short' }, LASTING);
+    expect(desk.at('27:01:00').notified().slice(-2)).toEqual([
+      '27:00:30 team | new alerts added | firing Down(lasting) Down(short)',
+      `27:00:30 ${BROKEN} | new alerts added | firing Down(lasting) Down(short)`,
+    ]);
+  });
+
+  it.each<Answer>([404, DOWN, 'unreadable'])(
+    'takes its group with it if it is the last: %o',
+    (answer) => {
+      const { state } = failing(answer).at('50:00:00');
+      expect([state.alerts.size, state.groups.size, state.notifications.size]).toEqual([0, 0, 0]);
+    },
+  );
+
+  it('does not recall an attempt that is under way', () => {
+    const desk = failing('hangs').at('26:00:00');
+    expect(desk.state.groups.size).toBe(0);
+    expect(desk.answersNow(BROKEN, 500).ends().at(-1)).toContain('replaced after retry');
+  });
+
+  it('is offered at two ticks at least, however far apart they are', () => {
+    const desk = failing(404, 6, twoWebhooks('2d')).wait('7d');
+    expect(desk.ends().filter((line) => line.includes('rejected'))).toHaveLength(2);
+    expect(desk.timeline('dropped')).toEqual(['144:00:30 dropped Down(short)']);
+  });
+
+  it('is still notified after a weekend without a leader', () => {
+    const desk = failing(404).at('2:00:00').dies().wait('3d').leads('node-2').wait('1h');
+    desk.answers(BROKEN).wait('1h');
+    expect(desk.notified().at(-1)).toContain(`${BROKEN} | all alerts resolved`);
+    expect(desk.timeline('dropped')).toEqual([]);
+  });
+
+  it('stays under version 5, and goes at the first tick after the switch', () => {
+    const desk = failing(404, 5).wait('3d');
+    expect(pods(desk)).toEqual(['short']);
+    const cut = desk.log.length;
+    const snapshot = reloaded(desk.state);
+    expect(pods(desk.append({ kind: 'reducers', version: 6 }).wait('80m'))).toEqual([]);
+    expect(pageBytes(fold(desk.log, cut, snapshot).state)).toEqual(pageBytes(desk.state));
+  });
+});
+
+it('resolved alerts leave a group that has more muted alerts than a decision names', () => {
+  const desk = new Desk({ reducers: 5 }).silence('all', ['alertname="Down"'], LASTING);
+  const half = LIMITS.causesPerDecision / 2;
+  const [now, never] = [desk.now, desk.now + span('9d')];
+  desk.append(
+    crowd(half, now, never, 'a'),
+    crowd(half, now, never, 'b'),
+    crowd(3, now + 1, now + span('10s'), 'younger'),
+  );
+  const [[, group] = []] = entries(desk.at('0:31').state.groups);
+  expect(group?.alerts.length).toBe(LIMITS.causesPerDecision);
+});
+
+describe('notifications about a group of 5,000 alerts, among those of 200 small groups', () => {
+  function storm(answer: Answer, reducers = 6): Desk {
+    const byPod = route({ to: 'other', when: ['pod=~"small.*"'], by: ['pod'], interval: '1d' });
+    const desk = new Desk({
+      config: config({
+        route: route({ routes: [byPod] }),
+        receivers: [receiver('team'), receiver('other')],
+      }),
+      reducers,
+    });
+    const never = desk.now + span('9d');
+    desk.append(crowd(200, desk.now, never, 'small')).at('1:00');
+    return desk.answers('team', ...always(answer)).append(crowd(5_000, desk.now, never));
+  }
+
+  function large({ state }: Desk): number {
+    return [...entries(state.notifications)].filter(([, row]) => row.firing.length > 1).length;
+  }
+
+  it('go a minute after their end, and the small ones stay', () => {
+    const desk = storm(404).at('18:00');
+    expect([large(desk), desk.state.notifications.size]).toEqual([0, 200]);
+  });
+
+  it('are not denied: the state says since when it has all notifications', () => {
+    const desk = storm(404).at('18:00');
+    const lastTick = desk.now - span('90s');
+    expect(notificationsKnownSince(desk.state, desk.now)).toBe(lastTick + 1);
+    const nextDay = lastTick + span('25h');
+    expect(notificationsKnownSince(desk.state, nextDay)).toBe(nextDay - span('24h'));
+  });
+
+  it('stay under version 5', () => {
+    expect(large(storm(404, 5).at('18:00'))).toBe(4);
+  });
+
+  it('stay while the next copy depends on them, so that unreadable answers cause no more copies', () => {
+    const desk = storm('unreadable').at('30:00');
+    const copies = desk.notifications.filter(({ alerts }) => alerts.length > 1);
+    expect(copies).toHaveLength(3);
+    expect(large(desk)).toBe(2);
+    desk.answers('team').config(config({ route: route({ by: ['alertname'] }) }));
+    expect(large(desk.wait('10m'))).toBe(0);
+  });
+});

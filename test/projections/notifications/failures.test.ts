@@ -1,0 +1,116 @@
+/** The state of integrations that fail, and the notifications about them. */
+
+import { describe, expect, it } from 'vitest';
+import { OWN_FAULT_STATUS } from '../../../src/commands/delivery.ts';
+import { deliveries } from '../../../src/projections/notifications/deliveries.ts';
+import { mayForget } from '../../../src/projections/series/series-forgetting.ts';
+import { entries, get } from '../../../src/projections/store/table.ts';
+import { BASE, configOf } from '../../config/reading.ts';
+import { config, receiver } from '../../support/scenario-config.ts';
+import { Desk, type Answer } from '../../support/scenario.ts';
+
+const LONG = { until: '23:00:00' };
+const TEAM = 'team/webhook[0]';
+
+/** Enough answers for all attempts within hours. */
+function always(answer: Answer): readonly Answer[] {
+  return Array<Answer>(2_000).fill(answer);
+}
+
+describe('an integration that fails', () => {
+  it('has a row from its first failure to its next delivery', () => {
+    const desk = new Desk({ reducers: 4 }).answers('team', 503, 503, 500);
+    desk.push({ alertname: 'Down' }, LONG).at('0:31');
+    const [view] = deliveries(desk.state);
+    expect(view).toMatchObject({
+      integration: TEAM,
+      failures: 2,
+      lastResult: 'retry 503',
+      owed: 1,
+    });
+    expect(desk.clock(view?.failingSince)).toBe('0:30');
+    expect(view?.nextTryAt).toBeGreaterThan(desk.now);
+
+    desk.at('1:00');
+    expect(desk.state.failures.size).toBe(0);
+    expect(deliveries(desk.state)).toMatchObject([{ failingSince: 0, owed: 0, nextTryAt: 0 }]);
+  });
+
+  it('is not one whose notification a crashed leader had begun', () => {
+    const desk = new Desk({ reducers: 4 }).answers('team', 'hangs', 503);
+    desk.push({ alertname: 'Down' }, LONG).at('0:30');
+    const [notification = ''] = [...entries(desk.state.notifications)].map(([id]) => id);
+    const ended = {
+      result: 'unknown',
+      status: OWN_FAULT_STATUS,
+      detail: 'n1 died',
+      tookMs: 0,
+    } as const;
+    desk.dies().commit({ kind: 'outcome', notification, try: 1, ...ended });
+    expect(desk.state.failures.size).toBe(0);
+    expect(get(desk.state.notifications, notification)?.lastResult).toBe('unknown: n1 died');
+  });
+
+  it('is removed with its receiver', () => {
+    const receivers = [receiver('team'), receiver('other')];
+    const desk = new Desk({ reducers: 4, config: config({ receivers }) });
+    desk
+      .answers('team', ...always(503))
+      .push({ alertname: 'Down' }, LONG)
+      .at('1:00');
+    expect(get(desk.state.failures, TEAM)?.isDown).toBe(true);
+    desk.config(
+      config({ receivers: [receiver('other')], route: { ...config().route, receiver: 'other' } }),
+    );
+    expect(desk.at('2:00').state.failures.size).toBe(0);
+  });
+
+  it('gets two notifications that failed together at different times', () => {
+    const desk = new Desk({ reducers: 4 }).answers('team', ...always(503));
+    desk.push({ alertname: 'A' }, LONG).push({ alertname: 'B' }, LONG).at('0:30');
+    const wakes = [...entries(desk.state.notifications)].map(([, { wakeAt }]) => wakeAt - desk.now);
+    expect(new Set(wakes).size).toBe(2);
+    expect(wakes.every((ms) => ms >= 250 && ms <= 500)).toBe(true);
+  });
+});
+
+describe('delivery_failures', () => {
+  const file = `${BASE}  - name: fallback
+    webhook_configs: [{url: 'http://other.example.com/'}]
+delivery_failures: {receiver: fallback, after: 10m, severity: critical}
+`;
+  const failing = `TocsinDeliveryFailing(tocsin.delivery_failures;integration=${TEAM},critical)`;
+
+  it('notifies one receiver about the failure of another, and about its recovery', () => {
+    const desk = new Desk({ reducers: 4, config: configOf(file) });
+    desk
+      .answers('team', ...always(503))
+      .push({ alertname: 'Down' }, LONG)
+      .at('30:00');
+    expect(desk.notified()).toEqual([`10:30 fallback | first notification | firing ${failing}`]);
+    // No command has readings of this series; it does not expire while the integration fails.
+    expect(mayForget(desk.state, 0)).toBe(false);
+    desk.answers('team').at('40:00');
+    expect(
+      desk
+        .notified()
+        .filter((line) => line.includes('fallback'))
+        .slice(1),
+    ).toEqual([`30:30 fallback | all alerts resolved | resolved ${failing}`]);
+  });
+
+  it('notifies although other alerts of checks have no room', () => {
+    const desk = new Desk({ reducers: 7, config: null }).config(configOf(file), { maxAlerts: 1 });
+    desk
+      .answers('team', ...always(503))
+      .push({ alertname: 'Down' }, LONG)
+      .at('30:00');
+    expect(desk.notified()).toEqual([`10:30 fallback | first notification | firing ${failing}`]);
+  });
+
+  it('does not notify about a brief failure', () => {
+    const desk = new Desk({ reducers: 4, config: configOf(file) });
+    desk.answers('team', 503, 503, 429).push({ alertname: 'Down' }, LONG).at('1:00:00');
+    expect(desk.notified().map((line) => line.split(' ')[1])).toEqual(['team']);
+  });
+});

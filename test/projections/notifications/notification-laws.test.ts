@@ -1,0 +1,181 @@
+/** Laws of deciding and notifying, for random histories: nobody is notified twice, nobody is forgotten. */
+
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import { REDUCERS_MAX } from '../../../src/projections/reducers.ts';
+import type { NotifiedAlert } from '../../../src/projections/state.ts';
+import { entries, get } from '../../../src/projections/store/table.ts';
+import {
+  calm,
+  histories,
+  people,
+  play,
+  races,
+  rules,
+  trouble,
+  type Action,
+} from '../../support/scenario-histories.ts';
+import type { Desk, ReceivedNotification } from '../../support/scenario.ts';
+import { thorough } from '../../support/thorough.ts';
+
+const REPEAT_MS = 30 * 60_000;
+
+it('under one configuration a notification has the same content as the last one only after repeat_interval or an unknown outcome', () => {
+  holdsFor(histories(calm, people, trouble), repeatedNotifications);
+});
+
+it('one notification is delivered once, unless the outcome of an attempt was unknown', () => {
+  holdsFor(histories(calm, people, rules, trouble), notificationsDeliveredAgain);
+});
+
+it('every firing alert is notified to each integration of its receiver, whatever happened before', () => {
+  holdsFor(histories(calm, people, rules, trouble), alertsThatNobodyHeardOf);
+});
+
+it('the alerts that fire according to the notifications are those that fire, whatever the outcomes of attempts (no silence, no reload)', () => {
+  holdsFor(histories(calm, trouble), (desk) => falseBeliefs(desk, desk.notifications));
+});
+
+it('and the same holds for a receiver that deduplicates by key', () => {
+  holdsFor(histories(calm, trouble), (desk) => {
+    const keys = new Set<string>();
+    const isFirst = ({ key }: ReceivedNotification): boolean =>
+      !keys.has(key) && keys.add(key).has(key);
+    return falseBeliefs(desk, desk.notifications.filter(isFirst));
+  });
+});
+
+it('one key has one content and one receiver', () => {
+  holdsFor(histories(calm, people, rules, trouble), keysThatSayTwoThings);
+});
+
+it('no end is lost and nothing repeated when inputs and outcomes are folded between a decision and its entry', () => {
+  holdsFor(
+    histories(calm, trouble, races(calm)),
+    (desk) => [...repeatedNotifications(desk), ...falseBeliefs(desk, desk.notifications)],
+    REDUCERS_MAX,
+  );
+});
+
+it('everybody is notified, and once, when also silences and reloads are folded between them', () => {
+  holdsFor(
+    histories(calm, people, rules, trouble, races(calm, people, rules)),
+    (desk) =>
+      [notificationsDeliveredAgain, alertsThatNobodyHeardOf, keysThatSayTwoThings].flatMap((law) =>
+        law(desk),
+      ),
+    REDUCERS_MAX,
+  );
+});
+
+/** A law: returns its violations, as sentences, after all faults have ended. */
+function holdsFor(
+  arbitrary: fc.Arbitrary<readonly Action[]>,
+  objections: (desk: Desk) => readonly string[],
+  reducers = 1,
+): void {
+  fc.assert(
+    fc.property(arbitrary, (actions) => {
+      expect(objections(recover(play(actions, reducers)))).toEqual([]);
+    }),
+    { numRuns: thorough(5_000, 100) },
+  );
+}
+
+/** The leader and the receivers work for long enough that every group has its tick. */
+function recover(desk: Desk): Desk {
+  for (const integration of ['team/webhook[0]', 'team/webhook[1]', 'other/webhook[0]']) {
+    desk.answers(integration);
+  }
+  for (const [id] of entries(desk.state.silences)) desk.unsilence(id);
+  return desk.leads('node-last').wait('11m');
+}
+
+function repeatedNotifications(desk: Desk): readonly string[] {
+  const last = new Map<string, ReceivedNotification>();
+  return desk.notifications.flatMap((notification, i) => {
+    const place = `${notification.integration} ${notification.group}`;
+    const before = last.get(place);
+    last.set(place, notification);
+    if (before === undefined || contentOf(before.alerts) !== contentOf(notification.alerts))
+      return [];
+    const isRepeat =
+      notification.reason === 'repeat interval elapsed' && notification.at - before.at >= REPEAT_MS;
+    return isRepeat || notification.uncertain ? [] : [`said again: ${desk.notified()[i]}`];
+  });
+}
+
+function contentOf(alerts: readonly NotifiedAlert[]): string {
+  return alerts
+    .map(({ fingerprint, startsAt, resolved }) => `${fingerprint} ${startsAt} ${resolved}`)
+    .sort()
+    .join();
+}
+
+function notificationsDeliveredAgain(desk: Desk): readonly string[] {
+  const seen = new Set<string>();
+  return desk.notifications.flatMap(({ id, uncertain }, i) => {
+    const isAgain = seen.has(id) && !uncertain;
+    seen.add(id);
+    return isAgain ? [`delivered again: ${desk.notified()[i]}`] : [];
+  });
+}
+
+function alertsThatNobodyHeardOf(desk: Desk): readonly string[] {
+  const got = new Set(desk.notifications.map(({ id }) => id));
+  return [...entries(desk.state.alerts)].flatMap(([fingerprint, alert]) => {
+    if (alert.resolved || !isSettled(desk, fingerprint)) return [];
+    if (alert.groups.length === 0) return [`${fingerprint} is in no group`];
+    return alert.groups.flatMap((key) => {
+      const group = get(desk.state.groups, key);
+      if (group?.last?.muted.some((each) => each.fingerprint === fingerprint)) return [];
+      const integrations = group?.receiver === 'team' ? 2 : 1;
+      // A receiver must really have got what the state records as notified.
+      const told = Object.values(group?.told ?? {}).filter(
+        ({ firing, notification }) => firing.includes(fingerprint) && got.has(notification),
+      );
+      return told.length === integrations ? [] : [`${key} did not notify ${fingerprint}`];
+    });
+  });
+}
+
+/** For the first integration, which has `send_resolved`, after all its notifications. */
+function falseBeliefs(
+  desk: Desk,
+  notifications: readonly ReceivedNotification[],
+): readonly string[] {
+  const believed = new Set<string>();
+  for (const { integration, alerts } of notifications) {
+    if (integration !== 'team/webhook[0]') continue;
+    for (const { fingerprint, resolved } of alerts) {
+      if (resolved) believed.delete(fingerprint);
+      else believed.add(fingerprint);
+    }
+  }
+  const alerts = [...entries(desk.state.alerts)];
+  const firing = new Set(alerts.flatMap(([key, { resolved }]) => (resolved ? [] : [key])));
+  const told = desk.notified().join(', ');
+  return [...new Set([...firing, ...believed])].flatMap((fingerprint) => {
+    if (!isSettled(desk, fingerprint)) return [];
+    if (!believed.has(fingerprint)) return [`${fingerprint} fires: ${told}`];
+    return firing.has(fingerprint)
+      ? []
+      : [`${fingerprint} was never reported as resolved: ${told}`];
+  });
+}
+
+function keysThatSayTwoThings(desk: Desk): readonly string[] {
+  const said = new Map<string, string>();
+  return desk.notifications.flatMap(({ key, integration, alerts }, i) => {
+    const content = `${integration} ${contentOf(alerts)}`;
+    const before = said.get(key) ?? content;
+    said.set(key, content);
+    return before === content ? [] : [`other content under ${key}: ${desk.notified()[i]}`];
+  });
+}
+
+/** Whether an alert has not changed for longer than any group waits; true for a removed one. */
+function isSettled(desk: Desk, fingerprint: string): boolean {
+  const alert = get(desk.state.alerts, fingerprint);
+  return alert === undefined || alert.updatedAt + 6 * 60_000 <= desk.now;
+}

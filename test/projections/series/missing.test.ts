@@ -1,0 +1,166 @@
+/** `missing`: the check on absent readings. */
+
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import type { Config } from '../../../src/commands/config.ts';
+import { nextTimer } from '../../../src/projections/store/timers.ts';
+import { check, config, route } from '../../support/scenario-config.ts';
+import { Desk } from '../../support/scenario.ts';
+
+/**
+ * `missing: 10m`. The time of the last reading is kept in steps of a tenth, so the alert comes
+ * between 10 and 11 minutes after it.
+ */
+function watching(series: string, missing = '10m'): Config {
+  return config({
+    route: route({ wait: '0s' }),
+    checks: [check({ name: 'Silent', series, missing })],
+  });
+}
+
+describe('a series that was seen', () => {
+  it('fires ten to eleven minutes after its last reading', () => {
+    const desk = new Desk({ config: watching('servers.*.up') });
+    for (let minute = 0; minute < 20; minute++) desk.at(`${minute}:30`).reading('servers.a.up', 1);
+    desk.at('29:30');
+    expect(desk.timeline('firing')).toEqual([]);
+
+    desk.at('30:30');
+    expect(desk.timeline('firing')).toEqual(['30:30 firing Silent(servers.a.up)']);
+  });
+
+  it('gets readings, is resolved, gets none again, fires again', () => {
+    const desk = new Desk({ config: watching('servers.*.up') });
+    desk.reading('servers.a.up', 1).at('30:00').reading('servers.a.up', 1).at('1:00:00');
+    expect(desk.timeline('firing', 'resolved')).toEqual([
+      '11:00 firing Silent(servers.a.up)',
+      '30:00 resolved Silent(servers.a.up): recovered',
+      '41:00 firing Silent(servers.a.up)',
+    ]);
+  });
+
+  it('that is permanently gone does not fire for ever', () => {
+    const desk = new Desk({ config: watching('servers.*.up') });
+    desk.reading('servers.a.up', 1).at('1:00:00');
+    expect(nextTimer(desk.state.foldTimers)).toBeGreaterThan(desk.now + 3_600_000);
+  });
+});
+
+describe('a series that was never seen', () => {
+  it('fires if the pattern names it, because then it must exist', () => {
+    const desk = new Desk({ config: watching('backups.nightly.done') });
+    desk.at('20:00');
+    expect(desk.notified()).toEqual([
+      '11:00 team | first notification | firing Silent(backups.nightly.done)',
+    ]);
+  });
+
+  it('does not fire if the pattern has a wildcard, because its name is unknown', () => {
+    const desk = new Desk({ config: watching('backups.*.done') });
+    desk.reading('something.else', 1).at('1:00:00');
+    expect(desk.notified()).toEqual([]);
+  });
+
+  it('is known by its tags in any order', () => {
+    const desk = new Desk({ config: watching('backup;site=b;host=a') });
+    for (let minute = 0; minute < 30; minute++) {
+      desk.at(`${minute}:00`).reading('backup;host=a;site=b', 1);
+    }
+    expect(desk.notified()).toEqual([]);
+  });
+});
+
+describe('a time in which no node listened', () => {
+  it('does not count as missing readings: the period begins with the new leader', () => {
+    const desk = new Desk({ config: watching('servers.*.up') });
+    desk.reading('servers.a.up', 1).at('1:00').dies().at('20:00').leads('node-2');
+    expect(desk.notified()).toEqual([]);
+
+    desk.at('30:59');
+    expect(desk.notified()).toEqual([]);
+    desk.at('31:00');
+    expect(desk.notified()).toEqual([
+      '31:00 team | first notification | firing Silent(servers.a.up)',
+    ]);
+  });
+
+  it('and a fast fail-over changes nothing', () => {
+    const desk = new Desk({ config: watching('servers.*.up') });
+    desk.reading('servers.a.up', 1).reading('servers.b.up', 1);
+    desk.at('1:00').reading('servers.b.up', 1).dies().at('1:02').leads('node-2');
+    desk.at('11:30');
+    expect(desk.notified()).toEqual([
+      '11:00 team | first notification | firing Silent(servers.a.up)',
+    ]);
+  });
+});
+
+describe('a reload that changes no `missing` check', () => {
+  it('sets no timer again', () => {
+    const desk = new Desk({ config: watching('servers.*.up'), reducers: 6 });
+    desk.readings(Object.fromEntries(Array.from({ length: 20 }, (_, i) => [`servers.${i}.up`, 1])));
+    const { foldTimers } = desk.at('5:00').state;
+
+    desk.config({ ...watching('servers.*.up'), route: route({ wait: '5s' }) });
+
+    expect(desk.state.foldTimers).toBe(foldTimers);
+  });
+
+  it('changes no time at which an alert fires or ends, among any other reloads and readings', () => {
+    const series = fc.constantFrom('servers.a.up', 'servers.b.up');
+    const pattern = fc.constantFrom('servers.*.up', 'servers.*.up', 'servers.a.up');
+    const reload = fc.tuple(pattern, fc.constantFrom('10m', '10m', '4m'));
+    const steps = fc.array(fc.tuple(fc.integer({ min: 1, max: 900 }), fc.oneof(series, reload)));
+    fc.assert(
+      fc.property(steps, (all) => {
+        const [before, now] = [5, 6].map((reducers) => {
+          const desk = new Desk({ config: watching('servers.*.up'), reducers });
+          for (const [seconds, step] of all) {
+            desk.wait(`${seconds}s`);
+            if (typeof step === 'string') desk.reading(step, 1);
+            else desk.config(watching(...step));
+          }
+          return desk.wait('20m').timeline('firing', 'resolved');
+        });
+        expect(now).toEqual(before);
+      }),
+    );
+  });
+});
+
+describe('a reload', () => {
+  it('continues the period: a missing series stays missing', () => {
+    const desk = new Desk({ config: watching('servers.*.up') });
+    desk.reading('servers.a.up', 1).at('9:00').config(watching('servers.*.up')).at('12:00');
+    expect(desk.timeline('firing')).toEqual(['11:00 firing Silent(servers.a.up)']);
+  });
+
+  it('that shortens the period counts from the last reading', () => {
+    const desk = new Desk({ config: watching('servers.*.up', '1h') });
+    desk.reading('servers.a.up', 1).at('9:00').config(watching('servers.*.up', '10m')).at('12:00');
+    expect(desk.timeline('firing')).toEqual(['11:00 firing Silent(servers.a.up)']);
+  });
+
+  it('while it is missing keeps the alert, and its notification is not repeated', () => {
+    const desk = new Desk({ config: watching('servers.*.up') });
+    desk.reading('servers.a.up', 1).at('12:00').config(watching('servers.*.up')).at('1:00:00');
+    expect(desk.notified()).toEqual([
+      '11:00 team | first notification | firing Silent(servers.a.up)',
+    ]);
+    expect(desk.timeline('firing')).toHaveLength(1);
+  });
+
+  it('at the time of the check leaves no timer of the old configuration', () => {
+    const desk = new Desk({ config: watching('servers.*.up') });
+    desk.reading('servers.a.up', 1).at('5:00').reading('servers.a.up', 1);
+    desk.at('10:59').dies().at('11:00').config(config());
+    expect(desk.state.foldTimers).toEqual({});
+  });
+
+  it('that drops the check removes the timers', () => {
+    const desk = new Desk({ config: watching('servers.*.up') });
+    desk.reading('servers.a.up', 1).at('5:00').config(config());
+    expect(desk.state.seen).toEqual({});
+    expect(desk.state.foldTimers).toEqual({});
+  });
+});

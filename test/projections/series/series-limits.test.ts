@@ -1,0 +1,185 @@
+/** A month of short-lived containers: the limit of series, and how series expire. */
+
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import { decodeBatch } from '../../../src/log/codec.ts';
+import { NOTIFICATIONS_KEPT } from '../../../src/projections/notifications/notifications.ts';
+import { rowAt, rowsOf } from '../../../src/projections/store/pages.ts';
+import { seriesTotal } from '../../../src/projections/series/series-ids.ts';
+import { sizesOf } from '../../../src/projections/store/snapshot-pages.ts';
+import { seriesExpiryMs } from '../../../src/projections/state-limits.ts';
+import { entries } from '../../../src/projections/store/table.ts';
+import { check, config } from '../../support/scenario-config.ts';
+import { fold, pageBytes, reloaded } from '../../support/scenario-fold.ts';
+import {
+  calm,
+  ends,
+  histories,
+  people,
+  play,
+  rules,
+  trouble,
+} from '../../support/scenario-histories.ts';
+import { Desk } from '../../support/scenario.ts';
+
+const model = config({
+  checks: [
+    check({ series: 'pods.*.cpu', above: 90 }),
+    check({ name: 'Silent', series: 'pods.*.up', missing: '10m' }),
+    check({ name: 'Backup', series: 'backup.done', missing: '1d' }),
+  ],
+});
+
+function names({ state }: Desk): readonly string[] {
+  return [...rowsOf(state.series)].map(([, name]) => name);
+}
+
+describe('a limit of three series', () => {
+  const limited = (): Desk =>
+    new Desk({ config: null, reducers: 4 }).config(config({ checks: [] }), { maxSeries: 3 });
+
+  it('refuses the names beyond it, and still judges known ones', () => {
+    const desk = limited().readings({ a: 1, b: 1 }).readings({ c: 1, d: 1, e: 1, a: 1 });
+    expect(names(desk)).toEqual(['a', 'b', 'c']);
+    expect(desk.timeline('ignored')).toEqual([
+      expect.stringContaining('2 new names: there are at least 3 series already (max_series)'),
+    ]);
+  });
+
+  it('has room again after a series was forgotten', () => {
+    const desk = limited().readings({ a: 1, b: 1, c: 1 }).forgets('b').readings({ d: 1, e: 1 });
+    expect(names(desk)).toEqual(['a', 'd', 'c']);
+    expect(sizesOf(desk.state)['series']).toBe(3);
+  });
+
+  it('does not apply before every member knows it', () => {
+    const desk = new Desk({ config: null, reducers: 3 }).config(config(), { maxSeries: 1 });
+    desk.readings({ a: 1, b: 1 }).forgets('a');
+    expect(names(desk)).toEqual(['a', 'b']);
+  });
+});
+
+describe('a series that is forgotten', () => {
+  it('ends its alert and its pending breach, and leaves no rows', () => {
+    const desk = new Desk({ config: model, reducers: 4 });
+    desk.readings({ 'pods.a.cpu': 95, 'pods.a.up': 1 }).at('20:00');
+    expect(desk.firing()).toHaveLength(2);
+    desk.forgets('pods.a.cpu', 'pods.a.up').at('40:00');
+    expect(desk.firing()).toEqual([]);
+    expect(desk.notified().at(-1)).toContain('resolved');
+    const { alerts, breaches, seen } = desk.wait('20h').state;
+    expect({ alerts: alerts.size, breaches }).toEqual({ alerts: 0, breaches: {} });
+    // The series that must exist is still checked.
+    expect([...rowsOf(seen)]).toHaveLength(1);
+  });
+
+  it('stays if a check names it, because it must exist', () => {
+    const desk = new Desk({ config: model, reducers: 4 }).forgets('backup.done').at('30:00:00');
+    expect(names(desk)).toEqual(['backup.done']);
+    expect(desk.firing()).toHaveLength(1);
+  });
+
+  it('stays if a reading in breach was being appended when the leader expired it', () => {
+    const desk = new Desk({ config: model, reducers: 4 }).reading('pods.a.cpu', 1).at('1:00');
+    const knownUntil = desk.now;
+    desk.at('1:01').reading('pods.a.cpu', 95);
+    desk.append({ kind: 'forgetSeries', ids: Int32Array.of(1), knownUntil });
+    expect(desk.firing()).toHaveLength(1);
+  });
+});
+
+describe('a reading under an id that was given to another name meanwhile', () => {
+  const late = (desk: Desk, generation?: number): Desk =>
+    desk.append({
+      kind: 'observe',
+      source: 'carbon',
+      names: [],
+      ids: Int32Array.of(1),
+      values: Float64Array.of(99),
+      ...(generation === undefined ? {} : { generation }),
+    });
+
+  it('belongs to no series, however late it comes', () => {
+    const desk = new Desk({ config: model, reducers: 4 }).reading('pods.a.cpu', 1);
+    desk.forgets('pods.a.cpu').reading('pods.b.cpu', 1);
+    expect(rowAt(desk.state.series, 1)).toBe('pods.b.cpu');
+    expect(late(desk).firing()).toEqual([]);
+    expect(late(desk, 1).firing()).toHaveLength(1);
+  });
+
+  it('and one of a series that was not forgotten counts, whichever others were', () => {
+    const desk = new Desk({ config: model, reducers: 4 });
+    desk.readings({ 'pods.a.cpu': 1, 'pods.b.cpu': 1 }).forgets('pods.b.cpu');
+    expect(late(desk).firing()).toHaveLength(1);
+  });
+});
+
+describe('random histories with series that end', () => {
+  const history = histories(calm, people, rules, trouble, ends, ends);
+
+  it('give the same state page for page, when a snapshot is loaded at any entry', () => {
+    fc.assert(
+      fc.property(history, fc.nat(), (actions, at) => {
+        const { log, state } = play(actions, 4);
+        const cut = at % (log.length + 1);
+        const base = reloaded(fold(log.slice(0, cut)).state);
+        expect(pageBytes(fold(log, cut, base).state)).toEqual(pageBytes(state));
+      }),
+      { numRuns: 100 },
+    );
+  });
+});
+
+it('a month of series that exist for one day keeps the state as small as one day', () => {
+  const desk = new Desk({ config: model, reducers: 4 });
+  const podsOf = (day: number): readonly string[] =>
+    Array.from({ length: 50 }, (_, i) => `pods.day-${day}-${i}.cpu`);
+  const sizes: number[] = [];
+  for (let day = 0; day < 30; day++) {
+    desk.readings(
+      Object.fromEntries(podsOf(day).map((name) => [name, name.endsWith('7') ? 95 : 1])),
+    );
+    desk.wait('1d');
+    if (day > 0) desk.forgets(...podsOf(day - 1));
+    const bytes = [...pageBytes(desk.state).values()].reduce((sum, text) => sum + text.length, 0);
+    sizes.push(bytes);
+  }
+  expect(seriesTotal(desk.state.facts)).toBe(51);
+  expect(desk.state.facts.seriesCount).toBe(101);
+  expect(Math.max(...sizes.slice(-7))).toBeLessThan(1.1 * Math.max(...sizes.slice(7, 14)));
+});
+
+it('a removed check leaves no rows, and is a new one when it is restored', () => {
+  const [first, ...others] = model.checks;
+  const desk = new Desk({ config: model, reducers: 4 }).reading('pods.a.cpu', 95).at('10:00');
+  const idsOf = ({ state }: Desk): readonly string[] => Object.keys(state.facts.checkIds);
+  expect(idsOf(desk)).toHaveLength(3);
+  desk.config({ ...model, checks: others });
+  expect(idsOf(desk)).toHaveLength(2);
+  expect(desk.firing()).toHaveLength(0);
+  expect(first).toBeDefined();
+  desk.config(model).reading('pods.a.cpu', 95).at('20:00');
+  expect(desk.firing()).toHaveLength(1);
+});
+
+it('a storm of notifications does not fill the state with those that ended', () => {
+  const { log } = new Desk({ config: model, reducers: 4 }).reading('pods.a.cpu', 95).at('10:00');
+  const isOutcome = (bytes: Uint8Array): boolean =>
+    decodeBatch(bytes).commands.some(({ kind }) => kind === 'outcome');
+  const end = log.findIndex(isOutcome);
+  const { state } = fold(log.slice(0, end));
+  const minutesKept = (size: number): number => {
+    const notifications = { ...state.notifications, size };
+    const after = fold(log.slice(0, end + 1), end, { ...state, notifications }).state;
+    const [[, row] = []] = [...entries(after.notifications)];
+    return ((row?.wakeAt ?? 0) - (row?.lastAt ?? 0)) / 60_000;
+  };
+  expect(minutesKept(NOTIFICATIONS_KEPT)).toBe(24 * 60);
+  expect(minutesKept(NOTIFICATIONS_KEPT + 1)).toBe(1);
+});
+
+it('no series is forgotten while a check may still wait for it', () => {
+  const patient = config({ checks: [check({ series: 'a.*', missing: '2d', for: '1d' })] });
+  const desk = new Desk({ config: null, reducers: 4 }).config(patient, { seriesExpiryMs: 60_000 });
+  expect(seriesExpiryMs(desk.state)).toBe(6 * 86_400_000);
+});

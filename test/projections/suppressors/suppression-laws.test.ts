@@ -1,0 +1,178 @@
+/**
+ * The indexes behind suppression, for random matchers and histories: they find the same as a scan
+ * of each silence, each rule and each alert.
+ */
+
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import { labelsFrom, labelValue, type Labels } from '../../../src/commands/labels.ts';
+import type { Matcher } from '../../../src/commands/matchers.ts';
+import { localTimeIn } from '../../../src/io/lib/time/local-time.ts';
+import { IndexPart, MatcherIndex } from '../../../src/projections/match/matcher-index.ts';
+import { matchesAll } from '../../../src/projections/match/matching.ts';
+import { silenceStatus } from '../../../src/projections/suppressors/silences.ts';
+import type { State } from '../../../src/projections/state.ts';
+import { finished } from '../../../src/projections/store/steps.ts';
+import { Suppressions } from '../../../src/projections/suppressors/suppressions.ts';
+import { entries } from '../../../src/projections/store/table.ts';
+import { config, inhibit } from '../../support/scenario-config.ts';
+import { Desk } from '../../support/scenario.ts';
+
+const NAMES = ['a', 'b', 'c'];
+/** The last one takes long, so that it is looked into in steps. */
+const VALUES = ['', 'x', 'y', 'xy', 'x.y', 'X', 'x\ny', 'y'.repeat(4_096)];
+const EXPRESSIONS = String.raw`
+  |x|x,y|^(x,y)$|(?:x,xy)|^x,y$|x,|(x),y|x\.y|x.y|(?i)x|.*|.+|x.*|.*y|[xy]+|x?y|(x,y)+|(?s).*|\w|x$,y^|[^x]|\Qx.y|x\b.*|x*?|x,x.`
+  .trim()
+  .split('|')
+  .map((text) => text.replaceAll(',', '|'));
+
+const matcher: fc.Arbitrary<Matcher> = fc
+  .record({
+    name: fc.constantFrom(...NAMES),
+    op: fc.constantFrom('=', '!=', '=~', '!~'),
+    place: fc.nat(),
+  })
+  .map(({ name, op, place }) => {
+    const values = op.endsWith('~') ? EXPRESSIONS : VALUES;
+    return { name, op, value: values[place % values.length] ?? '' };
+  });
+
+const labels: fc.Arbitrary<Labels> = fc
+  .tuple(...NAMES.map((name) => fc.constantFrom(...VALUES).map((value) => [name, value] as const)))
+  .map(labelsFrom);
+
+describe('an index of matchers', () => {
+  it('finds the lists that match, in their order, whatever parts they came in', () => {
+    const lists = fc.array(fc.array(matcher, { maxLength: 3 }), { maxLength: 150, size: 'medium' });
+    fc.assert(
+      fc.property(
+        lists,
+        fc.array(labels, { minLength: 5, maxLength: 5 }),
+        fc.nat(),
+        fc.array(matcher, { maxLength: 1 }),
+        (own, sets, cut, shared) => {
+          const all = own.map((matchers) => [...shared, ...matchers]);
+          const numbered = all.map((matchers, i) => [i, matchers] as const);
+          const at = cut % (all.length + 1);
+          const parts = [numbered.slice(0, at), numbered.slice(at)].map(
+            (part) => new IndexPart(part),
+          );
+          const index = finished(MatcherIndex.of(parts, (i) => i % 7 !== 0));
+          for (const set of sets) {
+            const plain = numbered.filter(([i, list]) => i % 7 !== 0 && matchesAll(list, set));
+            expect(index.matching(set)).toEqual(plain.map(([i]) => i));
+            Array.from(index.lookInto(set));
+            expect(index.matching(set)).toEqual(plain.map(([i]) => i));
+          }
+        },
+      ),
+      { numRuns: 150 },
+    );
+  });
+});
+
+const RULES = [
+  inhibit('a=x', 'a=y', 'b'),
+  inhibit('a=~"x|y"', 'a=~"x|y|xy"'),
+  inhibit('b=x', 'c=~".+"', 'a', 'b'),
+  inhibit('a!=x', 'b=y', 'c'),
+];
+
+/** One scan of every silence and every alert. */
+function plainly(state: State, now: number, set: Labels): readonly string[] {
+  const firing = [...entries(state.alerts)].filter(([, alert]) => !alert.resolved);
+  const inhibitors = RULES.flatMap((rule) => {
+    if (!matchesAll(rule.targetMatchers, set)) return [];
+    const isSourceToo = matchesAll(rule.sourceMatchers, set);
+    const found = firing.filter(
+      ([, alert]) =>
+        matchesAll(rule.sourceMatchers, alert.labels) &&
+        rule.equal.every((name) => labelValue(alert.labels, name) === labelValue(set, name)) &&
+        !(isSourceToo && matchesAll(rule.targetMatchers, alert.labels)),
+    );
+    return found
+      .map(([fingerprint]) => fingerprint)
+      .sort()
+      .slice(0, 1);
+  });
+  const silences = [...entries(state.silences)].filter(
+    ([, silence]) => silenceStatus(silence, now) === 'active' && matchesAll(silence.matchers, set),
+  );
+  return [...inhibitors, ...silences.map(([id]) => id)];
+}
+
+type Step = (desk: Desk, place: number) => void;
+
+const LATE = { until: '23:00:00' };
+const step: fc.Arbitrary<Step> = fc.oneof(
+  {
+    weight: 5,
+    arbitrary: labels.map(
+      (set): Step =>
+        (desk) =>
+          push(desk, set, LATE),
+    ),
+  },
+  {
+    weight: 2,
+    arbitrary: labels.map(
+      (set): Step =>
+        (desk) =>
+          push(desk, set, { until: desk.clock() }),
+    ),
+  },
+  {
+    weight: 2,
+    arbitrary: matcher
+      .filter(({ name, op, value }) => !matchesAll([{ name, op, value }], []))
+      .map(({ name, op, value }): Step => {
+        const text = `${name}${op}${JSON.stringify(value)}`;
+        return (desk, place) => void desk.silence(`s${place}`, [text], LATE);
+      }),
+  },
+  {
+    weight: 1,
+    arbitrary: fc.nat(20).map(
+      (i): Step =>
+        (desk) =>
+          void desk.unsilence(`s${i}`),
+    ),
+  },
+  { weight: 1, arbitrary: fc.constant((desk: Desk) => void desk.wait('20m')) },
+);
+
+function push(desk: Desk, set: Labels, times: { readonly until: string }): void {
+  const pairs = NAMES.map((name) => [name, labelValue(set, name)] as const);
+  desk.push(
+    { alertname: 'A', ...Object.fromEntries(pairs.filter(([, value]) => value !== '')) },
+    times,
+  );
+}
+
+describe('suppressions', () => {
+  it('are those of a full scan, after any history, also for an earlier state', () => {
+    fc.assert(
+      fc.property(fc.array(step, { minLength: 1, maxLength: 40 }), (steps) => {
+        const desk = new Desk({ config: config({ inhibitRules: RULES }) });
+        const seen: { readonly state: State; readonly now: number }[] = [];
+        for (const [place, take] of steps.entries()) {
+          take(desk, place);
+          seen.push({ state: desk.state, now: desk.now });
+          // Some are computed at once, and all again when newer states exist.
+          if (place % 3 === 0) compare(desk.state, desk.now);
+        }
+        for (const { state, now } of seen) compare(state, now);
+      }),
+      { numRuns: 100 },
+    );
+  });
+});
+
+function compare(state: State, now: number): void {
+  const suppressions = finished(Suppressions.at({ state, now, localTimeIn }));
+  for (const [fingerprint, alert] of entries(state.alerts)) {
+    const causes = suppressions.inRoute(fingerprint, alert.labels, 0);
+    expect(causes.map(({ subject }) => subject)).toEqual(plainly(state, now, alert.labels));
+  }
+}

@@ -1,0 +1,106 @@
+/** One list of causes: a decision records the causes that the API shows for the same alert. */
+
+import { expect, test } from 'vitest';
+import { causeText, causeWords, causesByField, type Cause } from '../../../src/commands/causes.ts';
+import { labelsFrom } from '../../../src/commands/labels.ts';
+import { localTimeIn } from '../../../src/io/lib/time/local-time.ts';
+import { decideGroups } from '../../../src/projections/decide.ts';
+import { finished } from '../../../src/projections/store/steps.ts';
+import { matchingSilences } from '../../../src/projections/suppressors/silence.ts';
+import { entries, get } from '../../../src/projections/store/table.ts';
+import { config, inhibit, interval, route } from '../../support/scenario-config.ts';
+import { Desk } from '../../support/scenario.ts';
+
+test('a decision records every cause that the alert shows', () => {
+  const desk = new Desk({
+    config: config({
+      route: route({ mute: ['nights', 'always'] }),
+      inhibitRules: [inhibit('alertname=Source', 'x=1')],
+      timeIntervals: [interval('always', {}), interval('nights', {})],
+    }),
+  });
+  desk.silence('s1', ['x=1'], { until: '1:00:00' }).silence('s2', ['x=2'], { until: '1:00:00' });
+  desk.push({ alertname: 'Source' }).push({ alertname: 'Target', x: '1' }).at('2:00');
+
+  const target = desk.firing().find(({ labels }) => labels['alertname'] === 'Target');
+  const source = desk.firing().find(({ labels }) => labels['alertname'] === 'Source');
+  if (target === undefined || source === undefined) throw new Error('both alerts must fire');
+  const [group] = get(desk.state.alerts, target.fingerprint)?.groups ?? [];
+  const last = get(desk.state.groups, group ?? '')?.last;
+  const recorded = last?.muted.find(({ fingerprint }) => fingerprint === target.fingerprint)?.by;
+
+  const shown = target.causes.map(causeText);
+  expect(shown).toEqual([
+    `inhibited:${source.fingerprint}`,
+    'interval:always',
+    'interval:nights',
+    'silence:s1',
+  ]);
+  // A decision keeps the order in which the route names its intervals.
+  expect(recorded?.toSorted()).toEqual(shown);
+  expect(source.causes.map(causeText)).toEqual(['interval:always', 'interval:nights']);
+});
+
+test('a decision pauses for each alert whose long labels silences try expressions on', () => {
+  const desk = new Desk({ config: config() });
+  const count = 30;
+  desk.silence('s1', ['text=~".*x[ab]{400}x"'], { until: '1:00:00' });
+  for (let i = 0; i < count; i++) {
+    desk.push({ alertname: 'Long', i: String(i), text: 'x'.repeat(4_096) });
+  }
+  const groups = Array.from(entries(desk.state.groups), ([key]) => key);
+  const senders = new Set(['webhook']);
+  const steps = decideGroups(desk.state, desk.now, groups, { localTimeIn, senders });
+  let pauses = 0;
+  while (steps.next().done !== true) pauses++;
+  expect(groups).toHaveLength(1);
+  expect(pauses).toBeGreaterThanOrEqual(count);
+});
+
+test('an alert is tried against many silences with pauses between them', () => {
+  const desk = new Desk({ config: config() });
+  const count = 30;
+  const wanted: string[] = [];
+  for (let i = 0; i < count; i++) {
+    const isMet = i % 3 === 0;
+    desk.silence(`s${i}`, [`text=~"${isMet ? 'x' : '[yz]'}[xy]{${400 + i}}.*"`], {
+      until: '1:00:00',
+    });
+    if (isMet) wanted.push(`s${i}`);
+  }
+  const labels = labelsFrom([['text', 'x'.repeat(4_096)]]);
+  const silences = finished(matchingSilences(desk.state.silences, desk.now));
+  expect(Array.from(silences.lookInto(labels)).length).toBeGreaterThanOrEqual(count);
+  expect(
+    silences
+      .of(labels)
+      .map(([id]) => id)
+      .toSorted(),
+  ).toEqual(wanted.toSorted());
+});
+
+test('each kind of cause has its own stored text, words and field', () => {
+  const causes: readonly Cause[] = [
+    { kind: 'silence', subject: 'a' },
+    { kind: 'inhibition', subject: 'b' },
+    { kind: 'interval', subject: 'c' },
+    { kind: 'interval', subject: 'outside d' },
+  ];
+  expect(causes.map(causeText)).toEqual([
+    'silence:a',
+    'inhibited:b',
+    'interval:c',
+    'interval:outside d',
+  ]);
+  expect(causes.map(causeWords)).toEqual([
+    'silence a',
+    'inhibited by b',
+    'interval c',
+    'interval outside d',
+  ]);
+  expect(causesByField(causes)).toEqual({
+    silencedBy: ['a'],
+    inhibitedBy: ['b'],
+    mutedBy: ['c', 'outside d'],
+  });
+});
