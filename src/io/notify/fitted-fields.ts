@@ -6,7 +6,7 @@
 
 import { alertNames } from './alert-list.ts';
 import type { NotificationTexts } from './notification-texts.ts';
-import { cutText, type TextLimit } from './text-limits.ts';
+import { cutText, lostNames, type TextLimit } from './text-limits.ts';
 
 type Texts = Pick<NotificationTexts, 'adjustments' | 'alerts' | 'data'>;
 
@@ -50,13 +50,4 @@ export function cutTitle(texts: Texts, field: string, text: string, limit: TextL
   const lost = lostNames(texts, text, cutText(texts, field, text, half));
   const names = cutText(texts, field, ` ${lost.join(', ')}`, half);
   return cutText(texts, field, text, { max: max - size(names), size }) + names;
-}
-
-/** Characters of a text that are searched for the names of its alerts. */
-const SEARCHED_MAX = 256 * 1024;
-
-/** The alert names that are in a text and not in what is left of it. */
-export function lostNames({ alerts }: Texts, text: string, cut: string): readonly string[] {
-  const whole = text.slice(0, SEARCHED_MAX);
-  return alertNames(alerts).filter((name) => !cut.includes(name) && whole.includes(name));
 }

@@ -71,10 +71,14 @@ export function cutAsAlertmanager(
   limit: TextLimit,
 ): string {
   const cut = cutText(texts, field, text, limit);
-  if (cut === text) return text;
+  if (cut === text || lostNames(texts, text, cut).length === 0) return cut;
+  return cutMessage(texts, field, text, limit);
+}
+
+/** The alert names that are in a text and not in what is left of it. */
+export function lostNames({ alerts }: Texts, text: string, cut: string): readonly string[] {
   const isInText = (name: string): boolean => text.length > SEARCHED_MAX || text.includes(name);
-  const losesName = alertNames(texts.alerts).some((name) => !cut.includes(name) && isInText(name));
-  return losesName ? cutMessage(texts, field, text, limit) : cut;
+  return alertNames(alerts).filter((name) => !cut.includes(name) && isInText(name));
 }
 
 /** A longer text is not searched for the names of its alerts, and counts as having them all. */

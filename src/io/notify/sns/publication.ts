@@ -7,10 +7,10 @@
 
 import { createHash } from 'node:crypto';
 import type { Delivery } from '../../ports.ts';
-import { cutTitle, lostNames, onOneLine, unlessBlank } from '../fitted-fields.ts';
+import { cutTitle, onOneLine, unlessBlank } from '../fitted-fields.ts';
 import { incidentKey, markedText } from '../incident.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
-import { cutMessage, cutText, fits, inBytes } from '../text-limits.ts';
+import { cutMessage, cutText, fits, inBytes, lostNames } from '../text-limits.ts';
 import type { SnsSettings } from './schema.ts';
 
 /** Bytes of a message with its attributes. */

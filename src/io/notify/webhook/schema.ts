@@ -67,7 +67,6 @@ export const webhookSchema: IntegrationSchema<WebhookSettings> = {
   plainKeys: ['url_file'],
   item: file.transform((given) => ({
     sendResolved: given.send_resolved,
-    warnings: [],
     settings: (global) =>
       good({
         ...(given.url === undefined ? { url_file: given.url_file ?? '' } : { url: given.url }),
