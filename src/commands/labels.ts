@@ -133,7 +133,7 @@ export const labelsSchema: Schema<Labels> = {
 
 /**
  * Annotations are stored as labels are, and those with an empty value are kept. A build that folds by
- * version 1 alone cannot read them: see `readsEmptyAnnotations`.
+ * version 1 alone cannot read them: see the rule `emptyAnnotations`.
  */
 export const annotationsSchema: Schema<Labels> = {
   encode: (value, where) => checkedLabels(value, where, true),

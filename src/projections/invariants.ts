@@ -31,7 +31,7 @@ import { LIMITS } from '../commands/limits.ts';
 import { deferredCount, limitReached } from './series/deferrals.ts';
 import { NOT_OURS } from './notifications/imported.ts';
 import { rowAt, rowsOf } from './store/pages.ts';
-import { defersAlerts } from './reducers.ts';
+import { hasRule } from './rules.ts';
 import type { Group, Notification, State } from './state.ts';
 import { entries, get, type Table } from './store/table.ts';
 import { namesOf } from './tables.ts';
@@ -295,7 +295,7 @@ export function checkDeferred(state: State): void {
   hold(11, indexed.join() === series.join(), 'the index has other series than the breaches');
   hold(11, count === deferredCount(state), `${count} are counted as ${deferredCount(state)}`);
   hold(11, count === 0 || limitReached(state) !== null, `${count} are deferred, and there is room`);
-  if (!defersAlerts(state)) return;
+  if (!hasRule(state, 'deferrals')) return;
   const { checkAlerts: counted } = state.facts;
   const ofChecks = [...entries(state.alerts)].filter(([, { origin }]) => origin !== null).length;
   hold(11, ofChecks === counted, `${ofChecks} alerts of checks are counted as ${counted}`);

@@ -22,6 +22,7 @@ import { finished, type Steps } from './store/steps.ts';
 import { existing } from './store/table.ts';
 import { nextTimer } from './store/timers.ts';
 import { notificationId } from './transaction.ts';
+import { hasRule } from './rules.ts';
 
 /**
  * Due groups that are searched at once: with many alerts a turn of a node decides fewer, and
@@ -145,6 +146,6 @@ export function nextWakeAt(
 
 /** Whether an entry is due only to record that the node listens. */
 export function owesSignOfLife(state: State, now: number, appliedAt: number): boolean {
-  if (state.reducers.version < 2 || now - appliedAt < SIGN_OF_LIFE_MS) return false;
+  if (!hasRule(state, 'gaps') || now - appliedAt < SIGN_OF_LIFE_MS) return false;
   return hasPending(state.breaches);
 }

@@ -22,7 +22,8 @@ import { attempt, notificationDue, outcome } from './notifications/notifications
 import { IdSet } from './store/id-set.ts';
 import { NameIndex } from './store/name-index.ts';
 import { rowsOf } from './store/pages.ts';
-import { limitsDeadlines, setReducers, THIS_BUILD, type Build } from './reducers.ts';
+import { setReducers, THIS_BUILD, type Build } from './reducers.ts';
+import { hasRule } from './rules.ts';
 import { beginRequest } from './cluster/requests.ts';
 import { importedDue, importNotified, shortenImported } from './notifications/imported.ts';
 import { forgetSeries } from './series/series-forgetting.ts';
@@ -165,7 +166,7 @@ const DEADLINES_PER_ENTRY = 32_768;
  */
 function* fireTimers(tx: Transaction): Steps<void> {
   if (!hasDue(tx.base.foldTimers, tx.at)) return;
-  const enough = limitsDeadlines(tx) ? DEADLINES_PER_ENTRY : Infinity;
+  const enough = hasRule(tx, 'deadlineLimit') ? DEADLINES_PER_ENTRY : Infinity;
   for (const { key, at } of yield* allDue(tx.base.foldTimers, tx.at, enough)) {
     yield* tx.pauseAmong('foldTimers');
     tx.clearTimer('foldTimers', key, at);

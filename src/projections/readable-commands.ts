@@ -4,49 +4,20 @@
  */
 
 import type { Command } from '../commands/command.ts';
-import {
-  appliesRouteLabels,
-  appliesTemplates,
-  defersAlerts,
-  keepsImportedTimes,
-  limitsState,
-  readsImported,
-  readsReceipts,
-  recordsActors,
-  recordsLosses,
-} from './reducers.ts';
+import { RULES, type RuleDefinition } from './rules.ts';
 import type { State } from './state.ts';
 
-type Folding = Pick<State, 'reducers'>;
-
-/** Commands and fields that builds before a reducer version cannot read. */
-interface Novelty {
-  /** Whether every member can read it. */
-  readonly isRead: (state: Folding) => boolean;
-  /** Fields of commands that carry it, or a kind of command. */
-  readonly fields: readonly string[];
-  readonly kind?: Command['kind'];
-}
-
-const NOVELTIES: readonly Novelty[] = [
-  { isRead: recordsActors, fields: ['actor'], kind: 'admin' },
-  { isRead: readsReceipts, fields: ['retryAfterMs', 'receipt'] },
-  { isRead: appliesTemplates, fields: ['templates'] },
-  { isRead: readsImported, fields: [], kind: 'imported' },
-  { isRead: limitsState, fields: ['limits', 'generation'], kind: 'forgetSeries' },
-  { isRead: recordsLosses, fields: [], kind: 'lost' },
-  { isRead: defersAlerts, fields: [], kind: 'room' },
-  { isRead: appliesRouteLabels, fields: ['routeLabels'] },
-  { isRead: keepsImportedTimes, fields: ['updatedAt'] },
-];
+const DEFINITIONS: readonly RuleDefinition[] = Object.values(RULES);
 
 /** The commands without what a member may not be able to read. */
-export function readableCommands(state: Folding, commands: readonly Command[]): readonly Command[] {
-  return NOVELTIES.reduce<readonly Command[]>((readable, novelty) => {
-    const { fields, isRead, kind } = novelty;
+export function readableCommands(
+  { reducers }: Pick<State, 'reducers'>,
+  commands: readonly Command[],
+): readonly Command[] {
+  return DEFINITIONS.reduce((readable, { fields = [], kind, since }) => {
     const isIn = (command: Command): boolean =>
       command.kind === kind || fields.some((field) => field in command);
-    if (isRead(state) || !readable.some(isIn)) return readable;
+    if (reducers.version >= since || !readable.some(isIn)) return readable;
     return readable.flatMap((command) => (command.kind === kind ? [] : [without(command, fields)]));
   }, commands);
 }

@@ -26,7 +26,7 @@ import { decide } from '../../src/projections/decide.ts';
 import { finished } from '../../src/projections/store/steps.ts';
 import { INITIAL_STATE } from '../../src/projections/initial.ts';
 import { readableCommands } from '../../src/projections/readable-commands.ts';
-import { recordsActors } from '../../src/projections/reducers.ts';
+import { hasRule } from '../../src/projections/rules.ts';
 import { Projection } from '../../src/projections/projection.ts';
 import type { Transition } from '../../src/projections/transitions.ts';
 import { seriesGenerationOf } from '../../src/projections/series/series-ids.ts';
@@ -162,7 +162,7 @@ export class InstantNode implements NodeHandle {
   }
 
   record(request: Omit<Admin, 'kind'>): void {
-    if (recordsActors(this.view().state)) this.fold([{ kind: 'admin', ...request }]);
+    if (hasRule(this.view().state, 'actors')) this.fold([{ kind: 'admin', ...request }]);
   }
 
   acceptClock(): number {

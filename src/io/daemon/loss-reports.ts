@@ -6,7 +6,7 @@
  * member runs a build that cannot read it.
  */
 
-import { recordsLosses } from '../../projections/reducers.ts';
+import { hasRule } from '../../projections/rules.ts';
 import type { Clock, NodeHandle } from '../ports.ts';
 
 const REPORT_EVERY_MS = 60_000;
@@ -33,7 +33,7 @@ export function reportLosses(
     const losses = Object.entries(now)
       .map(([reason, count]) => ({ reason, count: count - (reported[reason] ?? 0) }))
       .filter(({ count }) => count > 0);
-    const isRead = recordsLosses(node.view().state);
+    const isRead = hasRule(node.view().state, 'losses');
     if (losses.length > 0 && isRead) {
       const withinMs = Math.round(nowMs - sinceMs);
       const proposed = await node.propose([{ kind: 'lost', node: name, withinMs, losses }]);

@@ -6,7 +6,8 @@
 import type { Command } from '../../commands/command.ts';
 import { sendLimits } from '../../projections/next-commands.ts';
 import { readableCommands } from '../../projections/readable-commands.ts';
-import { limitsState, THIS_BUILD } from '../../projections/reducers.ts';
+import { THIS_BUILD } from '../../projections/reducers.ts';
+import { hasRule } from '../../projections/rules.ts';
 import type { State } from '../../projections/state.ts';
 import type { NodeId } from '../../raft/types.ts';
 import type { Proposed } from '../ports.ts';
@@ -314,7 +315,7 @@ export function makeParts(
     framesLevel: (node) => transport.framesLevel(node),
     send: sendControl,
     transfer: (to) => leadership.transfer(to),
-    reportsHeap: () => limitsState(machine.state),
+    reportsHeap: () => hasRule(machine.state, 'stateLimits'),
   });
   const health = new MemberHealth(options.tickMs, {
     clock,

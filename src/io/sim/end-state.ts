@@ -9,6 +9,7 @@ import type { Digest } from '../../log/disk.ts';
 import { checkState } from '../../projections/invariants.ts';
 import { pagesOf, storedPage } from '../../projections/store/snapshot-pages.ts';
 import type { State } from '../../projections/state.ts';
+import { hasRule } from '../../projections/rules.ts';
 import { buildAt } from './builds.ts';
 import { LawBroken } from './checker.ts';
 import type { SimulatedCluster } from './cluster.ts';
@@ -65,7 +66,7 @@ export function expectSwitched(cluster: SimulatedCluster): void {
 /** A member whose log time is far from the real simulated time, and by how much; null for none. */
 export function wrongLogTime(cluster: SimulatedCluster): string | null {
   for (const { name, process } of cluster.hosts.values()) {
-    if (process === null || process.node.view().state.reducers.version < 2) continue;
+    if (process === null || !hasRule(process.node.view().state, 'clockOffsets')) continue;
     const aheadMs = process.node.time().at - cluster.wallMs();
     if (Math.abs(aheadMs) <= LOG_TIME_MS_MAX) continue;
     return `${name}: ${aheadMs} ms ahead`;

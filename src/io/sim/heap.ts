@@ -1,6 +1,6 @@
 /** The heaps of a simulated cluster. */
 
-import { defersAlerts } from '../../projections/reducers.ts';
+import { hasRule } from '../../projections/rules.ts';
 import { buildAt } from './builds.ts';
 
 export interface SimulatedHeap {
@@ -16,5 +16,5 @@ const TIGHT: SimulatedHeap = {
 
 /** The heaps in a random run. Clusters that cannot defer alerts have none, so that their known seeds give the same runs. */
 export function heapFor(founder: number): SimulatedHeap | undefined {
-  return defersAlerts({ reducers: { version: buildAt(founder).reducersMax } }) ? TIGHT : undefined;
+  return hasRule(buildAt(founder).reducersMax, 'deferrals') ? TIGHT : undefined;
 }

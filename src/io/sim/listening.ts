@@ -9,6 +9,7 @@
 import { labelValue } from '../../commands/labels.ts';
 import type { AppliedEntry } from '../ports.ts';
 import { LawBroken } from './checker.ts';
+import { hasRule } from '../../projections/rules.ts';
 
 /** A gap of up to a second counts as a change of leaders, and a breach may have one or two. */
 const UNCOUNTED_MS = 2_500;
@@ -80,7 +81,7 @@ export class Listening {
   #fires(key: string): void {
     const pending = this.#pending.get(key);
     this.#pending.delete(key);
-    if (pending === undefined || this.#version < 2) return;
+    if (pending === undefined || !hasRule(this.#version, 'gaps')) return;
     let listenedMs = 0;
     for (const { from, until } of this.#spans) {
       listenedMs += Math.max(0, until - Math.max(from, pending.since));
@@ -94,7 +95,7 @@ export class Listening {
 
   /** An entry may be folded long after it was stamped, and never before. */
   #stamped(index: number, at: number, wallMs: number): void {
-    if (this.#version < 2 || at <= wallMs + STAMPED_MS_MAX) return;
+    if (!hasRule(this.#version, 'clockOffsets') || at <= wallMs + STAMPED_MS_MAX) return;
     throw new LawBroken(
       'no leap of a clock is in the log',
       `${index} is of ${at - wallMs} ms ahead`,

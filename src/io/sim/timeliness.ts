@@ -3,7 +3,7 @@
 import type { Batch } from '../../commands/command.ts';
 import { hasMissedTick } from '../../projections/alerts/missed-ticks.ts';
 import { rowAt } from '../../projections/store/pages.ts';
-import { catchesUpTicks, tracksValues } from '../../projections/reducers.ts';
+import { hasRule } from '../../projections/rules.ts';
 import type { State } from '../../projections/state.ts';
 import { get } from '../../projections/store/table.ts';
 import { valueOfBreach } from '../../projections/series/values.ts';
@@ -16,8 +16,8 @@ type Count = (condition: string) => void;
 export function expectTimely({ process }: Host, batch: Batch, count: Count): void {
   const state = process?.node.view().state;
   if (state === undefined || batch.commands.some(({ kind }) => kind === 'reducers')) return;
-  if (catchesUpTicks(state)) expectCaughtUp(state, batch, count);
-  if (tracksValues(state)) expectNewestValues(state, batch, count);
+  if (hasRule(state, 'missedTicks')) expectCaughtUp(state, batch, count);
+  if (hasRule(state, 'newestValues')) expectNewestValues(state, batch, count);
 }
 
 function expectCaughtUp(state: State, { at, commands }: Batch, count: Count): void {

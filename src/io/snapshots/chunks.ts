@@ -16,10 +16,10 @@ import {
 } from '../../projections/store/snapshot-pages.ts';
 import type { State } from '../../projections/state.ts';
 import type { Steps } from '../../projections/store/steps.ts';
+import { hasRule } from '../../projections/rules.ts';
 import type { Manifest } from '../snapshot-ports.ts';
 import { CHUNK_KEYS, chunkKey, MANIFEST_KEYS, sha256Hex, type Chunk } from './format.ts';
 import {
-  allowsParts,
   encodePartCount,
   hashInSteps,
   hashOfPartKey,
@@ -212,7 +212,7 @@ export class StoredChunks {
       onWritten([...batch.keys()]);
     };
     const storedOf = (hash: string, bytes: Uint8Array): Promise<Uint8Array> | Uint8Array => {
-      const isLarge = bytes.length > WHOLE_BYTES_MAX && allowsParts(reducerVersion);
+      const isLarge = bytes.length > WHOLE_BYTES_MAX && hasRule(reducerVersion, 'chunkParts');
       return isLarge ? this.#writeParts(hash, bytes, slices) : bytes;
     };
     return new Batches({ put, storedOf, slices }, this.#batchBytesMax);

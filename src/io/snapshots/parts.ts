@@ -20,14 +20,6 @@ export const PART_KEYS = { gt: 'part/', lt: 'part0' } as const;
 /** No msgpack value begins with this byte. */
 const NEVER_USED = 0xc1;
 
-/**
- * Whether chunks of a snapshot may be stored in parts. Builds that cannot read parts refuse version 6 of the fold
- * anyway, so the way back to one of them stays as it is.
- */
-export function allowsParts(reducerVersion: number): boolean {
-  return reducerVersion >= 6;
-}
-
 export function partKey(chunkHash: string, place: number): string {
   return `${PART_KEYS.gt}${chunkHash}/${place}`;
 }

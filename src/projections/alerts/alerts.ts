@@ -27,13 +27,14 @@ import type { Steps } from '../store/steps.ts';
 import { integrationOfSeries } from '../tables/failures.ts';
 import type { Transaction } from '../transaction.ts';
 import type { AlertLimit, ResolvedCause, Transition } from '../transitions.ts';
+import { hasRule } from '../rules.ts';
 
 /** How long a resolved alert is kept after no group needs it any more. */
 export const RESOLVED_KEEP_MS = 15 * 60_000;
 
 /** Folds pushed alerts. */
 export function* pushAlerts(tx: Transaction, command: PushAlerts): Steps<void> {
-  const clock = byClientClock(tx.reducers.version < 2 ? 0 : command.offsetMs);
+  const clock = byClientClock(hasRule(tx, 'clockOffsets') ? command.offsetMs : 0);
   const perStep = alertsPerStep(tx);
   for (const [i, alert] of command.alerts.entries()) {
     if (i > 0 && i % perStep === 0) yield;
@@ -261,7 +262,7 @@ export function alertDue(tx: Transaction, key: string): void {
     resolve(tx, key, { ...alert, endsAt, resolved: true, updatedAt: tx.at }, 'expired');
   } else if (!alert.resolved && expiresAt > logTimeOf(alert.endsAt, alert)) {
     // The gaps so far are compensated; the next one counts from here.
-    const updatedAt = tx.reducers.version < 2 ? alert.updatedAt : tx.at;
+    const updatedAt = hasRule(tx, 'gaps') ? tx.at : alert.updatedAt;
     const endsAt = clientTimeOf(expiresAt, alert);
     tx.put('alerts', key, withWakeUp(tx, key, { ...alert, endsAt, updatedAt }));
   } else if (alert.resolved && alert.groups.length === 0 && isOld(alert, tx.at)) {

@@ -16,7 +16,7 @@ import {
   replaceNotification,
   type NotificationContent,
 } from '../notifications/notifications.ts';
-import { allowsLateDecisions, endsAllRows } from '../reducers.ts';
+import { hasRule } from '../rules.ts';
 import { configOf, integrationsOf, routeOfGroup, routingOf } from '../match/routing.ts';
 import type { Alert, Group, NotifiedAlert, LastNotified } from '../state.ts';
 import type { Steps } from '../store/steps.ts';
@@ -41,7 +41,7 @@ export function* flush(tx: Transaction, command: Flush): Steps<void> {
     tx.note({ kind: 'ignored', command: 'flush', subject: key, why });
     return;
   }
-  if (allowsLateDecisions(tx) && isForOtherIntegrations(tx, group, command)) {
+  if (hasRule(tx, 'overtaking') && isForOtherIntegrations(tx, group, command)) {
     const why = `a reload has changed the integrations of its group: ${key}`;
     tx.note({ kind: 'ignored', command: 'flush', subject: key, why });
     return;
@@ -68,7 +68,7 @@ export function* flush(tx: Transaction, command: Flush): Steps<void> {
   }
   // An attempt may have ended since the decision, which has decided nothing for that integration.
   const isStillSending =
-    Object.keys(owed).length > 0 || (keeps.size > 0 && allowsLateDecisions(tx));
+    Object.keys(owed).length > 0 || (keeps.size > 0 && hasRule(tx, 'overtaking'));
   const told: Record<string, LastNotified> = { ...group.told };
   const content = yield* contentOf(tx, group, command);
   const { groupIntervalMs, repeatIntervalMs } = routeOfGroup(tx, group).route;
@@ -123,7 +123,7 @@ export function* flush(tx: Transaction, command: Flush): Steps<void> {
   };
   tx.put('groups', key, flushed);
   if (Object.keys(owed).length === 0) yield* removeResolved(tx, key, flushed);
-  else if (endsAllRows(tx)) yield* dropOverdue(tx, command, flushed);
+  else if (hasRule(tx, 'rowExpiry')) yield* dropOverdue(tx, command, flushed);
   // The attempt may have ended since the decision was made.
   if (keeps.size > 0) catchUp(tx, key);
 }
@@ -194,7 +194,7 @@ function* resolvedMembers(tx: Transaction, command: Flush): Steps<readonly strin
     const alert = tx.get('alerts', fingerprint);
     if (alert?.resolved !== true) continue;
     // It may have left since the decision was made.
-    if (alert.groups.includes(key) || !allowsLateDecisions(tx)) members.push(fingerprint);
+    if (alert.groups.includes(key) || !hasRule(tx, 'overtaking')) members.push(fingerprint);
   }
   return members;
 }
@@ -225,7 +225,7 @@ function* contentOf(
     const isResolved = alert.resolved && ended.has(fingerprint);
     alerts.push(notifiedAlert(fingerprint, alert, isResolved, valueIn(tx, alert)));
     // It has fired since the decision. The receiver is notified of that, so it must be notified of the next end.
-    if (!alert.resolved && allowsLateDecisions(tx) && ended.delete(fingerprint))
+    if (!alert.resolved && hasRule(tx, 'overtaking') && ended.delete(fingerprint))
       firingAgain.push(fingerprint);
   }
   return {

@@ -13,7 +13,7 @@ import { logTimeOf } from '../client-time.ts';
 import { withUncertain, uncertainWithout } from '../notifications/uncertain-deliveries.ts';
 import { isEmpty } from '../store/pages.ts';
 import { forgetImported, wasNotifiedBefore, withImported } from '../notifications/imported.ts';
-import { allowsLateDecisions, catchesUpTicks } from '../reducers.ts';
+import { hasRule } from '../rules.ts';
 import {
   configOf,
   groupOf,
@@ -141,7 +141,7 @@ function newerOwed(
   id: string,
 ): string | undefined {
   const owed = group.owed[integration];
-  return owed !== id && allowsLateDecisions(tx) ? owed : undefined;
+  return owed !== id && hasRule(tx, 'overtaking') ? owed : undefined;
 }
 
 /** The group as it is when nothing that an integration received is uncertain. */
@@ -192,7 +192,7 @@ function* settle(
   const settled = { ...group, owed };
   tx.put('groups', key, settled);
   if (Object.keys(owed).length > 0) return;
-  const isUnknown = catchesUpTicks(tx) && settled.leaving.length === 0;
+  const isUnknown = hasRule(tx, 'missedTicks') && settled.leaving.length === 0;
   const leaving = isUnknown ? yield* endsNotifiedToAll(tx, settled, integration) : [];
   yield* removeResolved(tx, key, leaving.length === 0 ? settled : { ...settled, leaving });
 }

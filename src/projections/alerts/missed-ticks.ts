@@ -7,7 +7,7 @@
  * `group_interval` after the late decision.
  */
 
-import { catchesUpTicks } from '../reducers.ts';
+import { hasRule } from '../rules.ts';
 import type { Group } from '../state.ts';
 import type { Transaction } from '../transaction.ts';
 
@@ -27,7 +27,7 @@ export function isDecidedNext(group: Group, integration: string): boolean {
 
 /** Makes a decision due if an integration has missed a tick and its attempt has ended. */
 export function catchUp(tx: Transaction, key: string): void {
-  const group = catchesUpTicks(tx) ? tx.get('groups', key) : undefined;
+  const group = hasRule(tx, 'missedTicks') ? tx.get('groups', key) : undefined;
   // After a reload the first tick of the group is still to come.
   if (group === undefined || group.last === null || !group.flushed) return;
   const { last, nextFlush, owed } = group;

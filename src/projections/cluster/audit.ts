@@ -11,7 +11,7 @@ import { actorOf, type Actor } from '../../commands/actor.ts';
 import { auditText, type Admin } from '../../commands/admin.ts';
 import { LIMITS } from '../../commands/limits.ts';
 import { rowAt } from '../store/pages.ts';
-import { recordsActors } from '../reducers.ts';
+import { hasRule } from '../rules.ts';
 import type { AuditEvent, Facts, State } from '../state.ts';
 import type { Transaction } from '../transaction.ts';
 
@@ -23,7 +23,7 @@ interface Audited extends Pick<AuditEvent, 'action' | 'subject'> {
 
 /** Records that a command took effect. */
 export function audit(tx: Transaction, event: Audited): void {
-  if (!recordsActors(tx)) return;
+  if (!hasRule(tx, 'actors')) return;
   const { action, actor, createdBy, detail = '', subject } = event;
   const number = newestAudited(tx.facts) + 1;
   tx.facts = { ...tx.facts, audited: number };

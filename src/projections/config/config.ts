@@ -11,7 +11,7 @@ import { resolveCheck } from '../alerts/alerts.ts';
 import { audit } from '../cluster/audit.ts';
 import { checkKey, checksOf, recompileChecks, type Checks } from '../match/checks.ts';
 import { forgetFailures } from '../notifications/failures.ts';
-import { keepsMissingTimers, limitsState } from '../reducers.ts';
+import { hasRule } from '../rules.ts';
 import { regroup } from '../alerts/regroup.ts';
 import { routingInSteps } from '../match/routing.ts';
 import { dropBreach, intern, MISSING_TIMER, watch, watchers } from '../series/series.ts';
@@ -22,7 +22,7 @@ import type { Transaction } from '../transaction.ts';
 /** Folds a configuration that was applied, in steps: it may concern every series and every alert. */
 export function* applyConfig(tx: Transaction, command: ApplyConfig): Steps<void> {
   const before = checksOf(tx.config, tx.facts);
-  tx.facts = yield* withCheckIds(tx.facts, command.config.checks, limitsState(tx));
+  tx.facts = yield* withCheckIds(tx.facts, command.config.checks, hasRule(tx, 'stateLimits'));
   const { actor, origin, source, externalUrl, config, limits, routeLabels, templates } = command;
   audit(tx, { action: 'applyConfig', subject: origin, actor });
   tx.note({ kind: 'config', origin, config, actor: actor ?? null });
@@ -86,7 +86,7 @@ export function setsMissingTimers(
   before: readonly Check[],
   after: readonly Check[],
 ): boolean {
-  return !keepsMissingTimers(state) || missingOf(before) !== missingOf(after);
+  return !hasRule(state, 'stableMissingTimers') || missingOf(before) !== missingOf(after);
 }
 
 /** All that the timers of `missing` checks depend on. */

@@ -9,7 +9,7 @@
 import { integrationKey, type Config } from '../../commands/config.ts';
 import type { Outcome } from '../../commands/delivery.ts';
 import { checksOf, checksOfSeries } from '../match/checks.ts';
-import { tracksFailures } from '../reducers.ts';
+import { hasRule } from '../rules.ts';
 import { integrationsOf, routingOf } from '../match/routing.ts';
 import { observeOwn } from '../series/series.ts';
 import type { Failure, Notification, State } from '../state.ts';
@@ -24,7 +24,7 @@ export function noteAttempt(
   { integration, receiver, lastResult }: Notification,
   { result, retryAfterMs = 0 }: Outcome,
 ): void {
-  if (!tracksFailures(tx)) return;
+  if (!hasRule(tx, 'failures')) return;
   const before = tx.get('failures', integration);
   if (result === 'delivered') {
     if (before !== undefined) recovered(tx, integration, before);

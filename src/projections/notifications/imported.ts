@@ -8,7 +8,7 @@
 
 import type { Imported } from '../../commands/imported.ts';
 import { labelHash } from './label-hash.ts';
-import { endsAllRows } from '../reducers.ts';
+import { hasRule } from '../rules.ts';
 import { groupKeyOf, routingOf } from '../match/routing.ts';
 import type { Alert, Group, LastNotified } from '../state.ts';
 import type { Steps } from '../store/steps.ts';
@@ -23,7 +23,7 @@ export const IMPORTED_KEEP_MS = 120 * 3_600_000;
 /** Folds the imported notifications of one group. Repeating an import changes nothing. */
 export function importNotified(tx: Transaction, command: Imported): void {
   const { group, receiver } = command;
-  const latest = endsAllRows(tx) ? tx.at + IMPORTED_KEEP_MS : Infinity;
+  const latest = hasRule(tx, 'rowExpiry') ? tx.at + IMPORTED_KEEP_MS : Infinity;
   const expiresAt = Math.min(command.expiresAt, latest);
   if (expiresAt <= tx.at) return;
   const key = importedKey(receiver, group);
@@ -66,7 +66,7 @@ function applyToWaiting(tx: Transaction, { group: text, receiver }: Imported): v
 
 /** Called after a switch of the reducer version: rows of earlier versions may expire at any time. */
 export function* shortenImported(tx: Transaction): Steps<void> {
-  if (!endsAllRows(tx)) return;
+  if (!hasRule(tx, 'rowExpiry')) return;
   const expiresAt = tx.at + IMPORTED_KEEP_MS;
   for (const [key, row] of tx.entries('imported')) {
     yield;

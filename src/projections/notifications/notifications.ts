@@ -18,13 +18,7 @@ import { reusableKey, repeatsContent } from './uncertain-deliveries.ts';
 import { markUncertain, markFailed, markNotified } from '../alerts/groups.ts';
 import { noteAttempt } from './failures.ts';
 import { catchUp, hasMissedTick } from '../alerts/missed-ticks.ts';
-import {
-  endsAllRows,
-  limitsState,
-  recordsAttempts,
-  retriesAsAlertmanager,
-  tracksFailures,
-} from '../reducers.ts';
+import { hasRule } from '../rules.ts';
 import { configOf, integrationsOf, routeOfGroup, routingOf } from '../match/routing.ts';
 import type {
   UncertainDelivery,
@@ -136,7 +130,7 @@ function inheritedUnreadable(
   content: NotificationContent,
   { doubt, repeatIntervalMs }: Before,
 ): { readonly copies: number; readonly nextAt: number } | null {
-  if (doubt === undefined || tx.reducers.version < 2) return null;
+  if (doubt === undefined || !hasRule(tx, 'unreadableAnswers')) return null;
   const row = tx.get('notifications', doubt.notification);
   if (row?.unreadable === undefined) return null;
   if (!repeatsContent(row, content, configOf(tx).at)) return null;
@@ -184,8 +178,8 @@ function* endAttempt(
   row: Notification,
   command: Outcome,
 ): Steps<void> {
-  const isUnreadable = tx.reducers.version >= 2 && command.status === UNREADABLE_STATUS;
-  const isOwnFault = tracksFailures(tx) && command.status === OWN_FAULT_STATUS;
+  const isUnreadable = hasRule(tx, 'unreadableAnswers') && command.status === UNREADABLE_STATUS;
+  const isOwnFault = hasRule(tx, 'failures') && command.status === OWN_FAULT_STATUS;
   const hasStatus = command.status !== 0 && !isUnreadable && !isOwnFault;
   const status = hasStatus ? ` ${command.status}` : '';
   const lastResult = `${command.result}${status}${command.detail === '' ? '' : `: ${command.detail}`}`;
@@ -233,7 +227,7 @@ function withAttempt(
   { tookMs }: Outcome,
   lastResult: string,
 ): Pick<Notification, 'attempts'> {
-  if (!recordsAttempts(tx)) return {};
+  if (!hasRule(tx, 'attempts')) return {};
   const result = lastResult.slice(0, RESULT_MAX).toWellFormed();
   const ended = { startedAt, tookMs, node, result };
   return { attempts: [...attempts.slice(1 - ATTEMPTS_KEPT), ended] };
@@ -278,7 +272,7 @@ export function notificationsKnownSince({ facts, notifications }: State, now: nu
 export function notificationDue(tx: Transaction, id: string): void {
   const row = tx.get('notifications', id);
   if (row === undefined || row.status === 'owed' || row.status === 'trying') return;
-  const group = endsAllRows(tx) ? tx.get('groups', row.group) : undefined;
+  const group = hasRule(tx, 'rowExpiry') ? tx.get('groups', row.group) : undefined;
   if (group?.doubts?.[row.integration]?.notification !== id) {
     tx.remove('notifications', id);
     return;
@@ -350,11 +344,12 @@ function finish(
   ended: Ended,
 ): void {
   const { size } = tx.base.notifications;
-  const isStorm = limitsState(tx) && size > NOTIFICATIONS_KEPT;
+  const isStorm = hasRule(tx, 'stateLimits') && size > NOTIFICATIONS_KEPT;
   const isLarge =
-    endsAllRows(tx) && (row.firing.length + row.resolved.length) * size > NAMED_ALERTS_KEPT;
+    hasRule(tx, 'rowExpiry') &&
+    (row.firing.length + row.resolved.length) * size > NAMED_ALERTS_KEPT;
   const keepMs = isStorm || isLarge ? FINAL_KEEP_IN_STORM_MS : FINAL_KEEP_MS;
-  if ((isStorm || isLarge) && endsAllRows(tx) && tx.facts.keptBrieflyAt !== tx.at) {
+  if ((isStorm || isLarge) && hasRule(tx, 'rowExpiry') && tx.facts.keptBrieflyAt !== tx.at) {
     tx.facts = withFields(tx.facts, { keptBrieflyAt: tx.at });
   }
   const final: Notification = { ...row, status, alerts: [], wakeAt: tx.at + keepMs };
@@ -366,7 +361,7 @@ function finish(
 /** The rest of the back-off of a running attempt that has failed. As in Alertmanager, it counts from the start. */
 function pauseAfter(tx: Transaction, id: string, row: Notification): number {
   const pauseMs = backoffMs(tx, id, row.tries);
-  if (!retriesAsAlertmanager(tx)) return pauseMs;
+  if (!hasRule(tx, 'quickRetries')) return pauseMs;
   const group = tx.get('groups', row.group);
   // The missed tick is decided now, and replaces this notification unless another attempt has begun.
   if (group !== undefined && hasMissedTick(group, row.integration)) return pauseMs;
@@ -379,12 +374,12 @@ function pauseAfter(tx: Transaction, id: string, row: Notification): number {
  * together, and every node computes the same due time.
  */
 function backoffMs(tx: Transaction, id: string, tries: number): number {
-  const factor = retriesAsAlertmanager(tx) ? 1.5 : 2;
+  const factor = hasRule(tx, 'quickRetries') ? 1.5 : 2;
   let pauseMs = BACKOFF_FIRST_MS;
   for (let i = 1; i < tries && pauseMs < BACKOFF_LAST_MS; i++) {
     pauseMs = Math.min(BACKOFF_LAST_MS, pauseMs * factor);
   }
-  if (!tracksFailures(tx)) return pauseMs;
+  if (!hasRule(tx, 'failures')) return pauseMs;
   return Math.round(pauseMs * (1 - hashOf(`${id}/${tries}`) / HASHES / 2));
 }
 

@@ -5,7 +5,7 @@
  */
 
 import type { SetRoom } from '../../commands/room.ts';
-import { defersAlerts } from '../reducers.ts';
+import { hasRule } from '../rules.ts';
 import { stateLimitsOf } from '../state-limits.ts';
 import type { State } from '../state.ts';
 import type { Steps } from '../store/steps.ts';
@@ -25,7 +25,7 @@ export function rowsTaken(alerts: number, groups: number): number {
 
 /** Folds the figure of a leader. */
 export function setRoom(tx: Transaction, { rows }: SetRoom): void {
-  if (defersAlerts(tx)) {
+  if (hasRule(tx, 'deferrals')) {
     tx.facts = { ...tx.facts, room: rows };
   } else {
     const why = 'a member may not defer alerts';
@@ -53,7 +53,7 @@ function limitAt(
   groups: number,
   isNew: boolean,
 ): AlertLimit | null {
-  if (!defersAlerts(state)) return null;
+  if (!hasRule(state, 'deferrals')) return null;
   if (Math.max(isNew ? alerts : 0, groups) >= stateLimitsOf(state).maxAlerts) return 'max_alerts';
   return rowsTaken(alerts, groups) >= (state.facts.room ?? Infinity) ? 'memory' : null;
 }
@@ -66,7 +66,7 @@ export function countCheckAlert(tx: Transaction, change: 1 | -1): void {
 
 /** Called after a switch of the reducers: earlier versions did not count. */
 export function* countCheckAlerts(tx: Transaction): Steps<void> {
-  if (!defersAlerts(tx) || tx.facts.checkAlerts !== undefined) return;
+  if (!hasRule(tx, 'deferrals') || tx.facts.checkAlerts !== undefined) return;
   let checkAlerts = 0;
   for (const entry of tx.walk('alerts')) {
     yield;

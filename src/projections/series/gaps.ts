@@ -11,6 +11,7 @@ import type { Lead } from '../../commands/leadership.ts';
 import type { Breach, Facts, Gap, State } from '../state.ts';
 import type { Transaction } from '../transaction.ts';
 import type { LeaderBegan } from '../transitions.ts';
+import { hasRule } from '../rules.ts';
 
 /**
  * After a longer gap monitors and senders get their full time again. Inputs of a shorter one may
@@ -31,7 +32,7 @@ export function resumeListening(tx: Transaction, command: Lead): number {
   }
   tx.note(leaderBegan(command, tx.at));
   if (previousAt === 0) return 0;
-  if (tx.reducers.version < 2) return 0;
+  if (!hasRule(tx, 'gaps')) return 0;
   const { gaps = [] } = tx.facts;
   // Two successive leaders may record overlapping gaps; the first gap has none before it.
   const ms = tx.at - Math.max(previousAt, gaps.at(-1)?.until ?? 0);

@@ -10,7 +10,7 @@ import type { ForgetSeries } from '../../commands/series.ts';
 import { checksOf, checksOfSeries, type CompiledCheck } from '../match/checks.ts';
 import { countsFailures } from '../notifications/failures.ts';
 import { rowAt } from '../store/pages.ts';
-import { limitsState } from '../reducers.ts';
+import { hasRule } from '../rules.ts';
 import { freeSeriesIds } from './series-ids.ts';
 import { endBreach, unwatch, watchers } from './series.ts';
 import type { State } from '../state.ts';
@@ -18,7 +18,7 @@ import type { Transaction } from '../transaction.ts';
 
 /** Folds the removal of series without readings. */
 export function forgetSeries(tx: Transaction, { ids, knownUntil }: ForgetSeries): void {
-  if (!limitsState(tx)) {
+  if (!hasRule(tx, 'stateLimits')) {
     const subject = `${ids.length} series`;
     const why = 'a member may not forget series';
     tx.note({ kind: 'ignored', command: 'forgetSeries', subject, why });

@@ -20,7 +20,7 @@ import { countDeferred, limitReachedIn } from './deferrals.ts';
 import { firesAt, gapsSince } from './gaps.ts';
 import type { IdSet } from '../store/id-set.ts';
 import { rowsOf } from '../store/pages.ts';
-import { limitsState, tracksValues } from '../reducers.ts';
+import { hasRule } from '../rules.ts';
 import { alertsPerStep } from '../match/routing.ts';
 import {
   isFreedSince,
@@ -119,7 +119,7 @@ const REFUSED = -1;
 
 /** The ids of names in a command with readings, as far as the limit of series allows. */
 function* internAll(tx: Transaction, { names, source }: Observe): Steps<readonly number[]> {
-  const seriesMax = limitsState(tx) ? stateLimitsOf(tx).maxSeries : Infinity;
+  const seriesMax = hasRule(tx, 'stateLimits') ? stateLimitsOf(tx).maxSeries : Infinity;
   const ids: number[] = [];
   let refused = 0;
   let pauseAt = rowsVisited() + ROWS_PER_STEP;
@@ -216,7 +216,7 @@ function judge(
     // During a breach there was no timer, so it is set again for the next missing reading.
     if (condition.kind === 'missing') watchFrom(tx, id, compiled, watching);
   }
-  if (breaches === undefined || !tracksValues(tx)) return;
+  if (breaches === undefined || !hasRule(tx, 'newestValues')) return;
   // This comes last, because an alert that the reading resolves keeps the reading before it.
   const newest = tx.rowAt('values', id);
   if (newest === undefined ? isOtherValue : newest !== value) tx.setRow('values', id, value);

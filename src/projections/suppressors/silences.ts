@@ -9,7 +9,7 @@ import type { ExpireSilence, SetSilence } from '../../commands/silences.ts';
 import { matcherText, type Matcher } from '../../commands/matchers.ts';
 import { audit } from '../cluster/audit.ts';
 import { byClientClock, clientTimeOf, logTimeOf, postponeRow } from '../client-time.ts';
-import { keepsImportedTimes } from '../reducers.ts';
+import { hasRule } from '../rules.ts';
 import type { Silence, State } from '../state.ts';
 import type { Steps } from '../store/steps.ts';
 import { get } from '../store/table.ts';
@@ -36,9 +36,9 @@ export function setSilence(tx: Transaction, command: SetSilence): void {
     tx.note({ kind: 'ignored', command: 'silence', subject: command.id, why });
     return;
   }
-  const clock = byClientClock(tx.reducers.version < 2 ? 0 : command.offsetMs);
+  const clock = byClientClock(hasRule(tx, 'clockOffsets') ? command.offsetMs : 0);
   const now = clientTimeOf(tx.at, clock);
-  const importedAt = keepsImportedTimes(tx) ? command.updatedAt : undefined;
+  const importedAt = hasRule(tx, 'importedTimes') ? command.updatedAt : undefined;
   const silence: Silence = {
     ...clock,
     matchers: command.matchers,

@@ -9,7 +9,7 @@
 import { causeFrom } from '../../commands/causes.ts';
 import type { Flush, Muted } from '../../commands/decisions.ts';
 import { labelsText } from '../../commands/labels.ts';
-import { countsWithheld, countsWithheldNotifications } from '../reducers.ts';
+import { hasRule } from '../rules.ts';
 import { routeOfGroup } from '../match/routing.ts';
 import type { Group, Withheld, WithheldAlert } from '../state.ts';
 import type { Transaction } from '../transaction.ts';
@@ -31,7 +31,7 @@ export const NOTHING_WITHHELD: Withheld = {
 /** Counts what a decision about a group withheld because of silences; `group` is as it was before. */
 export function countWithheld(tx: Transaction, flush: Flush, group: Group): void {
   const { muted } = flush;
-  if (muted.length === 0 || !countsWithheld(tx)) return;
+  if (muted.length === 0 || !hasRule(tx, 'withheldCounts')) return;
   const before = bySilence(group.last?.muted ?? []);
   for (const [silence, fingerprints] of bySilence(muted)) {
     // The silence may have been removed since the decision.
@@ -41,7 +41,7 @@ export function countWithheld(tx: Transaction, flush: Flush, group: Group): void
     const counted = withMore(tx, row, fingerprints, known);
     // A count that began late would be too low.
     const isCounted = row.decisions === 0 || row.notifications !== undefined;
-    if (!isCounted || !countsWithheldNotifications(tx)) {
+    if (!isCounted || !hasRule(tx, 'withheldNotifications')) {
       tx.put('withheld', silence, counted);
       continue;
     }

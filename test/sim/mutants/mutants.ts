@@ -356,7 +356,7 @@ export const MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: 'src/io/node/proposals/admin-records.ts',
-        was: 'if (!recordsActors(state)) return null;',
+        was: "if (!hasRule(state, 'actors')) return null;",
         becomes: '',
       },
     ],

@@ -9,11 +9,7 @@ import type { ApplyConfig } from '../../../commands/config.ts';
 import { labelPairs, labelsFrom } from '../../../commands/labels.ts';
 import { encodeBatch } from '../../../log/codec.ts';
 import { without } from '../../../projections/readable-commands.ts';
-import {
-  appliesRouteLabels,
-  limitsState,
-  readsEmptyAnnotations,
-} from '../../../projections/reducers.ts';
+import { hasRule } from '../../../projections/rules.ts';
 import type { State } from '../../../projections/state.ts';
 import { readConfigFile } from '../../config/files/file.ts';
 import type { Environment } from '../../config/secrets-of-environment.ts';
@@ -46,7 +42,7 @@ export async function readConfiguration(options: ConfigurationOptions): Promise<
  */
 export function asReadBy(command: ApplyConfig, state: State): ApplyConfig {
   const readable = withNewFieldsFor(command, state);
-  if (state.config === null || readsEmptyAnnotations(state)) return readable;
+  if (state.config === null || hasRule(state, 'emptyAnnotations')) return readable;
   const checks = readable.config.checks.map((check) => {
     return { ...check, annotations: labelsFrom(labelPairs(check.annotations)) };
   });
@@ -62,8 +58,8 @@ const before4 = new WeakMap<ApplyConfig, ApplyConfig>();
 
 /** The same object for the same command, since the node asks for its hash with every tick. */
 function withNewFieldsFor(command: ApplyConfig, state: State): ApplyConfig {
-  if (state.config === null || appliesRouteLabels(state)) return command;
-  const [fields, plain] = limitsState(state) ? [SINCE_8, before8] : [SINCE_4, before4];
+  if (state.config === null || hasRule(state, 'routeLabels')) return command;
+  const [fields, plain] = hasRule(state, 'stateLimits') ? [SINCE_8, before8] : [SINCE_4, before4];
   if (fields.every((field) => command[field] === undefined)) return command;
   const known = plain.get(command) ?? without(command, fields);
   plain.set(command, known);

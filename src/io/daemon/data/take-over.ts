@@ -6,7 +6,7 @@
  */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { readsEmptyAnnotations, readsImported } from '../../../projections/reducers.ts';
+import { hasRule } from '../../../projections/rules.ts';
 import { finished } from '../../../projections/store/steps.ts';
 import { clientTime } from '../../http/modules.ts';
 import { proposeInTurn } from '../../http/proposals.ts';
@@ -35,11 +35,11 @@ export async function takeOver(
     logger.error('nothing taken over from Alertmanager', { error: stored.message });
     return;
   }
-  while (!readsImported(node.view().state)) await sleep(LOOK_MS, undefined, { signal });
+  while (!hasRule(node.view().state, 'imports')) await sleep(LOOK_MS, undefined, { signal });
   const { state } = node.view();
   const rules = {
     classicNames,
-    keepsEmptyAnnotations: readsEmptyAnnotations(state),
+    keepsEmptyAnnotations: hasRule(state, 'emptyAnnotations'),
     over: () => undefined,
     now: clientTime(node),
   };

@@ -8,7 +8,7 @@
 import { Hono, type Context } from 'hono';
 import { LIMITS } from '../../../commands/limits.ts';
 import type { Command } from '../../../commands/command.ts';
-import { readsEmptyAnnotations } from '../../../projections/reducers.ts';
+import { hasRule } from '../../../projections/rules.ts';
 import { EXPIRED_KEEP_MS, silenceStatus } from '../../../projections/suppressors/silences.ts';
 import { get } from '../../../projections/store/table.ts';
 import { jsonList, onlyMethods, problem, refused } from '../body/answers.ts';
@@ -144,7 +144,7 @@ async function postAlerts(
   const now = clientTime(node);
   const posted = new PostedAlerts({
     classicNames,
-    keepsEmptyAnnotations: readsEmptyAnnotations(view.state),
+    keepsEmptyAnnotations: hasRule(view.state, 'emptyAnnotations'),
     now,
     resolveTimeoutMs,
     over: (limit) => c.get('work').over(limit),
@@ -194,7 +194,7 @@ async function postSilence(
   if (!body.ok) return refusedBody(c, body);
   const now = clientTime(node);
   const view = node.view();
-  const keepsEmptyAnnotations = readsEmptyAnnotations(view.state);
+  const keepsEmptyAnnotations = hasRule(view.state, 'emptyAnnotations');
   const rules = {
     classicNames,
     keepsEmptyAnnotations,

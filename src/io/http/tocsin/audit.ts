@@ -2,7 +2,7 @@
 
 import type { Context } from 'hono';
 import { auditEvents, oldestAudited } from '../../../projections/cluster/audit.ts';
-import { recordsActors } from '../../../projections/reducers.ts';
+import { hasRule } from '../../../projections/rules.ts';
 import type { AuditEvent } from '../../../projections/state.ts';
 import type { AuditAnswer } from '../../api/administration.ts';
 import { problem } from '../body/answers.ts';
@@ -27,7 +27,7 @@ export function getAudit(c: Context<HttpEnv>, { node }: HttpModules): Response {
   const events = auditEvents(state, { before, limit });
   const last = events.at(-1)?.number ?? 0;
   const answer: AuditAnswer = {
-    recording: recordsActors(state),
+    recording: hasRule(state, 'actors'),
     events: events.map(eventJson),
     next: last > oldestAudited(state) ? last : null,
   };

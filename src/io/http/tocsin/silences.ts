@@ -7,7 +7,7 @@
 import type { Context, Hono } from 'hono';
 import type { Matcher } from '../../../commands/matchers.ts';
 import { matchesAll } from '../../../projections/match/matching.ts';
-import { countsWithheld } from '../../../projections/reducers.ts';
+import { hasRule } from '../../../projections/rules.ts';
 import { matchesOfSilences } from '../../../projections/suppressors/silence-matches.ts';
 import { silenceStatus } from '../../../projections/suppressors/silences.ts';
 import type { Alert, Silence, State } from '../../../projections/state.ts';
@@ -124,7 +124,7 @@ function listed(
   return {
     ...silenceJson(id, silence, now),
     matching: silenceStatus(silence, now) === 'expired' ? null : matching,
-    withheld: countsWithheld(state) ? withheld : null,
+    withheld: hasRule(state, 'withheldCounts') ? withheld : null,
   };
 }
 

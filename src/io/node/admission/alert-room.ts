@@ -8,7 +8,7 @@
 
 import type { Command } from '../../../commands/command.ts';
 import { deferredCount, limitReached, rowsTaken } from '../../../projections/series/deferrals.ts';
-import { defersAlerts } from '../../../projections/reducers.ts';
+import { hasRule } from '../../../projections/rules.ts';
 import type { State } from '../../../projections/state.ts';
 import type { Clock, Logger, Proposed } from '../../ports.ts';
 
@@ -48,7 +48,7 @@ export class AlertRoom {
   /** Called with each tick of a leader. */
   tick(): void {
     const state = this.#modules.state();
-    if (!defersAlerts(state)) return;
+    if (!hasRule(state, 'deferrals')) return;
     this.#log(state);
     if (this.#isBusy || (state.config?.command.config.checks.length ?? 0) === 0) return;
     const freePercent = this.#modules.freePercent();

@@ -10,7 +10,7 @@
 import type { Command } from '../../../commands/command.ts';
 import type { ApplyConfig } from '../../../commands/config.ts';
 import type { BreachBytes } from '../../../projections/series/breach-bytes.ts';
-import { limitsState } from '../../../projections/reducers.ts';
+import { hasRule } from '../../../projections/rules.ts';
 import { growthBy, type Growth } from '../../../projections/config/reload-growth.ts';
 import { DEFAULT_STATE_LIMITS } from '../../../projections/state-limits.ts';
 import type { State } from '../../../projections/state.ts';
@@ -113,7 +113,8 @@ function isSmall({ breaches, bytes, foldBytes }: Growth): boolean {
 
 function tooManyGroups({ limits }: ApplyConfig, state: State, { groups }: Growth): string | null {
   const { maxAlerts } = limits ?? DEFAULT_STATE_LIMITS;
-  if (!limitsState(state) || groups <= Math.max(maxAlerts, state.groups.size)) return null;
+  if (!hasRule(state, 'stateLimits') || groups <= Math.max(maxAlerts, state.groups.size))
+    return null;
   return (
     `this configuration would make ${groups} groups of the present alerts, and max_alerts allows ${maxAlerts}: ` +
     'group by fewer labels, or raise max_alerts'

@@ -13,7 +13,7 @@
 import type { Batch, Command } from '../../../commands/command.ts';
 import { LIMITS } from '../../../commands/limits.ts';
 import { rowAt } from '../../../projections/store/pages.ts';
-import { limitsState } from '../../../projections/reducers.ts';
+import { hasRule } from '../../../projections/rules.ts';
 import { mayForget } from '../../../projections/series/series-forgetting.ts';
 import { seriesExpiryMs } from '../../../projections/state-limits.ts';
 import type { State } from '../../../projections/state.ts';
@@ -73,7 +73,7 @@ export class SeriesExpiry {
 
   tick(): void {
     const { now, state } = this.#modules;
-    if (this.#isProposing || !limitsState(state())) return;
+    if (this.#isProposing || !hasRule(state(), 'stateLimits')) return;
     const at = now();
     if (this.#nextId === 0) {
       if (at < this.#nextRoundAt) return;

@@ -12,7 +12,7 @@ import type { Command } from '../../../commands/command.ts';
 import type { Imported } from '../../../commands/imported.ts';
 import type { Observe } from '../../../commands/observe.ts';
 import { IMPORTED_KEEP_MS } from '../../../projections/notifications/imported.ts';
-import { limitsState } from '../../../projections/reducers.ts';
+import { hasRule } from '../../../projections/rules.ts';
 import { seriesTotal } from '../../../projections/series/series-ids.ts';
 import { addsSilence } from '../../../projections/suppressors/silences.ts';
 import { stateLimitsOf } from '../../../projections/state-limits.ts';
@@ -249,7 +249,7 @@ export class StateAdmission {
     const state = this.#modules.state();
     const { maxAlerts } = stateLimitsOf(state);
     const used = Math.max(state.alerts.size, state.groups.size);
-    const limit = limitsState(state) ? maxAlerts : Infinity;
+    const limit = hasRule(state, 'stateLimits') ? maxAlerts : Infinity;
     const isFull = this.#modules.memory() === 'full';
     const room = { alerts: isFull ? 0 : limit - used, groups: limit - state.groups.size };
     const alerts = this.#pendingAlerts.take(state, command.alerts, room);
@@ -272,7 +272,10 @@ export class StateAdmission {
       return { command: null, refusal: this.#refuse('memory', 1, noMemoryFor('silences')) };
     }
     const { maxSilences } = stateLimitsOf(state);
-    if (limitsState(state) && state.silences.size + this.#pendingSilences >= maxSilences) {
+    if (
+      hasRule(state, 'stateLimits') &&
+      state.silences.size + this.#pendingSilences >= maxSilences
+    ) {
       const why = `there are at least ${maxSilences} silences already (max_silences)`;
       return { command: null, refusal: this.#refuse('max_silences', 1, why) };
     }
@@ -328,5 +331,7 @@ function noMemoryFor(rows: string): string {
 }
 
 function hasAllSeries(state: State): boolean {
-  return limitsState(state) && seriesTotal(state.facts) >= stateLimitsOf(state).maxSeries;
+  return (
+    hasRule(state, 'stateLimits') && seriesTotal(state.facts) >= stateLimitsOf(state).maxSeries
+  );
 }

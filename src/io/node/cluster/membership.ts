@@ -11,7 +11,8 @@
 import { actorOf, type Actor } from '../../../commands/actor.ts';
 import type { Command } from '../../../commands/command.ts';
 import type { State } from '../../../projections/state.ts';
-import { recordsActors, type Build } from '../../../projections/reducers.ts';
+import { type Build } from '../../../projections/reducers.ts';
+import { hasRule } from '../../../projections/rules.ts';
 import { entries, get } from '../../../projections/store/table.ts';
 import { members } from '../../../raft/confchange.ts';
 import type { ConfChange, NodeId, RaftStatus } from '../../../raft/types.ts';
@@ -105,7 +106,7 @@ export class Membership {
       const ref = this.#firstRef + (this.#askedCount++ % REFS_PER_PROCESS);
       this.#asked.set(ref, { settle, untilTick: this.#tick + ASK_TICKS });
       // A leader of the previous build does not read actors.
-      const readable = recordsActors(state()) ? request : withoutActor(request);
+      const readable = hasRule(state(), 'actors') ? request : withoutActor(request);
       send(leader, { kind: 'ask', ref, request: readable });
     });
   }

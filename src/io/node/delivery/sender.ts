@@ -17,7 +17,7 @@ import {
 } from '../../../commands/delivery.ts';
 import { LIMITS } from '../../../commands/limits.ts';
 import { receiptFor } from '../../../projections/notifications/notifications.ts';
-import { tracksFailures } from '../../../projections/reducers.ts';
+import { hasRule } from '../../../projections/rules.ts';
 import { keyOf } from '../../../projections/notifications/uncertain-deliveries.ts';
 import { routeLabelsOf } from '../../../projections/match/route-labels.ts';
 import type { Notification, State } from '../../../projections/state.ts';
@@ -161,7 +161,7 @@ export class Sender {
   }
 
   #ownFault(): number {
-    return tracksFailures(this.#modules.state()) ? OWN_FAULT_STATUS : 0;
+    return hasRule(this.#modules.state(), 'failures') ? OWN_FAULT_STATUS : 0;
   }
 
   #isOpen(id: string, tries: number): boolean {

@@ -7,7 +7,7 @@
 import { actorText } from '../../../commands/actor.ts';
 import { auditText, type Admin } from '../../../commands/admin.ts';
 import type { Command } from '../../../commands/command.ts';
-import { recordsActors } from '../../../projections/reducers.ts';
+import { hasRule } from '../../../projections/rules.ts';
 import type { State } from '../../../projections/state.ts';
 import type { Logger, Proposed } from '../../ports.ts';
 
@@ -24,7 +24,7 @@ export type AdminRequest = Omit<Admin, 'kind'>;
  * cluster.
  */
 export function recordOf(state: Pick<State, 'reducers'>, request: AdminRequest): Admin | null {
-  if (!recordsActors(state)) return null;
+  if (!hasRule(state, 'actors')) return null;
   const subject = auditText(request.subject);
   return { kind: 'admin', ...request, subject, detail: auditText(request.detail) };
 }

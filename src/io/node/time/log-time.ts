@@ -10,6 +10,7 @@
 import type { Command } from '../../../commands/command.ts';
 import type { State } from '../../../projections/state.ts';
 import { get } from '../../../projections/store/table.ts';
+import { hasRule } from '../../../projections/rules.ts';
 import type { Input } from '../../../raft/types.ts';
 import type { Clock, Logger, LogTime, Proposed } from '../../ports.ts';
 import { ClockCheck } from './clock-check.ts';
@@ -100,7 +101,7 @@ export class LogTimeKeeper {
 
   /** Whether all members can read that log time was set. */
   #isReadable(): boolean {
-    return this.#modules.state().reducers.version >= 2;
+    return hasRule(this.#modules.state(), 'clockOffsets');
   }
 
   /** The clocks of the other voters, minus this one's; null for those without a recent frame. */

@@ -23,7 +23,7 @@ import { AttemptQueue, type SendLimits } from '../../../projections/notification
 import type { LocalTimeIn } from '../../../projections/suppressors/muting.ts';
 import { nextCommands, nextWakeAt, type NextOptions } from '../../../projections/next-commands.ts';
 import { readableCommands } from '../../../projections/readable-commands.ts';
-import { tracksFailures } from '../../../projections/reducers.ts';
+import { hasRule } from '../../../projections/rules.ts';
 import type { State } from '../../../projections/state.ts';
 import { get } from '../../../projections/store/table.ts';
 import {
@@ -137,7 +137,7 @@ export class VirtualLeader {
     this.#now = at;
     this.#settled = null;
     this.#holdUntil = at + startDelayMs;
-    const status = tracksFailures(log.state) ? OWN_FAULT_STATUS : 0;
+    const status = hasRule(log.state, 'failures') ? OWN_FAULT_STATUS : 0;
     const orphans = openAttempts(log.state)
       .filter(({ id }) => !this.#leaves({ table: 'openAttempt', key: id, at }))
       .map(({ id, notification }): Outcome => {

@@ -1,0 +1,80 @@
+/**
+ * The rules of the fold that came after version 1, each with the reducer version that has it first.
+ * Old logs are folded without them for ever, and a leader appends only what every member can read.
+ */
+
+import type { Command } from '../commands/command.ts';
+import type { State } from './state.ts';
+
+export interface RuleDefinition {
+  readonly since: number;
+  /** A kind of command, and fields of commands, that earlier builds cannot read. */
+  readonly kind?: Command['kind'];
+  readonly fields?: readonly string[];
+}
+
+export const RULES = {
+  /** Time in which no node listened does not count towards `for`, `missing` and repeats (ADR 18). */
+  gaps: { since: 2 },
+  /** Commands carry the clock offset of their sender, and log time can be set (ADR 18). */
+  clockOffsets: { since: 2 },
+  /** A receiver whose answers cannot be read gets three copies, then one each `repeat_interval`. */
+  unreadableAnswers: { since: 2 },
+  /** Annotations keep empty values. */
+  emptyAnnotations: { since: 2 },
+
+  /** The audit table records actions with their actors (ADR 25). */
+  actors: { since: 3, kind: 'admin', fields: ['actor'] },
+
+  /** Outcomes carry a receipt, and the delay that the receiver asks for. */
+  receipts: { since: 4, fields: ['retryAfterMs', 'receipt'] },
+  /** The texts of template files are part of the configuration. */
+  templates: { since: 4, fields: ['templates'] },
+  /** Notifications that Alertmanager has sent can be imported. */
+  imports: { since: 4, kind: 'imported' },
+  /** Series without readings are forgotten, and the limits of the state hold. */
+  stateLimits: { since: 4, kind: 'forgetSeries', fields: ['limits', 'generation'] },
+  /** The state has the integrations that fail, and the back-off has jitter (ADR 30). */
+  failures: { since: 4 },
+
+  /** Notifications list their last attempts. */
+  attempts: { since: 5 },
+  /** Members record how many readings were lost. */
+  losses: { since: 5, kind: 'lost' },
+  /** The state counts what each silence has withheld. */
+  withheldCounts: { since: 5 },
+
+  /** Ends that no receiver accepts, large notifications and imports expire (ADR 38). */
+  rowExpiry: { since: 6 },
+  /** A reload that changes no `missing` check leaves their timers as they are. */
+  stableMissingTimers: { since: 6 },
+  /** Snapshots store a large chunk in parts. */
+  chunkParts: { since: 6 },
+
+  /** Alerts of checks are deferred while the state has no capacity for them (ADR 41). */
+  deferrals: { since: 7, kind: 'room' },
+  /** Very many deadlines of one instant are spread over several entries. */
+  deadlineLimit: { since: 7 },
+  /** A decision or an attempt allows for the outcomes, alerts and reloads that overtook it. */
+  overtaking: { since: 7 },
+
+  /** The state has the newest reading of each series in breach, not only the first. */
+  newestValues: { since: 8 },
+  /** A tick that fell into an attempt is decided when the attempt ends. */
+  missedTicks: { since: 8 },
+  /** The back-off grows by half and counts from the start of an attempt, as in Alertmanager. */
+  quickRetries: { since: 8 },
+  /** Imported silences keep their times. */
+  importedTimes: { since: 8, fields: ['updatedAt'] },
+  /** Routes have labels. */
+  routeLabels: { since: 8, fields: ['routeLabels'] },
+  /** A silence also counts the notifications that it has withheld. */
+  withheldNotifications: { since: 8 },
+} as const satisfies Readonly<Record<string, RuleDefinition>>;
+
+export type Rule = keyof typeof RULES;
+
+/** Whether a rule holds in a state, or at a reducer version. */
+export function hasRule(at: Pick<State, 'reducers'> | number, rule: Rule): boolean {
+  return (typeof at === 'number' ? at : at.reducers.version) >= RULES[rule].since;
+}
