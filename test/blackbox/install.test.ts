@@ -81,7 +81,13 @@ it('the package has what runs, in under 5 MB', () => {
   const others = packed.files
     .map((file) => file.path)
     .filter((name) => !/^(dist\/io\/bundle\/.*\.js|dist\/ui\/.*|examples\/.*)$/.test(name));
-  expect(others.toSorted()).toEqual(['LICENSE', 'README.md', 'package.json']);
+  expect(others.toSorted()).toEqual([
+    'LICENSE',
+    'README.md',
+    'docs/schema/configuration.json',
+    'docs/schema/web-configuration.json',
+    'package.json',
+  ]);
   expect(packed.unpackedSize).toBeLessThan(5_000_000);
 });
 
@@ -125,6 +131,15 @@ it('init writes a file that is valid as it is, and never replaces one', async ()
   const again = await run(folder, ['init']).ended;
   expect(again).toEqual({ code: 1, text: expect.stringContaining('tocsin.yml exists') });
   expect(await readFile(path.join(folder, 'tocsin.yml'), 'utf8')).toBe('mine');
+});
+
+it('init names the JSON Schema of the installed package for editors', async () => {
+  const folder = await scratch();
+  await run(folder, ['init']).ended;
+  const text = await readFile(path.join(folder, 'tocsin.yml'), 'utf8');
+  const schema = new URL(/^# yaml-language-server: \$schema=(\S+)\n/.exec(text)?.[1] ?? '');
+  expect(schema.href).toContain('/node_modules/tocsin/');
+  expect(JSON.parse(await readFile(schema, 'utf8')).properties).toHaveProperty('checks');
 });
 
 it('start without a configuration names init and demo', async () => {

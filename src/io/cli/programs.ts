@@ -16,3 +16,6 @@ export const HISTORY_THREAD = new URL('./history-thread.js', import.meta.url);
 export function example(name: string): URL {
   return new URL(`../../../examples/${name}`, import.meta.url);
 }
+
+/** The JSON Schema of the configuration, which the package includes. */
+export const CONFIG_SCHEMA = new URL('../../../docs/schema/configuration.json', import.meta.url);

@@ -5,7 +5,7 @@ import { Command } from 'commander';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import type { CommandIo } from '../shared/command-io.ts';
 import { notEmpty } from '../shared/flag-values.ts';
-import { example } from '../programs.ts';
+import { CONFIG_SCHEMA, example } from '../programs.ts';
 
 export function initCommand(io: CommandIo): Command {
   return new Command('init')
@@ -15,7 +15,9 @@ export function initCommand(io: CommandIo): Command {
 }
 
 async function init(file: string, { stdout, stderr }: CommandIo): Promise<ExitCode> {
-  const text = await readFile(example('starter.yml'));
+  // With this line, editors complete the keys.
+  const schema = `# yaml-language-server: $schema=${CONFIG_SCHEMA.href}\n`;
+  const text = schema + (await readFile(example('starter.yml'), 'utf8'));
   const start = `tocsin start --config ${shellWord(file)}`;
   try {
     await writeFile(file, text, { flag: 'wx' });

@@ -1,0 +1,87 @@
+/** The generated parts of docs/api.md, from the operations and the table of scopes. */
+
+import {
+  ALERTMANAGER_PAST,
+  OPERATIONS,
+  TOCSIN_API,
+  type Operation,
+} from '../../src/io/api/operations.ts';
+import { ROUTE_SCOPES } from '../../src/io/http/auth/auth-routes.ts';
+import { code, codes, filledPage, prose, table } from './markdown.ts';
+
+/** The routes that are not among the operations. */
+const SUMMARIES: Readonly<Record<string, string>> = {
+  'GET /api/v2/status': 'The version, the members and the configuration without its secrets.',
+  'GET /api/v2/receivers': 'The names of the receivers.',
+  'GET /api/v2/alerts': 'The firing alerts.',
+  'GET /api/v2/alerts/groups': 'The firing alerts by group.',
+  'POST /api/v2/alerts': 'Creates, refreshes or resolves alerts.',
+  'GET /api/v2/silences': 'The silences.',
+  'POST /api/v2/silences': 'Creates or updates a silence.',
+  'GET /api/v2/silence/{id}': 'One silence.',
+  'DELETE /api/v2/silence/{id}': 'Expires a silence.',
+  'GET /-/healthy': 'Liveness: 200 while the process runs.',
+  'GET /-/ready':
+    'Readiness: 200 once the node knows a leader and has caught up; otherwise 503 with the reason.',
+  'GET /-/leader': 'The name of the leader, or 503.',
+  'POST /-/reload':
+    'Reloads the configuration, as SIGHUP does; 400 with the problems if that fails.',
+  'GET /metrics': 'The [metrics](metrics.md).',
+  'GET /': 'The web interface. Without a credential it asks for one.',
+  'GET /status': 'A status page without scripts.',
+};
+
+/** What the pages load; no program calls these. */
+const PAGE_FILES = /^GET \/(ui|assets)\b/;
+
+const SCOPE_NAMES: Readonly<Record<string, string>> = { public: 'none', page: code('read') };
+
+export function apiPage(): string {
+  const routes = Object.entries(ROUTE_SCOPES)
+    .filter(([route]) => !route.includes(TOCSIN_API) && !PAGE_FILES.test(route))
+    .map(([route, scope]) => routeRow(route.replaceAll(/:(\w+)/g, '{$1}'), scope));
+  const isV2 = ([route = '']: readonly string[]) => route.includes('/api/v2/');
+  const operations = OPERATIONS.toSorted(
+    (a, b) => Number(a.path > b.path) - Number(a.path < b.path),
+  );
+  const head = ['route', 'scope', 'meaning'];
+  return filledPage('api.md', {
+    alertmanager: table(head, routes.filter(isV2)),
+    operations: table(head, operations.map(operationRow)),
+    parameters: table(['route', 'parameter', 'meaning'], operations.flatMap(parameterRows)),
+    'other routes': table(
+      head,
+      routes.filter((row) => !isV2(row)),
+    ),
+  });
+}
+
+function routeRow(route: string, scope: string): readonly string[] {
+  const summary = SUMMARIES[route];
+  if (summary === undefined) throw new Error(`add ${route} to test/reference/api-page.ts`);
+  const hasPast = ALERTMANAGER_PAST.some((path) => route === `GET ${path}`);
+  return [routeCell(route, hasPast), SCOPE_NAMES[scope] ?? code(scope), summary];
+}
+
+function operationRow(operation: Operation): readonly string[] {
+  const { answer, body = {}, hasPast = false, method, path, scope, summary } = operation;
+  const types = (title: string, bodies: object) =>
+    Object.keys(bodies).every((type) => type === 'application/json')
+      ? ''
+      : ` ${title}: ${codes(Object.keys(bodies))}.`;
+  const meaning = prose(summary) + types('Request', body) + types('Response', answer);
+  return [routeCell(`${method} ${path}`, hasPast), code(scope), meaning];
+}
+
+function parameterRows({ method, parameters = [], path }: Operation): readonly string[][] {
+  return parameters.map(({ description, in: where, name, required }, i) => {
+    const notes = [where !== 'query' && where, where !== 'path' && required === true && 'required'];
+    const note = notes.filter((each) => each !== false).join(', ');
+    const route = i === 0 ? code(`${method} ${path}`) : '';
+    return [route, code(name) + (note === '' ? '' : ` (${note})`), prose(description)];
+  });
+}
+
+function routeCell(route: string, hasPast: boolean): string {
+  return code(route) + (hasPast ? ' ([`at`](#past-state))' : '');
+}

@@ -1,0 +1,150 @@
+/** The generated parts of docs/cli.md, from the definitions of the commands. */
+
+import { PassThrough } from 'node:stream';
+import type { Argument, Command, Option } from 'commander';
+import { commandList } from '../../src/io/cli/command-list.ts';
+import { NODE_TOOLS } from '../../src/io/cli/node-tools.ts';
+import { withSubcommands } from '../../src/io/cli/shared/subcommands.ts';
+import { EXIT } from '../../src/io/daemon/process/exit.ts';
+import { code, codes, filledPage, prose, table } from './markdown.ts';
+
+const EXITS: Readonly<Record<keyof typeof EXIT, string>> = {
+  ok: 'Done, or the node stopped on request.',
+  refused:
+    'Rejected, or a check failed. For a node: the configuration is invalid, an address is in use, or the data directory is unusable.',
+  usage: 'The command line is invalid.',
+  unknown: 'The result is incomplete: part of the requested history is not known.',
+  unavailable: 'The node is unreachable or knows no leader; retry later.',
+  corrupt: 'Stored data is damaged, of a newer format, or of another cluster.',
+  disk: 'A write or sync failed, for example on a full disk. A node recovers at its next start.',
+  inUse: 'Another process uses the data directory.',
+  conflict:
+    "Committed entries of this node conflict with the leader's. Keep all data directories, and see the [runbooks](runbooks.md).",
+  fault: 'An internal error. The log has the stack; please report it.',
+};
+
+/** Defaults that differ between machines, by the flag and its argument. */
+const MACHINE_DEFAULTS: Readonly<Record<string, string>> = {
+  '--name <node>': 'the host name',
+  '--author <name>': 'the user name',
+};
+
+/** A flag or argument that this many commands define alike is described once. */
+const SHARED_MIN = 3;
+
+interface Entry {
+  readonly name: string;
+  readonly syntax: string;
+  readonly meaning: string;
+}
+
+export async function cliPage(): Promise<string> {
+  const io = { stdout: new PassThrough(), stderr: new PassThrough(), finish: () => undefined };
+  const groups = await Promise.all(Object.values(commandList(io, io.finish)).map((load) => load()));
+  const shared = sharedEntries(groups.flatMap(runnable).flatMap(entriesOf));
+  const sections = groups.map((group) => {
+    const lines = runnable(group).flatMap((command) => linesOf(command, shared));
+    return [`### tocsin ${group.name()}`, ...lines].join('\n');
+  });
+  const exits = Object.entries(EXIT).map(([name, exit]) => [
+    String(exit),
+    EXITS[name as keyof typeof EXIT],
+  ]);
+  const remote = `${codes([...NODE_TOOLS.keys()])} take \`--url\` and \`--web-client-config\` instead of a data directory; a running node then reads its own log.`;
+  return filledPage('cli.md', {
+    'exit codes': table(['code', 'meaning'], exits),
+    shared: `${[...shared.values()].map((entry) => `- ${textOf(entry)}`).join('\n')}\n\n${remote}`,
+    commands: sections.join('\n\n'),
+  });
+}
+
+function runnable(group: Command): readonly Command[] {
+  return withSubcommands(group).filter(({ commands }) => commands.length === 0);
+}
+
+/** By name; of several definitions with one name, the most frequent. */
+function sharedEntries(entries: readonly Entry[]): ReadonlyMap<string, Entry> {
+  const count = (entry: Entry) => entries.filter((each) => textOf(each) === textOf(entry)).length;
+  const frequent = entries.filter((entry) => count(entry) >= SHARED_MIN);
+  const isTop = (entry: Entry) =>
+    frequent.every((each) => each.name !== entry.name || count(each) <= count(entry));
+  return new Map(frequent.filter(isTop).map((entry) => [entry.name, entry]));
+}
+
+function linesOf(command: Command, shared: ReadonlyMap<string, Entry>): readonly string[] {
+  const isShared = (entry: Entry) => {
+    const common = shared.get(entry.name);
+    return common !== undefined && textOf(common) === textOf(entry);
+  };
+  const entries = entriesOf(command);
+  const common = entries.filter((entry) => isShared(entry) && entry.name.startsWith('-'));
+  const output = command.options.find(isOutput);
+  const usage = [pathOf(command), ...command.registeredArguments.map(syntaxOf)].join(' ');
+  const sentences = [
+    `**${code(usage)}**: ${prose(command.description())}`,
+    command.aliases().length > 0 && `Alias: ${codes(command.aliases())}`,
+    common.length > 0 && `Shared flags: ${codes(common.map(({ name }) => name))}`,
+    output !== undefined && `${code(output.flags)}: ${factsOf(output).join('; ')}`,
+  ].filter((sentence) => sentence !== false);
+  const own = merged(entries.filter((entry) => !isShared(entry)));
+  return [`- ${sentences.join('. ')}.`, ...own.map((entry) => `  - ${textOf(entry)}`)];
+}
+
+function pathOf(command: Command): string {
+  return `${command.parent === null ? 'tocsin' : pathOf(command.parent)} ${command.name()}`;
+}
+
+function isOutput({ long }: Option): boolean {
+  return long === '--output';
+}
+
+function entriesOf({ options, registeredArguments }: Command): readonly Entry[] {
+  const entry = (name: string, syntax: string, of: Argument | Option): Entry => {
+    const facts = factsOf(of).join('; ');
+    const meaning = prose(of.description) + (facts === '' ? '' : ` (${facts})`);
+    return { name, syntax: code(syntax), meaning };
+  };
+  return [
+    ...registeredArguments.map((each) => entry(each.name(), each.name(), each)),
+    ...options
+      .filter((option) => !option.hidden && !isOutput(option))
+      .map((option) => entry(option.long ?? option.flags, option.flags, option)),
+  ].filter(({ meaning }) => meaning !== '');
+}
+
+function syntaxOf(argument: Argument): string {
+  const name = argument.name() + (argument.variadic ? '...' : '');
+  return argument.required ? `<${name}>` : `[${name}]`;
+}
+
+function factsOf(of: Argument | Option): readonly string[] {
+  const fallback = defaultOf(of);
+  const facts = [
+    'mandatory' in of && of.mandatory && 'required',
+    of.argChoices !== undefined && codes(of.argChoices),
+    fallback !== '' && `default: ${fallback}`,
+    'envVar' in of && of.envVar !== undefined && code(of.envVar),
+  ];
+  return facts.filter((fact) => fact !== false);
+}
+
+function defaultOf(of: Argument | Option): string {
+  const machine = 'flags' in of ? MACHINE_DEFAULTS[of.flags.replace(/^-\w, /, '')] : undefined;
+  if (machine !== undefined) return machine;
+  const text = of.defaultValueDescription ?? String(of.defaultValue ?? '');
+  if (['', 'false', 'none'].includes(text)) return '';
+  return text.includes(' ') ? prose(text) : code(text);
+}
+
+/** Neighbours with the same meaning share a line. */
+function merged(entries: readonly Entry[]): readonly Entry[] {
+  return entries.reduce<readonly Entry[]>((done, entry) => {
+    const last = done.at(-1);
+    if (last?.meaning !== entry.meaning) return [...done, entry];
+    return done.with(-1, { ...last, syntax: `${last.syntax}, ${entry.syntax}` });
+  }, []);
+}
+
+function textOf({ meaning, syntax }: Entry): string {
+  return `${syntax}: ${meaning}`;
+}

@@ -1,0 +1,17 @@
+/** The generated files of docs are current. `npm run docs` runs this file with `--update`. */
+
+import { expect, test } from 'vitest';
+import { apiPage } from './api-page.ts';
+import { cliPage } from './cli-page.ts';
+import { metricsPage } from './metrics-page.ts';
+import { CONFIGURATION, schemaText, WEB_CONFIGURATION } from './schemas.ts';
+
+test.each([
+  ['cli.md', cliPage],
+  ['api.md', apiPage],
+  ['metrics.md', metricsPage],
+  ['schema/configuration.json', () => `${schemaText(CONFIGURATION.schema)}\n`],
+  ['schema/web-configuration.json', () => `${schemaText(WEB_CONFIGURATION.schema)}\n`],
+])('docs/%s is what `npm run docs` writes', async (name, generate) => {
+  await expect(await generate()).toMatchFileSnapshot(`../../docs/${name}`);
+});
