@@ -114,7 +114,7 @@ groups:
           summary: '{{ $labels.instance }} refuses all readings, alerts and silences: its heap is nearly full'
           description: >-
             Unless another member accepts them, new alerts are not notified, pushed alerts expire and `missing` checks fire.
-            Raise --max-old-space-size in NODE_OPTIONS. See "Memory" in docs/operating.md.
+            Raise --max-old-space-size in NODE_OPTIONS. See "Memory" in docs/limits.md.
 
       - alert: TocsinAlertsRefused
         expr: sum by (job, instance) (increase(tocsin_state_refused_total{job="tocsin", limit="max_alerts"}[5m])) > 0
@@ -132,7 +132,7 @@ groups:
           summary: 'Tocsin has no room for {{ $value }} alerts of checks'
           description: >-
             Nobody is notified of them until there is room. The log of the leader names the limit: raise max_alerts, or
-            --max-old-space-size in NODE_OPTIONS. See "Deferred alerts" in docs/operating.md.
+            --max-old-space-size in NODE_OPTIONS. See "Deferred alerts" in docs/limits.md.
 
       - alert: TocsinReadingsLost
         expr: >-
@@ -195,4 +195,4 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: '{{ $labels.instance }} refuses input because of {{ $labels.limit }}'
-          description: What is new is refused, and what is known goes on. See "Limits of the state" in docs/operating.md.
+          description: What is new is refused, and what is known goes on. See "State" in docs/limits.md.

@@ -2,7 +2,7 @@
  * The values of `/metrics` as lines of carbon's plaintext protocol.
  *
  * Promise: the same metric always has the same path, and a path contains only characters that
- * Graphite accepts. docs/operating.md documents the rules, because dashboards depend on them.
+ * Graphite accepts. docs/metrics.md documents the rules, because dashboards depend on them.
  */
 
 /**

@@ -1,5 +1,5 @@
 /**
- * The questions of the table in docs/replay.md, each answered by one command of the built program.
+ * The questions of the table in docs/history.md, each answered by one command of the built program.
  * Every JSON document is validated against its schema.
  */
 
@@ -67,7 +67,7 @@ async function hasSchema(...args: readonly string[]): Promise<void> {
   );
 }
 
-const GUIDE = path.resolve(import.meta.dirname, '../../../docs/replay.md');
+const GUIDE = path.resolve(import.meta.dirname, '../../../docs/history.md');
 
 /** The commands of the table of questions, as arguments. */
 async function questions(): Promise<readonly string[]> {

@@ -198,7 +198,7 @@ before that point.
 
 Readings that cross a condition are shown, all others only counted. For each integration of a group
 there is a line "notify" or "withhold" with the reason. JSON has more fields than the table:
-docs/replay.md lists them.
+docs/schema/replay-1.json lists them.
 
 With --against both logs are folded, and there is a line for each page that only one of them sent,
 with what the other decided instead, and for each that came later than the tolerance. DATA-DIR is A,

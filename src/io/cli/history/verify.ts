@@ -104,7 +104,7 @@ function linesOf(verification: Verification, exit: ExitCode, format: Format): re
   }
 }
 
-/** One document, whose fields docs/replay.md lists. */
+/** One document, whose fields docs/schema/verify-1.json lists. */
 function jsonText(verification: Verification, exit: ExitCode, format: Format): string {
   const { clusterIds, common, snapshots, stores } = verification;
   const document = {

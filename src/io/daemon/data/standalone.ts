@@ -1,6 +1,6 @@
 /**
  * `--standalone`, for a permanent loss of the majority: this node's data becomes that of a cluster
- * of one. docs/standalone.md is the runbook.
+ * of one. docs/runbooks.md has the procedure.
  *
  * Promise: it is refused while the cluster runs; it takes effect once each time that the flag is
  * added to the command line, however often the process restarts, also during the recovery; it logs

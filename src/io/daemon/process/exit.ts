@@ -1,4 +1,4 @@
-/** How the daemon ends, for supervisors and scripts; the table is in docs/operating.md. */
+/** How the daemon ends, for supervisors and scripts; the table is in docs/runbooks.md. */
 
 export const EXIT = {
   /** Stopped as asked. */
@@ -17,7 +17,7 @@ export const EXIT = {
   disk: 6,
   /** Another process uses the data directory. */
   inUse: 7,
-  /** The leader has other entries where this node has committed ones: see docs/operating.md. */
+  /** The leader has other entries where this node has committed ones: see docs/runbooks.md. */
   conflict: 8,
   /** An internal error of Tocsin; the log has the stack. */
   fault: 70,

@@ -13,7 +13,7 @@ import { StartupError } from './startup-error.ts';
 
 const CONFLICT_HINT =
   'the cluster has lost acknowledged entries: keep the data directories of all members, and follow ' +
-  '"Committed entries that conflict" in docs/operating.md';
+  '"Committed entries that conflict" in docs/runbooks.md';
 
 /** Logs why the daemon ends: a sentence for an expected error, else the stack. */
 export function logFailure(error: Error, logger: Logger): void {
