@@ -57,11 +57,19 @@ describe('tidy: documents', () => {
     expect(titles.filter(([, count]) => count !== 1)).toEqual([]);
   });
 
-  it('docs/ARCHITECTURE.md links every decision in docs/adr', () => {
-    const architecture = read('docs/ARCHITECTURE.md');
-    const adrs = files.filter((name) => /^docs\/adr\/.*\.md$/.test(name));
-    const unlinked = adrs.filter((name) => !architecture.includes(`(${name.replace('docs/', '')}`));
-    expect(unlinked).toEqual([]);
+  const decisions = textsOf(/^docs\/adr\/\d+-.*\.md$/);
+
+  it('docs/adr/README.md links every decision', () => {
+    const index = read('docs/adr/README.md');
+    const unlinked = decisions.filter(({ name }) => !index.includes(`(${path.basename(name)})`));
+    expect(namesOf(unlinked)).toEqual([]);
+  });
+
+  it('every decision has a status below its title', () => {
+    const others = String.raw`\[ADR \d+\]\(\S+\)(, \[ADR \d+\]\(\S+\))*`;
+    const state = `accepted(; amended by ${others})?|superseded by ${others}`;
+    const status = new RegExp(`^# .*\n\nStatus: (${state})(; amends ${others})?\n`);
+    expect(namesOf(decisions.filter(({ text }) => !status.test(text)))).toEqual([]);
   });
 });
 
