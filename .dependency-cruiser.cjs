@@ -1,5 +1,5 @@
 /**
- * The arrows of docs/ARCHITECTURE.md as rules: who may import whom, and which folder owns which
+ * The arrows of docs/internals/architecture.md as rules: who may import whom, and which folder owns which
  * npm package. `npm run check:arrows` runs them through scripts/check-arrows.mjs, which also fails
  * when not every file under src/ was seen.
  */

@@ -1,5 +1,5 @@
 /**
- * Checks the arrows of docs/ARCHITECTURE.md: `node scripts/check-arrows.mjs [ROOT]`.
+ * Checks the arrows of docs/internals/architecture.md: `node scripts/check-arrows.mjs [ROOT]`.
  *
  * Promise: it fails on a forbidden import, and it fails when the cruise did not see every source file
  * under src/. The second matters as much: with a compiler it does not understand,

@@ -1,6 +1,6 @@
 /**
  * The metrics of a node, in the text format of Prometheus. Their names are a contract
- * (docs/ARCHITECTURE.md): dashboards and alerts of users depend on them.
+ * (docs/metrics.md): dashboards and alerts of users depend on them.
  *
  * Promise: every possible label set exists from the first scrape, with 0, so that no increase is
  * missed; nothing is registered globally; values of the state are read at each scrape.
