@@ -4,6 +4,7 @@ import type { ComponentType } from 'preact';
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import type { ReadingsAnswer } from '../../../../api/history.ts';
 import type { ExplainedAlert } from '../../../../api/notifications.ts';
+import { Time } from '../../components/time.tsx';
 import { withQuery } from '../../core/address.ts';
 import { useData } from '../../core/data.ts';
 import { asked } from '../../core/past.ts';
@@ -37,13 +38,24 @@ export function Readings({ origin, since }: ReadingsProps) {
     });
   }, [series, since]);
   const { value, problem } = useData<ReadingsAnswer>(path);
+  // The log is read once, while the value of the alert goes on changing.
+  const readAt = useMemo(() => now.peek(), [path]);
   const lines = useMemo(() => linesOf(origin), [JSON.stringify(origin)]);
   const Chart = usePlot();
   return (
     <figure class="readings">
       <figcaption>
         <code>{series}</code>
-        {value !== null && value.at.length > 0 && <span class="soft">{wordsOf(value)}</span>}
+        {value !== null && value.at.length > 0 && (
+          <span class="soft">
+            {wordsOf(value)}
+            {asked === null && (
+              <>
+                , read <Time at={readAt} />
+              </>
+            )}
+          </span>
+        )}
       </figcaption>
       {problem !== null && <p class="soft">{problem}</p>}
       {value?.at.length === 0 && <p class="soft">The log has no reading of that time.</p>}
