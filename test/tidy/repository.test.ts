@@ -52,6 +52,31 @@ describe('tidy: leftovers', () => {
 });
 
 describe('tidy: documents', () => {
+  it('no page of docs has over 350 lines', () => {
+    const long = textsOf(/^docs\/.*\.md$/).filter(
+      ({ text }) => text.trimEnd().split('\n').length > 350,
+    );
+    expect(namesOf(long)).toEqual([]);
+  });
+
+  it('every relative link in Markdown leads to a file, and to its heading', () => {
+    const broken = textsOf(/\.md$/).flatMap(({ name, text }) =>
+      linksIn(text)
+        .filter((link) => !resolves(link, name))
+        .map((link) => `${name}: ${link}`),
+    );
+    expect(broken).toEqual([]);
+  });
+
+  it('every page that src and examples name exists', () => {
+    const broken = textsOf(/^(src|examples)\//).flatMap(({ name, text }) =>
+      (text.match(/(?<![\w/])docs\/[\w/-]+\.md(#[\w-]+)?/g) ?? [])
+        .filter((link) => !resolves(link, 'README.md'))
+        .map((link) => `${name}: ${link}`),
+    );
+    expect(broken).toEqual([]);
+  });
+
   it('every Markdown file has one title', () => {
     const titles = textsOf(/\.md$/).map(({ name, text }) => [name, titlesIn(text)]);
     expect(titles.filter(([, count]) => count !== 1)).toEqual([]);
@@ -99,8 +124,35 @@ function namesOf(found: readonly RepositoryFile[]): readonly string[] {
   return found.map(({ name }) => name);
 }
 
-/** First-level headings outside of code blocks, where `#` starts a comment. */
+/** The text outside of code blocks, where `#` starts a comment. */
+function proseOf(markdown: string): string {
+  return markdown.replaceAll(/^ *(```|~~~)[\s\S]*?^ *\1/gm, '');
+}
+
 function titlesIn(markdown: string): number {
-  const prose = markdown.replaceAll(/^(```|~~~)[\s\S]*?^\1/gm, '');
-  return prose.match(/^# /gm)?.length ?? 0;
+  return proseOf(markdown).match(/^# /gm)?.length ?? 0;
+}
+
+/** The targets of links and images that have no scheme. */
+function linksIn(markdown: string): readonly string[] {
+  const text = proseOf(markdown).replaceAll(/`[^`\n]*`/g, '');
+  return text.match(/(?<=\]\()(?!\w+:)[^)\s]+(?=\))/g) ?? [];
+}
+
+/** Whether a link in the file `from` names a file or folder of the repository, and a heading that it has. */
+function resolves(link: string, from: string): boolean {
+  const [file = '', anchor] = link.split('#');
+  const target = file === '' ? from : path.posix.join(from, '..', file).replace(/\/$/, '');
+  if (anchor === undefined) return files.some((name) => `${name}/`.startsWith(`${target}/`));
+  return files.includes(target) && anchorsIn(read(target)).includes(anchor);
+}
+
+/** The anchors that GitHub gives to the headings. */
+function anchorsIn(markdown: string): readonly string[] {
+  return (proseOf(markdown).match(/(?<=^#+ ).*/gm) ?? []).map((heading) =>
+    heading
+      .toLowerCase()
+      .replaceAll(/[^\p{L}\p{N} _-]/gu, '')
+      .replaceAll(' ', '-'),
+  );
 }
