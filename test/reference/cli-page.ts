@@ -19,14 +19,14 @@ const EXITS: Readonly<Record<keyof typeof EXIT, string>> = {
   disk: 'A write or sync failed, for example on a full disk. A node recovers at its next start.',
   inUse: 'Another process uses the data directory.',
   conflict:
-    "Committed entries of this node conflict with the leader's. Keep all data directories, and see the [runbooks](runbooks.md).",
+    "Committed entries of this node conflict with the leader's. Keep all data directories, and see the [runbook](runbooks.md#committed-entries-that-conflict).",
   fault: 'An internal error. The log has the stack; please report it.',
 };
 
-/** Defaults that differ between machines, by the flag and its argument. */
+/** Defaults that differ between machines. */
 const MACHINE_DEFAULTS: Readonly<Record<string, string>> = {
-  '--name <node>': 'the host name',
-  '--author <name>': 'the user name',
+  '--name': 'the host name',
+  '--author': 'the user name',
 };
 
 /** A flag or argument that this many commands define alike is described once. */
@@ -129,8 +129,8 @@ function factsOf(of: Argument | Option): readonly string[] {
 }
 
 function defaultOf(of: Argument | Option): string {
-  const machine = 'flags' in of ? MACHINE_DEFAULTS[of.flags.replace(/^-\w, /, '')] : undefined;
-  if (machine !== undefined) return machine;
+  const machine = MACHINE_DEFAULTS[`--${of.name()}`];
+  if (machine !== undefined && of.defaultValue !== undefined) return machine;
   const text = of.defaultValueDescription ?? String(of.defaultValue ?? '');
   if (['', 'false', 'none'].includes(text)) return '';
   return text.includes(' ') ? prose(text) : code(text);

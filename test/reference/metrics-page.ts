@@ -1,6 +1,7 @@
 /** The generated parts of docs/metrics.md, from the registry of a node. */
 
 import { Registry } from 'prom-client';
+import { CLOSING_REASONS, REFUSAL_REASONS, REFUSING_LIMITS } from '../../src/io/http/limits.ts';
 import { createMetrics } from '../../src/io/metrics/metrics.ts';
 import type { NodeHandle } from '../../src/io/ports.ts';
 import { code, codes, filledPage, prose, table } from './markdown.ts';
@@ -23,9 +24,10 @@ export async function metricsPage(): Promise<string> {
       version: '',
       revision: '',
       integrations: ['webhook'],
+      // docs/limits.md lists and explains these.
       dropReasons: [],
-      limits: [],
-      connectionReasons: { refused: [], closed: [] },
+      limits: REFUSING_LIMITS,
+      connectionReasons: { refused: REFUSAL_REASONS, closed: CLOSING_REASONS },
     },
     registry,
   );
