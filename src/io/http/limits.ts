@@ -226,3 +226,6 @@ export const CLOSING_REASONS = [
 ] as const;
 
 export type ClosingReason = (typeof CLOSING_REASONS)[number];
+
+/** A warning that clients can cause is logged once in this time. */
+export const WARN_INTERVAL_MS = 10_000;

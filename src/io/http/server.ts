@@ -17,14 +17,14 @@ import { TrustedProxies } from './server/client-address.ts';
 import { Connections } from './server/connections.ts';
 import { pastAnswers } from './history.ts';
 import { lifecycleRoutes } from './lifecycle.ts';
-import { HTTP_LIMITS } from './limits.ts';
+import { LogLimiter } from '../lib/log-limiter.ts';
+import { HTTP_LIMITS, WARN_INTERVAL_MS } from './limits.ts';
 import { Listener } from './server/listener.ts';
 import type { HttpEnv } from './env.ts';
 import type { HttpModules, HttpOptions } from './modules.ts';
 import { origins } from './auth/origins.ts';
 import { pageRoutes } from './page.ts';
 import { cleanPaths, pathReader } from './server/paths.ts';
-import { rarely } from './rarely.ts';
 import { ReadLimit } from './server/read-limit.ts';
 import { RequestWork } from './server/request-work.ts';
 import { requestWork } from './server/work-middleware.ts';
@@ -54,10 +54,10 @@ export async function createHttpServer(
   const work = new RequestWork(modules.counters);
   const events = new EventStreams(modules, work);
   const trusted = new TrustedProxies(options.trustedProxies ?? []);
-  const warn = rarely(modules);
+  const limitedLog = new LogLimiter(modules, WARN_INTERVAL_MS);
   const { clock, counters } = modules;
   const limits = { ...HTTP_LIMITS, ...options.connectionLimits };
-  const connections = new Connections(limits, { clock, counters, trusted, warn });
+  const connections = new Connections(limits, { clock, counters, trusted, limitedLog });
   const access = new Access(modules, trusted);
   const app = routesOf(options, modules, { access, connections, events, work });
   const settings = options.web ?? OPEN;
@@ -68,7 +68,7 @@ export async function createHttpServer(
     counters,
     isUrgent,
     limits,
-    warn,
+    limitedLog,
   });
   const address = await listener.listen(options);
   return {
@@ -100,7 +100,12 @@ export function routeList(options: HttpOptions, modules: HttpModules): readonly 
   const work = new RequestWork(counters);
   const parts = {
     access: new Access(modules, trusted),
-    connections: new Connections(HTTP_LIMITS, { clock, counters, trusted, warn: () => undefined }),
+    connections: new Connections(HTTP_LIMITS, {
+      clock,
+      counters,
+      trusted,
+      limitedLog: new LogLimiter(modules),
+    }),
     events: new EventStreams(modules, work),
     work,
   };

@@ -13,7 +13,7 @@ import { HEADER_BYTES, plainSeals, type BlockProblem, type Seals } from './block
 import { frameTag, framesLevelOf, type PeerHello } from './hello.ts';
 import type { Inbound } from './inbound.ts';
 import type { Session } from './listener.ts';
-import type { QuietLines } from '../lib/quiet-lines.ts';
+import type { LogLimiter } from '../lib/log-limiter.ts';
 import type { Traffic } from './traffic.ts';
 
 export interface InboundPeersOptions {
@@ -53,14 +53,14 @@ const ALIVE_PULSES = 4;
 
 export class InboundPeers {
   readonly #options: InboundPeersOptions;
-  readonly #lines: QuietLines;
+  readonly #limitedLog: LogLimiter;
   readonly #processes = new Map<string, Process>();
   /** The newest process of each node, also after it has disconnected. */
   readonly #newest = new Map<string, Pick<Seen, 'incarnation' | 'nonce'>>();
 
-  constructor(options: InboundPeersOptions, lines: QuietLines) {
+  constructor(options: InboundPeersOptions, limitedLog: LogLimiter) {
     this.#options = options;
-    this.#lines = lines;
+    this.#limitedLog = limitedLog;
   }
 
   get full(): boolean {
@@ -107,11 +107,8 @@ export class InboundPeers {
     inbound.passTo({
       expected: this.#frames(hello, connection, seals),
       onProblem: (problem) => {
-        this.#lines.warn(`${nodeId} ${problem.kind}`, 'peer connection ended', {
-          peer: nodeId,
-          channel,
-          problem: problemText(problem),
-        });
+        const fields = { peer: nodeId, channel, problem: problemText(problem) };
+        this.#limitedLog.warn('peer connection ended', fields, `${nodeId} ${problem.kind}`);
         inbound.destroy();
       },
       onClose: () => this.#closed(hello, inbound),
@@ -136,7 +133,7 @@ export class InboundPeers {
       for (const [channel, { inbound }] of connections) {
         if (inbound.silentPulses >= SILENT_PULSES_MAX) {
           const problem = `nothing came for ${SILENT_PULSES_MAX} s`;
-          this.#lines.warn(peer, 'peer connection ended', { peer, channel, problem });
+          this.#limitedLog.warn('peer connection ended', { peer, channel, problem }, peer);
           inbound.destroy();
         }
         inbound.pulse();
@@ -192,7 +189,7 @@ export class InboundPeers {
     const { problem, isAbsurd } = refused;
     // The key is only the sender, because each of its frames can have another problem.
     const key = `${nodeId} ${isAbsurd ? 'absurd' : 'dropped'}`;
-    this.#lines.warn(key, 'frame refused', { peer: nodeId, channel, problem });
+    this.#limitedLog.warn('frame refused', { peer: nodeId, channel, problem }, key);
     if (isAbsurd) inbound.destroy();
   }
 

@@ -33,7 +33,7 @@ import {
 } from './hello.ts';
 import { Inbound } from './inbound.ts';
 import { transcriptOf, type Key, type Keyring } from './secret.ts';
-import type { QuietLines } from '../lib/quiet-lines.ts';
+import type { LogLimiter } from '../lib/log-limiter.ts';
 
 export interface PeerListener {
   /** HOST:PORT at which it actually listens. */
@@ -81,7 +81,7 @@ export interface Trust {
 export interface ListenerModules {
   readonly clock: Clock;
   readonly logger: Logger;
-  readonly lines: QuietLines;
+  readonly limitedLog: LogLimiter;
   readonly tls: TlsSide | null;
   /** Called at each hello, because secrets change while the node runs. */
   readonly trust: () => Trust;
@@ -179,7 +179,7 @@ class PeerAcceptor {
   ): void {
     const facts = { from: inbound.remoteHost, reason: sentence };
     this.refusals++;
-    if (code !== 'retry') this.#modules.lines.warn(sentence, 'peer refused', facts);
+    if (code !== 'retry') this.#modules.limitedLog.warn('peer refused', facts, sentence);
     else this.#modules.logger.debug('peer put off', facts);
     inbound.part(encode(refused(code, sentence)));
   }
@@ -370,7 +370,7 @@ class PeerAcceptor {
   #sendAway(pending: PendingConnection, reason: string): void {
     pending.settled = true;
     this.refusals++;
-    this.#modules.lines.warn(reason, 'peer refused', { from: pending.remoteHost, reason });
+    this.#modules.limitedLog.warn('peer refused', { from: pending.remoteHost, reason }, reason);
   }
 
   #limit(pending: PendingConnection, limitMs: number): void {

@@ -9,7 +9,7 @@ import type { Channel, Clock, Logger, Random } from '../ports.ts';
 import type { Dialled } from './dial.ts';
 import type { Hello, PeerHello } from './hello.ts';
 import { Link, type Failure } from './link.ts';
-import type { QuietLines } from '../lib/quiet-lines.ts';
+import type { LogLimiter } from '../lib/log-limiter.ts';
 import type { Traffic } from './traffic.ts';
 
 export interface OutgoingPeerOptions {
@@ -30,7 +30,7 @@ export interface OutgoingPeerModules {
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
-  readonly lines: QuietLines;
+  readonly limitedLog: LogLimiter;
   readonly dial: (address: string, hello: Hello, signal: AbortSignal) => Promise<Dialled>;
 }
 
@@ -150,12 +150,12 @@ export class OutgoingPeer {
     const peer = this.#options.nodeId;
     const facts = { peer, address, problem };
     if (code === 'refused' || code === 'outdated') {
-      this.#modules.lines.warn(`${peer} ${problem}`, 'refused by a peer', facts);
+      this.#modules.limitedLog.warn('refused by a peer', facts, `${peer} ${problem}`);
     } else if (code === 'retry') {
       this.#modules.logger.debug('peer not ready', facts);
     } else if (problem !== this.#lastProblem) {
       this.#lastProblem = problem;
-      this.#modules.lines.warn(`${peer} ${problem}`, 'peer not reached', facts);
+      this.#modules.limitedLog.warn('peer not reached', facts, `${peer} ${problem}`);
     }
   }
 }

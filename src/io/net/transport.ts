@@ -39,7 +39,7 @@ import {
 } from './listener.ts';
 import { OutgoingPeer } from './outgoing-peer.ts';
 import { Keyring } from './secret.ts';
-import { QuietLines } from '../lib/quiet-lines.ts';
+import { LogLimiter } from '../lib/log-limiter.ts';
 import { noTraffic, type Traffic } from './traffic.ts';
 
 export interface TransportOptions {
@@ -142,7 +142,7 @@ class Tcp implements TcpTransport {
   readonly #modules: TransportModules;
   readonly #tls: TlsSide | null;
   #trust: Trust;
-  readonly #lines: QuietLines;
+  readonly #limitedLog: LogLimiter;
   readonly #nonce: string;
   readonly #frameBytesMax: number;
   readonly #inbound: InboundPeers;
@@ -163,7 +163,7 @@ class Tcp implements TcpTransport {
     this.#tls = tls;
     const { secrets = null, acceptsPlain = false } = options;
     this.#trust = { keyring: secrets === null ? null : new Keyring(secrets), acceptsPlain };
-    this.#lines = new QuietLines(modules);
+    this.#limitedLog = new LogLimiter(modules);
     this.#nonce = processNonce(modules.random.uuid(), options.framesLevel ?? 1);
     this.#clusterId = options.clusterId;
     this.#frameBytesMax = options.frameBytesMax ?? FRAME_BYTES_MAX;
@@ -175,7 +175,7 @@ class Tcp implements TcpTransport {
           this.#receiver?.onFrame(from, frame, incarnation) ?? null,
         onGone: (nodeId) => this.#tidy(nodeId),
       },
-      this.#lines,
+      this.#limitedLog,
     );
   }
 
@@ -191,7 +191,7 @@ class Tcp implements TcpTransport {
           else void this.#vote(hello.request, visitor);
         },
       },
-      { ...this.#modules, lines: this.#lines, tls: this.#tls, trust: () => this.#trust },
+      { ...this.#modules, limitedLog: this.#limitedLog, tls: this.#tls, trust: () => this.#trust },
     );
     this.#pulse();
   }
@@ -213,7 +213,7 @@ class Tcp implements TcpTransport {
   send(to: string, frame: Uint8Array, channel: Channel): void {
     if (frame.length > this.#frameBytesMax) {
       const facts = { to, sizeBytes: frame.length, sizeBytesMax: this.#frameBytesMax };
-      this.#lines.warn(to, 'frame dropped: too large', facts);
+      this.#limitedLog.warn('frame dropped: too large', facts, to);
       this.#framesUndeliverable++;
       return;
     }
@@ -352,7 +352,7 @@ class Tcp implements TcpTransport {
       },
       {
         ...this.#modules,
-        lines: this.#lines,
+        limitedLog: this.#limitedLog,
         dial: (address, hello, signal) =>
           dial({ nodeId, address, hello, limitMs: HELLO_LIMIT_MS }, this.#dialModules(), signal),
       },

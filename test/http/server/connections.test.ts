@@ -159,7 +159,7 @@ describe('room for connections', () => {
           connectionsOpen: () => undefined,
         },
         trusted: new TrustedProxies([{ address: proxy, prefix: 128 }]),
-        warn: () => undefined,
+        limitedLog: { warn: () => true },
       },
     );
     let port = 1;

@@ -15,6 +15,7 @@ import {
 } from '../../discovery/bootstrap.ts';
 import type { EtcdDiscovery } from '../../discovery/etcd-discovery.ts';
 import { pause } from '../../discovery/within.ts';
+import { LogLimiter } from '../../lib/log-limiter.ts';
 import type { TcpTransport } from '../../net/transport.ts';
 import type { Node } from '../../node/node.ts';
 import { newClusterId } from '../../node/cluster/cluster-id.ts';
@@ -69,12 +70,11 @@ export interface FoundMember {
 const ROUND_MS = 500;
 /** How often the reason for which a node is not admitted is logged again. */
 const REMIND_MS = 30_000;
-const LOGGED_MAX = 1_000;
 
 export class ClusterJoiner {
   readonly #options: ClusterJoinerOptions;
   readonly #modules: ClusterJoinerModules;
-  readonly #loggedAtMs = new Map<string, number>();
+  readonly #limitedLog: LogLimiter;
   /** The node that answered the last request for votes, by address. */
   #voters: ReadonlyMap<string, string> = new Map();
   /** The answer of a member of a later epoch. */
@@ -83,6 +83,7 @@ export class ClusterJoiner {
   constructor(options: ClusterJoinerOptions, modules: ClusterJoinerModules) {
     this.#options = options;
     this.#modules = modules;
+    this.#limitedLog = new LogLimiter(modules, REMIND_MS);
   }
 
   /** A node without any address creates its own cluster. */
@@ -136,7 +137,7 @@ export class ClusterJoiner {
       const size = this.#bootstrapSize();
       const others = join.filter((address) => this.#nodeAt(address) !== nodeId).join(', ');
       const problem = `more than half of ${size} nodes without data must agree on who creates the cluster`;
-      this.#logRarely(others, 'retry', problem);
+      this.#logRejection(others, 'retry', problem);
     }
     return outcome;
   }
@@ -245,24 +246,19 @@ export class ClusterJoiner {
       const answer = await transport.askToJoin(address, this.#options.self());
       if (answer.ok) return answer.clusterId;
       if (answer.code === 'superseded') this.#superseded = answer.message;
-      this.#logRarely(address, answer.code, answer.message);
+      this.#logRejection(address, answer.code, answer.message);
       throw new Error(answer.message);
     });
     // A list that names only this node leaves nobody to wait for.
     const waits = asked.length === 0 && this.#options.bootstrapExpect !== 'listed';
-    if (waits) this.#logRarely('', 'retry', 'nobody is announced yet');
+    if (waits) this.#logRejection('', 'retry', 'nobody is announced yet');
     return Promise.any(asked).catch(() => null);
   }
 
-  #logRarely(address: string, code: 'retry' | 'refused' | 'superseded', problem: string): void {
-    const { clock, logger } = this.#modules;
-    const nowMs = clock.monotonicMs();
+  #logRejection(address: string, code: 'retry' | 'refused' | 'superseded', problem: string): void {
     const key = `${address} ${problem}`;
-    if (nowMs - (this.#loggedAtMs.get(key) ?? -Infinity) < REMIND_MS) return;
-    // The answers can change with every round; only the newest one is kept.
-    if (this.#loggedAtMs.size >= LOGGED_MAX) this.#loggedAtMs.clear();
-    this.#loggedAtMs.set(key, nowMs);
-    if (code !== 'retry') logger.error('not let into the cluster', { address, problem });
-    else logger.warn('waiting for the cluster', { address, problem });
+    if (code !== 'retry')
+      this.#limitedLog.error('join request rejected', { address, problem }, key);
+    else this.#limitedLog.warn('waiting for the cluster', { address, problem }, key);
   }
 }

@@ -16,12 +16,11 @@ import { FailureLimit } from './auth-failures.ts';
 import { Passwords, Remembered } from './auth-passwords.ts';
 import { ROUTE_SCOPES, routeKey } from './auth-routes.ts';
 import type { TrustedProxies } from '../server/client-address.ts';
-import { HTTP_LIMITS } from '../limits.ts';
+import { LogLimiter } from '../../lib/log-limiter.ts';
+import { HTTP_LIMITS, WARN_INTERVAL_MS } from '../limits.ts';
 import type { HttpEnv } from '../env.ts';
 import type { HttpModules } from '../modules.ts';
 import { asksWho, OPEN, type Scope, type WebSettings } from './web-settings.ts';
-
-const WARN_EVERY_MS = 10_000;
 
 interface Caller {
   readonly actor: Actor;
@@ -37,18 +36,19 @@ export class Access {
   readonly #modules: Pick<HttpModules, 'clock' | 'logger'>;
   readonly #proxies: TrustedProxies;
   readonly #failures: FailureLimit;
+  readonly #limitedLog: LogLimiter;
   readonly #passwords = new Passwords();
   readonly #wrongTokens = new Remembered();
   #settings: WebSettings = OPEN;
   #headers: readonly (readonly [name: string, value: string])[] = [];
   #requestsLeft = 0;
   #requestAtMs = -Infinity;
-  #warnedAtMs = -Infinity;
 
   constructor(modules: Pick<HttpModules, 'clock' | 'logger'>, proxies: TrustedProxies) {
     this.#modules = modules;
     this.#proxies = proxies;
     this.#failures = new FailureLimit(modules.clock);
+    this.#limitedLog = new LogLimiter(modules, WARN_INTERVAL_MS);
   }
 
   /** Applies from the next request on. */
@@ -202,12 +202,8 @@ export class Access {
 
   /** The log line has no user name, because users sometimes type a password into that field. */
   #warn(address: string, why: 'wrong' | 'limited'): void {
-    const { clock, logger } = this.#modules;
-    if (clock.monotonicMs() - this.#warnedAtMs < WARN_EVERY_MS) return;
-    this.#warnedAtMs = clock.monotonicMs();
-    const message =
-      why === 'wrong' ? 'wrong credentials' : 'wrong credentials: the address has to wait';
-    logger.warn(message, { address });
+    const fields = why === 'limited' ? { address, rateLimited: true } : { address };
+    this.#limitedLog.warn('wrong credentials', fields);
   }
 }
 

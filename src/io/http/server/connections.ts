@@ -9,6 +9,7 @@
  */
 
 import type { Socket } from 'node:net';
+import type { LogLimiter } from '../../lib/log-limiter.ts';
 import type { Clock } from '../../ports.ts';
 import { networkOf, type TrustedProxies } from './client-address.ts';
 import type { HttpCounters } from '../counters.ts';
@@ -22,7 +23,7 @@ export interface ConnectionModules {
     'connectionClosed' | 'connectionRefused' | 'connectionsOpen'
   >;
   readonly trusted: TrustedProxies;
-  readonly warn: (message: string, fields: Readonly<Record<string, unknown>>) => void;
+  readonly limitedLog: Pick<LogLimiter, 'warn'>;
 }
 
 const LOOK_EVERY_MS = 1_000;
@@ -48,7 +49,7 @@ export class Connections {
 
   /** Takes a socket that was accepted; false when it is refused, and closed. */
   admit(raw: Socket, isHandshaking: boolean): boolean {
-    const { clock, counters, trusted, warn } = this.#modules;
+    const { clock, counters, trusted, limitedLog } = this.#modules;
     const { remoteAddress } = raw;
     const ends = endsOf(raw);
     if (remoteAddress === undefined || ends === null) {
@@ -60,7 +61,7 @@ export class Connections {
     const isReserved = !this.#hasSpaceFor(isTrusted ? null : network);
     if (isReserved && !this.#freeReserved()) {
       counters.connectionRefused('reserve-full');
-      warn('connection refused: too many are open', { address: remoteAddress });
+      limitedLog.warn('connection refused: too many are open', { address: remoteAddress });
       raw.destroy();
       return false;
     }
@@ -167,7 +168,7 @@ export class Connections {
       const isFresh = nowMs - connection.openedAtMs < HTTP_LIMITS.freshMs;
       if (isFresh && !connection.hasSentRequest) continue;
       const { network } = connection;
-      this.#modules.warn('idle connection closed to make room', { address: network });
+      this.#modules.limitedLog.warn('idle connection closed to make room', { address: network });
       this.close(connection, 'room');
       return true;
     }

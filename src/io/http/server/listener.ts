@@ -28,7 +28,7 @@ import { HTTP_LIMITS } from '../limits.ts';
 import type { HttpCounters } from '../counters.ts';
 import type { HttpEnv } from '../env.ts';
 import type { HttpOptions } from '../modules.ts';
-import type { Warn } from '../rarely.ts';
+import type { LogLimiter } from '../../lib/log-limiter.ts';
 import type { IsUrgent } from './urgent.ts';
 import type { TlsSettings, WebSettings } from '../auth/web-settings.ts';
 
@@ -39,7 +39,7 @@ interface ListenerParts {
   readonly counters: Pick<HttpCounters, 'connectionClosed' | 'connectionRefused' | 'overLimit'>;
   readonly isUrgent: IsUrgent;
   readonly limits: Pick<ConnectionLimits, 'headersTimeoutMs' | 'requestTimeoutMs'>;
-  readonly warn: Warn;
+  readonly limitedLog: LogLimiter;
 }
 
 const LOOK_EVERY_MS = 20;
@@ -239,7 +239,7 @@ class ProtocolServer {
 
   /** Passes each connection to the negotiated protocol, after checking its certificate. */
   #dispatch(http2: Http2Server | null, tls: TlsSettings): void {
-    const { connections, counters, warn } = this.#parts;
+    const { connections, counters, limitedLog } = this.#parts;
     const server = this.#server;
     const [http1] = server.listeners('secureConnection');
     server.removeAllListeners('secureConnection');
@@ -249,7 +249,10 @@ class ProtocolServer {
       const reason = certificateProblem(socket, tls);
       if (reason !== null) {
         counters.connectionRefused('certificate');
-        warn('connection refused: certificate', { address: socket.remoteAddress, reason });
+        limitedLog.warn('connection refused: certificate', {
+          address: socket.remoteAddress,
+          reason,
+        });
         socket.destroy();
       } else if (http2 !== null && socket.alpnProtocol === 'h2') {
         // A session cannot use a half-closed connection, and would keep its streams for ever.
