@@ -11,9 +11,12 @@ import { brotliCompressor } from '../../src/io/disk/compressor.ts';
 import { nodeDigest } from '../../src/io/disk/digest.ts';
 import { Fold } from '../../src/io/replay/recording/fold.ts';
 import type { Recording } from '../../src/io/replay/recording/recording.ts';
-import { differencesOf, type Differences } from '../../src/io/replay/what-if/differences.ts';
-import { Lives } from '../../src/io/replay/what-if/lives.ts';
-import { Messages, type Message } from '../../src/io/replay/what-if/messages.ts';
+import {
+  differencesOf,
+  type Differences,
+} from '../../src/io/replay/what-if/results/differences.ts';
+import { Lives } from '../../src/io/replay/what-if/results/episodes.ts';
+import { Messages, type Message } from '../../src/io/replay/what-if/results/messages.ts';
 import { IdealReceivers } from '../../src/io/replay/what-if/receivers.ts';
 import { WhatIf } from '../../src/io/replay/what-if/what-if.ts';
 import { NEWEST_BUILD } from '../../src/io/sim/builds.ts';

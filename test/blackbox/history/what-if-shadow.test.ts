@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest';
 import { readConfigFile } from '../../../src/io/config/files/file.ts';
 import { openRecording, type Recording } from '../../../src/io/replay/recording/recording.ts';
-import { differencesOf } from '../../../src/io/replay/what-if/differences.ts';
+import { differencesOf } from '../../../src/io/replay/what-if/results/differences.ts';
 import { messagesOf, predicted } from '../../replay/shadow-oracle.ts';
 import { configFile, Receiver, scratch, start, until, type Daemon } from '../program.ts';
 

@@ -31,8 +31,8 @@ import {
   type Content,
   type Difference,
   type Span,
-} from '../../replay/what-if/compare.ts';
-import { Decisions, type Decision } from '../../replay/what-if/decisions.ts';
+} from '../../replay/against/compare.ts';
+import { Decisions, type Decision } from '../../replay/against/decisions.ts';
 import type { Summary } from './replay-print.ts';
 import { Progress } from './replay-progress.ts';
 import { endOf } from '../../replay/recording/range.ts';

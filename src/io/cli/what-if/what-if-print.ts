@@ -2,8 +2,12 @@
 
 import type { WhatIfDocument } from '../../api/what-if.ts';
 import { spanText, timeText, timeTextIn } from '../../lib/time/time-text.ts';
-import { deferredSentence, deferredText, lacksMemory } from '../../replay/what-if/deferrals.ts';
-import type { Differences } from '../../replay/what-if/differences.ts';
+import {
+  deferredSentence,
+  deferredText,
+  lacksMemory,
+} from '../../replay/what-if/results/deferrals.ts';
+import type { Differences } from '../../replay/what-if/results/differences.ts';
 import type { RecordedReceivers } from '../../replay/what-if/receivers.ts';
 import type { WhatIf } from '../../replay/what-if/what-if.ts';
 import {

@@ -8,7 +8,7 @@ import type { AlertFilter } from '../../replay/timeline/alert-filter.ts';
 import type { Recording } from '../../replay/recording/recording.ts';
 import { touches } from '../../replay/recording/unknown.ts';
 import type { Wanted } from '../../replay/what-if/changes.ts';
-import type { Differences } from '../../replay/what-if/differences.ts';
+import type { Differences } from '../../replay/what-if/results/differences.ts';
 import { IdealReceivers, RecordedReceivers } from '../../replay/what-if/receivers.ts';
 import { warmUpOf } from '../../replay/what-if/warm-up.ts';
 import { WhatIf, type WhatIfModules } from '../../replay/what-if/what-if.ts';

@@ -3,7 +3,7 @@
 import type { Latency, Stories } from '../../api/stories.ts';
 import type { Cell, Section } from './blocks.ts';
 import { counted } from './lanes.ts';
-import type { Page } from './page.ts';
+import type { Page } from './section-context.ts';
 import { spanText } from './times.ts';
 
 const ROWS_MAX = 40;

@@ -2,7 +2,7 @@
 
 import type { Section } from './blocks.ts';
 import { counted } from './lanes.ts';
-import type { Page } from './page.ts';
+import type { Page } from './section-context.ts';
 import { spanText } from './times.ts';
 
 const ROWS_MAX = 20;

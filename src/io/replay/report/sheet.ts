@@ -10,7 +10,7 @@ import { counted, lanesOf } from './lanes.ts';
 import { latencySection, longestMs } from './latency.ts';
 import { noiseSection } from './noise.ts';
 import type { ReportedNotification } from './notifications.ts';
-import type { Page } from './page.ts';
+import type { Page } from './section-context.ts';
 import type { Report } from './report.ts';
 import { ReportTimes, spanText, ticksOf } from './times.ts';
 

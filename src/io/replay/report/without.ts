@@ -9,8 +9,8 @@
 import type { LocalTimeIn } from '../../../projections/suppressors/muting.ts';
 import type { Recording } from '../recording/recording.ts';
 import { ChangeRefused, type Wanted } from '../what-if/changes.ts';
-import { deferredSentence, lacksMemory } from '../what-if/deferrals.ts';
-import { TooManyMessages } from '../what-if/messages.ts';
+import { deferredSentence, lacksMemory } from '../what-if/results/deferrals.ts';
+import { TooManyMessages } from '../what-if/results/messages.ts';
 import { RecordedReceivers } from '../what-if/receivers.ts';
 import { WhatIf } from '../what-if/what-if.ts';
 import type { Facts } from './facts.ts';

@@ -2,14 +2,14 @@
 
 import { labelPairs, type Labels } from '../../../commands/labels.ts';
 import type { WhatIfDocument } from '../../api/what-if.ts';
-import { alertsOnlyIn } from './compare.ts';
+import { alertsOnlyIn } from '../against/compare.ts';
 import type { Outage } from './outcome-models.ts';
 import { alertName } from '../story/names.ts';
 import { timeText } from '../../lib/time/time-text.ts';
 import { textOfWanted, type Wanted } from './changes.ts';
-import type { Differences, MessageDifference } from './differences.ts';
-import { isCarried, type Message } from './messages.ts';
-import { nameOf } from './other-side.ts';
+import type { Differences, MessageDifference } from './results/differences.ts';
+import { isCarried, type Message } from './results/messages.ts';
+import { nameOf } from '../why-not/first-blocker.ts';
 import type { OutcomeModel } from './receivers.ts';
 import type { WhatIf } from './what-if.ts';
 

@@ -16,7 +16,7 @@ import {
   type ModelledTry,
   type Outage,
 } from './outcome-models.ts';
-import type { ReceiversOfB } from './second-fold.ts';
+import type { ReceiversOfB } from './second-fold/second-fold.ts';
 
 export type OutcomeModel = 'recorded' | 'ideal' | 'down';
 

@@ -13,20 +13,26 @@ import type { State } from '../../../projections/state.ts';
 import type { Transition } from '../../../projections/transitions.ts';
 import { PageHashes, rootOf } from '../../snapshots/root.ts';
 import type { AlertFilter } from '../timeline/alert-filter.ts';
-import type { Span } from './compare.ts';
+import type { Span } from '../against/compare.ts';
 import type { Folded } from '../recording/fold.ts';
 import type { Recording } from '../recording/recording.ts';
 import { delivering } from './outcome-models.ts';
 import { Replay, type Follower } from '../recording/run.ts';
 import { changeOf, type Wanted } from './changes.ts';
 import { NO_CHANGE, type Place } from './change.ts';
-import { Deferrals, type DeferredInB } from './deferrals.ts';
-import { differencesOf, type Differences } from './differences.ts';
-import { Lives } from './lives.ts';
-import { isCarried, Messages, type EntryOfSide, type Message, type Owed } from './messages.ts';
-import { otherSideOf, type Asked, type Side as SideState } from './other-side.ts';
+import { Deferrals, type DeferredInB } from './results/deferrals.ts';
+import { differencesOf, type Differences } from './results/differences.ts';
+import { Lives } from './results/episodes.ts';
+import {
+  isCarried,
+  Messages,
+  type EntryOfSide,
+  type Message,
+  type Owed,
+} from './results/messages.ts';
+import { otherSideOf, type Asked, type Side as SideState } from '../why-not/first-blocker.ts';
 import type { RecordedReceivers } from './receivers.ts';
-import { SecondFold, type FirstDifference, type OwnEntry } from './second-fold.ts';
+import { SecondFold, type FirstDifference, type OwnEntry } from './second-fold/second-fold.ts';
 
 export interface WhatIfOptions {
   readonly wanted: readonly Wanted[];

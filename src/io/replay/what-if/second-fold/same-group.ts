@@ -5,10 +5,10 @@
  * Promise: groups that are one group for a receiver are equal, under every configuration.
  */
 
-import type { Config } from '../../../commands/config.ts';
-import { groupOf, routingOf, type Routing } from '../../../projections/match/routing.ts';
-import type { Group, State } from '../../../projections/state.ts';
-import { get } from '../../../projections/store/table.ts';
+import type { Config } from '../../../../commands/config.ts';
+import { groupOf, routingOf, type Routing } from '../../../../projections/match/routing.ts';
+import type { Group, State } from '../../../../projections/state.ts';
+import { get } from '../../../../projections/store/table.ts';
 
 export interface KeyedGroup {
   readonly key: string;

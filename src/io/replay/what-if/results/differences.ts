@@ -8,10 +8,10 @@
  * differences.
  */
 
-import type { Span } from './compare.ts';
-import { isSameLife, type Life } from './lives.ts';
+import type { Span } from '../../against/compare.ts';
+import { isSameLife, type Life } from './episodes.ts';
 import { isTo, type Message } from './messages.ts';
-import type { OtherSide } from './other-side.ts';
+import type { OtherSide } from '../../why-not/first-blocker.ts';
 
 export type DifferenceKind =
   | 'only A'

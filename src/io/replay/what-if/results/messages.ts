@@ -5,12 +5,12 @@
  * Promise: pure. It reads what the fold reports, and keeps what may still have to be compared.
  */
 
-import type { Labels } from '../../../commands/labels.ts';
-import type { Notification, NotifiedAlert, State } from '../../../projections/state.ts';
-import { entries } from '../../../projections/store/table.ts';
-import type { GivenUp, Transition } from '../../../projections/transitions.ts';
-import type { OtherSide } from './other-side.ts';
-import type { Life, Lives } from './lives.ts';
+import type { Labels } from '../../../../commands/labels.ts';
+import type { Notification, NotifiedAlert, State } from '../../../../projections/state.ts';
+import { entries } from '../../../../projections/store/table.ts';
+import type { GivenUp, Transition } from '../../../../projections/transitions.ts';
+import type { OtherSide } from '../../why-not/first-blocker.ts';
+import type { Life, Lives } from './episodes.ts';
 
 /** `waiting`: it had no outcome at the end of the range. */
 export type MessageEnd = 'delivered' | 'rejected' | 'given up' | 'waiting';

@@ -1,10 +1,10 @@
 /** When alerts fired, from one beginning to one end each, in one fold. */
 
-import { checksOf } from '../../../projections/match/checks.ts';
-import { rowAt } from '../../../projections/store/pages.ts';
-import type { Alert, Breach, State } from '../../../projections/state.ts';
-import { get } from '../../../projections/store/table.ts';
-import type { Transition } from '../../../projections/transitions.ts';
+import { checksOf } from '../../../../projections/match/checks.ts';
+import { rowAt } from '../../../../projections/store/pages.ts';
+import type { Alert, Breach, State } from '../../../../projections/state.ts';
+import { get } from '../../../../projections/store/table.ts';
+import type { Transition } from '../../../../projections/transitions.ts';
 import { Breaches } from './breaches.ts';
 
 export interface Life {

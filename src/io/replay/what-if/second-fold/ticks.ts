@@ -5,10 +5,10 @@
  * groups of both sides go on with the same ticks, as far as their routes allow.
  */
 
-import { configOf, routeOfGroup } from '../../../projections/match/routing.ts';
-import type { Group, State } from '../../../projections/state.ts';
-import { changedTable, entries } from '../../../projections/store/table.ts';
-import { changedTimers, type TimerChange } from '../../../projections/store/timers.ts';
+import { configOf, routeOfGroup } from '../../../../projections/match/routing.ts';
+import type { Group, State } from '../../../../projections/state.ts';
+import { changedTable, entries } from '../../../../projections/store/table.ts';
+import { changedTimers, type TimerChange } from '../../../../projections/store/timers.ts';
 import { sameGroupIn } from './same-group.ts';
 
 /** The state `b` at `at`, with the ticks that its groups have in `a`. */

@@ -5,9 +5,9 @@
  * has less of it than B would have got.
  */
 
-import { labelsText } from '../../../commands/labels.ts';
-import { alertLabels } from '../../../projections/match/checks.ts';
-import type { AlertLimit, Transition } from '../../../projections/transitions.ts';
+import { labelsText } from '../../../../commands/labels.ts';
+import { alertLabels } from '../../../../projections/match/checks.ts';
+import type { AlertLimit, Transition } from '../../../../projections/transitions.ts';
 
 export interface DeferredInB {
   readonly limit: AlertLimit;

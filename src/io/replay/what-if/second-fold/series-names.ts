@@ -6,12 +6,12 @@
  * concerns none in either.
  */
 
-import type { Observe } from '../../../commands/observe.ts';
-import type { ForgetSeries } from '../../../commands/series.ts';
-import { rowAt } from '../../../projections/store/pages.ts';
-import type { Projection } from '../../../projections/projection.ts';
-import { seriesGenerationOf } from '../../../projections/series/series-ids.ts';
-import type { State } from '../../../projections/state.ts';
+import type { Observe } from '../../../../commands/observe.ts';
+import type { ForgetSeries } from '../../../../commands/series.ts';
+import { rowAt } from '../../../../projections/store/pages.ts';
+import type { Projection } from '../../../../projections/projection.ts';
+import { seriesGenerationOf } from '../../../../projections/series/series-ids.ts';
+import type { State } from '../../../../projections/state.ts';
 
 /** The recorded state before the command, and the fold that is to have it. */
 interface Sides {

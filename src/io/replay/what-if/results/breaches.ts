@@ -1,12 +1,12 @@
 /** The breaches whose alerts have not fired, in one fold: when each began, and when it was deferred. */
 
-import { labelsText } from '../../../commands/labels.ts';
-import { alertLabels } from '../../../projections/match/checks.ts';
-import { gapsSince } from '../../../projections/series/gaps.ts';
-import type { State } from '../../../projections/state.ts';
-import { isDeferred } from '../../../projections/tables/series.ts';
-import type { Transition } from '../../../projections/transitions.ts';
-import { waitingBreaches, type WaitingBreach } from '../../../projections/views.ts';
+import { labelsText } from '../../../../commands/labels.ts';
+import { alertLabels } from '../../../../projections/match/checks.ts';
+import { gapsSince } from '../../../../projections/series/gaps.ts';
+import type { State } from '../../../../projections/state.ts';
+import { isDeferred } from '../../../../projections/tables/series.ts';
+import type { Transition } from '../../../../projections/transitions.ts';
+import { waitingBreaches, type WaitingBreach } from '../../../../projections/views.ts';
 
 export interface Waited {
   /** Epoch milliseconds. */

@@ -3,10 +3,10 @@
  * valid for both.
  */
 
-import type { Flush } from '../../../commands/decisions.ts';
-import type { State } from '../../../projections/state.ts';
-import { entries } from '../../../projections/store/table.ts';
-import type { Transition } from '../../../projections/transitions.ts';
+import type { Flush } from '../../../../commands/decisions.ts';
+import type { State } from '../../../../projections/state.ts';
+import { entries } from '../../../../projections/store/table.ts';
+import type { Transition } from '../../../../projections/transitions.ts';
 
 export class NotificationPairs {
   readonly #toB = new Map<string, string>();

@@ -7,21 +7,21 @@
  * equal. It uses no files and no clock.
  */
 
-import type { Batch, Command } from '../../../commands/command.ts';
-import type { Flush } from '../../../commands/decisions.ts';
-import type { Attempt, Outcome } from '../../../commands/delivery.ts';
-import type { LocalTimeIn } from '../../../projections/suppressors/muting.ts';
-import { Projection } from '../../../projections/projection.ts';
-import type { Notification, State } from '../../../projections/state.ts';
-import { get } from '../../../projections/store/table.ts';
-import { nextTimer } from '../../../projections/store/timers.ts';
-import type { Transition } from '../../../projections/transitions.ts';
-import type { Folded } from '../recording/fold.ts';
-import type { Outcomes } from './outcome-models.ts';
-import { VirtualLeader, type Due } from './virtual-leader.ts';
-import type { Addition, Change, Place } from './change.ts';
-import { fatesOf, SAME_TICK_MS, type Fate } from './fates.ts';
-import { NotificationPairs } from './notification-pairs.ts';
+import type { Batch, Command } from '../../../../commands/command.ts';
+import type { Flush } from '../../../../commands/decisions.ts';
+import type { Attempt, Outcome } from '../../../../commands/delivery.ts';
+import type { LocalTimeIn } from '../../../../projections/suppressors/muting.ts';
+import { Projection } from '../../../../projections/projection.ts';
+import type { Notification, State } from '../../../../projections/state.ts';
+import { get } from '../../../../projections/store/table.ts';
+import { nextTimer } from '../../../../projections/store/timers.ts';
+import type { Transition } from '../../../../projections/transitions.ts';
+import type { Folded } from '../../recording/fold.ts';
+import type { Outcomes } from '../outcome-models.ts';
+import { VirtualLeader, type Due } from '../virtual-leader.ts';
+import type { Addition, Change, Place } from '../change.ts';
+import { fatesOf, SAME_TICK_MS, type Fate } from './decision-outcomes.ts';
+import { NotificationPairs } from './notification-ids.ts';
 import { sameGroupIn } from './same-group.ts';
 import { SeriesNames } from './series-names.ts';
 import { withTicksOf } from './ticks.ts';

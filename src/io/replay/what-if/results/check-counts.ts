@@ -1,7 +1,7 @@
 /** How often the checks of one name fired in a range of one fold, and how often their breaches ended before that. */
 
-import type { State } from '../../../projections/state.ts';
-import type { Transition } from '../../../projections/transitions.ts';
+import type { State } from '../../../../projections/state.ts';
+import type { Transition } from '../../../../projections/transitions.ts';
 import { Breaches } from './breaches.ts';
 
 export class CheckCounts {

@@ -7,11 +7,11 @@
  * Promise: pure. While the states are equal every decision is kept as it was recorded.
  */
 
-import type { Flush } from '../../../commands/decisions.ts';
-import { decideGroups, type DecideOptions } from '../../../projections/decide.ts';
-import type { State } from '../../../projections/state.ts';
-import { finished } from '../../../projections/store/steps.ts';
-import { get } from '../../../projections/store/table.ts';
+import type { Flush } from '../../../../commands/decisions.ts';
+import { decideGroups, type DecideOptions } from '../../../../projections/decide.ts';
+import type { State } from '../../../../projections/state.ts';
+import { finished } from '../../../../projections/store/steps.ts';
+import { get } from '../../../../projections/store/table.ts';
 import { sameGroupIn } from './same-group.ts';
 
 /** Ticks of one group that are no further apart, in milliseconds, are one tick. */
