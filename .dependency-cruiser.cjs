@@ -8,7 +8,7 @@
 const adapters = 'config|disk|discovery|http|metrics|monitors|net|notify|snapshots|ui';
 
 /** What all of io/ agrees on, and the helpers that all of it may use. */
-const ports = '((ports|notifier-ports|snapshot-ports|cancellation)\\.ts$|lib/)';
+const ports = '(ports|lib)/';
 
 /** Libraries over the ports and the read-only openers, for the adapters that answer people. */
 const libraries = 'api|replay';
@@ -71,7 +71,7 @@ module.exports = {
     },
     {
       name: 'adapters-stand-alone',
-      comment: 'An adapter meets the rest of io/ through src/io/ports.ts only.',
+      comment: 'An adapter meets the rest of io/ through src/io/ports/ only.',
       from: {
         path: `^src/io/(${adapters})/`,
         pathNot: `^src/io/(${httpClients}|${libraryUsers}|config)/`,

@@ -10,7 +10,8 @@ import { CarbonLines } from '../src/io/monitors/carbon/carbon-lines.ts';
 import { IngestCounters } from '../src/io/monitors/ingest-counters.ts';
 import { ReadingBatch } from '../src/io/monitors/reading-batch.ts';
 import { SeriesTable } from '../src/io/monitors/carbon/series-table.ts';
-import type { Clock, Ingest, Logger } from '../src/io/ports.ts';
+import type { Ingest } from '../src/io/ports/ingest.ts';
+import type { Clock, Logger } from '../src/io/ports/system.ts';
 
 const SERIES = 100_000;
 const ROUNDS = 10;

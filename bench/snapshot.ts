@@ -18,7 +18,7 @@ import { setTimeout } from 'node:timers/promises';
 import type { Command } from '../src/commands/command.ts';
 import type { Config } from '../src/commands/config.ts';
 import { openSnapshotStore } from '../src/io/snapshots/open.ts';
-import type { SnapshotStore, SnapshotWritten } from '../src/io/snapshot-ports.ts';
+import type { SnapshotStore, SnapshotWritten } from '../src/io/ports/snapshots.ts';
 import { INITIAL_STATE } from '../src/projections/initial.ts';
 import { Projection } from '../src/projections/projection.ts';
 import { REDUCER_VERSION } from '../src/projections/tables/reducers.ts';

@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest';
 import type { Command } from '../../src/commands/command.ts';
 import { reportLosses } from '../../src/io/daemon/loss-reports.ts';
-import type { Proposed } from '../../src/io/ports.ts';
+import type { Proposed } from '../../src/io/ports/ingest.ts';
 import { INITIAL_STATE } from '../../src/projections/initial.ts';
 import { HandClock } from '../support/hand-clock.ts';
 

@@ -8,7 +8,7 @@ import {
   voteOn,
   type BootstrapRecord,
 } from '../../src/io/discovery/bootstrap.ts';
-import type { BootstrapRequest, BootstrapVote } from '../../src/io/ports.ts';
+import type { BootstrapRequest, BootstrapVote } from '../../src/io/ports/membership.ts';
 
 /** Nodes that keep their votes; `arrives` decides which messages between them are lost. */
 function nodes(ids: readonly string[], arrives: () => boolean) {

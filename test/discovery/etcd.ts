@@ -16,7 +16,7 @@ import {
   type EtcdDiscovery,
   type EtcdDiscoveryOptions,
 } from '../../src/io/discovery/etcd-discovery.ts';
-import type { Clock } from '../../src/io/ports.ts';
+import type { Clock } from '../../src/io/ports/system.ts';
 import { KeepingLogger, realClock } from '../monitors/world.ts';
 import { freePort } from '../support/ports.ts';
 import { hasTool } from '../support/tools.ts';

@@ -7,7 +7,7 @@ import tls from 'node:tls';
 import { gzipSync } from 'node:zlib';
 import { afterEach, describe, expect, it } from 'vitest';
 import { proxyOf } from '../../src/io/http-client/settings.ts';
-import type { Confirmation } from '../../src/io/ports.ts';
+import type { Confirmation } from '../../src/io/ports/notifier.ts';
 import { CERTIFICATE, KEY } from '../notify/certificate.ts';
 import { ask, rawServer, ROUTE, type RawServer } from './servers.ts';
 

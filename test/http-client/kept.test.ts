@@ -5,7 +5,7 @@ import { afterEach, describe, expect, it } from 'vitest';
 import { exchange, type Exchanged } from '../../src/io/http-client/exchange.ts';
 import { KeptConnections } from '../../src/io/http-client/kept-connections.ts';
 import type { Line } from '../../src/io/http-client/line.ts';
-import type { Confirmation } from '../../src/io/ports.ts';
+import type { Confirmation } from '../../src/io/ports/notifier.ts';
 import { VirtualClock } from '../../src/io/sim/virtual-clock.ts';
 import { VirtualTime } from '../../src/io/sim/virtual-time.ts';
 import { socketEvents } from '../support/socket-events.ts';

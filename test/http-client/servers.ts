@@ -8,7 +8,7 @@ import {
   type ExchangeOptions,
   type HttpRequest,
 } from '../../src/io/http-client/exchange.ts';
-import type { Clock } from '../../src/io/ports.ts';
+import type { Clock } from '../../src/io/ports/system.ts';
 
 export const clock: Clock = {
   now: () => Date.now(),

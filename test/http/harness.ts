@@ -22,7 +22,7 @@ import { createHttpServer, routeList } from '../../src/io/http/server.ts';
 import { createMetrics, type Metrics } from '../../src/io/metrics/metrics.ts';
 import { lateness } from '../../src/io/monitors/point-time.ts';
 import { normalSeriesName } from '../../src/io/monitors/series-name.ts';
-import type { MonitorReport } from '../../src/io/ports.ts';
+import type { MonitorReport } from '../../src/io/ports/status.ts';
 import { createStatusPage } from '../../src/io/ui/status/page.ts';
 import { readWebApp } from '../../src/io/ui/web-files.ts';
 import type { WebSettings } from '../../src/io/http/auth/web-settings.ts';

@@ -7,7 +7,7 @@ import { graphiteLines, pathNode } from '../../src/io/metrics/graphite-lines.ts'
 import { startGraphitePush } from '../../src/io/metrics/graphite-push.ts';
 import type { GraphitePush, GraphitePushOptions } from '../../src/io/metrics/graphite-push.ts';
 import { createMetrics } from '../../src/io/metrics/metrics.ts';
-import type { Clock } from '../../src/io/ports.ts';
+import type { Clock } from '../../src/io/ports/system.ts';
 import { KeepingLogger, StandingClock } from '../monitors/world.ts';
 import { InstantNode } from '../support/instant-node.ts';
 import { Carbon, hasCarbon } from './carbon.ts';

@@ -8,7 +8,7 @@ import { listenCarbon } from '../../src/io/monitors/carbon/carbon.ts';
 import { demoWave } from '../../src/io/monitors/host/host-monitor.ts';
 import { IngestCounters } from '../../src/io/monitors/ingest-counters.ts';
 import { Monitors, type MonitorsOptions } from '../../src/io/monitors/monitors.ts';
-import type { Random } from '../../src/io/ports.ts';
+import type { Random } from '../../src/io/ports/system.ts';
 import { KeepingIntake, KeepingLogger, realClock } from './world.ts';
 import { BASE, configOf } from '../config/reading.ts';
 import { rawServer } from '../http-client/servers.ts';

@@ -8,7 +8,7 @@ import {
   type SchedulerLike,
 } from 'rxjs';
 import { describe, expect, it } from 'vitest';
-import type { Random } from '../../src/io/ports.ts';
+import type { Random } from '../../src/io/ports/system.ts';
 import { polling, type PollResult } from '../../src/io/monitors/polling.ts';
 
 /** Randomness that returns these numbers in turn, and then always the last one. */

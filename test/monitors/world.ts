@@ -4,7 +4,8 @@
  */
 
 import type { Observe } from '../../src/commands/observe.ts';
-import type { Clock, Ingest, LogFields, Logger, OnReadingsLost } from '../../src/io/ports.ts';
+import type { Ingest, OnReadingsLost } from '../../src/io/ports/ingest.ts';
+import type { Clock, LogFields, Logger } from '../../src/io/ports/system.ts';
 
 export class StandingClock implements Clock {
   #nowMs = 1_700_000_000_000;

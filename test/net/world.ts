@@ -21,13 +21,9 @@ import {
   type TcpTransport,
   type TransportOptions,
 } from '../../src/io/net/transport.ts';
-import type {
-  JoinRequest,
-  Clock,
-  FrameProblem,
-  JoinAnswer,
-  PeerReceiver,
-} from '../../src/io/ports.ts';
+import type { JoinRequest, JoinAnswer } from '../../src/io/ports/membership.ts';
+import type { Clock } from '../../src/io/ports/system.ts';
+import type { FrameProblem, PeerReceiver } from '../../src/io/ports/transport.ts';
 import { KeepingLogger, realClock } from '../monitors/world.ts';
 
 const closers: (() => unknown)[] = [];

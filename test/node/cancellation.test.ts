@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { Canceller, type Cancellation } from '../../src/io/cancellation.ts';
+import { Canceller, type Cancellation } from '../../src/io/lib/cancellation.ts';
 
 type Step = readonly ['add' | 'remove', listener: number] | readonly ['abort', reason: string];
 

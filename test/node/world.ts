@@ -18,8 +18,9 @@ import {
   type SimulatedDisk,
 } from '../../src/io/sim/simulated-disk.ts';
 import { entryTypeOf } from '../../src/io/node/consensus/entries.ts';
-import type { NodeObserver, Proposed } from '../../src/io/ports.ts';
-import type { SnapshotWritten } from '../../src/io/snapshot-ports.ts';
+import type { Proposed } from '../../src/io/ports/ingest.ts';
+import type { NodeObserver } from '../../src/io/ports/node.ts';
+import type { SnapshotWritten } from '../../src/io/ports/snapshots.ts';
 import {
   openSnapshots,
   startProcess,

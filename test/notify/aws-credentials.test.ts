@@ -14,7 +14,7 @@ import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest'
 import { readConfig } from '../../src/io/config/read.ts';
 import { timeZones } from '../../src/io/lib/time/time-zones.ts';
 import { createNotifiers } from '../../src/io/notify/notifiers.ts';
-import type { DeliveryResult } from '../../src/io/ports.ts';
+import type { DeliveryResult } from '../../src/io/ports/notifier.ts';
 import { CERTIFICATE, KEY } from './certificate.ts';
 import { notification } from './notifications.ts';
 import { startSink } from './sink.ts';

@@ -6,7 +6,7 @@ import type { AttemptContext, Integration } from '../../src/io/notify/integratio
 import { notificationTexts } from '../../src/io/notify/notification-texts.ts';
 import { notifierOf } from '../../src/io/notify/notifiers.ts';
 import { webhook } from '../../src/io/notify/webhook/webhook.ts';
-import type { Clock } from '../../src/io/ports.ts';
+import type { Clock } from '../../src/io/ports/system.ts';
 import { TemplateError } from '../../src/io/template/errors.ts';
 import { CONTEXT } from '../template/sample.ts';
 import { alert, notification, STARTED } from './notifications.ts';

@@ -6,7 +6,7 @@
 import { timeZones } from '../../src/io/lib/time/time-zones.ts';
 import { readConfig } from '../../src/io/config/read.ts';
 import { createNotifiers } from '../../src/io/notify/notifiers.ts';
-import type { Delivery, DeliveryResult } from '../../src/io/ports.ts';
+import type { Delivery, DeliveryResult } from '../../src/io/ports/notifier.ts';
 import { notification } from './notifications.ts';
 import { startSink, type Answer, type SunkRequest } from './sink.ts';
 import { systemClock } from './system-clock.ts';

@@ -1,6 +1,6 @@
 /** The clock of this machine, for tests that talk to real servers. */
 
-import type { Clock } from '../../src/io/ports.ts';
+import type { Clock } from '../../src/io/ports/system.ts';
 
 export const systemClock: Clock = {
   now: () => Date.now(),

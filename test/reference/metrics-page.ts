@@ -3,7 +3,7 @@
 import { Registry } from 'prom-client';
 import { CLOSING_REASONS, REFUSAL_REASONS, REFUSING_LIMITS } from '../../src/io/http/limits.ts';
 import { createMetrics } from '../../src/io/metrics/metrics.ts';
-import type { NodeHandle } from '../../src/io/ports.ts';
+import type { NodeHandle } from '../../src/io/ports/node.ts';
 import { code, codes, filledPage, prose, table } from './markdown.ts';
 
 /** What prom-client keeps of a metric; its declarations omit the labels. */

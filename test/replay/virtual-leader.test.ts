@@ -9,7 +9,7 @@ import type { Batch, Command } from '../../src/commands/command.ts';
 import { labelsFrom } from '../../src/commands/labels.ts';
 import { localTimeIn } from '../../src/io/lib/time/local-time.ts';
 import { nodeDigest } from '../../src/io/disk/digest.ts';
-import type { AppliedEntry } from '../../src/io/ports.ts';
+import type { AppliedEntry } from '../../src/io/ports/node.ts';
 import {
   delivering,
   downDuring,

@@ -1,7 +1,7 @@
 /** A simulated receiver closes a connection that waits, just as the next notification leaves. */
 
 import { expect, test } from 'vitest';
-import type { Delivery } from '../../src/io/ports.ts';
+import type { Delivery } from '../../src/io/ports/notifier.ts';
 import { Receivers } from '../../src/io/sim/receivers.ts';
 import { VirtualClock } from '../../src/io/sim/virtual-clock.ts';
 import { VirtualTime } from '../../src/io/sim/virtual-time.ts';

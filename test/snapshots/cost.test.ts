@@ -4,7 +4,7 @@ import { afterEach, describe, expect, it } from 'vitest';
 import { pageBytes } from '../support/scenario-fold.ts';
 import { openExistingLevel } from '../../src/io/snapshots/leveldb/open.ts';
 import { CHUNK_KEYS } from '../../src/io/snapshots/format.ts';
-import type { Manifest } from '../../src/io/snapshot-ports.ts';
+import type { Manifest } from '../../src/io/ports/snapshots.ts';
 import { Desk } from '../support/scenario.ts';
 import { check, config } from '../support/scenario-config.ts';
 import {

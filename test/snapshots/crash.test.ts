@@ -9,7 +9,7 @@ import { afterEach, describe, expect, it } from 'vitest';
 import { rootOf } from '../../src/io/snapshots/root.ts';
 import { SimulatedDatabase } from '../../src/io/sim/simulated-database.ts';
 import type { SimulatedDiskOptions } from '../../src/io/sim/simulated-disk.ts';
-import type { SnapshotStore } from '../../src/io/snapshot-ports.ts';
+import type { SnapshotStore } from '../../src/io/ports/snapshots.ts';
 import { openStoreIn, SnapshotWriteFailed } from '../../src/io/snapshots/store.ts';
 import {
   busyDesk,

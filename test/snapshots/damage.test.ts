@@ -14,7 +14,7 @@ import {
   SNAPSHOT_FORMAT,
 } from '../../src/io/snapshots/format.ts';
 import { openSnapshotStore } from '../../src/io/snapshots/open.ts';
-import type { LoadedSnapshot, Manifest } from '../../src/io/snapshot-ports.ts';
+import type { LoadedSnapshot, Manifest } from '../../src/io/ports/snapshots.ts';
 import { pageBytes } from '../support/scenario-fold.ts';
 import { INITIAL_STATE } from '../../src/projections/initial.ts';
 import type { State } from '../../src/projections/state.ts';

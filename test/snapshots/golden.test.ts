@@ -23,7 +23,7 @@ import { openExistingLevel } from '../../src/io/snapshots/leveldb/open.ts';
 import { rootOf } from '../../src/io/snapshots/root.ts';
 import { SNAPSHOT_FORMAT } from '../../src/io/snapshots/format.ts';
 import type { SetMember } from '../../src/commands/membership.ts';
-import type { SnapshotMeta } from '../../src/io/snapshot-ports.ts';
+import type { SnapshotMeta } from '../../src/io/ports/snapshots.ts';
 import { labelsFrom } from '../../src/commands/labels.ts';
 import { labelHash } from '../../src/projections/notifications/label-hash.ts';
 import { EMPTY_CONFIG } from '../../src/raft/confchange.ts';

@@ -13,7 +13,7 @@ import {
   manifestKey,
   rootOfList,
 } from '../../src/io/snapshots/format.ts';
-import type { IncomingSnapshot, Manifest, SnapshotStore } from '../../src/io/snapshot-ports.ts';
+import type { IncomingSnapshot, Manifest, SnapshotStore } from '../../src/io/ports/snapshots.ts';
 import { SimulatedDatabase } from '../../src/io/sim/simulated-database.ts';
 import { rotChunk, rotManifest } from '../../src/io/sim/stored-snapshots.ts';
 import { openStoreIn } from '../../src/io/snapshots/store.ts';

@@ -8,7 +8,7 @@ import { chunkKey } from '../../src/io/snapshots/format.ts';
 import { openSnapshotStore } from '../../src/io/snapshots/open.ts';
 import { realPace, type Pace } from '../../src/io/lib/event-loop-yield.ts';
 import { droppedFrom } from '../../src/io/node/storage/thinning.ts';
-import type { SnapshotMeta, SnapshotStore } from '../../src/io/snapshot-ports.ts';
+import type { SnapshotMeta, SnapshotStore } from '../../src/io/ports/snapshots.ts';
 import { reducerVersionOf } from '../../src/projections/reducers.ts';
 import { EMPTY_CONFIG } from '../../src/raft/confchange.ts';
 import { Desk } from '../support/scenario.ts';

@@ -9,7 +9,7 @@ import { DamageReport } from '../../src/io/cli/snapshot/snapshot-damage.ts';
 import { snapshotCommand } from '../../src/io/cli/snapshot/snapshot.ts';
 import { openExistingLevel } from '../../src/io/snapshots/leveldb/open.ts';
 import { chunkKey, manifestKey } from '../../src/io/snapshots/format.ts';
-import type { Manifest } from '../../src/io/snapshot-ports.ts';
+import type { Manifest } from '../../src/io/ports/snapshots.ts';
 import { config } from '../support/scenario-config.ts';
 import type { Desk } from '../support/scenario.ts';
 import {

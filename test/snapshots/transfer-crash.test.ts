@@ -9,7 +9,7 @@ import path from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
 import { CHUNK_KEYS, INCOMING_KEY } from '../../src/io/snapshots/format.ts';
 import { SnapshotWriteFailed } from '../../src/io/snapshots/store.ts';
-import type { Manifest, SnapshotMeta, SnapshotStore } from '../../src/io/snapshot-ports.ts';
+import type { Manifest, SnapshotMeta, SnapshotStore } from '../../src/io/ports/snapshots.ts';
 import { SimulatedDatabase } from '../../src/io/sim/simulated-database.ts';
 import type { Loss } from '../../src/io/sim/simulated-disk.ts';
 import { snapshotIndexes } from '../../src/io/sim/stored-snapshots.ts';

@@ -9,19 +9,11 @@ import type { Admin } from '../../src/commands/admin.ts';
 import { batchFromWire, batchToWire, type Command } from '../../src/commands/command.ts';
 import type { Observe } from '../../src/commands/observe.ts';
 import { MalformedCommand } from '../../src/commands/schema.ts';
-import type {
-  AppliedListener,
-  Clock,
-  FitnessReport,
-  LogTime,
-  MembershipAnswer,
-  MembershipChange,
-  NodeHandle,
-  NodeStatus,
-  OnReadingsLost,
-  Proposed,
-  View,
-} from '../../src/io/ports.ts';
+import type { OnReadingsLost, Proposed } from '../../src/io/ports/ingest.ts';
+import type { MembershipAnswer, MembershipChange } from '../../src/io/ports/membership.ts';
+import type { AppliedListener, LogTime, NodeHandle, View } from '../../src/io/ports/node.ts';
+import type { FitnessReport, NodeStatus } from '../../src/io/ports/status.ts';
+import type { Clock } from '../../src/io/ports/system.ts';
 import { decide } from '../../src/projections/decide.ts';
 import { finished } from '../../src/projections/store/steps.ts';
 import { INITIAL_STATE } from '../../src/projections/initial.ts';

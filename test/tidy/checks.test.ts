@@ -108,7 +108,7 @@ describe('arrows: who may import whom', () => {
       ['commands-imports-nothing', 'src/commands', '../log/b.ts'],
       ['log-imports-commands', 'src/log', '../raft/b.ts'],
       ['projections-imports-commands', 'src/projections', '../log/b.ts'],
-      ['raft-imports-nothing', 'src/raft', '../io/ports.ts'],
+      ['raft-imports-nothing', 'src/raft', '../io/ports/b.ts'],
       ['raft-packages', 'src/raft', 'immer'],
       ['home-of-immer', 'src/io/node', 'immer'],
       ['home-of-level', 'src/io/net', 'level'],
@@ -126,18 +126,18 @@ describe('arrows: who may import whom', () => {
       ['daemon-knows-neither-sim-nor-cli', 'src/io/daemon', '../sim/b.ts'],
       ['cli-opens-the-daemon-the-sim-or-a-store', 'src/io/cli', '../notify/b.ts'],
       ['nothing-imports-cli', 'src/io/daemon', '../cli/b.ts'],
-      ['ports-know-the-inner-folders', 'src/io', './net/b.ts'],
-      ['every-io-folder-has-its-arrows', 'src/io/extra', '../ports.ts'],
+      ['ports-know-the-inner-folders', 'src/io/ports', '../net/b.ts'],
+      ['every-io-folder-has-its-arrows', 'src/io/extra', '../ports/b.ts'],
       ['src-never-imports-test', 'src/io/net', '../../../test/b.ts'],
       ['no-dev-dependency-at-run-time', 'src/io/net', 'typescript'],
       ['no-unresolved', 'src/io/net', './missing.ts'],
     ];
     const importers = planted.map(([rule, folder, to], i) => {
-      const from = rule.startsWith('ports-') ? 'src/io/ports.ts' : `${folder}/planted-${i}.ts`;
+      const from = `${folder}/planted-${i}.ts`;
       // Types only: an arrow holds for what the compiler erases, too.
       plant(from, `import type * as b from '${to}';\nexport type B = typeof b;`);
       const target = path.join(folder, to);
-      const exists = !to.startsWith('.') || rule === 'no-unresolved' || to.endsWith('ports.ts');
+      const exists = !to.startsWith('.') || rule === 'no-unresolved';
       if (!exists) plant(target, 'export const b = 1;');
       return from;
     });

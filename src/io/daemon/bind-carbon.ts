@@ -2,7 +2,8 @@
 
 import { listenCarbon } from '../monitors/carbon/carbon.ts';
 import type { IngestCounters } from '../monitors/ingest-counters.ts';
-import type { Logger, NodeHandle } from '../ports.ts';
+import type { NodeHandle } from '../ports/node.ts';
+import type { Logger } from '../ports/system.ts';
 import type { Cleanups } from './process/cleanups.ts';
 import { addressTaken } from './process/failure.ts';
 import type { DaemonOptions } from './options.ts';

@@ -2,7 +2,8 @@
 
 import { OWN_FAULT_STATUS } from '../../commands/delivery.ts';
 import { REFUSED_DETAIL } from '../notify/email/recipients.ts';
-import type { AppliedEntry, Logger } from '../ports.ts';
+import type { AppliedEntry } from '../ports/node.ts';
+import type { Logger } from '../ports/system.ts';
 
 /**
  * A notification that did not arrive must also be visible in the log of the node that sent it. Attempts that an earlier

@@ -5,7 +5,8 @@
  */
 
 import type { OmittingLimit } from '../metrics/state-limits.ts';
-import type { Clock, Logger, StateLimitName } from '../ports.ts';
+import type { StateLimitName } from '../ports/node.ts';
+import type { Clock, Logger } from '../ports/system.ts';
 
 type Limit = StateLimitName | OmittingLimit;
 

@@ -7,7 +7,8 @@
  */
 
 import { hasRule } from '../../projections/rules.ts';
-import type { Clock, NodeHandle } from '../ports.ts';
+import type { NodeHandle } from '../ports/node.ts';
+import type { Clock } from '../ports/system.ts';
 
 const REPORT_EVERY_MS = 60_000;
 

@@ -10,7 +10,9 @@ import { checksOf, checksOfSeries } from '../../projections/match/checks.ts';
 import type { IngestCounters } from '../monitors/ingest-counters.ts';
 import { Monitors } from '../monitors/monitors.ts';
 import { parseAddress } from '../net/addresses.ts';
-import type { Logger, MonitorReport, NodeHandle } from '../ports.ts';
+import type { NodeHandle } from '../ports/node.ts';
+import type { MonitorReport } from '../ports/status.ts';
+import type { Logger } from '../ports/system.ts';
 import { senderClock } from './sender-clock.ts';
 import { realClock, realRandom } from './process/system-ports.ts';
 

@@ -11,17 +11,10 @@ import type { Admin } from '../../commands/admin.ts';
 import type { Command } from '../../commands/command.ts';
 import type { Observe } from '../../commands/observe.ts';
 import { INITIAL_STATE } from '../../projections/initial.ts';
-import type {
-  AppliedListener,
-  LogTime,
-  MembershipAnswer,
-  MembershipChange,
-  NodeHandle,
-  NodeStatus,
-  OnReadingsLost,
-  Proposed,
-  View,
-} from '../ports.ts';
+import type { OnReadingsLost, Proposed } from '../ports/ingest.ts';
+import type { MembershipAnswer, MembershipChange } from '../ports/membership.ts';
+import type { AppliedListener, LogTime, NodeHandle, View } from '../ports/node.ts';
+import type { NodeStatus } from '../ports/status.ts';
 
 /** The data of a node that belongs to no cluster yet. */
 export interface PendingNode {

@@ -5,7 +5,8 @@
  */
 
 import { clientTime } from '../http/modules.ts';
-import type { Clock, NodeHandle } from '../ports.ts';
+import type { NodeHandle } from '../ports/node.ts';
+import type { Clock } from '../ports/system.ts';
 
 export function senderClock(node: Pick<NodeHandle, 'time'>, clock: Clock): Clock {
   return {

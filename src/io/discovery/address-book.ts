@@ -7,7 +7,7 @@
  */
 
 import { z } from 'zod';
-import type { Clock, Logger } from '../ports.ts';
+import type { Clock, Logger } from '../ports/system.ts';
 import type { EtcdCalls, Entry } from './etcd-calls.ts';
 import type { Activity } from './outage.ts';
 import { repeat } from './repeat.ts';

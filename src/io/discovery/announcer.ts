@@ -6,7 +6,7 @@
  * disappears when its lease expires.
  */
 
-import type { Clock } from '../ports.ts';
+import type { Clock } from '../ports/system.ts';
 import type { Announced } from './address-book.ts';
 import type { EtcdCalls } from './etcd-calls.ts';
 import type { Activity } from './outage.ts';

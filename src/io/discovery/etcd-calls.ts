@@ -10,7 +10,7 @@
 import type { Etcd3 } from 'etcd3';
 import { Patience } from '../lib/net/patience.ts';
 import { UnusableSetting } from '../lib/secret-files.ts';
-import type { Clock } from '../ports.ts';
+import type { Clock } from '../ports/system.ts';
 import {
   grpcProxyVariables,
   readCredentials,

@@ -9,7 +9,7 @@
  * Keys, as JSON: `/tocsin/<cluster>/identity` and, each under a lease, `/tocsin/<cluster>/members/<node id>`.
  */
 
-import type { Clock, Logger } from '../ports.ts';
+import type { Clock, Logger } from '../ports/system.ts';
 import { addressBook, watchBook, type Announced } from './address-book.ts';
 import { createAnnouncer } from './announcer.ts';
 import { openEtcdCalls } from './etcd-calls.ts';

@@ -8,7 +8,7 @@
 
 import { z } from 'zod';
 import { isLaterEpoch } from '../../log/epoch.ts';
-import type { Clock, Logger } from '../ports.ts';
+import type { Clock, Logger } from '../ports/system.ts';
 import type { EtcdCalls } from './etcd-calls.ts';
 import { problemOf } from './outage.ts';
 import { pause, unlessAborted } from './within.ts';

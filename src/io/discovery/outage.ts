@@ -3,7 +3,7 @@
  * all of their attempts together.
  */
 
-import type { Clock, Logger } from '../ports.ts';
+import type { Clock, Logger } from '../ports/system.ts';
 
 /** An activity that sends requests to etcd from time to time. */
 export interface Activity {

@@ -5,7 +5,7 @@
  * this function starts rounds. This prevents two new leases for one lost lease.
  */
 
-import type { Clock } from '../ports.ts';
+import type { Clock } from '../ports/system.ts';
 
 export interface Repeating {
   /** Starts the next round now, or when the running one has ended. */

@@ -26,7 +26,7 @@ import {
   storedPageInSteps,
   type StatePage,
 } from '../../projections/store/snapshot-pages.ts';
-import type { View } from '../ports.ts';
+import type { View } from '../ports/node.ts';
 
 const MAGIC = Buffer.from('TOCSINBK', 'latin1');
 const FORMAT = 1;

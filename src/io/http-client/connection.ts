@@ -7,12 +7,12 @@
 
 import net from 'node:net';
 import tls from 'node:tls';
-import type { Cancellation } from '../cancellation.ts';
+import type { Cancellation } from '../lib/cancellation.ts';
 import { lookUp } from '../lib/net/look-up.ts';
 import { Patience } from '../lib/net/patience.ts';
 import { proxyFor, type ProxyRules } from '../lib/net/proxy.ts';
 import { tlsOptionsFor, type TlsSettings } from '../lib/net/trusted-roots.ts';
-import type { Clock } from '../ports.ts';
+import type { Clock } from '../ports/system.ts';
 import { HttpClientError, unlessAborted } from './errors.ts';
 import { headText, type Headers } from './head.ts';
 import { ResponseReader } from './response-reader.ts';

@@ -8,8 +8,9 @@
  * that is replaced.
  */
 
-import type { Cancellation } from '../cancellation.ts';
-import type { Clock, Confirmation } from '../ports.ts';
+import type { Cancellation } from '../lib/cancellation.ts';
+import type { Confirmation } from '../ports/notifier.ts';
+import type { Clock } from '../ports/system.ts';
 import { connect, type Connection, type Route } from './connection.ts';
 import { decompressed } from './content-coding.ts';
 import { HttpClientError, problemOf } from './errors.ts';

@@ -7,7 +7,7 @@
  * there is no response, and only the receiver knows whether it handled the request.
  */
 
-import type { Clock } from '../ports.ts';
+import type { Clock } from '../ports/system.ts';
 
 export interface KeptConnection {
   /** Whether nothing was received since the last response, neither bytes nor an end. */

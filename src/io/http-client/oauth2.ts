@@ -7,7 +7,7 @@
  * token of a slow server is then there for the next attempt.
  */
 
-import { Canceller, type Cancellation } from '../cancellation.ts';
+import { Canceller, type Cancellation } from '../lib/cancellation.ts';
 import { JWT_BEARER, type HttpConfig } from '../config/http-config.ts';
 import { jsonObject } from '../lib/text/json-answer.ts';
 import { Patience } from '../lib/net/patience.ts';

@@ -14,16 +14,10 @@ import type { Network } from './server/client-address.ts';
 import type { History } from './history-port.ts';
 import type { HttpCounters } from './counters.ts';
 import type { ConnectionLimits } from './limits.ts';
-import type {
-  Clock,
-  Logger,
-  MonitorReport,
-  NodeHandle,
-  Random,
-  StatusPage,
-  View,
-  WebApp,
-} from '../ports.ts';
+import type { NodeHandle, View } from '../ports/node.ts';
+import type { MonitorReport } from '../ports/status.ts';
+import type { Clock, Logger, Random } from '../ports/system.ts';
+import type { StatusPage, WebApp } from '../ports/ui.ts';
 import type { WebSettings } from './auth/web-settings.ts';
 
 export interface HttpOptions {

@@ -4,7 +4,7 @@
  */
 
 import type { Command } from '../../commands/command.ts';
-import type { Ingest, Proposed } from '../ports.ts';
+import type { Ingest, Proposed } from '../ports/ingest.ts';
 import { counted } from '../lib/text/counted.ts';
 
 /**

@@ -7,7 +7,7 @@
 
 import { createHash } from 'node:crypto';
 import { Hono, type Context } from 'hono';
-import type { WebFile } from '../ports.ts';
+import type { WebFile } from '../ports/ui.ts';
 import { problem } from './body/answers.ts';
 import type { HttpEnv } from './env.ts';
 import type { HttpModules } from './modules.ts';

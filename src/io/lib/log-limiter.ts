@@ -5,7 +5,7 @@
  * `leftOut` how many were suppressed. Keys from unauthenticated clients cannot fill the memory.
  */
 
-import type { Clock, LogFields, Logger } from '../ports.ts';
+import type { Clock, LogFields, Logger } from '../ports/system.ts';
 
 const KEYS_MAX = 256;
 /** Replaces every key above the limit. */

@@ -5,7 +5,7 @@
  * Promise: bounded. Above the limit the oldest value is removed, and requested again.
  */
 
-import type { Clock } from '../ports.ts';
+import type { Clock } from '../ports/system.ts';
 
 /** Values that one of them keeps, unless it has its own limit. */
 const VALUES_MAX = 100;

@@ -6,7 +6,7 @@
  */
 
 import type { Steps } from '../../projections/store/steps.ts';
-import type { Clock } from '../ports.ts';
+import type { Clock } from '../ports/system.ts';
 
 /** How long all work together may block the event loop between two polls of the sockets. */
 const TURN_MS = 20;

@@ -9,7 +9,7 @@
 import { Counter, Gauge, Histogram, type Registry } from 'prom-client';
 import type { Route } from '../../commands/config.ts';
 import type { Transition } from '../../projections/transitions.ts';
-import type { NodeHandle } from '../ports.ts';
+import type { NodeHandle } from '../ports/node.ts';
 import { readGauges, type ReadGauges } from './read-gauges.ts';
 import type { StateCounts } from './state-counts.ts';
 

@@ -5,7 +5,7 @@
 
 import { Gauge, type Registry } from 'prom-client';
 import { deliveries, type DeliveryView } from '../../projections/notifications/deliveries.ts';
-import type { NodeHandle } from '../ports.ts';
+import type { NodeHandle } from '../ports/node.ts';
 
 /**
  * The most integrations with separate values: first those that fail, then those with the most

@@ -8,7 +8,7 @@
 
 import net from 'node:net';
 import { lookUp } from '../lib/net/look-up.ts';
-import type { Clock, Logger } from '../ports.ts';
+import type { Clock, Logger } from '../ports/system.ts';
 import { graphiteLines, pathNode } from './graphite-lines.ts';
 import type { Metrics } from './metrics.ts';
 

@@ -10,15 +10,9 @@ import { Counter, Gauge, Histogram, Registry } from 'prom-client';
 import { UNREADABLE_STATUS, type Outcome } from '../../commands/delivery.ts';
 import { deliveriesInSteps } from '../../projections/notifications/deliveries.ts';
 import type { Steps } from '../../projections/store/steps.ts';
-import type {
-  AppliedEntry,
-  TransferReason,
-  MonitorReport,
-  NodeHandle,
-  NodeObserver,
-  StateLimitName,
-} from '../ports.ts';
-import type { SnapshotWritten } from '../snapshot-ports.ts';
+import type { AppliedEntry, NodeHandle, NodeObserver, StateLimitName } from '../ports/node.ts';
+import type { TransferReason, MonitorReport } from '../ports/status.ts';
+import type { SnapshotWritten } from '../ports/snapshots.ts';
 import { alertmanagerNames, type AlertmanagerNames } from './alertmanager-names.ts';
 import {
   connectionCounters,

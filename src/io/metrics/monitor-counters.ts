@@ -5,7 +5,7 @@
  */
 
 import { Counter, type Registry } from 'prom-client';
-import type { MonitorReport } from '../ports.ts';
+import type { MonitorReport } from '../ports/status.ts';
 
 export function monitorCounters(read: () => readonly MonitorReport[], registers: Registry[]): void {
   new Counter({

@@ -6,7 +6,8 @@
 import { Gauge, type Registry } from 'prom-client';
 import { seriesTotal } from '../../projections/series/series-ids.ts';
 import { nextTimer } from '../../projections/store/timers.ts';
-import type { FitnessReport, NodeHandle, Role } from '../ports.ts';
+import type { NodeHandle } from '../ports/node.ts';
+import type { FitnessReport, Role } from '../ports/status.ts';
 import { alertmanagerGauges } from './alertmanager-names.ts';
 import { deliveryGauges } from './delivery-gauges.ts';
 import { readGauges, type ReadGauges } from './read-gauges.ts';

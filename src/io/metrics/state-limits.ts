@@ -4,7 +4,7 @@
 
 import { Counter, Gauge, type Registry } from 'prom-client';
 import { stateLimitsOf } from '../../projections/state-limits.ts';
-import type { NodeHandle, StateLimitName } from '../ports.ts';
+import type { NodeHandle, StateLimitName } from '../ports/node.ts';
 
 const LIMITS: Readonly<Record<StateLimitName, true>> = {
   max_series: true,

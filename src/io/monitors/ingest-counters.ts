@@ -5,7 +5,8 @@
  * seconds, because invalid input often comes in large amounts, and less often while it continues.
  */
 
-import type { Clock, Logger, LostReadings } from '../ports.ts';
+import type { LostReadings } from '../ports/ingest.ts';
+import type { Clock, Logger } from '../ports/system.ts';
 
 /** Why readings are dropped. */
 export const DROP_REASONS = [

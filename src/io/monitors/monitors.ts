@@ -8,7 +8,9 @@
 
 import { defer, type Observable, type SchedulerLike, type Subscription } from 'rxjs';
 import type { Condition, Monitor } from '../../commands/config.ts';
-import type { Clock, DroppedOfMonitor, Ingest, Logger, MonitorReport, Random } from '../ports.ts';
+import type { Ingest } from '../ports/ingest.ts';
+import type { DroppedOfMonitor, MonitorReport } from '../ports/status.ts';
+import type { Clock, Logger, Random } from '../ports/system.ts';
 import { CarbonWriter, type CarbonWriterOptions } from './carbon/carbon-writer.ts';
 import { graphiteMonitor } from './graphite/graphite-monitor.ts';
 import { hostMonitor } from './host/host-monitor.ts';

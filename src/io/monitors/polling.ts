@@ -21,7 +21,7 @@ import {
   timer,
   type SchedulerLike,
 } from 'rxjs';
-import type { Random } from '../ports.ts';
+import type { Random } from '../ports/system.ts';
 import type { DropReason } from './ingest-counters.ts';
 
 /** A series name and its value. */

@@ -6,7 +6,8 @@
  */
 
 import type { Observe } from '../../commands/observe.ts';
-import type { Clock, Ingest, OnReadingsLost } from '../ports.ts';
+import type { Ingest, OnReadingsLost } from '../ports/ingest.ts';
+import type { Clock } from '../ports/system.ts';
 import type { IngestCounters } from './ingest-counters.ts';
 
 export interface ReadingBatchOptions {

@@ -23,7 +23,7 @@ import {
 } from '../../commands/schema.ts';
 import { decodeCanonical, encodeCanonical } from '../../log/codec.ts';
 import { INCARNATION_LIMIT } from '../../log/epoch.ts';
-import type { BootstrapRequest, JoinRequest } from '../ports.ts';
+import type { BootstrapRequest, JoinRequest } from '../ports/membership.ts';
 import { blockOf, TAG_BYTES } from './blocks.ts';
 import { KEY_ID_BYTES, PROOF_BYTES } from './secret.ts';
 

@@ -6,7 +6,7 @@
  * memory.
  */
 
-import type { Channel, FrameProblem } from '../ports.ts';
+import type { Channel, FrameProblem } from '../ports/transport.ts';
 import { reachableAt } from './addresses.ts';
 import type { Seen } from './admission.ts';
 import { HEADER_BYTES, plainSeals, type BlockProblem, type Seals } from './blocks.ts';

@@ -4,7 +4,7 @@
  * Promise: neither side rejects, and both end within a known time.
  */
 
-import type { JoinRequest, JoinAnswer } from '../ports.ts';
+import type { JoinRequest, JoinAnswer } from '../ports/membership.ts';
 import { reachableAt } from './addresses.ts';
 import type { Dialled } from './dial.ts';
 import type { Hello } from './hello.ts';

@@ -9,7 +9,8 @@
  */
 
 import type { Socket } from 'node:net';
-import type { Channel, Clock, Random } from '../ports.ts';
+import type { Clock, Random } from '../ports/system.ts';
+import type { Channel } from '../ports/transport.ts';
 import { BlockReader, HEADER_BYTES, type Seals } from './blocks.ts';
 import type { Dialled } from './dial.ts';
 import type { Traffic } from './traffic.ts';

@@ -5,7 +5,8 @@
  * most once a second.
  */
 
-import type { Channel, Clock, Logger, Random } from '../ports.ts';
+import type { Clock, Logger, Random } from '../ports/system.ts';
+import type { Channel } from '../ports/transport.ts';
 import type { Dialled } from './dial.ts';
 import type { Hello, PeerHello } from './hello.ts';
 import { Link, type Failure } from './link.ts';

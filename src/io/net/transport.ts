@@ -14,15 +14,10 @@ import type {
   BootstrapRequest,
   BootstrapVote,
   JoinRequest,
-  Channel,
-  Clock,
   JoinAnswer,
-  Logger,
-  PeerAddress,
-  PeerReceiver,
-  Random,
-  Transport,
-} from '../ports.ts';
+} from '../ports/membership.ts';
+import type { Clock, Logger, Random } from '../ports/system.ts';
+import type { Channel, PeerAddress, PeerReceiver, Transport } from '../ports/transport.ts';
 import { addressText, parseAddress } from './addresses.ts';
 import { isOutdated, refusalOf } from './admission.ts';
 import { createTlsSide, type TlsOptions, type TlsSide } from './certificates.ts';

@@ -8,7 +8,7 @@
 import { MalformedCommand } from '../../commands/schema.ts';
 import { decodeBatch } from '../../log/codec.ts';
 import type { Message, NodeId, SnapshotPosition } from '../../raft/types.ts';
-import type { FrameProblem } from '../ports.ts';
+import type { FrameProblem } from '../ports/transport.ts';
 import type { CatchUp } from './storage/catch-up.ts';
 import type { FitnessWatch } from './cluster/fitness-watch.ts';
 import type { LatestSnapshot } from './storage/latest-snapshot.ts';

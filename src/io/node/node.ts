@@ -15,21 +15,16 @@ import type { Observe } from '../../commands/observe.ts';
 import { isLaterEpoch } from '../../log/epoch.ts';
 import { hasPending } from '../../projections/series/gaps.ts';
 import type { NodeId, RaftStatus } from '../../raft/types.ts';
+import type { OnReadingsLost, Proposed } from '../ports/ingest.ts';
 import type {
-  AppliedListener,
-  FrameProblem,
   JoinAnswer,
   JoinRequest,
-  LogTime,
   MembershipAnswer,
   MembershipChange,
-  NodeHandle,
-  NodeStatus,
-  OnReadingsLost,
-  PeerReceiver,
-  Proposed,
-  View,
-} from '../ports.ts';
+} from '../ports/membership.ts';
+import type { AppliedListener, LogTime, NodeHandle, View } from '../ports/node.ts';
+import type { NodeStatus } from '../ports/status.ts';
+import type { FrameProblem, PeerReceiver } from '../ports/transport.ts';
 import { recordAdmin } from './proposals/admin-records.ts';
 import { isShadowCluster, joinProblem } from './cluster/cluster-id.ts';
 import { memberStatuses } from './cluster/member-status.ts';

@@ -5,8 +5,12 @@ import type { Log } from '../../log/log.ts';
 import type { LocalTimeIn } from '../../projections/suppressors/muting.ts';
 import type { Build } from '../../projections/reducers.ts';
 import type { State } from '../../projections/state.ts';
-import type { Clock, Logger, NodeObserver, Notifier, Random, Transport, Vitals } from '../ports.ts';
-import type { SnapshotStore } from '../snapshot-ports.ts';
+import type { NodeObserver } from '../ports/node.ts';
+import type { Notifier } from '../ports/notifier.ts';
+import type { Vitals } from '../ports/status.ts';
+import type { Clock, Logger, Random } from '../ports/system.ts';
+import type { Transport } from '../ports/transport.ts';
+import type { SnapshotStore } from '../ports/snapshots.ts';
 import type { HousekeepingOptions } from './storage/housekeeping.ts';
 
 /** The configuration file of this process. */

@@ -10,7 +10,7 @@ import { THIS_BUILD } from '../../projections/reducers.ts';
 import { hasRule } from '../../projections/rules.ts';
 import type { State } from '../../projections/state.ts';
 import type { NodeId } from '../../raft/types.ts';
-import type { Proposed } from '../ports.ts';
+import type { Proposed } from '../ports/ingest.ts';
 import { AlertRoom } from './admission/alert-room.ts';
 import { Announcement } from './cluster/announcement.ts';
 import { BreachRoom } from './admission/breach-room.ts';

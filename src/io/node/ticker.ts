@@ -10,7 +10,7 @@
  * when it is gone; otherwise they would become candidates at the same time, and none would win.
  */
 
-import type { Clock, Random } from '../ports.ts';
+import type { Clock, Random } from '../ports/system.ts';
 
 export interface TickerModules {
   readonly clock: Clock;

@@ -6,10 +6,11 @@
  * and is longer for a receiver that has exceeded it: a slow one must not get copies without end.
  */
 
-import type { Canceller } from '../cancellation.ts';
+import type { Canceller } from '../lib/cancellation.ts';
 import { HttpClientError } from '../http-client/errors.ts';
 import { Patience } from '../lib/net/patience.ts';
-import type { Clock, Delivery } from '../ports.ts';
+import type { Delivery } from '../ports/notifier.ts';
+import type { Clock } from '../ports/system.ts';
 
 const ANSWER_MS_MAX = 10_000;
 

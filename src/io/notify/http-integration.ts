@@ -11,14 +11,14 @@
  */
 
 import { UNREADABLE_DETAIL, UNREADABLE_STATUS } from '../../commands/delivery.ts';
-import { Canceller, type Cancellation } from '../cancellation.ts';
+import { Canceller, type Cancellation } from '../lib/cancellation.ts';
 import type { HttpConfig } from '../config/http-config.ts';
 import { basicAuthorization, connect, credentialsOf } from '../http-client/connection.ts';
 import { problemOf } from '../http-client/errors.ts';
 import type { Headers } from '../http-client/head.ts';
 import { logIn } from '../http-client/oauth2.ts';
 import { namesFile, readHttpSettings, type HttpSettings } from '../http-client/settings.ts';
-import type { Delivery, DeliveryResult, RenderedMessage } from '../ports.ts';
+import type { Delivery, DeliveryResult, RenderedMessage } from '../ports/notifier.ts';
 import { TemplateError } from '../template/errors.ts';
 import { AttemptLimit } from './attempt-limit.ts';
 import type { BodyRoom } from './body-memory.ts';

@@ -6,13 +6,13 @@
  * result (303); after 301 and 302 a POST would become a GET, and the notification would be lost.
  */
 
-import type { Cancellation } from '../cancellation.ts';
+import type { Cancellation } from '../lib/cancellation.ts';
 import type { Exchanged, ExchangeModules, ExchangeOptions } from '../http-client/exchange.ts';
 import type { Headers } from '../http-client/head.ts';
 import { exchangeFollowing, type Redirect } from '../http-client/redirects.ts';
 import type { HttpResponse } from '../http-client/response-reader.ts';
 import type { HttpSettings } from '../http-client/settings.ts';
-import type { Confirmation } from '../ports.ts';
+import type { Confirmation } from '../ports/notifier.ts';
 import { blankOut, blankOutCut, printable, redactionMargin } from './redaction.ts';
 import { retryAfterMs } from './retry-after.ts';
 

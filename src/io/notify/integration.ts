@@ -4,12 +4,13 @@
  */
 
 import type { z } from 'zod';
-import type { Cancellation } from '../cancellation.ts';
+import type { Cancellation } from '../lib/cancellation.ts';
 import type { GlobalSettings } from '../config/sections/global.ts';
 import type { Parsed } from '../lib/parsed.ts';
 import type { KeptConnections } from '../http-client/kept-connections.ts';
 import type { Line } from '../http-client/line.ts';
-import type { Clock, Delivery, DeliveryResult, RenderedMessage } from '../ports.ts';
+import type { Delivery, DeliveryResult, RenderedMessage } from '../ports/notifier.ts';
+import type { Clock } from '../ports/system.ts';
 import type { Zones } from '../template/values.ts';
 import type { BodyRoom } from './body-memory.ts';
 import type { NotificationTexts } from './notification-texts.ts';

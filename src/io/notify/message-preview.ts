@@ -13,7 +13,7 @@ import type { Notification, NotifiedAlert, State } from '../../projections/state
 import type { Steps } from '../../projections/store/steps.ts';
 import { get } from '../../projections/store/table.ts';
 import { valueOf } from '../../projections/series/values.ts';
-import type { Delivery, Notifier, RenderedMessage } from '../ports.ts';
+import type { Delivery, Notifier, RenderedMessage } from '../ports/notifier.ts';
 import { inParts } from '../lib/long-work.ts';
 
 export interface PreviewOptions {

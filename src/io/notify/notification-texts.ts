@@ -8,7 +8,8 @@
 import type { NotifiedAlert } from '../../projections/state.ts';
 import { labelsObject } from '../../projections/views.ts';
 import { finished } from '../../projections/store/steps.ts';
-import type { Clock, Delivery } from '../ports.ts';
+import type { Delivery } from '../ports/notifier.ts';
+import type { Clock } from '../ports/system.ts';
 import { TemplateError } from '../template/errors.ts';
 import { TEMPLATE_LIMITS } from '../template/limits.ts';
 import { htmlEscaped } from '../template/quoting.ts';

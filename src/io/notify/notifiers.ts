@@ -5,11 +5,11 @@
  * was being sent has its result. The notifiers of a shadow never open a socket or a file.
  */
 
-import { Canceller, type Cancellation } from '../cancellation.ts';
+import { Canceller, type Cancellation } from '../lib/cancellation.ts';
 import { KeptConnections } from '../http-client/kept-connections.ts';
 import type { Line } from '../http-client/line.ts';
 import { endTokenRequests } from '../http-client/oauth2.ts';
-import type { Delivery, DeliveryResult, Notifier } from '../ports.ts';
+import type { Delivery, DeliveryResult, Notifier } from '../ports/notifier.ts';
 import { TemplateError } from '../template/errors.ts';
 import { BodyMemory, PREVIEW_ROOM } from './body-memory.ts';
 import type { Integration, IntegrationContext, IntegrationSchema } from './integration.ts';

@@ -7,7 +7,7 @@
  */
 
 import type { TemplateFile } from '../../commands/config.ts';
-import type { Clock } from '../ports.ts';
+import type { Clock } from '../ports/system.ts';
 import type { Definition } from '../template/parse/ast.ts';
 import { DEFAULT_TEMPLATES } from '../template/default-texts.ts';
 import { TemplateError } from '../template/errors.ts';

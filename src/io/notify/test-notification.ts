@@ -11,7 +11,8 @@ import { fingerprint, labelsFrom, labelsText } from '../../commands/labels.ts';
 import { routeLabelsOf } from '../../projections/match/route-labels.ts';
 import type { Notification, State } from '../../projections/state.ts';
 import { HttpClientError } from '../http-client/errors.ts';
-import type { Clock, Delivery, DeliveryResult, Notifier } from '../ports.ts';
+import type { Delivery, DeliveryResult, Notifier } from '../ports/notifier.ts';
+import type { Clock } from '../ports/system.ts';
 
 export interface TestOptions {
   readonly receiver: string;

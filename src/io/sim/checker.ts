@@ -9,7 +9,8 @@ import type { Command } from '../../commands/command.ts';
 import { labelValue } from '../../commands/labels.ts';
 import type { Digest } from '../../log/disk.ts';
 import type { Effect, Entry } from '../../raft/types.ts';
-import type { AppliedEntry, Proposed } from '../ports.ts';
+import type { Proposed } from '../ports/ingest.ts';
+import type { AppliedEntry } from '../ports/node.ts';
 import type { Host } from './host.ts';
 import type { ReceivedNotification } from './receivers.ts';
 

@@ -1,7 +1,8 @@
 /** A machine of a simulated cluster: its build, its disks, and its witness. */
 
 import type { Effect } from '../../raft/types.ts';
-import type { AppliedEntry, TransferReason } from '../ports.ts';
+import type { AppliedEntry } from '../ports/node.ts';
+import type { TransferReason } from '../ports/status.ts';
 import type { Process } from './process.ts';
 import type { Way } from './receivers.ts';
 import type { SimulatedDatabase } from './simulated-database.ts';

@@ -7,7 +7,7 @@
  */
 
 import { labelValue } from '../../commands/labels.ts';
-import type { AppliedEntry } from '../ports.ts';
+import type { AppliedEntry } from '../ports/node.ts';
 import { LawBroken } from './checker.ts';
 import { hasRule } from '../../projections/rules.ts';
 

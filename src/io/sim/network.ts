@@ -7,7 +7,7 @@
  */
 
 import { FITNESS_LEVEL, numberIn } from '../node/consensus/wire.ts';
-import type { Channel, PeerAddress, PeerReceiver, Transport } from '../ports.ts';
+import type { Channel, PeerAddress, PeerReceiver, Transport } from '../ports/transport.ts';
 import type { SeededRandom } from './seeded-random.ts';
 import type { VirtualClock } from './virtual-clock.ts';
 

@@ -7,7 +7,7 @@
  */
 
 import { KeptConnections, type KeptConnection } from '../http-client/kept-connections.ts';
-import type { Clock } from '../ports.ts';
+import type { Clock } from '../ports/system.ts';
 import type { VirtualTime } from './virtual-time.ts';
 
 /**

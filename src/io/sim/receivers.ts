@@ -8,8 +8,9 @@
 
 import { UNREADABLE_DETAIL, UNREADABLE_STATUS } from '../../commands/delivery.ts';
 import { labelPairs } from '../../commands/labels.ts';
-import type { Cancellation } from '../cancellation.ts';
-import type { Clock, Delivery, DeliveryResult, Notifier } from '../ports.ts';
+import type { Cancellation } from '../lib/cancellation.ts';
+import type { Delivery, DeliveryResult, Notifier } from '../ports/notifier.ts';
+import type { Clock } from '../ports/system.ts';
 import { ReceiverConnections } from './receiver-connections.ts';
 import type { VirtualTime } from './virtual-time.ts';
 

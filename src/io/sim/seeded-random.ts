@@ -3,7 +3,7 @@
  * not for secrets.
  */
 
-import type { Random } from '../ports.ts';
+import type { Random } from '../ports/system.ts';
 
 export class SeededRandom implements Random {
   #state: number;

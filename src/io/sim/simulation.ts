@@ -17,7 +17,9 @@ import { REDUCERS_MAX, UnsupportedReducerVersion } from '../../projections/reduc
 import type { Effect, Entry } from '../../raft/types.ts';
 import { toLogEntry } from '../node/consensus/entries.ts';
 import { BELIEF_MS } from '../node/time/log-clock.ts';
-import type { AppliedEntry, TransferReason, Proposed } from '../ports.ts';
+import type { Proposed } from '../ports/ingest.ts';
+import type { AppliedEntry } from '../ports/node.ts';
+import type { TransferReason } from '../ports/status.ts';
 import { buildAt, canRead, founderFor } from './builds.ts';
 import { Checker, LawBroken } from './checker.ts';
 import { SimulatedCluster } from './cluster.ts';

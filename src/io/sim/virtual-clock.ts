@@ -7,7 +7,7 @@
  */
 
 import { rowsVisited } from '../../projections/store/visited.ts';
-import type { Clock } from '../ports.ts';
+import type { Clock } from '../ports/system.ts';
 import type { VirtualTime } from './virtual-time.ts';
 
 /** Timers of Node.js fire at once when they are set further ahead than this. */

@@ -17,7 +17,7 @@ import {
 import type { State } from '../../projections/state.ts';
 import type { Steps } from '../../projections/store/steps.ts';
 import { hasRule } from '../../projections/rules.ts';
-import type { Manifest } from '../snapshot-ports.ts';
+import type { Manifest } from '../ports/snapshots.ts';
 import { CHUNK_KEYS, chunkKey, MANIFEST_KEYS, sha256Hex, type Chunk } from './format.ts';
 import {
   encodePartCount,

@@ -20,7 +20,7 @@ import {
 import { decodeCanonical, encodeCanonical } from '../../log/codec.ts';
 import { EMPTY_CONFIG } from '../../raft/confchange.ts';
 import type { ConfigAt } from '../../raft/types.ts';
-import type { Manifest } from '../snapshot-ports.ts';
+import type { Manifest } from '../ports/snapshots.ts';
 
 export const SNAPSHOT_FORMAT = 2;
 

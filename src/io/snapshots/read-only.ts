@@ -8,7 +8,7 @@
 
 import { stat } from 'node:fs/promises';
 import path from 'node:path';
-import type { Manifest } from '../snapshot-ports.ts';
+import type { Manifest } from '../ports/snapshots.ts';
 import { readNoteIn } from './leveldb/key-values.ts';
 import { readLevel, type LevelReader } from './leveldb/reader.ts';
 import type { DecodedManifest } from './format.ts';

@@ -23,7 +23,7 @@ import type {
   SnapshotStore,
   SnapshotWritten,
   ReceiveResult,
-} from '../snapshot-ports.ts';
+} from '../ports/snapshots.ts';
 import { putsOf, StoredChunks } from './chunks.ts';
 import {
   chunkList,

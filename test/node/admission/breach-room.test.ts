@@ -5,7 +5,7 @@ import type { Observe } from '../../../src/commands/observe.ts';
 import { neededBytes } from '../../../src/io/node/admission/breach-room.ts';
 import { SHORT_PERCENT } from '../../../src/io/node/admission/memory-watch.ts';
 import { NAMES_PER_ENTRY_MAX } from '../../../src/io/node/proposals/reading-parts.ts';
-import type { LostReadings } from '../../../src/io/ports.ts';
+import type { LostReadings } from '../../../src/io/ports/ingest.ts';
 import { breachBytes } from '../../../src/projections/match/checks.ts';
 import { seriesTotal } from '../../../src/projections/series/series-ids.ts';
 import { check, config } from '../../support/scenario-config.ts';

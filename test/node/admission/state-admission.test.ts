@@ -13,7 +13,7 @@ import type { Observe } from '../../../src/commands/observe.ts';
 import type { MemoryPressure } from '../../../src/io/node/admission/memory-watch.ts';
 import { ProposalQueue } from '../../../src/io/node/proposals/proposals.ts';
 import { StateAdmission } from '../../../src/io/node/admission/state-admission.ts';
-import type { LostReadings } from '../../../src/io/ports.ts';
+import type { LostReadings } from '../../../src/io/ports/ingest.ts';
 import { rowsOf } from '../../../src/projections/store/pages.ts';
 import { HandClock } from '../../support/hand-clock.ts';
 import { config } from '../../support/scenario-config.ts';

@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import type { StateLimits } from '../../../src/commands/config.ts';
 import { proposeInTurn } from '../../../src/io/http/proposals.ts';
-import type { LostReadings } from '../../../src/io/ports.ts';
+import type { LostReadings } from '../../../src/io/ports/ingest.ts';
 import { DEFAULT_STATE_LIMITS } from '../../../src/projections/state-limits.ts';
 import { entries } from '../../../src/projections/store/table.ts';
 import { check, config, route } from '../../support/scenario-config.ts';

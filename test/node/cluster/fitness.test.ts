@@ -12,7 +12,7 @@ import {
   type Candidate,
   type TransferDecision,
 } from '../../../src/io/node/cluster/fitness.ts';
-import type { Fitness } from '../../../src/io/ports.ts';
+import type { Fitness } from '../../../src/io/ports/status.ts';
 
 const FIT: Fitness = {
   syncMs: 2,

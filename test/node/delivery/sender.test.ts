@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { VirtualClock } from '../../../src/io/sim/virtual-clock.ts';
 import { VirtualTime } from '../../../src/io/sim/virtual-time.ts';
 import { Sender } from '../../../src/io/node/delivery/sender.ts';
-import type { DeliveryResult, Notifier } from '../../../src/io/ports.ts';
+import type { DeliveryResult, Notifier } from '../../../src/io/ports/notifier.ts';
 import { OWN_FAULT_STATUS, type Outcome } from '../../../src/commands/delivery.ts';
 import { LIMITS } from '../../../src/commands/limits.ts';
 import type { ApplyConfig } from '../../../src/commands/config.ts';

@@ -6,7 +6,7 @@ import type { Command } from '../../../src/commands/command.ts';
 import type { Observe } from '../../../src/commands/observe.ts';
 import { localTimeIn } from '../../../src/io/lib/time/local-time.ts';
 import { nodeDigest } from '../../../src/io/disk/digest.ts';
-import type { LostReadings } from '../../../src/io/ports.ts';
+import type { LostReadings } from '../../../src/io/ports/ingest.ts';
 import { SimulatedCluster } from '../../../src/io/sim/cluster.ts';
 import { type Host } from '../../../src/io/sim/host.ts';
 import { witness } from '../../sim/cluster-by-hand.ts';

@@ -7,7 +7,7 @@ import type { LogClock } from '../../../src/io/node/time/log-clock.ts';
 import { ProposalQueue } from '../../../src/io/node/proposals/proposals.ts';
 import { Proposer } from '../../../src/io/node/proposals/proposer.ts';
 import type { Frame } from '../../../src/io/node/consensus/wire.ts';
-import type { LostReadings } from '../../../src/io/ports.ts';
+import type { LostReadings } from '../../../src/io/ports/ingest.ts';
 import { THIS_BUILD } from '../../../src/projections/reducers.ts';
 import { HandClock } from '../../support/hand-clock.ts';
 

@@ -12,7 +12,7 @@ import { Retention, segmentBytesMaxFor } from '../../../src/io/node/storage/rete
 import { SimulatedCluster } from '../../../src/io/sim/cluster.ts';
 import { type Witness } from '../../../src/io/sim/host.ts';
 import { SimulatedDatabase } from '../../../src/io/sim/simulated-database.ts';
-import type { SnapshotStore } from '../../../src/io/snapshot-ports.ts';
+import type { SnapshotStore } from '../../../src/io/ports/snapshots.ts';
 import { VirtualClock } from '../../../src/io/sim/virtual-clock.ts';
 import { VirtualTime } from '../../../src/io/sim/virtual-time.ts';
 import type { Log } from '../../../src/log/log.ts';

@@ -9,7 +9,7 @@ import {
   READINGS_BETWEEN_MAX,
   RECENT_MAX,
 } from '../../../src/io/node/storage/thinning.ts';
-import type { KeptSnapshot } from '../../../src/io/snapshot-ports.ts';
+import type { KeptSnapshot } from '../../../src/io/ports/snapshots.ts';
 
 const MINUTE = 60_000;
 const HOUR = 60 * MINUTE;

@@ -10,7 +10,7 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Agent } from 'undici';
-import type { Random } from '../../ports.ts';
+import type { Random } from '../../ports/system.ts';
 import { CHAOS_GUARD } from '../programs.ts';
 import { Member, type MemberPlace, type OwnEnd } from './member.ts';
 import { alertsOf, owesPages, statusOf, type MemberStatus } from './member-status.ts';

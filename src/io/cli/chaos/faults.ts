@@ -7,7 +7,7 @@
  */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Random } from '../../ports.ts';
+import type { Random } from '../../ports/system.ts';
 import type { Cluster } from './cluster.ts';
 import type { Member } from './member.ts';
 import type { Broken } from './wires.ts';

@@ -10,7 +10,7 @@ import { connect, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Agent, request } from 'undici';
 import type { PostedAlert } from '../../api/alertmanager.ts';
-import type { Random } from '../../ports.ts';
+import type { Random } from '../../ports/system.ts';
 import { ALERT_LABEL, ALERT_LIFE_MS } from './config.ts';
 import { makeStorms } from './storm.ts';
 

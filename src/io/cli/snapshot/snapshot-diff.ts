@@ -10,7 +10,7 @@ import type { AppliedConfig, State } from '../../../projections/state.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import type { Clock } from '../../replay/recording/point.ts';
 import { exitOf, worstOf } from '../history/replay-summary.ts';
-import type { Manifest } from '../../snapshot-ports.ts';
+import type { Manifest } from '../../ports/snapshots.ts';
 import type { Format } from '../shared/render-table.ts';
 import type { RowFilter } from './snapshot-filter.ts';
 import { changeLines, type Change } from './snapshot-diff-text.ts';

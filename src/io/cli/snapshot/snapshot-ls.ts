@@ -1,7 +1,7 @@
 /** `tocsin snapshot ls`: the snapshots, their sizes, and how much each of them added. */
 
 import type { ExitCode } from '../../daemon/process/exit.ts';
-import type { Manifest } from '../../snapshot-ports.ts';
+import type { Manifest } from '../../ports/snapshots.ts';
 import { bytesText, type Column } from '../shared/render-table.ts';
 import { timeText } from '../../lib/time/time-text.ts';
 import type { Damage } from './snapshot-damage.ts';

@@ -8,7 +8,7 @@ import { directoriesIn } from '../../replay/recording/directories.ts';
 import { exportNotesOf } from '../../replay/recording/export-note.ts';
 import { openSnapshotsOf, openSnapshotsOrNone } from '../../replay/recording/joined-snapshots.ts';
 import type { ReadOnlySnapshots } from '../../snapshots/read-only.ts';
-import type { Manifest } from '../../snapshot-ports.ts';
+import type { Manifest } from '../../ports/snapshots.ts';
 import { Output, type Streams } from '../shared/render-output.ts';
 import { cellText } from '../shared/render-table.ts';
 import { timeText } from '../../lib/time/time-text.ts';

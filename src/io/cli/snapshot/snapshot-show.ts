@@ -10,7 +10,7 @@ import type { AppliedConfig, State } from '../../../projections/state.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import type { Clock } from '../../replay/recording/point.ts';
 import { exitOf } from '../history/replay-summary.ts';
-import type { Manifest } from '../../snapshot-ports.ts';
+import type { Manifest } from '../../ports/snapshots.ts';
 import type { Format } from '../shared/render-table.ts';
 import { damageOf, type LostPage } from './snapshot-damage.ts';
 import type { RowFilter } from './snapshot-filter.ts';

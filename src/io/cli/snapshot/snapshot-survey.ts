@@ -1,6 +1,6 @@
 /** Every snapshot of a store with every chunk read: the data that `ls` and `verify` print. */
 
-import type { Manifest } from '../../snapshot-ports.ts';
+import type { Manifest } from '../../ports/snapshots.ts';
 import { damageOf, type Damage, type LostPage } from './snapshot-damage.ts';
 import type { Session, SnapshotState } from './snapshot-session.ts';
 

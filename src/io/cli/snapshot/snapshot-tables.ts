@@ -5,7 +5,7 @@ import { pagesOf, sizesOf, tableOf } from '../../../projections/store/snapshot-p
 import { TABLES, type State, type TableName } from '../../../projections/tables.ts';
 import type { SectionRows } from '../../../projections/tables/layout.ts';
 import type { ConfState } from '../../../raft/types.ts';
-import type { Manifest } from '../../snapshot-ports.ts';
+import type { Manifest } from '../../ports/snapshots.ts';
 import type { Damage } from './snapshot-damage.ts';
 import type { ShownRows } from './snapshot-filter.ts';
 import { bytesText, cellText, tableLines, type Column } from '../shared/render-table.ts';

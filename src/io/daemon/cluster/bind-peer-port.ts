@@ -2,7 +2,7 @@
 
 import { createTransport, type TcpTransport } from '../../net/transport.ts';
 import { FRAMES_LEVEL } from '../../node/consensus/wire.ts';
-import type { Clock, Logger, Random } from '../../ports.ts';
+import type { Clock, Logger, Random } from '../../ports/system.ts';
 import type { Cleanups } from '../process/cleanups.ts';
 import { listenError } from '../process/failure.ts';
 import type { NodeFacts } from '../data/node-file.ts';

@@ -19,14 +19,8 @@ import { LogLimiter } from '../../lib/log-limiter.ts';
 import type { TcpTransport } from '../../net/transport.ts';
 import type { Node } from '../../node/node.ts';
 import { newClusterId } from '../../node/cluster/cluster-id.ts';
-import type {
-  BootstrapRequest,
-  BootstrapVote,
-  JoinRequest,
-  Clock,
-  Logger,
-  Random,
-} from '../../ports.ts';
+import type { BootstrapRequest, BootstrapVote, JoinRequest } from '../../ports/membership.ts';
+import type { Clock, Logger, Random } from '../../ports/system.ts';
 import type { DaemonOptions } from '../options.ts';
 import { StartupError } from '../process/startup-error.ts';
 

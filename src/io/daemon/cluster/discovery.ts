@@ -1,7 +1,7 @@
 /** Opens the discovery that the command line names. */
 
 import { openEtcdDiscovery, type EtcdDiscovery } from '../../discovery/etcd-discovery.ts';
-import type { Clock, Logger } from '../../ports.ts';
+import type { Clock, Logger } from '../../ports/system.ts';
 import type { Cleanups } from '../process/cleanups.ts';
 import { EXIT } from '../process/exit.ts';
 import type { DaemonOptions } from '../options.ts';

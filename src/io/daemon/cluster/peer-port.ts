@@ -1,7 +1,7 @@
 /** The protection of the peer port, and the warning about an unprotected one. */
 
 import { isLoopback } from '../../net/addresses.ts';
-import type { LogFields } from '../../ports.ts';
+import type { LogFields } from '../../ports/system.ts';
 import type { DaemonOptions } from '../options.ts';
 
 type PeerPort = Pick<DaemonOptions, 'clusterSecretFile' | 'peer' | 'peerInsecure' | 'peerTls'>;

@@ -8,7 +8,7 @@ import { readFile, stat } from 'node:fs/promises';
 import type { FailedReload } from '../../http/modules.ts';
 import { decodeText } from '../../lib/text/text.ts';
 import { parseSecrets, SECRETS_MAX } from '../../net/secret.ts';
-import type { Clock, Logger } from '../../ports.ts';
+import type { Clock, Logger } from '../../ports/system.ts';
 import { StartupError } from '../process/startup-error.ts';
 
 /** Rejects with a {@link StartupError} that names the flag. */

@@ -13,7 +13,8 @@ import type { FailedReload, Reloaded } from '../../http/modules.ts';
 import type { Metrics } from '../../metrics/metrics.ts';
 import type { NodeConfiguration } from '../../node/options.ts';
 import { finishedInTurns } from '../../lib/turns.ts';
-import type { Clock, Logger, NodeHandle } from '../../ports.ts';
+import type { NodeHandle } from '../../ports/node.ts';
+import type { Clock, Logger } from '../../ports/system.ts';
 import { fromParts } from './config-parts.ts';
 import type { ConfigThread } from './config-thread.ts';
 import {

@@ -8,7 +8,7 @@
  */
 
 import { Worker } from 'node:worker_threads';
-import type { Clock } from '../../ports.ts';
+import type { Clock } from '../../ports/system.ts';
 import type { ConfigInParts } from './config-parts.ts';
 import type { ConfigurationOptions, ReadConfiguration } from './configuration.ts';
 

@@ -14,7 +14,7 @@ import { problemText } from '../../config/problems.ts';
 import { readWebFile, type WebSource, type WebTls, type WebToken } from '../../config/web.ts';
 import type { FailedReload, Reloaded } from '../../http/modules.ts';
 import { asksWho, type TlsSettings, type WebSettings } from '../../http/auth/web-settings.ts';
-import type { Clock, Logger } from '../../ports.ts';
+import type { Clock, Logger } from '../../ports/system.ts';
 import { StartupError } from '../process/startup-error.ts';
 import { warnOfReaders } from '../cluster/secret-file.ts';
 

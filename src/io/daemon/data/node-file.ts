@@ -12,7 +12,7 @@ import { open, readFile, rename } from 'node:fs/promises';
 import path from 'node:path';
 import { z } from 'zod';
 import { isEarlierStart } from '../../node/storage/latest-start.ts';
-import type { PeerAddress } from '../../ports.ts';
+import type { PeerAddress } from '../../ports/transport.ts';
 
 const FILE = 'node.json';
 

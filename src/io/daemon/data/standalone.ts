@@ -7,7 +7,7 @@
  * what may be missing.
  */
 
-import type { Clock, Logger } from '../../ports.ts';
+import type { Clock, Logger } from '../../ports/system.ts';
 import type { ClusterJoiner } from '../cluster/cluster-joiner.ts';
 import { EXIT } from '../process/exit.ts';
 import { StartupError } from '../process/startup-error.ts';

@@ -26,8 +26,8 @@ import type { OpenedSnapshotStore } from '../../snapshots/store.ts';
 import { forkAsSingleNode, type ForkedCluster } from '../../node/storage/epoch.ts';
 import { openData, type OpenedData } from '../../node/storage/open.ts';
 import { START_ANEW } from '../../node/storage/restore.ts';
-import type { Clock, Logger, Random } from '../../ports.ts';
-import type { SnapshotStore } from '../../snapshot-ports.ts';
+import type { Clock, Logger, Random } from '../../ports/system.ts';
+import type { SnapshotStore } from '../../ports/snapshots.ts';
 import { EXIT, type ExitCode } from '../process/exit.ts';
 import { NodeFile } from './node-file.ts';
 

@@ -11,7 +11,8 @@ import { finished } from '../../../projections/store/steps.ts';
 import { clientTime } from '../../http/modules.ts';
 import { proposeInTurn } from '../../http/proposals.ts';
 import { importCommands } from '../../http/tocsin/import.ts';
-import type { Logger, NodeHandle } from '../../ports.ts';
+import type { NodeHandle } from '../../ports/node.ts';
+import type { Logger } from '../../ports/system.ts';
 import { readStorage } from './alertmanager-files.ts';
 
 export interface TakeOverOptions {

@@ -9,7 +9,7 @@
 
 import { Worker } from 'node:worker_threads';
 import type { History, HistoryAnswer, HistoryQuestion } from '../../http/history-port.ts';
-import type { Clock, Logger } from '../../ports.ts';
+import type { Clock, Logger } from '../../ports/system.ts';
 import type { FromThread, HistorySettings, Present, ToThread } from './protocol.ts';
 
 export const HISTORY_LIMITS = {

@@ -2,14 +2,10 @@
  * A node at an earlier time: implements what the HTTP routes need of a node, for one earlier state.
  */
 
-import type {
-  MembershipAnswer,
-  NodeHandle,
-  NodeStatus,
-  OnReadingsLost,
-  Proposed,
-  View,
-} from '../../ports.ts';
+import type { OnReadingsLost, Proposed } from '../../ports/ingest.ts';
+import type { MembershipAnswer } from '../../ports/membership.ts';
+import type { NodeHandle, View } from '../../ports/node.ts';
+import type { NodeStatus } from '../../ports/status.ts';
 import type { Observe } from '../../../commands/observe.ts';
 import { INITIAL_STATE } from '../../../projections/initial.ts';
 import type { Present } from './protocol.ts';

@@ -6,7 +6,7 @@
  */
 
 import type { Hono } from 'hono';
-import type { LogTime, View } from '../../ports.ts';
+import type { LogTime, View } from '../../ports/node.ts';
 import type { HttpEnv } from '../../http/env.ts';
 import { parsePoint, type Point } from '../../replay/recording/point.ts';
 import { limitedTo, openRecording, type Recording } from '../../replay/recording/recording.ts';

@@ -1,7 +1,7 @@
 /** The messages between the node and its history thread. */
 
 import type { HistoryQuestion } from '../../http/history-port.ts';
-import type { NodeStatus } from '../../ports.ts';
+import type { NodeStatus } from '../../ports/status.ts';
 
 /** What the thread is given when it starts. */
 export interface HistorySettings {

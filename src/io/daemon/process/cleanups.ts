@@ -1,6 +1,6 @@
 /** Clean-up functions, which run at the end in reverse order. */
 
-import type { Logger } from '../../ports.ts';
+import type { Logger } from '../../ports/system.ts';
 
 interface Cleanup {
   readonly name: string;

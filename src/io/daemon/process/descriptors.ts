@@ -7,7 +7,7 @@
  */
 
 import { readdirSync, readFileSync } from 'node:fs';
-import type { Clock } from '../../ports.ts';
+import type { Clock } from '../../ports/system.ts';
 
 const LOOK_EVERY_MS = 2_000;
 

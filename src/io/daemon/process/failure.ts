@@ -6,7 +6,7 @@ import { UnsupportedReducerVersion } from '../../../projections/reducers.ts';
 import { CommittedConflict } from '../../../raft/follower.ts';
 import { SnapshotWriteFailed } from '../../snapshots/store.ts';
 import { StateDiffers } from '../../node/storage/roots.ts';
-import type { Logger } from '../../ports.ts';
+import type { Logger } from '../../ports/system.ts';
 import { EXIT, type ExitCode } from './exit.ts';
 import type { HostPort } from '../options.ts';
 import { StartupError } from './startup-error.ts';

@@ -11,7 +11,8 @@
 
 import { PerformanceObserver, constants } from 'node:perf_hooks';
 import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from 'node:v8';
-import type { Clock, HeapMoment, HeapUse } from '../../ports.ts';
+import type { HeapMoment, HeapUse } from '../../ports/status.ts';
+import type { Clock } from '../../ports/system.ts';
 
 const LOOK_EVERY_MS = 2_000;
 /** How often, and for how long, a measurement looks whether its collection has ended. */

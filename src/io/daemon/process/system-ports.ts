@@ -7,7 +7,7 @@
 
 import { randomUUID } from 'node:crypto';
 import { pino, stdTimeFunctions } from 'pino';
-import type { Clock, Logger, Random } from '../../ports.ts';
+import type { Clock, Logger, Random } from '../../ports/system.ts';
 
 export const realClock: Clock = {
   now: () => Date.now(),

@@ -5,7 +5,7 @@
  * count; the number of stored addresses is bounded.
  */
 
-import type { Clock } from '../../ports.ts';
+import type { Clock } from '../../ports/system.ts';
 import { networkOf } from '../server/client-address.ts';
 import { HTTP_LIMITS } from '../limits.ts';
 

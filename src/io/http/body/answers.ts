@@ -9,7 +9,7 @@
 import { ReadableStream } from 'node:stream/web';
 import type { Context, Hono } from 'hono';
 import type { ContentfulStatusCode } from 'hono/utils/http-status';
-import type { Proposed } from '../../ports.ts';
+import type { Proposed } from '../../ports/ingest.ts';
 import { HTTP_LIMITS } from '../limits.ts';
 import type { HttpEnv } from '../env.ts';
 import { pieceOfWork, type RequestWork } from '../server/request-work.ts';

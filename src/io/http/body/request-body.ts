@@ -13,7 +13,7 @@ import { createGunzip } from 'node:zlib';
 import type { Context } from 'hono';
 import { jsonProblem } from '../../lib/text/json-syntax.ts';
 import { toUtf8, utf8Problem, type TextProblem } from '../../lib/text/text.ts';
-import type { NodeHandle } from '../../ports.ts';
+import type { NodeHandle } from '../../ports/node.ts';
 import { problem } from './answers.ts';
 import {
   BodyFault,

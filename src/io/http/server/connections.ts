@@ -10,7 +10,7 @@
 
 import type { Socket } from 'node:net';
 import type { LogLimiter } from '../../lib/log-limiter.ts';
-import type { Clock } from '../../ports.ts';
+import type { Clock } from '../../ports/system.ts';
 import { networkOf, type TrustedProxies } from './client-address.ts';
 import type { HttpCounters } from '../counters.ts';
 import { Connection, Exchange, type Incoming, type Outgoing } from './exchange.ts';

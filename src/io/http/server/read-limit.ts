@@ -9,7 +9,7 @@
  */
 
 import type { MiddlewareHandler } from 'hono';
-import type { Clock } from '../../ports.ts';
+import type { Clock } from '../../ports/system.ts';
 import { problem } from '../body/answers.ts';
 import { networkOf } from './client-address.ts';
 import type { Connections } from './connections.ts';

@@ -8,7 +8,8 @@
  * HTTP_LIMITS}.
  */
 
-import type { AppliedFact, Clock, Happened, NodeHandle, View } from '../../ports.ts';
+import type { AppliedFact, Happened, NodeHandle, View } from '../../ports/node.ts';
+import type { Clock } from '../../ports/system.ts';
 import type { AppliedEvent, Changed, EventLine, ReloadEvent } from '../../api/events.ts';
 import { deferredCount } from '../../../projections/series/deferrals.ts';
 import { failingCount } from '../../../projections/notifications/deliveries.ts';

@@ -1,7 +1,8 @@
 /** Changes of the membership: the removal of a member, and the transfer of leadership. */
 
 import type { Context } from 'hono';
-import type { MembershipAnswer, NodeHandle } from '../../ports.ts';
+import type { MembershipAnswer } from '../../ports/membership.ts';
+import type { NodeHandle } from '../../ports/node.ts';
 import { transferSchema, type DoneAnswer } from '../../api/administration.ts';
 import { problem } from '../body/answers.ts';
 import type { HttpEnv } from '../env.ts';

@@ -11,7 +11,7 @@
 
 import type { Observe } from '../../../commands/observe.ts';
 import { printable } from '../../lib/text/characters.ts';
-import type { Ingest } from '../../ports.ts';
+import type { Ingest } from '../../ports/ingest.ts';
 import { Problems } from '../body/answers.ts';
 import { BodyFault, Oversized } from '../body/json-slices.ts';
 import { HTTP_LIMITS, type LimitName } from '../limits.ts';

@@ -4,7 +4,7 @@
  */
 
 import { Hono, type Context, type MiddlewareHandler } from 'hono';
-import type { MonitorReport } from '../../ports.ts';
+import type { MonitorReport } from '../../ports/status.ts';
 import {
   jsonList,
   jsonText,

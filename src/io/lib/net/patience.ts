@@ -3,7 +3,7 @@
  * is good once; the same limit at every try would make a slow way a cut one.
  */
 
-import type { Clock } from '../../ports.ts';
+import type { Clock } from '../../ports/system.ts';
 import { TemporaryValues } from '../temporary-values.ts';
 
 /** Slow ways that are remembered; the oldest gets the short limit again. */

@@ -8,7 +8,7 @@
  */
 
 import { hasMarkAt } from '../../lib/text/text.ts';
-import type { Clock } from '../../ports.ts';
+import type { Clock } from '../../ports/system.ts';
 import { readDecimal, type Cursor } from './decimal.ts';
 import type { DropReason, IngestCounters } from '../ingest-counters.ts';
 import type { ReadingBatch } from '../reading-batch.ts';

@@ -10,7 +10,8 @@ import dgram, { type Socket as UdpSocket } from 'node:dgram';
 import { once } from 'node:events';
 import net, { type Server, type Socket } from 'node:net';
 import { toUtf8Stream } from '../../lib/text/text.ts';
-import type { Clock, Ingest, Logger } from '../../ports.ts';
+import type { Ingest } from '../../ports/ingest.ts';
+import type { Clock, Logger } from '../../ports/system.ts';
 import {
   CARBON,
   CarbonLines,

@@ -9,7 +9,7 @@
  * new connection comes after all that has arrived from its host: it may have later readings of the same series.
  */
 
-import type { Clock } from '../../ports.ts';
+import type { Clock } from '../../ports/system.ts';
 
 /** Reads bytes; returns how many of their lines took long. */
 export type ReadLines = (bytes: Buffer) => number;

@@ -16,7 +16,7 @@ import { abortable, polling, type PollingModules, type PollResult } from '../pol
 import { NewestPoints } from './newest-points.ts';
 import { readRendered, type Rendered } from './rendered-json.ts';
 import { monitorSeriesName } from '../series-name.ts';
-import type { Clock } from '../../ports.ts';
+import type { Clock } from '../../ports/system.ts';
 
 export interface GraphiteMonitorModules extends PollingModules {
   readonly clock: Clock;

@@ -12,7 +12,7 @@ import os from 'node:os';
 import { from, type Observable } from 'rxjs';
 import { z } from 'zod';
 import type { Monitor } from '../../../commands/config.ts';
-import type { Clock } from '../../ports.ts';
+import type { Clock } from '../../ports/system.ts';
 import { polling, type PollingModules, type PollResult, type Reading } from '../polling.ts';
 
 export interface HostMonitorModules extends PollingModules {

@@ -8,7 +8,7 @@
 import { defer, map, type Observable } from 'rxjs';
 import { z } from 'zod';
 import type { Monitor } from '../../../commands/config.ts';
-import type { Clock } from '../../ports.ts';
+import type { Clock } from '../../ports/system.ts';
 import { httpConfigSchema, sendPoll } from '../http-poll.ts';
 import { abortable, polling, type PollingModules, type PollResult } from '../polling.ts';
 

@@ -10,7 +10,8 @@ import type { Command } from '../../../commands/command.ts';
 import { deferredCount, limitReached, rowsTaken } from '../../../projections/series/deferrals.ts';
 import { hasRule } from '../../../projections/rules.ts';
 import type { State } from '../../../projections/state.ts';
-import type { Clock, Logger, Proposed } from '../../ports.ts';
+import type { Proposed } from '../../ports/ingest.ts';
+import type { Clock, Logger } from '../../ports/system.ts';
 
 /** An alert, with its breach and its part of a decision and of the notification. */
 const ROW_BYTES = 1_500;

@@ -19,7 +19,7 @@ import { checksOf, type Checks, type Watchers } from '../../../projections/match
 import { seriesTotal } from '../../../projections/series/series-ids.ts';
 import type { State } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
-import type { Clock } from '../../ports.ts';
+import type { Clock } from '../../ports/system.ts';
 import { HARMLESS_BYTES, SHORT_PERCENT } from './memory-watch.ts';
 import { finishedInTurns, Turns } from '../../lib/turns.ts';
 

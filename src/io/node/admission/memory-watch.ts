@@ -10,7 +10,7 @@
  * end, but it must not stop the alerting.
  */
 
-import type { Logger } from '../../ports.ts';
+import type { Logger } from '../../ports/system.ts';
 
 /** `short`: new series are refused. `full`: new alerts and silences too. `critical`: this node refuses all input. */
 export type MemoryPressure = 'ample' | 'short' | 'full' | 'critical';

@@ -15,7 +15,9 @@ import { growthBy, type Growth } from '../../../projections/config/reload-growth
 import { DEFAULT_STATE_LIMITS } from '../../../projections/state-limits.ts';
 import type { State } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
-import type { Clock, HeapMoment, HeapUse, Proposed } from '../../ports.ts';
+import type { Proposed } from '../../ports/ingest.ts';
+import type { HeapMoment, HeapUse } from '../../ports/status.ts';
+import type { Clock } from '../../ports/system.ts';
 import { neededBytes } from './breach-room.ts';
 import { HARMLESS_BYTES, SHORT_PERCENT } from './memory-watch.ts';
 import { finishedInTurns } from '../../lib/turns.ts';

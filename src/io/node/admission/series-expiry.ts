@@ -18,7 +18,7 @@ import { mayForget } from '../../../projections/series/series-forgetting.ts';
 import { seriesExpiryMs } from '../../../projections/state-limits.ts';
 import type { State } from '../../../projections/state.ts';
 import { rowsVisited } from '../../../projections/store/visited.ts';
-import type { Proposed } from '../../ports.ts';
+import type { Proposed } from '../../ports/ingest.ts';
 
 /** Series that one turn checks: well under a millisecond. */
 const IDS_PER_TICK = 65_536;

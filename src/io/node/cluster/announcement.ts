@@ -15,7 +15,7 @@ import type { Member, State } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
 import { get } from '../../../projections/store/table.ts';
 import type { NodeId } from '../../../raft/types.ts';
-import type { Proposed } from '../../ports.ts';
+import type { Proposed } from '../../ports/ingest.ts';
 import type { NodeConfiguration } from '../options.ts';
 
 export interface AnnouncementOptions {

@@ -10,7 +10,9 @@ import type { State } from '../../../projections/state.ts';
 import { get } from '../../../projections/store/table.ts';
 import { members } from '../../../raft/confchange.ts';
 import type { ConfigAt, ConfState, NodeId } from '../../../raft/types.ts';
-import type { Logger, NodeObserver, PeerAddress } from '../../ports.ts';
+import type { NodeObserver } from '../../ports/node.ts';
+import type { Logger } from '../../ports/system.ts';
+import type { PeerAddress } from '../../ports/transport.ts';
 import type { RaftDriver } from '../consensus/raft-driver.ts';
 
 export interface ClusterViewModules {

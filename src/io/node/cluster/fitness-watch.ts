@@ -12,15 +12,9 @@
  */
 
 import type { NodeId, RaftStatus } from '../../../raft/types.ts';
-import type {
-  Clock,
-  Fitness,
-  FitnessReport,
-  TransferReason,
-  Logger,
-  NodeObserver,
-  Vitals,
-} from '../../ports.ts';
+import type { NodeObserver } from '../../ports/node.ts';
+import type { Fitness, FitnessReport, TransferReason, Vitals } from '../../ports/status.ts';
+import type { Clock, Logger } from '../../ports/system.ts';
 import {
   isSettled,
   mayTransfer,

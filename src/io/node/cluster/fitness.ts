@@ -7,7 +7,7 @@
  * stay the same.
  */
 
-import type { Fitness, TransferReason } from '../../ports.ts';
+import type { Fitness, TransferReason } from '../../ports/status.ts';
 
 /** A leader commits several entries, one after the other, for each notification. */
 export const SYNC_MS_MAX = 250;

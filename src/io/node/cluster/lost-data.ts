@@ -7,7 +7,7 @@
 
 import type { Log } from '../../../log/log.ts';
 import type { NodeId } from '../../../raft/types.ts';
-import type { Logger } from '../../ports.ts';
+import type { Logger } from '../../ports/system.ts';
 import type { ClusterView } from './cluster-view.ts';
 import type { HeldPlace } from './held-places.ts';
 import type { RaftDriver } from '../consensus/raft-driver.ts';

@@ -8,7 +8,8 @@
  */
 
 import type { NodeId, RaftStatus } from '../../../raft/types.ts';
-import type { Clock, MemberStatus } from '../../ports.ts';
+import type { MemberStatus } from '../../ports/status.ts';
+import type { Clock } from '../../ports/system.ts';
 import { MEMBERS_LEVEL, type Frame } from '../consensus/wire.ts';
 
 export interface MemberHealthModules {

@@ -4,7 +4,7 @@ import type { State } from '../../../projections/state.ts';
 import { get } from '../../../projections/store/table.ts';
 import { isVoter, members } from '../../../raft/confchange.ts';
 import type { NodeId, RaftStatus } from '../../../raft/types.ts';
-import type { FitnessReport, MemberStatus, Role } from '../../ports.ts';
+import type { FitnessReport, MemberStatus, Role } from '../../ports/status.ts';
 import type { Contact } from './member-health.ts';
 
 /** The data of a node that is not in the log yet. */

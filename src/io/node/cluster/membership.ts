@@ -16,7 +16,10 @@ import { hasRule } from '../../../projections/rules.ts';
 import { entries, get } from '../../../projections/store/table.ts';
 import { members } from '../../../raft/confchange.ts';
 import type { ConfChange, NodeId, RaftStatus } from '../../../raft/types.ts';
-import type { Candidate, Logger, MembershipAnswer, PeerAddress, Proposed } from '../../ports.ts';
+import type { Proposed } from '../../ports/ingest.ts';
+import type { Candidate, MembershipAnswer } from '../../ports/membership.ts';
+import type { Logger } from '../../ports/system.ts';
+import type { PeerAddress } from '../../ports/transport.ts';
 import { recordOf, type AdminRequest } from '../proposals/admin-records.ts';
 import type { Frame, MembershipRequest } from '../consensus/wire.ts';
 

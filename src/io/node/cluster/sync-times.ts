@@ -6,7 +6,7 @@
  */
 
 import type { Disk, DiskFile } from '../../../log/disk.ts';
-import type { Clock } from '../../ports.ts';
+import type { Clock } from '../../ports/system.ts';
 
 /** Older measurements say nothing about the present state of the disk. */
 const RECENT_MS = 30_000;

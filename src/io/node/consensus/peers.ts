@@ -8,7 +8,8 @@
 
 import { MalformedCommand } from '../../../commands/schema.ts';
 import type { Message } from '../../../raft/types.ts';
-import type { Channel, Clock, FrameProblem, Transport } from '../../ports.ts';
+import type { Clock } from '../../ports/system.ts';
+import type { Channel, FrameProblem, Transport } from '../../ports/transport.ts';
 import { decodeFrame, encodeFrame, type Frame, type Sender } from './wire.ts';
 
 export interface PeersModules {

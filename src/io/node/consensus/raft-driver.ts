@@ -20,7 +20,8 @@ import type {
   RaftStatus,
   Restored,
 } from '../../../raft/types.ts';
-import type { Clock, NodeObserver, Random } from '../../ports.ts';
+import type { NodeObserver } from '../../ports/node.ts';
+import type { Clock, Random } from '../../ports/system.ts';
 import { fromLogEntry, toLogEntry } from './entries.ts';
 
 export const ELECTION_TICKS = 10;

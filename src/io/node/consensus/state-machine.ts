@@ -18,8 +18,8 @@ import type { State } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
 import type { Transition } from '../../../projections/transitions.ts';
 import type { Entry } from '../../../raft/types.ts';
-import type { AppliedFact, AppliedListener, NodeObserver, View } from '../../ports.ts';
-import type { Manifest } from '../../snapshot-ports.ts';
+import type { AppliedFact, AppliedListener, NodeObserver, View } from '../../ports/node.ts';
+import type { Manifest } from '../../ports/snapshots.ts';
 import type { StartPoint } from '../storage/restore.ts';
 
 export interface StateMachineModules {

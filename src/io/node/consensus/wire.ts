@@ -29,7 +29,7 @@ import { INCARNATION_LIMIT } from '../../../log/epoch.ts';
 import { decodeConfState, encodeConfState } from '../../../raft/confchange.ts';
 import { INDEX_LIMIT, TERM_LIMIT } from '../../../raft/guard.ts';
 import type { ConfState, Message } from '../../../raft/types.ts';
-import type { Candidate, MembershipChange } from '../../ports.ts';
+import type { Candidate, MembershipChange } from '../../ports/membership.ts';
 
 /** The version of these frames. The transport agrees on it before the first one. */
 export const WIRE_VERSION = 1;

@@ -22,7 +22,8 @@ import {
 } from '../../../projections/next-commands.ts';
 import type { State } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
-import type { Clock, Logger, Proposed } from '../../ports.ts';
+import type { Proposed } from '../../ports/ingest.ts';
+import type { Clock, Logger } from '../../ports/system.ts';
 import type { Sender } from './sender.ts';
 import { budgetAfterPreparing, Turns } from '../../lib/turns.ts';
 

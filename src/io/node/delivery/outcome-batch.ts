@@ -6,7 +6,7 @@
  */
 
 import type { Outcome } from '../../../commands/delivery.ts';
-import type { Clock } from '../../ports.ts';
+import type { Clock } from '../../ports/system.ts';
 
 /**
  * How long an outcome may wait for others. If the process is killed in this time, the outcome is

@@ -8,7 +8,8 @@
  */
 
 import type { State } from '../../../projections/state.ts';
-import type { Clock, Notifier } from '../../ports.ts';
+import type { Notifier } from '../../ports/notifier.ts';
+import type { Clock } from '../../ports/system.ts';
 import { integrationAt } from './integrations.ts';
 import { PROBES_MAX } from '../consensus/wire.ts';
 

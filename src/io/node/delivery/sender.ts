@@ -24,15 +24,9 @@ import type { Notification, State } from '../../../projections/state.ts';
 import { get } from '../../../projections/store/table.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
 import { openAttemptsInSteps } from '../../../projections/views.ts';
-import { Canceller } from '../../cancellation.ts';
-import type {
-  Clock,
-  Confirmation,
-  Delivery,
-  DeliveryResult,
-  Logger,
-  Notifier,
-} from '../../ports.ts';
+import { Canceller } from '../../lib/cancellation.ts';
+import type { Confirmation, Delivery, DeliveryResult, Notifier } from '../../ports/notifier.ts';
+import type { Clock, Logger } from '../../ports/system.ts';
 import { integrationAt } from './integrations.ts';
 import { OutcomeBatch } from './outcome-batch.ts';
 import { inTurn } from '../../lib/turns.ts';

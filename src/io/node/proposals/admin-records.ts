@@ -9,7 +9,8 @@ import { auditText, type Admin } from '../../../commands/admin.ts';
 import type { Command } from '../../../commands/command.ts';
 import { hasRule } from '../../../projections/rules.ts';
 import type { State } from '../../../projections/state.ts';
-import type { Logger, Proposed } from '../../ports.ts';
+import type { Proposed } from '../../ports/ingest.ts';
+import type { Logger } from '../../ports/system.ts';
 
 export interface AdminRecordsModules {
   readonly logger: Logger;

@@ -1,6 +1,6 @@
 /** The outcome of a proposed entry, as the answer to its proposer and to another member. */
 
-import type { Proposed } from '../../ports.ts';
+import type { Proposed } from '../../ports/ingest.ts';
 import type { Frame } from '../consensus/wire.ts';
 
 type ForwardedFrame = Extract<Frame, { kind: 'forwarded' }>;

@@ -8,7 +8,7 @@
  */
 
 import { readingsIn, type Batch } from '../../../commands/command.ts';
-import type { Clock } from '../../ports.ts';
+import type { Clock } from '../../ports/system.ts';
 
 const GAP_MS = 15;
 const MANY_READINGS = 1_024;

@@ -3,7 +3,9 @@
 import type { Batch } from '../../../commands/command.ts';
 import type { Build } from '../../../projections/reducers.ts';
 import type { Input, NodeId } from '../../../raft/types.ts';
-import type { Channel, Clock, Proposed } from '../../ports.ts';
+import type { Proposed } from '../../ports/ingest.ts';
+import type { Clock } from '../../ports/system.ts';
+import type { Channel } from '../../ports/transport.ts';
 import type { GapDetector } from '../time/gap-detector.ts';
 import type { ProposalQueue } from './proposals.ts';
 import type { Frame } from '../consensus/wire.ts';

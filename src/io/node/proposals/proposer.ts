@@ -22,7 +22,7 @@ import {
 } from '../../../log/codec.ts';
 import type { FirstAttempts } from '../../../projections/next-commands.ts';
 import type { ConfChange, Effect, Input, NodeId } from '../../../raft/types.ts';
-import type { OnReadingsLost, Proposed } from '../../ports.ts';
+import type { OnReadingsLost, Proposed } from '../../ports/ingest.ts';
 import {
   answerOf,
   forwardedFrame,

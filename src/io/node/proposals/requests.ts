@@ -11,7 +11,7 @@
 
 import type { Command } from '../../../commands/command.ts';
 import { ENTRY_BYTES } from '../../../commands/entry-size.ts';
-import type { Proposed } from '../../ports.ts';
+import type { Proposed } from '../../ports/ingest.ts';
 import {
   bringsNames,
   offeredProposal,

@@ -7,7 +7,7 @@
  */
 
 import type { Observe } from '../../../commands/observe.ts';
-import type { OnReadingsLost } from '../../ports.ts';
+import type { OnReadingsLost } from '../../ports/ingest.ts';
 import { inParts } from './reading-parts.ts';
 import { onlyReadings } from './valid-readings.ts';
 

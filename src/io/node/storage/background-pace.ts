@@ -7,7 +7,7 @@
  * Promise: a task is slowed down for a bounded time, and not at all while the node is quiet or something waits for it.
  */
 
-import type { Clock } from '../../ports.ts';
+import type { Clock } from '../../ports/system.ts';
 
 /**
  * A node is busy while its last so many entries are younger than {@link BUSY_MS}. The rate is low because an overloaded

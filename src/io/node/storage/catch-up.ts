@@ -11,8 +11,8 @@ import { isLaterEpoch } from '../../../log/epoch.ts';
 import { UnusableSnapshot } from '../../../projections/store/snapshot-pages.ts';
 import type { State } from '../../../projections/state.ts';
 import type { Input } from '../../../raft/types.ts';
-import type { Logger } from '../../ports.ts';
-import type { IncomingSnapshot, Manifest, SnapshotStore } from '../../snapshot-ports.ts';
+import type { Logger } from '../../ports/system.ts';
+import type { IncomingSnapshot, Manifest, SnapshotStore } from '../../ports/snapshots.ts';
 import type { Frame } from '../consensus/wire.ts';
 
 export interface CatchUpModules {

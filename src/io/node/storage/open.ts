@@ -11,8 +11,8 @@ import { GENESIS, type LogIdentity, type LogPoint } from '../../../log/entry.ts'
 import { openLog, type Log, type OpenLogResult } from '../../../log/log.ts';
 import { readLogIdentity } from '../../../log/recovery.ts';
 import { salvage } from '../../../log/salvage.ts';
-import type { Logger } from '../../ports.ts';
-import type { LoadedSnapshot, Manifest, SnapshotStore } from '../../snapshot-ports.ts';
+import type { Logger } from '../../ports/system.ts';
+import type { LoadedSnapshot, Manifest, SnapshotStore } from '../../ports/snapshots.ts';
 import type { Build } from '../../../projections/reducers.ts';
 import { beginCluster, bytesOfHex, restore, START_ANEW, type StartPoint } from './restore.ts';
 

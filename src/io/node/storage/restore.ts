@@ -14,8 +14,8 @@ import type { Build } from '../../../projections/reducers.ts';
 import { emptyDisk } from '../../../raft/bootstrap.ts';
 import { decodeConfState, EMPTY_CONFIG, encodeConfState } from '../../../raft/confchange.ts';
 import type { ConfigAt, Restored, TermRun } from '../../../raft/types.ts';
-import type { PeerAddress } from '../../ports.ts';
-import type { LoadedSnapshot, Manifest } from '../../snapshot-ports.ts';
+import type { PeerAddress } from '../../ports/transport.ts';
+import type { LoadedSnapshot, Manifest } from '../../ports/snapshots.ts';
 import { entryTypeOf, toLogEntry } from '../consensus/entries.ts';
 
 export interface StartPoint {

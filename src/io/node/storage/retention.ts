@@ -8,8 +8,8 @@
  */
 
 import type { Log } from '../../../log/log.ts';
-import type { Clock, Logger } from '../../ports.ts';
-import type { KeptSnapshot, SnapshotStore } from '../../snapshot-ports.ts';
+import type { Clock, Logger } from '../../ports/system.ts';
+import type { KeptSnapshot, SnapshotStore } from '../../ports/snapshots.ts';
 import { WAITING_PART } from '../proposals/proposals.ts';
 import { droppedFrom } from './thinning.ts';
 

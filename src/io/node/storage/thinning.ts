@@ -7,7 +7,7 @@
  * the same ones. Applied again it drops nothing, and what a later, coarser slot needs is still there.
  */
 
-import type { KeptSnapshot, SnapshotStock } from '../../snapshot-ports.ts';
+import type { KeptSnapshot, SnapshotStock } from '../../ports/snapshots.ts';
 
 const MINUTE_MS = 60_000;
 const HOUR_MS = 60 * MINUTE_MS;

@@ -7,7 +7,7 @@
  */
 
 import type { Input } from '../../../raft/types.ts';
-import type { Logger } from '../../ports.ts';
+import type { Logger } from '../../ports/system.ts';
 
 export interface ClockCheckModules {
   readonly logger: Logger;

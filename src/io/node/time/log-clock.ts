@@ -12,7 +12,7 @@
  * two middle ones.
  */
 
-import type { Clock } from '../../ports.ts';
+import type { Clock } from '../../ports/system.ts';
 import { LOG_TIME_LIMIT } from '../consensus/wire.ts';
 
 /** A change that lasts this long is not a temporary step. */

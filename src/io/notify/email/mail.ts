@@ -9,7 +9,7 @@ import addressparser from 'nodemailer/lib/addressparser';
 import MailComposer from 'nodemailer/lib/mail-composer';
 import { encodeWords, foldLines } from 'nodemailer/lib/mime-funcs';
 import { createHash } from 'node:crypto';
-import type { Delivery, RenderedMessage } from '../../ports.ts';
+import type { Delivery, RenderedMessage } from '../../ports/notifier.ts';
 import { UnsendableText } from '../http-settings.ts';
 import { incidentKey } from '../incident.ts';
 import type { NotificationTexts } from '../notification-texts.ts';

@@ -7,7 +7,8 @@
  */
 
 import { TemporaryValues } from '../../lib/temporary-values.ts';
-import type { Clock, DeliveryResult } from '../../ports.ts';
+import type { DeliveryResult } from '../../ports/notifier.ts';
+import type { Clock } from '../../ports/system.ts';
 import type { Refusal, Sent } from './smtp.ts';
 
 /** In the detail of an outcome, before the addresses that do not get the mail. */

@@ -9,12 +9,13 @@
 
 import SMTPConnection from 'nodemailer/lib/smtp-connection';
 import { Readable } from 'node:stream';
-import { Canceller, type Cancellation } from '../../cancellation.ts';
+import { Canceller, type Cancellation } from '../../lib/cancellation.ts';
 import { connectTcp } from '../../http-client/connection.ts';
 import { HttpClientError, problemOf } from '../../http-client/errors.ts';
 import { Patience } from '../../lib/net/patience.ts';
 import { tlsOptionsFor, type TlsSettings } from '../../lib/net/trusted-roots.ts';
-import type { Clock, Confirmation, DeliveryResult } from '../../ports.ts';
+import type { Confirmation, DeliveryResult } from '../../ports/notifier.ts';
+import type { Clock } from '../../ports/system.ts';
 import { blankOut, printable } from '../redaction.ts';
 import type { Mail } from './mail.ts';
 

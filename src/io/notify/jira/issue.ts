@@ -1,6 +1,6 @@
 /** The fields of an issue of Jira, as a template makes them. */
 
-import type { Delivery } from '../../ports.ts';
+import type { Delivery } from '../../ports/notifier.ts';
 import { cutTitle, onOneLine, unlessBlank } from '../fitted-fields.ts';
 import { incidentKey } from '../incident.ts';
 import type { NotificationTexts } from '../notification-texts.ts';

@@ -6,7 +6,7 @@
  * seconds, so its key is the receipt, and after an unknown outcome no issue is created at once.
  */
 
-import type { Delivery } from '../../ports.ts';
+import type { Delivery } from '../../ports/notifier.ts';
 import { httpDialogue, readUrl, type Judgement } from '../http-integration.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
 import { JiraClient, Refused, type Issue } from './client.ts';

@@ -7,7 +7,7 @@
  */
 
 import { valueLengthFor } from '../../lib/text/cut-labels.ts';
-import type { Delivery } from '../../ports.ts';
+import type { Delivery } from '../../ports/notifier.ts';
 import { cutTitle, unlessBlank, wordOf } from '../fitted-fields.ts';
 import { goJson, goMap, unlessEmpty } from '../go-json.ts';
 import { httpIntegration, judgeByStatus, readUrl, type HttpMessage } from '../http-integration.ts';

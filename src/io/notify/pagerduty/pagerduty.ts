@@ -4,7 +4,7 @@
  * PagerDuty merges all events of one incident by its key, so that any attempt may be repeated.
  */
 
-import type { Delivery } from '../../ports.ts';
+import type { Delivery } from '../../ports/notifier.ts';
 import { alertList } from '../alert-list.ts';
 import { cutTitle, unlessBlank, wordOf } from '../fitted-fields.ts';
 import { goJson, unlessEmpty } from '../go-json.ts';

@@ -3,8 +3,8 @@
  * once, and five seconds before a request is repeated.
  */
 
-import type { Cancellation } from '../../cancellation.ts';
-import type { DeliveryResult } from '../../ports.ts';
+import type { Cancellation } from '../../lib/cancellation.ts';
+import type { DeliveryResult } from '../../ports/notifier.ts';
 import type { Integration } from '../integration.ts';
 
 const CONCURRENT_MAX = 2;

@@ -3,7 +3,7 @@
  * so that a possible repeat is marked.
  */
 
-import type { Delivery } from '../../ports.ts';
+import type { Delivery } from '../../ports/notifier.ts';
 import { judgeCutOff } from '../cut-off-answer.ts';
 import { goJson, unlessEmpty } from '../go-json.ts';
 import {

@@ -6,7 +6,7 @@
  * a new message may be shown twice, and is marked then.
  */
 
-import type { Delivery } from '../../ports.ts';
+import type { Delivery } from '../../ports/notifier.ts';
 import { judgeCutOff } from '../cut-off-answer.ts';
 import { goJson, unlessEmpty } from '../go-json.ts';
 import {

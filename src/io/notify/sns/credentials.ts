@@ -7,11 +7,11 @@
  */
 
 import type * as providers from '@aws-sdk/credential-providers';
-import { Canceller, type Cancellation } from '../../cancellation.ts';
+import { Canceller, type Cancellation } from '../../lib/cancellation.ts';
 import { HttpClientError, unlessAborted } from '../../http-client/errors.ts';
 import { UnusableSetting } from '../../lib/secret-files.ts';
 import { TemporaryValues } from '../../lib/temporary-values.ts';
-import type { Clock } from '../../ports.ts';
+import type { Clock } from '../../ports/system.ts';
 import { printable } from '../redaction.ts';
 import type { SnsSettings } from './schema.ts';
 import { sdkRequests } from './sdk-requests.ts';

@@ -6,7 +6,7 @@
  */
 
 import { createHash } from 'node:crypto';
-import type { Delivery } from '../../ports.ts';
+import type { Delivery } from '../../ports/notifier.ts';
 import { cutTitle, onOneLine, unlessBlank } from '../fitted-fields.ts';
 import { incidentKey, markedText } from '../incident.ts';
 import type { NotificationTexts } from '../notification-texts.ts';

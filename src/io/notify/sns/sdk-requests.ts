@@ -3,12 +3,12 @@
  * rules of all connections. They take the receiver's proxy and TLS settings, and not its headers.
  */
 
-import type { Cancellation } from '../../cancellation.ts';
+import type { Cancellation } from '../../lib/cancellation.ts';
 import type { HttpConfig } from '../../config/http-config.ts';
 import { HttpClientError } from '../../http-client/errors.ts';
 import { exchange } from '../../http-client/exchange.ts';
 import { readHttpSettings } from '../../http-client/settings.ts';
-import type { Clock } from '../../ports.ts';
+import type { Clock } from '../../ports/system.ts';
 import { blankOut } from '../redaction.ts';
 
 interface SdkRequest {

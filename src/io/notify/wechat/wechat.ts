@@ -5,7 +5,7 @@
  * Promise: a token is asked for again when it is old or refused, and by each process once.
  */
 
-import type { Delivery } from '../../ports.ts';
+import type { Delivery } from '../../ports/notifier.ts';
 import { judgeCutOff } from '../cut-off-answer.ts';
 import { goJson, unlessEmpty } from '../go-json.ts';
 import {

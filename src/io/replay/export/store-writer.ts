@@ -18,7 +18,7 @@ import { brotliCompressor } from '../../disk/compressor.ts';
 import { nodeDigest } from '../../disk/digest.ts';
 import { createRealDisk } from '../../disk/real-disk.ts';
 import { openSnapshotStore } from '../../snapshots/open.ts';
-import type { SnapshotStore } from '../../snapshot-ports.ts';
+import type { SnapshotStore } from '../../ports/snapshots.ts';
 import { EXPORT_FILE, type ExportNote } from '../recording/export-note.ts';
 
 /** Bytes of entries in one append. */

@@ -28,7 +28,7 @@ import { nodeDigest } from '../../disk/digest.ts';
 import { createReadOnlyDisk } from '../../disk/real-disk.ts';
 import { openSnapshotsReadOnly, type ReadOnlySnapshots } from '../../snapshots/read-only.ts';
 import type { PageHashes } from '../../snapshots/root.ts';
-import type { Manifest } from '../../snapshot-ports.ts';
+import type { Manifest } from '../../ports/snapshots.ts';
 import { exportNoteIn, noteText } from './export-note.ts';
 import { lastOf, readJoined } from './joined-log.ts';
 import { directoriesIn } from './directories.ts';

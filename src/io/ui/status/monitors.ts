@@ -2,7 +2,8 @@
  * The monitors that this node runs: whether they get answers, and which parts of these are invalid.
  */
 
-import type { MonitorReport, PageFacts } from '../../ports.ts';
+import type { MonitorReport } from '../../ports/status.ts';
+import type { PageFacts } from '../../ports/ui.ts';
 import { html, type Markup } from '../../template/markup.ts';
 import { section } from './section.ts';
 import { untrusted, timeElement } from './words.ts';

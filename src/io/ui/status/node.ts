@@ -1,7 +1,8 @@
 /** A summary of the node and its cluster. */
 
 import { seriesTotal } from '../../../projections/series/series-ids.ts';
-import type { FitnessReport, MemberStatus, PageFacts } from '../../ports.ts';
+import type { FitnessReport, MemberStatus } from '../../ports/status.ts';
+import type { PageFacts } from '../../ports/ui.ts';
 import { html, type Markup, type Part } from '../../template/markup.ts';
 import { section } from './section.ts';
 import { spanText, untrusted, timeElement } from './words.ts';

@@ -9,7 +9,7 @@
 
 import type { LocalTimeIn } from '../../../projections/suppressors/muting.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
-import type { PageFacts, StatusPage } from '../../ports.ts';
+import type { PageFacts, StatusPage } from '../../ports/ui.ts';
 import { alertsSection, pendingSection } from './alerts.ts';
 import { deliveriesSection } from './deliveries.ts';
 import { groupsSection, notificationsSection } from './decisions.ts';

@@ -1,7 +1,7 @@
 /** The summary at the top of the page: four numbers and one sentence. */
 
 import { deferredCount } from '../../../projections/series/deferrals.ts';
-import type { PageFacts } from '../../ports.ts';
+import type { PageFacts } from '../../ports/ui.ts';
 import { html, type Markup, type Part } from '../../template/markup.ts';
 import { untrusted } from './words.ts';
 

@@ -1,12 +1,7 @@
-/**
- * The snapshot store as an interface: for the node, the housekeeping and transfers to other
- * members.
- *
- * Boundary: as for `ports.ts`, of which this is the part about snapshots.
- */
+/** The port of the snapshot store: for the node, the housekeeping and transfers to other members. */
 
-import type { State } from '../projections/state.ts';
-import type { ConfigAt } from '../raft/types.ts';
+import type { State } from '../../projections/state.ts';
+import type { ConfigAt } from '../../raft/types.ts';
 
 /** The facts of a snapshot, and the list of its chunks. */
 export interface Manifest {

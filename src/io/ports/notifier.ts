@@ -1,10 +1,10 @@
-/** The ports between the node and the senders of notifications. Others import them from `ports.ts`. */
+/** The ports between the node and the senders of notifications. */
 
-import type { TemplateFile } from '../commands/config.ts';
-import type { Labels } from '../commands/labels.ts';
-import type { Receipt } from '../commands/delivery.ts';
-import type { Notification } from '../projections/state.ts';
-import type { Cancellation } from './cancellation.ts';
+import type { TemplateFile } from '../../commands/config.ts';
+import type { Labels } from '../../commands/labels.ts';
+import type { Receipt } from '../../commands/delivery.ts';
+import type { Notification } from '../../projections/state.ts';
+import type { Cancellation } from '../lib/cancellation.ts';
 
 /** The confirmation by a quorum that this process leads. */
 export interface Confirmation {
