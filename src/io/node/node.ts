@@ -5,7 +5,7 @@
  * after its entry is durable on a majority and folded here; nothing is folded that is not committed;
  * nothing is decided by a node that does not lead. Boundary: it knows ports and the pure folders
  * only, so the simulator runs this same file on a virtual clock, disk and network. This file has
- * the start, the ticks and the stop of a node; parts.ts creates its parts.
+ * the start, the ticks and the stop of a node; create-parts.ts creates its parts.
  */
 
 import type { Actor } from '../../commands/actor.ts';
@@ -29,7 +29,8 @@ import { recordAdmin } from './proposals/admin-records.ts';
 import { isShadowCluster, joinProblem } from './cluster/cluster-id.ts';
 import { memberStatuses } from './cluster/member-status.ts';
 import type { NodeModules, NodeOptions } from './options.ts';
-import { makeParts, type NodeParts } from './parts.ts';
+import { createParts } from './create-parts.ts';
+import type { NodeParts } from './parts.ts';
 import { ELECTION_TICKS, HEARTBEAT_TICKS } from './consensus/raft-driver.ts';
 import type { StartPoint } from './storage/restore.ts';
 import { Ticker } from './ticker.ts';
@@ -71,18 +72,19 @@ export class Node implements NodeHandle, PeerReceiver {
     this.#tickedAtMs = clock.monotonicMs();
     this.#startedAt = clock.now();
 
-    this.#parts = makeParts(
+    this.#parts = createParts({
       options,
       modules,
-      { start, snapshot },
-      {
+      start,
+      snapshot,
+      lifecycle: {
         refusal: () => this.#refusal(),
         tick: () => this.#ticks,
         isRunning: () => this.#phase === 'running',
         isHalted: () => this.#phase === 'failed' || this.#phase === 'stopped',
         fail: (error) => this.#fail(error),
       },
-    );
+    });
     this.#ticker = new Ticker(options.tickMs, {
       clock,
       random: modules.random,

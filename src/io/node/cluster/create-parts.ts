@@ -1,0 +1,99 @@
+/** Creates the parts that manage the members and watch their health. */
+
+import { hasRule } from '../../../projections/rules.ts';
+import type { NodeParts, PartsContext } from '../parts.ts';
+import { Announcement } from './announcement.ts';
+import { FitnessWatch } from './fitness-watch.ts';
+import { LostData } from './lost-data.ts';
+import { MemberHealth } from './member-health.ts';
+import { Membership } from './membership.ts';
+import { RollbackCheck } from './rollback-check.ts';
+
+export function createCluster(
+  context: PartsContext,
+  {
+    admission,
+    cluster,
+    machine,
+    peers,
+    probes,
+    proposer,
+    raft,
+    reloads,
+  }: Pick<
+    NodeParts,
+    'admission' | 'cluster' | 'machine' | 'peers' | 'probes' | 'proposer' | 'raft' | 'reloads'
+  >,
+): Pick<
+  NodeParts,
+  'membership' | 'lostData' | 'rollbackCheck' | 'fitness' | 'health' | 'announcement'
+> {
+  const { build, modules, onFailure, options, parts, proposeOwn, sendControl, start, state, step } =
+    context;
+  const { clock, log, transport } = modules;
+  const { nodeId } = log.identity;
+  const { incarnation, name } = options;
+  const membership = new Membership(
+    { nodeId, name, incarnation, build },
+    {
+      ...modules,
+      state,
+      raft: () => raft.status(),
+      isLeading: () => parts().leadership.isLeading(),
+      propose: proposeOwn,
+      change: (changes, expectedIndex) => proposer.changeConfig(changes, expectedIndex),
+      transfer: (to) => parts().leadership.transfer(to),
+      send: sendControl,
+      setPeers: (addresses) => transport.setPeers(addresses),
+      onOthers: () => cluster.notifyMembers(),
+    },
+  );
+  const lostData = new LostData({
+    ...modules,
+    raft,
+    cluster,
+    appliedIndex: () => machine.appliedIndex,
+    onFailure,
+  });
+  const { damaged: isDamaged = false, hardState, lastIndex } = start.restored;
+  const rollbackCheck = new RollbackCheck(
+    { incarnation, start: { term: hardState.term, index: lastIndex }, isDamaged },
+    {
+      others: () => cluster.others(),
+      otherVoters: () => cluster.otherVoters(),
+      framesLevel: (node) => transport.framesLevel(node),
+      heldAsLeader: () => lostData.heldAsLeader(),
+      send: sendControl,
+      onRolledBack: (place, by) => lostData.onRolledBack(place, by),
+      onOver: () => step({ type: 'recovered' }),
+    },
+  );
+  const fitness = new FitnessWatch(options, {
+    ...modules,
+    probes,
+    raft: () => raft.status(),
+    leads: () => parts().leadership.isServing(),
+    others: () => cluster.others(),
+    nameOf: (node) => cluster.nameOf(node),
+    framesLevel: (node) => transport.framesLevel(node),
+    send: sendControl,
+    transfer: (to) => parts().leadership.transfer(to),
+    reportsHeap: () => hasRule(machine.state, 'stateLimits'),
+  });
+  const health = new MemberHealth(options.tickMs, {
+    clock,
+    raft: () => raft.status(),
+    heardAtMs: (node) => peers.heardAtMs(node),
+    framesLevel: (node) => transport.framesLevel(node),
+    send: sendControl,
+  });
+  const announcement = new Announcement(options, {
+    nodeId,
+    build,
+    state,
+    ready: () => parts().leadership.isReady(),
+    isHarmless: (config) => reloads.isHarmless(config),
+    propose: (commands) => admission.propose(commands),
+  });
+  return { membership, lostData, rollbackCheck, fitness, health, announcement };
+}

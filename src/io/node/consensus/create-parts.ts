@@ -1,0 +1,40 @@
+/** Creates consensus, the state machine, and the view of the other members. */
+
+import { ClusterView } from '../cluster/cluster-view.ts';
+import type { NodeParts, PartsContext } from '../parts.ts';
+import { Peers } from './peers.ts';
+import { RaftDriver } from './raft-driver.ts';
+import { ReadIndex } from './read-index.ts';
+import { StateMachine } from './state-machine.ts';
+
+export function createConsensus(
+  context: PartsContext,
+): Pick<NodeParts, 'machine' | 'raft' | 'cluster' | 'peers' | 'readIndex'> {
+  const { build, isKnown, lifecycle, modules, onFailure, options, parts, start, state } = context;
+  const { identity } = modules.log;
+  const { incarnation, name } = options;
+  const machine = new StateMachine(build, start, {
+    ...modules,
+    advanceTo: (at) => parts().logTime.clock.advanceTo(at),
+  });
+  const raft = new RaftDriver(start.restored, {
+    ...modules,
+    handle: (effect) => parts().effects.handle(effect),
+    pointOf: (index) => parts().effects.pointOf(index),
+    isHalted: lifecycle.isHalted,
+    onFailure,
+  });
+  const cluster = new ClusterView(
+    { nodeId: identity.nodeId, name },
+    {
+      ...modules,
+      raft,
+      state,
+      appliedIndex: () => machine.appliedIndex,
+      addresses: () => parts().membership.others(),
+    },
+  );
+  const peers = new Peers({ ...identity, incarnation }, { ...modules, isKnown });
+  const readIndex = new ReadIndex(raft);
+  return { machine, raft, cluster, peers, readIndex };
+}

@@ -1,0 +1,63 @@
+/** Creates the parts that decide on notifications and send them. */
+
+import type { Command } from '../../../commands/command.ts';
+import { sendLimits } from '../../../projections/next-commands.ts';
+import { readableCommands } from '../../../projections/readable-commands.ts';
+import type { NodeParts, PartsContext } from '../parts.ts';
+import { Decider } from './decider.ts';
+import { ReceiverProbes } from './receiver-probes.ts';
+import { Sender } from './sender.ts';
+
+export function createDelivery(
+  context: PartsContext,
+  earlier: Pick<NodeParts, 'admission' | 'logTime' | 'machine' | 'proposer'>,
+): Pick<NodeParts, 'probes' | 'sender' | 'decider'> {
+  const { modules, options, parts, state } = context;
+  const { admission, logTime, machine, proposer } = earlier;
+  /**
+   * Records the outcome of an attempt, here or through the present leader. Each outcome is its own
+   * proposal, so that a refused one does not affect the others; those of one turn share an entry.
+   */
+  const report = async (outcome: Command): Promise<void> => {
+    const result = await proposer.proposeOwn(readableCommands(machine.state, [outcome]));
+    if (!result.ok && result.code !== 'stopping') await admission.propose([outcome]);
+  };
+  const probes = new ReceiverProbes({ ...modules, state });
+  const sender = new Sender(
+    {
+      node: options.name,
+      clusterId: modules.log.identity.clusterId,
+      externalUrl: options.externalUrl,
+    },
+    {
+      ...modules,
+      state,
+      confirmLeadership: () => parts().leadership.confirm(),
+      report: (outcomes) => {
+        for (const outcome of outcomes) void report(outcome);
+        // The next attempts go into the same entry.
+        decider.wake();
+      },
+      onConnect: (integration, isConnected) => probes.note(integration, isConnected),
+    },
+  );
+  const decider: Decider = new Decider(
+    {
+      node: options.name,
+      senders: new Set(modules.notifiers.keys()),
+      limits: sendLimits(options.sendConcurrency, options.sendsMax),
+      onOmitted: (count) => modules.observer.omitted?.('group-size', count),
+    },
+    {
+      ...modules,
+      state,
+      sender,
+      // Calendars use the believed clock.
+      localTimeIn: (at, zone) => modules.localTimeIn(at + logTime.clock.offsetMs(), zone),
+      appliedAt: () => machine.appliedAt,
+      now: () => logTime.clock.now(),
+      propose: (commands, attempts) => parts().leadership.proposeConfirming(commands, attempts),
+    },
+  );
+  return { probes, sender, decider };
+}

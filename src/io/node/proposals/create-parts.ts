@@ -1,0 +1,39 @@
+/** Creates the write queue and the proposer that empties it. */
+
+import type { NodeParts, PartsContext } from '../parts.ts';
+import { ProposalQueue, waitingBytesMaxFor } from './proposals.ts';
+import { Proposer } from './proposer.ts';
+
+export function createProposals(
+  context: PartsContext,
+  earlier: Pick<NodeParts, 'cluster' | 'logTime' | 'machine' | 'peers' | 'raft'>,
+): Pick<NodeParts, 'queue' | 'proposer'> {
+  const { build, lifecycle, modules, options, parts, step } = context;
+  const { cluster, logTime, machine, peers, raft } = earlier;
+  const { clock, log } = modules;
+  const queue = new ProposalQueue(waitingBytesMaxFor(options.retentionBytes));
+  const proposer = new Proposer(
+    { nodeId: log.identity.nodeId, incarnation: options.incarnation },
+    {
+      queue,
+      clock,
+      build,
+      gapDetector: logTime.gaps,
+      offsetMs: () => logTime.clientOffsetMs(),
+      leadership: {
+        refusal: lifecycle.refusal,
+        isLeader: () => parts().leadership.isLeader(),
+        isLeading: () => parts().leadership.isLeading(),
+        leader: () => parts().leadership.leader,
+        isCluster: () => cluster.isCluster(),
+        tick: lifecycle.tick,
+      },
+      keepDecoded: (data, batch) => machine.keepDecoded(data, batch),
+      nextIndex: () => raft.status().lastIndex + 1,
+      step,
+      newRef: () => raft.newRef(),
+      send: (to, frame, channel) => peers.send(to, frame, channel),
+    },
+  );
+  return { queue, proposer };
+}
