@@ -15,7 +15,7 @@ import {
   differencesOf,
   type Differences,
 } from '../../src/io/replay/what-if/results/differences.ts';
-import { Lives } from '../../src/io/replay/what-if/results/episodes.ts';
+import { Episodes } from '../../src/io/replay/what-if/results/episodes.ts';
 import { Messages, type Message } from '../../src/io/replay/what-if/results/messages.ts';
 import { IdealReceivers } from '../../src/io/replay/what-if/receivers.ts';
 import { WhatIf } from '../../src/io/replay/what-if/what-if.ts';
@@ -256,13 +256,13 @@ export async function predicted(recording: Recording, model: Config): Promise<Wh
 /** What the leaders of a recording decided to say, and delivered. */
 export async function messagesOf(recording: Recording): Promise<readonly Message[]> {
   const fold = new Fold();
-  const lives = new Lives();
-  const messages = new Messages(lives, () => 0);
+  const episodes = new Episodes();
+  const messages = new Messages(episodes, () => 0);
   for await (const item of recording.read({})) {
     const folded = item.kind === 'entry' ? fold.entry(item.entry) : null;
     if (folded === null) continue;
     const { batch, index, transitions } = folded;
-    lives.take(batch.at, transitions);
+    episodes.take(batch.at, transitions);
     messages.take({ at: batch.at, index, transitions, isModelled: false });
   }
   return messages.all;

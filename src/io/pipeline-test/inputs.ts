@@ -5,7 +5,7 @@ import type { Command } from '../../commands/command.ts';
 import { LIMITS } from '../../commands/limits.ts';
 import type { Observe } from '../../commands/observe.ts';
 import { matchersText } from './matchers-text.ts';
-import type { PersonsDeed, PipelineTest, TestAlert } from './pipeline-test.ts';
+import type { UserAction, PipelineTest, TestAlert } from './pipeline-test.ts';
 
 /** The inputs at one time. Readings come before alerts, and alerts before actions of users. */
 export interface Input {
@@ -37,8 +37,8 @@ function eventsOf(test: PipelineTest): readonly Input[] {
   const pushed = alerts.map((alert): Input => {
     return { atMs: alert.atMs, commands: [alertsCommand(alert, startAt, endAt)] };
   });
-  const done = people.map((deed, i): Input => {
-    return { atMs: deed.atMs, commands: deedCommands(people, deed, i, startAt, endAt) };
+  const done = people.map((action, i): Input => {
+    return { atMs: action.atMs, commands: actionCommands(people, action, i, startAt, endAt) };
   });
   // The sort is stable: alerts remain before actions of users.
   return together([...pushed, ...done].sort((a, b) => a.atMs - b.atMs));
@@ -66,31 +66,31 @@ export function alertsCommand(alert: TestAlert, startAt: number, endAt: number):
   return { kind: 'alerts', source: 'test', alerts: [pushed] };
 }
 
-function deedCommands(
-  people: readonly PersonsDeed[],
-  deed: PersonsDeed,
-  place: number,
+function actionCommands(
+  people: readonly UserAction[],
+  action: UserAction,
+  position: number,
   startAt: number,
   endAt: number,
 ): readonly Command[] {
-  if (deed.kind === 'expire') {
-    const text = matchersText(deed.matchers);
-    return people.slice(0, place).flatMap((each, i): readonly Command[] => {
+  if (action.kind === 'expire') {
+    const text = matchersText(action.matchers);
+    return people.slice(0, position).flatMap((each, i): readonly Command[] => {
       const isMeant = each.kind === 'silence' && matchersText(each.matchers) === text;
       return isMeant ? [{ kind: 'expireSilence', id: silenceId(i) }] : [];
     });
   }
-  const { atMs, by: createdBy, forMs, matchers } = deed;
+  const { atMs, by: createdBy, forMs, matchers } = action;
   const startsAt = startAt + atMs;
   const endsAt = forMs === null ? endAt : startsAt + forMs;
-  const freshId = silenceId(place);
-  const said = { matchers, startsAt, endsAt, createdBy, comment: '', annotations: [] };
-  return [{ kind: 'silence', id: '', freshId, ...said }];
+  const freshId = silenceId(position);
+  const content = { matchers, startsAt, endsAt, createdBy, comment: '', annotations: [] };
+  return [{ kind: 'silence', id: '', freshId, ...content }];
 }
 
 /** By the index in the list of user actions. */
-function silenceId(place: number): string {
-  return `silence-${place + 1}`;
+function silenceId(position: number): string {
+  return `silence-${position + 1}`;
 }
 
 /** The samples of all series at one step. A known name is sent as its id, as by a monitor. */

@@ -79,7 +79,7 @@ function compareNotifications(
 ): readonly Comparison[] {
   const partners = paired(expected, actual, (a, b) => differences(a, b).length === 0);
   const taken = new Set(partners);
-  const found = expected.map((notification, i): Placed => {
+  const found = expected.map((notification, i): TimedComparison => {
     const partner = actual[partners[i] ?? -1] ?? nearest(notification, actual, taken);
     if (partner === undefined) {
       const problem = whyNotNotified(notification, played);
@@ -101,7 +101,7 @@ function compareNotifications(
   });
   // An expectation without a receiver does not apply to the other integrations.
   const isComplete = expected.every(({ to }) => to !== null);
-  const others = actual.flatMap((notification, j): readonly Placed[] => {
+  const others = actual.flatMap((notification, j): readonly TimedComparison[] => {
     if (!isComplete || taken.has(j)) return [];
     const problem = 'not expected';
     return [
@@ -110,12 +110,12 @@ function compareNotifications(
   });
   return [...found, ...others]
     .sort((a, b) => a.atMs - b.atMs)
-    .map(({ actual: happened, expected: said, problem }) => {
-      return { expected: said, actual: happened, problem };
+    .map(({ actual: happened, expected: wanted, problem }) => {
+      return { expected: wanted, actual: happened, problem };
     });
 }
 
-interface Placed extends Comparison {
+interface TimedComparison extends Comparison {
   readonly atMs: number;
 }
 

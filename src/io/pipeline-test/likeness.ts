@@ -22,8 +22,8 @@ export function likenessOf(incident: Incident, test: PipelineTest, run: Run): st
   });
   let found = 0;
   let furthestMs = 0;
-  for (const [i, place] of partners.entries()) {
-    const [a, b] = [sent[i], run.notifications[place]];
+  for (const [i, position] of partners.entries()) {
+    const [a, b] = [sent[i], run.notifications[position]];
     if (a === undefined || b === undefined) continue;
     found++;
     furthestMs = Math.max(furthestMs, distanceMs(a, b));

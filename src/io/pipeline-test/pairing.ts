@@ -27,15 +27,15 @@ function extend(
   partnerOf: Map<number, number>,
 ): void {
   /** By the index in the second list: the item that requested it first. */
-  const askedBy = new Map<number, number>();
+  const requestedBy = new Map<number, number>();
   const waiting = [start];
   for (let i = waiting.shift(); i !== undefined; i = waiting.shift()) {
     for (const j of candidates[i] ?? []) {
-      if (askedBy.has(j)) continue;
-      askedBy.set(j, i);
+      if (requestedBy.has(j)) continue;
+      requestedBy.set(j, i);
       const owner = partnerOf.get(j);
       if (owner === undefined) {
-        exchange(j, askedBy, partnerOf);
+        exchange(j, requestedBy, partnerOf);
         return;
       }
       waiting.push(owner);
@@ -46,19 +46,19 @@ function extend(
 /** Assigns a free partner to the item that requested it, and so on back to the first one. */
 function exchange(
   free: number,
-  askedBy: ReadonlyMap<number, number>,
+  requestedBy: ReadonlyMap<number, number>,
   partnerOf: Map<number, number>,
 ): void {
-  let place: number | undefined = free;
-  while (place !== undefined) {
-    const taker = askedBy.get(place) as number;
-    const before: number | undefined = placeOf(taker, partnerOf);
-    partnerOf.set(place, taker);
-    place = before;
+  let position: number | undefined = free;
+  while (position !== undefined) {
+    const taker = requestedBy.get(position) as number;
+    const before: number | undefined = positionOf(taker, partnerOf);
+    partnerOf.set(position, taker);
+    position = before;
   }
 }
 
-function placeOf(taker: number, partnerOf: ReadonlyMap<number, number>): number | undefined {
+function positionOf(taker: number, partnerOf: ReadonlyMap<number, number>): number | undefined {
   for (const [j, i] of partnerOf) if (i === taker) return j;
   return undefined;
 }

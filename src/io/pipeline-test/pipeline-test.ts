@@ -29,7 +29,7 @@ export interface PipelineTest {
   readonly intervalMs: number;
   readonly series: readonly TestSeries[];
   readonly alerts: readonly TestAlert[];
-  readonly people: readonly PersonsDeed[];
+  readonly people: readonly UserAction[];
   readonly receivers: readonly TestReceiver[];
   readonly expect: Expectations;
 }
@@ -49,7 +49,7 @@ export interface TestAlert {
 }
 
 /** An action of a user during a test. */
-export type PersonsDeed =
+export type UserAction =
   | {
       readonly kind: 'silence';
       readonly atMs: number;

@@ -21,7 +21,7 @@ import { ALWAYS, type Span } from './test-times.ts';
 import type {
   ExpectedNotification,
   ExpectedWithholding,
-  PersonsDeed,
+  UserAction,
   PipelineTest,
   TestFile,
 } from './pipeline-test.ts';
@@ -145,7 +145,7 @@ class TestReader {
     });
   }
 
-  #people({ people = [] }: WrittenTest): readonly PersonsDeed[] {
+  #people({ people = [] }: WrittenTest): readonly UserAction[] {
     const silenced = new Set<string>();
     return people.map(({ at: atMs, by = 'test', expire, for: forMs = null, silence = [] }, i) => {
       if (expire === undefined) {
@@ -215,7 +215,7 @@ function endOf(test: Omit<PipelineTest, 'endMs'>, config: Config): number {
   const moments = [
     ...series.map(({ samples }) => (samples.length - 1) * intervalMs),
     ...alerts.map(({ atMs, forMs }) => atMs + (forMs ?? 0)),
-    ...people.map((deed) => deed.atMs + (deed.kind === 'silence' ? (deed.forMs ?? 0) : 0)),
+    ...people.map((action) => action.atMs + (action.kind === 'silence' ? (action.forMs ?? 0) : 0)),
     ...receivers.flatMap(({ down }) => down.map(ends)),
     ...[...expect.pages, ...expect.none, ...expect.withheld].map(({ at }) => ends(at)),
   ];

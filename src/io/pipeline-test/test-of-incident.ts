@@ -7,7 +7,7 @@
 
 import { MINUTE_MS, SECOND_MS } from '../lib/time/durations.ts';
 import type { Incident, Reading, RecordedAttempt } from './incident.ts';
-import type { PersonsDeed, PipelineTest, TestReceiver } from './pipeline-test.ts';
+import type { UserAction, PipelineTest, TestReceiver } from './pipeline-test.ts';
 import type { Samples } from './series-notation.ts';
 import type { Span } from './test-times.ts';
 
@@ -74,12 +74,12 @@ function samplesOf(
   return samples.slice(0, samples.findLastIndex((value) => value !== null) + 1);
 }
 
-function peopleOf({ silences }: Incident, startAt: number): readonly PersonsDeed[] {
+function peopleOf({ silences }: Incident, startAt: number): readonly UserAction[] {
   return silences
-    .flatMap(({ by, expiredAt, from, matchers, to }): readonly PersonsDeed[] => {
+    .flatMap(({ by, expiredAt, from, matchers, to }): readonly UserAction[] => {
       const atMs = wholeSeconds(from - startAt);
       const forMs = Math.max(SECOND_MS, wholeSeconds(to - startAt) - atMs);
-      const silence: PersonsDeed = { kind: 'silence', atMs, forMs, matchers, by: by || 'somebody' };
+      const silence: UserAction = { kind: 'silence', atMs, forMs, matchers, by: by || 'somebody' };
       if (expiredAt === null) return [silence];
       const endsMs = Math.max(atMs, wholeSeconds(expiredAt - startAt));
       return [silence, { kind: 'expire', atMs: endsMs, matchers }];

@@ -100,7 +100,7 @@ const alert = fields({
   annotations: maybe(labels.transform(annotationsFrom)),
 });
 
-const deed = fields({
+const action = fields({
   at: duration,
   silence: maybe(matchers),
   expire: maybe(matchers),
@@ -156,7 +156,7 @@ const test = fields({
   end: maybe(duration),
   series: maybe(record(leaf(parseSamples))),
   alerts: maybe(list(alert)),
-  people: maybe(list(deed)),
+  people: maybe(list(action)),
   receivers: maybe(record(fields({ down: maybe(outages), latency: maybe(duration) }))),
   expect: expectations,
 });

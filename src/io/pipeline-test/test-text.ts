@@ -7,7 +7,7 @@ import { matcherLine } from './matchers-text.ts';
 import type {
   ExpectedNotification,
   ExpectedWithholding,
-  PersonsDeed,
+  UserAction,
   PipelineTest,
   TestAlert,
   TestReceiver,
@@ -31,7 +31,7 @@ export function testText(
       Object.fromEntries(series.map((each) => [each.name, samplesText(each.samples)])),
     ),
     ...some('alerts', alerts.map(alertOf)),
-    ...some('people', people.map(deedOf)),
+    ...some('people', people.map(actionOf)),
     ...some('receivers', Object.fromEntries(receivers.map(receiverOf))),
     expect: {
       ...some('pages', expect.pages.map(notificationOf)),
@@ -67,10 +67,10 @@ function objectOf(labels: Labels): object {
   return Object.fromEntries(labelPairs(labels));
 }
 
-function deedOf(deed: PersonsDeed): object {
-  const at = durationText(deed.atMs);
-  if (deed.kind === 'expire') return { at, expire: matcherLine(deed.matchers) };
-  const { by, forMs, matchers } = deed;
+function actionOf(action: UserAction): object {
+  const at = durationText(action.atMs);
+  if (action.kind === 'expire') return { at, expire: matcherLine(action.matchers) };
+  const { by, forMs, matchers } = action;
   const span = forMs === null ? {} : { for: durationText(forMs) };
   return { at, silence: matcherLine(matchers), ...span, by };
 }

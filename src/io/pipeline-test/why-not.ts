@@ -78,8 +78,9 @@ function causeInWords(text: string, { run, test }: Played): string {
     if (source !== undefined) return `inhibited by ${alertsText([source.labels])}`;
   }
   if (cause.kind === 'silence') {
-    const deed = test.people[Number(cause.subject.replace('silence-', '')) - 1];
-    if (deed?.kind === 'silence') return `silence ${matchersText(deed.matchers)} by ${deed.by}`;
+    const action = test.people[Number(cause.subject.replace('silence-', '')) - 1];
+    if (action?.kind === 'silence')
+      return `silence ${matchersText(action.matchers)} by ${action.by}`;
   }
   return causeWords(cause);
 }

@@ -57,14 +57,14 @@ export interface AgainstArgs {
 
 /** Compares two directories; returns the exit code. */
 export async function replayAgainst(args: AgainstArgs, terminals: Terminals): Promise<ExitCode> {
-  const talk = new Output(terminals.stderr);
+  const stderr = new Output(terminals.stderr);
   const recordings: Recording[] = [];
   try {
     // Both are opened before one is folded: a wrong name is reported at once.
     for (const directory of [args.a, args.b]) {
       const opened = await openRecording(directory);
       if (!opened.ok) {
-        await talk.lines([`error: ${opened.message}`]);
+        await stderr.lines([`error: ${opened.message}`]);
         return EXIT[opened.code];
       }
       recordings.push(opened.recording);
@@ -73,14 +73,14 @@ export async function replayAgainst(args: AgainstArgs, terminals: Terminals): Pr
     if (first === undefined || second === undefined) return EXIT.refused;
     const relation = relationOf(first.clusterId, second.clusterId);
     if (relation === 'unrelated' && !args.isOtherCluster) {
-      await talk.lines([`error: ${unrelated(first, second)}`]);
+      await stderr.lines([`error: ${unrelated(first, second)}`]);
       return EXIT.usage;
     }
-    if (relation !== 'same') await talk.lines([`note: ${otherClusters(first, second)}`]);
-    const asked = { ...args, to: await commonEnd(recordings, args.to) };
-    const a = await read('A', first, asked, terminals);
-    const b = await read('B', second, asked, terminals);
-    return await report(a, b, asked, terminals);
+    if (relation !== 'same') await stderr.lines([`note: ${otherClusters(first, second)}`]);
+    const resolved = { ...args, to: await commonEnd(recordings, args.to) };
+    const a = await read('A', first, resolved, terminals);
+    const b = await read('B', second, resolved, terminals);
+    return await report(a, b, resolved, terminals);
   } finally {
     for (const recording of recordings) await recording.close();
   }
@@ -136,7 +136,7 @@ async function report(
   args: AgainstArgs,
   terminals: Terminals,
 ): Promise<ExitCode> {
-  const talk = new Output(terminals.stderr);
+  const stderr = new Output(terminals.stderr);
   const { toleranceMs } = args;
   const range: Span = {
     // Before one of the logs begins, or is known, there is nothing to compare with.
@@ -149,11 +149,11 @@ async function report(
   const scope = { range: isCommon ? range : NEVER, toleranceMs, unknown };
   const comparison = compare(a.decisions, b.decisions, scope);
   await new Output(terminals.stdout).lines(linesOf(comparison, { a, b, range }, args));
-  for (const side of [a, b]) await talk.lines(closingLines(side.run, side.tookMs).map(of(side)));
-  await talk.lines([
+  for (const side of [a, b]) await stderr.lines(closingLines(side.run, side.tookMs).map(of(side)));
+  await stderr.lines([
     ...(isCommon ? [comparedLine(range)] : [NOTHING_IN_COMMON]),
     ...undecidedLines(comparison),
-    ...(isCommon && comparison.same + comparison.differences.length === 0 ? [NO_PAGE] : []),
+    ...(isCommon && comparison.same + comparison.differences.length === 0 ? [NO_NOTIFICATION] : []),
     ...beyondTheEnd(comparison, a, b, toleranceMs),
     verdict(comparison, toleranceMs),
   ]);
@@ -197,7 +197,7 @@ function undecidedLines({ undecided }: Comparison): readonly string[] {
   ];
 }
 
-const NO_PAGE = 'note: neither log has a notification in that time';
+const NO_NOTIFICATION = 'note: neither log has a notification in that time';
 
 interface Side {
   readonly name: 'A' | 'B';
@@ -313,9 +313,9 @@ function columnsFor(labels: LabelsOf): readonly Column<Difference>[] {
   return [
     { title: 'TIME', text: ({ at }) => timeText(at) },
     { title: 'WHAT', text: ({ what }) => what },
-    { title: 'WHO', text: ({ page }) => page.integration },
-    { title: 'GROUP', text: ({ page }) => page.group },
-    { title: 'ALERTS', text: ({ page }) => alertsText(page, labels) },
+    { title: 'WHO', text: ({ notification }) => notification.integration },
+    { title: 'GROUP', text: ({ notification }) => notification.group },
+    { title: 'ALERTS', text: ({ notification }) => alertsText(notification, labels) },
     { title: 'WHY', text: (difference) => whyText(difference, labels) },
   ];
 }
@@ -341,7 +341,10 @@ function shortName(labels: Labels): string {
   return name === '' ? labelsText(labels) : name;
 }
 
-function whyText({ what, a, b, laterMs, instead, page }: Difference, labels: LabelsOf): string {
+function whyText(
+  { what, a, b, laterMs, instead, notification }: Difference,
+  labels: LabelsOf,
+): string {
   if (a !== null && b !== null) return `by ${spanText(laterMs)}; ${(a ?? b).reason}`;
   const other = what === 'only in A' ? 'B' : 'A';
   if (instead === null) return `${other} decided nothing about it`;
@@ -350,25 +353,28 @@ function whyText({ what, a, b, laterMs, instead, page }: Difference, labels: Lab
   const mutedText = causes.length === 0 ? '' : `, muted by ${causes.join(', ')}`;
   const verb = instead.what === 'notify' ? `notified ${group}` : 'withheld';
   const when = until === at ? timeText(at) : `${timeText(at)} to ${timeText(until)}`;
-  const alerts = instead.what === 'notify' ? otherAlertsText(page, instead, labels) : '';
+  const alerts = instead.what === 'notify' ? otherAlertsText(notification, instead, labels) : '';
   return `${other} ${verb} at ${when}: ${reason}${alerts}${mutedText}`;
 }
 
 /** What the notification of the other log lacks, and what it has in addition. */
-function otherAlertsText(page: Decision, instead: Decision, labels: LabelsOf): string {
+function otherAlertsText(notification: Decision, instead: Decision, labels: LabelsOf): string {
   const only = (word: string, one: Decision, other: Decision): string => {
     const text = alertsText(alertsOnlyIn(one, other), labels, alertName);
     return text === '' ? '' : `, ${word} ${text}`;
   };
-  return only('without', page, instead) + only('with', instead, page);
+  return only('without', notification, instead) + only('with', instead, notification);
 }
 
 function causesOf(muted: readonly Muted[]): readonly string[] {
   return [...new Set(muted.flatMap(({ by }) => by))];
 }
 
-function jsonOf({ what, at, a, b, page, laterMs, instead }: Difference, labels: LabelsOf): object {
-  const { integration, group, firing, resolved } = page;
+function jsonOf(
+  { what, at, a, b, notification, laterMs, instead }: Difference,
+  labels: LabelsOf,
+): object {
+  const { integration, group, firing, resolved } = notification;
   return {
     what,
     at: timeText(at),
@@ -376,10 +382,10 @@ function jsonOf({ what, at, a, b, page, laterMs, instead }: Difference, labels: 
     group,
     firing,
     resolved,
-    alerts: alertsJson(page, labels),
+    alerts: alertsJson(notification, labels),
     laterMs,
-    a: a === null ? null : pageJson(a),
-    b: b === null ? null : pageJson(b),
+    a: a === null ? null : notificationJson(a),
+    b: b === null ? null : notificationJson(b),
     instead:
       instead === null ? null : { ...insteadJson(instead), alerts: alertsJson(instead, labels) },
   };
@@ -392,7 +398,7 @@ function alertsJson({ firing, resolved }: Content, labels: LabelsOf): readonly o
   });
 }
 
-function pageJson({ index, at, until, times, reason }: Decision) {
+function notificationJson({ index, at, until, times, reason }: Decision) {
   return { index, at: timeText(at), until: timeText(until), times, reason };
 }
 

@@ -134,10 +134,10 @@ class Refused extends Error {
 }
 
 function bisect(args: BisectArgs, terminals: Terminals): Promise<ExitCode> {
-  const talk = new Output(terminals.stderr);
+  const stderr = new Output(terminals.stderr);
   return inRecording(args.directory, terminals, async (recording) => {
     try {
-      const span = await spanOf(recording, args, talk);
+      const span = await spanOf(recording, args, stderr);
       if (!span.ok) throw new Refused(EXIT.usage, sentenceOf(span));
       const known: ExitCode[] = [];
       const { isOpen, lines } = await found(
@@ -146,12 +146,12 @@ function bisect(args: BisectArgs, terminals: Terminals): Promise<ExitCode> {
         terminals,
       );
       await new Output(terminals.stdout).lines(lines);
-      if (worstOf(known) !== EXIT.ok) await talk.lines([NOT_WHOLE]);
-      if (isOpen) await talk.lines([`unknown: with one file, ${STILL_WAITS}`]);
+      if (worstOf(known) !== EXIT.ok) await stderr.lines([NOT_WHOLE]);
+      if (isOpen) await stderr.lines([`unknown: with one file, ${STILL_WAITS}`]);
       return worstOf([...known, isOpen ? EXIT.unknown : EXIT.ok]);
     } catch (error) {
       if (!(error instanceof Refused) && !(error instanceof TooManyMessages)) throw error;
-      await talk.lines([`error: ${error.message}`]);
+      await stderr.lines([`error: ${error.message}`]);
       return error instanceof Refused ? error.code : EXIT.usage;
     }
   });
@@ -228,9 +228,9 @@ function stillFiring(
   { end, expected }: Search,
 ): readonly NotifiedAlert[] {
   const all = new Map<string, NotifiedAlert>();
-  for (const { alerts, decidedAt, firing, firingLives } of messages) {
+  for (const { alerts, decidedAt, firing, firingEpisodes } of messages) {
     if (decidedAt > end) continue;
-    const open = new Set(firing.filter((_, i) => firingLives[i]?.to === Infinity));
+    const open = new Set(firing.filter((_, i) => firingEpisodes[i]?.to === Infinity));
     for (const alert of alerts) {
       if (open.has(alert.fingerprint) && matchesAll(expected.matchers, alert.labels))
         all.set(alert.fingerprint, alert);

@@ -34,7 +34,7 @@ import {
   undecidedOf,
   unknownOf,
 } from './what-if-print.ts';
-import { askedIn, type Asked, type WhatIfFlags } from './what-if-options.ts';
+import { queryOf, type WhatIfQuery, type WhatIfFlags } from './what-if-options.ts';
 import { knowledgeOf, spanOf, whatIfOver, type Span } from './what-if-run.ts';
 
 export interface WhatIfArgs extends WrittenRange {
@@ -49,43 +49,43 @@ export interface WhatIfArgs extends WrittenRange {
 export const WHAT_IF_TOLERANCE_MS = 1_000;
 
 export function replayWhatIf(args: WhatIfArgs, terminals: Terminals): Promise<ExitCode> {
-  const talk = new Output(terminals.stderr);
+  const stderr = new Output(terminals.stderr);
   return inRecording(args.directory, terminals, async (recording) => {
     try {
-      const asked = await askedIn(recording, args.flags, args.clock);
-      if (!asked.ok) return await refused(talk, asked);
-      const range = await spanOf(recording, args, talk);
-      if (!range.ok) return await refused(talk, range);
-      await talk.lines(recording.remarks);
-      return await compared(recording, { ...args, asked: asked.value, ...range.value }, terminals);
+      const query = await queryOf(recording, args.flags, args.clock);
+      if (!query.ok) return await refused(stderr, query);
+      const range = await spanOf(recording, args, stderr);
+      if (!range.ok) return await refused(stderr, range);
+      await stderr.lines(recording.remarks);
+      return await compared(recording, { ...args, query: query.value, ...range.value }, terminals);
     } catch (error) {
       if (!(error instanceof ChangeRefused) && !(error instanceof TooManyMessages)) throw error;
-      await talk.lines([`error: ${error.message}`]);
+      await stderr.lines([`error: ${error.message}`]);
       return EXIT.usage;
     }
   });
 }
 
 async function refused(
-  talk: Output,
+  stderr: Output,
   problem: { readonly hint: string; readonly message: string },
 ): Promise<ExitCode> {
-  await talk.lines([`error: ${sentenceOf(problem)}`]);
+  await stderr.lines([`error: ${sentenceOf(problem)}`]);
   return EXIT.usage;
 }
 
 async function compared(
   recording: Recording,
-  args: WhatIfArgs & Span & { readonly asked: Asked },
+  args: WhatIfArgs & Span & { readonly query: WhatIfQuery },
   terminals: Terminals,
 ): Promise<ExitCode> {
-  const { asked, end, flags, format, start, toleranceMs } = args;
-  const talk = new Output(terminals.stderr);
+  const { query, end, flags, format, start, toleranceMs } = args;
+  const stderr = new Output(terminals.stderr);
   const progress = new Progress(terminals.stderr, recording.segments);
   const alertFilter = flags.alert === undefined ? undefined : new AlertFilter(flags.alert);
   const { differences, receivers, run } = await whatIfOver(recording, {
-    wanted: asked.wanted,
-    outcomes: asked,
+    wanted: query.wanted,
+    outcomes: query,
     start,
     end,
     warmUpMs: flags.warmUp,
@@ -97,25 +97,28 @@ async function compared(
   });
   progress.clear();
   if (run.fault !== null) {
-    await talk.lines([`error: the proof failed, so there is no answer: ${run.fault}`, FAULT_HINT]);
+    await stderr.lines([
+      `error: the proof failed, so there is no answer: ${run.fault}`,
+      FAULT_HINT,
+    ]);
     return EXIT.fault;
   }
   const isKnown = knowledgeOf(run, args) === EXIT.ok;
-  const unused = asked.edits.filter(({ hasApplied }) => !hasApplied());
+  const unused = query.edits.filter(({ hasApplied }) => !hasApplied());
   // A range before the log has no configuration at all.
   if (unused.length > 0 && end >= run.replay.knownAt) {
     const texts = unused.map(({ wanted }) => (wanted.kind === 'edit' ? wanted.text : ''));
-    await talk.lines([
+    await stderr.lines([
       `error: no configuration of the range has what is to be changed: ${texts.join(', ')}`,
     ]);
     return EXIT.usage;
   }
   const { endedAt } = run.replay;
   const last = Math.min(end, endedAt);
-  const isLate = asked.wanted.some((each) => each.kind === 'config' && (each.from ?? 0) > last);
+  const isLate = query.wanted.some((each) => each.kind === 'config' && (each.from ?? 0) > last);
   if (isLate && isKnown) {
     const message = `--what-if begins after the end of the ${end < endedAt ? 'range' : 'log'}`;
-    return refused(talk, { message, hint: `name a point up to ${timeText(last)}` });
+    return refused(stderr, { message, hint: `name a point up to ${timeText(last)}` });
   }
   const whole = documentOf(run, differences, {
     build: VERSION,
@@ -125,36 +128,36 @@ async function compared(
     clusterId: recording.clusterId,
     from: start,
     to: end,
-    wanted: asked.wanted,
-    model: asked.model,
-    outages: asked.outages,
+    wanted: query.wanted,
+    model: query.model,
+    outages: query.outages,
     modelled: receivers.modelled,
     assumed: receivers.assumed,
     unknown: [...unknownOf(run, receivers, args), ...undecidedOf(differences)],
   });
-  for (const { receiver } of asked.outages) {
+  for (const { receiver } of query.outages) {
     const isNotified = [...run.messages.a, ...run.messages.b].some((each) => isTo(each, receiver));
     const problem = receiverProblem(receiver, [run.replay.state, run.stateOfB]);
-    if (!isNotified && problem !== null) return refused(talk, { message: problem, hint: '' });
+    if (!isNotified && problem !== null) return refused(stderr, { message: problem, hint: '' });
   }
   const document = filtered(whole, flags.text);
   const { receiver } = flags;
   if (receiver !== undefined && document.receivers.length === 0) {
     const problem = receiverProblem(receiver, [run.replay.state, run.stateOfB]);
-    if (problem !== null) return refused(talk, { message: problem, hint: '' });
+    if (problem !== null) return refused(stderr, { message: problem, hint: '' });
   }
   if (alertFilter?.size === 0 && isKnown) {
     const message = 'no alert that --alert names fired in A or in B';
-    return refused(talk, { message, hint: 'tocsin replay --what firing lists those of A' });
+    return refused(stderr, { message, hint: 'tocsin replay --what firing lists those of A' });
   }
   const overdue = differences.overdue.length;
   const { zone } = args.clock;
-  await talk.lines(proofLines(document).map((line) => inZone(line, zone)));
+  await stderr.lines(proofLines(document).map((line) => inZone(line, zone)));
   await new Output(terminals.stdout).lines(
     reportLines(document, { format, zone, overdue, isKnown }),
   );
-  await talk.lines(run.replay.damages.map((damage) => `damaged: ${damage}`));
-  await talk.lines(document.unknown.map((each) => `note: ${inZone(each, zone)}`));
+  await stderr.lines(run.replay.damages.map((damage) => `damaged: ${damage}`));
+  await stderr.lines(document.unknown.map((each) => `note: ${inZone(each, zone)}`));
   const isStrict = flags.failIfLost !== true;
   const exit = exitOf(run, document, { start, end, isStrict });
   const isOpen = isStrict

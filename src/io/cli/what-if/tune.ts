@@ -37,18 +37,18 @@ import {
   type Span,
 } from './what-if-run.ts';
 
-/** What can be tuned: the flag, the place in the file, and the value that is in force. */
+/** What can be tuned: the flag, the path in the file, and the value that is in force. */
 interface Knob {
   readonly flag: string;
   readonly isOfCheck: boolean;
-  readonly placeOf: (check: string) => string;
+  readonly pathOf: (check: string) => string;
   readonly valueOf: (config: Config, check: string) => string;
 }
 
 const ofCheck = (flag: string, valueOf: (check: Config['checks'][number]) => string): Knob => ({
   flag,
   isOfCheck: true,
-  placeOf: (check) => `checks.${check}.${flag}`,
+  pathOf: (check) => `checks.${check}.${flag}`,
   valueOf: ({ checks }, name) => {
     const check = checks.find((each) => each.name === name);
     return check === undefined ? '' : valueOf(check);
@@ -68,7 +68,7 @@ const KNOBS: readonly Knob[] = [
     return {
       flag,
       isOfCheck: false,
-      placeOf: () => `route.${flag.replace('-', '_')}`,
+      pathOf: () => `route.${flag.replace('-', '_')}`,
       valueOf: ({ route }) => durationText(route[`${key}Ms`]),
     };
   }),
@@ -146,31 +146,31 @@ interface TuneArgs extends WrittenRange {
 type Row = ListRow<'values'>;
 
 function tune(args: TuneArgs, terminals: Terminals): Promise<ExitCode> {
-  const talk = new Output(terminals.stderr);
+  const stderr = new Output(terminals.stderr);
   return inRecording(args.directory, terminals, async (recording) => {
     try {
-      const span = await spanOf(recording, args, talk);
+      const span = await spanOf(recording, args, stderr);
       if (!span.ok) {
-        await talk.lines([`error: ${sentenceOf(span)}`]);
+        await stderr.lines([`error: ${sentenceOf(span)}`]);
         return EXIT.usage;
       }
       const tried = await rowsOf(recording, { ...args, ...span.value }, terminals);
       if (typeof tried === 'string') {
-        await talk.lines([`error: ${tried}`]);
+        await stderr.lines([`error: ${tried}`]);
         return EXIT.fault;
       }
       const { known, rows, waiting } = tried;
-      if (known !== EXIT.ok) await talk.lines([NOT_WHOLE]);
+      if (known !== EXIT.ok) await stderr.lines([NOT_WHOLE]);
       if (rows.length === 0) return known;
       await new Output(terminals.stdout).lines(
         listLines('values', columnsOf(args.knob), rows, args.format),
       );
       if (waiting.length === 0) return known;
-      await talk.lines([`unknown: with ${waiting.join(' and ')}, ${STILL_WAITS}`]);
+      await stderr.lines([`unknown: with ${waiting.join(' and ')}, ${STILL_WAITS}`]);
       return known === EXIT.ok ? EXIT.unknown : known;
     } catch (error) {
       if (!(error instanceof ChangeRefused) && !(error instanceof TooManyMessages)) throw error;
-      await talk.lines([`error: ${error.message}`]);
+      await stderr.lines([`error: ${error.message}`]);
       return EXIT.usage;
     }
   });
@@ -197,7 +197,7 @@ async function rowsOf(
   let known: ExitCode = EXIT.ok;
   for (const value of [null, ...values]) {
     const progress = new Progress(stderr, recording.segments);
-    const setting = value === null ? null : settingOf(`${knob.placeOf(check)}=${value}`);
+    const setting = value === null ? null : settingOf(`${knob.pathOf(check)}=${value}`);
     if (setting !== null && !setting.ok) throw new ChangeRefused(sentenceOf(setting));
     const wanted: readonly Wanted[] = setting === null ? [] : [setting.value.wanted];
     const { start, end } = args;
@@ -288,9 +288,11 @@ function deliveredIn(messages: readonly Message[]): Record<string, number> {
 }
 
 function delayOf(messages: readonly Message[]): number | null {
-  const delays = messages.flatMap(({ decidedAt, endedAt, lives, reason }) => {
-    const life = lives.findLast(({ from }) => from <= decidedAt);
-    return reason === 'first notification' && life !== undefined ? [endedAt - life.breachedAt] : [];
+  const delays = messages.flatMap(({ decidedAt, endedAt, episodes, reason }) => {
+    const episode = episodes.findLast(({ from }) => from <= decidedAt);
+    return reason === 'first notification' && episode !== undefined
+      ? [endedAt - episode.breachedAt]
+      : [];
   });
   return delays.sort((a, b) => a - b)[delays.length >> 1] ?? null;
 }

@@ -63,9 +63,9 @@ type Without = (config: Config, name: string) => Config | null;
 /** Each gives null where the configuration does not have it. */
 const WITHOUT: Readonly<Record<string, Without | undefined>> = {
   inhibition: (config, name) => {
-    const place = Number(name) - 1;
-    if (config.inhibitRules[place] === undefined) return null;
-    return { ...config, inhibitRules: config.inhibitRules.toSpliced(place, 1) };
+    const position = Number(name) - 1;
+    if (config.inhibitRules[position] === undefined) return null;
+    return { ...config, inhibitRules: config.inhibitRules.toSpliced(position, 1) };
   },
   interval: (config, name) => {
     if (!config.timeIntervals.some((each) => each.name === name)) return null;

@@ -88,7 +88,7 @@ export function isWhatIf(flags: WhatIfFlags, command: Command): boolean {
   );
 }
 
-export interface Asked {
+export interface WhatIfQuery {
   readonly wanted: readonly Wanted[];
   readonly edits: readonly WantedEdit[];
   readonly model: OutcomeModel;
@@ -96,11 +96,11 @@ export interface Asked {
 }
 
 /** What the flags mean in this recording. */
-export async function askedIn(
+export async function queryOf(
   recording: Recording,
   flags: WhatIfFlags,
   clock: Clock,
-): Promise<Parsed<Asked>> {
+): Promise<Parsed<WhatIfQuery>> {
   // What reads configurations is loaded where one is asked for: every replay has these flags.
   const { leavingOut, settingOf } = await import('./what-if-edits.ts');
   const wanted: Wanted[] = [];
@@ -219,7 +219,7 @@ async function outcomesOf(
   recording: Recording,
   text: string,
   clock: Clock,
-): Promise<Parsed<Pick<Asked, 'model' | 'outages'>>> {
+): Promise<Parsed<Pick<WhatIfQuery, 'model' | 'outages'>>> {
   if (text === 'recorded' || text === 'ideal') return good({ model: text, outages: [] });
   if (!text.startsWith('down:')) {
     return bad(

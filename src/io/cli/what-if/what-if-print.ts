@@ -20,7 +20,7 @@ import {
 } from '../shared/render-table.ts';
 import type { Span } from './what-if-run.ts';
 
-type Page = WhatIfDocument['pages'][number];
+type Row = WhatIfDocument['pages'][number];
 type ReceiverLine = WhatIfDocument['receivers'][number];
 
 /** Sentences about the assumptions of the result. */
@@ -65,19 +65,19 @@ export function reportLines(document: WhatIfDocument, shown: Shown): readonly st
     case 'json':
       return [JSON.stringify(document, null, 2)];
     case 'jsonl':
-      return document.pages.map((page) => JSON.stringify(page));
+      return document.pages.map((row) => JSON.stringify(row));
     case 'csv':
     case 'md':
-      return cellLines(pageColumns(zone), document.pages, format);
+      return cellLines(differenceColumns(zone), document.pages, format);
     case 'table':
     case 'wide': {
       const width = format === 'table' ? terminalWidth() : undefined;
-      const pages = terminalLines(pageColumns(zone), document.pages, width);
+      const table = terminalLines(differenceColumns(zone), document.pages, width);
       return [
         ...(document.receivers.length === 0
           ? []
           : [...tableLines(RECEIVERS, document.receivers), '']),
-        ...(document.pages.length === 0 ? [] : [...pages, '']),
+        ...(document.pages.length === 0 ? [] : [...table, '']),
         verdict(document, shown),
       ];
     }
@@ -87,7 +87,7 @@ export function reportLines(document: WhatIfDocument, shown: Shown): readonly st
 /** The document with the notifications that have a word in their description. */
 export function filtered(document: WhatIfDocument, text = ''): WhatIfDocument {
   const word = text.toLowerCase();
-  const pages = document.pages.filter((page) => JSON.stringify(page).toLowerCase().includes(word));
+  const pages = document.pages.filter((row) => JSON.stringify(row).toLowerCase().includes(word));
   return { ...document, pages };
 }
 
@@ -103,32 +103,32 @@ const RECEIVERS: readonly Column<ReceiverLine>[] = [
   { title: 'LATER-B', text: ({ laterB }) => count(laterB) },
 ];
 
-const pageColumns = (zone: string | null): readonly Column<Page>[] => [
+const differenceColumns = (zone: string | null): readonly Column<Row>[] => [
   { title: 'TIME', text: ({ at }) => inZone(at, zone) },
   { title: 'WHAT', text: ({ what }) => what },
   { title: 'WHO', text: ({ integration }) => integration },
   { title: 'ALERTS', text: sidesText },
-  { title: 'BECAUSE', text: (page) => inZone(becauseText(page), zone) },
+  { title: 'BECAUSE', text: (row) => inZone(becauseText(row), zone) },
 ];
 
 /** Alerts that a line names: the first ones identify the rest. */
 const NAMES_MAX = 3;
 
 /** The alerts of both sides, where they differ. */
-function sidesText(page: Page): string {
-  const { a, b } = page;
-  if (a === null || b === null || onlyTexts(page).length === 0) return alertsText(page);
+function sidesText(row: Row): string {
+  const { a, b } = row;
+  if (a === null || b === null || onlyTexts(row).length === 0) return alertsText(row);
   return `A: ${alertsText(a)} / B: ${alertsText(b)}`;
 }
 
-function onlyTexts({ a, b }: Page): readonly string[] {
+function onlyTexts({ a, b }: Row): readonly string[] {
   return Object.entries({ A: a, B: b }).flatMap(([name, side]) => {
     const text = alertsText(side?.only ?? { firing: [], resolved: [] });
     return text === '' ? [] : [`only in ${name}: ${text}`];
   });
 }
 
-function alertsText({ firing, resolved }: Pick<Page, 'firing' | 'resolved'>): string {
+function alertsText({ firing, resolved }: Pick<Row, 'firing' | 'resolved'>): string {
   const parts = [namesText(firing, 'firing'), namesText(resolved, 'resolved')];
   return parts.filter((part) => part !== '').join('; ');
 }
@@ -144,18 +144,18 @@ function namesText(names: readonly string[], what: string): string {
   return `${shown}${more} ${what}`;
 }
 
-function becauseText(page: Page): string {
-  const { a, b, because, deltaMs } = page;
+function becauseText(row: Row): string {
+  const { a, b, because, deltaMs } = row;
   // Of two messages the later one needs a reason.
-  const told = because.filter((each) => deltaMs === null || (each.a === null) === deltaMs >= 0);
-  const sentences = told.map((each) => (each.a === null ? `B: ${each.b ?? ''}` : `A: ${each.a}`));
-  sentences.unshift(...onlyTexts(page));
+  const causes = because.filter((each) => deltaMs === null || (each.a === null) === deltaMs >= 0);
+  const sentences = causes.map((each) => (each.a === null ? `B: ${each.b ?? ''}` : `A: ${each.a}`));
+  sentences.unshift(...onlyTexts(row));
   if (deltaMs !== null && Math.abs(deltaMs) >= 1_000) {
     const from = b?.deliveredFrom ?? null;
-    const away = spanText(Math.abs(deltaMs));
+    const distance = spanText(Math.abs(deltaMs));
     const known =
       from === null ? '' : `, or as early as ${from}: nobody knows when the receiver was back`;
-    sentences.unshift(`${away} ${deltaMs < 0 ? 'sooner' : 'later'}${known}`);
+    sentences.unshift(`${distance} ${deltaMs < 0 ? 'sooner' : 'later'}${known}`);
   }
   if (a !== null && b === null) sentences.unshift(`A: ${a.reason}`);
   if (b !== null && a === null) sentences.unshift(`B: ${b.reason}`);

@@ -14,7 +14,7 @@ import { warmUpOf } from '../../replay/what-if/warm-up.ts';
 import { WhatIf, type WhatIfModules } from '../../replay/what-if/what-if.ts';
 import { clampNotes, rangeIn, type WrittenRange } from '../../replay/recording/written-range.ts';
 import type { Output } from '../shared/render-output.ts';
-import type { Asked } from './what-if-options.ts';
+import type { WhatIfQuery } from './what-if-options.ts';
 import { timeAt } from './what-if-options.ts';
 
 /** Epoch milliseconds; infinite where the range has no end. */
@@ -26,7 +26,7 @@ export interface Span {
 export interface WhatIfRun extends Span, Pick<WhatIfModules, 'onBegin' | 'onFacts'> {
   readonly wanted: readonly Wanted[];
   /** What was recorded, when left out. */
-  readonly outcomes?: Pick<Asked, 'model' | 'outages'>;
+  readonly outcomes?: Pick<WhatIfQuery, 'model' | 'outages'>;
   /** Milliseconds; as long as the configurations wait, when left out. */
   readonly warmUpMs?: number | undefined;
   readonly toleranceMs: number;
@@ -43,8 +43,8 @@ export interface WhatIfResult {
   readonly receivers: RecordedReceivers;
 }
 
-export async function whatIfOver(recording: Recording, asked: WhatIfRun): Promise<WhatIfResult> {
-  const { end, onBegin, onFacts, onProgress, outcomes, start, toleranceMs, wanted } = asked;
+export async function whatIfOver(recording: Recording, options: WhatIfRun): Promise<WhatIfResult> {
+  const { end, onBegin, onFacts, onProgress, outcomes, start, toleranceMs, wanted } = options;
   const receivers =
     outcomes?.model === 'ideal' ? new IdealReceivers() : new RecordedReceivers(outcomes?.outages);
   const run = new WhatIf(
@@ -53,11 +53,11 @@ export async function whatIfOver(recording: Recording, asked: WhatIfRun): Promis
       wanted,
       from: start,
       to: end,
-      warmUpMs: asked.warmUpMs ?? (await warmUpOf(recording, start, wanted)),
+      warmUpMs: options.warmUpMs ?? (await warmUpOf(recording, start, wanted)),
       toleranceMs,
-      senders: asked.isEverySender === true ? new AllSenders() : INTEGRATION_TYPES,
-      receiver: asked.receiver,
-      alertFilter: asked.alertFilter,
+      senders: options.isEverySender === true ? new AllSenders() : INTEGRATION_TYPES,
+      receiver: options.receiver,
+      alertFilter: options.alertFilter,
       onProgress,
     },
     { localTimeIn, receivers, onBegin, onFacts },
@@ -95,11 +95,11 @@ class AllSenders extends Set<string> {
 export async function spanOf(
   recording: Recording,
   written: WrittenRange,
-  talk: Output,
+  stderr: Output,
 ): Promise<Parsed<Span>> {
   const range = await rangeIn(recording, written);
   if (!range.ok) return range;
-  await talk.lines(clampNotes(written, range.value));
+  await stderr.lines(clampNotes(written, range.value));
   const { from, to } = range.value;
   const start = from === null ? null : await timeAt(recording, from);
   if (start !== null && !start.ok) return start;

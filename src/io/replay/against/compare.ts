@@ -37,7 +37,7 @@ export interface Difference {
   readonly a: Decision | null;
   readonly b: Decision | null;
   /** The notification: A's where both have it. */
-  readonly page: Decision;
+  readonly notification: Decision;
   readonly laterMs: number;
   /** What the log without the notification decided about its alerts instead; null for nothing. */
   readonly instead: Decision | null;
@@ -77,20 +77,20 @@ export function compare(a: Decisions, b: Decisions, scope: Scope): Comparison {
         const { at } = earlier;
         // What came between them is not known everywhere, so it may have come sooner.
         if (isKnown(pair.a.at, pair.b.at, unknown)) {
-          differences.push({ ...pair, what, at, page: pair.a, laterMs, instead: null });
+          differences.push({ ...pair, what, at, notification: pair.a, laterMs, instead: null });
         } else {
           undecided++;
         }
       }
       continue;
     }
-    const page = pair.a ?? pair.b;
-    if (!isIn(page)) continue;
+    const notification = pair.a ?? pair.b;
+    if (!isIn(notification)) continue;
     const other = pair.a === null ? unknown.a : unknown.b;
-    if (isOutside(page.at - toleranceMs, page.at + toleranceMs, other)) {
+    if (isOutside(notification.at - toleranceMs, notification.at + toleranceMs, other)) {
       const what = pair.a === null ? 'only in B' : 'only in A';
-      const instead = (pair.a === null ? a : b).nearest(page);
-      differences.push({ ...pair, what, at: page.at, page, laterMs: 0, instead });
+      const instead = (pair.a === null ? a : b).nearest(notification);
+      differences.push({ ...pair, what, at: notification.at, notification, laterMs: 0, instead });
     } else {
       undecided++;
     }
@@ -140,13 +140,13 @@ function paired(
   );
 }
 
-function byIdentity(pages: readonly Decision[]): ReadonlyMap<string, readonly Decision[]> {
+function byIdentity(notifications: readonly Decision[]): ReadonlyMap<string, readonly Decision[]> {
   const all = new Map<string, Decision[]>();
-  for (const page of pages) {
-    const identity = identityOf(page);
+  for (const notification of notifications) {
+    const identity = identityOf(notification);
     const equal = all.get(identity);
-    if (equal === undefined) all.set(identity, [page]);
-    else equal.push(page);
+    if (equal === undefined) all.set(identity, [notification]);
+    else equal.push(notification);
   }
   return all;
 }

@@ -53,7 +53,7 @@ export class Decisions {
   readonly #withheld = new Map<string, Mutable<Decision>>();
   /** The last decision to notify an integration of a group, as long as it is not delivered. */
   readonly #undelivered = new Map<string, Mutable<Decision>>();
-  /** The place in {@link #undelivered} of each notification that is still owed. */
+  /** The key in {@link #undelivered} of each notification that is still owed. */
   readonly #owed = new Map<string, string>();
   /** The latest episode of each alert. */
   readonly #episodes = new Map<string, Mutable<Episode>>();
@@ -65,25 +65,25 @@ export class Decisions {
     );
     for (const [id, row] of rows) {
       const { decidedAt: at, firing, integration, reason, resolved, status } = row;
-      const place = nameOf(integration, row.group);
-      this.#undelivered.delete(place);
+      const key = nameOf(integration, row.group);
+      this.#undelivered.delete(key);
       if (status === 'delivered' || status === 'replaced') continue;
       const episodes = [...firing, ...resolved].map((fingerprint) => this.#episodeOf(fingerprint));
       const about = { integration, reason, firing, resolved, muted: [], episodes };
       const taken = { index: Number.parseInt(id, 10), at, until: at, times: 1 };
-      this.#undelivered.set(place, {
+      this.#undelivered.set(key, {
         what: 'notify',
         group: labelsText(row.groupLabels),
         ...taken,
         ...about,
       });
-      this.#owed.set(id, place);
+      this.#owed.set(id, key);
     }
   }
 
   /** Reads a replay to its end. */
   async read(run: Replay): Promise<void> {
-    for await (const moment of run.events()) this.#take(moment, run);
+    for await (const event of run.events()) this.#take(event, run);
   }
 
   /**
@@ -95,57 +95,58 @@ export class Decisions {
     let leastMs = Infinity;
     for (const fingerprint of [...firing, ...resolved]) {
       for (const decision of this.#naming.get(nameOf(integration, fingerprint)) ?? []) {
-        const awayMs = Math.max(decision.at - at, at - decision.until, 0);
+        const distanceMs = Math.max(decision.at - at, at - decision.until, 0);
         // At one instant the group itself says more than others that hold the same alert.
-        const isNearer = awayMs < leastMs || (awayMs === leastMs && decision.group === group);
+        const isNearer =
+          distanceMs < leastMs || (distanceMs === leastMs && decision.group === group);
         if (!isNearer) continue;
         nearest = decision;
-        leastMs = awayMs;
+        leastMs = distanceMs;
       }
     }
     return nearest;
   }
 
-  #take(moment: TimelineEvent, run: Replay): void {
-    if (moment.effectUnknown === true) return;
-    switch (moment.what) {
+  #take(event: TimelineEvent, run: Replay): void {
+    if (event.effectUnknown === true) return;
+    switch (event.what) {
       case 'firing':
-        this.labels.set(moment.fingerprint, moment.labels);
-        this.#episodes.set(moment.fingerprint, { from: moment.at, to: Infinity });
+        this.labels.set(event.fingerprint, event.labels);
+        this.#episodes.set(event.fingerprint, { from: event.at, to: Infinity });
         return;
       case 'resolved':
-        this.labels.set(moment.fingerprint, moment.labels);
-        this.#episodeOf(moment.fingerprint).to = moment.at;
+        this.labels.set(event.fingerprint, event.labels);
+        this.#episodeOf(event.fingerprint).to = event.at;
         return;
       case 'notify':
       case 'withhold':
-        this.#decided(moment, run);
+        this.#decided(event, run);
         return;
       case 'replaced':
-        this.#owed.delete(moment.notification);
+        this.#owed.delete(event.notification);
         return;
       case 'outcome':
-        if (moment.result === 'delivered') this.#delivered(moment.notification);
+        if (event.result === 'delivered') this.#delivered(event.notification);
         return;
       default:
     }
   }
 
   #delivered(notification: string): void {
-    const place = this.#owed.get(notification);
-    if (place !== undefined) this.#undelivered.delete(place);
+    const key = this.#owed.get(notification);
+    if (key !== undefined) this.#undelivered.delete(key);
     this.#owed.delete(notification);
   }
 
-  #decided(moment: DecisionEvent, run: Replay): void {
-    const { what, index, at, integration, reason, firing, resolved, muted } = moment;
-    const group = this.#groupLabels(moment.group, run);
+  #decided(event: DecisionEvent, run: Replay): void {
+    const { what, index, at, integration, reason, firing, resolved, muted } = event;
+    const group = this.#groupLabels(event.group, run);
     // The key, since two routes may have groups of the same labels, and each sends its own.
-    const place = nameOf(integration, moment.group);
+    const key = nameOf(integration, event.group);
     const episodes = [...firing, ...resolved].map((fingerprint) => this.#episodeOf(fingerprint));
-    if (what === 'notify') this.#owed.set(moment.notification ?? '', place);
-    const waiting = (what === 'notify' ? this.#undelivered : this.#withheld).get(place);
-    if (waiting !== undefined && isSame(waiting, moment, episodes)) {
+    if (what === 'notify') this.#owed.set(event.notification ?? '', key);
+    const waiting = (what === 'notify' ? this.#undelivered : this.#withheld).get(key);
+    if (waiting !== undefined && isSame(waiting, event, episodes)) {
       waiting.until = at;
       waiting.times++;
       return;
@@ -162,10 +163,10 @@ export class Decisions {
     }
     if (what === 'notify') {
       this.notifications.push(decision);
-      this.#undelivered.set(place, decision);
-      this.#withheld.delete(place);
+      this.#undelivered.set(key, decision);
+      this.#withheld.delete(key);
     } else {
-      this.#withheld.set(place, decision);
+      this.#withheld.set(key, decision);
     }
   }
 
@@ -204,12 +205,12 @@ function nameOf(integration: string, what: string): string {
  */
 function isSame(a: Decision, b: DecisionEvent, episodes: readonly Episode[]): boolean {
   if (a.what === 'withhold') {
-    const said = ({ reason, firing, resolved, muted }: Decision | DecisionEvent): string =>
+    const content = ({ reason, firing, resolved, muted }: Decision | DecisionEvent): string =>
       JSON.stringify([reason, firing, resolved, muted]);
-    return said(a) === said(b);
+    return content(a) === content(b);
   }
-  const said = ({ firing, resolved }: Decision | DecisionEvent): string =>
+  const content = ({ firing, resolved }: Decision | DecisionEvent): string =>
     JSON.stringify([firing.toSorted(), resolved.toSorted()]);
   const before = new Set(a.episodes);
-  return episodes.every((episode) => before.has(episode)) && said(a) === said(b);
+  return episodes.every((episode) => before.has(episode)) && content(a) === content(b);
 }

@@ -38,8 +38,8 @@ export class AlertNames {
     const varying = this.#varying.get(name) ?? new Set();
     const own = [...labelPairs(labels)].filter(([label]) => varying.has(label));
     const [only] = own;
-    const told = only !== undefined && own.length === 1 ? ` ${only[1]}` : labelsText(own.flat());
-    const text = own.length === 0 ? name : `${name}${told}`;
+    const suffix = only !== undefined && own.length === 1 ? ` ${only[1]}` : labelsText(own.flat());
+    const text = own.length === 0 ? name : `${name}${suffix}`;
     return text.length <= NAME_CHARACTERS
       ? text
       : `${text.slice(0, NAME_CHARACTERS).toWellFormed()}…`;

@@ -52,16 +52,16 @@ function barMarkup({ from, height, label, title, to, tone }: Bar): Markup {
 function markMarkup({ at, title, tone }: Mark): Markup {
   const x = percent(at);
   const y = HEIGHT / 2;
-  const said = markup`<title>${title}</title>`;
+  const tooltip = markup`<title>${title}</title>`;
   switch (tone) {
     case 'delivered':
-      return markup`<circle class="delivered" cx="${x}" cy="${y}" r="5">${said}</circle>`;
+      return markup`<circle class="delivered" cx="${x}" cy="${y}" r="5">${tooltip}</circle>`;
     case 'uncertain':
-      return markup`<circle class="uncertain" cx="${x}" cy="${y}" r="4">${said}</circle>`;
+      return markup`<circle class="uncertain" cx="${x}" cy="${y}" r="4">${tooltip}</circle>`;
     case 'failed':
-      return markup`<svg class="mark" x="${x}" y="${y}"><path class="failed" d="M-3.5-3.5 3.5 3.5M3.5-3.5-3.5 3.5">${said}</path></svg>`;
+      return markup`<svg class="mark" x="${x}" y="${y}"><path class="failed" d="M-3.5-3.5 3.5 3.5M3.5-3.5-3.5 3.5">${tooltip}</path></svg>`;
     case 'config':
-      return markup`<svg class="mark" x="${x}" y="${y}"><path class="config" d="M0-7 7 0 0 7-7 0Z">${said}</path></svg>`;
+      return markup`<svg class="mark" x="${x}" y="${y}"><path class="config" d="M0-7 7 0 0 7-7 0Z">${tooltip}</path></svg>`;
   }
 }
 

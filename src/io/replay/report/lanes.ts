@@ -136,20 +136,20 @@ class Scale {
     return { from, to, tone, height, title, label: to - from < LABEL_MIN ? '' : label };
   }
 
-  /** Marks of one tone, those of one place together. */
+  /** Marks of one tone, those of one position together. */
   marks(times: readonly number[], tone: MarkTone, what: string): readonly Mark[] {
-    const places = new Map<number, { from: number; to: number; count: number }>();
+    const positions = new Map<number, { from: number; to: number; count: number }>();
     for (const time of times) {
-      const place = Math.floor(this.at(time) * STEPS);
-      const known = places.get(place);
-      if (known === undefined) places.set(place, { from: time, to: time, count: 1 });
+      const position = Math.floor(this.at(time) * STEPS);
+      const known = positions.get(position);
+      if (known === undefined) positions.set(position, { from: time, to: time, count: 1 });
       else {
         known.from = Math.min(known.from, time);
         known.to = Math.max(known.to, time);
         known.count++;
       }
     }
-    return Array.from(places.values(), ({ count, from, to }) => ({
+    return Array.from(positions.values(), ({ count, from, to }) => ({
       at: this.at((from + to) / 2),
       tone,
       title: `${count === 1 ? '' : `${count} `}${what}, ${count === 1 ? this.#times.time(from) : this.#times.span(from, to)}`,
@@ -315,10 +315,10 @@ function heights(
     let to = from + 1;
     while (to < HEIGHT_STEPS && counts[to] === count) to++;
     if (count > 0) {
-      const place = { from: from / HEIGHT_STEPS, to: to / HEIGHT_STEPS };
+      const position = { from: from / HEIGHT_STEPS, to: to / HEIGHT_STEPS };
       // A single alert among hundreds must still be seen.
       const height = 0.25 + 0.75 * (count / most);
-      bars.push({ ...place, tone, height, title: `${count} ${what}`, label: '' });
+      bars.push({ ...position, tone, height, title: `${count} ${what}`, label: '' });
     }
     from = to;
   }

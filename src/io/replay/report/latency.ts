@@ -3,7 +3,7 @@
 import type { Latency, Stories } from '../../api/stories.ts';
 import type { Cell, Section } from './blocks.ts';
 import { counted } from './lanes.ts';
-import type { Page } from './section-context.ts';
+import type { SectionContext } from './section-context.ts';
 import { spanText } from './times.ts';
 
 const ROWS_MAX = 40;
@@ -42,7 +42,7 @@ export function longestMs(stories: Stories['stories']): number {
   return rowsOf(stories).reduce((max, { totalMs }) => Math.max(max, totalMs), 0);
 }
 
-export function latencySection({ names, report, times }: Page): readonly Section[] {
+export function latencySection({ names, report, times }: SectionContext): readonly Section[] {
   const all = rowsOf(report.stories).toSorted((a, b) => b.totalMs - a.totalMs || a.at - b.at);
   const [longest] = all;
   if (longest === undefined) return [];

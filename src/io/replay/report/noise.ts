@@ -2,12 +2,12 @@
 
 import type { Section } from './blocks.ts';
 import { counted } from './lanes.ts';
-import type { Page } from './section-context.ts';
+import type { SectionContext } from './section-context.ts';
 import { spanText } from './times.ts';
 
 const ROWS_MAX = 20;
 
-export function noiseSection({ report: { noise } }: Page): readonly Section[] {
+export function noiseSection({ report: { noise } }: SectionContext): readonly Section[] {
   if (noise.length === 0) return [];
   const rows = noise
     .slice(0, ROWS_MAX)

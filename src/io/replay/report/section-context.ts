@@ -4,7 +4,7 @@ import type { AlertNames } from './alert-names.ts';
 import type { Report } from './report.ts';
 import type { ReportTimes } from './times.ts';
 
-export interface Page {
+export interface SectionContext {
   readonly report: Report;
   readonly times: ReportTimes;
   readonly names: AlertNames;

@@ -10,7 +10,7 @@ import { counted, lanesOf } from './lanes.ts';
 import { latencySection, longestMs } from './latency.ts';
 import { noiseSection } from './noise.ts';
 import type { ReportedNotification } from './notifications.ts';
-import type { Page } from './section-context.ts';
+import type { SectionContext } from './section-context.ts';
 import type { Report } from './report.ts';
 import { ReportTimes, spanText, ticksOf } from './times.ts';
 
@@ -24,7 +24,7 @@ export function sheetOf(report: Report): Sheet {
   for (const { fingerprint, labels: own } of [...facts.alerts.all, ...facts.deferrals.all]) {
     labels.set(fingerprint, own);
   }
-  const page = { report, times, names: new AlertNames(labels) };
+  const context = { report, times, names: new AlertNames(labels) };
   const spanMs = facts.endedAt - facts.beganAt;
   return {
     title: report.title,
@@ -32,20 +32,20 @@ export function sheetOf(report: Report): Sheet {
       facts.firstIndex === 0
         ? 'The range holds no entry of the log.'
         : `${times.full(facts.beganAt)} to ${times.full(facts.endedAt)}, ${spanText(spanMs)}`,
-    figures: figuresOf(page),
+    figures: figuresOf(context),
     ticks: ticksOf(facts.beganAt, facts.endedAt, times),
     lanes: lanesOf(facts, { times, localTimeIn: report.localTimeIn }),
     sections: [
-      ...problemSection(page),
+      ...problemSection(context),
       ...notesSection(report),
-      notifiedSection(page),
-      notNotifiedSection(page),
-      ...latencySection(page),
-      ...noiseSection(page),
-      ...storySection(page),
-      ...changeSection(page),
-      ...withoutSection(page),
-      proofSection(page),
+      notifiedSection(context),
+      notNotifiedSection(context),
+      ...latencySection(context),
+      ...noiseSection(context),
+      ...storySection(context),
+      ...changeSection(context),
+      ...withoutSection(context),
+      proofSection(context),
     ],
     footer: `Written by tocsin ${report.build} from the recorded log. Times are ${report.zone ?? 'UTC'}.`,
   };
@@ -57,7 +57,7 @@ function notesSection({ notes }: Report): readonly Section[] {
     : [{ id: 'notes', title: 'Notes', blocks: [{ kind: 'notes', text: notes }] }];
 }
 
-function figuresOf({ report }: Page): readonly Figure[] {
+function figuresOf({ report }: SectionContext): readonly Figure[] {
   const { alerts, deferrals, leaderless, notifications, withheld } = report.facts;
   const fired = alerts.all.filter(({ firing }) => firing.length > 0);
   const firings = fired.reduce((sum, { firing }) => sum + firing.length, 0);
@@ -121,7 +121,7 @@ function plain(count: number): string {
   return count.toLocaleString('en-US');
 }
 
-function problemSection({ report }: Page): readonly Section[] {
+function problemSection({ report }: SectionContext): readonly Section[] {
   const { problems } = report.facts;
   if (problems.length === 0) return [];
   const blocks = problems.slice(0, ROWS_MAX).map((event): Block => {
@@ -130,7 +130,7 @@ function problemSection({ report }: Page): readonly Section[] {
   return [{ id: 'unknown', title: 'What is not known', blocks }];
 }
 
-function notifiedSection({ names, report, times }: Page): Section {
+function notifiedSection({ names, report, times }: SectionContext): Section {
   const delivered = report.facts.notifications.all
     .filter(({ result }) => result === 'delivered')
     .sort((a, b) => a.endedAt - b.endedAt || a.index - b.index);
@@ -212,7 +212,7 @@ function deferredRows(deferrals: readonly Deferral[], names: AlertNames) {
   }));
 }
 
-function notNotifiedSection({ names, report, times }: Page): Section {
+function notNotifiedSection({ names, report, times }: SectionContext): Section {
   const { deferrals, notifications, withheld } = report.facts;
   const lost = notifications.all
     .filter(({ result }) => result !== 'delivered')
@@ -270,13 +270,13 @@ function notified({ lines }: Report['stories'][number]): number {
 }
 
 /** The alerts with the most events, one by one. */
-function storySection({ names, report, times }: Page): readonly Section[] {
-  const told = report.stories
+function storySection({ names, report, times }: SectionContext): readonly Section[] {
+  const stories = report.stories
     .filter(({ firings, lines }) => firings > 0 && lines.length > 0)
     .toSorted((a, b) => notified(b) - notified(a) || b.lines.length - a.lines.length)
     .slice(0, STORIES_SHOWN);
-  if (told.length === 0) return [];
-  const blocks = told.map(({ fingerprint, lines, resolvedAt }): Block => {
+  if (stories.length === 0) return [];
+  const blocks = stories.map(({ fingerprint, lines, resolvedAt }): Block => {
     const rows = lines
       .slice(0, STORY_LINES_SHOWN)
       .map((line): readonly Cell[] => [
@@ -298,7 +298,7 @@ function storySection({ names, report, times }: Page): readonly Section[] {
   return [{ id: 'alerts', title: 'Alert by alert', blocks }];
 }
 
-function changeSection({ report, times }: Page): readonly Section[] {
+function changeSection({ report, times }: SectionContext): readonly Section[] {
   const { configurations, facts } = report;
   const silences = [...facts.silences.values()]
     .filter(({ from, to }) => to > facts.beganAt && from <= facts.endedAt)
@@ -363,7 +363,7 @@ function inForceBlocks({ facts: { inForce }, zone }: Report): readonly Block[] {
 }
 
 /** What each silence and each reload did, by what would have been without it. */
-function withoutSection({ report, times }: Page): readonly Section[] {
+function withoutSection({ report, times }: SectionContext): readonly Section[] {
   const { without } = report;
   if (without === null || without.length === 0) return [];
   const rows = without.map((each): readonly Cell[] => {
@@ -393,7 +393,7 @@ function withoutSection({ report, times }: Page): readonly Section[] {
   ];
 }
 
-function proofSection({ report }: Page): Section {
+function proofSection({ report }: SectionContext): Section {
   const { build, chain, clusterId, facts, readings, root, title, zone } = report;
   const tz = zone === null ? '' : ` --tz ${zone}`;
   const whatIf = report.without === null ? '' : ' --what-if';

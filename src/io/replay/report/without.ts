@@ -39,7 +39,7 @@ export interface Without {
 }
 
 /** Each costs two folds of the range. */
-const QUESTIONS_MAX = 12;
+const QUERIES_MAX = 12;
 /** Notifications that are closer together count as simultaneous. */
 const TOLERANCE_MS = 1_000;
 
@@ -49,19 +49,24 @@ export async function withoutEach(
   options: WithoutOptions,
 ): Promise<readonly Without[]> {
   const answers: Without[] = [];
-  for (const question of questionsIn(facts).slice(0, QUESTIONS_MAX)) {
-    answers.push(await answerTo(question, { recording, facts, options }));
+  for (const query of queriesIn(facts).slice(0, QUERIES_MAX)) {
+    answers.push(await answerTo(query, { recording, facts, options }));
   }
   return answers;
 }
 
-type Question = Pick<Without, 'kind' | 'target' | 'at'> & { readonly wanted: Wanted };
+type Query = Pick<Without, 'kind' | 'target' | 'at'> & { readonly wanted: Wanted };
 
-function questionsIn({ beganAt, configurations, silences }: Facts): readonly Question[] {
-  const asked: Question[] = [];
+function queriesIn({ beganAt, configurations, silences }: Facts): readonly Query[] {
+  const queries: Query[] = [];
   for (const { from, id } of silences.values()) {
     if (from <= beganAt) continue;
-    asked.push({ kind: 'silence', target: id, at: from, wanted: { kind: 'without silence', id } });
+    queries.push({
+      kind: 'silence',
+      target: id,
+      at: from,
+      wanted: { kind: 'without silence', id },
+    });
   }
   for (const { at, before, index } of configurations) {
     // Without its first configuration a cluster sends no notifications.
@@ -71,20 +76,20 @@ function questionsIn({ beganAt, configurations, silences }: Facts): readonly Que
       index,
       before: { kind: 'config', ...before },
     } as const;
-    asked.push({ kind: 'config', target: String(index), at, wanted });
+    queries.push({ kind: 'config', target: String(index), at, wanted });
   }
-  return asked.sort((a, b) => a.at - b.at);
+  return queries.sort((a, b) => a.at - b.at);
 }
 
-interface Asked {
+interface Context {
   readonly recording: Recording;
   readonly facts: Facts;
   readonly options: WithoutOptions;
 }
 
 async function answerTo(
-  { wanted, ...about }: Question,
-  { facts, options, recording }: Asked,
+  { wanted, ...about }: Query,
+  { facts, options, recording }: Context,
 ): Promise<Without> {
   const { localTimeIn, onProgress, senders } = options;
   const nothing = { was: 0, would: 0, onlyWas: 0, onlyWould: 0, moved: 0 };

@@ -3,7 +3,7 @@
 import type { Command } from '../../../commands/command.ts';
 
 /** Where a command is recorded. */
-export interface Place {
+export interface LogPosition {
   readonly index: number;
   readonly at: number;
 }
@@ -23,7 +23,7 @@ export interface Change {
   /** In the order of their times. */
   readonly additions: readonly Addition[];
   /** The replacement of a recorded command: itself, another one, or null for none. */
-  readonly instead: (command: Command, place: Place) => Command | null;
+  readonly instead: (command: Command, position: LogPosition) => Command | null;
 }
 
 export const NO_CHANGE: Change = { additions: [], instead: (command) => command };

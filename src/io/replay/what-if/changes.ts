@@ -13,7 +13,7 @@ import type { State } from '../../../projections/state.ts';
 import { silenceStatus } from '../../../projections/suppressors/silences.ts';
 import { entries } from '../../../projections/store/table.ts';
 import { timeText } from '../../lib/time/time-text.ts';
-import type { Addition, Change, Place } from './change.ts';
+import type { Addition, Change, LogPosition } from './change.ts';
 
 /** The kinds of `change` in the JSON document. */
 export type Wanted =
@@ -68,7 +68,7 @@ export function textOfWanted(wanted: Wanted): string {
 /** What the second fold has differently when it begins with this state. */
 export function changeOf(
   wanted: readonly Wanted[],
-  begins: Place & { readonly state: State },
+  begins: LogPosition & { readonly state: State },
 ): Change {
   const configurations = new Configurations(wanted);
   const silences = new Silences(wanted);
@@ -80,8 +80,8 @@ export function changeOf(
   ];
   return {
     additions: additions.sort((one, other) => one.at - other.at),
-    instead: (command, place) => {
-      if (command.kind === 'config') return configurations.instead(command, place);
+    instead: (command, position) => {
+      if (command.kind === 'config') return configurations.instead(command, position);
       return silences.isLeftOut(command) ? null : command;
     },
   };
@@ -97,7 +97,7 @@ class Configurations {
   }
 
   /** In place of the configuration that is in force when B begins. */
-  atBeginning({ at, state }: Place & { readonly state: State }): readonly Addition[] {
+  atBeginning({ at, state }: LogPosition & { readonly state: State }): readonly Addition[] {
     if (state.config === null) return [];
     const { command, index } = state.config;
     const recorded: ApplyConfig = { kind: 'config', ...command };
@@ -117,7 +117,7 @@ class Configurations {
     });
   }
 
-  instead(command: ApplyConfig, { at, index }: Place): ApplyConfig | null {
+  instead(command: ApplyConfig, { at, index }: LogPosition): ApplyConfig | null {
     for (const each of this.#wanted) {
       if (each.kind === 'without config' && each.index === index) return null;
       if (each.kind !== 'config') continue;
@@ -166,7 +166,7 @@ class Silences {
   }
 
   /** Silences that stand when B begins are ended there. */
-  atBeginning({ at, state }: Place & { readonly state: State }): readonly Addition[] {
+  atBeginning({ at, state }: LogPosition & { readonly state: State }): readonly Addition[] {
     if (this.#leftOut.length === 0) return [];
     const ids: string[] = [];
     // oxlint-disable-next-line walks/in-steps -- once, by a tool

@@ -69,7 +69,7 @@ export function documentOf(
     },
     outcomes: { model, kept: run.kept, modelled, assumed },
     receivers: receivers.map((each) => ({ ...each })),
-    pages: differences.map((difference) => pageOf(run, difference)),
+    pages: differences.map((difference) => differenceOf(run, difference)),
     lost: lost.map((message) => ({
       at: timeText(message.endedAt),
       integration: message.integration,
@@ -112,7 +112,7 @@ function targetOf(wanted: Wanted): string {
   }
 }
 
-function pageOf(run: WhatIf, difference: MessageDifference): WhatIfDocument['pages'][number] {
+function differenceOf(run: WhatIf, difference: MessageDifference): WhatIfDocument['pages'][number] {
   const { a, at, b, because, deltaMs, what } = difference;
   const message = (a ?? b) as Message;
   return {
@@ -191,16 +191,16 @@ type Latency = NonNullable<Side['latency']>;
  * was delivered.
  */
 function latencyOf(run: WhatIf, message: Message): Latency | null {
-  const { decidedAt, endedAt, lives, reason, triedAt } = message;
+  const { decidedAt, endedAt, episodes, reason, triedAt } = message;
   if (reason !== 'first notification' && reason !== 'new alerts added') return null;
-  const life = lives.findLast(({ from }) => from <= decidedAt);
-  if (life === undefined) return null;
-  const leaderMs = run.leaderlessMs(life.from, decidedAt);
+  const episode = episodes.findLast(({ from }) => from <= decidedAt);
+  if (episode === undefined) return null;
+  const leaderMs = run.leaderlessMs(episode.from, decidedAt);
   const tried = triedAt === 0 ? endedAt : triedAt;
   return {
-    forMs: life.from - life.breachedAt - life.deferredMs,
-    deferredMs: life.deferredMs,
-    groupMs: decidedAt - life.from - leaderMs,
+    forMs: episode.from - episode.breachedAt - episode.deferredMs,
+    deferredMs: episode.deferredMs,
+    groupMs: decidedAt - episode.from - leaderMs,
     leaderMs,
     queueMs: tried - decidedAt,
     receiverMs: endedAt - tried,

@@ -19,10 +19,10 @@ import type { Recording } from '../recording/recording.ts';
 import { delivering } from './outcome-models.ts';
 import { Replay, type Follower } from '../recording/run.ts';
 import { changeOf, type Wanted } from './changes.ts';
-import { NO_CHANGE, type Place } from './change.ts';
+import { NO_CHANGE, type LogPosition } from './change.ts';
 import { Deferrals, type DeferredInB } from './results/deferrals.ts';
 import { differencesOf, type Differences } from './results/differences.ts';
-import { Lives } from './results/episodes.ts';
+import { Episodes } from './results/episodes.ts';
 import {
   isCarried,
   Messages,
@@ -79,22 +79,22 @@ const AFTER_MS = 5 * 60_000;
 
 /** One side: its messages, and when its alerts fired. */
 class Side {
-  readonly lives = new Lives();
+  readonly episodes = new Episodes();
   readonly messages: Messages;
   readonly deferrals: Deferrals;
 
   constructor(options: WhatIfOptions, failedLast: (integration: string) => number = () => 0) {
     this.deferrals = new Deferrals(options);
-    this.messages = new Messages(this.lives, failedLast);
+    this.messages = new Messages(this.episodes, failedLast);
   }
 
   begin(state: State): void {
-    this.lives.begin(state);
+    this.episodes.begin(state);
     this.messages.begin(state);
   }
 
   take(entry: EntryOfSide): readonly Owed[] {
-    this.lives.take(entry.at, entry.transitions);
+    this.episodes.take(entry.at, entry.transitions);
     this.deferrals.take(entry.at, entry.transitions);
     return this.messages.take(entry);
   }
@@ -119,10 +119,10 @@ export class WhatIf {
   /** B without its change, where that holds from the beginning: up to the first snapshot. */
   #unchanged: SecondFold | null = null;
   #unchangedEntries = 0;
-  /** The next snapshot to compare with, as its place in the list. */
+  /** The next snapshot to compare with, as its position in the list. */
   #next = 0;
   #isChanged = false;
-  #last: Place = { index: 0, at: 0 };
+  #last: LogPosition = { index: 0, at: 0 };
   /** The times of users' requests, and the times without a leader; in order. */
   readonly #requestedAt: number[] = [];
   readonly #leaderless: Span[] = [];
@@ -219,7 +219,7 @@ export class WhatIf {
     });
   }
 
-  #begin({ at, index, state }: Place & { readonly state: State }): SecondFold {
+  #begin({ at, index, state }: LogPosition & { readonly state: State }): SecondFold {
     const { senders, wanted } = this.#options;
     const { localTimeIn, receivers } = this.#modules;
     this.#last = { at, index };
@@ -250,7 +250,7 @@ export class WhatIf {
     return second;
   }
 
-  #unchangedFrom(begins: Place & { readonly state: State }): SecondFold {
+  #unchangedFrom(begins: LogPosition & { readonly state: State }): SecondFold {
     const { localTimeIn } = this.#modules;
     return new SecondFold(
       begins,

@@ -9,7 +9,7 @@
  */
 
 import type { Span } from '../../against/compare.ts';
-import { isSameLife, type Life } from './episodes.ts';
+import { isSameEpisode, type Episode } from './episodes.ts';
 import { isTo, type Message } from './messages.ts';
 import type { OtherSide } from '../../why-not/first-blocker.ts';
 
@@ -136,9 +136,9 @@ function isSelected(message: Message | null, { alerts, receiver }: DifferenceSco
 /** Whether the log ends before one side has said what the other one has. */
 function mayFollow([a, b]: Pair, endsAt: number): boolean {
   if (a !== null && b !== null) return isUnderWay(a) || isUnderWay(b);
-  const { because, firingLives } = (a ?? b) as Message;
+  const { because, firingEpisodes } = (a ?? b) as Message;
   // A wait leads to no notification of alerts that have ended meanwhile.
-  const haveEnded = firingLives.length > 0 && firingLives.every(({ to }) => to <= endsAt);
+  const haveEnded = firingEpisodes.length > 0 && firingEpisodes.every(({ to }) => to <= endsAt);
   return !haveEnded && (because?.waitsUntil ?? 0) >= endsAt;
 }
 
@@ -241,31 +241,31 @@ function lostOf(
   // A message with a counterpart counts too: the counterpart may lack one of its alerts.
   const delivered = differences.flatMap(({ a }) => (a?.end === 'delivered' ? [a] : []));
   if (delivered.length === 0) return [];
-  const notified = notifiedLives(b);
-  return delivered.filter(({ firing, firingLives }) =>
+  const notified = notifiedEpisodes(b);
+  return delivered.filter(({ firing, firingEpisodes }) =>
     firing.some((fingerprint, i) => {
       if (alerts?.has(fingerprint) === false) return false;
-      const life = firingLives[i] as Life;
+      const episode = firingEpisodes[i] as Episode;
       const others = notified.get(fingerprint) ?? [];
-      const other = others[firstFrom(others, life.from, ({ to }) => to)];
-      return other === undefined || !isSameLife(life, other, 0);
+      const other = others[firstFrom(others, episode.from, ({ to }) => to)];
+      return other === undefined || !isSameEpisode(episode, other, 0);
     }),
   );
 }
 
-/** The lives of which a receiver was notified, by fingerprint and in the order of time. */
-function notifiedLives(messages: readonly Message[]): ReadonlyMap<string, readonly Life[]> {
-  const all = new Map<string, Life[]>();
-  for (const { end, firing, firingLives } of messages) {
+/** The episodes of which a receiver was notified, by fingerprint and in the order of time. */
+function notifiedEpisodes(messages: readonly Message[]): ReadonlyMap<string, readonly Episode[]> {
+  const all = new Map<string, Episode[]>();
+  for (const { end, firing, firingEpisodes } of messages) {
     if (end !== 'delivered') continue;
     for (const [i, fingerprint] of firing.entries()) {
-      const life = firingLives[i] as Life;
+      const episode = firingEpisodes[i] as Episode;
       const known = all.get(fingerprint);
-      if (known === undefined) all.set(fingerprint, [life]);
-      else if (known.at(-1) !== life) known.push(life);
+      if (known === undefined) all.set(fingerprint, [episode]);
+      else if (known.at(-1) !== episode) known.push(episode);
     }
   }
-  for (const lives of all.values()) lives.sort((one, other) => one.from - other.from);
+  for (const episodes of all.values()) episodes.sort((one, other) => one.from - other.from);
   return all;
 }
 
@@ -317,7 +317,7 @@ interface How {
 }
 
 /**
- * Pairs messages that have a name in common and are of the same life, the nearest first. Each is compared with those
+ * Pairs messages that have a name in common and are of the same episode, the nearest first. Each is compared with those
  * next to it only, so that a repeat that one side lacks does not shift all behind it.
  */
 class Aligned {
@@ -373,7 +373,7 @@ function neighboursOf(
     const list = named.get(name) ?? [];
     const behind = firstFrom(list, gotAt(a), gotAt);
     return [list[behind - 1], list[behind]].flatMap((b) => {
-      if (b === undefined || !isOfSameLife(a, b, toleranceMs)) return [];
+      if (b === undefined || !isOfSameEpisode(a, b, toleranceMs)) return [];
       return [{ a, b, awayMs: Math.abs(gotAt(b) - gotAt(a)) }];
     });
   });
@@ -390,6 +390,8 @@ function firstFrom<Item>(items: readonly Item[], at: number, time: (item: Item) 
   return low;
 }
 
-function isOfSameLife(a: Message, b: Message, toleranceMs: number): boolean {
-  return a.lives.some((life) => b.lives.some((other) => isSameLife(life, other, toleranceMs)));
+function isOfSameEpisode(a: Message, b: Message, toleranceMs: number): boolean {
+  return a.episodes.some((episode) =>
+    b.episodes.some((other) => isSameEpisode(episode, other, toleranceMs)),
+  );
 }

@@ -7,7 +7,7 @@ import { get } from '../../../../projections/store/table.ts';
 import type { Transition } from '../../../../projections/transitions.ts';
 import { Breaches } from './breaches.ts';
 
-export interface Life {
+export interface Episode {
   /** When its breach began, or it was pushed. */
   readonly breachedAt: number;
   /** How long it waited for room before it fired. */
@@ -19,8 +19,8 @@ export interface Life {
   readonly isCarried: boolean;
 }
 
-export class Lives {
-  readonly #latest = new Map<string, Life>();
+export class Episodes {
+  readonly #latest = new Map<string, Episode>();
   readonly #breaches = new Breaches();
   /** The state with which the fold begins: alerts that fired already. */
   #first: State | null = null;
@@ -45,17 +45,17 @@ export class Lives {
     }
   }
 
-  /** The latest life of an alert. */
-  of(fingerprint: string, at: number): Life {
+  /** The latest episode of an alert. */
+  of(fingerprint: string, at: number): Episode {
     const known = this.#latest.get(fingerprint);
     if (known !== undefined) return known;
     const alert = this.#first === null ? undefined : get(this.#first.alerts, fingerprint);
     const from = alert?.startsAt ?? at;
     const isCarried = alert !== undefined && !alert.resolved;
     const breachedAt = this.#breachOf(alert)?.since ?? from;
-    const life = { breachedAt, deferredMs: 0, from, to: Infinity, isCarried };
-    this.#latest.set(fingerprint, life);
-    return life;
+    const episode = { breachedAt, deferredMs: 0, from, to: Infinity, isCarried };
+    this.#latest.set(fingerprint, episode);
+    return episode;
   }
 
   /** The breach that made an alert of the first state fire. */
@@ -70,6 +70,6 @@ export class Lives {
 }
 
 /** Whether two alerts fire at the same time, or within `toleranceMs` of each other. */
-export function isSameLife(a: Life, b: Life, toleranceMs: number): boolean {
+export function isSameEpisode(a: Episode, b: Episode, toleranceMs: number): boolean {
   return a.from <= b.to + toleranceMs && b.from <= a.to + toleranceMs;
 }

@@ -10,7 +10,7 @@ import type { Notification, NotifiedAlert, State } from '../../../../projections
 import { entries } from '../../../../projections/store/table.ts';
 import type { GivenUp, Transition } from '../../../../projections/transitions.ts';
 import type { OtherSide } from '../../why-not/first-blocker.ts';
-import type { Life, Lives } from './episodes.ts';
+import type { Episode, Episodes } from './episodes.ts';
 
 /** `waiting`: it had no outcome at the end of the range. */
 export type MessageEnd = 'delivered' | 'rejected' | 'given up' | 'waiting';
@@ -30,10 +30,10 @@ export interface Message {
   firing: readonly string[];
   resolved: readonly string[];
   alerts: readonly NotifiedAlert[];
-  /** The life of each alert of `firing`, in the same order. */
-  firingLives: readonly Life[];
-  /** The lives of its first alerts: a message can only be paired with one about the same lives. */
-  readonly lives: readonly Life[];
+  /** The episode of each alert of `firing`, in the same order. */
+  firingEpisodes: readonly Episode[];
+  /** The episodes of its first alerts: a message can only be paired with one about the same episodes. */
+  readonly episodes: readonly Episode[];
   end: MessageEnd;
   /** When it was delivered, or came to another end; 0 while it waits. */
   endedAt: number;
@@ -52,8 +52,8 @@ export interface Message {
 }
 
 /** Whether one of its alerts began before both folds did. */
-export function isCarried({ lives }: Message): boolean {
-  return lives.some((life) => life.isCarried);
+export function isCarried({ episodes }: Message): boolean {
+  return episodes.some((episode) => episode.isCarried);
 }
 
 /** Whether it goes to the receiver or integration of this name. */
@@ -63,8 +63,8 @@ export function isTo({ integration, receiver }: Message, name: string): boolean 
 
 /** More of them say nothing more of when a receiver was back. */
 const TRIES_KEPT = 1_000;
-/** Alerts whose lives are looked at: a message of a storm has thousands that began together. */
-const LIVES_MAX = 32;
+/** Alerts whose episodes are looked at: a message of a storm has thousands that began together. */
+const EPISODES_MAX = 32;
 /** Messages of one side that are compared at once. */
 const MESSAGES_MAX = 1_000_000;
 
@@ -97,7 +97,7 @@ export class TooManyMessages extends Error {
 export class Messages {
   /** In the order in which they were decided first. */
   readonly all: Message[] = [];
-  readonly #lives: Lives;
+  readonly #episodes: Episodes;
   /** By the id of the notification that stands for them now. */
   readonly #open = new Map<string, Message>();
   /** Refused by their receiver; the next decision says the same again. By group and integration. */
@@ -106,8 +106,8 @@ export class Messages {
   readonly #failedLast: (integration: string) => number;
 
   /** `failedLast` gives the time of the last failure of an integration that was recorded; 0 for none. */
-  constructor(lives: Lives, failedLast: (integration: string) => number) {
-    this.#lives = lives;
+  constructor(episodes: Episodes, failedLast: (integration: string) => number) {
+    this.#episodes = episodes;
     this.#failedLast = failedLast;
   }
 
@@ -157,7 +157,7 @@ export class Messages {
     }
     if (this.all.length >= MESSAGES_MAX) throw new TooManyMessages();
     const { firing, resolved } = row;
-    const lives = [...firing, ...resolved].slice(0, LIVES_MAX);
+    const episodes = [...firing, ...resolved].slice(0, EPISODES_MAX);
     const message: Message = {
       integration: row.integration,
       receiver: row.receiver,
@@ -169,8 +169,8 @@ export class Messages {
       firing,
       resolved,
       alerts: row.alerts,
-      firingLives: this.#firingLives(row),
-      lives: lives.map((fingerprint) => this.#lives.of(fingerprint, row.decidedAt)),
+      firingEpisodes: this.#firingEpisodes(row),
+      episodes: episodes.map((fingerprint) => this.#episodes.of(fingerprint, row.decidedAt)),
       end: 'waiting',
       endedAt: 0,
       triedAt: row.tries === 0 ? 0 : row.lastAt,
@@ -190,11 +190,11 @@ export class Messages {
     message.firing = row.firing;
     message.resolved = row.resolved;
     message.alerts = row.alerts;
-    message.firingLives = this.#firingLives(row);
+    message.firingEpisodes = this.#firingEpisodes(row);
   }
 
-  #firingLives({ decidedAt, firing }: Notification): readonly Life[] {
-    return firing.map((fingerprint) => this.#lives.of(fingerprint, decidedAt));
+  #firingEpisodes({ decidedAt, firing }: Notification): readonly Episode[] {
+    return firing.map((fingerprint) => this.#episodes.of(fingerprint, decidedAt));
   }
 
   #givenUp(

@@ -1,7 +1,7 @@
 /**
  * What becomes of recorded decisions in the second fold: kept, replaced or dropped.
  *
- * B is asked for the decision that is due at the place of the recorded one, and so is A where B decides otherwise. Where
+ * B is asked for the decision that is due at the position of the recorded one, and so is A where B decides otherwise. Where
  * they agree the recorded one is kept, even where a reading overtook it: that happened to both.
  *
  * Promise: pure. While the states are equal every decision is kept as it was recorded.
@@ -17,7 +17,7 @@ import { sameGroupIn } from './same-group.ts';
 /** Ticks of one group that are no further apart, in milliseconds, are one tick. */
 export const SAME_TICK_MS = 250;
 
-export interface Fate {
+export interface DecisionOutcome {
   /** `without effect`: its tick was used up before, in the record. */
   readonly what: 'kept' | 'replaced' | 'dropped' | 'without effect';
   /** The command of the second fold; null when it has none. */
@@ -26,16 +26,16 @@ export interface Fate {
 
 type Options = Omit<DecideOptions, 'groupsMax'>;
 
-const WITHOUT_EFFECT: Fate = { what: 'without effect', flush: null };
-const GONE: Fate = { what: 'dropped', flush: null };
+const WITHOUT_EFFECT: DecisionOutcome = { what: 'without effect', flush: null };
+const GONE: DecisionOutcome = { what: 'dropped', flush: null };
 
-/** The fates of the decisions of one entry, which was appended at `at`. */
-export function fatesOf(
+/** The outcomes of the decisions of one entry, which was appended at `at`. */
+export function decisionOutcomesOf(
   flushes: readonly Flush[],
   at: number,
   { a, b }: { readonly a: State; readonly b: State },
   options: Options,
-): ReadonlyMap<Flush, Fate> {
+): ReadonlyMap<Flush, DecisionOutcome> {
   const effective = flushes.filter(({ group, tick }) => get(a.groups, group)?.nextFlush === tick);
   const keys = new Map<Flush, string>();
   for (const flush of effective) {
@@ -43,13 +43,13 @@ export function fatesOf(
     if (key !== null) keys.set(flush, key);
   }
   const inB = decisionsOf(b, at, [...keys.values()], options);
-  const fates = new Map<Flush, Fate>();
-  for (const flush of flushes) fates.set(flush, WITHOUT_EFFECT);
+  const outcomes = new Map<Flush, DecisionOutcome>();
+  for (const flush of flushes) outcomes.set(flush, WITHOUT_EFFECT);
   const others: Flush[] = [];
   for (const flush of effective) {
     const own = inB.get(keys.get(flush) ?? '');
-    if (own === undefined) fates.set(flush, GONE);
-    else if (saysTheSame(flush, own)) fates.set(flush, kept(flush, own));
+    if (own === undefined) outcomes.set(flush, GONE);
+    else if (saysTheSame(flush, own)) outcomes.set(flush, kept(flush, own));
     else others.push(flush);
   }
   // Most decisions are as recorded; of the others some were overtaken before they were committed, in both.
@@ -59,12 +59,12 @@ export function fatesOf(
     const [decided, own] = [inA.get(flush.group), inB.get(keys.get(flush) ?? '')];
     if (decided === undefined || own === undefined) continue;
     const isSame = saysTheSame(decided, own);
-    fates.set(flush, isSame ? kept(flush, own) : { what: 'replaced', flush: own });
+    outcomes.set(flush, isSame ? kept(flush, own) : { what: 'replaced', flush: own });
   }
-  return fates;
+  return outcomes;
 }
 
-function kept(flush: Flush, own: Flush): Fate {
+function kept(flush: Flush, own: Flush): DecisionOutcome {
   const isAsRecorded = own.group === flush.group && own.tick === flush.tick;
   return {
     what: 'kept',

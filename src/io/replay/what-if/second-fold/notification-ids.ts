@@ -8,7 +8,7 @@ import type { State } from '../../../../projections/state.ts';
 import { entries } from '../../../../projections/store/table.ts';
 import type { Transition } from '../../../../projections/transitions.ts';
 
-export class NotificationPairs {
+export class NotificationIds {
   readonly #toB = new Map<string, string>();
   readonly #toA = new Map<string, string>();
 

@@ -1,5 +1,5 @@
 /**
- * Groups of one fold in the other. The key of a group begins with the place of its route, so one route that is put
+ * Groups of one fold in the other. The key of a group begins with the position of its route, so one route that is put
  * in front would make every group another one; receivers know it by its text.
  *
  * Promise: groups that are one group for a receiver are equal, under every configuration.
@@ -22,13 +22,13 @@ export function sameGroupIn(
   { key, group }: KeyedGroup,
 ): KeyedGroup | null {
   if (other.config === null || own.config === null) return null;
-  const place = placesIn(other.config.command.config, own.config.command.config)[group.route];
-  if (place === undefined || place < 0) return null;
-  if (place === group.route) {
+  const position = positionsIn(other.config.command.config, own.config.command.config)[group.route];
+  if (position === undefined || position < 0) return null;
+  if (position === group.route) {
     const found = get(other.groups, key);
     return found?.text === group.text ? { key, group: found } : null;
   }
-  const node = routingOf(other.config.command.config).nodes[place];
+  const node = routingOf(other.config.command.config).nodes[position];
   if (node === undefined) return null;
   const same = groupOf(node, group.labels);
   const found = same.text === group.text ? get(other.groups, same.key) : undefined;
@@ -37,27 +37,27 @@ export function sameGroupIn(
 
 const known = new WeakMap<Config, WeakMap<Config, readonly number[]>>();
 
-/** For each route of `own` the place of the same one in `other`, or -1. */
-function placesIn(other: Config, own: Config): readonly number[] {
+/** For each route of `own` the position of the same one in `other`, or -1. */
+function positionsIn(other: Config, own: Config): readonly number[] {
   const ofOwn = known.get(own) ?? new WeakMap<Config, readonly number[]>();
   known.set(own, ofOwn);
   const before = ofOwn.get(other);
   if (before !== undefined) return before;
-  const places = matched(routingOf(other), routingOf(own));
-  ofOwn.set(other, places);
-  return places;
+  const positions = matched(routingOf(other), routingOf(own));
+  ofOwn.set(other, positions);
+  return positions;
 }
 
 /** Routes with equal matchers and receivers are the same ones in their order. */
 function matched(other: Routing, own: Routing): readonly number[] {
-  const places = new Map<string, number[]>();
+  const positions = new Map<string, number[]>();
   for (const { index, key, route } of other.nodes) {
     const name = JSON.stringify([route.receiver, key]);
-    const same = places.get(name);
-    if (same === undefined) places.set(name, [index]);
+    const same = positions.get(name);
+    if (same === undefined) positions.set(name, [index]);
     else same.push(index);
   }
   return own.nodes.map(({ key, route }) => {
-    return places.get(JSON.stringify([route.receiver, key]))?.shift() ?? -1;
+    return positions.get(JSON.stringify([route.receiver, key]))?.shift() ?? -1;
   });
 }

@@ -1,6 +1,6 @@
 /**
  * The second fold of a what-if: B, in addition to the recorded one, A. Observations and requests
- * enter both. What was decided and delivered enters B as long as B decides the same at that place;
+ * enter both. What was decided and delivered enters B as long as B decides the same at that position;
  * where it does not, a leader in virtual time decides, and a model answers for the receivers.
  *
  * Promise: without a change every recorded entry has the same effect in B, nothing is added, and the states are
@@ -19,9 +19,9 @@ import type { Transition } from '../../../../projections/transitions.ts';
 import type { Folded } from '../../recording/fold.ts';
 import type { Outcomes } from '../outcome-models.ts';
 import { VirtualLeader, type Due } from '../virtual-leader.ts';
-import type { Addition, Change, Place } from '../change.ts';
-import { fatesOf, SAME_TICK_MS, type Fate } from './decision-outcomes.ts';
-import { NotificationPairs } from './notification-ids.ts';
+import type { Addition, Change, LogPosition } from '../change.ts';
+import { decisionOutcomesOf, SAME_TICK_MS, type DecisionOutcome } from './decision-outcomes.ts';
+import { NotificationIds } from './notification-ids.ts';
 import { sameGroupIn } from './same-group.ts';
 import { SeriesNames } from './series-names.ts';
 import { withTicksOf } from './ticks.ts';
@@ -63,7 +63,7 @@ export interface SecondFoldModules {
   readonly onDifference: (difference: FirstDifference) => void;
 }
 
-export interface FirstDifference extends Place {
+export interface FirstDifference extends LogPosition {
   /** The key of the group, as receivers know it; empty where it is about none. */
   readonly group: string;
   readonly why: string;
@@ -84,7 +84,7 @@ export class SecondFold {
   readonly #options: SecondFoldOptions;
   readonly #modules: SecondFoldModules;
   readonly #series = new SeriesNames();
-  readonly #pairs = new NotificationPairs();
+  readonly #ids = new NotificationIds();
   #additions: readonly Addition[];
   #projection: Projection;
   #leader: VirtualLeader;
@@ -98,7 +98,7 @@ export class SecondFold {
 
   /** Begins with a state that both folds have, after the entry at `index`. */
   constructor(
-    { at, index, state }: Place & { readonly state: State },
+    { at, index, state }: LogPosition & { readonly state: State },
     options: SecondFoldOptions,
     modules: SecondFoldModules,
   ) {
@@ -109,7 +109,7 @@ export class SecondFold {
     this.#a = state;
     this.#index = index;
     this.#at = at;
-    this.#pairs.begin(state);
+    this.#ids.begin(state);
     this.#leader = this.#newLeader();
     this.#leader.start(at);
   }
@@ -125,12 +125,12 @@ export class SecondFold {
 
   /** Whether what becomes of a recorded notification holds for B, too. */
   hasRecorded(recorded: string): boolean {
-    return this.#pairs.inB(recorded) !== undefined;
+    return this.#ids.inB(recorded) !== undefined;
   }
 
   /** The same for a notification of B. */
   hasOwn(id: string): boolean {
-    return this.#pairs.inA(id) !== undefined;
+    return this.#ids.inA(id) !== undefined;
   }
 
   /** Takes the next recorded entry. Throws where its state is not known. */
@@ -143,11 +143,11 @@ export class SecondFold {
     this.#add(batch.at, actsUntil);
     this.#advance(actsUntil);
     if (first?.kind === 'lead') this.#leader.stop();
-    const fates = this.#fatesOf(batch, index);
-    const commands = this.#translated(batch, { fates, index });
+    const outcomes = this.#decisionOutcomesOf(batch, index);
+    const commands = this.#translated(batch, { outcomes, index });
     this.#fold({ index, at: batch.at }, true, () => {
       const own = this.#projection.apply(index, { at: batch.at, commands });
-      this.#pairs.pairDecisions(keptPairs(fates), { a: transitions, b: own });
+      this.#ids.pairDecisions(keptPairs(outcomes), { a: transitions, b: own });
       // An entry may end with attempts for its own decisions, whose ids in B are known only now.
       const attempts = this.#firstAttempts(batch, after, index);
       if (attempts.length === 0) return own;
@@ -223,7 +223,7 @@ export class SecondFold {
   }
 
   /** Makes one entry of all that `apply` folds. */
-  #fold({ at, index }: Place, isRecorded: boolean, apply: () => readonly Transition[]): void {
+  #fold({ at, index }: LogPosition, isRecorded: boolean, apply: () => readonly Transition[]): void {
     const before = this.state;
     const transitions = apply();
     this.#at = at;
@@ -235,35 +235,47 @@ export class SecondFold {
     this.#modules.onEntry({ index, at, before, after, transitions, isRecorded });
   }
 
-  #fatesOf({ at, commands }: Batch, index: number): ReadonlyMap<Flush, Fate> {
+  #decisionOutcomesOf({ at, commands }: Batch, index: number): ReadonlyMap<Flush, DecisionOutcome> {
     const flushes = commands.filter((command) => command.kind === 'flush');
-    if (flushes.length === 0) return NO_FATES;
+    if (flushes.length === 0) return NO_OUTCOMES;
     const { localTimeIn } = this.#modules;
     const { senders } = this.#options;
-    const fates = fatesOf(flushes, at, { a: this.#a, b: this.state }, { localTimeIn, senders });
-    for (const [flush, { what }] of fates) {
+    const outcomes = decisionOutcomesOf(
+      flushes,
+      at,
+      { a: this.#a, b: this.state },
+      { localTimeIn, senders },
+    );
+    for (const [flush, { what }] of outcomes) {
       if (what === 'dropped') this.#differs({ index, at }, flush, 'B has no such tick');
       if (what === 'replaced') this.#differs({ index, at }, flush, 'B decides otherwise');
     }
-    return fates;
+    return outcomes;
   }
 
   /** The commands of an entry as B has them; the same list where all are the same. */
   #translated(
     { at, commands }: Batch,
-    { fates, index }: { readonly fates: ReadonlyMap<Flush, Fate>; readonly index: number },
+    {
+      outcomes,
+      index,
+    }: { readonly outcomes: ReadonlyMap<Flush, DecisionOutcome>; readonly index: number },
   ): readonly Command[] {
     const translated: Command[] = [];
     let isSame = true;
     for (const command of commands) {
-      const own = this.#insteadOf(command, { at, index }, fates);
+      const own = this.#insteadOf(command, { at, index }, outcomes);
       if (own !== command) isSame = false;
       if (own !== null) translated.push(own);
     }
     return isSame ? commands : translated;
   }
 
-  #insteadOf(command: Command, place: Place, fates: ReadonlyMap<Flush, Fate>): Command | null {
+  #insteadOf(
+    command: Command,
+    position: LogPosition,
+    outcomes: ReadonlyMap<Flush, DecisionOutcome>,
+  ): Command | null {
     const sides = { a: this.#a, b: this.#projection };
     switch (command.kind) {
       case 'observe':
@@ -271,15 +283,15 @@ export class SecondFold {
       case 'forgetSeries':
         return this.#series.forget(command, sides);
       case 'flush':
-        return fates.get(command)?.flush ?? null;
+        return outcomes.get(command)?.flush ?? null;
       case 'attempt':
       case 'outcome':
         // The second leader that says so has no effect in either fold.
         return isNext(command, get(this.#a.notifications, command.notification))
-          ? this.#tryOf(command, place)
+          ? this.#tryOf(command, position)
           : null;
       default: {
-        const own = this.#options.change.instead(command, place);
+        const own = this.#options.change.instead(command, position);
         if (own !== command) this.#modules.onChange();
         return own;
       }
@@ -297,12 +309,12 @@ export class SecondFold {
   }
 
   /** A recorded try, or what became of it, where B has the notification at the same try. */
-  #tryOf<Try extends Attempt | Outcome>(command: Try, place: Place): Try | null {
+  #tryOf<Try extends Attempt | Outcome>(command: Try, position: LogPosition): Try | null {
     const { notification: recorded } = command;
-    const id = this.#pairs.inB(recorded);
+    const id = this.#ids.inB(recorded);
     const row = id === undefined ? undefined : get(this.state.notifications, id);
     if (id === undefined || row === undefined) return null;
-    const isKept = command.kind === 'outcome' || this.#modules.receivers.keeps(row, place.at);
+    const isKept = command.kind === 'outcome' || this.#modules.receivers.keeps(row, position.at);
     if (!isKept) this.#modules.onChange();
     if (!isKept || !isNext(command, row)) {
       this.#separate(recorded);
@@ -313,7 +325,7 @@ export class SecondFold {
 
   /** From here on B's own leader sees to a notification. */
   #separate(recorded: string): void {
-    this.#pairs.separate(recorded);
+    this.#ids.separate(recorded);
     this.#leader.wake();
   }
 
@@ -341,17 +353,17 @@ export class SecondFold {
   }
 
   #isRecordedTry(id: string, status: 'owed' | 'trying'): boolean {
-    const recorded = this.#pairs.inA(id);
+    const recorded = this.#ids.inA(id);
     if (recorded === undefined) return false;
     const [a, b] = [get(this.#a.notifications, recorded), get(this.state.notifications, id)];
     return a?.status === status && a.tries === b?.tries;
   }
 
-  #differs(place: Place, command: Command, why: string): void {
+  #differs(position: LogPosition, command: Command, why: string): void {
     const key = command.kind === 'flush' ? command.group : null;
     const group =
       key === null ? undefined : (get(this.#a.groups, key) ?? get(this.state.groups, key));
-    const { at, index } = place;
+    const { at, index } = position;
     this.#modules.onDifference({
       index,
       at,
@@ -361,7 +373,7 @@ export class SecondFold {
   }
 }
 
-const NO_FATES: ReadonlyMap<Flush, Fate> = new Map();
+const NO_OUTCOMES: ReadonlyMap<Flush, DecisionOutcome> = new Map();
 
 /** Whether a notification is where a try begins, or ends. */
 function isNext(command: Attempt | Outcome, row: Notification | undefined): boolean {
@@ -378,8 +390,10 @@ function isFinal({ status }: Notification): boolean {
 /**
  * Decisions that stand in both folds. One that was replaced owes what it tells on its own.
  */
-function* keptPairs(fates: ReadonlyMap<Flush, Fate>): Generator<readonly [Flush, Flush]> {
-  for (const [recorded, { flush, what }] of fates) {
+function* keptPairs(
+  outcomes: ReadonlyMap<Flush, DecisionOutcome>,
+): Generator<readonly [Flush, Flush]> {
+  for (const [recorded, { flush, what }] of outcomes) {
     if (what === 'kept' && flush !== null) yield [recorded, flush];
   }
 }
