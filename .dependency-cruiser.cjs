@@ -256,15 +256,9 @@ module.exports = {
       to: { path: `(^|/)node_modules/${name}/` },
     })),
     {
-      name: 'no-cycles',
-      comment: 'A cycle has no reading order.',
-      from: { path: '^src/' },
-      to: { circular: true, viaOnly: { dependencyTypesNot: ['type-only'] } },
-    },
-    {
       name: 'no-circular',
       comment: 'Two files that need each other, be it for types, are one file or want a third.',
-      from: { path: '^src/', pathNot: '^src/log/' },
+      from: { path: '^src/' },
       to: { circular: true },
     },
     {

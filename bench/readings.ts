@@ -16,7 +16,7 @@ import { readingsOf } from '../src/io/replay/readings/readings.ts';
 import { minutesIn } from '../src/io/replay/readings/segment-readings.ts';
 import { openRecording } from '../src/io/replay/recording/recording.ts';
 import { encodeBatch } from '../src/log/codec.ts';
-import { openLog } from '../src/log/log.ts';
+import { openLog } from '../src/log/open-log.ts';
 
 const SERIES = 47_000;
 /** Each series has a reading every ten seconds, and ten entries are made in a second. */

@@ -17,7 +17,8 @@ import { brotliCompressor } from '../src/io/disk/compressor.ts';
 import { nodeDigest } from '../src/io/disk/digest.ts';
 import { createRealDisk } from '../src/io/disk/real-disk.ts';
 import { encodeBatch } from '../src/log/codec.ts';
-import { openLog, type Log } from '../src/log/log.ts';
+import type { Log } from '../src/log/log.ts';
+import { openLog } from '../src/log/open-log.ts';
 import { check, config, route } from '../test/support/scenario-config.ts';
 
 const SERIES = 100_000;

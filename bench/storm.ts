@@ -21,7 +21,8 @@ import { Cluster } from './cluster/members.ts';
 import { startAlertmanager } from './cluster/peers.ts';
 import { cpuSeconds, inScratch, kill, mainThreadMs, pause, progress } from './cluster/process.ts';
 import { Receiver } from './storm/receiver.ts';
-import { STORMS, type Storm, type StormFigures, type System } from './storm/rows.ts';
+import { STORMS, type Storm } from './storm/rows.ts';
+import type { StormFigures, System } from './storm/system.ts';
 import { stallsSince, type Stalls } from './storm/stalls.ts';
 
 const STALL_MS_MAX = 100;

@@ -13,7 +13,7 @@ import { brotliCompressor } from '../../src/io/disk/compressor.ts';
 import { nodeDigest } from '../../src/io/disk/digest.ts';
 import { createRealDisk } from '../../src/io/disk/real-disk.ts';
 import { encodeBatch } from '../../src/log/codec.ts';
-import { openLog } from '../../src/log/log.ts';
+import { openLog } from '../../src/log/open-log.ts';
 import { startNode, type Member, type NodeFiles } from '../cluster/members.ts';
 import { inScratch, kill, progress, until } from '../cluster/process.ts';
 

@@ -7,7 +7,7 @@ import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { metricOf } from '../cluster/members.ts';
 import { pause, percentile, progress, until } from '../cluster/process.ts';
-import type { StormFigures, System } from './rows.ts';
+import type { StormFigures, System } from './system.ts';
 
 const EVERY_MS = 30;
 /** After this a notification counts as missing. */

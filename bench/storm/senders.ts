@@ -5,7 +5,7 @@ import { connect, type Socket } from 'node:net';
 import { metricOf } from '../cluster/members.ts';
 import { until } from '../cluster/process.ts';
 import { scaled } from './load.ts';
-import type { StormFigures, System } from './rows.ts';
+import type { StormFigures, System } from './system.ts';
 
 const NAMES_PER_SENDER = 200;
 /** Readings of each series in the backlog of its sender. */

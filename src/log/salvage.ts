@@ -28,7 +28,7 @@ import type { LogModules, ReadModules } from './disk.ts';
 import { readMark } from './durable-mark.ts';
 import type { LogIdentity, LogPoint } from './entry.ts';
 import { readWitness } from './recovery.ts';
-import { openLog, type LogOptions, type OpenLogResult } from './log.ts';
+import { openLog, type LogOptions, type OpenLogResult } from './open-log.ts';
 import {
   createSegment,
   loadImage,

@@ -5,7 +5,8 @@ import { brotliCompressor } from '../../src/io/disk/compressor.ts';
 import { nodeDigest } from '../../src/io/disk/digest.ts';
 import { createSimulatedDisk } from '../../src/io/sim/simulated-disk.ts';
 import type { Compressor } from '../../src/log/disk.ts';
-import { openLog, type Log } from '../../src/log/log.ts';
+import type { Log } from '../../src/log/log.ts';
+import { openLog } from '../../src/log/open-log.ts';
 import { contentOf, entry, on, SMALL } from './world.ts';
 
 const MIB = 1024 * 1024;

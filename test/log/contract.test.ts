@@ -9,7 +9,8 @@ import { createReadOnlyDisk, createRealDisk } from '../../src/io/disk/real-disk.
 import { createSimulatedDisk } from '../../src/io/sim/simulated-disk.ts';
 import type { Disk, DiskFile } from '../../src/log/disk.ts';
 import { FRESH_HARD_STATE } from '../../src/log/entry.ts';
-import { openLog, type Log } from '../../src/log/log.ts';
+import type { Log } from '../../src/log/log.ts';
+import { openLog } from '../../src/log/open-log.ts';
 import { readLogIdentity } from '../../src/log/recovery.ts';
 import {
   BESIDE_SEGMENTS,

@@ -6,7 +6,7 @@
 import { beforeAll, describe, expect, test } from 'vitest';
 import { createSimulatedDisk } from '../../src/io/sim/simulated-disk.ts';
 import type { LogEntry } from '../../src/log/entry.ts';
-import { openLog } from '../../src/log/log.ts';
+import { openLog } from '../../src/log/open-log.ts';
 import {
   BESIDE_SEGMENTS,
   bitsOf,

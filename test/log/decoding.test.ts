@@ -8,7 +8,7 @@ import { createSimulatedDisk } from '../../src/io/sim/simulated-disk.ts';
 import type { Compressor } from '../../src/log/disk.ts';
 import type { LogEntry } from '../../src/log/entry.ts';
 import { encodeGroup, GROUP_HEADER_BYTES, type Tail } from '../../src/log/group.ts';
-import { openLog } from '../../src/log/log.ts';
+import { openLog } from '../../src/log/open-log.ts';
 import { applyMask, isUnwritten, SECTOR_BYTES } from '../../src/log/mask.ts';
 import { pack, unpack } from '../../src/log/packed.ts';
 import { decodeHeader } from '../../src/log/segment-header.ts';

@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { createSimulatedDisk } from '../../src/io/sim/simulated-disk.ts';
-import { openLog } from '../../src/log/log.ts';
+import { openLog } from '../../src/log/open-log.ts';
 import { readLogIdentity } from '../../src/log/recovery.ts';
 import { entries, entry, hardState, on, open, OWNER, reading } from './world.ts';
 

@@ -7,7 +7,8 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { createSimulatedDisk } from '../../src/io/sim/simulated-disk.ts';
 import type { Compressor } from '../../src/log/disk.ts';
-import { openLog, type Log } from '../../src/log/log.ts';
+import type { Log } from '../../src/log/log.ts';
+import { openLog } from '../../src/log/open-log.ts';
 import {
   BESIDE_SEGMENTS,
   contentOf,

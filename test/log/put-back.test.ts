@@ -6,7 +6,8 @@
 import { beforeAll, describe, expect, test } from 'vitest';
 import { createSimulatedDisk } from '../../src/io/sim/simulated-disk.ts';
 import { GENESIS } from '../../src/log/entry.ts';
-import { openLog, type Log } from '../../src/log/log.ts';
+import type { Log } from '../../src/log/log.ts';
+import { openLog } from '../../src/log/open-log.ts';
 import { salvage } from '../../src/log/salvage.ts';
 import { entries, hardState, on, SMALL, type Files } from './world.ts';
 

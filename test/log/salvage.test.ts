@@ -13,7 +13,8 @@ import {
   type SimulatedDiskOptions,
 } from '../../src/io/sim/simulated-disk.ts';
 import { GENESIS, type LogPoint } from '../../src/log/entry.ts';
-import { openLog, type Log, type OpenLogResult } from '../../src/log/log.ts';
+import type { Log } from '../../src/log/log.ts';
+import { openLog, type OpenLogResult } from '../../src/log/open-log.ts';
 import { readLogIdentity } from '../../src/log/recovery.ts';
 import { salvage } from '../../src/log/salvage.ts';
 import {

@@ -13,7 +13,8 @@ import type {
   ReadModules,
 } from '../../src/log/disk.ts';
 import type { HardState, LogEntry } from '../../src/log/entry.ts';
-import { openLog, type Log, type LogOptions } from '../../src/log/log.ts';
+import type { Log } from '../../src/log/log.ts';
+import { openLog, type LogOptions } from '../../src/log/open-log.ts';
 import { readLog, type LogItem } from '../../src/log/read-log.ts';
 import { thorough } from '../support/thorough.ts';
 

@@ -12,7 +12,7 @@ import { openRecording } from '../../src/io/replay/recording/recording.ts';
 import { htmlOf } from '../../src/io/replay/report/html.ts';
 import { reportOf } from '../../src/io/replay/report/report.ts';
 import { sheetOf } from '../../src/io/replay/report/sheet.ts';
-import { openLog } from '../../src/log/log.ts';
+import { openLog } from '../../src/log/open-log.ts';
 import { stagedIncident } from './staged-incident.ts';
 
 export async function stagedReport(title: string): Promise<string> {

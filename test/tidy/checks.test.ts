@@ -156,7 +156,7 @@ describe('arrows: who may import whom', () => {
   it('a cycle is reported', () => {
     plant('src/raft/a.ts', "import { b } from './b.ts';\nexport const a = b;");
     plant('src/raft/b.ts', "import { a } from './a.ts';\nexport const b = a;");
-    expect(checkArrows(scratch).output).toContain('  no-cycles: ');
+    expect(checkArrows(scratch).output).toContain('  no-circular: ');
   });
 
   it('no module cruised is no success', () => {

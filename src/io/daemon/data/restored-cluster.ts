@@ -10,7 +10,7 @@ import { randomUUID } from 'node:crypto';
 import { mkdir, open, rename, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { nextEpoch } from '../../../log/epoch.ts';
-import { openLog } from '../../../log/log.ts';
+import { openLog } from '../../../log/open-log.ts';
 import { createSegment } from '../../../log/segment-file.ts';
 import { stateFrom, type StatePage } from '../../../projections/store/snapshot-pages.ts';
 import { EMPTY_CONFIG, encodeConfState } from '../../../raft/confchange.ts';

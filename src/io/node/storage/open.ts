@@ -8,7 +8,8 @@
 
 import type { LogModules } from '../../../log/disk.ts';
 import { GENESIS, type LogIdentity, type LogPoint } from '../../../log/entry.ts';
-import { openLog, type Log, type OpenLogResult } from '../../../log/log.ts';
+import type { Log } from '../../../log/log.ts';
+import { openLog, type OpenLogResult } from '../../../log/open-log.ts';
 import { readLogIdentity } from '../../../log/recovery.ts';
 import { salvage } from '../../../log/salvage.ts';
 import type { Logger } from '../../ports/system.ts';

@@ -9,7 +9,8 @@
 import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { GENESIS, type LogEntry, type LogPoint } from '../../../log/entry.ts';
-import { openLog, type Log } from '../../../log/log.ts';
+import type { Log } from '../../../log/log.ts';
+import { openLog } from '../../../log/open-log.ts';
 import { createSegment } from '../../../log/segment-file.ts';
 import { reducerVersionOf } from '../../../projections/reducers.ts';
 import type { State } from '../../../projections/state.ts';
