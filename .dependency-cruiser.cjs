@@ -20,8 +20,8 @@ const templates = 'template/';
 /** Adapters that speak HTTP as a client do it in one way. */
 const httpClients = 'monitors|notify';
 
-/** What the schemas of integrations are written in. */
-const schemaWords = '^src/io/(config/(fields|sections/global|http-config)|lib/parsed)\\.ts$';
+/** The building blocks of schemas: below `config` and the adapters whose settings it reads. */
+const schemas = 'schema/';
 
 const INNER = '^src/(commands|io/template|log|projections|raft)/';
 
@@ -124,7 +124,7 @@ module.exports = {
       from: { path: '^src/io/pipeline-test/' },
       to: {
         path: '^src/io/',
-        pathNot: '^src/io/(pipeline-test|config|lib|replay)/|^src/io/monitors/series-name\\.ts$',
+        pathNot: '^src/io/(pipeline-test|config|lib|replay|schema)/|^src/io/monitors/series-name\\.ts$',
       },
     },
     {
@@ -139,14 +139,14 @@ module.exports = {
       from: { path: `^src/io/(${httpClients})/` },
       to: {
         path: '^src/io/',
-        pathNot: `^src/io/($1/|http-client/|${templates}|${ports})|${schemaWords}`,
+        pathNot: `^src/io/($1/|http-client/|${schemas}|${templates}|${ports})`,
       },
     },
     {
       name: 'http-client-knows-http-config',
       comment: 'The HTTP client turns an http_config into a route; it knows no other adapter.',
       from: { path: '^src/io/http-client/' },
-      to: { path: '^src/io/', pathNot: `^src/io/(http-client/|config/http-config\\.ts$|${ports})` },
+      to: { path: '^src/io/', pathNot: `^src/io/(http-client/|schema/http-config\\.ts$|${ports})` },
     },
     {
       name: 'config-reads-the-registry-of-integrations',
@@ -154,22 +154,22 @@ module.exports = {
       from: { path: '^src/io/config/' },
       to: {
         path: '^src/io/',
-        pathNot: `^src/io/(config/|notify/(registry|integration)\\.ts$|${templates}|${ports})`,
+        pathNot: `^src/io/(config/|${schemas}|notify/(registry|integration)\\.ts$|${templates}|${ports})`,
       },
     },
     {
-      name: 'only-notify-uses-the-words-of-schemas',
-      comment: 'Monitors take complete settings; schemas of integrations use the words of config/.',
-      from: { path: '^src/io/monitors/' },
-      to: { path: '^src/io/config/', pathNot: '/http-config\\.ts$' },
+      name: 'schemas-know-no-adapter',
+      comment: 'src/io/schema is below config, notify and monitors, so it imports none of them.',
+      from: { path: `^src/io/${schemas}` },
+      to: { path: '^src/io/', pathNot: `^src/io/(${schemas}|lib/)` },
     },
     {
       name: 'schemas-of-integrations-are-data',
-      comment: 'A schema.ts is written in the words of config/fields.ts, and does no I/O.',
+      comment: 'A schema.ts is built from src/io/schema, and does no I/O.',
       from: { path: '^src/io/notify/[^/]+/schema\\.ts$' },
       to: {
         path: '^src/io/',
-        pathNot: `^src/io/notify/integration(-schema)?\\.ts$|${schemaWords}`,
+        pathNot: `^src/io/(notify/integration(-schema)?\\.ts$|${schemas}|lib/parsed\\.ts$)`,
       },
     },
     {
@@ -208,7 +208,7 @@ module.exports = {
       from: { path: '^src/io/cli/' },
       to: {
         path: '^src/io/',
-        pathNot: `^src/io/(api|cli|daemon|sim|config|disk|pipeline-test|replay|snapshots|template)/|^src/io/${ports}`,
+        pathNot: `^src/io/(api|cli|daemon|sim|config|disk|pipeline-test|replay|schema|snapshots|template)/|^src/io/${ports}`,
       },
     },
     {
@@ -234,7 +234,7 @@ module.exports = {
       comment: 'A new folder under src/io needs its place in .dependency-cruiser.cjs first.',
       from: {
         path: '^src/io/',
-        pathNot: `^src/io/(${adapters}|http-client|${libraries}|pipeline-test|template|node|sim|daemon|cli)/|^src/io/${ports}`,
+        pathNot: `^src/io/(${adapters}|http-client|${libraries}|pipeline-test|schema|template|node|sim|daemon|cli)/|^src/io/${ports}`,
       },
       to: {},
     },

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { exclusive, maybe, text, textTrees, url } from '../../src/io/config/fields.ts';
-import type { GlobalSettings } from '../../src/io/config/sections/global.ts';
+import { exclusive, maybe, text, textTrees, url } from '../../src/io/schema/fields.ts';
+import type { GlobalSettings } from '../../src/io/schema/global.ts';
 import { bad, good } from '../../src/io/lib/parsed.ts';
 import { parseYaml } from '../../src/io/config/files/yaml.ts';
 import { integrationSchema } from '../../src/io/notify/integration-schema.ts';

@@ -3,9 +3,9 @@
  * the tables of docs/configuration.md.
  */
 
-import { duration, fields, flag, goDuration, maybe } from '../../src/io/config/fields.ts';
-import { httpConfig, tlsConfig } from '../../src/io/config/http-config.ts';
-import { jsonSchemaOf, type JsonSchema } from '../../src/io/config/json-schema.ts';
+import { duration, fields, flag, goDuration, maybe } from '../../src/io/schema/fields.ts';
+import { httpConfig, tlsConfig } from '../../src/io/schema/http-config.ts';
+import { jsonSchemaOf, type JsonSchema } from '../../src/io/schema/json-schema.ts';
 import { SECTIONS } from '../../src/io/config/sections.ts';
 import { webFile } from '../../src/io/config/web.ts';
 import { readPage } from './markdown.ts';

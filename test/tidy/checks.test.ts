@@ -120,6 +120,8 @@ describe('arrows: who may import whom', () => {
       ['libraries-for-http-and-ui', 'src/io/ui', '../http/b.ts'],
       ['replay-reads-recordings', 'src/io/replay', '../http/b.ts'],
       ['replay-reads-recordings', 'src/io/replay', '../snapshots/store.ts'],
+      ['schemas-know-no-adapter', 'src/io/schema', '../config/b.ts'],
+      ['one-http-client', 'src/io/notify', '../config/b.ts'],
       ['api-is-schemas', 'src/io/api', '../http/b.ts'],
       ['node-knows-ports', 'src/io/node', '../disk/b.ts'],
       ['sim-brings-its-own-world', 'src/io/sim', '../disk/b.ts'],

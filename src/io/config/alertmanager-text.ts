@@ -7,11 +7,11 @@
  * a loader requires a URL, it is a URL that contains that word.
  */
 
-import { isFields } from './fields.ts';
+import { isFields, Scalar, type Value } from '../schema/tree.ts';
 import { HiddenTexts } from './hidden-texts.ts';
 import { ALERTMANAGER_SECTIONS } from './sections.ts';
 import { isSecret, SECRET, withoutUrlSecrets } from './redact.ts';
-import { parseYaml, Scalar, type Value } from './files/yaml.ts';
+import { parseYaml } from './files/yaml.ts';
 
 /** Sections that we ignore do not belong to Alertmanager's file, like our own sections. */
 const SECTIONS: ReadonlySet<string> = new Set(Object.keys(ALERTMANAGER_SECTIONS));

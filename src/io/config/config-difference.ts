@@ -6,8 +6,8 @@
  * was added, by their matchers.
  */
 
-import { asObject, isFields } from './fields.ts';
-import { Scalar, type Fields, type Value } from './files/yaml.ts';
+import { asObject } from '../schema/fields.ts';
+import { isFields, Scalar, type Fields, type Value } from '../schema/tree.ts';
 
 /** An item of a list: the key that identifies it, and its position when it is new. */
 interface Item {

@@ -6,9 +6,10 @@
  * their `name`, also one with dots, or by their place from 0.
  */
 
-import { asObject, isFields } from './fields.ts';
+import { asObject } from '../schema/fields.ts';
+import { isFields, Scalar, type Fields, type Value } from '../schema/tree.ts';
 import { bad, good, type Parsed } from '../lib/parsed.ts';
-import { parseYaml, Scalar, type Fields, type Value } from './files/yaml.ts';
+import { parseYaml } from './files/yaml.ts';
 
 export interface Edit {
   /** As it was written. */

@@ -9,10 +9,10 @@ import { z } from 'zod';
 import { LIMITS } from '../../commands/limits.ts';
 import type { Matcher } from '../../commands/matchers.ts';
 import { cutMatcher } from '../lib/text/cut-labels.ts';
-import { leaf, list, pairs, text } from './fields.ts';
+import { leaf, list, pairs, text } from '../schema/fields.ts';
 import { bad, good, type Parsed } from '../lib/parsed.ts';
 import { checkExpression, parseMatchers } from './matcher-text.ts';
-import { Scalar } from './files/yaml.ts';
+import { Scalar } from '../schema/tree.ts';
 
 export type Pairs = readonly (readonly [string, string])[];
 

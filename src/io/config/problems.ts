@@ -6,6 +6,7 @@
  */
 
 import { printable } from '../lib/text/characters.ts';
+import type { Path } from '../schema/tree.ts';
 
 export interface Problem {
   /** The file as the user wrote it. */
@@ -20,9 +21,6 @@ export interface Problem {
   /** How to fix it; empty when the message is enough. */
   readonly hint: string;
 }
-
-/** A place in the tree of the file: keys and list positions from the top. */
-export type Path = readonly (string | number)[];
 
 /** `tocsin.yml:12:17: route.receiver: there is no receiver "x" (hint: did you mean "y"?)` */
 export function problemText(problem: Problem): string {

@@ -13,13 +13,13 @@ import { encodeBatch } from '../../log/codec.ts';
 import { counted } from '../lib/text/counted.ts';
 import { readChecks } from './sections/checks.ts';
 import { withDeliveryFailures } from './sections/delivery-failures.ts';
-import { isFields } from './fields.ts';
+import { isFields, Scalar, type Fields, type Path, type Value } from '../schema/tree.ts';
 import { readGlobal } from './sections/global.ts';
 import { readInhibitRules } from './sections/inhibition.ts';
 import { readIntervals } from './sections/intervals.ts';
 import { readMonitors } from './sections/monitors.ts';
 import { readNamedFiles, type NamedFile } from './files/named-files.ts';
-import { pathText, type Path, type Problem } from './problems.ts';
+import { pathText, type Problem } from './problems.ts';
 import { Reader } from './reader.ts';
 import { isSecret } from './redact.ts';
 import { withSecretsOf, type Environment } from './secrets-of-environment.ts';
@@ -28,7 +28,7 @@ import { readReceivers } from './sections/receivers.ts';
 import { countRoutes, placedLabels, readRoute } from './sections/routes.ts';
 import { IGNORED_SECTIONS, SECTIONS } from './sections.ts';
 import { readStateLimits } from './sections/state-limits.ts';
-import { Scalar, type Fields, type Place, type Value } from './files/yaml.ts';
+import type { Place } from './files/yaml.ts';
 
 export interface ReadConfigOptions {
   /** The path as the user wrote it, for messages and the command. */

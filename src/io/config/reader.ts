@@ -9,16 +9,9 @@ import type { z } from 'zod';
 import { hintOfDialect } from './dialects.ts';
 import { labelFields, type LabelFields } from './label-fields.ts';
 import { didYouMean } from './nearest.ts';
-import { byPlace, pathText, type Path, type Problem } from './problems.ts';
-import {
-  parseYaml,
-  type Fault,
-  type Fields,
-  type ParsedYaml,
-  type Place,
-  type Value,
-} from './files/yaml.ts';
-import { isFields } from './fields.ts';
+import { byPlace, pathText, type Problem } from './problems.ts';
+import { isFields, type Fields, type Path, type Value } from '../schema/tree.ts';
+import { parseYaml, type Fault, type ParsedYaml, type Place } from './files/yaml.ts';
 
 /** The most problems to report; a broken file often has the same problem many times. */
 const PROBLEMS_MAX = 200;

@@ -6,11 +6,10 @@
  * of the variables.
  */
 
-import { asObject, isFields } from './fields.ts';
-import type { Path } from './problems.ts';
+import { asObject } from '../schema/fields.ts';
+import { isFields, Scalar, type Fields, type Path, type Value } from '../schema/tree.ts';
 import type { Reader } from './reader.ts';
 import { isSecret } from './redact.ts';
-import { Scalar, type Fields, type Value } from './files/yaml.ts';
 
 /** The variables of a process; null leaves the configuration as it is. */
 export type Environment = Readonly<Record<string, string | undefined>> | null;

@@ -23,12 +23,13 @@ import {
   refuse,
   text,
   whole,
-} from './fields.ts';
-import { withFilesIn } from './http-config.ts';
-import { writtenAs } from './json-schema.ts';
+} from '../schema/fields.ts';
+import { withFilesIn } from '../schema/http-config.ts';
+import { writtenAs } from '../schema/json-schema.ts';
 import { missingName } from './nearest.ts';
 import { bad, good } from '../lib/parsed.ts';
-import { pathText, type Path, type Problem } from './problems.ts';
+import { pathText, type Problem } from './problems.ts';
+import type { Path } from '../schema/tree.ts';
 import { Reader } from './reader.ts';
 import { parseYaml } from './files/yaml.ts';
 

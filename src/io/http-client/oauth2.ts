@@ -8,7 +8,7 @@
  */
 
 import { Canceller, type Cancellation } from '../lib/cancellation.ts';
-import { JWT_BEARER, type HttpConfig } from '../config/http-config.ts';
+import { JWT_BEARER, type HttpConfig } from '../schema/http-config.ts';
 import { jsonObject } from '../lib/text/json-answer.ts';
 import { Patience } from '../lib/net/patience.ts';
 import { readSecret, UnusableSetting } from '../lib/secret-files.ts';

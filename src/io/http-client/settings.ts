@@ -7,7 +7,7 @@
  */
 
 import type { SecureVersion } from 'node:tls';
-import type { HttpConfig } from '../config/http-config.ts';
+import type { HttpConfig } from '../schema/http-config.ts';
 import { environmentProxies, proxyUrlOf } from '../lib/net/proxy.ts';
 import { readSecret, readSecretFile, UnusableSetting } from '../lib/secret-files.ts';
 import { certificatesIn, type TlsSettings } from '../lib/net/trusted-roots.ts';

@@ -4,7 +4,7 @@
  */
 
 import { createSign, randomUUID } from 'node:crypto';
-import type { HttpConfig } from '../config/http-config.ts';
+import type { HttpConfig } from '../schema/http-config.ts';
 import { UnusableSetting } from '../lib/secret-files.ts';
 
 /** Seconds for which the server may accept an assertion. */

@@ -6,7 +6,7 @@
  */
 
 import { z } from 'zod';
-import type { HttpConfig } from '../config/http-config.ts';
+import type { HttpConfig } from '../schema/http-config.ts';
 import { basicAuthorization, credentialsOf } from '../http-client/connection.ts';
 import { logIn } from '../http-client/oauth2.ts';
 import { exchangeFollowing } from '../http-client/redirects.ts';

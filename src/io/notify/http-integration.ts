@@ -12,7 +12,7 @@
 
 import { UNREADABLE_DETAIL, UNREADABLE_STATUS } from '../../commands/delivery.ts';
 import { Canceller, type Cancellation } from '../lib/cancellation.ts';
-import type { HttpConfig } from '../config/http-config.ts';
+import type { HttpConfig } from '../schema/http-config.ts';
 import { basicAuthorization, connect, credentialsOf } from '../http-client/connection.ts';
 import { problemOf } from '../http-client/errors.ts';
 import type { Headers } from '../http-client/head.ts';

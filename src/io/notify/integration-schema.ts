@@ -19,9 +19,9 @@ import {
   text,
   url,
   type Shape,
-} from '../config/fields.ts';
-import type { GlobalSettings } from '../config/sections/global.ts';
-import { httpConfig, type HttpConfig } from '../config/http-config.ts';
+} from '../schema/fields.ts';
+import type { GlobalSettings } from '../schema/global.ts';
+import { httpConfig, type HttpConfig } from '../schema/http-config.ts';
 import { good, type Parsed } from '../lib/parsed.ts';
 import type { Ending, IntegrationSchema } from './integration.ts';
 
@@ -64,7 +64,7 @@ export interface SchemaDefinition<
   readonly isHttp?: H;
   /** Whether it has the key `timeout`. */
   readonly hasTimeout?: boolean;
-  /** Refuses keys that contradict each other, with `refuse` of `config/fields.ts`. */
+  /** Refuses keys that contradict each other, with `refuse` of `schema/fields.ts`. */
   readonly check?: (given: Given<S> & CommonKeys, context: z.core.$RefinementCtx) => void;
   /** What `global` has for keys that the file left out; the refusal when nothing has a key that is needed. */
   readonly fromGlobal?: (

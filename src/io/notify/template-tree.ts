@@ -13,7 +13,7 @@ import {
   type SchemaOptions,
   type ToJSOptions,
 } from 'yaml';
-import type { TextTree } from '../config/fields.ts';
+import type { TextTree } from '../schema/fields.ts';
 
 /** A longer text stays text, unless it is JSON. */
 const YAML_LENGTH_MAX = 64 * 1024;

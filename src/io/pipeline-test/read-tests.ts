@@ -6,15 +6,15 @@
  */
 
 import { dirname, resolve } from 'node:path';
-import type { Config } from '../../commands/config.ts';
-import { integrationKey } from '../../commands/config.ts';
+import { integrationKey, type Config } from '../../commands/config.ts';
 import { MalformedCommand } from '../../commands/schema.ts';
 import { encodeBatch } from '../../log/codec.ts';
 import { routingOf } from '../../projections/match/routing.ts';
 import { MINUTE_MS, SECOND_MS } from '../lib/time/durations.ts';
 import { readConfigFile, readConfigText } from '../config/files/file.ts';
 import { missingName } from '../config/nearest.ts';
-import type { Path, Problem } from '../config/problems.ts';
+import type { Problem } from '../config/problems.ts';
+import type { Path } from '../schema/tree.ts';
 import { Reader } from '../config/reader.ts';
 import { normalSeriesName } from '../monitors/series-name.ts';
 import { ALWAYS, type Span } from './test-times.ts';

@@ -23,7 +23,7 @@ import {
   record,
   refuse,
   text,
-} from '../config/fields.ts';
+} from '../schema/fields.ts';
 import { labelFields } from '../config/label-fields.ts';
 import { parseMatchers } from '../config/matcher-text.ts';
 import { didYouMean } from '../config/nearest.ts';

@@ -8,7 +8,7 @@ import { InvalidArgumentError } from 'commander';
 import { parseDuration } from '../../lib/time/durations.ts';
 import { parseNetwork } from '../../config/networks.ts';
 import type { Parsed } from '../../lib/parsed.ts';
-import { parseHttpUrl } from '../../config/urls.ts';
+import { parseHttpUrl } from '../../schema/urls.ts';
 import type { DaemonOptions, HostPort } from '../../daemon/options.ts';
 
 export interface Retention {

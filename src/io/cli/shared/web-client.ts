@@ -9,7 +9,7 @@
 import { readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { buildConnector } from 'undici';
-import { httpConfig, withFilesIn, type HttpConfig } from '../../config/http-config.ts';
+import { httpConfig, withFilesIn, type HttpConfig } from '../../schema/http-config.ts';
 import { problemText } from '../../config/problems.ts';
 import { Reader } from '../../config/reader.ts';
 import { decodeText, textProblemLine } from '../../lib/text/text.ts';

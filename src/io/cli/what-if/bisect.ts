@@ -15,13 +15,13 @@ import {
   withDifferences,
   type Difference,
 } from '../../config/config-difference.ts';
-import { isFields } from '../../config/fields.ts';
+import { isFields, type Fields } from '../../schema/tree.ts';
 import { readConfigFile } from '../../config/files/file.ts';
 import { bad, good, type Parsed } from '../../lib/parsed.ts';
 import { problemText } from '../../config/problems.ts';
 import { readConfig } from '../../config/read.ts';
 import { redactSecrets, SECRET } from '../../config/redact.ts';
-import { parseYaml, type Fields } from '../../config/files/yaml.ts';
+import { parseYaml } from '../../config/files/yaml.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { parseStrictly } from '../../replay/timeline/alert-filter.ts';
 import type { Recording } from '../../replay/recording/recording.ts';

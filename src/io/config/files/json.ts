@@ -2,8 +2,7 @@
  * Settings as JSON with sorted keys, so that equal settings are equal text in the log.
  */
 
-import { isFields } from '../fields.ts';
-import { Scalar, type Value } from './yaml.ts';
+import { isFields, Scalar, type Value } from '../../schema/tree.ts';
 
 /** JSON with the keys of every object in the order of their UTF-16 units. */
 export function jsonOf(value: unknown): string {

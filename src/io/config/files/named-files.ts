@@ -4,11 +4,11 @@
  */
 
 import { access, constants } from 'node:fs/promises';
-import { isFields } from '../fields.ts';
+import { isFields, Scalar, type Path, type Value } from '../../schema/tree.ts';
 import { resolved } from './file-glob.ts';
-import { pathText, type Path, type Problem } from '../problems.ts';
+import { pathText, type Problem } from '../problems.ts';
 import type { Reader } from '../reader.ts';
-import { Scalar, type Place, type Value } from './yaml.ts';
+import type { Place } from './yaml.ts';
 
 /** The name of a file, and its place in the configuration. */
 export interface NamedFile extends Place {

@@ -21,27 +21,8 @@ import {
   type YAMLMap,
 } from 'yaml';
 import { composeYaml, DEPTH_MAX } from '../compose.ts';
-import type { Path } from '../problems.ts';
+import { Scalar, type Fields, type Path, type Value } from '../../schema/tree.ts';
 import { strayCharacters } from './stray-characters.ts';
-
-/** A leaf of the tree. */
-export class Scalar {
-  readonly text: string;
-  /** Written without quotes, so that it may mean a number or a flag. */
-  readonly plain: boolean;
-
-  constructor(text: string, plain: boolean) {
-    this.text = text;
-    this.plain = plain;
-  }
-}
-
-/** A map without a prototype, so that a key called `__proto__` is only a key. */
-export interface Fields {
-  readonly [key: string]: Value;
-}
-
-export type Value = Scalar | readonly Value[] | Fields | null;
 
 /** A problem of the text itself. `at` is an offset into it. */
 export interface Fault {

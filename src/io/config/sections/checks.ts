@@ -13,11 +13,21 @@ import { withPlainDots } from '../../../commands/series-path.ts';
 import { parseGlob } from '../../../projections/match/glob.ts';
 import { faultOfText } from '../../template/alert-texts.ts';
 import { parseDuration, YEAR_MS } from '../../lib/time/durations.ts';
-import { duration, fields, leaf, list, listOr, maybe, name, number, text } from '../fields.ts';
-import { jsonSchemaOf, writtenAs } from '../json-schema.ts';
+import {
+  duration,
+  fields,
+  leaf,
+  list,
+  listOr,
+  maybe,
+  name,
+  number,
+  text,
+} from '../../schema/fields.ts';
+import { jsonSchemaOf, writtenAs } from '../../schema/json-schema.ts';
 import { bad, good } from '../../lib/parsed.ts';
 import type { LabelFields } from '../label-fields.ts';
-import type { Path } from '../problems.ts';
+import type { Path } from '../../schema/tree.ts';
 import type { Reader } from '../reader.ts';
 
 const KINDS = ['above', 'below', 'outside', 'missing'] as const;

@@ -12,7 +12,7 @@ import { annotationsFrom, labelsFrom } from '../../../commands/labels.ts';
 import { LIMITS } from '../../../commands/limits.ts';
 import { FAILURES_SERIES } from '../../../projections/tables/failures.ts';
 import { MINUTE_MS } from '../../lib/time/durations.ts';
-import { duration, fields, maybe, name, text } from '../fields.ts';
+import { duration, fields, maybe, name, text } from '../../schema/fields.ts';
 import { missingName } from '../nearest.ts';
 import type { Reader } from '../reader.ts';
 

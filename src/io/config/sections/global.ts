@@ -1,109 +1,13 @@
 /**
- * `global`: defaults for all integrations that do not set their own values, with every key of
- * Alertmanager 0.34.
+ * Reads `global`.
  *
  * Promise: `settings` has the defaults of Alertmanager for keys that the file omits, so that an
- * integration needs no defaults.
+ * integration needs none of its own.
  */
 
-import type { z } from 'zod';
-import { LIMITS } from '../../../commands/limits.ts';
 import { MINUTE_MS } from '../../lib/time/durations.ts';
-import {
-  duration,
-  exclusive,
-  fields,
-  flag,
-  hostPort,
-  maybe,
-  refuse,
-  text,
-  url,
-} from '../fields.ts';
-import { httpConfig, tlsConfig } from '../http-config.ts';
+import { GLOBAL_DEFAULTS, globalFields, type GlobalSettings } from '../../schema/global.ts';
 import type { Reader } from '../reader.ts';
-
-const someText = maybe(text(LIMITS.labelValue));
-const someUrl = maybe(url);
-
-/** The URLs are the public ones of the providers. */
-const DEFAULTS = {
-  smtp_hello: 'localhost',
-  smtp_require_tls: true,
-  slack_app_url: 'https://slack.com/api/chat.postMessage',
-  pagerduty_url: 'https://events.pagerduty.com/v2/enqueue',
-  opsgenie_api_url: 'https://api.opsgenie.com/',
-  wechat_api_url: 'https://qyapi.weixin.qq.com/cgi-bin/',
-  victorops_api_url: 'https://alert.victorops.com/integrations/generic/20131114/alert/',
-  telegram_api_url: 'https://api.telegram.org',
-  webex_api_url: 'https://webexapis.com/v1/messages',
-  rocketchat_api_url: 'https://open.rocket.chat/',
-};
-
-export const globalFields = fields({
-  resolve_timeout: maybe(duration),
-  http_config: maybe(httpConfig),
-  smtp_from: someText,
-  smtp_hello: someText,
-  smtp_smarthost: maybe(hostPort),
-  smtp_auth_username: someText,
-  smtp_auth_password: someText,
-  smtp_auth_password_file: someText,
-  smtp_auth_secret: someText,
-  smtp_auth_secret_file: someText,
-  smtp_auth_identity: someText,
-  smtp_require_tls: maybe(flag),
-  smtp_tls_config: maybe(tlsConfig),
-  smtp_force_implicit_tls: maybe(flag),
-  slack_api_url: someUrl,
-  slack_api_url_file: someText,
-  slack_app_token: someText,
-  slack_app_token_file: someText,
-  slack_app_url: someUrl,
-  victorops_api_key: someText,
-  victorops_api_key_file: someText,
-  victorops_api_url: someUrl,
-  pagerduty_url: someUrl,
-  opsgenie_api_key: someText,
-  opsgenie_api_key_file: someText,
-  opsgenie_api_url: someUrl,
-  rocketchat_api_url: someUrl,
-  rocketchat_token: someText,
-  rocketchat_token_file: someText,
-  rocketchat_token_id: someText,
-  rocketchat_token_id_file: someText,
-  mattermost_webhook_url: someUrl,
-  mattermost_webhook_url_file: someText,
-  wechat_api_url: someUrl,
-  wechat_api_secret: someText,
-  wechat_api_secret_file: someText,
-  wechat_api_corp_id: someText,
-  telegram_api_url: someUrl,
-  telegram_bot_token: someText,
-  telegram_bot_token_file: someText,
-  webex_api_url: someUrl,
-  jira_api_url: someUrl,
-}).superRefine((given, context) => {
-  for (const key of Object.keys(given)) {
-    if (key.endsWith('_file')) exclusive(context, given, [key.slice(0, -'_file'.length), key]);
-  }
-  const slackUrl = given.slack_api_url ?? given.slack_api_url_file ?? '';
-  const slackToken = given.slack_app_token ?? given.slack_app_token_file ?? '';
-  // Existing files have the URL of the app here, and the tokens at the receivers.
-  const isAppUrl = given.slack_api_url === (given.slack_app_url ?? DEFAULTS.slack_app_url);
-  if (slackUrl !== '' && slackToken !== '' && !isAppUrl) {
-    const message = 'at most one of slack_app_token & slack_api_url must be configured';
-    refuse(
-      context,
-      ['slack_api_url'],
-      message,
-      'keep one of them here, and put the other at a receiver',
-    );
-  }
-});
-
-/** By their names in the file. */
-export type GlobalSettings = Partial<z.infer<typeof globalFields>> & typeof DEFAULTS;
 
 export interface GlobalConfig {
   readonly resolveTimeoutMs: number;
@@ -113,6 +17,6 @@ export interface GlobalConfig {
 export function readGlobal(reader: Reader): GlobalConfig {
   const read = reader.read(globalFields, reader.sections['global'] ?? {}, ['global']) ?? {};
   const given = Object.entries(read).filter(([, value]) => value !== undefined);
-  const settings = { ...DEFAULTS, ...Object.fromEntries(given) } as GlobalSettings;
+  const settings = { ...GLOBAL_DEFAULTS, ...Object.fromEntries(given) } as GlobalSettings;
   return { resolveTimeoutMs: settings.resolve_timeout ?? 5 * MINUTE_MS, settings };
 }

@@ -1,10 +1,8 @@
 /** Settings of Graphite monitors, and of checks on their targets, that are valid and have no effect. */
 
 import { globMatches, parseGlob } from '../../../projections/match/glob.ts';
-import { isFields } from '../fields.ts';
-import type { Path } from '../problems.ts';
+import { isFields, Scalar, type Path } from '../../schema/tree.ts';
 import type { Reader } from '../reader.ts';
-import { Scalar } from '../files/yaml.ts';
 
 /** Warns of parameters in the URL that the monitor replaces. `path` is that of `graphite`. */
 export function warnOfQuery(

@@ -8,9 +8,9 @@
 import { LIMITS } from '../../../commands/limits.ts';
 import type { IntervalPart, TimeInterval } from '../../../commands/config.ts';
 import { machineZoneName } from '../../lib/time/machine-zone.ts';
-import { fields, leaf, list, maybe, name, refuse } from '../fields.ts';
+import { fields, leaf, list, maybe, name, refuse } from '../../schema/fields.ts';
 import { bad, good, type Parsed } from '../../lib/parsed.ts';
-import type { Path } from '../problems.ts';
+import type { Path } from '../../schema/tree.ts';
 import type { Reader } from '../reader.ts';
 
 type IntervalRange = IntervalPart['times'][number];

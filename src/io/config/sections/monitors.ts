@@ -11,12 +11,23 @@ import type { z } from 'zod';
 import type { Monitor } from '../../../commands/config.ts';
 import { LIMITS } from '../../../commands/limits.ts';
 import { DAY_MS, durationText, SECOND_MS } from '../../lib/time/durations.ts';
-import { duration, fields, flag, leaf, list, listOr, maybe, name, url, whole } from '../fields.ts';
+import {
+  duration,
+  fields,
+  flag,
+  leaf,
+  list,
+  listOr,
+  maybe,
+  name,
+  url,
+  whole,
+} from '../../schema/fields.ts';
 import { warnOfExpressions, warnOfQuery } from './graphite-warnings.ts';
-import { httpConfig, withFilesIn, type HttpConfig } from '../http-config.ts';
+import { httpConfig, withFilesIn, type HttpConfig } from '../../schema/http-config.ts';
 import { bad, good } from '../../lib/parsed.ts';
 import { jsonOf } from '../files/json.ts';
-import type { Path } from '../problems.ts';
+import type { Path } from '../../schema/tree.ts';
 import type { Reader } from '../reader.ts';
 
 /** A shorter interval is a mistake: it would measure the poller. */

@@ -9,14 +9,13 @@ import type { Integration, Receiver } from '../../../commands/config.ts';
 import { LIMITS } from '../../../commands/limits.ts';
 import type { IntegrationSchema } from '../../notify/integration.ts';
 import { INTEGRATIONS } from '../../notify/registry.ts';
-import { fields, isFields, list, maybe, name } from '../fields.ts';
+import { fields, list, maybe, name } from '../../schema/fields.ts';
+import { isFields, type Fields, type Path, type Value } from '../../schema/tree.ts';
 import type { GlobalConfig } from './global.ts';
-import { withFilesIn } from '../http-config.ts';
+import { withFilesIn } from '../../schema/http-config.ts';
 import { jsonOf } from '../files/json.ts';
 import type { LabelFields } from '../label-fields.ts';
-import type { Path } from '../problems.ts';
 import type { Reader } from '../reader.ts';
-import type { Fields, Value } from '../files/yaml.ts';
 
 const SUFFIX = '_configs';
 

@@ -11,15 +11,14 @@ import type { Route, RouteLabels } from '../../../commands/config.ts';
 import { annotationsFrom, type Labels } from '../../../commands/labels.ts';
 import { LIMITS } from '../../../commands/limits.ts';
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from '../../lib/time/durations.ts';
-import { duration, fields, flag, isFields, list, maybe, text } from '../fields.ts';
-import { writtenAs } from '../json-schema.ts';
+import { duration, fields, flag, list, maybe, text } from '../../schema/fields.ts';
+import { isFields, type Path, type Value } from '../../schema/tree.ts';
+import { writtenAs } from '../../schema/json-schema.ts';
 import type { LabelFields } from '../label-fields.ts';
 import { sortedMatchers } from '../matcher-text.ts';
-import type { Path } from '../problems.ts';
 import { missingName } from '../nearest.ts';
 import { ROUTE_HINT, type Reader } from '../reader.ts';
 import { warnOfRouteLabel } from './templates.ts';
-import type { Value } from '../files/yaml.ts';
 
 /** The names that routes may refer to. */
 export interface Names {

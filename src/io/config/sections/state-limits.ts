@@ -9,7 +9,7 @@ import type { Check, StateLimits } from '../../../commands/config.ts';
 import { LIMITS } from '../../../commands/limits.ts';
 import { DEFAULT_STATE_LIMITS } from '../../../projections/state-limits.ts';
 import { durationText, MINUTE_MS } from '../../lib/time/durations.ts';
-import { duration, maybe, whole } from '../fields.ts';
+import { duration, maybe, whole } from '../../schema/fields.ts';
 import type { Reader } from '../reader.ts';
 
 const ROWS_MAX = 100_000_000;

@@ -13,11 +13,10 @@ import { TemplateError } from '../../template/errors.ts';
 import { surveyOf, type Survey } from '../../template/survey.ts';
 import { INTEGRATIONS } from '../../notify/registry.ts';
 import { Templates } from '../../template/templates.ts';
-import { isFields } from '../fields.ts';
+import { isFields, Scalar, type Fields, type Path, type Value } from '../../schema/tree.ts';
 import { didYouMean } from '../nearest.ts';
-import { pathText, type Path, type Problem } from '../problems.ts';
+import { pathText, type Problem } from '../problems.ts';
 import type { Reader } from '../reader.ts';
-import { Scalar, type Fields, type Value } from '../files/yaml.ts';
 
 /** A text of a receiver. */
 export interface ReceiverText extends Pick<Problem, 'line' | 'column' | 'path'> {

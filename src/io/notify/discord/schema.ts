@@ -1,6 +1,6 @@
 /** The settings of `discord_configs`, as Alertmanager 0.34 has them. */
 
-import { maybe, templated } from '../../config/fields.ts';
+import { maybe, templated } from '../../schema/fields.ts';
 import {
   checkWebhookUrl,
   integrationSchema,

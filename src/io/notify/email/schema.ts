@@ -1,7 +1,7 @@
 /** The settings of `email_configs`, as Alertmanager 0.34 has them. */
 
-import { fields, flag, hostPort, maybe, record, refuse, templated } from '../../config/fields.ts';
-import { tlsConfig } from '../../config/http-config.ts';
+import { fields, flag, hostPort, maybe, record, refuse, templated } from '../../schema/fields.ts';
+import { tlsConfig } from '../../schema/http-config.ts';
 import { bad, good } from '../../lib/parsed.ts';
 import { integrationSchema, plainText, isGiven } from '../integration-schema.ts';
 

@@ -1,6 +1,6 @@
 /** The settings of `incidentio_configs`, as Alertmanager 0.34 has them. */
 
-import { exclusive, maybe, refuse, url, whole } from '../../config/fields.ts';
+import { exclusive, maybe, refuse, url, whole } from '../../schema/fields.ts';
 import { integrationSchema, plainText, isGiven } from '../integration-schema.ts';
 
 export const incidentioSchema = integrationSchema({

@@ -12,7 +12,7 @@ import {
   textTrees,
   url,
   valueOr,
-} from '../../config/fields.ts';
+} from '../../schema/fields.ts';
 import { bad, good } from '../../lib/parsed.ts';
 import { integrationSchema, plainText } from '../integration-schema.ts';
 

@@ -1,8 +1,7 @@
 /** The settings of `mattermost_configs`, as Alertmanager 0.34 has them. */
 
-import { fields, flag, maps, maybe, refuse, templated } from '../../config/fields.ts';
+import { exclusive, fields, flag, maps, maybe, refuse, templated } from '../../schema/fields.ts';
 import { bad, good } from '../../lib/parsed.ts';
-import { exclusive } from '../../config/fields.ts';
 import { integrationSchema, webhookUrlKeys, isGiven } from '../integration-schema.ts';
 
 const template = maybe(templated);

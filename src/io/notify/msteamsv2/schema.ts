@@ -1,6 +1,6 @@
 /** The settings of `msteamsv2_configs`, as Alertmanager 0.34 has them. */
 
-import { maybe, templated } from '../../config/fields.ts';
+import { maybe, templated } from '../../schema/fields.ts';
 import { good } from '../../lib/parsed.ts';
 import { checkWebhookUrl, integrationSchema, webhookUrlKeys } from '../integration-schema.ts';
 

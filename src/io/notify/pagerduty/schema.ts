@@ -9,7 +9,7 @@ import {
   templated,
   textTrees,
   url,
-} from '../../config/fields.ts';
+} from '../../schema/fields.ts';
 import { good } from '../../lib/parsed.ts';
 import { integrationSchema, plainText } from '../integration-schema.ts';
 

@@ -1,6 +1,6 @@
 /** The settings of `pushover_configs`, as Alertmanager 0.34 has them. */
 
-import { exclusive, flag, goDuration, maybe, refuse, templated } from '../../config/fields.ts';
+import { exclusive, flag, goDuration, maybe, refuse, templated } from '../../schema/fields.ts';
 import { integrationSchema, plainText, isGiven } from '../integration-schema.ts';
 
 const template = maybe(templated);

@@ -9,7 +9,7 @@ import {
   refuse,
   templated,
   url,
-} from '../../config/fields.ts';
+} from '../../schema/fields.ts';
 import { bad, good } from '../../lib/parsed.ts';
 import { integrationSchema, plainText, isGiven } from '../integration-schema.ts';
 

@@ -12,9 +12,9 @@ import {
   templated,
   text,
   url,
-} from '../../config/fields.ts';
-import type { GlobalSettings } from '../../config/sections/global.ts';
-import type { HttpConfig } from '../../config/http-config.ts';
+} from '../../schema/fields.ts';
+import type { GlobalSettings } from '../../schema/global.ts';
+import type { HttpConfig } from '../../schema/http-config.ts';
 import { bad, good } from '../../lib/parsed.ts';
 import { integrationSchema, plainText, isGiven } from '../integration-schema.ts';
 

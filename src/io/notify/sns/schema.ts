@@ -1,6 +1,6 @@
 /** The settings of `sns_configs`, as Alertmanager 0.34 has them. */
 
-import { fields, flag, maybe, record, refuse, templated } from '../../config/fields.ts';
+import { fields, flag, maybe, record, refuse, templated } from '../../schema/fields.ts';
 import { integrationSchema, plainText } from '../integration-schema.ts';
 
 const template = maybe(templated);

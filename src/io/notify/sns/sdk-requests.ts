@@ -4,7 +4,7 @@
  */
 
 import type { Cancellation } from '../../lib/cancellation.ts';
-import type { HttpConfig } from '../../config/http-config.ts';
+import type { HttpConfig } from '../../schema/http-config.ts';
 import { HttpClientError } from '../../http-client/errors.ts';
 import { exchange } from '../../http-client/exchange.ts';
 import { readHttpSettings } from '../../http-client/settings.ts';

@@ -1,6 +1,6 @@
 /** The settings of `victorops_configs`, as Alertmanager 0.34 has them. */
 
-import { exclusive, maybe, record, refuse, templated, url } from '../../config/fields.ts';
+import { exclusive, maybe, record, refuse, templated, url } from '../../schema/fields.ts';
 import { bad, good } from '../../lib/parsed.ts';
 import { integrationSchema, plainText, isGiven } from '../integration-schema.ts';
 

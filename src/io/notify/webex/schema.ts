@@ -1,6 +1,6 @@
 /** The settings of `webex_configs`, as Alertmanager 0.34 has them. */
 
-import { maybe, refuse, templated, url } from '../../config/fields.ts';
+import { maybe, refuse, templated, url } from '../../schema/fields.ts';
 import { good } from '../../lib/parsed.ts';
 import { integrationSchema } from '../integration-schema.ts';
 

@@ -20,8 +20,8 @@ import {
   textTree,
   whole,
   type TextTree,
-} from '../../config/fields.ts';
-import { httpConfig, type HttpConfig } from '../../config/http-config.ts';
+} from '../../schema/fields.ts';
+import { httpConfig, type HttpConfig } from '../../schema/http-config.ts';
 import { good } from '../../lib/parsed.ts';
 import type { IntegrationSchema } from '../integration.ts';
 

@@ -1,6 +1,6 @@
 /** The settings of `wechat_configs`, as Alertmanager 0.34 has them. */
 
-import { exclusive, leaf, maybe, templated, url } from '../../config/fields.ts';
+import { exclusive, leaf, maybe, templated, url } from '../../schema/fields.ts';
 import { bad, good } from '../../lib/parsed.ts';
 import { integrationSchema, plainText, isGiven } from '../integration-schema.ts';
 

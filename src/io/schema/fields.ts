@@ -12,7 +12,7 @@ import { DURATION, GO_DURATION, parseDuration, parseGoDuration } from '../lib/ti
 import { jsonSchemaOf, matching, orNull, TEXT, writtenAs, type JsonSchema } from './json-schema.ts';
 import { bad, good, type Parsed } from '../lib/parsed.ts';
 import { parseHttpUrl, parseProxyUrl } from './urls.ts';
-import { Scalar, type Fields, type Value } from './files/yaml.ts';
+import { isFields, Scalar, type Fields, type Value } from './tree.ts';
 
 export type Shape = Readonly<Record<string, z.ZodType>>;
 
@@ -348,15 +348,6 @@ export function refuse(
 /** An empty text is the same as an absent one, as in Go. */
 function isUsed(value: unknown): boolean {
   return value !== undefined && value !== '';
-}
-
-export function isFields(value: unknown): value is Fields {
-  return (
-    typeof value === 'object' &&
-    value !== null &&
-    !Array.isArray(value) &&
-    !(value instanceof Scalar)
-  );
 }
 
 /** A schema of one check, whose refusals carry hints. */
