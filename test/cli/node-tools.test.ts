@@ -5,7 +5,7 @@ import { toolLineSchema } from '../../src/io/api/history.ts';
 import { askTool } from '../../src/io/cli/history/ask-tool.ts';
 import { runTool } from '../../src/io/cli/node-tools.ts';
 import { incident, recorded } from '../replay/incident.ts';
-import { Captured } from './recording.ts';
+import { Captured, temporaryFolder } from './recording.ts';
 
 test('entries that the node has not applied are not shown: they may never be committed', async () => {
   const desk = incident();
@@ -32,6 +32,17 @@ test('entries that the node has not applied are not shown: they may never be com
   const beyond = await asked('replay', '--from', String(lastIndex + 1));
   expect(beyond.exit).toEqual([2]);
   expect(beyond.talk).toContain(`is beyond the log, which ends at entry ${lastIndex}`);
+});
+
+test('a client cannot name a directory of the node, and list is ls there too', async () => {
+  const node = { directory: await temporaryFolder(), lastIndex: 1 };
+  const other = await recorded(incident());
+  for (const tool of [['replay'], ['explain', 'HighCpu'], ['config', 'ls'], ['snapshot', 'list']]) {
+    for (const flag of [['--data', other], ['--data-dir', other], [`--data-dir=${other}`]]) {
+      expect(runTool([...tool, ...flag], node).status).toBe(400);
+    }
+    expect(await runTool([...tool, other], node).text()).toContain('too many arguments');
+  }
 });
 
 test.for([

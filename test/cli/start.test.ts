@@ -1,55 +1,108 @@
 import { Writable } from 'node:stream';
 import type { Command } from 'commander';
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { chaosCommand } from '../../src/io/cli/chaos/chaos.ts';
-import { checkCommand } from '../../src/io/cli/check/check.ts';
+import { commandList } from '../../src/io/cli/command-list.ts';
+import { withSubcommands } from '../../src/io/cli/shared/subcommands.ts';
 import { forgetEmptyVariables } from '../../src/io/cli/shared/environment.ts';
-import { membersCommand } from '../../src/io/cli/client/members.ts';
-import { replayCommand } from '../../src/io/cli/history/replay.ts';
-import { snapshotCommand } from '../../src/io/cli/snapshot/snapshot.ts';
 import { startCommand } from '../../src/io/cli/run/start.ts';
-import { statusCommand } from '../../src/io/cli/client/status.ts';
 
 afterEach(() => vi.unstubAllEnvs());
 
 const nowhere = new Writable({ write: (_, __, done) => done() });
 const io = { stdout: nowhere, stderr: nowhere, finish: () => undefined };
 
+const LOADERS = Object.values(commandList(io, () => undefined));
+
 /** All commands of the program, created with the current environment. */
-function commands(): readonly Command[] {
-  const all = [
-    startCommand(() => undefined),
-    statusCommand(io),
-    membersCommand(io),
-    checkCommand(io),
-    replayCommand(io),
-    snapshotCommand(io),
-    chaosCommand(io),
-  ];
-  return all.flatMap(withSubcommands).filter(({ options }) => options.length > 0);
+async function commands(): Promise<readonly Command[]> {
+  return (await Promise.all(LOADERS.map((load) => load()))).flatMap(withSubcommands);
 }
 
-function withSubcommands(command: Command): readonly Command[] {
-  return [command, ...command.commands.flatMap(withSubcommands)];
+function pathOf(command: Command): string {
+  return command.parent === null ? command.name() : `${pathOf(command.parent)} ${command.name()}`;
 }
+
+const ALL = await commands();
 
 /** Every flag that a variable can set. */
-const FLAGS = commands().flatMap((command) =>
+const FLAGS = ALL.flatMap((command) =>
   command.options.flatMap(({ envVar }) =>
-    envVar === undefined ? [] : [{ command: command.name(), variable: envVar }],
+    envVar === undefined ? [] : [{ command: pathOf(command), variable: envVar }],
   ),
 );
 
-/** The values of a command's flags when it is called with as little as it takes. */
-async function valuesOf(name: string): Promise<unknown> {
-  forgetEmptyVariables(process.env);
-  const command = commands().find((each) => each.name() === name);
-  command?.action(() => undefined).exitOverride();
-  const places = command?.registeredArguments.filter(({ required }) => required) ?? [];
-  const flags = name === 'start' ? ['--config', 'tocsin.yml'] : [];
-  await command?.parseAsync([...flags, ...places.map(() => 'x')], { from: 'user' });
-  return command?.opts();
+/** Parses the arguments, and a value for each required flag, without running the command. */
+async function parsed(path: string, args: readonly string[]): Promise<Command> {
+  const command = (await commands()).find((each) => pathOf(each) === path) as Command;
+  const required = command.options.filter(({ mandatory }) => mandatory);
+  for (const each of [...command.registeredArguments, ...required]) each.argParser((text) => text);
+  command
+    .action(() => undefined)
+    .exitOverride()
+    .configureOutput({ writeErr: () => undefined });
+  return command.parseAsync([...required.flatMap(({ long = '' }) => [long, 'x']), ...args], {
+    from: 'user',
+  });
 }
+
+/** The values of a command's flags when it is called with as little as it takes. */
+async function valuesOf(path: string): Promise<unknown> {
+  forgetEmptyVariables(process.env);
+  const { registeredArguments } = ALL.find((each) => pathOf(each) === path) as Command;
+  const args = registeredArguments.filter(({ required }) => required).map(() => 'x');
+  return (await parsed(path, args)).opts();
+}
+
+describe('aliases', () => {
+  it('every command that lists is both ls and list', () => {
+    const listing = ALL.filter((each) => /^list (?!the rows)/.test(each.description()));
+    expect(listing.map(pathOf)).toEqual([
+      'members list',
+      'alert ls',
+      'silence ls',
+      'config log',
+      'snapshot ls',
+    ]);
+    for (const each of listing) {
+      expect([each.name(), ...each.aliases()]).toEqual(expect.arrayContaining(['ls', 'list']));
+    }
+  });
+
+  const TOOLS = ALL.map((command) => ({
+    path: pathOf(command),
+    args: command.registeredArguments.map((each) => each.name()),
+  })).filter(({ args }) => args.includes('data-dir'));
+
+  it('the data directory is the first argument of every tool that reads one', () => {
+    expect(TOOLS.length).toBeGreaterThan(15);
+    expect(TOOLS.filter(({ args }) => args[0] !== 'data-dir').map(({ path }) => path)).toEqual([
+      'restore',
+    ]);
+  });
+
+  it.each(TOOLS)('$path also takes it as --data-dir and as --data', async ({ path, args }) => {
+    const { processedArgs } = await parsed(path, args);
+    const others = args.filter((name) => name !== 'data-dir');
+    for (const line of [
+      ['--data-dir', 'data-dir', ...others],
+      [...others, '--data', 'data-dir'],
+      [...others, '--data=data-dir'],
+    ]) {
+      expect((await parsed(path, line)).processedArgs).toEqual(processedArgs);
+    }
+  });
+
+  it('of repeated flags the last one counts, unless the tool takes several directories', async () => {
+    const twice = ['--data', 'a', '--data-dir', 'b'];
+    expect((await parsed('explain', ['Hot', ...twice])).args).toEqual(['b', 'Hot']);
+    expect((await parsed('verify', [...twice, 'c'])).args).toEqual(['a', 'b', 'c']);
+  });
+
+  it('the flag does not stand in for another argument', async () => {
+    await expect(parsed('restore', ['--data-dir', 'a'])).rejects.toThrow("argument 'file'");
+    await expect(parsed('replay', ['a', '--data-dir', 'b'])).rejects.toThrow('too many arguments');
+  });
+});
 
 describe('an empty variable counts as not set', () => {
   it('for more than thirty flags of many commands', () => {
@@ -58,12 +111,12 @@ describe('an empty variable counts as not set', () => {
       expect.arrayContaining([
         'start',
         'status',
-        'list',
-        'remove',
-        'transfer',
-        'config',
-        'routes',
-        'receiver',
+        'members list',
+        'members remove',
+        'members transfer',
+        'check config',
+        'check routes',
+        'check receiver',
         'chaos',
       ]),
     );
@@ -103,7 +156,7 @@ describe('the variable of a switch', () => {
     ['start', 'TOCSIN_SHADOW', 'shadow'],
     ['start', 'TOCSIN_STANDALONE', 'standalone'],
     ['start', 'TOCSIN_CLASSIC_NAMES', 'classicNames'],
-    ['config', 'TOCSIN_CLASSIC_NAMES', 'classicNames'],
+    ['check config', 'TOCSIN_CLASSIC_NAMES', 'classicNames'],
   ] as const;
 
   it.each(switches)('%s %s is on for a yes and off for a no', async (command, variable, key) => {

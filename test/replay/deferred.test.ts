@@ -207,7 +207,7 @@ describe('the time that an alert waits for room', () => {
 
   async function explained(series: string, ...flags: readonly string[]) {
     const folder = await recorded(storm(), [4]);
-    const answer = await ask(explainCommand, `series=${series}`, '--data', folder, ...flags);
+    const answer = await ask(explainCommand, folder, `series=${series}`, ...flags);
     return { code: answer.code, text: answer.lines.join('\n') };
   }
 

@@ -72,7 +72,7 @@ describe('tocsin export', () => {
   });
 
   it.each([
-    ['explain', explainCommand, (out: string) => ['HighCpu', '--data', out]],
+    ['explain', explainCommand, (out: string) => [out, 'HighCpu']],
     ['noise', noiseCommand, (out: string) => [out]],
     ['config', configCommand, (out: string) => ['log', out]],
     ['snapshot', snapshotCommand, (out: string) => ['ls', out]],

@@ -20,7 +20,7 @@ async function explainedIn(folder: string, ...args: readonly string[]) {
   let exit = -1;
   const command = explainCommand({ stdout, stderr, finish: (code) => (exit = code) });
   command.exitOverride().configureOutput({ writeErr: () => undefined });
-  await command.parseAsync([...args, '--data', folder], { from: 'user' });
+  await command.parseAsync([folder, ...args], { from: 'user' });
   return { exit, lines: stdout.lines, text: stdout.text, talk: stderr.text };
 }
 

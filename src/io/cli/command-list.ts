@@ -1,6 +1,7 @@
 /** The subcommands of `tocsin`, for the program and for docs/cli.md. */
 
 import type { Command } from 'commander';
+import { withDataFlags, withListAliases } from './shared/aliases.ts';
 import type { Terminals } from './shared/command-io.ts';
 
 /**
@@ -11,7 +12,7 @@ export function commandList(
   io: Terminals & { readonly finish: (code: number) => void },
   exit: (code: number) => void,
 ): Readonly<Record<string, () => Promise<Command>>> {
-  return {
+  const loaders: Readonly<Record<string, () => Promise<Command>>> = {
     init: async () => (await import('./run/init.ts')).initCommand(io),
     demo: async () => (await import('./run/demo.ts')).demoCommand(io, io.finish),
     start: async () => (await import('./run/start.ts')).startCommand(exit),
@@ -39,4 +40,10 @@ export function commandList(
     chaos: async () => (await import('./chaos/chaos.ts')).chaosCommand(io),
     alertmanager: async () => (await import('./run/alertmanager.ts')).alertmanagerCommand(exit),
   };
+  return Object.fromEntries(
+    Object.entries(loaders).map(([name, load]) => [
+      name,
+      async () => withDataFlags(withListAliases(await load())),
+    ]),
+  );
 }

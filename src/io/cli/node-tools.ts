@@ -11,6 +11,7 @@ import { CommanderError, type Command } from 'commander';
 import type { ToolLine } from '../api/history.ts';
 import { EXIT, type ExitCode } from '../daemon/process/exit.ts';
 import { withAges } from './shared/ages.ts';
+import { withListAliases } from './shared/aliases.ts';
 import type { CommandIo, Terminals } from './shared/command-io.ts';
 import { withSubcommands } from './shared/subcommands.ts';
 
@@ -38,7 +39,7 @@ const TOOLS: ReadonlyMap<string, Tool> = new Map<string, Tool>([
     'explain',
     {
       load: async (io) => (await import('./history/explain.ts')).explainCommand(io),
-      onData: (args, directory) => ['--data', directory, ...args],
+      onData: (args, directory) => [directory, ...args],
       flags: [...RANGE, ...OUTPUT, '--receiver', '--why-not', '--full'],
     },
   ],
@@ -150,7 +151,7 @@ async function exitOf(
     exit = code;
   };
   try {
-    const command = await load({ ...terminals, finish });
+    const command = withListAliases(await load({ ...terminals, finish }));
     for (const each of withSubcommands(command)) {
       each.exitOverride().configureOutput({
         writeOut: (text) => void stdout.write(text),

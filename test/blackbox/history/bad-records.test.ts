@@ -52,10 +52,10 @@ const TOOLS: Readonly<Record<string, Tool>> = {
     args: (data) => [data, '--set', 'checks.HighCpu.for=5s'],
     hasRange: true,
   },
-  explain: { build: explainCommand, args: (data) => ['HighCpu', '--data', data], hasRange: true },
+  explain: { build: explainCommand, args: (data) => [data, 'HighCpu'], hasRange: true },
   'why-not': {
     build: explainCommand,
-    args: (data) => ['HighCpu', '--data', data, '--why-not', 'chat'],
+    args: (data) => [data, 'HighCpu', '--why-not', 'chat'],
     hasRange: true,
   },
   report: { build: reportCommand, args: (data) => [data, '-o', 'md'], hasRange: true },
@@ -355,7 +355,7 @@ describe('a range', PATIENCE, () => {
 it.each([
   ['replay', ['/nowhere', '--alert', '{']],
   ['replay', ['/nowhere', '--alert', '']],
-  ['explain', ['{', '--data', '/nowhere']],
+  ['explain', ['/nowhere', '{']],
   ['bisect', ['/nowhere', 'a', 'b', '--expect', '{']],
 ])('half a matcher for %s is refused with its place: %j', async (name, args) => {
   const { exit, stderr, stdout } = await run(TOOLS[name] ?? expect.unreachable(), args);

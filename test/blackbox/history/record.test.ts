@@ -112,7 +112,7 @@ describe('after an incident', { timeout: 120_000 }, () => {
       expect(real.includes('--set ') ? [1, 3] : without, `${real}: ${stderr}`).toContain(code);
     }
 
-    const hot = await tocsin('explain', 'series=servers.web-07.cpu', '--data', dataDir);
+    const hot = await tocsin('explain', dataDir, 'series=servers.web-07.cpu');
     expect(hot.stdout).toMatch(/web not reached: 503/);
     expect(hot.stdout).toMatch(/web notified: first notification .* = \d+\.\d+ for/);
     expect(hot.stdout).toMatch(/new configuration: goes to chat instead of web/);
@@ -121,13 +121,13 @@ describe('after an incident', { timeout: 120_000 }, () => {
     const [, sent = ''] = /#(\d+) +web notified/.exec(hot.stdout) ?? [];
     expect((await tocsin('message', dataDir, sent)).stdout).toContain('"summary": "CPU at 95 %"');
     expect(await tocsin('message', dataDir, '1.0')).toMatchObject({ code: 1, stdout: '' });
-    const held = ['explain', 'series=servers.web-08.cpu', '--data', dataDir, '--why-not', 'web'];
+    const held = ['explain', dataDir, 'series=servers.web-08.cpu', '--why-not', 'web'];
     expect((await tocsin(...held)).stdout).toMatch(
       /why not web: muted; .*silence \w{8} of ann \(deploy\)/,
     );
 
     for (const args of [
-      ['explain', 'HighCpu', '--data', dataDir],
+      ['explain', dataDir, 'HighCpu'],
       ['message', dataDir, notification],
       ['noise', dataDir],
       ['replay', dataDir],

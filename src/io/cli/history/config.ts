@@ -50,6 +50,7 @@ export function configCommand(io: CommandIo): Command {
     .addHelpText('after', HELP);
   command
     .command('log')
+    .alias('ls')
     .description('list the configurations, with what each changed')
     .argument('<data-dir>', DATA_DIR)
     .addOption(outputOption())

@@ -27,7 +27,6 @@ import { closingLines, exitOf } from './replay-summary.ts';
 const EXPLAIN_FORMATS = ['text', 'md', 'json'] as const;
 
 interface Flags extends RangeFlags {
-  readonly data?: string;
   readonly receiver?: string;
   readonly whyNot?: string;
   readonly full?: true;
@@ -37,13 +36,10 @@ interface Flags extends RangeFlags {
 export function explainCommand(io: CommandIo): Command {
   const command: Command = new Command('explain')
     .description('explain an alert: who was notified, when, and why others were not')
+    .argument('<data-dir>', 'the directory of a node; it is only read, also while the node runs')
     .argument(
       '<alert>',
       'its name, matchers such as alertname=HighCpu,host=~"web-.*", or a fingerprint',
-    )
-    .option(
-      '--data <data-dir>',
-      'the directory of a node; it is only read, also while the node runs',
     )
     .option('--receiver <name>', 'only what concerns this receiver')
     .option('--why-not <receiver>', 'say what kept this receiver from being notified')
@@ -53,14 +49,12 @@ export function explainCommand(io: CommandIo): Command {
     )
     .addHelpText('after', HELP);
   for (const option of rangeOptions()) command.addOption(option);
-  return command.action(async (text: string, flags: Flags) => {
+  return command.action(async (directory: string, text: string, flags: Flags) => {
     const query = parseAlertQuery(text);
     if (!query.ok) command.error(`error: ${sentenceOf(query)}`);
     const { range, remarks } = rangeOf(flags, command);
     await new Output(io.stderr).lines(remarks);
-    if (flags.data === undefined)
-      command.error('error: say where the record is: --data DATA-DIR or --url URL');
-    const where = { directory: flags.data, written: range };
+    const where = { directory, written: range };
     const args = { ...flags, text, query: query.value };
     io.finish(
       await inRange(where, io, (recording, at) => explainRecording(recording, at, args, io)),
@@ -75,8 +69,8 @@ Exit codes: 0 done; 1 no such alert fired, or the replay differs from a snapshot
 range is not known; 5 stored data is damaged.
 
 Examples:
-  tocsin explain HighCpu --data /var/lib/tocsin --from -2h
-  tocsin explain 'alertname=HighCpu,host="web-07"' --data /var/lib/tocsin --why-not db-pager`;
+  tocsin explain /var/lib/tocsin HighCpu --from -2h
+  tocsin explain /var/lib/tocsin 'alertname=HighCpu,host="web-07"' --why-not db-pager`;
 
 interface ExplainArgs extends Flags {
   readonly text: string;
