@@ -1,11 +1,7 @@
 /** The generated parts of docs/api.md, from the operations and the table of scopes. */
 
-import {
-  ALERTMANAGER_PAST,
-  OPERATIONS,
-  TOCSIN_API,
-  type Operation,
-} from '../../src/io/api/operations.ts';
+import { TOCSIN_API, type Operation } from '../../src/io/api/operation.ts';
+import { ALERTMANAGER_PAST, OPERATIONS } from '../../src/io/api/operations.ts';
 import { ROUTE_SCOPES } from '../../src/io/http/auth/auth-routes.ts';
 import { code, codes, filledPage, prose, table } from './markdown.ts';
 

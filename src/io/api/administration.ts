@@ -1,6 +1,16 @@
 /** Requests and answers of administration: readings, the configuration, members, and the audit. */
 
 import { z } from 'zod';
+import {
+  inHeader,
+  inPath,
+  inQuery,
+  json,
+  limitParameter,
+  required,
+  type Operation,
+} from './operation.ts';
+import { BACKUP_KEY_FILE, BACKUP_KEY_HEADER } from './backup-key.ts';
 import { actorSchema, optionalTime } from './words.ts';
 
 const readingSchema = z.object({
@@ -92,3 +102,87 @@ export const auditSchema = z.object({
 });
 
 export type AuditAnswer = z.infer<typeof auditSchema>;
+
+export const ADMINISTRATION_OPERATIONS: readonly Operation[] = [
+  {
+    method: 'POST',
+    path: '/observations',
+    scope: 'push',
+    summary: 'Commits readings before it answers: all of them, or none when one is malformed.',
+    body: { ...json(observationsSchema), 'text/plain': z.string().describe('Carbon lines.') },
+    answer: json(observedSchema),
+  },
+  {
+    method: 'GET',
+    path: '/config',
+    scope: 'read',
+    hasPast: true,
+    summary: 'The configuration that is applied, without its secrets.',
+    answer: json(configSchema),
+  },
+  {
+    method: 'GET',
+    path: '/configurations',
+    scope: 'read',
+    hasPast: true,
+    summary: 'The configurations that were applied, the newest first, and who applied them.',
+    answer: json(configurationsSchema),
+  },
+  {
+    method: 'DELETE',
+    path: '/members/{node}',
+    scope: 'admin',
+    summary: 'Removes a member for good.',
+    parameters: [inPath('node', 'A name, or a node id where two members have the name.')],
+    answer: json(doneSchema),
+  },
+  {
+    method: 'POST',
+    path: '/leader',
+    scope: 'admin',
+    summary: 'Transfers leadership.',
+    body: json(transferSchema),
+    answer: json(doneSchema),
+  },
+  {
+    method: 'GET',
+    path: '/backup',
+    scope: 'admin',
+    summary: 'The state of this node in one file, for clients on its own machine.',
+    parameters: [
+      required(
+        inHeader(
+          BACKUP_KEY_HEADER,
+          `The content of ${BACKUP_KEY_FILE} in the data directory of the node.`,
+        ),
+      ),
+    ],
+    answer: { 'application/octet-stream': null },
+  },
+  {
+    method: 'GET',
+    path: '/audit',
+    scope: 'admin',
+    hasPast: true,
+    summary: 'What people did, and who they were, the newest first.',
+    parameters: [
+      limitParameter('How many to list; 100 when left out.'),
+      inQuery('before', 'The id of an event: only earlier ones are listed.', z.int().min(1)),
+    ],
+    answer: json(auditSchema),
+  },
+  {
+    method: 'GET',
+    path: '/access',
+    scope: 'read',
+    summary: 'Who the client is here, and what it may do.',
+    answer: json(accessSchema),
+  },
+  {
+    method: 'GET',
+    path: '/openapi.json',
+    scope: 'read',
+    summary: 'This document.',
+    answer: json(z.object({ openapi: z.string() }).loose()),
+  },
+];

@@ -4,6 +4,7 @@
  */
 
 import { z } from 'zod';
+import { inQuery, json, type Operation } from './operation.ts';
 import { labels, time } from './words.ts';
 
 const names = z.array(z.object({ name: z.string() })).readonly();
@@ -95,3 +96,28 @@ export const clusterStatusSchema = z.object({
 });
 
 export type ClusterStatusAnswer = z.infer<typeof clusterStatusSchema>;
+
+/** The most fingerprints in one request: a URL of 4 kB. */
+export const ALERTS_ASKED_MAX = 200;
+
+/** The operation of Tocsin's own API that answers with alerts of API v2. */
+export const ALERT_OPERATIONS: readonly Operation[] = [
+  {
+    method: 'GET',
+    path: '/alerts',
+    scope: 'read',
+    hasPast: true,
+    summary:
+      'Some firing alerts, as API v2 lists them: by their fingerprints, or the most urgent that nothing withholds.',
+    parameters: [
+      inQuery('fingerprint', `Repeated for each alert, at most ${ALERTS_ASKED_MAX}.`),
+      inQuery(
+        'first',
+        `In place of fingerprints: how many of the most urgent, at most ${ALERTS_ASKED_MAX}.`,
+        z.int().min(1),
+      ),
+      inQuery('filter', 'A matcher; only the alerts that all of them match.'),
+    ],
+    answer: json(z.array(alertSchema)),
+  },
+];

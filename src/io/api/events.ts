@@ -1,6 +1,7 @@
 /** The events of the event stream: `GET /tocsin/v1/events`. */
 
 import { z } from 'zod';
+import { inHeader, inQuery, type Operation } from './operation.ts';
 
 const changedKeys = (what: string) =>
   z
@@ -64,3 +65,27 @@ export type Changed = z.infer<typeof changedSchema>;
 export type EventLine = z.infer<typeof eventLineSchema>;
 export type AppliedEvent = z.infer<typeof appliedEventSchema>;
 export type ReloadEvent = z.infer<typeof reloadEventSchema>;
+
+export const EVENT_OPERATIONS: readonly Operation[] = [
+  {
+    method: 'GET',
+    path: '/events',
+    scope: 'read',
+    summary:
+      'Server-sent events: `applied` with an AppliedEvent when something changed and every five ' +
+      'seconds, `reload` with a ReloadEvent where changes are missing. Their id is the log index.',
+    parameters: [
+      inQuery(
+        'after',
+        'The id of the last event that was seen, here or at another member.',
+        z.int().min(0),
+      ),
+      inHeader(
+        'Last-Event-ID',
+        'The same, as browsers send it when they connect again.',
+        z.int().min(0),
+      ),
+    ],
+    answer: { 'text/event-stream': null },
+  },
+];

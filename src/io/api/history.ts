@@ -4,6 +4,16 @@
  */
 
 import { z } from 'zod';
+import {
+  inQuery,
+  json,
+  limitParameter,
+  required,
+  TOCSIN_API,
+  type Operation,
+  type Parameter,
+} from './operation.ts';
+import { storiesSchema } from './stories.ts';
 
 /** One line of `GET /tocsin/v1/history/timeline`; the last one has `what: "end"`. */
 export const timelineLineSchema = z
@@ -40,3 +50,78 @@ export const toolLineSchema = z
   .describe('A piece of what the tool printed to stdout or stderr; at the end its exit code.');
 
 export type ToolLine = z.infer<typeof toolLineSchema>;
+
+const point = (name: string, description: string): Parameter =>
+  inQuery(name, `${description} An index, a time such as 2026-01-05T03:00:00Z, or -2h.`);
+
+const ALERT_QUERY = 'Its name, its fingerprint, or matchers on labels.';
+
+export const HISTORY_PATHS = {
+  readings: `${TOCSIN_API}/readings`,
+  timeline: `${TOCSIN_API}/history/timeline`,
+  explain: `${TOCSIN_API}/history/explain`,
+  output: `${TOCSIN_API}/history/output`,
+} as const;
+
+/** Operations that a worker thread answers from the log. */
+export const HISTORY_OPERATIONS: readonly Operation[] = [
+  {
+    method: 'GET',
+    path: '/readings',
+    scope: 'read',
+    summary: 'The readings of a series for a plot: least, greatest and last value of each step.',
+    parameters: [
+      required(inQuery('series', 'The name of the series.')),
+      point('from', 'Where the plot begins; three hours before its end when left out.'),
+      point('to', 'Where it ends; now when left out.'),
+      inQuery(
+        'step',
+        'A duration; at most 5,000 steps. When left out, whole minutes that give about 400.',
+      ),
+    ],
+    answer: json(readingsSchema),
+  },
+  {
+    method: 'GET',
+    path: '/history/timeline',
+    scope: 'read',
+    summary: 'What happened, as `tocsin replay` says it: a line of JSON for each event.',
+    parameters: [
+      point('from', 'The beginning; the whole log when left out.'),
+      point('to', 'The end; now when left out.'),
+      inQuery('alert', ALERT_QUERY),
+      inQuery('what', 'Only these kinds of events, such as firing,notify.'),
+      limitParameter('How many events to list; 1,000 when left out.'),
+    ],
+    answer: { 'application/x-ndjson': timelineLineSchema },
+  },
+  {
+    method: 'GET',
+    path: '/history/explain',
+    scope: 'read',
+    summary: 'The story of an alert out of the whole log, as `tocsin explain` tells it.',
+    parameters: [
+      required(inQuery('alert', ALERT_QUERY)),
+      point('from', 'The beginning; the whole log when left out.'),
+      point('to', 'The end; now when left out.'),
+      inQuery('why-not', 'A receiver: the answer says what kept it from being notified.'),
+    ],
+    answer: json(storiesSchema),
+  },
+  {
+    method: 'GET',
+    path: '/history/output',
+    scope: 'read',
+    summary: 'What a tool of the command line prints for the data of this node: `tocsin … --url`.',
+    parameters: [
+      required(
+        inQuery(
+          'arg',
+          'The arguments, one each: first `replay`, `explain`, `noise` or `config`.',
+          z.array(z.string()),
+        ),
+      ),
+    ],
+    answer: { 'application/x-ndjson': toolLineSchema },
+  },
+];

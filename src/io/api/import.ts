@@ -1,6 +1,7 @@
 /** `POST /tocsin/v1/import`: what another alerter has stored, so that nothing is notified again. */
 
 import { z } from 'zod';
+import { json, type Operation } from './operation.ts';
 
 const epochMs = z.int().min(0).max(281_474_976_710_655).describe('Epoch milliseconds.');
 const hashes = z
@@ -47,3 +48,14 @@ export const importedSchema = z.object({
 });
 
 export type ImportAnswer = z.infer<typeof importedSchema>;
+
+export const IMPORT_OPERATIONS: readonly Operation[] = [
+  {
+    method: 'POST',
+    path: '/import',
+    scope: 'admin',
+    summary: 'Takes over the silences and sent notifications of another alerter.',
+    body: json(importSchema),
+    answer: json(importedSchema),
+  },
+];

@@ -4,6 +4,7 @@
  */
 
 import { z } from 'zod';
+import { inPath, inQuery, json, limitParameter, required, type Operation } from './operation.ts';
 import { labels, optionalTime } from './words.ts';
 
 const fingerprints = z.array(z.string()).readonly();
@@ -212,3 +213,52 @@ export const explanationSchema = z.object({
 });
 
 export type ExplanationAnswer = z.infer<typeof explanationSchema>;
+
+export const NOTIFICATION_OPERATIONS: readonly Operation[] = [
+  {
+    method: 'GET',
+    path: '/notifications',
+    scope: 'read',
+    hasPast: true,
+    summary: 'Notifications and what became of them, the newest decision first.',
+    parameters: [
+      inQuery(
+        'status',
+        `Only those with one of these statuses: ${NOTIFICATION_STATUSES.join(', ')}.`,
+      ),
+      inQuery(
+        'integration',
+        'Only those for the integration with this key, such as team/webhook[0].',
+      ),
+      limitParameter('How many to list; 100 when left out.'),
+    ],
+    answer: json(z.array(notificationSchema)),
+  },
+  {
+    method: 'GET',
+    path: '/notifications/{id}/message',
+    scope: 'read',
+    hasPast: true,
+    summary: 'What the receiver of a notification gets to read.',
+    parameters: [inPath('id', 'The id of a notification, such as 1234.0.')],
+    answer: json(messageSchema),
+  },
+  {
+    method: 'GET',
+    path: '/integrations',
+    scope: 'read',
+    hasPast: true,
+    summary:
+      'How the deliveries to each integration went in the last 24 hours; those that fail first.',
+    answer: json(z.array(integrationSchema)),
+  },
+  {
+    method: 'GET',
+    path: '/explain',
+    scope: 'read',
+    hasPast: true,
+    summary: 'Why somebody was or was not notified of an alert.',
+    parameters: [required(inQuery('alert', 'A fingerprint, or matchers on labels.'))],
+    answer: json(explanationSchema),
+  },
+];

@@ -10,14 +10,8 @@ import { auditSchema, configSchema, observedSchema } from './administration.ts';
 import { appliedEventSchema, reloadEventSchema } from './events.ts';
 import { readingsSchema, timelineLineSchema, toolLineSchema } from './history.ts';
 import { explainedAlertSchema, explanationSchema, notificationSchema } from './notifications.ts';
-import {
-  AT,
-  OPERATIONS,
-  TOCSIN_API,
-  type Bodies,
-  type Operation,
-  type Parameter,
-} from './operations.ts';
+import { TOCSIN_API, type Bodies, type Operation, type Parameter } from './operation.ts';
+import { AT, OPERATIONS } from './operations.ts';
 import { memberSchema, membersSchema, nodeStatusSchema } from './status.ts';
 import { storiesSchema } from './stories.ts';
 import { actorSchema, problemSchema } from './words.ts';

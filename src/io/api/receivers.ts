@@ -1,6 +1,7 @@
 /** `POST /tocsin/v1/receivers/{name}/test`: sends a test message and reports whether it arrived. */
 
 import { z } from 'zod';
+import { inPath, json, type Operation } from './operation.ts';
 import { labels } from './words.ts';
 
 export const receiverTestSchema = z.object({
@@ -24,3 +25,15 @@ export const receiverTestedSchema = z.object({
 });
 
 export type ReceiverTestAnswer = z.infer<typeof receiverTestedSchema>;
+
+export const RECEIVER_OPERATIONS: readonly Operation[] = [
+  {
+    method: 'POST',
+    path: '/receivers/{name}/test',
+    scope: 'admin',
+    summary: 'Sends a marked test to the integrations of a receiver, from this node.',
+    parameters: [inPath('name', 'A receiver of the applied configuration.')],
+    body: json(receiverTestSchema),
+    answer: json(receiverTestedSchema),
+  },
+];

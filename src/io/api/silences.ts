@@ -4,6 +4,7 @@
  */
 
 import { z } from 'zod';
+import { inPath, inQuery, json, required, type Operation } from './operation.ts';
 import { matcherSchema, silenceSchema } from './alertmanager.ts';
 import { labels, optionalTime, time } from './words.ts';
 
@@ -83,3 +84,34 @@ export const silencePreviewSchema = z.object({
 });
 
 export type SilencePreview = z.infer<typeof silencePreviewSchema>;
+
+export const SILENCE_OPERATIONS: readonly Operation[] = [
+  {
+    method: 'GET',
+    path: '/silences',
+    scope: 'read',
+    hasPast: true,
+    summary: 'Silences with what they match now and what they have withheld so far.',
+    answer: json(z.array(listedSilenceSchema)),
+  },
+  {
+    method: 'GET',
+    path: '/silences/preview',
+    scope: 'read',
+    hasPast: true,
+    summary: 'Which firing alerts a silence with these matchers would withhold.',
+    parameters: [
+      required(inQuery('filter', 'A matcher, or several in braces; may be given more than once.')),
+    ],
+    answer: json(silencePreviewSchema),
+  },
+  {
+    method: 'GET',
+    path: '/silences/{id}',
+    scope: 'read',
+    hasPast: true,
+    summary: 'One silence, with the alerts that it matches and the last ones that it withheld.',
+    parameters: [inPath('id', 'The id of a silence.')],
+    answer: json(silenceDetailsSchema),
+  },
+];

@@ -1,6 +1,7 @@
 /** Answers about a node and its cluster: `GET /tocsin/v1/status` and `GET /tocsin/v1/members`. */
 
 import { z } from 'zod';
+import { json, type Operation } from './operation.ts';
 import { optionalTime } from './words.ts';
 
 const roleSchema = z.enum(['follower', 'candidate', 'leader', 'learner']);
@@ -140,3 +141,20 @@ export const nodeStatusSchema = z.object({
 });
 
 export type NodeStatusAnswer = z.infer<typeof nodeStatusSchema>;
+
+export const STATUS_OPERATIONS: readonly Operation[] = [
+  {
+    method: 'GET',
+    path: '/status',
+    scope: 'read',
+    summary: 'How this node and its cluster are.',
+    answer: json(nodeStatusSchema),
+  },
+  {
+    method: 'GET',
+    path: '/members',
+    scope: 'read',
+    summary: 'Who belongs to the cluster.',
+    answer: json(membersSchema),
+  },
+];

@@ -6,7 +6,7 @@
 
 import { setPriority } from 'node:os';
 import { parentPort, workerData } from 'node:worker_threads';
-import { HISTORY_PATHS } from '../api/operations.ts';
+import { HISTORY_PATHS } from '../api/history.ts';
 import { pastRoutesOf } from '../daemon/history/past-routes-of.ts';
 import { Past, refused, type Asked } from '../daemon/history/past.ts';
 import { Questions } from '../daemon/history/questions.ts';

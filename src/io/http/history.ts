@@ -8,7 +8,8 @@
 
 import type { Context, Hono, MiddlewareHandler } from 'hono';
 import { rowAt } from '../../projections/store/pages.ts';
-import { ALERTMANAGER_PAST, OPERATIONS, TOCSIN_API } from '../api/operations.ts';
+import { TOCSIN_API } from '../api/operation.ts';
+import { ALERTMANAGER_PAST, OPERATIONS } from '../api/operations.ts';
 import { problem } from './body/answers.ts';
 import type { HttpEnv } from './env.ts';
 import type { History } from './history-port.ts';

@@ -5,7 +5,7 @@
 
 import { Hono } from 'hono';
 import { actorOf } from '../../commands/actor.ts';
-import { TOCSIN_API } from '../api/operations.ts';
+import { TOCSIN_API } from '../api/operation.ts';
 import { alertmanagerRoutes } from './alertmanager/routes.ts';
 import { problem } from './body/answers.ts';
 import type { HttpEnv } from './env.ts';

@@ -8,7 +8,7 @@
  */
 
 import { Hono } from 'hono';
-import { TOCSIN_API } from '../api/operations.ts';
+import { TOCSIN_API } from '../api/operation.ts';
 import { alertmanagerRoutes, removedRoutes } from './alertmanager/routes.ts';
 import { problem } from './body/answers.ts';
 import { Access } from './auth/auth.ts';

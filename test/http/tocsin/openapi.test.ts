@@ -9,12 +9,9 @@ import {
   silenceIdSchema,
   silenceSchema,
 } from '../../../src/io/api/alertmanager.ts';
-import {
-  HISTORY_PATHS,
-  OPERATIONS,
-  TOCSIN_API,
-  type Operation,
-} from '../../../src/io/api/operations.ts';
+import { HISTORY_PATHS } from '../../../src/io/api/history.ts';
+import { TOCSIN_API, type Operation } from '../../../src/io/api/operation.ts';
+import { OPERATIONS } from '../../../src/io/api/operations.ts';
 import { check, config, receiver } from '../../support/scenario-config.ts';
 import { NOON, openDesk, type Answer, type Desk } from '../harness.ts';
 

@@ -3,8 +3,7 @@
 import type { Readable } from 'node:stream';
 import { InvalidArgumentError } from 'commander';
 import { Agent, request } from 'undici';
-import { toolLineSchema } from '../../api/history.ts';
-import { HISTORY_PATHS } from '../../api/operations.ts';
+import { HISTORY_PATHS, toolLineSchema } from '../../api/history.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import type { Terminals } from '../shared/command-io.ts';
 import { errorText, parseUrl, parseWebClient } from '../shared/client.ts';

@@ -7,8 +7,7 @@
  * query are not shown.
  */
 
-import type { ReadingsAnswer } from '../../api/history.ts';
-import { HISTORY_PATHS } from '../../api/operations.ts';
+import { HISTORY_PATHS, type ReadingsAnswer } from '../../api/history.ts';
 import { MINUTE_MS, parseDuration } from '../../lib/time/durations.ts';
 import { AlertFilter, parseAlertQuery } from '../../replay/timeline/alert-filter.ts';
 import { parseEventKinds } from '../../replay/timeline/event-filter.ts';

@@ -2,7 +2,8 @@
  * The scope of each route. A route that is missing here needs `admin`, and fails a test.
  */
 
-import { OPERATIONS, routerPath, TOCSIN_API } from '../../api/operations.ts';
+import { TOCSIN_API } from '../../api/operation.ts';
+import { OPERATIONS, routerPath } from '../../api/operations.ts';
 import type { Scope } from './web-settings.ts';
 
 /**

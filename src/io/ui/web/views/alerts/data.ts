@@ -57,7 +57,7 @@ const FIRST = 30;
 
 /** A shorter list is read completely, which is as fast and always correct. */
 const PATCHED_FROM = 500;
-/** ALERTS_ASKED_MAX of src/io/api/operations.ts. */
+/** ALERTS_ASKED_MAX of src/io/api/alertmanager.ts. */
 const PATCHED_MAX = 200;
 
 /** Reads only the changed alerts, unless another change may affect all of them. */
