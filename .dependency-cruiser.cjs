@@ -11,7 +11,7 @@ const adapters = 'config|disk|discovery|http|metrics|monitors|net|notify|snapsho
 const ports = '(ports|lib)/';
 
 /** Libraries over the ports and the read-only openers, for the adapters that answer people. */
-const libraries = 'api|replay';
+const libraries = 'api|queries|replay';
 const libraryUsers = 'http|ui';
 
 /** The pure template engine: whoever renders texts for people may import it. */
@@ -108,6 +108,12 @@ module.exports = {
           `^src/io/(replay/|api/|template/|config/matcher-text\\.ts$|${ports}` +
           '|disk/(compressor|digest|real-disk)\\.ts$|snapshots/(read-only|root)\\.ts$)',
       },
+    },
+    {
+      name: 'queries-read-a-state',
+      comment: 'src/io/queries turns a state into an answer of the API; it knows no adapter.',
+      from: { path: '^src/io/queries/' },
+      to: { path: '^src/io/', pathNot: `^src/io/((${libraries})/|${templates}|${ports})` },
     },
     {
       name: 'exports-write-stores',

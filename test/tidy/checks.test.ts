@@ -122,6 +122,7 @@ describe('arrows: who may import whom', () => {
       ['replay-reads-recordings', 'src/io/replay', '../snapshots/store.ts'],
       ['schemas-know-no-adapter', 'src/io/schema', '../config/b.ts'],
       ['one-http-client', 'src/io/notify', '../config/b.ts'],
+      ['queries-read-a-state', 'src/io/queries', '../http/b.ts'],
       ['api-is-schemas', 'src/io/api', '../http/b.ts'],
       ['node-knows-ports', 'src/io/node', '../disk/b.ts'],
       ['sim-brings-its-own-world', 'src/io/sim', '../disk/b.ts'],

@@ -147,8 +147,6 @@ export const HTTP_LIMITS = {
   eventBytesWaiting: 256 * 1024,
   /** The interval of heartbeats in a stream without events; each has the applied index. */
   heartbeatMs: 5_000,
-  /** Alerts that one explanation covers; the answer says when there were more. */
-  explainedAlerts: 100,
   /** Alerts that the answer about one silence, or the preview of one, names. */
   silencedAlertsListed: 100,
   /** Notifications in one answer. */

@@ -6,7 +6,7 @@
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { cellText } from '../shared/render-table.ts';
 import { abridged } from '../shared/render-width.ts';
-import { timeText } from '../../lib/time/time-text.ts';
+import { timeOrNull, timeText } from '../../lib/time/time-text.ts';
 import type { Difference, Origin, RowDifference } from '../../replay/recording/proof.ts';
 import type { Summary } from './replay-print.ts';
 import type { Replay } from '../../replay/recording/run.ts';
@@ -34,10 +34,6 @@ export function summaryOf(run: Replay, tookMs: number): Summary {
     unreadable,
     tail,
   };
-}
-
-function timeOrNull(at: number): string | null {
-  return at === 0 ? null : timeText(at);
 }
 
 /** The reliability of a replay, the worst first; `ok` when all of the range is known. */

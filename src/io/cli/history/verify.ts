@@ -9,7 +9,7 @@
 import { Command } from 'commander';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { openRecording } from '../../replay/recording/recording.ts';
-import { timeText } from '../../lib/time/time-text.ts';
+import { timeOrNull, timeText } from '../../lib/time/time-text.ts';
 import {
   differingRoots,
   verify,
@@ -116,10 +116,6 @@ function jsonText(verification: Verification, exit: ExitCode, format: Format): s
     snapshots: snapshots.map(({ at, ...each }) => ({ ...each, at: timeOrNull(at) })),
   };
   return JSON.stringify(document, null, format === 'json' ? 2 : undefined);
-}
-
-function timeOrNull(at: number): string | null {
-  return at === 0 ? null : timeText(at);
 }
 
 const HASH_CHARACTERS = 16;

@@ -9,7 +9,7 @@ import { problem } from '../body/answers.ts';
 import { HTTP_LIMITS } from '../limits.ts';
 import type { HttpEnv } from '../env.ts';
 import type { HttpModules } from '../modules.ts';
-import { timeOrNull } from './times.ts';
+import { timeOrNull } from '../../lib/time/time-text.ts';
 
 const LIMIT_DEFAULT = 100;
 

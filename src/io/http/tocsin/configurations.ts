@@ -3,7 +3,7 @@
 import { auditEvents } from '../../../projections/cluster/audit.ts';
 import type { State } from '../../../projections/state.ts';
 import type { ConfigurationsAnswer } from '../../api/administration.ts';
-import { timeOrNull } from './times.ts';
+import { timeOrNull } from '../../lib/time/time-text.ts';
 
 /** The newest first. */
 export function configurations(state: State): ConfigurationsAnswer {

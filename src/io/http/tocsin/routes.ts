@@ -46,24 +46,24 @@ import { openApiDocument } from '../../api/openapi.ts';
 import { ALERTS_ASKED_MAX } from '../../api/alertmanager.ts';
 import { OPERATIONS, routerPath } from '../../api/operations.ts';
 import type { NodeStatusAnswer } from '../../api/status.ts';
-import { activeCounts } from './active-counts.ts';
+import { activeCounts } from '../../queries/active-counts.ts';
 import { getAudit } from './audit.ts';
 import { configurations } from './configurations.ts';
 import { diskOf } from './disk.ts';
 import { backupRoute } from './backup.ts';
 import type { EventStreams } from './events.ts';
 import { postImport } from './import.ts';
-import type { AlertSelector } from './alert-selector.ts';
-import { explain } from './explain.ts';
-import { integrationRows } from './integration-rows.ts';
-import { notificationsSince } from './memory.ts';
+import type { AlertSelector } from '../../queries/alert-selector.ts';
+import { explain } from '../../queries/explain.ts';
+import { integrationRows } from '../../queries/integration-rows.ts';
+import { notificationsSince } from '../../queries/retained-history.ts';
 import { removeMember, transferLeadership } from './members.ts';
-import { isStatus, notificationRows, STATUS_WORDS } from './notification-rows.ts';
+import { isStatus, notificationRows, STATUS_WORDS } from '../../queries/notification-rows.ts';
 import { observeCommands, Readings } from './observations.ts';
 import { ReceiverTests } from './receivers.ts';
 import { silenceRoutes } from './silences.ts';
 import { SCOPES } from '../auth/web-settings.ts';
-import { timeOrNull } from './times.ts';
+import { timeOrNull } from '../../lib/time/time-text.ts';
 
 export function tocsinRoutes(
   options: Pick<HttpOptions, 'classicNames' | 'dataDirectory' | 'prefix' | 'version'>,

@@ -31,7 +31,7 @@ import type { HttpEnv } from '../env.ts';
 import { HTTP_LIMITS } from '../limits.ts';
 import { readingTime, type HttpModules } from '../modules.ts';
 import { expressionTurn } from '../server/work-middleware.ts';
-import { timeOrNull } from './times.ts';
+import { timeOrNull } from '../../lib/time/time-text.ts';
 
 export function silenceRoutes(app: Hono<HttpEnv>, modules: HttpModules): void {
   const { node } = modules;

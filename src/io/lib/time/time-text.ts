@@ -8,6 +8,11 @@ export function timeText(epochMs: number): string {
   return epochMs === 0 ? '-' : new Date(epochMs).toISOString();
 }
 
+/** As {@link timeText} for JSON: null for 0. */
+export function timeOrNull(epochMs: number): string | null {
+  return epochMs === 0 ? null : timeText(epochMs);
+}
+
 /** As {@link timeText}, as the clocks of a zone show it, with the offset; null is UTC. */
 export function timeTextIn(epochMs: number, zone: string | null): string {
   if (zone === null || epochMs === 0) return timeText(epochMs);

@@ -3,16 +3,16 @@
  * log. Answers from the state say so, because an empty list would deny alerts that may have fired.
  */
 
-import { RESOLVED_KEEP_MS } from '../../../projections/alerts/alerts.ts';
+import { RESOLVED_KEEP_MS } from '../../projections/alerts/alerts.ts';
 import {
   FINAL_KEEP_MS,
   notificationsKnownSince,
-} from '../../../projections/notifications/notifications.ts';
-import type { State } from '../../../projections/state.ts';
+} from '../../projections/notifications/notifications.ts';
+import type { State } from '../../projections/state.ts';
 import { selectorText, type AlertSelector } from './alert-selector.ts';
-import { timeOrNull } from './times.ts';
+import { timeOrNull } from '../lib/time/time-text.ts';
 
-export interface Memory {
+export interface RetainedHistory {
   /** Every alert that ended at or after this time is known, and no other one that has ended. */
   readonly alertsSince: string | null;
   /** The same of notifications that were delivered, rejected or replaced. */
@@ -28,11 +28,11 @@ export function notificationsSince(state: State, now: number): string | null {
   return timeOrNull(notificationsKnownSince(state, now));
 }
 
-export function memoryOf(
+export function retainedHistory(
   state: State,
   selector: AlertSelector,
   { now, isFound, dataDirectory }: { now: number; isFound: boolean; dataDirectory: string },
-): Memory {
+): RetainedHistory {
   const alerts = timeOrNull(now - RESOLVED_KEEP_MS);
   const ofAlerts = isFound
     ? `If it fired before and that ended before ${alerts}, it is not shown.`

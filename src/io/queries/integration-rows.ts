@@ -1,11 +1,11 @@
 /** The deliveries of each integration, from the notifications that the state still has. */
 
-import { deliveriesInSteps } from '../../../projections/notifications/deliveries.ts';
-import type { Notification, State } from '../../../projections/state.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
-import { entries } from '../../../projections/store/table.ts';
-import type { IntegrationAnswer } from '../../api/notifications.ts';
-import { timeOrNull } from './times.ts';
+import { deliveriesInSteps } from '../../projections/notifications/deliveries.ts';
+import type { Notification, State } from '../../projections/state.ts';
+import type { Steps } from '../../projections/store/steps.ts';
+import { entries } from '../../projections/store/table.ts';
+import type { IntegrationAnswer } from '../api/notifications.ts';
+import { timeOrNull } from '../lib/time/time-text.ts';
 
 /** Each integration of the applied configuration, those that fail first. */
 export function* integrationRows(state: State): Generator<IntegrationAnswer | void> {

@@ -6,72 +6,73 @@
  * `tocsin replay` finds it. Removed data is reported as unknown, never denied.
  */
 
-import { integrationKey, type Condition } from '../../../commands/config.ts';
-import { causesByField } from '../../../commands/causes.ts';
-import { matchesAll } from '../../../projections/match/matching.ts';
-import { repeatsAt } from '../../../projections/decide.ts';
+import { integrationKey, type Condition } from '../../commands/config.ts';
+import { causesByField } from '../../commands/causes.ts';
+import { matchesAll } from '../../projections/match/matching.ts';
+import { repeatsAt } from '../../projections/decide.ts';
 import {
   configOf,
   integrationsOf,
   routeOfGroup,
   routingOf,
-} from '../../../projections/match/routing.ts';
-import { fingerprint as fingerprintOf, labelsFrom, type Labels } from '../../../commands/labels.ts';
-import type { Alert, Group, Notification, State } from '../../../projections/state.ts';
-import { firstOf, type First, type Steps } from '../../../projections/store/steps.ts';
-import { Suppressions } from '../../../projections/suppressors/suppressions.ts';
-import type { StateAtTime } from '../../../projections/suppressors/suppressor.ts';
-import { entries, get } from '../../../projections/store/table.ts';
-import { valueOf } from '../../../projections/series/values.ts';
+} from '../../projections/match/routing.ts';
+import { fingerprint as fingerprintOf, labelsFrom, type Labels } from '../../commands/labels.ts';
+import type { Alert, Group, Notification, State } from '../../projections/state.ts';
+import { firstOf, type First, type Steps } from '../../projections/store/steps.ts';
+import { Suppressions } from '../../projections/suppressors/suppressions.ts';
+import type { StateAtTime } from '../../projections/suppressors/suppressor.ts';
+import { entries, get } from '../../projections/store/table.ts';
+import { valueOf } from '../../projections/series/values.ts';
 import {
   alertView,
   isFiring,
   labelsObject,
   pendingAlerts,
   type PendingView,
-} from '../../../projections/views.ts';
-import { waitingText } from '../../replay/story/waiting.ts';
-import { alertTexts } from '../../template/alert-texts.ts';
+} from '../../projections/views.ts';
+import { waitingText } from '../replay/story/waiting.ts';
+import { alertTexts } from '../template/alert-texts.ts';
 import type {
   ExplainedAlert,
   ExplainedGroup,
   ExplanationAnswer,
   PendingAlert,
-} from '../../api/notifications.ts';
-import { HTTP_LIMITS } from '../limits.ts';
+} from '../api/notifications.ts';
 import type { AlertSelector } from './alert-selector.ts';
-import { memoryOf } from './memory.ts';
+import { retainedHistory } from './retained-history.ts';
 import { byDecision, notificationJson } from './notification-rows.ts';
-import { timeOrNull } from './times.ts';
+import { timeOrNull } from '../lib/time/time-text.ts';
+
+/** Alerts that one explanation covers; the answer says when there were more. */
+const EXPLAINED_ALERTS_MAX = 100;
 
 export type Explanation = Omit<ExplanationAnswer, 'index' | 'term' | 'now'>;
 
 /** Explains in steps, because all alerts and notifications may be selected. */
 export function* explain(
-  moment: StateAtTime,
+  stateAt: StateAtTime,
   selector: AlertSelector,
   dataDirectory: string,
 ): Steps<Explanation> {
-  const { state, now } = moment;
-  const countMax = HTTP_LIMITS.explainedAlerts;
+  const { state, now } = stateAt;
   const found = yield* selectedAlerts(state, selector);
   const notifications = yield* notificationsOf(
     state,
     new Set(found.items.map(([fingerprint]) => fingerprint)),
   );
   const pending = yield* selectedPending(state, selector);
-  const suppressions = yield* Suppressions.at(moment);
+  const suppressions = yield* Suppressions.at(stateAt);
   const alerts: ExplainedAlert[] = [];
   for (const [fingerprint, alert] of found.items) {
     yield* suppressions.lookInto(alert.labels);
     const own = notifications.get(fingerprint) ?? [];
-    alerts.push(alertJson(moment, fingerprint, alert, suppressions, own));
+    alerts.push(alertJson(stateAt, fingerprint, alert, suppressions, own));
   }
   return {
     alerts,
     pending: pending.items.map(pendingJson),
-    truncated: Math.max(found.count, pending.count) > countMax,
-    memory: memoryOf(state, selector, {
+    truncated: Math.max(found.count, pending.count) > EXPLAINED_ALERTS_MAX,
+    memory: retainedHistory(state, selector, {
       now,
       isFound: found.count + pending.count > 0,
       dataDirectory,
@@ -93,7 +94,7 @@ function* selectedAlerts(state: State, selector: AlertSelector): Steps<First<Ale
     yield;
     if (matchesAll(matchers, entry[1].labels)) matching.push(entry);
   }
-  return yield* firstOf(matching, HTTP_LIMITS.explainedAlerts, ([a], [b]) => (a < b ? -1 : 1));
+  return yield* firstOf(matching, EXPLAINED_ALERTS_MAX, ([a], [b]) => (a < b ? -1 : 1));
 }
 
 function* selectedPending(state: State, selector: AlertSelector): Steps<First<PendingView>> {
@@ -111,7 +112,7 @@ function* selectedPending(state: State, selector: AlertSelector): Steps<First<Pe
     yield;
     if (!isSelected(labelsFrom(Object.entries(view.labels)))) continue;
     count++;
-    if (items.length < HTTP_LIMITS.explainedAlerts) items.push(view);
+    if (items.length < EXPLAINED_ALERTS_MAX) items.push(view);
   }
   return { items, count };
 }

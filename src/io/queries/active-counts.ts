@@ -1,11 +1,11 @@
 /** Counts what is in force: the tables also keep resolved alerts and expired silences for a while. */
 
-import { silenceStatus } from '../../../projections/suppressors/silences.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
-import type { StateAtTime } from '../../../projections/suppressors/suppressor.ts';
-import { entries } from '../../../projections/store/table.ts';
-import { isFiring } from '../../../projections/views.ts';
-import type { NodeStatusAnswer } from '../../api/status.ts';
+import { silenceStatus } from '../../projections/suppressors/silences.ts';
+import type { Steps } from '../../projections/store/steps.ts';
+import type { StateAtTime } from '../../projections/suppressors/suppressor.ts';
+import { entries } from '../../projections/store/table.ts';
+import { isFiring } from '../../projections/views.ts';
+import type { NodeStatusAnswer } from '../api/status.ts';
 
 export function* activeCounts({ now, state }: StateAtTime): Steps<NodeStatusAnswer['active']> {
   const active = { alerts: 0, silences: 0 };

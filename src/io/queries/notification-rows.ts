@@ -2,12 +2,12 @@
  * Notifications as Tocsin's own API shows them: receiver, reason and result.
  */
 
-import type { Notification, NotificationStatus, State } from '../../../projections/state.ts';
-import { sorted, type Steps } from '../../../projections/store/steps.ts';
-import { entries } from '../../../projections/store/table.ts';
-import { labelsObject } from '../../../projections/views.ts';
-import { NOTIFICATION_STATUSES, type NotificationAnswer } from '../../api/notifications.ts';
-import { timeOrNull } from './times.ts';
+import type { Notification, NotificationStatus, State } from '../../projections/state.ts';
+import { sorted, type Steps } from '../../projections/store/steps.ts';
+import { entries } from '../../projections/store/table.ts';
+import { labelsObject } from '../../projections/views.ts';
+import { NOTIFICATION_STATUSES, type NotificationAnswer } from '../api/notifications.ts';
+import { timeOrNull } from '../lib/time/time-text.ts';
 
 export function isStatus(text: string): text is NotificationStatus {
   return NOTIFICATION_STATUSES.some((status) => status === text);
@@ -66,15 +66,15 @@ export function notificationJson(id: string, row: Notification): NotificationAns
   };
 }
 
-/** Orders ids `<log index>.<place>`, the oldest decision first. */
+/** Orders ids `<log index>.<position>`, the oldest decision first. */
 export function byDecision(a: string, b: string): number {
-  return indexOf(a) - indexOf(b) || placeOf(a) - placeOf(b);
+  return indexOf(a) - indexOf(b) || positionOf(a) - positionOf(b);
 }
 
 function indexOf(id: string): number {
   return Number(id.split('.')[0]);
 }
 
-function placeOf(id: string): number {
+function positionOf(id: string): number {
   return Number(id.split('.')[1]);
 }
