@@ -1,6 +1,6 @@
 /**
  * Transitions: one record for each change that a reducer made, with its ids, its actor and its
- * reason. Time lines, streams, metrics and logs read them, and derive nothing from commands or
+ * reason. Timelines, streams, metrics and logs read them, and derive nothing from commands or
  * states.
  *
  * Promise: a transition is never an input of the fold, and a command without effect causes only an
@@ -92,7 +92,7 @@ interface BreachEnded {
   readonly series: string;
 }
 
-/** A breach has lasted, and its alert fires only when there is room. */
+/** A breach has lasted, and its alert fires only when the state has capacity for it. */
 interface AlertDeferred {
   readonly kind: 'deferred';
   readonly check: Check;
@@ -100,7 +100,7 @@ interface AlertDeferred {
   readonly limit: AlertLimit;
 }
 
-/** What leaves no room for an alert. */
+/** The limit that defers an alert. */
 export type AlertLimit = 'max_alerts' | 'memory';
 
 interface AlertFired {

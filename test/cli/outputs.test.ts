@@ -3,11 +3,11 @@
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { replaySchema } from '../../src/io/api/timeline.ts';
+import { replaySchema } from '../../src/io/cli/history/replay-documents.ts';
 import { replayCommand } from '../../src/io/cli/history/replay.ts';
 import { csvLine, fitted, markdownLine, wrapped } from '../../src/io/cli/shared/render-cells.ts';
 import { tableLines, terminalLines } from '../../src/io/cli/shared/render-table.ts';
-import { EVENT_KINDS } from '../../src/io/replay/timeline/time-line.ts';
+import { EVENT_KINDS } from '../../src/io/replay/timeline/timeline-event.ts';
 import { Desk } from '../support/scenario.ts';
 import { check, config, interval, receiver, route } from '../support/scenario-config.ts';
 import { Captured, record, temporaryFolder } from './recording.ts';

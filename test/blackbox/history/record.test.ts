@@ -8,7 +8,7 @@ import path from 'node:path';
 import type { Command } from 'commander';
 import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
-import { DOCUMENTS } from '../../../src/io/api/documents.ts';
+import { DOCUMENTS } from '../../../src/io/cli/shared/documents.ts';
 import { checkCommand } from '../../../src/io/cli/check/check.ts';
 import type { CommandIo } from '../../../src/io/cli/shared/command-io.ts';
 import { configCommand } from '../../../src/io/cli/history/config.ts';

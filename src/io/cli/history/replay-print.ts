@@ -1,5 +1,5 @@
 /**
- * The time line as text: a table that is printed while it grows, cells for other programs, JSON lines, or one JSON
+ * The timeline as text: a table that is printed while it grows, cells for other programs, JSON lines, or one JSON
  * document.
  *
  * Promise: the first lines do not wait for the last, and memory does not grow with the log.
@@ -8,8 +8,12 @@
 import { eventJson } from '../../replay/timeline/event-json.ts';
 import { Repeats, type Repeated } from '../../replay/timeline/repeats.ts';
 import { timeTextIn } from '../../lib/time/time-text.ts';
-import type { TimelineEvent } from '../../replay/timeline/timeline-event.ts';
-import { detailText, whoText } from '../../replay/timeline/timeline-event-text.ts';
+import {
+  detailText,
+  whoText,
+  type EventKind,
+  type TimelineEvent,
+} from '../../replay/timeline/timeline-event.ts';
 import { csvHead, csvLine, fitted, markdownHead, markdownLine } from '../shared/render-cells.ts';
 import { cellText, type Format } from '../shared/render-table.ts';
 import { padded, widthOf } from '../shared/render-width.ts';
@@ -30,33 +34,33 @@ export interface PrintOptions {
 
 /** The lines of a replay in a format; `summary` is called after the last event. */
 export async function* linesOf(
-  moments: AsyncIterable<TimelineEvent>,
+  events: AsyncIterable<TimelineEvent>,
   summary: () => Summary,
   options: PrintOptions,
 ): AsyncGenerator<string> {
   switch (options.format) {
     case 'table':
-      yield* tableLines(repeatsIn(moments), options);
+      yield* tableLines(repeatsIn(events), options);
       return;
     case 'wide':
-      yield* tableLines(each(moments), { ...options, width: undefined });
+      yield* tableLines(each(events), { ...options, width: undefined });
       return;
     case 'csv':
       yield csvHead([...TITLES, DETAIL]);
-      for await (const row of each(moments)) yield csvLine(cellsOf(row, options));
+      for await (const row of each(events)) yield csvLine(cellsOf(row, options));
       return;
     case 'md':
       yield* markdownHead([...TITLES, DETAIL]);
-      for await (const row of repeatsIn(moments)) yield markdownLine(cellsOf(row, options));
+      for await (const row of repeatsIn(events)) yield markdownLine(cellsOf(row, options));
       return;
     case 'jsonl':
-      for await (const moment of moments) yield JSON.stringify(eventJson(moment));
+      for await (const event of events) yield JSON.stringify(eventJson(event));
       yield JSON.stringify({ what: 'summary', schema: SCHEMA, ...summary() });
       return;
     case 'json': {
       let before = `{"schema":"${SCHEMA}","moments":[`;
-      for await (const moment of moments) {
-        yield before + JSON.stringify(eventJson(moment));
+      for await (const event of events) {
+        yield before + JSON.stringify(eventJson(event));
         before = ',';
       }
       yield `${before === ',' ? '' : before}],"summary":${JSON.stringify(summary())}}`;
@@ -69,21 +73,21 @@ const SCHEMA = 'tocsin.replay/1';
 const TITLES = ['INDEX', 'TIME', 'WHAT', 'WHO/ALERT'] as const;
 const DETAIL = 'DETAIL';
 
-async function* repeatsIn(moments: AsyncIterable<TimelineEvent>): AsyncGenerator<Repeated> {
+async function* repeatsIn(events: AsyncIterable<TimelineEvent>): AsyncGenerator<Repeated> {
   const repeats = new Repeats();
-  for await (const moment of moments) yield* repeats.take(moment);
+  for await (const event of events) yield* repeats.take(event);
   yield* repeats.end();
 }
 
-async function* each(moments: AsyncIterable<TimelineEvent>): AsyncGenerator<Repeated> {
-  for await (const event of moments) yield { event, times: 1, since: event.at };
+async function* each(events: AsyncIterable<TimelineEvent>): AsyncGenerator<Repeated> {
+  for await (const event of events) yield { event, times: 1, since: event.at };
 }
 
 /** Widths are those of the rows printed first; a wider cell later only shifts its own line. */
 const MEASURED_ROWS = 200;
 
 interface Row {
-  readonly what: TimelineEvent['what'];
+  readonly what: EventKind;
   readonly cells: readonly string[];
 }
 
@@ -94,7 +98,7 @@ async function* tableLines(
   let waiting: Row[] | null = [];
   let widths: readonly number[] = TITLES.map((title) => title.length);
   for await (const each of repeated) {
-    // Names are those of this moment, so the cells are made before the next one is read.
+    // Names are those of this event, so the cells are made before the next one is read.
     const row = { what: each.event.what, cells: cellsOf(each, options).map(cellText) };
     if (waiting === null) {
       yield rowLine(row, widths, options);
@@ -155,7 +159,7 @@ function isNarrow(widths: readonly number[], width: number | undefined): boolean
 /**
  * Emphasizes important rows: notifications in bold, firing alerts in red, resolved ones in green.
  */
-const COLORS: Partial<Readonly<Record<TimelineEvent['what'], string>>> = {
+const COLORS: Partial<Readonly<Record<EventKind, string>>> = {
   firing: '31',
   resolved: '32',
   notify: '1',

@@ -4,7 +4,7 @@
  */
 
 import { Option } from 'commander';
-import type { ListName, ListRow } from '../../api/documents.ts';
+import type { ListName, ListRow } from './documents.ts';
 import {
   csvHead,
   csvLine,

@@ -1,6 +1,6 @@
 /** Prints one row for each snapshot of a store, in the format that the command line names. */
 
-import type { ListName, ListRow } from '../../api/documents.ts';
+import type { ListName, ListRow } from '../shared/documents.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { listLines, type Column, type Format } from '../shared/render-table.ts';
 import { inSession, type Session, type SnapshotIo } from './snapshot-session.ts';

@@ -5,7 +5,7 @@
 
 import { Command, Option } from 'commander';
 import type { Config } from '../../../commands/config.ts';
-import type { ListRow } from '../../api/documents.ts';
+import type { ListRow } from '../shared/documents.ts';
 import { durationText } from '../../lib/time/durations.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import type { Recording } from '../../replay/recording/recording.ts';

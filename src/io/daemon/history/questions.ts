@@ -20,7 +20,7 @@ import { identityOf } from '../../replay/readings/series-identity.ts';
 import { limitedTo, openRecording, type Recording } from '../../replay/recording/recording.ts';
 import { Replay } from '../../replay/recording/run.ts';
 import { explain } from '../../replay/story/stories.ts';
-import { detailText } from '../../replay/timeline/timeline-event-text.ts';
+import { detailText } from '../../replay/timeline/timeline-event.ts';
 import { parseRange, rangeIn } from '../../replay/recording/written-range.ts';
 import { refused, type Asked } from './past.ts';
 import type { HistorySettings } from './protocol.ts';

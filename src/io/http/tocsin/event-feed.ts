@@ -13,8 +13,7 @@ import type { Clock } from '../../ports/system.ts';
 import type { AppliedEvent, Changed, EventLine, ReloadEvent } from '../../api/events.ts';
 import { deferredCount } from '../../../projections/series/deferrals.ts';
 import { failingCount } from '../../../projections/notifications/deliveries.ts';
-import { eventsOf } from '../../replay/timeline/fact-events.ts';
-import { detailText, whoText } from '../../replay/timeline/timeline-event-text.ts';
+import { detailText, eventsOf, whoText } from '../../replay/timeline/timeline-event.ts';
 import { HTTP_LIMITS } from '../limits.ts';
 import { bothChanges, isNothing, stateChanges } from './state-changes.ts';
 
@@ -247,9 +246,9 @@ function eventBytes(name: string, index: number, data: AppliedEvent | ReloadEven
 /** Characters of a detail, which may name a group of any length. */
 const DETAIL_MAX = 300;
 
-/** A fact as the time line of a replay prints it. */
+/** A transition as the timeline of a replay prints it. */
 function linesOf({ at, index, term, transition }: AppliedFact): readonly EventLine[] {
-  return eventsOf(transition, { index, at }, term).map((event) => ({
+  return eventsOf(transition, { index, at }, { term, before: null, after: null }).map((event) => ({
     index: event.index,
     at: event.at,
     what: event.what,

@@ -2,7 +2,7 @@
  * One replay: reads the log from a good beginning to the end of the range, folds it, proves it, and
  * returns the timeline events.
  *
- * Promise: damage does not end a replay. It is an event of the time line, and the state after it
+ * Promise: damage does not end a replay. It is an event of the timeline, and the state after it
  * comes from the next snapshot or is unknown; the recorded entries are shown in either case.
  * Whatever of the range is not known is named.
  */
@@ -21,7 +21,7 @@ import { Proof } from './proof.ts';
 import { RecordedLookup } from './recorded-lookup.ts';
 import { recordedState, type ManifestHead, type Recording } from './recording.ts';
 import type { AlertFilter } from '../timeline/alert-filter.ts';
-import { TimeLine } from '../timeline/time-line.ts';
+import { Timeline } from '../timeline/timeline.ts';
 import { touches, type Unknown } from './unknown.ts';
 
 /** A consumer that gets every state and entry of the replay, also those before its range. */
@@ -48,7 +48,7 @@ export interface ReplayOptions {
   readonly hasEvents?: boolean;
   /** So many milliseconds around a range of times are given, too; what is unknown there is not named. */
   readonly marginMs?: number;
-  /** Null shows the whole time line. */
+  /** Null shows the whole timeline. */
   readonly alertFilter: AlertFilter | null;
   /** Called now and then with the index that has been reached. */
   readonly onProgress: (index: number) => void;
@@ -77,7 +77,7 @@ export class Replay {
   /** The range with its margin: what is read and given. */
   readonly #range: Range;
   readonly #fold = new Fold();
-  readonly #timeLine = new TimeLine();
+  readonly #timeline = new Timeline();
   readonly #hashes = new PageHashes();
   /** The snapshot to take up when its index is reached, after entries were missing. */
   #ahead: Ahead | null = null;
@@ -195,8 +195,8 @@ export class Replay {
     yield* this.#wanted(this.#isOver() ? this.#beforeAll() : this.#end());
   }
 
-  *#wanted(moments: readonly TimelineEvent[]): Generator<TimelineEvent> {
-    for (const moment of moments) if (this.#isWanted(moment)) yield moment;
+  *#wanted(events: readonly TimelineEvent[]): Generator<TimelineEvent> {
+    for (const event of events) if (this.#isWanted(event)) yield event;
   }
 
   /**
@@ -278,7 +278,7 @@ export class Replay {
     this.#lookup = null;
     this.#hasStarted = false;
     this.#fold.resumeFrom(index, state);
-    this.#timeLine.begin(state, at);
+    this.#timeline.begin(state, at);
     this.proof.resumeFrom(index, state);
     this.#options.alertFilter?.begin(state);
     this.#options.follower?.begin({ index, at, state });
@@ -290,15 +290,15 @@ export class Replay {
     return to.kind === 'time' ? this.tally.lastAt > to.at : this.#fold.nextIndex > to.index;
   }
 
-  #isWanted(moment: TimelineEvent): boolean {
+  #isWanted(event: TimelineEvent): boolean {
     const { alertFilter } = this.#options;
     // The filter needs all events from the beginning, whatever is printed.
-    const isIncluded = alertFilter === null || alertFilter.includes(moment);
+    const isIncluded = alertFilter === null || alertFilter.includes(event);
     // A gap of the state is no point: it was asked whether it touches the range.
-    const isGap = moment.what === 'gap' && moment.cause !== 'nobody listened';
-    if (!isGap && !isInRange(this.#range, moment.index, moment.at)) return false;
-    if (isIncluded || moment.effectUnknown !== true) return isIncluded;
-    const verdict = alertFilter.judgeRecorded(moment, (key) => this.labelsOf(key));
+    const isGap = event.what === 'gap' && event.cause !== 'nobody listened';
+    if (!isGap && !isInRange(this.#range, event.index, event.at)) return false;
+    if (isIncluded || event.effectUnknown !== true) return isIncluded;
+    const verdict = alertFilter.judgeRecorded(event, (key) => this.labelsOf(key));
     if (verdict === 'maybe') this.possiblyMatching++;
     return verdict !== 'no';
   }
@@ -309,10 +309,10 @@ export class Replay {
         return this.#entry(item.entry, item.chain);
       case 'damage': {
         const { file, offset, what } = item.damage;
-        const place = { index: item.damage.index, at: this.tally.lastAt };
+        const position = { index: item.damage.index, at: this.tally.lastAt };
         this.#damagedAt = item.damage.index;
         this.damages.push(`${this.#recording.logFolder}/${file} at byte ${offset}: ${what}`);
-        return [{ ...place, what: 'damage', file, offset, problem: what }];
+        return [{ ...position, what: 'damage', file, offset, problem: what }];
       }
       case 'tail':
         this.tail = `${item.file} ends in ${item.bytes} bytes at ${item.offset} that are no whole write`;
@@ -328,13 +328,13 @@ export class Replay {
     const isFolded = index < this.#fold.nextIndex;
     const before =
       index > this.#fold.nextIndex ? await this.#missing(index, 'entries missing') : NONE;
-    const moments = isFolded ? NONE : await this.#folded(entry);
+    const events = isFolded ? NONE : await this.#folded(entry);
     if (isInRange(this.#options.range, index, this.tally.lastAt)) this.entriesInRange++;
     if (index >= this.proof.nextIndex) {
       await this.proof.check(index, isFolded ? null : this.#fold.state, chain);
     }
     const after = index === this.#ahead?.manifest.index ? this.#resume(this.#ahead) : NONE;
-    return before === NONE && after === NONE ? moments : [...before, ...moments, ...after];
+    return before === NONE && after === NONE ? events : [...before, ...events, ...after];
   }
 
   async #folded(entry: LogEntry): Promise<readonly TimelineEvent[]> {
@@ -355,9 +355,9 @@ export class Replay {
     follower?.entry(folded);
     if (!hasEvents) return NONE;
     // Also before the range: an attempt in it may be of an earlier decision.
-    if (this.#lookup !== null) return this.#lookup.completed(folded, this.#timeLine.events(folded));
-    if (!this.#isBefore(folded)) return this.#timeLine.events(folded);
-    this.#timeLine.pass(folded);
+    if (this.#lookup !== null) return this.#lookup.completed(folded, this.#timeline.events(folded));
+    if (!this.#isBefore(folded)) return this.#timeline.events(folded);
+    this.#timeline.pass(folded);
     return NONE;
   }
 
@@ -372,10 +372,10 @@ export class Replay {
     this.unreadable.push(`entry ${index} cannot be folded: ${problem}`);
     this.#invalidate(index);
     await this.#lookAhead(index + 1);
-    const place = { index, at: this.tally.lastAt };
+    const position = { index, at: this.tally.lastAt };
     const nothing = { missingFrom: 0, missingTo: 0 };
     return [
-      { ...place, what: 'unreadable', problem },
+      { ...position, what: 'unreadable', problem },
       ...this.#invalidates({ ...this.#until(index), cause: 'entry unreadable', ...nothing }),
     ];
   }
@@ -397,7 +397,7 @@ export class Replay {
   /** The state is not known any more, and the next entry is the one behind `index`. */
   #invalidate(index: number): void {
     this.#fold.invalidate(index);
-    this.#timeLine.invalidate();
+    this.#timeline.invalidate();
     this.proof.invalidate();
   }
 

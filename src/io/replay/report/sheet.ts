@@ -2,7 +2,7 @@
 
 import type { Labels } from '../../../commands/labels.ts';
 import { timeTextIn } from '../../lib/time/time-text.ts';
-import { detailText } from '../timeline/timeline-event-text.ts';
+import { detailText } from '../timeline/timeline-event.ts';
 import { AlertNames } from './alert-names.ts';
 import type { Block, Cell, Figure, Section, Sheet } from './blocks.ts';
 import type { Deferral } from './deferred.ts';

@@ -2,7 +2,7 @@
  * The history of one alert: its breach, when it fired, which receivers were notified, and why
  * others were not.
  *
- * Its input is the events of the time line in order, with the state after each.
+ * Its input is the events of the timeline in order, with the state after each.
  */
 
 import type { WaitingBreach } from '../../../projections/views.ts';
@@ -10,23 +10,20 @@ import type { Story } from '../../api/stories.ts';
 import { labelPairs, labelValue, type Labels } from '../../../commands/labels.ts';
 import { routesOf, routingOf } from '../../../projections/match/routing.ts';
 import type { State } from '../../../projections/state.ts';
-import { matchesAll } from '../../../projections/match/matching.ts';
 import { get } from '../../../projections/store/table.ts';
 import type { AlertLimit } from '../../../projections/transitions.ts';
 import { valueOf } from '../../../projections/series/values.ts';
-import { durationText } from '../../lib/time/durations.ts';
 import { alertTexts } from '../../template/alert-texts.ts';
-import { conditionText } from '../timeline/fact-events.ts';
-import type { TimelineEvent } from '../timeline/timeline-event.ts';
-import { deferredText, droppedText, lostText } from '../timeline/timeline-event-text.ts';
+import { droppedText } from '../timeline/events/alerts.ts';
+import { conditionText, deferredText } from '../timeline/events/checks.ts';
+import { definitionOf, type EventOf, type TimelineEvent } from '../timeline/timeline-event.ts';
 import { timeText } from '../../lib/time/time-text.ts';
 import { counted } from '../../lib/text/counted.ts';
-import { causeName, ID_CHARACTERS, integrationName, receiverOf } from './names.ts';
+import { causeName, integrationName, receiverOf, roundedSpan } from './names.ts';
 import { StageClock } from './stage-clock.ts';
 import { END_NOT_KNOWN, StoryLines, type Line, type Said } from './story-lines.ts';
 import { whyNot, type Way } from './why-not.ts';
 
-type EventOf<What extends TimelineEvent['what']> = Extract<TimelineEvent, { readonly what: What }>;
 type Decision = EventOf<'notify' | 'withhold'>;
 
 const ENDED = { state: 'ended', firesAt: null, endedAt: null, limit: null } as const;
@@ -136,7 +133,7 @@ export class AlertStory {
     this.#lines.add(event, { what: 'recovered', text: 'recovered before it fired' });
     this.#end(
       event,
-      (times, longestMs) => `breached ${times} times, for ${spanText(longestMs)} at most`,
+      (times, longestMs) => `breached ${times} times, for ${roundedSpan(longestMs)} at most`,
     );
   }
 
@@ -168,7 +165,7 @@ export class AlertStory {
     this.#lines.add(event, { what: 'resolved', text: `resolved: ${cause}` });
     this.#end(
       event,
-      (times, longestMs) => `fired ${times} times, for ${spanText(longestMs)} at most`,
+      (times, longestMs) => `fired ${times} times, for ${roundedSpan(longestMs)} at most`,
     );
   }
 
@@ -255,36 +252,16 @@ export class AlertStory {
     this.#clock?.pause(leaderlessMs, at);
     for (const { clock } of this.#ways.values()) clock?.pause(leaderlessMs, at);
     if (leaderlessMs < LEADERLESS_SHOWN_MS) return;
-    const text = `nobody led for ${spanText(leaderlessMs)}, until ${node} did`;
+    const text = `nobody led for ${roundedSpan(leaderlessMs)}, until ${node} did`;
     this.#lines.add(event, { what: 'no leader', text, key: 'nobody led' });
   }
 
-  /** Somebody silenced it, or a silence of it ended. One that was edited goes on. */
-  silenced(event: EventOf<'silence' | 'expired'>): void {
-    const isOfInterest = !this.#isIdle && matchesAll(event.matchers, this.#labels);
-    if (!isOfInterest || (event.what === 'expired' && event.cause === 'replaced')) return;
-    const { at, createdBy } = event;
-    const name = `silence ${event.id.slice(0, ID_CHARACTERS)} of ${createdBy}`;
-    if (event.what === 'expired') {
-      this.#lines.add(event, { what: 'silence', text: `${name} ended: ${event.cause}` });
-      return;
-    }
-    const { comment, edits, endsAt, startsAt } = event;
-    const begins = startsAt > at ? `, from ${spanText(startsAt - at)} later on` : '';
-    const why = comment === '' ? '' : ` (${comment})`;
-    const span = spanText(endsAt - Math.max(startsAt, at));
-    const text = `${name}${edits === null ? '' : ' was edited and'} holds for ${span}${begins}${why}`;
-    this.#lines.add(event, { what: 'silence', text });
-  }
-
-  /** Readings that would have been judged were not: those of its check may be among them. */
-  lost(event: EventOf<'lost'>): void {
-    if (this.#check === null || this.#isIdle) return;
-    this.#lines.add(event, {
-      what: 'lost',
-      text: `${event.node}: ${lostText(event)}`,
-      key: 'lost',
-    });
+  /** Adds the line that the definition of an event has for this alert, if any. */
+  mention(event: TimelineEvent): void {
+    if (this.#isIdle) return;
+    const alert = { labels: this.#labels, check: this.#check };
+    const line = definitionOf(event).storyLine?.(event, alert) ?? null;
+    if (line !== null) this.#lines.add(event, line);
   }
 
   /** From here on, or up to here, the events of the alert are unknown. */
@@ -460,11 +437,6 @@ const GIVEN_UP = {
   'alerts dropped': 'all alerts of its group ended over a day ago',
   'integration gone': 'the receiver no longer has this integration',
 } as const;
-
-/** What is over a second is not said to the millisecond. */
-function spanText(ms: number): string {
-  return durationText(ms < 1_000 ? ms : Math.round(ms / 1_000) * 1_000);
-}
 
 function timeOrNull(at: number | null): string | null {
   return at === null ? null : timeText(at);

@@ -8,6 +8,7 @@ import { labelPairs, labelsText, labelValue, type Labels } from '../../../comman
 import { routingOf } from '../../../projections/match/routing.ts';
 import type { State } from '../../../projections/state.ts';
 import { get } from '../../../projections/store/table.ts';
+import { durationText } from '../../lib/time/durations.ts';
 
 /** `HighCpu{series="servers.a.cpu"}`: the name in front, as PromQL writes it. */
 export function alertName(labels: Labels): string {
@@ -25,7 +26,7 @@ export function causeName(recorded: string, state: State | null): string {
       const silence = state === null ? undefined : get(state.silences, subject);
       if (silence === undefined) return `silence ${subject}`;
       const why = silence.comment === '' ? '' : ` (${silence.comment})`;
-      return `silence ${subject.slice(0, ID_CHARACTERS)} of ${silence.createdBy}${why}`;
+      return `${silenceName(subject, silence.createdBy)}${why}`;
     }
     case 'inhibited': {
       const alert = state === null ? undefined : get(state.alerts, subject);
@@ -41,7 +42,16 @@ export function causeName(recorded: string, state: State | null): string {
 }
 
 /** The beginning of an id, which is enough to find it again (`silence:2a6e1f00`). */
-export const ID_CHARACTERS = 8;
+const ID_CHARACTERS = 8;
+
+export function silenceName(id: string, createdBy: string): string {
+  return `silence ${id.slice(0, ID_CHARACTERS)} of ${createdBy}`;
+}
+
+/** A duration of a second or more is rounded to seconds. */
+export function roundedSpan(ms: number): string {
+  return durationText(ms < 1_000 ? ms : Math.round(ms / 1_000) * 1_000);
+}
 
 /** The receiver of an integration `web/webhook[0]`. */
 export function receiverOf(integration: string): string {

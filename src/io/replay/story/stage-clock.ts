@@ -31,7 +31,7 @@ export class StageClock {
     return this.#stage;
   }
 
-  /** A clock that goes on from the same moment, for one receiver of several. */
+  /** A clock that goes on from the same time, for one receiver of several. */
   copy(): StageClock {
     return new StageClock(this.#stage, this.#since, this.#spent);
   }

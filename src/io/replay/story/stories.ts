@@ -18,8 +18,12 @@ import { isAfter, type Range } from '../recording/point.ts';
 import type { Recording } from '../recording/recording.ts';
 import { isInRange, Replay } from '../recording/run.ts';
 import { timeText } from '../../lib/time/time-text.ts';
-import type { TimelineEvent } from '../timeline/timeline-event.ts';
-import { detailText } from '../timeline/timeline-event-text.ts';
+import {
+  definitionOf,
+  detailText,
+  type EventOf,
+  type TimelineEvent,
+} from '../timeline/timeline-event.ts';
 import { AlertStory } from './alert-story.ts';
 
 /** More alerts than this are only counted: the query must be more specific. */
@@ -102,7 +106,7 @@ export class StoryTeller {
   /** Breaches that began before the range, until their stories begin. */
   readonly #carried = new Map<string, Carried>();
   /** Changes of the leader meanwhile, which those stories must not miss. */
-  readonly #leaders: Extract<TimelineEvent, { readonly what: 'leader' }>[] = [];
+  readonly #leaders: EventOf<'leader'>[] = [];
 
   constructor(filter: AlertFilter) {
     this.#filter = filter;
@@ -113,7 +117,7 @@ export class StoryTeller {
     const limit = limitReached(state);
     for (const waiting of waitingBreaches(state)) {
       const labels = alertLabels(waiting.check, waiting.series);
-      if (!this.#filter.takeBreach(labels)) continue;
+      if (!this.#filter.select(labels)) continue;
       const tell = (story: AlertStory): void =>
         story.carried(waiting, index, isDeferred(waiting.breach) ? limit : null);
       this.#carried.set(fingerprint(labels), { labels, tell });
@@ -174,9 +178,6 @@ export class StoryTeller {
         for (const story of this.#stories.values()) story.led(event);
         if (this.#carried.size > 0 && this.#leaders.length < LEADERS_MAX) this.#leaders.push(event);
         return;
-      case 'lost':
-        for (const story of this.#stories.values()) story.lost(event);
-        return;
       case 'gap':
       case 'unreadable':
       case 'damage': {
@@ -188,17 +189,13 @@ export class StoryTeller {
         for (const story of this.#stories.values()) story.unknown(event, text);
         return;
       }
-      case 'silence':
-      case 'expired':
-        for (const story of this.#stories.values()) story.silenced(event);
-        return;
       case 'snapshot':
         this.#openGap = null;
         if (state !== null) for (const story of this.#stories.values()) story.resumed(event, state);
         return;
-      case 'admin':
-      case 'interval':
-      case 'ignored':
+      default:
+        if (definitionOf(event).storyLine === undefined) return;
+        for (const story of this.#stories.values()) story.mention(event);
     }
   }
 

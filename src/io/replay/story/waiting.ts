@@ -2,7 +2,7 @@
 
 import type { AlertLimit } from '../../../projections/transitions.ts';
 import type { Story } from '../../api/stories.ts';
-import { deferredText } from '../timeline/timeline-event-text.ts';
+import { deferredText } from '../timeline/events/checks.ts';
 
 /** `limit` is null unless its alert is deferred. */
 export function waitingText(firesAt: string | null, limit: AlertLimit | null): string {

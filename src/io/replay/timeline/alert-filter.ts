@@ -1,9 +1,6 @@
 /**
- * The alert that `--alert` names, and which events concern it.
- *
- * Promise: an event concerns the alert when it names a selected alert: its breaches
- * and transitions, the decisions about its groups, its notifications, the silences that match it.
- * Gaps and damage concern every alert.
+ * The alert that `--alert` names, and which events concern it. The definition of each event
+ * decides that, from the alerts that are selected so far.
  */
 
 import { fingerprint, labelValue, type Labels } from '../../../commands/labels.ts';
@@ -15,7 +12,8 @@ import type { Transition } from '../../../projections/transitions.ts';
 import { parseMatchers } from '../../config/matcher-text.ts';
 import { bad, good, type Parsed } from '../../lib/parsed.ts';
 import { labelsInKey } from '../recording/recorded-lookup.ts';
-import type { TimelineEvent } from './timeline-event.ts';
+import type { SelectedAlerts } from './event-definition.ts';
+import { definitionOf, type TimelineEvent } from './timeline-event.ts';
 
 /** A fingerprint, or matchers on labels. */
 export type AlertQuery =
@@ -39,7 +37,7 @@ export function parseAlertQuery(text: string): Parsed<AlertQuery> {
 }
 
 /**
- * Reads matchers one by one, so that what is wrong has a place. A configuration forgives half a brace
+ * Reads matchers one by one, so that what is wrong has a position. A configuration forgives half a brace
  * and takes nothing for a matcher of everything; here both would show events of other alerts.
  */
 export function parseStrictly(text: string): Parsed<readonly Matcher[]> {
@@ -104,9 +102,9 @@ function* partsOf(text: string, from: number, to: number): Generator<Part> {
 
 type Verdict = 'yes' | 'no' | 'maybe';
 
-/** Chooses the events of one alert out of a time line that is given to it from its beginning. */
-export class AlertFilter {
-  readonly #subject: AlertQuery;
+/** Chooses the events of one alert out of a timeline that is given to it from its beginning. */
+export class AlertFilter implements SelectedAlerts {
+  readonly #query: AlertQuery;
   /** The alerts that matched so far, by fingerprint. */
   readonly #alerts = new Map<string, Labels>();
   /** Those that only the record of a part without a state names, or the snapshot that ends it. */
@@ -114,8 +112,8 @@ export class AlertFilter {
   /** Whether such a part has a decision or an attempt about one of them. */
   hasRecorded = false;
 
-  constructor(subject: AlertQuery) {
-    this.#subject = subject;
+  constructor(query: AlertQuery) {
+    this.#query = query;
   }
 
   /** The alerts that were found, by fingerprint. */
@@ -130,7 +128,7 @@ export class AlertFilter {
 
   /** Records the alerts of a state from a snapshot. */
   begin(state: State): void {
-    for (const [key, { labels }] of entries(state.alerts)) this.#isOurs(key, labels);
+    for (const [key, { labels }] of entries(state.alerts)) this.select(labels, key);
   }
 
   /** Records the alerts of the snapshot that ends a part without a state, for the silences of that part. */
@@ -140,115 +138,70 @@ export class AlertFilter {
     }
   }
 
-  /** Records the alerts that an entry fires, for callers without a time line. */
-  take(facts: readonly Transition[]): void {
-    for (const fact of facts)
-      if (fact.kind === 'firing') this.#isOurs(fact.fingerprint, fact.labels);
-  }
-
-  /** Records the alert that a breach may become, if it is one of those that are asked for. */
-  takeBreach(labels: Labels): boolean {
-    return this.#isOurs(null, labels);
-  }
-
-  includes(moment: TimelineEvent): boolean {
-    switch (moment.what) {
-      case 'breach':
-      case 'recovered':
-      case 'deferred':
-        return this.#isOurs(null, moment.labels);
-      case 'firing':
-      case 'resolved':
-      case 'dropped':
-        return this.#isOurs(moment.fingerprint, moment.labels);
-      case 'notify':
-      case 'withhold':
-        return this.#names([
-          ...moment.firing,
-          ...moment.resolved,
-          ...moment.muted.map((muted) => muted.fingerprint),
-        ]);
-      case 'attempt':
-      case 'outcome':
-      case 'replaced':
-        return this.#names([...moment.firing, ...moment.resolved]);
-      case 'silence':
-      case 'expired':
-        return this.#isMatchedBy(moment.matchers);
-      case 'config':
-      case 'leader':
-      case 'lost':
-      case 'interval':
-        // All notifications depend on them, from the first event of the alert on.
-        return this.#alerts.size > 0;
-      case 'admin':
-      case 'ignored':
-        return false;
-      case 'gap':
-      case 'damage':
-      case 'unreadable':
-      case 'snapshot':
-        return true;
+  /** Records the alerts that an entry fires, for callers without a timeline. */
+  take(transitions: readonly Transition[]): void {
+    for (const each of transitions) {
+      if (each.kind === 'firing') this.select(each.labels, each.fingerprint);
     }
+  }
+
+  includes(event: TimelineEvent): boolean {
+    return definitionOf(event).concerns(event, this);
   }
 
   /**
    * Whether an event that was recorded where the state is not known, and that {@link includes} left out, concerns the
    * alert. Where the labels of an alert are gone, those of its group may answer.
    */
-  judgeRecorded(moment: TimelineEvent, labelsOf: (key: string) => Labels | undefined): Verdict {
-    if (!('firing' in moment)) return 'no';
-    if (moment.group === '') return 'maybe';
-    const muted = 'muted' in moment ? moment.muted.map((each) => each.fingerprint) : [];
-    let ofGroup: Verdict | null = null;
-    for (const key of [...moment.firing, ...moment.resolved, ...muted]) {
+  judgeRecorded(event: TimelineEvent, labelsOf: (key: string) => Labels | undefined): Verdict {
+    if (!('firing' in event)) return 'no';
+    if (event.group === '') return 'maybe';
+    const muted = 'muted' in event ? event.muted.map((each) => each.fingerprint) : [];
+    let groupVerdict: Verdict | null = null;
+    for (const key of [...event.firing, ...event.resolved, ...muted]) {
       const labels = labelsOf(key);
-      if (labels === undefined) ofGroup ??= this.#judgeGroup(labelsInKey(moment.group));
+      if (labels === undefined) groupVerdict ??= this.#judgeGroup(labelsInKey(event.group));
       else if (this.#matches(key, labels)) this.#foreseen.set(key, labels);
-      if (ofGroup !== 'yes' && !this.#foreseen.has(key)) continue;
+      if (groupVerdict !== 'yes' && !this.#foreseen.has(key)) continue;
       this.hasRecorded = true;
       return 'yes';
     }
-    return ofGroup ?? 'no';
+    return groupVerdict ?? 'no';
   }
 
   #judgeGroup(labels: Labels): Verdict {
-    if (this.#subject.kind === 'fingerprint') return 'no';
-    const { matchers } = this.#subject;
+    if (this.#query.kind === 'fingerprint') return 'no';
+    const { matchers } = this.#query;
     const decidable = matchers.filter(({ name }) => labelValue(labels, name) !== '');
     if (!matchesAll(decidable, labels)) return 'no';
     return decidable.length === matchers.length ? 'yes' : 'maybe';
   }
 
   #matches(key: string, labels: Labels): boolean {
-    const subject = this.#subject;
-    return subject.kind === 'matchers'
-      ? matchesAll(subject.matchers, labels)
-      : subject.fingerprint === key;
+    const query = this.#query;
+    return query.kind === 'matchers'
+      ? matchesAll(query.matchers, labels)
+      : query.fingerprint === key;
   }
 
-  /**
-   * `known` is the fingerprint if the caller has computed it already, because that costs
-   * microseconds.
-   */
-  #isOurs(known: string | null, labels: Labels): boolean {
-    const subject = this.#subject;
-    if (subject.kind === 'matchers' && !matchesAll(subject.matchers, labels)) return false;
+  select(labels: Labels, known?: string): boolean {
+    const query = this.#query;
+    if (query.kind === 'matchers' && !matchesAll(query.matchers, labels)) return false;
     const key = known ?? fingerprint(labels);
-    if (subject.kind === 'fingerprint' && subject.fingerprint !== key) return false;
+    if (query.kind === 'fingerprint' && query.fingerprint !== key) return false;
     this.#alerts.set(key, labels);
     return true;
   }
 
-  #names(fingerprints: readonly string[]): boolean {
+  hasAny(fingerprints: readonly string[]): boolean {
     return fingerprints.some(
       (key) =>
         this.#alerts.has(key) ||
-        (this.#subject.kind === 'fingerprint' && this.#subject.fingerprint === key),
+        (this.#query.kind === 'fingerprint' && this.#query.fingerprint === key),
     );
   }
 
-  #isMatchedBy(matchers: readonly Matcher[]): boolean {
+  isMatchedBy(matchers: readonly Matcher[]): boolean {
     const all = [...this.#alerts.values(), ...this.#foreseen.values()];
     return all.some((labels) => matchesAll(matchers, labels));
   }

@@ -10,7 +10,7 @@ import { DEFAULT_STATE_LIMITS } from '../../../projections/state-limits.ts';
 import type { AppliedConfig } from '../../../projections/state.ts';
 import { durationText } from '../../lib/time/durations.ts';
 import { counted } from '../../lib/text/counted.ts';
-import { conditionText } from './fact-events.ts';
+import { conditionText } from './events/checks.ts';
 
 /** A configuration as the state holds it. */
 export type Applied = AppliedConfig['command'];

@@ -1,5 +1,5 @@
 /**
- * Which events of a time line are shown: those about one receiver, of some kinds, with a cause or a word, or only what
+ * Which events of a timeline are shown: those about one receiver, of some kinds, with a cause or a word, or only what
  * failed.
  *
  * Promise: unknown parts are always shown, so that a filter never hides a gap.
@@ -8,15 +8,21 @@
 import { labelPairs } from '../../../commands/labels.ts';
 import { bad, good, type Parsed } from '../../lib/parsed.ts';
 import type { Replay } from '../recording/run.ts';
-import { EVENT_KINDS } from './time-line.ts';
-import type { TimelineEvent } from './timeline-event.ts';
-import { detailText, whoText } from './timeline-event-text.ts';
+import {
+  definitionOf,
+  detailText,
+  EVENT_KINDS,
+  whoText,
+  type EventKind,
+  type EventOf,
+  type TimelineEvent,
+} from './timeline-event.ts';
 import { receiverOf } from '../story/names.ts';
 
 export interface EventFilter {
   /** The name of a receiver, or the key of one of its integrations. */
   readonly receiver: string | null;
-  readonly what: ReadonlySet<TimelineEvent['what']> | null;
+  readonly what: ReadonlySet<EventKind> | null;
   /** `silence`, `silence:ID`, `inhibited`, `interval:NAME`, or the cause of an end such as `expired`. */
   readonly by: string | null;
   /** A word in a label, a name or a detail; upper and lower case are alike. */
@@ -29,7 +35,7 @@ export interface EventFilter {
   readonly isUncertain: boolean;
 }
 
-export function parseEventKinds(text: string): Parsed<ReadonlySet<TimelineEvent['what']>> {
+export function parseEventKinds(text: string): Parsed<ReadonlySet<EventKind>> {
   const words = text.split(',').map((word) => word.trim());
   const known = EVENT_KINDS.filter((kind) => words.includes(kind));
   const wrong = words.find((word) => !known.some((kind) => kind === word));
@@ -40,7 +46,7 @@ export function parseEventKinds(text: string): Parsed<ReadonlySet<TimelineEvent[
 /** Causes that may name their subject after a colon. */
 const MUTES = ['silence', 'inhibited', 'interval'];
 
-type Cause = Extract<TimelineEvent, { readonly what: 'resolved' | 'replaced' | 'gap' }>['cause'];
+type Cause = EventOf<'resolved' | 'replaced' | 'gap'>['cause'];
 
 const CAUSES = Object.keys({
   recovered: true,
@@ -65,11 +71,9 @@ export function parseCause(text: string): Parsed<string> {
   return bad(`"${text}" is no cause`, `write one of ${[...MUTES, ...CAUSES].join(', ')}`);
 }
 
-const ALWAYS: ReadonlySet<TimelineEvent['what']> = new Set(['damage', 'unreadable', 'snapshot']);
-
 /** Shown with every filter. */
 export function isNeverHidden(event: TimelineEvent): boolean {
-  if (ALWAYS.has(event.what)) return true;
+  if (definitionOf(event).stage === 'recording') return true;
   return event.what === 'gap' && event.cause !== 'nobody listened';
 }
 

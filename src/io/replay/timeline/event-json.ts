@@ -1,4 +1,4 @@
-/** An event of the time line as JSON, the same from every tool and over HTTP. */
+/** An event of the timeline as JSON, the same from every tool and over HTTP. */
 
 import { fingerprint } from '../../../commands/labels.ts';
 import { labelsObject } from '../../../projections/views.ts';

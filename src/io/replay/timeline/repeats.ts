@@ -1,9 +1,9 @@
 /**
- * Combines repeated events of a time line: the same decision at each tick, the same answer at each
+ * Combines repeated events of a timeline: the same decision at each tick, the same answer at each
  * attempt.
  *
- * Promise: the first two are shown where they happened; the others are one row, in the place of the last of them. What
- * is kept is bounded by {@link PLACES_MAX}.
+ * Promise: the first two are shown where they happened; the others are one row, at the position of the last of them. What
+ * is kept is bounded by {@link RUNS_MAX}.
  */
 
 import type { Muted } from '../../../commands/decisions.ts';
@@ -26,15 +26,15 @@ export interface Repeated {
 }
 
 const SHOWN = 2;
-const PLACES_MAX = 10_000;
+const RUNS_MAX = 10_000;
 
 export class Repeats {
   readonly #runs = new Map<string, Run>();
 
   /** What is to be shown now. */
   *take(event: TimelineEvent): Generator<Repeated> {
-    const place = placeOf(event);
-    if (place === null) {
+    const key = runKeyOf(event);
+    if (key === null) {
       yield { event, times: 1, since: event.at };
       return;
     }
@@ -44,7 +44,7 @@ export class Repeats {
         yield* this.#endRun(`${what} ${event.integration} ${event.group}`);
       }
     }
-    const run = this.#runs.get(place);
+    const run = this.#runs.get(key);
     if (run !== undefined && saysTheSame(run.last, event)) {
       run.times++;
       run.last = event;
@@ -53,14 +53,14 @@ export class Repeats {
       return;
     }
     if (run !== undefined) yield* hiddenOf(run);
-    if (run === undefined && this.#runs.size >= PLACES_MAX) yield* this.end();
-    this.#runs.set(place, { times: 1, hidden: 0, since: event.at, last: event });
+    if (run === undefined && this.#runs.size >= RUNS_MAX) yield* this.end();
+    this.#runs.set(key, { times: 1, hidden: 0, since: event.at, last: event });
     yield { event, times: 1, since: event.at };
   }
 
-  *#endRun(place: string): Generator<Repeated> {
-    const run = this.#runs.get(place);
-    this.#runs.delete(place);
+  *#endRun(key: string): Generator<Repeated> {
+    const run = this.#runs.get(key);
+    this.#runs.delete(key);
     if (run !== undefined) yield* hiddenOf(run);
   }
 
@@ -77,7 +77,7 @@ function* hiddenOf({ hidden, last, since }: Run): Generator<Repeated> {
 }
 
 /** The subject of an event, if its kind can repeat. */
-function placeOf(event: TimelineEvent): string | null {
+function runKeyOf(event: TimelineEvent): string | null {
   switch (event.what) {
     case 'notify':
     case 'withhold':

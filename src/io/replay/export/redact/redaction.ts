@@ -62,10 +62,10 @@ export class Redaction {
         for (const { labels } of command.alerts) patterns.learnLabels(labels);
       }
     }
-    for (const fact of transitions) {
-      if (fact.kind !== 'firing') continue;
-      patterns.learnLabels(fact.labels);
-      names.learn(fact.fingerprint, fact.labels);
+    for (const transition of transitions) {
+      if (transition.kind !== 'firing') continue;
+      patterns.learnLabels(transition.labels);
+      names.learn(transition.fingerprint, transition.labels);
     }
   }
 
@@ -95,9 +95,9 @@ export class Redaction {
     const batch: Batch = { at, commands: commands.flatMap((each) => redactedCommand(each, words)) };
     const made = { ...entry, data: encodeBatch(batch) };
     const [was, is] = [this.#before.entry(entry), this.#after.entry(made)];
-    if (factsOf(was) === factsOf(is)) return made;
+    if (transitionKinds(was) === transitionKinds(is)) return made;
     throw new NotExported(
-      `with other names entry ${entry.index} does something else (${factsOf(was)}; now ${factsOf(is)}): ` +
+      `with other names entry ${entry.index} does something else (${transitionKinds(was)}; now ${transitionKinds(is)}): ` +
         'export without --redact, or report this',
     );
   }
@@ -120,8 +120,8 @@ export class Redaction {
   }
 }
 
-/** The kinds of the effects of an entry, without names. */
-function factsOf(folded: Folded | null): string {
+/** The kinds of the transitions of an entry, without names. */
+function transitionKinds(folded: Folded | null): string {
   const kinds = folded?.transitions.map(({ kind }) => kind) ?? [];
   return kinds.sort().join(' ') || 'nothing';
 }

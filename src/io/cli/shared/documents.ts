@@ -6,16 +6,16 @@
  */
 
 import { z } from 'zod';
-import { alertSchema, silenceSchema } from './alertmanager.ts';
-import { receiverTestedSchema } from './receivers.ts';
-import { noiseRow } from './noise.ts';
-import { reportSchema } from './report.ts';
-import { messageSchema } from './notifications.ts';
-import { memberSchema } from './status.ts';
-import { storiesSchema } from './stories.ts';
-import { againstSchema, replaySchema } from './timeline.ts';
-import { whatIfSchema } from './what-if.ts';
-import { optionalTime, time } from './words.ts';
+import { alertSchema, silenceSchema } from '../../api/alertmanager.ts';
+import { receiverTestedSchema } from '../../api/receivers.ts';
+import { noiseRow } from '../../api/noise.ts';
+import { reportSchema } from '../../api/report.ts';
+import { messageSchema } from '../../api/notifications.ts';
+import { memberSchema } from '../../api/status.ts';
+import { storiesSchema } from '../../api/stories.ts';
+import { againstSchema, replaySchema } from '../history/replay-documents.ts';
+import { whatIfSchema } from '../../api/what-if.ts';
+import { optionalTime, time } from '../../api/words.ts';
 
 const damage = z
   .array(

@@ -1,5 +1,5 @@
 /**
- * The time line: turns what an entry did into events, in the order of cause and effect: requests,
+ * The timeline: turns what an entry did into events, in the order of cause and effect: requests,
  * crossed conditions, alerts that start or stop firing, decisions, attempts and outcomes.
  *
  * Promise: it shows what the fold reports and derives nothing from states. An entry without a
@@ -11,13 +11,10 @@ import { logTimeOf } from '../../../projections/client-time.ts';
 import { silenceStatus } from '../../../projections/suppressors/silences.ts';
 import type { Silence, State } from '../../../projections/state.ts';
 import { entries } from '../../../projections/store/table.ts';
-import { changesBetween } from './configuration-changes.ts';
-import { eventsOf } from './fact-events.ts';
 import type { Folded } from '../recording/fold.ts';
-import { recordedEvents } from './recorded-events.ts';
-import type { TimelineEvent } from './timeline-event.ts';
+import { byStage, eventsOf, recordedEvents, type TimelineEvent } from './timeline-event.ts';
 
-export class TimeLine {
+export class Timeline {
   readonly #silenceEnds = new SilenceEnds();
 
   /** Begins with a state that is taken as a whole. */
@@ -40,58 +37,21 @@ export class TimeLine {
   /** What happened in one entry. */
   events(folded: Folded): readonly TimelineEvent[] {
     const { after, batch, before, index, term, transitions } = folded;
-    if (before === null || after === null) return recordedEvents(folded);
+    if (before === null || after === null) return recordedEvents(index, term, batch);
     if (transitions.length === 0 && batch.at < this.#silenceEnds.next) return NONE;
-    const place = { index, at: batch.at };
-    const changed = (event: TimelineEvent): TimelineEvent =>
-      event.what === 'config' ? { ...event, changes: changesIn(before, after) } : event;
+    const position = { index, at: batch.at };
     const events = [
       ...this.#silenceEnds.until(batch.at, index),
-      ...transitions.flatMap((transition) => eventsOf(transition, place, term)).map(changed),
+      ...transitions.flatMap((transition) => eventsOf(transition, position, folded)),
     ];
     if (after.silences !== before.silences) this.#silenceEnds.begin(after, batch.at);
-    return events.sort((a, b) => STAGES[a.what] - STAGES[b.what]);
+    return events.sort(byStage);
   }
 }
 
 const NONE: readonly TimelineEvent[] = [];
 
-function changesIn(before: State, after: State): readonly string[] | null {
-  if (before.config === null || after.config === null) return null;
-  return changesBetween(before.config.command, after.config.command);
-}
-
-/** The place of each kind of event among those of one entry: causes come before effects. */
-const STAGES: Readonly<Record<TimelineEvent['what'], number>> = {
-  damage: 0,
-  unreadable: 0,
-  snapshot: 0,
-  gap: 0,
-  lost: 0,
-  leader: 0,
-  config: 0,
-  admin: 0,
-  silence: 0,
-  expired: 0,
-  interval: 0,
-  breach: 1,
-  recovered: 1,
-  deferred: 1,
-  firing: 1,
-  resolved: 1,
-  notify: 2,
-  withhold: 2,
-  attempt: 3,
-  outcome: 3,
-  dropped: 4,
-  replaced: 4,
-  ignored: 4,
-};
-
-/** Every kind of event, in the order of cause and effect. */
-export const EVENT_KINDS = Object.keys(STAGES) as readonly TimelineEvent['what'][];
-
-/** Silences end without a command, so this class finds their ends for the time line. */
+/** Silences end without a command, so this class finds their ends for the timeline. */
 class SilenceEnds {
   #ends = new Map<string, Silence>();
   /** When the next one ends; Infinity when none does. */

@@ -1,0 +1,76 @@
+/** The schemas of the JSON documents that `tocsin replay` prints, with and without `--against`. */
+
+import { z } from 'zod';
+import { labels, optionalTime, time } from '../../api/words.ts';
+import { EVENT_SCHEMAS } from '../../replay/timeline/timeline-event.ts';
+
+const fingerprints = z.array(z.string()).readonly();
+
+type EventSchema = (typeof EVENT_SCHEMAS)[number];
+
+const eventSchema = z.discriminatedUnion('what', EVENT_SCHEMAS as [EventSchema, ...EventSchema[]]);
+
+const replaySummarySchema = z.object({
+  entries: z.number(),
+  readings: z.number(),
+  firstIndex: z.number(),
+  lastIndex: z.number(),
+  lastAt: optionalTime,
+  snapshotsTaken: z.array(z.number()).readonly(),
+  unknown: z.array(
+    z.looseObject({ cause: z.string(), from: z.number(), to: z.number().nullable() }),
+  ),
+  tookMs: z.number(),
+  roots: z.object({ compared: z.number(), matched: z.number() }),
+  differences: z.array(z.looseObject({ index: z.number(), at: time, what: z.string() })),
+  damages: z.array(z.string()),
+  unreadable: z.array(z.string()),
+  tail: z.string().nullable(),
+});
+
+export const replaySchema = z.object({
+  schema: z.literal('tocsin.replay/1'),
+  moments: z.array(eventSchema),
+  summary: replaySummarySchema,
+});
+
+const decidedSchema = z
+  .object({
+    index: z.number(),
+    at: time,
+    until: time,
+    times: z.number(),
+    reason: z.string(),
+  })
+  .nullable();
+
+export const againstSchema = z.object({
+  schema: z.literal('tocsin.against/1'),
+  differences: z.array(
+    z.object({
+      what: z.string(),
+      at: time,
+      integration: z.string(),
+      group: z.string(),
+      firing: fingerprints,
+      resolved: fingerprints,
+      alerts: z.array(z.object({ fingerprint: z.string(), labels: labels.nullable() })),
+      laterMs: z.number(),
+      a: decidedSchema,
+      b: decidedSchema,
+      instead: z.looseObject({ what: z.string(), index: z.number() }).nullable(),
+    }),
+  ),
+  summary: z.object({
+    same: z.number(),
+    onlyInA: z.number(),
+    onlyInB: z.number(),
+    later: z.number(),
+    undecided: z.number(),
+    toleranceMs: z.number(),
+    from: optionalTime,
+    to: optionalTime,
+    a: replaySummarySchema.extend({ directory: z.string() }),
+    b: replaySummarySchema.extend({ directory: z.string() }),
+  }),
+});

@@ -1,0 +1,95 @@
+/** Events of alerts: one fires, resolves, or is dropped from its group. */
+
+import { z } from 'zod';
+import type { Labels } from '../../../../commands/labels.ts';
+import type { ResolvedCause } from '../../../../projections/transitions.ts';
+import { alertName } from '../../story/names.ts';
+import { defineEvent, type SelectedAlerts } from '../event-definition.ts';
+import { labelsField, openEnum, timeField } from '../event-fields.ts';
+
+const ALERT_FIELDS = { fingerprint: z.string(), labels: labelsField };
+
+interface Alert {
+  readonly fingerprint: string;
+  readonly labels: Labels;
+}
+
+const ABOUT_ALERT = {
+  subject: ({ labels }: Alert) => alertName(labels),
+  concerns: ({ fingerprint, labels }: Alert, alerts: SelectedAlerts) =>
+    alerts.select(labels, fingerprint),
+};
+
+export const firing = defineEvent(
+  'firing',
+  {
+    ...ALERT_FIELDS,
+    /** The name of its check; null for a pushed alert. */
+    check: z.string().nullable(),
+    /** The reading that began the breach; null for a pushed alert and for a missing reading. */
+    value: z.number().nullable(),
+    /** Null for the alert of a check. */
+    pushedBy: z.string().nullable(),
+    /** Its start, according to its sender. */
+    startsAt: timeField,
+    /** As they are stored: those of a check are templates. */
+    annotations: labelsField,
+    generatorUrl: z.string(),
+  },
+  {
+    ...ABOUT_ALERT,
+    stage: 'alert',
+    text({ check, fingerprint, pushedBy, value }) {
+      if (value !== null) return `value ${value} [${fingerprint}]`;
+      if (check !== null) return `no reading [${fingerprint}]`;
+      return `${pushedBy === null ? 'pushed' : `pushed by ${pushedBy}`} [${fingerprint}]`;
+    },
+    fromTransition: {
+      firing: ({ kind, ...alert }, position) => [{ ...position, what: kind, ...alert }],
+    },
+  },
+);
+
+const CAUSES: Readonly<Record<ResolvedCause, string>> = {
+  recovered: 'recovered',
+  pushed: 'its sender says that it is over',
+  expired: 'its end came, and it was not pushed again',
+  'check changed': 'its check has changed',
+  'series forgotten': 'its series had no reading for series_expiry and was forgotten',
+};
+
+export const resolved = defineEvent(
+  'resolved',
+  {
+    ...ALERT_FIELDS,
+    cause: openEnum<ResolvedCause>(),
+    /** Who pushed its end; null for every other cause. */
+    pushedBy: z.string().nullable(),
+  },
+  {
+    ...ABOUT_ALERT,
+    stage: 'alert',
+    text: ({ cause, fingerprint }) => `${CAUSES[cause]} [${fingerprint}]`,
+    fromTransition: {
+      resolved: ({ kind, ...alert }, position) => [{ ...position, what: kind, ...alert }],
+    },
+  },
+);
+
+/** A resolved alert left a group although an integration has not accepted its end. */
+export const dropped = defineEvent(
+  'dropped',
+  { ...ALERT_FIELDS, group: z.string(), receiver: z.string() },
+  {
+    ...ABOUT_ALERT,
+    stage: 'discard',
+    text: (event) => `${droppedText(event)} [${event.fingerprint}]`,
+    fromTransition: {
+      dropped: ({ kind, ...alert }, position) => [{ ...position, what: kind, ...alert }],
+    },
+  },
+);
+
+export function droppedText({ receiver }: { readonly receiver: string }): string {
+  return `its end is offered to ${receiver} no longer: for a day not all integrations accepted it`;
+}

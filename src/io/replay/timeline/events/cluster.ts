@@ -1,0 +1,175 @@
+/** Events of the cluster: leaders, gaps, lost readings, administration and ignored commands. */
+
+import { z } from 'zod';
+import { actorText } from '../../../../commands/actor.ts';
+import type { AdminAction } from '../../../../commands/admin.ts';
+import { leaderBegan, longGapBefore } from '../../../../projections/series/gaps.ts';
+import { counted } from '../../../lib/text/counted.ts';
+import { spanText } from '../../../lib/time/time-text.ts';
+import type { UnknownCause } from '../../recording/unknown.ts';
+import type { Said } from '../../story/story-lines.ts';
+import { anySelected, defineEvent, type EventIn } from '../event-definition.ts';
+import { actorField, openEnum, timeField } from '../event-fields.ts';
+
+/** A node began to lead. */
+export const leader = defineEvent(
+  'leader',
+  {
+    node: z.string(),
+    term: z.number(),
+    /** The last sign of a leader before it; 0 in an empty log. */
+    previousAt: timeField,
+    leaderlessMs: z.number(),
+  },
+  {
+    stage: 'input',
+    subject: ({ node }) => node,
+    text({ leaderlessMs, term }) {
+      const after = leaderlessMs === 0 ? '' : `, after ${spanText(leaderlessMs)} without a leader`;
+      return `leads from here on, term ${term}${after}`;
+    },
+    concerns: anySelected,
+    fromTransition: {
+      leader: ({ leaderlessMs, node, previousAt }, position, { term }) => [
+        { ...position, what: 'leader', node, term, previousAt, leaderlessMs },
+      ],
+    },
+    alwaysEmittedBy: {
+      lead(command, at) {
+        const quietMs = longGapBefore(command, at);
+        const began = leaderBegan(command, at);
+        return quietMs === 0 ? [began] : [{ kind: 'gap', quietMs }, began];
+      },
+    },
+  },
+);
+
+const NOTHING_MISSING = { missingFrom: 0, missingTo: 0, knownFrom: null, knownAt: 0 } as const;
+
+/** No node listened, or the state is not known. */
+export const gap = defineEvent(
+  'gap',
+  {
+    cause: openEnum<'nobody listened' | UnknownCause>(),
+    quietMs: z.number(),
+    /** The missing entries; both 0 when none are, `missingTo` null where that is not known. */
+    missingFrom: z.number(),
+    missingTo: z.number().nullable(),
+    /** The first entry whose effects are known again; null when none are, or nothing was lost. */
+    knownFrom: z.number().nullable(),
+    /** The time of the snapshot that gives the state again; 0 when there is none. */
+    knownAt: timeField,
+  },
+  {
+    stage: 'input',
+    text({ cause, quietMs, missingFrom, missingTo, knownFrom }) {
+      const until = knownFrom === null ? 'from here on' : `before entry ${knownFrom}`;
+      switch (cause) {
+        case 'nobody listened':
+          return `nobody listened for ${spanText(quietMs)}`;
+        case 'before the log':
+          return `the log begins at entry ${(missingTo ?? 0) + 1}; the state is not known ${until}`;
+        case 'entries missing':
+          return missingTo === null
+            ? `entries from ${missingFrom} on are missing; the state is not known from here on`
+            : `entries ${missingFrom} to ${missingTo} are missing; the state is not known ${until}`;
+        case 'entry unreadable':
+          return `the state is not known ${until}`;
+        case 'after the log':
+          return 'nothing is recorded from here on; what happened is not known';
+      }
+    },
+    concerns: () => true,
+    fromTransition: {
+      gap: ({ quietMs }, position) => [
+        { ...position, what: 'gap', cause: 'nobody listened', quietMs, ...NOTHING_MISSING },
+      ],
+    },
+  },
+);
+
+/** Readings that a member received are not in the log, so checks did not use them. */
+export const lost = defineEvent(
+  'lost',
+  {
+    node: z.string(),
+    /** The period that ends at the entry. */
+    withinMs: z.number(),
+    count: z.number(),
+    losses: z.array(z.object({ reason: z.string(), count: z.number() })).readonly(),
+  },
+  {
+    stage: 'input',
+    subject: ({ node }) => node,
+    text: (event): string => lostText(event),
+    concerns: anySelected,
+    storyLine: (event, { check }): Said | null =>
+      check === null
+        ? null
+        : { what: 'lost', text: `${event.node}: ${lostText(event)}`, key: 'lost' },
+    fromTransition: {
+      lost({ losses, node, withinMs }, position) {
+        const count = losses.reduce((sum, each) => sum + each.count, 0);
+        return [{ ...position, what: 'lost', node, withinMs, count, losses }];
+      },
+    },
+    alwaysEmittedBy: { lost: (command) => [command] },
+  },
+);
+
+function lostText({ count, losses, withinMs }: EventIn<typeof lost>): string {
+  const why = losses.map((each) => `${each.count} ${each.reason}`).join(', ');
+  return `${counted(count, 'reading')} lost within ${spanText(withinMs)} (${why})`;
+}
+
+const ACTIONS: Readonly<Record<AdminAction, string>> = {
+  addMember: 'asked to add a member',
+  removeMember: 'asked to remove a member',
+  transferLeadership: 'asked to transfer leadership',
+  acceptClock: 'took the wall clock for right',
+  backup: 'took a backup',
+  forceNewCluster: 'made a new cluster of one of this data',
+};
+
+/** A request of an administrator that takes effect outside of the log. */
+export const admin = defineEvent(
+  'admin',
+  { action: openEnum<AdminAction>(), subject: z.string(), detail: z.string(), actor: actorField },
+  {
+    stage: 'input',
+    subject: ({ actor }) => actorText(actor),
+    text({ action, detail, subject }) {
+      const about = [subject, ...(detail === '' ? [] : [`(${detail})`])].join(' ');
+      return about === '' ? ACTIONS[action] : `${ACTIONS[action]}: ${about}`;
+    },
+    concerns: () => false,
+    fromTransition: {
+      admin: ({ action, actor = null, detail, subject }, position) => [
+        { ...position, what: 'admin', action, subject, detail, actor },
+      ],
+    },
+    alwaysEmittedBy: { admin: (command) => [command] },
+  },
+);
+
+/** A command had no effect. */
+export const ignored = defineEvent(
+  'ignored',
+  {
+    command: z.string(),
+    /** The id of a group, a notification, a silence or a node, or the source of readings. */
+    subject: z.string(),
+    why: z.string(),
+  },
+  {
+    stage: 'discard',
+    subject: ({ command }) => command,
+    text: ({ why }) => why,
+    concerns: () => false,
+    fromTransition: {
+      ignored: ({ command, subject, why }, position) => [
+        { ...position, what: 'ignored', command, subject, why },
+      ],
+    },
+  },
+);

@@ -1,0 +1,98 @@
+/** Events of silences: one is created or edited, or it ends. */
+
+import { z } from 'zod';
+import { matcherText } from '../../../../commands/matchers.ts';
+import { matchesAll } from '../../../../projections/match/matching.ts';
+import { timeText } from '../../../lib/time/time-text.ts';
+import { roundedSpan, silenceName } from '../../story/names.ts';
+import { defineEvent } from '../event-definition.ts';
+import { actorField, actorSuffix, openEnum, timeField } from '../event-fields.ts';
+
+const matchersField = z
+  .array(z.object({ name: z.string(), op: z.enum(['=', '!=', '=~', '!~']), value: z.string() }))
+  .readonly();
+
+export const silence = defineEvent(
+  'silence',
+  {
+    id: z.string(),
+    /** The silence that it edits or replaces; null for a new one. */
+    edits: z.string().nullable(),
+    matchers: matchersField,
+    startsAt: timeField,
+    endsAt: timeField,
+    /** The name that the client gives; `actor` is the authenticated one. */
+    createdBy: z.string(),
+    comment: z.string(),
+    actor: actorField,
+  },
+  {
+    stage: 'input',
+    subject: ({ createdBy }) => createdBy,
+    text({ actor, comment, edits, endsAt, id, matchers }) {
+      const what = `${matchers.map(matcherText).join(', ')} until ${timeText(endsAt)}`;
+      const changes = edits === null ? '' : edits === id ? ', edited' : `, replaces ${edits}`;
+      const why = comment === '' ? '' : `: ${comment}`;
+      return `${what}, silence ${id}${changes}${actorSuffix(actor)}${why}`;
+    },
+    concerns: ({ matchers }, alerts) => alerts.isMatchedBy(matchers),
+    storyLine({ at, comment, createdBy, edits, endsAt, id, matchers, startsAt }, { labels }) {
+      if (!matchesAll(matchers, labels)) return null;
+      const name = `${silenceName(id, createdBy)}${edits === null ? '' : ' was edited and'}`;
+      const span = roundedSpan(endsAt - Math.max(startsAt, at));
+      const begins = startsAt > at ? `, from ${roundedSpan(startsAt - at)} later on` : '';
+      const why = comment === '' ? '' : ` (${comment})`;
+      return { what: 'silence', text: `${name} holds for ${span}${begins}${why}` };
+    },
+    fromTransition: {
+      silence({ actor, edits, id, silence: row }, position) {
+        const { comment, createdBy, endsAt, matchers, startsAt } = row;
+        const fields = { matchers, startsAt, endsAt, createdBy, comment, actor };
+        return [{ ...position, what: 'silence', id, edits, ...fields }];
+      },
+    },
+    fromCommand: {
+      silence(command, position) {
+        const { actor = null, comment, createdBy, endsAt, freshId, matchers, startsAt } = command;
+        const edits = command.id === '' ? null : command.id;
+        const fields = { matchers, startsAt, endsAt, createdBy, comment, actor };
+        return [{ ...position, what: 'silence', id: edits ?? freshId, edits, ...fields }];
+      },
+    },
+  },
+);
+
+/** A silence ended. Its scheduled end has no transition; `timeline.ts` finds those. */
+export const expired = defineEvent(
+  'expired',
+  {
+    id: z.string(),
+    cause: openEnum<'its time was over' | 'by hand' | 'replaced'>(),
+    matchers: matchersField,
+    /** Who created the silence; `actor` ended it. */
+    createdBy: z.string(),
+    /** Absent at the scheduled end. */
+    actor: actorField.optional(),
+  },
+  {
+    stage: 'input',
+    subject: ({ createdBy }) => createdBy,
+    text: ({ actor, cause, id }) => `silence ${id}: ${cause}${actorSuffix(actor)}`,
+    concerns: ({ matchers }, alerts) => alerts.isMatchedBy(matchers),
+    // A silence that was replaced continues under another id.
+    storyLine: ({ cause, createdBy, id, matchers }, { labels }) =>
+      cause !== 'replaced' && matchesAll(matchers, labels)
+        ? { what: 'silence', text: `${silenceName(id, createdBy)} ended: ${cause}` }
+        : null,
+    fromTransition: {
+      expired: ({ actor, cause, id, silence: { createdBy, matchers } }, position) => [
+        { ...position, what: 'expired', id, matchers, createdBy, cause, actor },
+      ],
+    },
+    fromCommand: {
+      expireSilence: ({ actor = null, id }, position) => [
+        { ...position, what: 'expired', id, cause: 'by hand', actor, matchers: [], createdBy: '' },
+      ],
+    },
+  },
+);
