@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { hasTool } from '../support/tools.ts';
+import { recordedAnswers } from '../support/recorded.ts';
 
 export type Verdict =
   | { readonly kind: 'accepted' }
@@ -15,9 +15,6 @@ export type Verdict =
 /** The version of Debian stable, 0.25, and that of the newest Debian. */
 export type AmtoolProgram = 'amtool' | 'amtool-later';
 
-export const hasAmtool = hasTool('amtool');
-export const hasLaterAmtool = hasTool('amtool-later');
-
 /** Files of one process; a panic ends it, and the rest goes to the next one. */
 const BATCH = 400;
 
@@ -25,6 +22,14 @@ export function amtoolVerdicts(
   sources: readonly string[],
   program: AmtoolProgram = 'amtool',
 ): readonly Verdict[] {
+  return recordedAnswers<Verdict>(sources, {
+    program,
+    ask: (some) => liveVerdicts(some, program),
+    kept: (verdict) => (verdict.kind === 'refused' ? { ...verdict, why: 'refused' } : verdict),
+  });
+}
+
+function liveVerdicts(sources: readonly string[], program: AmtoolProgram): readonly Verdict[] {
   const folder = mkdtempSync(path.join(tmpdir(), 'tocsin-amtool-'));
   try {
     const files = sources.map((source, i) => {

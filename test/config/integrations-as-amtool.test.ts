@@ -10,7 +10,7 @@ import { problemText } from '../../src/io/config/problems.ts';
 import { readConfig } from '../../src/io/config/read.ts';
 import { CASES, GLOBAL } from '../notify/alertmanager-cases.ts';
 import { thorough } from '../support/thorough.ts';
-import { amtoolVerdicts, hasLaterAmtool } from './amtool.ts';
+import { amtoolVerdicts } from './amtool.ts';
 
 type Path = readonly (string | number)[];
 
@@ -90,7 +90,7 @@ test('a password may have braces, and a text for people must be a template', () 
   ]);
 });
 
-describe.skipIf(!hasLaterAmtool)('amtool check-config and this reader agree', () => {
+describe('amtool check-config and this reader agree', () => {
   const types = [...new Set(CASES.map(({ type }) => type))];
 
   test.each([...types, 'email'])('on %s', { timeout: 120_000 }, (type) => {

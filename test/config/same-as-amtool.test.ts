@@ -10,7 +10,7 @@ import { describe, expect, test } from 'vitest';
 import { isMap, isScalar, isSeq, parseDocument } from 'yaml';
 import { problemText } from '../../src/io/config/problems.ts';
 import { readConfig } from '../../src/io/config/read.ts';
-import { amtoolVerdicts, hasAmtool } from './amtool.ts';
+import { amtoolVerdicts } from './amtool.ts';
 import { BASE, configOf, problemsOf, warningsOf } from './reading.ts';
 
 interface Case {
@@ -48,7 +48,7 @@ function differences(cases: readonly Case[], exceptions: Exceptions): readonly s
 /** These tests give amtool thousands of files. */
 const PATIENCE = { timeout: 180_000 };
 
-describe.skipIf(!hasAmtool)('amtool check-config and this reader agree', PATIENCE, () => {
+describe('amtool check-config and this reader agree', PATIENCE, () => {
   test('on a value that is left out, at every node of a file with every key', () => {
     const text = readFileSync('test/config/every-key.yml', 'utf8');
     const paths: (readonly (string | number)[])[] = [[]];

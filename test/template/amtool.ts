@@ -4,14 +4,13 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { recordedAnswers } from '../support/recorded.ts';
 import { hasTool } from '../support/tools.ts';
 
 /** The output, or why there is none. */
 export type Rendering =
   | { readonly ok: true; readonly text: string }
   | { readonly ok: false; readonly why: string };
-
-export const hasAmtool = hasTool('amtool');
 
 /** That of a newer Debian, with the default templates of its Alertmanager. */
 export const hasLaterAmtool = hasTool('amtool-later');
@@ -40,6 +39,21 @@ export function amtoolRenderings(
   templates: readonly string[],
   options: AmtoolOptions,
   fails: (template: string) => boolean = () => false,
+): readonly Rendering[] {
+  // Files of templates are those of amtool's own package, so only amtool can answer.
+  if (options.globs !== undefined) return liveRenderings(templates, options, fails);
+  return recordedAnswers<Rendering>(templates, {
+    program: options.program ?? 'amtool',
+    context: [options.data, options.type],
+    ask: (some) => liveRenderings(some, options, fails),
+    kept: (rendering) => (rendering.ok ? rendering : { ok: false, why: 'refused' }),
+  });
+}
+
+function liveRenderings(
+  templates: readonly string[],
+  options: AmtoolOptions,
+  fails: (template: string) => boolean,
 ): readonly Rendering[] {
   const folder = mkdtempSync(path.join(tmpdir(), 'tocsin-render-'));
   try {

@@ -6,7 +6,7 @@
 import { describe, expect, it } from 'vitest';
 import { TemplateError } from '../../src/io/template/errors.ts';
 import { Templates } from '../../src/io/template/templates.ts';
-import { amtoolRenderings, hasLaterAmtool, type Rendering } from './amtool.ts';
+import { amtoolRenderings, type Rendering } from './amtool.ts';
 import { HTML_CASES } from './html-cases.ts';
 import { CONTEXT, DATA, SAMPLE } from './sample.ts';
 
@@ -21,7 +21,7 @@ function ours(text: string): Rendering {
   }
 }
 
-describe.skipIf(!hasLaterAmtool)('HTML templates: as amtool renders them', () => {
+describe('HTML templates: as amtool renders them', () => {
   it.each(Object.entries(HTML_CASES))('%s', (_topic, cases) => {
     const options = { program: 'amtool-later', data: SAMPLE, type: 'html' } as const;
     const theirs = amtoolRenderings(cases, options, (text) => !ours(text).ok);

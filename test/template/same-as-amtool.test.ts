@@ -7,13 +7,7 @@ import { timeZones } from '../../src/io/lib/time/time-zones.ts';
 import { TemplateError } from '../../src/io/template/errors.ts';
 import { Templates } from '../../src/io/template/templates.ts';
 import type { RenderContext } from '../../src/io/template/values.ts';
-import {
-  amtoolRenderings,
-  hasAmtool,
-  hasLaterAmtool,
-  type AmtoolOptions,
-  type Rendering,
-} from './amtool.ts';
+import { amtoolRenderings, type AmtoolOptions, type Rendering } from './amtool.ts';
 import { CASES } from './cases.ts';
 import { generatedTemplates } from './generated.ts';
 import { LATER_CASES } from './later-cases.ts';
@@ -52,13 +46,13 @@ function shown(text: string): string {
   return text.replace(/\ufffd+/g, '\ufffd');
 }
 
-describe.skipIf(!hasAmtool)('templates: as amtool renders them', () => {
+describe('templates: as amtool renders them', () => {
   it.each(Object.entries(CASES))('%s', (_topic, cases) => {
     expect(differing(cases, 'amtool')).toEqual([]);
   });
 });
 
-describe.skipIf(!hasLaterAmtool)('templates: as a newer amtool renders them', () => {
+describe('templates: as a newer amtool renders them', () => {
   it.each(Object.entries(LATER_CASES))('%s', (_topic, cases) => {
     expect(differing(cases, 'amtool-later')).toEqual([]);
   });

@@ -7,7 +7,7 @@ import { machineZone, machineZoneName } from '../../src/io/lib/time/machine-zone
 import { readZoneFile } from '../../src/io/lib/time/zone-file.ts';
 import { dataFromJson } from '../../src/io/template/data-json.ts';
 import { Templates } from '../../src/io/template/templates.ts';
-import { amtoolRenderings, hasLaterAmtool } from './amtool.ts';
+import { amtoolRenderings } from './amtool.ts';
 import { SAMPLE } from './sample.ts';
 
 /** One of each kind: with names in English, with names of their own, with numbers, and aliases. */
@@ -30,7 +30,7 @@ const data = JSON.stringify({
 });
 
 describe('time zones of templates', () => {
-  it.skipIf(!hasLaterAmtool)('have the names and offsets that Go has', () => {
+  it('have the names and offsets that Go has', () => {
     const cases = zones.map(
       (zone) =>
         `{{ range .Alerts }}{{ .StartsAt | tz "${zone}" | date "01-02 15:04 MST -0700" }}\n{{ end }}`,
