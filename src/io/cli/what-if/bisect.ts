@@ -5,11 +5,7 @@
  */
 
 import { Command } from 'commander';
-import { integrationKey, type ApplyConfig } from '../../../commands/config.ts';
-import type { Matcher } from '../../../commands/matchers.ts';
-import { matchesAll } from '../../../projections/match/matching.ts';
-import { integrationsOf, routesOf, routingOf } from '../../../projections/match/routing.ts';
-import type { NotifiedAlert } from '../../../projections/state.ts';
+import type { ApplyConfig } from '../../../commands/config.ts';
 import {
   differencesBetween,
   withDifferences,
@@ -25,8 +21,8 @@ import { parseYaml } from '../../config/files/yaml.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { parseStrictly } from '../../replay/timeline/alert-filter.ts';
 import type { Recording } from '../../replay/recording/recording.ts';
-import { TooManyMessages, type Message } from '../../replay/what-if/results/messages.ts';
-import { smallestWithEffect, type Probe } from '../../replay/what-if/bisect/smallest.ts';
+import { TooManyMessages } from '../../replay/what-if/results/messages.ts';
+import { findCausingEdits, type Expected } from '../../replay/what-if/bisect/search.ts';
 import type { WhatIf } from '../../replay/what-if/what-if.ts';
 import type { WrittenRange } from '../../replay/recording/written-range.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
@@ -54,9 +50,6 @@ import {
 interface Flags extends RangeFlags {
   readonly expect: string;
 }
-
-/** What-ifs that are made at most; each reads the range once. */
-const PROBES_MAX = 200;
 
 export function bisectCommand(io: CommandIo): Command {
   const command: Command = new Command('bisect')
@@ -96,12 +89,6 @@ damaged; 70 the proof of a what-if failed.
 Example:
   tocsin bisect /var/lib/tocsin before.yml after.yml --expect 'to=db-pager alertname=DiskLow' --from -2h`;
 
-interface Expected {
-  /** The name of a receiver; empty for any. */
-  readonly to: string;
-  readonly matchers: readonly Matcher[];
-}
-
 /** Reads `to=db-pager alertname=DiskLow`; a leading `page` is ignored. */
 function parseExpected(text: string): Parsed<Expected> {
   const words = text.trim().split(/\s+/);
@@ -140,7 +127,7 @@ function bisect(args: BisectArgs, terminals: Terminals): Promise<ExitCode> {
       const span = await spanOf(recording, args, stderr);
       if (!span.ok) throw new Refused(EXIT.usage, sentenceOf(span));
       const known: ExitCode[] = [];
-      const { isOpen, lines } = await found(
+      const { isOpen, lines } = await bisectLines(
         recording,
         { ...args, ...span.value, known },
         terminals,
@@ -158,11 +145,11 @@ function bisect(args: BisectArgs, terminals: Terminals): Promise<ExitCode> {
 }
 
 interface Search extends BisectArgs, Span {
-  /** Called with the exit code of each what-if that did not cover the whole range. */
+  /** The exit code of each what-if: whether it covered the whole range. */
   readonly known: ExitCode[];
 }
 
-async function found(
+async function bisectLines(
   recording: Recording,
   args: Search,
   terminals: Terminals,
@@ -170,13 +157,14 @@ async function found(
   const [before, after] = [await read(args.a), await read(args.b)];
   const differences = differencesBetween(before.sections, after.sections);
   if (differences.length === 0) throw new Refused(EXIT.refused, 'both files say the same');
-  const probe = (command: ApplyConfig): Promise<WhatIf> =>
-    runWith(recording, command, args, terminals);
-  const { inA, inB, isOpen } = verdictOf(
-    await probe(before.command),
-    await probe(after.command),
-    args,
-  );
+  const { edits, inA, inB, isOpen, whatIfs } = await findCausingEdits({
+    ...args,
+    a: before.command,
+    b: after.command,
+    edits: differences,
+    withEdits: (some) => withSome(before, some),
+    whatIf: (command) => runWith(recording, command, args, terminals),
+  });
   if (inA === inB) {
     const both = `${inA ? 'both files lead' : 'neither file leads'} to the notification ${args.text}`;
     const known = worstOf(args.known);
@@ -185,15 +173,6 @@ async function found(
     if (known === EXIT.ok) throw new Refused(EXIT.refused, both);
     throw new Refused(known, `${both} in what is known; part of the range is not`);
   }
-  const { changes, probes } = await smallestWithEffect(
-    differences,
-    async (some): Promise<Probe> => {
-      const command = withSome(before, some);
-      if (command === null) return 'unresolved';
-      return isNotified(await probe(command), args) === inB ? 'effect' : 'none';
-    },
-    PROBES_MAX,
-  );
   const shown = differencesBetween(
     sectionsOf(redactSecrets(before.source)),
     sectionsOf(redactSecrets(after.source)),
@@ -201,54 +180,10 @@ async function found(
   const [adds, loses] = isOpen ? ['adds or sends earlier', 'delays or loses'] : ['adds', 'loses'];
   const what = `${args.b} ${inB ? adds : loses}`;
   const lines = [
-    `${what} the notification ${args.text} by ${changes.length} of ${differences.length} edits (${probes + 2} what-ifs):`,
-    ...changes.map(
-      ({ name }) => `  ${name}: ${editText(shown.find((each) => each.name === name))}`,
-    ),
+    `${what} the notification ${args.text} by ${edits.length} of ${differences.length} edits (${whatIfs} what-ifs):`,
+    ...edits.map(({ name }) => `  ${name}: ${editText(shown.find((each) => each.name === name))}`),
   ];
   return { lines, isOpen };
-}
-
-/** Which files lead to the notification, and whether one that does not still waits for it. */
-function verdictOf(a: WhatIf, b: WhatIf, search: Search) {
-  const alerts = stillFiring([...a.messages.a, ...a.messages.b, ...b.messages.b], search);
-  const isOpen = [a, b].some(
-    (run) =>
-      !isNotified(run, search) && alerts.some((alert) => waitsFor(run, alert, search.expected)),
-  );
-  return { inA: isNotified(a, search), inB: isNotified(b, search), isOpen };
-}
-
-/** Alerts for which a wait is looked up; each look-up may read a whole group. */
-const WAITS_ASKED = 100;
-
-/** The expected alerts of these messages that began by the end of the range, and have not ended. */
-function stillFiring(
-  messages: readonly Message[],
-  { end, expected }: Search,
-): readonly NotifiedAlert[] {
-  const all = new Map<string, NotifiedAlert>();
-  for (const { alerts, decidedAt, firing, firingEpisodes } of messages) {
-    if (decidedAt > end) continue;
-    const open = new Set(firing.filter((_, i) => firingEpisodes[i]?.to === Infinity));
-    for (const alert of alerts) {
-      if (open.has(alert.fingerprint) && matchesAll(expected.matchers, alert.labels))
-        all.set(alert.fingerprint, alert);
-    }
-  }
-  return [...all.values()].slice(-WAITS_ASKED);
-}
-
-function waitsFor(run: WhatIf, alert: NotifiedAlert, { to }: Expected): boolean {
-  const config = run.stateOfB?.config?.command.config;
-  if (config === undefined) return false;
-  const routing = routingOf(config);
-  return routesOf(routing, alert.labels).some(({ route: { receiver } }) => {
-    if (to !== '' && receiver !== to) return false;
-    return integrationsOf(routing, receiver).some((each) =>
-      run.waitsFor({ alerts: [alert], integration: integrationKey(receiver, each), receiver }),
-    );
-  });
 }
 
 interface ReadFile {
@@ -302,17 +237,6 @@ async function runWith(
   }
   known.push(knowledgeOf(run, { start, end }));
   return run;
-}
-
-function isNotified(run: WhatIf, { end, expected, start }: Search): boolean {
-  return run.messages.b.some((message) => {
-    return message.endedAt >= start && message.endedAt <= end && isExpected(message, expected);
-  });
-}
-
-function isExpected({ alerts, end, receiver }: Message, { matchers, to }: Expected): boolean {
-  if (end !== 'delivered' || (to !== '' && receiver !== to)) return false;
-  return alerts.some(({ labels, resolved }) => !resolved && matchesAll(matchers, labels));
 }
 
 /** An edit that the redacted files do not have changes only secrets. */
