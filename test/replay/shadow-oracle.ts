@@ -16,7 +16,7 @@ import {
   type Differences,
 } from '../../src/io/replay/what-if/results/differences.ts';
 import { Episodes } from '../../src/io/replay/what-if/results/episodes.ts';
-import { Messages, type Message } from '../../src/io/replay/what-if/results/messages.ts';
+import { Messages, type WhatIfMessage } from '../../src/io/replay/what-if/results/messages.ts';
 import { IdealReceivers } from '../../src/io/replay/what-if/receivers.ts';
 import { WhatIf } from '../../src/io/replay/what-if/what-if.ts';
 import { NEWEST_BUILD } from '../../src/io/sim/builds.ts';
@@ -254,7 +254,7 @@ export async function predicted(recording: Recording, model: Config): Promise<Wh
 }
 
 /** What the leaders of a recording decided to say, and delivered. */
-export async function messagesOf(recording: Recording): Promise<readonly Message[]> {
+export async function messagesOf(recording: Recording): Promise<readonly WhatIfMessage[]> {
   const fold = new Fold();
   const episodes = new Episodes();
   const messages = new Messages(episodes, () => 0);
@@ -269,7 +269,10 @@ export async function messagesOf(recording: Recording): Promise<readonly Message
 }
 
 /** How far each predicted message was from that of the shadow, of those that were delivered in both. */
-function offMs(actual: readonly Message[], predictedOnes: readonly Message[]): readonly number[] {
+function offMs(
+  actual: readonly WhatIfMessage[],
+  predictedOnes: readonly WhatIfMessage[],
+): readonly number[] {
   const range = { from: 0, to: Infinity };
   const { differences, same } = differencesOf(actual, predictedOnes, {
     endsAt: Infinity,

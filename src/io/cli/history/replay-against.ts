@@ -24,14 +24,12 @@ import {
 } from '../shared/render-table.ts';
 import { spanText, timeText } from '../../lib/time/time-text.ts';
 import {
-  alertsOnlyIn,
   compare,
   LATE_MS_MAX,
   type Comparison,
-  type Content,
   type Difference,
-  type Span,
 } from '../../replay/against/compare.ts';
+import { alertsOnlyIn, type Content, type Span } from '../../replay/messages/message.ts';
 import { Decisions, type Decision } from '../../replay/against/decisions.ts';
 import type { Summary } from './replay-print.ts';
 import { Progress } from './replay-progress.ts';
@@ -348,7 +346,7 @@ function whyText(
   if (a !== null && b !== null) return `by ${spanText(laterMs)}; ${(a ?? b).reason}`;
   const other = what === 'only in A' ? 'B' : 'A';
   if (instead === null) return `${other} decided nothing about it`;
-  const { at, until, group, muted, reason } = instead;
+  const { decidedAt: at, until, group, muted, reason } = instead;
   const causes = causesOf(muted);
   const mutedText = causes.length === 0 ? '' : `, muted by ${causes.join(', ')}`;
   const verb = instead.what === 'notify' ? `notified ${group}` : 'withheld';
@@ -398,11 +396,21 @@ function alertsJson({ firing, resolved }: Content, labels: LabelsOf): readonly o
   });
 }
 
-function notificationJson({ index, at, until, times, reason }: Decision) {
+function notificationJson({ index, decidedAt: at, until, times, reason }: Decision) {
   return { index, at: timeText(at), until: timeText(until), times, reason };
 }
 
-function insteadJson({ what, index, at, until, group, firing, resolved, muted, reason }: Decision) {
+function insteadJson({
+  what,
+  index,
+  decidedAt: at,
+  until,
+  group,
+  firing,
+  resolved,
+  muted,
+  reason,
+}: Decision) {
   const times = { at: timeText(at), until: timeText(until) };
   return { what, index, ...times, group, firing, resolved, muted, reason };
 }

@@ -12,7 +12,7 @@ import type { Recording } from '../../replay/recording/recording.ts';
 import { ChangeRefused, type Wanted } from '../../replay/what-if/changes.ts';
 import { CheckCounts } from '../../replay/what-if/results/check-counts.ts';
 import { deferredSentence } from '../../replay/what-if/results/deferrals.ts';
-import { TooManyMessages, type Message } from '../../replay/what-if/results/messages.ts';
+import { TooManyMessages, type WhatIfMessage } from '../../replay/what-if/results/messages.ts';
 import type { WrittenRange } from '../../replay/recording/written-range.ts';
 import { counted } from '../../lib/text/counted.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
@@ -272,8 +272,8 @@ function endedSentences({ endedDeferred }: CheckCounts): readonly string[] {
   return [`${counted(endedDeferred, 'deferred alert')} never fired: ${why}`];
 }
 
-function isAbout({ alerts, end, endedAt }: Message, check: string, span: Span): boolean {
-  if (end !== 'delivered' || endedAt < span.start || endedAt > span.end) return false;
+function isAbout({ alerts, endedAt, result }: WhatIfMessage, check: string, span: Span): boolean {
+  if (result !== 'delivered' || endedAt < span.start || endedAt > span.end) return false;
   return alerts.some(({ labels }) =>
     labels.some((text, i) => {
       return i % 2 === 0 && text === 'alertname' && labels[i + 1] === check;
@@ -281,13 +281,13 @@ function isAbout({ alerts, end, endedAt }: Message, check: string, span: Span): 
   );
 }
 
-function deliveredIn(messages: readonly Message[]): Record<string, number> {
+function deliveredIn(messages: readonly WhatIfMessage[]): Record<string, number> {
   const counts = new Map<string, number>();
   for (const { receiver } of messages) counts.set(receiver, (counts.get(receiver) ?? 0) + 1);
   return Object.fromEntries([...counts].sort(([a], [b]) => (a < b ? -1 : 1)));
 }
 
-function delayOf(messages: readonly Message[]): number | null {
+function delayOf(messages: readonly WhatIfMessage[]): number | null {
   const delays = messages.flatMap(({ decidedAt, endedAt, episodes, reason }) => {
     const episode = episodes.findLast(({ from }) => from <= decidedAt);
     return reason === 'first notification' && episode !== undefined

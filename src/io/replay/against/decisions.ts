@@ -10,33 +10,23 @@
 import { labelsText, type Labels } from '../../../commands/labels.ts';
 import type { State } from '../../../projections/state.ts';
 import { entries, get } from '../../../projections/store/table.ts';
+import { contentKey, type Message, type Span } from '../messages/message.ts';
 import { labelsTextInKey } from '../recording/recorded-lookup.ts';
 import type { TimelineEvent } from '../timeline/timeline-event.ts';
 import type { Replay } from '../recording/run.ts';
 
 type DecisionEvent = Extract<TimelineEvent, { readonly what: 'notify' | 'withhold' }>;
 
-/** One alert from its first firing to its end. */
-export interface Episode {
-  /** When it began to fire; -Infinity when that was before the replay. */
-  readonly from: number;
-  /** When it was resolved; Infinity when it was not. */
-  readonly to: number;
-}
-
 /** A decision about one integration of one group. */
-export interface Decision extends Pick<
-  DecisionEvent,
-  'what' | 'index' | 'at' | 'integration' | 'reason' | 'firing' | 'resolved' | 'muted'
-> {
+export interface Decision extends Message, Pick<DecisionEvent, 'what' | 'muted'> {
   /** The labels of the group: `{alertname="HighCpu"}`. */
   readonly group: string;
   /** When it was taken for the last time in a row. */
   readonly until: number;
   /** How often it was taken in a row. */
   readonly times: number;
-  /** The episodes of the alerts that are named as firing or resolved, in that order. */
-  readonly episodes: readonly Episode[];
+  /** When each alert of `firing` and `resolved` fired; from -Infinity if it began before the replay. */
+  readonly episodes: readonly Span[];
 }
 
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };
@@ -56,7 +46,7 @@ export class Decisions {
   /** The key in {@link #undelivered} of each notification that is still owed. */
   readonly #owed = new Map<string, string>();
   /** The latest episode of each alert. */
-  readonly #episodes = new Map<string, Mutable<Episode>>();
+  readonly #episodes = new Map<string, Mutable<Span>>();
 
   /** Takes the messages that are not delivered in the state before a range: a tick that repeats one makes no new one. */
   begin(state: State): void {
@@ -70,7 +60,7 @@ export class Decisions {
       if (status === 'delivered' || status === 'replaced') continue;
       const episodes = [...firing, ...resolved].map((fingerprint) => this.#episodeOf(fingerprint));
       const about = { integration, reason, firing, resolved, muted: [], episodes };
-      const taken = { index: Number.parseInt(id, 10), at, until: at, times: 1 };
+      const taken = { index: Number.parseInt(id, 10), decidedAt: at, until: at, times: 1 };
       this.#undelivered.set(key, {
         what: 'notify',
         group: labelsText(row.groupLabels),
@@ -90,12 +80,12 @@ export class Decisions {
    * The decision that is nearest in time and names one of the notification's alerts to its
    * integration.
    */
-  nearest({ integration, group, at, firing, resolved }: Decision): Decision | null {
+  nearest({ integration, group, decidedAt: at, firing, resolved }: Decision): Decision | null {
     let nearest: Decision | null = null;
     let leastMs = Infinity;
     for (const fingerprint of [...firing, ...resolved]) {
       for (const decision of this.#naming.get(nameOf(integration, fingerprint)) ?? []) {
-        const distanceMs = Math.max(decision.at - at, at - decision.until, 0);
+        const distanceMs = Math.max(decision.decidedAt - at, at - decision.until, 0);
         // At one instant the group itself says more than others that hold the same alert.
         const isNearer =
           distanceMs < leastMs || (distanceMs === leastMs && decision.group === group);
@@ -154,7 +144,7 @@ export class Decisions {
     const named = [...firing, ...resolved, ...muted.map(({ fingerprint }) => fingerprint)];
     for (const fingerprint of named) this.#learn(fingerprint, run);
     const about = { integration, reason, firing, resolved, muted, episodes };
-    const decision = { what, index, at, until: at, times: 1, group, ...about };
+    const decision = { what, index, decidedAt: at, until: at, times: 1, group, ...about };
     for (const fingerprint of new Set(named)) {
       const name = nameOf(integration, fingerprint);
       const known = this.#naming.get(name);
@@ -170,7 +160,7 @@ export class Decisions {
     }
   }
 
-  #episodeOf(fingerprint: string): Mutable<Episode> {
+  #episodeOf(fingerprint: string): Mutable<Span> {
     const known = this.#episodes.get(fingerprint);
     if (known !== undefined) return known;
     const episode = { from: -Infinity, to: Infinity };
@@ -203,14 +193,12 @@ function nameOf(integration: string, what: string): string {
  * Whether a decision says once more what one before it said. What is still to be delivered stays the
  * same message when the reason is another by now; what is withheld does not.
  */
-function isSame(a: Decision, b: DecisionEvent, episodes: readonly Episode[]): boolean {
+function isSame(a: Decision, b: DecisionEvent, episodes: readonly Span[]): boolean {
   if (a.what === 'withhold') {
     const content = ({ reason, firing, resolved, muted }: Decision | DecisionEvent): string =>
       JSON.stringify([reason, firing, resolved, muted]);
     return content(a) === content(b);
   }
-  const content = ({ firing, resolved }: Decision | DecisionEvent): string =>
-    JSON.stringify([firing.toSorted(), resolved.toSorted()]);
   const before = new Set(a.episodes);
-  return episodes.every((episode) => before.has(episode)) && content(a) === content(b);
+  return episodes.every((episode) => before.has(episode)) && contentKey(a) === contentKey(b);
 }

@@ -6,6 +6,8 @@
  * one waiting message, and not many.
  */
 
+import { Deliveries, WAITING, type Delivery } from '../messages/deliveries.ts';
+import { isRepeat, type Message } from '../messages/message.ts';
 import { integrationName } from '../story/names.ts';
 import type { State } from '../../../projections/state.ts';
 import { entries } from '../../../projections/store/table.ts';
@@ -13,25 +15,13 @@ import type { TimelineEvent } from '../timeline/timeline-event.ts';
 
 type EventOf<What extends TimelineEvent['what']> = Extract<TimelineEvent, { readonly what: What }>;
 
-export interface ReportedNotification {
-  /** The key of the integration: `web/webhook[0]`. */
-  readonly integration: string;
+/** Its fields are those of the JSON document. */
+export interface ReportedNotification extends Delivery {
   /** The name of the receiver where it has one integration only. */
   readonly receiver: string;
-  readonly reason: string;
-  readonly firing: readonly string[];
-  readonly resolved: readonly string[];
-  readonly index: number;
-  /** When it was decided first; epoch milliseconds, as all times here. */
-  readonly decidedAt: number;
-  readonly attempts: readonly ReportedAttempt[];
-  readonly result: 'delivered' | 'waiting' | 'refused' | 'given up';
-  /** When it was delivered, refused or given up; 0 while it waits. */
-  readonly endedAt: number;
+  readonly attempts: ReportedAttempt[];
   /** Why it was given up, or what the receiver answered last. */
-  readonly detail: string;
-  /** Whether the receiver may have got it more than once. */
-  readonly isUncertain: boolean;
+  detail: string;
 }
 
 export interface ReportedAttempt {
@@ -39,10 +29,6 @@ export interface ReportedAttempt {
   readonly result: EventOf<'outcome'>['result'];
   readonly detail: string;
 }
-
-type Open = { -readonly [K in keyof ReportedNotification]: ReportedNotification[K] } & {
-  attempts: ReportedAttempt[];
-};
 
 /** More are counted only. */
 const NOTIFICATIONS_MAX = 20_000;
@@ -56,90 +42,78 @@ const NAMED_BEYOND = 100;
 const ATTEMPTS_MAX = 500;
 
 export class Notifications {
-  readonly all: ReportedNotification[] = [];
-  /** Notifications beyond the limit of this report. */
-  more = 0;
-  readonly #open = new Map<string, Open>();
+  readonly #deliveries = new Deliveries<ReportedNotification>(NOTIFICATIONS_MAX);
   #named = 0;
+
+  get all(): readonly ReportedNotification[] {
+    return this.#deliveries.all;
+  }
+
+  /** Notifications beyond the limit of this report. */
+  get more(): number {
+    return this.#deliveries.more;
+  }
 
   /** Takes those that are under way in the state before the range: they may wait through all of it. */
   begin(state: State): void {
     const open = [...entries(state.notifications)]
-      .filter(
-        ([id, { status }]) => (status === 'owed' || status === 'trying') && !this.#open.has(id),
-      )
+      .filter(([, { status }]) => status === 'owed' || status === 'trying')
       .sort(([a], [b]) => Number.parseFloat(a) - Number.parseFloat(b) || (a < b ? -1 : 1));
     for (const [id, row] of open) {
-      const { decidedAt, firing, integration, reason, resolved } = row;
-      const receiver = integrationName(integration, state);
-      const index = Number.parseInt(id, 10);
-      const about = { integration, receiver, reason, firing, resolved, index, decidedAt };
-      Object.assign(this.#begin(id, about), { detail: row.lastResult, isUncertain: row.uncertain });
+      if (this.#deliveries.waiting(id) !== undefined) continue;
+      const message = this.#add(id, { ...row, index: Number.parseInt(id, 10) }, state);
+      Object.assign(message, { detail: row.lastResult, isUncertain: row.uncertain });
     }
   }
 
   decided(event: EventOf<'notify' | 'withhold'>, state: State | null): void {
-    const { at, firing, index, integration, notification, reason, resolved } = event;
-    if (notification === null) return;
+    if (event.notification === null) return;
     // The decision that it replaces is reported after it, and names it.
-    this.#begin(notification, {
-      integration,
-      receiver: integrationName(integration, state),
-      reason,
-      firing,
-      resolved,
-      index,
-      decidedAt: at,
-    });
+    this.#add(event.notification, { ...event, decidedAt: event.at }, state);
   }
 
   answered(event: EventOf<'outcome'>, state: State | null): void {
-    const { at, detail, result, status } = event;
-    const open = this.#openOf(event, state);
-    const said = [...(status === 0 ? [] : [String(status)]), ...(detail === '' ? [] : [detail])];
-    const answer = said.join(': ');
-    if (open.attempts.length < ATTEMPTS_MAX) open.attempts.push({ at, result, detail: answer });
-    open.detail = answer;
-    if (result === 'unknown') open.isUncertain = true;
-    if (result !== 'delivered' && result !== 'rejected') return;
-    open.result = result === 'delivered' ? 'delivered' : 'refused';
-    open.endedAt = at;
-    this.#open.delete(event.notification);
+    const { at, notification, result, status } = event;
+    const message = this.#messageOf(event, state);
+    const detail = [status === 0 ? '' : String(status), event.detail].filter(Boolean).join(': ');
+    if (message.attempts.length < ATTEMPTS_MAX) message.attempts.push({ at, result, detail });
+    message.detail = detail;
+    this.#deliveries.answered(notification, result, at);
   }
 
   givenUp(event: EventOf<'replaced'>, state: State | null): void {
     const { at, cause, notification, replacedBy } = event;
-    const open = this.#openOf(event, state);
-    const newer = replacedBy === null ? undefined : this.#open.get(replacedBy);
-    this.#open.delete(notification);
-    if (newer === undefined) {
-      open.result = 'given up';
-      open.endedAt = at;
-      open.detail = GIVEN_UP[cause];
+    const message = this.#messageOf(event, state);
+    const newer = replacedBy === null ? undefined : this.#deliveries.waiting(replacedBy);
+    this.#deliveries.givenUp(notification, at);
+    if (replacedBy === null || newer === undefined) {
+      message.detail = GIVEN_UP[cause];
       return;
     }
     // One message that goes on with other content.
-    const { decidedAt, detail, firing, index, reason, resolved } = newer;
-    const isNews = open.reason.startsWith('first') || reason === 'repeat interval elapsed';
-    Object.assign(open, { firing, resolved, reason: isNews ? open.reason : reason });
-    open.isUncertain ||= newer.isUncertain;
-    if (open.decidedAt === 0) Object.assign(open, { decidedAt, detail, index });
-    const place = this.all.lastIndexOf(newer);
-    if (place >= 0) this.all.splice(place, 1);
-    if (replacedBy !== null) this.#open.set(replacedBy, open);
+    const { decidedAt, detail, firing, index, resolved } = newer;
+    const { reason } = message.reason.startsWith('first') || isRepeat(newer) ? message : newer;
+    Object.assign(message, { firing, resolved, reason });
+    message.isUncertain ||= newer.isUncertain;
+    if (message.decidedAt === 0) Object.assign(message, { decidedAt, detail, index });
+    this.#deliveries.resume(replacedBy, message);
   }
 
-  #begin(
-    id: string,
-    about: Omit<Open, 'attempts' | 'result' | 'endedAt' | 'detail' | 'isUncertain'>,
-  ): Open {
-    const unended = { result: 'waiting', endedAt: 0, detail: '', isUncertain: false } as const;
-    const lists = { firing: this.#kept(about.firing), resolved: this.#kept(about.resolved) };
-    const open: Open = { ...about, ...lists, ...unended, attempts: [] };
-    this.#open.set(id, open);
-    if (this.all.length < NOTIFICATIONS_MAX) this.all.push(open);
-    else this.more++;
-    return open;
+  #add(id: string, message: Message, state: State | null): ReportedNotification {
+    const { decidedAt, firing, index, integration, reason, resolved } = message;
+    return this.#deliveries.add(id, {
+      integration,
+      receiver: integrationName(integration, state),
+      reason,
+      firing: this.#kept(firing),
+      resolved: this.#kept(resolved),
+      index,
+      decidedAt,
+      ...WAITING,
+      detail: '',
+      isUncertain: false,
+      attempts: [],
+    });
   }
 
   #kept(fingerprints: readonly string[]): readonly string[] {
@@ -148,21 +122,10 @@ export class Notifications {
   }
 
   /** One that was decided where the state is not known is known by its attempts. */
-  #openOf(event: EventOf<'outcome' | 'replaced'>, state: State | null): Open {
-    const { at, firing, index, integration, notification, resolved } = event;
-    const known = this.#open.get(notification);
-    if (known !== undefined) return known;
-    const receiver = integrationName(integration, state);
-    const reason = 'decided before';
-    return this.#begin(notification, {
-      integration,
-      receiver,
-      reason,
-      firing,
-      resolved,
-      index,
-      decidedAt: at,
-    });
+  #messageOf(event: EventOf<'outcome' | 'replaced'>, state: State | null): ReportedNotification {
+    const { at, notification: id } = event;
+    const known = this.#deliveries.waiting(id);
+    return known ?? this.#add(id, { ...event, reason: 'decided before', decidedAt: at }, state);
   }
 }
 

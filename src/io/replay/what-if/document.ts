@@ -2,13 +2,13 @@
 
 import { labelPairs, type Labels } from '../../../commands/labels.ts';
 import type { WhatIfDocument } from '../../api/what-if.ts';
-import { alertsOnlyIn } from '../against/compare.ts';
+import { alertsOnlyIn } from '../messages/message.ts';
 import type { Outage } from './outcome-models.ts';
 import { alertName } from '../story/names.ts';
 import { timeText } from '../../lib/time/time-text.ts';
 import { textOfWanted, type Wanted } from './changes.ts';
 import type { Differences, MessageDifference } from './results/differences.ts';
-import { isCarried, type Message } from './results/messages.ts';
+import { isCarried, type WhatIfMessage } from './results/messages.ts';
 import { nameOf } from '../why-not/first-blocker.ts';
 import type { OutcomeModel } from './receivers.ts';
 import type { WhatIf } from './what-if.ts';
@@ -114,7 +114,7 @@ function targetOf(wanted: Wanted): string {
 
 function differenceOf(run: WhatIf, difference: MessageDifference): WhatIfDocument['pages'][number] {
   const { a, at, b, because, deltaMs, what } = difference;
-  const message = (a ?? b) as Message;
+  const message = (a ?? b) as WhatIfMessage;
   return {
     what,
     at: timeText(at),
@@ -131,7 +131,7 @@ function differenceOf(run: WhatIf, difference: MessageDifference): WhatIfDocumen
 }
 
 /** Names of the alerts that a message says fire, or are resolved: those whose labels it carries. */
-export function namesIn({ alerts }: Message, what: 'firing' | 'resolved'): string[] {
+export function namesIn({ alerts }: WhatIfMessage, what: 'firing' | 'resolved'): string[] {
   const isWanted = what === 'resolved';
   return alerts.filter(({ resolved }) => resolved === isWanted).map(({ labels }) => nameOf(labels));
 }
@@ -139,7 +139,7 @@ export function namesIn({ alerts }: Message, what: 'firing' | 'resolved'): strin
 type Side = NonNullable<WhatIfDocument['pages'][number]['a']>;
 
 /** With all labels, because alerts of one name differ in the others. */
-function onlyIn(message: Message, other: Message): NonNullable<Side['only']> {
+function onlyIn(message: WhatIfMessage, other: WhatIfMessage): NonNullable<Side['only']> {
   const labels = new Map(message.alerts.map((alert) => [alert.fingerprint, alert.labels]));
   const name = (fingerprint: string): string => {
     const known = labels.get(fingerprint);
@@ -149,31 +149,22 @@ function onlyIn(message: Message, other: Message): NonNullable<Side['only']> {
   return { firing: firing.map(name).sort(), resolved: resolved.map(name).sort() };
 }
 
-function sideOf(run: WhatIf, message: Message, other: Message | null): Side {
-  const {
-    alerts,
-    decidedAt,
-    decidedIndex,
-    deliveredFrom,
-    end,
-    endedAt,
-    isModelled,
-    reason,
-    tries,
-  } = message;
-  const isDelivered = end === 'delivered';
+function sideOf(run: WhatIf, message: WhatIfMessage, other: WhatIfMessage | null): Side {
+  const { alerts, decidedAt, index, deliveredFrom, result, endedAt, isModelled, reason, tries } =
+    message;
+  const isDelivered = result === 'delivered';
   return {
     group: message.group,
     firing: namesIn(message, 'firing'),
     resolved: namesIn(message, 'resolved'),
     only: other === null ? null : onlyIn(message, other),
-    decidedIndex,
+    decidedIndex: index,
     decidedAt: timeText(decidedAt),
     deliveredAt: isDelivered ? timeText(endedAt) : null,
     deliveredFrom: deliveredFrom === 0 ? null : timeText(deliveredFrom),
     tries,
     reason,
-    uncertain: message.uncertain,
+    uncertain: message.isUncertain,
     modelled: isModelled,
     text: textsOf(alerts[0]?.annotations ?? []),
     latency: isDelivered ? latencyOf(run, message) : null,
@@ -190,7 +181,7 @@ type Latency = NonNullable<Side['latency']>;
  * Of news about a firing alert: from the breach of the alert that came last, until the notification
  * was delivered.
  */
-function latencyOf(run: WhatIf, message: Message): Latency | null {
+function latencyOf(run: WhatIf, message: WhatIfMessage): Latency | null {
   const { decidedAt, endedAt, episodes, reason, triedAt } = message;
   if (reason !== 'first notification' && reason !== 'new alerts added') return null;
   const episode = episodes.findLast(({ from }) => from <= decidedAt);

@@ -13,7 +13,7 @@ import type { State } from '../../../projections/state.ts';
 import type { Transition } from '../../../projections/transitions.ts';
 import { PageHashes, rootOf } from '../../snapshots/root.ts';
 import type { AlertFilter } from '../timeline/alert-filter.ts';
-import type { Span } from '../against/compare.ts';
+import type { Span } from '../messages/message.ts';
 import type { Folded } from '../recording/fold.ts';
 import type { Recording } from '../recording/recording.ts';
 import { delivering } from './outcome-models.ts';
@@ -27,7 +27,7 @@ import {
   isCarried,
   Messages,
   type EntryOfSide,
-  type Message,
+  type WhatIfMessage,
   type Owed,
 } from './results/messages.ts';
 import { otherSideOf, type Asked, type Side as SideState } from '../why-not/first-blocker.ts';
@@ -154,7 +154,7 @@ export class WhatIf {
   }
 
   /** The messages of both sides, in the order of their decisions. */
-  get messages(): { readonly a: readonly Message[]; readonly b: readonly Message[] } {
+  get messages(): { readonly a: readonly WhatIfMessage[]; readonly b: readonly WhatIfMessage[] } {
     return { a: this.#a.messages.all, b: this.#b.messages.all };
   }
 
@@ -171,7 +171,8 @@ export class WhatIf {
   /** How many messages of the range are about alerts that fired already when B began. */
   get carried(): number {
     const { from, to } = this.#options;
-    const isWithin = ({ decidedAt }: Message): boolean => decidedAt >= from && decidedAt <= to;
+    const isWithin = ({ decidedAt }: WhatIfMessage): boolean =>
+      decidedAt >= from && decidedAt <= to;
     return this.#a.messages.all.filter((each) => isWithin(each) && isCarried(each)).length;
   }
 
@@ -319,7 +320,7 @@ export class WhatIf {
     this.#owedByB = [];
   }
 
-  #explain(message: Message, other: SideState): void {
+  #explain(message: WhatIfMessage, other: SideState): void {
     if (message.because !== null) return;
     const seriesId = (name: string): number => other.seriesId(name);
     message.because = otherSideOf({ state: other.state, seriesId }, message);

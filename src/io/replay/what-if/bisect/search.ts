@@ -5,7 +5,7 @@ import type { Matcher } from '../../../../commands/matchers.ts';
 import { matchesAll } from '../../../../projections/match/matching.ts';
 import { integrationsOf, routesOf, routingOf } from '../../../../projections/match/routing.ts';
 import type { NotifiedAlert } from '../../../../projections/state.ts';
-import type { Message } from '../results/messages.ts';
+import type { WhatIfMessage } from '../results/messages.ts';
 import type { WhatIf } from '../what-if.ts';
 import { smallestWithEffect, type Probe } from './smallest.ts';
 
@@ -74,7 +74,7 @@ function verdictOf(a: WhatIf, b: WhatIf, query: Query) {
 
 /** The expected alerts of these messages that began by the end of the range, and have not ended. */
 function stillFiring(
-  messages: readonly Message[],
+  messages: readonly WhatIfMessage[],
   { end, expected }: Query,
 ): readonly NotifiedAlert[] {
   const all = new Map<string, NotifiedAlert>();
@@ -107,7 +107,10 @@ function isNotified(run: WhatIf, { end, expected, start }: Query): boolean {
   });
 }
 
-function isExpected({ alerts, end, receiver }: Message, { matchers, to }: Expected): boolean {
-  if (end !== 'delivered' || (to !== '' && receiver !== to)) return false;
+function isExpected(
+  { alerts, receiver, result }: WhatIfMessage,
+  { matchers, to }: Expected,
+): boolean {
+  if (result !== 'delivered' || (to !== '' && receiver !== to)) return false;
   return alerts.some(({ labels, resolved }) => !resolved && matchesAll(matchers, labels));
 }

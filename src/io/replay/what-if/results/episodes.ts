@@ -5,15 +5,15 @@ import { rowAt } from '../../../../projections/store/pages.ts';
 import type { Alert, Breach, State } from '../../../../projections/state.ts';
 import { get } from '../../../../projections/store/table.ts';
 import type { Transition } from '../../../../projections/transitions.ts';
+import type { Span } from '../../messages/message.ts';
 import { Breaches } from './breaches.ts';
 
-export interface Episode {
+/** One alert from its firing to its end; `to` is Infinity while it fires. */
+export interface Episode extends Span {
   /** When its breach began, or it was pushed. */
   readonly breachedAt: number;
-  /** How long it waited for room before it fired. */
+  /** How long it was deferred before it fired. */
   readonly deferredMs: number;
-  /** Epoch milliseconds; Infinity for an alert that fires still. */
-  readonly from: number;
   to: number;
   /** It fired already in the state with which the fold began, so a change had no effect on its beginning. */
   readonly isCarried: boolean;
@@ -67,9 +67,4 @@ export class Episodes {
       ({ checkId, firesAt }) => firesAt === 0 && byId.get(checkId)?.check.name === origin.check,
     );
   }
-}
-
-/** Whether two alerts fire at the same time, or within `toleranceMs` of each other. */
-export function isSameEpisode(a: Episode, b: Episode, toleranceMs: number): boolean {
-  return a.from <= b.to + toleranceMs && b.from <= a.to + toleranceMs;
 }

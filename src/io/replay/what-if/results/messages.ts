@@ -5,28 +5,20 @@
  * Promise: pure. It reads what the fold reports, and keeps what may still have to be compared.
  */
 
-import type { Labels } from '../../../../commands/labels.ts';
 import type { Notification, NotifiedAlert, State } from '../../../../projections/state.ts';
 import { entries } from '../../../../projections/store/table.ts';
-import type { GivenUp, Transition } from '../../../../projections/transitions.ts';
+import type { Transition } from '../../../../projections/transitions.ts';
+import { Deliveries, WAITING, type Delivery } from '../../messages/deliveries.ts';
 import type { OtherSide } from '../../why-not/first-blocker.ts';
 import type { Episode, Episodes } from './episodes.ts';
 
-/** `waiting`: it had no outcome at the end of the range. */
-export type MessageEnd = 'delivered' | 'rejected' | 'given up' | 'waiting';
-
-export interface Message {
-  readonly integration: string;
+export interface WhatIfMessage extends Delivery {
   readonly receiver: string;
-  /** The key of the group as receivers know it, and its labels. */
-  readonly group: string;
-  readonly groupLabels: Labels;
   /** Why it was decided first. */
   readonly reason: Notification['reason'];
-  /** When it was decided first, and the index of that entry. */
-  readonly decidedAt: number;
-  readonly decidedIndex: number;
-  /** What it says, as it was last decided. */
+  /** The key of the group as receivers know it. */
+  readonly group: string;
+  /** Its alerts, as it was last decided. */
   firing: readonly string[];
   resolved: readonly string[];
   alerts: readonly NotifiedAlert[];
@@ -34,9 +26,6 @@ export interface Message {
   firingEpisodes: readonly Episode[];
   /** The episodes of its first alerts: a message can only be paired with one about the same episodes. */
   readonly episodes: readonly Episode[];
-  end: MessageEnd;
-  /** When it was delivered, or came to another end; 0 while it waits. */
-  endedAt: number;
   /** When the first try began; 0 before it. */
   triedAt: number;
   tries: number;
@@ -44,7 +33,6 @@ export interface Message {
   readonly failedAt: number[];
   /** Since when its receiver may have taken it: 0 where that is known. */
   deliveredFrom: number;
-  uncertain: boolean;
   /** Whether a model answered any of its tries. */
   isModelled: boolean;
   /** Why the other side did not say the same at this place; null where it did, or was not asked. */
@@ -52,12 +40,12 @@ export interface Message {
 }
 
 /** Whether one of its alerts began before both folds did. */
-export function isCarried({ episodes }: Message): boolean {
+export function isCarried({ episodes }: WhatIfMessage): boolean {
   return episodes.some((episode) => episode.isCarried);
 }
 
 /** Whether it goes to the receiver or integration of this name. */
-export function isTo({ integration, receiver }: Message, name: string): boolean {
+export function isTo({ integration, receiver }: WhatIfMessage, name: string): boolean {
   return name === receiver || name === integration;
 }
 
@@ -71,7 +59,7 @@ const MESSAGES_MAX = 1_000_000;
 /** A notification, and the message that it stands for. */
 export interface Owed {
   readonly id: string;
-  readonly message: Message;
+  readonly message: WhatIfMessage;
 }
 
 /** What one entry did, and whether what happened to its tries was recorded. */
@@ -95,13 +83,10 @@ export class TooManyMessages extends Error {
 }
 
 export class Messages {
-  /** In the order in which they were decided first. */
-  readonly all: Message[] = [];
+  readonly #deliveries = new Deliveries<WhatIfMessage>(MESSAGES_MAX);
   readonly #episodes: Episodes;
-  /** By the id of the notification that stands for them now. */
-  readonly #open = new Map<string, Message>();
   /** Refused by their receiver; the next decision says the same again. By group and integration. */
-  readonly #refused = new Map<string, Message>();
+  readonly #refused = new Map<string, WhatIfMessage>();
 
   readonly #failedLast: (integration: string) => number;
 
@@ -109,6 +94,11 @@ export class Messages {
   constructor(episodes: Episodes, failedLast: (integration: string) => number) {
     this.#episodes = episodes;
     this.#failedLast = failedLast;
+  }
+
+  /** In the order of their first decisions. */
+  get all(): readonly WhatIfMessage[] {
+    return this.#deliveries.all;
   }
 
   /** Takes over what is under way in the state with which the range begins. */
@@ -130,108 +120,73 @@ export class Messages {
         owed.push({ id, message: this.#decided(id, row, index) });
         continue;
       }
-      const message = this.#open.get(id);
+      const message = this.#deliveries.waiting(id);
       if (message === undefined) continue;
-      if (givenUp !== undefined) this.#givenUp(id, message, { at, givenUp });
+      if (givenUp !== undefined) this.#givenUp(id, message, givenUp.replacedBy, at);
       else if (row.status === 'trying') {
         message.tries++;
         if (message.triedAt === 0) message.triedAt = at;
       } else if (outcome !== undefined) {
         message.isModelled ||= isModelled;
-        this.#tried(id, message, { at, row });
+        message.isUncertain ||= row.uncertain;
+        this.#deliveries.answered(id, outcome.result, at);
+        this.#tried(message, row, at);
       }
     }
     return owed;
   }
 
-  #decided(id: string, row: Notification, index: number): Message {
+  #decided(id: string, row: Notification, index: number): WhatIfMessage {
     const name = `${row.integration} ${row.groupText}`;
-    const before = this.#open.get(id) ?? this.#refused.get(name);
+    const before = this.#deliveries.waiting(id) ?? this.#refused.get(name);
     this.#refused.delete(name);
+    const { alerts, decidedAt, firing, resolved } = row;
+    const firingEpisodes = firing.map((fingerprint) => this.#episodes.of(fingerprint, decidedAt));
+    const content = { firing, resolved, alerts, firingEpisodes };
     if (before !== undefined) {
-      this.#says(before, row);
-      before.end = 'waiting';
-      before.endedAt = 0;
-      this.#open.set(id, before);
-      return before;
+      if (before.result !== 'waiting') this.#deliveries.resume(id, before);
+      return Object.assign(before, content);
     }
-    if (this.all.length >= MESSAGES_MAX) throw new TooManyMessages();
-    const { firing, resolved } = row;
     const episodes = [...firing, ...resolved].slice(0, EPISODES_MAX);
-    const message: Message = {
+    const message = this.#deliveries.add(id, {
       integration: row.integration,
       receiver: row.receiver,
       group: row.groupText,
-      groupLabels: row.groupLabels,
       reason: row.reason,
-      decidedAt: row.decidedAt,
-      decidedIndex: index,
-      firing,
-      resolved,
-      alerts: row.alerts,
-      firingEpisodes: this.#firingEpisodes(row),
-      episodes: episodes.map((fingerprint) => this.#episodes.of(fingerprint, row.decidedAt)),
-      end: 'waiting',
-      endedAt: 0,
+      decidedAt,
+      index,
+      ...content,
+      episodes: episodes.map((fingerprint) => this.#episodes.of(fingerprint, decidedAt)),
+      ...WAITING,
       triedAt: row.tries === 0 ? 0 : row.lastAt,
       tries: row.tries,
       failedAt: [],
       deliveredFrom: 0,
-      uncertain: row.uncertain,
+      isUncertain: row.uncertain,
       isModelled: false,
       because: null,
-    };
-    this.all.push(message);
-    this.#open.set(id, message);
+    });
+    if (this.#deliveries.more > 0) throw new TooManyMessages();
     return message;
   }
 
-  #says(message: Message, row: Notification): void {
-    message.firing = row.firing;
-    message.resolved = row.resolved;
-    message.alerts = row.alerts;
-    message.firingEpisodes = this.#firingEpisodes(row);
-  }
-
-  #firingEpisodes({ decidedAt, firing }: Notification): readonly Episode[] {
-    return firing.map((fingerprint) => this.#episodes.of(fingerprint, decidedAt));
-  }
-
-  #givenUp(
-    id: string,
-    message: Message,
-    { at, givenUp }: { readonly at: number; readonly givenUp: GivenUp },
-  ): void {
-    this.#open.delete(id);
-    const next = givenUp.replacedBy;
-    // The newer notification is the same message, and is reported behind this one unless a try was under way.
-    if (next !== null && !this.#open.has(next)) {
-      this.#open.set(next, message);
-      return;
+  #givenUp(id: string, message: WhatIfMessage, replacedBy: string | null, at: number): void {
+    this.#deliveries.givenUp(id, at);
+    // The newer notification is the same message, and is reported after this one unless a try was under way.
+    if (replacedBy !== null && this.#deliveries.waiting(replacedBy) === undefined) {
+      this.#deliveries.resume(replacedBy, message);
     }
-    message.end = 'given up';
-    message.endedAt = at;
   }
 
-  #tried(
-    id: string,
-    message: Message,
-    { at, row }: { readonly at: number; readonly row: Notification },
-  ): void {
-    message.uncertain ||= row.uncertain;
-    if (row.status === 'owed') {
+  #tried(message: WhatIfMessage, { groupText, integration }: Notification, at: number): void {
+    if (message.result === 'waiting') {
       if (message.failedAt.length >= TRIES_KEPT) message.failedAt.shift();
       message.failedAt.push(at);
-      return;
-    }
-    this.#open.delete(id);
-    message.end = row.status === 'rejected' ? 'rejected' : 'delivered';
-    message.endedAt = at;
-    if (row.status === 'rejected') {
-      this.#refused.set(`${row.integration} ${row.groupText}`, message);
+    } else if (message.result === 'refused') {
+      this.#refused.set(`${integration} ${groupText}`, message);
     } else if (message.isModelled) {
       // After the last recorded failure the time of the receiver's recovery is unknown.
-      const failedLast = this.#failedLast(row.integration);
+      const failedLast = this.#failedLast(integration);
       message.deliveredFrom = message.failedAt.find((failed) => failed > failedLast) ?? 0;
     }
   }

@@ -1,0 +1,146 @@
+/**
+ * Pairs the messages of two sides, for `replay --against` and for what-if.
+ *
+ * Promise: pure. Every message is in exactly one pair. Two messages are paired only if they go to the same
+ * integration, share a key, and are both repeats or neither is.
+ */
+
+import { isRepeat, type Message } from './message.ts';
+
+/** A message of both sides, or of one. */
+export type Pair<M> =
+  | { readonly a: M; readonly b: M }
+  | { readonly a: M; readonly b: null }
+  | { readonly a: null; readonly b: M };
+
+export interface PairingRules<M> {
+  /** One pass for each function, over the messages that are still single. It gives the keys of a message. */
+  readonly passes: readonly ((message: M) => readonly string[])[];
+  readonly timeOf: (message: M) => number;
+  /** Whether two messages with a common key, `distanceMs` apart, are about the same incident. */
+  readonly canPair: (a: M, b: M, distanceMs: number) => boolean;
+  /**
+   * A message has two neighbours on the other side. `nearest`: it takes the nearer one. Otherwise, for passes with
+   * one key for each message: it takes the earlier one if that is within so many milliseconds, so that a side with a
+   * constant delay has no differences.
+   */
+  readonly prefer: 'nearest' | { readonly earlierWithinMs: number };
+}
+
+export function pairMessages<M extends Message>(
+  as: readonly M[],
+  bs: readonly M[],
+  rules: PairingRules<M>,
+): readonly Pair<M>[] {
+  const { passes, prefer } = rules;
+  let pairs: readonly Pair<M>[] = singles(as, bs);
+  for (const pass of passes) {
+    const keysOf = (message: M): readonly string[] =>
+      pass(message).map((key) => `${message.integration} ${isRepeat(message)} ${key}`);
+    const [restA, restB]: [M[], M[]] = [[], []];
+    for (const { a, b } of pairs) {
+      if (a !== null && b === null) restA.push(a);
+      if (a === null && b !== null) restB.push(b);
+    }
+    const found =
+      prefer === 'nearest'
+        ? nearestFirst(restA, restB, keysOf, rules)
+        : inOrder(restA, restB, keysOf, { ...rules, ...prefer });
+    pairs = [...pairs.filter(({ a, b }) => a !== null && b !== null), ...found];
+  }
+  return pairs;
+}
+
+type KeysOf<M> = (message: M) => readonly string[];
+
+function singles<M>(as: readonly M[], bs: readonly M[]): readonly Pair<M>[] {
+  return [...as.map((a) => ({ a, b: null })), ...bs.map((b) => ({ a: null, b }))];
+}
+
+/** Only neighbours are candidates, so that a repeat that one side lacks does not shift all later ones. */
+function nearestFirst<M>(
+  as: readonly M[],
+  bs: readonly M[],
+  keysOf: KeysOf<M>,
+  { canPair, timeOf }: PairingRules<M>,
+): readonly Pair<M>[] {
+  const inB = byKey(bs, keysOf);
+  for (const row of inB.values()) row.sort((one, other) => timeOf(one) - timeOf(other));
+  const candidates = as.flatMap((a) =>
+    keysOf(a).flatMap((key) => {
+      const row = inB.get(key) ?? [];
+      const next = firstFrom(row, timeOf(a), timeOf);
+      return row
+        .slice(Math.max(next - 1, 0), next + 1)
+        .map((b) => ({ a, b, distanceMs: Math.abs(timeOf(b) - timeOf(a)) }))
+        .filter(({ b, distanceMs }) => canPair(a, b, distanceMs));
+    }),
+  );
+  const pairs: Pair<M>[] = [];
+  const taken = new Set<M>();
+  for (const { a, b } of candidates.sort((one, other) => one.distanceMs - other.distanceMs)) {
+    if (taken.has(a) || taken.has(b)) continue;
+    taken.add(a).add(b);
+    pairs.push({ a, b });
+  }
+  const isSingle = (message: M): boolean => !taken.has(message);
+  return [...pairs, ...singles(as.filter(isSingle), bs.filter(isSingle))];
+}
+
+/** Walks both sides in the order of time. A message stays single if its successor is nearer to the other side's. */
+function inOrder<M>(
+  as: readonly M[],
+  bs: readonly M[],
+  keysOf: KeysOf<M>,
+  { canPair, earlierWithinMs, timeOf }: PairingRules<M> & { readonly earlierWithinMs: number },
+): readonly Pair<M>[] {
+  const distance = (one: M, other: M | undefined): number =>
+    other === undefined ? Infinity : Math.abs(timeOf(one) - timeOf(other));
+  const [inA, inB] = [byKey(as, keysOf), byKey(bs, keysOf)];
+  return [...new Set([...inA.keys(), ...inB.keys()])].flatMap((key) => {
+    const [rowA, rowB] = [inA.get(key) ?? [], inB.get(key) ?? []];
+    const pairs: Pair<M>[] = [];
+    for (let [i, j] = [0, 0]; ;) {
+      const [a, b] = [rowA[i], rowB[j]];
+      if (a === undefined || b === undefined) {
+        return [...pairs, ...singles(rowA.slice(i), rowB.slice(j))];
+      }
+      const isBFirst = timeOf(b) < timeOf(a);
+      const distanceMs = distance(a, b);
+      const nextMs = isBFirst ? distance(a, rowB[j + 1]) : distance(b, rowA[i + 1]);
+      const isPair = distanceMs <= Math.max(earlierWithinMs, nextMs) && canPair(a, b, distanceMs);
+      const pair = isPair ? { a, b } : isBFirst ? { a: null, b } : { a, b: null };
+      pairs.push(pair);
+      if (pair.a !== null) i++;
+      if (pair.b !== null) j++;
+    }
+  });
+}
+
+/** The items of each key, in their order. */
+export function byKey<Item>(items: readonly Item[], keysOf: KeysOf<Item>): Map<string, Item[]> {
+  const all = new Map<string, Item[]>();
+  for (const item of items) {
+    for (const key of keysOf(item)) {
+      const row = all.get(key);
+      if (row === undefined) all.set(key, [item]);
+      else row.push(item);
+    }
+  }
+  return all;
+}
+
+/** The position of the first item whose time is `at` or later, by binary search. */
+export function firstFrom<Item>(
+  items: readonly Item[],
+  at: number,
+  timeOf: (item: Item) => number,
+): number {
+  let [low, high] = [0, items.length];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (timeOf(items[middle] as Item) < at) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}
