@@ -57,10 +57,10 @@ export class StoreWriter {
 
   /** Begins a store in an empty folder. Throws what the file system throws. */
   static async open(
-    place: { readonly clusterId: string; readonly folder: string },
+    target: { readonly clusterId: string; readonly folder: string },
     { at, previous, state }: Beginning,
   ): Promise<StoreWriter> {
-    const { clusterId, folder } = place;
+    const { clusterId, folder } = target;
     const modules = {
       disk: await createRealDisk({ directory: path.join(folder, 'log') }),
       digest: nodeDigest,
@@ -88,7 +88,7 @@ export class StoreWriter {
     if (!opened.ok) throw new Error(opened.refusal.message);
     const store = await openSnapshotStore({ folder: path.join(folder, 'snapshots') });
     if (!store.ok) throw new Error(store.message);
-    const writer = new StoreWriter(place, opened.log, store.store);
+    const writer = new StoreWriter(target, opened.log, store.store);
     if (state !== null) {
       await writer.#save(state, previous, { at, version: reducerVersionOf(state) });
     }

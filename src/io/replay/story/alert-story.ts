@@ -21,7 +21,7 @@ import { timeText } from '../../lib/time/time-text.ts';
 import { counted } from '../../lib/text/counted.ts';
 import { causeName, integrationName, receiverOf, roundedSpan } from './names.ts';
 import { StageClock } from './stage-clock.ts';
-import { END_NOT_KNOWN, StoryLines, type Line, type Said } from './story-lines.ts';
+import { END_NOT_KNOWN, StoryLines, type Line, type LineContent } from './story-lines.ts';
 import { whyNot, type Way } from './why-not.ts';
 
 type Decision = EventOf<'notify' | 'withhold'>;
@@ -285,9 +285,9 @@ export class AlertStory {
   }
 
   /** The range ends in a gap. */
-  endsUnknown(place: Pick<TimelineEvent, 'at' | 'index'>): void {
+  endsUnknown(position: Pick<TimelineEvent, 'at' | 'index'>): void {
     if (this.#state === 'firing')
-      this.#lines.add(place, { what: 'not known', text: END_NOT_KNOWN });
+      this.#lines.add(position, { what: 'not known', text: END_NOT_KNOWN });
   }
 
   /** A decision was recorded where the state is not known. */
@@ -298,7 +298,7 @@ export class AlertStory {
     this.#lines.add(event, { what: 'not known', receiver, text });
   }
 
-  /** `why` asks why a receiver was not notified; null for nobody asks. `waiting` is its breach in `state`. */
+  /** `why` is the receiver to explain, or null. `waiting` is its breach in `state`. */
   told(why: string | null, state: State | null, waiting: Story['breach']): Story {
     this.#readTexts(state);
     const breach = waiting ?? this.#breach;
@@ -404,15 +404,15 @@ export class AlertStory {
   }
 
   /** Goes on with the last line about a receiver where it says the same. */
-  #grow(way: Way, place: TimelineEvent, said: Said): Line {
+  #grow(way: Way, position: TimelineEvent, content: LineContent): Line {
     const { open, receiver } = way;
-    const key = said.key ?? said.text;
-    const isPlain = (said.latency ?? null) === null && (open?.latency ?? null) === null;
-    if (open !== null && open.what === said.what && open.key === key && isPlain) {
-      this.#lines.repeat(open, place);
+    const key = content.key ?? content.text;
+    const isPlain = (content.latency ?? null) === null && (open?.latency ?? null) === null;
+    if (open !== null && open.what === content.what && open.key === key && isPlain) {
+      this.#lines.repeat(open, position);
       return open;
     }
-    way.open = this.#lines.add(place, { ...said, receiver });
+    way.open = this.#lines.add(position, { ...content, receiver });
     return way.open;
   }
 

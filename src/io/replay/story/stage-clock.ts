@@ -49,7 +49,7 @@ export class StageClock {
     this.move('group', at);
   }
 
-  /** Until `at` nobody led for so long: no stage went on meanwhile. */
+  /** There was no leader for this long, until `at`; that time counts towards no stage. */
   pause(leaderlessMs: number, at: number): void {
     const pausedMs = Math.min(leaderlessMs, Math.max(0, at - this.#since));
     this.#spent.leaderMs += pausedMs;

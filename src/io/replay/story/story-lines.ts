@@ -24,12 +24,12 @@ export interface Line {
   readonly latency: Latency | null;
 }
 
-interface Place {
+interface Position {
   readonly at: number;
   readonly index: number;
 }
 
-export type Said = Pick<Line, 'what' | 'text'> &
+export type LineContent = Pick<Line, 'what' | 'text'> &
   Partial<Pick<Line, 'receiver' | 'key' | 'latency'>>;
 
 export class StoryLines {
@@ -45,20 +45,20 @@ export class StoryLines {
     return this.#lines.length;
   }
 
-  add({ at, index }: Place, said: Said): Line {
+  add({ at, index }: Position, content: LineContent): Line {
     if (this.#lines.length >= LINES_MAX) {
       this.#lines = [...folded(this.#lines)];
       this.#quiet = null;
     }
-    const { receiver = '', key = said.text, latency = null } = said;
-    const about = { what: said.what, text: said.text, receiver, key, latency };
+    const { receiver = '', key = content.text, latency = null } = content;
+    const about = { what: content.what, text: content.text, receiver, key, latency };
     const line = { ...about, at, index, until: at, untilIndex: index, times: 1 };
     this.#lines.push(line);
     return line;
   }
 
-  /** Once more what a line says already. */
-  repeat(line: Line, { at, index }: Place): void {
+  /** Counts one more event in a line. */
+  repeat(line: Line, { at, index }: Position): void {
     line.until = at;
     line.untilIndex = index;
     line.times++;
@@ -110,7 +110,7 @@ type Foldable = Pick<Line, 'what' | 'receiver' | 'text' | 'times'> & {
   readonly key?: string;
 };
 
-/** One line for all that say the same, at the place of the first. */
+/** One line for all that say the same, at the position of the first. */
 export function folded<L extends Foldable>(lines: readonly L[]): readonly L[] {
   const byKey = new Map<string, L>();
   for (const line of lines) {

@@ -166,14 +166,14 @@ function wholeText(condition: Condition): string {
   return conditionText(condition) + recovers;
 }
 
-/** Routes have no names: the place in the tree and the matchers say which is meant. */
-function routeChanges(place: string, before: Route, after: Route): readonly string[] {
+/** Routes have no names: the position in the tree and the matchers say which is meant. */
+function routeChanges(route: string, before: Route, after: Route): readonly string[] {
   const readable = ({ matchers, ...route }: Route): object => ({
     ...route,
     matchers: matchers.map(matcherText).join(' '),
   });
-  const changes = [...fieldChanges(place, readable(before), readable(after))];
-  const parent = place === 'default route' ? 'route ' : `${place}.`;
+  const changes = [...fieldChanges(route, readable(before), readable(after))];
+  const parent = route === 'default route' ? 'route ' : `${route}.`;
   for (let i = 0; i < Math.max(before.routes.length, after.routes.length); i++) {
     const [old, now] = [before.routes[i], after.routes[i]];
     const child = `${parent}${i + 1}`;

@@ -12,7 +12,7 @@ import type { Labels } from '../../../commands/labels.ts';
 import type { Matcher } from '../../../commands/matchers.ts';
 import type { State } from '../../../projections/state.ts';
 import type { Transition } from '../../../projections/transitions.ts';
-import type { Said } from '../story/story-lines.ts';
+import type { LineContent } from '../story/story-lines.ts';
 import { timeField } from './event-fields.ts';
 
 /** The order of the events of one entry: causes come before effects. */
@@ -65,7 +65,7 @@ export interface EventBehavior<Event> {
   /** Whether `--alert` shows the event. */
   concerns(event: Event, alerts: SelectedAlerts): boolean;
   /** Its line in the history of each alert that is in breach or firing; null for none. */
-  storyLine?(event: Event, alert: StoryAlert): Said | null;
+  storyLine?(event: Event, alert: StoryAlert): LineContent | null;
   /** Makes it from the transitions of a reducer. */
   readonly fromTransition?: ByKind<Transition, [Position, EntryContext], Event>;
   /** Makes it from a command whose effect depends on the state, where the state is not known. */

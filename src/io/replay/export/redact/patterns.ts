@@ -63,8 +63,8 @@ export class Patterns {
   glob(pattern: string): string {
     if (pattern.startsWith(FAILURES_SERIES)) return pattern;
     const [path = '', ...tags] = pattern.split(';');
-    const parts = partsOf(path).map((part, place) =>
-      this.#part(part, 'part', (series) => series.split(';')[0]?.split('.')[place]),
+    const parts = partsOf(path).map((part, position) =>
+      this.#part(part, 'part', (series) => series.split(';')[0]?.split('.')[position]),
     );
     const values = tags.map((tag) => {
       const at = tag.indexOf('=');

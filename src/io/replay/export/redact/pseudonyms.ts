@@ -88,7 +88,7 @@ export class Pseudonyms {
     return made;
   }
 
-  /** An integration `web/webhook[0]`: the type and the place stay. */
+  /** An integration `web/webhook[0]`: the type and the position stay. */
   integration(key: string): string {
     const at = key.lastIndexOf('/');
     return at < 0

@@ -149,8 +149,8 @@ function checkIds(
   );
 }
 
-function checkKeyAt(config: Config | null, place: number): string | undefined {
-  const check: Check | undefined = config?.checks[place];
+function checkKeyAt(config: Config | null, position: number): string | undefined {
+  const check: Check | undefined = config?.checks[position];
   return check === undefined ? undefined : checkKey(check);
 }
 

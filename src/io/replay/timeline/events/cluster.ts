@@ -7,7 +7,7 @@ import { leaderBegan, longGapBefore } from '../../../../projections/series/gaps.
 import { counted } from '../../../lib/text/counted.ts';
 import { spanText } from '../../../lib/time/time-text.ts';
 import type { UnknownCause } from '../../recording/unknown.ts';
-import type { Said } from '../../story/story-lines.ts';
+import type { LineContent } from '../../story/story-lines.ts';
 import { anySelected, defineEvent, type EventIn } from '../event-definition.ts';
 import { actorField, openEnum, timeField } from '../event-fields.ts';
 
@@ -103,7 +103,7 @@ export const lost = defineEvent(
     subject: ({ node }) => node,
     text: (event): string => lostText(event),
     concerns: anySelected,
-    storyLine: (event, { check }): Said | null =>
+    storyLine: (event, { check }): LineContent | null =>
       check === null
         ? null
         : { what: 'lost', text: `${event.node}: ${lostText(event)}`, key: 'lost' },
