@@ -9,7 +9,7 @@
 import { openSync, readSync } from 'node:fs';
 import type { Command } from '../src/commands/command.ts';
 import type { Config } from '../src/commands/config.ts';
-import { localTimeIn } from '../src/io/lib/time/local-time.ts';
+import { localTimeIn } from '../src/io/lib/time/zone.ts';
 import { alertList, groupList } from '../src/io/http/alertmanager/alert-rows.ts';
 import type { AlertQuery } from '../src/io/http/alertmanager/query.ts';
 import { countsInSteps } from '../src/io/metrics/state-counts.ts';

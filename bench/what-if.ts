@@ -8,7 +8,7 @@
  */
 
 import { parseArgs } from 'node:util';
-import { localTimeIn } from '../src/io/lib/time/local-time.ts';
+import { localTimeIn } from '../src/io/lib/time/zone.ts';
 import { nodeDigest } from '../src/io/disk/digest.ts';
 import { simulate } from '../src/io/sim/simulation.ts';
 import type { LogEntry } from '../src/log/entry.ts';

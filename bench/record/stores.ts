@@ -6,7 +6,7 @@
 
 import type { Command } from '../../src/commands/command.ts';
 import type { Observe } from '../../src/commands/observe.ts';
-import { localTimeIn } from '../../src/io/lib/time/local-time.ts';
+import { localTimeIn } from '../../src/io/lib/time/zone.ts';
 import { delivering } from '../../src/io/replay/what-if/outcome-models.ts';
 import { VirtualLeader } from '../../src/io/replay/what-if/virtual-leader.ts';
 import { SeededRandom } from '../../src/io/sim/seeded-random.ts';

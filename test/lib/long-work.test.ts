@@ -1,7 +1,7 @@
 /** A notification about thousands of alerts is made in parts, and other work runs between them. */
 
 import { expect, it } from 'vitest';
-import { timeZones } from '../../src/io/lib/time/time-zones.ts';
+import { timeZones } from '../../src/io/lib/time/template-zones.ts';
 import { inParts } from '../../src/io/lib/long-work.ts';
 import { preparedTexts } from '../../src/io/notify/notification-texts.ts';
 import { templateDataInSteps } from '../../src/io/notify/template-data.ts';

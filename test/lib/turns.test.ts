@@ -6,7 +6,7 @@
 import { expect, test } from 'vitest';
 import type { Command } from '../../src/commands/command.ts';
 import { labelsFrom } from '../../src/commands/labels.ts';
-import { localTimeIn } from '../../src/io/lib/time/local-time.ts';
+import { localTimeIn } from '../../src/io/lib/time/zone.ts';
 import { decide } from '../../src/projections/decide.ts';
 import { deliveriesInSteps } from '../../src/projections/notifications/deliveries.ts';
 import { INITIAL_STATE } from '../../src/projections/initial.ts';

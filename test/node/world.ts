@@ -38,7 +38,7 @@ import type { State } from '../../src/projections/state.ts';
 import type { Transition } from '../../src/projections/transitions.ts';
 import { decodeConfState } from '../../src/raft/confchange.ts';
 import type { EntryType } from '../../src/raft/types.ts';
-import { localTimeIn } from '../../src/io/lib/time/local-time.ts';
+import { localTimeIn } from '../../src/io/lib/time/zone.ts';
 import { config as defaultConfig, matchers, span } from '../support/scenario-config.ts';
 
 /** The time at which each world begins. */

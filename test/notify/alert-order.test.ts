@@ -1,7 +1,7 @@
 /** The order of the alerts in a message, and the links of those that checks raise. */
 
 import { describe, expect, it } from 'vitest';
-import { timeZones } from '../../src/io/lib/time/time-zones.ts';
+import { timeZones } from '../../src/io/lib/time/template-zones.ts';
 import { previewMessage } from '../../src/io/notify/message-preview.ts';
 import { createNotifiers } from '../../src/io/notify/notifiers.ts';
 import { withSortedAlerts } from '../../src/io/notify/template-data.ts';

@@ -1,7 +1,7 @@
 /** Bodies that take long to make, or much memory. */
 
 import { expect, it } from 'vitest';
-import { timeZones } from '../../src/io/lib/time/time-zones.ts';
+import { timeZones } from '../../src/io/lib/time/template-zones.ts';
 import { createNotifiers } from '../../src/io/notify/notifiers.ts';
 import type { Delivery } from '../../src/io/ports/notifier.ts';
 import type { NotifiedAlert } from '../../src/projections/state.ts';

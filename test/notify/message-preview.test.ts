@@ -1,7 +1,7 @@
 /** The preview of a message: what the receiver gets, without secrets. */
 
 import { describe, expect, it } from 'vitest';
-import { timeZones } from '../../src/io/lib/time/time-zones.ts';
+import { timeZones } from '../../src/io/lib/time/template-zones.ts';
 import { previewMessage } from '../../src/io/notify/message-preview.ts';
 import { createNotifiers } from '../../src/io/notify/notifiers.ts';
 import { configOf } from '../config/reading.ts';

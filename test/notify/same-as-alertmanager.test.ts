@@ -10,7 +10,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { labelsFrom } from '../../src/commands/labels.ts';
 import { readConfig } from '../../src/io/config/read.ts';
-import { timeZones } from '../../src/io/lib/time/time-zones.ts';
+import { timeZones } from '../../src/io/lib/time/template-zones.ts';
 import { createNotifiers } from '../../src/io/notify/notifiers.ts';
 import type { Notification, NotifiedAlert } from '../../src/projections/state.ts';
 import { CASES, configWith } from './alertmanager-cases.ts';

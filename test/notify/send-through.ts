@@ -3,7 +3,7 @@
  * the provider.
  */
 
-import { timeZones } from '../../src/io/lib/time/time-zones.ts';
+import { timeZones } from '../../src/io/lib/time/template-zones.ts';
 import { readConfig } from '../../src/io/config/read.ts';
 import { createNotifiers } from '../../src/io/notify/notifiers.ts';
 import type { Delivery, DeliveryResult } from '../../src/io/ports/notifier.ts';

@@ -1,7 +1,7 @@
 /** Texts that are cut to the limit of a service. */
 
 import { describe, expect, test } from 'vitest';
-import { timeZones } from '../../src/io/lib/time/time-zones.ts';
+import { timeZones } from '../../src/io/lib/time/template-zones.ts';
 import { notificationTexts } from '../../src/io/notify/notification-texts.ts';
 import {
   cutAsAlertmanager,

@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest';
 import { labelsFrom } from '../../src/commands/labels.ts';
 import { readConfigFile } from '../../src/io/config/files/file.ts';
-import { localTimeIn } from '../../src/io/lib/time/local-time.ts';
+import { localTimeIn } from '../../src/io/lib/time/zone.ts';
 import { firstNotifications } from '../../src/io/pipeline-test/alerts-at-once.ts';
 
 test('one notification for each group, none for muted alerts', async () => {

@@ -5,7 +5,7 @@
 
 import { expect, it, onTestFinished } from 'vitest';
 import { LIMITS } from '../../src/commands/limits.ts';
-import { localTimeIn } from '../../src/io/lib/time/local-time.ts';
+import { localTimeIn } from '../../src/io/lib/time/zone.ts';
 import { decide } from '../../src/projections/decide.ts';
 import { finished } from '../../src/projections/store/steps.ts';
 import { config, receiver, route } from '../support/scenario-config.ts';

@@ -6,7 +6,7 @@ import {
   nextWakeAt,
   SENDS_PER_INTEGRATION,
 } from '../../src/projections/next-commands.ts';
-import { localTimeIn } from '../../src/io/lib/time/local-time.ts';
+import { localTimeIn } from '../../src/io/lib/time/zone.ts';
 import { Desk } from '../support/scenario.ts';
 
 function optionsAt(now: number) {

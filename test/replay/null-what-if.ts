@@ -3,7 +3,7 @@
  * nothing else.
  */
 
-import { localTimeIn } from '../../src/io/lib/time/local-time.ts';
+import { localTimeIn } from '../../src/io/lib/time/zone.ts';
 import { nodeDigest } from '../../src/io/disk/digest.ts';
 import { Fold } from '../../src/io/replay/recording/fold.ts';
 import { delivering } from '../../src/io/replay/what-if/outcome-models.ts';

@@ -6,7 +6,7 @@
 import type { Command } from '../../src/commands/command.ts';
 import type { ApplyConfig, Config, Route } from '../../src/commands/config.ts';
 import { labelsFrom } from '../../src/commands/labels.ts';
-import { localTimeIn } from '../../src/io/lib/time/local-time.ts';
+import { localTimeIn } from '../../src/io/lib/time/zone.ts';
 import { brotliCompressor } from '../../src/io/disk/compressor.ts';
 import { nodeDigest } from '../../src/io/disk/digest.ts';
 import { Fold } from '../../src/io/replay/recording/fold.ts';

@@ -1,7 +1,7 @@
 /** A what-if without a change reproduces what happened, over logs that simulated clusters under faults leave. */
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { localTimeIn } from '../../src/io/lib/time/local-time.ts';
+import { localTimeIn } from '../../src/io/lib/time/zone.ts';
 import { nodeDigest } from '../../src/io/disk/digest.ts';
 import { toLogEntry } from '../../src/io/node/consensus/entries.ts';
 import { simulate } from '../../src/io/sim/simulation.ts';

@@ -4,7 +4,7 @@
 
 import { expect, test } from 'vitest';
 import type { Command } from '../../src/commands/command.ts';
-import { localTimeIn } from '../../src/io/lib/time/local-time.ts';
+import { localTimeIn } from '../../src/io/lib/time/zone.ts';
 import { nodeDigest } from '../../src/io/disk/digest.ts';
 import { canRead } from '../../src/io/sim/builds.ts';
 import { SimulatedCluster } from '../../src/io/sim/cluster.ts';

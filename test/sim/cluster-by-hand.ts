@@ -2,7 +2,7 @@
 
 import type { Command } from '../../src/commands/command.ts';
 import { labelsFrom } from '../../src/commands/labels.ts';
-import { localTimeIn } from '../../src/io/lib/time/local-time.ts';
+import { localTimeIn } from '../../src/io/lib/time/zone.ts';
 import { nodeDigest } from '../../src/io/disk/digest.ts';
 import { SimulatedCluster, type ClusterOptions } from '../../src/io/sim/cluster.ts';
 import { type Host, type Witness } from '../../src/io/sim/host.ts';

@@ -6,7 +6,7 @@
 
 import fc from 'fast-check';
 import type { Wire } from '../../src/commands/schema.ts';
-import { localTimeIn } from '../../src/io/lib/time/local-time.ts';
+import { localTimeIn } from '../../src/io/lib/time/zone.ts';
 import { nodeDigest } from '../../src/io/disk/digest.ts';
 import { StateDiffers } from '../../src/io/node/storage/roots.ts';
 import { SimulatedCluster } from '../../src/io/sim/cluster.ts';

@@ -9,7 +9,7 @@
 import type { Command } from '../../src/commands/command.ts';
 import type { Config } from '../../src/commands/config.ts';
 import { nodeDigest } from '../../src/io/disk/digest.ts';
-import { localTimeIn } from '../../src/io/lib/time/local-time.ts';
+import { localTimeIn } from '../../src/io/lib/time/zone.ts';
 import { NEWEST_BUILD } from '../../src/io/sim/builds.ts';
 import { SimulatedCluster } from '../../src/io/sim/cluster.ts';
 import type { Host, Witness } from '../../src/io/sim/host.ts';

@@ -1,7 +1,7 @@
 /** A machine joins, and the snapshot that it needs has rotted on the leader, which does not know. */
 
 import { expect, test } from 'vitest';
-import { localTimeIn } from '../../src/io/lib/time/local-time.ts';
+import { localTimeIn } from '../../src/io/lib/time/zone.ts';
 import { nodeDigest } from '../../src/io/disk/digest.ts';
 import { SimulatedCluster } from '../../src/io/sim/cluster.ts';
 import { type Witness } from '../../src/io/sim/host.ts';

@@ -22,7 +22,7 @@ import { hasRule } from '../../src/projections/rules.ts';
 import { Projection } from '../../src/projections/projection.ts';
 import type { Transition } from '../../src/projections/transitions.ts';
 import { seriesGenerationOf } from '../../src/projections/series/series-ids.ts';
-import { localTimeIn } from '../../src/io/lib/time/local-time.ts';
+import { localTimeIn } from '../../src/io/lib/time/zone.ts';
 
 export class InstantNode implements NodeHandle {
   readonly #clock: Clock;

@@ -29,7 +29,7 @@ import { entries, get } from '../../src/projections/store/table.ts';
 import { nextTimer } from '../../src/projections/store/timers.ts';
 import type { Transition } from '../../src/projections/transitions.ts';
 import { alertView, isFiring, openAttempts, type AlertView } from '../../src/projections/views.ts';
-import { localTimeIn } from '../../src/io/lib/time/local-time.ts';
+import { localTimeIn } from '../../src/io/lib/time/zone.ts';
 import { config as defaultConfig, matchers, span } from './scenario-config.ts';
 import { checkInvariants } from './scenario-invariants.ts';
 

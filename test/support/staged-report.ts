@@ -4,7 +4,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { redactSecrets } from '../../src/io/config/redact.ts';
-import { localTimeIn } from '../../src/io/lib/time/local-time.ts';
+import { localTimeIn } from '../../src/io/lib/time/zone.ts';
 import { brotliCompressor } from '../../src/io/disk/compressor.ts';
 import { nodeDigest } from '../../src/io/disk/digest.ts';
 import { createRealDisk } from '../../src/io/disk/real-disk.ts';

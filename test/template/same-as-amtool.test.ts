@@ -3,7 +3,7 @@
  */
 
 import { describe, expect, it } from 'vitest';
-import { timeZones } from '../../src/io/lib/time/time-zones.ts';
+import { timeZones } from '../../src/io/lib/time/template-zones.ts';
 import { TemplateError } from '../../src/io/template/errors.ts';
 import { Templates } from '../../src/io/template/templates.ts';
 import type { RenderContext } from '../../src/io/template/values.ts';

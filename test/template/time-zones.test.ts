@@ -2,7 +2,7 @@
 
 import { existsSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { timeZones, zonesWith } from '../../src/io/lib/time/time-zones.ts';
+import { timeZones, zonesWith } from '../../src/io/lib/time/template-zones.ts';
 import { machineZone, machineZoneName } from '../../src/io/lib/time/machine-zone.ts';
 import { readZoneFile } from '../../src/io/lib/time/zone-file.ts';
 import { dataFromJson } from '../../src/io/template/data-json.ts';

@@ -9,7 +9,7 @@ import { backupOf } from '../disk/backup-format.ts';
 import type { HttpModules } from '../http/modules.ts';
 import { normalSeriesName } from '../monitors/series-name.ts';
 import { createStatusPage } from '../ui/status/page.ts';
-import { localTimeIn } from '../lib/time/local-time.ts';
+import { localTimeIn } from '../lib/time/zone.ts';
 import { VERSION } from './version.ts';
 
 export function httpTexts(classicNames: boolean) {

@@ -12,6 +12,7 @@
 import { labelValue } from '../../commands/labels.ts';
 import type { NotifiedAlert } from '../../projections/state.ts';
 import { labelsObject } from '../../projections/views.ts';
+import { counted } from '../lib/text/counted.ts';
 import type { NotificationTexts } from './notification-texts.ts';
 import type { KeyValues } from '../template/data.ts';
 
@@ -41,7 +42,7 @@ export function alertList(
   size: Size,
 ): string {
   const { length } = alerts;
-  const heading = `\n\nMessage cut. It is about ${length} ${length === 1 ? 'alert' : 'alerts'}:`;
+  const heading = `\n\nMessage cut. It is about ${counted(length, 'alert')}:`;
   const ending = (count: number): string => (count === 0 ? '' : `\n- ${count} left out`);
   const room = max - size(heading + ending(length));
   if (room < 0) return '';

@@ -2,7 +2,7 @@
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { localTimeIn } from '../../../src/io/lib/time/local-time.ts';
+import { localTimeIn } from '../../../src/io/lib/time/zone.ts';
 import { alertList } from '../../../src/io/http/alertmanager/alert-rows.ts';
 import { ByFingerprint } from '../../../src/io/http/alertmanager/by-fingerprint.ts';
 import { labelsJson, textJson, textsJson } from '../../../src/io/http/body/json-text.ts';

@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import type { Command } from '../../../src/commands/command.ts';
-import { localTimeIn } from '../../../src/io/lib/time/local-time.ts';
+import { localTimeIn } from '../../../src/io/lib/time/zone.ts';
 import { Decider } from '../../../src/io/node/delivery/decider.ts';
 import { Sender } from '../../../src/io/node/delivery/sender.ts';
 import { VirtualClock } from '../../../src/io/sim/virtual-clock.ts';

@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Command } from '../../../src/commands/command.ts';
 import type { Observe } from '../../../src/commands/observe.ts';
-import { localTimeIn } from '../../../src/io/lib/time/local-time.ts';
+import { localTimeIn } from '../../../src/io/lib/time/zone.ts';
 import { nodeDigest } from '../../../src/io/disk/digest.ts';
 import type { LostReadings } from '../../../src/io/ports/ingest.ts';
 import { SimulatedCluster } from '../../../src/io/sim/cluster.ts';

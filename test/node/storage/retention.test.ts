@@ -4,7 +4,7 @@
  */
 
 import { describe, expect, test } from 'vitest';
-import { localTimeIn } from '../../../src/io/lib/time/local-time.ts';
+import { localTimeIn } from '../../../src/io/lib/time/zone.ts';
 import { nodeDigest } from '../../../src/io/disk/digest.ts';
 import { createSimulatedDisk } from '../../../src/io/sim/simulated-disk.ts';
 import { Housekeeping, type Applied } from '../../../src/io/node/storage/housekeeping.ts';

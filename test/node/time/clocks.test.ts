@@ -6,7 +6,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Command } from '../../../src/commands/command.ts';
 import { labelsFrom } from '../../../src/commands/labels.ts';
-import { localTimeIn } from '../../../src/io/lib/time/local-time.ts';
+import { localTimeIn } from '../../../src/io/lib/time/zone.ts';
 import { nodeDigest } from '../../../src/io/disk/digest.ts';
 import { middleOf } from '../../../src/io/node/time/log-clock.ts';
 import { EPOCH_MS, SimulatedCluster } from '../../../src/io/sim/cluster.ts';

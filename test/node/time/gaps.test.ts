@@ -4,7 +4,7 @@
  */
 
 import { describe, expect, test } from 'vitest';
-import { localTimeIn } from '../../../src/io/lib/time/local-time.ts';
+import { localTimeIn } from '../../../src/io/lib/time/zone.ts';
 import { nodeDigest } from '../../../src/io/disk/digest.ts';
 import { SimulatedCluster } from '../../../src/io/sim/cluster.ts';
 import { type Host } from '../../../src/io/sim/host.ts';

@@ -3,7 +3,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Command } from '../../../src/commands/command.ts';
-import { localTimeIn } from '../../../src/io/lib/time/local-time.ts';
+import { localTimeIn } from '../../../src/io/lib/time/zone.ts';
 import {
   AttemptQueue,
   type SendLimits,

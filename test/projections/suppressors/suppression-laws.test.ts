@@ -7,7 +7,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { labelsFrom, labelValue, type Labels } from '../../../src/commands/labels.ts';
 import type { Matcher } from '../../../src/commands/matchers.ts';
-import { localTimeIn } from '../../../src/io/lib/time/local-time.ts';
+import { localTimeIn } from '../../../src/io/lib/time/zone.ts';
 import { IndexPart, MatcherIndex } from '../../../src/projections/match/matcher-index.ts';
 import { matchesAll } from '../../../src/projections/match/matching.ts';
 import { silenceStatus } from '../../../src/projections/suppressors/silences.ts';

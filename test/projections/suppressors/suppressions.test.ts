@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest';
 import { causeText, causeWords, causesByField, type Cause } from '../../../src/commands/causes.ts';
 import { labelsFrom } from '../../../src/commands/labels.ts';
-import { localTimeIn } from '../../../src/io/lib/time/local-time.ts';
+import { localTimeIn } from '../../../src/io/lib/time/zone.ts';
 import { decideGroups } from '../../../src/projections/decide.ts';
 import { finished } from '../../../src/projections/store/steps.ts';
 import { matchingSilences } from '../../../src/projections/suppressors/silence.ts';

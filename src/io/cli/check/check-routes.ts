@@ -19,7 +19,7 @@ import { durationText } from '../../lib/time/durations.ts';
 import { readConfigFile } from '../../config/files/file.ts';
 import { problemText } from '../../config/problems.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
-import { localTimeIn } from '../../lib/time/local-time.ts';
+import { localTimeIn } from '../../lib/time/zone.ts';
 import { firstNotifications } from '../../pipeline-test/alerts-at-once.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { toggle } from '../shared/environment.ts';

@@ -13,7 +13,7 @@ import { problemText } from '../../config/problems.ts';
 import { parseJson } from '../../lib/text/json-syntax.ts';
 import { textProblemLine } from '../../lib/text/text.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
-import { timeZones } from '../../lib/time/time-zones.ts';
+import { timeZones } from '../../lib/time/template-zones.ts';
 import type { Source } from '../../template/parse/ast.ts';
 import { dataFromJson } from '../../template/data-json.ts';
 import { DEFAULT_TEMPLATES } from '../../template/default-texts.ts';

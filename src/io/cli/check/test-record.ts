@@ -13,7 +13,7 @@ import { readConfigFile } from '../../config/files/file.ts';
 import { bad, good, type Parsed } from '../../lib/parsed.ts';
 import { problemText } from '../../config/problems.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
-import { localTimeIn } from '../../lib/time/local-time.ts';
+import { localTimeIn } from '../../lib/time/zone.ts';
 import { expectationsOf } from '../../pipeline-test/expectations-of-run.ts';
 import { readIncident, type Incident } from '../../pipeline-test/incident.ts';
 import { judge } from '../../pipeline-test/judge.ts';

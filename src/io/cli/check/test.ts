@@ -8,7 +8,7 @@
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { problemText } from '../../config/problems.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
-import { localTimeIn } from '../../lib/time/local-time.ts';
+import { localTimeIn } from '../../lib/time/zone.ts';
 import { judge } from '../../pipeline-test/judge.ts';
 import type { TestFile } from '../../pipeline-test/pipeline-test.ts';
 import { play } from '../../pipeline-test/play.ts';

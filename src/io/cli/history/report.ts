@@ -10,7 +10,7 @@ import { INTEGRATION_TYPES } from '../../config/sections/receivers.ts';
 import { redactSecrets } from '../../config/redact.ts';
 import { good } from '../../lib/parsed.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
-import { localTimeIn } from '../../lib/time/local-time.ts';
+import { localTimeIn } from '../../lib/time/zone.ts';
 import { VERSION } from '../../daemon/version.ts';
 import type { Range } from '../../replay/recording/point.ts';
 import type { Recording } from '../../replay/recording/recording.ts';

@@ -8,6 +8,7 @@
 
 import { Command } from 'commander';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
+import { counted } from '../../lib/text/counted.ts';
 import { openRecording } from '../../replay/recording/recording.ts';
 import { timeOrNull, timeText } from '../../lib/time/time-text.ts';
 import {
@@ -173,7 +174,7 @@ function storeLines(store: StoreReport): readonly string[] {
 
 function verdict(verification: Verification): string {
   const { clusterIds, common, stores } = verification;
-  const what = stores.length === 1 ? '1 directory' : `${stores.length} directories`;
+  const what = counted(stores.length, 'directory', 'directories');
   const parting = stores.flatMap(({ isUncommitted, partsAt }) =>
     partsAt === null || isUncommitted ? [] : [partsAt],
   );

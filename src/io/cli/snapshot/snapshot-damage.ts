@@ -3,6 +3,8 @@
  * is one line of the output.
  */
 
+import { counted } from '../../lib/text/counted.ts';
+
 /** Pages of one snapshot that were lost by one cause, as the JSON outputs have it. */
 export interface Damage {
   /** The problem of each of them, as a predicate. */
@@ -106,7 +108,7 @@ export class DamageReport {
 
 function causeText({ first, noun, things, snapshots }: Cause): string {
   const more = things.size - 1;
-  const others = more === 0 ? '' : `, and ${more} more ${noun}${more === 1 ? '' : 's'} with it`;
+  const others = more === 0 ? '' : `, and ${counted(more, `more ${noun}`)} with it`;
   return `${first}${others} (${snapshotsText([...snapshots])})`;
 }
 

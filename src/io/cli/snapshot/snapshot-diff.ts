@@ -8,6 +8,7 @@ import { isSameData } from '../../../log/codec.ts';
 import { rowAt } from '../../../projections/store/pages.ts';
 import type { AppliedConfig, State } from '../../../projections/state.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
+import { counted } from '../../lib/text/counted.ts';
 import type { Clock } from '../../replay/recording/point.ts';
 import { exitOf, worstOf } from '../history/replay-summary.ts';
 import type { Manifest } from '../../ports/snapshots.ts';
@@ -63,7 +64,7 @@ export function diffCommand(args: DiffArgs, io: SnapshotIo): Promise<ExitCode> {
 }
 
 function rowsText({ length }: readonly Change[]): string {
-  return length === 1 ? '1 row differs' : `${length} rows differ`;
+  return counted(length, 'row differs', 'rows differ');
 }
 
 async function printChanges(

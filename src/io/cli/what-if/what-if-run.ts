@@ -3,7 +3,7 @@
 import { INTEGRATION_TYPES } from '../../config/sections/receivers.ts';
 import { good, type Parsed } from '../../lib/parsed.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
-import { localTimeIn } from '../../lib/time/local-time.ts';
+import { localTimeIn } from '../../lib/time/zone.ts';
 import type { AlertFilter } from '../../replay/timeline/alert-filter.ts';
 import type { Recording } from '../../replay/recording/recording.ts';
 import { touches } from '../../replay/recording/unknown.ts';
@@ -14,8 +14,7 @@ import { warmUpOf } from '../../replay/what-if/warm-up.ts';
 import { WhatIf, type WhatIfModules } from '../../replay/what-if/what-if.ts';
 import { clampNotes, rangeIn, type WrittenRange } from '../../replay/recording/written-range.ts';
 import type { Output } from '../shared/render-output.ts';
-import type { WhatIfQuery } from './what-if-options.ts';
-import { timeAt } from './what-if-options.ts';
+import { timeAt, type WhatIfQuery } from './what-if-options.ts';
 
 /** Epoch milliseconds; infinite where the range has no end. */
 export interface Span {

@@ -4,7 +4,7 @@ import type { State } from '../../../projections/state.ts';
 import type { MessageAnswer } from '../../api/notifications.ts';
 import { previewMessage, type PreviewOptions } from '../../notify/message-preview.ts';
 import { realClock } from '../process/system-ports.ts';
-import { timeZones } from '../../lib/time/time-zones.ts';
+import { timeZones } from '../../lib/time/template-zones.ts';
 import { VERSION } from '../version.ts';
 
 /** Null where there is no such notification. Never rejects. */

@@ -1,6 +1,6 @@
-/** A number with its noun. It is here because `config/`, `http/` and `replay/` may all import this folder. */
+/** A number with its noun. */
 
-/** `1 check`, `2 checks`; only for nouns whose plural adds an s. */
-export function counted(count: number, noun: string): string {
-  return `${count} ${noun}${count === 1 ? '' : 's'}`;
+/** `1 check`, `2 checks`. `plural` is for a noun or phrase that does not add an s. */
+export function counted(count: number, singular: string, plural = `${singular}s`): string {
+  return `${count} ${count === 1 ? singular : plural}`;
 }

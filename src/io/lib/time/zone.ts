@@ -2,9 +2,11 @@
  * Local times in an IANA time zone, by the zone rules inside Node.js.
  *
  * Promise: a local time that the clocks skipped has no result, and one that they showed twice has
- * both, so that callers do not guess.
+ * both, so that callers do not guess. Two builds may have different rules, so only the leader reads
+ * local times, when it decides, and never the fold.
  */
 
+import type { LocalTime, LocalTimeIn } from '../../../projections/suppressors/muting.ts';
 import { DAY_MS } from './durations.ts';
 
 /** The name of a zone, with `local` for that of this machine; null where no such zone is known. */
@@ -36,6 +38,20 @@ export function offsetAt(epochMs: number, zone: string): number {
   return local - Math.floor(epochMs / 1_000) * 1_000;
 }
 
+/** The calendar fields that time intervals compare; an empty zone is UTC. */
+export const localTimeIn: LocalTimeIn = (epochMs, zone): LocalTime => {
+  const local = new Date(epochMs + offsetAt(epochMs, zone === '' ? 'UTC' : zone));
+  const [year, month] = [local.getUTCFullYear(), local.getUTCMonth() + 1];
+  return {
+    minuteOfDay: local.getUTCHours() * 60 + local.getUTCMinutes(),
+    weekday: local.getUTCDay(),
+    day: local.getUTCDate(),
+    daysInMonth: new Date(Date.UTC(year, month, 0)).getUTCDate(),
+    month,
+    year,
+  };
+};
+
 /**
  * The instants at which the clocks of a zone show a time; `local` has its fields as milliseconds since 1970
  * as if they were UTC. Empty for a time that was skipped, two for one that was shown twice.
@@ -50,7 +66,7 @@ export function instantsOf(local: number, zone: string): readonly number[] {
 
 const formats = new Map<string, Intl.DateTimeFormat>();
 
-/** Making a format costs a thousand times as much as using it. */
+/** Creating a format takes a thousand times as long as using it. */
 function formatFor(zone: string): Intl.DateTimeFormat {
   const known = formats.get(zone);
   if (known !== undefined) return known;

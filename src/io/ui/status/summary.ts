@@ -1,6 +1,7 @@
 /** The summary at the top of the page: four numbers and one sentence. */
 
 import { deferredCount } from '../../../projections/series/deferrals.ts';
+import { counted } from '../../lib/text/counted.ts';
 import type { PageFacts } from '../../ports/ui.ts';
 import { html, type Markup, type Part } from '../../template/markup.ts';
 import { untrusted } from './words.ts';
@@ -53,7 +54,7 @@ function verdict({ firing, pending }: Counts, facts: PageFacts): string {
   const deferred = deferredCount(view.state);
   if (deferred > 0)
     return `✗ Alerts of checks wait for room: ${deferred} deferred, ${firing} firing.`;
-  if (firing > 0) return `▲ ${firing} ${firing === 1 ? 'alert' : 'alerts'} firing.`;
+  if (firing > 0) return `▲ ${counted(firing, 'alert')} firing.`;
   if (pending > 0) return '◔ No alert is firing, but a check is in breach.';
   return downNames(facts).length === 0 ? '✓ All quiet.' : '○ No alert is firing.';
 }

@@ -5,6 +5,7 @@ import { Labels } from '../../components/labels.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { Time } from '../../components/time.tsx';
 import { withQuery } from '../../core/address.ts';
+import { counted } from '../../core/counted.ts';
 import { useData } from '../../core/data.ts';
 import { applied } from '../../core/live.ts';
 import { asked } from '../../core/past.ts';
@@ -61,9 +62,8 @@ export function Deferred() {
     <div class="problem" role="alert">
       <Icon name="warning" />
       <span>
-        {count === 1 ? '1 alert is' : `${count.toLocaleString('en')} alerts are`} deferred for lack
-        of room: not in this list, and nobody is notified.{' '}
-        <a href="status#pending">Show all that wait</a>
+        {counted(count, 'alert is', 'alerts are')} deferred for lack of room: not in this list, and
+        nobody is notified. <a href="status#pending">Show all that wait</a>
       </span>
     </div>
   );

@@ -10,6 +10,7 @@ import { Loading, Problem } from '../../components/notices.tsx';
 import { Time } from '../../components/time.tsx';
 import { safeUrl } from '../../core/address.ts';
 import { access } from '../../core/access.ts';
+import { counted } from '../../core/counted.ts';
 import { signOut } from '../../core/credentials.ts';
 import { useData, usePolling } from '../../core/data.ts';
 import { asked } from '../../core/past.ts';
@@ -112,10 +113,6 @@ function spareText(spare: number, voters: number): string {
   return `${spare === 1 ? 'One of them' : `${spare} of them`} may fail, and everybody is still notified.`;
 }
 
-function counted(count: number, one: string, many: string): string {
-  return `${count.toLocaleString('en')} ${count === 1 ? one : many}`;
-}
-
 /** About the member that answers. */
 function Facts(status: NodeStatusAnswer) {
   const { appliedIndex, disk, firstIndex, logBytes, name, snapshotIndex, startedAt, term } = status;
@@ -147,8 +144,8 @@ function Facts(status: NodeStatusAnswer) {
         )}
         <Fact name="State">
           {status.tables.series.toLocaleString('en')} series,{' '}
-          {active !== undefined && `${counted(active.alerts, 'firing alert', 'firing alerts')}, `}
-          {counted(status.tables.groups, 'group', 'groups')}
+          {active !== undefined && `${counted(active.alerts, 'firing alert')}, `}
+          {counted(status.tables.groups, 'group')}
         </Fact>
         <You />
       </dl>

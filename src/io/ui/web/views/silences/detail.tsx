@@ -4,6 +4,7 @@ import type { SilenceDetails } from '../../../../api/silences.ts';
 import { Button, ButtonLink } from '../../components/button.tsx';
 import { Loading, Problem } from '../../components/notices.tsx';
 import { Time } from '../../components/time.tsx';
+import { counted } from '../../core/counted.ts';
 import { useData } from '../../core/data.ts';
 import { parseFilters } from '../../core/filters.ts';
 import { linkTo } from '../../core/router.ts';
@@ -102,7 +103,7 @@ function Withheld({ latest, withheld }: SilenceDetails) {
             <strong>{withheld.alerts.toLocaleString('en')}</strong>{' '}
             {withheld.alerts === 1 ? 'alert' : 'alerts'}
             {withheld.notifications !== null &&
-              ` in ${withheld.notifications.toLocaleString('en')} ${withheld.notifications === 1 ? 'notification' : 'notifications'}`}
+              ` in ${counted(withheld.notifications, 'notification')}`}
           </p>
           {withheld.alerts === 0 ? (
             <p class="soft">No decision so far was about an alert that it matches.</p>

@@ -6,6 +6,7 @@
 import { useEffect, useState } from 'preact/hooks';
 import { Button } from '../../components/button.tsx';
 import { Problem } from '../../components/notices.tsx';
+import { counted } from '../../core/counted.ts';
 import { messageOf } from '../../core/data.ts';
 import { filtersText, type Filter } from '../../core/filters.ts';
 import { readHappened, type HappenedAnswer } from '../../core/happened.ts';
@@ -60,7 +61,7 @@ function Sums({ events, more, unknown }: HappenedAnswer) {
     <div class="last-day">
       <p>
         <strong>In the last 24 hours</strong> it would have kept {alertsText(alerts.size)} out of{' '}
-        {notifications.toLocaleString('en')} notification{notifications === 1 ? '' : 's'}
+        {counted(notifications, 'notification')}
         {more && ', and of more than can be counted here'}.
       </p>
       <p class="labels">

@@ -2,6 +2,7 @@
 
 import type { ListedSilence } from '../../../../api/silences.ts';
 import { Mark } from '../../components/mark.tsx';
+import { counted } from '../../core/counted.ts';
 import type { Silence } from './actions.ts';
 import { filterOf } from './actions.ts';
 
@@ -57,5 +58,5 @@ export function StateMark({ matching, status }: Pick<ListedSilence, 'matching' |
 
 /** `1 alert`, `4 alerts`. */
 export function alertsText(count: number): string {
-  return `${count.toLocaleString('en')} alert${count === 1 ? '' : 's'}`;
+  return counted(count, 'alert');
 }
