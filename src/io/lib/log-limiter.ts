@@ -41,6 +41,12 @@ export class LogLimiter {
     return this.#write('error', message, fields, key);
   }
 
+  /** Whether a line would be written. A caller that polls a condition asks first, so that polls are not counted. */
+  isDue(message: string): boolean {
+    const atMs = this.#written.get(`${message} `)?.atMs ?? -Infinity;
+    return this.#modules.clock.monotonicMs() - atMs >= this.#intervalMs;
+  }
+
   #write(level: keyof Logger, message: string, fields: LogFields, key: string): boolean {
     const { clock, logger } = this.#modules;
     const nowMs = clock.monotonicMs();
