@@ -1,15 +1,25 @@
 /**
- * How the tests run: one process for each file, because LevelDB locks its folder, clusters bind
- * ports, and a crash must take no other story with it. Tests of pure code share a process and the modules
- * in it: to load them again for each file takes longer than most of these tests.
+ * How the tests run. Most files get a process of their own, because LevelDB locks its folder, clusters
+ * bind ports, and a crash must take no other file with it.
  */
 import path from 'node:path';
 import { defineConfig, type Plugin } from 'vitest/config';
+import { thorough } from './test/support/thorough.ts';
+import { WORKERS } from './test/support/workers.ts';
 
-/** Their tests open no socket and no database, and leave no global value changed. */
-const PURE = ['commands', 'config', 'log', 'projections', 'raft', 'template'].map(
-  (folder) => `test/${folder}/**/*.test.ts`,
-);
+const below = (...folders: string[]) => folders.map((folder) => `test/${folder}/**/*.test.ts`);
+
+/** These run whole programs. They take longest, so they start first. */
+const PROGRAMS = below('blackbox', 'released', 'ui');
+/**
+ * These leave no global value changed, and share a process and its modules: to load them again takes
+ * longer than most of their tests.
+ */
+const SHARED = [
+  ...below('commands', 'config', 'log', 'projections', 'raft', 'template'),
+  ...below('node', 'pipeline-test', 'replay', 'sim'),
+];
+const LONG = thorough([], ['test/**/*.long.test.ts']);
 
 const SRC = path.join(import.meta.dirname, 'src/');
 const DIST = path.join(import.meta.dirname, 'dist/');
@@ -33,15 +43,20 @@ const isBuilt = process.env['TOCSIN_TEST_BUILT'] === '1';
 export default defineConfig({
   plugins: isBuilt ? [built] : [],
   test: {
+    // Projects start in the order of their names.
     projects: [
-      { extends: true, test: { name: 'pure', include: PURE, isolate: false } },
-      { extends: true, test: { name: 'world', include: ['test/**/*.test.ts'], exclude: PURE } },
-    ],
+      { name: 'blackbox', include: PROGRAMS, exclude: LONG },
+      {
+        name: 'isolated',
+        include: ['test/**/*.test.ts'],
+        exclude: [...PROGRAMS, ...SHARED, ...LONG],
+      },
+      { name: 'shared', include: SHARED, exclude: LONG, isolate: false },
+    ].map((test) => ({ extends: true, test })),
     setupFiles: ['test/support/seed.ts'],
     pool: 'forks',
     server: { deps: { external: [/\/dist\/(?!ui\/).*\.js$/] } },
-    // A test of a cluster mostly waits, so that each core can take a file.
-    maxWorkers: '100%',
+    maxWorkers: WORKERS,
     // test/tidy/purity.test.ts links ES modules inside a bare context; Node hides that behind a flag.
     execArgv: ['--experimental-vm-modules', '--disable-warning=ExperimentalWarning'],
     // Generous: no test measures time, so a timeout only ever means that something hangs.

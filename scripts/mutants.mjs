@@ -17,7 +17,7 @@ try {
   const vitest = path.join(root, 'node_modules/vitest/vitest.mjs');
   const { code, output } = await run(
     [process.execPath, vitest, 'run', '--no-file-parallelism', ...tests, ...process.argv.slice(2)],
-    { env: { ...process.env, MUTANTS_TABLE: table } },
+    { env: { ...process.env, MUTANTS_TABLE: table, TOCSIN_TEST_LONG: '1' } },
   );
   print(readFileSync(table, 'utf8').trimEnd().split('\n'));
   if (code !== 0) process.stdout.write(output);

@@ -15,24 +15,25 @@ import { ensureBuilt, ensureInstalled, root, run } from './prepare.mjs';
 await ensureInstalled();
 await ensureBuilt();
 for (const sentence of await ensureDebianTools()) console.log(sentence);
-const results = [await runChecks(), await runTests(process.argv.slice(2))];
+const [checks, tests] = await Promise.all([runChecks(), runTests(process.argv.slice(2))]);
+const results = [tests, checks];
+for (const { lines } of results) for (const line of lines) console.log(line);
 
 const sum = (key) => results.reduce((total, result) => total + result[key], 0);
 const skipped = sum('skipped') === 0 ? '' : `, ${sum('skipped')} skipped`;
 console.log(`${sum('passed')} passed, ${sum('failed')} failed${skipped}`);
 process.exitCode = sum('failed') === 0 ? 0 : 1;
 
-/** Runs every `check:…` script of package.json side by side; prints what the failing ones say. */
+/** Runs each `check:…` script of package.json in turn, beside the tests. */
 async function runChecks() {
   const { scripts } = JSON.parse(readFileSync(path.join(root, 'package.json'), 'utf8'));
-  const names = Object.keys(scripts).filter((name) => name.startsWith('check:'));
-  const outcomes = await Promise.all(names.map((name) => run(['npm', 'run', '--silent', name])));
-  names.forEach((name, index) => {
-    const { code, output } = outcomes[index];
-    console.log(code === 0 ? ` ✓ ${name}` : ` ✗ ${name}\n${output}`);
-  });
-  const passed = outcomes.filter(({ code }) => code === 0).length;
-  return { passed, failed: names.length - passed, skipped: 0 };
+  const result = { passed: 0, failed: 0, skipped: 0, lines: [] };
+  for (const name of Object.keys(scripts).filter((each) => each.startsWith('check:'))) {
+    const { code, output } = await run(['npm', 'run', '--silent', name]);
+    result[code === 0 ? 'passed' : 'failed'] += 1;
+    result.lines.push(code === 0 ? ` ✓ ${name}` : ` ✗ ${name}\n${output}`);
+  }
+  return result;
 }
 
 /** Runs vitest and counts from its JSON report; a file that did not load counts as one failure. */
@@ -68,7 +69,23 @@ function count(report, code) {
     // An error outside any test, or a crash before the report, fails the run without failing a test.
     failed: code !== 0 && failed === 0 ? 1 : failed,
     skipped: report.numPendingTests + report.numTodoTests,
+    lines: [...slowest(report.testResults), ...skippedTests(report.testResults)],
   };
+}
+
+function slowest(files) {
+  return files
+    .map(({ name, startTime, endTime }) => ({ name, ms: endTime - startTime }))
+    .toSorted((a, b) => b.ms - a.ms)
+    .slice(0, 10)
+    .map(({ name, ms }) => ` slow: ${Math.round(ms / 1000)} s ${path.relative(root, name)}`);
+}
+
+function skippedTests(files) {
+  return files.flatMap(({ name, assertionResults }) => {
+    const { length } = assertionResults.filter(({ status }) => !/passed|failed/.test(status));
+    return length === 0 ? [] : [` skipped: ${length} in ${path.relative(root, name)}`];
+  });
 }
 
 function readReport(file) {

@@ -6,13 +6,12 @@
  */
 
 import { randomInt } from 'node:crypto';
-import { availableParallelism } from 'node:os';
 import { canListen } from '../../src/io/cli/chaos/ports.ts';
+import { WORKERS } from './workers.ts';
 
 /** Above the ports of `tocsin chaos`, and below those that the system assigns. */
 const FIRST_PORT = 30_000;
 const PORTS = 2_768;
-const WORKERS = availableParallelism();
 const PORTS_PER_WORKER = Math.floor(PORTS / WORKERS);
 const WORKER = Number(process.env['VITEST_POOL_ID'] ?? 0) % WORKERS;
 

@@ -2,7 +2,7 @@
  * The seed of all generated cases; vitest loads this file before each file of tests.
  *
  * `npm test` tries the same cases every time, so that its result depends on the commit alone. `TOCSIN_TEST_SEED=N`
- * tries others, and `TOCSIN_TEST_LONG=1` new ones in each run. A property that fails prints its seed.
+ * tries others, and `npm run test:long` new ones in each run. A property that fails prints its seed.
  */
 
 import { randomInt } from 'node:crypto';

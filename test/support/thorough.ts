@@ -1,6 +1,6 @@
 /**
- * Two sizes of a test: `npm test` tries every kind of case, and `TOCSIN_TEST_LONG=1 npm test` every case of
- * each kind.
+ * Two sizes of a test: `npm test` tries every kind of case, and `npm run test:long` every case of each
+ * kind, and the files named `*.long.test.ts`.
  */
 
 const isLong = process.env['TOCSIN_TEST_LONG'] === '1';

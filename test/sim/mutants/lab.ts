@@ -46,7 +46,7 @@ export class Lab {
     };
     const copy = mkdtempSync(path.join(this.#folder, 'mutant-'));
     cpSync(this.#unchanged, copy, { recursive: true });
-    for (const [file, text] of this.apply(mutant)) put(copy, file, text);
+    for (const [file, text] of mutated(mutant)) put(copy, file, text);
     const found = await trial(copy, 1, seeds);
     rmSync(copy, { recursive: true, force: true });
     const own = found === null ? null : await trial(this.#unchanged, found.seed, found.seed);
@@ -54,18 +54,18 @@ export class Lab {
     return found;
   }
 
-  /** The sources that a mutant changes, changed. Throws when the text that it replaces is gone. */
-  apply({ edits, name }: Mutant): ReadonlyMap<string, string> {
-    const texts = new Map<string, string>();
-    for (const { file, ...edit } of edits) {
-      texts.set(file, broken(texts.get(file) ?? readSource(file), name, edit));
-    }
-    return texts;
-  }
-
   close(): void {
     rmSync(this.#folder, { recursive: true, force: true });
   }
+}
+
+/** The sources that a mutant changes, changed. Throws when the text that it replaces is gone. */
+export function mutated({ edits, name }: Mutant): ReadonlyMap<string, string> {
+  const texts = new Map<string, string>();
+  for (const { file, ...edit } of edits) {
+    texts.set(file, broken(texts.get(file) ?? readSource(file), name, edit));
+  }
+  return texts;
 }
 
 function readSource(file: string): string {

@@ -5,7 +5,6 @@
 
 import { describe, expect, test } from 'vitest';
 import type { NodeId } from '../../../src/raft/types.ts';
-import { thorough } from '../../support/thorough.ts';
 import type { History } from './invariants.ts';
 import { NODES, type Facts } from './local.ts';
 import { search, type Bounds } from './search.ts';
@@ -39,11 +38,7 @@ describe('an exhaustive search over three nodes', () => {
 });
 
 describe('what the search leaves out for speed', () => {
-  const worlds: Bounds[] = [
-    NONE,
-    { ...NONE, crashes: 1 },
-    ...thorough([{ ...NONE, proposals: 1 }], []),
-  ];
+  const worlds: Bounds[] = [NONE, { ...NONE, crashes: 1 }, { ...NONE, proposals: 1 }];
   test.for(worlds)('adds nothing that is not reached without it: %j', (bounds) => {
     const [thorough, reduced] = [settled(bounds, true), settled(bounds, false)];
     expect(thorough.size).toBeGreaterThan(10);
