@@ -155,12 +155,12 @@ module.exports = {
       to: { path: '^src/io/', pathNot: `^src/io/(http-client/|schema/http-config\\.ts$|${ports})` },
     },
     {
-      name: 'config-reads-the-registry-of-integrations',
-      comment: 'The configuration reader takes the schemas of integrations from their registry.',
+      name: 'config-reads-the-registries',
+      comment: 'The configuration reader takes the schemas of integrations and monitors from their registries.',
       from: { path: '^src/io/config/' },
       to: {
         path: '^src/io/',
-        pathNot: `^src/io/(config/|${schemas}|notify/(registry|integration)\\.ts$|${templates}|${ports})`,
+        pathNot: `^src/io/(config/|${schemas}|(notify|monitors)/(registry|integration|monitor-type)\\.ts$|${templates}|${ports})`,
       },
     },
     {

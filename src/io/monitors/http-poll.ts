@@ -5,15 +5,11 @@
  * error messages contain the host but neither path nor credentials.
  */
 
-import { z } from 'zod';
 import type { HttpConfig } from '../schema/http-config.ts';
 import { basicAuthorization, credentialsOf } from '../http-client/connection.ts';
 import { logIn } from '../http-client/oauth2.ts';
 import { exchangeFollowing } from '../http-client/redirects.ts';
 import type { Clock } from '../ports/system.ts';
-
-/** `http_config` in stored settings, which the reader of the configuration has checked. */
-export const httpConfigSchema = z.custom<HttpConfig>().default({});
 
 export interface HttpPoll {
   readonly url: string;

@@ -12,12 +12,10 @@ import type { Ingest } from '../ports/ingest.ts';
 import type { DroppedOfMonitor, MonitorReport } from '../ports/status.ts';
 import type { Clock, Logger, Random } from '../ports/system.ts';
 import { CarbonWriter, type CarbonWriterOptions } from './carbon/carbon-writer.ts';
-import { graphiteMonitor } from './graphite/graphite-monitor.ts';
-import { hostMonitor } from './host/host-monitor.ts';
-import { httpMonitor } from './http/http-monitor.ts';
 import type { IngestCounters } from './ingest-counters.ts';
 import type { Fault, PollResult, Reading } from './polling.ts';
 import { ReadingBatch } from './reading-batch.ts';
+import { MONITOR_TYPES } from './registry.ts';
 import { monitorSeriesName } from './series-name.ts';
 import { SeriesOwners } from './series-owners.ts';
 
@@ -50,7 +48,7 @@ interface MonitorCounters {
 }
 
 /** A monitor as {@link MonitorReport} shows it. */
-interface Watched {
+interface MonitorState {
   readonly type: string;
   problem: string | null;
   shared: MonitorReport['shared'];
@@ -58,7 +56,7 @@ interface Watched {
 }
 
 interface Running {
-  readonly watched: Watched;
+  readonly state: MonitorState;
   /** The complete settings of a monitor: it is restarted when they differ. */
   readonly definition: string;
   readonly stop: () => void;
@@ -83,8 +81,8 @@ export class Monitors {
 
   /** The running monitors, by name. */
   reports(): readonly MonitorReport[] {
-    return [...this.#running].map(([name, { watched }]) => {
-      const { dropped, ...facts } = watched;
+    return [...this.#running].map(([name, { state }]) => {
+      const { dropped, ...facts } = state;
       const { polls = 0, failures = 0 } = this.#counters.get(name) ?? {};
       return { name, polls, failures, ...facts, dropped: [...dropped.values()] };
     });
@@ -114,7 +112,7 @@ export class Monitors {
   #start(monitor: Monitor): void {
     const counters = { polls: 0, failures: 0 };
     const sink = this.#sinkFor(monitor);
-    const watched: Watched = {
+    const state: MonitorState = {
       type: monitor.type,
       problem: null,
       shared: null,
@@ -125,17 +123,17 @@ export class Monitors {
       next: (result) => {
         counters.polls++;
         if (result.problem !== null) counters.failures++;
-        this.#logChange(monitor, watched.problem, result.problem);
-        watched.problem = result.problem;
+        this.#logChange(monitor, state.problem, result.problem);
+        state.problem = result.problem;
         if (result.warning !== undefined && !hasWarned) {
           hasWarned = true;
           const fields = { monitor: monitor.name, problem: result.warning };
           this.#modules.logger.warn('monitor has no readings', fields);
         }
-        const sound = this.#soundOf(result);
-        this.#countFaults(monitor, watched, sound.faults);
-        this.#noteShared(monitor, watched, sound.readings);
-        sink.write(sound.readings, result.mentions ?? []);
+        const valid = validated(result);
+        this.#countFaults(monitor, state, valid.faults);
+        this.#noteShared(monitor, state, valid.readings);
+        sink.write(valid.readings, result.mentions ?? []);
       },
       error: (error: unknown) => {
         const { logger } = this.#modules;
@@ -144,7 +142,7 @@ export class Monitors {
     });
     this.#counters.set(monitor.name, counters);
     this.#running.set(monitor.name, {
-      watched,
+      state,
       definition: definitionOf(monitor),
       stop: () => {
         subscription.unsubscribe();
@@ -154,21 +152,16 @@ export class Monitors {
   }
 
   #resultsOf(monitor: Monitor): Observable<PollResult> {
-    const userAgent = `Tocsin/${this.#options.version}`;
-    const modules = { ...this.#modules, userAgent };
-    switch (monitor.type) {
-      case 'http':
-        return httpMonitor(monitor, modules);
-      case 'graphite':
-        return graphiteMonitor({ lateAfterMs: this.#options.lateAfterMs ?? 0 }, monitor, modules);
-      case 'host':
-        return hostMonitor(monitor, modules);
-    }
+    const { lateAfterMs = 0, version } = this.#options;
+    const context = { ...this.#modules, lateAfterMs, userAgent: `Tocsin/${version}` };
+    return MONITOR_TYPES[monitor.type].run(monitor, context);
   }
 
   #sinkFor(monitor: Monitor): Sink {
     const { carbon } = this.#options;
-    if (monitor.type === 'host' && carbon !== null) return new CarbonWriter(carbon, this.#modules);
+    if (MONITOR_TYPES[monitor.type].usesCarbon && carbon !== null) {
+      return new CarbonWriter(carbon, this.#modules);
+    }
     const batch = new ReadingBatch({ source: monitor.name }, this.#modules);
     return {
       write: (readings, mentions) => {
@@ -180,20 +173,11 @@ export class Monitors {
     };
   }
 
-  /** The valid readings of a poll, with normalized names; the others are faults. */
-  #soundOf({ readings, faults = [] }: PollResult): Sound {
-    const sound: Reading[] = [];
-    const more: Fault[] = [];
-    for (const [given, value] of readings) {
-      const name = monitorSeriesName(given);
-      const reason = name === null ? 'bad-name' : Number.isFinite(value) ? null : 'not-a-number';
-      if (name !== null && reason === null) sound.push([name, value]);
-      else if (reason !== null) more.push({ reason, count: 1, sample: `${given} ${value}` });
-    }
-    return { readings: sound, faults: [...faults, ...more] };
-  }
-
-  #countFaults({ name: monitor }: Monitor, { dropped }: Watched, faults: readonly Fault[]): void {
+  #countFaults(
+    { name: monitor }: Monitor,
+    { dropped }: MonitorState,
+    faults: readonly Fault[],
+  ): void {
     const { clock, ledger } = this.#modules;
     for (const { reason, count, sample } of faults) {
       ledger.receive(count);
@@ -207,17 +191,17 @@ export class Monitors {
    * Both are observed, because two Graphites may have the same series; the warning is for a
    * possible mistake.
    */
-  #noteShared({ name }: Monitor, watched: Watched, readings: readonly Reading[]): void {
+  #noteShared({ name }: Monitor, state: MonitorState, readings: readonly Reading[]): void {
     const shared = this.#owners.take(name, readings);
     if (shared === null) return;
-    if (watched.shared?.monitor !== shared.monitor) {
+    if (state.shared?.monitor !== shared.monitor) {
       this.#modules.logger.warn('two monitors give series of one name: both are judged', {
         monitor: name,
         other: shared.monitor,
         series: shared.series,
       });
     }
-    watched.shared = shared;
+    state.shared = shared;
   }
 
   #logChange({ name }: Monitor, before: string | null, now: string | null): void {
@@ -228,9 +212,22 @@ export class Monitors {
   }
 }
 
-interface Sound {
+interface ValidatedReadings {
   readonly readings: readonly Reading[];
   readonly faults: readonly Fault[];
+}
+
+/** The valid readings of a poll, with normalized names; the others are faults. */
+function validated({ readings, faults = [] }: PollResult): ValidatedReadings {
+  const valid: Reading[] = [];
+  const more: Fault[] = [];
+  for (const [given, value] of readings) {
+    const name = monitorSeriesName(given);
+    const reason = name === null ? 'bad-name' : Number.isFinite(value) ? null : 'not-a-number';
+    if (name !== null && reason === null) valid.push([name, value]);
+    else if (reason !== null) more.push({ reason, count: 1, sample: `${given} ${value}` });
+  }
+  return { readings: valid, faults: [...faults, ...more] };
 }
 
 /** The destination of the readings of a monitor. */

@@ -6,7 +6,7 @@
  */
 
 import { posix } from 'node:path';
-import type { z } from 'zod';
+import { z } from 'zod';
 import { LIMITS } from '../../commands/limits.ts';
 import {
   asObject,
@@ -170,3 +170,6 @@ function inFolder(folder: string, file: unknown): unknown {
   if (typeof file !== 'string' || file === '' || posix.isAbsolute(file)) return file;
   return posix.join(folder, file);
 }
+
+/** `http_config` in the stored settings of a monitor, which the configuration reader has checked. */
+export const storedHttpConfig = z.custom<HttpConfig>().default({});

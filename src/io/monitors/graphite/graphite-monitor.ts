@@ -9,46 +9,24 @@
  */
 
 import { map, type Observable } from 'rxjs';
-import { z } from 'zod';
-import type { Condition, Monitor } from '../../../commands/config.ts';
-import { httpConfigSchema, sendPoll, type HttpAnswer, type HttpPoll } from '../http-poll.ts';
-import { abortable, polling, type PollingModules, type PollResult } from '../polling.ts';
+import type { z } from 'zod';
+import type { Monitor } from '../../../commands/config.ts';
+import { sendPoll, type HttpAnswer, type HttpPoll } from '../http-poll.ts';
+import type { MonitorContext, MonitorType } from '../monitor-type.ts';
+import { abortable, polling, type PollResult } from '../polling.ts';
 import { NewestPoints } from './newest-points.ts';
 import { readRendered, type Rendered } from './rendered-json.ts';
 import { monitorSeriesName } from '../series-name.ts';
-import type { Clock } from '../../ports/system.ts';
+import { graphiteSchema, storedSettings } from './schema.ts';
 
-export interface GraphiteMonitorModules extends PollingModules {
-  readonly clock: Clock;
-  readonly userAgent: string;
-  readonly conditionsOf: (series: string) => readonly Condition[];
-}
-
-export interface GraphiteMonitorOptions {
-  /** Points whose time is further back are late; 0 for the default. */
-  readonly lateAfterMs: number;
-}
+export const graphiteMonitor: MonitorType = { schema: graphiteSchema, run };
 
 /** Far more than the difference of clocks, and than the delay of a slow carbon. */
 const LATE_AFTER_MS = 30 * 60_000;
 
-const settingsSchema = z.object({
-  /** Of Graphite-web, without `/render`. */
-  url: z.string(),
-  targets: z.array(z.string()),
-  /** Start of the window, in Graphite's words. */
-  from: z.string(),
-  skip_open_step: z.boolean().default(false),
-  http_config: httpConfigSchema,
-});
-
-export function graphiteMonitor(
-  { lateAfterMs }: GraphiteMonitorOptions,
-  monitor: Monitor,
-  modules: GraphiteMonitorModules,
-): Observable<PollResult> {
-  const { clock, conditionsOf, userAgent } = modules;
-  const settings = settingsSchema.parse(JSON.parse(monitor.settings));
+function run(monitor: Monitor, context: MonitorContext): Observable<PollResult> {
+  const { clock, conditionsOf, lateAfterMs, userAgent } = context;
+  const settings = storedSettings.parse(JSON.parse(monitor.settings));
   const poll = renderPoll(settings, userAgent);
   const up = `${monitor.name}.up`;
   const newest = new NewestPoints({
@@ -60,14 +38,14 @@ export function graphiteMonitor(
     conditionsOf,
   });
   const attempt = (): Observable<PollResult> =>
-    abortable((signal) => sendPoll(poll, modules, signal)).pipe(
+    abortable((signal) => sendPoll(poll, context, signal)).pipe(
       map((answer) => {
         const { isEmpty, readings, ...rest } = newest.take(renderedOf(answer), clock.now());
         const result = { ...rest, readings: [...readings, [up, 1] as const], problem: null };
         return isEmpty ? { ...result, warning: NO_POINTS } : result;
       }),
     );
-  return polling(monitor, modules, attempt, (error) => ({
+  return polling(monitor, context, attempt, (error) => ({
     readings: [[up, 0]],
     problem: error instanceof Error ? error.message : 'failed',
   }));
@@ -94,7 +72,7 @@ const ANSWER_BYTES_MAX = 16 * 1024 * 1024;
 /** Web servers take a request line of 8 KiB; a longer query is sent as a form. */
 const QUERY_LENGTH_MAX = 4_096;
 
-function renderPoll(settings: z.infer<typeof settingsSchema>, userAgent: string): HttpPoll {
+function renderPoll(settings: z.infer<typeof storedSettings>, userAgent: string): HttpPoll {
   const url = new URL(settings.url);
   url.pathname = `${url.pathname.replace(/\/+$/, '')}/render`;
   const query = new URLSearchParams({ from: settings.from, format: 'json' });

@@ -10,27 +10,23 @@
 import { statfs } from 'node:fs/promises';
 import os from 'node:os';
 import { from, type Observable } from 'rxjs';
-import { z } from 'zod';
 import type { Monitor } from '../../../commands/config.ts';
-import type { Clock } from '../../ports/system.ts';
-import { polling, type PollingModules, type PollResult, type Reading } from '../polling.ts';
+import type { MonitorContext, MonitorType } from '../monitor-type.ts';
+import { polling, type PollResult, type Reading } from '../polling.ts';
+import { hostSchema, storedSettings } from './schema.ts';
 
-export interface HostMonitorModules extends PollingModules {
-  readonly clock: Clock;
-}
+export const hostMonitor: MonitorType = { schema: hostSchema, run, usesCarbon: true };
 
-const settingsSchema = z.object({ demo: z.boolean().optional() });
-
-export function hostMonitor(monitor: Monitor, modules: HostMonitorModules): Observable<PollResult> {
-  const { demo = false } = settingsSchema.parse(JSON.parse(monitor.settings));
+function run(monitor: Monitor, context: MonitorContext): Observable<PollResult> {
+  const { demo } = storedSettings.parse(JSON.parse(monitor.settings));
   const cpu = new CpuMeter();
   const sample = async (): Promise<PollResult> => {
-    const wave: Reading[] = demo ? [['demo.wave', demoWave(modules.clock.now())]] : [];
+    const wave: Reading[] = demo ? [['demo.wave', demoWave(context.clock.now())]] : [];
     return { readings: [...machine(), ...cpu.read(), ...(await disk()), ...wave], problem: null };
   };
   return polling(
     monitor,
-    modules,
+    context,
     () => from(sample()),
     (error) => ({ readings: [], problem: error instanceof Error ? error.message : 'failed' }),
   );

@@ -6,39 +6,28 @@
  */
 
 import { defer, map, type Observable } from 'rxjs';
-import { z } from 'zod';
 import type { Monitor } from '../../../commands/config.ts';
-import type { Clock } from '../../ports/system.ts';
-import { httpConfigSchema, sendPoll } from '../http-poll.ts';
-import { abortable, polling, type PollingModules, type PollResult } from '../polling.ts';
+import { sendPoll } from '../http-poll.ts';
+import type { MonitorContext, MonitorType } from '../monitor-type.ts';
+import { abortable, polling, type PollResult } from '../polling.ts';
+import { httpSchema, storedSettings } from './schema.ts';
 
-export interface HttpMonitorModules extends PollingModules {
-  readonly clock: Clock;
-  readonly userAgent: string;
-}
+export const httpMonitor: MonitorType = { schema: httpSchema, run };
 
-const settingsSchema = z.object({
-  url: z.string(),
-  method: z.string(),
-  /** Statuses that count as healthy; empty for any 2xx. */
-  expect_status: z.array(z.number()),
-  http_config: httpConfigSchema,
-});
-
-export function httpMonitor(monitor: Monitor, modules: HttpMonitorModules): Observable<PollResult> {
-  const { clock, userAgent } = modules;
+function run(monitor: Monitor, context: MonitorContext): Observable<PollResult> {
+  const { clock, userAgent } = context;
   const {
     url,
     method,
     expect_status: expected,
     http_config: http,
-  } = settingsSchema.parse(JSON.parse(monitor.settings));
+  } = storedSettings.parse(JSON.parse(monitor.settings));
   // A redirect to a login page or an error page must not count as healthy unasked.
   const followsRedirects = http.follow_redirects ?? false;
   const poll = { url, method, userAgent, http, followsRedirects, bodyBytesMax: BODY_BYTES_MAX };
   const ask = defer(() => {
     const startMs = clock.monotonicMs();
-    return abortable((signal) => sendPoll(poll, modules, signal)).pipe(
+    return abortable((signal) => sendPoll(poll, context, signal)).pipe(
       map(({ status, isBroken, refusal }) => ({
         status,
         isBroken,
@@ -54,7 +43,7 @@ export function httpMonitor(monitor: Monitor, modules: HttpMonitorModules): Obse
         return { readings: readingsOf(monitor.name, 1, answer), problem: null };
       }),
     );
-  return polling(monitor, modules, attempt, (error) => ({
+  return polling(monitor, context, attempt, (error) => ({
     readings: readingsOf(monitor.name, 0, error instanceof Unhealthy ? error.answer : null),
     problem: error instanceof Error ? error.message : 'failed',
   }));

@@ -1,22 +1,15 @@
 /** Settings of Graphite monitors, and of checks on their targets, that are valid and have no effect. */
 
 import { globMatches, parseGlob } from '../../../projections/match/glob.ts';
-import { isFields, Scalar, type Path } from '../../schema/tree.ts';
-import type { Reader } from '../reader.ts';
+import type { CheckedSeries, Report } from '../monitor-type.ts';
 
-/** Warns of parameters in the URL that the monitor replaces. `path` is that of `graphite`. */
-export function warnOfQuery(
-  reader: Reader,
-  query: URLSearchParams,
-  from: string,
-  path: Path,
-): void {
-  const at = [...path, 'url'];
+/** Warns of parameters in the URL that the monitor replaces. */
+export function warnOfQuery(query: URLSearchParams, from: string, report: Report): void {
   if (query.getAll('format').some((format) => format !== 'json')) {
-    reader.warning(at, 'its parameter format is replaced by json', 'remove it');
+    report.warning(['url'], 'its parameter format is replaced by json', 'remove it');
   }
   if (query.getAll('from').some((given) => given !== from)) {
-    reader.warning(at, `its parameter from is replaced by ${from}`, 'keep one of them');
+    report.warning(['url'], `its parameter from is replaced by ${from}`, 'keep one of them');
   }
 }
 
@@ -28,16 +21,15 @@ const ALIAS_HINT =
   'name the target with alias(TARGET, "my.name") or aliasByNode, and write that name here';
 
 /** Warns of checks whose `series` is a call of a function, which Graphite may name otherwise. */
-export function warnOfExpressions(reader: Reader, targets: ReadonlySet<string>): void {
-  const checks = reader.sections['checks'];
-  if (targets.size === 0 || !Array.isArray(checks)) return;
-  const calls = new Set([...targets].map((target) => target.replaceAll(' ', '')));
-  for (const [value, path] of reader.items(checks, ['checks'])) {
-    const series = isFields(value) ? value['series'] : null;
-    if (!(series instanceof Scalar) || !series.text.includes('(')) continue;
-    const why = calls.has(series.text) ? whyUnmatched(series.text) : null;
-    if (why === null) continue;
-    reader.warning([...path, 'series'], `may never match its target: ${why}`, ALIAS_HINT);
+export function warnOfExpressions(
+  targets: readonly string[],
+  checks: readonly CheckedSeries[],
+  report: Report,
+): void {
+  const calls = new Set(targets.map((target) => target.replaceAll(' ', '')));
+  for (const [series, path] of checks) {
+    const why = series.includes('(') && calls.has(series) ? whyUnmatched(series) : null;
+    if (why !== null) report.warning(path, `may never match its target: ${why}`, ALIAS_HINT);
   }
 }
 

@@ -1,0 +1,55 @@
+/** The settings of a `graphite` monitor, in the file and as they are stored. */
+
+import { z } from 'zod';
+import { LIMITS } from '../../../commands/limits.ts';
+import { SECOND_MS } from '../../lib/time/durations.ts';
+import { duration, fields, flag, list, maybe, name, url } from '../../schema/fields.ts';
+import { httpConfig, storedHttpConfig } from '../../schema/http-config.ts';
+import type { MonitorSchema } from '../monitor-type.ts';
+import { warnOfExpressions, warnOfQuery } from './warnings.ts';
+
+const TARGETS_MAX = 1_024;
+
+const graphiteFields = fields({
+  url,
+  targets: list(name(LIMITS.seriesName)),
+  interval: maybe(duration),
+  timeout: maybe(duration),
+  from: maybe(name(LIMITS.name)),
+  skip_open_step: maybe(flag),
+  http_config: maybe(httpConfig),
+});
+
+export const storedSettings = z.object({
+  /** The URL of Graphite-web, without `/render`. */
+  url: z.string(),
+  targets: z.array(z.string()).readonly(),
+  /** Start of the window, in Graphite's syntax. */
+  from: z.string(),
+  skip_open_step: z.boolean().default(false),
+  http_config: storedHttpConfig,
+});
+
+export const graphiteSchema: MonitorSchema<z.infer<typeof graphiteFields>> = {
+  fields: graphiteFields,
+  example: '{url: …, targets: […]}',
+  defaultIntervalMs: 30 * SECOND_MS,
+  settingsOf(given, report): z.input<typeof storedSettings> {
+    const { targets, skip_open_step, http_config } = given;
+    if (targets.length === 0) {
+      report.problem(['targets'], 'is empty', "write for example ['servers.*.load']");
+    }
+    if (targets.length > TARGETS_MAX)
+      report.problem(['targets'], `has over ${TARGETS_MAX} targets`);
+    const query = new URL(given.url).searchParams;
+    const from = given.from ?? (query.get('from') || '-5min');
+    warnOfQuery(query, from, report);
+    return { url: given.url, targets, from, skip_open_step, http_config };
+  },
+  warnOfChecks: (all, checks, report) =>
+    warnOfExpressions(
+      all.flatMap(({ targets }) => targets),
+      checks,
+      report,
+    ),
+};
