@@ -153,12 +153,12 @@ export class Node implements NodeHandle, PeerReceiver {
   }
 
   propose(commands: readonly Command[]): Promise<Proposed> {
-    return this.#parts.admission.propose(commands);
+    return this.#parts.admission.admit(commands);
   }
 
   offer(readings: Observe, lost: OnReadingsLost): boolean {
     const refusal = this.#refusal();
-    if (refusal === null) return this.#parts.admission.offer(readings, lost);
+    if (refusal === null) return this.#parts.admission.admitReadings(readings, lost);
     lost({ code: refusal.code, count: readings.ids.length, sample: refusal.message });
     return false;
   }
@@ -333,11 +333,10 @@ export class Node implements NodeHandle, PeerReceiver {
     this.#parts.proposer.tick();
     this.#parts.fitness.tick(lateMs);
     this.#parts.health.tick();
-    this.#parts.memory.tick();
-    this.#parts.breachRoom.tick();
+    this.#parts.budget.tick();
     this.#parts.announcement.tick();
     if (this.#parts.leadership.isLeading()) this.#parts.decider.tick();
-    if (this.#parts.leadership.isServing()) this.#parts.alertRoom.tick();
+    if (this.#parts.leadership.isServing()) this.#parts.alertCapacity.tick();
     const isDuty = this.#ticks % DUTY_TICKS === 0;
     if (isDuty) this.#runDuties();
     if (isDuty || this.#parts.seriesExpiry.isLooking) this.#parts.seriesExpiry.tick();

@@ -5,12 +5,10 @@ import type { Build } from '../../projections/reducers.ts';
 import type { State } from '../../projections/state.ts';
 import type { NodeId, Input } from '../../raft/types.ts';
 import type { Proposed } from '../ports/ingest.ts';
-import type { AlertRoom } from './admission/alert-room.ts';
-import type { BreachRoom } from './admission/breach-room.ts';
-import type { MemoryWatch } from './admission/memory-watch.ts';
-import type { ReloadAdmission } from './admission/reload-admission.ts';
+import type { Admission } from './admission/admission.ts';
+import type { AlertCapacity } from './admission/alert-capacity.ts';
+import type { MemoryBudget } from './admission/memory-budget.ts';
 import type { SeriesExpiry } from './admission/series-expiry.ts';
-import type { StateAdmission } from './admission/state-admission.ts';
 import type { Announcement } from './cluster/announcement.ts';
 import type { ClusterView } from './cluster/cluster-view.ts';
 import type { FitnessWatch } from './cluster/fitness-watch.ts';
@@ -62,12 +60,10 @@ export interface NodeParts {
   readonly queue: ProposalQueue;
   readonly proposer: Proposer;
 
+  readonly budget: MemoryBudget;
   readonly waitingNames: WaitingNames;
-  readonly breachRoom: BreachRoom;
-  readonly reloads: ReloadAdmission;
-  readonly admission: StateAdmission;
-  readonly memory: MemoryWatch;
-  readonly alertRoom: AlertRoom;
+  readonly admission: Admission;
+  readonly alertCapacity: AlertCapacity;
   readonly seriesExpiry: SeriesExpiry;
 
   readonly probes: ReceiverProbes;

@@ -16,6 +16,7 @@ import { IdSet } from '../store/id-set.ts';
 import { rowsOf } from '../store/pages.ts';
 import { isGrouped } from '../alerts/regroup.ts';
 import { groupOf, integrationsOf, routesOf, routingInSteps } from '../match/routing.ts';
+import { ROW_BYTES } from '../row-bytes.ts';
 import { seriesTotal } from '../series/series-ids.ts';
 import type { State } from '../state.ts';
 import type { Steps } from '../store/steps.ts';
@@ -35,8 +36,6 @@ export interface Growth {
   readonly breaches: WorstBytes;
 }
 
-/** Measured at the peak of a fold. A group also has its text, and its key twice. */
-const BYTES = { group: 1_100, groupTexts: 3, notification: 600, member: 60, timer: 200 };
 /** Groups are counted by so many bits of a hash of their keys, because the keys themselves may not fit. */
 const HASH_BITS = 26;
 
@@ -52,8 +51,8 @@ export function* growthBy(config: Config, state: State): Steps<Growth> {
   return {
     groups,
     timers,
-    bytes: bytes + (timers - before) * BYTES.timer,
-    foldBytes: foldBytes + timers * BYTES.timer,
+    bytes: bytes + (timers - before) * ROW_BYTES.missingTimer,
+    foldBytes: foldBytes + timers * ROW_BYTES.missingTimer,
     breaches: yield* breachesBy(applied.checks, config.checks, state),
   };
 }
@@ -119,13 +118,15 @@ function* groupsBy(config: Config, state: State): Steps<Omit<Growth, 'breaches' 
       if (counted.has(hash)) continue;
       counted.add(hash);
       groups++;
-      const own = BYTES.group + BYTES.groupTexts * text.length;
+      const own = ROW_BYTES.group + ROW_BYTES.groupCharacter * text.length;
       if (get(state.groups, key) === undefined) foldBytes += own;
-      groupBytes += own + BYTES.notification * integrationsOf(routing, node.route.receiver).length;
+      groupBytes +=
+        own + ROW_BYTES.notification * integrationsOf(routing, node.route.receiver).length;
     }
   }
   const moreGroups = groups - state.groups.size;
-  const bytes = (moreGroups * groupBytes) / Math.max(1, groups) + moreMembers * BYTES.member;
+  const bytes =
+    (moreGroups * groupBytes) / Math.max(1, groups) + moreMembers * ROW_BYTES.groupMember;
   return { groups, bytes, foldBytes };
 }
 

@@ -11,6 +11,7 @@ import type { Check, Condition } from '../../commands/config.ts';
 import { labelPairs, labelsFrom, labelsText, type Labels } from '../../commands/labels.ts';
 import { GlobIndex } from './glob-index.ts';
 import { parseGlob, type Glob } from './glob.ts';
+import { ROW_BYTES } from '../row-bytes.ts';
 import type { AppliedConfig, Facts } from '../state.ts';
 import { finished, type Steps } from '../store/steps.ts';
 
@@ -45,12 +46,9 @@ export interface Watching {
   readonly breachBytes: number;
 }
 
-/** Measured: a breach takes 104 bytes, its timer 100, and the list of a series 60, with its value 90. These figures are between the cases. */
-const BYTES = { breach: 150, timer: 80 };
-
 /** What a breach takes of the heap; it has a timer while `for` runs. */
 export function breachBytes(hasTimer: boolean): number {
-  return BYTES.breach + (hasTimer ? BYTES.timer : 0);
+  return ROW_BYTES.breach + (hasTimer ? ROW_BYTES.breachTimer : 0);
 }
 
 /** Checks that are compiled between two pauses: some milliseconds. */

@@ -3,91 +3,64 @@
 import { readableCommands } from '../../../projections/readable-commands.ts';
 import type { NodeParts, PartsContext } from '../parts.ts';
 import { WaitingNames } from '../proposals/waiting-names.ts';
-import { AlertRoom } from './alert-room.ts';
-import { BreachRoom } from './breach-room.ts';
-import { MemoryWatch, type MemberHeap } from './memory-watch.ts';
-import { ReloadAdmission } from './reload-admission.ts';
+import { Admission } from './admission.ts';
+import { AlertCapacity } from './alert-capacity.ts';
+import { BreachCounter } from './breach-counter.ts';
+import { noMemoryFor, type AdmissionContext } from './context.ts';
+import { MemoryBudget } from './memory-budget.ts';
+import type { MemberHeap } from './memory-pressure.ts';
+import { NO_MEMORY_FOR_BREACHES, refuseQueuedNames, reservingOffer } from './new-series.ts';
 import { SeriesExpiry } from './series-expiry.ts';
-import { StateAdmission } from './state-admission.ts';
 
 export function createAdmission(
   context: PartsContext,
   earlier: Pick<NodeParts, 'cluster' | 'logTime' | 'machine' | 'proposer' | 'queue'>,
-): Pick<
-  NodeParts,
-  'waitingNames' | 'breachRoom' | 'reloads' | 'admission' | 'memory' | 'alertRoom' | 'seriesExpiry'
-> {
+): Pick<NodeParts, 'budget' | 'waitingNames' | 'admission' | 'alertCapacity' | 'seriesExpiry'> {
   const { modules, parts, proposeOwn, state } = context;
   const { cluster, logTime, machine, proposer, queue } = earlier;
-  const { clock } = modules;
-  const waitingNames = new WaitingNames({
-    seriesId: (series) => machine.seriesId(series),
-    seriesGeneration: () => machine.seriesGeneration(),
-    offer: (readings, lost, settled) => admission.enqueue(readings, lost, settled),
-  });
-  const heapBytes = async (): Promise<number | null> =>
-    (await modules.vitals.measureHeap?.('now'))?.limitBytes ?? null;
-  const breachRoom: BreachRoom = new BreachRoom({
-    clock,
+  const { clock, logger, observer, vitals } = modules;
+  const budget: MemoryBudget = new MemoryBudget({
+    logger,
+    vitals,
     state,
-    watchers: (checks) => machine.watchers(checks),
-    heapBytes,
-    heapPercent: () => modules.vitals.heapPercent(),
-    onFull: () => admission.breachesFillMemory(),
-  });
-  machine.onApplied(() => breachRoom.applied());
-  const reloads = new ReloadAdmission({
-    clock,
-    state,
-    heap: async (when) => (await modules.vitals.measureHeap?.(when)) ?? null,
-    othersPercent: () => memory.othersPercent(),
-    breaches: () => breachRoom.bytes(),
-    propose: (commands) => proposer.propose(readableCommands(machine.state, commands)),
-  });
-  const admission: StateAdmission = new StateAdmission({
-    queue,
-    clock,
-    state,
-    time: () => logTime.time(machine.appliedAt),
-    seriesId: (series) => machine.seriesId(series),
-    memory: () => memory.pressure,
-    takeBreachRoom: (names) => breachRoom.take(names),
-    isCutting: () => parts().housekeeping.isCutting(),
-    propose: (commands) => reloads.propose(commands),
-    offer: (readings, lost) => waitingNames.offer(readings, lost),
-    enqueue: (readings, lost, settled) => proposer.offer(readings, lost, settled),
-    onRefused: (limit, count) => modules.observer.refused?.(limit, count),
-  });
-  const memory: MemoryWatch = new MemoryWatch({
-    logger: modules.logger,
-    own: () => modules.vitals.heapPercent(),
-    others: () =>
+    breaches: new BreachCounter({ clock, state, watchers: (checks) => machine.watchers(checks) }),
+    peers: () =>
       cluster.otherVoters().flatMap((node): readonly MemberHeap[] => {
         const heapPercent = parts().fitness.reportOf(node)?.heapPercent ?? null;
         return heapPercent === null ? [] : [{ name: cluster.nameOf(node), heapPercent }];
       }),
     voters: () => cluster.voters().length,
-    onChange: () => {
+    onPressureChange: (pressure) => {
       parts().fitness.reportToAll();
-      admission.memoryChanged();
+      if (pressure !== 'ample') refuseQueuedNames(queue, noMemoryFor('series'), shared);
     },
+    onOverdrawn: () => refuseQueuedNames(queue, NO_MEMORY_FOR_BREACHES, shared),
   });
-  const alertRoom = new AlertRoom({
+  machine.onApplied(() => budget.applied());
+  const shared: AdmissionContext = {
     clock,
-    logger: modules.logger,
+    budget,
     state,
-    heapBytes,
-    freePercent: () => {
-      const worstPercent = breachRoom.worstPercent();
-      return worstPercent === null ? null : memory.freePercent(worstPercent);
-    },
-    propose: proposeOwn,
+    time: () => logTime.time(machine.appliedAt),
+    seriesId: (name) => machine.seriesId(name),
+    onRefused: (limit, count) => observer.refused?.(limit, count),
+  };
+  const waitingNames = new WaitingNames({
+    seriesId: shared.seriesId,
+    seriesGeneration: () => machine.seriesGeneration(),
+    offer: reservingOffer(proposer, shared),
   });
+  const admission = new Admission(shared, {
+    isCutting: () => parts().housekeeping.isCutting(),
+    append: (commands) => proposer.propose(readableCommands(machine.state, commands)),
+    offer: (readings, lost) => waitingNames.offer(readings, lost),
+  });
+  const alertCapacity = new AlertCapacity({ clock, logger, budget, state, propose: proposeOwn });
   const seriesExpiry = new SeriesExpiry({
     state,
     isLeading: () => parts().leadership.isLeading(),
     now: () => logTime.clock.now(),
     propose: proposeOwn,
   });
-  return { waitingNames, breachRoom, reloads, admission, memory, alertRoom, seriesExpiry };
+  return { budget, waitingNames, admission, alertCapacity, seriesExpiry };
 }

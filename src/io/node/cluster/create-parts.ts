@@ -1,6 +1,7 @@
 /** Creates the parts that manage the members and watch their health. */
 
 import { hasRule } from '../../../projections/rules.ts';
+import { isHarmless } from '../admission/reloads.ts';
 import type { NodeParts, PartsContext } from '../parts.ts';
 import { Announcement } from './announcement.ts';
 import { FitnessWatch } from './fitness-watch.ts';
@@ -19,10 +20,9 @@ export function createCluster(
     probes,
     proposer,
     raft,
-    reloads,
   }: Pick<
     NodeParts,
-    'admission' | 'cluster' | 'machine' | 'peers' | 'probes' | 'proposer' | 'raft' | 'reloads'
+    'admission' | 'cluster' | 'machine' | 'peers' | 'probes' | 'proposer' | 'raft'
   >,
 ): Pick<
   NodeParts,
@@ -92,8 +92,8 @@ export function createCluster(
     build,
     state,
     ready: () => parts().leadership.isReady(),
-    isHarmless: (config) => reloads.isHarmless(config),
-    propose: (commands) => admission.propose(commands),
+    isHarmless: (config) => isHarmless(config, state()),
+    propose: (commands) => admission.admit(commands),
   });
   return { membership, lostData, rollbackCheck, fitness, health, announcement };
 }

@@ -20,7 +20,7 @@ export function createDelivery(
    */
   const report = async (outcome: Command): Promise<void> => {
     const result = await proposer.proposeOwn(readableCommands(machine.state, [outcome]));
-    if (!result.ok && result.code !== 'stopping') await admission.propose([outcome]);
+    if (!result.ok && result.code !== 'stopping') await admission.admit([outcome]);
   };
   const probes = new ReceiverProbes({ ...modules, state });
   const sender = new Sender(

@@ -1,32 +1,32 @@
 /** Memory runs short, here or at another voter. */
 
 import { expect, it } from 'vitest';
-import { MemoryWatch, type MemberHeap } from '../../../src/io/node/admission/memory-watch.ts';
+import type { MemberHeap } from '../../../src/io/node/admission/memory-pressure.ts';
+import { budgetWith } from './budget.ts';
 
 class World {
   own: number | null = 10;
   others: readonly MemberHeap[] = [];
   readonly lines: string[] = [];
   changes = 0;
-  readonly watch = new MemoryWatch({
+  readonly budget = budgetWith({
     logger: {
       debug: () => undefined,
       info: (line) => this.lines.push(line),
       warn: (line, fields) => this.lines.push(`${line} ${JSON.stringify(fields)}`),
       error: (line, fields) => this.lines.push(`${line} ${JSON.stringify(fields)}`),
     },
-    own: () => this.own,
-    others: () => this.others,
-    voters: () => 3,
-    onChange: () => this.changes++,
+    vitals: { heapPercent: () => this.own },
+    peers: () => this.others,
+    onPressureChange: () => this.changes++,
   });
 
   at(own: number | null, ...others: readonly number[]): string {
     this.own = own;
     this.others = others.map((heapPercent, i) => ({ name: `n${i + 2}`, heapPercent }));
     // Every fifth tick reads the reports of the others.
-    for (let i = 0; i < 5; i++) this.watch.tick();
-    return this.watch.pressure;
+    for (let i = 0; i < 5; i++) this.budget.tick();
+    return this.budget.pressure;
   }
 }
 

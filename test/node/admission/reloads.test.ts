@@ -2,15 +2,18 @@
 
 import { expect, test } from 'vitest';
 import type { ApplyConfig, Config, StateLimits } from '../../../src/commands/config.ts';
-import { ReloadAdmission } from '../../../src/io/node/admission/reload-admission.ts';
+import { Admission, type AdmissionModules } from '../../../src/io/node/admission/admission.ts';
+import type { MemoryBudget } from '../../../src/io/node/admission/memory-budget.ts';
 import { NO_BREACHES } from '../../../src/projections/series/breach-bytes.ts';
 import { INITIAL_STATE } from '../../../src/projections/initial.ts';
 import { Projection } from '../../../src/projections/projection.ts';
 import { DEFAULT_STATE_LIMITS } from '../../../src/projections/state-limits.ts';
+import type { State } from '../../../src/projections/state.ts';
 import { freezeStates } from '../../../src/projections/transaction.ts';
 import { HandClock } from '../../support/hand-clock.ts';
 import { check, config, receiver, route } from '../../support/scenario-config.ts';
 import { configCommand, pushed, START } from '../world.ts';
+import { budgetWith } from './budget.ts';
 
 const ALERTS = 5_000;
 const SERIES = 20_000;
@@ -45,6 +48,26 @@ function stormWith(model: Config): Projection {
 
 const [fewGroups, manyGroups] = [stormWith(BY_NAME), stormWith(BY_INSTANCE)];
 
+function admissionOf(
+  state: State,
+  budget: MemoryBudget,
+  append: AdmissionModules['append'],
+): Admission {
+  return new Admission(
+    {
+      clock: new HandClock(0),
+      budget,
+      state: () => state,
+      time: () => ({ at: START, offsetMs: 0 }),
+      seriesId: () => -1,
+      onRefused: () => undefined,
+    },
+    { isCutting: () => false, append, offer: () => false },
+  );
+}
+
+const HEAP_BYTES = 100 * 1024 * 1024;
+
 /** The answer to a reload, where heaps of 100 MiB are so full. */
 async function reload(
   { state }: Projection,
@@ -52,19 +75,24 @@ async function reload(
   { own = 10, garbage = 0, others = 10, asked = [] as string[], breaches = NO_BREACHES } = {},
 ): Promise<string> {
   let proposals = 0;
-  const admission = new ReloadAdmission({
-    clock: new HandClock(0),
-    state: () => state,
-    heap: (when) => {
-      asked.push(when);
-      const usedPercent = when === 'now' ? own + garbage : own;
-      return Promise.resolve({ usedPercent, limitBytes: 100 * 1024 * 1024 });
+  const budget = budgetWith(
+    {
+      vitals: {
+        heapPercent: () => own,
+        measureHeap: (when) => {
+          asked.push(when);
+          const usedPercent = when === 'now' ? own + garbage : own;
+          return Promise.resolve({ usedPercent, limitBytes: HEAP_BYTES });
+        },
+      },
+      peers: () => [{ name: 'n2', heapPercent: others }],
     },
-    othersPercent: () => others,
-    breaches: () => Promise.resolve(breaches),
-    propose: () => Promise.resolve({ ok: true, index: ++proposals, at: START }),
-  });
-  const result = await admission.propose([file]);
+    breaches,
+  );
+  const admission = admissionOf(state, budget, () =>
+    Promise.resolve({ ok: true, index: ++proposals, at: START }),
+  );
+  const result = await admission.admit([file]);
   expect(proposals).toBe(result.ok ? 1 : 0);
   return result.ok ? 'proposed' : result.message;
 }
@@ -88,17 +116,19 @@ test.each([
 
 test('a reload that is taken back during its estimate is applied before the one that takes it back', async () => {
   const proposed: unknown[] = [];
-  const admission = new ReloadAdmission({
-    clock: new HandClock(0),
-    state: () => fewGroups.state,
-    heap: () => new Promise((resolve) => setImmediate(() => resolve(null))),
-    othersPercent: () => 0,
-    breaches: () => Promise.resolve(NO_BREACHES),
-    propose: ([file]) => Promise.resolve({ ok: true, index: proposed.push(file), at: START }),
+  const heap = { usedPercent: 0, limitBytes: HEAP_BYTES };
+  const budget = budgetWith({
+    vitals: {
+      heapPercent: () => 0,
+      measureHeap: () => new Promise((resolve) => setImmediate(() => resolve(heap))),
+    },
   });
+  const admission = admissionOf(fewGroups.state, budget, ([file]) =>
+    Promise.resolve({ ok: true, index: proposed.push(file), at: START }),
+  );
   const files = [fileOf(BY_INSTANCE), fileOf(BY_NAME)];
 
-  await Promise.all(files.map((file) => admission.propose([file])));
+  await Promise.all(files.map((file) => admission.admit([file])));
 
   expect(proposed).toEqual(files);
 });

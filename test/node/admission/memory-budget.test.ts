@@ -2,8 +2,8 @@
 
 import { expect, it } from 'vitest';
 import type { Observe } from '../../../src/commands/observe.ts';
-import { neededBytes } from '../../../src/io/node/admission/breach-room.ts';
-import { SHORT_PERCENT } from '../../../src/io/node/admission/memory-watch.ts';
+import { neededBytes } from '../../../src/io/node/admission/memory-budget.ts';
+import { SHORT_PERCENT } from '../../../src/io/node/admission/memory-pressure.ts';
 import { NAMES_PER_ENTRY_MAX } from '../../../src/io/node/proposals/reading-parts.ts';
 import type { LostReadings } from '../../../src/io/ports/ingest.ts';
 import { breachBytes } from '../../../src/projections/match/checks.ts';

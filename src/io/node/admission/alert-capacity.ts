@@ -1,6 +1,6 @@
 /**
  * Tells the fold how many alerts and groups fit into the heaps, and logs while alerts of checks are deferred
- * (docs/adr/0041). One entry can fire all series, so the figure must be in the log before they breach.
+ * (docs/adr/0041). One entry can fire all series, so the capacity must be in the log before they breach.
  *
  * Promise: alerts of checks get half of the memory that is free for them, and none while new pushed alerts are refused
  * for memory. So they do not fill the heap to the point where the readings that end them are refused.
@@ -8,14 +8,14 @@
 
 import type { Command } from '../../../commands/command.ts';
 import { deferredCount, limitReached, rowsTaken } from '../../../projections/series/deferrals.ts';
+import { ROW_BYTES } from '../../../projections/row-bytes.ts';
 import { hasRule } from '../../../projections/rules.ts';
 import type { State } from '../../../projections/state.ts';
 import type { Proposed } from '../../ports/ingest.ts';
 import type { Clock, Logger } from '../../ports/system.ts';
+import type { MemoryBudget } from './memory-budget.ts';
 
-/** An alert, with its breach and its part of a decision and of the notification. */
-const ROW_BYTES = 1_500;
-/** The part of the spare room that one figure gives away: the measure of a heap can be seconds old. */
+/** One command grants only this share of the free memory, because a heap report can be seconds old. */
 const GRANTED_SHARE = 0.25;
 const LOG_EVERY_MS = 60_000;
 
@@ -24,25 +24,23 @@ const HINTS = {
   memory: 'raise --max-old-space-size in NODE_OPTIONS, or let the checks watch fewer series',
 } as const;
 
-export interface AlertRoomModules {
+export interface AlertCapacityModules {
   readonly clock: Pick<Clock, 'monotonicMs'>;
   readonly logger: Logger;
   readonly state: () => State;
-  /** Of this node; all heaps are taken to be as large. Null when it is not measured. */
-  readonly heapBytes: () => Promise<number | null>;
-  /** Percent of the heap that may be filled before new alerts are refused; null when it is not measured. */
-  readonly freePercent: () => number | null;
+  readonly budget: Pick<MemoryBudget, 'freeBytes'>;
   readonly propose: (commands: readonly Command[]) => Promise<Proposed>;
 }
 
-export class AlertRoom {
-  readonly #modules: AlertRoomModules;
-  #heapBytes: number | null = null;
-  #isBusy = false;
+export class AlertCapacity {
+  readonly #modules: AlertCapacityModules;
+  #isProposing = false;
+  /** The first command waits for one tick, so that known seeds of the simulator give the same runs. */
+  #hasWaited = false;
   #loggedAtMs = -Infinity;
   #isLogged = false;
 
-  constructor(modules: AlertRoomModules) {
+  constructor(modules: AlertCapacityModules) {
     this.#modules = modules;
   }
 
@@ -51,25 +49,19 @@ export class AlertRoom {
     const state = this.#modules.state();
     if (!hasRule(state, 'deferrals')) return;
     this.#log(state);
-    if (this.#isBusy || (state.config?.command.config.checks.length ?? 0) === 0) return;
-    const freePercent = this.#modules.freePercent();
-    if (freePercent === null) return;
-    if (this.#heapBytes === null) return void this.#measure();
-    const rows = roomFor(state, (freePercent * this.#heapBytes) / 100);
+    if (this.#isProposing || (state.config?.command.config.checks.length ?? 0) === 0) return;
+    const freeBytes = this.#modules.budget.freeBytes();
+    if (freeBytes === null) return;
+    const rows = this.#hasWaited ? capacityFor(state, freeBytes) : null;
+    this.#hasWaited = true;
     if (rows !== null) void this.#propose(rows);
   }
 
-  async #measure(): Promise<void> {
-    this.#isBusy = true;
-    this.#heapBytes = await this.#modules.heapBytes();
-    this.#isBusy = false;
-  }
-
   async #propose(rows: number): Promise<void> {
-    this.#isBusy = true;
+    this.#isProposing = true;
     // If it is refused, the next tick finds the same difference.
     await this.#modules.propose([{ kind: 'room', rows }]);
-    this.#isBusy = false;
+    this.#isProposing = false;
   }
 
   #log(state: State): void {
@@ -88,13 +80,13 @@ export class AlertRoom {
   }
 }
 
-/** The figure to append; null while that of the state leaves between half and twice the room that it should. */
-function roomFor({ alerts, facts, groups }: State, freeBytes: number): number | null {
+/** The capacity to append; null while the state has between half and twice the free rows that it should. */
+function capacityFor({ alerts, facts, groups }: State, freeBytes: number): number | null {
   const rows = rowsTaken(alerts.size, groups.size);
   // Groups do not say whose they are, so alerts of checks get the average.
   const taken = ((facts.checkAlerts ?? 0) * rows) / Math.max(1, alerts.size);
-  const granted = Math.floor(GRANTED_SHARE * (freeBytes / ROW_BYTES - taken));
-  // Not the present number, or deferred alerts would take the place of each row that leaves.
+  const granted = Math.floor(GRANTED_SHARE * (freeBytes / ROW_BYTES.checkAlert - taken));
+  // With the present number of rows, a deferred alert would replace each row that leaves.
   if (granted <= 0) return facts.room === 0 ? null : 0;
   const left = (facts.room ?? Infinity) - rows;
   return left >= granted / 2 && left <= 2 * granted ? null : rows + granted;

@@ -10,9 +10,8 @@ import type { StateLimits } from '../../../src/commands/config.ts';
 import type { Imported } from '../../../src/commands/imported.ts';
 import { labelsFrom } from '../../../src/commands/labels.ts';
 import type { Observe } from '../../../src/commands/observe.ts';
-import type { MemoryPressure } from '../../../src/io/node/admission/memory-watch.ts';
-import { ProposalQueue } from '../../../src/io/node/proposals/proposals.ts';
-import { StateAdmission } from '../../../src/io/node/admission/state-admission.ts';
+import type { MemoryPressure } from '../../../src/io/node/admission/memory-pressure.ts';
+import { Admission } from '../../../src/io/node/admission/admission.ts';
 import type { LostReadings } from '../../../src/io/ports/ingest.ts';
 import { rowsOf } from '../../../src/projections/store/pages.ts';
 import { HandClock } from '../../support/hand-clock.ts';
@@ -22,38 +21,44 @@ import { silence } from '../world.ts';
 
 class World {
   readonly desk: Desk;
-  memory: MemoryPressure = 'ample';
+  readonly budget = {
+    pressure: 'ample' as MemoryPressure,
+    reserve: () => 0,
+    release: () => undefined,
+    shortfall: () => Promise.resolve(null),
+  };
   isCutting = false;
   readonly clock = new HandClock(0);
   readonly proposed: Command[] = [];
   readonly offered: Observe[] = [];
   readonly lost: LostReadings[] = [];
   readonly refused: string[] = [];
-  readonly admission: StateAdmission;
+  readonly admission: Admission;
 
   constructor(limits: Partial<StateLimits>, reducers = 4) {
     this.desk = new Desk({ config: null, reducers }).config(config(), limits);
-    this.admission = new StateAdmission({
-      state: () => this.desk.state,
-      time: () => ({ at: 0, offsetMs: 0 }),
-      queue: new ProposalQueue(),
-      seriesId: (name) => this.#idOf(name),
-      memory: () => this.memory,
-      takeBreachRoom: () => () => undefined,
-      isCutting: () => this.isCutting,
-      clock: this.clock,
-      propose: (commands) => {
-        this.proposed.push(...commands);
-        return Promise.resolve({ ok: true, index: 1, at: 1 });
+    this.admission = new Admission(
+      {
+        clock: this.clock,
+        budget: this.budget,
+        state: () => this.desk.state,
+        time: () => ({ at: 0, offsetMs: 0 }),
+        seriesId: (name) => this.#idOf(name),
+        onRefused: (limit, count) => this.refused.push(`${limit} ${count}`),
       },
-      offer: (readings) => this.offered.push(readings) > 0,
-      enqueue: () => true,
-      onRefused: (limit, count) => this.refused.push(`${limit} ${count}`),
-    });
+      {
+        isCutting: () => this.isCutting,
+        append: (commands) => {
+          this.proposed.push(...commands);
+          return Promise.resolve({ ok: true, index: 1, at: 1 });
+        },
+        offer: (readings) => this.offered.push(readings) > 0,
+      },
+    );
   }
 
   offer(...names: readonly string[]): boolean {
-    return this.admission.offer(readingsOf(names), (lost) => this.lost.push(lost));
+    return this.admission.admitReadings(readingsOf(names), (lost) => this.lost.push(lost));
   }
 
   async pass(ms: number): Promise<void> {
@@ -92,11 +97,11 @@ describe('while history is dropped for --retention', () => {
   it('alerts wait until that ends, and later ones do not overtake them', async () => {
     const world = new World({});
     world.isCutting = true;
-    void world.admission.propose([alert('First')]);
+    void world.admission.admit([alert('First')]);
     await world.pass(100);
     expect(world.proposed).toEqual([]);
     world.isCutting = false;
-    void world.admission.propose([alert('Second')]);
+    void world.admission.admit([alert('Second')]);
     await world.pass(100);
     expect(world.proposed).toEqual([alert('First'), alert('Second')]);
   });
@@ -104,7 +109,7 @@ describe('while history is dropped for --retention', () => {
   it('alerts are accepted within a second, however long it takes', async () => {
     const world = new World({});
     world.isCutting = true;
-    void world.admission.propose([alert('First')]);
+    void world.admission.admit([alert('First')]);
     await world.pass(1_000);
     expect(world.proposed).toEqual([alert('First')]);
   });
@@ -134,7 +139,7 @@ describe('max_alerts', () => {
   it('refreshes firing alerts, and refuses the rest with the limit', async () => {
     const world = new World({ maxAlerts: 1 });
     world.desk.append(alert('Old'));
-    const answer = await world.admission.propose([alert('New'), alert('Old')]);
+    const answer = await world.admission.admit([alert('New'), alert('Old')]);
     expect(answer).toMatchObject({ ok: false, code: 'over-limit' });
     expect(answer).toHaveProperty('message', expect.stringContaining('max_alerts'));
     expect(world.proposed).toEqual([alert('Old')]);
@@ -145,17 +150,17 @@ describe('memory', () => {
   it('that is short at a member refuses new series only', async () => {
     const world = new World({});
     world.desk.readings({ a: 1 });
-    world.memory = 'short';
+    world.budget.pressure = 'short';
     expect(world.offer('a', 'b')).toBe(true);
     expect(world.lost).toMatchObject([{ code: 'memory', count: 1 }]);
-    expect(await world.admission.propose([alert('New')])).toMatchObject({ ok: true });
+    expect(await world.admission.admit([alert('New')])).toMatchObject({ ok: true });
   });
 
   it('that is nearly full at another member refuses new alerts and silences, and refreshes known ones', async () => {
     const world = new World({});
     world.desk.append(alert('Old'));
-    world.memory = 'full';
-    const answer = await world.admission.propose([
+    world.budget.pressure = 'full';
+    const answer = await world.admission.admit([
       alert('New'),
       alert('Old'),
       silence('s', 0, 1, 'a="b"'),
@@ -167,10 +172,10 @@ describe('memory', () => {
   it('that is nearly full here refuses all input, but not requests that expire a silence', async () => {
     const world = new World({});
     world.desk.readings({ a: 1 });
-    world.memory = 'critical';
+    world.budget.pressure = 'critical';
     expect(world.offer('a')).toBe(false);
-    expect(await world.admission.propose([alert('New')])).toMatchObject({ code: 'memory' });
-    expect(await world.admission.propose([{ kind: 'expireSilence', id: 'x' }])).toMatchObject({
+    expect(await world.admission.admit([alert('New')])).toMatchObject({ code: 'memory' });
+    expect(await world.admission.admit([{ kind: 'expireSilence', id: 'x' }])).toMatchObject({
       ok: true,
     });
     expect(world.refused).toEqual(['memory 1', 'memory 1']);
@@ -187,8 +192,8 @@ describe('imported notifications', () => {
 
   it.each(['full', 'critical'] as const)('are refused while memory is %s', async (memory) => {
     const world = new World({});
-    world.memory = memory;
-    expect(await world.admission.propose([imported('a', 1)])).toMatchObject({ code: 'memory' });
+    world.budget.pressure = memory;
+    expect(await world.admission.admit([imported('a', 1)])).toMatchObject({ code: 'memory' });
     expect(world.proposed).toEqual([]);
   });
 
@@ -196,14 +201,14 @@ describe('imported notifications', () => {
     const world = new World({ maxAlerts: 10 });
     world.desk.append(imported('a', 5, world.desk.now + 1_000));
     const together = [imported('b', 3), imported('c', 3), imported('a', 5)];
-    const answers = await Promise.all(together.map((each) => world.admission.propose([each])));
+    const answers = await Promise.all(together.map((each) => world.admission.admit([each])));
     expect(answers).toMatchObject([{ ok: true }, { code: 'over-limit' }, { ok: true }]);
     expect(world.refused).toEqual(['max_alerts 4']);
   });
 
   it('expire within five days, also under a version of the fold that would keep them', async () => {
     const world = new World({});
-    await world.admission.propose([imported('a', 1, Date.parse('3026-01-05T00:00:00Z'))]);
+    await world.admission.admit([imported('a', 1, Date.parse('3026-01-05T00:00:00Z'))]);
     expect(world.proposed).toEqual([imported('a', 1, 120 * 3_600_000)]);
   });
 });

@@ -1,0 +1,86 @@
+/**
+ * Counts the bytes that breaches take, and would take if all checks breached on all known series.
+ *
+ * Promise: it counts in turns, and reads only pages that have changed.
+ */
+
+import { checksOf, type Checks, type Watchers } from '../../../projections/match/checks.ts';
+import {
+  BreachCount,
+  NO_BREACHES,
+  type BreachBytes,
+  type Counted,
+} from '../../../projections/series/breach-bytes.ts';
+import type { State } from '../../../projections/state.ts';
+import type { Steps } from '../../../projections/store/steps.ts';
+import { finishedInTurns, Turns } from '../../lib/turns.ts';
+import type { Clock } from '../../ports/system.ts';
+
+export interface BreachCounterModules {
+  readonly clock: Clock;
+  readonly state: () => State;
+  readonly watchers: (checks: Checks) => Readonly<Watchers>;
+}
+
+export class BreachCounter {
+  readonly #modules: BreachCounterModules;
+  readonly #count = new BreachCount();
+  readonly #turns: Turns;
+  /** The tables of the last finished count. */
+  #counted: Counted | null = null;
+  #last = NO_BREACHES;
+
+  constructor(modules: BreachCounterModules) {
+    this.#modules = modules;
+    this.#turns = new Turns(modules.clock);
+  }
+
+  /** The result of the last finished count. */
+  get last(): BreachBytes {
+    return this.#last;
+  }
+
+  get hasCounted(): boolean {
+    return this.#counted !== null;
+  }
+
+  get isCounting(): boolean {
+    return this.#turns.isBusy;
+  }
+
+  get hasCurrentSeries(): boolean {
+    const { config, series } = this.#modules.state();
+    return this.#counted?.series === series && this.#counted.config === config;
+  }
+
+  get hasCurrentBreaches(): boolean {
+    return this.#counted?.breaches === this.#modules.state().breaches;
+  }
+
+  /** Updates {@link last}, and then calls `onCounted`. */
+  start(onCounted: () => void): void {
+    this.#turns.start(this.#update(this.#tables(), onCounted));
+  }
+
+  /** Counts the present state, for a caller that can wait. */
+  current(): Promise<BreachBytes> {
+    return finishedInTurns(this.#modules.clock, this.#bytesOf(this.#tables()));
+  }
+
+  *#update(tables: Counted, onCounted: () => void): Steps<void> {
+    this.#last = yield* this.#bytesOf(tables);
+    this.#counted = tables;
+    onCounted();
+  }
+
+  /** A reference to the whole state would keep its old alerts in memory. */
+  #tables(): Counted {
+    const { breaches, config, facts, series } = this.#modules.state();
+    return { breaches, config, facts, series };
+  }
+
+  #bytesOf(tables: Counted): Steps<BreachBytes> {
+    const checks = checksOf(tables.config, tables.facts);
+    return this.#count.of(tables, checks, this.#modules.watchers(checks));
+  }
+}

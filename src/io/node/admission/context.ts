@@ -1,0 +1,42 @@
+/** What the steps of admission know about the node, and what they return. */
+
+import type { Command } from '../../../commands/command.ts';
+import type { State } from '../../../projections/state.ts';
+import type { LogTime, StateLimitName } from '../../ports/node.ts';
+import type { Clock } from '../../ports/system.ts';
+import type { Refusal } from '../proposals/proposer-modules.ts';
+import type { MemoryBudget } from './memory-budget.ts';
+
+export interface AdmissionContext {
+  readonly clock: Clock;
+  readonly budget: Pick<MemoryBudget, 'pressure' | 'release' | 'reserve' | 'shortfall'>;
+  readonly state: () => State;
+  readonly time: () => LogTime;
+  /** Returns -1 for an unknown name. */
+  readonly seriesId: (name: string) => number;
+  /** Counts refused rows for the metrics. */
+  readonly onRefused: (limit: StateLimitName, count: number) => void;
+}
+
+/** The part of a command that may be proposed, and the refusal of the rest. */
+export interface Admitted {
+  readonly command: Command | null;
+  readonly refusal: Refusal | null;
+  /** Ends the reservation of the command, when it is folded or lost. */
+  readonly release?: () => void;
+}
+
+/** Counts rows that a limit refuses, and returns the answer for their sender. */
+export function refuse(
+  { onRefused }: AdmissionContext,
+  limit: StateLimitName,
+  count: number,
+  message: string,
+): Refusal {
+  onRefused(limit, count);
+  return { ok: false, code: limit === 'memory' ? 'memory' : 'over-limit', message };
+}
+
+export function noMemoryFor(rows: string): string {
+  return `a member has too little memory left for new ${rows}`;
+}

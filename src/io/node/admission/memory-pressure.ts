@@ -1,0 +1,79 @@
+/**
+ * The levels of memory pressure, by the heaps of all voters: each holds the whole state, so free
+ * memory on the leader is not enough.
+ *
+ * Promise: new series are refused from 80 % on, while known series can still be updated. From 85 %
+ * on a node refuses all input, because a process with a full heap crashes, and crashes again after a
+ * restart. The others refuse new alerts only if they have no majority without it: a minority may
+ * crash, but it must not stop the alerting.
+ */
+
+import type { Logger } from '../../ports/system.ts';
+
+/** `short`: new series are refused. `full`: other new rows too. `critical`: this node refuses all input. */
+export type MemoryPressure = 'ample' | 'short' | 'full' | 'critical';
+
+/** Percent of the heap in use after a full garbage collection. */
+export const SHORT_PERCENT = 80;
+export const CRITICAL_PERCENT = 85;
+/** Hysteresis, so that the level does not change with each collection. */
+const RELIEF_PERCENT = 3;
+/** Smaller, because a flood of names ends a little over 80 %, where alerts must be accepted. */
+const CRITICAL_RELIEF_PERCENT = 1;
+
+export interface MemberHeap {
+  readonly name: string;
+  readonly heapPercent: number;
+}
+
+export interface PeerHeaps {
+  readonly fullest: MemberHeap;
+  /** The fullest heap of another voter in the majority with the most free memory. */
+  readonly quorumPercent: number;
+}
+
+export function peerHeapsOf(others: readonly MemberHeap[], voters: number): PeerHeaps {
+  const sorted = others.toSorted((a, b) => a.heapPercent - b.heapPercent);
+  const quorum = sorted.slice(0, Math.floor(voters / 2));
+  return { fullest: fullestOf(sorted), quorumPercent: fullestOf(quorum).heapPercent };
+}
+
+export function fullestOf(heaps: readonly MemberHeap[]): MemberHeap {
+  const none = { name: '', heapPercent: 0 };
+  return heaps.reduce((a, b) => (b.heapPercent > a.heapPercent ? b : a), none);
+}
+
+export function nextPressure(last: MemoryPressure, own: number, peers: PeerHeaps): MemoryPressure {
+  const criticalFrom = CRITICAL_PERCENT - (last === 'critical' ? CRITICAL_RELIEF_PERCENT : 0);
+  const fullFrom = CRITICAL_PERCENT - (last === 'full' ? CRITICAL_RELIEF_PERCENT : 0);
+  const shortFrom = SHORT_PERCENT - (last === 'ample' ? 0 : RELIEF_PERCENT);
+  if (own >= criticalFrom) return 'critical';
+  if (peers.quorumPercent >= fullFrom) return 'full';
+  return Math.max(own, peers.fullest.heapPercent) >= shortFrom ? 'short' : 'ample';
+}
+
+/** Logs a new level with the fullest heap, and names its member unless that is this node. */
+export function logPressure(
+  logger: Logger,
+  pressure: MemoryPressure,
+  own: number,
+  { name, heapPercent }: MemberHeap,
+): void {
+  const fields = {
+    ...(own >= heapPercent ? { heapPercent: own } : { heapPercent, member: name }),
+    hint: 'raise --max-old-space-size in NODE_OPTIONS, or lower max_series and max_alerts',
+  };
+  switch (pressure) {
+    case 'ample':
+      return logger.info('memory suffices again: all input is taken');
+    case 'short':
+      return logger.warn('memory is short: new series are refused', fields);
+    case 'full':
+      return logger.error(
+        'memory of a member is nearly full: new alerts and silences are refused',
+        fields,
+      );
+    case 'critical':
+      return logger.error('memory is nearly full: all input is refused', fields);
+  }
+}
