@@ -7,64 +7,41 @@
  * `reload`.
  */
 
-import { hostname } from 'node:os';
 import { actorOf, type Actor } from '../../commands/actor.ts';
 import type { Reloaded } from '../http/modules.ts';
-import { CLOSING_REASONS, REFUSAL_REASONS, REFUSING_LIMITS } from '../http/limits.ts';
-import { createMetrics, type Metrics } from '../metrics/metrics.ts';
-import type { OmittingLimit } from '../metrics/state-limits.ts';
-import { IngestCounters } from '../monitors/ingest-counters.ts';
-import { addressText, parseAddress, reachableAt } from '../net/addresses.ts';
+import { timeZones } from '../lib/time/template-zones.ts';
 import type { TcpTransport } from '../net/transport.ts';
-import { Node } from '../node/node.ts';
-import { segmentBytesMaxFor } from '../node/storage/retention.ts';
+import type { Node } from '../node/node.ts';
 import { createNotifiers, type Notifiers } from '../notify/notifiers.ts';
 import type { NodeHandle } from '../ports/node.ts';
+import type { MonitorReport } from '../ports/status.ts';
 import type { Logger } from '../ports/system.ts';
-import type { PeerAddress } from '../ports/transport.ts';
-import { Cleanups } from './process/cleanups.ts';
-import { connectionShares } from './process/connection-shares.ts';
-import { ConfigFile } from './config/config-file.ts';
-import { ConfigThread } from './config/config-thread.ts';
-import { Descriptors } from './process/descriptors.ts';
-import { Heap } from './process/heap.ts';
+import { NodeAddresses } from './addresses.ts';
+import { bindHttp } from './bind-http.ts';
+import { bindPeerPort } from './cluster/bind-peer-port.ts';
 import type { ClusterJoiner } from './cluster/cluster-joiner.ts';
 import { createJoiner } from './cluster/create-joiner.ts';
 import { openDiscovery } from './cluster/discovery.ts';
-import { EXIT, type ExitCode } from './process/exit.ts';
-import { warnOfFailedAttempts } from './failed-attempts.ts';
-import { diskStartupError, exitOf, logFailure } from './process/failure.ts';
-import { withFlagNames } from './process/flag-names.ts';
-import { startGraphite } from './graphite.ts';
-import { rollupBytesOf } from './history/rollup-bytes.ts';
-import { LimitWarnings } from './limit-warnings.ts';
-import { localTimeIn } from '../lib/time/zone.ts';
-import { reportLosses } from './loss-reports.ts';
-import { runMonitors } from './monitoring.ts';
-import { NodeProxy } from './node-proxy.ts';
+import type { SecretFile } from './cluster/secret-file.ts';
 import { checkShadow } from './cluster/shadow.ts';
-import { StartupError } from './process/startup-error.ts';
-import type { DaemonOptions, DaemonSignals } from './options.ts';
+import { ConfigFile } from './config/config-file.ts';
+import { ConfigThread } from './config/config-thread.ts';
+import { WebAccess } from './config/web-access.ts';
+import { createNode } from './create-node.ts';
 import { forceNewCluster } from './data/standalone.ts';
 import { openStorage, type Storage } from './data/storage.ts';
 import { takeOver } from './data/take-over.ts';
-import { bindCarbon } from './bind-carbon.ts';
-import { bindHttp } from './bind-http.ts';
-import { bindPeerPort } from './cluster/bind-peer-port.ts';
-import type { SecretFile } from './cluster/secret-file.ts';
-import { timeZones } from '../lib/time/template-zones.ts';
+import { startInputs } from './inputs.ts';
+import { Instruments } from './instruments.ts';
+import { NodeProxy } from './node-proxy.ts';
+import type { DaemonOptions, DaemonSignals } from './options.ts';
+import { Cleanups } from './process/cleanups.ts';
+import { EXIT, type ExitCode } from './process/exit.ts';
+import { diskStartupError, exitOf, logFailure } from './process/failure.ts';
+import { withFlagNames } from './process/flag-names.ts';
+import { StartupError } from './process/startup-error.ts';
+import { realClock, stderrLogger, SYSTEM_PORTS } from './process/system-ports.ts';
 import { VERSION } from './version.ts';
-import { WebAccess } from './config/web-access.ts';
-import { realClock, realRandom, stderrLogger, SYSTEM_PORTS } from './process/system-ports.ts';
-
-/** A tenth of the shortest election timeout. */
-const TICK_MS = 100;
-/**
- * A snapshot is taken after this number of entries, or this time, which bounds the work of a
- * restart.
- */
-const SNAPSHOT_ENTRIES = 20_000;
-const SNAPSHOT_MS = 60_000;
 
 /** Runs a node until it is stopped or fails; the result is the exit code. */
 export async function runDaemon(options: DaemonOptions, signals: DaemonSignals): Promise<ExitCode> {
@@ -83,22 +60,17 @@ export async function runDaemon(options: DaemonOptions, signals: DaemonSignals):
 }
 
 class Daemon {
-  readonly #hostname = hostname();
   readonly #options: DaemonOptions;
   readonly #configThread: ConfigThread;
   readonly #logger: Logger;
   readonly #cleanups: Cleanups;
-  readonly #addresses = { http: '', peer: '', carbon: '' };
+  readonly #addresses: NodeAddresses;
   readonly #notifiers: Notifiers;
-  readonly #ledger: IngestCounters;
-  readonly #metrics: Metrics;
-  readonly #limitWarnings: LimitWarnings;
-  readonly #descriptors = new Descriptors(realClock);
-  readonly #heap = new Heap(realClock);
+  readonly #instruments: Instruments;
   #secretFile: SecretFile | null = null;
   #fail: (error: Error) => void = () => undefined;
   #node: Node | null = null;
-  #monitors: ReturnType<typeof runMonitors> | null = null;
+  #monitorReports: () => readonly MonitorReport[] = () => [];
   #web: WebAccess | null = null;
   /** Aborts everything that waits for other nodes. */
   readonly #ending = new AbortController();
@@ -108,24 +80,13 @@ class Daemon {
     this.#logger = logger;
     this.#cleanups = cleanups;
     this.#configThread = new ConfigThread(options.programs.config, realClock);
-    this.#limitWarnings = new LimitWarnings(realClock, logger);
-    const onOmitted = (count: number): void => this.#omitted('body-bytes', count);
+    this.#addresses = new NodeAddresses(options.advertise);
+    const onOmitted = (count: number): void => this.#instruments.omitted('body-bytes', count);
     this.#notifiers = createNotifiers(
       { version: VERSION, isShadow: options.shadow },
       { clock: realClock, zones: timeZones, onOmitted },
     );
-    this.#ledger = new IngestCounters({ clock: realClock, logger });
-    this.#metrics = createMetrics({
-      version: VERSION,
-      revision: '',
-      integrations: [...this.#notifiers.byType.keys()],
-      dropReasons: [...Object.keys(this.#ledger.dropped), 'refused'],
-      limits: REFUSING_LIMITS,
-      connectionReasons: { refused: REFUSAL_REASONS, closed: CLOSING_REASONS },
-    });
-    cleanups.add('warnings of limits', () => this.#limitWarnings.stop());
-    cleanups.add('descriptors', () => this.#descriptors.stop());
-    cleanups.add('heap', () => this.#heap.stop());
+    this.#instruments = new Instruments([...this.#notifiers.byType.keys()], logger, cleanups);
     cleanups.add('configuration thread', () => this.#configThread.close());
   }
 
@@ -161,7 +122,8 @@ class Daemon {
       logger: this.#logger,
       // An address of all interfaces is not replaced: the other side sees the address of the
       // connection.
-      addresses: () => (this.#options.advertise === null ? this.#addresses : this.#advertised()),
+      addresses: () =>
+        this.#options.advertise === null ? this.#addresses.bound : this.#addresses.advertised(),
     });
     let aloneFrom: string | null = null;
     if (this.#options.standalone || storage.isRecovering) {
@@ -176,7 +138,7 @@ class Daemon {
       shadow: this.#options.shadow,
       startedAt: realClock.now(),
       now: () => realClock.now(),
-      addresses: () => this.#advertised(),
+      addresses: () => this.#addresses.advertised(),
     });
     this.#cleanups.add('notifiers', () => this.#notifiers.close());
     this.#cleanups.add('node', async () => {
@@ -190,7 +152,7 @@ class Daemon {
     reload.addEventListener('clock', () => void slot.acceptClock(actorOf('signal', 'SIGUSR2')));
     reload.addEventListener('reload', () => void this.#secretFile?.look());
     const startNode = async (clusterId: string): Promise<Node> => {
-      const node = await this.#startNode(clusterId, { config, storage, transport });
+      const node = await this.#startNode(clusterId, config, storage, transport);
       slot.fill(node);
       if (aloneFrom !== null) void this.#recordAlone(node, aloneFrom);
       this.#keepFindable(node, joiner, clusterId);
@@ -218,7 +180,7 @@ class Daemon {
           if (!this.#ending.signal.aborted) this.#fail(error);
         });
     }
-    this.#logger.info('listening', { ...this.#addresses, version: VERSION });
+    this.#logger.info('listening', { ...this.#addresses.bound, version: VERSION });
     return ended;
   }
 
@@ -253,7 +215,7 @@ class Daemon {
       {
         clock: realClock,
         logger: this.#logger,
-        metrics: this.#metrics,
+        metrics: this.#instruments.metrics,
         thread: this.#configThread,
       },
     );
@@ -274,7 +236,7 @@ class Daemon {
       logger: this.#logger,
       cleanups: this.#cleanups,
     });
-    this.#addresses.peer = transport.address;
+    this.#addresses.bound.peer = transport.address;
     this.#secretFile = secretFile;
     return transport;
   }
@@ -288,92 +250,33 @@ class Daemon {
     return clusterId;
   }
 
-  async #startNode(clusterId: string, parts: NodeParts): Promise<Node> {
-    const { config, storage, transport } = parts;
-    const opened = await storage.openData(
-      clusterId,
-      segmentBytesMaxFor(this.#options.retentionBytes),
-    );
-    if (!opened.ok) throw new StartupError(opened.message, opened.exit);
-    const { log, snapshot, start } = opened.data;
-    this.#logger.info('data opened', {
-      ...log.identity,
-      lastIndex: log.lastIndex,
-      snapshotIndex: snapshot.index,
+  async #startNode(
+    clusterId: string,
+    config: ConfigFile,
+    storage: Storage,
+    transport: TcpTransport,
+  ): Promise<Node> {
+    const node = await createNode(clusterId, this.#options, {
+      addresses: this.#addresses,
+      config,
+      externalUrl: () => this.#externalUrl(),
+      instruments: this.#instruments,
+      logger: this.#logger,
+      notifiers: this.#notifiers.byType,
+      onFailure: (error) => this.#fail(error),
+      storage,
+      transport,
     });
-    const { name, retentionMs, retentionBytes, sendConcurrency, startDelayMs } = this.#options;
-    const node = new Node(
-      {
-        name,
-        startDelayMs,
-        sendConcurrency,
-        sendsMax: connectionShares(this.#options).sends,
-        retentionMs,
-        retentionBytes: retentionBytes - rollupBytesOf(retentionBytes),
-        tickMs: TICK_MS,
-        snapshotEntries: SNAPSHOT_ENTRIES,
-        snapshotMs: SNAPSHOT_MS,
-        addresses: () => this.#advertised(),
-        externalUrl: () => this.#externalUrl(),
-        version: VERSION,
-        incarnation: storage.file.facts.starts,
-        configuration: config,
-      },
-      {
-        clock: realClock,
-        random: realRandom,
-        logger: this.#logger,
-        log,
-        snapshots: storage.snapshots,
-        transport,
-        notifiers: this.#notifiers.byType,
-        localTimeIn,
-        vitals: {
-          syncMs: () => storage.syncTimes.recentMs(),
-          descriptorsFree: () => this.#descriptors.free(),
-          heapPercent: () => this.#heap.usedPercent(),
-          measureHeap: (when) => this.#heap.measure(when),
-        },
-        observer: {
-          ...this.#metrics,
-          applied: (entry) => {
-            this.#metrics.applied(entry);
-            if (node.isServing()) warnOfFailedAttempts(entry, this.#logger);
-          },
-          refused: (limit, count) => {
-            this.#metrics.refused?.(limit, count);
-            this.#limitWarnings.note(limit, count);
-          },
-          omitted: (limit, count) => this.#omitted(limit, count),
-          membersChanged: (others) => this.#remember(storage, others),
-        },
-        onFailure: (error) => this.#fail(error),
-      },
-      start,
-      snapshot,
-    );
     this.#node = node;
     transport.enterCluster(clusterId);
     node.start();
     return node;
   }
 
-  #omitted(limit: OmittingLimit, count: number): void {
-    this.#metrics.omitted(limit, count);
-    this.#limitWarnings.note(limit, count);
-  }
-
-  /** The other members must be known when the log is damaged. */
-  #remember({ file }: Storage, others: readonly PeerAddress[]): void {
-    file.remember(others).catch((error: unknown) => {
-      this.#logger.warn('node.json not written', { error: String(error) });
-    });
-  }
-
   /** Lets this node and the other members find each other at their present addresses. */
   #keepFindable(node: Node, joiner: ClusterJoiner, clusterId: string): void {
     const { signal } = this.#ending;
-    const advertised = this.#advertised();
+    const advertised = this.#addresses.advertised();
     joiner.announce(node, advertised);
     for (const search of [joiner.register(clusterId, signal), joiner.rejoin(node, signal)]) {
       search.catch((error: unknown) => {
@@ -397,52 +300,19 @@ class Daemon {
   /** Binds all addresses; inputs stop before the node does. */
   async #startInputs(node: NodeProxy, config: ConfigFile): Promise<void> {
     await this.#bindHttp(node, config);
-    await this.#bindCarbon(node);
-    this.#metrics.watch(node);
-    this.#metrics.watchDrops(() => this.#ledger.dropped);
-    startGraphite(this.#options, {
-      clock: realClock,
-      logger: this.#logger,
-      metrics: this.#metrics,
+    this.#monitorReports = await startInputs(this.#options, {
+      addresses: this.#addresses,
       cleanups: this.#cleanups,
-    });
-    this.#cleanups.add(
-      'loss reports',
-      reportLosses(this.#options.name, {
-        clock: realClock,
-        node,
-        dropped: () => this.#ledger.dropped,
-      }),
-    );
-    const monitors = runMonitors(node, {
-      version: VERSION,
-      lateAfterMs: this.#options.lateAfterMs,
-      carbon: this.#addresses.carbon,
-      ledger: this.#ledger,
+      instruments: this.#instruments,
       logger: this.#logger,
+      node,
     });
-    this.#monitors = monitors;
-    this.#metrics.watchMonitors(() => monitors.reports());
-    this.#cleanups.add('monitors', () => monitors.stop());
-  }
-
-  /**
-   * The address of this node for others: an address of all interfaces cannot be used from other
-   * machines.
-   */
-  #advertised(): { readonly http: string; readonly peer: string } {
-    const { advertise } = this.#options;
-    const reached = (address: string): string => {
-      if (advertise === null) return reachableAt(address, this.#hostname);
-      return addressText({ host: advertise, port: parseAddress(address)?.port ?? 0 });
-    };
-    return { http: reached(this.#addresses.http), peer: reached(this.#addresses.peer) };
   }
 
   /** The link in notifications if neither a flag nor the configuration sets it. */
   #externalUrl(): string {
     const scheme = (this.#web?.settings.tls ?? null) === null ? 'http' : 'https';
-    return `${scheme}://${this.#advertised().http}${this.#options.httpPrefix}`;
+    return `${scheme}://${this.#addresses.advertised().http}${this.#options.httpPrefix}`;
   }
 
   async #bindHttp(node: NodeHandle, config: ConfigFile): Promise<void> {
@@ -450,27 +320,18 @@ class Daemon {
       node,
       web: this.#web,
       logger: this.#logger,
-      metrics: this.#metrics,
+      metrics: this.#instruments.metrics,
       cleanups: this.#cleanups,
       configThread: this.#configThread,
-      monitors: () => this.#monitors?.reports() ?? [],
+      monitors: () => this.#monitorReports(),
       reload: (actor) => this.#reload(node, config, actor),
       failedReloads: () =>
         [config, this.#web, this.#secretFile].flatMap((file) => file?.failedReload ?? []),
       notifiers: this.#notifiers.byType,
       externalUrl: () => this.#externalUrl(),
       onAddress: (address) => {
-        this.#addresses.http = address;
+        this.#addresses.bound.http = address;
       },
-    });
-  }
-
-  async #bindCarbon(node: NodeHandle): Promise<void> {
-    this.#addresses.carbon = await bindCarbon(this.#options, {
-      node,
-      ledger: this.#ledger,
-      logger: this.#logger,
-      cleanups: this.#cleanups,
     });
   }
 
@@ -480,10 +341,4 @@ class Daemon {
     if (reloaded.ok) return web;
     return web.ok ? reloaded : { ok: false, message: `${reloaded.message}\n${web.message}` };
   }
-}
-
-interface NodeParts {
-  readonly config: ConfigFile;
-  readonly storage: Storage;
-  readonly transport: TcpTransport;
 }

@@ -1,0 +1,124 @@
+/** Opens the data of a cluster, and wires a node to it and to the adapters of the real system. */
+
+import { localTimeIn } from '../lib/time/zone.ts';
+import { Node } from '../node/node.ts';
+import { segmentBytesMaxFor } from '../node/storage/retention.ts';
+import type { Notifier } from '../ports/notifier.ts';
+import type { Logger } from '../ports/system.ts';
+import type { PeerAddress, Transport } from '../ports/transport.ts';
+import type { NodeAddresses } from './addresses.ts';
+import type { ConfigFile } from './config/config-file.ts';
+import type { Storage } from './data/storage.ts';
+import { warnOfFailedAttempts } from './failed-attempts.ts';
+import { rollupBytesOf } from './history/rollup-bytes.ts';
+import type { Instruments } from './instruments.ts';
+import type { DaemonOptions } from './options.ts';
+import { connectionShares } from './process/connection-shares.ts';
+import { StartupError } from './process/startup-error.ts';
+import { realClock, realRandom } from './process/system-ports.ts';
+import { VERSION } from './version.ts';
+
+/** A tenth of the shortest election timeout. */
+const TICK_MS = 100;
+/**
+ * A snapshot is taken after this number of entries, or this time, which bounds the work of a
+ * restart.
+ */
+const SNAPSHOT_ENTRIES = 20_000;
+const SNAPSHOT_MS = 60_000;
+
+export interface CreateNodeModules {
+  readonly addresses: NodeAddresses;
+  readonly config: ConfigFile;
+  readonly externalUrl: () => string;
+  readonly instruments: Instruments;
+  readonly logger: Logger;
+  readonly notifiers: ReadonlyMap<string, Notifier>;
+  readonly onFailure: (error: Error) => void;
+  readonly storage: Storage;
+  readonly transport: Transport;
+}
+
+/** The node is not started. Rejects with a StartupError when the data cannot be opened. */
+export async function createNode(
+  clusterId: string,
+  options: DaemonOptions,
+  modules: CreateNodeModules,
+): Promise<Node> {
+  const {
+    addresses,
+    config,
+    externalUrl,
+    instruments,
+    logger,
+    notifiers,
+    onFailure,
+    storage,
+    transport,
+  } = modules;
+  const { descriptors, heap, metrics } = instruments;
+  const opened = await storage.openData(clusterId, segmentBytesMaxFor(options.retentionBytes));
+  if (!opened.ok) throw new StartupError(opened.message, opened.exit);
+  const { log, snapshot, start } = opened.data;
+  logger.info('data opened', {
+    ...log.identity,
+    lastIndex: log.lastIndex,
+    snapshotIndex: snapshot.index,
+  });
+  const { name, retentionMs, retentionBytes, sendConcurrency, startDelayMs } = options;
+  const node = new Node(
+    {
+      name,
+      startDelayMs,
+      sendConcurrency,
+      sendsMax: connectionShares(options).sends,
+      retentionMs,
+      retentionBytes: retentionBytes - rollupBytesOf(retentionBytes),
+      tickMs: TICK_MS,
+      snapshotEntries: SNAPSHOT_ENTRIES,
+      snapshotMs: SNAPSHOT_MS,
+      addresses: () => addresses.advertised(),
+      externalUrl,
+      version: VERSION,
+      incarnation: storage.file.facts.starts,
+      configuration: config,
+    },
+    {
+      clock: realClock,
+      random: realRandom,
+      logger,
+      log,
+      snapshots: storage.snapshots,
+      transport,
+      notifiers,
+      localTimeIn,
+      vitals: {
+        syncMs: () => storage.syncTimes.recentMs(),
+        descriptorsFree: () => descriptors.free(),
+        heapPercent: () => heap.usedPercent(),
+        measureHeap: (when) => heap.measure(when),
+      },
+      observer: {
+        ...metrics,
+        applied: (entry) => {
+          metrics.applied(entry);
+          if (node.isServing()) warnOfFailedAttempts(entry, logger);
+        },
+        refused: (limit, count) => instruments.refused(limit, count),
+        omitted: (limit, count) => instruments.omitted(limit, count),
+        membersChanged: (others) => remember(storage, others, logger),
+      },
+      onFailure,
+    },
+    start,
+    snapshot,
+  );
+  return node;
+}
+
+/** The other members must be known when the log is damaged. */
+function remember({ file }: Storage, others: readonly PeerAddress[], logger: Logger): void {
+  file.remember(others).catch((error: unknown) => {
+    logger.warn('node.json not written', { error: String(error) });
+  });
+}

@@ -1,0 +1,49 @@
+/** Starts the inputs of readings, carbon and the monitors, and the reports of what they lose. */
+
+import type { NodeHandle } from '../ports/node.ts';
+import type { MonitorReport } from '../ports/status.ts';
+import type { Logger } from '../ports/system.ts';
+import type { NodeAddresses } from './addresses.ts';
+import { bindCarbon } from './bind-carbon.ts';
+import { startGraphite } from './graphite.ts';
+import type { Instruments } from './instruments.ts';
+import { reportLosses } from './loss-reports.ts';
+import { runMonitors } from './monitoring.ts';
+import type { DaemonOptions } from './options.ts';
+import type { Cleanups } from './process/cleanups.ts';
+import { realClock } from './process/system-ports.ts';
+import { VERSION } from './version.ts';
+
+export interface InputModules {
+  readonly addresses: NodeAddresses;
+  readonly cleanups: Cleanups;
+  readonly instruments: Instruments;
+  readonly logger: Logger;
+  readonly node: NodeHandle;
+}
+
+/** Returns a function that gives the status of the running monitors. */
+export async function startInputs(
+  options: DaemonOptions,
+  { addresses, cleanups, instruments, logger, node }: InputModules,
+): Promise<() => readonly MonitorReport[]> {
+  const { ledger, metrics } = instruments;
+  addresses.bound.carbon = await bindCarbon(options, { node, ledger, logger, cleanups });
+  metrics.watch(node);
+  metrics.watchDrops(() => ledger.dropped);
+  startGraphite(options, { clock: realClock, logger, metrics, cleanups });
+  cleanups.add(
+    'loss reports',
+    reportLosses(options.name, { clock: realClock, node, dropped: () => ledger.dropped }),
+  );
+  const monitors = runMonitors(node, {
+    version: VERSION,
+    lateAfterMs: options.lateAfterMs,
+    carbon: addresses.bound.carbon,
+    ledger,
+    logger,
+  });
+  metrics.watchMonitors(() => monitors.reports());
+  cleanups.add('monitors', () => monitors.stop());
+  return () => monitors.reports();
+}

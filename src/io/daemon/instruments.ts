@@ -1,0 +1,51 @@
+/** What the daemon measures and counts: its metrics, its process, and what limits have rejected. */
+
+import { CLOSING_REASONS, REFUSAL_REASONS, REFUSING_LIMITS } from '../http/limits.ts';
+import { createMetrics, type Metrics } from '../metrics/metrics.ts';
+import type { OmittingLimit } from '../metrics/state-limits.ts';
+import { IngestCounters } from '../monitors/ingest-counters.ts';
+import type { StateLimitName } from '../ports/node.ts';
+import type { Logger } from '../ports/system.ts';
+import { LimitWarnings } from './limit-warnings.ts';
+import type { Cleanups } from './process/cleanups.ts';
+import { Descriptors } from './process/descriptors.ts';
+import { Heap } from './process/heap.ts';
+import { realClock } from './process/system-ports.ts';
+import { VERSION } from './version.ts';
+
+export class Instruments {
+  readonly descriptors = new Descriptors(realClock);
+  readonly heap = new Heap(realClock);
+  readonly ledger: IngestCounters;
+  readonly metrics: Metrics;
+  readonly #limitWarnings: LimitWarnings;
+
+  /** `integrations` are the types of the notifiers. */
+  constructor(integrations: readonly string[], logger: Logger, cleanups: Cleanups) {
+    this.#limitWarnings = new LimitWarnings(realClock, logger);
+    this.ledger = new IngestCounters({ clock: realClock, logger });
+    this.metrics = createMetrics({
+      version: VERSION,
+      revision: '',
+      integrations,
+      dropReasons: [...Object.keys(this.ledger.dropped), 'refused'],
+      limits: REFUSING_LIMITS,
+      connectionReasons: { refused: REFUSAL_REASONS, closed: CLOSING_REASONS },
+    });
+    cleanups.add('warnings of limits', () => this.#limitWarnings.stop());
+    cleanups.add('descriptors', () => this.descriptors.stop());
+    cleanups.add('heap', () => this.heap.stop());
+  }
+
+  /** Counts and logs input that a limit has rejected. */
+  refused(limit: StateLimitName, count: number): void {
+    this.metrics.refused?.(limit, count);
+    this.#limitWarnings.note(limit, count);
+  }
+
+  /** Counts and logs alerts that a limit has kept out of a notification. */
+  omitted(limit: OmittingLimit, count: number): void {
+    this.metrics.omitted(limit, count);
+    this.#limitWarnings.note(limit, count);
+  }
+}
