@@ -108,9 +108,9 @@ describe('another configuration', () => {
 
     expect(lines.filter((line) => line.includes('| only'))).toEqual([
       '03:00.104Z | only B | chat/webhook[0] | HighCpu servers.a.cpu firing' +
-        ' | B: first notification; A: HighCpu servers.a.cpu goes to web-pager',
+        ' | B: first notification; A: no route leads there: HighCpu servers.a.cpu goes to web-pager',
       '05:00.104Z | only B | chat/webhook[0] | HighCpu servers.a.cpu resolved' +
-        ' | B: all alerts resolved; A: HighCpu servers.a.cpu goes to web-pager',
+        ' | B: all alerts resolved; A: no route leads there: HighCpu servers.a.cpu goes to web-pager',
       '05:15 | only A | web-pager/webhook[0] | HighCpu servers.a.cpu resolved' +
         ' | A: all alerts resolved; B: HighCpu servers.a.cpu was resolved at 05:00',
     ]);
@@ -136,7 +136,7 @@ describe('silences', () => {
 
     expect(lines.filter((line) => line.includes('| only'))).toEqual([
       '02:15.102Z | only B | chat/webhook[0] | InstanceDown firing' +
-        ' | B: first notification; A: withheld by silence s-1 of alice (alertname="InstanceDown")',
+        ' | B: first notification; A: withheld: silence s-1 of alice on alertname="InstanceDown"',
     ]);
     expect(talk).toContain('B without the change is the record: 1 of 1 roots');
     expect(code).toBe(1);
@@ -154,7 +154,7 @@ describe('silences', () => {
     );
 
     expect(lines.find((line) => line.includes('| later B |'))).toContain(
-      '; B: withheld by silence',
+      '; B: withheld: silence what-if-1 of what-if',
     );
     expect(code).toBe(0);
   });

@@ -90,7 +90,7 @@ function actionCommands(
 
 /** By the index in the list of user actions. */
 function silenceId(position: number): string {
-  return `silence-${position + 1}`;
+  return `#${position + 1}`;
 }
 
 /** The samples of all series at one step. A known name is sent as its id, as by a monitor. */

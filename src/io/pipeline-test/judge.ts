@@ -12,7 +12,7 @@ import { ALWAYS, isIn, spanText } from './test-times.ts';
 import { paired } from './pairing.ts';
 import type { ExpectedNotification, ExpectedWithholding, PipelineTest } from './pipeline-test.ts';
 import type { Decision, SentNotification, Run } from './play.ts';
-import { whyNotNotified, withholdingText } from './why-not.ts';
+import { whyNotNotified } from './why-not.ts';
 
 /** One line of the comparison. */
 export interface Comparison {
@@ -41,7 +41,7 @@ export function judge(test: PipelineTest, run: Run): Judgement {
       return compareNotifications(expected, notificationsTo(run, to), { test, run });
     }),
     ...none.flatMap((notification) => compareNone(notification, run)),
-    ...withheld.map((each) => compareWithheld(each, { test, run })),
+    ...withheld.map((each) => compareWithheld(each, run)),
   ];
   return { passed: comparisons.every(({ problem }) => problem === ''), comparisons };
 }
@@ -164,7 +164,7 @@ function compareNone(expected: ExpectedNotification, run: Run): readonly Compari
   });
 }
 
-function compareWithheld(expected: ExpectedWithholding, { run, test }: Played): Comparison {
+function compareWithheld(expected: ExpectedWithholding, run: Run): Comparison {
   const { alerts, at, by, to } = expected;
   const standing = standingDecisions(run, expected);
   const found = standing.find((decision) => isWithheldBy(decision, expected));
@@ -176,7 +176,7 @@ function compareWithheld(expected: ExpectedWithholding, { run, test }: Played): 
     ...(at === ALWAYS ? [] : [`at ${spanText(at)}`]),
   ].join(' ');
   const shown = found ?? standing.at(-1);
-  const actual = shown === undefined ? '' : withholdingText(shown, { run, test });
+  const actual = shown === undefined ? '' : decisionText(shown);
   const problem = found !== undefined ? '' : shown === undefined ? 'nothing was decided' : 'not so';
   return { expected: text, actual, problem };
 }
@@ -234,4 +234,9 @@ function notificationText({ atMs, firing, reason, receiver, resolved }: SentNoti
     ...(firing.length === 0 ? [] : [`firing ${alertsText(firing)}`]),
     ...(resolved.length === 0 ? [] : [`resolved ${alertsText(resolved)}`]),
   ].join(' ');
+}
+
+/** `1m12s every alert is muted: inhibited by DatacenterDown` */
+function decisionText({ atMs, mutedBy, reason }: Decision): string {
+  return `${durationText(atMs)} ${reason}${mutedBy.length === 0 ? '' : `: ${mutedBy.join(', ')}`}`;
 }

@@ -14,7 +14,7 @@ import type { LocalTimeIn } from '../../projections/suppressors/muting.ts';
 import { Projection } from '../../projections/projection.ts';
 import { REDUCERS_MAX } from '../../projections/reducers.ts';
 import { get } from '../../projections/store/table.ts';
-import type { State } from '../../projections/state.ts';
+import type { Notification, State } from '../../projections/state.ts';
 import type { Transition } from '../../projections/transitions.ts';
 import {
   delivering,
@@ -23,6 +23,8 @@ import {
   type Outcomes,
 } from '../replay/what-if/outcome-models.ts';
 import { VirtualLeader, type VirtualLog } from '../replay/what-if/virtual-leader.ts';
+import { causeText } from '../replay/why-not/blocker.ts';
+import type { StateView } from '../replay/why-not/first-blocker.ts';
 import { inputsOf } from './inputs.ts';
 import type { PipelineTest } from './pipeline-test.ts';
 
@@ -32,10 +34,12 @@ export interface Run {
   readonly notifications: readonly SentNotification[];
   readonly decisions: readonly Decision[];
   /** Notifications that were decided and not delivered by the end of the run. */
-  readonly undelivered: readonly Undelivered[];
+  readonly undelivered: readonly Notification[];
   readonly fired: readonly Fired[];
-  /** Breaches whose alert had not fired by the end of the run. */
-  readonly pending: readonly Pending[];
+  /** The alerts of breaches that had not fired by the end of the run. */
+  readonly pending: readonly Labels[];
+  /** The state at the end of the run. */
+  readonly end: StateView;
 }
 
 /** One message that a receiver got. */
@@ -62,32 +66,21 @@ export interface Decision {
   /** The labels of the alerts that fire and are not held back. */
   readonly firing: readonly Labels[];
   readonly muted: readonly MutedAlert[];
+  /** The causes of all muted alerts, in words. */
+  readonly mutedBy: readonly string[];
 }
 
 export interface MutedAlert {
   readonly labels: Labels;
-  /** As they are recorded: `silence:silence-1`. */
+  /** As they are recorded: `silence:#1`. */
   readonly causes: readonly string[];
-}
-
-export interface Undelivered {
-  readonly decidedAtMs: number;
-  readonly integration: string;
-  readonly receiver: string;
-  readonly tries: number;
-  readonly lastResult: string;
 }
 
 export interface Fired {
   readonly atMs: number;
   readonly labels: Labels;
-}
-
-export interface Pending {
-  readonly atMs: number;
-  readonly labels: Labels;
-  /** Infinity while its alert is deferred. */
-  readonly firesAtMs: number;
+  /** When it was resolved, and the last state in which it fired; null while it fires. */
+  ended: { readonly atMs: number; readonly before: State } | null;
 }
 
 const NODE = 'test';
@@ -149,8 +142,9 @@ class RecordedLog implements VirtualLog {
   readonly #sent: SentNotification[] = [];
   readonly #decisions: Decision[] = [];
   readonly #fired: Fired[] = [];
-  readonly #open = new Map<string, Undelivered>();
-  readonly #pending = new Map<string, Pending>();
+  readonly #open = new Map<string, Notification>();
+  readonly #pending = new Map<string, Labels>();
+  readonly #firing = new Map<string, Fired>();
 
   constructor(startAt: number) {
     this.#startAt = startAt;
@@ -189,6 +183,7 @@ class RecordedLog implements VirtualLog {
       undelivered: [...this.#open.values()],
       fired: this.#fired,
       pending: [...this.#pending.values()],
+      end: this,
     };
   }
 
@@ -210,20 +205,23 @@ class RecordedLog implements VirtualLog {
 
   #note(transition: Transition, atMs: number, before: State): void {
     switch (transition.kind) {
-      case 'firing':
-        this.#fired.push({ atMs, labels: transition.labels });
-        this.#pending.delete(fingerprint(transition.labels));
-        return;
-      case 'breach': {
-        const labels = alertLabels(transition.check, transition.series);
-        const firesAtMs = transition.firesAt - this.#startAt;
-        this.#pending.set(fingerprint(labels), { atMs, labels, firesAtMs });
+      case 'firing': {
+        const fired = { atMs, labels: transition.labels, ended: null };
+        this.#fired.push(fired);
+        this.#firing.set(transition.fingerprint, fired);
+        this.#pending.delete(transition.fingerprint);
         return;
       }
+      case 'resolved': {
+        const fired = this.#firing.get(transition.fingerprint);
+        if (fired !== undefined) fired.ended = { atMs, before };
+        this.#firing.delete(transition.fingerprint);
+        return;
+      }
+      case 'breach':
       case 'deferred': {
         const labels = alertLabels(transition.check, transition.series);
-        const since = this.#pending.get(fingerprint(labels))?.atMs ?? atMs;
-        this.#pending.set(fingerprint(labels), { atMs: since, labels, firesAtMs: Infinity });
+        this.#pending.set(fingerprint(labels), labels);
         return;
       }
       case 'recovered':
@@ -234,10 +232,7 @@ class RecordedLog implements VirtualLog {
         return;
       case 'notification': {
         const { id, row } = transition;
-        const { integration, lastResult, receiver, tries } = row;
-        const decidedAtMs = row.decidedAt - this.#startAt;
-        const isOpen = row.status === 'owed' || row.status === 'trying';
-        if (isOpen) this.#open.set(id, { decidedAtMs, integration, receiver, tries, lastResult });
+        if (row.status === 'owed' || row.status === 'trying') this.#open.set(id, row);
         else this.#open.delete(id);
         return;
       }
@@ -249,8 +244,10 @@ class RecordedLog implements VirtualLog {
 function decisionOf(
   { flush, integration, notify, reason }: Extract<Transition, { kind: 'decision' }>,
   atMs: number,
-  { alerts, groups }: State,
+  state: State,
 ): Decision {
+  const { alerts, groups } = state;
+  const causes = new Set(flush.muted.flatMap(({ by }) => by));
   const labelsOf = (fingerprint: string): Labels => get(alerts, fingerprint)?.labels ?? [];
   return {
     atMs,
@@ -263,5 +260,6 @@ function decisionOf(
     muted: flush.muted.map(({ by, fingerprint }) => {
       return { labels: labelsOf(fingerprint), causes: by };
     }),
+    mutedBy: [...causes].map((cause) => causeText(cause, state)),
   };
 }

@@ -155,14 +155,7 @@ export class Facts {
       case 'unreadable':
         this.problems.push(event);
         return;
-      case 'attempt':
-      case 'deferred':
-      case 'dropped':
-      case 'config':
-      case 'admin':
-      case 'interval':
-      case 'ignored':
-      case 'snapshot':
+      default:
     }
   }
 

@@ -8,8 +8,7 @@ import { alertName } from '../story/names.ts';
 import { timeText } from '../../lib/time/time-text.ts';
 import { textOfWanted, type Wanted } from './changes.ts';
 import type { Differences, MessageDifference } from './results/differences.ts';
-import { isCarried, type WhatIfMessage } from './results/messages.ts';
-import { nameOf } from '../why-not/first-blocker.ts';
+import { isCarried, nameOf, type WhatIfMessage } from './results/messages.ts';
 import type { OutcomeModel } from './receivers.ts';
 import type { WhatIf } from './what-if.ts';
 

@@ -30,7 +30,8 @@ import {
   type WhatIfMessage,
   type Owed,
 } from './results/messages.ts';
-import { otherSideOf, type Asked, type Side as SideState } from '../why-not/first-blocker.ts';
+import { waitsUntil } from '../why-not/blocker.ts';
+import { firstBlocker, type StateView, type WhyNotQuery } from '../why-not/first-blocker.ts';
 import type { RecordedReceivers } from './receivers.ts';
 import { SecondFold, type FirstDifference, type OwnEntry } from './second-fold/second-fold.ts';
 
@@ -126,7 +127,7 @@ export class WhatIf {
   /** The times of users' requests, and the times without a leader; in order. */
   readonly #requestedAt: number[] = [];
   readonly #leaderless: Span[] = [];
-  /** Notifications that only B's own entries owe, until they are asked about. */
+  /** Notifications that only B's own entries owe, until they are explained. */
   #owedByB: Owed[] = [];
 
   constructor(recording: Recording, options: WhatIfOptions, modules: WhatIfModules) {
@@ -182,11 +183,9 @@ export class WhatIf {
   }
 
   /** Whether B, after the last entry, waits for `for` or for a group before it decides this message. */
-  waitsFor(message: Asked): boolean {
+  waitsFor(query: WhyNotQuery): boolean {
     const second = this.#second;
-    if (second === null) return false;
-    const seriesId = (name: string): number => second.seriesId(name);
-    return otherSideOf({ state: second.state, seriesId }, message).waitsUntil !== undefined;
+    return second !== null && waitsUntil(firstBlocker(second, query).blocker) !== undefined;
   }
 
   /** How many requests of people came shortly behind these times. */
@@ -285,7 +284,7 @@ export class WhatIf {
     this.#modules.receivers.take(batch.at, transitions);
     for (const { id, message } of owed) {
       if (second.hasRecorded(id)) this.kept++;
-      else this.#explain(message, second);
+      else message.because ??= firstBlocker(second, message);
     }
     this.#explainB();
   }
@@ -311,19 +310,14 @@ export class WhatIf {
   #explainB(): void {
     const { replay } = this;
     const { state } = replay;
-    const a = state === null ? null : { state, seriesId: (name: string) => replay.seriesId(name) };
+    const a: StateView | null =
+      state === null ? null : { state, seriesId: (name) => replay.seriesId(name) };
     for (const { id, message } of this.#owedByB) {
       if (this.#second?.hasOwn(id) === true) continue;
       message.isModelled = true;
-      if (a !== null) this.#explain(message, a);
+      if (a !== null) message.because ??= firstBlocker(a, message);
     }
     this.#owedByB = [];
-  }
-
-  #explain(message: WhatIfMessage, other: SideState): void {
-    if (message.because !== null) return;
-    const seriesId = (name: string): number => other.seriesId(name);
-    message.because = otherSideOf({ state: other.state, seriesId }, message);
   }
 
   #differs(difference: FirstDifference): void {

@@ -1,201 +1,143 @@
 /**
- * Why one side does not have a message of the other one: the first stage between a reading and a
- * notification at which they differ, from the state of that side at that time.
+ * The first stage between a reading and a notification that blocks an alert in a state.
  *
- * Promise: pure, and a few look-ups for each message, however large the state is.
+ * Promise: pure, and a few look-ups for each alert, however large the state is.
  */
 
 import {
   fingerprint,
   labelPairs,
-  labelsText,
   labelValue,
   sameLabels,
   type Labels,
 } from '../../../commands/labels.ts';
-import { matcherText } from '../../../commands/matchers.ts';
+import { integrationKey } from '../../../commands/config.ts';
 import { alertLabels, checksOf, checksOfSeries } from '../../../projections/match/checks.ts';
 import { integrationsOf, routingOf } from '../../../projections/match/routing.ts';
-import type { Alert, Group, NotifiedAlert, State } from '../../../projections/state.ts';
-import { get } from '../../../projections/store/table.ts';
+import { limitReached } from '../../../projections/series/deferrals.ts';
 import { firesAt } from '../../../projections/series/gaps.ts';
+import type { Alert, Group, NotifiedAlert, State } from '../../../projections/state.ts';
 import { rowAt } from '../../../projections/store/pages.ts';
-import { breachOf, isDeferred, type Breach } from '../../../projections/tables/series.ts';
-import { timeText } from '../../lib/time/time-text.ts';
+import { get } from '../../../projections/store/table.ts';
+import { breachOf, isDeferred } from '../../../projections/tables/series.ts';
+import { BLOCKING_REASONS, deliveryBlocker, mutedBlocker, type Blocker } from './blocker.ts';
 
-/** From the reading to the receiver. */
-export type Stage = 'check' | 'route' | 'mute' | 'group' | 'receiver';
-
-export interface OtherSide {
-  readonly stage: Stage;
-  /** What that side has instead, for people. */
-  readonly text: string;
-  /** When it may still say the same, in epoch milliseconds; absent where nothing waits. */
-  readonly waitsUntil?: number;
-}
-
-/** The side that is asked. */
-export interface Side {
+/** A state, and the names of its series. */
+export interface StateView {
   readonly state: State;
   /** The id of a series, or -1. */
-  readonly seriesId: (name: string) => number;
+  seriesId(name: string): number;
 }
 
-/** What the other side is asked about: a message, as far as it matters. */
-export interface Asked {
-  readonly integration: string;
-  readonly receiver: string;
-  readonly alerts: readonly Pick<NotifiedAlert, 'fingerprint' | 'labels' | 'resolved'>[];
+/** The notification that is missing. */
+export interface WhyNotQuery {
+  readonly alerts: readonly QueriedAlert[];
+  /** Null for any receiver of the alert. */
+  readonly receiver: string | null;
+  /** Null for the first integration of the receiver. */
+  readonly integration: string | null;
 }
 
-/** Alerts that are looked at: the first one that the other side has elsewhere explains enough. */
-const ALERTS_ASKED = 16;
+type QueriedAlert = Pick<NotifiedAlert, 'fingerprint' | 'labels' | 'resolved'>;
 
-export function otherSideOf(side: Side, { alerts, integration, receiver }: Asked): OtherSide {
-  const { state } = side;
-  const asked = alerts.slice(0, ALERTS_ASKED);
-  let silent: OtherSide | null = null;
-  for (const { fingerprint, labels, resolved } of asked) {
-    const alert = get(state.alerts, fingerprint);
-    // The other side may also owe the notification of an end.
-    const isThere = alert !== undefined && alert.groups.length > 0 && alert.resolved === resolved;
-    if (!isThere) {
-      silent ??= otherwise(side, alert, labels);
-      continue;
+export interface BlockedAlert {
+  readonly labels: Labels;
+  readonly blocker: Blocker;
+}
+
+/** Alerts of a query that are looked at: one of them explains enough. */
+const ALERTS_MAX = 16;
+
+/** The answer is about the first alert that has reached a group, or else about the first one. */
+export function firstBlocker(view: StateView, query: WhyNotQuery): BlockedAlert {
+  const alerts = query.alerts.slice(0, ALERTS_MAX);
+  for (const queried of alerts) {
+    const alert = get(view.state.alerts, queried.fingerprint);
+    // The notification of an end may be missing too.
+    if (alert?.resolved !== queried.resolved || alert.groups.length === 0) continue;
+    return { labels: queried.labels, blocker: routeBlocker(view.state, alert, queried, query) };
+  }
+  const [first] = alerts;
+  return first === undefined
+    ? { labels: [], blocker: { kind: 'withheld', reason: 'nothing to notify of' } }
+    : { labels: first.labels, blocker: checkBlocker(view, first) };
+}
+
+/** The alert does not fire, or has not ended as the query says. */
+function checkBlocker(view: StateView, { fingerprint: key, labels }: QueriedAlert): Blocker {
+  const { state } = view;
+  const alert = get(state.alerts, key);
+  if (alert?.resolved === false) return { kind: 'still firing' };
+  const series = labelValue(labels, 'series');
+  const checks = series === '' ? [] : checksOfSeries(checksOf(state.config, state.facts), series);
+  const own = checks.find(({ check }) => sameLabels(alertLabels(check, series), labels));
+  if (own === undefined) {
+    for (const { check } of checks) {
+      if (check.name !== labelValue(labels, 'alertname')) continue;
+      const other = get(state.alerts, fingerprint(alertLabels(check, series)));
+      if (other?.resolved === false) return otherLabels(state, other, labels);
     }
-    return ofGroups(state, { alert, fingerprint, integration, labels, receiver });
   }
-  return silent ?? { stage: 'group', text: 'has nothing to say there' };
+  const id = own === undefined ? -1 : view.seriesId(series);
+  const breach =
+    own === undefined || id < 0 ? undefined : breachOf(rowAt(state.breaches, id), own.id);
+  if (breach !== undefined) {
+    if (isDeferred(breach)) return { kind: 'deferred', limit: limitReached(state) };
+    if (breach.firesAt > 0) return { kind: 'pending', firesAt: firesAt(state.facts, breach) };
+  }
+  return alert === undefined ? { kind: 'not firing' } : { kind: 'resolved', at: alert.endsAt };
 }
 
-/** Where the alert does not fire, or has not ended as the message says. */
-function otherwise(side: Side, alert: Alert | undefined, labels: Labels): OtherSide {
-  const name = nameOf(labels);
-  if (alert !== undefined && !alert.resolved)
-    return { stage: 'check', text: `${name} still fires` };
-  const other = withOtherLabels(side.state, labels);
-  if (other !== null) return { stage: 'check', text: `${name} fires ${other}` };
-  const breach = breachBehind(side, labels);
-  if (breach !== undefined && isDeferred(breach)) {
-    return { stage: 'check', text: `${name} is in breach, and its alert waits for room` };
-  }
-  if (breach !== undefined && breach.firesAt > 0) {
-    const pendingUntil = firesAt(side.state.facts, breach);
-    const text = `${name} is in breach, and fires at ${timeText(pendingUntil)} if that lasts`;
-    return { stage: 'check', text, waitsUntil: pendingUntil };
-  }
-  return alert === undefined
-    ? { stage: 'check', text: `${name} does not fire` }
-    : { stage: 'check', text: `${name} was resolved at ${timeText(alert.endsAt)}` };
+function otherLabels(state: State, other: Alert, queried: Labels): Blocker {
+  const labels = [...labelPairs(other.labels)]
+    .filter(([name, value]) => labelValue(queried, name) !== value)
+    .map(([name, value]) => `${name}=${JSON.stringify(value)}`);
+  return { kind: 'other labels', labels, receivers: receiversOf(groupsOf(state, other)) };
 }
 
-/** What the same check gives the alert on its series there, such as `with team="db", and goes to db`. */
-function withOtherLabels(state: State, labels: Labels): string | null {
-  const series = labelValue(labels, 'series');
-  if (series === '') return null;
-  const name = labelValue(labels, 'alertname');
-  const ofName = checksOfSeries(checksOf(state.config, state.facts), series)
-    .filter(({ check }) => check.name === name)
-    .map(({ check }) => alertLabels(check, series));
-  // That side has the check itself, so the others only share its name.
-  if (ofName.some((own) => sameLabels(own, labels))) return null;
-  for (const own of ofName) {
-    const alert = get(state.alerts, fingerprint(own));
-    if (alert === undefined || alert.resolved) continue;
-    const differs = [...labelPairs(own)].filter(
-      ([key, value]) => labelValue(labels, key) !== value,
-    );
-    const what = differs.map(([key, value]) => `${key}=${JSON.stringify(value)}`).join(', ');
-    const receivers = alert.groups.flatMap((key) => get(state.groups, key)?.receiver ?? []);
-    const to = [...new Set(receivers)].sort().join(', ') || 'nobody';
-    return `${what === '' ? 'with fewer labels' : `with ${what}`}, and goes to ${to}`;
-  }
-  return null;
-}
-
-function breachBehind({ seriesId, state }: Side, labels: Labels): Breach | undefined {
-  const series = labelValue(labels, 'series');
-  const id = series === '' ? -1 : seriesId(series);
-  if (id < 0) return undefined;
-  const text = labelsText(labels);
-  const check = checksOfSeries(checksOf(state.config, state.facts), series).find((each) => {
-    return labelsText(alertLabels(each.check, series)) === text;
-  });
-  return check === undefined ? undefined : breachOf(rowAt(state.breaches, id), check.id);
-}
-
-function ofGroups(
+function routeBlocker(
   state: State,
-  about: Omit<Asked, 'alerts'> & {
-    readonly alert: Alert;
-    readonly fingerprint: string;
-    readonly labels: Labels;
-  },
-): OtherSide {
-  const { alert, fingerprint, integration, labels, receiver } = about;
-  const groups = alert.groups.flatMap((key) => get(state.groups, key) ?? []);
-  const group = groups.find((each) => each.receiver === receiver);
-  if (group === undefined) {
-    const others = [...new Set(groups.map((each) => each.receiver))].sort();
-    const to = others.length === 0 ? 'nobody' : others.join(', ');
-    return { stage: 'route', text: `${nameOf(labels)} goes to ${to}` };
-  }
-  const routing = state.config === null ? null : routingOf(state.config.command.config);
-  const integrations = routing === null ? [] : integrationsOf(routing, receiver);
-  if (integrations.length === 0) return { stage: 'route', text: `${receiver} has no integrations` };
-  return ofGroup(state, group, { fingerprint, integration, isFiring: !alert.resolved });
+  alert: Alert,
+  queried: QueriedAlert,
+  query: WhyNotQuery,
+): Blocker {
+  const groups = groupsOf(state, alert);
+  const group = groups.find(({ receiver }) => receiver === (query.receiver ?? receiver));
+  if (group === undefined) return { kind: 'no route', receivers: receiversOf(groups) };
+  const { receiver } = group;
+  const config = state.config?.command.config;
+  const [first] = config === undefined ? [] : integrationsOf(routingOf(config), receiver);
+  if (first === undefined) return { kind: 'no integrations', receiver };
+  return groupBlocker(state, group, queried, query.integration ?? integrationKey(receiver, first));
 }
 
-function ofGroup(
+function groupBlocker(
   state: State,
-  group: Group,
-  {
-    fingerprint,
-    integration,
-    isFiring,
-  }: Pick<Asked, 'integration'> & { readonly fingerprint: string; readonly isFiring: boolean },
-): OtherSide {
-  const muted = group.last?.muted.find((each) => each.fingerprint === fingerprint);
-  if (muted !== undefined) {
-    const causes = muted.by.map((cause) => causeOf(state, cause)).join(', ');
-    return { stage: 'mute', text: `withheld by ${causes}` };
+  { last, nextFlush: decidesAt, owed, told }: Group,
+  { fingerprint: key, resolved }: QueriedAlert,
+  integration: string,
+): Blocker {
+  const muted = last?.muted.find((each) => each.fingerprint === key);
+  if (muted !== undefined) return mutedBlocker(muted.by, state);
+  const notified = told[integration];
+  if (!resolved && notified?.firing.includes(key) === true) {
+    return { kind: 'notified', at: notified.at };
   }
-  const told = group.told[integration];
-  if (isFiring && told?.firing.includes(fingerprint) === true) {
-    return { stage: 'group', text: `was notified at ${timeText(told.at)}` };
-  }
-  const owed = group.owed[integration];
-  const row = owed === undefined ? undefined : get(state.notifications, owed);
-  if (row !== undefined) {
-    const tried = row.lastResult === '' ? 'is being sent' : `not delivered: ${row.lastResult}`;
-    return { stage: 'receiver', text: `decided at ${timeText(row.decidedAt)}, ${tried}` };
-  }
-  const { nextFlush } = group;
-  const text = `its group decides at ${timeText(nextFlush)}`;
-  return { stage: 'group', text, waitsUntil: nextFlush };
+  const id = owed[integration];
+  const row = id === undefined ? undefined : get(state.notifications, id);
+  if (row !== undefined) return deliveryBlocker(row);
+  const reason = last?.verdicts.find((each) => each.integration === integration)?.reason;
+  // That reason is about the alerts of the last tick, which have left the group.
+  const isCurrent = reason !== undefined && reason !== 'resolved before anyone was told';
+  return isCurrent && BLOCKING_REASONS.has(reason)
+    ? { kind: 'withheld', reason, decidesAt }
+    : { kind: 'group wait', decidesAt };
 }
 
-/** `silence 4f1c… of alice (team="ops")`, `HighCpu, which inhibits it`, `the interval nights`. */
-function causeOf(state: State, cause: string): string {
-  const subject = cause.slice(cause.indexOf(':') + 1);
-  if (cause.startsWith('silence:')) {
-    const silence = get(state.silences, subject);
-    if (silence === undefined) return `silence ${subject}`;
-    return `silence ${subject} of ${silence.createdBy} (${silence.matchers.map(matcherText).join(', ')})`;
-  }
-  if (cause.startsWith('inhibited:')) {
-    const source = get(state.alerts, subject);
-    return source === undefined
-      ? `inhibition by ${subject}`
-      : `${nameOf(source.labels)}, which inhibits it`;
-  }
-  return `the interval ${subject}`;
+function groupsOf(state: State, alert: Alert): readonly Group[] {
+  return alert.groups.flatMap((key) => get(state.groups, key) ?? []);
 }
 
-/** `HighCpu servers.web-07.cpu`: the short name of an alert. */
-export function nameOf(labels: Labels): string {
-  const alertname = labelValue(labels, 'alertname');
-  const series = labelValue(labels, 'series');
-  if (alertname === '') return labelsText(labels);
-  return series === '' ? alertname : `${alertname} ${series}`;
+function receiversOf(groups: readonly Group[]): readonly string[] {
+  return [...new Set(groups.map(({ receiver }) => receiver))].sort();
 }

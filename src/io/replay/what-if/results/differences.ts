@@ -16,9 +16,9 @@ import {
   type Pair,
   type PairingRules,
 } from '../../messages/pairing.ts';
+import { blockerText, STAGES, waitsUntil, type Blocker } from '../../why-not/blocker.ts';
 import type { Episode } from './episodes.ts';
-import { isTo, type WhatIfMessage } from './messages.ts';
-import type { OtherSide } from '../../why-not/first-blocker.ts';
+import { isTo, nameOf, type WhatIfMessage } from './messages.ts';
 
 export type DifferenceKind =
   | 'only A'
@@ -32,7 +32,7 @@ export type DifferenceKind =
   | 'never sent B';
 
 export interface Because {
-  readonly stage: OtherSide['stage'];
+  readonly stage: (typeof STAGES)[Blocker['kind']]['whatIf'];
   /** What each side has there; null where it says the message. */
   readonly a: string | null;
   readonly b: string | null;
@@ -165,12 +165,12 @@ function mayFollow({ a, b }: MessagePair, endsAt: number): boolean {
   const { because, firingEpisodes } = a ?? b;
   // A wait leads to no notification of alerts that have ended meanwhile.
   const haveEnded = firingEpisodes.length > 0 && firingEpisodes.every(({ to }) => to <= endsAt);
-  return !haveEnded && (because?.waitsUntil ?? 0) >= endsAt;
+  return !haveEnded && (waitsUntil(because?.blocker) ?? 0) >= endsAt;
 }
 
 function isOverdue({ a, at, b }: MessageDifference, toleranceMs: number): boolean {
   if (a !== null && b !== null) return false;
-  return ((a ?? b)?.because?.waitsUntil ?? 0) - at > toleranceMs;
+  return (waitsUntil((a ?? b)?.because?.blocker) ?? 0) - at > toleranceMs;
 }
 
 /** One that failed until the end was not delivered; of the others nobody knows. */
@@ -246,13 +246,14 @@ function failureOf({ result, tries }: WhatIfMessage): string | null {
 }
 
 function becauseOf(a: WhatIfMessage | null, b: WhatIfMessage | null): readonly Because[] {
-  const because: Because[] = [];
-  // Each was asked of the other side at its own time.
-  if (a !== null && a.because !== null)
-    because.push({ stage: a.because.stage, a: null, b: a.because.text });
-  if (b !== null && b.because !== null)
-    because.push({ stage: b.because.stage, a: b.because.text, b: null });
-  return because;
+  return [a, b].flatMap((message) => {
+    if (message === null || message.because === null) return [];
+    const { blocker, labels } = message.because;
+    const text = blockerText(blocker, { alert: nameOf(labels) });
+    // What blocks the message of one side is in the state of the other one.
+    const sides = message === a ? { a: null, b: text } : { a: text, b: null };
+    return [{ stage: STAGES[blocker.kind].whatIf, ...sides }];
+  });
 }
 
 /** Messages of A about a firing of an alert that has no notification in B. */

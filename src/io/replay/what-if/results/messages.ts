@@ -5,11 +5,12 @@
  * Promise: pure. It reads what the fold reports, and keeps what may still have to be compared.
  */
 
+import { labelsText, labelValue, type Labels } from '../../../../commands/labels.ts';
 import type { Notification, NotifiedAlert, State } from '../../../../projections/state.ts';
 import { entries } from '../../../../projections/store/table.ts';
 import type { Transition } from '../../../../projections/transitions.ts';
 import { Deliveries, WAITING, type Delivery } from '../../messages/deliveries.ts';
-import type { OtherSide } from '../../why-not/first-blocker.ts';
+import type { BlockedAlert } from '../../why-not/first-blocker.ts';
 import type { Episode, Episodes } from './episodes.ts';
 
 export interface WhatIfMessage extends Delivery {
@@ -35,8 +36,8 @@ export interface WhatIfMessage extends Delivery {
   deliveredFrom: number;
   /** Whether a model answered any of its tries. */
   isModelled: boolean;
-  /** Why the other side did not say the same at this place; null where it did, or was not asked. */
-  because: OtherSide | null;
+  /** Why the other side had no such message at that time; null if it had, or was not queried. */
+  because: BlockedAlert | null;
 }
 
 /** Whether one of its alerts began before both folds did. */
@@ -47,6 +48,14 @@ export function isCarried({ episodes }: WhatIfMessage): boolean {
 /** Whether it goes to the receiver or integration of this name. */
 export function isTo({ integration, receiver }: WhatIfMessage, name: string): boolean {
   return name === receiver || name === integration;
+}
+
+/** `HighCpu servers.web-07.cpu`: the short name of an alert. */
+export function nameOf(labels: Labels): string {
+  const alertname = labelValue(labels, 'alertname');
+  const series = labelValue(labels, 'series');
+  if (alertname === '') return labelsText(labels);
+  return series === '' ? alertname : `${alertname} ${series}`;
 }
 
 /** More of them say nothing more of when a receiver was back. */
