@@ -57,7 +57,7 @@ function stream(nth: (i: number) => number): readonly Buffer[] {
 function carbonParser(): (chunks: readonly Buffer[]) => void {
   const ids = new Map(names.map((name, id) => [name, id]));
   const clock: Clock = { now: () => 0, monotonicMs: () => 0, after: () => () => {} };
-  const intake: Ingest = {
+  const ingest: Ingest = {
     seriesId: (name) => ids.get(name) ?? -1,
     seriesGeneration: () => 0,
     propose: () => Promise.reject(new Error('nothing is proposed here')),
@@ -65,11 +65,11 @@ function carbonParser(): (chunks: readonly Buffer[]) => void {
   };
   const silent = (): void => {};
   const logger: Logger = { debug: silent, info: silent, warn: silent, error: silent };
-  const ledger = new IngestCounters({ clock, logger });
-  const batch = new ReadingBatch({ source: 'carbon' }, { clock, intake, ledger });
+  const ingestCounters = new IngestCounters({ clock, logger });
+  const batch = new ReadingBatch({ source: 'carbon' }, { clock, ingest, ingestCounters });
   const lines = new CarbonLines(
     { lateAfterMs: 0 },
-    { table: new SeriesTable(), batch, ledger, clock },
+    { table: new SeriesTable(), batch, ingestCounters, clock },
   );
   return (chunks) => {
     for (const chunk of chunks) lines.read(chunk);

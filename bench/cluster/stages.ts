@@ -135,7 +135,7 @@ function splitAndMap(text: Buffer): () => void {
 function ourParser(text: Buffer): () => void {
   const ids = new Map(names.map((name, id) => [name, id]));
   const clock: Clock = { now: () => 0, monotonicMs: () => 0, after: () => () => undefined };
-  const intake: Ingest = {
+  const ingest: Ingest = {
     seriesId: (name) => ids.get(name) ?? -1,
     seriesGeneration: () => 0,
     propose: () => Promise.reject(new Error('nothing is proposed here')),
@@ -143,11 +143,11 @@ function ourParser(text: Buffer): () => void {
   };
   const silent = (): void => undefined;
   const logger: Logger = { debug: silent, info: silent, warn: silent, error: silent };
-  const ledger = new IngestCounters({ clock, logger });
-  const batch = new ReadingBatch({ source: 'carbon' }, { clock, intake, ledger });
+  const ingestCounters = new IngestCounters({ clock, logger });
+  const batch = new ReadingBatch({ source: 'carbon' }, { clock, ingest, ingestCounters });
   const lines = new CarbonLines(
     { lateAfterMs: 0 },
-    { table: new SeriesTable(), batch, ledger, clock },
+    { table: new SeriesTable(), batch, ingestCounters, clock },
   );
   return () => {
     for (let at = 0; at < text.length; at += 65_536) lines.read(text.subarray(at, at + 65_536));

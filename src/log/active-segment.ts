@@ -7,7 +7,7 @@
  */
 
 import type { Digest, DiskFile } from './disk.ts';
-import type { DurablePlace } from './durable-mark.ts';
+import type { DurablePosition } from './durable-mark.ts';
 import type { LogEntry } from './entry.ts';
 import {
   chainOfFrame,
@@ -49,7 +49,7 @@ export class ActiveSegment {
   }
 
   /** The end of what is durable, as the durable mark names it. */
-  get durablePlace(): DurablePlace {
+  get durablePosition(): DurablePosition {
     const { previous, sequence } = this.header;
     return { sequence, offset: this.#end, index: previous.index + this.#frames.length };
   }
@@ -60,8 +60,8 @@ export class ActiveSegment {
 
   /** Writes a group, syncs it, and gives the tail after it. */
   async append(content: GroupContent, tail: Tail): Promise<Tail> {
-    const place = { sequence: this.header.sequence, offset: this.#end, tail };
-    const group = encodeGroup(content, place, this.#digest);
+    const position = { sequence: this.header.sequence, offset: this.#end, tail };
+    const group = encodeGroup(content, position, this.#digest);
     applyMask(group.bytes, this.#end);
     await this.#file.write(this.#end, group.bytes);
     await this.#file.sync();

@@ -43,14 +43,14 @@ export function lastIndexes(firstIndexes: readonly number[], lastIndex: number):
     .toReversed();
 }
 
-/** The item for the segment at `place`. Throws when there is none: the lists are of one length. */
-export function itemAt<T>(items: readonly T[], place: number): T {
-  const item = items[place];
-  if (item === undefined) throw new Error(`there is no segment at place ${place}`);
+/** The item for the segment at `position`. Throws when there is none: the lists are of one length. */
+export function itemAt<T>(items: readonly T[], position: number): T {
+  const item = items[position];
+  if (item === undefined) throw new Error(`there is no segment at position ${position}`);
   return item;
 }
 
-/** The place in the list of the segment that answers for an entry, or -1. */
+/** The position in the list of the segment that answers for an entry, or -1. */
 export function findSegment(segments: readonly SegmentRef[], index: number): number {
   return segments.findLastIndex(({ header }) => header.previous.index < index);
 }

@@ -144,7 +144,7 @@ function unpack(bytes: Uint8Array): unknown {
   try {
     return packr.unpack(marked.length === 0 ? bytes : withMarksDoubled(bytes, marked));
   } catch (error) {
-    // For example a map in the place of a key.
+    // For example a map as a key.
     throw new MalformedCommand('bytes', `are not msgpack: ${(error as Error).message}`);
   }
 }

@@ -1,5 +1,5 @@
 /**
- * How the log reports damage: a place, what is wrong there, and how to continue.
+ * How the log reports damage: a position, what is wrong there, and how to continue.
  *
  * Promise: every message names the file, the byte and the entry, and ends with what to do.
  */

@@ -8,7 +8,7 @@
 
 /** A directory that is only looked at, perhaps while a daemon writes to it. */
 export interface ReadableDisk {
-  /** The name of this place, only for messages. */
+  /** The name of this directory, only for messages. */
   readonly directory: string;
   /** Names of all files, in any order. */
   list(): Promise<readonly string[]>;

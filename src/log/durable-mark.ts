@@ -17,19 +17,19 @@ import { viewOf } from './segment.ts';
 import { getUint64, putUint64 } from './uint64.ts';
 
 /** Everything before `offset` of segment `sequence`, and every earlier segment, was synced. */
-export interface DurablePlace {
+export interface DurablePosition {
   readonly sequence: number;
   readonly offset: number;
-  /** The last entry before that place. */
+  /** The last entry before that position. */
   readonly index: number;
 }
 
 export interface DurableMark {
-  /** Notes a place that a sync has reached. */
-  write(place: DurablePlace): Promise<void>;
+  /** Notes a position that a sync has reached. */
+  write(position: DurablePosition): Promise<void>;
   /** Makes the last note durable. */
   sync(): Promise<void>;
-  /** Makes the last note durable and lets go of the file. */
+  /** Makes the last note durable and closes the file. */
   close(): Promise<void>;
 }
 
@@ -47,7 +47,7 @@ export async function readMark({
 }: {
   readonly disk: ReadableDisk;
   readonly digest: Digest;
-}): Promise<DurablePlace | undefined> {
+}): Promise<DurablePosition | undefined> {
   const bytes = await withFile(disk, MARK_FILE, (file) => readOrNothing(file, 0, FILE_BYTES));
   return bytes && newest(bytes, digest);
 }
@@ -58,11 +58,11 @@ export async function openMark(
   { disk, digest }: { readonly disk: Disk; readonly digest: Digest },
 ): Promise<DurableMark> {
   const file = exists ? await disk.open(MARK_FILE) : await disk.create(MARK_FILE);
-  // A mark that is new, or damaged in both places, is counted from the beginning.
+  // A mark that is new, or damaged in both slots, is counted from the beginning.
   let counter = (newest(await readOrNothing(file, 0, FILE_BYTES), digest)?.counter ?? 0) + 1;
   return {
-    async write(place) {
-      const slot = encodeSlot({ ...place, counter }, digest);
+    async write(position) {
+      const slot = encodeSlot({ ...position, counter }, digest);
       await file.write((counter % 2) * SECTOR_BYTES, slot);
       counter++;
     },
@@ -80,23 +80,23 @@ export function pairOf(one: DurableMark, other: DurableMark): DurableMark {
     await Promise.all([act(one), act(other)]);
   };
   return {
-    write: (place) => both((mark) => mark.write(place)),
+    write: (position) => both((mark) => mark.write(position)),
     sync: () => both((mark) => mark.sync()),
     close: () => both((mark) => mark.close()),
   };
 }
 
 /** The one that is further along. */
-export function laterPlace(
-  one: DurablePlace | undefined,
-  other: DurablePlace | undefined,
-): DurablePlace | undefined {
+export function laterPosition(
+  one: DurablePosition | undefined,
+  other: DurablePosition | undefined,
+): DurablePosition | undefined {
   if (one === undefined || other === undefined) return one ?? other;
   if (one.sequence !== other.sequence) return one.sequence > other.sequence ? one : other;
   return one.offset >= other.offset ? one : other;
 }
 
-interface Slot extends DurablePlace {
+interface Slot extends DurablePosition {
   /** Rises with each write; the higher one of the two slots counts. */
   readonly counter: number;
 }

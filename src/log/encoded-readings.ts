@@ -35,20 +35,20 @@ export function takeEncoded(bytes: Uint8Array, take: TakeColumns): number | null
   // The time of today takes a float.
   if (bytes[0] !== 0x93 || bytes[1] !== BATCH_VERSION || bytes[2] !== 0xcb) return null;
   const count = listLength(bytes, COMMANDS_AT);
-  let place = COMMANDS_AT + tokenBytes(bytes, COMMANDS_AT);
+  let position = COMMANDS_AT + tokenBytes(bytes, COMMANDS_AT);
   const found: Columns[] = [];
   for (let i = 0; i < count; i++) {
     // A list of tag, version and fields.
-    if (bytes[place] !== 0x93) return null;
-    if (bytes[place + 1] === OBSERVE_TAG) {
-      const columns = columnsAt(bytes, place + 3);
+    if (bytes[position] !== 0x93) return null;
+    if (bytes[position + 1] === OBSERVE_TAG) {
+      const columns = columnsAt(bytes, position + 3);
       if (columns === null) return null;
       found.push(columns);
     }
-    place = itemEnd(bytes, place);
-    if (place < 0) return null;
+    position = itemEnd(bytes, position);
+    if (position < 0) return null;
   }
-  if (count < 0 || place !== bytes.length) return null;
+  if (count < 0 || position !== bytes.length) return null;
   const at = new DataView(bytes.buffer, bytes.byteOffset).getFloat64(3);
   for (const { count: length, idsAt, valuesAt } of found) {
     idBytes.set(bytes.subarray(idsAt, idsAt + 4 * length));
@@ -64,11 +64,11 @@ interface Columns {
   readonly valuesAt: number;
 }
 
-/** Of the fields at a place: source, names, ids, values, and in later versions more. */
-function columnsAt(bytes: Uint8Array, place: number): Columns | null {
-  const sourceAt = place + 1;
+/** Reads the fields at a position: source, names, ids, values, and in later versions more. */
+function columnsAt(bytes: Uint8Array, position: number): Columns | null {
+  const sourceAt = position + 1;
   const namesAt = sourceAt + tokenBytes(bytes, sourceAt);
-  if (listLength(bytes, place) < 4 || bytes[namesAt] !== NO_NAMES) return null;
+  if (listLength(bytes, position) < 4 || bytes[namesAt] !== NO_NAMES) return null;
   const idsEnd = namesAt + 1 + tokenBytes(bytes, namesAt + 1);
   const valuesEnd = idsEnd + tokenBytes(bytes, idsEnd);
   const idsAt = namesAt + 1 + binaryHead(bytes[namesAt + 1]);

@@ -31,7 +31,7 @@ export interface LogIdentity {
   readonly nodeId: string;
 }
 
-/** A place in the log, and the hash of everything up to it. */
+/** A position in the log, and the hash of everything up to it. */
 export interface LogPoint {
   readonly index: number;
   readonly term: number;

@@ -1,7 +1,7 @@
 /**
  * Epochs of a cluster: `<id>` becomes `<id>~1` when one member continues alone, and that `<id>~2`.
  *
- * Promise: pure; the only place with the structure of a cluster id.
+ * Promise: pure; the only module with the structure of a cluster id.
  */
 
 /** Incarnations of a node count its starts, so none reaches this. */

@@ -2,7 +2,7 @@
  * Groups and frames: how records become bytes, and how bytes become records again.
  *
  * A group is what one write and one sync make durable. It counts whole or not at all, so its header
- * contains its length, its segment and its place: a later group is proof that the
+ * contains its length, its segment and its position: a later group is proof that the
  * earlier ones were on disk, because it was written only after their sync.
  *
  * Promise: every byte of a group is under a checksum or a check, lengths are compared with what is
@@ -42,7 +42,7 @@ const FRAME_AT = {
   chain: PLAIN_FRAME_BYTES,
 } as const;
 
-/** What the records up to some place add up to. */
+/** What the records up to some position add up to. */
 export interface Tail extends LogPoint {
   readonly hardState: HardState;
   /** Entries before this one were dropped on purpose. */
@@ -81,7 +81,7 @@ export function entryFrameBytes(dataBytes: number): number {
 /** Lays out a group for `offset` in the segment with this sequence number. */
 export function encodeGroup(
   content: GroupContent,
-  place: { readonly sequence: number; readonly offset: number; readonly tail: Tail },
+  position: { readonly sequence: number; readonly offset: number; readonly tail: Tail },
   digest: Digest,
 ): EncodedGroup {
   const vote = encodeId(storedVote(content.hardState?.vote ?? null));
@@ -108,9 +108,9 @@ export function encodeGroup(
     const frame = { kind: KIND.keptFrom, index: content.keptFrom, term: 0, data: NOTHING };
     at = putFrame(bytes, view, at, frame, digest);
   }
-  let { chain } = place.tail;
+  let { chain } = position.tail;
   for (const entry of content.entries) {
-    frames.push(place.offset + at);
+    frames.push(position.offset + at);
     const start = at;
     at = putFrame(bytes, view, at, { kind: KIND.entry, ...entry }, digest, chain);
     chain = bytes.subarray(start + FRAME_AT.chain, start + ENTRY_FRAME_BYTES);
@@ -119,18 +119,18 @@ export function encodeGroup(
     frames.length +
     Number(content.hardState !== undefined) +
     Number(content.keptFrom !== undefined);
-  putGroupHeader(view, bytes, { ...place, bodyBytes: size - GROUP_HEADER_BYTES, count }, digest);
-  return { bytes, frames, tail: tailAfter(place.tail, content, chain.slice()) };
+  putGroupHeader(view, bytes, { ...position, bodyBytes: size - GROUP_HEADER_BYTES, count }, digest);
+  return { bytes, frames, tail: tailAfter(position.tail, content, chain.slice()) };
 }
 
 /** The header of the group at `offset`, or what is wrong with it. */
 export function decodeGroupHeader(
   image: Uint8Array,
   view: DataView,
-  place: { readonly sequence: number; readonly offset: number },
+  position: { readonly sequence: number; readonly offset: number },
   digest: Digest,
 ): GroupHeader | string {
-  const { offset } = place;
+  const { offset } = position;
   if (image.length - offset < GROUP_HEADER_BYTES) return 'the file ends inside a group header';
   if (view.getUint32(offset + GROUP_AT.magic, true) !== GROUP_MAGIC) return 'no group begins here';
   const covered = image.subarray(offset + GROUP_AT.sequence, offset + GROUP_HEADER_BYTES);
@@ -138,9 +138,9 @@ export function decodeGroupHeader(
     return 'the checksum of the group header does not match';
   }
   const isHere =
-    getUint64(view, offset + GROUP_AT.sequence) === place.sequence &&
+    getUint64(view, offset + GROUP_AT.sequence) === position.sequence &&
     getUint64(view, offset + GROUP_AT.offset) === offset;
-  if (!isHere) return 'the group header belongs to another place';
+  if (!isHere) return 'the group header belongs to another position';
   return {
     bodyBytes: view.getUint32(offset + GROUP_AT.length, true),
     frameCount: view.getUint32(offset + GROUP_AT.frames, true),
@@ -271,7 +271,7 @@ function putFrame(
   return at + headerBytes + padded(frame.data.length);
 }
 
-/** SHA-256 of an entry frame that contains the previous chain in the place of its own. */
+/** SHA-256 of an entry frame that contains the previous chain instead of its own. */
 function hashFrame(bytes: Uint8Array, at: number, dataBytes: number, digest: Digest): Uint8Array {
   return digest.sha256(bytes.subarray(at + FRAME_AT.length, at + ENTRY_FRAME_BYTES + dataBytes));
 }

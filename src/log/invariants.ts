@@ -6,7 +6,7 @@
  *    every entry from the first segment to the tail.
  * 2. The suffix of the log behind `base` has one term for each entry: the runs of terms begin right
  *    behind `base`, rise in index and in term, and end with the term of the tail.
- * 3. The durable mark names a place that a sync has reached.
+ * 3. The durable mark names a position that a sync has reached.
  * 4. The durable mark never moves back.
  *
  * The log checks 1 and 2 when it is opened and when a segment begins, 3 when it is opened, and 4
@@ -14,7 +14,7 @@
  */
 
 import type { SegmentRef } from './closed-segment.ts';
-import { laterPlace, type DurablePlace } from './durable-mark.ts';
+import { laterPosition, type DurablePosition } from './durable-mark.ts';
 import type { LogPoint, TermRun } from './entry.ts';
 
 /** The last entry of a log. */
@@ -50,20 +50,21 @@ export function checkSuffix(base: Last, runs: readonly TermRun[], last: Last): v
 }
 
 /** 3. `mark` is what the disk has; undefined without one. Syncs have reached `synced`. */
-export function checkMark(mark: DurablePlace | undefined, synced: DurablePlace): void {
+export function checkMark(mark: DurablePosition | undefined, synced: DurablePosition): void {
   if (mark === undefined) return;
   const isSame = mark.sequence === synced.sequence;
-  const isSynced = laterPlace(synced, mark) === synced && (!isSame || mark.index <= synced.index);
+  const isSynced =
+    laterPosition(synced, mark) === synced && (!isSame || mark.index <= synced.index);
   hold(3, isSynced, `${placeText(mark)} is beyond ${placeText(synced)}`);
 }
 
 /** 4. `next` is to be written to the mark, and `before` is what it holds; undefined at first. */
-export function checkMarkRises(before: DurablePlace | undefined, next: DurablePlace): void {
+export function checkMarkRises(before: DurablePosition | undefined, next: DurablePosition): void {
   if (before === undefined) return;
-  hold(4, laterPlace(next, before) === next, `${placeText(next)} after ${placeText(before)}`);
+  hold(4, laterPosition(next, before) === next, `${placeText(next)} after ${placeText(before)}`);
 }
 
-function placeText({ index, offset, sequence }: DurablePlace): string {
+function placeText({ index, offset, sequence }: DurablePosition): string {
   return `byte ${offset} of segment ${sequence} (entry ${index})`;
 }
 

@@ -14,7 +14,7 @@ import type { QuarantinedFile } from './quarantine.ts';
 export interface SegmentInfo {
   readonly file: string;
   readonly sequence: number;
-  /** The entries that it answers for; none when `lastIndex` is below `firstIndex`. */
+  /** The entries for which it is authoritative; none when `lastIndex` is below `firstIndex`. */
   readonly firstIndex: number;
   readonly lastIndex: number;
   readonly bytes: number;
@@ -64,7 +64,7 @@ export interface Log {
   /** The chain at an entry, or at the one before the first. Throws LogDamaged. */
   chainAt(index: number): Promise<Uint8Array | undefined>;
   segments(): readonly SegmentInfo[];
-  /** Of all segments together, as they are on the disk. */
+  /** The size of all segments on disk. */
   readonly bytes: number;
   /** Drops the closed segments that hold nothing from `beforeIndex` on, and returns how many. */
   prune(beforeIndex: number): Promise<number>;
@@ -83,9 +83,9 @@ export interface Log {
   /**
    * From here on the log belongs to another cluster, which begins with the history of this one: the
    * recovery after a permanent loss of the majority. Durable when it resolves; a healing log is
-   * used as it is. Entries before it keep their places and their chain.
+   * used as it is. Entries before it keep their positions and their chain.
    */
   beginEpoch(clusterId: string): Promise<void>;
-  /** Waits for what was appended and lets go of the files. */
+  /** Waits for what was appended and closes the files. */
   close(): Promise<void>;
 }

@@ -106,7 +106,7 @@ class Packer {
     }
   }
 
-  #defer(length: number, perPart: number, writeItem: (place: number) => void): void {
+  #defer(length: number, perPart: number, writeItem: (position: number) => void): void {
     for (let from = 0; from < length; from += perPart) {
       const write = (): void => {
         for (let i = from; i < Math.min(length, from + perPart); i++) writeItem(i);
@@ -165,7 +165,7 @@ class Packer {
     const { length } = keys;
     this.#head(length, 0x80, 0xde);
     // An object has whole numbers in front and in order: where the last key is one, all are.
-    const isList = length > 0 && isPlace(keys[length - 1] as string);
+    const isList = length > 0 && isArrayIndex(keys[length - 1] as string);
     if (isList || length > SHAPE_KEYS_MAX) {
       for (const key of isList ? keys : inOrder(keys)) {
         this.#text(key);
@@ -182,7 +182,7 @@ class Packer {
 
   #rows({ keys, rows }: EncodedRows): void {
     // Whole numbers come first in a map, and by their size.
-    if (typeof keys[0] === 'string' && (keys as readonly string[]).some(isPlace)) {
+    if (typeof keys[0] === 'string' && (keys as readonly string[]).some(isArrayIndex)) {
       this.#map(new Map(keys.map((key, i) => [String(key), rows[i]])));
       return;
     }
@@ -396,16 +396,16 @@ function hasKeys(shape: Shape, keys: readonly string[]): boolean {
 
 /** Whole numbers first and by their size, as every object has them; then by UTF-16 units. Sorts the list itself. */
 function inOrder(keys: string[]): readonly string[] {
-  const places = keys.filter(isPlace);
-  if (places.length === 0) return keys.sort();
-  places.sort((a, b) => Number(a) - Number(b));
-  return places.length === keys.length
-    ? places
-    : [...places, ...keys.filter((key) => !isPlace(key)).sort()];
+  const positions = keys.filter(isArrayIndex);
+  if (positions.length === 0) return keys.sort();
+  positions.sort((a, b) => Number(a) - Number(b));
+  return positions.length === keys.length
+    ? positions
+    : [...positions, ...keys.filter((key) => !isArrayIndex(key)).sort()];
 }
 
 /** Whether JavaScript takes a key for a whole number: one without zeros in front, below 2³² − 1. */
-function isPlace(key: string): boolean {
+function isArrayIndex(key: string): boolean {
   const { length } = key;
   if (length === 0 || length > 10) return false;
   for (let i = 0; i < length; i++) {

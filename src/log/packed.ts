@@ -3,7 +3,7 @@
  *
  * Blocks are small, so that packing holds little memory and never keeps a worker thread for long.
  * Each carries checksums of its header and of its packed bytes, and nothing is unpacked that does
- * not match them: a decompressor is no place for damaged bytes.
+ * not match them: a decompressor must not get damaged bytes.
  *
  * Promise: unpacking returns the plain segment, byte for byte, or a problem.
  */
@@ -119,7 +119,8 @@ function readLayout(bytes: Uint8Array, digest: Digest): Layout {
   for (;;) {
     const block = decodeBlockHeader(bytes, at, digest);
     if (typeof block === 'string') return stop(block);
-    if (block.plainOffset !== plainBytes) return stop('a compressed block is out of its place');
+    if (block.plainOffset !== plainBytes)
+      return stop('a compressed block is at the wrong position');
     if (block.plainBytes === 0) {
       if (block.at !== bytes.length) return stop('bytes follow the end of the compressed segment');
       return { blocks, plainBytes, fault: undefined };

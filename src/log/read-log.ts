@@ -2,7 +2,7 @@
  * Reads a log without owning it: for tools, on a store that a daemon may be writing to.
  *
  * Segments are only ever appended to, and every group has its own checksum, so reading them while they grow is safe:
- * what is not complete yet is the tail, and reading stops there. Damage is reported with its place,
+ * what is not complete yet is the tail, and reading stops there. Damage is reported with its position,
  * and reading continues after it with the readable entries.
  *
  * Promise: never writes, never takes a lock, and never gives an entry whose checksums do not match.
@@ -12,7 +12,7 @@
 import { itemAt, lastIndexes } from './closed-segment.ts';
 import type { LogDamage } from './damage.ts';
 import type { Digest, ReadModules } from './disk.ts';
-import { readMark, type DurablePlace } from './durable-mark.ts';
+import { readMark, type DurablePosition } from './durable-mark.ts';
 import { FRESH_HARD_STATE, type HardState, type LogEntry } from './entry.ts';
 import { chainOfFrame, decodeFrame, decodeGroupHeader, GROUP_HEADER_BYTES } from './group.ts';
 import type { Unpacked } from './packed.ts';
@@ -29,7 +29,7 @@ export interface LogRange {
 
 export type LogItem =
   | { readonly kind: 'entry'; readonly entry: LogEntry; readonly chain: Uint8Array }
-  /** A place that no crash explains. Entries may be missing from here to the next one given. */
+  /** A position that no crash explains. Entries may be missing from here to the next one given. */
   | { readonly kind: 'damage'; readonly damage: LogDamage }
   /** Bytes at the end that are no complete group: being written just now, or cut off by a crash. */
   | {
@@ -68,7 +68,7 @@ export async function* readLog(
   }
 }
 
-/** Calls `take` with each entry; false where it came to a damaged place, and did not go on. */
+/** Calls `take` with each entry; false where it came to a damaged position, and did not go on. */
 export type SegmentEntries = (take: (entry: LogEntry) => void) => boolean;
 
 /**
@@ -117,8 +117,8 @@ export async function readHardState(modules: ReadModules): Promise<HardState> {
   const { image } = loaded;
   let { tail } = readHeader(newest, image, modules.digest);
   for (let offset = HEADER_BYTES; offset < image.length;) {
-    const place = { sequence: newest.sequence, offset };
-    const group = walkGroup(image, viewOf(image), place, tail, modules.digest);
+    const position = { sequence: newest.sequence, offset };
+    const group = walkGroup(image, viewOf(image), position, tail, modules.digest);
     if (!('tail' in group)) break;
     ({ tail, end: offset } = group);
   }
@@ -136,7 +136,7 @@ function requiredOf(
   name: SegmentName,
   isNewest: boolean,
   lastIndex: number,
-  mark: DurablePlace | undefined,
+  mark: DurablePosition | undefined,
 ): Wanted {
   if (!isNewest) return { lastIndex, bytes: Infinity };
   if (mark?.sequence === name.sequence) return { lastIndex: mark.index, bytes: mark.offset };

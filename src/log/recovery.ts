@@ -29,13 +29,13 @@ import { damageMessage, type LogDamage, type LogRefusal } from './damage.ts';
 import type { Disk, DiskFile, LogModules, ReadModules } from './disk.ts';
 import type { LogIdentity, LogPoint, TermRun } from './entry.ts';
 import {
-  laterPlace,
+  laterPosition,
   MARK_FILE,
   openMark,
   pairOf,
   readMark,
   type DurableMark,
-  type DurablePlace,
+  type DurablePosition,
 } from './durable-mark.ts';
 import type { Tail } from './group.ts';
 import { checkMark } from './invariants.ts';
@@ -126,7 +126,7 @@ interface Inspection {
   readonly leftovers: readonly string[];
   readonly hasMark: boolean;
   /** The later one of the two marks. */
-  readonly mark: DurablePlace | undefined;
+  readonly mark: DurablePosition | undefined;
   readonly ownVote: VoteRecordCheck;
   /** The result of comparing the vote record of the witness. */
   readonly witnessVote: VoteRecordCheck;
@@ -151,7 +151,7 @@ async function inspect(
   const listed = await modules.disk.list();
   const { names, leftovers } = sortSegments(listed);
   const witness = await readWitness(modules);
-  const mark = laterPlace(await readMark(modules), witness.mark);
+  const mark = laterPosition(await readMark(modules), witness.mark);
   const voteRecord = await readVoteRecord(modules);
   const newest = names.at(-1);
   if (newest === undefined) {
@@ -215,7 +215,7 @@ export async function readWitness({
   digest,
   witness,
 }: Pick<LogModules, 'digest' | 'witness'>): Promise<{
-  readonly mark: DurablePlace | undefined;
+  readonly mark: DurablePosition | undefined;
   readonly voteRecord: FoundVoteRecord | undefined;
 }> {
   if (witness === undefined) return { mark: undefined, voteRecord: undefined };
@@ -263,7 +263,7 @@ async function readHead(
 async function readActive(
   name: SegmentName,
   options: RecoveryOptions,
-  mark: DurablePlace | undefined,
+  mark: DurablePosition | undefined,
   modules: LogModules,
 ): Promise<Active | LogRefusal> {
   const { directory } = modules.disk;
@@ -303,18 +303,18 @@ function checkOwner(
   expected: LogIdentity,
   directory: string,
 ): LogRefusal | undefined {
-  const place = { file, offset: 0, index: 0, intactUpTo: 0 };
+  const position = { file, offset: 0, index: 0, intactUpTo: 0 };
   if (header.clusterId !== expected.clusterId) {
     const message =
       `the log in ${directory} belongs to cluster ${header.clusterId}, not ${expected.clusterId}. ` +
       'Give this node its own data directory.';
-    return { code: 'other-cluster', ...place, message };
+    return { code: 'other-cluster', ...position, message };
   }
   if (header.nodeId !== expected.nodeId) {
     const message =
       `the log in ${directory} belongs to node ${header.nodeId}, not ${expected.nodeId}. ` +
       'Give each node its own data directory.';
-    return { code: 'other-node', ...place, message };
+    return { code: 'other-node', ...position, message };
   }
   return undefined;
 }
@@ -381,13 +381,13 @@ async function repair(inspection: Inspection, modules: LogModules): Promise<Open
   const own = await openMark(inspection.hasMark, modules);
   await disk.syncDirectory();
   const { clusterId, nodeId, sequence } = segment.header;
-  const place = { sequence, offset: scan.end };
-  checkMark(inspection.mark, { ...place, index: scan.tail.index });
-  await own.write({ ...place, index: scan.tail.index });
+  const position = { sequence, offset: scan.end };
+  checkMark(inspection.mark, { ...position, index: scan.tail.index });
+  await own.write({ ...position, index: scan.tail.index });
   // Neither of the two may be lost, whichever directory was restored from a copy.
   const isNews = isLaterVote(inspection.witnessVote.vote, inspection.ownVote.vote);
   const { term, vote } = isNews ? inspection.witnessVote.vote : inspection.ownVote.vote;
-  const voteRecord = { clusterId, nodeId, term, vote, place };
+  const voteRecord = { clusterId, nodeId, term, vote, position };
   const { problem } = inspection.ownVote;
   if (problem !== undefined || isNews) await writeVoteRecord(voteRecord, modules);
   const { witness, digest } = modules;
@@ -427,7 +427,7 @@ async function openWitness(
   }
   const mark = await openMark(files.includes(MARK_FILE), { disk, digest });
   await disk.syncDirectory();
-  await mark.write({ ...voteRecord.place, index });
+  await mark.write({ ...voteRecord.position, index });
   await mark.sync();
   return mark;
 }
@@ -475,7 +475,7 @@ function goneRefusal(directory: string): LogRefusal {
   return { code: 'corrupt', file: '', offset: 0, index: 1, intactUpTo: 0, message };
 }
 
-function missing(mark: DurablePlace): LogDamage {
+function missing(mark: DurablePosition): LogDamage {
   const what = `it records that segment ${mark.sequence} was written, and no segment is there`;
   return { file: MARK_FILE, offset: 0, index: 1, intactUpTo: 0, what };
 }
@@ -494,6 +494,6 @@ function contradiction(what: string, { scan }: Active): LogDamage {
 }
 
 function corrupt(damage: LogDamage, directory: string): LogRefusal {
-  const { what: _, ...place } = damage;
-  return { code: 'corrupt', ...place, message: damageMessage(damage, directory) };
+  const { what: _, ...position } = damage;
+  return { code: 'corrupt', ...position, message: damageMessage(damage, directory) };
 }

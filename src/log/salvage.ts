@@ -80,14 +80,14 @@ export async function salvage(
 /** Higher than any that was ever used, as far as the files on disk show. */
 async function nextSequence(
   names: readonly SegmentName[],
-  { place }: VoteRecord,
+  { position }: VoteRecord,
   modules: LogModules,
 ): Promise<number> {
   const own = await readMark(modules);
   const { mark, voteRecord } = await readWitness(modules);
   // Segments are counted from 1, so a mark or record that is missing does not matter.
-  const witnessed = [mark?.sequence ?? 0, voteRecord?.voteRecord?.place.sequence ?? 0];
-  const known = [place.sequence, own?.sequence ?? 0, ...names.map(({ sequence }) => sequence)];
+  const witnessed = [mark?.sequence ?? 0, voteRecord?.voteRecord?.position.sequence ?? 0];
+  const known = [position.sequence, own?.sequence ?? 0, ...names.map(({ sequence }) => sequence)];
   return Math.max(...known, ...witnessed) + 1;
 }
 

@@ -13,7 +13,7 @@ import type { Digest } from './disk.ts';
 import { ID_BYTES_MAX, type HardState, type LogIdentity, type LogPoint } from './entry.ts';
 import { getUint64, putUint64 } from './uint64.ts';
 
-/** Why a segment was begun. The place in this list is the byte on disk. */
+/** Why a segment was begun. The position in this list is the byte on disk. */
 const BEGUN_BY = ['creation', 'rotation', 'conflict', 'snapshot', 'salvage'] as const;
 
 export interface SegmentHeader extends LogIdentity {
@@ -39,7 +39,7 @@ export const HEADER_BYTES = 256;
 /** Raised whenever a reader of the older version would read something else than was meant. */
 export const FORMAT_VERSION = 1;
 
-// The magic, the version and the CRC keep their places in every later version, so that an old
+// The magic, the version and the CRC keep their positions in every later version, so that an old
 // program can distinguish a newer store from a damaged one.
 const MAGIC = new TextEncoder().encode('TOCSINLG');
 const AT = {

@@ -26,7 +26,7 @@ export type Scanning = Pick<ReadModules, 'digest' | 'yieldToEventLoop'>;
 /** Small entries take some five milliseconds for so many bytes, large ones far less. */
 const YIELD_BYTES = 256 * 1024;
 
-/** A place where the scan could not continue. */
+/** A position where the scan could not continue. */
 export interface Fault {
   readonly offset: number;
   readonly what: string;
@@ -35,7 +35,7 @@ export interface Fault {
 }
 
 export interface SegmentScan {
-  /** Where each entry's frame begins, the first one at place 0. */
+  /** Where each entry's frame begins, the first one at position 0. */
   readonly frames: number[];
   /** What the intact groups add up to. */
   readonly tail: Tail;
@@ -102,21 +102,21 @@ export async function scanSegment(
 export function walkGroup(
   image: Uint8Array,
   view: DataView,
-  place: { readonly sequence: number; readonly offset: number },
+  position: { readonly sequence: number; readonly offset: number },
   before: WalkTail,
   digest: Digest,
 ): WalkedGroup | Fault {
-  const header = decodeGroupHeader(image, view, place, digest);
+  const header = decodeGroupHeader(image, view, position, digest);
   if (typeof header === 'string') {
-    return { offset: place.offset, what: header, groupEnd: image.length };
+    return { offset: position.offset, what: header, groupEnd: image.length };
   }
-  const end = place.offset + GROUP_HEADER_BYTES + header.bodyBytes;
+  const end = position.offset + GROUP_HEADER_BYTES + header.bodyBytes;
   const faultAt = (offset: number, what: string): Fault => ({ offset, what, groupEnd: end });
-  if (end > image.length) return faultAt(place.offset, 'the file ends inside a group');
+  if (end > image.length) return faultAt(position.offset, 'the file ends inside a group');
 
   const frames: { frame: Frame; offset: number }[] = [];
   let tail = before;
-  let offset = place.offset + GROUP_HEADER_BYTES;
+  let offset = position.offset + GROUP_HEADER_BYTES;
   while (offset < end) {
     const frame = decodeFrame(image, view, offset, end, digest);
     if (typeof frame === 'string') return faultAt(offset, frame);
@@ -135,13 +135,13 @@ export function walkGroup(
 /** The offset of the next valid group header after `offset`: all data before it was synced. */
 export function findLaterGroup(
   image: Uint8Array,
-  place: { readonly sequence: number; readonly offset: number },
+  position: { readonly sequence: number; readonly offset: number },
   digest: Digest,
 ): number | undefined {
   const view = viewOf(image);
-  const first = (Math.floor(place.offset / ALIGNMENT) + 1) * ALIGNMENT;
+  const first = (Math.floor(position.offset / ALIGNMENT) + 1) * ALIGNMENT;
   for (let offset = first; offset + GROUP_HEADER_BYTES <= image.length; offset += ALIGNMENT) {
-    const header = decodeGroupHeader(image, view, { sequence: place.sequence, offset }, digest);
+    const header = decodeGroupHeader(image, view, { sequence: position.sequence, offset }, digest);
     if (typeof header !== 'string') return offset;
   }
   return undefined;

@@ -24,7 +24,7 @@ import {
 import { forCompression, writePacked } from './compression.ts';
 import { LogDamaged, LogFailed } from './damage.ts';
 import type { LogModules } from './disk.ts';
-import type { DurableMark, DurablePlace } from './durable-mark.ts';
+import type { DurableMark, DurablePosition } from './durable-mark.ts';
 import type { HardState, LogEntry, LogIdentity, LogPoint, TermRun } from './entry.ts';
 import type { Tail } from './group.ts';
 import { checkMarkRises, checkSegments, checkSuffix } from './invariants.ts';
@@ -55,7 +55,7 @@ export class SegmentedLog implements Log {
   #isWriting = false;
   #writing: Promise<void> = Promise.resolve();
   /** What the mark holds, once this process has written it. */
-  #marked: DurablePlace | undefined;
+  #marked: DurablePosition | undefined;
   #isMarking = false;
   #marking: Promise<void> = Promise.resolve();
   /** Prune, compaction and removal take turns. */
@@ -145,12 +145,12 @@ export class SegmentedLog implements Log {
   async *read(from: number, to: number): AsyncGenerator<LogEntry, void, undefined> {
     for (let index = from; index <= Math.min(to, this.lastIndex);) {
       if (index < this.firstIndex) throw new RangeError(`entry ${index} is no longer kept`);
-      const place = findSegment(this.#segments, index);
-      const upTo = Math.min(to, itemAt(this.#lastIndexes(), place));
+      const position = findSegment(this.#segments, index);
+      const upTo = Math.min(to, itemAt(this.#lastIndexes(), position));
       const entries =
-        place === this.#segments.length - 1
+        position === this.#segments.length - 1
           ? await this.#active.read(index, upTo)
-          : entriesOf(await this.#load(place), index, upTo);
+          : entriesOf(await this.#load(position), index, upTo);
       for (const entry of entries) {
         yield entry;
         index = entry.index + 1;
@@ -172,11 +172,11 @@ export class SegmentedLog implements Log {
     if (index < this.firstIndex - 1 || index > this.lastIndex) return undefined;
     if (index === this.lastIndex) return this.lastChain;
     // The header of the segment after it has the chain, too: a damaged segment may end at `index`.
-    const place = Math.max(0, findSegment(this.#segments, index + 1));
-    const { previous } = this.#segments[place]?.header ?? this.#active.header;
+    const position = Math.max(0, findSegment(this.#segments, index + 1));
+    const { previous } = this.#segments[position]?.header ?? this.#active.header;
     if (previous.index === index) return previous.chain.slice();
-    if (place === this.#segments.length - 1) return this.#active.chainAt(index);
-    return pointAt(await this.#load(place), index).chain.slice();
+    if (position === this.#segments.length - 1) return this.#active.chainAt(index);
+    return pointAt(await this.#load(position), index).chain.slice();
   }
 
   segments(): readonly SegmentInfo[] {
@@ -331,8 +331,8 @@ export class SegmentedLog implements Log {
 
   async #writeVoteRecord({ term, vote }: Vote): Promise<void> {
     const { header, end: offset } = this.#active;
-    const place = { sequence: header.sequence, offset };
-    const voteRecord = { ...this.#identity, term, vote, place };
+    const position = { sequence: header.sequence, offset };
+    const voteRecord = { ...this.#identity, term, vote, position };
     const { digest, disk, witness } = this.#modules;
     const disks = witness === undefined ? [disk] : [disk, witness];
     await Promise.all(disks.map((each) => writeVoteRecord(voteRecord, { disk: each, digest })));
@@ -411,10 +411,10 @@ export class SegmentedLog implements Log {
     let marked: Tail | undefined;
     while (marked !== this.#tail) {
       marked = this.#tail;
-      const place = this.#active.durablePlace;
-      checkMarkRises(this.#marked, place);
-      await this.#mark.write(place);
-      this.#marked = place;
+      const position = this.#active.durablePosition;
+      checkMarkRises(this.#marked, position);
+      await this.#mark.write(position);
+      this.#marked = position;
     }
     this.#isMarking = false;
   }
@@ -439,18 +439,18 @@ export class SegmentedLog implements Log {
     return lastIndexes(firstIndexes, this.lastIndex);
   }
 
-  async #load(place: number): Promise<LoadedSegment> {
-    const segment = itemAt(this.#segments, place);
+  async #load(position: number): Promise<LoadedSegment> {
+    const segment = itemAt(this.#segments, position);
     if (this.#loaded?.header.sequence !== segment.header.sequence) {
-      this.#loaded = await this.#loadFromDisk(place);
+      this.#loaded = await this.#loadFromDisk(position);
     }
     return this.#loaded;
   }
 
-  async #loadFromDisk(place: number, modules = this.#modules): Promise<LoadedSegment> {
-    const segment = itemAt(this.#segments, place);
-    const upTo = itemAt(this.#lastIndexes(), place);
-    const loaded = await loadClosed(segment, upTo, this.#segments.slice(place + 1), modules);
+  async #loadFromDisk(position: number, modules = this.#modules): Promise<LoadedSegment> {
+    const segment = itemAt(this.#segments, position);
+    const upTo = itemAt(this.#lastIndexes(), position);
+    const loaded = await loadClosed(segment, upTo, this.#segments.slice(position + 1), modules);
     if (loaded === undefined) return this.#loadAgain(segment);
     if ('what' in loaded) throw new LogDamaged(loaded, this.#modules.disk.directory);
     return loaded;
@@ -459,9 +459,9 @@ export class SegmentedLog implements Log {
   /** The file went away while it was being opened: it was compressed meanwhile, or dropped. */
   async #loadAgain(gone: SegmentRef): Promise<LoadedSegment> {
     const { sequence, previous } = gone.header;
-    const place = this.#segments.findIndex(({ header }) => header.sequence === sequence);
-    if (place === -1) throw new RangeError(`entry ${previous.index + 1} is no longer kept`);
-    if (this.#segments[place] !== gone) return this.#loadFromDisk(place);
+    const position = this.#segments.findIndex(({ header }) => header.sequence === sequence);
+    if (position === -1) throw new RangeError(`entry ${previous.index + 1} is no longer kept`);
+    if (this.#segments[position] !== gone) return this.#loadFromDisk(position);
     const what = 'the file is gone';
     const damage = { file: nameOf(gone.header, gone.packed), offset: 0, what };
     const intact = { index: previous.index + 1, intactUpTo: previous.index };
@@ -470,9 +470,9 @@ export class SegmentedLog implements Log {
 
   /** Packs one segment; undefined when it was dropped meanwhile. */
   async #compress(segment: SegmentRef, modules: LogModules): Promise<number | undefined> {
-    const place = this.#segments.indexOf(segment);
-    if (place === -1) return undefined;
-    const { image } = await this.#loadFromDisk(place, modules);
+    const position = this.#segments.indexOf(segment);
+    if (position === -1) return undefined;
+    const { image } = await this.#loadFromDisk(position, modules);
     return this.#guard(async () => {
       const bytes = await writePacked(segment, image, modules);
       const packed: SegmentRef = { ...segment, packed: true, bytes };

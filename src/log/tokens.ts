@@ -14,11 +14,11 @@ const DEPTH_MAX = 128;
 const SIZES = Uint8Array.from({ length: 256 }, (_, token) => sizeOf(token));
 
 /**
- * Why the bytes are refused, or null when they are fine. Adds to `marked` the place of each text for
+ * Why the bytes are refused, or null when they are fine. Adds to `marked` the position of each text for
  * {@link withMarksDoubled}.
  */
 export function tokenProblem(bytes: Uint8Array, marked: number[]): string | null {
-  /** Of each list and map around the place, how many items come after the one that is being read. */
+  /** For each enclosing list and map, how many items come after the one that is being read. */
   const left: number[] = [];
   let items = 1;
   let at = 0;
@@ -72,7 +72,7 @@ function hasMarkAt(bytes: Uint8Array, at: number): boolean {
   return bytes[at] === MARK[0] && bytes[at + 1] === MARK[1] && bytes[at + 2] === MARK[2];
 }
 
-/** A copy in which the texts at these places have one more byte order mark, so that msgpackr reads them exactly. */
+/** A copy in which the texts at these positions have one more byte order mark, so that msgpackr reads them exactly. */
 export function withMarksDoubled(bytes: Uint8Array, marked: readonly number[]): Uint8Array {
   const copy = new Uint8Array(bytes.length + marked.length * (TEXT_32_BYTES + MARK.length));
   const view = new DataView(copy.buffer);
@@ -92,7 +92,7 @@ export function withMarksDoubled(bytes: Uint8Array, marked: readonly number[]): 
   return copy.subarray(0, to + bytes.length - from);
 }
 
-/** The bytes of the token at a place, without the items of a list or map, in bytes that have no problem. */
+/** The bytes of the token at a position, without the items of a list or map, in bytes that have no problem. */
 export function tokenBytes(bytes: Uint8Array, at: number): number {
   const token = bytes[at] ?? 0;
   const size = SIZES[token] as number;
@@ -102,28 +102,28 @@ export function tokenBytes(bytes: Uint8Array, at: number): number {
   return 1 + lengthBytes + (isContent(token) ? uint(bytes, at, lengthBytes) : 0);
 }
 
-/** Where the item at a place ends, with all that it holds; -1 where the bytes do not hold it whole. */
+/** Where the item at a position ends, with all that it holds; -1 where the bytes do not hold it whole. */
 export function itemEnd(bytes: Uint8Array, at: number): number {
-  let place = at;
+  let position = at;
   for (let items = 1; items > 0; items--) {
-    const token = bytes[place];
+    const token = bytes[position];
     if (token === undefined) return -1;
     const size = SIZES[token] as number;
     if (size > 0) {
-      place += size;
+      position += size;
       continue;
     }
     const lengthBytes = lengthBytesOf(token);
     if (lengthBytes < 0) return -1;
-    const length = lengthBytes === 0 ? token & 0x0f : uint(bytes, place, lengthBytes);
-    place += 1 + lengthBytes;
-    if (isContent(token)) place += length;
+    const length = lengthBytes === 0 ? token & 0x0f : uint(bytes, position, lengthBytes);
+    position += 1 + lengthBytes;
+    if (isContent(token)) position += length;
     else items += isMap(token) ? 2 * length : length;
   }
-  return place <= bytes.length ? place : -1;
+  return position <= bytes.length ? position : -1;
 }
 
-/** Of bytes that end before `at`, or there, where another token must come. */
+/** The problem of bytes that end before `at`, or there, where another token must come. */
 function endProblem(bytes: Uint8Array, at: number): string {
   return at > bytes.length ? 'claim more than there is' : 'end too early';
 }

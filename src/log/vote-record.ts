@@ -3,7 +3,7 @@
  *
  * Entries that are lost come back from the leader; a lost vote does not come back,
  * and a node that votes twice in a term can elect two leaders. So the vote record is written before
- * the append that carries a new term or vote, and it contains the place of that append in the log. It
+ * the append that carries a new term or vote, and it contains the position of that append in the log. It
  * names the owner, too, because the headers of the segments may be what is damaged.
  *
  * Promise: two equal records, pages apart, replaced by one rename: a power cut leaves the old file or
@@ -22,14 +22,14 @@ import { getUint64, putUint64 } from './uint64.ts';
 export type Vote = Pick<HardState, 'term' | 'vote'>;
 
 /** Where the next group of the log was to begin. */
-export interface LogPlace {
+export interface LogPosition {
   readonly sequence: number;
   readonly offset: number;
 }
 
 export interface VoteRecord extends LogIdentity, Vote {
   /** Everything before was synced when this was written; the append with this vote begins there. */
-  readonly place: LogPlace;
+  readonly position: LogPosition;
 }
 
 /** What the file holds. */
@@ -118,7 +118,7 @@ export async function writeVoteRecord(
  */
 export function checkVoteRecord(
   found: FoundVoteRecord | undefined,
-  log: LogIdentity & { readonly vote: Vote; readonly end: LogPlace },
+  log: LogIdentity & { readonly vote: Vote; readonly end: LogPosition },
 ): VoteRecordCheck | string {
   if (found === undefined) return { vote: log.vote, problem: 'it is missing' };
   const { voteRecord, problem } = found;
@@ -126,9 +126,9 @@ export function checkVoteRecord(
   if (voteRecord.clusterId !== log.clusterId || voteRecord.nodeId !== log.nodeId) {
     return { vote: log.vote, problem: `it belongs to ${ownerOf(voteRecord)}` };
   }
-  const ahead = comparePlaces(voteRecord.place, log.end);
+  const ahead = comparePositions(voteRecord.position, log.end);
   if (ahead > 0) {
-    const { sequence, offset } = voteRecord.place;
+    const { sequence, offset } = voteRecord.position;
     return `the log was synced up to byte ${offset} of segment ${sequence} and is shorter now`;
   }
   if (isSameVote(voteRecord, log.vote)) return { vote: log.vote, problem };
@@ -160,7 +160,7 @@ export function ownerOf({ clusterId, nodeId }: LogIdentity): string {
   return `node ${nodeId} of cluster ${clusterId}`;
 }
 
-function comparePlaces(a: LogPlace, b: LogPlace): number {
+function comparePositions(a: LogPosition, b: LogPosition): number {
   return a.sequence === b.sequence ? a.offset - b.offset : a.sequence - b.sequence;
 }
 
@@ -174,8 +174,8 @@ function encodeRecord(voteRecord: VoteRecord, digest: Digest): Uint8Array {
   bytes.set(MAGIC);
   view.setUint16(AT.version, VERSION, true);
   putUint64(view, AT.term, voteRecord.term);
-  putUint64(view, AT.sequence, voteRecord.place.sequence);
-  putUint64(view, AT.offset, voteRecord.place.offset);
+  putUint64(view, AT.sequence, voteRecord.position.sequence);
+  putUint64(view, AT.offset, voteRecord.position.offset);
   putId(bytes, AT.vote, storedVote(voteRecord.vote));
   putId(bytes, AT.clusterId, voteRecord.clusterId);
   putId(bytes, AT.nodeId, voteRecord.nodeId);
@@ -201,6 +201,6 @@ function decodeRecord(bytes: Uint8Array, digest: Digest): VoteRecord | undefined
     nodeId,
     term,
     vote: vote === '' ? null : vote,
-    place: { sequence, offset },
+    position: { sequence, offset },
   };
 }

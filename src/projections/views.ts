@@ -105,7 +105,7 @@ export interface WaitingBreach {
   readonly value: number;
 }
 
-/** Breaches whose alerts wait for the end of `for` or for room, in the order of series ids. */
+/** Breaches whose alerts wait for the end of `for` or for capacity, in the order of series ids. */
 export function* waitingBreaches(state: State): Generator<WaitingBreach> {
   const checks = checksOf(state.config, state.facts);
   // oxlint-disable-next-line walks/in-steps -- the caller pauses, and most breaches are shown

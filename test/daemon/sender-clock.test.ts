@@ -22,10 +22,10 @@ const LATE_AFTER_MS = 10 * MINUTE_MS;
 async function intakes() {
   const world = await new World().start();
   const clock = senderClock(world.node, world.clock);
-  const intake = new KeepingIntake();
-  const ledger = new IngestCounters({ clock, logger: new KeepingLogger() });
-  const batch = new ReadingBatch({ source: 'carbon' }, { clock, intake, ledger });
-  const modules = { table: new SeriesTable(), batch, ledger, clock };
+  const ingest = new KeepingIntake();
+  const ingestCounters = new IngestCounters({ clock, logger: new KeepingLogger() });
+  const batch = new ReadingBatch({ source: 'carbon' }, { clock, ingest, ingestCounters });
+  const modules = { table: new SeriesTable(), batch, ingestCounters, clock };
   const lines = new CarbonLines({ lateAfterMs: LATE_AFTER_MS }, modules);
   const newest = new NewestPoints({
     ownName: 'g.up',
@@ -40,7 +40,7 @@ async function intakes() {
   const judged = (atMs: number) => {
     const name = `l.p${points++}`;
     const seconds = Math.floor(atMs / 1_000);
-    const before = ledger.dropped.late;
+    const before = ingestCounters.dropped.late;
     lines.read(Buffer.from(`${name} 1 ${seconds}\n`));
     const point = { value: 1, seconds };
     const { readings } = newest.take(
@@ -49,7 +49,7 @@ async function intakes() {
     );
     const limit = { nowMs: clock.now(), limitMs: LATE_AFTER_MS };
     return {
-      carbon: ledger.dropped.late === before,
+      carbon: ingestCounters.dropped.late === before,
       graphite: readings.length === 1,
       posted: lateness(seconds, limit) === 'on-time',
     };

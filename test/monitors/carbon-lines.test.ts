@@ -8,23 +8,23 @@ import { KeepingIntake, KeepingLogger, StandingClock } from './world.ts';
 
 function sender({ lateAfterMs = 0 } = {}) {
   const clock = new StandingClock();
-  const intake = new KeepingIntake();
+  const ingest = new KeepingIntake();
   const logger = new KeepingLogger();
-  const ledger = new IngestCounters({ clock, logger });
-  const batch = new ReadingBatch({ source: 'carbon' }, { clock, intake, ledger });
+  const ingestCounters = new IngestCounters({ clock, logger });
+  const batch = new ReadingBatch({ source: 'carbon' }, { clock, ingest, ingestCounters });
   const table = new SeriesTable();
-  const lines = new CarbonLines({ lateAfterMs }, { table, batch, ledger, clock });
+  const lines = new CarbonLines({ lateAfterMs }, { table, batch, ingestCounters, clock });
   const read = (text: string): void => void lines.read(Buffer.from(text));
-  return { clock, intake, logger, ledger, batch, table, lines, read };
+  return { clock, ingest, logger, ingestCounters, batch, table, lines, read };
 }
 
 /** The result of a text: the readings, and the reasons for dropped lines. */
 function outcomeOf(text: string) {
-  const { read, batch, intake, ledger } = sender();
+  const { read, batch, ingest, ingestCounters } = sender();
   read(text);
   batch.flush();
-  const dropped = Object.entries(ledger.dropped).filter(([, count]) => count > 0);
-  return { readings: intake.readings(), dropped: Object.fromEntries(dropped) };
+  const dropped = Object.entries(ingestCounters.dropped).filter(([, count]) => count > 0);
+  return { readings: ingest.readings(), dropped: Object.fromEntries(dropped) };
 }
 
 describe('a line of carbon', () => {
@@ -89,11 +89,11 @@ describe('a line of carbon', () => {
   });
 
   it('without valid UTF-8 is dropped: another name could be meant', () => {
-    const { lines, batch, intake, ledger } = sender();
+    const { lines, batch, ingest, ingestCounters } = sender();
     lines.read(Buffer.from('gr\xf6sse 1\ngood 2\n', 'latin1'));
     batch.flush();
-    expect(intake.readings()).toEqual([['good', 2]]);
-    expect(ledger.dropped['bad-name']).toBe(1);
+    expect(ingest.readings()).toEqual([['good', 2]]);
+    expect(ingestCounters.dropped['bad-name']).toBe(1);
   });
 
   it('that is no reading counts as slow, so that other work runs between many of them', () => {
@@ -133,14 +133,14 @@ describe('a stream of lines', () => {
   it('gives the same readings and losses however it is cut into chunks', () => {
     fc.assert(
       fc.property(texts, fc.array(fc.nat(), { maxLength: 30 }), (text, cuts) => {
-        const { lines, batch, intake, ledger } = sender();
+        const { lines, batch, ingest, ingestCounters } = sender();
         const bytes = Buffer.from(text);
         const places = cuts.map((cut) => cut % (bytes.length + 1)).sort((a, b) => a - b);
         [0, ...places].forEach((start, i) => lines.read(bytes.subarray(start, places[i])));
         batch.flush();
         const whole = outcomeOf(text);
-        expect(intake.readings()).toEqual(whole.readings);
-        for (const [reason, count] of Object.entries(ledger.dropped)) {
+        expect(ingest.readings()).toEqual(whole.readings);
+        for (const [reason, count] of Object.entries(ingestCounters.dropped)) {
           expect([reason, count]).toEqual([reason, whole.dropped[reason] ?? 0]);
         }
       }),
@@ -151,41 +151,41 @@ describe('a stream of lines', () => {
   it('accepts any bytes, and reads the valid line after them', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 300 }), (bytes) => {
-        const { lines, read, batch, intake } = sender();
+        const { lines, read, batch, ingest } = sender();
         lines.read(Buffer.from(bytes));
         read('\ngood 1\n');
         batch.flush();
-        expect(intake.readings().at(-1)).toEqual(['good', 1]);
+        expect(ingest.readings().at(-1)).toEqual(['good', 1]);
       }),
       { numRuns: 2_000 },
     );
   });
 
   it('without a newline is one long line, however many megabytes come', () => {
-    const { lines, read, batch, intake, ledger } = sender();
+    const { lines, read, batch, ingest, ingestCounters } = sender();
     const chunk = Buffer.alloc(65_536, 'a');
     for (let i = 0; i < 1_000; i++) lines.read(chunk);
-    expect(ledger.dropped['too-long']).toBe(1);
+    expect(ingestCounters.dropped['too-long']).toBe(1);
     read('\nx 1\n');
     batch.flush();
-    expect(intake.readings()).toEqual([['x', 1]]);
+    expect(ingest.readings()).toEqual([['x', 1]]);
   });
 
   it('that breaks in the middle of a line loses it: 12 may have been 1234', () => {
-    const { read, lines, batch, intake, ledger } = sender();
+    const { read, lines, batch, ingest, ingestCounters } = sender();
     read('x 1\ny 12');
     lines.abort();
     batch.flush();
-    expect(intake.readings()).toEqual([['x', 1]]);
-    expect(ledger.dropped['cut-off']).toBe(1);
+    expect(ingest.readings()).toEqual([['x', 1]]);
+    expect(ingestCounters.dropped['cut-off']).toBe(1);
   });
 
   it('may end a datagram without a newline, because a datagram is complete', () => {
-    const { lines, batch, intake } = sender();
+    const { lines, batch, ingest } = sender();
     lines.readDatagram(Buffer.from('x 1\ny 12'));
     lines.readDatagram(Buffer.from('z 3\n'));
     batch.flush();
-    expect(intake.readings()).toEqual([
+    expect(ingest.readings()).toEqual([
       ['x', 1],
       ['y', 12],
       ['z', 3],
@@ -195,34 +195,34 @@ describe('a stream of lines', () => {
 
 describe('a series', () => {
   it('is offered by name until the node knows it, and then by id', () => {
-    const { read, batch, intake, table } = sender();
+    const { read, batch, ingest, table } = sender();
     read('b 1\na 2\nb 3\n');
     batch.flush();
-    expect(intake.offered[0]).toMatchObject({ names: ['b', 'a'], ids: Int32Array.of(-1, -2, -1) });
+    expect(ingest.offered[0]).toMatchObject({ names: ['b', 'a'], ids: Int32Array.of(-1, -2, -1) });
 
-    intake.apply();
+    ingest.apply();
     read('a 4\nb 5\n');
     batch.flush();
-    expect(intake.offered[1]).toMatchObject({ names: [], ids: Int32Array.of(1, 0) });
+    expect(ingest.offered[1]).toMatchObject({ names: [], ids: Int32Array.of(1, 0) });
     expect(table.size).toBe(2);
 
-    const asked = intake.asked;
+    const asked = ingest.asked;
     read('b 6\na 7\nb 8\n');
     batch.flush();
-    expect(intake.offered[2]).toMatchObject({ names: [], ids: Int32Array.of(0, 1, 0) });
-    expect(intake.asked).toBe(asked);
+    expect(ingest.offered[2]).toMatchObject({ names: [], ids: Int32Array.of(0, 1, 0) });
+    expect(ingest.asked).toBe(asked);
   });
 
   it('is the same under two spellings of its tags', () => {
-    const { read, batch, intake } = sender();
+    const { read, batch, ingest } = sender();
     read('cpu;a=1;b=2 1\ncpu;b=2;a=1 2\n');
     batch.flush();
-    intake.apply();
+    ingest.apply();
     read('cpu;a=1;b=2 3\ncpu;b=2;a=1 4\n');
     batch.flush();
     read('cpu;a=1;b=2 5\ncpu;b=2;a=1 6\n');
     batch.flush();
-    expect(intake.readings()).toEqual([1, 2, 3, 4, 5, 6].map((i) => ['cpu;a=1;b=2', i]));
+    expect(ingest.readings()).toEqual([1, 2, 3, 4, 5, 6].map((i) => ['cpu;a=1;b=2', i]));
   });
 });
 
@@ -242,76 +242,76 @@ describe('a line with its own time, with a limit of ten minutes', () => {
     ['N', 'N', true],
     ['none', '', true],
   ])('%s: is judged or late', (_story, time, isJudged) => {
-    const { read, batch, intake, ledger } = sender(limit);
+    const { read, batch, ingest, ingestCounters } = sender(limit);
     read(`l.a 95 ${time}\n`);
     batch.flush();
-    expect(intake.readings()).toEqual(isJudged ? [['l.a', 95]] : []);
-    expect(ledger.dropped.late).toBe(isJudged ? 0 : 1);
+    expect(ingest.readings()).toEqual(isJudged ? [['l.a', 95]] : []);
+    expect(ingestCounters.dropped.late).toBe(isJudged ? 0 : 1);
   });
 
   it('makes its series known although it is late, because the series may be missing', () => {
-    const { read, batch, intake, ledger } = sender(limit);
+    const { read, batch, ingest, ingestCounters } = sender(limit);
     read('l.a 95 1699998200\nl.b 5 1700000000\nl.a 95 1699998201\n');
     batch.flush();
-    expect(intake.offered[0]).toMatchObject({ names: ['l.a', 'l.b'], ids: Int32Array.of(-2) });
-    intake.apply();
+    expect(ingest.offered[0]).toMatchObject({ names: ['l.a', 'l.b'], ids: Int32Array.of(-2) });
+    ingest.apply();
     read('l.a 95 1699998202\n');
     batch.flush();
-    expect(intake.offered).toHaveLength(1);
-    expect(ledger).toMatchObject({ received: 4, dropped: { late: 3 } });
+    expect(ingest.offered).toHaveLength(1);
+    expect(ingestCounters).toMatchObject({ received: 4, dropped: { late: 3 } });
   });
 
   it('costs no more than other lines however many new names come late', () => {
-    const { read, batch, intake } = sender(limit);
+    const { read, batch, ingest } = sender(limit);
     for (let i = 0; i < 20_000; i++) read(`l.${i} 1 5\n`);
     batch.flush();
-    expect(intake.offered.flatMap(({ names }) => names)).toHaveLength(20_000);
-    for (const { names } of intake.offered) expect(names.length).toBeLessThanOrEqual(8_192);
+    expect(ingest.offered.flatMap(({ names }) => names)).toHaveLength(20_000);
+    for (const { names } of ingest.offered) expect(names.length).toBeLessThanOrEqual(8_192);
   });
 
   it('is judged by the present time, not by that of the start', () => {
-    const { read, batch, clock, intake } = sender(limit);
+    const { read, batch, clock, ingest } = sender(limit);
     clock.pass(3_600_000);
     read('l.a 95 1700000000\nl.a 5 1700003600\n');
     batch.flush();
-    expect(intake.readings()).toEqual([['l.a', 5]]);
+    expect(ingest.readings()).toEqual([['l.a', 5]]);
   });
 });
 
 describe('a batch', () => {
   it('is offered after a few milliseconds', () => {
-    const { read, clock, intake } = sender();
+    const { read, clock, ingest } = sender();
     read('x 1\n');
-    expect(intake.offered).toHaveLength(0);
+    expect(ingest.offered).toHaveLength(0);
     clock.pass(5);
-    expect(intake.readings()).toEqual([['x', 1]]);
+    expect(ingest.readings()).toEqual([['x', 1]]);
     expect(clock.waiting).toBe(0);
   });
 
   it('is offered when it is full', () => {
-    const { read, intake } = sender();
+    const { read, ingest } = sender();
     for (let i = 0; i < 10; i++) read('x 1\n'.repeat(1_000));
-    expect(intake.offered.map(({ ids }) => ids.length)).toEqual([8_192]);
+    expect(ingest.offered.map(({ ids }) => ids.length)).toEqual([8_192]);
   });
 
   it('is offered before its new names exceed an entry', () => {
-    const { read, batch, intake } = sender();
+    const { read, batch, ingest } = sender();
     for (let i = 0; i < 600; i++) read(`${String(i).padStart(4_000, 'n')} 1\n`);
     batch.flush();
-    expect(intake.readings()).toHaveLength(600);
-    for (const { names } of intake.offered) {
+    expect(ingest.readings()).toHaveLength(600);
+    for (const { names } of ingest.offered) {
       expect(names.join('').length).toBeLessThanOrEqual(1024 * 1024);
     }
   });
 
   it('that the node refuses is counted, and logged rarely', () => {
-    const { read, batch, clock, intake, ledger, logger } = sender();
-    intake.full = true;
+    const { read, batch, clock, ingest, ingestCounters, logger } = sender();
+    ingest.full = true;
     for (let i = 0; i < 3; i++) {
       read('x 1\nx 2\n');
       batch.flush();
     }
-    expect(ledger).toMatchObject({ received: 6, dropped: { 'queue-full': 6 } });
+    expect(ingestCounters).toMatchObject({ received: 6, dropped: { 'queue-full': 6 } });
     expect(logger.lines).toHaveLength(1);
 
     clock.pass(10_000);

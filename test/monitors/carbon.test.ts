@@ -20,17 +20,17 @@ afterEach(async () => {
 });
 
 async function listener(options: Partial<CarbonOptions> = {}, clock = realClock) {
-  const intake = new KeepingIntake();
+  const ingest = new KeepingIntake();
   const logger = new KeepingLogger();
-  const ledger = new IngestCounters({ clock: realClock, logger });
+  const ingestCounters = new IngestCounters({ clock: realClock, logger });
   const started = await listenCarbon(
     { host: '127.0.0.1', port: 0, ...options },
-    { clock, intake, ledger, logger },
+    { clock, ingest, ingestCounters, logger },
   );
   if (!started.ok) throw new Error(started.message);
   open.push(started.listener);
   const port = Number(started.listener.address.split(':').at(-1));
-  return { intake, ledger, logger, port, carbon: started.listener };
+  return { ingest, ingestCounters, logger, port, carbon: started.listener };
 }
 
 async function connect(port: number): Promise<Socket> {
@@ -48,47 +48,49 @@ async function sendDatagram(port: number, text: string): Promise<void> {
 
 describe('the carbon listener', () => {
   it('accepts what `printf … | nc` sends, and closes when the sender does', async () => {
-    const { intake, port } = await listener();
+    const { ingest, port } = await listener();
     const sender = await connect(port);
     sender.end('servers.a.cpu.user 99\n');
     await once(sender, 'close');
-    await intake.until(1);
-    expect(intake.readings()).toEqual([['servers.a.cpu.user', 99]]);
-    expect(intake.offered[0]?.source).toBe('carbon');
+    await ingest.until(1);
+    expect(ingest.readings()).toEqual([['servers.a.cpu.user', 99]]);
+    expect(ingest.offered[0]?.source).toBe('carbon');
   });
 
   it('accepts datagrams on the same port', async () => {
-    const { intake, port } = await listener();
+    const { ingest, port } = await listener();
     await sendDatagram(port, 'a 1\nb 2');
-    await intake.until(2);
-    expect(intake.readings()).toEqual([
+    await ingest.until(2);
+    expect(ingest.readings()).toEqual([
       ['a', 1],
       ['b', 2],
     ]);
   });
 
   it('counts the datagrams that find too many others waiting, and reads those when it stops', async () => {
-    const { intake, ledger, port } = await listener({}, new StandingClock());
+    const { ingest, ingestCounters, port } = await listener({}, new StandingClock());
     const datagram = Array.from({ length: 100 }, (_, i) => `${'a'.repeat(600)}.n${i} 1`).join('\n');
 
-    for (let i = 0; i < 200 && ledger.dropped['queue-full'] === 0; i++) {
+    for (let i = 0; i < 200 && ingestCounters.dropped['queue-full'] === 0; i++) {
       await sendDatagram(port, datagram);
       await new Promise(setImmediate);
     }
-    const before = intake.readings().length;
+    const before = ingest.readings().length;
     await open.pop()?.stop();
 
-    expect(ledger.dropped['queue-full']).toBeGreaterThanOrEqual(100);
-    expect(intake.readings().length - before).toBeGreaterThan(6_000);
-    expect(intake.readings().length + ledger.dropped['queue-full']).toBe(ledger.received);
+    expect(ingestCounters.dropped['queue-full']).toBeGreaterThanOrEqual(100);
+    expect(ingest.readings().length - before).toBeGreaterThan(6_000);
+    expect(ingest.readings().length + ingestCounters.dropped['queue-full']).toBe(
+      ingestCounters.received,
+    );
   });
 
   it('names the host that sent a bad line, over TCP and UDP', async () => {
-    const { intake, logger, port } = await listener();
+    const { ingest, logger, port } = await listener();
     (await connect(port)).write('what is this\na 1\n');
-    await intake.until(1);
+    await ingest.until(1);
     await sendDatagram(port, 'b NaN\nb 1');
-    await intake.until(2);
+    await ingest.until(2);
     expect(logger.lines.map(({ fields }) => fields)).toMatchObject([
       { reason: 'bad-line', source: 'carbon', sender: '127.0.0.1' },
       { reason: 'not-a-number', source: 'carbon', sender: '127.0.0.1' },
@@ -97,30 +99,31 @@ describe('the carbon listener', () => {
 
   it('names 64 of a thousand hosts that send bad lines, and counts the lines of all', () => {
     const logger = new KeepingLogger();
-    const ledger = new IngestCounters({ clock: new StandingClock(), logger });
-    for (let i = 0; i < 1_000; i++) ledger.drop('bad-line', 'carbon', 1, () => 'x', `fd00::${i}`);
+    const ingestCounters = new IngestCounters({ clock: new StandingClock(), logger });
+    for (let i = 0; i < 1_000; i++)
+      ingestCounters.drop('bad-line', 'carbon', 1, () => 'x', `fd00::${i}`);
     const senders = logger.lines.map(({ fields }) => fields['sender']);
     expect([senders.length, senders[63], senders[64]]).toEqual([65, 'fd00::63', 'others']);
-    expect(ledger.dropped['bad-line']).toBe(1_000);
+    expect(ingestCounters.dropped['bad-line']).toBe(1_000);
   });
 
   it('accepts a datagram of nearly 64 KiB', async () => {
-    const { intake, port } = await listener();
+    const { ingest, port } = await listener();
     const lines = Array.from({ length: 3_000 }, (_, i) => `servers.web.n${i % 10} ${i}\n`);
     await sendDatagram(port, lines.join(''));
-    await intake.until(3_000);
-    expect(intake.readings().map(([, value]) => value)).toEqual(lines.map((_, i) => i));
+    await ingest.until(3_000);
+    expect(ingest.readings().map(([, value]) => value)).toEqual(lines.map((_, i) => i));
   });
 
   it('reads concurrent senders, each with its own unfinished line', async () => {
-    const { intake, port } = await listener();
+    const { ingest, port } = await listener();
     const [slow, fast] = [await connect(port), await connect(port)];
     slow.write('slow.ser');
     fast.write('fast 1\n');
-    await intake.until(1);
+    await ingest.until(1);
     slow.write('ies 2\n');
-    await intake.until(2);
-    expect(intake.readings()).toEqual([
+    await ingest.until(2);
+    expect(ingest.readings()).toEqual([
       ['fast', 1],
       ['slow.series', 2],
     ]);
@@ -130,43 +133,43 @@ describe('the carbon listener', () => {
     ['a byte order mark and CRLF', Buffer.from('\uFEFFx 1\r\nü 23')],
     ['UTF-16', Buffer.from('\uFEFFx 1\r\nü 23', 'utf16le')],
   ])('reads a file with %s to its end, when the sender closes in order', async (_, bytes) => {
-    const { intake, port } = await listener();
+    const { ingest, port } = await listener();
     (await connect(port)).end(bytes);
-    await intake.until(2);
-    expect(intake.readings()).toEqual([
+    await ingest.until(2);
+    expect(ingest.readings()).toEqual([
       ['x', 1],
       ['ü', 23],
     ]);
   });
 
   it('closes an idle connection only when no further one would fit', async () => {
-    const { intake, port } = await listener({ idleMs: 1, connectionsMax: 2 });
+    const { ingest, port } = await listener({ idleMs: 1, connectionsMax: 2 });
     const slow = await connect(port);
     // Timers fire in the order of their times, so the connection counts as idle after this one.
     await sleep(20);
     slow.write('x 1\n');
-    await intake.until(1);
+    await ingest.until(1);
     await sleep(20);
     const closed = once(slow.resume(), 'close');
     (await connect(port)).write('y 2\n');
-    await Promise.all([closed, intake.until(2)]);
-    expect(intake.readings().map(([name]) => name)).toEqual(['x', 'y']);
+    await Promise.all([closed, ingest.until(2)]);
+    expect(ingest.readings().map(([name]) => name)).toEqual(['x', 'y']);
   });
 
   it('drops a cut line whose reset arrives together with it', async () => {
-    const { intake, ledger, port } = await listener();
+    const { ingest, ingestCounters, port } = await listener();
     const rude = await connect(port);
     rude.write('w 0\n');
-    await intake.until(1);
+    await ingest.until(1);
     rude.write('x 1\ny 2');
     rude.resetAndDestroy();
-    await vi.waitFor(() => expect(ledger.dropped['cut-off']).toBe(1));
-    await intake.until(2);
-    expect(intake.readings().map(([name]) => name)).toEqual(['w', 'x']);
+    await vi.waitFor(() => expect(ingestCounters.dropped['cut-off']).toBe(1));
+    await ingest.until(2);
+    expect(ingest.readings().map(([name]) => name)).toEqual(['w', 'x']);
   });
 
   it('refuses connections beyond its limit, logs this, and continues to serve the others', async () => {
-    const { intake, port } = await listener({ connectionsMax: 1 });
+    const { ingest, port } = await listener({ connectionsMax: 1 });
     const first = await connect(port);
     const second = net.connect(port, '127.0.0.1');
     sockets.push(second);
@@ -174,30 +177,30 @@ describe('the carbon listener', () => {
     second.resume();
     await once(second, 'close');
     first.write('x 1\n');
-    await intake.until(1);
+    await ingest.until(1);
   });
 
   it('survives a sender that resets its connection in the middle of a line', async () => {
-    const { intake, ledger, port } = await listener();
+    const { ingest, ingestCounters, port } = await listener();
     const rude = await connect(port);
     rude.write('x 1\ny 2');
-    await intake.until(1);
+    await ingest.until(1);
     rude.resetAndDestroy();
     const polite = await connect(port);
     polite.write('z 3\n');
-    await intake.until(2);
-    expect(intake.readings()).toEqual([
+    await ingest.until(2);
+    expect(ingest.readings()).toEqual([
       ['x', 1],
       ['z', 3],
     ]);
-    expect(ledger.dropped['cut-off']).toBe(1);
+    expect(ingestCounters.dropped['cut-off']).toBe(1);
   });
 
   it('offers what it has read when it stops, although a sender is still connected', async () => {
-    const { intake, port, carbon } = await listener();
+    const { ingest, port, carbon } = await listener();
     const sender = await connect(port);
     sender.write('x 1\n');
-    await intake.until(1);
+    await ingest.until(1);
     open.pop();
     await carbon.stop();
     await once(sender.resume(), 'close');
@@ -205,10 +208,10 @@ describe('the carbon listener', () => {
   });
 
   it('names the address that is in use and the fix', async () => {
-    const { port, ledger, logger } = await listener();
+    const { port, ingestCounters, logger } = await listener();
     const second = await listenCarbon(
       { host: '127.0.0.1', port },
-      { clock: realClock, intake: new KeepingIntake(), ledger, logger },
+      { clock: realClock, ingest: new KeepingIntake(), ingestCounters, logger },
     );
     expect(second).toMatchObject({ ok: false, code: 'EADDRINUSE' });
     expect(second).toHaveProperty('message', expect.stringContaining(`127.0.0.1:${port} (TCP)`));
@@ -223,8 +226,8 @@ describe('the carbon listener', () => {
       { host: '127.0.0.1', port },
       {
         clock: realClock,
-        intake: new KeepingIntake(),
-        ledger: new IngestCounters({ clock: realClock, logger }),
+        ingest: new KeepingIntake(),
+        ingestCounters: new IngestCounters({ clock: realClock, logger }),
         logger,
       },
     );

@@ -29,15 +29,15 @@ function running(
   scheduler: SchedulerLike = asyncScheduler,
   carbon: MonitorsOptions['carbon'] = null,
 ) {
-  const intake = new KeepingIntake();
+  const ingest = new KeepingIntake();
   const logger = new KeepingLogger();
-  const ledger = new IngestCounters({ clock: realClock, logger });
+  const ingestCounters = new IngestCounters({ clock: realClock, logger });
   const monitors = new Monitors(
     { version: '0.1.0', carbon },
     {
       clock: realClock,
-      intake,
-      ledger,
+      ingest,
+      ingestCounters,
       logger,
       random: steadyChance(),
       scheduler,
@@ -45,7 +45,7 @@ function running(
     },
   );
   closers.push(() => monitors.stop());
-  return { intake, ledger, logger, monitors };
+  return { ingest, ingestCounters, logger, monitors };
 }
 
 async function server(answer: RequestListener) {
@@ -76,25 +76,25 @@ function httpMonitor(url: string, others: object = {}): Monitor {
 describe('an http monitor', () => {
   it('observes that a target is up, with its status and its latency', async () => {
     const { asked, url } = await server((_, response) => response.end('well'));
-    const { intake, monitors } = running();
+    const { ingest, monitors } = running();
     monitors.apply([httpMonitor(`${url}/health`)]);
-    await intake.until(3);
+    await ingest.until(3);
     expect(asked[0]).toBe('GET /health');
-    expect(intake.offered[0]?.source).toBe('home');
-    expect(intake.readings()).toEqual([
+    expect(ingest.offered[0]?.source).toBe('home');
+    expect(ingest.readings()).toEqual([
       ['home.up', 1],
       ['home.status', 200],
       ['home.latency_ms', expect.any(Number)],
     ]);
-    expect(intake.readings()[2]?.[1]).toBeGreaterThan(0);
+    expect(ingest.readings()[2]?.[1]).toBeGreaterThan(0);
   });
 
   it('observes a target that is not up, with its status', async () => {
     const { url } = await server((_, response) => response.writeHead(503).end());
-    const { intake, logger, monitors } = running();
+    const { ingest, logger, monitors } = running();
     monitors.apply([httpMonitor(url)]);
-    await intake.until(3);
-    expect(intake.readings().slice(0, 2)).toEqual([
+    await ingest.until(3);
+    expect(ingest.readings().slice(0, 2)).toEqual([
       ['home.up', 0],
       ['home.status', 503],
     ]);
@@ -111,11 +111,11 @@ describe('an http monitor', () => {
     ['a body that breaks off', 'HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nwe', 0],
   ])('reads the status of an answer with %s', async (_title, bytes, up) => {
     const target = await rawServer((socket) => socket.end(bytes), { early: true });
-    const { intake, monitors } = running();
+    const { ingest, monitors } = running();
     monitors.apply([httpMonitor(target.url.href)]);
-    await intake.until(3);
+    await ingest.until(3);
     target.close();
-    expect(intake.readings().slice(0, 2)).toEqual([
+    expect(ingest.readings().slice(0, 2)).toEqual([
       ['home.up', up],
       ['home.status', 200],
     ]);
@@ -123,22 +123,22 @@ describe('an http monitor', () => {
 
   it('treats the configured statuses as up', async () => {
     const { url } = await server((_, response) => response.writeHead(401).end());
-    const { intake, monitors } = running();
+    const { ingest, monitors } = running();
     monitors.apply([httpMonitor(url, { expect_status: [401, 403] })]);
-    await intake.until(3);
-    expect(intake.readings()[0]).toEqual(['home.up', 1]);
+    await ingest.until(3);
+    expect(ingest.readings()[0]).toEqual(['home.up', 1]);
   });
 
   it('observes an unreachable target, and logs it once without its credentials', async () => {
-    const { intake, logger, monitors } = running();
+    const { ingest, logger, monitors } = running();
     monitors.apply([
       httpMonitor('http://me:canary@127.0.0.1:9/canary', {}),
       { ...httpMonitor('http://127.0.0.1:9/'), name: 'other' },
     ]);
-    await intake.until(6);
-    expect(intake.readings()).toContainEqual(['home.up', 0]);
-    expect(intake.readings()).toContainEqual(['home.status', 0]);
-    expect(intake.readings().map(([name]) => name)).not.toContain('home.latency_ms');
+    await ingest.until(6);
+    expect(ingest.readings()).toContainEqual(['home.up', 0]);
+    expect(ingest.readings()).toContainEqual(['home.status', 0]);
+    expect(ingest.readings().map(([name]) => name)).not.toContain('home.latency_ms');
     const said = logger.lines.filter(({ fields }) => fields['monitor'] === 'home');
     expect(said.map(({ fields }) => fields['problem'])).toEqual(['127.0.0.1:9: ECONNREFUSED']);
     expect(JSON.stringify(logger.lines)).not.toContain('canary');
@@ -151,10 +151,10 @@ describe('an http monitor', () => {
       if (tries === 1) request.socket.destroy();
       else response.end();
     });
-    const { intake, monitors } = running();
+    const { ingest, monitors } = running();
     monitors.apply([{ ...httpMonitor(url), intervalMs: 60_000 }]);
-    await intake.until(3);
-    expect(intake.readings()[0]).toEqual(['home.up', 1]);
+    await ingest.until(3);
+    expect(ingest.readings()[0]).toEqual(['home.up', 1]);
     expect(tries).toBe(2);
   });
 });
@@ -197,13 +197,13 @@ describe('a graphite monitor', () => {
     const { asked, url } = await server((_, response) => {
       response.end(JSON.stringify(answers.shift() ?? []));
     });
-    const { intake, monitors } = running();
+    const { ingest, monitors } = running();
     monitors.apply([monitor('graphite', settings(`${url}/graphite/`))]);
-    await intake.until(6);
+    await ingest.until(6);
     expect(asked[0]).toBe(
       'GET /graphite/render?from=-5min&format=json&target=servers.*.load&noCache=1',
     );
-    expect(intake.readings().slice(0, 6)).toEqual([
+    expect(ingest.readings().slice(0, 6)).toEqual([
       ['a.load', 2],
       ['cpu;dc=x;host=b', 5],
       ['sumSeries(a.load,b.load)', 7],
@@ -321,13 +321,13 @@ describe('a graphite monitor', () => {
   ])(
     'that gets %s judges the rest, reports up, and counts what it cannot judge',
     async (_story, text, readings, dropped) => {
-      const { intake, ledger, monitors } = await answering(text);
-      await intake.until(readings.length + 1);
-      expect(intake.readings().slice(0, readings.length + 1)).toEqual([
+      const { ingest, ingestCounters, monitors } = await answering(text);
+      await ingest.until(readings.length + 1);
+      expect(ingest.readings().slice(0, readings.length + 1)).toEqual([
         ...readings,
         ['home.up', 1],
       ]);
-      const counted = Object.entries(ledger.dropped).filter(([, count]) => count > 0);
+      const counted = Object.entries(ingestCounters.dropped).filter(([, count]) => count > 0);
       expect(Object.fromEntries(counted)).toEqual(dropped);
       const [report] = monitors.reports();
       expect(report).toMatchObject({ name: 'home', problem: null });
@@ -341,9 +341,9 @@ describe('a graphite monitor', () => {
     const deep = `${'['.repeat(100_000)}${']'.repeat(100_000)}`;
     const long = 'n'.repeat(1_000_000);
     const text = `[{"target":"x.deep","datapoints":[[${deep},NOW],[1,NOW]]},{"target":${deep}},{"target":"${long}","datapoints":[[1,NOW]]}]`;
-    const { intake, monitors } = await answering(text);
-    await intake.until(2);
-    expect(intake.readings().slice(0, 2)).toEqual([
+    const { ingest, monitors } = await answering(text);
+    await ingest.until(2);
+    expect(ingest.readings().slice(0, 2)).toEqual([
       ['x.deep', 1],
       ['home.up', 1],
     ]);
@@ -357,22 +357,22 @@ describe('a graphite monitor', () => {
       const text = `[{"target":"gr\xf6sse","datapoints":[[1,${nowSeconds()}]]},{"target":"x","datapoints":[[2,${nowSeconds()}]]}]`;
       response.end(Buffer.from(text, 'latin1'));
     });
-    const { intake, ledger, monitors } = running();
+    const { ingest, ingestCounters, monitors } = running();
     monitors.apply([monitor('graphite', settings(url))]);
-    await intake.until(2);
-    expect(intake.readings().slice(0, 2)).toEqual([
+    await ingest.until(2);
+    expect(ingest.readings().slice(0, 2)).toEqual([
       ['x', 2],
       ['home.up', 1],
     ]);
-    expect(ledger.dropped['bad-point']).toBe(1);
+    expect(ingestCounters.dropped['bad-point']).toBe(1);
   });
 
   it('logs once that a name is not unique, with the target, however often it polls', async () => {
     const text =
       '[{"target":"x.web","datapoints":[[1,NOW]]},{"target":"x.web","datapoints":[[99,NOW]]}]';
-    const { intake, logger, monitors } = await answering(text, { intervalMs: 100 });
+    const { ingest, logger, monitors } = await answering(text, { intervalMs: 100 });
     while ((monitors.counters.get('home')?.polls ?? 0) < 4)
-      await intake.until(intake.readings().length + 1);
+      await ingest.until(ingest.readings().length + 1);
     const said = logger.lines.filter(({ fields }) => fields['reason'] === 'duplicate-name');
     expect(said).toMatchObject([
       { level: 'warn', fields: { source: 'home', sample: 'x.web (judged: 1, not judged: 99)' } },
@@ -382,10 +382,10 @@ describe('a graphite monitor', () => {
   it('counts a point that it cannot judge once, although Graphite returns it again', async () => {
     const at = nowSeconds();
     const text = `[{"target":"x.ratio","datapoints":[[1e9999,${at}]]},{"target":"x.web","datapoints":[[1,${at}]]},{"target":"x.web","datapoints":[[2,${at}]]}]`;
-    const { intake, ledger, monitors } = await answering(text, { intervalMs: 100 });
+    const { ingest, ingestCounters, monitors } = await answering(text, { intervalMs: 100 });
     while ((monitors.counters.get('home')?.polls ?? 0) < 3)
-      await intake.until(intake.readings().length + 1);
-    expect(ledger.dropped).toMatchObject({ 'not-a-number': 1, 'duplicate-name': 1 });
+      await ingest.until(ingest.readings().length + 1);
+    expect(ingestCounters.dropped).toMatchObject({ 'not-a-number': 1, 'duplicate-name': 1 });
   });
 
   it('does not count an hour-old point as a reading, but makes its series known', async () => {
@@ -412,31 +412,31 @@ describe('a graphite monitor', () => {
         ]),
       );
     });
-    const { intake, ledger, monitors } = running();
+    const { ingest, ingestCounters, monitors } = running();
     monitors.apply([monitor('graphite', settings(url))]);
-    await intake.until(3);
-    expect(intake.readings().slice(0, 3)).toEqual([
+    await ingest.until(3);
+    expect(ingest.readings().slice(0, 3)).toEqual([
       ['daily', 7],
       ['ahead', 8],
       ['home.up', 1],
     ]);
-    expect(intake.offered[0]?.names).toContain('dead');
-    expect(ledger.dropped.late).toBe(1);
+    expect(ingest.offered[0]?.names).toContain('dead');
+    expect(ingestCounters.dropped.late).toBe(1);
   });
 
   it('detects a series name that another monitor also has, and both are judged', async () => {
     const { url } = await server((_, response) => {
       response.end(`[{"target":"x.web","datapoints":[[1,${nowSeconds()}]]}]`);
     });
-    const { intake, logger, monitors } = running();
+    const { ingest, logger, monitors } = running();
     const timing = { intervalMs: 100 };
     monitors.apply([
       monitor('graphite', settings(url), { ...timing, name: 'a' }),
       monitor('graphite', settings(url), { ...timing, name: 'b' }),
     ]);
-    const names = () => intake.readings().map(([name]) => name);
+    const names = () => ingest.readings().map(([name]) => name);
     while (names().filter((name) => name === 'x.web').length < 2 || !names().includes('b.up')) {
-      await intake.until(intake.readings().length + 1);
+      await ingest.until(ingest.readings().length + 1);
     }
     const said = logger.lines.filter(({ message }) => message.startsWith('two monitors'));
     expect(said).toHaveLength(1);
@@ -446,20 +446,20 @@ describe('a graphite monitor', () => {
 
   it('sends the query of its URL as it is written, and reads an answer with a byte order mark', async () => {
     const { asked, url } = await server((_, response) => response.end('\uFEFF[]'));
-    const { intake, monitors } = running();
+    const { ingest, monitors } = running();
     monitors.apply([
       monitor('graphite', settings(`${url}/?storage_step=30s&q=a:b%20c&format=csv`)),
     ]);
-    await intake.until(1);
+    await ingest.until(1);
     expect(asked[0]).toBe(
       'GET /render?storage_step=30s&q=a:b%20c&from=-5min&format=json&target=servers.*.load&noCache=1',
     );
-    expect(intake.readings()[0]).toEqual(['home.up', 1]);
+    expect(ingest.readings()[0]).toEqual(['home.up', 1]);
   });
 
   it('logs once that its targets give no point', async () => {
-    const { intake, logger } = await answering('[]', { intervalMs: 100 });
-    await intake.until(2);
+    const { ingest, logger } = await answering('[]', { intervalMs: 100 });
+    await ingest.until(2);
     expect(logger.lines).toMatchObject([{ level: 'warn', message: 'monitor has no readings' }]);
   });
 
@@ -470,9 +470,9 @@ describe('a graphite monitor', () => {
       request.on('end', () => response.end('[]'));
     });
     const targets = Array.from({ length: 500 }, (_, i) => `servers.${i}.load`);
-    const { intake, monitors } = running();
+    const { ingest, monitors } = running();
     monitors.apply([monitor('graphite', { ...settings(url), targets })]);
-    await intake.until(1);
+    await ingest.until(1);
     expect(asked[0]).toBe('POST /render');
     expect(new URLSearchParams(form).getAll('target')).toEqual(targets);
   });
@@ -485,10 +485,10 @@ describe('a graphite monitor', () => {
     ['a point that is none', 200, '[{"target":"a","datapoints":[5]}]', 'did not answer'],
   ])('that gets %s observes that Graphite is not up', async (_story, status, body, problem) => {
     const { url } = await server((_, response) => response.writeHead(status).end(body));
-    const { intake, logger, monitors } = running();
+    const { ingest, logger, monitors } = running();
     monitors.apply([monitor('graphite', settings(url))]);
-    await intake.until(1);
-    expect(intake.readings()[0]).toEqual(['home.up', 0]);
+    await ingest.until(1);
+    expect(ingest.readings()[0]).toEqual(['home.up', 0]);
     expect(logger.lines[0]?.fields['problem']).toContain(problem);
   });
 });
@@ -502,8 +502,8 @@ describe.each(['http', 'graphite'] as const)('the http_config of a %s monitor', 
     const [read] = configOf(`${BASE}monitors: ${JSON.stringify(monitors)}`).monitors;
     const world = running();
     world.monitors.apply([{ ...(read as Monitor), intervalMs: 60_000, timeoutMs: 20_000 }]);
-    await world.intake.until(1);
-    return { up: world.intake.readings()[0]?.[1], logger: world.logger };
+    await world.ingest.until(1);
+    return { up: world.ingest.readings()[0]?.[1], logger: world.logger };
   }
 
   it('gives it a token, headers and a proxy', async () => {
@@ -550,13 +550,13 @@ describe('a host monitor', () => {
   const names = ['host.load1', 'host.memory.used_percent', 'host.uptime_seconds'];
 
   it('samples this machine: load, memory, disk, uptime, and from the second sample on processors', async () => {
-    const { intake, monitors } = running();
+    const { ingest, monitors } = running();
     monitors.apply([monitor('host', {}, { intervalMs: 100 })]);
-    await intake.until(9);
-    const [first, second] = [intake.offered[0], intake.offered[1]];
+    await ingest.until(9);
+    const [first, second] = [ingest.offered[0], ingest.offered[1]];
     expect(first?.names).toEqual([...names, 'host.disk.used_percent']);
     expect(second?.names).toEqual([...names, 'host.cpu.used_percent', 'host.disk.used_percent']);
-    for (const [name, value] of intake.readings()) {
+    for (const [name, value] of ingest.readings()) {
       expect(value).toBeGreaterThanOrEqual(0);
       if (name.endsWith('percent')) expect(value).toBeLessThanOrEqual(100);
     }
@@ -564,18 +564,18 @@ describe('a host monitor', () => {
 
   it('sends its samples as carbon lines when there is a listener to send them to', async () => {
     const logger = new KeepingLogger();
-    const intake = new KeepingIntake();
-    const ledger = new IngestCounters({ clock: realClock, logger });
-    const modules = { clock: realClock, intake, ledger, logger };
+    const ingest = new KeepingIntake();
+    const ingestCounters = new IngestCounters({ clock: realClock, logger });
+    const modules = { clock: realClock, ingest, ingestCounters, logger };
     const started = await listenCarbon({ host: '127.0.0.1', port: 0 }, modules);
     if (!started.ok) throw new Error(started.message);
     closers.push(() => started.listener.stop());
     const port = Number(started.listener.address.split(':')[1]);
-    const { intake: direct, monitors } = running(asyncScheduler, { host: '127.0.0.1', port });
+    const { ingest: direct, monitors } = running(asyncScheduler, { host: '127.0.0.1', port });
     monitors.apply([monitor('host', { demo: true })]);
-    await intake.until(5);
-    expect(intake.offered[0]?.source).toBe('carbon');
-    expect(intake.readings().map(([name]) => name)).toEqual([
+    await ingest.until(5);
+    expect(ingest.offered[0]?.source).toBe('carbon');
+    expect(ingest.readings().map(([name]) => name)).toEqual([
       ...names,
       'host.disk.used_percent',
       'demo.wave',
@@ -626,21 +626,21 @@ describe('a new configuration', () => {
 
   it('without monitors stops all, and aborts their requests', async () => {
     const { asked, url } = await server(() => {});
-    const { intake, monitors } = running();
+    const { ingest, monitors } = running();
     monitors.apply([httpMonitor(url)]);
     while (asked.length === 0) await new Promise((resolve) => setImmediate(resolve));
     monitors.apply([]);
     monitors.stop();
     expect(monitors.counters.size).toBe(0);
-    expect(intake.offered).toEqual([]);
+    expect(ingest.offered).toEqual([]);
   });
 
   it('with a monitor that this build cannot read causes a warning, and runs the others', async () => {
     const { url } = await server((_, response) => response.end());
-    const { intake, logger, monitors } = running();
+    const { ingest, logger, monitors } = running();
     monitors.apply([monitor('http', { nothing: 1 }, { name: 'odd' }), httpMonitor(url)]);
-    await intake.until(3);
-    expect(intake.readings()[0]).toEqual(['home.up', 1]);
+    await ingest.until(3);
+    expect(ingest.readings()[0]).toEqual(['home.up', 1]);
     expect(logger.lines[0]).toMatchObject({ level: 'error', fields: { monitor: 'odd' } });
   });
 });

@@ -14,7 +14,7 @@ import { realClock } from './process/system-ports.ts';
 
 export interface CarbonModules {
   readonly node: NodeHandle;
-  readonly ledger: IngestCounters;
+  readonly ingestCounters: IngestCounters;
   readonly logger: Logger;
   readonly cleanups: Cleanups;
 }
@@ -22,9 +22,9 @@ export interface CarbonModules {
 /** Returns the address that is bound. Rejects with a StartupError when it is taken. */
 export async function bindCarbon(
   options: Pick<DaemonOptions, 'carbon' | 'lateAfterMs' | 'moreHttp'>,
-  { cleanups, ledger, logger, node }: CarbonModules,
+  { cleanups, ingestCounters, logger, node }: CarbonModules,
 ): Promise<string> {
-  const modules = { clock: senderClock(node, realClock), intake: node, ledger, logger };
+  const modules = { clock: senderClock(node, realClock), ingest: node, ingestCounters, logger };
   const { carbon, lateAfterMs } = options;
   const connectionsMax = connectionShares(options).carbon;
   const started = await listenCarbon({ ...carbon, lateAfterMs, connectionsMax }, modules);

@@ -119,6 +119,6 @@ export async function createNode(
 /** The other members must be known when the log is damaged. */
 function remember({ file }: Storage, others: readonly PeerAddress[], logger: Logger): void {
   file.remember(others).catch((error: unknown) => {
-    logger.warn('node.json not written', { error: String(error) });
+    logger.warn('failed to write node.json', { error: String(error) });
   });
 }

@@ -113,7 +113,7 @@ class Daemon {
     const storage = await this.#openStorage();
     if (storage.clusterId !== null) checkShadow(storage.clusterId, this.#options);
     if (this.#options.shadow)
-      this.#logger.warn('shadow: it decides everything and notifies nobody');
+      this.#logger.warn('shadow mode: notifications are decided but not sent');
     const transport = await this.#bindPeer(storage);
     const joiner = createJoiner(this.#options, {
       storage,
@@ -142,7 +142,7 @@ class Daemon {
     });
     this.#cleanups.add('notifiers', () => this.#notifiers.close());
     this.#cleanups.add('node', async () => {
-      this.#ending.abort(new Error('the daemon stops'));
+      this.#ending.abort(new Error('node is shutting down'));
       await this.#node?.stop();
     });
     await this.#startInputs(slot, config);
@@ -246,7 +246,7 @@ class Daemon {
     const { clusterId, founds } = await joiner.find(this.#ending.signal);
     checkShadow(clusterId, this.#options);
     await storage.file.change({ founds, takesOver: founds && this.#options.takesOver });
-    this.#logger.info(founds ? 'new cluster' : 'let into the cluster', { clusterId });
+    this.#logger.info(founds ? 'new cluster' : 'joined the cluster', { clusterId });
     return clusterId;
   }
 
@@ -281,7 +281,8 @@ class Daemon {
     for (const search of [joiner.register(clusterId, signal), joiner.rejoin(node, signal)]) {
       search.catch((error: unknown) => {
         if (error instanceof StartupError) this.#fail(error);
-        else if (!signal.aborted) this.#logger.error('search failed', { error: String(error) });
+        else if (!signal.aborted)
+          this.#logger.error('member discovery failed', { error: String(error) });
       });
     }
   }

@@ -27,20 +27,20 @@ export async function startInputs(
   options: DaemonOptions,
   { addresses, cleanups, instruments, logger, node }: InputModules,
 ): Promise<() => readonly MonitorReport[]> {
-  const { ledger, metrics } = instruments;
-  addresses.bound.carbon = await bindCarbon(options, { node, ledger, logger, cleanups });
+  const { ingestCounters, metrics } = instruments;
+  addresses.bound.carbon = await bindCarbon(options, { node, ingestCounters, logger, cleanups });
   metrics.watch(node);
-  metrics.watchDrops(() => ledger.dropped);
+  metrics.watchDrops(() => ingestCounters.dropped);
   startGraphite(options, { clock: realClock, logger, metrics, cleanups });
   cleanups.add(
     'loss reports',
-    reportLosses(options.name, { clock: realClock, node, dropped: () => ledger.dropped }),
+    reportLosses(options.name, { clock: realClock, node, dropped: () => ingestCounters.dropped }),
   );
   const monitors = runMonitors(node, {
     version: VERSION,
     lateAfterMs: options.lateAfterMs,
     carbon: addresses.bound.carbon,
-    ledger,
+    ingestCounters,
     logger,
   });
   metrics.watchMonitors(() => monitors.reports());

@@ -16,19 +16,19 @@ import { VERSION } from './version.ts';
 export class Instruments {
   readonly descriptors = new Descriptors(realClock);
   readonly heap = new Heap(realClock);
-  readonly ledger: IngestCounters;
+  readonly ingestCounters: IngestCounters;
   readonly metrics: Metrics;
   readonly #limitWarnings: LimitWarnings;
 
   /** `integrations` are the types of the notifiers. */
   constructor(integrations: readonly string[], logger: Logger, cleanups: Cleanups) {
     this.#limitWarnings = new LimitWarnings(realClock, logger);
-    this.ledger = new IngestCounters({ clock: realClock, logger });
+    this.ingestCounters = new IngestCounters({ clock: realClock, logger });
     this.metrics = createMetrics({
       version: VERSION,
       revision: '',
       integrations,
-      dropReasons: [...Object.keys(this.ledger.dropped), 'refused'],
+      dropReasons: [...Object.keys(this.ingestCounters.dropped), 'refused'],
       limits: REFUSING_LIMITS,
       connectionReasons: { refused: REFUSAL_REASONS, closed: CLOSING_REASONS },
     });

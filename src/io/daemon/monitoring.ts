@@ -21,7 +21,7 @@ export interface MonitoringOptions {
   /** Where this node listens for carbon lines, as HOST:PORT. */
   readonly carbon: string;
   readonly lateAfterMs: number;
-  readonly ledger: IngestCounters;
+  readonly ingestCounters: IngestCounters;
   readonly logger: Logger;
 }
 
@@ -30,7 +30,7 @@ const NONE: readonly Monitor[] = [];
 /** Follows the configuration and the leadership until it is stopped. */
 export function runMonitors(
   node: NodeHandle,
-  { carbon, lateAfterMs, ledger, logger, version }: MonitoringOptions,
+  { carbon, lateAfterMs, ingestCounters, logger, version }: MonitoringOptions,
 ): { reports(): readonly MonitorReport[]; stop(): Promise<void> } {
   const { host = '', port = 0 } = parseAddress(carbon) ?? {};
   const monitors = new Monitors(
@@ -41,8 +41,8 @@ export function runMonitors(
         const { config, facts } = node.view().state;
         return checksOfSeries(checksOf(config, facts), series).map(({ check }) => check.condition);
       },
-      intake: node,
-      ledger,
+      ingest: node,
+      ingestCounters,
       logger,
       random: realRandom,
       scheduler: asyncScheduler,

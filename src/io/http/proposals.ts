@@ -15,7 +15,7 @@ import { counted } from '../lib/text/counted.ts';
  * was no command.
  */
 export async function proposeInTurn<Each extends Command>(
-  intake: Ingest,
+  ingest: Ingest,
   commands: Iterable<Each>,
   committed: (command: Each, result: Proposed) => void = () => undefined,
 ): Promise<Proposed | null> {
@@ -24,7 +24,7 @@ export async function proposeInTurn<Each extends Command>(
   let leftOut = 0;
   const done = new Map<string, number>();
   for (const command of commands) {
-    last = await intake.propose([command]);
+    last = await ingest.propose([command]);
     const [noun, count] = itemsOf(command);
     if (!last.ok) {
       if (last.leftOut === undefined) return withCounts(last, done);

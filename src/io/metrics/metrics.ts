@@ -55,7 +55,7 @@ export interface Metrics extends NodeObserver {
   text(): Promise<string>;
   /** Sets the node whose values the metrics show; before this call these metrics are left out. */
   watch(node: NodeHandle): void;
-  /** Adds the counters of lost readings of an intake, by reason; each scrape reads them. */
+  /** Adds the counters of lost readings of an input, by reason; each scrape reads them. */
   watchDrops(drops: () => Readonly<Record<string, number>>): void;
   /** Adds the monitors that run on this node; each scrape reads them. */
   watchMonitors(read: () => readonly MonitorReport[]): void;
@@ -277,7 +277,7 @@ function typeOf(integrationKey: string): string {
 }
 
 /**
- * There are two kinds of losses: those that an intake counts itself, and those that are reported
+ * There are two kinds of losses: those that an input counts itself, and those that are reported
  * here.
  */
 function droppedReadings(

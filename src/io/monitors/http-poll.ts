@@ -68,7 +68,7 @@ export async function sendPoll(
       return { status, body: read, isBroken: !isWhole && read.length <= bodyBytesMax, refusal };
     }
     case 'unreadable':
-      throw new Error(`${url.host}: answered what is no HTTP`);
+      throw new Error(`${url.host}: response is not HTTP`);
     case 'no-response':
     case 'not-sent':
       throw new Error(`${url.host}: ${exchanged.problem}`);

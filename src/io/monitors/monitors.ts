@@ -35,8 +35,8 @@ export interface MonitorsModules {
   readonly clock: Clock;
   /** The conditions of the checks that watch a series now. */
   readonly conditionsOf: (series: string) => readonly Condition[];
-  readonly intake: Ingest;
-  readonly ledger: IngestCounters;
+  readonly ingest: Ingest;
+  readonly ingestCounters: IngestCounters;
   readonly logger: Logger;
   readonly random: Random;
   readonly scheduler: SchedulerLike;
@@ -178,10 +178,10 @@ export class Monitors {
     { dropped }: MonitorState,
     faults: readonly Fault[],
   ): void {
-    const { clock, ledger } = this.#modules;
+    const { clock, ingestCounters } = this.#modules;
     for (const { reason, count, sample } of faults) {
-      ledger.receive(count);
-      ledger.drop(reason, monitor, count, () => sample);
+      ingestCounters.receive(count);
+      ingestCounters.drop(reason, monitor, count, () => sample);
       const before = dropped.get(reason)?.count ?? 0;
       dropped.set(reason, { reason, count: before + count, sample, at: clock.now() });
     }
@@ -195,7 +195,7 @@ export class Monitors {
     const shared = this.#owners.take(name, readings);
     if (shared === null) return;
     if (state.shared?.monitor !== shared.monitor) {
-      this.#modules.logger.warn('two monitors give series of one name: both are judged', {
+      this.#modules.logger.warn('two monitors report the same series name; both are evaluated', {
         monitor: name,
         other: shared.monitor,
         series: shared.series,
@@ -207,8 +207,8 @@ export class Monitors {
   #logChange({ name }: Monitor, before: string | null, now: string | null): void {
     const { logger } = this.#modules;
     if (before === null && now !== null)
-      logger.warn('monitor fails', { monitor: name, problem: now });
-    if (before !== null && now === null) logger.info('monitor is well again', { monitor: name });
+      logger.warn('monitor poll failed', { monitor: name, problem: now });
+    if (before !== null && now === null) logger.info('monitor recovered', { monitor: name });
   }
 }
 

@@ -17,8 +17,8 @@ export interface ReadingBatchOptions {
 
 export interface ReadingBatchModules {
   readonly clock: Clock;
-  readonly intake: Ingest;
-  readonly ledger: IngestCounters;
+  readonly ingest: Ingest;
+  readonly ingestCounters: IngestCounters;
 }
 
 export class ReadingBatch {
@@ -29,13 +29,13 @@ export class ReadingBatch {
   #values = new Float64Array(READINGS_MIN);
   #count = 0;
   /** Positions of new names in the command: a repeated name has one position. */
-  readonly #places = new Map<string, number>();
+  readonly #positions = new Map<string, number>();
   #nameLength = 0;
   #cancelFlush: (() => void) | null = null;
   #delayMs: number = DELAY_MS.few;
   /** The generation of series to which the ids belong. */
   #generation = 0;
-  readonly #lose: OnReadingsLost = (lost) => this.#modules.ledger.lose(this.#source, lost);
+  readonly #lose: OnReadingsLost = (lost) => this.#modules.ingestCounters.lose(this.#source, lost);
 
   constructor(options: ReadingBatchOptions, modules: ReadingBatchModules) {
     this.#source = options.source;
@@ -47,7 +47,7 @@ export class ReadingBatch {
    * with ids of an earlier generation of series. Returns the current generation.
    */
   renew(): number {
-    const generation = this.#modules.intake.seriesGeneration();
+    const generation = this.#modules.ingest.seriesGeneration();
     if (generation !== this.#generation) {
       this.flush();
       this.#generation = generation;
@@ -75,11 +75,11 @@ export class ReadingBatch {
   flush(): void {
     this.#cancelFlush?.();
     this.#cancelFlush = null;
-    if (this.#count === 0 && this.#places.size === 0) return;
-    const { intake, ledger } = this.#modules;
+    if (this.#count === 0 && this.#positions.size === 0) return;
+    const { ingest, ingestCounters } = this.#modules;
     const observe = this.#takeAll();
-    ledger.receive(observe.ids.length);
-    intake.offer(observe, this.#lose);
+    ingestCounters.receive(observe.ids.length);
+    ingest.offer(observe, this.#lose);
   }
 
   /**
@@ -98,8 +98,8 @@ export class ReadingBatch {
   /** A name of this command keeps its position: a reading with its id would be proposed before the earlier ones. */
   #idOf(name: string): number {
     this.renew();
-    const id = this.#modules.intake.seriesId(name);
-    return id >= 0 && this.#places.has(name) ? -1 : id;
+    const id = this.#modules.ingest.seriesId(name);
+    return id >= 0 && this.#positions.has(name) ? -1 : id;
   }
 
   #growOrFlush(): void {
@@ -116,13 +116,13 @@ export class ReadingBatch {
   }
 
   #placeOf(name: string): number {
-    const known = this.#places.get(name);
+    const known = this.#positions.get(name);
     if (known !== undefined) return known;
-    const isFull = this.#places.size === READINGS_MAX;
+    const isFull = this.#positions.size === READINGS_MAX;
     if (isFull || this.#nameLength + name.length > NAMES_LENGTH_MAX) this.flush();
     this.#nameLength += name.length;
-    this.#places.set(name, this.#places.size);
-    return this.#places.size - 1;
+    this.#positions.set(name, this.#positions.size);
+    return this.#positions.size - 1;
   }
 
   #takeAll(): Observe {
@@ -130,13 +130,13 @@ export class ReadingBatch {
       kind: 'observe',
       ...(this.#generation === 0 ? {} : { generation: this.#generation }),
       source: this.#source,
-      names: [...this.#places.keys()],
+      names: [...this.#positions.keys()],
       ids: this.#ids.slice(0, this.#count),
       values: this.#values.slice(0, this.#count),
     };
     this.#delayMs = this.#count >= MANY_READINGS ? DELAY_MS.many : DELAY_MS.few;
     this.#count = 0;
-    this.#places.clear();
+    this.#positions.clear();
     this.#nameLength = 0;
     return observe;
   }

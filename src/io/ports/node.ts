@@ -96,7 +96,7 @@ export interface NodeObserver {
   carriedOut?(effect: Effect): void;
   /** A limit refused so many new series, alerts or silences, or with `memory` so many inputs. */
   refused?(limit: StateLimitName, count: number): void;
-  /** A decision of this node had no room for so many alerts. */
+  /** A decision of this node omitted this many alerts because of a limit. */
   omitted?(limit: 'group-size', count: number): void;
   /** This node led, could not do its work, and has begun to transfer leadership. */
   transferring?(reason: TransferReason): void;

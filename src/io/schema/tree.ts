@@ -19,7 +19,7 @@ export interface Fields {
 
 export type Value = Scalar | readonly Value[] | Fields | null;
 
-/** A place in the tree of the file: keys and list positions from the top. */
+/** A position in the tree of the file: keys and list positions from the top. */
 export type Path = readonly (string | number)[];
 
 export function isFields(value: unknown): value is Fields {

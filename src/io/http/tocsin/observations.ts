@@ -81,7 +81,7 @@ function tooMany(): BodyFault {
 }
 
 /** The readings as commands, each small enough for one log entry. */
-export function* observeCommands(intake: Ingest, readings: readonly Reading[]): Generator<Observe> {
+export function* observeCommands(ingest: Ingest, readings: readonly Reading[]): Generator<Observe> {
   let start = 0;
   let nameLength = 0;
   for (let i = 0; i < readings.length; i++) {
@@ -90,13 +90,13 @@ export function* observeCommands(intake: Ingest, readings: readonly Reading[]): 
       nameLength + length > HTTP_LIMITS.textPerCommand ||
       i - start === HTTP_LIMITS.readingsPerCommand;
     if (isFull) {
-      yield observe(intake, readings.slice(start, i));
+      yield observe(ingest, readings.slice(start, i));
       start = i;
       nameLength = 0;
     }
     nameLength += length;
   }
-  if (readings.length > start) yield observe(intake, readings.slice(start));
+  if (readings.length > start) yield observe(ingest, readings.slice(start));
 }
 
 function ofJson(posted: unknown, names: Names): Reading | string {
@@ -145,19 +145,19 @@ function named(
   return { series: name, value, isLate: judged === 'late' };
 }
 
-function observe(intake: Ingest, readings: readonly Reading[]): Observe {
+function observe(ingest: Ingest, readings: readonly Reading[]): Observe {
   const places = new Map<string, number>();
   const ids: number[] = [];
   const values: number[] = [];
   for (const { isLate, series, value } of readings) {
-    const id = intake.seriesId(series);
+    const id = ingest.seriesId(series);
     const place = places.get(series) ?? places.size;
     if (id < 0) places.set(series, place);
     if (isLate) continue;
     ids.push(id >= 0 ? id : -1 - place);
     values.push(value);
   }
-  const generation = intake.seriesGeneration();
+  const generation = ingest.seriesGeneration();
   return {
     kind: 'observe',
     ...(generation === 0 ? {} : { generation }),

@@ -22,7 +22,7 @@ export const LINE_BYTES_MAX = 8 * 1024;
 export interface CarbonLinesModules {
   readonly table: SeriesTable;
   readonly batch: ReadingBatch;
-  readonly ledger: IngestCounters;
+  readonly ingestCounters: IngestCounters;
   readonly clock: Clock;
 }
 
@@ -38,7 +38,7 @@ export class CarbonLines {
   readonly #clock: Clock;
   readonly #table: SeriesTable;
   readonly #batch: ReadingBatch;
-  readonly #ledger: IngestCounters;
+  readonly #ingestCounters: IngestCounters;
   readonly #cursor: Cursor = { at: 0 };
   /** The start of an incomplete line, with room for the newline. */
   readonly #pending = bytesOf(Buffer.alloc(LINE_BYTES_MAX + 1));
@@ -58,7 +58,7 @@ export class CarbonLines {
     this.#clock = modules.clock;
     this.#table = modules.table;
     this.#batch = modules.batch;
-    this.#ledger = modules.ledger;
+    this.#ingestCounters = modules.ingestCounters;
   }
 
   /**
@@ -90,8 +90,13 @@ export class CarbonLines {
       if (before === NEWLINE && byte !== NEWLINE) count++;
       before = byte;
     }
-    this.#ledger.receive(count);
-    this.#ledger.drop('queue-full', CARBON, count, () => 'too many datagrams wait to be read');
+    this.#ingestCounters.receive(count);
+    this.#ingestCounters.drop(
+      'queue-full',
+      CARBON,
+      count,
+      () => 'too many datagrams wait to be read',
+    );
   }
 
   /** The sender has closed the stream in order, so its last line needs no newline. */
@@ -200,9 +205,15 @@ export class CarbonLines {
   }
 
   #drop(reason: DropReason, bytes: Buffer, start: number, end: number): void {
-    this.#ledger.receive(1);
+    this.#ingestCounters.receive(1);
     // Latin-1 shows every byte: characters outside ASCII look odd, but nothing is lost or guessed.
-    this.#ledger.drop(reason, CARBON, 1, () => bytes.toString('latin1', start, end), this.#host);
+    this.#ingestCounters.drop(
+      reason,
+      CARBON,
+      1,
+      () => bytes.toString('latin1', start, end),
+      this.#host,
+    );
   }
 }
 

@@ -40,8 +40,8 @@ export interface CarbonOptions {
 
 export interface CarbonModules {
   readonly clock: Clock;
-  readonly intake: Ingest;
-  readonly ledger: IngestCounters;
+  readonly ingest: Ingest;
+  readonly ingestCounters: IngestCounters;
   readonly logger: Logger;
 }
 
@@ -65,7 +65,7 @@ export async function listenCarbon(
     turns: new ReadingTurns(modules.clock),
     table: new SeriesTable(),
     batch: new ReadingBatch({ source: CARBON }, modules),
-    ledger: modules.ledger,
+    ingestCounters: modules.ingestCounters,
     clock: modules.clock,
   };
   const bound = await bindBoth(options);

@@ -7,7 +7,7 @@
  * them.
  */
 
-/** A place in the bytes that readers move forward. */
+/** A position in the bytes that readers move forward. */
 export interface Cursor {
   at: number;
 }

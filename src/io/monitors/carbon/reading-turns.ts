@@ -38,7 +38,7 @@ const PIECE_BYTES_MIN = 256;
 /** What each of the two queues may cost in one turn, in bytes of known series. */
 const TURN_COST = 1024 * 1024;
 const SLOW_LINE_COST = TURN_COST / 256;
-/** Streams are paused from so many waiting bytes on. Not sooner, because bytes in the kernel have no place in the order. */
+/** Streams are paused from so many waiting bytes on. Not sooner, because bytes in the kernel are not ordered. */
 const WAITING_BYTES = { each: 2 * 1024 * 1024, all: 16 * 1024 * 1024 } as const;
 /** Ended streams that wait. For each further one, as much is read at once as a paused stream may bring. */
 const ENDED_MAX = 4_096;

@@ -40,7 +40,7 @@ export class SeriesTable {
   #records = bytesOf(Buffer.alloc(32 * 1024));
   #recordsEnd = 0;
   #size = 0;
-  /** Open addressing: the hash of a name, and the place of its record plus one; 0 is free. */
+  /** Open addressing: the hash of a name, and the position of its record plus one; 0 is free. */
   #slots = new Int32Array(2_048);
   #slotMask = 1_023;
   /**

@@ -52,7 +52,7 @@ function run(monitor: Monitor, context: MonitorContext): Observable<PollResult> 
 }
 
 const NO_POINTS =
-  'Graphite returns no point to judge: check the targets, and that from spans three steps or more';
+  'Graphite returns no points to evaluate: check the targets, and that from spans three steps or more';
 
 /** Graphite knows a unit by its first letters. */
 const UNIT_SECONDS = { s: 1, min: 60, h: 3_600, d: 86_400, w: 604_800 } as const;
@@ -102,7 +102,7 @@ function renderPoll(settings: z.infer<typeof storedSettings>, userAgent: string)
 function renderedOf({ status, body, isBroken, refusal }: HttpAnswer): Rendered {
   if (status !== 200)
     throw new Error(`answered ${status}${refusal === null ? '' : `: ${refusal}`}`);
-  if (isBroken) throw new Error(`answered ${status}, which broke off`);
+  if (isBroken) throw new Error(`answered ${status} with an incomplete body`);
   if (body.length > ANSWER_BYTES_MAX) {
     throw new Error(`answered over ${ANSWER_BYTES_MAX} bytes: use fewer or narrower targets`);
   }

@@ -25,7 +25,7 @@ function run(monitor: Monitor, context: MonitorContext): Observable<PollResult> 
   // A redirect to a login page or an error page must not count as healthy unasked.
   const followsRedirects = http.follow_redirects ?? false;
   const poll = { url, method, userAgent, http, followsRedirects, bodyBytesMax: BODY_BYTES_MAX };
-  const ask = defer(() => {
+  const request = defer(() => {
     const startMs = clock.monotonicMs();
     return abortable((signal) => sendPoll(poll, context, signal)).pipe(
       map(({ status, isBroken, refusal }) => ({
@@ -37,7 +37,7 @@ function run(monitor: Monitor, context: MonitorContext): Observable<PollResult> 
     );
   });
   const attempt = (): Observable<PollResult> =>
-    ask.pipe(
+    request.pipe(
       map((answer) => {
         if (answer.isBroken || !isHealthy(answer.status, expected)) throw new Unhealthy(answer);
         return { readings: readingsOf(monitor.name, 1, answer), problem: null };
@@ -62,7 +62,7 @@ class Unhealthy extends Error {
 
   constructor(answer: Answer) {
     const why = answer.refusal === null ? '' : `: ${answer.refusal}`;
-    super(`answered ${answer.status}${answer.isBroken ? ', which broke off' : why}`);
+    super(`answered ${answer.status}${answer.isBroken ? ' with an incomplete body' : why}`);
     this.answer = answer;
   }
 }
