@@ -11,7 +11,7 @@ import { NewestPoints } from '../../src/io/monitors/graphite/newest-points.ts';
 import { lateness } from '../../src/io/monitors/point-time.ts';
 import { ReadingBatch } from '../../src/io/monitors/reading-batch.ts';
 import { SeriesTable } from '../../src/io/monitors/carbon/series-table.ts';
-import { KeepingIntake, KeepingLogger } from '../monitors/world.ts';
+import { KeepingIngest, KeepingLogger } from '../monitors/world.ts';
 import { World } from '../node/world.ts';
 
 const MINUTE_MS = 60_000;
@@ -22,7 +22,7 @@ const LATE_AFTER_MS = 10 * MINUTE_MS;
 async function intakes() {
   const world = await new World().start();
   const clock = senderClock(world.node, world.clock);
-  const ingest = new KeepingIntake();
+  const ingest = new KeepingIngest();
   const ingestCounters = new IngestCounters({ clock, logger: new KeepingLogger() });
   const batch = new ReadingBatch({ source: 'carbon' }, { clock, ingest, ingestCounters });
   const modules = { table: new SeriesTable(), batch, ingestCounters, clock };

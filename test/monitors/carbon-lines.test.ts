@@ -4,11 +4,11 @@ import { CarbonLines, LINE_BYTES_MAX } from '../../src/io/monitors/carbon/carbon
 import { IngestCounters } from '../../src/io/monitors/ingest-counters.ts';
 import { ReadingBatch } from '../../src/io/monitors/reading-batch.ts';
 import { SeriesTable } from '../../src/io/monitors/carbon/series-table.ts';
-import { KeepingIntake, KeepingLogger, StandingClock } from './world.ts';
+import { KeepingIngest, KeepingLogger, StandingClock } from './world.ts';
 
 function sender({ lateAfterMs = 0 } = {}) {
   const clock = new StandingClock();
-  const ingest = new KeepingIntake();
+  const ingest = new KeepingIngest();
   const logger = new KeepingLogger();
   const ingestCounters = new IngestCounters({ clock, logger });
   const batch = new ReadingBatch({ source: 'carbon' }, { clock, ingest, ingestCounters });

@@ -9,7 +9,7 @@ import {
   type CarbonOptions,
 } from '../../src/io/monitors/carbon/carbon.ts';
 import { IngestCounters } from '../../src/io/monitors/ingest-counters.ts';
-import { KeepingIntake, KeepingLogger, realClock, StandingClock } from './world.ts';
+import { KeepingIngest, KeepingLogger, realClock, StandingClock } from './world.ts';
 
 const open: CarbonListener[] = [];
 const sockets: Socket[] = [];
@@ -20,7 +20,7 @@ afterEach(async () => {
 });
 
 async function listener(options: Partial<CarbonOptions> = {}, clock = realClock) {
-  const ingest = new KeepingIntake();
+  const ingest = new KeepingIngest();
   const logger = new KeepingLogger();
   const ingestCounters = new IngestCounters({ clock: realClock, logger });
   const started = await listenCarbon(
@@ -211,7 +211,7 @@ describe('the carbon listener', () => {
     const { port, ingestCounters, logger } = await listener();
     const second = await listenCarbon(
       { host: '127.0.0.1', port },
-      { clock: realClock, ingest: new KeepingIntake(), ingestCounters, logger },
+      { clock: realClock, ingest: new KeepingIngest(), ingestCounters, logger },
     );
     expect(second).toMatchObject({ ok: false, code: 'EADDRINUSE' });
     expect(second).toHaveProperty('message', expect.stringContaining(`127.0.0.1:${port} (TCP)`));
@@ -226,7 +226,7 @@ describe('the carbon listener', () => {
       { host: '127.0.0.1', port },
       {
         clock: realClock,
-        ingest: new KeepingIntake(),
+        ingest: new KeepingIngest(),
         ingestCounters: new IngestCounters({ clock: realClock, logger }),
         logger,
       },

@@ -9,7 +9,7 @@ import { demoWave } from '../../src/io/monitors/host/host-monitor.ts';
 import { IngestCounters } from '../../src/io/monitors/ingest-counters.ts';
 import { Monitors, type MonitorsOptions } from '../../src/io/monitors/monitors.ts';
 import type { Random } from '../../src/io/ports/system.ts';
-import { KeepingIntake, KeepingLogger, realClock } from './world.ts';
+import { KeepingIngest, KeepingLogger, realClock } from './world.ts';
 import { BASE, configOf } from '../config/reading.ts';
 import { rawServer } from '../http-client/servers.ts';
 
@@ -29,7 +29,7 @@ function running(
   scheduler: SchedulerLike = asyncScheduler,
   carbon: MonitorsOptions['carbon'] = null,
 ) {
-  const ingest = new KeepingIntake();
+  const ingest = new KeepingIngest();
   const logger = new KeepingLogger();
   const ingestCounters = new IngestCounters({ clock: realClock, logger });
   const monitors = new Monitors(
@@ -564,7 +564,7 @@ describe('a host monitor', () => {
 
   it('sends its samples as carbon lines when there is a listener to send them to', async () => {
     const logger = new KeepingLogger();
-    const ingest = new KeepingIntake();
+    const ingest = new KeepingIngest();
     const ingestCounters = new IngestCounters({ clock: realClock, logger });
     const modules = { clock: realClock, ingest, ingestCounters, logger };
     const started = await listenCarbon({ host: '127.0.0.1', port: 0 }, modules);

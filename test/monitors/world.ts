@@ -63,7 +63,7 @@ export const realClock: Clock = {
  * Records the readings that it is offered, and interns names when the test says that they are
  * applied.
  */
-export class KeepingIntake implements Ingest {
+export class KeepingIngest implements Ingest {
   readonly offered: Observe[] = [];
   full = false;
   asked = 0;
