@@ -43,7 +43,7 @@ export interface DecideOptions {
    * each group: whether to return the decisions so far. Without it all of them are made.
    */
   readonly startBudget?: () => () => boolean;
-  /** Called with the number of alerts that are not muted and that a decision has no room for. */
+  /** Called with the number of alerts that are not muted and do not fit into a decision. */
   readonly onOmitted?: (count: number) => void;
 }
 

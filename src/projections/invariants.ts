@@ -19,7 +19,7 @@
  *    forgotten. What was delivered or rejected was attempted.
  * 9. A removed member has no requests, and not too many are remembered.
  * 10. The requests that a row names are ascending, above what is settled, and not too many.
- * 11. Deferred breaches are counted and indexed by their series, and there are some only while there is no room.
+ * 11. Deferred breaches are counted and indexed by their series, and there are some only while a limit is reached.
  *     From version 7 on, alerts of checks are counted too.
  * 12. Only a series in breach has a value.
  */
@@ -294,7 +294,11 @@ export function checkDeferred(state: State): void {
   const indexed = [...rowsOf(state.deferred)].map(([id]) => id);
   hold(11, indexed.join() === series.join(), 'the index has other series than the breaches');
   hold(11, count === deferredCount(state), `${count} are counted as ${deferredCount(state)}`);
-  hold(11, count === 0 || limitReached(state) !== null, `${count} are deferred, and there is room`);
+  hold(
+    11,
+    count === 0 || limitReached(state) !== null,
+    `${count} are deferred, and no limit is reached`,
+  );
   if (!hasRule(state, 'deferrals')) return;
   const { checkAlerts: counted } = state.facts;
   const ofChecks = [...entries(state.alerts)].filter(([, { origin }]) => origin !== null).length;

@@ -125,8 +125,8 @@ export function firstAttempts(
   const begun = commands
     .filter((command) => command.kind === 'attempt')
     .map(({ notification }) => existing(state.notifications, notification).integration);
-  const hasRoom = queue.beginsAll(state, flushes, { underWay: [...underWay, ...begun], limits });
-  if (!hasRoom || bytesOf(commands) > ENTRY_BYTES) return null;
+  const hasSlots = queue.beginsAll(state, flushes, { underWay: [...underWay, ...begun], limits });
+  if (!hasSlots || bytesOf(commands) > ENTRY_BYTES) return null;
   return (index) =>
     owed.map((_, i) => ({ kind: 'attempt', notification: notificationId(index, i), try: 1, node }));
 }

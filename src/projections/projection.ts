@@ -3,7 +3,7 @@
  *
  * Promise: the same log gives the same state, page for page, on every node and in every replay. It
  * uses no clock: the time is the `at` of the entry. First the deadlines up to `at` take effect,
- * then the commands of the entry. Deferred alerts take the room that is left.
+ * then the commands of the entry. Deferred alerts take the capacity that is left.
  */
 
 import type { Batch, Command } from '../commands/command.ts';
@@ -13,7 +13,12 @@ import { admin } from './cluster/audit.ts';
 import { alertDue, postponeAlerts, pushAlerts } from './alerts/alerts.ts';
 import type { Checks, Watchers } from './match/checks.ts';
 import { applyConfig } from './config/config.ts';
-import { countCheckAlerts, deferredCount, limitReached, setRoom } from './series/deferrals.ts';
+import {
+  countCheckAlerts,
+  deferredCount,
+  limitReached,
+  setAlertCapacity,
+} from './series/deferrals.ts';
 import { flush } from './alerts/flushes.ts';
 import { resumeListening } from './series/gaps.ts';
 import { postponeGroups } from './alerts/groups.ts';
@@ -100,7 +105,7 @@ export class Projection {
     return tx.transitions;
   }
 
-  /** Folds the entry at `index`. Throws {@link NewerFold} when this build is too old for the log. */
+  /** Folds the entry at `index`. Throws `UnsupportedReducerVersion` when this build is too old for the log. */
   fold(index: number, batch: Batch): Applied {
     return finished(this.foldInSteps(index, batch));
   }
@@ -259,7 +264,7 @@ function* reduce(
       forgetSeries(tx, command);
       return;
     case 'room':
-      setRoom(tx, command);
+      setAlertCapacity(tx, command);
       return;
     case 'lost':
       tx.note(command);

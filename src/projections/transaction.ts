@@ -3,7 +3,7 @@
  *
  * Promise: reducers read plain rows, never drafts, and see what the entry has already written; all
  * writes become one Immer `produce` at the end; an entry that writes nothing returns the same state
- * object (DESIGN section 6).
+ * object.
  */
 
 import { produce, setAutoFreeze, type Draft } from 'immer';

@@ -109,7 +109,7 @@ it('an inhibition rule is tested only while it has a source', () => {
     const { counts } = finished(sourcesOf(desk.state.alerts, rules));
     return finished(activeTargetsOf(rules, counts))
       .matching(LABELS)
-      .map(({ place }) => place);
+      .map(({ position }) => position);
   };
   desk.push({ alertname: 'A150' });
   expect(targeting()).toEqual([150]);

@@ -317,12 +317,12 @@ export class Node implements NodeHandle, PeerReceiver {
   #tick(lateMs: number): void {
     this.#modules.observer.ticked?.(lateMs);
     const nowMs = this.#modules.clock.monotonicMs();
-    const wasAway = nowMs - this.#tickedAtMs > ELECTION_TICKS * this.#options.tickMs;
+    const wasStalled = nowMs - this.#tickedAtMs > ELECTION_TICKS * this.#options.tickMs;
     this.#tickedAtMs = nowMs;
     this.#ticks++;
     this.#parts.logTime.tick(this.#parts.leadership.isLeading(), this.#ticks);
     // Another member may now lead, and messages that this node would send as leader are stale.
-    if (wasAway && this.#parts.leadership.isLeader()) {
+    if (wasStalled && this.#parts.leadership.isLeader()) {
       this.#parts.raft.step({ type: 'stalled' });
       this.#parts.raft.step({ type: 'recovered' });
     }

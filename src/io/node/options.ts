@@ -32,7 +32,7 @@ export interface NodeOptions extends HousekeepingOptions {
   readonly name: string;
   /** Rises with every start of this node. */
   readonly incarnation: number;
-  /** Of the program, for display. */
+  /** The version of the program, for display. */
   readonly version: string;
   /**
    * The reducer versions that it supports and wants; the simulator runs several builds, all others

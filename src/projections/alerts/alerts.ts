@@ -141,7 +141,7 @@ function reuseIfEqual(before: Labels, pushed: Labels): Labels {
   return sameLabels(before, pushed) ? before : pushed;
 }
 
-/** A check's breach has lasted: its alert begins to fire. Returns null, or the limit that leaves no room for it. */
+/** A check's breach has lasted: its alert begins to fire. Returns null, or the limit that defers it. */
 export function fireCheck(
   tx: Transaction,
   { check }: CompiledCheck,
@@ -152,8 +152,9 @@ export function fireCheck(
   const labels = alertLabels(check, name);
   const key = fingerprint(labels);
   const before = tx.get('alerts', key);
-  const needsRoom = (before === undefined || before.groups.length === 0) && !isFailing(tx, name);
-  const limit = needsRoom ? limitReachedIn(tx, before === undefined) : null;
+  const needsCapacity =
+    (before === undefined || before.groups.length === 0) && !isFailing(tx, name);
+  const limit = needsCapacity ? limitReachedIn(tx, before === undefined) : null;
   if (limit !== null) return limit;
   if (before === undefined) tx.added.alerts++;
   if (before === undefined || before.origin === null) countCheckAlert(tx, 1);

@@ -57,11 +57,11 @@ export function* flush(tx: Transaction, command: Flush): Steps<void> {
   // Each verdict to notify uses an id, also if the earlier notification stays.
   const ids = command.verdicts.map(({ notify }) => (notify ? tx.newNotificationId() : null));
   for (const [integration, id] of Object.entries(group.owed)) {
-    const place = command.verdicts.findIndex((each) => each.integration === integration);
+    const position = command.verdicts.findIndex((each) => each.integration === integration);
     const givenUp: GivenUp =
-      place === -1
+      position === -1
         ? { cause: 'integration gone', replacedBy: null }
-        : { cause: 'newer decision', replacedBy: ids[place] ?? null };
+        : { cause: 'newer decision', replacedBy: ids[position] ?? null };
     // A notification with a running attempt stays, also if the attempt was running when the
     // decision was made; one that only waits is replaced or dropped.
     if (keeps.has(integration) || !replaceNotification(tx, id, givenUp)) owed[integration] = id;
@@ -84,8 +84,8 @@ export function* flush(tx: Transaction, command: Flush): Steps<void> {
       notification: null,
     });
   }
-  for (const [place, { integration, notify, reason }] of command.verdicts.entries()) {
-    const id = ids[place] ?? null;
+  for (const [position, { integration, notify, reason }] of command.verdicts.entries()) {
+    const id = ids[position] ?? null;
     const notification = id === null ? null : (owed[integration] ?? id);
     tx.note({ kind: 'decision', flush: command, integration, notify, reason, notification });
     if (id !== null) {

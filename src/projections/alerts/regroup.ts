@@ -53,7 +53,7 @@ export function* regroup(tx: Transaction, routing: Routing): Steps<void> {
     });
     const isSame =
       joined.length === alert.groups.length && joined.every((key, i) => key === alert.groups[i]);
-    // The keys differ from one another, because each begins with the place of its route.
+    // The keys differ from one another, because each begins with the position of its route.
     // An unchanged row is written too: the order of writes is that of the next walk in this entry.
     tx.put('alerts', fingerprint, isSame ? alert : { ...alert, groups: joined });
   }

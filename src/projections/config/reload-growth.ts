@@ -80,7 +80,9 @@ function* breachesBy(
   let [worst, largest] = [0, 0];
   for (const [, name] of rowsOf(state.series)) {
     yield;
-    const bytes = index.matching(name).reduce((sum, place) => sum + (changed[place]?.[1] ?? 0), 0);
+    const bytes = index
+      .matching(name)
+      .reduce((sum, position) => sum + (changed[position]?.[1] ?? 0), 0);
     worst += bytes;
     largest = Math.max(largest, bytes);
   }
@@ -155,10 +157,10 @@ function* timersOf(
 
 function* indexOf(patterns: readonly string[]): Steps<GlobIndex> {
   const index = new GlobIndex();
-  for (const [place, pattern] of patterns.entries()) {
+  for (const [position, pattern] of patterns.entries()) {
     yield;
     const parsed = parseGlob(pattern);
-    if (parsed.ok) index.add(parsed.glob, place);
+    if (parsed.ok) index.add(parsed.glob, position);
   }
   return index;
 }

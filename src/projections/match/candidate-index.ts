@@ -46,11 +46,11 @@ export class CandidateIndex<Slot> {
   /** `counts` has the needs of all lists. */
   constructor(counts: NeedCounts, create: () => Slot) {
     this.#create = create;
-    let room = GUARDS_SIZE_MAX;
+    let sizeLeft = GUARDS_SIZE_MAX;
     for (const matcher of counts.commonGuards().slice(0, GUARDS_MAX)) {
       const size = matcher.op.endsWith('~') ? writtenOutSize(matcher.value) : 0;
-      if (size > room) continue;
-      room -= size;
+      if (size > sizeLeft) continue;
+      sizeLeft -= size;
       this.#guards.set(guardKey(matcher), { matcher, bit: 1 << this.#guards.size, size });
     }
   }

@@ -114,9 +114,9 @@ function* compileAll(config: AppliedConfig, facts: Facts, known: Checks): Steps<
 
 function* checksWith(all: readonly CompiledCheck[]): Steps<Checks> {
   const index = new GlobIndex();
-  for (const [place, { glob }] of all.entries()) {
-    index.add(glob, place);
-    if (place % CHECKS_PER_STEP === CHECKS_PER_STEP - 1) yield;
+  for (const [position, { glob }] of all.entries()) {
+    index.add(glob, position);
+    if (position % CHECKS_PER_STEP === CHECKS_PER_STEP - 1) yield;
   }
   return {
     all,
@@ -141,10 +141,10 @@ export function checksOfSeries(checks: Checks, name: string): readonly CompiledC
 /** The same with the values that none of them reacts to. */
 export function watchingOf(of: Checks, name: string): Watching {
   const { all, index, lists } = of;
-  const places = index.matching(name);
-  const known = lists.get(places);
+  const positions = index.matching(name);
+  const known = lists.get(positions);
   if (known !== undefined) return known;
-  const checks = places.map((place) => all[place] as CompiledCheck);
+  const checks = positions.map((position) => all[position] as CompiledCheck);
   let [low, high] = [-Infinity, Infinity];
   for (const { check } of checks) {
     const { condition } = check;
@@ -154,7 +154,7 @@ export function watchingOf(of: Checks, name: string): Watching {
   }
   const bytes = checks.reduce((sum, { check }) => sum + breachBytes(check.forMs > 0), 0);
   const watching = { checks, low, high, breachBytes: bytes };
-  lists.set(places, watching);
+  lists.set(positions, watching);
   of.largestBytes = Math.max(of.largestBytes, bytes);
   return watching;
 }

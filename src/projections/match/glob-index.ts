@@ -40,7 +40,7 @@ export class GlobIndex {
   #copies = 0;
 
   constructor(globs: readonly Glob[] = []) {
-    for (const [place, glob] of globs.entries()) this.add(glob, place);
+    for (const [position, glob] of globs.entries()) this.add(glob, position);
   }
 
   /**
@@ -61,7 +61,7 @@ export class GlobIndex {
   }
 
   /** Adds a glob; indexes are added in ascending order. */
-  add({ parts, tags }: Glob, place: number): void {
+  add({ parts, tags }: Glob, position: number): void {
     const copiesMax = Math.min(COPIES_MAX, this.#copies + GLOB_COPIES_MAX);
     let following = [...parts, ...tags.map(({ value }) => value)].reduce(
       (sum, part) => sum + sizeOf(part),
@@ -87,7 +87,7 @@ export class GlobIndex {
       nodes = addTo(sets, part, pathNode);
     }
     if (tags.length === 0) {
-      for (const { untagged } of nodes) untagged.push(place);
+      for (const { untagged } of nodes) untagged.push(position);
       return;
     }
     let tagNodes = nodes.map((node) => (node.tagged ??= emptyTagNode()));
@@ -95,7 +95,7 @@ export class GlobIndex {
       const sets = tagNodes.map((node) => valuesOf(node, name));
       tagNodes = addTo(sets, value, emptyTagNode);
     }
-    for (const { ends } of tagNodes) ends.push(place);
+    for (const { ends } of tagNodes) ends.push(position);
   }
 
   /** The nodes at which the path of a series ends. */
@@ -117,13 +117,13 @@ export class GlobIndex {
 
   /** A glob with a divided part may be in several lists. */
   #join(ends: readonly (readonly number[])[]): readonly number[] {
-    const places = [...new Set(ends.flat())].sort((a, b) => a - b);
-    const key = places.join();
+    const positions = [...new Set(ends.flat())].sort((a, b) => a - b);
+    const key = positions.join();
     const known = this.#joined.get(key);
     if (known !== undefined) return known;
     if (this.#joined.size >= JOINED_MAX) this.#joined.clear();
-    this.#joined.set(key, places);
-    return places;
+    this.#joined.set(key, positions);
+    return positions;
   }
 }
 

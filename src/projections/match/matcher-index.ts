@@ -44,7 +44,7 @@ function sizeOf(matchers: readonly Matcher[]): number {
 }
 
 interface Placed<Item> extends MatcherList {
-  readonly place: number;
+  readonly position: number;
   readonly item: Item;
 }
 
@@ -87,13 +87,13 @@ const KEPT_ITEMS_MAX = 16;
 
 export class MatcherIndex<Item> {
   readonly #index: CandidateIndex<Candidates<Item>>;
-  /** The candidates of the last labels, for the question that follows. */
+  /** The candidates of the last labels, for the query that follows. */
   #last: { readonly labels: Labels; readonly all: readonly Candidates<Item>[] } | null = null;
   /** The labels on which expressions run. */
   readonly #scanned = new Set<string>();
   /** What may have run since the last pause. */
   #work = 0;
-  /** What was found in steps, for the question that follows. */
+  /** What was found in steps, for the query that follows. */
   #found: { readonly labels: Labels; readonly items: readonly Item[] } | null = null;
   /** Results that took long. An alert keeps its list of labels when it is pushed again. */
   readonly #kept = new WeakMap<Labels, readonly Item[]>();
@@ -117,7 +117,7 @@ export class MatcherIndex<Item> {
       yield;
     }
     const index = new MatcherIndex<Item>(counts);
-    let place = 0;
+    let position = 0;
     const waiting: Waiting<Item> = new Map();
     for (const [i, part] of parts.entries()) {
       for (const { needs, item, matchers, size } of part.entries) {
@@ -125,7 +125,11 @@ export class MatcherIndex<Item> {
         const demand = counts.rarestOf(needs.demands.filter((each) => !dividesSets(each, counts)));
         const candidates = index.#index.slotOf(demand, needs.guards);
         const isForSet = size > 0 && counts.isCommon(demand);
-        index.#add({ place: place++, item, matchers, size }, candidates, isForSet ? waiting : null);
+        index.#add(
+          { position: position++, item, matchers, size },
+          candidates,
+          isForSet ? waiting : null,
+        );
       }
       yield;
       const isLast = (i + 1) % PARTS_COMBINED === 0 || i + 1 === parts.length;
@@ -258,7 +262,7 @@ function dividesSets(demand: Demand, counts: NeedCounts): boolean {
 }
 
 function inOrder<Item>(found: Placed<Item>[]): readonly Item[] {
-  if (found.length > 1) found.sort((a, b) => a.place - b.place);
+  if (found.length > 1) found.sort((a, b) => a.position - b.position);
   return found.map(({ item }) => item);
 }
 

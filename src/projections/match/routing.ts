@@ -23,7 +23,7 @@ import type { AppliedConfig, Group } from '../state.ts';
 import { finished, type Steps } from '../store/steps.ts';
 
 export interface RouteNode {
-  /** Its place in the tree, depth first; the root is 0. */
+  /** Its position in the tree, depth first; the root is 0. */
   readonly index: number;
   /** The matchers from the root down to here: `{}/{team="x"}`. */
   readonly key: string;
@@ -33,10 +33,10 @@ export interface RouteNode {
 
 export interface Routing {
   readonly root: RouteNode;
-  /** All nodes; the place of each is its index. */
+  /** All nodes; the position of each is its index. */
   readonly nodes: readonly RouteNode[];
   readonly receivers: ReadonlyMap<string, Receiver>;
-  /** Of the nodes with many children. */
+  /** The indexes of the nodes with many children. */
   readonly indexes: ReadonlyMap<RouteNode, ChildIndex>;
 }
 

@@ -4,15 +4,15 @@
  * Promise: always equal to the state (`attemptTimers` and `notifications`), and updated from one
  * state to the next. The cost of an update depends on the pages of timers that changed, and that of
  * choosing attempts on the number of started ones, however many wait. A slow receiver delays only
- * its own notifications: each integration has its own limit, and begins attempts only while more places
- * of the common one are free than it has taken, so that any number of slow receivers leaves places to the
+ * its own notifications: each integration has its own limit, and begins attempts only while more slots
+ * of the common one are free than it has taken, so that any number of slow receivers leaves slots to the
  * others. No attempt is made during a Retry-After. If many
  * notifications wait for a receiver that is down, it gets one at a time, so that neither the
  * receiver nor the log gets repeated attempts for all of them. That one is of a group without a failed attempt if
  * there is one, because the others may fail by their content.
  *
  * Only the order depends on earlier states: a notification that replaces a waiting one takes its
- * place. Otherwise each tick would put all groups at the end, and a slow receiver would never get
+ * position. Otherwise each tick would put all groups at the end, and a slow receiver would never get
  * the last ones. A new leader begins with the order of the timers.
  */
 
@@ -27,7 +27,7 @@ import { byTimeThenKey, changesOfTimers, type Timer, type Timers } from '../stor
 /** The limits of concurrent attempts. */
 export interface SendLimits {
   readonly perIntegration: number;
-  /** Of all integrations together; one without a running attempt may exceed it by one. */
+  /** The limit for all integrations together; one without a running attempt may exceed it by one. */
   readonly total: number;
 }
 
@@ -62,7 +62,7 @@ const CHANGES_PER_STEP = 1_024;
 type Queued = Pick<State, 'attemptTimers' | 'failures' | 'notifications'>;
 
 /** What a notification takes over from the waiting one that it replaces. */
-interface Place {
+interface QueuePosition {
   readonly at: number;
   readonly isUntried: boolean;
 }
@@ -92,11 +92,11 @@ export class AttemptQueue {
     let count = 0;
     const added: Timer[] = [];
     /** By {@link successorKey}, those of the replaced notifications. */
-    const places = new Map<string, Place>();
+    const positions = new Map<string, QueuePosition>();
     for (const change of changesOfTimers(this.#timers, attemptTimers)) {
-      // A moved timer is cleared in one place and set in another, in any order.
+      // A moved timer is cleared in one page and set in another, in any order.
       if (change.set) added.push(change);
-      else this.#remove(change.key, get(notifications, change.key), places);
+      else this.#remove(change.key, get(notifications, change.key), positions);
       if (++count % CHANGES_PER_STEP === 0) yield;
     }
     for (const { key, at } of added) {
@@ -104,10 +104,10 @@ export class AttemptQueue {
       if (row?.status === 'owed') {
         // One that begins with a back-off keeps it.
         const isNew = at === row.decidedAt && row.tries === 0;
-        const place = isNew && places.size > 0 ? places.get(successorKey(row)) : undefined;
+        const position = isNew && positions.size > 0 ? positions.get(successorKey(row)) : undefined;
         this.#add(row.integration, key, {
-          at: Math.min(at, place?.at ?? at),
-          isUntried: place?.isUntried ?? isNew,
+          at: Math.min(at, position?.at ?? at),
+          isUntried: position?.isUntried ?? isNew,
         });
       }
       if (++count % CHANGES_PER_STEP === 0) yield;
@@ -142,9 +142,9 @@ export class AttemptQueue {
         if (count === 0) first.push(...this.#probe(integration, heap, now));
         continue;
       }
-      // None takes more places than are free, so many slow receivers cost no long search.
-      const room = Math.min(limits.perIntegration, Math.max(1, limits.total - underWay.length));
-      const due = heap.due(now, room - count);
+      // None takes more slots than are free, so many slow receivers cost no long search.
+      const slots = Math.min(limits.perIntegration, Math.max(1, limits.total - underWay.length));
+      const due = heap.due(now, slots - count);
       if (count === 0) first.push(...due.splice(0, 1));
       others.push(...due);
     }
@@ -165,7 +165,7 @@ export class AttemptQueue {
 
   /**
    * Whether {@link due} would begin all notifications of these decisions as soon as they are owed: their integrations
-   * deliver, have room and nothing that waits, and no earlier notification of the group is open or uncertain.
+   * deliver, have free slots and no backlog, and no earlier notification of the group is open or uncertain.
    */
   beginsAll(
     { failures, groups }: State,
@@ -183,7 +183,7 @@ export class AttemptQueue {
         if (get(failures, integration) !== undefined) return false;
         const count = (busy.get(integration) ?? 0) + 1;
         busy.set(integration, count);
-        // While half of the common places are free, no integration has taken more than are free.
+        // While half of the common slots are free, no integration has taken more than are free.
         if (count > limits.perIntegration || ++total > limits.total / 2) return false;
       }
     }
@@ -210,8 +210,8 @@ export class AttemptQueue {
     return untried !== undefined && untried.at <= now ? [untried] : heap.due(now, 1);
   }
 
-  #add(integration: string, key: string, { at, isUntried }: Place): void {
-    const waiting: Waiting = { key, at, integration, place: 0 };
+  #add(integration: string, key: string, { at, isUntried }: QueuePosition): void {
+    const waiting: Waiting = { key, at, integration, position: 0 };
     this.#waiting.set(key, waiting);
     let heap = this.#byIntegration.get(integration);
     if (heap === undefined) {
@@ -223,15 +223,15 @@ export class AttemptQueue {
     if (isUntried) this.#untried.get(integration)?.add(waiting);
   }
 
-  /** Adds the place of a replaced notification to `places`. */
-  #remove(key: string, row: Notification | undefined, places: Map<string, Place>): void {
+  /** Adds the position of a replaced notification to `positions`. */
+  #remove(key: string, row: Notification | undefined, positions: Map<string, QueuePosition>): void {
     const waiting = this.#waiting.get(key);
     if (waiting === undefined) return;
     const isUntried = this.#untried.get(waiting.integration)?.delete(waiting) === true;
     if (row?.status === 'replaced') {
       // No earlier time while all attempts fail: those that cause it would stay in front of all others.
       const at = isDown(get(this.#failures, row.integration)) ? Infinity : waiting.at;
-      places.set(successorKey(row), { at, isUntried });
+      positions.set(successorKey(row), { at, isUntried });
     }
     this.#waiting.delete(key);
     const heap = this.#byIntegration.get(waiting.integration);

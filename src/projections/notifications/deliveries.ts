@@ -36,7 +36,7 @@ export interface DeliveryView {
   readonly nextTryAt: number;
 }
 
-/** Of each integration of the applied configuration; those that fail first, the longest first. */
+/** The deliveries of each configured integration; failing ones come first, the longest failure first. */
 export function deliveries(state: State): readonly DeliveryView[] {
   return finished(deliveriesInSteps(state));
 }

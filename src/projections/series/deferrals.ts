@@ -1,7 +1,7 @@
 /**
- * The room for alerts of checks, and the index of the breaches whose alerts wait for it (docs/adr/0041).
+ * The capacity for alerts of checks, and the index of the breaches whose alerts wait for it (docs/adr/0041).
  *
- * Promise: a deferred breach has no timer and is not read again until it ends or there is room for it.
+ * Promise: a deferred breach has no timer and is not read again until it ends or there is capacity for it.
  */
 
 import type { SetRoom } from '../../commands/room.ts';
@@ -18,13 +18,13 @@ type Limited = Pick<State, 'config' | 'facts' | 'reducers'>;
 /** A group with its notification takes about four times the memory of an alert. */
 const ROWS_OF_GROUP = 4;
 
-/** What alerts and groups take of the room. */
+/** What alerts and groups take of the capacity. */
 export function rowsTaken(alerts: number, groups: number): number {
   return alerts + ROWS_OF_GROUP * groups;
 }
 
-/** Folds the figure of a leader. */
-export function setRoom(tx: Transaction, { rows }: SetRoom): void {
+/** Folds the capacity that a leader has set. */
+export function setAlertCapacity(tx: Transaction, { rows }: SetRoom): void {
   if (hasRule(tx, 'deferrals')) {
     tx.facts = { ...tx.facts, room: rows };
   } else {
@@ -33,14 +33,14 @@ export function setRoom(tx: Transaction, { rows }: SetRoom): void {
   }
 }
 
-/** The limit that leaves no room for another alert of a check; null if there is room. */
+/** The limit that prevents another alert of a check; null if there is capacity. */
 export function limitReached(state: State): AlertLimit | null {
   return limitAt(state, state.alerts.size, state.groups.size, true);
 }
 
 /**
  * The same during an entry; `isNew` is false for an alert that has a row and needs only groups. Rows that the entry has
- * removed still count: their room is given away at its end.
+ * removed still count: their capacity is freed at its end.
  */
 export function limitReachedIn(tx: Transaction, isNew = true): AlertLimit | null {
   const { added, base } = tx;

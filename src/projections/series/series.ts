@@ -31,7 +31,7 @@ import {
 } from './series-ids.ts';
 import { stateLimitsOf } from '../state-limits.ts';
 import type { Steps } from '../store/steps.ts';
-import { breachOf, isDeferred, WHEN_THERE_IS_ROOM, type Breach } from '../tables/series.ts';
+import { breachOf, isDeferred, DEFERRED_FIRES_AT, type Breach } from '../tables/series.ts';
 import type { Transaction } from '../transaction.ts';
 import { valueOfBreach } from './values.ts';
 import { rowsVisited } from '../store/visited.ts';
@@ -52,7 +52,7 @@ export function* observe(tx: Transaction, command: Observe): Steps<void> {
 }
 
 /**
- * Judges readings until a pause is due, and returns the place of the next one. It is apart from the generator, in which
+ * Judges readings until a pause is due, and returns the position of the next one. It is apart from the generator, in which
  * V8 compiles this loop several times and less well.
  */
 function judgeFrom(
@@ -86,7 +86,7 @@ function judgeFrom(
   return ids.length;
 }
 
-/** The place of the next reading that may change something. Nearly all readings end here, so the loop only reads. */
+/** The position of the next reading that may change something. Nearly all readings end here, so the loop only reads. */
 function nextToJudge(
   first: number,
   { ids, values }: Observe,
@@ -248,13 +248,13 @@ function fireOrDefer(
   value: number,
 ): void {
   const limit = fireCheck(tx, compiled, id, value);
-  setBreach(tx, id, { ...breach, firesAt: limit === null ? 0 : WHEN_THERE_IS_ROOM });
+  setBreach(tx, id, { ...breach, firesAt: limit === null ? 0 : DEFERRED_FIRES_AT });
   if (limit === null) return;
   countDeferred(tx, id, 1);
   tx.note({ kind: 'deferred', check: compiled.check, series: seriesName(tx, id), limit });
 }
 
-/** Fires deferred alerts in the order of their series, until there is no room. */
+/** Fires deferred alerts in the order of their series, until a limit is reached. */
 export function* fireDeferred(tx: Transaction): Steps<void> {
   const checks = checksOf(tx.config, tx.facts);
   let pauseAt = alertsPerStep(tx);
@@ -281,9 +281,9 @@ function newestValue(tx: Transaction, id: number, breach: Breach): number {
 function setBreach(tx: Transaction, id: number, breach: Breach): void {
   const breaches = tx.breachesAt(id);
   if (breaches === undefined) return tx.setRow('breaches', id, [breach]);
-  const place = breaches.findLastIndex(({ checkId }) => checkId < breach.checkId) + 1;
-  const replaced = breaches[place]?.checkId === breach.checkId ? 1 : 0;
-  tx.setRow('breaches', id, breaches.toSpliced(place, replaced, breach));
+  const position = breaches.findLastIndex(({ checkId }) => checkId < breach.checkId) + 1;
+  const replaced = breaches[position]?.checkId === breach.checkId ? 1 : 0;
+  tx.setRow('breaches', id, breaches.toSpliced(position, replaced, breach));
 }
 
 /** Ends a breach; an alert that it raised is resolved. */

@@ -8,7 +8,7 @@ import { byTimeThenKey, type Timer } from './timers.ts';
 export interface Waiting extends Timer {
   readonly integration: string;
   /** Its index in the heap, which writes it. */
-  place: number;
+  position: number;
 }
 
 export class DueHeap {
@@ -30,8 +30,8 @@ export class DueHeap {
   remove(item: Waiting): void {
     const last = this.#items.pop();
     if (last === undefined || last === item) return;
-    this.#rise(last, item.place);
-    this.#sink(last, last.place);
+    this.#rise(last, item.position);
+    this.#sink(last, last.position);
   }
 
   /** The first items with `at <= now`, at most `countMax`, in order. They are not removed. */
@@ -46,9 +46,9 @@ export class DueHeap {
     return due;
   }
 
-  /** Puts an item at `place`, or above it if it is due before its parent. */
-  #rise(item: Waiting, place: number): void {
-    let at = place;
+  /** Puts an item at `position`, or above it if it is due before its parent. */
+  #rise(item: Waiting, position: number): void {
+    let at = position;
     while (at > 0) {
       const above = (at - 1) >>> 1;
       const parent = this.#items[above] as Waiting;
@@ -59,8 +59,8 @@ export class DueHeap {
     this.#put(item, at);
   }
 
-  #sink(item: Waiting, place: number): void {
-    let at = place;
+  #sink(item: Waiting, position: number): void {
+    let at = position;
     for (;;) {
       let below = 2 * at + 1;
       const [left, right] = [this.#items[below], this.#items[below + 1]];
@@ -74,8 +74,8 @@ export class DueHeap {
     this.#put(item, at);
   }
 
-  #put(item: Waiting, place: number): void {
-    this.#items[place] = item;
-    item.place = place;
+  #put(item: Waiting, position: number): void {
+    this.#items[position] = item;
+    item.position = position;
   }
 }

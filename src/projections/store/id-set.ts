@@ -4,18 +4,18 @@ export class IdSet {
   #words = new Int32Array(0);
 
   has(id: number): boolean {
-    const place = id >>> 5;
-    return place < this.#words.length && ((this.#words[place] as number) & (1 << id)) !== 0;
+    const position = id >>> 5;
+    return position < this.#words.length && ((this.#words[position] as number) & (1 << id)) !== 0;
   }
 
   add(id: number): void {
-    const place = id >>> 5;
-    if (place >= this.#words.length) {
-      const larger = new Int32Array(2 * (place + 1));
+    const position = id >>> 5;
+    if (position >= this.#words.length) {
+      const larger = new Int32Array(2 * (position + 1));
       larger.set(this.#words);
       this.#words = larger;
     }
-    this.#words[place] = (this.#words[place] as number) | (1 << id);
+    this.#words[position] = (this.#words[position] as number) | (1 << id);
   }
 
   delete(id: number): void {

@@ -20,7 +20,7 @@ type Write<Key, Row> = [key: Key, row: Row | null];
 export class LargeMap<Key extends string | number, Row> {
   readonly #keys: Key[] = [];
   readonly #rows: (Row | null)[] = [];
-  /** The place of each key in both lists. */
+  /** The position of each key in both lists. */
   readonly #first = new Map<Key, number>();
   readonly #others: Map<Key, number>[] = [];
 
@@ -30,18 +30,19 @@ export class LargeMap<Key extends string | number, Row> {
 
   /** Undefined if the row was not written, null if it was removed. */
   get(key: Key): Row | null | undefined {
-    const place = this.#placeOf(key);
-    return place === undefined ? undefined : this.#rows[place];
+    const position = this.#positionOf(key);
+    return position === undefined ? undefined : this.#rows[position];
   }
 
   set(key: Key, row: Row | null): void {
-    const place = this.#placeOf(key);
-    if (place !== undefined) {
-      this.#rows[place] = row;
+    const position = this.#positionOf(key);
+    if (position !== undefined) {
+      this.#rows[position] = row;
       return;
     }
-    const places = this.size < FIRST_MAX ? this.#first : (this.#others[partOf(key)] ??= new Map());
-    places.set(key, this.size);
+    const positions =
+      this.size < FIRST_MAX ? this.#first : (this.#others[partOf(key)] ??= new Map());
+    positions.set(key, this.size);
     this.#keys.push(key);
     this.#rows.push(row);
   }
@@ -57,7 +58,7 @@ export class LargeMap<Key extends string | number, Row> {
   *over(stored: Iterable<readonly [Key, Row]>): Generator<readonly [Key, Row] | undefined> {
     const rows = this.#rows.slice();
     for (const entry of stored) {
-      const isWritten = rows.length > 0 && (this.#placeOf(entry[0]) ?? Infinity) < rows.length;
+      const isWritten = rows.length > 0 && (this.#positionOf(entry[0]) ?? Infinity) < rows.length;
       yield isWritten ? undefined : entry;
     }
     for (const [i, row] of rows.entries()) {
@@ -65,9 +66,9 @@ export class LargeMap<Key extends string | number, Row> {
     }
   }
 
-  #placeOf(key: Key): number | undefined {
-    const place = this.#first.get(key);
-    if (place !== undefined || this.size <= FIRST_MAX) return place;
+  #positionOf(key: Key): number | undefined {
+    const position = this.#first.get(key);
+    if (position !== undefined || this.size <= FIRST_MAX) return position;
     return this.#others[partOf(key)]?.get(key);
   }
 }

@@ -2,9 +2,9 @@
  * Pages: rows by small whole-number id, in two levels of plain objects.
  *
  * Promise: a write copies one page of at most 1,024 rows and one directory of 64 pages, never the
- * table (DESIGN section 6); an empty page and an empty directory are removed, so that equal rows
+ * table; an empty page and an empty directory are removed, so that equal rows
  * are equal pages for every history. The size of a page depends on its rows, not on their ids: V8
- * gives an object with the single key 900 room for 1,300 values, so a page is two lists.
+ * gives an object with the single key 900 capacity for 1,300 values, so a page is two lists.
  */
 
 import { finished, type Steps } from './steps.ts';
@@ -32,16 +32,16 @@ const ALL_KEYS: readonly number[] = Array.from({ length: 1 << PAGE_BITS }, (_, k
 export function rowAt<Row>(pages: Pages<Row>, id: number): Row | undefined {
   const { keys, rows } = pageAt(pages, id >>> PAGE_BITS);
   const key = id & LOCAL_MASK;
-  const place = placeIn(keys, key);
-  return place < keys.length && keys[place] === key ? rows[place] : undefined;
+  const position = positionIn(keys, key);
+  return position < keys.length && keys[position] === key ? rows[position] : undefined;
 }
 
-function pageAt<Row>(pages: Pages<Row>, place: number): Page<Row> {
-  return pages[place >>> DIRECTORY_BITS]?.[place & PAGE_MASK] ?? NO_ROWS;
+function pageAt<Row>(pages: Pages<Row>, position: number): Page<Row> {
+  return pages[position >>> DIRECTORY_BITS]?.[position & PAGE_MASK] ?? NO_ROWS;
 }
 
 /** The index of the first key that is not below `key`. */
-function placeIn(keys: readonly number[], key: number): number {
+function positionIn(keys: readonly number[], key: number): number {
   // The index is below the key by at most the number of absent keys, so a page without gaps needs no search.
   const absent = keys.length === 0 ? 0 : (keys[keys.length - 1] as number) + 1 - keys.length;
   let high = Math.min(key, keys.length);
@@ -87,30 +87,30 @@ export function* changedPagesInSteps<Row>(
     change(copy.keys, copy.rows, id & LOCAL_MASK, row);
   }
   const changed = new Map<number, Page<Row>>();
-  for (const [place, { keys, rows }] of copies) {
-    changed.set(place, pageOf(keys, rows));
+  for (const [position, { keys, rows }] of copies) {
+    changed.set(position, pageOf(keys, rows));
     if (changed.size % COPIES_PER_STEP === 0) yield;
   }
   return withPages(pages, changed);
 }
 
 function change<Row>(keys: number[], rows: Row[], key: number, row: Row | null): void {
-  const place = placeIn(keys, key);
-  const isThere = place < keys.length && keys[place] === key;
+  const position = positionIn(keys, key);
+  const isThere = position < keys.length && keys[position] === key;
   if (row === null) {
     if (!isThere) return;
-    keys.splice(place, 1);
-    rows.splice(place, 1);
-  } else if (isThere || place === keys.length) {
-    keys[place] = key;
-    rows[place] = row;
+    keys.splice(position, 1);
+    rows.splice(position, 1);
+  } else if (isThere || position === keys.length) {
+    keys[position] = key;
+    rows[position] = row;
   } else {
-    keys.splice(place, 0, key);
-    rows.splice(place, 0, row);
+    keys.splice(position, 0, key);
+    rows.splice(position, 0, row);
   }
 }
 
-/** A list that has grown has unused room, and its copy has none. */
+/** A list that has grown has unused capacity, and its copy has none. */
 function pageOf<Row>(keys: readonly number[], rows: readonly Row[]): Page<Row> {
   return { keys: keys.length === ALL_KEYS.length ? ALL_KEYS : keys.slice(), rows: rows.slice() };
 }
@@ -135,15 +135,15 @@ export function withPages<AnyPage extends { readonly keys: readonly unknown[] }>
   if (pages.size === 0) return directories;
   const copies = new Map<number, Record<number, AnyPage | undefined>>();
   const shrunk = new Set<number>();
-  for (const [place, page] of pages) {
-    const high = place >>> DIRECTORY_BITS;
+  for (const [position, page] of pages) {
+    const high = position >>> DIRECTORY_BITS;
     let directory = copies.get(high);
     if (directory === undefined) {
       directory = { ...directories[high] };
       copies.set(high, directory);
     }
     const hasRows = page.keys.length > 0;
-    directory[place & PAGE_MASK] = hasRows ? page : undefined;
+    directory[position & PAGE_MASK] = hasRows ? page : undefined;
     if (!hasRows) shrunk.add(high);
   }
   const all: Record<number, Level<AnyPage> | undefined> = { ...directories };
@@ -157,15 +157,15 @@ export function withPages<AnyPage extends { readonly keys: readonly unknown[] }>
 }
 
 /**
- * The items up to the number `last` that are defined, if any is. `delete` can turn an object into a dictionary, and once a place in
+ * The items up to the number `last` that are defined, if any is. `delete` can turn an object into a dictionary, and once a position in
  * the program has copied one dictionary with `{...}`, V8 takes a hundred times as long there for every other object.
  */
 function defined<Item>(items: Level<Item | undefined>, last: number): Level<Item> | undefined {
   let left: Record<number, Item> | undefined;
-  // From the end, so that the object gets its room once.
-  for (let place = last; place >= 0; place--) {
-    const item = items[place];
-    if (item !== undefined) (left ??= {})[place] = item;
+  // From the end, so that the object is allocated once.
+  for (let position = last; position >= 0; position--) {
+    const item = items[position];
+    if (item !== undefined) (left ??= {})[position] = item;
   }
   return left;
 }
@@ -192,10 +192,10 @@ export function* comparedRows<Row>(
   for (const [high, directory] of Object.entries(after)) {
     if (directory === before[Number(high)]) continue;
     for (const [middle, page] of Object.entries(directory)) {
-      const place = (Number(high) << DIRECTORY_BITS) | Number(middle);
-      if (page === pageAt(before, place)) continue;
+      const position = (Number(high) << DIRECTORY_BITS) | Number(middle);
+      if (page === pageAt(before, position)) continue;
       for (const [i, key] of page.keys.entries()) {
-        const id = (place << PAGE_BITS) + key;
+        const id = (position << PAGE_BITS) + key;
         yield [id, page.rows[i] !== rowAt(before, id)];
       }
     }

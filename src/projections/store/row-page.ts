@@ -21,7 +21,7 @@ export interface OwnPage<Row> extends RowPage<Row> {
 export const NO_ROWS: RowPage<never> = { keys: [], rows: [] };
 
 /** The index of the first key that is not before `key`. */
-export function placeOf(keys: readonly string[], key: string): number {
+export function positionOf(keys: readonly string[], key: string): number {
   let low = 0;
   let high = keys.length;
   while (low < high) {
@@ -33,28 +33,29 @@ export function placeOf(keys: readonly string[], key: string): number {
 }
 
 export function rowIn<Row>({ keys, rows }: RowPage<Row>, key: string): Row | undefined {
-  const place = placeOf(keys, key);
-  return keys[place] === key ? rows[place] : undefined;
+  const position = positionOf(keys, key);
+  return keys[position] === key ? rows[position] : undefined;
 }
 
 /**
- * A copy in which `key` at index `place` has another row; undefined removes it. The lists are
+ * A copy in which `key` at index `position` has another row; undefined removes it. The lists are
  * allocated with their exact length, because a growing list uses up to twice the memory, and pages
  * are kept for long.
  */
 export function changedPage<Row>(
   { keys, rows }: RowPage<Row>,
-  place: number,
+  position: number,
   key: string,
   row: Row | undefined,
 ): OwnPage<Row> {
-  const isThere = keys[place] === key;
-  if (row === undefined) return { keys: keys.toSpliced(place, 1), rows: rows.toSpliced(place, 1) };
+  const isThere = keys[position] === key;
+  if (row === undefined)
+    return { keys: keys.toSpliced(position, 1), rows: rows.toSpliced(position, 1) };
   if (!isThere) {
-    return { keys: keys.toSpliced(place, 0, key), rows: rows.toSpliced(place, 0, row) };
+    return { keys: keys.toSpliced(position, 0, key), rows: rows.toSpliced(position, 0, row) };
   }
   const changed = rows.slice();
-  changed[place] = row;
+  changed[position] = row;
   return { keys, rows: changed };
 }
 

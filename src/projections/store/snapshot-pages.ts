@@ -19,7 +19,7 @@ import type { Table } from './table.ts';
 import type { Layout } from '../tables/layout.ts';
 import { definitionOf, formOf, namesOf, TABLES, type State, type TableName } from '../tables.ts';
 
-/** A page as the state has it, with its place, such as `alerts/3/17`. */
+/** A page as the state has it, with its path, such as `alerts/3/17`. */
 export interface StatePage {
   readonly path: string;
   readonly page: object;

@@ -77,9 +77,9 @@ export function* firstOf<Item>(
     count++;
     const last = items.at(-1);
     if (last !== undefined && items.length === countMax && compare(item, last) >= 0) continue;
-    let place = items.length;
-    while (place > 0 && compare(item, items[place - 1] as Item) < 0) place--;
-    items.splice(place, 0, item);
+    let position = items.length;
+    while (position > 0 && compare(item, items[position - 1] as Item) < 0) position--;
+    items.splice(position, 0, item);
     if (items.length > countMax) items.pop();
   }
   return { items, count };

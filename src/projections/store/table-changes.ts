@@ -6,7 +6,7 @@
  */
 
 import { NO_ROWS, type RowPage } from './row-page.ts';
-import { entries, LEVEL_PLACES, type Directories, type Table } from './table.ts';
+import { entries, LEVEL_SLOTS, type Directories, type Table } from './table.ts';
 
 export interface RowChange<Row> {
   readonly key: string;
@@ -16,29 +16,29 @@ export interface RowChange<Row> {
 
 /** The indexes of all directories that are not the same object in both tables. */
 export function changedDirectories<Row>(before: Table<Row>, after: Table<Row>): readonly number[] {
-  return changedPlaces(before.directories, after.directories);
+  return changedSlots(before.directories, after.directories);
 }
 
 type Level = Readonly<Record<number, object>>;
 
 /** The numbers under which two levels of a table do not have the same object. */
-export function changedPlaces(before: Level, after: Level): readonly number[] {
+export function changedSlots(before: Level, after: Level): readonly number[] {
   if (before === after) return [];
-  const places = new Set([...Object.keys(before), ...Object.keys(after)]);
-  return [...places].map(Number).filter((place) => before[place] !== after[place]);
+  const positions = new Set([...Object.keys(before), ...Object.keys(after)]);
+  return [...positions].map(Number).filter((position) => before[position] !== after[position]);
 }
 
-/** The rows that differ in the directory at `place`. */
+/** The rows that differ in the directory at `position`. */
 export function changesIn<Row>(
   before: Pick<Table<Row>, 'directories'>,
   after: Pick<Table<Row>, 'directories'>,
-  place: number,
+  position: number,
 ): readonly RowChange<Row>[] {
   // A directory without rows does not exist.
-  const [old, current] = [before.directories[place] ?? {}, after.directories[place] ?? {}];
+  const [old, current] = [before.directories[position] ?? {}, after.directories[position] ?? {}];
   const changes: RowChange<Row>[] = [];
   // To list the keys of a directory would make a text of each number.
-  for (let slot = 0; slot < LEVEL_PLACES; slot++) {
+  for (let slot = 0; slot < LEVEL_SLOTS; slot++) {
     const [left, right] = [old[slot], current[slot]];
     if (left === right) continue;
     for (const change of changesOfPage<Row>(left ?? NO_ROWS, right ?? NO_ROWS)) {
@@ -73,7 +73,7 @@ function* changesOfPage<Row>(before: RowPage<Row>, after: RowPage<Row>): Generat
   }
 }
 
-/** The rows of the directory at `place`, in the order of {@link entries}. */
+/** The rows of the directory at `position`, in the order of {@link entries}. */
 export function entriesOf<Row>(
   directory: Directories<Row>[number],
 ): Generator<readonly [key: string, row: Row]> {

@@ -7,7 +7,7 @@
  */
 
 import { withPages } from './pages.ts';
-import { changedPage, NO_ROWS, placeOf, rowIn, type OwnPage, type RowPage } from './row-page.ts';
+import { changedPage, NO_ROWS, positionOf, rowIn, type OwnPage, type RowPage } from './row-page.ts';
 import type { Steps } from './steps.ts';
 import { textHash } from './text-hash.ts';
 import { visitRow, visitRows } from './visited.ts';
@@ -22,8 +22,8 @@ export interface Table<Row> {
 
 const LEVEL_BITS = 6;
 /** Directories of a table, and pages of a directory. */
-export const LEVEL_PLACES = 1 << LEVEL_BITS;
-const LEVEL_MASK = LEVEL_PLACES - 1;
+export const LEVEL_SLOTS = 1 << LEVEL_BITS;
+const LEVEL_MASK = LEVEL_SLOTS - 1;
 const PAGES = 1 << (2 * LEVEL_BITS);
 
 export function emptyTable<Row>(): Table<Row> {
@@ -76,9 +76,9 @@ export function* changedTableInSteps<Row>(
   const byDirectory = new Map<number, [key: string, row: Row | null][]>();
   let count = 0;
   for (const change of changes) {
-    const place = hashOf(change[0]) >>> LEVEL_BITS;
-    const same = byDirectory.get(place);
-    if (same === undefined) byDirectory.set(place, [change]);
+    const position = hashOf(change[0]) >>> LEVEL_BITS;
+    const same = byDirectory.get(position);
+    if (same === undefined) byDirectory.set(position, [change]);
     else same.push(change);
     if (++count % CHANGES_PER_STEP === 0) yield;
   }
@@ -129,13 +129,14 @@ export class Rewrite<Row> {
     const hash = hashOf(key);
     const copy = this.#copies.get(hash);
     const page = copy ?? this.#directories[hash >>> LEVEL_BITS]?.[hash & LEVEL_MASK] ?? NO_ROWS;
-    const place = placeOf(page.keys, key);
-    const before = page.keys[place] === key ? (page.rows[place] as Row) : undefined;
+    const position = positionOf(page.keys, key);
+    const before = page.keys[position] === key ? (page.rows[position] as Row) : undefined;
     visitRow();
     const after = next(before);
     if (after === before) return;
-    if (copy !== undefined && before !== undefined && after !== undefined) copy.rows[place] = after;
-    else this.#copies.set(hash, changedPage(page, place, key, after));
+    if (copy !== undefined && before !== undefined && after !== undefined)
+      copy.rows[position] = after;
+    else this.#copies.set(hash, changedPage(page, position, key, after));
   }
 
   finish(): Directories<Row> {

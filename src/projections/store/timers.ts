@@ -10,7 +10,7 @@ import { isEmpty } from './pages.ts';
 import { sorted, type Steps } from './steps.ts';
 import { visitRow } from './visited.ts';
 import type { RowPage } from './row-page.ts';
-import { changedPlaces, changesIn } from './table-changes.ts';
+import { changedSlots, changesIn } from './table-changes.ts';
 import { entries, Rewrite, type Directories } from './table.ts';
 
 /** By minute of the epoch, then by a hash of the key: key → time in epoch milliseconds. */
@@ -199,10 +199,10 @@ function earliestIn(node: object, levels: number): number {
  * for any two versions.
  */
 export function* changesOfTimers(before: Timers, after: Timers): Generator<TimerChange> {
-  for (const minute of changedPlaces(before, after)) {
+  for (const minute of changedSlots(before, after)) {
     const [earlier, later] = [before[minute] ?? NONE, after[minute] ?? NONE];
-    for (const place of changedPlaces(earlier, later)) {
-      const changes = changesIn({ directories: earlier }, { directories: later }, place);
+    for (const position of changedSlots(earlier, later)) {
+      const changes = changesIn({ directories: earlier }, { directories: later }, position);
       for (const { key, before: was, after: is } of changes) {
         visitRow();
         if (is !== undefined) yield { key, at: is, set: true };

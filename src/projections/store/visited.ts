@@ -1,7 +1,7 @@
 /**
  * Counts the rows that walks over the state have read, and those that were written.
  *
- * Promise: no result depends on the count, only the places at which work pauses, and simulated time: a simulation adds
+ * Promise: no result depends on the count, only the points at which work pauses, and simulated time: a simulation adds
  * time for each row, so that long work also takes long there, and detects a walk that does not pause.
  */
 

@@ -9,13 +9,13 @@ import type { Steps } from '../store/steps.ts';
 /** The source matchers and the `equal` labels, which many rules share. */
 export interface SourceKind {
   /** Among the kinds of the configuration. */
-  readonly place: number;
+  readonly position: number;
   readonly rule: Pick<InhibitRule, 'equal' | 'sourceMatchers'>;
 }
 
 export interface NumberedRule {
   /** Among the rules of the configuration. */
-  readonly place: number;
+  readonly position: number;
   readonly rule: InhibitRule;
   readonly sources: SourceKind;
 }
@@ -34,11 +34,11 @@ export function* inhibitionRulesOf(config: Config): Generator<void, InhibitionRu
   const before = known.get(config);
   if (before !== undefined) return before;
   const kinds = new Map<string, SourceKind>();
-  const all = config.inhibitRules.map((rule, place) => {
+  const all = config.inhibitRules.map((rule, position) => {
     const text = JSON.stringify([rule.sourceMatchers, rule.equal]);
-    const sources = kinds.get(text) ?? { place: kinds.size, rule };
+    const sources = kinds.get(text) ?? { position: kinds.size, rule };
     kinds.set(text, sources);
-    return { place, rule, sources };
+    return { position, rule, sources };
   });
   const rules = {
     all,
@@ -99,8 +99,8 @@ export function* activeTargetsOf(
  * The key of the sources for an alert with these labels: the rule or kind, and the values of the
  * `equal` labels.
  */
-export function sourceKey({ place, rule }: NumberedRule | SourceKind, labels: Labels): string {
-  let key = `${place}`;
+export function sourceKey({ position, rule }: NumberedRule | SourceKind, labels: Labels): string {
+  let key = `${position}`;
   for (const name of rule.equal) {
     const value = labelValue(labels, name);
     // With its length, because a value may contain any character.

@@ -8,7 +8,7 @@
  */
 
 import type { Labels } from '../../commands/labels.ts';
-import { placeOf } from '../store/row-page.ts';
+import { positionOf } from '../store/row-page.ts';
 import type { Alert } from '../state.ts';
 import { sorted, type Steps } from '../store/steps.ts';
 import { changedDirectories, changesIn, type RowChange } from '../store/table-changes.ts';
@@ -166,8 +166,8 @@ function* editedList(list: Fingerprints, edit: ReadonlyMap<string, boolean>): St
   const edited: string[] = [];
   let next = 0;
   for (const [i, fingerprint] of inOrder.entries()) {
-    const place = placeOf(list, fingerprint);
-    while (next < place) edited.push(list[next++] as string);
+    const position = positionOf(list, fingerprint);
+    while (next < position) edited.push(list[next++] as string);
     if (list[next] === fingerprint) next++;
     if (edit.get(fingerprint) === true) edited.push(fingerprint);
     if ((i + 1) % SORTED_AT_ONCE === 0) yield;
@@ -194,8 +194,8 @@ export function* sourcesOf(alerts: Table<Alert>, rules: InhibitionRules): Steps<
   if (before.alerts === alerts) return before;
   let sources = before;
   let edits = noEdits();
-  for (const place of changedDirectories(before.alerts, alerts)) {
-    for (const change of changesIn(before.alerts, alerts, place)) {
+  for (const position of changedDirectories(before.alerts, alerts)) {
+    for (const change of changesIn(before.alerts, alerts, position)) {
       noteChange(edits, rules, change);
       yield;
     }

@@ -44,7 +44,7 @@ export class Suppressions {
   }
 
   /**
-   * Precedes a question about an alert wherever there are many alerts, because silences with regular
+   * Precedes a query about an alert wherever there are many alerts, because silences with regular
    * expressions may take long for each. Pauses in between.
    */
   *lookInto(labels: Labels): Generator<void> {

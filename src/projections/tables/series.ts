@@ -16,7 +16,7 @@ export interface Breach {
   /** The value of that reading; 0 for `missing`. */
   readonly value: number;
   /**
-   * When `for` ends, without later gaps: see `gaps.ts`. 0 once the alert fires, and {@link WHEN_THERE_IS_ROOM} while it
+   * When `for` ends, without later gaps: see `gaps.ts`. 0 once the alert fires, and {@link DEFERRED_FIRES_AT} while it
    * is deferred.
    */
   readonly firesAt: number;
@@ -24,12 +24,12 @@ export interface Breach {
   readonly gapsMs?: number;
 }
 
-/** In place of a time, because a field of its own would enlarge every breach. */
-export const WHEN_THERE_IS_ROOM = -1;
+/** Stands for a time, because a separate field would enlarge every breach. */
+export const DEFERRED_FIRES_AT = -1;
 
-/** Whether `for` has elapsed and the alert waits for room. */
+/** Whether `for` has elapsed and the alert waits for capacity. */
 export function isDeferred({ firesAt }: Pick<Breach, 'firesAt'>): boolean {
-  return firesAt === WHEN_THERE_IS_ROOM;
+  return firesAt === DEFERRED_FIRES_AT;
 }
 
 /** The breach of one check among those of a series. */

@@ -6,10 +6,10 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import {
-  HeldPlaces,
-  placeShownBy,
-  type HeldPlace,
-} from '../../../src/io/node/cluster/held-places.ts';
+  PeerDurablePositions,
+  positionShownBy,
+  type DurablePosition,
+} from '../../../src/io/node/cluster/durable-positions.ts';
 import { RollbackCheck } from '../../../src/io/node/cluster/rollback-check.ts';
 import { encodeFrame, type Frame } from '../../../src/io/node/consensus/wire.ts';
 import { TERM_LIMIT } from '../../../src/raft/guard.ts';
@@ -21,8 +21,8 @@ const APPEND = message('append');
 
 class Bench {
   readonly sent: (readonly [to: string, kind: Frame['kind']])[] = [];
-  heldAsLeader: HeldPlace | null = null;
-  readonly rolledBack: (readonly [place: HeldPlace, by: string])[] = [];
+  heldAsLeader: DurablePosition | null = null;
+  readonly rolledBack: (readonly [position: DurablePosition, by: string])[] = [];
   readonly levels = new Map<string, number>();
   overs = 0;
   readonly check: RollbackCheck;
@@ -44,14 +44,14 @@ class Bench {
           encodeFrame({ clusterId: 'c', nodeId: 'n', incarnation: INCARNATION }, to, 0, frame);
           this.sent.push([to, frame.kind]);
         },
-        onRolledBack: (place, by) => this.rolledBack.push([place, by]),
+        onRolledBack: (position, by) => this.rolledBack.push([position, by]),
         onOver: () => this.overs++,
       },
     );
   }
 
-  answer(from: string, place: HeldPlace, incarnation = INCARNATION): void {
-    this.check.onFrame(from, 1, { kind: 'recalled', incarnation, ...place });
+  answer(from: string, position: DurablePosition, incarnation = INCARNATION): void {
+    this.check.onFrame(from, 1, { kind: 'recalled', incarnation, ...position });
   }
 
   tick(times = 1): void {
@@ -165,39 +165,39 @@ describe('a member that has just started', () => {
 describe('what the others remember about a member', () => {
   test('is only what its messages prove to be on its disk', () => {
     const reply = { ...message('appendReply'), index: 12, hintIndex: 0, hintTerm: 0, lost: false };
-    expect(placeShownBy({ ...reply, ok: true } as Message)).toEqual({ term: 5, index: 12 });
-    expect(placeShownBy({ ...reply, ok: false } as Message)).toEqual({ term: 5, index: 0 });
-    expect(placeShownBy(message('heartbeat'))).toEqual({ term: 5, index: 0 });
+    expect(positionShownBy({ ...reply, ok: true } as Message)).toEqual({ term: 5, index: 12 });
+    expect(positionShownBy({ ...reply, ok: false } as Message)).toEqual({ term: 5, index: 0 });
+    expect(positionShownBy(message('heartbeat'))).toEqual({ term: 5, index: 0 });
     // These messages name a term that is not their sender's term.
-    expect(placeShownBy(message('preVote'))).toBeNull();
-    expect(placeShownBy({ ...message('preVoteReply'), granted: true } as Message)).toBeNull();
-    expect(placeShownBy({ ...message('heartbeat'), term: TERM_LIMIT })).toBeNull();
+    expect(positionShownBy(message('preVote'))).toBeNull();
+    expect(positionShownBy({ ...message('preVoteReply'), granted: true } as Message)).toBeNull();
+    expect(positionShownBy({ ...message('heartbeat'), term: TERM_LIMIT })).toBeNull();
   });
 
   test('law: the last position of all earlier starts, in whatever order they were recorded', () => {
-    const place = fc.record({ term: fc.nat(3), index: fc.nat(3) });
-    const note = fc.record({ incarnation: fc.nat(4), place });
+    const position = fc.record({ term: fc.nat(3), index: fc.nat(3) });
+    const note = fc.record({ incarnation: fc.nat(4), position });
     fc.assert(
       fc.property(fc.array(note), (notes) => {
-        const places = new HeldPlaces();
-        for (const each of notes) places.note('a', each.incarnation, each.place);
+        const positions = new PeerDurablePositions();
+        for (const each of notes) positions.note('a', each.incarnation, each.position);
         const newest = Math.max(0, ...notes.map(({ incarnation }) => incarnation));
         for (const incarnation of [newest, newest + 1]) {
           const [last = { term: 0, index: 0 }] = notes
             .filter((each) => each.incarnation < incarnation)
-            .map((each) => each.place)
+            .map((each) => each.position)
             .toSorted((a, b) => b.term - a.term || b.index - a.index);
-          expect(places.before('a', incarnation)).toEqual(last);
+          expect(positions.before('a', incarnation)).toEqual(last);
         }
       }),
     );
   });
 
   test('is bounded: the oldest record is removed first', () => {
-    const places = new HeldPlaces();
-    for (let i = 0; i <= 128; i++) places.note(`n${i}`, 1, { term: 1, index: 1 });
-    expect(places.before('n0', 2)).toEqual({ term: 0, index: 0 });
-    expect(places.before('n128', 2)).toEqual({ term: 1, index: 1 });
+    const positions = new PeerDurablePositions();
+    for (let i = 0; i <= 128; i++) positions.note(`n${i}`, 1, { term: 1, index: 1 });
+    expect(positions.before('n0', 2)).toEqual({ term: 0, index: 0 });
+    expect(positions.before('n128', 2)).toEqual({ term: 1, index: 1 });
   });
 });
 

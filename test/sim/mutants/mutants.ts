@@ -251,8 +251,8 @@ export const MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: 'src/io/node/cluster/rollback-check.ts',
-        was: 'if (isBefore(this.#options.start, place))',
-        becomes: 'if (isBefore(place, place))',
+        was: 'if (isBefore(this.#options.start, position))',
+        becomes: 'if (isBefore(position, position))',
       },
     ],
   },
@@ -282,10 +282,10 @@ export const MUTANTS: readonly Mutant[] = [
     ],
   },
   {
-    name: 'an uncommitted place of a follower is remembered as one that it holds',
+    name: 'an uncommitted position of a follower is remembered as one that it holds',
     edits: [
       {
-        file: 'src/io/node/cluster/held-places.ts',
+        file: 'src/io/node/cluster/durable-positions.ts',
         was: "type === 'appendReply' && message.ok ? message.index : 0",
         becomes: "type === 'appendReply' ? message.index : 0",
       },

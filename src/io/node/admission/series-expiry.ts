@@ -119,7 +119,7 @@ export class SeriesExpiry {
 
   #note(ids: Int32Array, seconds: number): void {
     const seen = this.#lastSeen;
-    // Writes to places beyond the end, and below 0 for new names, have no effect.
+    // Writes to positions beyond the end, and below 0 for new names, have no effect.
     for (let i = 0; i < ids.length; i++) seen[ids[i] as number] = seconds;
   }
 

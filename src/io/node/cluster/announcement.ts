@@ -20,7 +20,7 @@ import type { NodeConfiguration } from '../options.ts';
 
 export interface AnnouncementOptions {
   readonly name: string;
-  /** Of the program, for display. */
+  /** The version of the program, for display. */
   readonly version: string;
   /** A function, because a port of 0 is known only once it is bound. */
   readonly addresses: () => { readonly http: string; readonly peer: string };

@@ -64,7 +64,7 @@ export function createCluster(
       framesLevel: (node) => transport.framesLevel(node),
       heldAsLeader: () => lostData.heldAsLeader(),
       send: sendControl,
-      onRolledBack: (place, by) => lostData.onRolledBack(place, by),
+      onRolledBack: (position, by) => lostData.onRolledBack(position, by),
       onOver: () => step({ type: 'recovered' }),
     },
   );

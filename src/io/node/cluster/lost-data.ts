@@ -9,7 +9,7 @@ import type { Log } from '../../../log/log.ts';
 import type { NodeId } from '../../../raft/types.ts';
 import type { Logger } from '../../ports/system.ts';
 import type { ClusterView } from './cluster-view.ts';
-import type { HeldPlace } from './held-places.ts';
+import type { DurablePosition } from './durable-positions.ts';
 import type { RaftDriver } from '../consensus/raft-driver.ts';
 
 export interface LostDataModules {
@@ -29,21 +29,21 @@ export class LostData {
   }
 
   /** The durable position of this node in its own term; null when it does not lead. */
-  heldAsLeader(): HeldPlace | null {
+  heldAsLeader(): DurablePosition | null {
     const { durableIndex, role, term } = this.#modules.raft.status();
     return role === 'leader' ? { term, index: durableIndex } : null;
   }
 
   /** Another member knows that this node had more entries than its disk has now. */
-  onRolledBack(place: HeldPlace, by: NodeId): void {
+  onRolledBack(position: DurablePosition, by: NodeId): void {
     const { cluster, log, logger, onFailure, raft } = this.#modules;
     logger.error('data folder is older than what this node has acknowledged', {
       rememberedBy: cluster.nameOf(by),
-      rememberedTerm: place.term,
-      rememberedIndex: place.index,
+      rememberedTerm: position.term,
+      rememberedIndex: position.index,
       hint: 'was it put back from a copy? This node neither votes nor leads until a leader has brought back what is missing. Where every member was put back, found the cluster anew: tocsin restore',
     });
-    raft.step({ type: 'rolledBack', term: place.term });
+    raft.step({ type: 'rolledBack', term: position.term });
     log.markHealing().catch((error: unknown) => onFailure(error as Error));
   }
 

@@ -11,13 +11,13 @@
 import { TERM_LIMIT } from '../../../raft/guard.ts';
 import type { Message } from '../../../raft/types.ts';
 import {
-  HeldPlaces,
+  PeerDurablePositions,
   isBefore,
   laterOf,
   NOTHING_HELD,
-  placeShownBy,
-  type HeldPlace,
-} from './held-places.ts';
+  positionShownBy,
+  type DurablePosition,
+} from './durable-positions.ts';
 import type { Frame } from '../consensus/wire.ts';
 
 /** The level of frames from which a build reads those of this check. */
@@ -35,7 +35,7 @@ const ASKED_MAX = 128;
 export interface RollbackCheckOptions {
   readonly incarnation: number;
   /** What the disk held at the start. */
-  readonly start: HeldPlace;
+  readonly start: DurablePosition;
   /**
    * Whether the log is already known to lack acknowledged entries, so that the answers add nothing.
    */
@@ -49,10 +49,10 @@ export interface RollbackCheckModules {
   /** The level of frames that a node reads; null for one that is not connected. */
   readonly framesLevel: (node: string) => number | null;
   /** The durable position in the log of this term, if this node leads in it; otherwise null. */
-  readonly heldAsLeader: () => HeldPlace | null;
+  readonly heldAsLeader: () => DurablePosition | null;
   readonly send: (to: string, frame: Frame) => void;
-  /** Called once when `by` knows that this node had `place`, which is not on its disk. */
-  readonly onRolledBack: (place: HeldPlace, by: string) => void;
+  /** Called once when `by` knows that this node had `position`, which is not on its disk. */
+  readonly onRolledBack: (position: DurablePosition, by: string) => void;
   /** Called once when this node may become a candidate. */
   readonly onOver: () => void;
 }
@@ -60,7 +60,7 @@ export interface RollbackCheckModules {
 export class RollbackCheck {
   readonly #options: RollbackCheckOptions;
   readonly #modules: RollbackCheckModules;
-  readonly #places = new HeldPlaces();
+  readonly #positions = new PeerDurablePositions();
   readonly #answered = new Set<string>();
   /** The tick of the last request to each member that has not answered. */
   readonly #askedAt = new Map<string, number>();
@@ -107,15 +107,15 @@ export class RollbackCheck {
 
   /** Called for a handled message: records the position that it proves of its sender. */
   heard(from: string, incarnation: number, message: Message): void {
-    const place = placeShownBy(message);
-    if (place !== null) this.#places.note(from, incarnation, place);
+    const position = positionShownBy(message);
+    if (position !== null) this.#positions.note(from, incarnation, position);
   }
 
   /** Called for sent messages: the positions that they name are durable. */
   sent(messages: readonly Message[]): void {
     for (const message of messages) {
-      const place = message.type === 'appendReply' ? placeShownBy(message) : null;
-      if (place !== null) this.#shown = laterOf(this.#shown, place);
+      const position = message.type === 'appendReply' ? positionShownBy(message) : null;
+      if (position !== null) this.#shown = laterOf(this.#shown, position);
     }
   }
 
@@ -123,12 +123,12 @@ export class RollbackCheck {
   onFrame(from: string, incarnation: number, frame: Frame): boolean {
     switch (frame.kind) {
       case 'held':
-        this.#places.note(from, incarnation, frame);
+        this.#positions.note(from, incarnation, frame);
         return true;
       case 'recall': {
         // The node that asked has been replaced by an earlier build.
         if (!this.#reads(from)) return true;
-        const { term, index } = this.#places.before(from, incarnation);
+        const { term, index } = this.#positions.before(from, incarnation);
         this.#modules.send(from, { kind: 'recalled', incarnation, term, index });
         return true;
       }
@@ -148,8 +148,8 @@ export class RollbackCheck {
     // this one.
     if (incarnation !== this.#options.incarnation || !this.#askedAt.delete(from)) return;
     this.#noteAnswer(from);
-    const place = { term, index };
-    if (isBefore(this.#options.start, place)) this.#rolledBack(place, from);
+    const position = { term, index };
+    if (isBefore(this.#options.start, position)) this.#rolledBack(position, from);
   }
 
   /** The member `by` has seen a later start of this node than the present one, or another process of the same start. */
@@ -157,10 +157,10 @@ export class RollbackCheck {
     this.#rolledBack(this.#options.start, by);
   }
 
-  #rolledBack(place: HeldPlace, by: string): void {
+  #rolledBack(position: DurablePosition, by: string): void {
     if (this.#isRolledBack || this.#options.isDamaged) return;
     this.#isRolledBack = true;
-    this.#modules.onRolledBack(place, by);
+    this.#modules.onRolledBack(position, by);
   }
 
   #reads(node: string): boolean {

@@ -12,7 +12,7 @@ import type { Clock } from '../../ports/system.ts';
 const RECENT_MS = 30_000;
 /** The median of this number of syncs is not changed by one slow sync. */
 const SAMPLES = 3;
-/** Of two the lower one counts; a single one is ignored. */
+/** The lower of two samples counts; a single sample is ignored. */
 const SAMPLES_MIN = 2;
 /** A single sync that has run for this time counts, because the node waits for it. */
 const STALL_MS = 1_000;

@@ -58,7 +58,7 @@ export class RaftDriver {
   #refusedMessage: RefusedMessage | null = null;
   #lastPersist: Promise<void> = Promise.resolve();
   #hardState: HardState | null = null;
-  /** Of the core as it is; null since its last step. */
+  /** The cached status of the core; each step clears it. */
   #status: RaftStatus | null = null;
 
   constructor(restored: Restored, modules: RaftDriverModules) {

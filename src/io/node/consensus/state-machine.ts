@@ -171,7 +171,7 @@ export class StateMachine {
     this.notifyListeners();
   }
 
-  /** The state of a snapshot of the leader takes the place of this one. */
+  /** Replaces the state with that of a snapshot from the leader. */
   *install(index: number, term: number, { at }: Manifest, state: State): Steps<void> {
     const ids = yield* seriesIdsOf(state);
     this.#projection = new Projection(state, this.#build, ids);

@@ -2,7 +2,7 @@
  * The frames that members of a cluster exchange, as bytes.
  *
  * Promise: every frame names its cluster, its sender and the sender's incarnation, and its
- * receiver; an invalid frame is refused as a whole, with the place and the reason. Each kind has a
+ * receiver; an invalid frame is refused as a whole, with the field and the reason. Each kind has a
  * number that never changes. Uses no socket: a transport moves the bytes.
  */
 
@@ -43,8 +43,8 @@ export const FITNESS_LEVEL = 2;
 export const MEMBERS_LEVEL = 3;
 
 const number = whole(0, Number.MAX_SAFE_INTEGER);
-/** Of an entry. */
-const place = whole(0, INDEX_LIMIT - 1);
+/** The index of an entry. */
+const logIndex = whole(0, INDEX_LIMIT - 1);
 const incarnation = whole(0, INCARNATION_LIMIT - 1);
 /**
  * Log time that a member may name: half of what entries can carry, so that a node that follows a
@@ -88,44 +88,44 @@ const confState: Schema<ConfState> = {
 
 const entry = record({
   term: number,
-  index: place,
+  index: logIndex,
   type: oneOf(['command', 'noop', 'config']),
   data: bytes(ENTRY_BYTES_MAX),
 });
 
-const stand = { lastIndex: place, lastTerm: number };
+const logEnd = { lastIndex: logIndex, lastTerm: number };
 
 /** The fields of each message of consensus, without sender, receiver and term. */
 const MESSAGES = {
-  preVote: record(stand),
+  preVote: record(logEnd),
   preVoteReply: record({ granted: flag }),
-  vote: record({ ...stand, transfer: flag }),
+  vote: record({ ...logEnd, transfer: flag }),
   voteReply: record({ granted: flag }),
   append: record({
-    prevIndex: place,
+    prevIndex: logIndex,
     prevTerm: number,
     entries: list(entry, 1_000_000),
-    commit: place,
+    commit: logIndex,
   }),
   appendReply: record({
     ok: flag,
-    index: place,
-    hintIndex: place,
+    index: logIndex,
+    hintIndex: logIndex,
     hintTerm: number,
     lost: flag,
   }),
-  heartbeat: record({ commit: place, round: number }),
+  heartbeat: record({ commit: logIndex, round: number }),
   heartbeatReply: record({ round: number }),
   snapshot: record({
     snapshot: record({
-      index: place,
+      index: logIndex,
       term: number,
-      config: record({ index: place, confState }),
+      config: record({ index: logIndex, confState }),
     }),
   }),
   timeoutNow: record({}),
   readIndex: record({ readId: number }),
-  readIndexReply: record({ readId: number, index: place, lastIndex: place }),
+  readIndexReply: record({ readId: number, index: logIndex, lastIndex: logIndex }),
 } satisfies { readonly [K in Message['type']]: Schema<unknown> };
 
 const MESSAGE_TYPES = Object.keys(MESSAGES) as readonly Message['type'][];
@@ -235,7 +235,7 @@ const FRAMES = {
       incarnation,
       sequence: number,
       result: oneOf(['ok', 'not-leader', 'busy', 'malformed', 'indeterminate']),
-      index: place,
+      index: logIndex,
       at: time,
       message: text(4_096),
     }),
@@ -243,21 +243,24 @@ const FRAMES = {
   ask: [4, record({ ref: number, request: membershipRequest })],
   answer: [5, record({ ref: number, code: answerCode, message: text(4_096) })],
   offer: [6, record({ manifest: bytes(ENTRY_BYTES_MAX) })],
-  want: [7, record({ index: place, hashes: list(hexHash, 4_096), missing: number, total: number })],
+  want: [
+    7,
+    record({ index: logIndex, hashes: list(hexHash, 4_096), missing: number, total: number }),
+  ],
   chunks: [
     8,
     record({
-      index: place,
+      index: logIndex,
       chunks: list(record({ hash: hexHash, bytes: bytes(ENTRY_BYTES_MAX) }), 4_096),
     }),
   ],
-  have: [9, record({ index: place })],
-  gone: [10, record({ index: place })],
-  root: [11, record({ index: place, root: hexHash })],
+  have: [9, record({ index: logIndex })],
+  gone: [10, record({ index: logIndex })],
+  root: [11, record({ index: logIndex, root: hexHash })],
   time: [12, record({ at: logTime, offsetMs: offset })],
-  held: [13, record({ term: heldTerm, index: place })],
+  held: [13, record({ term: heldTerm, index: logIndex })],
   recall: [14, record({})],
-  recalled: [15, record({ incarnation, term: heldTerm, index: place })],
+  recalled: [15, record({ incarnation, term: heldTerm, index: logIndex })],
   fitnessRequest: [16, record({ round: number, integrations })],
   fitnessReport: [
     17,
@@ -280,14 +283,14 @@ const FRAMES = {
   part: [
     18,
     record({
-      index: place,
+      index: logIndex,
       hash: hexHash,
       size: number,
       offset: number,
       bytes: bytes(ENTRY_BYTES_MAX),
     }),
   ],
-  wantPart: [19, record({ index: place, hash: hexHash, offset: number })],
+  wantPart: [19, record({ index: logIndex, hash: hexHash, offset: number })],
   members: [
     20,
     record({ members: list(record({ node: id, lag: optional(number), silentMs: number }), 4_096) }),

@@ -60,14 +60,14 @@ function requireRoute({ matchers, receiver, routes }: Route): void {
   for (const each of routes) requireRoute(each);
 }
 
-function requireMatchers(place: string, matchers: readonly Matcher[]): void {
+function requireMatchers(where: string, matchers: readonly Matcher[]): void {
   for (const matcher of matchers) {
     if (matcher.op === '=' || matcher.op === '!=') continue;
     try {
       compiledExpression(matcher.value);
     } catch (error) {
       throw new MalformedCommand(
-        `${place}, matcher ${matcherText(matcher)}`,
+        `${where}, matcher ${matcherText(matcher)}`,
         (error as Error).message,
       );
     }

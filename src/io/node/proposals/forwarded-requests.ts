@@ -33,7 +33,7 @@ export class ForwardedRequests {
     return this.#waiting.length === 0;
   }
 
-  /** Adds a request; false when there is no room for it. A repeated one is not added again. */
+  /** Adds a request; false when the queue is full. A repeated one is not added again. */
   add(request: ForwardedRequest): boolean {
     if (this.#underWay.has(keyOf(request))) return true;
     if (this.#bytes + request.bytes > WAITING_BYTES_MAX) return false;

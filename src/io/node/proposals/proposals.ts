@@ -163,12 +163,12 @@ export class ProposalQueue {
       return Math.max(isWhole ? 1 : 0, fitting(waiting, bytesMax));
     });
     if (names.max === 0 || (names.mayDefer && taken.length > 0)) return taken;
-    const room = bytesMax - taken.reduce((sum, { bytes }) => sum + bytes, 0);
+    const freeBytes = bytesMax - taken.reduce((sum, { bytes }) => sum + bytes, 0);
     const mustTake = isWhole && taken.length === 0;
     const named = this.#names.take((waiting) => {
       return Math.max(
         mustTake ? 1 : 0,
-        Math.min(fitting(waiting, room), fewNames(waiting, names.max)),
+        Math.min(fitting(waiting, freeBytes), fewNames(waiting, names.max)),
       );
     });
     return named.length === 0 ? taken : [...taken, ...named];

@@ -44,7 +44,7 @@ export interface Self {
   readonly incarnation: number;
 }
 
-/** Entries that may await their commit, beside one with new names: inputs leave a place for decisions. */
+/** Entries that may await their commit, beside one with new names: inputs leave a slot for decisions. */
 const IN_FLIGHT_MAX = { input: 1, own: 2 } as const;
 /** Each proposal is answered within this, whatever the cluster does. */
 const PATIENCE_MS = 10_000;
@@ -198,7 +198,7 @@ export class Proposer {
     this.flushSoon();
   }
 
-  /** Consensus has given an entry its place. */
+  /** Consensus has given an entry its index. */
   accepted({ ref, index, term }: Extract<Effect, { type: 'accepted' }>): void {
     const pending = this.#byRef.get(ref);
     this.#byRef.delete(ref);
@@ -240,7 +240,7 @@ export class Proposer {
     );
   }
 
-  /** All entries up to `index` are folded, or a snapshot has taken their place. */
+  /** All entries up to `index` are folded, or a snapshot has replaced them. */
   appliedUpTo(index: number): void {
     this.#appliedIndex = index;
     this.#requests.applied(index);
@@ -297,15 +297,16 @@ export class Proposer {
   #fillEntries(): void {
     while (this.#mayPropose()) {
       const own = this.#queue.takeOwn();
-      let room = ENTRY_BYTES - own.reduce((sum, { bytes }) => sum + bytes, 0);
+      let freeBytes = ENTRY_BYTES - own.reduce((sum, { bytes }) => sum + bytes, 0);
       const isUrgent = own.length > 0 || this.#awaitsOwn();
-      const request = room > 0 ? this.#requests.next(room, this.#nowMs(), { isUrgent }) : null;
-      room -= request?.bytes ?? 0;
+      const request =
+        freeBytes > 0 ? this.#requests.next(freeBytes, this.#nowMs(), { isUrgent }) : null;
+      freeBytes -= request?.bytes ?? 0;
       const isAlone = own.length === 0 && request === null;
-      const forwarded = room > 0 ? this.#forwarded.take(room, isAlone) : [];
+      const forwarded = freeBytes > 0 ? this.#forwarded.take(freeBytes, isAlone) : [];
       if (isAlone && forwarded.length === 0) return;
       this.#submit(own, request, forwarded);
-      // One that found no room follows at once: under steady input no later entry has more room.
+      // A request that did not fit follows at once: under steady input no later entry has more space.
       const large = forwarded.length === 0 ? this.#forwarded.take(ENTRY_BYTES, true) : [];
       if (large.length > 0) this.#submit([], null, large);
     }
@@ -423,7 +424,7 @@ export class Proposer {
     }
     const to = this.#modules.leadership.leader();
     if (to === null || to === this.#self.nodeId) return;
-    while (this.#requests.hasRoom()) {
+    while (this.#requests.canSend()) {
       const request = this.#requests.next(ENTRY_BYTES, this.#nowMs());
       if (request === null) return;
       this.#forward(request, to);

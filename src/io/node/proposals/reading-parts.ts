@@ -58,19 +58,22 @@ export function inParts(readings: Observe): readonly Observe[] {
     else fresh[Math.floor((-1 - id) / NAMES_PER_PART)]?.push(i);
   }
   if (known.length === 0 && fresh.length === 1) return [readings];
-  const parts = fresh.map((places, part) => partOf(readings, places, part * NAMES_PER_PART));
+  const parts = fresh.map((positions, part) => partOf(readings, positions, part * NAMES_PER_PART));
   return known.length === 0 ? parts : [{ ...partOf(readings, known, 0), names: [] }, ...parts];
 }
 
-/** Readings at these places, with the names from `firstName` on. */
-function partOf(readings: Observe, places: readonly number[], firstName: number): Observe {
+/** Readings at these positions, with the names from `firstName` on. */
+function partOf(readings: Observe, positions: readonly number[], firstName: number): Observe {
   const { ids, names, values } = readings;
-  const part = { ids: new Int32Array(places.length), values: new Float64Array(places.length) };
-  for (let i = 0; i < places.length; i++) {
-    const place = places[i] as number;
-    const id = ids[place] as number;
+  const part = {
+    ids: new Int32Array(positions.length),
+    values: new Float64Array(positions.length),
+  };
+  for (let i = 0; i < positions.length; i++) {
+    const position = positions[i] as number;
+    const id = ids[position] as number;
     part.ids[i] = id >= 0 ? id : id + firstName;
-    part.values[i] = values[place] as number;
+    part.values[i] = values[position] as number;
   }
   return { ...readings, ...part, names: names.slice(firstName, firstName + NAMES_PER_PART) };
 }

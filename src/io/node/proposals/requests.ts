@@ -3,7 +3,7 @@
  *
  * A request is some proposals under one number. It goes into the log here when this node leads, or
  * to the leader when another does, and again to the next one when its outcome is unknown: the fold
- * remembers the number and takes it once (DESIGN section 9, sessions).
+ * remembers the number and takes it once (client sessions, Raft thesis 6.3).
  *
  * Promise: requests are sent in the order of their numbers; each waiting proposer is answered once, in
  * bounded time; readings whose sender does not wait are kept until they are in the log.
@@ -126,7 +126,7 @@ export class Requests {
   }
 
   /** Whether the leader elsewhere can be given another one. */
-  hasRoom(): boolean {
+  canSend(): boolean {
     let sent = 0;
     for (const request of this.#open.values()) if (request.sent !== null) sent++;
     return sent < SENT_MAX;
@@ -214,7 +214,7 @@ export class Requests {
 
   /**
    * Answers proposers that have waited since before `since`. What was never sent is given up; what was, is
-   * sent on until it has its place in the log, since it may have one already.
+   * sent on until it is in the log, where it may be already.
    */
   expire(since: number): void {
     const message = 'no leader took it in time: try again';

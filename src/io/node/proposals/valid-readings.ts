@@ -54,23 +54,23 @@ export function separateInvalid(readings: Observe): SeparatedReadings {
 /** These readings, with the names that they need. */
 export function onlyReadings(
   { generation, ids, names, source, values }: Observe,
-  places: readonly number[],
+  positions: readonly number[],
 ): Observe {
-  const placeOf = new Map<number, number>();
-  const newIds = Int32Array.from(places, (i) => {
+  const positionOf = new Map<number, number>();
+  const newIds = Int32Array.from(positions, (i) => {
     const id = ids[i] as number;
     if (id >= 0) return id;
-    const place = placeOf.get(id) ?? placeOf.size;
-    placeOf.set(id, place);
-    return -1 - place;
+    const position = positionOf.get(id) ?? positionOf.size;
+    positionOf.set(id, position);
+    return -1 - position;
   });
   return {
     kind: 'observe',
     ...(generation === undefined ? {} : { generation }),
     source,
-    names: [...placeOf.keys()].map((id) => names[-1 - id] ?? ''),
+    names: [...positionOf.keys()].map((id) => names[-1 - id] ?? ''),
     ids: newIds,
-    values: Float64Array.from(places, (i) => values[i] as number),
+    values: Float64Array.from(positions, (i) => values[i] as number),
   };
 }
 

@@ -29,8 +29,8 @@ const RUN_WEIGHT = 128;
 /** Names that are in the queue together, and the readings that came after them. */
 interface Part {
   readonly names: readonly string[];
-  /** Of each name in `names`; made for the first later reading. */
-  places: ReadonlyMap<string, number> | null;
+  /** The position of each name in `names`; built for the first later reading. */
+  positions: ReadonlyMap<string, number> | null;
   readonly later: Run[];
 }
 
@@ -67,15 +67,15 @@ export class WaitingNames {
     const known = { ids: [] as number[], values: [] as number[] };
     let [held, dropped] = [0, 0];
     for (let i = 0; i < ids.length; i++) {
-      const place = -1 - (ids[i] as number);
-      const [partOrId = -1, value] = [found[place], readings.values[i] as number];
+      const position = -1 - (ids[i] as number);
+      const [partOrId = -1, value] = [found[position], readings.values[i] as number];
       if (partOrId === -1) {
         rest.push(i);
       } else if (typeof partOrId === 'number') {
         known.ids.push(partOrId);
         known.values.push(value);
       } else if (this.#laterCount < LATER_READINGS_MAX) {
-        this.#hold(partOrId, names[place] as string, value, { source: readings.source, lost });
+        this.#hold(partOrId, names[position] as string, value, { source: readings.source, lost });
         held++;
       } else {
         dropped++;
@@ -96,7 +96,7 @@ export class WaitingNames {
   #queue(readings: Observe, lost: OnReadingsLost): boolean {
     const { names } = readings;
     if (names.length === 0) return this.#modules.offer(readings, lost);
-    const part: Part = { names, places: null, later: [] };
+    const part: Part = { names, positions: null, later: [] };
     if (!this.#modules.offer(readings, lost, () => this.#release(part))) return false;
     for (const name of names) this.#parts.set(name, part);
     return true;
@@ -113,8 +113,8 @@ export class WaitingNames {
       part.later.push(run);
       this.#laterCount += RUN_WEIGHT;
     }
-    part.places ??= new Map(part.names.map((each, i) => [each, i]));
-    run.ids.push(-1 - (part.places.get(name) as number));
+    part.positions ??= new Map(part.names.map((each, i) => [each, i]));
+    run.ids.push(-1 - (part.positions.get(name) as number));
     run.values.push(value);
     this.#laterCount++;
   }
@@ -128,7 +128,7 @@ export class WaitingNames {
     for (const name of names) if (this.#parts.get(name) === part) this.#parts.delete(name);
     if (later.length === 0) return;
     const learnt = names.map((name) => this.#modules.seriesId(name));
-    const idOf = learnt.map((id, place) => (id >= 0 ? id : -1 - place));
+    const idOf = learnt.map((id, position) => (id >= 0 ? id : -1 - position));
     for (const { ids: held, lost, source, values } of later) {
       this.#laterCount -= RUN_WEIGHT + held.length;
       const ids = held.map((id) => idOf[-1 - id] as number);

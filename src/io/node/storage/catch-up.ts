@@ -60,7 +60,7 @@ const CHUNKS_PER_ASK = 512;
 const ANSWER_BYTES = 1024 * 1024;
 /** The request is repeated after this time without an answer. */
 const ASK_AGAIN_TICKS = 5;
-/** A heap that is less full has room for any state that members with the same heap accept. */
+/** A heap that is less full can hold any state that members with the same heap accept. */
 const BOTH_STATES_PERCENT = 10;
 
 export class CatchUp {

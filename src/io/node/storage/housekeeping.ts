@@ -181,7 +181,7 @@ export class Housekeeping {
     return isAtMultiple || beginsSpan || isMuch || isLarge;
   }
 
-  /** A snapshot of the leader took the place of the state. */
+  /** A snapshot of the leader has replaced the state. */
   installed(index: number, at: number): void {
     this.#snapshotIndex = Math.max(this.#snapshotIndex, index);
     this.#at = at;

@@ -49,7 +49,7 @@ const IN_FLIGHT_BYTES_MAX = 16 * 1024 * 1024;
 /** The most steps of one check; the next check continues. */
 const STEPS_MAX = 500;
 /**
- * The beginning of the log without a snapshot is dropped at once if it has room for at most this
+ * The beginning of the log without a snapshot is dropped at once if it can hold at most this
  * number of snapshots.
  */
 const SHORT_STRETCH = 5;
@@ -81,7 +81,7 @@ export class Retention {
     this.#bytesMax = options.retentionBytes * (1 - HEADROOM);
   }
 
-  /** Whether log and snapshots leave no room for more input, and a part of them can be dropped. */
+  /** Whether log and snapshots leave no space for more input, and a part of them can be dropped. */
   isExceeded(): boolean {
     const bytes = this.#modules.log.bytes + this.#snapshotBytes + this.#reserved();
     return !this.#isOver && bytes > this.#options.retentionBytes * TAKEN_UP_TO;
@@ -131,7 +131,7 @@ export class Retention {
     return snapshots.reclaim();
   }
 
-  /** Room for what is written without a check of the limit. */
+  /** Space for what is written without a check of the limit. */
   #reserved(): number {
     const inFlight = Math.min(IN_FLIGHT_BYTES_MAX, this.#options.retentionBytes * WAITING_PART);
     return inFlight + Math.min(REWRITTEN_BYTES_MAX, this.#snapshotBytes);

@@ -73,9 +73,9 @@ export class LogClock implements Clock {
   #floor: number;
   /** The believed wall clock, as its difference to the monotonic one. */
   #believed: number;
-  /** Of the wall clock, before it is believed. */
+  /** The offset of the wall clock, before it is believed. */
   #candidate: Candidate | null = null;
-  /** Of a leader whose time is behind this one, before it is followed. */
+  /** The offset of a leader whose time is behind this one, before it is followed. */
   #behind: Candidate | null = null;
   #leads = false;
   /** Until there is a leader, only the wall clock counts. */

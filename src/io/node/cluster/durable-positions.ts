@@ -16,50 +16,50 @@ import type { Message } from '../../../raft/types.ts';
  * of this term. Such a log only grows during the term, so the lower of two positions of one node is
  * the earlier one.
  */
-export interface HeldPlace {
+export interface DurablePosition {
   readonly term: number;
   readonly index: number;
 }
 
 /** The lowest position. */
-export const NOTHING_HELD: HeldPlace = { term: 0, index: 0 };
+export const NOTHING_HELD: DurablePosition = { term: 0, index: 0 };
 
 /** The most nodes that are remembered; no cluster has as many members. */
 const NODES_MAX = 128;
 
 interface Known {
   incarnation: number;
-  /** Of the starts before `incarnation`. */
-  before: HeldPlace;
-  /** Of the start `incarnation`. */
-  present: HeldPlace;
+  /** The last position in the starts before `incarnation`. */
+  before: DurablePosition;
+  /** The last position in the start `incarnation`. */
+  present: DurablePosition;
 }
 
-export class HeldPlaces {
+export class PeerDurablePositions {
   /** The node with the oldest record is removed first. */
   readonly #known = new Map<string, Known>();
 
-  /** Records that `node`, in this incarnation, has `place` durably. */
-  note(node: string, incarnation: number, place: HeldPlace): void {
+  /** Records that `node`, in this incarnation, has `position` durably. */
+  note(node: string, incarnation: number, position: DurablePosition): void {
     const known = this.#known.get(node);
     if (known === undefined) {
-      this.#known.set(node, { incarnation, before: NOTHING_HELD, present: place });
+      this.#known.set(node, { incarnation, before: NOTHING_HELD, present: position });
       this.#forgetOldest();
       return;
     }
     if (incarnation > known.incarnation) {
       known.before = laterOf(known.before, known.present);
-      known.present = place;
+      known.present = position;
       known.incarnation = incarnation;
     } else if (incarnation < known.incarnation) {
-      known.before = laterOf(known.before, place);
-    } else if (isBefore(known.present, place)) {
-      known.present = place;
+      known.before = laterOf(known.before, position);
+    } else if (isBefore(known.present, position)) {
+      known.present = position;
     }
   }
 
   /** The last position that `node` is known to have had in any incarnation before `incarnation`. */
-  before(node: string, incarnation: number): HeldPlace {
+  before(node: string, incarnation: number): DurablePosition {
     const known = this.#known.get(node);
     if (known === undefined) return NOTHING_HELD;
     return incarnation > known.incarnation ? laterOf(known.before, known.present) : known.before;
@@ -71,7 +71,7 @@ export class HeldPlaces {
   }
 }
 
-export function isBefore(one: HeldPlace, other: HeldPlace): boolean {
+export function isBefore(one: DurablePosition, other: DurablePosition): boolean {
   return one.term < other.term || (one.term === other.term && one.index < other.index);
 }
 
@@ -80,13 +80,13 @@ export function isBefore(one: HeldPlace, other: HeldPlace): boolean {
  * once that is durable; pre-votes and the replies that grant them name a term that does not exist
  * yet.
  */
-export function placeShownBy(message: Message): HeldPlace | null {
+export function positionShownBy(message: Message): DurablePosition | null {
   const { term, type } = message;
   if (type === 'preVote' || (type === 'preVoteReply' && message.granted)) return null;
   if (term >= TERM_LIMIT) return null;
   return { term, index: type === 'appendReply' && message.ok ? message.index : 0 };
 }
 
-export function laterOf(one: HeldPlace, other: HeldPlace): HeldPlace {
+export function laterOf(one: DurablePosition, other: DurablePosition): DurablePosition {
   return isBefore(one, other) ? other : one;
 }
