@@ -166,14 +166,14 @@ it('users, tokens and files are read again when they change or on SIGHUP; broken
   // An empty file of users does not open the node to everybody.
   await writeFile(web, 'http_server_config: {http2: true}\n');
   await until(() => logged('web configuration refused') === 2);
-  expect(daemon.log.join('\n')).toContain('takes away all users and tokens');
+  expect(daemon.log.join('\n')).toContain('requires a restart all users and tokens');
   expect((await fetch(daemon.url('/metrics'))).status).toBe(401);
   const reload = await fetch(daemon.url('/-/reload'), {
     method: 'POST',
     headers: { authorization: `Bearer ${ADMIN}` },
   });
   expect(reload.status).toBe(400);
-  expect(await reload.text()).toContain('takes away');
+  expect(await reload.text()).toContain('requires a restart');
 });
 
 it('a start with a broken file is refused with every place', async () => {
@@ -190,7 +190,7 @@ it('a start with a broken file is refused with every place', async () => {
   expect(ended.stderr).toContain(`${web}:2:14: tls_server_config.cert_file: `);
   expect(ended.stderr).toContain(`${web}:3:13: tls_server_config.key_file: `);
   expect(ended.stderr).toContain(
-    `${web}:5:41: tokens[0].token_file: a token is one word of at least`,
+    `${web}:5:41: tokens[0].token_file: a token must be one word of at least`,
   );
 });
 
@@ -210,5 +210,5 @@ it('a port that other machines can reach causes one warning, which names the ris
   await writeFile(`${folder}/web.yml`, `basic_auth_users: {ann: ${ANN}}\n`);
   const clear = await open(['--http', '0.0.0.0:0', '--web-config', `${folder}/web.yml`], 'c');
   expect(clear).toHaveLength(1);
-  expect(clear[0]).toContain('in the clear');
+  expect(clear[0]).toContain('unencrypted');
 });

@@ -161,14 +161,14 @@ test(
       await expect(partsOf(flipped)).rejects.toThrow(BackupDamaged);
     }
     await expect(partsOf(Buffer.concat([bytes, Buffer.from('x')]))).rejects.toThrow(
-      'follows the end',
+      'after the end frame',
     );
     const damaged = path.join(files, 'damaged');
     await writeFile(damaged, bytes.subarray(0, bytes.length - 5));
     const refused = await tocsin('restore', damaged, path.join(folder, 'd'));
     expect(refused).toMatchObject({
       code: 5,
-      stderr: expect.stringContaining('cut short: it ends at byte'),
+      stderr: expect.stringContaining('truncated at byte'),
     });
     expect(await readdir(folder)).toEqual(['a', 'b', 'files', 'tocsin.yml']);
   },

@@ -97,12 +97,12 @@ it('a data directory that was open to others is closed at the start, and the log
 
   const daemon = await start({ config, dataDir });
   expect(wrong(await modes(dataDir))).toEqual([]);
-  const said = daemon.log.filter((line) => line.includes('was open to others'));
+  const said = daemon.log.filter((line) => line.includes('permissions changed to 0700'));
   expect(said).toHaveLength(1);
   expect(JSON.parse(said[0] ?? '')).toMatchObject({ level: 'warn', directory: dataDir });
   await daemon.kill('SIGTERM');
   const again = await start({ config, dataDir });
-  expect(again.log.filter((line) => line.includes('open to others'))).toEqual([]);
+  expect(again.log.filter((line) => line.includes('data directory'))).toEqual([]);
 });
 
 it('files that do not belong to the node keep their modes, also when a link in the data directory leads to them', async () => {
@@ -122,7 +122,7 @@ it('files that do not belong to the node keep their modes, also when a link in t
   const daemon = await start({ config, dataDir });
   expect(wrong(await modes(dataDir))).toEqual(['755 ./', '644 ./notes', '755 ./photos/']);
   expect(await modes(elsewhere)).toEqual(['755 ./', '644 ./passwd']);
-  const said = daemon.log.find((line) => line.includes('is open to others')) ?? '{}';
+  const said = daemon.log.find((line) => line.includes('is accessible to other users')) ?? '{}';
   expect(JSON.parse(said)).toMatchObject({
     files: expect.arrayContaining([`${dataDir}/log/link`, `${dataDir}/snapshots.damaged-1`]),
   });
@@ -156,7 +156,7 @@ tokens:
   const options = { config, dataDir: `${folder}/data`, name: 'one' };
   const daemon = await start({ ...options, flags: [...flags, ...tls] });
   const named = daemon.log.flatMap((line) => {
-    const isOne = line.includes('others than its owner may read');
+    const isOne = line.includes('is readable by users other than its owner');
     return isOne ? [(JSON.parse(line) as { file: string }).file] : [];
   });
   expect(named.toSorted()).toEqual([secret, open, key, webKey].toSorted());

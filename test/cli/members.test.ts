@@ -48,7 +48,7 @@ describe('tocsin members', () => {
   test('names the members when none has the given name, and changes nothing', async () => {
     const desk = await openDesk();
     const { code, talk } = await members(desk, 'remove', 'n2');
-    expect(talk).toBe('error: no member is called n2; there are n1\n');
+    expect(talk).toBe('error: unknown member n2; members: n1\n');
     expect(desk.node.changes).toEqual([]);
     expect(code).toBe(1);
   });
@@ -63,7 +63,7 @@ describe('tocsin members', () => {
     desk.node.changeAnswer = { code: 'retry', message: 'no leader just now' };
     expect(await members(desk, 'transfer')).toMatchObject({
       code: 4,
-      talk: 'error: not done, try again: no leader just now\n',
+      talk: 'error: not applied, retry later: no leader just now\n',
     });
   });
 });

@@ -507,7 +507,7 @@ describe('a damaged or incomplete directory', () => {
     expect(whole.talk).toContain('1 of 1 root hashes match');
     expect(whole.code).toBe(0);
     expect(part.talk).toContain(
-      `snapshot 10: it was folded by version ${reducerVersion}, and this build has`,
+      `snapshot 10: it has reducer version ${reducerVersion}, but this build has`,
     );
     expect(part.talk).toContain('use a newer tocsin');
     expect(part.lines).toHaveLength(whole.lines.length - 10);

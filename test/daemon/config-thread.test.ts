@@ -44,7 +44,7 @@ describe('a configuration thread', () => {
     const { thread } = open();
     const asked = ['dies', 'fails', 'a'].map((about) => thread.ask('redact', about));
     expect(await Promise.allSettled(asked)).toMatchObject([
-      { reason: { message: 'the configuration was not read: its thread has ended' } },
+      { reason: { message: 'failed to read the configuration: worker thread exited' } },
       { reason: { message: 'no' } },
       { value: 'a1' },
     ]);

@@ -117,7 +117,7 @@ describe('a history thread', () => {
     const { ask, clock } = open();
     const begun = await ask('/stalls');
     clock.advance(HISTORY_LIMITS.questionMs);
-    await expect(textOf(begun)).rejects.toThrow('ask for a shorter range');
+    await expect(textOf(begun)).rejects.toThrow('use a shorter range');
   });
 
   it('has a bounded queue with a time limit', async () => {

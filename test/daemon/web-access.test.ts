@@ -37,7 +37,7 @@ it.skipIf(!hasOpenssl)(
       const reloaded = await access.reload();
       expect(reloaded).toMatchObject({ ok: false });
       expect(reloaded.ok ? '' : reloaded.message).toContain(
-        'it takes away the certificates of clients: that needs a restart of the node',
+        'removing client certificate authentication requires a restart',
       );
       expect(access.settings.tls?.clientAuth).toBe('RequireAndVerifyClientCert');
     }

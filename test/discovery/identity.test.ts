@@ -87,7 +87,7 @@ describe.skipIf(!hasEtcd)('creating a cluster', () => {
     });
     await etcd.start();
     expect(await claimed).toMatchObject({ founder: true, clusterId: 'first' });
-    expect(said()).toEqual(['waiting for etcd', 'etcd answered']);
+    expect(said()).toEqual(['waiting for etcd', 'connected to etcd']);
   });
 
   it('an unreadable identity is not replaced, and the error names its key', async () => {
@@ -97,7 +97,7 @@ describe.skipIf(!hasEtcd)('creating a cluster', () => {
     const claimed = discovery.claim(ann, 'first', patience());
     await until(() => said().length > 0);
     const error = logger.lines[0]?.fields['error'];
-    expect(error).toMatch(/^\/tocsin\/tocsin\/identity in etcd holds "\{\\"clusterId\\": 7"/);
+    expect(error).toMatch(/^\/tocsin\/tocsin\/identity in etcd contains "\{\\"clusterId\\": 7"/);
     expect(await etcd.client.get('/tocsin/tocsin/identity')).toBe('{"clusterId": 7');
     await etcd.client.delete().key('/tocsin/tocsin/identity');
     expect(await claimed).toMatchObject({ founder: true });
@@ -191,7 +191,7 @@ describe.skipIf(!hasEtcd)('after a recovery', () => {
     const answer = await discovery.restate({ nodeId: bob, clusterId: 'c~1' }, patience());
     expect(answer).toMatchObject({
       ok: false,
-      message: expect.stringContaining(`names the cluster ${there} of the node ${ann}`) as string,
+      message: expect.stringContaining(`names cluster ${there} of node ${ann}`) as string,
     });
     expect(await discovery.claim(bob, 'x', patience())).toMatchObject({ clusterId: there });
   });

@@ -120,11 +120,11 @@ describe.skipIf(!hasEtcd)('an etcd that stops and restarts', () => {
     const etcd = await Etcd.unstarted();
     const seen = await seeker(etcd.url);
     seen.discovery.announce(node(1));
-    await until(() => seen.said().includes('etcd away'));
+    await until(() => seen.said().includes('etcd unreachable'));
     await etcd.start();
     await sees(seen, 'n1');
-    await until(() => seen.said().includes('etcd back'));
-    expect(seen.said()).toEqual(['etcd away', 'etcd back']);
+    await until(() => seen.said().includes('etcd reachable again'));
+    expect(seen.said()).toEqual(['etcd unreachable', 'etcd reachable again']);
   });
 
   it('is killed for longer than the lease lasts: the node is announced again', async () => {
@@ -133,14 +133,14 @@ describe.skipIf(!hasEtcd)('an etcd that stops and restarts', () => {
     seen.discovery.announce(node(1));
     await sees(seen, 'n1');
     await etcd.kill();
-    await until(() => seen.said().includes('etcd away'));
+    await until(() => seen.said().includes('etcd unreachable'));
     await etcd.start();
     // etcd may revoke the rest of the old lease; afterwards the node has a new one.
     const { leases } = await etcd.client.leaseClient.leaseLeases();
     for (const { ID } of leases) await etcd.client.leaseClient.leaseRevoke({ ID }).catch(() => {});
     await sees(seen, 'n1');
-    await until(() => seen.said().includes('etcd back'));
-    expect(seen.said()).toEqual(['etcd away', 'etcd back']);
+    await until(() => seen.said().includes('etcd reachable again'));
+    expect(seen.said()).toEqual(['etcd unreachable', 'etcd reachable again']);
     expect(seen.logger.lines[0]).toMatchObject({ level: 'warn', fields: { urls: [etcd.url] } });
   });
 
@@ -150,9 +150,9 @@ describe.skipIf(!hasEtcd)('an etcd that stops and restarts', () => {
     seen.discovery.announce(node(1));
     await sees(seen, 'n1');
     etcd.signal('SIGSTOP');
-    await until(() => seen.said().includes('etcd away'));
+    await until(() => seen.said().includes('etcd unreachable'));
     etcd.signal('SIGCONT');
-    await until(() => seen.said().includes('etcd back'));
+    await until(() => seen.said().includes('etcd reachable again'));
     await sees(seen, 'n1');
   });
 
@@ -187,7 +187,7 @@ describe.skipIf(!hasEtcd)('watching', () => {
     watcher.discovery.announce(node(1));
     await until(() => heard.at(-1) === 'n1');
     await etcd.kill();
-    await until(() => watcher.said().includes('etcd away'));
+    await until(() => watcher.said().includes('etcd unreachable'));
     other.discovery.announce(node(2));
     await etcd.start();
     await until(() => heard.at(-1) === 'n1,n2');
@@ -196,7 +196,7 @@ describe.skipIf(!hasEtcd)('watching', () => {
     expect(heard[0]).toBe('');
     // Both the announcement and the watch have detected it, and it is logged once.
     await until(() => watcher.said().length >= 2);
-    expect(watcher.said()).toEqual(['etcd away', 'etcd back']);
+    expect(watcher.said()).toEqual(['etcd unreachable', 'etcd reachable again']);
     end();
   });
 

@@ -25,10 +25,10 @@ describe.skipIf(!hasEtcd)('an etcd with users', () => {
     discovery.announce(node(1));
     await until(async () => (await discovery.addresses()).length === 1);
     await etcd.kill();
-    await until(() => said().includes('etcd away'));
+    await until(() => said().includes('etcd unreachable'));
     await etcd.start();
     // It has lost all tokens that it had issued.
-    await until(() => said().includes('etcd back'));
+    await until(() => said().includes('etcd reachable again'));
     expect(await discovery.addresses()).toEqual([node(1)]);
   });
 
@@ -142,7 +142,7 @@ describe('invalid settings', () => {
   const modules = { clock: realClock, logger: new KeepingLogger() };
 
   it.each([
-    ['etcd:2379', 'tocsin', '--etcd "etcd:2379" is not an address of etcd'],
+    ['etcd:2379', 'tocsin', '--etcd "etcd:2379" is not an etcd endpoint'],
     ['http://etcd', 'a/b', '--cluster "a/b"'],
   ])('are refused before anything is opened: %s, %s', async (urls, cluster, message) => {
     const opened = await openEtcdDiscovery({ urls, cluster }, modules);
@@ -152,7 +152,7 @@ describe('invalid settings', () => {
 
   it.each([
     ['http://etcd', { ca: 'a' }, 'need https://'],
-    ['https://etcd', { cert: 'a' }, 'give both'],
+    ['https://etcd', { cert: 'a' }, 'must be given together'],
     ['https://etcd', { ca: '/nowhere/ca.pem' }, '--etcd-ca: cannot read /nowhere/ca.pem'],
   ])('of TLS are refused: %s, %j', async (urls, tls, message) => {
     const opened = await openEtcdDiscovery({ urls, cluster: 'tocsin', tls }, modules);

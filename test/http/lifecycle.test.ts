@@ -100,7 +100,7 @@ describe('addresses', () => {
 
   it('an unknown path is a 404, a wrong method a 405 that names the right ones', async () => {
     const desk = await openDesk();
-    expect((await desk.get('/api/v2/nothing')).json()).toBe('there is no GET /api/v2/nothing');
+    expect((await desk.get('/api/v2/nothing')).json()).toBe('route not found: GET /api/v2/nothing');
     const wrong = await desk.request('/api/v2/alerts', { method: 'DELETE' });
     expect(wrong.status).toBe(405);
     expect(wrong.headers.get('allow')).toBe('GET, POST');

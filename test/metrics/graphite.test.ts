@@ -126,7 +126,7 @@ describe('pushing to carbon', () => {
     await until(() => listener.connections === 1);
     clock.pass(5_000);
     await until(() => logger.lines.length === 1);
-    expect(logger.lines[0]?.fields['error']).toBe('carbon has not read everything within 5 s');
+    expect(logger.lines[0]?.fields['error']).toBe('carbon did not read all data within 5 s');
     listener.isDeaf = false;
     await nextPush(5_000);
     expect(timesIn(listener)).toEqual([10, 20]);

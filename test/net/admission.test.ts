@@ -16,14 +16,14 @@ describe('who is refused', () => {
     await until(() => two.problems().length > 0);
     const [sentence] = two.problems();
     expect(sentence).toContain('is in cluster cluster-1, not in cluster cluster-2');
-    expect(one.logged('peer refused', 'reason')).toEqual([sentence]);
+    expect(one.logged('peer rejected', 'reason')).toEqual([sentence]);
   });
 
   it('a member with data from before a recovery, with the way to rejoin', async () => {
     const one = await member('one', { clusterId: 'cluster-1~2' });
     for (const clusterId of ['cluster-1', 'cluster-1~1']) {
       expect(await refusalOf(one.port, helloOf({ clusterId }))).toBe(
-        'cluster cluster-1 was recovered with --standalone, and node two (node-2) has the data of before: start it with an empty data directory and --join',
+        'cluster cluster-1 was recovered with --standalone, and node two (node-2) has data from before the recovery: start it with an empty data directory and --join',
       );
     }
   });
@@ -31,7 +31,7 @@ describe('who is refused', () => {
   it('a recovered member, by one with data from before: the other one must start with an empty directory', async () => {
     const one = await member('one', { clusterId: 'cluster-1~9' });
     const sentence = await refusalOf(one.port, helloOf({ clusterId: 'cluster-1~10' }));
-    expect(sentence).toContain('node one (node-1) has the data of before');
+    expect(sentence).toContain('node one (node-1) has data from before the recovery');
   });
 
   it('a member that looks for another node at a reused address', async () => {
@@ -40,7 +40,7 @@ describe('who is refused', () => {
     two.transport.setPeers([{ nodeId: 'node-3', address: one.address }]);
     await until(() => two.problems().length > 0);
     expect(two.problems()).toEqual([`at ${one.address} is node one (node-1), not node-3`]);
-    expect(one.logged('peer refused', 'reason')).toEqual(two.problems());
+    expect(one.logged('peer rejected', 'reason')).toEqual(two.problems());
   });
 
   it('a process with the identity of the node itself', async () => {
@@ -71,7 +71,7 @@ describe('who is refused', () => {
     const clone = await member('two');
     clone.transport.setPeers([one]);
     await until(() => clone.problems().length > 0);
-    expect(one.logged('peer refused', 'reason')[0]).toContain('a copy?');
+    expect(one.logged('peer rejected', 'reason')[0]).toContain('a copy?');
     expect(one.isConnected('node-2')).toBe(true);
   });
 
@@ -79,7 +79,7 @@ describe('who is refused', () => {
     const one = await member('one');
     const newer = await greet(one.port, helloOf({ incarnation: 7, nonce: 'a' }));
     const older = helloOf({ incarnation: 6, nonce: 'b' });
-    expect(await refusalOf(one.port, older)).toContain('this is start 6, and start 7 was seen');
+    expect(await refusalOf(one.port, older)).toContain('this is start 6, but start 7 was seen');
     newer.socket.destroy();
     await until(() => one.transport.stats().peers.length === 0);
     expect(await refusalOf(one.port, older)).toContain('Stop the older process');
@@ -104,7 +104,7 @@ describe('who is refused', () => {
     two.transport.setPeers([one]);
     await until(() => two.receiver.outdatedBy.length > 0);
     expect(two.receiver.outdatedBy[0]).toBe('node-1');
-    expect(two.problems()[0]).toContain('this is start 6, and start 7 was seen');
+    expect(two.problems()[0]).toContain('this is start 6, but start 7 was seen');
   });
 
   it('a node that was removed from the cluster, with the reason from the log', async () => {
@@ -129,13 +129,13 @@ describe('who is refused', () => {
     const { socket, closed } = await call(one.port);
     socket.write(hello);
     expect((await closed).toString('latin1')).toContain(
-      'version 2 of the peer protocol was spoken to a member that speaks version 1',
+      'peer protocol version 2 does not match version 1 of this member',
     );
   });
 
   it('any peer, before the node has started or joined a cluster: it should try again', async () => {
     const one = await member('one', { attached: false, clusterId: null });
-    expect(await refusalOf(one.port, helloOf())).toContain('is in no cluster yet');
+    expect(await refusalOf(one.port, helloOf())).toContain('has not joined a cluster yet');
     one.transport.enterCluster('cluster-1');
     expect(await refusalOf(one.port, helloOf())).toContain('is starting');
     expect(one.logger.lines.filter(({ level }) => level !== 'debug')).toEqual([]);
@@ -177,7 +177,7 @@ describe('who is accepted', () => {
     );
     await until(() => one.receiver.frames.length === 1);
     const liar = helloOf({ incarnation: 2, nonce: 'b' });
-    expect(await refusalOf(one.port, liar)).toContain('is connected as start 1 and speaks');
+    expect(await refusalOf(one.port, liar)).toContain('is connected and active as start 1');
     older.socket.write(
       blockOf(frameTag(helloOf({ incarnation: 1, nonce: 'a' })), Buffer.from('still')),
     );
@@ -201,7 +201,7 @@ describe('who is accepted', () => {
   it('no peer without a proof that claims an incarnation which would lock out the real member', async () => {
     const one = await member('one');
     expect(await refusalOf(one.port, helloOf({ incarnation: 2 ** 47 }))).toContain(
-      'cannot be believed',
+      'a higher value requires TLS',
     );
     expect((await greet(one.port, helloOf())).answer.kind).toBe('welcome');
   });
@@ -231,10 +231,10 @@ describe('the log lines about refused peers', () => {
     const one = await member('one', { clock });
     const wrong = helloOf({ clusterId: 'cluster-2' });
     for (let i = 0; i < 3; i++) await refusalOf(one.port, wrong);
-    expect(one.logged('peer refused', 'from')).toEqual(['127.0.0.1']);
+    expect(one.logged('peer rejected', 'from')).toEqual(['127.0.0.1']);
     clock.pass(60_000);
     await refusalOf(one.port, wrong);
-    expect(one.logged('peer refused', 'leftOut')).toEqual([undefined, 2]);
+    expect(one.logged('peer rejected', 'leftOut')).toEqual([undefined, 2]);
     expect(one.transport.stats().refusals).toBe(4);
   });
 
@@ -246,7 +246,7 @@ describe('the log lines about refused peers', () => {
       socket.write(encodeHello({ kind: 'peer', ...helloOf({ clusterId: `cluster-${i + 2}` }) }));
       await once(socket, 'close');
     }
-    expect(one.logged('peer refused', 'from').length).toBeLessThan(300);
+    expect(one.logged('peer rejected', 'from').length).toBeLessThan(300);
     expect(one.transport.stats().refusals).toBe(1_000);
   });
 });

@@ -27,29 +27,33 @@ async function reasonFor(one: Member, bytes: Uint8Array): Promise<unknown> {
   socket.write(bytes);
   socket.end();
   await closed;
-  await until(() => one.logged('peer refused', 'reason').length > 0);
-  return one.logged('peer refused', 'reason')[0];
+  await until(() => one.logged('peer rejected', 'reason').length > 0);
+  return one.logged('peer rejected', 'reason')[0];
 }
 
 describe('bytes that are not a hello', () => {
   it.each([
     ['a browser', Buffer.from('GET / HTTP/1.1\r\nHost: tocsin\r\n\r\n'), 'does not speak'],
     ['a client with TLS', Buffer.from('16030100f8010000f40303aabbccddee', 'hex'), 'without TLS'],
-    ['half a hello', encodeHello({ kind: 'peer', ...helloOf() }).subarray(0, 40), 'before the end'],
-    ['three bytes', PREAMBLE.subarray(0, 3), 'before the end'],
+    [
+      'half a hello',
+      encodeHello({ kind: 'peer', ...helloOf() }).subarray(0, 40),
+      'during its hello',
+    ],
+    ['three bytes', PREAMBLE.subarray(0, 3), 'during its hello'],
     [
       'a hello of 4 GiB',
       Buffer.concat([PREAMBLE, Buffer.from('ffffffff00000000', 'hex')]),
-      'a hello of 4294967295 bytes, at most 4096 are taken',
+      'hello of 4294967295 bytes exceeds the limit of 4096',
     ],
     [
       'a hello that was changed on its way',
       Buffer.concat([headerOf(PREAMBLE, Buffer.from('true')), Buffer.from('fals')]),
-      'wrong checksum',
+      'hello checksum mismatch',
     ],
-    ['no msgpack', blockOf(PREAMBLE, Buffer.from('ffffffff', 'hex')), 'cannot be read'],
+    ['no msgpack', blockOf(PREAMBLE, Buffer.from('ffffffff', 'hex')), 'malformed'],
     ['something else', blockOf(PREAMBLE, encodeCanonical({ a: 1 })), 'is not a pair'],
-    ['an unknown kind', blockOf(PREAMBLE, encodeCanonical([9, []])), 'of no known kind'],
+    ['an unknown kind', blockOf(PREAMBLE, encodeCanonical([9, []])), 'has an unknown kind'],
     [
       'an unknown channel',
       blockOf(PREAMBLE, encodeCanonical([1, ['c', 'n', '', 1, '', 'm', 'fast', '']])),
@@ -99,18 +103,18 @@ describe('invalid frames', () => {
     socket.write(bytes);
     await closed;
     expect(one.receiver.frames).toEqual([]);
-    return one.logged('peer connection ended', 'problem')[0];
+    return one.logged('peer connection closed', 'problem')[0];
   }
 
   it('one byte over the limit: refused by its length alone', async () => {
     const header = headerOf(frameTag(helloOf()), new Uint8Array(1_001));
-    expect(await problemAfterHello(header)).toBe('a frame of 1001 bytes, at most 1000 are taken');
+    expect(await problemAfterHello(header)).toBe('frame of 1001 bytes exceeds the limit of 1000');
   });
 
   it('changed on its way', async () => {
     const tag = frameTag(helloOf());
     const bytes = Buffer.concat([headerOf(tag, Buffer.from('on')), Buffer.from('no')]);
-    expect(await problemAfterHello(bytes)).toContain('its checksum is wrong');
+    expect(await problemAfterHello(bytes)).toContain('frame checksum mismatch');
   });
 
   it.each<[string, Partial<PeerHello>]>([
@@ -122,12 +126,12 @@ describe('invalid frames', () => {
     ['of the other channel', { channel: 'bulk' }],
   ])('%s: it belongs to another connection', async (_, changes) => {
     const bytes = blockOf(frameTag(helloOf(changes)), Buffer.from('misrouted'));
-    expect(await problemAfterHello(bytes)).toContain('belongs to another connection');
+    expect(await problemAfterHello(bytes)).toContain('a frame of another connection');
   });
 
   it('a second hello', async () => {
     const bytes = encodeHello({ kind: 'peer', ...helloOf() });
-    expect(await problemAfterHello(bytes)).toContain('or no frame at all');
+    expect(await problemAfterHello(bytes)).toContain('malformed frame');
   });
 
   it('truncated: the complete frames before it count, and nothing more', async () => {
@@ -156,10 +160,14 @@ describe('invalid frames', () => {
 
 describe('invalid answers', () => {
   it.each([
-    ['noise', Buffer.from('SSH-2.0-OpenSSH_9.2p1 Debian-2'), 'does not speak the protocol'],
+    [
+      'noise',
+      Buffer.from('SSH-2.0-OpenSSH_9.2p1 Debian-2'),
+      'does not speak the Tocsin peer protocol',
+    ],
     ['4 GiB', Buffer.concat([PREAMBLE, Buffer.from('ffffffff00000000', 'hex')]), 'too long'],
     ['a changed answer', Buffer.concat([welcome.subarray(0, -1), Buffer.from('!')]), 'checksum'],
-    ['no answer', blockOf(PREAMBLE, encodeCanonical([7, []])), 'cannot be read'],
+    ['no answer', blockOf(PREAMBLE, encodeCanonical([7, []])), 'malformed'],
     [
       'the welcome of another node',
       encodeAnswer({ kind: 'welcome', nodeId: 'node-7', name: 'seven' }),
@@ -183,7 +191,7 @@ describe('invalid answers', () => {
     one.transport.setPeers([{ nodeId: 'node-2', address: chatty.address }]);
     one.send('node-2', 'say something');
     await until(() => one.receiver.unreachable.length > 0);
-    expect(one.problems()[0]).toBe('it sends what nobody asked for');
+    expect(one.problems()[0]).toBe('peer sent unexpected data');
   });
 
   it('random ones have no other effect, two hundred times', async () => {

@@ -90,7 +90,10 @@ describe('a node without data that sends a join request', () => {
     const asked = joiner.transport.askToJoin(one.address, candidateOf(joiner));
     await until(() => one.receiver.candidates.length === 1);
     clock.pass(10_000);
-    expect(await asked).toMatchObject({ code: 'retry', message: 'it does not answer within 10 s' });
+    expect(await asked).toMatchObject({
+      code: 'retry',
+      message: 'peer did not respond within 10 s',
+    });
   });
 
   it('is disconnected when the cluster has no answer after 10 s', async () => {

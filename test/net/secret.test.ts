@@ -80,7 +80,7 @@ describe('members with a secret', () => {
     introduce(one, bare);
     other.transport.setPeers([one]);
     await until(() => other.problems().length > 0 && bare.problems().length > 0);
-    expect(other.problems()[0]).toContain('all members need one in common');
+    expect(other.problems()[0]).toContain('all members need one secret in common');
     expect(bare.problems()[0]).toContain('give all members the same --cluster-secret-file');
     expect(one.receiver.frames).toEqual([]);
   });
@@ -107,7 +107,9 @@ describe('members with a secret', () => {
     await exchanges(one, two, 'before');
     one.transport.changeSecrets([NEW]);
     await until(() => !two.isConnected('node-1') && !one.isConnected('node-2'));
-    await until(() => two.problems().some((each) => String(each).includes('another secret')));
+    await until(() =>
+      two.problems().some((each) => String(each).includes('cluster secret mismatch')),
+    );
   });
 
   it('can be introduced member by member, while both kinds are accepted', async () => {
@@ -191,9 +193,9 @@ describe('a recorded connection', () => {
     two.transport.setPeers([{ nodeId: 'node-1', address: tap.address }]);
     await until(() => two.isConnected('node-1'));
     two.send('node-1', 'touch me');
-    await until(() => one.logged('peer connection ended', 'problem').length > 0);
+    await until(() => one.logged('peer connection closed', 'problem').length > 0);
     expect(one.receiver.frames.filter(([, text]) => text === 'touch me').length).toBeLessThan(2);
-    expect(one.logged('peer connection ended', 'problem')[0]).toContain('made up');
+    expect(one.logged('peer connection closed', 'problem')[0]).toContain('forged');
   });
 });
 
@@ -203,9 +205,9 @@ describe('a file with secrets', () => {
   });
 
   it.each([
-    ['', 'it holds no secret'],
-    ['# nothing', 'it holds no secret'],
-    ['short', 'can be guessed'],
+    ['', 'the file contains no secret'],
+    ['# nothing', 'the file contains no secret'],
+    ['short', 'are required'],
     [[OLD, NEW, `${OLD}3`].join('\n'), 'at most 2'],
   ])('is refused with a sentence: %j', (text, problem) => {
     expect(() => parseSecrets(text)).toThrow(problem);

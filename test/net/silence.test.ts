@@ -27,7 +27,7 @@ describe('a peer that does not answer', () => {
     expect(one.receiver.unreachable).toEqual([]);
     clock.pass(3_000);
     await until(() => one.receiver.unreachable.length > 0);
-    expect(one.problems()).toEqual(['it does not answer within 3 s']);
+    expect(one.problems()).toEqual(['peer did not respond within 3 s']);
   });
 
   it('loses its network: the control channel is closed after 4 s', async () => {
@@ -43,7 +43,7 @@ describe('a peer that does not answer', () => {
     expect(one.isConnected('node-2')).toBe(true);
     await seconds(clock, 1);
     expect(one.receiver.unreachable).toEqual(['node-2']);
-    expect(one.problems()[0]).toBe('it sends no heartbeat for 4 s');
+    expect(one.problems()[0]).toBe('peer has sent no heartbeat for 4 s');
     // It is dialled again at once, and answers again.
     clock.pass(50);
     await until(() => one.isConnected('node-2'));
@@ -128,7 +128,7 @@ describe('a peer that does not answer', () => {
       if (i % 2 === 0) await until(() => heard.length > heardBefore);
     }
     expect(one.receiver.unreachable).toEqual(['node-2']);
-    expect(one.problems()[0]).toBe('it takes nothing for 10 s');
+    expect(one.problems()[0]).toBe('peer has not read for 10 s');
     one.send('node-2', 'still here');
     await until(() => heard.includes('still here'));
   });
@@ -157,7 +157,7 @@ describe('a peer that does not answer', () => {
     expect(one.transport.stats().peers).toHaveLength(1);
     await seconds(clock, 1);
     await half.closed;
-    expect(one.logged('peer connection ended', 'problem')).toEqual(['nothing came for 15 s']);
+    expect(one.logged('peer connection closed', 'problem')).toEqual(['nothing received for 15 s']);
     await until(() => one.transport.stats().peers.length === 0);
   });
 
@@ -168,7 +168,7 @@ describe('a peer that does not answer', () => {
     await until(() => clock.waiting === 2);
     clock.pass(3_000);
     await closed;
-    expect(one.logged('peer refused', 'reason')).toEqual(['no hello within 3 s']);
+    expect(one.logged('peer rejected', 'reason')).toEqual(['no hello within 3 s']);
   });
 
   it('only checks whether the port is open: nothing is logged', async () => {

@@ -15,8 +15,8 @@ async function problemOf(dialler: Member): Promise<string> {
 }
 
 async function reasonOf(acceptor: Member): Promise<string> {
-  await until(() => acceptor.logged('peer refused', 'reason').length > 0);
-  return String(acceptor.logged('peer refused', 'reason')[0]);
+  await until(() => acceptor.logged('peer rejected', 'reason').length > 0);
+  return String(acceptor.logged('peer rejected', 'reason')[0]);
 }
 
 describe('members with TLS', () => {
@@ -66,19 +66,19 @@ describe('an invalid certificate', () => {
     const stranger = await member('two', { tls: STRANGER });
     one.transport.setPeers([stranger]);
     stranger.transport.setPeers([one]);
-    expect(await problemOf(one)).toContain('both members need certificates of one CA');
-    expect(await problemOf(stranger)).toContain('both members need certificates of one CA');
-    expect(await reasonOf(one)).toContain('perhaps it does not trust the certificate of this node');
+    expect(await problemOf(one)).toContain('both members need certificates from one CA');
+    expect(await problemOf(stranger)).toContain('both members need certificates from one CA');
+    expect(await reasonOf(one)).toContain('the client may not trust the certificate of this node');
   });
 
   it('that has expired: the other side names the reason', async () => {
     const one = await member('one', { tls: ONE });
     const late = await member('two', { tls: EXPIRED });
     late.transport.setPeers([one]);
-    expect(await problemOf(late)).toContain('is not good here (CERT_HAS_EXPIRED)');
+    expect(await problemOf(late)).toContain('is not trusted (CERT_HAS_EXPIRED)');
     expect(await reasonOf(one)).toContain('the certificate of node two (node-2)');
     one.transport.setPeers([late]);
-    expect(await problemOf(one)).toContain('TLS fails (CERT_HAS_EXPIRED)');
+    expect(await problemOf(one)).toContain('TLS handshake failed (CERT_HAS_EXPIRED)');
   });
 
   it('that names another node: its holder cannot impersonate a third one', async () => {
@@ -87,7 +87,7 @@ describe('an invalid certificate', () => {
     socket.write(encodeHello({ kind: 'peer', ...helloOf({ nodeId: 'node-3', name: 'three' }) }));
     const [answer] = (await once(socket, 'data')) as [Buffer];
     expect(answer.toString()).toContain('names URI:tocsin:node-2');
-    expect(await reasonOf(one)).toContain('must hold DNS:three or URI:tocsin:node-3');
+    expect(await reasonOf(one)).toContain('must include DNS:three or URI:tocsin:node-3');
   });
 
   it('that is missing: refused, also when an earlier session is resumed', async () => {
@@ -95,13 +95,13 @@ describe('an invalid certificate', () => {
     const first = await secureCall(one, { ca: ONE.ca });
     first.write(encodeHello({ kind: 'peer', ...helloOf() }));
     const [answer] = (await once(first, 'data')) as [Buffer];
-    expect(answer.toString()).toContain('shows no certificate');
+    expect(answer.toString()).toContain('presented no certificate');
 
     const second = await secureCall(one, { ca: ONE.ca }, await sessionOf(first));
     expect(second.isSessionReused()).toBe(true);
     second.write(encodeHello({ kind: 'peer', ...helloOf() }));
     const [again] = (await once(second, 'data')) as [Buffer];
-    expect(again.toString()).toContain('shows no certificate');
+    expect(again.toString()).toContain('presented no certificate');
     expect(one.transport.stats().peers).toEqual([]);
   });
 
@@ -110,18 +110,18 @@ describe('an invalid certificate', () => {
     const ca = Buffer.from(ONE.ca);
     const socket = tls.connect({ port: one.port, host: '127.0.0.1', ca, maxVersion: 'TLSv1.2' });
     await new Promise((resolve) => socket.once('error', resolve));
-    expect(await reasonOf(one)).toBe('TLS fails: ERR_SSL_UNSUPPORTED_PROTOCOL');
+    expect(await reasonOf(one)).toBe('TLS handshake failed: ERR_SSL_UNSUPPORTED_PROTOCOL');
   });
 
   it('that does not name the node itself: the node does not start', async () => {
     await expect(member('three', { tls: ONE })).rejects.toThrow(
-      'the TLS files of the peer port cannot be used: the certificate of node three (node-3) names DNS:one: its subjectAltName must hold DNS:three or URI:tocsin:node-3',
+      'invalid TLS files for the peer port: the certificate of node three (node-3) names DNS:one: its subjectAltName must include DNS:three or URI:tocsin:node-3',
     );
   });
 
   it('that does not belong to the key: the node does not start', async () => {
     const mixed = { ...ONE, key: TWO.key };
-    await expect(member('one', { tls: mixed })).rejects.toThrow('cannot be used');
+    await expect(member('one', { tls: mixed })).rejects.toThrow('invalid TLS files');
   });
 });
 
@@ -130,7 +130,7 @@ describe('TLS on one side only', () => {
     const one = await member('one', { tls: ONE });
     const plain = await member('two');
     plain.transport.setPeers([one]);
-    expect(await problemOf(plain)).toContain('a connection without TLS came to a member with TLS');
+    expect(await problemOf(plain)).toContain('plaintext connection to a member with TLS');
     expect(await reasonOf(one)).toBe(await problemOf(plain));
   });
 
@@ -138,8 +138,8 @@ describe('TLS on one side only', () => {
     const plain = await member('two');
     const one = await member('one', { tls: ONE });
     one.transport.setPeers([plain]);
-    expect(await problemOf(one)).toContain('TLS fails');
-    expect(await reasonOf(plain)).toContain('a connection with TLS came to a member without TLS');
+    expect(await problemOf(one)).toContain('TLS handshake failed');
+    expect(await reasonOf(plain)).toContain('TLS connection to a member without TLS');
   });
 
   it('a plain hello to a port with TLS is not read', async () => {
@@ -164,7 +164,7 @@ describe('clients without a certificate at a port with TLS', () => {
     const { socket, closed } = await call(one.port);
     socket.write(Buffer.concat([Buffer.from([0x16, 3, 1, 0, 4]), Buffer.alloc(64, 0xee)]));
     await closed;
-    expect(await reasonOf(one)).toContain('TLS fails');
+    expect(await reasonOf(one)).toContain('TLS handshake failed');
   });
 
   it('make a name that looks like several', () => {

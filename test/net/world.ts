@@ -139,8 +139,8 @@ export async function member(name: string, options: MemberOptions = {}): Promise
     send: (to, text, channel = 'control') => transport.send(to, Buffer.from(text), channel),
     logged,
     problems: () => [
-      ...logged('refused by a peer', 'problem'),
-      ...logged('peer not reached', 'problem'),
+      ...logged('rejected by peer', 'problem'),
+      ...logged('peer unreachable', 'problem'),
     ],
     isConnected: (to) => {
       const peer = peerStats(to);

@@ -138,7 +138,7 @@ describe('a failed write', () => {
     const failed = await store.save(desk.state, metaOf(desk)).catch((error: unknown) => error);
     expect(failed).toBeInstanceOf(SnapshotWriteFailed);
     expect(failed).toMatchObject({ code: 'snapshot-write-failed' });
-    expect(String(failed)).toContain('see to the disk, then start again');
+    expect(String(failed)).toContain('check the disk, then restart');
 
     // When it comes back, nothing more is written.
     await rename(`${folder}-away`, folder);

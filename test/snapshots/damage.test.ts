@@ -66,8 +66,7 @@ describe('one bit of a chunk is flipped', () => {
       expect(manifest?.index).toBe(good?.manifest.index);
       expect(pageBytes(state)).toEqual(pageBytes(good?.state ?? INITIAL_STATE));
       expect(problems[0]).toBe(
-        `snapshot ${newest?.index}: page ${page}, chunk ${hash}, ` +
-          'is damaged: its bytes have another hash',
+        `snapshot ${newest?.index}: page ${page}, chunk ${hash}, ` + 'is damaged: hash mismatch',
       );
       rmSync(image, { recursive: true });
     }
@@ -106,7 +105,7 @@ describe('a chunk or a manifest is gone', () => {
     const { manifest, problems } = await loadFrom(folder);
     expect(manifest?.index).toBe(saved[2]?.manifest.index);
     expect(problems).toEqual([
-      `snapshot 9999: its manifest is that of index ${saved[2]?.manifest.index}`,
+      `snapshot 9999: its manifest belongs to index ${saved[2]?.manifest.index}`,
     ]);
   });
 
@@ -184,9 +183,9 @@ describe('a store that this build may not open', () => {
     [
       'a newer format',
       { format: SNAPSHOT_FORMAT + 1 },
-      `has format ${SNAPSHOT_FORMAT + 1}, and this build reads up to ${SNAPSHOT_FORMAT}`,
+      `has format ${SNAPSHOT_FORMAT + 1}, but this build reads up to ${SNAPSHOT_FORMAT}`,
     ],
-    ['a newer fold', { reducerVersion: 999 }, 'folded by version 999'],
+    ['a newer fold', { reducerVersion: 999 }, 'reducer version 999'],
   ])('%s is refused with a sentence', async (_, newer, sentence) => {
     const { folder, saved } = await threeSnapshots();
     const { manifest } = saved[2] ?? {};

@@ -133,12 +133,12 @@ describe('a row of 6 MB', () => {
   it.each<[string, string, Damage]>([
     [
       'a flipped bit',
-      'another hash',
+      'hash mismatch',
       async (db, part) => db.put(part, flipped(await db.get(part))),
     ],
-    ['a short part', 'another hash', (db, part) => db.put(part, Uint8Array.of(1))],
+    ['a short part', 'hash mismatch', (db, part) => db.put(part, Uint8Array.of(1))],
     ['a lost part', 'has a part that is missing', (db, part) => db.del(part)],
-    ['too low a count', 'another hash', (db, _, chunk) => db.put(chunk, encodePartCount(6))],
+    ['too low a count', 'hash mismatch', (db, _, chunk) => db.put(chunk, encodePartCount(6))],
     ['a huge count', 'is missing', (db, _, chunk) => db.put(chunk, encodePartCount(65_000))],
   ])('is refused with %s, and the next snapshot writes it again', async (_, words, damage) => {
     const folder = await saved();

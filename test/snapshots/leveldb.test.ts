@@ -141,7 +141,7 @@ describe('a database with one flipped bit', () => {
   });
 
   it.each([
-    ['CURRENT', "LevelDB's CURRENT is missing; here is what its tables and logs hold"],
+    ['CURRENT', "LevelDB's CURRENT is missing; showing the contents of its tables and logs"],
     ['MANIFEST', "LevelDB's MANIFEST-"],
     ['.ldb', '.ldb is missing'],
   ])('and one whose %s is gone says so and reads the rest', async (kind, sentence) => {
@@ -171,9 +171,9 @@ describe('a database with one flipped bit', () => {
     writeFileSync(path.join(folder, table), flipped(readFileSync(path.join(folder, table)), 10));
     const reader = await readerOf(folder);
     await expect(reader.get(keyOf(0))).rejects.toThrow(
-      `${table} is damaged: a block has another checksum`,
+      `${table} is damaged: block checksum mismatch`,
     );
-    await expect(keysOf(reader)).rejects.toThrow('a block has another checksum');
+    await expect(keysOf(reader)).rejects.toThrow('block checksum mismatch');
     expect(await reader.get(keyOf(59))).toEqual(Buffer.from(valueOf(59, 700, 1)));
     await reader.close();
   });

@@ -91,7 +91,7 @@ describe.each(KINDS)('a store %s of a newer build', (_, kind) => {
     const index = manifest.index + 1;
     await machine.store.save(state, { ...manifest, index, reducerVersion: REDUCERS_MAX + 1 });
     await expect(machine.restart()).rejects.toThrow(
-      new RegExp(`snapshot ${index}: it .*folded by version ${REDUCERS_MAX + 1}.*newer tocsin`),
+      new RegExp(`snapshot ${index}: it .*reducer version ${REDUCERS_MAX + 1}.*newer tocsin`),
     );
   });
 });

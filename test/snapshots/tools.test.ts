@@ -67,7 +67,7 @@ describe('tocsin snapshot ls', () => {
     expect(row).toMatchObject({
       state: 'damaged',
       damagedChunks: 1,
-      damage: [{ fault: 'is damaged: its bytes have another hash', pages: 1 }],
+      damage: [{ fault: 'is damaged: hash mismatch', pages: 1 }],
     });
     expect(row.damage[0].examples[0]).toContain(hash);
   });
@@ -85,7 +85,7 @@ describe('tocsin snapshot ls', () => {
       { index: second?.index, state: 'good', newBytes: null },
       { index: first?.index, state: 'unreadable', chunks: null },
     ]);
-    expect(stderr).toContain('damaged: snapshot 999 was saved last and is gone');
+    expect(stderr).toContain('damaged: the latest snapshot, 999, is missing');
     expect(code).toBe(5);
   });
 
@@ -113,7 +113,7 @@ describe('what a person may mistype', () => {
     expect(await run(command, file)).toMatchObject({
       code: 1,
       stdout: '',
-      stderr: `error: ${file} is a file: name the directory that \`tocsin start --data-dir\` was given\n`,
+      stderr: `error: ${file} is a file: give the directory that was passed to \`tocsin start --data-dir\`\n`,
     });
     const nowhere = path.join(folder, 'nowhere');
     expect(await run(command, nowhere)).toMatchObject({
@@ -261,7 +261,7 @@ describe('tocsin snapshot verify', () => {
     expect(stdout.match(/ 1 damaged\n/g)).toHaveLength(2);
     const indexes = manifests.map(({ index }) => index).join(' to ');
     expect(stderr.match(/^damaged: .*$/gm)).toEqual([
-      `damaged: page ${page}, chunk ${hash}, is damaged: its bytes have another hash ` +
+      `damaged: page ${page}, chunk ${hash}, is damaged: hash mismatch ` +
         `(in 2 snapshots: ${indexes})`,
     ]);
     expect(code).toBe(5);
@@ -269,9 +269,7 @@ describe('tocsin snapshot verify', () => {
     expect(rows.map((row): unknown => JSON.parse(row))).toMatchObject(
       manifests.toReversed().map(({ index }) => ({
         damage: [{ pages: 1 }],
-        problems: [
-          `snapshot ${index}: page ${page}, chunk ${hash}, is damaged: its bytes have another hash`,
-        ],
+        problems: [`snapshot ${index}: page ${page}, chunk ${hash}, is damaged: hash mismatch`],
       })),
     );
   });
@@ -306,7 +304,7 @@ describe('tocsin snapshot verify', () => {
       const lines = stderr.match(/^damaged: .*$/gm);
       // One for the pages, and one because the list may lack older snapshots.
       expect(lines).toEqual([
-        expect.stringContaining(`${table} is damaged: a block has another checksum`),
+        expect.stringContaining(`${table} is damaged: block checksum mismatch`),
         expect.stringMatching(
           new RegExp(
             `page .* cannot be read: ${table} is damaged: .*, and \\d+ more pages with it ` +
@@ -385,7 +383,7 @@ describe('tocsin snapshot verify', () => {
     bytes[20] = (bytes[20] ?? 0) ^ 1;
     writeFileSync(path.join(store, manifest), bytes);
     const { stdout, stderr, code } = await run('verify', dataDir);
-    expect(stderr).toContain('here is what its tables and logs hold');
+    expect(stderr).toContain('showing the contents of its tables and logs');
     expect(stdout.match(/ good\n/g)).toHaveLength(2);
     expect(code).toBe(5);
   });

@@ -207,7 +207,7 @@ describe.each(KINDS)('a transfer %s that is broken off', (_, kind) => {
     // A chunk that was still on its way for the old one is not stored any more.
     await abandoned.put([[late, await chunkOf(leader.store, late)]]);
     expect(abandoned.missing()).toEqual([late]);
-    await expect(abandoned.finish()).rejects.toThrow('not on its way in any more');
+    await expect(abandoned.finish()).rejects.toThrow('was superseded');
 
     await bring(leader.store, incoming);
     await incoming.finish();

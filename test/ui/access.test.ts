@@ -69,7 +69,7 @@ it.skipIf(CHROMIUM === '')('a page behind tokens', async () => {
     expect(await unknown.isVisible()).toBe(true);
     await field.fill(PUSHER);
     await field.press('Enter');
-    await page.getByText('Token prometheus may not do this: it needs the scope read').waitFor();
+    await page.getByText('Token prometheus is not authorized: scope read is required').waitFor();
     await field.fill(READER);
     await field.press('Enter');
     await page.getByRole('button', { name: 'DiskFull' }).waitFor();

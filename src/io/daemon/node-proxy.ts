@@ -116,7 +116,7 @@ export class NodeProxy implements NodeHandle {
   }
 }
 
-const OUTSIDE = 'this node waits to be let into a cluster';
+const OUTSIDE = 'node is waiting to join a cluster';
 
 function pendingStatus({ addresses, name, nodeId, shadow, startedAt }: PendingNode): NodeStatus {
   const { http, peer } = addresses();

@@ -202,11 +202,11 @@ async function renew(client: Etcd3, lease: string, deadline: Deadline): Promise<
     const { TTL } = await new Promise<{ TTL: string }>((resolve, reject) => {
       stream.on('data', resolve);
       stream.on('error', reject);
-      stream.on('end', () => reject(new Error('etcd ended the stream')));
+      stream.on('end', () => reject(new Error('etcd closed the stream')));
       stream.write({ ID: lease });
     });
     // With this etcd reports that the lease does not exist (any more).
-    if (TTL === '0') throw new Error('the lease has run out');
+    if (TTL === '0') throw new Error('lease expired');
   } finally {
     stream.end();
   }

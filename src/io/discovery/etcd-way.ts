@@ -29,12 +29,12 @@ export async function readCredentials(
   const rootCertificate = Buffer.from((await authorities(files.ca)).join('\n'));
   if (files.cert === undefined && files.key === undefined) return { rootCertificate };
   if (files.cert === undefined || files.key === undefined) {
-    throw new UnusableSetting('--etcd-cert and --etcd-key go together: give both');
+    throw new UnusableSetting('--etcd-cert and --etcd-key must be given together');
   }
   const cert = await readSecretFile('--etcd-cert', files.cert);
   const key = await readSecretFile('--etcd-key', files.key);
   await secureContextOf({ cert, key, rejectUnauthorized: false }).catch(() => {
-    throw new UnusableSetting('--etcd-cert and --etcd-key: not a certificate and its key in PEM');
+    throw new UnusableSetting('--etcd-cert and --etcd-key: not a PEM certificate and its key');
   });
   return { rootCertificate, certChain: Buffer.from(cert), privateKey: Buffer.from(key) };
 }
@@ -47,7 +47,7 @@ async function authorities(file: string | undefined): Promise<readonly string[]>
   }
   const certificates = certificatesIn(await readSecretFile('--etcd-ca', file));
   if (certificates.length > 0) return certificates;
-  throw new UnusableSetting(`--etcd-ca: ${file} has no certificate in PEM`);
+  throw new UnusableSetting(`--etcd-ca: ${file} contains no PEM certificate`);
 }
 
 /**

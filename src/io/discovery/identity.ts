@@ -85,7 +85,7 @@ export function restate(
         }
       }
       const { done } = await modules.calls.replace(key, before, wish);
-      if (!done) throw new Error(`${key} was changed by somebody else at the same time`);
+      if (!done) throw new Error(`${key} was modified concurrently`);
       return { ok: true };
     },
     signal,
@@ -103,7 +103,7 @@ function read(key: string, text: string): Identity {
   const parsed = IDENTITY.safeParse(jsonOf(text));
   if (parsed.success) return parsed.data;
   throw new Error(
-    `${key} in etcd holds ${JSON.stringify(text.slice(0, 80))}, which is not the identity of a ` +
+    `${key} in etcd contains ${JSON.stringify(text.slice(0, 80))}, which is not the identity of a ` +
       `cluster: delete that key if no cluster of this name exists, or choose another --cluster`,
   );
 }
@@ -118,7 +118,7 @@ function jsonOf(text: string): unknown {
 
 function conflict(key: string, old: string, founder: string, clusterId: string): string {
   return (
-    `${key} in etcd names the cluster ${old} of the node ${founder}, not ${clusterId} or its past: ` +
+    `${key} in etcd names cluster ${old} of node ${founder}, not ${clusterId} or a predecessor: ` +
     `stop one of the two, or give this one a --cluster name of its own`
   );
 }
@@ -141,7 +141,7 @@ async function untilAnswered<T>(
     try {
       const answer = await unlessAborted(ask(), signal);
       const waitedMs = Math.round(clock.monotonicMs() - startedMs);
-      if (remindAtMs > -Infinity) logger.info('etcd answered', { urls: hosts, waitedMs });
+      if (remindAtMs > -Infinity) logger.info('connected to etcd', { urls: hosts, waitedMs });
       return answer;
     } catch (error) {
       if (signal.aborted) throw error;

@@ -32,15 +32,16 @@ export function outageLog(
         if (isEnded) return;
         if (failing.size === 0) {
           sinceMs = clock.monotonicMs();
-          const effect = 'the cluster goes on; new nodes cannot find it until etcd is back';
-          logger.warn('etcd away', { urls: hosts, error: problemOf(error), effect });
+          const effect =
+            'the cluster keeps running; new nodes cannot discover it until etcd is reachable';
+          logger.warn('etcd unreachable', { urls: hosts, error: problemOf(error), effect });
         }
         failing.add(activity);
       },
       worked: () => {
         if (!failing.delete(activity) || failing.size > 0) return;
         const awayMs = Math.round(clock.monotonicMs() - sinceMs);
-        logger.info('etcd back', { urls: hosts, awayMs });
+        logger.info('etcd reachable again', { urls: hosts, awayMs });
       },
       ended: () => {
         isEnded = true;

@@ -33,11 +33,15 @@ export function parseEtcdUrls(
     urls.push(parsed);
   }
   if (new Set(urls.map(({ scheme }) => scheme)).size > 1) {
-    return refused(text, 'mixes http and https', 'use one of them for all members of etcd');
+    return refused(text, 'mixes http and https', 'use one scheme for all etcd endpoints');
   }
   const pairs = urls.flatMap(({ auth }) => (auth === null ? [] : [auth]));
   if (new Set(pairs.map((pair) => JSON.stringify(pair))).size > 1) {
-    return refused(text, 'has different credentials', 'give the same ones, or give them once');
+    return refused(
+      text,
+      'has different credentials',
+      'use the same credentials for all endpoints, or give them once',
+    );
   }
   const hosts = new Set(urls.map(({ scheme, address }) => `${scheme}://${address}`));
   return { ok: true, settings: { hosts: [...hosts], auth: pairs[0] ?? null } };
@@ -69,19 +73,19 @@ const URL_SHAPE =
 
 function parseUrl(text: string): ParsedUrl | Refused {
   const [, scheme = '', credentials, host = '', portText] = URL_SHAPE.exec(text) ?? [];
-  if (scheme === '') return refused(text, 'is not an address of etcd', EXAMPLE);
+  if (scheme === '') return refused(text, 'is not an etcd endpoint', EXAMPLE);
   const port = portText === undefined ? DEFAULT_PORT : Number(portText);
-  if (port === 0 || port > 65_535) return refused(text, `has no port ${portText}`, EXAMPLE);
+  if (port === 0 || port > 65_535) return refused(text, `has an invalid port ${portText}`, EXAMPLE);
   const auth = credentials === undefined ? null : parseCredentials(credentials);
   if (auth === undefined) {
-    return refused(text, 'has credentials that cannot be read', CREDENTIALS_EXAMPLE);
+    return refused(text, 'has malformed credentials', CREDENTIALS_EXAMPLE);
   }
   const address = `${host.toLowerCase()}:${port}`;
   return { ok: true, scheme: scheme.toLowerCase(), address, auth };
 }
 
 const EXAMPLE = `write http://HOST:${DEFAULT_PORT} or https://HOST:${DEFAULT_PORT}`;
-const CREDENTIALS_EXAMPLE = 'write USER:PASSWORD@, with other signs than letters and digits as %XX';
+const CREDENTIALS_EXAMPLE = 'write USER:PASSWORD@, with special characters percent-encoded as %XX';
 
 /** Undefined when they cannot be read. */
 function parseCredentials(text: string): EtcdAuth | undefined {

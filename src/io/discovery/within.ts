@@ -9,7 +9,7 @@ import type { Clock } from '../ports/system.ts';
 export function within<T>(promise: Promise<T>, limitMs: number, clock: Clock): Promise<T> {
   return new Promise((resolve, reject) => {
     const cancel = clock.after(limitMs, () =>
-      reject(new Error(`no answer within ${limitMs / 1_000} s`)),
+      reject(new Error(`no response within ${limitMs / 1_000} s`)),
     );
     promise.then(resolve, reject).finally(cancel);
   });

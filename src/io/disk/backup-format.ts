@@ -100,7 +100,7 @@ export async function* readBackup(source: AsyncIterable<Uint8Array>): AsyncGener
     pages++;
     if (kind === KIND.head && pages === 0) yield { kind: 'head', head: headOf(fields, at) };
     else if (kind === KIND.page && pages > 0) yield { kind: 'page', page: pageOf(fields, at) };
-    else throw damagedAt(at, `a frame of kind ${kind} does not belong here`);
+    else throw damagedAt(at, `unexpected frame of kind ${kind}`);
   }
 }
 
@@ -145,12 +145,12 @@ function sumOf(kind: number, payload: Uint8Array): number {
 async function readStart(reader: Reader): Promise<void> {
   const start = await reader.take(START_BYTES);
   if (!MAGIC.equals(start.subarray(0, MAGIC.length))) {
-    throw new BackupDamaged('it is not a backup of tocsin: it does not begin with TOCSINBK');
+    throw new BackupDamaged('not a tocsin backup: the file does not begin with TOCSINBK');
   }
   const format = start.readUInt32BE(MAGIC.length);
   if (format === FORMAT) return;
   throw new BackupDamaged(
-    `it has format ${format}, and this build reads format ${FORMAT}: use a newer tocsin`,
+    `the backup has format ${format}, but this build reads format ${FORMAT}: use a newer tocsin`,
   );
 }
 
@@ -161,10 +161,10 @@ async function readFrame(
   const head = await reader.take(FRAME_HEAD_BYTES);
   const kind = head.readUInt8();
   const length = head.readUInt32BE(1);
-  if (length > PAYLOAD_BYTES_MAX) throw damagedAt(at, `a frame says that it has ${length} bytes`);
+  if (length > PAYLOAD_BYTES_MAX) throw damagedAt(at, `invalid frame length of ${length} bytes`);
   const payload = await reader.take(length);
   if (sumOf(kind, payload) === head.readUInt32BE(5)) return { kind, payload };
-  throw damagedAt(at, 'the checksum of a frame does not match');
+  throw damagedAt(at, 'frame checksum mismatch');
 }
 
 function fieldsOf(payload: Uint8Array, at: number): unknown {
@@ -186,7 +186,7 @@ function headOf(fields: unknown, at: number): BackupHead {
   }
   if (head.reducerVersion <= REDUCERS_MAX) return head;
   throw new BackupDamaged(
-    `it was folded by version ${head.reducerVersion}, and this build has version ${REDUCERS_MAX}: ` +
+    `the backup has reducer version ${head.reducerVersion}, but this build has version ${REDUCERS_MAX}: ` +
       'use a newer tocsin',
   );
 }
@@ -195,7 +195,7 @@ function pageOf(fields: unknown, at: number): StatePage {
   const [path, bytes] = Array.isArray(fields) ? (fields as readonly unknown[]) : [];
   const page = bytes instanceof Uint8Array ? fieldsOf(bytes, at) : null;
   if (typeof path !== 'string' || typeof page !== 'object' || page === null) {
-    throw damagedAt(at, 'a page is none');
+    throw damagedAt(at, 'malformed page');
   }
   return { path, page: restoredPage(path, page) };
 }
@@ -210,14 +210,14 @@ interface End {
 async function endOf(reader: Reader, { at, before, fields, pages }: End): Promise<void> {
   const [count, sum] = Array.isArray(fields) ? (fields as readonly unknown[]) : [];
   const isWhole = sum instanceof Uint8Array && before.equals(sum) && count === pages;
-  if (!isWhole) throw damagedAt(at, 'what comes before the end is not what was written');
-  if (await reader.hasMore()) throw damagedAt(reader.offset, 'something follows the end');
+  if (!isWhole) throw damagedAt(at, 'the content does not match the end frame');
+  if (await reader.hasMore()) throw damagedAt(reader.offset, 'unexpected data after the end frame');
 }
 
 const NOTHING = new Uint8Array(0);
 
 function damagedAt(at: number, what: string): BackupDamaged {
-  return new BackupDamaged(`it is damaged at byte ${at}: ${what}`);
+  return new BackupDamaged(`the backup is damaged at byte ${at}: ${what}`);
 }
 
 /** Reads a requested number of bytes from a stream, and computes the hash of all bytes read. */
@@ -240,7 +240,7 @@ class Reader {
     while (this.#length < length) {
       if (!(await this.#fill())) {
         const end = this.offset + this.#length;
-        throw new BackupDamaged(`it is cut short: it ends at byte ${end}, inside a frame`);
+        throw new BackupDamaged(`the backup is truncated at byte ${end}, inside a frame`);
       }
     }
     const [first = NOTHING, ...more] = this.#chunks;

@@ -92,7 +92,8 @@ async function narrow(place: string, report: Report, flag: number): Promise<void
       if ((mode & OTHERS) === 0) return;
       await handle.chmod(mode & 0o700);
       // Some file systems have no modes, and report no error.
-      if (((await handle.stat()).mode & OTHERS) !== 0) throw new Error('the mode has not changed');
+      if (((await handle.stat()).mode & OTHERS) !== 0)
+        throw new Error('the file mode did not change');
       report.count++;
     } finally {
       await handle.close();

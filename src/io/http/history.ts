@@ -25,7 +25,7 @@ export function pastAnswers(
     if (!isRead || c.req.query('at') === undefined) return next();
     const path = c.req.path.slice(prefix.length);
     if (HAS_PAST.some((pattern) => pattern.test(path))) return fromHistory(c, prefix, history);
-    return problem(c, 400, `${path} shows the present only: leave out at=…`);
+    return problem(c, 400, `${path} serves the current state only: remove at=…`);
   };
 }
 
@@ -46,7 +46,7 @@ export function historyRoutes(
   app.get('/readings', (c) => {
     const series = normalSeriesName(c.req.query('series') ?? '');
     if (series === null)
-      return problem(c, 400, 'series=… is missing, or nothing may be called that');
+      return problem(c, 400, 'series=… is missing or is not a valid series name');
     // A new series may be missing in the newest snapshot.
     const id = node.seriesId(series);
     const isReused = id >= 0 && rowAt(node.view().state.generations, id) !== undefined;

@@ -49,7 +49,7 @@ export function pageRoutes({ node, monitors, page }: HttpModules, reads: ReadLim
   app.get('/assets/:name', (c) => {
     const name = c.req.param('name');
     const asset = Object.hasOwn(page.assets, name) ? page.assets[name] : undefined;
-    if (asset === undefined) return problem(c, 404, 'there is no such file');
+    if (asset === undefined) return problem(c, 404, 'file not found');
     c.header('Cache-Control', 'max-age=300');
     return c.body(asset.body, 200, { 'Content-Type': asset.type });
   });

@@ -29,7 +29,7 @@ export async function proposeInTurn<Each extends Command>(
     if (!last.ok) {
       if (last.leftOut === undefined) return withCounts(last, done);
       leftOut += last.leftOut;
-      const message = `${last.message}: ${counted(leftOut, noun)} left out, any others were committed`;
+      const message = `${last.message}: ${counted(leftOut, noun)} rejected, any others were committed`;
       limited = { ...last, leftOut, message };
     }
     committed(command, last);
@@ -54,6 +54,6 @@ function withCounts(
   const items = Array.from(done, ([noun, count]) => counted(count, noun)).join(' and ');
   return {
     ...refused,
-    message: `${refused.message} (committed before that: ${items} of this request)`,
+    message: `${refused.message} (already committed: ${items} of this request)`,
   };
 }

@@ -26,7 +26,7 @@ export function requireState({ node }: HttpModules): Middleware {
 /** Also for a change whose answer would come from the state alone, without a commit. */
 export function notReady(c: Context<HttpEnv>): Response {
   c.header('Retry-After', '1');
-  return problem(c, 503, 'this node is not ready: it still reads its log, or has no leader');
+  return problem(c, 503, 'this node is not ready: it is replaying its log or has no leader');
 }
 
 function refuseUnless(mayAnswer: (method: string) => boolean): Middleware {

@@ -135,9 +135,9 @@ function routesOf(
   app.onError((error, c) => {
     const { method, path } = c.req;
     logger.error('request failed', { method, path, error: error.stack ?? error.message });
-    return problem(c, 500, 'an error of this program: its log has more');
+    return problem(c, 500, 'internal error: see the server log');
   });
-  app.notFound((c) => problem(c, 404, `there is no ${c.req.method} ${c.req.path}`));
+  app.notFound((c) => problem(c, 404, `route not found: ${c.req.method} ${c.req.path}`));
   for (const root of [apiRoot, `${prefix}${TOCSIN_API}`]) {
     app.use(`${root}/*`, pastAnswers(prefix, modules));
   }

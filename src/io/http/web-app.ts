@@ -39,7 +39,7 @@ export function webAppRoutes({ webApp }: Pick<HttpModules, 'webApp'>): Hono<Http
   app.get('/ui/', documentOf(webApp.index));
   app.get('/ui/assets/:name', (c) => {
     const file = webApp.assets.get(c.req.param('name'));
-    if (file === undefined) return problem(c, 404, 'there is no such file: reload the page');
+    if (file === undefined) return problem(c, 404, 'file not found: reload the page');
     c.header('Cache-Control', FOREVER);
     return sent(c, file);
   });

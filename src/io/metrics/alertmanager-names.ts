@@ -40,7 +40,7 @@ export function alertmanagerNames(
 ): AlertmanagerNames {
   const total = new Counter({
     name: 'alertmanager_notifications_total',
-    help: 'Notifications whose first attempt has begun; counted by the leader.',
+    help: 'Notifications whose first attempt has started; counted by the leader.',
     labelNames: ['integration'],
     registers,
   });
@@ -52,19 +52,19 @@ export function alertmanagerNames(
   });
   const requests = new Counter({
     name: 'alertmanager_notification_requests_total',
-    help: 'Attempts to notify; counted by the leader.',
+    help: 'Delivery attempts; counted by the leader.',
     labelNames: ['integration'],
     registers,
   });
   const requestsFailed = new Counter({
     name: 'alertmanager_notification_requests_failed_total',
-    help: 'Attempts to notify that failed; counted by the leader.',
+    help: 'Failed delivery attempts; counted by the leader.',
     labelNames: ['integration'],
     registers,
   });
   const latency = new Histogram({
     name: 'alertmanager_notification_latency_seconds',
-    help: 'How long a receiver took to answer.',
+    help: 'Response time of receivers.',
     labelNames: ['integration'],
     buckets: [1, 5, 10, 15, 20],
     registers,
@@ -76,13 +76,13 @@ export function alertmanagerNames(
   }
   const received = new Counter({
     name: 'alertmanager_alerts_received_total',
-    help: 'Valid alerts that were pushed to this node.',
+    help: 'Valid alerts pushed to this node.',
     labelNames: ['status', 'version'],
     registers,
   });
   const invalid = new Counter({
     name: 'alertmanager_alerts_invalid_total',
-    help: 'Alerts that were pushed to this node and refused.',
+    help: 'Alerts pushed to this node and rejected.',
     labelNames: ['version'],
     registers,
   });
@@ -90,17 +90,17 @@ export function alertmanagerNames(
   invalid.inc({ version: 'v2' }, 0);
   const reloadOk = new Gauge({
     name: 'alertmanager_config_last_reload_successful',
-    help: 'Whether the last configuration that this node read could be applied.',
+    help: 'Whether the last configuration reload on this node succeeded.',
     registers,
   });
   const reloadedAt = new Gauge({
     name: 'alertmanager_config_last_reload_success_timestamp_seconds',
-    help: 'When a configuration was last applied at the wish of this node.',
+    help: 'Time of the last successful configuration reload on this node.',
     registers,
   });
   new Gauge({
     name: 'process_start_time_seconds',
-    help: 'When this process started, in seconds since the epoch.',
+    help: 'Start time of the process in seconds since the epoch.',
     registers,
   }).set(Math.round(performance.timeOrigin) / 1_000);
   return {
@@ -149,12 +149,12 @@ export function alertmanagerGauges(
   const numbers: ReadGauges = {
     alertmanager_cluster_members: ['Members of the cluster.', () => node.status().members.length],
     alertmanager_cluster_failed_peers: [
-      'Members that are down, as far as this node knows.',
+      'Members that this node considers down.',
       () => node.status().members.filter(({ health }) => health === 'down').length,
     ],
-    alertmanager_cluster_enabled: ['Always 1: a node alone is a cluster of one.', () => 1],
+    alertmanager_cluster_enabled: ['Always 1: a single node is a cluster of one.', () => 1],
     alertmanager_config_hash: [
-      'The log index of the applied configuration: equal where the same one is applied.',
+      'Log index of the applied configuration; equal on nodes that have applied the same one.',
       () => config()?.index ?? 0,
     ],
     alertmanager_receivers: [
@@ -184,7 +184,7 @@ export function alertmanagerGauges(
   readGauges(numbers, registers);
   new Gauge({
     name: 'alertmanager_alerts',
-    help: 'Firing alerts; suppressed are those that the last tick of their group muted.',
+    help: 'Firing alerts; suppressed ones were muted at the last flush of their group.',
     labelNames: ['state'],
     registers,
     collect() {

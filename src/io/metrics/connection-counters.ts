@@ -15,31 +15,31 @@ export interface ConnectionReasons {
 export function connectionCounters(reasons: ConnectionReasons, registers: Registry[]) {
   const refused = new Counter({
     name: 'tocsin_http_connections_refused_total',
-    help: 'Connections to the HTTP port that were refused, by reason.',
+    help: 'Rejected connections to the HTTP port, by reason.',
     labelNames: ['reason'],
     registers,
   });
   for (const reason of reasons.refused) refused.inc({ reason }, 0);
   const closed = new Counter({
     name: 'tocsin_http_connections_closed_total',
-    help: 'HTTP connections, and HTTP/2 streams, that this node closed before their client did, by reason.',
+    help: 'HTTP connections and HTTP/2 streams closed by this node, by reason.',
     labelNames: ['reason'],
     registers,
   });
   for (const reason of reasons.closed) closed.inc({ reason }, 0);
   const open = new Gauge({
     name: 'tocsin_http_connections',
-    help: 'Open connections of the HTTP port, of at most 1,024 and 64 in reserve.',
+    help: 'Open connections to the HTTP port; the limit is 1,024 plus 64 reserved.',
     registers,
   });
   const eventStreams = new Gauge({
     name: 'tocsin_http_event_streams',
-    help: 'Clients that follow /tocsin/v1/events, of at most 512.',
+    help: 'Clients subscribed to /tocsin/v1/events; the limit is 512.',
     registers,
   });
   const history = new Counter({
     name: 'tocsin_history_questions_total',
-    help: 'Questions about the past, by result.',
+    help: 'History queries, by result.',
     labelNames: ['result'],
     registers,
   });

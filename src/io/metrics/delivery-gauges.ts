@@ -18,12 +18,15 @@ type Read = (view: DeliveryView, now: number) => number;
 
 const FIGURES: Readonly<Record<string, readonly [help: string, read: Read]>> = {
   tocsin_delivery_failing_seconds: [
-    'For how long every attempt to notify an integration has failed; 0 while it delivers.',
+    'How long all attempts to notify an integration have been failing; 0 while it delivers.',
     ({ failingSince }, now) => secondsSince(failingSince, now),
   ],
-  tocsin_delivery_owed: ['Notifications that are decided and not delivered.', ({ owed }) => owed],
+  tocsin_delivery_owed: [
+    'Notifications that are decided but not yet delivered.',
+    ({ owed }) => owed,
+  ],
   tocsin_delivery_owed_seconds: [
-    'How long ago the oldest of them was decided; 0 without any.',
+    'Age of the oldest undelivered notification; 0 if there is none.',
     ({ owedSince }, now) => secondsSince(owedSince, now),
   ],
 };

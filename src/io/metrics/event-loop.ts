@@ -17,7 +17,7 @@ export function eventLoopLag(registers: Registry[]): (lateMs: number) => void {
   const lags = createHistogram();
   new Gauge({
     name: 'tocsin_event_loop_lag_seconds',
-    help: 'How late the ticks of the node were since the last scrape, at some percentiles.',
+    help: 'Event loop lag since the last scrape, by percentile.',
     labelNames: ['percentile'],
     registers,
     collect() {

@@ -62,7 +62,7 @@ export function startGraphitePush(
 ): GraphitePushStarted {
   const { prefix, cluster, node } = options;
   if (!/^[\w-]+(?:\.[\w-]+)*$/.test(prefix)) {
-    const problem = `--graphite-prefix ${JSON.stringify(prefix)} is not a path of Graphite`;
+    const problem = `--graphite-prefix ${JSON.stringify(prefix)} is not a valid Graphite path`;
     const hint = "use letters, digits, '-' and '_', with dots between them, such as servers.tocsin";
     return { ok: false, message: `${problem}: ${hint}.` };
   }
@@ -204,9 +204,9 @@ function deliver(
     const giveUp = (reason: string) => (): void => void socket.destroy(new Error(reason));
     const cancel = clock.after(
       DELIVERY_MS_MAX,
-      giveUp(`carbon has not read everything within ${DELIVERY_MS_MAX / 1_000} s`),
+      giveUp(`carbon did not read all data within ${DELIVERY_MS_MAX / 1_000} s`),
     );
-    const end = giveUp('it was ended');
+    const end = giveUp('connection closed');
     signal.addEventListener('abort', end);
     socket.on('error', reject);
     socket.on('close', () => {

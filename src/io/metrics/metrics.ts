@@ -147,13 +147,13 @@ type Registers = Registry[];
 function buildInfo({ version, revision }: MetricsOptions, registers: Registers): void {
   new Gauge({
     name: 'tocsin_build_info',
-    help: 'Which build runs; the value is always 1.',
+    help: 'Build information; the value is always 1.',
     labelNames: ['version', 'revision', 'nodeversion'],
     registers,
   }).set({ version, revision, nodeversion: process.version }, 1);
   new Gauge({
     name: 'alertmanager_build_info',
-    help: 'The version of Alertmanager whose API is answered; the value is always 1.',
+    help: 'Alertmanager version whose API is served; the value is always 1.',
     labelNames: ['version', 'revision', 'branch', 'goversion'],
     registers,
   }).set({ version: ALERTMANAGER_VERSION, revision, branch: '', goversion: '' }, 1);
@@ -173,7 +173,7 @@ type Counters = ReturnType<typeof counters>;
 function counters({ integrations, limits }: MetricsOptions, registers: Registers) {
   const notifications = new Counter({
     name: 'tocsin_notifications_total',
-    help: 'Attempts to send a notification, by type of integration and by outcome.',
+    help: 'Delivery attempts, by integration type and outcome.',
     labelNames: ['integration', 'outcome'],
     registers,
   });
@@ -182,21 +182,21 @@ function counters({ integrations, limits }: MetricsOptions, registers: Registers
   }
   const unreadable = new Counter({
     name: 'tocsin_notifications_unreadable_total',
-    help: 'Tries whose receiver answered what cannot be read: a person has to look at it.',
+    help: 'Delivery attempts with an unparsable response from the receiver; they need investigation.',
     labelNames: ['integration'],
     registers,
   });
   for (const integration of integrations) unreadable.inc({ integration }, 0);
   const overLimit = new Counter({
     name: 'tocsin_over_limit_total',
-    help: 'Requests over HTTP, or parts of them, that were refused or cut, by the limit that they exceed.',
+    help: 'HTTP requests, or parts of them, that were rejected or truncated, by exceeded limit.',
     labelNames: ['limit'],
     registers,
   });
   for (const limit of limits) overLimit.inc({ limit }, 0);
   const transfers = new Counter({
     name: 'tocsin_leadership_transfers_total',
-    help: 'Times that this node led, could not do its work, and began to transfer leadership, by reason.',
+    help: 'Leadership transfers that this node started because it was unhealthy, by reason.',
     labelNames: ['reason'],
     registers,
   });
@@ -208,45 +208,45 @@ function counters({ integrations, limits }: MetricsOptions, registers: Registers
     dropped: new Map<string, number>(),
     observations: new Counter({
       name: 'tocsin_observations_applied_total',
-      help: 'Readings that were committed and applied on this node.',
+      help: 'Readings committed and applied on this node.',
       registers,
     }),
     alertsReceived: new Counter({
       name: 'tocsin_alerts_received_total',
-      help: 'Alerts that were pushed to this node over API v2 and were valid.',
+      help: 'Valid alerts pushed to this node through API v2.',
       registers,
     }),
     alertsInvalid: new Counter({
       name: 'tocsin_alerts_invalid_total',
-      help: 'Alerts that were pushed to this node over API v2 and refused.',
+      help: 'Alerts pushed to this node through API v2 and rejected.',
       registers,
     }),
     overLimit,
     bytesInFlight: new Gauge({
       name: 'tocsin_request_bytes_in_flight',
-      help: 'Bytes that the bodies of requests under way hold together, of at most 32 MiB.',
+      help: 'Total size of request bodies in flight; the limit is 32 MiB.',
       registers,
     }),
     append: new Histogram({
       name: 'tocsin_append_seconds',
-      help: 'Time until an entry of this node was durable, from its hand-over to the log.',
+      help: 'Time from appending an entry on this node until it is durable.',
       buckets: [0.0005, 0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5],
       registers,
     }),
     snapshot: new Histogram({
       name: 'tocsin_snapshot_seconds',
-      help: 'Time that a snapshot took, from its begin to its synced manifest.',
+      help: 'Time to save a snapshot, including the sync of its manifest.',
       buckets: [0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60],
       registers,
     }),
     reloadOk: new Gauge({
       name: 'tocsin_config_last_reload_successful',
-      help: 'Whether the last configuration that was read could be applied.',
+      help: 'Whether the last configuration reload succeeded.',
       registers,
     }),
     reloadedAt: new Gauge({
       name: 'tocsin_config_last_reload_success_timestamp_seconds',
-      help: 'When a configuration was last applied at the wish of this node.',
+      help: 'Time of the last successful configuration reload on this node.',
       registers,
     }),
   };
@@ -288,7 +288,7 @@ function droppedReadings(
 ): void {
   new Counter({
     name: 'tocsin_observations_dropped_total',
-    help: 'Readings that arrived at this node and were lost, by reason.',
+    help: 'Readings received by this node and dropped, by reason.',
     labelNames: ['reason'],
     registers,
     collect() {

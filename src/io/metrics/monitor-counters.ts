@@ -10,7 +10,7 @@ import type { MonitorReport } from '../ports/status.ts';
 export function monitorCounters(read: () => readonly MonitorReport[], registers: Registry[]): void {
   new Counter({
     name: 'tocsin_monitor_polls_total',
-    help: 'Polls of a monitor on this node since it was started there, by what became of them.',
+    help: 'Polls of a monitor since it started on this node, by result.',
     labelNames: ['monitor', 'result'],
     registers,
     collect() {
@@ -23,7 +23,7 @@ export function monitorCounters(read: () => readonly MonitorReport[], registers:
   });
   new Counter({
     name: 'tocsin_monitor_observations_dropped_total',
-    help: 'Readings in answers to a monitor that could not be judged, by reason.',
+    help: 'Readings in monitor responses that could not be evaluated, by reason.',
     labelNames: ['monitor', 'reason'],
     registers,
     collect() {

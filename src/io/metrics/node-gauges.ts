@@ -27,7 +27,7 @@ export function nodeGauges(
 ): void {
   const numbers: ReadGauges = {
     tocsin_ready: [
-      'Whether a leader is known and what was committed at the start is applied.',
+      'Whether a leader is known and all entries committed at startup are applied.',
       () => (node.ready() ? 1 : 0),
     ],
     tocsin_raft_term: ['The current term.', () => node.status().term],
@@ -36,7 +36,7 @@ export function nodeGauges(
       () => node.status().commitIndex,
     ],
     tocsin_raft_applied_index: [
-      'The last log index that is folded into the state.',
+      'The last log index applied to the state.',
       () => node.status().appliedIndex,
     ],
     tocsin_snapshot_index: [
@@ -44,13 +44,10 @@ export function nodeGauges(
       () => node.status().snapshotIndex,
     ],
     tocsin_members: ['Members of the cluster.', () => node.status().members.length],
-    tocsin_series: [
-      'Series that have a name in the state.',
-      () => seriesTotal(node.view().state.facts),
-    ],
+    tocsin_series: ['Series tracked in the state.', () => seriesTotal(node.view().state.facts)],
     tocsin_groups: ['Groups of alerts.', () => node.view().state.groups.size],
     tocsin_group_tick_overdue_seconds: [
-      'How long ago the earliest tick of a group was due that is not decided; 0 without one.',
+      'How long the oldest pending group flush is overdue; 0 if there is none.',
       () => Math.max(0, node.time().at - nextTimer(node.view().state.flushTimers)) / 1_000,
     ],
     tocsin_integrations_unsupported: [
@@ -61,14 +58,14 @@ export function nodeGauges(
           .filter(({ type }) => !senders.includes(type)).length,
     ],
     tocsin_refusing_all_input: [
-      'Whether this node refuses all readings, alerts and silences, because its heap is nearly full.',
+      'Whether this node rejects all readings, alerts and silences because its heap is nearly full.',
       () => (node.shed(0) === null ? 0 : 1),
     ],
   };
   readGauges(numbers, registers);
   new Gauge({
     name: 'tocsin_raft_role',
-    help: 'The role of this node: 1 for the one it has, 0 for the others.',
+    help: 'Role of this node: 1 for its current role, 0 for the others.',
     labelNames: ['role'],
     registers,
     collect() {
@@ -90,23 +87,23 @@ function fitnessGauges(node: NodeHandle, registers: Registry[]): void {
     Record<string, readonly [help: string, read: (fitness: FitnessReport) => number | null]>
   > = {
     tocsin_member_sync_seconds: [
-      'What recent syncs of the disk of a member take; left out where there were none.',
+      'Duration of recent disk syncs of a member; absent if there were none.',
       ({ syncMs }) => (syncMs === null ? null : syncMs / 1_000),
     ],
     tocsin_member_event_loop_lag_seconds: [
-      'How late the event loop of a member is.',
+      'Event loop lag of a member.',
       ({ lagMs }) => lagMs / 1_000,
     ],
     tocsin_member_free_descriptors: [
-      'File descriptors that a member may still open; left out where the system does not say.',
+      'Free file descriptors of a member; absent if the system does not report them.',
       ({ descriptorsFree }) => descriptorsFree,
     ],
     tocsin_member_heap_used_ratio: [
-      'Part of the heap of a member that its state and work fill, from 0 to 1; near 1 the process would end.',
+      'Heap usage of a member, from 0 to 1; near 1 the process runs out of memory.',
       ({ heapPercent }) => (heapPercent === null ? null : heapPercent / 100),
     ],
     tocsin_member_unreachable_integrations: [
-      'Integrations to which a member could not connect, of those that it tried lately.',
+      'Integrations that a member recently failed to connect to.',
       ({ unreachable }) => unreachable.length,
     ],
   };
@@ -133,7 +130,7 @@ function stateGauges(node: NodeHandle, muted: () => number, registers: Registry[
     ['tocsin_silences', 'Silences by state.', 'silences', 'state'],
     [
       'tocsin_notifications',
-      'Notifications that can be looked at, by status.',
+      'Notifications retained in the state, by status.',
       'notifications',
       'status',
     ],

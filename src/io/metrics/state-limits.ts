@@ -17,8 +17,8 @@ export function refusedByLimit(registers: Registry[]): Counter<'limit'> {
   const refused = new Counter({
     name: 'tocsin_state_refused_total',
     help:
-      'New series, alerts and silences that this node refused because the state holds as many as it may, ' +
-      'and inputs that it refused for lack of memory, by limit.',
+      'New series, alerts and silences that this node rejected at a state limit, ' +
+      'and inputs that it rejected for lack of memory, by limit.',
     labelNames: ['limit'],
     registers,
   });
@@ -32,7 +32,7 @@ export type OmittingLimit = (typeof OMITTING_LIMITS)[number];
 export function omittedByLimit(registers: Registry[]): Counter<'limit'> {
   const omitted = new Counter({
     name: 'tocsin_notification_alerts_omitted_total',
-    help: 'Alerts that this node left out of a decision or of the body of an attempt, by limit.',
+    help: 'Alerts that this node omitted from a decision or a notification body, by limit.',
     labelNames: ['limit'],
     registers,
   });
@@ -43,7 +43,7 @@ export function omittedByLimit(registers: Registry[]): Counter<'limit'> {
 export function stateLimitGauges(node: NodeHandle, registers: Registry[]): void {
   new Gauge({
     name: 'tocsin_state_limit',
-    help: 'How many series, alerts and silences the state may hold, by the limit of the configuration; for memory, the alerts from which on those of checks are deferred, where a group counts as four.',
+    help: 'Configured maximum of series, alerts and silences; for memory, the alert count above which alerts of checks are deferred (a group counts as four).',
     labelNames: ['limit'],
     registers,
     collect() {

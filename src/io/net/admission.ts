@@ -51,18 +51,18 @@ export function refusalOf(
     return `at ${host.address} is node ${host.name} (${host.nodeId}), not ${hello.to}`;
   }
   if (nodeId === host.nodeId) {
-    return `node ${name} (${nodeId}) was led to a process with its own identity: is a data directory a copy? ${START_EMPTY}`;
+    return `node ${name} (${nodeId}) connected to a process with its own identity: is a data directory a copy? ${START_EMPTY}`;
   }
   if (incarnation < seen.incarnation) {
-    return `node ${name} (${nodeId}) was started again since: this is start ${incarnation}, and start ${seen.incarnation} was seen. Stop the older process. If its data directory was put back from a copy: ${START_EMPTY}`;
+    return `node ${name} (${nodeId}) has restarted since: this is start ${incarnation}, but start ${seen.incarnation} was seen. Stop the older process. If its data directory was restored from a copy: ${START_EMPTY}`;
   }
   if (!isProven && incarnation > seen.incarnation) {
     if (seen.isAlive) {
-      return `node ${name} (${nodeId}) is connected as start ${seen.incarnation} and speaks: start ${incarnation} is let in once that one is silent. If both run, a data directory is a copy: stop one of them, and ${START_EMPTY}`;
+      return `node ${name} (${nodeId}) is connected and active as start ${seen.incarnation}: start ${incarnation} is accepted once that connection is idle. If both run, a data directory is a copy: stop one of them, and ${START_EMPTY}`;
     }
     const most = seen.incarnation < 0 ? FIRST_START_MAX : seen.incarnation + UNSEEN_STARTS_MAX;
     if (incarnation > most) {
-      return `node ${name} (${nodeId}) names start ${incarnation}, and at most ${most} is likely: more cannot be believed without TLS or --cluster-secret-file`;
+      return `node ${name} (${nodeId}) claims start ${incarnation}, but at most ${most} is plausible: a higher value requires TLS or --cluster-secret-file`;
     }
   }
   if (incarnation === seen.incarnation && seen.nonce !== null && seen.nonce !== hello.nonce) {
@@ -86,8 +86,8 @@ function otherCluster(hello: PeerHello, host: Host): string {
   const theirs = epochOf(hello.clusterId);
   const ours = epochOf(host.clusterId);
   if (theirs.origin !== ours.origin) {
-    return `node ${host.name} (${host.nodeId}) at ${host.address} is in cluster ${host.clusterId}, not in cluster ${hello.clusterId}: an address in --join, in --etcd or in the list of members leads to another cluster`;
+    return `node ${host.name} (${host.nodeId}) at ${host.address} is in cluster ${host.clusterId}, not in cluster ${hello.clusterId}: an address in --join, in --etcd or in the member list points to another cluster`;
   }
   const old = theirs.epoch < ours.epoch ? hello : host;
-  return `cluster ${ours.origin} was recovered with --standalone, and node ${old.name} (${old.nodeId}) has the data of before: ${START_EMPTY}`;
+  return `cluster ${ours.origin} was recovered with --standalone, and node ${old.name} (${old.nodeId}) has data from before the recovery: ${START_EMPTY}`;
 }

@@ -68,7 +68,7 @@ function checkedContext(
     if (problem !== null) throw new Error(problem);
     return secureContext;
   } catch (error) {
-    throw new Error(`the TLS files of the peer port cannot be used: ${(error as Error).message}`, {
+    throw new Error(`invalid TLS files for the peer port: ${(error as Error).message}`, {
       cause: error,
     });
   }
@@ -82,10 +82,11 @@ export function certificateProblem(socket: Socket, named: Named): string | null 
   if (!(socket instanceof TLSSocket)) return null;
   // A resumed session without a certificate counts as authorized, so both are checked.
   const { subjectaltname } = socket.getPeerCertificate();
-  if (subjectaltname === undefined) return `${personOf(named)} shows no certificate with a name`;
+  if (subjectaltname === undefined)
+    return `${personOf(named)} presented no certificate with a name`;
   if (!socket.authorized) {
     const reason = String(socket.authorizationError);
-    return `the certificate of ${personOf(named)} is not good here (${reason}): the CA file of both members must hold the CA that signed it`;
+    return `the certificate of ${personOf(named)} is not trusted (${reason}): the CA file of both members must contain the CA that signed it`;
   }
   return namesProblem(subjectaltname, named);
 }
@@ -97,7 +98,7 @@ function namesProblem(subjectAltName: string, { nodeId, name }: Named): string |
   );
   if (wanted.some((each) => names.includes(each))) return null;
   const held = names.join(', ') || 'nobody';
-  return `the certificate of ${personOf({ nodeId, name })} names ${held}: its subjectAltName must hold ${wanted.join(' or ')}`;
+  return `the certificate of ${personOf({ nodeId, name })} names ${held}: its subjectAltName must include ${wanted.join(' or ')}`;
 }
 
 /**

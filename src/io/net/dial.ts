@@ -170,7 +170,7 @@ class Greeting {
       if (problem !== null) this.#fail(identityProblem(problem));
     });
     this.#on('error', (error: Error) => this.#fail(this.#errorProblem(error)));
-    this.#on('close', () => this.#fail('it closed the connection without an answer'));
+    this.#on('close', () => this.#fail('peer closed the connection without a response'));
   }
 
   /** Reads until the handshake has ended. */
@@ -189,7 +189,7 @@ class Greeting {
       }
       return this.#isAnsweredWith(this.#secret, payload);
     } catch (error) {
-      this.#fail(`it gives an answer that cannot be read: ${(error as Error).message}`);
+      this.#fail(`malformed response from peer: ${(error as Error).message}`);
       return true;
     }
   }
@@ -203,7 +203,7 @@ class Greeting {
       case 'challenge': {
         const key = keyring.common([said.key]);
         if (key === null || this.#proved !== null)
-          throw new Error('it asks for what was not offered');
+          throw new Error('peer requested authentication that was not offered');
         const transcript = transcriptOf(hello, payload);
         this.#proved = { key, transcript };
         this.#socket.write(secretBlock(proofPayload(key.proofOf('dialler', transcript))));
@@ -214,7 +214,7 @@ class Greeting {
         const proved = this.#proved;
         const isProof =
           proved?.key.isProof(proof, 'host', transcriptOf(proved.transcript, answer)) ?? false;
-        if (!isProof) throw new Error('it does not prove that it has the secret of this cluster');
+        if (!isProof) throw new Error('peer failed to prove that it has the cluster secret');
         this.#answered(decodeAnswer(answer), true);
         return true;
       }
@@ -231,7 +231,7 @@ class Greeting {
       return;
     }
     const problem = needsProof
-      ? 'it lets this member in without a proof that it has the secret'
+      ? 'peer accepted the connection without proving that it has the cluster secret'
       : this.#problemOf(answer);
     if (problem !== null) {
       this.#fail(problem, 'refused');
@@ -280,7 +280,7 @@ class Greeting {
   }
 
   #lateProblem(): string {
-    const what = this.#greeted ? 'it does not answer' : 'no connection';
+    const what = this.#greeted ? 'peer did not respond' : 'no connection';
     return `${what} within ${this.#to.limitMs / 1_000} s`;
   }
 
@@ -288,12 +288,12 @@ class Greeting {
     // A failure at several addresses of one name has a code, but no message.
     const reason = error.message || (error.code ?? 'unknown error');
     if (this.#greeted || !this.#tls || error.syscall !== undefined) return reason;
-    return `TLS fails (${error.code ?? reason}): both members need certificates of one CA, or both none`;
+    return `TLS handshake failed (${error.code ?? reason}): both members need certificates from one CA, or neither`;
   }
 }
 
 function identityProblem({ kind }: BlockProblem): string {
   if (kind === 'tag')
-    return 'what listens there does not speak the protocol of Tocsin members, who meet at their --peer addresses';
-  return kind === 'size' ? 'its answer is too long' : 'its answer has a wrong checksum';
+    return 'the endpoint does not speak the Tocsin peer protocol: use the --peer address of a member';
+  return kind === 'size' ? 'response too long' : 'response checksum mismatch';
 }

@@ -146,7 +146,7 @@ function helloFrom([kind, body]: readonly [unknown, unknown]): Hello {
     const request = { round, creator: creator === '' ? null : creator };
     return { kind: 'bootstrap', nodeId, name: speaker, request };
   }
-  throw new MalformedCommand('hello', 'is of no known kind');
+  throw new MalformedCommand('hello', 'has an unknown kind');
 }
 
 /**
@@ -199,7 +199,7 @@ export function decodeAnswer(payload: Uint8Array): Answer {
     if (ANSWERS[kind][0] !== number) continue;
     return { kind, ...(ANSWERS[kind][1].decode(body, 'answer') as object) } as Answer;
   }
-  throw new MalformedCommand('answer', 'is of no known kind');
+  throw new MalformedCommand('answer', 'has an unknown kind');
 }
 
 // ---------------------------------------------------------------------------------------------
@@ -270,7 +270,7 @@ export function proofPayload(bytes: Uint8Array): Uint8Array {
 /** Throws {@link MalformedCommand}. */
 export function decodeProof(payload: Uint8Array): Uint8Array {
   const [kind, body] = pairFrom(payload, 'proof');
-  if (kind !== PROOF) throw new MalformedCommand('proof', 'is of another kind');
+  if (kind !== PROOF) throw new MalformedCommand('proof', 'has an unexpected kind');
   return proof.decode(body, 'proof').proof;
 }
 

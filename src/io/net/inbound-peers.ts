@@ -108,7 +108,7 @@ export class InboundPeers {
       expected: this.#frames(hello, connection, seals),
       onProblem: (problem) => {
         const fields = { peer: nodeId, channel, problem: problemText(problem) };
-        this.#limitedLog.warn('peer connection ended', fields, `${nodeId} ${problem.kind}`);
+        this.#limitedLog.warn('peer connection closed', fields, `${nodeId} ${problem.kind}`);
         inbound.destroy();
       },
       onClose: () => this.#closed(hello, inbound),
@@ -132,8 +132,8 @@ export class InboundPeers {
     for (const [peer, { connections }] of this.#processes) {
       for (const [channel, { inbound }] of connections) {
         if (inbound.silentPulses >= SILENT_PULSES_MAX) {
-          const problem = `nothing came for ${SILENT_PULSES_MAX} s`;
-          this.#limitedLog.warn('peer connection ended', { peer, channel, problem }, peer);
+          const problem = `nothing received for ${SILENT_PULSES_MAX} s`;
+          this.#limitedLog.warn('peer connection closed', { peer, channel, problem }, peer);
           inbound.destroy();
         }
         inbound.pulse();
@@ -189,7 +189,7 @@ export class InboundPeers {
     const { problem, isAbsurd } = refused;
     // The key is only the sender, because each of its frames can have another problem.
     const key = `${nodeId} ${isAbsurd ? 'absurd' : 'dropped'}`;
-    this.#limitedLog.warn('frame refused', { peer: nodeId, channel, problem }, key);
+    this.#limitedLog.warn('frame rejected', { peer: nodeId, channel, problem }, key);
     if (isAbsurd) inbound.destroy();
   }
 
@@ -206,10 +206,10 @@ export class InboundPeers {
 function problemText(problem: BlockProblem): string {
   switch (problem.kind) {
     case 'tag':
-      return 'a frame that belongs to another connection, or no frame at all';
+      return 'malformed frame, or a frame of another connection';
     case 'size':
-      return `a frame of ${problem.sizeBytes} bytes, at most ${problem.sizeBytesMax} are taken`;
+      return `frame of ${problem.sizeBytes} bytes exceeds the limit of ${problem.sizeBytesMax}`;
     case 'checksum':
-      return 'a frame was changed on its way, repeated or made up: its checksum is wrong';
+      return 'frame checksum mismatch: it was modified, replayed or forged';
   }
 }

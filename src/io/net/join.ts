@@ -27,7 +27,7 @@ export async function askToJoin(
   }
   dialled.socket.destroy();
   if (dialled.answer.kind === 'joined') return { ok: true, clusterId: dialled.answer.clusterId };
-  return { ok: false, code: 'refused', message: 'it answers a question that was not asked' };
+  return { ok: false, code: 'refused', message: 'unexpected response type' };
 }
 
 /** The applicant with the address at which this node can reach it. */

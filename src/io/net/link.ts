@@ -142,8 +142,8 @@ export class Link {
   pulse(): void {
     if (this.#connection === null) return;
     if (this.#silentPulses >= SILENT_PULSES_MAX[this.#options.channel]) {
-      const what = this.#blocked ? 'takes nothing' : 'sends no heartbeat';
-      this.#lost(`it ${what} for ${this.#silentPulses} s`);
+      const what = this.#blocked ? 'has not read' : 'has sent no heartbeat';
+      this.#lost(`peer ${what} for ${this.#silentPulses} s`);
       return;
     }
     this.#silentPulses++;
@@ -232,7 +232,7 @@ export class Link {
       if (this.#connection?.socket === socket) this.#lost(problem);
     };
     socket.on('data', (chunk: Uint8Array) => {
-      if (reader.read(chunk) !== null) broken('it sends what nobody asked for');
+      if (reader.read(chunk) !== null) broken('peer sent unexpected data');
     });
     socket.on('drain', () => {
       if (this.#connection?.socket !== socket) return;
@@ -241,7 +241,7 @@ export class Link {
       this.#pump();
     });
     socket.on('error', ({ message }) => broken(message));
-    socket.on('close', () => broken('it closed the connection'));
+    socket.on('close', () => broken('peer closed the connection'));
   }
 
   #lost(problem: string): void {

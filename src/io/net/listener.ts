@@ -179,8 +179,8 @@ class PeerAcceptor {
   ): void {
     const facts = { from: inbound.remoteHost, reason: sentence };
     this.refusals++;
-    if (code !== 'retry') this.#modules.limitedLog.warn('peer refused', facts, sentence);
-    else this.#modules.logger.debug('peer put off', facts);
+    if (code !== 'retry') this.#modules.limitedLog.warn('peer rejected', facts, sentence);
+    else this.#modules.logger.debug('peer asked to retry', facts);
     inbound.part(encode(refused(code, sentence)));
   }
 
@@ -222,7 +222,7 @@ class PeerAcceptor {
       // Without an address, the connection is already closed, which is logged.
       const pending = this.#pending.get(farEnd(socket));
       const { code = error.message } = error as NodeJS.ErrnoException;
-      if (pending !== undefined) this.#sendAway(pending, `TLS fails: ${code}`);
+      if (pending !== undefined) this.#sendAway(pending, `TLS handshake failed: ${code}`);
       socket.destroy();
     });
     return server;
@@ -263,7 +263,7 @@ class PeerAcceptor {
     if (version === PLAIN_VERSION) return NONE_HERE_SECRET;
     const spoken = keyring === null ? PLAIN_VERSION : SECRET_VERSION;
     const what = version === SECRET_VERSION ? SECRET_HERE_NONE : OTHER_RELEASE;
-    return `version ${version} of the peer protocol was spoken to a member that speaks version ${spoken}: ${what}`;
+    return `peer protocol version ${version} does not match version ${spoken} of this member: ${what}`;
   }
 
   /** Makes a client with a secret prove it before the rest of its hello is evaluated. */
@@ -328,7 +328,7 @@ class PeerAcceptor {
         accepts: (tag) => versionOf(tag) !== null,
         isWhole: hasChecksum,
         sizeBytesMax: HELLO_BYTES_MAX,
-        take: () => refuse('refused', 'a second hello came on one connection'),
+        take: () => refuse('refused', 'duplicate hello on one connection'),
       },
       onProblem: (problem) => refuse('refused', this.#problemText(problem)),
       onClose: () => undefined,
@@ -352,16 +352,16 @@ class PeerAcceptor {
   #problemText(problem: BlockProblem): string {
     switch (problem.kind) {
       case 'checksum':
-        return 'a hello with a wrong checksum';
+        return 'hello checksum mismatch';
       case 'size':
-        return `a hello of ${problem.sizeBytes} bytes, at most ${problem.sizeBytesMax} are taken`;
+        return `hello of ${problem.sizeBytes} bytes exceeds the limit of ${problem.sizeBytesMax}`;
       case 'tag': {
         const version = versionOf(problem.tag);
         const told = version === null ? null : this.#problemOfVersion(version);
         if (told !== null) return told;
         return problem.tag[0] === TLS_HANDSHAKE
           ? TLS_HERE_PLAIN
-          : 'it does not speak the peer protocol of Tocsin';
+          : 'client does not speak the Tocsin peer protocol';
       }
     }
   }
@@ -370,7 +370,7 @@ class PeerAcceptor {
   #sendAway(pending: PendingConnection, reason: string): void {
     pending.settled = true;
     this.refusals++;
-    this.#modules.limitedLog.warn('peer refused', { from: pending.remoteHost, reason }, reason);
+    this.#modules.limitedLog.warn('peer rejected', { from: pending.remoteHost, reason }, reason);
   }
 
   #limit(pending: PendingConnection, limitMs: number): void {
@@ -384,7 +384,7 @@ class PeerAcceptor {
   #sendOldestAway(): void {
     const [oldest] = this.#pending.values();
     if (this.#pending.size <= PENDING_MAX || oldest === undefined) return;
-    if (!oldest.settled) this.#sendAway(oldest, `over ${PENDING_MAX} have not said who they are`);
+    if (!oldest.settled) this.#sendAway(oldest, `more than ${PENDING_MAX} handshakes are pending`);
     oldest.raw.destroy();
   }
 
@@ -403,20 +403,20 @@ class PeerAcceptor {
 }
 
 const PLAIN_HERE_TLS =
-  'a connection without TLS came to a member with TLS: all members need certificates of one CA, or none';
+  'plaintext connection to a member with TLS: all members need certificates from one CA, or none';
 const TLS_HERE_PLAIN =
-  'a connection with TLS came to a member without TLS: all members need certificates of one CA, or none';
-const LEFT_EARLY = 'it went before the end of its hello';
-const LEFT_EARLY_WITH_TLS = `${LEFT_EARLY}: perhaps it does not trust the certificate of this node`;
+  'TLS connection to a member without TLS: all members need certificates from one CA, or none';
+const LEFT_EARLY = 'client disconnected during its hello';
+const LEFT_EARLY_WITH_TLS = `${LEFT_EARLY}: the client may not trust the certificate of this node`;
 
 const SECRET_HERE_NONE =
-  'it has a secret, and this member has none: give all members the same --cluster-secret-file, or none';
+  'the connecting node has a secret, but this member has none: give all members the same --cluster-secret-file, or none';
 const OTHER_RELEASE = 'run the same release on all members, or releases one step apart';
 const NONE_HERE_SECRET =
-  'a connection without a secret came to a member with one: give all members the same --cluster-secret-file';
+  'connection without a secret to a member that requires one: give all members the same --cluster-secret-file';
 const NO_COMMON_SECRET =
-  'it has another secret: all members need one in common in their --cluster-secret-file';
-const NO_PROOF = 'it does not prove that it has the secret that it names';
+  'cluster secret mismatch: all members need one secret in common in their --cluster-secret-file';
+const NO_PROOF = 'the connecting node failed to prove that it has the cluster secret';
 
 /** A handshake in which the other side has proved that it has the secret. */
 interface Proved {
@@ -448,7 +448,7 @@ function provenBy({ key, transcript }: Proved): (answer: Answer) => Uint8Array {
 }
 
 function unreadable(error: unknown): string {
-  return `a hello that cannot be read: ${(error as Error).message}`;
+  return `malformed hello: ${(error as Error).message}`;
 }
 
 /** Two connections cannot have the same remote address and port. */

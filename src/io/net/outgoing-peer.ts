@@ -151,12 +151,12 @@ export class OutgoingPeer {
     const peer = this.#options.nodeId;
     const facts = { peer, address, problem };
     if (code === 'refused' || code === 'outdated') {
-      this.#modules.limitedLog.warn('refused by a peer', facts, `${peer} ${problem}`);
+      this.#modules.limitedLog.warn('rejected by peer', facts, `${peer} ${problem}`);
     } else if (code === 'retry') {
       this.#modules.logger.debug('peer not ready', facts);
     } else if (problem !== this.#lastProblem) {
       this.#lastProblem = problem;
-      this.#modules.limitedLog.warn('peer not reached', facts, `${peer} ${problem}`);
+      this.#modules.limitedLog.warn('peer unreachable', facts, `${peer} ${problem}`);
     }
   }
 }

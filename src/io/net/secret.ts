@@ -67,26 +67,26 @@ export class Keyring {
 export function parseSecrets(text: string): readonly string[] {
   const lines = text.split(/\r?\n/).map((line) => line.trim());
   const secrets = lines.filter((line) => line !== '' && !line.startsWith('#'));
-  if (secrets.length === 0) throw new Error(`it holds no secret. ${MAKE_ONE}`);
+  if (secrets.length === 0) throw new Error(`the file contains no secret. ${MAKE_ONE}`);
   if (secrets.length > SECRETS_MAX) {
     throw new Error(
-      `it holds ${secrets.length} secrets: at most ${SECRETS_MAX} are accepted, the one to prefer on the first line`,
+      `the file contains ${secrets.length} secrets: at most ${SECRETS_MAX} are accepted, the preferred one on the first line`,
     );
   }
   for (const { length } of secrets) {
     if (length < SECRET_CHARACTERS_MIN) {
       throw new Error(
-        `a secret has ${length} characters, and fewer than ${SECRET_CHARACTERS_MIN} can be guessed. ${MAKE_ONE}`,
+        `a secret has ${length} characters; at least ${SECRET_CHARACTERS_MIN} are required. ${MAKE_ONE}`,
       );
     }
     if (length > SECRET_CHARACTERS_MAX) {
-      throw new Error(`a secret has ${length} characters, at most ${SECRET_CHARACTERS_MAX} fit`);
+      throw new Error(`a secret has ${length} characters; the limit is ${SECRET_CHARACTERS_MAX}`);
     }
   }
   return secrets;
 }
 
-const MAKE_ONE = 'Make one with `openssl rand -hex 32`';
+const MAKE_ONE = 'Generate one with `openssl rand -hex 32`';
 
 /** A hash of the handshake: two handshakes never have the same. */
 export function transcriptOf(hello: Uint8Array, challenge: Uint8Array): Uint8Array {

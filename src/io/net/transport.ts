@@ -388,13 +388,13 @@ class Tcp implements TcpTransport {
 
   #problemOf(hello: PeerHello, isProven: boolean): string | null {
     const { nodeId, name } = this.#options;
-    if (this.#clusterId === null) return `node ${name} (${nodeId}) is in no cluster yet`;
+    if (this.#clusterId === null) return `node ${name} (${nodeId}) has not joined a cluster yet`;
     if (this.#receiver === null) return `node ${name} (${nodeId}) is starting`;
     const host = { clusterId: this.#clusterId, nodeId, name, address: this.#advertised() };
     const refusal = refusalOf(hello, host, this.#inbound.seen(hello.nodeId), isProven);
     if (refusal !== null) return refusal;
     const isKnown = this.#listed.has(hello.nodeId) || this.#inbound.isConnected(hello.nodeId);
-    if (this.#inbound.full && !isKnown) return 'more nodes are connected than any cluster has';
+    if (this.#inbound.full && !isKnown) return 'too many connected peers';
     return this.#receiver.refusalFor(hello.nodeId);
   }
 
@@ -407,7 +407,7 @@ class Tcp implements TcpTransport {
     if (receiver === null) {
       const what =
         this.#clusterId === null
-          ? 'waits to be let into a cluster itself: if there is none yet, start one node without --join'
+          ? 'is itself waiting to join a cluster: if none exists yet, start one node without --join'
           : 'is starting';
       refuse('retry', `node ${name} (${nodeId}) ${what}`);
       return;
@@ -430,7 +430,7 @@ class Tcp implements TcpTransport {
   async #vote(request: BootstrapRequest, { inbound, encode, refuse }: Visitor): Promise<void> {
     const { nodeId, name } = this.#options;
     if (this.#clusterId !== null || this.#voter === null) {
-      refuse('retry', `node ${name} (${nodeId}) has no vote on who creates a cluster`);
+      refuse('retry', `node ${name} (${nodeId}) does not take part in bootstrapping a cluster`);
       return;
     }
     try {

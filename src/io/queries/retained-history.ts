@@ -35,9 +35,9 @@ export function retainedHistory(
 ): RetainedHistory {
   const alerts = timeOrNull(now - RESOLVED_KEEP_MS);
   const ofAlerts = isFound
-    ? `If it fired before and that ended before ${alerts}, it is not shown.`
-    : `This node knows no such alert now. One that ended before ${alerts} may have fired, and ` +
-      'somebody may have been notified.';
+    ? `Earlier firings that ended before ${alerts} are not shown.`
+    : `This node has no such alert. One that ended before ${alerts} may have fired, and ` +
+      'notifications may have been sent.';
   return {
     alertsSince: alerts,
     notificationsSince: notificationsSince(state, now),
@@ -49,7 +49,7 @@ export function retainedHistory(
 const FORGETS =
   `A node forgets an alert ${RESOLVED_KEEP_MS / 60_000} minutes after its end, a notification ` +
   `${FINAL_KEEP_MS / 3_600_000} hours after its end (a minute if it is large or one of very many), ` +
-  'a breach that ended before it fired at once, and all decisions about a group but the last. The log has them, as far back as it reaches.';
+  'a breach that never fired as soon as it ends, and all but the last decision of each group. The log keeps them within its retention.';
 
 /** Quotes a word for a POSIX shell. */
 function shellQuoted(text: string): string {

@@ -118,11 +118,11 @@ export function decodeManifest(bytes: Uint8Array): DecodedManifest {
   const body = bytes.subarray(HASH_BYTES);
   const written = Buffer.from(ownHashOf(bytes)).toString('hex');
   if (body.length < FORMAT_BYTES || sha256Hex(body) !== written) {
-    return damaged('is damaged: its bytes do not have the hash that they begin with');
+    return damaged('is damaged: checksum mismatch');
   }
   const format = Buffer.from(body.subarray(0, FORMAT_BYTES)).readUInt32BE();
   if (format > SNAPSHOT_FORMAT) {
-    const problem = `has format ${format}, and this build reads up to ${SNAPSHOT_FORMAT}: use a newer tocsin`;
+    const problem = `has format ${format}, but this build reads up to ${SNAPSHOT_FORMAT}: use a newer tocsin`;
     return { ok: false, code: 'newer-format', problem };
   }
   try {
@@ -173,7 +173,7 @@ const headSchema = headWith(record({ index: wholeNumber, confState }));
 /** Format 1 knew voters alone, and no entry that made them so. It is read, never written. */
 const headSchema1 = headWith({
   encode: () => {
-    throw new Error('a manifest of format 1 is not written any more');
+    throw new Error('writing manifest format 1 is not supported');
   },
   decode: (wire, where) => ({
     index: 0,
@@ -188,7 +188,7 @@ function manifestFrom(format: number, wire: unknown): DecodedManifest {
   const schema = format === 1 ? headSchema1 : headSchema;
   const manifest = { format, ...schema.decode(head, 'manifest'), chunks };
   if (rootOfList(manifest.reducerVersion, { chunks, bytes: listBytes }) !== manifest.root) {
-    return damaged('is damaged: its root hash is not that of its chunks');
+    return damaged('is damaged: its root hash does not match its chunks');
   }
   return { ok: true, manifest };
 }

@@ -19,8 +19,8 @@ export function newestIndex(note: string | null): number | null {
 export function lostSnapshot(note: string | null, indexes: readonly number[]): string | null {
   if (note === null) return null;
   const index = newestIndex(note);
-  if (index === null) return 'the file NEWEST is damaged: it should hold an index';
+  if (index === null) return 'the file NEWEST is damaged: it does not contain an index';
   return indexes.includes(index)
     ? null
-    : `snapshot ${index} was saved last and is gone: LevelDB lost it`;
+    : `the latest snapshot, ${index}, is missing: LevelDB lost it`;
 }

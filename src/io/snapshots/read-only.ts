@@ -68,7 +68,7 @@ function refusal(directory: string, error: NodeJS.ErrnoException): OpenedReadOnl
       return {
         ok: false,
         code: 'failed',
-        message: `${directory} is a file: name the directory that \`tocsin start --data-dir\` was given`,
+        message: `${directory} is a file: give the directory that was passed to \`tocsin start --data-dir\``,
       };
     case 'EMFILE':
       return {

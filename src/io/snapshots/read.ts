@@ -45,17 +45,17 @@ export async function listSnapshots(db: ReadableKeyValues): Promise<SnapshotList
       else indexes.push(index);
     }
   } catch (error) {
-    problems.push(`the list of snapshots is not whole: ${(error as Error).message}`);
+    problems.push(`the snapshot list is incomplete: ${(error as Error).message}`);
   }
   const [key] = strange;
   if (key !== undefined) {
     const more = strange.length > 1 ? `, and ${strange.length - 1} more like it` : '';
-    problems.push(`the key ${key} is that of no snapshot${more}`);
+    problems.push(`the key ${key} belongs to no snapshot${more}`);
   }
   const isEmpty = indexes.length === 0 && problems.length === 0;
   if (isEmpty && (await hasChunks(db)) && (await readIncoming(db))?.ok !== true) {
     problems.push(
-      'there are chunks but no snapshot: the first save was cut short, or the list is lost',
+      'there are chunks but no snapshot: the first save was interrupted, or the list is lost',
     );
   }
   return { indexes, problems };
@@ -125,7 +125,7 @@ export async function readChunk(db: ReadableKeyValues, hash: string): Promise<Ui
   return read.ok ? read.bytes : null;
 }
 
-const ANOTHER_HASH = { ok: false, fault: 'is damaged: its bytes have another hash' } as const;
+const ANOTHER_HASH = { ok: false, fault: 'is damaged: hash mismatch' } as const;
 
 async function readVerified(db: ReadableKeyValues, hash: string): Promise<ReadValue> {
   const read = await readValue(db, chunkKey(hash));
@@ -157,7 +157,7 @@ export async function readManifest(db: ReadableKeyValues, index: number): Promis
   if (!read.ok) return inSnapshot(index, { ok: false, code: 'damaged', problem: read.fault });
   const decoded = decodeManifest(read.bytes);
   if (decoded.ok && decoded.manifest.index !== index) {
-    const problem = `is that of index ${decoded.manifest.index}`;
+    const problem = `belongs to index ${decoded.manifest.index}`;
     return inSnapshot(index, { ok: false, code: 'damaged', problem });
   }
   return inSnapshot(index, decoded);

@@ -91,7 +91,7 @@ async function newerFormatIn(db: KeyValues, reducersMax: number): Promise<string
 function newerFold({ index, reducerVersion }: Manifest, reducersMax: number): string | null {
   return reducerVersion <= reducersMax
     ? null
-    : `snapshot ${index}: it was folded by version ${reducerVersion}, and this build has ` +
+    : `snapshot ${index}: it has reducer version ${reducerVersion}, but this build has ` +
         `version ${reducersMax}: use a newer tocsin`;
 }
 
@@ -308,9 +308,7 @@ class KeyValueSnapshots implements SnapshotStore {
     const { bytes, manifest, wanted } = arriving;
     const { index } = manifest;
     if (this.#arriving !== arriving) {
-      throw new UnusableSnapshot(
-        `snapshot ${index} is not on its way in any more: another one took its place`,
-      );
+      throw new UnusableSnapshot(`transfer of snapshot ${index} was superseded by another one`);
     }
     if (wanted.size > 0) {
       throw new UnusableSnapshot(

@@ -87,7 +87,7 @@ it('empty flags count as absent: a unit file may fill them in from variables tha
   await until(async () => (await fetch(node.url('/-/ready'))).status === 200);
   // Without a cluster no other machine may reach the peer port, which gives access to all secrets.
   expect(node.addresses.peer).toMatch(/^127\.0\.0\.1:\d+$/);
-  expect(node.log.join('\n')).not.toContain('nothing protects the peer port');
+  expect(node.log.join('\n')).not.toContain('peer port has no authentication');
   expect((await members(node)).map(({ name }) => name)).toEqual([hostname()]);
 });
 

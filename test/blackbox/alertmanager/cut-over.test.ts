@@ -98,7 +98,7 @@ it('a node that starts with the flags of Alertmanager imports its storage', asyn
     '--cluster.listen-address=',
   ];
   const first = await startAsAlertmanager(flags);
-  expect(first.log.join('\n')).toMatch(/taken over from Alertmanager.*"msg":"listening"/s);
+  expect(first.log.join('\n')).toMatch(/imported from Alertmanager.*"msg":"listening"/s);
   expect(await silencesOf(first.addresses.http)).toEqual([theirs]);
   await push(first.addresses.http, 'h1');
   await push(first.addresses.http, 'quiet1');

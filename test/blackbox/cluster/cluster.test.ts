@@ -380,7 +380,7 @@ describe('nodes that may not join', () => {
     await rm(`${site.dataDir('n1')}/snapshots`, { recursive: true });
     const { code, stderr } = await refused(site.options('n1'));
     expect(code).toBe(5);
-    expect(stderr).toContain('its log is gone');
+    expect(stderr).toContain('its log is missing');
   });
 });
 
@@ -421,7 +421,7 @@ describe('TLS between members', () => {
       expect(stranger).toMatchObject({ code: 2 });
       expect(stranger.stderr).toContain('--peer-key and --peer-ca');
       const other = await site.start('two', ...join, ...(await tlsFlags(site, 'two', STRANGER)));
-      await until(() => other.log.some((line) => line.includes('TLS fails')));
+      await until(() => other.log.some((line) => line.includes('TLS handshake failed')));
       await push([n2], 'Fine');
       expect(await members(one)).toHaveLength(2);
     },
@@ -449,15 +449,15 @@ describe('--standalone', () => {
       expect(lives.stderr).toContain('this data directory has none');
       await n3.kill('SIGTERM');
       const guarded = await refused(site.options('n3', '--standalone'));
-      expect(guarded.stderr).toContain('this one still works');
+      expect(guarded.stderr).toContain('this one is available');
       await Promise.all([n1, n2].map((daemon) => daemon.kill('SIGKILL')));
 
       const alone = await site.start('n3', '--standalone', '--peer', n3.addresses.peer);
       await until(() => isReady(alone));
       expect(await alertNames(alone)).toEqual(['Before']);
-      expect(alone.log.some((line) => line.includes('whatever the others committed after'))).toBe(
-        true,
-      );
+      expect(
+        alone.log.some((line) => line.includes('any entries that other members committed after')),
+      ).toBe(true);
       await until(async () => {
         const { events } = (await alone.get('/tocsin/v1/audit')) as Audit;
         const [last] = events;
@@ -515,7 +515,7 @@ describe.skipIf(!hasEtcd)('--etcd', () => {
       expect(await members(n1)).toMatchObject([{ name: 'n1', role: 'learner' }]);
       const early = await n1.post('/api/v2/alerts', [{ labels: { alertname: 'Early' } }]);
       expect(early.status).toBe(503);
-      expect(await early.json()).toContain('waits to be let into a cluster');
+      expect(await early.json()).toContain('waiting to join a cluster');
 
       await etcd.start();
       const ghost = { nodeId: 'ghost', name: 'ghost', peerAddress: n1.addresses.http };

@@ -72,7 +72,7 @@ it('a cluster without a secret adopts one in two rolling restarts, and accepts p
 
   const [n1] = daemons as [Daemon];
   const bare = await at.start('n4', '--join', n1.addresses.peer);
-  await until(() => bare.log.some((line) => line.includes('a connection without a secret')));
+  await until(() => bare.log.some((line) => line.includes('connection without a secret')));
   expect(daemons.map(({ process }) => process.exitCode)).toEqual([null, null, null]);
 }, 120_000);
 
@@ -104,7 +104,7 @@ it('a cluster changes its secret in two rounds without a restart', async () => {
   await change('short');
   const withOld = await at.file('old', OLD);
   const late = await at.start('n4', ...join, '--cluster-secret-file', withOld);
-  await until(() => late.log.some((line) => line.includes('it has another secret')));
+  await until(() => late.log.some((line) => line.includes('cluster secret mismatch')));
 }, 120_000);
 
 it('a peer port that other machines can reach needs a secret, or a flag that says that it needs none', async () => {
@@ -114,9 +114,9 @@ it('a peer port that other machines can reach needs a secret, or a flag that say
   const no = await refused(open);
   expect(no.code).toBe(2);
   expect(no.stderr).toContain('--cluster-secret-file');
-  expect(no.stderr).toContain('anybody who reaches it can read all alerts');
+  expect(no.stderr).toContain('anyone who can reach it can read all alerts');
   const daemon = await start({ ...open, flags: [...open.flags, '--peer-insecure'] });
-  expect(daemon.log.join('\n')).toContain('anybody who reaches it can read all alerts');
+  expect(daemon.log.join('\n')).toContain('anyone who can reach it can read all alerts');
 });
 
 // ---------------------------------------------------------------------------------------------

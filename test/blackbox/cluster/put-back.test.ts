@@ -72,7 +72,7 @@ test('parts of a member of a cluster', { timeout: TIMEOUT_MS }, async () => {
     if (part === 'log' || part === '.') {
       await until(() => said(member, 'healed: this node votes again'));
     }
-    if (part === 'node.json') expect(said(member, 'node.json written anew')).toBe(true);
+    if (part === 'node.json') expect(said(member, 'node.json recreated')).toBe(true);
     expect(await hasAll(founder, acknowledged)).toBe(true);
   }
 });

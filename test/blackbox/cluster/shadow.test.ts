@@ -202,9 +202,11 @@ describe('shadows and others', () => {
       const loud = await refused(options('shadow'));
       const again = await start(options('shadow', ['--shadow']));
 
-      expect(silent.stderr).toContain('notifies people, and --shadow was given');
+      expect(silent.stderr).toContain('is not a shadow, but --shadow was given');
       expect(silent.code).toBe(1);
-      expect(loud.stderr).toContain('is a shadow, which notifies nobody: start it with --shadow');
+      expect(loud.stderr).toContain(
+        'is a shadow and sends no notifications: start it with --shadow',
+      );
       expect(loud.code).toBe(1);
       expect(await again.get('/tocsin/v1/status')).toMatchObject({ shadow: true });
     },

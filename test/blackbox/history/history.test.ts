@@ -170,13 +170,13 @@ describe('the past of a running node', () => {
     const early = await asked(n1, '/api/v2/alerts?at=2020-01-01T00:00:00Z');
     expect(early).toMatchObject({
       status: 410,
-      body: expect.stringContaining('the earliest one is of'),
+      body: expect.stringContaining('the earliest is at'),
     });
     const first = early.headers.get('tocsin-earliest') ?? '';
     expect(await asked(n1, `/api/v2/alerts?at=${first}`)).toMatchObject({ status: 200, body: [] });
     for (const [at, message] of [
       ['soon', 'is no place in the log'],
-      ['2222-01-01T00:00:00Z', 'is still to come'],
+      ['2222-01-01T00:00:00Z', 'is in the future'],
       ['99999999', 'is beyond the log'],
     ] as const) {
       expect(await asked(n1, `/api/v2/alerts?at=${at}`)).toMatchObject({

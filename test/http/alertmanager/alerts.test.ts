@@ -188,7 +188,7 @@ describe('POST /api/v2/alerts: valid and invalid alerts', () => {
       [
         'at least one label pair required (alerts[1])',
         'start time must be before end time (alerts[2])',
-        'invalid label set: "count" is not text (alerts[3])',
+        'invalid label set: "count" is not a string (alerts[3])',
         'is not an object (alerts[4])',
         'start time must be before end time (alerts[5])',
         'startsAt is not a time such as 2024-01-31T12:00:00.000Z (alerts[6])',
@@ -229,7 +229,7 @@ describe('POST /api/v2/alerts: valid and invalid alerts', () => {
     const classic = await openDesk({ classicNames: true });
     const refused = await classic.post('/api/v2/alerts', [{ labels }]);
     expect(refused.json()).toContain(
-      'invalid name "service.name": it has other than ASCII letters',
+      'invalid name "service.name": it has characters other than ASCII letters',
     );
   });
 
@@ -301,10 +301,10 @@ describe('POST /api/v2/alerts: life of an alert', () => {
   });
 
   it.each([
-    ['busy', 503, 'not accepted, send it again: full'],
-    ['stopping', 503, 'not accepted, send it again: full'],
-    ['not-leader', 503, 'not accepted, send it again: full'],
-    ['indeterminate', 503, 'it may or may not have happened: full'],
+    ['busy', 503, 'not accepted, retry later: full'],
+    ['stopping', 503, 'not accepted, retry later: full'],
+    ['not-leader', 503, 'not accepted, retry later: full'],
+    ['indeterminate', 503, 'outcome unknown: full'],
     ['failed', 500, 'not accepted: full'],
     ['malformed', 400, 'full'],
   ] as const)('a proposal that ends %s is a %i', async (code, status, message) => {

@@ -38,9 +38,7 @@ it('when a part of a body was committed, only the rest counts as lost', async ()
   const readings = Array.from({ length: HTTP_LIMITS.readingsPerCommand + 3 }, (_, i) => `a ${i}`);
   const answer = await desk.post('/tocsin/v1/observations', readings.join('\n'));
   expect(answer.status).toBe(503);
-  expect(answer.text).toContain(
-    `committed before that: ${HTTP_LIMITS.readingsPerCommand} readings`,
-  );
+  expect(answer.text).toContain(`already committed: ${HTTP_LIMITS.readingsPerCommand} readings`);
   const { text } = await desk.get('/metrics');
   expect(text).toContain('tocsin_observations_dropped_total{reason="not-committed"} 3');
 });
@@ -61,6 +59,6 @@ it('a push that is refused midway says how many of its alerts were committed', a
   const answer = await desk.post('/api/v2/alerts', alerts);
   expect(answer.status).toBe(429);
   expect(answer.text).toContain(
-    `too little memory (committed before that: ${2 * HTTP_LIMITS.alertsPerCommand - 7} alerts of this request)`,
+    `too little memory (already committed: ${2 * HTTP_LIMITS.alertsPerCommand - 7} alerts of this request)`,
   );
 });

@@ -189,8 +189,8 @@ describe('POST /api/v2/silences', () => {
       { matchers: [{ name: '', value: 'b' }] },
       'invalid silence: invalid label matcher 0: invalid label name ""',
     ],
-    ['has a number for a value', { matchers: [{ name: 'a', value: 1 }] }, '"a" is not text'],
-    ['has an author who is no text', { createdBy: {} }, '"createdBy" is not text'],
+    ['has a number for a value', { matchers: [{ name: 'a', value: 1 }] }, '"a" is not a string'],
+    ['has an author who is no text', { createdBy: {} }, '"createdBy" is not a string'],
   ])('one that %s is refused', async (_, fields, message) => {
     const desk = await openDesk();
     const answer = await desk.post('/api/v2/silences', silence(fields));
@@ -214,7 +214,7 @@ describe('POST /api/v2/silences', () => {
     const answer = await desk.post('/api/v2/silences', silence({ id: 'nobody' }));
     expect(answer).toMatchObject({ status: 404 });
     expect(answer.json()).toBe(
-      'silence not found: nobody (one is forgotten 120 hours after its end)',
+      'silence not found: nobody (silences are deleted 120 hours after they end)',
     );
   });
 

@@ -162,7 +162,7 @@ describe('guesses', () => {
     expect(limited.headers.get('retry-after')).toBe('6');
     // The right password is not checked either, because the answer would reveal it.
     expect(await guess('ann-pass')).toMatchObject({ status: 429 });
-    expect(desk.logged).toContain('wrong credentials');
+    expect(desk.logged).toContain('authentication failed');
     desk.clock.advance(HTTP_LIMITS.failureEveryMs);
     expect(await guess('ann-pass')).toMatchObject({ status: 200 });
   });

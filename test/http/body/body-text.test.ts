@@ -56,6 +56,6 @@ it('an invisible character in a line of readings is named', async () => {
 
   expect((await desk.post('/tocsin/v1/observations', 'a\u00a01\nb\u200b 2')).json()).toBe(
     'line 1: is not "name value" or "name value time": it has <no-break space U+00A0>; ' +
-      'line 2: nothing may be called "b<zero-width space U+200B>"',
+      'line 2: invalid series name "b<zero-width space U+200B>"',
   );
 });

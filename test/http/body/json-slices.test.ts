@@ -110,7 +110,7 @@ describe('a list that is read in slices', () => {
   });
 
   it('one item too many is refused before it is parsed', () => {
-    expect(() => read('[1,2,3]', 100, 2)).toThrow('over 2 items: send it in parts');
+    expect(() => read('[1,2,3]', 100, 2)).toThrow('more than 2 items: split the request');
     expect(read('[1,2]', 100, 2).items).toEqual([1, 2]);
   });
 

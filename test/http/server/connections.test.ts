@@ -117,7 +117,7 @@ describe('room for connections', () => {
     busy.write(ALERT.slice(-1));
     await soon(() => busy.statuses).toEqual([200]);
     expect(await closed(desk, 'room')).toBeGreaterThan(0);
-    expect(desk.logged).toContain('idle connection closed to make room');
+    expect(desk.logged).toContain('idle connection closed at the connection limit');
   });
 
   it('connections that never end their headers make room for a push', async () => {

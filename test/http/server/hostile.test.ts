@@ -74,15 +74,27 @@ describe('bodies', () => {
       `["${'\\u0041'.repeat(100_000)}`,
       'this string is never closed',
     ],
-    ['an alert that nests deep', `[${'['.repeat(99)}${']'.repeat(99)}]`, 'nests over 16 deep'],
-    ['a number of ten million digits', `[{"labels":${'9'.repeat(1e7)}}]`, 'of over 1024 digits'],
-    ['one label of 8 MB', `[{"labels":{"a":"${'x'.repeat(8e6)}"}}]`, 'has over 4194304 bytes'],
+    [
+      'an alert that nests deep',
+      `[${'['.repeat(99)}${']'.repeat(99)}]`,
+      'is nested more than 16 levels deep',
+    ],
+    [
+      'a number of ten million digits',
+      `[{"labels":${'9'.repeat(1e7)}}]`,
+      'with more than 1024 digits',
+    ],
+    [
+      'one label of 8 MB',
+      `[{"labels":{"a":"${'x'.repeat(8e6)}"}}]`,
+      'is larger than 4194304 bytes',
+    ],
     [
       'a hundred thousand labels',
       `[{"labels":{${Array.from({ length: 1e5 }, (_, i) => `"l${i}":"1"`).join()}}}]`,
-      'holds over 16384 values',
+      'has more than 16384 values',
     ],
-    ['one key, again and again', `[{${'"a":1,'.repeat(1e5)}"a":1}]`, 'holds over 16384 values'],
+    ['one key, again and again', `[{${'"a":1,'.repeat(1e5)}"a":1}]`, 'has more than 16384 values'],
   ])('%s is refused alone', async (_, body, message) => {
     const desk = await openDesk();
     const answer = await desk.post('/api/v2/alerts', body);
@@ -117,7 +129,9 @@ describe('bodies', () => {
       body: gzipSync(body),
     });
     expect(answer.status).toBe(413);
-    expect(answer.json()).toMatch(/^the body has over \d+ (items|readings): send it in parts$/);
+    expect(answer.json()).toMatch(
+      /^the body has more than \d+ (items|readings): split the request$/,
+    );
     expect(desk.node.view().index).toBe(1);
     expect((await desk.get('/metrics')).text).toContain('tocsin_over_limit_total{limit="items"} 1');
   });

@@ -76,7 +76,7 @@ describe('GET /tocsin/v1/backup', () => {
     const reader = first.body?.getReader();
     await reader?.read();
     clock.advance(HTTP_LIMITS.backupPatienceMs);
-    await expect(reader?.closed).rejects.toThrow('has stopped reading');
+    await expect(reader?.closed).rejects.toThrow('stopped reading');
     expect((await get('127.0.0.1')).status).toBe(200);
   });
 

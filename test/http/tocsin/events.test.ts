@@ -98,7 +98,7 @@ describe('GET /tocsin/v1/events', () => {
     const page = await listen(desk, '?after=2');
     const event = await page.next();
     expect(event).toMatchObject({ event: 'reload' });
-    expect(reloadEventSchema.parse(event?.data).why).toContain('is no longer kept here');
+    expect(reloadEventSchema.parse(event?.data).why).toContain('are no longer retained');
     desk.clock.advance(1_000);
     await desk.post('/api/v2/alerts', [down('a')]);
     expect((await page.applied()).changed.alerts).toHaveLength(1);
@@ -115,7 +115,9 @@ describe('GET /tocsin/v1/events', () => {
     desk.clock.advance(HTTP_LIMITS.heartbeatMs);
     const event = await waiting.next();
     expect(event).toMatchObject({ id: '4', event: 'reload' });
-    expect(reloadEventSchema.parse(event?.data).why).toContain('not yet 900');
+    expect(reloadEventSchema.parse(event?.data).why).toContain(
+      'not reached the requested entry 900',
+    );
   });
 
   it('an invalid index is refused', async () => {

@@ -115,7 +115,7 @@ describe('the preview of a silence', () => {
   });
 
   it.each([
-    ['', 'is missing'],
+    ['', 'is required'],
     ['?filter=host', 'bad matcher format'],
     ['?filter=host%3D~%22(%22', 'bad matcher format'],
   ])('refuses %j', async (query, why) => {

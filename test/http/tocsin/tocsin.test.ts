@@ -44,16 +44,16 @@ describe('POST /tocsin/v1/observations', () => {
     ['[{"series":"a","value":1e999}]', 'readings[0]: value is not finite'],
     ['[{"series":"a","value":1},{"series":"b"}]', 'readings[1]: value is not a number'],
     ['[{"series":"a","value":"1"}]', 'readings[0]: value is not a number'],
-    ['[{"series":7,"value":1}]', 'readings[0]: series is not text'],
-    ['[{"series":"","value":1}]', 'readings[0]: nothing may be called ""'],
+    ['[{"series":7,"value":1}]', 'readings[0]: series is not a string'],
+    ['[{"series":"","value":1}]', 'readings[0]: invalid series name ""'],
     ['[null]', 'readings[0]: value is not a number'],
     ['{"values":[]}', 'the body is neither a list nor {"readings": […]}'],
     [
       '{"readings":',
       'the body is not JSON: it ends in the middle, at line 1, column 13 (hint: add the rest, up to "}")',
     ],
-    ['[]', 'the body has no reading'],
-    ['', 'the body has no reading'],
+    ['[]', 'the body has no readings'],
+    ['', 'the body has no readings'],
     [
       'a 1\nb nan\nc',
       'line 2: value "nan" is not a finite number; line 3: is not "name value" or "name value time"',
@@ -61,14 +61,14 @@ describe('POST /tocsin/v1/observations', () => {
     ['a 1 2 3', 'line 1: is not "name value" or "name value time"'],
     ['a 0x10', 'line 1: value "0x10" is not a finite number'],
     ['a 1 soon', 'line 1: time "soon" is not a number'],
-    ['a 1 -7', 'line 1: time "-7" is not a time: give seconds since 1970, or -1 for now'],
+    ['a 1 -7', 'line 1: time "-7" is invalid: use seconds since 1970, or -1 for now'],
     ['[{"series":"a","value":1,"time":true}]', 'readings[0]: time is not a number'],
     [
       '[{"series":"a","value":1,"time":"soon"}]',
-      'readings[0]: time "soon" is not a time: give seconds since 1970, or -1 for now',
+      'readings[0]: time "soon" is invalid: use seconds since 1970, or -1 for now',
     ],
-    ['[{"series":"...","value":1}]', 'readings[0]: nothing may be called "..."'],
-    ['\u0000 1', 'line 1: nothing may be called "\\u0000"'],
+    ['[{"series":"...","value":1}]', 'readings[0]: invalid series name "..."'],
+    ['\u0000 1', 'line 1: invalid series name "\\u0000"'],
   ])('%j is refused as a whole: %s', async (body, message) => {
     const desk = await openDesk();
     const answer = await desk.post('/tocsin/v1/observations', body);
@@ -308,7 +308,7 @@ describe('GET /tocsin/v1/explain', () => {
       ask: String.raw`tocsin replay /var/lib/tocsin --alert '{alertname="Loud", team=~"it'\''s.*"}'`,
     });
     expect(memory.notKnown).toContain(
-      `One that ended before ${at(now - 15 * 60_000)} may have fired, and somebody may have been`,
+      `One that ended before ${at(now - 15 * 60_000)} may have fired, and notifications may have been`,
     );
     // The list of notifications says since when it is complete.
     const listed = await desk.get('/tocsin/v1/notifications');
@@ -318,15 +318,13 @@ describe('GET /tocsin/v1/explain', () => {
   it('for a known alert the answer also does not deny earlier firings', async () => {
     const desk = await toldAndHeldBack();
     const { memory } = await explain(desk, 'alertname=Loud');
-    expect(memory.notKnown).toMatch(
-      /^If it fired before and that ended before .*, it is not shown\./,
-    );
-    expect(memory.notKnown).toContain('all decisions about a group but the last');
+    expect(memory.notKnown).toMatch(/^Earlier firings that ended before .* are not shown\./);
+    expect(memory.notKnown).toContain('all but the last decision of each group');
     expect(memory.ask).toBe(`tocsin replay /var/lib/tocsin --alert '{alertname="Loud"}'`);
   });
 
   it.each([
-    ['', 'alert=… is missing'],
+    ['', 'alert=… is required'],
     ['?alert=nonsense', 'bad matcher format'],
   ])('%s is refused', async (query, message) => {
     const desk = await openDesk();

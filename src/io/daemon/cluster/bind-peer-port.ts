@@ -50,13 +50,13 @@ export async function bindPeerPort(
   cleanups.add('peer port', () => transport.close());
   let secretFile: SecretFile | null = null;
   if (clusterSecretFile !== null && secrets !== null) {
-    await warnOfReaders('the secret of the cluster', [clusterSecretFile], logger);
+    await warnOfReaders('the cluster secret', [clusterSecretFile], logger);
     const onChange = (changed: readonly string[]): void => transport.changeSecrets(changed);
     secretFile = new SecretFile({ file: clusterSecretFile, secrets, clock, logger, onChange });
     const watched = secretFile;
     cleanups.add('secret file', () => watched.stop());
   }
-  if (peerTls !== null) await warnOfReaders('the key of the peer port', [peerTls.key], logger);
+  if (peerTls !== null) await warnOfReaders('the peer TLS key', [peerTls.key], logger);
   const warning = warningOfPeerPort(options);
   if (warning !== null) logger.warn(warning.message, warning.fields);
   return { transport, secretFile };

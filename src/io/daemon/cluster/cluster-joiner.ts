@@ -130,7 +130,7 @@ export class ClusterJoiner {
     if (outcome.creator === null) {
       const size = this.#bootstrapSize();
       const others = join.filter((address) => this.#nodeAt(address) !== nodeId).join(', ');
-      const problem = `more than half of ${size} nodes without data must agree on who creates the cluster`;
+      const problem = `a majority of the ${size} empty nodes must agree on which one creates the cluster`;
       this.#logRejection(others, 'retry', problem);
     }
     return outcome;
@@ -221,7 +221,7 @@ export class ClusterJoiner {
     const claimed = await discovery.claim(nodeId, clusterId, signal);
     if (claimed.clusterId === clusterId) return;
     const restated = await discovery.restate({ nodeId, clusterId }, signal);
-    if (!restated.ok) logger.error('etcd names another cluster', { problem: restated.message });
+    if (!restated.ok) logger.error('etcd lists a different cluster', { problem: restated.message });
   }
 
   async #addresses(more: readonly string[] = []): Promise<readonly string[]> {
@@ -245,7 +245,7 @@ export class ClusterJoiner {
     });
     // A list that names only this node leaves nobody to wait for.
     const waits = asked.length === 0 && this.#options.bootstrapExpect !== 'listed';
-    if (waits) this.#logRejection('', 'retry', 'nobody is announced yet');
+    if (waits) this.#logRejection('', 'retry', 'no members are registered yet');
     return Promise.any(asked).catch(() => null);
   }
 

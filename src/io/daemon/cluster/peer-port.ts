@@ -7,7 +7,7 @@ import type { DaemonOptions } from '../options.ts';
 type PeerPort = Pick<DaemonOptions, 'clusterSecretFile' | 'peer' | 'peerInsecure' | 'peerTls'>;
 
 const DANGER =
-  'anybody who reaches it can read all alerts and the secrets of the configuration, forge alerts ' +
+  'anyone who can reach it can read all alerts and the secrets of the configuration, forge alerts ' +
   'and silences, and stop the cluster';
 
 /** Whether other machines can reach a port without authentication. */
@@ -20,9 +20,9 @@ export function problemOfPeerPort(port: PeerPort): string | null {
   if (!isOpen(port) || port.peerInsecure) return null;
   const { host, port: number } = port.peer;
   return (
-    `--peer ${host}:${number} can be reached from other machines, and nothing protects it. Give all ` +
+    `--peer ${host}:${number} is reachable from other machines and has no authentication. Give all ` +
     'members the same --cluster-secret-file, or --peer-cert, --peer-key and --peer-ca. ' +
-    `--peer-insecure listens without; then ${DANGER}.`
+    `--peer-insecure disables this check; then ${DANGER}.`
   );
 }
 
@@ -38,7 +38,7 @@ export function warningOfPeerPort(
   }
   if (!isOpen(port)) return null;
   return {
-    message: 'nothing protects the peer port: --peer-insecure',
+    message: 'peer port has no authentication: --peer-insecure',
     fields: { danger: DANGER, hint: 'give all members the same --cluster-secret-file' },
   };
 }

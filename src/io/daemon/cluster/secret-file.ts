@@ -55,7 +55,10 @@ export async function warnOfReaders(
   for (const file of files) {
     const found = await stat(file).catch(() => null);
     if (found === null || (found.mode & 0o077) === 0) continue;
-    logger.warn(`others than its owner may read ${what}`, { file, hint: `chmod 600 ${file}` });
+    logger.warn(`${what} is readable by users other than its owner`, {
+      file,
+      hint: `chmod 600 ${file}`,
+    });
   }
 }
 
@@ -106,7 +109,9 @@ export class SecretFile {
     } catch (error) {
       const { message } = error as Error;
       if (message === this.#failedReload?.problems) return;
-      logger.error('secret of the cluster not read: the one before stays', { problem: message });
+      logger.error('cluster secret reload failed; keeping the previous secret', {
+        problem: message,
+      });
       const at = clock.now();
       this.#failedReload = {
         file: 'cluster-secret-file',

@@ -38,7 +38,8 @@ export interface ConfigFileModules {
 /** A reload waits for its node as long as a proposal waits for a leader. */
 const READY_PATIENCE_MS = 10_000;
 const READY_LOOK_MS = 50;
-const NOT_READY = 'this node is not ready: it still reads its log, or has no leader; reload again';
+const NOT_READY =
+  'this node is not ready: it is replaying its log or has no leader; retry the reload';
 
 export class ConfigFile implements NodeConfiguration {
   readonly #options: ConfigurationOptions;

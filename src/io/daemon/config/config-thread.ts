@@ -76,7 +76,7 @@ export class ConfigThread {
 
   async close(): Promise<void> {
     this.#stopIdling();
-    const error = new Error('this node stops');
+    const error = new Error('node is shutting down');
     for (const job of this.#waiting.splice(0)) job.reject(error);
     await this.#thread?.terminate();
   }
@@ -110,7 +110,7 @@ export class ConfigThread {
       this.#next();
     });
     thread.on('error', ({ message }: Error) => this.#lost(thread, message));
-    thread.on('exit', () => this.#lost(thread, 'its thread has ended'));
+    thread.on('exit', () => this.#lost(thread, 'worker thread exited'));
     return thread;
   }
 
@@ -126,7 +126,7 @@ export class ConfigThread {
     this.#thread = null;
     const job = this.#running;
     this.#running = null;
-    job?.reject(new Error(`the configuration was not read: ${why}`));
+    job?.reject(new Error(`failed to read the configuration: ${why}`));
     if (this.#waiting.length > 0) this.#next();
   }
 }

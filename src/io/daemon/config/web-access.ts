@@ -116,7 +116,7 @@ export class WebAccess {
   }
 
   #warnOfReaders(): Promise<void> {
-    const what = 'a key or a token of the web configuration';
+    const what = 'a key or token of the web configuration';
     return warnOfReaders(what, this.#secretFiles, this.#modules.logger);
   }
 
@@ -125,12 +125,12 @@ export class WebAccess {
     const lost = [
       ...(this.#settings.tls !== null && next.tls === null ? ['TLS'] : []),
       ...(asksCertificate(this.#settings) && !asksCertificate(next)
-        ? ['the certificates of clients']
+        ? ['client certificate authentication']
         : []),
       ...(asksWho(this.#settings) && !asksWho(next) ? ['all users and tokens'] : []),
     ];
     if (lost.length === 0) return null;
-    return `${this.#file}: it takes away ${lost.join(' and ')}: that needs a restart of the node`;
+    return `${this.#file}: removing ${lost.join(' and ')} requires a restart`;
   }
 
   #lookLater(applied: string, seenBefore: string): void {
@@ -221,14 +221,14 @@ async function tlsSettings(tls: WebTls, files: SourceFiles): Promise<TlsSettings
     createSecureContext({ cert, key });
   } catch (error) {
     const reason = (error as Error).message;
-    return files.problem(tls.certificate, `certificate and key cannot be used: ${reason}`);
+    return files.problem(tls.certificate, `invalid certificate or key: ${reason}`);
   }
   try {
     createSecureContext(context);
   } catch (error) {
     return files.problem(
       tls.clientCa ?? tls.certificate,
-      `the TLS settings cannot be used: ${(error as Error).message}`,
+      `invalid TLS settings: ${(error as Error).message}`,
     );
   }
   const { clientAuth, clientSans } = tls;
@@ -259,8 +259,8 @@ async function digestOf(source: WebSource, files: SourceFiles): Promise<string |
   if (text === null) return null;
   const token = text.trim();
   if (token.length < TOKEN_CHARACTERS_MIN || /\s/.test(token)) {
-    const rule = `a token is one word of at least ${TOKEN_CHARACTERS_MIN} characters`;
-    return files.problem(source, `${rule}: openssl rand -hex 32 makes one`);
+    const rule = `a token must be one word of at least ${TOKEN_CHARACTERS_MIN} characters`;
+    return files.problem(source, `${rule}: generate one with openssl rand -hex 32`);
   }
   return createHash('sha256').update(token).digest('hex');
 }
@@ -275,20 +275,16 @@ export function exposure(host: string, settings: WebSettings | null): string[] {
   if (/^(?:127\.|::1$|\[::1\]$|::ffff:127\.|localhost$)/.test(host)) return [];
   if (settings === null) {
     return [
-      'whoever reaches the HTTP port may read and change everything: give --web-config FILE, see docs/security.md',
+      'anyone who can reach the HTTP port has full access: set --web-config FILE, see docs/security.md',
     ];
   }
   const { tls } = settings;
   return [
     ...(!asksWho(settings) && !asksCertificate(settings)
-      ? [
-          'the file of --web-config names no users, tokens or client CA: everybody may do everything',
-        ]
+      ? ['--web-config defines no users, tokens or client CA: all clients have full access']
       : []),
     ...(asksWho(settings) && tls === null
-      ? [
-          'passwords and tokens cross the network in the clear: add tls_server_config to --web-config',
-        ]
+      ? ['passwords and tokens are sent unencrypted: add tls_server_config to --web-config']
       : []),
   ];
 }

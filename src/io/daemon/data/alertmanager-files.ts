@@ -211,7 +211,7 @@ function recordsOf<Content>(name: string, bytes: Uint8Array): readonly Content[]
 }
 
 function unknownOperator(id: string, type: number): never {
-  throw new Error(`silence ${id} has a matcher of the unknown type ${type}`);
+  throw new Error(`silence ${id} has a matcher of unknown type ${type}`);
 }
 
 function msOf(time: StoredTime | null): number {

@@ -123,7 +123,7 @@ async function readBoth({ directory, copies }: Places): Promise<ReadNodeFile | n
   }
   if (copied === null || !isEarlierStart(own.value, copied))
     return { facts: own.value, problem: null };
-  const problem = `${file} was of start ${own.value.starts}, and start ${copied.starts} is known: put back from a copy?`;
+  const problem = `${file} recorded start ${own.value.starts}, but start ${copied.starts} is known: restored from a copy?`;
   return { facts: copied, problem };
 }
 
@@ -140,8 +140,8 @@ async function read(directory: string): Promise<NodeFacts | null> {
   if (parsed.success) return parsed.data;
   const [issue] = parsed.error.issues;
   throw new Error(
-    `${file} cannot be understood (${issue?.path.join('.') ?? ''}: ${issue?.message ?? ''}). ` +
-      'If the log folder next to it is intact, remove this file: it is created again from the log.',
+    `${file} is invalid (${issue?.path.join('.') ?? ''}: ${issue?.message ?? ''}). ` +
+      'If the log directory next to it is intact, remove this file: it is recreated from the log.',
   );
 }
 

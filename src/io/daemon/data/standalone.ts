@@ -22,26 +22,26 @@ export async function forceNewCluster(
   const { clusterId, file } = storage;
   if (clusterId === null) {
     const message =
-      '--standalone continues with the data of a member, and this data directory has none. ' +
-      'Name the directory of a member with --data-dir, or start without --standalone.';
+      '--standalone requires the data of a member, but this data directory has none. ' +
+      'Point --data-dir at the directory of a member, or start without --standalone.';
     throw new StartupError(message, EXIT.usage);
   }
   const { isStandalone, others } = file.facts;
   if (storage.isRecovering) {
     // The process ended in the middle of it: the cluster id in the log is already final.
-    logger.warn('standalone: the recovery that was interrupted is completed', { clusterId });
+    logger.warn('standalone: completed an interrupted recovery', { clusterId });
   } else if (isStandalone) {
-    logger.warn('standalone already: take the flag away once you have read this', { clusterId });
+    logger.warn('already standalone: remove the --standalone flag', { clusterId });
     return null;
   } else if (others.length === 0) {
-    logger.warn('standalone has nothing to do: this is a cluster of one', { clusterId });
+    logger.warn('standalone has no effect: the cluster has one member', { clusterId });
     return null;
   }
   const reachable = storage.isRecovering ? null : await joiner.findReachableMember();
   if (reachable !== null) {
     const message =
-      `--standalone is for a cluster that has lost its majority, and this one still works: its member at ` +
-      `${reachable} knows a leader. Start without --standalone, or stop the others first.`;
+      `--standalone is for a cluster that has lost its majority, but this one is available: the member at ` +
+      `${reachable} reports a leader. Start without --standalone, or stop the other members first.`;
     throw new StartupError(message);
   }
   const result = await storage.forkAsSingleNode(clusterId);
@@ -54,8 +54,8 @@ export async function forceNewCluster(
     before: clusterId,
     lastIndex,
     lastEntryAt: last,
-    mayMiss: `whatever the others committed after entry ${lastIndex} (${last}, ${minutes} min ago)`,
-    hint: 'to become members again, the others start with an empty data directory and --join',
+    mayMiss: `any entries that other members committed after entry ${lastIndex} (${last}, ${minutes} min ago)`,
+    hint: 'to rejoin, start the other members with an empty data directory and --join',
   });
   return recovered;
 }

@@ -91,7 +91,7 @@ async function openParts(
   const places = { directory, copies: witness };
   const file = await NodeFile.open(places, fresh).catch((error: Error) => error);
   if (file instanceof Error) return corrupt(file.message);
-  if (file.problem !== null) logger.warn('node.json written anew', { problem: file.problem });
+  if (file.problem !== null) logger.warn('node.json recreated', { problem: file.problem });
   const problem = ownerProblem(directory, file, identity);
   if (problem !== null) return corrupt(problem);
   // The log is ahead by one epoch: a process ended during a recovery with --standalone.
@@ -224,13 +224,13 @@ function ownerProblem(
   if (identity === null) {
     if (facts.clusterId === null) return null;
     return (
-      `${directory}: this node is a member of cluster ${facts.clusterId}, and its log is gone. ` +
+      `${directory}: this node is a member of cluster ${facts.clusterId}, but its log is missing. ` +
       START_ANEW
     );
   }
   if (identity.nodeId === facts.nodeId) return otherCluster(directory, facts.clusterId, identity);
   return (
-    `${directory}: node.json is of node ${facts.nodeId} and the log is of node ${identity.nodeId}. ` +
+    `${directory}: node.json belongs to node ${facts.nodeId}, but the log belongs to node ${identity.nodeId}. ` +
     'Do not mix two data directories; if the log is the right one, remove node.json.'
   );
 }
@@ -247,9 +247,9 @@ function otherCluster(
   if (clusterId === null || clusterId === log.clusterId) return null;
   if (isLaterEpoch(log.clusterId, clusterId)) return null;
   return (
-    `${directory}: node.json is of cluster ${clusterId} and the log is of cluster ${log.clusterId}: one of ` +
-    'them was put back from a copy. Do not mix two data directories, or two moments of one: start with an ' +
-    'empty data directory, a member with --join.'
+    `${directory}: node.json belongs to cluster ${clusterId}, but the log belongs to cluster ${log.clusterId}: one of ` +
+    'them was restored from a copy. Do not mix two data directories, or two copies of one: start with an ' +
+    'empty data directory, and with --join for a member.'
   );
 }
 
@@ -257,17 +257,17 @@ function otherCluster(
 async function closeToOthers(directory: string, logger: Logger): Promise<void> {
   const { count, left } = await makePrivate(directory);
   if (count > 0) {
-    logger.warn('data directory was open to others than its owner: it is not any more', {
+    logger.warn('data directory permissions changed to 0700', {
       directory,
       files: count,
-      hint: 'whoever could read it may know the secrets of the configuration: consider new ones',
+      hint: 'other users may have read the secrets of the configuration: consider rotating them',
     });
   }
   if (left.length === 0) return;
-  logger.warn('data directory is open to others than its owner', {
+  logger.warn('data directory is accessible to other users', {
     directory,
     files: left,
-    hint: 'take the rights of group and others away, or run this as the owner of the files',
+    hint: 'remove the permissions of group and others, or run as the owner of the files',
   });
 }
 
@@ -280,7 +280,7 @@ async function openSnapshots(
   if (opened.ok || opened.code !== 'damaged') return opened;
   const aside = `${folder}.damaged-${Date.now()}`;
   await rename(folder, aside);
-  logger.warn('snapshot store set aside: it cannot be opened; the log will make a new one', {
+  logger.warn('snapshot store cannot be opened; moved aside and rebuilt from the log', {
     aside,
     problem: opened.message,
   });

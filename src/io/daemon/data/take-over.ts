@@ -33,7 +33,7 @@ export async function takeOver(
   const stored = await readStorage(folder).catch((error: Error) => error);
   if (stored === null) return;
   if (stored instanceof Error) {
-    logger.error('nothing taken over from Alertmanager', { error: stored.message });
+    logger.error('import from Alertmanager failed', { error: stored.message });
     return;
   }
   while (!hasRule(node.view().state, 'imports')) await sleep(LOOK_MS, undefined, { signal });
@@ -47,10 +47,10 @@ export async function takeOver(
   const { commands, response } = finished(importCommands(stored, rules, state));
   const { groups, refused, silences } = response;
   for (const { id, reason } of refused) {
-    logger.error('silence not taken over from Alertmanager', { silence: id, reason });
+    logger.error('silence not imported from Alertmanager', { silence: id, reason });
   }
   const proposed = await proposeInTurn(node, commands);
   if (proposed?.ok === false) {
-    logger.error('not all is taken over from Alertmanager', { error: proposed.message });
-  } else logger.info('taken over from Alertmanager', { silences, groups });
+    logger.error('import from Alertmanager incomplete', { error: proposed.message });
+  } else logger.info('imported from Alertmanager', { silences, groups });
 }

@@ -64,7 +64,7 @@ export class HistoryThread implements History {
   ask(question: HistoryQuestion, gone: AbortSignal): Promise<HistoryAnswer> {
     if (this.#waiting.length >= HISTORY_LIMITS.waiting) {
       this.#modules.counters.historyAsked('refused');
-      return Promise.resolve(refusal(429, `${HISTORY_LIMITS.waiting} questions wait already`));
+      return Promise.resolve(refusal(429, `${HISTORY_LIMITS.waiting} queries are already queued`));
     }
     return new Promise((resolve) => {
       const job: Job = {
@@ -76,7 +76,7 @@ export class HistoryThread implements History {
         cancelTimer: () => undefined,
       };
       job.cancelTimer = this.#modules.clock.after(HISTORY_LIMITS.waitMs, () => {
-        this.#end(job, refusal(503, 'another one takes long'));
+        this.#end(job, refusal(503, 'timed out waiting for another query'));
       });
       gone.addEventListener('abort', () => this.#end(job, refusal(503, NOBODY)));
       this.#waiting.push(job);
@@ -87,7 +87,7 @@ export class HistoryThread implements History {
   async close(): Promise<void> {
     this.#stopIdling();
     for (const job of [...this.#waiting, this.#running]) {
-      if (job !== null) this.#end(job, refusal(503, 'this node stops'));
+      if (job !== null) this.#end(job, refusal(503, 'node is shutting down'));
     }
     await this.#thread?.terminate();
   }
@@ -104,7 +104,7 @@ export class HistoryThread implements History {
     job.cancelTimer();
     job.cancelTimer = this.#modules.clock.after(HISTORY_LIMITS.questionMs, () => {
       const seconds = HISTORY_LIMITS.questionMs / 1_000;
-      this.#end(job, refusal(503, `it took over ${seconds} s: ask for a shorter range`));
+      this.#end(job, refusal(503, `query timed out after ${seconds} s: use a shorter range`));
     });
     const { cancelled, question } = job;
     this.#send({ kind: 'ask', question, present: this.#modules.present(), cancelled });
@@ -127,9 +127,12 @@ export class HistoryThread implements History {
     thread.on('error', (error: NodeJS.ErrnoException) => {
       this.#modules.logger.warn('history thread failed', { error: error.message });
       const isFull = error.code === 'ERR_WORKER_OUT_OF_MEMORY';
-      this.#lost(thread, isFull ? 'the state of that time is too large for it' : error.message);
+      this.#lost(
+        thread,
+        isFull ? 'the state at that time exceeds the memory limit' : error.message,
+      );
     });
-    thread.on('exit', () => this.#lost(thread, 'its thread has ended'));
+    thread.on('exit', () => this.#lost(thread, 'worker thread exited'));
     return thread;
   }
 
@@ -147,7 +150,7 @@ export class HistoryThread implements History {
         job.cancelTimer();
         this.#running = null;
         closeBody(job);
-        this.#end(job, refusal(503, 'it gave no answer'));
+        this.#end(job, refusal(503, 'worker thread did not respond'));
         this.#next();
     }
   }
@@ -213,7 +216,7 @@ export class HistoryThread implements History {
   }
 }
 
-const NOBODY = 'nobody waits for it';
+const NOBODY = 'query cancelled by the client';
 
 function closeBody(job: Job): void {
   try {
@@ -227,5 +230,5 @@ function closeBody(job: Job): void {
 type Refusal = Extract<HistoryAnswer, { readonly ok: false }>;
 
 function refusal(status: 429 | 503, why: string): Refusal {
-  return { ok: false, status, message: `the history was not read: ${why}` };
+  return { ok: false, status, message: `history query failed: ${why}` };
 }

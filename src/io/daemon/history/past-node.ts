@@ -10,7 +10,7 @@ import type { Observe } from '../../../commands/observe.ts';
 import { INITIAL_STATE } from '../../../projections/initial.ts';
 import type { Present } from './protocol.ts';
 
-const REFUSED = 'the past cannot be changed';
+const REFUSED = 'past state is read-only';
 
 export class PastNode implements NodeHandle {
   #view: View = { state: INITIAL_STATE, index: 0, term: 0, at: 0 };
@@ -33,7 +33,7 @@ export class PastNode implements NodeHandle {
   }
 
   status(): NodeStatus {
-    if (this.#present === null) throw new Error('no moment was chosen');
+    if (this.#present === null) throw new Error('no point in time was selected');
     return { ...this.#present.status, appliedIndex: this.#view.index };
   }
 

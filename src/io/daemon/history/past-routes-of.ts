@@ -11,7 +11,7 @@ import { recordedMessage } from './recorded-message.ts';
 import type { HistorySettings } from './protocol.ts';
 
 const nothing = (): void => undefined;
-const refused = { ok: false, message: 'the past cannot be changed' } as const;
+const refused = { ok: false, message: 'past state is read-only' } as const;
 
 export function pastRoutesOf(
   { classicNames, dataDirectory, version }: HistorySettings,
@@ -39,7 +39,12 @@ export function pastRoutesOf(
       }),
     webApp: null,
     history: {
-      ask: () => Promise.resolve({ ok: false, status: 503, message: 'the past has no past' }),
+      ask: () =>
+        Promise.resolve({
+          ok: false,
+          status: 503,
+          message: 'history queries cannot be combined with `at`',
+        }),
     },
     metrics: { contentType: '', count: function* () {}, text: () => Promise.resolve('') },
     counters: {

@@ -62,7 +62,7 @@ export class Past {
     const { value } = written;
     // `now` in the query is the time of the clock, which may be ahead of log time.
     if (value.kind === 'time' && value.at > Math.max(now, now + offsetMs)) {
-      return refused(400, `at=${text} is still to come: it is ${timeText(now)}`);
+      return refused(400, `at=${text} is in the future: the current time is ${timeText(now)}`);
     }
     const key = JSON.stringify(value);
     const known = this.#moments.get(key);
@@ -108,9 +108,9 @@ async function momentIn(
 
 async function unknown(recording: Recording, text: string): Promise<Response> {
   const earliest = await earliestKnown(recording);
-  if (earliest === null) return refused(410, `at=${text}: this node knows no state of the past`);
+  if (earliest === null) return refused(410, `at=${text}: this node has no past state`);
   const begins = timeText(earliest.at);
-  const message = `the state at ${text} is not known here; the earliest one is of ${begins}`;
+  const message = `the state at ${text} is not available on this node; the earliest is at ${begins}`;
   const response = refused(410, message);
   response.headers.set('Tocsin-Earliest', begins);
   return response;

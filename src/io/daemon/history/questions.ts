@@ -100,7 +100,7 @@ export class Questions {
 
   async #readings(recording: Recording, { asked, query, range }: Work): Promise<Response> {
     const series = query.get('series') ?? '';
-    if (series === '') return refused(400, 'series=… is missing: give the name of a series');
+    if (series === '') return refused(400, 'series=… is required: give the name of a series');
     const { now, appliedIndex } = asked.present;
     const isOpen = range.to?.kind === 'index' && range.to.index === appliedIndex;
     const to = range.to === null || isOpen ? now : await timeOf(recording, range.to, now);
@@ -151,7 +151,7 @@ async function timeline(recording: Recording, { asked, query, range }: Work): Pr
     return refused(400, `what=${asksFor}: ${kinds.message} (hint: ${kinds.hint})`);
   const limit = Number(query.get('limit') ?? LIMITS.eventsDefault);
   if (!Number.isInteger(limit) || limit < 1 || limit > LIMITS.eventsMax) {
-    return refused(400, `limit is a number from 1 to ${LIMITS.eventsMax}`);
+    return refused(400, `limit must be a number from 1 to ${LIMITS.eventsMax}`);
   }
   const alertFilter = alert === null ? null : new AlertFilter(alert.value);
   const run = new Replay(recording, { range, alertFilter, onProgress: asked.onProgress });
@@ -231,6 +231,6 @@ function stepOf(text: string | null, rangeMs: number): number | string {
   const step = parseDuration(text);
   if (!step.ok || step.value < 1) return `step=${text} is not a duration such as 15s or 5m`;
   return rangeMs / step.value > LIMITS.stepsMax
-    ? `step=${text} gives over ${LIMITS.stepsMax} steps: ask for longer ones`
+    ? `step=${text} gives more than ${LIMITS.stepsMax} steps: use a larger step`
     : step.value;
 }

@@ -45,7 +45,7 @@ export function diskStartupError(error: unknown, directory: string): StartupErro
   }
   if (error instanceof StartupError) return new StartupError(error.message, EXIT.disk);
   const reason = `${directory} cannot be written: ${error.message}.`;
-  return new StartupError(`${reason} Free or repair the disk, then start again.`, EXIT.disk);
+  return new StartupError(`${reason} Free disk space or repair the disk, then restart.`, EXIT.disk);
 }
 
 /** A file where a folder belongs, or one that may not be read: the system names the place. */
@@ -53,7 +53,8 @@ function strangeFileError(error: NodeJS.ErrnoException, directory: string): Star
   const { message, path: place, syscall } = error;
   if (syscall === undefined || place === undefined) return null;
   if (!path.resolve(place).startsWith(path.resolve(directory))) return null;
-  const hint = 'Put back what Tocsin wrote there, or give another folder with --data-dir.';
+  const hint =
+    'Restore the files that Tocsin wrote there, or choose another directory with --data-dir.';
   return new StartupError(`${place} cannot be used: ${message}. ${hint}`, EXIT.corrupt);
 }
 
@@ -77,5 +78,5 @@ export function listenError(flag: string, address: HostPort): (error: unknown) =
 }
 
 export function addressTaken(flag: string, { host, port }: HostPort, reason: string): string {
-  return `${flag} ${host}:${port} cannot be listened on: ${reason}. Give another one with ${flag}.`;
+  return `${flag} ${host}:${port} cannot be bound: ${reason}. Choose another address with ${flag}.`;
 }

@@ -18,7 +18,7 @@ function reasonOf(name: string, classicNames: boolean): string | null {
   if (name === '') return 'it is empty';
   if (!name.isWellFormed()) return 'it is not valid Unicode';
   if (classicNames && !CLASSIC_NAME.test(name)) {
-    return 'it has other than ASCII letters, digits and _';
+    return 'it has characters other than ASCII letters, digits and _';
   }
   return null;
 }

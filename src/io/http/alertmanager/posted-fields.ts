@@ -39,5 +39,5 @@ export function wellFormed(value: unknown): unknown {
 export function textOf(name: string, value: unknown): Query<string> {
   const text = wellFormed(value) ?? '';
   if (typeof text === 'string') return { ok: true, value: cutText(text, LIMITS.labelValue) };
-  return { ok: false, message: `${JSON.stringify(name)} is not text` };
+  return { ok: false, message: `${JSON.stringify(name)} is not a string` };
 }

@@ -62,7 +62,7 @@ function readPairs(
   for (const key of Object.keys(values)) {
     const name = key.toWellFormed();
     const value = wellFormed(values[key]) ?? '';
-    if (typeof value !== 'string') return `${JSON.stringify(name.slice(0, 80))} is not text`;
+    if (typeof value !== 'string') return `${JSON.stringify(name.slice(0, 80))} is not a string`;
     const fault = value !== '' || checksEmpty ? nameFault(name, classicNames) : null;
     if (fault !== null) return fault;
     if (name.length > LIMITS.labelName) over('label-name');

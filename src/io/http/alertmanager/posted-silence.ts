@@ -52,7 +52,9 @@ function readTexts(fields: Fields): Query<Texts> {
     if (!text.ok) return text;
     texts[name] = text.value;
   }
-  return texts.id.length > LIMITS.name ? bad(`id has over ${LIMITS.name} characters`) : good(texts);
+  return texts.id.length > LIMITS.name
+    ? bad(`id is longer than ${LIMITS.name} characters`)
+    : good(texts);
 }
 
 /** A start in the past, or an empty one as in scripts, means now: the fold fills in the time. */
@@ -71,7 +73,7 @@ function readMatchers(posted: unknown, rules: PostedSilenceRules): Query<readonl
   if (!Array.isArray(posted) || posted.length === 0)
     return bad('invalid silence: at least one matcher required');
   if (posted.length > LIMITS.matchersPerList) {
-    return bad(`at most ${LIMITS.matchersPerList} matchers fit`);
+    return bad(`at most ${LIMITS.matchersPerList} matchers are allowed`);
   }
   const matchers: Matcher[] = [];
   for (const [i, each] of (posted as readonly unknown[]).entries()) {
@@ -107,8 +109,8 @@ function readMatcher(posted: unknown, rules: PostedSilenceRules): Query<Matcher>
   if (!value.ok) return value;
   const isRegex = fields['isRegex'] ?? false;
   const isEqual = fields['isEqual'] ?? true;
-  if (typeof isRegex !== 'boolean') return bad('isRegex is neither true nor false');
-  if (typeof isEqual !== 'boolean') return bad('isEqual is neither true nor false');
+  if (typeof isRegex !== 'boolean') return bad('isRegex must be a boolean');
+  if (typeof isEqual !== 'boolean') return bad('isEqual must be a boolean');
   const problem = isRegex ? expressionFault(value.value) : null;
   if (problem !== null)
     return bad(
@@ -122,7 +124,7 @@ function readMatcher(posted: unknown, rules: PostedSilenceRules): Query<Matcher>
 /** Not cut: a matcher is cut as its label is, by the hash of the whole text. */
 function requiredText(name: string, value: unknown): Query<string> {
   if (typeof value === 'string') return good(value.toWellFormed());
-  return bad(`${JSON.stringify(name)} is not text`);
+  return bad(`${JSON.stringify(name)} is not a string`);
 }
 
 function operatorOf(isRegex: boolean, isEqual: boolean): Matcher['op'] {

@@ -247,6 +247,6 @@ function noSilence(c: Context<HttpEnv>, id: string): Response {
   return problem(
     c,
     404,
-    `silence not found: ${id} (one is forgotten ${hours} hours after its end)`,
+    `silence not found: ${id} (silences are deleted ${hours} hours after they end)`,
   );
 }

@@ -86,7 +86,11 @@ export class Access {
     this.#requestAtMs = nowMs;
     if (this.#requestsLeft < 1) {
       c.header('Retry-After', String(Math.ceil(rateLimit.intervalMs / 1_000)));
-      return problem(c, 429, 'too many requests: rate_limit of the web configuration file');
+      return problem(
+        c,
+        429,
+        'too many requests: rate_limit in the web configuration file is exceeded',
+      );
     }
     this.#requestsLeft -= 1;
     return next();
@@ -125,7 +129,7 @@ export class Access {
       c.set('mayStay', () => grants(scopes() ?? [], needed));
       c.set('scopes', known);
       if (grants(known, needed)) return next();
-      return problem(c, 403, `${actorText(actor)} may not do this: it needs the scope ${needed}`);
+      return problem(c, 403, `${actorText(actor)} is not authorized: scope ${needed} is required`);
     };
   }
 
@@ -182,12 +186,12 @@ export class Access {
   #refuse(c: Context<HttpEnv>, why: Extract<Identified, { readonly ok: false }>['why']): Response {
     if (why === 'busy') {
       c.header('Retry-After', '1');
-      return problem(c, 503, 'too many passwords are being checked, send it again');
+      return problem(c, 503, 'too many password checks in progress; retry later');
     }
     if (why !== 'nobody') this.#warn(c.get('clientAddress'), why);
     if (why === 'limited') {
       c.header('Retry-After', String(HTTP_LIMITS.failureEveryMs / 1_000));
-      return problem(c, 429, 'too many wrong credentials from this address');
+      return problem(c, 429, 'too many failed authentication attempts from this address');
     }
     const { tokens, users } = this.#settings;
     // A browser asks for a password when it gets a Basic challenge, so a page that sent a token
@@ -196,14 +200,14 @@ export class Access {
     if (users.size > 0 && !(hasToken && tokens.size > 0))
       c.header('WWW-Authenticate', 'Basic realm="tocsin", charset="UTF-8"');
     if (tokens.size > 0) c.header('WWW-Authenticate', 'Bearer realm="tocsin"', { append: true });
-    const message = why === 'nobody' ? 'credentials are needed here' : 'the credentials are wrong';
+    const message = why === 'nobody' ? 'authentication required' : 'invalid credentials';
     return problem(c, 401, message);
   }
 
   /** The log line has no user name, because users sometimes type a password into that field. */
   #warn(address: string, why: 'wrong' | 'limited'): void {
     const fields = why === 'limited' ? { address, rateLimited: true } : { address };
-    this.#limitedLog.warn('wrong credentials', fields);
+    this.#limitedLog.warn('authentication failed', fields);
   }
 }
 

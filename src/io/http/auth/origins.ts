@@ -50,7 +50,7 @@ export function origins(
     if (name !== last.name) last = { name, asked: readHost(name) };
     const { asked } = last;
     if (asked === null || !(names.has('*') || isOurs(asked.hostname, names) || passesAnyName(c))) {
-      const message = `this server is not called ${asked?.hostname ?? 'that'}: --allowed-host NAME gives it a name`;
+      const message = `host ${asked?.hostname ?? 'that'} is not allowed: add it with --allowed-host NAME`;
       return problem(c, 421, message);
     }
     const origin = c.req.header('origin');
@@ -96,8 +96,7 @@ export const ownPages: MiddlewareHandler<HttpEnv> = async (c, next) =>
   c.get('mayChange') ? next() : problem(c, 403, REFUSAL);
 
 const READS = new Set(['GET', 'HEAD', 'OPTIONS']);
-const REFUSAL =
-  'a web page of another origin may not change anything here: --cors-origin ORIGIN allows one';
+const REFUSAL = 'cross-origin write rejected: allow the origin with --cors-origin ORIGIN';
 
 /**
  * `Sec-Fetch-Site` of the browser decides whether the page is from this server; without it the host

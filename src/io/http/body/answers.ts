@@ -30,7 +30,7 @@ export function onlyMethods(app: Hono<HttpEnv>, methods: Readonly<Record<string,
   for (const [path, allowed] of Object.entries(methods)) {
     app.all(path, (c) => {
       c.header('Allow', allowed);
-      return problem(c, 405, `${c.req.method} is not allowed here, but ${allowed}`);
+      return problem(c, 405, `method ${c.req.method} is not allowed; use ${allowed}`);
     });
   }
 }
@@ -67,14 +67,14 @@ export function refused(c: Context<HttpEnv>, refusal: RefusedProposal): Response
     case 'stopping':
     case 'not-leader':
       c.header('Retry-After', '1');
-      return problem(c, 503, `not accepted, send it again: ${refusal.message}`);
+      return problem(c, 503, `not accepted, retry later: ${refusal.message}`);
     case 'over-limit':
     case 'memory':
       c.header('Retry-After', '60');
       return problem(c, 429, `not accepted: ${refusal.message}`);
     case 'indeterminate':
       c.header('Retry-After', '1');
-      return problem(c, 503, `it may or may not have happened: ${refusal.message}`);
+      return problem(c, 503, `outcome unknown: ${refusal.message}`);
     case 'failed':
       return problem(c, 500, `not accepted: ${refusal.message}`);
   }

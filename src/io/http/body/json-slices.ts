@@ -91,7 +91,8 @@ export function* jsonSlices(body: Buffer, at: number, shape: ListShape): Generat
       case OPEN_BRACKET:
         isEmpty = false;
         values++;
-        if (++depth > nesting + 1) over ??= new Oversized('nesting', `nests over ${nesting} deep`);
+        if (++depth > nesting + 1)
+          over ??= new Oversized('nesting', `is nested more than ${nesting} levels deep`);
         break;
       case CLOSE_BRACE:
       case CLOSE_BRACKET:
@@ -113,7 +114,10 @@ export function* jsonSlices(body: Buffer, at: number, shape: ListShape): Generat
       default:
         isEmpty = false;
         if (++run > numberLength) {
-          over ??= new Oversized('number-length', `has a number of over ${numberLength} digits`);
+          over ??= new Oversized(
+            'number-length',
+            `has a number with more than ${numberLength} digits`,
+          );
         }
         continue;
     }
@@ -124,13 +128,13 @@ export function* jsonSlices(body: Buffer, at: number, shape: ListShape): Generat
     if (isEmpty && isEnd && count === 0) return place + 1;
     if (isEmpty) throw new NotJson();
     if (count === shape.itemsMax) {
-      throw new BodyFault(413, `the body has over ${count} items: send it in parts`, 'items');
+      throw new BodyFault(413, `the body has more than ${count} items: split the request`, 'items');
     }
     if (place - itemStart > itemBytes) {
-      over ??= new Oversized('item-bytes', `has over ${itemBytes} bytes`);
+      over ??= new Oversized('item-bytes', `is larger than ${itemBytes} bytes`);
     }
     if (values > shape.valuesPerItemMax) {
-      over ??= new Oversized('item-values', `holds over ${shape.valuesPerItemMax} values`);
+      over ??= new Oversized('item-values', `has more than ${shape.valuesPerItemMax} values`);
     }
     const isFull = isEnd || place - sliceStart >= sliceBytes;
     if (over !== null) {

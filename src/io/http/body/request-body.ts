@@ -183,7 +183,7 @@ function* listSlices(bytes: Buffer, at: number, shape: ListShape): Generator<Sli
 /** JSON of any other form, which is parsed in one piece and so has to be short. */
 async function wholeJson(c: Context<HttpEnv>, { bytes, size }: Read): Promise<Body<unknown>> {
   if (bytes.length > HTTP_LIMITS.bytesOfEach) {
-    const message = `a body of over ${HTTP_LIMITS.bytesOfEach} bytes must be a bare list`;
+    const message = `a body larger than ${HTTP_LIMITS.bytesOfEach} bytes must be a JSON array`;
     return bodyRefused(c, new BodyFault(413, message, 'body-bytes'));
   }
   try {
@@ -264,7 +264,7 @@ function used(c: Context<HttpEnv>, use: () => void): Body<boolean> {
 }
 
 function tooMuchInFlight(): BodyFault {
-  const message = `requests under way hold over ${HTTP_LIMITS.bytesInFlight} bytes: send it again`;
+  const message = `request bodies in flight exceed ${HTTP_LIMITS.bytesInFlight} bytes; retry later`;
   return new BodyFault(503, message, 'bytes-in-flight');
 }
 
@@ -291,12 +291,20 @@ async function textBody(c: Context<HttpEnv>, bytesMax: number): Promise<Body<Rea
 async function bytesBody(c: Context<HttpEnv>, bytesMax: number): Promise<Body<Read>> {
   const packing = c.req.header('content-encoding') ?? 'identity';
   if (packing !== 'identity' && packing !== 'gzip') {
-    return { ok: false, status: 415, message: `Content-Encoding ${packing}: send gzip or none` };
+    return {
+      ok: false,
+      status: 415,
+      message: `unsupported Content-Encoding ${packing}: use gzip or none`,
+    };
   }
   const tooLarge = (): RefusedBody =>
     bodyRefused(
       c,
-      new BodyFault(413, `the body is over ${bytesMax} bytes: send it in parts`, 'body-bytes'),
+      new BodyFault(
+        413,
+        `the body is larger than ${bytesMax} bytes: split the request`,
+        'body-bytes',
+      ),
     );
   if (Number(c.req.header('content-length') ?? 0) > bytesMax) return tooLarge();
   const holding = c.get('work').holding(c.get('exchange'));

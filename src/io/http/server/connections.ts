@@ -61,7 +61,7 @@ export class Connections {
     const isReserved = !this.#hasSpaceFor(isTrusted ? null : network);
     if (isReserved && !this.#freeReserved()) {
       counters.connectionRefused('reserve-full');
-      limitedLog.warn('connection refused: too many are open', { address: remoteAddress });
+      limitedLog.warn('connection rejected: too many open connections', { address: remoteAddress });
       raw.destroy();
       return false;
     }
@@ -123,7 +123,7 @@ export class Connections {
   /** The exchange of a response that {@link begin} was given. */
   exchangeOf(outgoing: object): Exchange {
     const exchange = this.#exchanges.get(outgoing);
-    if (exchange === undefined) throw new Error('a response that no connection has begun');
+    if (exchange === undefined) throw new Error('response without an open connection');
     return exchange;
   }
 
@@ -168,7 +168,9 @@ export class Connections {
       const isFresh = nowMs - connection.openedAtMs < HTTP_LIMITS.freshMs;
       if (isFresh && !connection.hasSentRequest) continue;
       const { network } = connection;
-      this.#modules.limitedLog.warn('idle connection closed to make room', { address: network });
+      this.#modules.limitedLog.warn('idle connection closed at the connection limit', {
+        address: network,
+      });
       this.close(connection, 'room');
       return true;
     }

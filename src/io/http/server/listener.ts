@@ -222,16 +222,13 @@ class ProtocolServer {
       counters.overLimit('pipelined-requests');
       refuse(
         response,
-        `over ${HTTP_LIMITS.pipelinedRequests} requests of one connection under way`,
+        `more than ${HTTP_LIMITS.pipelinedRequests} requests in flight on one connection`,
       );
       return false;
     }
     if (connection.isReserved && !isUrgent(request.method ?? '', request.url ?? '')) {
       counters.overLimit('connections');
-      refuse(
-        response,
-        'too many connections are open: probes and pushes are served, send it again',
-      );
+      refuse(response, 'too many open connections: only probes and pushes are served; retry later');
       return false;
     }
     return true;
@@ -249,7 +246,7 @@ class ProtocolServer {
       const reason = certificateProblem(socket, tls);
       if (reason !== null) {
         counters.connectionRefused('certificate');
-        limitedLog.warn('connection refused: certificate', {
+        limitedLog.warn('connection rejected: client certificate', {
           address: socket.remoteAddress,
           reason,
         });
@@ -332,14 +329,16 @@ function certificateProblem(
 ): string | null {
   const certificate = socket.getPeerX509Certificate();
   if (certificate === undefined) {
-    return clientAuth.startsWith('Require') ? 'it shows none' : null;
+    return clientAuth.startsWith('Require') ? 'no certificate presented' : null;
   }
   if (clientAuth === 'VerifyClientCertIfGiven' && !socket.authorized) {
     return String(socket.authorizationError);
   }
   if (clientSans === null) return null;
   const names = namesIn(certificate.subjectAltName ?? '');
-  return clientSans.some((name) => names.includes(name)) ? null : 'it names nobody who is allowed';
+  return clientSans.some((name) => names.includes(name))
+    ? null
+    : 'the certificate has no allowed name';
 }
 
 /** What a subjectAltName names, without the kinds. An entry in quotes could pretend to be several. */

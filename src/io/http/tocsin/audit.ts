@@ -16,12 +16,12 @@ const LIMIT_DEFAULT = 100;
 export function getAudit(c: Context<HttpEnv>, { node }: HttpModules): Response {
   const limit = Number(c.req.query('limit') ?? LIMIT_DEFAULT);
   if (!Number.isInteger(limit) || limit < 1 || limit > HTTP_LIMITS.auditListed) {
-    return problem(c, 400, `limit is a number from 1 to ${HTTP_LIMITS.auditListed}`);
+    return problem(c, 400, `limit must be a number from 1 to ${HTTP_LIMITS.auditListed}`);
   }
   const asked = c.req.query('before');
   const before = asked === undefined ? Infinity : Number(asked);
   if (asked !== undefined && (!Number.isSafeInteger(before) || before < 1)) {
-    return problem(c, 400, 'before is the id of an event: those with smaller ids are listed');
+    return problem(c, 400, 'before must be an event id: events with smaller ids are listed');
   }
   const { state } = node.view();
   const events = auditEvents(state, { before, limit });

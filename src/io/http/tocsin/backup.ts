@@ -25,7 +25,7 @@ export function backupRoute(modules: HttpModules): (c: Context<HttpEnv>) => Resp
   return (c) => {
     if (!isFromHere(c)) {
       const message =
-        'a backup holds the secrets of the configuration: run `tocsin backup` on the machine of the ' +
+        'a backup contains the secrets of the configuration: run `tocsin backup` on the machine of the ' +
         'member, with --url http://127.0.0.1:PORT';
       return problem(c, 403, message);
     }
@@ -33,7 +33,7 @@ export function backupRoute(modules: HttpModules): (c: Context<HttpEnv>) => Resp
     if (!hasKey(c, backupKey)) {
       c.header(BACKUP_KEY_FILE_HEADER, backupKey.file);
       const message =
-        `a backup holds the secrets of the configuration: the request must have the key of ${backupKey.file} ` +
+        `a backup contains the secrets of the configuration: the request must have the key from ${backupKey.file} ` +
         `in the header ${BACKUP_KEY_HEADER}, as \`tocsin backup\` of this version sends it`;
       return problem(c, 403, message);
     }
@@ -98,7 +98,7 @@ function streamOf(
         controller.enqueue(slice);
         cancelPatience = clock.after(HTTP_LIMITS.backupPatienceMs, () => {
           onEnd();
-          controller.error(new Error('the client of a backup has stopped reading'));
+          controller.error(new Error('the backup client stopped reading'));
         });
       },
       cancel: end,

@@ -110,7 +110,7 @@ export class EventFeed {
   since(seenIndex: number): Uint8Array {
     const { index } = this.#seen;
     if (seenIndex < this.#keptFrom) {
-      return this.reload(`what changed up to entry ${this.#keptFrom} is no longer kept here`);
+      return this.reload(`changes up to entry ${this.#keptFrom} are no longer retained`);
     }
     const missed = this.#kept.filter((change) => change.index > seenIndex);
     let changed: Changed = { ...NO_CHANGE, members: true };

@@ -43,10 +43,10 @@ export class EventStreams {
   open(c: Context<HttpEnv>): Response {
     const seen = seenIndexOf(c);
     if (seen === 'malformed') {
-      return problem(c, 400, 'Last-Event-ID, or after=…, is the index of an event: a whole number');
+      return problem(c, 400, 'Last-Event-ID and after=… must be an event index (an integer)');
     }
     if (this.#clients.size >= HTTP_LIMITS.eventClients) {
-      return problem(c, 503, `${HTTP_LIMITS.eventClients} clients are listening already`);
+      return problem(c, 503, `too many event stream clients (limit ${HTTP_LIMITS.eventClients})`);
     }
     c.header('Content-Type', 'text/event-stream');
     c.header('Cache-Control', 'no-store');
@@ -105,7 +105,7 @@ export class EventStreams {
     const waitedMs = this.#modules.clock.monotonicMs() - client.openedAtMs;
     if (waitedMs < HTTP_LIMITS.heartbeatMs) return;
     client.isAheadAt = null;
-    const why = `this member has applied entry ${index}, and not yet ${isAheadAt}, which was seen elsewhere`;
+    const why = `this member has applied entry ${index} and has not reached the requested entry ${isAheadAt}`;
     this.#send(client, this.#feed.reload(why));
   }
 

@@ -51,11 +51,11 @@ function memberCalled(text: string, node: NodeHandle): Found {
   const [first, second] = named;
   if (first === undefined) {
     const names = members.map(({ name }) => name).join(', ');
-    return { ok: false, status: 404, message: `no member is called ${text}; there are ${names}` };
+    return { ok: false, status: 404, message: `unknown member ${text}; members: ${names}` };
   }
   if (second === undefined) return { ok: true, nodeId: first.nodeId };
   const ids = named.map(({ nodeId }) => nodeId).join(' and ');
-  return { ok: false, status: 409, message: `${text} is the name of ${ids}: name the node id` };
+  return { ok: false, status: 409, message: `${text} is the name of ${ids}: use the node id` };
 }
 
 function answerOf(c: Context<HttpEnv>, { code, message }: MembershipAnswer): Response {
@@ -66,9 +66,9 @@ function answerOf(c: Context<HttpEnv>, { code, message }: MembershipAnswer): Res
       return problem(c, 409, message);
     case 'retry':
       c.header('Retry-After', '1');
-      return problem(c, 503, `not done, try again: ${message}`);
+      return problem(c, 503, `not applied, retry later: ${message}`);
     case 'unknown':
       c.header('Retry-After', '1');
-      return problem(c, 503, `it may or may not have happened: ${message}`);
+      return problem(c, 503, `outcome unknown: ${message}`);
   }
 }

@@ -64,7 +64,7 @@ export class MutingWatch {
     const localTimeIn = localTimeOf(this.#modules);
     const moment = { state: node.view().state, now: readingTime(node), localTimeIn };
     const after = await this.#work.steps(this.#compare(before, moment)).catch((error: unknown) => {
-      logger.error('search for changes of muting failed', { error });
+      logger.error('failed to scan for muting changes', { error });
       return before;
     });
     this.#isRunning = this.#isWatched;

@@ -65,7 +65,7 @@ export class Readings {
   #ofLine(line: string): Reading | string {
     if (line.length <= HTTP_LIMITS.lineLength) return ofLine(line, this.#names);
     this.#over('line-length');
-    return `has over ${HTTP_LIMITS.lineLength} characters`;
+    return `is longer than ${HTTP_LIMITS.lineLength} characters`;
   }
 
   #add(reading: Reading | string, place: () => string): void {
@@ -76,7 +76,7 @@ export class Readings {
 }
 
 function tooMany(): BodyFault {
-  const message = `the body has over ${HTTP_LIMITS.readingsPerRequest} readings: send it in parts`;
+  const message = `the body has more than ${HTTP_LIMITS.readingsPerRequest} readings: split the request`;
   return new BodyFault(413, message, 'items');
 }
 
@@ -105,7 +105,7 @@ function ofJson(posted: unknown, names: Names): Reading | string {
   if (typeof value !== 'number') return 'value is not a number';
   if (!Number.isFinite(value)) return 'value is not finite';
   const series = fieldOf(posted, 'series');
-  if (typeof series !== 'string') return 'series is not text';
+  if (typeof series !== 'string') return 'series is not a string';
   const time = fieldOf(posted, 'time') ?? -1;
   const seconds = typeof time === 'string' ? Date.parse(time) / 1_000 : time;
   if (typeof seconds !== 'number') return 'time is not a number';
@@ -136,11 +136,11 @@ function named(
   { lateness, normalSeriesName }: Names,
 ): Reading | string {
   const name = normalSeriesName(series);
-  if (name === null) return `nothing may be called ${JSON.stringify(series.slice(0, 80))}`;
+  if (name === null) return `invalid series name ${JSON.stringify(series.slice(0, 80))}`;
   const judged = lateness(time);
   if (judged === 'no-time') {
     const given = JSON.stringify(typeof text === 'string' ? text.slice(0, 40) : text);
-    return `time ${given} is not a time: give seconds since 1970, or -1 for now`;
+    return `time ${given} is invalid: use seconds since 1970, or -1 for now`;
   }
   return { series: name, value, isLate: judged === 'late' };
 }

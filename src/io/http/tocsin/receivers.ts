@@ -23,7 +23,7 @@ export class ReceiverTests {
     if (!parsed.success) return problem(c, 400, 'the body must be {"labels": {NAME: VALUE}} or {}');
     const receiver = c.req.param('name') ?? '';
     if (this.#isRunning) {
-      return problem(c, 429, 'another test is under way: try again when it has ended');
+      return problem(c, 429, 'another test is in progress; retry later');
     }
     this.#isRunning = true;
     try {
@@ -38,6 +38,6 @@ export class ReceiverTests {
   #unknown(receiver: string): string {
     const receivers = this.#modules.node.view().state.config?.command.config.receivers ?? [];
     const names = receivers.slice(0, 20).map(({ name }) => name);
-    return `no receiver is called ${receiver}; there are ${names.join(', ')}`;
+    return `unknown receiver ${receiver}; receivers: ${names.join(', ')}`;
   }
 }

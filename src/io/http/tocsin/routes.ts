@@ -192,7 +192,7 @@ async function postObservations(c: Context<HttpEnv>, modules: HttpModules): Prom
     missing -= ids.length;
     if (!result.ok) counters.readingsDropped(dropReason(result), result.leftOut ?? 0);
   });
-  if (proposed === null) return problem(c, 400, 'the body has no reading');
+  if (proposed === null) return problem(c, 400, 'the body has no readings');
   counters.readingsDropped('late', late);
   if (proposed.ok) {
     const { at, index } = proposed;
@@ -290,10 +290,11 @@ const LIMIT_DEFAULT = 100;
 async function getNotifications(c: Context<HttpEnv>, { node }: HttpModules): Promise<Response> {
   const wanted = (c.req.queries('status') ?? []).flatMap((text) => text.split(','));
   const statuses = wanted.filter(isStatus);
-  if (statuses.length < wanted.length) return problem(c, 400, `status is one of ${STATUS_WORDS}`);
+  if (statuses.length < wanted.length)
+    return problem(c, 400, `status must be one of ${STATUS_WORDS}`);
   const limit = Number(c.req.query('limit') ?? LIMIT_DEFAULT);
   if (!Number.isInteger(limit) || limit < 1 || limit > HTTP_LIMITS.notificationsListed) {
-    return problem(c, 400, `limit is a number from 1 to ${HTTP_LIMITS.notificationsListed}`);
+    return problem(c, 400, `limit must be a number from 1 to ${HTTP_LIMITS.notificationsListed}`);
   }
   const view = node.view();
   // A header says since when the list is complete, because the body is a plain list.
@@ -331,7 +332,7 @@ async function getAlerts(c: Context<HttpEnv>, modules: HttpModules): Promise<Res
     return problem(
       c,
       400,
-      `fingerprint=… once for each alert, 1 to ${max}, or first=N, up to ${max}`,
+      `give fingerprint=… once for each of 1 to ${max} alerts, or first=N with N up to ${max}`,
     );
   }
   const query = await expressionTurn(c, () => alertQuery(c, modules));
@@ -382,7 +383,7 @@ function readSelector(
   | { readonly ok: false; readonly message: string } {
   if (FINGERPRINT.test(text)) return { ok: true, value: { fingerprint: text } };
   if (text === '') {
-    return { ok: false, message: 'alert=… is missing: give a fingerprint or matchers' };
+    return { ok: false, message: 'alert=… is required: give a fingerprint or matchers' };
   }
   const matchers = matchersOf(text, modules);
   return matchers.ok ? { ok: true, value: { matchers: matchers.value } } : matchers;

@@ -50,7 +50,7 @@ async function getPreview(c: Context<HttpEnv>, modules: HttpModules): Promise<Re
   const matchers = await expressionTurn(c, () => filtersOf(query, modules));
   if (!matchers.ok) return problem(c, 400, matchers.message);
   if (matchers.value.length === 0) {
-    return problem(c, 400, 'filter=… is missing: give a matcher, such as alertname="Down"');
+    return problem(c, 400, 'filter=… is required: give a matcher, such as alertname="Down"');
   }
   const { index, state } = modules.node.view();
   const now = readingTime(modules.node);
@@ -98,7 +98,7 @@ export function* silencePreview(
   return {
     matchers: matchers.map(matcherJson),
     problem: matchers.every(isMetByNothing)
-      ? 'at least one matcher must ask for a label that is there'
+      ? 'at least one matcher must not match the empty string'
       : null,
     ...found,
   };

@@ -40,17 +40,17 @@ export class Cursor {
     let value = 0;
     for (let factor = 1; factor <= VARINT_FACTOR_MAX; factor *= 128) {
       const byte = this.#bytes[this.#at++];
-      if (byte === undefined) throw new MalformedBytes('a number is cut off');
+      if (byte === undefined) throw new MalformedBytes('truncated number');
       value += (byte & 0x7f) * factor;
       if (byte < 0x80) return value;
     }
-    throw new MalformedBytes('a number has too many bytes');
+    throw new MalformedBytes('number too long');
   }
 
   /** So many bytes, not copied. */
   take(length: number): Buffer {
     const end = this.#at + length;
-    if (!(end <= this.#bytes.length)) throw new MalformedBytes('a value is cut off');
+    if (!(end <= this.#bytes.length)) throw new MalformedBytes('truncated value');
     const taken = this.#bytes.subarray(this.#at, end);
     this.#at = end;
     return taken;

@@ -32,7 +32,7 @@ export async function lockDataDirectory(dataDirectory: string): Promise<LockResu
   } catch (error) {
     const message =
       `${dataDirectory} cannot be used as a data directory: ${(error as Error).message}. ` +
-      'Make it writable for the user that runs this, or give another one with --data-dir.';
+      'Make it writable for the current user, or choose another one with --data-dir.';
     return { ok: false, code: 'unusable', message };
   }
   const holder = path.join(folder, 'holder');
@@ -45,8 +45,8 @@ export async function lockDataDirectory(dataDirectory: string): Promise<LockResu
     return { ok: false, code: 'in-use', message: await inUse(dataDirectory, holder) };
   }
   const message =
-    `${dataDirectory} cannot be locked: ${opened.message}. The folder ${folder} holds nothing ` +
-    'but the lock: when no daemon runs here, remove it and start again.';
+    `${dataDirectory} cannot be locked: ${opened.message}. The directory ${folder} contains nothing ` +
+    'but the lock: if no daemon is running here, remove it and start again.';
   return { ok: false, code: 'unusable', message };
 }
 
@@ -75,5 +75,6 @@ async function makeFolder(folder: string): Promise<void> {
   };
   if ((await make()) !== 'ENOENT') return;
   await makeFolder(path.dirname(folder));
-  if ((await make()) === 'ENOENT') throw new Error(`${path.dirname(folder)} takes no folder`);
+  if ((await make()) === 'ENOENT')
+    throw new Error(`${path.dirname(folder)} does not accept a directory`);
 }

@@ -27,7 +27,7 @@ export function* logRecords(bytes: Buffer): Generator<LogPiece> {
     }
     const isFirst = fragment.type === FULL || fragment.type === FIRST;
     if (isFirst !== (parts.length === 0)) {
-      if (!isResyncing) yield { ok: false, what: 'a record is not whole', at };
+      if (!isResyncing) yield { ok: false, what: 'incomplete record', at };
       isResyncing = true;
       parts = [];
       if (!isFirst) continue;
@@ -63,15 +63,15 @@ function* fragments(bytes: Buffer): Generator<Fragment> {
       if (type === 0 && length === 0) break;
       if (next > end) {
         if (end === bytes.length && end < block + BLOCK_BYTES) return;
-        yield { ok: false, what: 'a record is longer than its block', at };
+        yield { ok: false, what: 'record exceeds its block', at };
         break;
       }
       if (!hasChecksum(bytes.subarray(at + 6, next), bytes.readUInt32LE(at))) {
-        yield { ok: false, what: 'a record has another checksum', at };
+        yield { ok: false, what: 'record checksum mismatch', at };
         break;
       }
       if (type < FULL || type > LAST) {
-        yield { ok: false, what: `a record has the unknown type ${type}`, at };
+        yield { ok: false, what: `unknown record type ${type}`, at };
         break;
       }
       yield { ok: true, type, payload: bytes.subarray(at + HEADER_BYTES, next), at };

@@ -106,7 +106,7 @@ function refusal(
       code: 'damaged',
       message:
         `${folder} is damaged: ${message}. \`tocsin snapshot verify\` shows what can still be ` +
-        'read; moved aside, it is built anew from the log',
+        'read; if it is moved aside, it is rebuilt from the log',
     };
   }
   return { code: 'failed', message: `${folder} cannot be opened: ${message}` };

@@ -234,7 +234,7 @@ async function openAll(folder: string, why: string): Promise<OpenFiles> {
     const { tables, logs } = await databaseFiles(folder);
     for (const { file } of tables) await opening.table([file], EVERY_KEY);
     for (const { file } of logs) await opening.log(file);
-    const problems = [`LevelDB's ${why}; here is what its tables and logs hold`];
+    const problems = [`LevelDB's ${why}; showing the contents of its tables and logs`];
     return { ...opening.files(), problems, isOrdered: false };
   });
 }
@@ -352,8 +352,8 @@ async function recentEntries(logs: readonly OpenLog[]): Promise<Recent> {
     const damages = await readLogInto(entries, file, handle);
     const [first] = damages;
     if (first === undefined) continue;
-    const more = damages.length > 1 ? `, and at ${damages.length - 1} more places` : '';
-    problems.push(`LevelDB's ${first.message}${more}: what was written last may be lost`);
+    const more = damages.length > 1 ? `, and at ${damages.length - 1} more offsets` : '';
+    problems.push(`LevelDB's ${first.message}${more}: the latest writes may be lost`);
   }
   return { entries, problems };
 }
@@ -394,7 +394,7 @@ function* entriesOfBatch(record: Buffer): Generator<Entry> {
   const count = cursor.take(4).readUInt32LE();
   for (let i = 0; i < count; i++) {
     const type = cursor.take(1)[0];
-    if (type !== 0 && type !== 1) throw new MalformedBytes(`an entry has the unknown type ${type}`);
+    if (type !== 0 && type !== 1) throw new MalformedBytes(`unknown entry type ${type}`);
     const key = keyText(cursor.slice());
     yield { key, sequence: sequence + i, value: type === 1 ? cursor.slice() : null };
   }

@@ -10,7 +10,7 @@ import { Cursor, MalformedBytes } from './bytes.ts';
 export function unpackSnappy(packed: Buffer, sizeMax: number): Buffer {
   const cursor = new Cursor(packed);
   const size = cursor.varint();
-  if (size > sizeMax) throw new MalformedBytes(`it unpacks to ${size} bytes`);
+  if (size > sizeMax) throw new MalformedBytes(`implausible uncompressed size of ${size} bytes`);
   const out = Buffer.allocUnsafe(size);
   let from = cursor.at;
   let at = 0;
@@ -19,13 +19,13 @@ export function unpackSnappy(packed: Buffer, sizeMax: number): Buffer {
     const kind = tag & 3;
     const code = tag >> 2;
     const more = kind === LITERAL ? Math.max(0, code - 59) : (OFFSET_BYTES[kind] as number);
-    if (from + more > packed.length) throw new MalformedBytes('a value is cut off');
+    if (from + more > packed.length) throw new MalformedBytes('truncated value');
     const number = more === 0 ? 0 : numberAt(packed, from, more);
     from += more;
     if (kind === LITERAL) {
       const length = (more === 0 ? code : number) + 1;
-      if (from + length > packed.length) throw new MalformedBytes('a value is cut off');
-      if (at + length > size) throw new MalformedBytes('it unpacks to more than it says');
+      if (from + length > packed.length) throw new MalformedBytes('truncated value');
+      if (at + length > size) throw new MalformedBytes('decompressed data is longer than declared');
       if (length > LOOP_MAX) packed.copy(out, at, from, from + length);
       else for (let i = 0; i < length; i++) out[at + i] = packed[from + i] as number;
       from += length;
@@ -35,12 +35,12 @@ export function unpackSnappy(packed: Buffer, sizeMax: number): Buffer {
     const length = kind === NEAR ? (code & 7) + 4 : code + 1;
     const offset = kind === NEAR ? ((tag >> 5) << 8) | number : number;
     if (offset === 0 || offset > at || at + length > size) {
-      throw new MalformedBytes('it repeats what is not there');
+      throw new MalformedBytes('invalid back-reference');
     }
     // Byte by byte: what is repeated may reach into what is being written.
     for (const end = at + length; at < end; at++) out[at] = out[at - offset] as number;
   }
-  if (at !== size) throw new MalformedBytes('it unpacks to less than it says');
+  if (at !== size) throw new MalformedBytes('decompressed data is shorter than declared');
   return out;
 }
 

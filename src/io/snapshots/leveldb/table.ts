@@ -124,11 +124,11 @@ export class Table {
   }
 
   async #readIndex(): Promise<readonly BlockHandle[]> {
-    if (this.#size < FOOTER_BYTES) throw new LevelDamage(this.file, 'it has no footer');
+    if (this.#size < FOOTER_BYTES) throw new LevelDamage(this.file, 'missing footer');
     const at = this.#size - FOOTER_BYTES;
     const footer = await this.#read(at, FOOTER_BYTES);
     if (footer.readBigUInt64LE(FOOTER_BYTES - 8) !== MAGIC) {
-      throw new LevelDamage(this.file, 'it has no footer', at);
+      throw new LevelDamage(this.file, 'missing footer', at);
     }
     const index = this.#parsed(at, () => {
       const cursor = new Cursor(footer);
@@ -159,16 +159,16 @@ export class Table {
   /** A block unpacked, after its checksum was compared. */
   async #block(at: number, size: number): Promise<Buffer> {
     if (size > BLOCK_BYTES_MAX || at + size + BLOCK_TRAILER_BYTES > this.#size) {
-      throw new LevelDamage(this.file, 'a block lies outside the file', at);
+      throw new LevelDamage(this.file, 'block lies outside the file', at);
     }
     const bytes = await this.#read(at, size + BLOCK_TRAILER_BYTES);
     if (!hasChecksum(bytes.subarray(0, size + 1), bytes.readUInt32LE(size + 1))) {
-      throw new LevelDamage(this.file, 'a block has another checksum', at);
+      throw new LevelDamage(this.file, 'block checksum mismatch', at);
     }
     const packed = bytes.subarray(0, size);
     const type = bytes[size];
     if (type === 0) return packed;
-    if (type !== 1) throw new LevelDamage(this.file, `a block is packed in way ${type}`, at);
+    if (type !== 1) throw new LevelDamage(this.file, `unknown block compression type ${type}`, at);
     return this.#parsed(at, () => unpackSnappy(packed, BLOCK_BYTES_MAX));
   }
 
@@ -181,7 +181,7 @@ export class Table {
         .catch((error: Error) => {
           throw new LevelDamage(this.file, error.message, at);
         });
-      if (bytesRead === 0) throw new LevelDamage(this.file, 'it is cut off', at);
+      if (bytesRead === 0) throw new LevelDamage(this.file, 'file is truncated', at);
       done += bytesRead;
     }
     return bytes;
@@ -220,17 +220,17 @@ interface BlockEntry {
 
 /** Entries share the beginning of their keys with the one before; restarts are not needed here. */
 function entriesIn(block: Buffer): BlockEntry[] {
-  if (block.length < 4) throw new MalformedBytes('a block is too short');
+  if (block.length < 4) throw new MalformedBytes('block too short');
   const end = block.length - 4 - 4 * block.readUInt32LE(block.length - 4);
-  if (end < 0) throw new MalformedBytes('a block is too short');
+  if (end < 0) throw new MalformedBytes('block too short');
   const cursor = new Cursor(block.subarray(0, end));
   const entries: BlockEntry[] = [];
   let before: Buffer = Buffer.alloc(0);
   while (!cursor.isAtEnd) {
     const [shared, own, length] = [cursor.varint(), cursor.varint(), cursor.varint()];
-    if (shared > before.length) throw new MalformedBytes('a key has no beginning');
+    if (shared > before.length) throw new MalformedBytes('invalid shared key prefix');
     const internal = Buffer.concat([before.subarray(0, shared), cursor.take(own)]);
-    if (internal.length < TRAILER_BYTES) throw new MalformedBytes('a key is too short');
+    if (internal.length < TRAILER_BYTES) throw new MalformedBytes('key too short');
     entries.push({ internal, value: cursor.take(length) });
     before = internal;
   }

@@ -65,7 +65,7 @@ class VersionFold implements Version {
       switch (tag) {
         case 1: {
           const name = edit.slice().toString();
-          if (name !== COMPARATOR) throw new MalformedBytes(`its keys are ordered by ${name}`);
+          if (name !== COMPARATOR) throw new MalformedBytes(`unsupported key comparator ${name}`);
           this.hasComparator = true;
           break;
         }
@@ -90,7 +90,7 @@ class VersionFold implements Version {
           this.previousLogNumber = edit.varint();
           break;
         default:
-          throw new MalformedBytes(`an edit has the unknown tag ${tag}`);
+          throw new MalformedBytes(`unknown version edit tag ${tag}`);
       }
     }
   }
