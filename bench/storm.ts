@@ -202,7 +202,7 @@ async function reload(url: string): Promise<void> {
     const answer = await fetch(`${url}/-/reload`, { method: 'POST' });
     const text = await answer.text();
     if (answer.ok) return;
-    if (!/may happen yet|try again/.test(text)) {
+    if (!/timed out waiting|retry later|try again/.test(text)) {
       throw new Error(`reload answered ${answer.status}: ${text}`);
     }
   }

@@ -46,7 +46,7 @@ test('a node that decides nothing, lacks an integration and refuses all input sh
   await node.propose([configCommand(config({ route: route({ wait: '30s' }) }))]);
   await node.propose([pushed(START, { alertname: 'Down' })]);
   clock.advance(100_000);
-  node.shed = () => 'this node has too little memory left for any input';
+  node.shed = () => 'this node is low on memory and rejects all input';
   // then
   expect(await figures()).toEqual([
     'tocsin_group_tick_overdue_seconds 70',

@@ -310,7 +310,9 @@ test('a successor that cannot be reached is tried again, and not in a tight loop
   const tries = transfers.length;
   expect(tries).toBeGreaterThan(1);
   expect(tries).toBeLessThanOrEqual((60_000 + AFTER_MS) / FAILED_TRANSFER_PAUSE_MS);
-  expect(warnings.filter((line) => line.includes('was not transferred'))).toHaveLength(tries);
+  expect(warnings.filter((line) => line.includes('leadership transfer failed'))).toHaveLength(
+    tries,
+  );
   expect(leaderOf(cluster)?.name).toBe(leader.name);
 
   network.dropIf = null;

@@ -153,7 +153,7 @@ export class EffectHandler {
     const { catchUp, machine, onFailure, raft } = this.#modules;
     const received = catchUp.received(index);
     if (received === null || received.state === null) {
-      throw new Error(`snapshot ${index} is to be installed and is not here`);
+      throw new Error(`snapshot ${index} cannot be installed: it is missing`);
     }
     const { manifest, state } = received;
     const install = (read: State): void => {
@@ -198,7 +198,7 @@ export class EffectHandler {
   pointOf(index: number): LogPoint {
     const received = this.#modules.catchUp.received(index);
     if (received === null)
-      throw new Error(`the log is to begin after ${index}, and no snapshot is here`);
+      throw new Error(`cannot reset the log to index ${index}: its snapshot is missing`);
     const { chain, term } = received.manifest;
     return { index, term, chain: bytesOfHex(chain) };
   }

@@ -113,7 +113,7 @@ export class IncomingFrames {
       if (type !== 'command') continue;
       try {
         const batch = decodeBatch(data);
-        if (batch.at >= LOG_TIME_LIMIT) return `entry ${index} is of a time that no log reaches`;
+        if (batch.at >= LOG_TIME_LIMIT) return `entry ${index} has a timestamp out of range`;
         this.#modules.machine.keepDecoded(data, batch);
       } catch (error) {
         if (!(error instanceof MalformedCommand)) throw error;

@@ -9,14 +9,14 @@ type Count = (condition: string) => void;
 /** Conditions that only a log message of the node shows. */
 const LOGGED = [
   [/^alerts of checks are deferred/, 'alerts of checks deferred'],
-  [/^no alert of a check is deferred/, 'alerts of checks no longer deferred'],
+  [/^alerts of checks are no longer deferred/, 'alerts of checks no longer deferred'],
   [/^clock differs/, 'clock too wrong to be leader'],
   [/^dead member/, 'dead member replaced'],
   [/^log damaged/, 'log damaged and quarantined'],
   [/^log damaged.*no snapshot that reaches/, 'log given up without its snapshot'],
   [/^data folder is older than/, 'older data directory detected'],
   [/^snapshot damaged/, 'damaged snapshot quarantined'],
-  [/^history dropped/, 'history dropped'],
+  [/^old log segments deleted/, 'history dropped'],
   [/^torn tail/, 'torn tail cut'],
 ] as const;
 

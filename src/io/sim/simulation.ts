@@ -430,7 +430,7 @@ class Simulation implements Witness {
   logged(host: Host, level: 'info' | 'warn' | 'error', message: string): void {
     if (level !== 'info') this.#note(`${host.name} ${level}: ${message}`);
     countMessage(message, this.#coverage.count);
-    if (message === 'history dropped') this.#countLacking(host);
+    if (message === 'old log segments deleted') this.#countLacking(host);
     if (message.includes(TOO_NEW)) this.#tooOld(host, message);
     if (message.startsWith(ROLLED_BACK) && !host.wasPutBack) this.#falselyAccused(host, message);
   }

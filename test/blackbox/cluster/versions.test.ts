@@ -44,7 +44,7 @@ it('a cluster is upgraded and downgraded one member at a time, and switches its 
   expect(await alertsAfterPush(daemons, 'MixedDown')).toBe(200);
   await roll(1, next);
   for (const i of [0, 1, 2]) await roll(i, afterNext);
-  await until(() => daemons.some(({ log }) => log.join('').includes('reducers switched')));
+  await until(() => daemons.some(({ log }) => log.join('').includes('reducer version changed')));
   // One version down after the switch: the previous build knows the new reducers.
   await roll(2, next);
   expect(await alertsAfterPush(daemons, 'NewRules')).toBe(200);

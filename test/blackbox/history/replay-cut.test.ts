@@ -59,7 +59,7 @@ receivers: [{name: team, webhook_configs: [{url: '${receiver.url}'}]}]
   await first.kill('SIGTERM');
   await cp(options.dataDir, `${folder}/whole`, { recursive: true });
   const second = await start(options);
-  await until(() => second.log.some((line) => line.includes('history dropped')));
+  await until(() => second.log.some((line) => line.includes('old log segments deleted')));
   const known = new Date(Date.now() + 1).toISOString();
   // The next entry must be later, and log time may be a little behind this clock.
   await until(() => Date.now() > Date.parse(known) + 20);

@@ -99,7 +99,7 @@ async function reload(
 
 test('one group for each alert is refused while any member lacks the memory for it', async () => {
   const file = fileOf(BY_INSTANCE);
-  const refusal = /groups in place of 1, .* room for 3 MiB: group by fewer labels/;
+  const refusal = /groups in place of 1, .* has 3 MiB free: group by fewer labels/;
   expect(await reload(fewGroups, file)).toBe('proposed');
   expect(await reload(fewGroups, file, { own: 77 })).toMatch(refusal);
   expect(await reload(fewGroups, file, { others: 77 })).toMatch(refusal);
@@ -155,15 +155,18 @@ test.each([
   ['another period', 6, '7m', 'set 20000 timers'],
   ['the same period', 6, '5m', 'proposed'],
   ['the same period under version 5, which sets all timers again', 5, '5m', 'set 20000 timers'],
-])('a full heap has no room for old and new timers: %s', async (_, version, missing, answer) => {
-  const watching = (period: string): ApplyConfig =>
-    fileOf(config({ checks: [check({ series: '*', missing: period })] }));
-  const projection = new Projection(fewGroups.state);
-  projection.apply(2, { at: START, commands: [{ kind: 'reducers', version }, watching('5m')] });
+])(
+  'a full heap has no capacity for old and new timers: %s',
+  async (_, version, missing, answer) => {
+    const watching = (period: string): ApplyConfig =>
+      fileOf(config({ checks: [check({ series: '*', missing: period })] }));
+    const projection = new Projection(fewGroups.state);
+    projection.apply(2, { at: START, commands: [{ kind: 'reducers', version }, watching('5m')] });
 
-  expect(await reload(projection, watching(missing), { own: 90 })).toBe('proposed');
-  expect(await reload(projection, watching(missing), { own: 98 })).toContain(answer);
-});
+    expect(await reload(projection, watching(missing), { own: 90 })).toBe('proposed');
+    expect(await reload(projection, watching(missing), { own: 98 })).toContain(answer);
+  },
+);
 
 test.each<[string, ApplyConfig]>([
   ['raises a limit', fileOf(BY_INSTANCE, { maxSeries: 5_000_000 })],
@@ -180,7 +183,7 @@ test('further checks are refused if the breaches of the known series would not f
   const file = fileOf(config({ checks }));
   expect(await reload(fewGroups, file, { own: 60 })).toBe('proposed');
   expect(await reload(fewGroups, file, { own: 75 })).toMatch(
-    /let more checks breach .* room for 5 MiB: let them watch fewer series, or raise/,
+    /let more checks breach .* has 5 MiB free: let them watch fewer series, or raise/,
   );
 
   const projection = new Projection(fewGroups.state);
@@ -190,7 +193,7 @@ test('further checks are refused if the breaches of the known series would not f
   expect(answer).toBe('proposed');
 });
 
-test('groups do not get the room that is kept for breaches', async () => {
+test('groups do not get the memory that is reserved for breaches', async () => {
   const worst = 18 * 1024 * 1024;
   const answer = (present: number): Promise<string> =>
     reload(fewGroups, fileOf(BY_INSTANCE), { own: 60, breaches: { present, worst, largest: 150 } });

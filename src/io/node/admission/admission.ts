@@ -33,7 +33,8 @@ export interface AdmissionModules {
 const OVER_RETENTION: Refusal = {
   ok: false,
   code: 'busy',
-  message: 'old history must go first: --retention is exceeded',
+  message:
+    'retention limit exceeded; readings are rejected until old segments are deleted (--retention)',
 };
 
 /** The longest delay of alerts while history is deleted; it slows their senders down. */
@@ -97,7 +98,7 @@ export class Admission {
   /** Refuses and counts `count` inputs if this node accepts none; otherwise returns null. */
   shed(count: number): Refusal | null {
     if (this.#context.budget.pressure !== 'critical') return null;
-    const message = 'this node has too little memory left for any input';
+    const message = 'this node is low on memory and rejects all input';
     return refuse(this.#context, 'memory', count, message);
   }
 

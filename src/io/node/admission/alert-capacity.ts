@@ -68,7 +68,7 @@ export class AlertCapacity {
     const { clock, logger } = this.#modules;
     const deferred = deferredCount(state);
     if (deferred === 0) {
-      if (this.#isLogged) logger.info('no alert of a check is deferred any more');
+      if (this.#isLogged) logger.info('alerts of checks are no longer deferred');
       this.#isLogged = false;
       return;
     }

@@ -38,5 +38,5 @@ export function refuse(
 }
 
 export function noMemoryFor(rows: string): string {
-  return `a member has too little memory left for new ${rows}`;
+  return `a member is low on memory; new ${rows} are rejected`;
 }

@@ -65,7 +65,7 @@ export function logPressure(
   };
   switch (pressure) {
     case 'ample':
-      return logger.info('memory suffices again: all input is taken');
+      return logger.info('memory pressure ended: all input is accepted');
     case 'short':
       return logger.warn('memory is short: new series are refused', fields);
     case 'full':

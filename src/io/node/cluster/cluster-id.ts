@@ -33,7 +33,7 @@ export function joinProblem(name: string, theirs: string, clusterId: string): st
   if (theirs === clusterId || theirs === emptyClusterId(isShadowCluster(clusterId))) return null;
   if (theirs === emptyClusterId(true)) {
     return (
-      `node ${name} is a shadow, and cluster ${clusterId} is none: a shadow that led it would notify ` +
+      `node ${name} is a shadow, and cluster ${clusterId} is not: a shadow that led it would notify ` +
       'nobody. Start the first shadow without --join, and have the others join that one.'
     );
   }

@@ -327,7 +327,7 @@ export class FitnessWatch {
     const moved = await transfer(to);
     this.#isTransferring = false;
     if (!moved)
-      logger.warn('leadership was not transferred: this node goes on', { to: nameOf(to) });
+      logger.warn('leadership transfer failed: this node remains the leader', { to: nameOf(to) });
   }
 
   #nowMs(): number {

@@ -41,7 +41,7 @@ export class LostData {
       rememberedBy: cluster.nameOf(by),
       rememberedTerm: position.term,
       rememberedIndex: position.index,
-      hint: 'was it put back from a copy? This node neither votes nor leads until a leader has brought back what is missing. Where every member was put back, found the cluster anew: tocsin restore',
+      hint: 'was it restored from a copy? This node neither votes nor leads until a leader has replicated the missing entries. If all members were restored from copies, create a new cluster with tocsin restore',
     });
     raft.step({ type: 'rolledBack', term: position.term });
     log.markHealing().catch((error: unknown) => onFailure(error as Error));

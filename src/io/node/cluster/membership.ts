@@ -104,7 +104,7 @@ export class Membership {
     const { isLeading, raft, send, state } = this.#modules;
     if (isLeading()) return this.#handleRequest(request);
     const { leader } = raft();
-    if (leader === null || leader === this.#id) return retry('the cluster has no leader just now');
+    if (leader === null || leader === this.#id) return retry('the cluster has no leader');
     return new Promise((settle) => {
       const ref = this.#firstRef + (this.#askedCount++ % REFS_PER_PROCESS);
       this.#asked.set(ref, { settle, untilTick: this.#tick + ASK_TICKS });
@@ -170,7 +170,7 @@ export class Membership {
     for (const [ref, { settle, untilTick }] of this.#asked) {
       if (this.#tick < untilTick) continue;
       this.#asked.delete(ref);
-      settle({ code: 'unknown', message: 'the leader did not answer in time' });
+      settle({ code: 'unknown', message: 'timed out waiting for the leader' });
     }
     if (this.#tick < this.#nextRoundAt) return;
     this.#nextRoundAt = this.#tick + ROUND_TICKS;
@@ -184,7 +184,7 @@ export class Membership {
       const { isLeading, send } = this.#modules;
       const answer = isLeading()
         ? this.#handleRequest(request)
-        : Promise.resolve(retry('the member that was asked does not lead'));
+        : Promise.resolve(retry('the contacted member is not the leader'));
       void answer.then((each) => send(from, { kind: 'answer', ref, ...each }));
       return true;
     }
@@ -214,7 +214,7 @@ export class Membership {
     this.hint(nodeId, peerAddress);
     const { config, configCommitted } = this.#modules.raft();
     if (!members(config.confState).includes(nodeId)) {
-      if (!configCommitted) return retry('another change of the members is under way');
+      if (!configCommitted) return retry('another membership change is in progress');
       const detail = `${name} at ${peerAddress}`;
       // The request comes from the node itself, which the peer port has authenticated.
       const actor = actorOf('node', name);
@@ -275,7 +275,7 @@ export class Membership {
     const command = recordOf(state(), request);
     if (command === null) return null;
     const result = await propose([command]);
-    return result.ok ? null : retry(`it could not be recorded: ${result.message}`);
+    return result.ok ? null : retry(`failed to write the audit record: ${result.message}`);
   }
 
   /** Prevents a removal after which the remaining voters could not commit. */
@@ -286,7 +286,7 @@ export class Membership {
     const dead = rest.filter((voter) => !reachable.includes(voter));
     return (
       `${reachable.length} of the ${rest.length} voters that stay would be alive, which is not a majority: ` +
-      `the cluster would stand still. Start ${dead.join(' and ')} again, or remove them first.`
+      `the cluster would be unavailable. Start ${dead.join(' and ')} again, or remove them first.`
     );
   }
 
@@ -299,7 +299,7 @@ export class Membership {
     const moved = await this.#modules.transfer(to);
     return moved
       ? { code: 'ok', message: '' }
-      : retry('leadership was not handed over: no voter was ready to take it');
+      : retry('leadership transfer failed: no voter was ready');
   }
 
   async #change(changes: readonly ConfChange[], expected: number): Promise<MembershipAnswer> {
@@ -351,7 +351,7 @@ export class Membership {
     );
     const version = Math.min(this.#build.reducersWanted, ...runnable);
     if (version <= reducers.version) return null;
-    logger.info('reducers switched to another version', { version, before: reducers.version });
+    logger.info('reducer version changed', { version, before: reducers.version });
     return propose([{ kind: 'reducers', version }]);
   }
 
@@ -359,7 +359,7 @@ export class Membership {
     const { logger, raft } = this.#modules;
     const node = this.#findReplacedMember() ?? this.#findReplacedVoter();
     if (node === null) return null;
-    logger.warn('dead member dropped: another has taken its place', { node });
+    logger.warn('dead member removed: a new member has replaced it', { node });
     const { index } = raft().config;
     return this.#recordRemoval(node, actorOf('node', this.#name)).then(
       (failed) => failed ?? this.#change([{ op: 'remove', node }], index),

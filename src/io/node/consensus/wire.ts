@@ -359,7 +359,7 @@ export function decodeFrame(
   if (version !== WIRE_VERSION) throw new MalformedCommand('frame', 'has another version');
   const clusterId = id.decode(cluster, 'frame.cluster');
   if (clusterId !== self.clusterId) {
-    throw new MalformedCommand('frame', `is of cluster ${clusterId}, not ${self.clusterId}`);
+    throw new MalformedCommand('frame', `is from cluster ${clusterId}, not ${self.clusterId}`);
   }
   if (to !== self.nodeId) throw new MalformedCommand('frame', 'is for another node');
   const nodeId = id.decode(from, 'frame.from');
@@ -382,6 +382,6 @@ function bodyFrom(kind: unknown, body: unknown, passage: Passage): Frame {
     return { kind: 'raft', messages };
   }
   const known = kindByNumber.get(kind);
-  if (known === undefined) throw new MalformedCommand('frame', 'is of no known kind');
+  if (known === undefined) throw new MalformedCommand('frame', 'has an unknown kind');
   return { kind: known, ...(FRAMES[known][1].decode(body, known) as object) } as Frame;
 }

@@ -87,10 +87,10 @@ export class ReceiverProbes {
     const nowMs = clock.monotonicMs();
     if (nowMs - this.#probedAtMs < PROBE_PAUSE_MS) return null;
     this.#probedAtMs = nowMs;
-    this.#probing?.abort(new Error('a later round has begun'));
+    this.#probing?.abort(new Error('superseded by a later probe'));
     const probing = new AbortController();
     this.#probing = probing;
-    const cancel = clock.after(PROBE_MS_MAX, () => probing.abort(new Error('it took too long')));
+    const cancel = clock.after(PROBE_MS_MAX, () => probing.abort(new Error('probe timed out')));
     const reached = await Promise.all(
       integrations.map((key) => this.#isReached(key, probing.signal)),
     );

@@ -206,7 +206,7 @@ export class Sender {
     if (result !== 'delivered' || receipt === undefined) return {};
     const problem = receiptProblem(receipt);
     if (problem === null) return { receipt };
-    this.#modules.logger.warn('receipt not kept', { integration, problem });
+    this.#modules.logger.warn('failed to store receipt', { integration, problem });
     return {};
   }
 

@@ -40,5 +40,9 @@ export async function recordAdmin(
   const result = await propose([command]);
   if (result.ok) return;
   const { action, actor = null } = request;
-  logger.warn('not recorded', { action, actor: actorText(actor), problem: result.message });
+  logger.warn('failed to write audit record', {
+    action,
+    actor: actorText(actor),
+    problem: result.message,
+  });
 }

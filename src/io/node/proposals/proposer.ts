@@ -51,7 +51,7 @@ const PATIENCE_MS = 10_000;
 const QUEUE_FULL: Refusal = {
   ok: false,
   code: 'busy',
-  message: 'too much waits for the disk: try again',
+  message: 'write queue is full; retry later',
 };
 
 /** An entry that this node has proposed and that is not applied yet. */
@@ -212,7 +212,7 @@ export class Proposer {
     this.#refusedAtTick = this.#modules.leadership.tick();
     const code =
       reason === 'config-invalid' ? 'malformed' : reason === 'overloaded' ? 'busy' : 'not-leader';
-    const message = detail ?? `not taken: ${reason}`;
+    const message = detail ?? `proposal rejected: ${reason}`;
     this.#close(pending, { type: 'refused', code, message });
   }
 
@@ -221,7 +221,7 @@ export class Proposer {
     const pending = this.#byIndex.get(index);
     this.#byIndex.delete(index);
     if (pending === undefined) return;
-    const message = 'leadership was lost before the commit was known: it may have happened';
+    const message = 'leadership lost before the commit; the write may still be applied';
     this.#close(pending, { type: 'unknown', message });
   }
 
@@ -236,7 +236,7 @@ export class Proposer {
       pending,
       pending.term === term
         ? { type: 'applied', index }
-        : { type: 'unknown', message: 'another entry took the place of this one' },
+        : { type: 'unknown', message: 'the entry was overwritten by that of another leader' },
     );
   }
 
@@ -415,7 +415,7 @@ export class Proposer {
     const notLeading = {
       ok: false,
       code: 'not-leader',
-      message: 'this node does not lead',
+      message: 'this node is not the leader',
     } as const;
     for (;;) {
       const own = this.#queue.takeOwn();

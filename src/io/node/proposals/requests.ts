@@ -217,7 +217,7 @@ export class Requests {
    * sent on until it is in the log, where it may be already.
    */
   expire(since: number): void {
-    const message = 'no leader took it in time: try again';
+    const message = 'timed out waiting for a leader; the write was not applied; retry later';
     for (const proposal of this.#queue.takeOlderThan(since)) {
       settleProposal(proposal, { ok: false, code: 'not-leader', message });
     }
@@ -229,7 +229,7 @@ export class Requests {
         settle?.({
           ok: false,
           code: 'indeterminate',
-          message: 'no leader has answered in time: it may have happened, or may happen yet',
+          message: 'timed out waiting for the leader; the write may still be applied',
         });
       }
     }

@@ -82,7 +82,11 @@ export class WaitingNames {
       }
     }
     if (dropped > 0) {
-      lost({ code: 'busy', count: dropped, sample: 'too many readings wait for new names' });
+      lost({
+        code: 'busy',
+        count: dropped,
+        sample: 'too many readings are queued behind new series; retry later',
+      });
     }
     const others = onlyReadings(readings, rest);
     // A name may have no reading: the checks for missing ones begin with it.

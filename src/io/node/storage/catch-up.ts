@@ -154,8 +154,8 @@ export class CatchUp {
     if (this.#arriving?.isBusy === true) return;
     const taken = await snapshots.receive(manifestBytes);
     if (!taken.ok || !isOurs(taken.incoming.manifest, clusterId)) {
-      const problem = taken.ok ? 'it is of another cluster' : taken.problem;
-      logger.warn('snapshot not taken', { from, problem });
+      const problem = taken.ok ? 'it belongs to another cluster' : taken.problem;
+      logger.warn('snapshot transfer failed', { from, problem });
       return;
     }
     const { incoming } = taken;
@@ -308,7 +308,7 @@ export class CatchUp {
       return await (fitsBoth ? arriving.incoming.finish() : arriving.incoming.finishUnread());
     } catch (error) {
       if (!(error instanceof UnusableSnapshot)) throw error;
-      this.#modules.logger.warn('snapshot not taken', {
+      this.#modules.logger.warn('snapshot transfer failed', {
         from: arriving.from,
         problem: error.message,
       });

@@ -201,7 +201,10 @@ export class Housekeeping {
     const point = this.#point();
     // If one is being taken, the leader will offer it, and the other member asks again.
     if (point.index === index || this.#saving !== null) return;
-    this.#modules.logger.warn('snapshot unreadable', { index, hint: 'another is taken now' });
+    this.#modules.logger.warn('snapshot unreadable', {
+      index,
+      hint: 'a new snapshot is being taken',
+    });
     this.#take(point);
   }
 

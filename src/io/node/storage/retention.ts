@@ -199,7 +199,7 @@ export class Retention {
     if (index < log.firstIndex) return 0;
     onCut(index);
     const files = await log.prune(index + 1);
-    if (files > 0) logger.info('history dropped', { files, firstIndex: log.firstIndex });
+    if (files > 0) logger.info('old log segments deleted', { files, firstIndex: log.firstIndex });
     return files;
   }
 
@@ -218,7 +218,7 @@ export class Retention {
     this.#modules.logger.warn('history takes more room than it may', {
       bytes,
       retentionBytes: this.#options.retentionBytes,
-      hint: 'what is left is the newest snapshot and the log after it: raise --retention',
+      hint: 'only the newest snapshot and the log after it remain: raise --retention',
     });
   }
 }

@@ -42,7 +42,7 @@ export class ClockCheck {
       });
       step({ type: 'stalled' });
     } else {
-      logger.info('clock agrees with those of the other members again');
+      logger.info('clock is in sync with the other members again');
       step({ type: 'recovered' });
     }
   }
