@@ -11,13 +11,14 @@ import { deferredCount, limitReached, rowsTaken } from '../../../projections/ser
 import { ROW_BYTES } from '../../../projections/row-bytes.ts';
 import { hasRule } from '../../../projections/rules.ts';
 import type { State } from '../../../projections/state.ts';
+import { LogLimiter } from '../../lib/log-limiter.ts';
 import type { Proposed } from '../../ports/ingest.ts';
 import type { Clock, Logger } from '../../ports/system.ts';
 import type { MemoryBudget } from './memory-budget.ts';
 
 /** One command grants only this share of the free memory, because a heap report can be seconds old. */
 const GRANTED_SHARE = 0.25;
-const LOG_EVERY_MS = 60_000;
+const DEFERRED = 'alerts of checks are deferred';
 
 const HINTS = {
   max_alerts: 'raise max_alerts, or let the checks watch fewer series',
@@ -34,14 +35,15 @@ export interface AlertCapacityModules {
 
 export class AlertCapacity {
   readonly #modules: AlertCapacityModules;
+  readonly #limiter: LogLimiter;
   #isProposing = false;
   /** The first command waits for one tick, so that known seeds of the simulator give the same runs. */
   #hasWaited = false;
-  #loggedAtMs = -Infinity;
   #isLogged = false;
 
   constructor(modules: AlertCapacityModules) {
     this.#modules = modules;
+    this.#limiter = new LogLimiter(modules);
   }
 
   /** Called with each tick of a leader. */
@@ -65,7 +67,7 @@ export class AlertCapacity {
   }
 
   #log(state: State): void {
-    const { clock, logger } = this.#modules;
+    const { logger } = this.#modules;
     const deferred = deferredCount(state);
     if (deferred === 0) {
       if (this.#isLogged) logger.info('alerts of checks are no longer deferred');
@@ -73,10 +75,8 @@ export class AlertCapacity {
       return;
     }
     const limit = limitReached(state);
-    if (limit === null || clock.monotonicMs() - this.#loggedAtMs < LOG_EVERY_MS) return;
-    this.#loggedAtMs = clock.monotonicMs();
-    this.#isLogged = true;
-    logger.error('alerts of checks are deferred', { deferred, limit, hint: HINTS[limit] });
+    if (limit === null || !this.#limiter.isDue(DEFERRED)) return;
+    this.#isLogged = this.#limiter.error(DEFERRED, { deferred, limit, hint: HINTS[limit] });
   }
 }
 
