@@ -1,4 +1,4 @@
-/** What the tools that read the record say about alerts that wait for room (docs/adr/0041). */
+/** What the tools that read the record say about alerts that are deferred (docs/adr/0041). */
 
 import path from 'node:path';
 import { describe, expect, test } from 'vitest';
@@ -93,13 +93,13 @@ function notNotifiedIn(text: string): readonly string[] {
 }
 
 describe('a report', () => {
-  const WHY = 'deferred: max_alerts left no room';
+  const WHY = 'deferred: the max_alerts limit was reached';
 
   test('lists deferred alerts among those of which nobody was notified', async () => {
     const text = await reported(storm(), 'md');
     expect(notNotifiedIn(text)).toEqual([
       `| 00:00:10 – 00:01:00 | all | Hi s.2 | ${WHY}; the breach ended, and nobody was notified | 1 breach |`,
-      `| 00:00:10 – 00:02:00 | all | Hi s.3 | ${WHY}; fired when there was room | 1 breach |`,
+      `| 00:00:10 – 00:02:00 | all | Hi s.3 | ${WHY}; fired when capacity was free | 1 breach |`,
       `| from 00:00:10 on | all | Hi s.4 | ${WHY}; not fired by the end of the range | 1 breach |`,
     ]);
     expect(text).toContain('| alerts held back | 3 |');
@@ -107,7 +107,9 @@ describe('a report', () => {
 
   test('lists those that were deferred before its range', async () => {
     expect(notNotifiedIn(await reported(storm(), 'md', '02:30'))).toEqual([
-      expect.stringMatching(/Hi.* \| deferred earlier: max_alerts .* not fired by the end/),
+      expect.stringMatching(
+        /Hi.* \| deferred earlier: the max_alerts limit .* not fired by the end/,
+      ),
     ]);
     const { deferred } = reportSchema.parse(JSON.parse(await reported(storm(), 'json', '02:30')));
     expect(deferred).toMatchObject([{ labels: { series: 's.4' }, isCarried: true, to: null }]);
@@ -131,11 +133,11 @@ describe('a what-if', () => {
     return recorded(desk.at('3:00').reading('other', 1));
   }
 
-  test('says how many alerts only B defers, and that a leader may have given more room', async () => {
+  test('says how many alerts only B defers, and that a leader may have granted more capacity', async () => {
     const folder = await quiet(100, 10);
     const { lines, talk } = await ask(replayCommand, folder, ...LOWER);
     expect(lines.at(-1)).toContain('2 in B; 2 would differ; only B defers 3 alerts (memory)');
-    expect(talk).toMatch(/note: only B defers 3 alerts \(memory\).* may have given more/);
+    expect(talk).toMatch(/note: only B defers 3 alerts \(memory\).* may have granted more/);
     const json = await ask(replayCommand, folder, ...LOWER, '-o', 'json');
     const text = json.lines.join('').replaceAll(' | ', '');
     expect(whatIfSchema.pick({ deferred: true }).parse(JSON.parse(text))).toEqual({
@@ -202,7 +204,7 @@ describe('tocsin tune', () => {
   });
 });
 
-describe('the time that an alert waits for room', () => {
+describe('the time that an alert is deferred', () => {
   const SPLIT = '= 10.000 for + 110.000 deferred + 2.000 group wait';
 
   async function explained(series: string, ...flags: readonly string[]) {

@@ -31,7 +31,7 @@ export const reportSchema = z.object({
   }),
   leaders: z.array(span.extend({ node: z.string() })),
   leaderless: z.array(span),
-  gaps: z.array(span).describe('When nobody listened to monitors.'),
+  gaps: z.array(span).describe('When no node listened to monitors.'),
   lost: z
     .array(span.extend({ node: z.string(), count: z.number() }))
     .describe('Readings that a member got and that are not in the log.'),
@@ -116,7 +116,7 @@ export const reportSchema = z.object({
       }),
     )
     .optional()
-    .describe('Alerts of checks that waited for room.'),
+    .describe('Alerts of checks that were deferred.'),
   moreDeferred: z.number().optional().describe('Those of them that are only counted.'),
   stories: z
     .array(z.looseObject({ fingerprint: z.string() }))

@@ -1,6 +1,6 @@
 /**
- * The documents of `tocsin replay --what-if` and of related commands. In their keys a *page* is a
- * notification that a person receives.
+ * The documents of `tocsin replay --what-if` and of related commands. The key `pages` lists the
+ * notifications that differ.
  */
 
 import { z } from 'zod';
@@ -9,17 +9,17 @@ import { labels, optionalTime, time } from './words.ts';
 const latency = z
   .object({
     forMs: z.number().describe('The `for` of its check.'),
-    deferredMs: z.number().default(0).describe('Its alert waited for room.'),
+    deferredMs: z.number().default(0).describe('Its alert was deferred.'),
     groupMs: z.number().describe('`group_wait`, or the next tick of its group.'),
-    leaderMs: z.number().describe('Nobody led. This time is in none of the others.'),
+    leaderMs: z.number().describe('There was no leader. This time is in none of the others.'),
     queueMs: z.number().describe('Between the decision and the first attempt.'),
     receiverMs: z.number().describe('From the first attempt until the receiver had it.'),
   })
-  .describe('From the breach, or from when it was pushed, until the page was delivered.');
+  .describe('From the breach, or from when it was pushed, until the notification was delivered.');
 
 const names = z.array(z.string());
 
-const page = z
+const notification = z
   .object({
     group: z.string().default(''),
     firing: names.default([]).describe('The alerts of this side.'),
@@ -29,7 +29,7 @@ const page = z
       .nullable()
       .default(null)
       .describe(
-        'Those that the page of the other side lacks, with all labels; null where it has no page.',
+        'Those that the notification of the other side lacks, with all labels; null where it has none.',
       ),
     decidedIndex: z
       .number()
@@ -37,7 +37,7 @@ const page = z
     decidedAt: time,
     deliveredAt: optionalTime.describe('Null when it never was.'),
     deliveredFrom: optionalTime.describe(
-      'Where nobody knows when the receiver was back: when it may have been delivered at the earliest.',
+      'The earliest possible time of delivery, if the time of the recovery of the receiver is unknown.',
     ),
     tries: z.number(),
     reason: z.string(),
@@ -110,10 +110,10 @@ export const whatIfSchema = z.object({
       at: time,
       integration: z.string(),
       group: z.string(),
-      firing: names.describe('Those of A, or of B where A has no page.'),
+      firing: names.describe('Those of A, or of B where A has no notification.'),
       resolved: names,
-      a: page,
-      b: page,
+      a: notification,
+      b: notification,
       deltaMs: z.number().nullable(),
       carried: z
         .boolean()
@@ -131,14 +131,16 @@ export const whatIfSchema = z.object({
   ),
   lost: z
     .array(z.object({ at: time, integration: z.string(), firing: z.array(z.string()) }))
-    .describe('Pages of A about alerts of which nobody is notified in B.'),
+    .describe('Notifications of A about alerts without any notification in B.'),
   reactions: z
     .number()
-    .describe('What people asked for within five minutes behind a page that only A has.'),
+    .describe('Requests of users within five minutes after a notification that only A has.'),
   deferred: z
     .array(z.object({ limit: z.enum(['max_alerts', 'memory']), alerts: z.number() }))
     .default([])
-    .describe('Alerts that only B defers. For `memory` a real leader may have given more room.'),
+    .describe(
+      'Alerts that only B defers. For `memory` a real leader may have granted more capacity.',
+    ),
   orphans: z.array(z.string()).describe('Requests about notifications that B does not have.'),
   unknown: z.array(z.string()).describe('What this cannot know.'),
 });

@@ -39,6 +39,7 @@ import { alertName } from '../../replay/story/names.ts';
 import { Replay } from '../../replay/recording/run.ts';
 import { AlertFilter, type AlertQuery } from '../../replay/timeline/alert-filter.ts';
 import { closingLines, exitOf, summaryOf } from './replay-summary.ts';
+import { counted } from '../../lib/text/counted.ts';
 
 export interface AgainstArgs {
   readonly a: string;
@@ -190,7 +191,7 @@ const NOTHING_IN_COMMON =
 function undecidedLines({ undecided }: Comparison): readonly string[] {
   if (undecided === 0) return [];
   return [
-    `unknown: ${undecided} ${undecided === 1 ? 'notification is' : 'notifications are'} so near to ` +
+    `unknown: ${counted(undecided, 'notification is', 'notifications are')} so near to ` +
       'what is not known of the other log that nobody can say whether it has them',
   ];
 }
@@ -263,7 +264,7 @@ function beyondTheEnd(
 /** `12 notifications the same, 1 only in A, 2 only in B, 0 later than 30s` */
 function verdict({ same, onlyInA, onlyInB, later }: Comparison, toleranceMs: number): string {
   const counts = [
-    `${same} ${same === 1 ? 'notification' : 'notifications'} the same`,
+    `${counted(same, 'notification')} the same`,
     `${onlyInA} only in A`,
     `${onlyInB} only in B`,
     `${later} later than ${durationText(toleranceMs)}`,

@@ -268,7 +268,7 @@ function sharedNote(checks: number, { check, knob }: TuneArgs): string {
 
 function endedSentences({ endedDeferred }: CheckCounts): readonly string[] {
   if (endedDeferred === 0) return [];
-  const why = 'the breach lasted for `for`, and ended before there was room';
+  const why = 'the breach lasted for `for`, and ended while its alert was deferred';
   return [`${counted(endedDeferred, 'deferred alert')} never fired: ${why}`];
 }
 

@@ -19,6 +19,7 @@ import {
   type Format,
 } from '../shared/render-table.ts';
 import type { Span } from './what-if-run.ts';
+import { counted } from '../../lib/text/counted.ts';
 
 type Row = WhatIfDocument['pages'][number];
 type ReceiverLine = WhatIfDocument['receivers'][number];
@@ -186,7 +187,7 @@ function verdict(
 }
 
 function triesText(tries: number): string {
-  return tries === 1 ? '1 try is' : `${tries} tries are`;
+  return counted(tries, 'try is', 'tries are');
 }
 
 /** The log ends before one side has decided what the other one has. */

@@ -1,4 +1,4 @@
-/** The alerts of checks that waited for room in the range (docs/adr/0041), and what became of each. */
+/** The alerts of checks that were deferred in the range (docs/adr/0041), and what became of each. */
 
 import { fingerprint, labelsText, type Labels } from '../../../commands/labels.ts';
 import { alertLabels } from '../../../projections/match/checks.ts';

@@ -33,7 +33,7 @@ export interface Bar {
   /** Fraction of the height of the lane. */
   readonly height: number;
   readonly title: string;
-  /** Text inside the bar; empty where there is none, or no room. */
+  /** Text inside the bar; empty where there is none, or the bar is too short. */
   readonly label: string;
 }
 
@@ -63,7 +63,7 @@ const STEPS = 110;
 const LANES_MAX = { silences: 8, intervals: 6, receivers: 16, alerts: 14 } as const;
 /** What was held back is a line below what was sent. */
 const HELD_HEIGHT = 0.2;
-/** A shorter bar has no room for a text. */
+/** A text does not fit into a shorter bar. */
 const LABEL_MIN = 0.09;
 
 export interface LaneOptions {

@@ -185,7 +185,7 @@ const RESULTS: Readonly<Record<ReportedNotification['result'], string>> = {
 
 const ENDINGS: Readonly<Record<Deferral['ending'], string>> = {
   waiting: 'not fired by the end of the range',
-  fired: 'fired when there was room',
+  fired: 'fired when capacity was free',
   recovered: 'the breach ended, and nobody was notified',
   'check changed': 'a reload changed or removed its check before it fired',
   'not known': 'what became of it is not known',
@@ -196,7 +196,7 @@ function deferredRows(deferrals: readonly Deferral[], names: AlertNames) {
   const byReason = new Map<string, Deferral[]>();
   for (const row of deferrals) {
     const { ending, isCarried, limit } = row;
-    const why = `deferred${isCarried ? ' earlier' : ''}: ${limit} left no room; ${ENDINGS[ending]}`;
+    const why = `deferred${isCarried ? ' earlier' : ''}: the ${limit} limit was reached; ${ENDINGS[ending]}`;
     const same = byReason.get(why);
     if (same === undefined) byReason.set(why, [row]);
     else same.push(row);
@@ -235,7 +235,7 @@ function notNotifiedSection({ names, report, times }: SectionContext): Section {
     tone: 'soft' as const,
   }));
   const deferred = deferredRows(deferrals.all, names);
-  const more = `${counted(deferrals.more, 'more alert')} of checks had to wait for room.`;
+  const more = `${counted(deferrals.more, 'more alert')} of checks had to wait for capacity.`;
   const all = [...lost, ...held, ...deferred].sort((a, b) => a.from - b.from);
   const rows = all
     .slice(0, ROWS_MAX)

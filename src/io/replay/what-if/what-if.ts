@@ -69,7 +69,7 @@ export interface NullProof {
 
 /** Requests of users within this time after a notification may be a reaction to it. */
 const REACTION_MS = 5 * 60_000;
-/** Requests of people whose times are kept. */
+/** Requests of users whose times are kept. */
 const REQUESTS_MAX = 100_000;
 
 /** Entries that are folded once more, without a change, until a snapshot proves that this reproduces them. */
@@ -188,7 +188,7 @@ export class WhatIf {
     return second !== null && waitsUntil(firstBlocker(second, query).blocker) !== undefined;
   }
 
-  /** How many requests of people came shortly behind these times. */
+  /** How many requests of users came shortly after these times. */
   reactionsTo(times: readonly number[]): number {
     return this.#requestedAt.filter((at) => {
       return times.some((time) => time <= at && at <= time + REACTION_MS);

@@ -10,7 +10,7 @@ export class CheckCounts {
   notFired = 0;
   /** The longest of them, in milliseconds. */
   longestMs = 0;
-  /** Breaches that had lasted, and ended while their alerts waited for room. */
+  /** Breaches that had lasted, and ended while their alerts were deferred. */
   endedDeferred = 0;
   readonly #check: string;
   readonly #from: number;

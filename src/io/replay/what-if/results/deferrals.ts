@@ -1,13 +1,14 @@
 /**
  * The alerts that one fold of a what-if defers (docs/adr/0041), and those that only B does.
  *
- * B has the recorded `room` commands. A leader gives room in parts, as alerts take it, so the record of a quiet time
+ * B has the recorded `room` commands. A leader grants capacity in parts, as alerts use it, so the record of a quiet time
  * has less of it than B would have got.
  */
 
 import { labelsText } from '../../../../commands/labels.ts';
 import { alertLabels } from '../../../../projections/match/checks.ts';
 import type { AlertLimit, Transition } from '../../../../projections/transitions.ts';
+import { counted } from '../../../lib/text/counted.ts';
 
 export interface DeferredInB {
   readonly limit: AlertLimit;
@@ -59,19 +60,19 @@ export class Deferrals {
   }
 }
 
-/** Whether the result depends on room that a real leader might have given. */
+/** Whether the result depends on capacity that a real leader might have granted. */
 export function lacksMemory({ limit }: DeferredInB): boolean {
   return limit === 'memory';
 }
 
 export function deferredText({ alerts, limit }: DeferredInB): string {
-  return `only B defers ${alerts} ${alerts === 1 ? 'alert' : 'alerts'} (${limit})`;
+  return `only B defers ${counted(alerts, 'alert')} (${limit})`;
 }
 
 /** The same with what it means for the result. */
 export function deferredSentence(deferred: DeferredInB): string {
   const meaning = lacksMemory(deferred)
-    ? 'B has only the recorded room, and a real leader may have given more, so B may have too few notifications, or late ones'
+    ? 'B has only the recorded capacity, and a real leader may have granted more, so B may have too few notifications, or late ones'
     : 'they notify late or never';
   return `${deferredText(deferred)}: ${meaning}`;
 }

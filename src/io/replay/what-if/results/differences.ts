@@ -19,6 +19,7 @@ import {
 import { blockerText, STAGES, waitsUntil, type Blocker } from '../../why-not/blocker.ts';
 import type { Episode } from './episodes.ts';
 import { isTo, nameOf, type WhatIfMessage } from './messages.ts';
+import { counted } from '../../../lib/text/counted.ts';
 
 export type DifferenceKind =
   | 'only A'
@@ -173,7 +174,7 @@ function isOverdue({ a, at, b }: MessageDifference, toleranceMs: number): boolea
   return (waitsUntil((a ?? b)?.because?.blocker) ?? 0) - at > toleranceMs;
 }
 
-/** One that failed until the end was not delivered; of the others nobody knows. */
+/** One that failed until the end was not delivered; the result of the others is unknown. */
 function isUnderWay({ result, failedAt }: WhatIfMessage): boolean {
   return result === 'waiting' && failedAt.length === 0;
 }
@@ -242,7 +243,7 @@ const FAILURES = {
 /** Why a message was not delivered; null where it was. */
 function failureOf({ result, tries }: WhatIfMessage): string | null {
   if (result === 'delivered') return null;
-  return `${FAILURES[result]}, after ${tries} ${tries === 1 ? 'try' : 'tries'}`;
+  return `${FAILURES[result]}, after ${counted(tries, 'try', 'tries')}`;
 }
 
 function becauseOf(a: WhatIfMessage | null, b: WhatIfMessage | null): readonly Because[] {
