@@ -162,8 +162,8 @@ export const MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: 'src/projections/notifications/notifications.ts',
-        was: 'else tryAgain(tx, id, { ...tried, uncertain: true }, command);',
-        becomes: 'else tryAgain(tx, id, tried, command);',
+        was: 'else tryAgain(tx, id, { ...tried, uncertain: true }, command, pauseAfter(tx, id, row));',
+        becomes: 'else tryAgain(tx, id, tried, command, pauseAfter(tx, id, row));',
       },
     ],
   },
@@ -296,8 +296,8 @@ export const MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: 'src/log/recovery.ts',
-        was: 'const mark = laterPlace(await readMark(modules), witness.mark);',
-        becomes: 'const mark = laterPlace(await readMark(modules), undefined);',
+        was: 'const mark = laterPosition(await readMark(modules), witness.mark);',
+        becomes: 'const mark = laterPosition(await readMark(modules), undefined);',
       },
     ],
   },
