@@ -227,7 +227,7 @@ describe('the story of an alert', () => {
 
   test.each([
     ['chat', 'no route leads there: the alert goes to web'],
-    ['web', 'it was notified, with entry '],
+    ['web', 'it was notified at 2026-01-05T00:00:12.000Z, with entry '],
   ])('why not %s: %s', async (name, answer) => {
     const desk = new Desk({ config: WEB });
     desk.reading('servers.a.cpu', 99).at('1:00');
@@ -315,7 +315,7 @@ describe('why not', () => {
       '2026-01-05T00:01:00Z',
     );
     expect(lines.at(-1)).toBe(
-      'why not web: it was notified before the range, at 2026-01-05T00:00:12.000Z',
+      'why not web: it was notified at 2026-01-05T00:00:12.000Z, before the range',
     );
   });
 });

@@ -123,7 +123,7 @@ describe('after an incident', { timeout: 120_000 }, () => {
     expect(await tocsin('message', dataDir, '1.0')).toMatchObject({ code: 1, stdout: '' });
     const held = ['explain', dataDir, 'series=servers.web-08.cpu', '--why-not', 'web'];
     expect((await tocsin(...held)).stdout).toMatch(
-      /why not web: muted; .*silence \w{8} of ann \(deploy\)/,
+      /why not web: muted; withheld: silence [\w-]{36} of ann \(deploy\) on /,
     );
 
     for (const args of [

@@ -19,10 +19,12 @@ import { conditionText, deferredText } from '../timeline/events/checks.ts';
 import { definitionOf, type EventOf, type TimelineEvent } from '../timeline/timeline-event.ts';
 import { timeText } from '../../lib/time/time-text.ts';
 import { counted } from '../../lib/text/counted.ts';
+import { BLOCKING_REASONS, mutedBlocker } from '../why-not/blocker.ts';
 import { causeName, integrationName, receiverOf, roundedSpan } from './names.ts';
+import type { Progress } from './progress.ts';
 import { StageClock } from './stage-clock.ts';
 import { END_NOT_KNOWN, StoryLines, type Line, type LineContent } from './story-lines.ts';
-import { whyNot, type Way } from './why-not.ts';
+import { whyNot } from './why-not.ts';
 
 type Decision = EventOf<'notify' | 'withhold'>;
 
@@ -35,8 +37,8 @@ export class AlertStory {
   readonly fingerprint: string;
   readonly #labels: Labels;
   readonly #lines = new StoryLines();
-  /** The way to each integration, in this episode. */
-  readonly #ways = new Map<string, Way>();
+  /** By integration. */
+  readonly #progress = new Map<string, Progress>();
   /** Null while the alert is resolved, or was not seen to begin. */
   #clock: StageClock | null = null;
   #episode = 0;
@@ -175,47 +177,58 @@ export class AlertStory {
 
   decided(event: Decision, state: State | null): void {
     const { at, firing, integration, muted, reason, resolved, what } = event;
-    const way = this.#wayTo(integration, state);
+    const progress = this.#progressOf(integration, state);
     const by = muted.find(({ fingerprint }) => fingerprint === this.fingerprint)?.by;
     if (by !== undefined) {
-      way.clock?.move('muted', at);
+      progress.clock?.move('muted', at);
       const causes = by.map((cause) => causeName(cause, state)).join(', ');
-      this.#grow(way, event, { what: 'held back', text: `not notified: ${causes}` });
+      const blocker = mutedBlocker(by, state);
+      this.#grow(progress, event, { what: 'held back', text: `not notified: ${causes}`, blocker });
     } else if (what === 'notify') {
-      const isAboutThis = firing.includes(this.fingerprint) && way.clock?.stage !== 'receiver';
-      if (isAboutThis) way.clock?.move('queue', at);
-      way.owed = { at, index: event.index, reason };
-    } else if (SAYS_WHY.has(reason) && [...firing, ...resolved].includes(this.fingerprint)) {
-      this.#grow(way, event, { what: 'held back', text: `not notified: ${reason}` });
+      const isAboutThis = firing.includes(this.fingerprint) && progress.clock?.stage !== 'receiver';
+      if (isAboutThis) progress.clock?.move('queue', at);
+      progress.owed = { at, index: event.index, reason };
+    } else if (
+      BLOCKING_REASONS.has(reason) &&
+      [...firing, ...resolved].includes(this.fingerprint)
+    ) {
+      const blocker = { kind: 'withheld', reason } as const;
+      this.#grow(progress, event, { what: 'held back', text: `not notified: ${reason}`, blocker });
     }
   }
 
   attempted({ at, firing, integration }: EventOf<'attempt'>, state: State | null): void {
-    const way = this.#wayTo(integration, state);
-    if (firing.includes(this.fingerprint)) way.clock?.move('receiver', at);
+    const progress = this.#progressOf(integration, state);
+    if (firing.includes(this.fingerprint)) progress.clock?.move('receiver', at);
   }
 
   answered(event: EventOf<'outcome'>, state: State | null): void {
     const { detail, integration, notification, result, status } = event;
-    const way = this.#wayTo(integration, state);
+    const progress = this.#progressOf(integration, state);
     const said = [...(status === 0 ? [] : [String(status)]), ...(detail === '' ? [] : [detail])];
     const answer = said.join(': ') || result;
     switch (result) {
       case 'delivered':
-        this.#delivered(way, event);
+        this.#delivered(progress, event);
         return;
-      case 'rejected':
-        way.owed = null;
-        this.#grow(way, event, { what: 'refused', text: `refused it: ${answer}` });
+      case 'rejected': {
+        progress.owed = null;
+        const line = this.#grow(progress, event, {
+          what: 'refused',
+          text: `refused it: ${answer}`,
+        });
+        line.blocker = { kind: 'failed', tries: line.times, lastResult: line.text };
         return;
+      }
       case 'retry':
       case 'unknown': {
         const what = result === 'retry' ? 'not reached' : 'no answer';
         const text = result === 'retry' ? `not reached: ${answer}` : `may have got it: ${answer}`;
-        way.failed.add(notification);
-        const line = this.#grow(way, event, { what, text, key: what });
-        const tries = `${line.times} tries of ${counted(way.failed.size, 'notification')}`;
+        progress.failed.add(notification);
+        const line = this.#grow(progress, event, { what, text, key: what });
+        const tries = `${line.times} tries of ${counted(progress.failed.size, 'notification')}`;
         line.text = line.times === 1 ? text : `${text} (${tries})`;
+        line.blocker = { kind: 'failed', tries: line.times, lastResult: text };
       }
     }
   }
@@ -223,11 +236,11 @@ export class AlertStory {
   givenUp(event: EventOf<'replaced'>, state: State | null): void {
     const { at, cause, integration } = event;
     if (cause === 'newer decision') return;
-    const way = this.#wayTo(integration, state);
-    way.clock?.move('routing', at);
-    way.owed = null;
+    const progress = this.#progressOf(integration, state);
+    progress.clock?.move('routing', at);
+    progress.owed = null;
     const text = `gets no more of what was owed: ${GIVEN_UP[cause]}`;
-    this.#grow(way, event, { what: 'given up', text });
+    this.#grow(progress, event, { what: 'given up', text, blocker: { kind: 'given up', text } });
   }
 
   /** A configuration was applied: it matters where it leads the alert elsewhere. */
@@ -250,7 +263,7 @@ export class AlertStory {
     const { at, leaderlessMs, node } = event;
     if (leaderlessMs === 0 || this.#isIdle) return;
     this.#clock?.pause(leaderlessMs, at);
-    for (const { clock } of this.#ways.values()) clock?.pause(leaderlessMs, at);
+    for (const { clock } of this.#progress.values()) clock?.pause(leaderlessMs, at);
     if (leaderlessMs < LEADERLESS_SHOWN_MS) return;
     const text = `nobody led for ${roundedSpan(leaderlessMs)}, until ${node} did`;
     this.#lines.add(event, { what: 'no leader', text, key: 'nobody led' });
@@ -267,7 +280,7 @@ export class AlertStory {
   /** From here on, or up to here, the events of the alert are unknown. */
   unknown(event: TimelineEvent, text: string): void {
     this.#lines.add(event, { what: 'not known', text });
-    this.#ways.clear();
+    this.#progress.clear();
     this.#breach = null;
     this.#clock = null;
   }
@@ -302,13 +315,14 @@ export class AlertStory {
   told(why: string | null, state: State | null, waiting: Story['breach']): Story {
     this.#readTexts(state);
     const breach = waiting ?? this.#breach;
-    const owed = [...this.#ways].flatMap(([integration, way]) =>
-      way.owed === null || way.failed.size > 0 ? [] : [{ integration, ...way.owed }],
+    const owed = [...this.#progress].flatMap(([integration, progress]) =>
+      progress.owed === null || progress.failed.size > 0 ? [] : [{ integration, ...progress.owed }],
     );
     for (const { at, index, integration, reason } of owed) {
       const receiver = integrationName(integration, state);
       const text = `is to be notified (${reason}), and has not been yet`;
-      this.#lines.add({ at, index }, { what: 'owed', receiver, text });
+      const blocker = { kind: 'queued', decidedAt: at } as const;
+      this.#lines.add({ at, index }, { what: 'owed', receiver, text, blocker });
     }
     const lines = this.#lines.all.toSorted((a, b) => a.index - b.index);
     // What is missing before a log that was cut has no time: it ends where something is known.
@@ -333,7 +347,7 @@ export class AlertStory {
       state: this.#state,
       breach,
       receivers: this.#receivers,
-      lines: lines.map(({ key: _key, ...line }) => ({
+      lines: lines.map(({ blocker: _blocker, key: _key, ...line }) => ({
         ...line,
         at: timeText(line.at === 0 ? knownAt : line.at),
         until: timeText(line.until === 0 ? knownAt : line.until),
@@ -348,9 +362,9 @@ export class AlertStory {
   #begin(stage: 'for' | 'group', at: number): void {
     this.#clock = new StageClock(stage, at);
     this.#episode = this.#lines.length;
-    for (const way of this.#ways.values()) {
-      way.clock = null;
-      way.isNotified = false;
+    for (const progress of this.#progress.values()) {
+      progress.clock = null;
+      progress.isNotified = false;
     }
     this.#routedSince.clear();
   }
@@ -370,15 +384,15 @@ export class AlertStory {
     return clock;
   }
 
-  #wayTo(integration: string, state: State | null): Way {
-    const known = this.#ways.get(integration);
+  #progressOf(integration: string, state: State | null): Progress {
+    const known = this.#progress.get(integration);
     if (known !== undefined) {
       if (!known.isNotified) known.clock ??= this.#clockFor(integration);
       return known;
     }
     const clock = this.#clockFor(integration);
     const receiver = integrationName(integration, state);
-    const way: Way = {
+    const progress: Progress = {
       receiver,
       clock,
       isNotified: false,
@@ -386,34 +400,41 @@ export class AlertStory {
       owed: null,
       failed: new Set(),
     };
-    this.#ways.set(integration, way);
-    return way;
+    this.#progress.set(integration, progress);
+    return progress;
   }
 
-  #delivered(way: Way, event: EventOf<'outcome'>): void {
+  #delivered(progress: Progress, event: EventOf<'outcome'>): void {
     const { at, firing } = event;
-    const isFirst = firing.includes(this.fingerprint) && !way.isNotified;
-    const latency = isFirst ? (way.clock?.latencyAt(at) ?? null) : null;
-    const reason = way.owed?.reason ?? 'notified';
+    const isFirst = firing.includes(this.fingerprint) && !progress.isNotified;
+    const latency = isFirst ? (progress.clock?.latencyAt(at) ?? null) : null;
+    const reason = progress.owed?.reason ?? 'notified';
     const ended = firing.includes(this.fingerprint) ? '' : ', resolved';
-    way.isNotified ||= isFirst;
-    if (isFirst) way.clock = null;
-    way.owed = null;
-    way.failed.clear();
-    this.#grow(way, event, { what: 'notified', text: `notified${ended}: ${reason}`, latency });
+    progress.isNotified ||= isFirst;
+    if (isFirst) progress.clock = null;
+    progress.owed = null;
+    progress.failed.clear();
+    const detail = `with entry ${event.index} (${reason}${ended})`;
+    const blocker = { kind: 'notified', at, detail } as const;
+    this.#grow(progress, event, {
+      what: 'notified',
+      text: `notified${ended}: ${reason}`,
+      latency,
+      blocker,
+    });
   }
 
   /** Goes on with the last line about a receiver where it says the same. */
-  #grow(way: Way, position: TimelineEvent, content: LineContent): Line {
-    const { open, receiver } = way;
+  #grow(progress: Progress, position: TimelineEvent, content: LineContent): Line {
+    const { open, receiver } = progress;
     const key = content.key ?? content.text;
     const isPlain = (content.latency ?? null) === null && (open?.latency ?? null) === null;
     if (open !== null && open.what === content.what && open.key === key && isPlain) {
       this.#lines.repeat(open, position);
       return open;
     }
-    way.open = this.#lines.add(position, { ...content, receiver });
-    return way.open;
+    progress.open = this.#lines.add(position, { ...content, receiver });
+    return progress.open;
   }
 
   #receiversIn(state: State | null): readonly string[] {
@@ -423,13 +444,6 @@ export class AlertStory {
     return [...new Set(nodes.map(({ route }) => route.receiver))];
   }
 }
-
-/** Reasons that tell more than that nothing is new. */
-const SAYS_WHY: ReadonlySet<Decision['reason']> = new Set<Decision['reason']>([
-  'resolved before anyone was told',
-  'this build has no such integration',
-  'the receiver has no integrations',
-]);
 
 const GIVEN_UP = {
   reload: 'by the new configuration it has no such group',

@@ -7,6 +7,7 @@
 
 import type { Latency, StoryLine } from '../../api/stories.ts';
 import { parseDuration } from '../../lib/time/durations.ts';
+import type { Blocker } from '../why-not/blocker.ts';
 
 export const LINES_MAX = 2_000;
 
@@ -22,6 +23,8 @@ export interface Line {
   /** Lines with one key have the same meaning, also with different numbers in their texts. */
   readonly key: string;
   readonly latency: Latency | null;
+  /** What it answers to `--why-not`, in a line about a receiver. */
+  blocker: Blocker | undefined;
 }
 
 interface Position {
@@ -30,7 +33,7 @@ interface Position {
 }
 
 export type LineContent = Pick<Line, 'what' | 'text'> &
-  Partial<Pick<Line, 'receiver' | 'key' | 'latency'>>;
+  Partial<Pick<Line, 'receiver' | 'key' | 'latency' | 'blocker'>>;
 
 export class StoryLines {
   #lines: Line[] = [];
@@ -50,8 +53,8 @@ export class StoryLines {
       this.#lines = [...folded(this.#lines)];
       this.#quiet = null;
     }
-    const { receiver = '', key = content.text, latency = null } = content;
-    const about = { what: content.what, text: content.text, receiver, key, latency };
+    const { blocker, receiver = '', key = content.text, latency = null } = content;
+    const about = { what: content.what, text: content.text, receiver, key, latency, blocker };
     const line = { ...about, at, index, until: at, untilIndex: index, times: 1 };
     this.#lines.push(line);
     return line;
@@ -92,6 +95,7 @@ export class StoryLines {
       text: text(times, longestMs),
       receiver: '',
       latency: null,
+      blocker: undefined,
     } as const;
     const { at, index } = before;
     const { until, untilIndex } = last;

@@ -1,37 +1,11 @@
-/** Why a receiver was not notified of an alert: the first stage that stopped it. */
+/** Why a receiver was not notified of an alert in a range: the first blocker that its history shows. */
 
 import type { Story } from '../../api/stories.ts';
-import { timeText } from '../../lib/time/time-text.ts';
-import type { StageClock } from './stage-clock.ts';
+import { blockerText, STAGES, type Blocker } from '../why-not/blocker.ts';
 import type { Line } from './story-lines.ts';
 import { breachText } from './waiting.ts';
 
-/** How far an alert has come on its way to one integration. */
-export interface Way {
-  readonly receiver: string;
-  /** Null where it is not known when the episode began, and once it was notified. */
-  clock: StageClock | null;
-  isNotified: boolean;
-  /** The last line about it. */
-  open: Line | null;
-  /** The notification that is to be delivered. */
-  owed: { readonly at: number; readonly index: number; readonly reason: string } | null;
-  /** Notifications that failed since the last delivery. */
-  readonly failed: Set<string>;
-}
-
-type Answer = Omit<NonNullable<Story['whyNot']>, 'receiver'>;
-
-const STAGES = {
-  'held back': 'muted',
-  'given up': 'given up',
-  'not reached': 'receiver',
-  'no answer': 'receiver',
-  refused: 'receiver',
-  owed: 'waiting',
-} as const satisfies Partial<Record<Line['what'], Answer['stage']>>;
-
-interface About {
+interface AlertHistory {
   readonly isFiring: boolean;
   readonly breach: Story['breach'];
   readonly receivers: readonly string[];
@@ -43,46 +17,44 @@ interface About {
 export function whyNot(
   receiver: string,
   lines: readonly Line[],
-  { breach, isFiring, notifiedAt, receivers, resolvedAt }: About,
-): Answer {
+  history: AlertHistory,
+): Omit<NonNullable<Story['whyNot']>, 'receiver'> {
+  const blocker = blockerIn(receiver, lines, history);
+  return { stage: STAGES[blocker.kind].explain, text: blockerText(blocker) };
+}
+
+function blockerIn(
+  receiver: string,
+  lines: readonly Line[],
+  { breach, isFiring, notifiedAt, receivers, resolvedAt }: AlertHistory,
+): Blocker {
   const own = lines.filter(
     (line) => line.receiver === receiver || line.receiver.startsWith(`${receiver}/`),
   );
-  const notified = own.find(({ what }) => what === 'notified');
-  if (notified !== undefined) {
-    const why = notified.text.replace(/^notified: /, '');
-    return { stage: 'notified', text: `it was notified, with entry ${notified.index} (${why})` };
-  }
-  if (notifiedAt !== undefined && !lines.some(({ what }) => what === 'not known')) {
-    return {
-      stage: 'notified',
-      text: `it was notified before the range, at ${timeText(notifiedAt)}`,
-    };
-  }
+  const notified = own.find(({ what }) => what === 'notified')?.blocker;
+  if (notified !== undefined) return notified;
   const unknown = lines.find(({ what }) => what === 'not known');
-  if (unknown !== undefined) {
-    return { stage: 'not known', text: `it may have been: ${unknown.text}` };
-  }
-  if (!isFiring) {
-    return { stage: 'not firing', text: breach === null ? 'it did not fire' : breachText(breach) };
-  }
+  if (unknown !== undefined)
+    return { kind: 'not known', text: `it may have been: ${unknown.text}` };
+  if (notifiedAt !== undefined)
+    return { kind: 'notified', at: notifiedAt, detail: 'before the range' };
+  if (!isFiring) return breachBlocker(breach);
   const isRouted = receivers.some((name) => receiver === name || receiver.startsWith(`${name}/`));
-  for (const line of own) {
+  for (const { at, blocker } of own) {
     // A reload also routes an alert that has ended; the missing route stopped it before that.
-    if (!isRouted && line.at > (resolvedAt ?? Infinity)) continue;
-    const stage = Object.hasOwn(STAGES, line.what)
-      ? STAGES[line.what as keyof typeof STAGES]
-      : null;
-    if (stage !== null) return { stage, text: line.text.replace(/^not notified: /, '') };
+    if (blocker !== undefined && (isRouted || at <= (resolvedAt ?? Infinity))) return blocker;
   }
-  if (!isRouted) {
-    return {
-      stage: 'no route',
-      text: `no route leads there: the alert goes to ${receivers.join(', ')}`,
-    };
-  }
+  if (!isRouted) return { kind: 'no route', receivers };
   const leaderless = lines.findLast(({ what }) => what === 'no leader');
   return leaderless === undefined
-    ? { stage: 'waiting', text: 'its group was not decided yet: group_wait, or the next tick' }
-    : { stage: 'no leader', text: leaderless.text };
+    ? { kind: 'group wait' }
+    : { kind: 'no leader', text: leaderless.text };
+}
+
+function breachBlocker(breach: Story['breach']): Blocker {
+  if (breach === null) return { kind: 'not firing' };
+  if (breach.state === 'ended') return { kind: 'breach ended', text: breachText(breach) };
+  return breach.firesAt === null
+    ? { kind: 'deferred', limit: breach.limit }
+    : { kind: 'pending', firesAt: Date.parse(breach.firesAt) };
 }
