@@ -41,7 +41,7 @@ describe('another configuration', () => {
       '05:15 | later B | web-pager/webhook[0] | HighCpu servers.a.cpu resolved' +
         ' | 5s later; B: its group decides at 05:20',
       '',
-      'notifications: 2 in A, 2 in B; 2 would differ; 2 tries are modelled',
+      'notifications: 2 in A, 2 in B; 2 would differ; 2 attempts are modelled',
     ]);
     expect(talk).toContain('B is A with checks.HighCpu.for=15s');
     expect(talk).toContain('B without the change is the record: 1 of 1 roots');

@@ -54,7 +54,7 @@ interface Flags extends RangeFlags {
 export function bisectCommand(io: CommandIo): Command {
   const command: Command = new Command('bisect')
     .description('find the edit of a configuration that decides who is notified')
-    .argument('<data-dir>', 'the directory of a node; it is only read')
+    .argument('<data-dir>', 'data directory of a node; opened read-only, even while the node runs')
     .argument('<a-file>', 'a configuration')
     .argument('<b-file>', 'another one')
     .requiredOption('--expect <notification>', "such as 'to=db-pager alertname=DiskLow'")

@@ -85,7 +85,7 @@ interface Flags extends RangeFlags {
 export function tuneCommand(io: CommandIo): Command {
   const command: Command = new Command('tune')
     .description('show what a check would have done with other values')
-    .argument('<data-dir>', 'the directory of a node; it is only read')
+    .argument('<data-dir>', 'data directory of a node; opened read-only, even while the node runs')
     .requiredOption('--check <name>', 'whose alerts are counted')
     .addOption(outputOption())
     .addHelpText('after', HELP);

@@ -84,7 +84,7 @@ export function isWhatIf(flags: WhatIfFlags, command: Command): boolean {
   if (flag === undefined) return false;
   const name = flag.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
   return command.error(
-    `error: --${name} goes with --what-if, --set, --without, --with-silence or --outcomes`,
+    `error: --${name} requires --what-if, --set, --without, --with-silence or --outcomes`,
   );
 }
 

@@ -187,7 +187,7 @@ function verdict(
 }
 
 function triesText(tries: number): string {
-  return counted(tries, 'try is', 'tries are');
+  return counted(tries, 'attempt is', 'attempts are');
 }
 
 /** The log ends before one side has decided what the other one has. */

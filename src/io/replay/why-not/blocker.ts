@@ -113,7 +113,7 @@ export function blockerText(blocker: Blocker, { alert, time = timeText }: Wordin
     case 'failed': {
       const { decidedAt, lastResult, tries } = blocker;
       const decided = decidedAt === undefined ? '' : `decided at ${time(decidedAt)}, `;
-      return `${decided}${counted(tries, 'try', 'tries')} failed: ${lastResult}`;
+      return `${decided}${counted(tries, 'attempt')} failed: ${lastResult}`;
     }
     case 'breach ended':
     case 'given up':

@@ -243,7 +243,7 @@ const FAILURES = {
 /** Why a message was not delivered; null where it was. */
 function failureOf({ result, tries }: WhatIfMessage): string | null {
   if (result === 'delivered') return null;
-  return `${FAILURES[result]}, after ${counted(tries, 'try', 'tries')}`;
+  return `${FAILURES[result]}, after ${counted(tries, 'attempt')}`;
 }
 
 function becauseOf(a: WhatIfMessage | null, b: WhatIfMessage | null): readonly Because[] {
