@@ -7,6 +7,7 @@ import { promisify } from 'node:util';
 import { describe, expect, it } from 'vitest';
 import { reportSchema } from '../../src/io/api/report.ts';
 import { report, type ReportArgs } from '../../src/io/cli/history/report.ts';
+import { entries } from '../../src/projections/store/table.ts';
 import { Captured, record, temporaryFolder } from '../cli/recording.ts';
 import { Desk } from '../support/scenario.ts';
 import { config, route } from '../support/scenario-config.ts';
@@ -101,6 +102,22 @@ describe('a report of a staged incident', () => {
 });
 
 describe('a report', () => {
+  it('has one notification where an attempt begins between a decision and its entry', async () => {
+    const desk = new Desk().answers('team', ...Array.from({ length: 100 }, () => 500));
+    desk.push({ alertname: 'Down' }, { until: '1:00:00' }).at('1:00');
+    desk.decidesWhile(() => {
+      for (const [notification, { tries }] of entries(desk.state.notifications)) {
+        desk.commit({ kind: 'attempt', notification, try: tries + 1, node: 'node-1' });
+      }
+    });
+    desk.answersNow('team', 'ok');
+    const { text } = await written(await stored(desk), { output: 'json' });
+    const { notifications } = reportSchema.parse(JSON.parse(text));
+    expect(notifications.map(({ decidedAt, result }) => [decidedAt, result])).toEqual([
+      ['2026-01-05T00:00:30.000Z', 'delivered'],
+    ]);
+  });
+
   it('shows hostile, right-to-left and odd labels as text', async () => {
     const desk = new Desk();
     const names = [

@@ -68,6 +68,8 @@ export class Notifications {
 
   decided(event: EventOf<'notify' | 'withhold'>, state: State | null): void {
     if (event.notification === null) return;
+    // A notification whose attempt began before the decision was committed stays as it is.
+    if (this.#deliveries.waiting(event.notification) !== undefined) return;
     // The decision that it replaces is reported after it, and names it.
     this.#add(event.notification, { ...event, decidedAt: event.at }, state);
   }
