@@ -407,5 +407,5 @@ test('a notification that is never sent has a reason', async () => {
 
   const { lines } = await ask(replayCommand, await recorded(desk), '--outcomes', down);
 
-  expect(lines[4]).toMatch(/never sent B .*B: not delivered by the end, after \d+ tries$/);
+  expect(lines[4]).toMatch(/never sent B .*B: not delivered by the end, after \d+ attempts$/);
 });

@@ -414,7 +414,7 @@ export class AlertStory {
     if (isFirst) progress.clock = null;
     progress.owed = null;
     progress.failed.clear();
-    const detail = `with entry ${event.index} (${reason}${ended})`;
+    const detail = `with entry ${event.index} (${reason})${ended === '' ? '' : ', as resolved'}`;
     const blocker = { kind: 'notified', at, detail } as const;
     this.#grow(progress, event, {
       what: 'notified',
