@@ -70,9 +70,11 @@ it('silences are exported to another cluster and to amtool, and are imported onl
   const id = (await said(from, 'silence', 'add', 'Down', '--author', 'alice')).trim();
   const file = `${await scratch()}/silences.json`;
   await writeFile(file, await said(from, 'silence', 'export'));
-  const taken = '1 silences taken over, 0 were here, 0 have ended\n';
+  const taken = '1 silences imported, 0 already present, 0 expired\n';
   expect(await said(to, 'silence', 'import', file)).toBe(taken);
-  expect(await said(to, 'silence', 'import', file)).toContain('0 silences taken over, 1 were here');
+  expect(await said(to, 'silence', 'import', file)).toContain(
+    '0 silences imported, 1 already present',
+  );
   expect(await said(to, 'silence', 'ls', '-q', '--created-by', 'alice')).toBe(`${id}\n`);
 
   // One silence without an id, as PowerShell writes it.
@@ -127,7 +129,7 @@ describe('tocsin check routes', () => {
     ).toMatchObject({ code: 0 });
     const wrong = await tocsin('check', 'routes', file, 'Down', '--expect', 'pager');
     expect(wrong).toMatchObject({ code: 1 });
-    expect(wrong.stderr).toContain('it goes to team');
+    expect(wrong.stderr).toContain('the alert is routed to team');
 
     if (!hasTool('amtool-later')) return skip('amtool cannot be fetched here');
     const test = ['config', 'routes', 'test', `--config.file=${file}`, ...labels];

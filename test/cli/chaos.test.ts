@@ -95,14 +95,14 @@ describe('what is lost', () => {
       judged({ pushes: [push('a'), push('b', old)], listed, notifications: [notification('a')] }),
     ).toMatchObject({
       exit: 1,
-      problems: ['acknowledged, and lost: b', 'acknowledged, and nobody was notified: b'],
+      problems: ['acknowledged, and lost: b', 'acknowledged, but never notified: b'],
     });
   });
 
   test('nobody was notified of an acknowledged alert: exit 1', () => {
     const { exit, problems } = judged({ notifications: [notification('a')] });
 
-    expect(problems).toEqual(['acknowledged, and nobody was notified: b']);
+    expect(problems).toEqual(['acknowledged, but never notified: b']);
     expect(exit).toBe(1);
   });
 
@@ -185,7 +185,7 @@ describe('what the logs say', () => {
 test('a member that exited without a fault from outside is a bug: exit 1', () => {
   const { exit, problems } = judged({ ownEnds: [{ name: 'node1', how: 'exit code 70' }] });
 
-  expect(problems).toEqual(['ended by itself: node1: exit code 70']);
+  expect(problems).toEqual(['exited unexpectedly: node1: exit code 70']);
   expect(exit).toBe(1);
 });
 
@@ -199,7 +199,7 @@ test('an election under load is no problem after a fault, and without one it is:
   expect(judged({ faults: new Map(), electionsUnderLoad: 0 }).exit).toBe(0);
   expect(judged({ faults: new Map() })).toMatchObject({
     exit: 4,
-    problems: ['another leader was elected 2 times, and there was no fault'],
+    problems: ['another leader was elected 2 times without a fault'],
   });
 });
 
@@ -248,5 +248,5 @@ test('the table says BROKEN in the row of what broke, and why below', () => {
   expect(lines.filter((line) => line.includes('BROKEN'))).toEqual([
     expect.stringMatching(/^notifications +BROKEN +2 expected, 1 received, 1 lost$/),
   ]);
-  expect(lines.join('\n')).toContain('acknowledged, and nobody was notified: b');
+  expect(lines.join('\n')).toContain('acknowledged, but never notified: b');
 });

@@ -84,7 +84,7 @@ describe('check config', () => {
         await mkdir(path.join(folder, 'conf.d'));
         return path.join(folder, 'conf.d');
       },
-      'is a folder, not a file',
+      'is a directory, not a file',
     ],
     ['empty', async () => file(''), 'error: '],
     [

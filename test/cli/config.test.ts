@@ -132,7 +132,7 @@ describe('tocsin config', () => {
     const { stderr, stdout } = await run('diff', folder, 'config:1', 'config:2');
     expect(stdout).toContain('# check HighCpu: label team none → db\n');
     expect(stdout).toContain('# db/webhook[0] now gets 1 of the alerts that fired then\n');
-    expect(stderr).toContain('note: both have the same text\n');
+    expect(stderr).toContain('note: the files are identical\n');
   });
 
   it('a point without a configuration, and an invalid point, are refused', async () => {

@@ -43,7 +43,7 @@ describe('a point of the log', () => {
   });
 
   test.each([
-    ['12:01', 'still to come (write now, or 2026-07-04T12:01 for yesterday)'],
+    ['12:01', 'in the future (write now, or 2026-07-04T12:01 for yesterday)'],
     ['2026-03-29T02:30', 'did not exist in Europe/Berlin'],
     ['2026-10-25T02:30', 'write 2026-10-25T02:30+02:00 or 2026-10-25T02:30+01:00'],
     ['2026-02-30', 'there is no such day'],
@@ -52,8 +52,8 @@ describe('a point of the log', () => {
     ['config:0', 'write config:3'],
     ['silence:', 'names no silence'],
     ['@1767582000123', 'write @1767582000123ms'],
-    ['1767582000s', 'is no place in the log'],
-    ['', 'is no place in the log'],
+    ['1767582000s', 'is not a point in the log'],
+    ['', 'is not a point in the log'],
   ])('%s is refused', (text, sentence) => {
     expect(pointOf(text, BERLIN)).toContain(sentence);
   });
@@ -128,8 +128,8 @@ describe('a range that needs the log', () => {
 
   test.each([
     [['--from', 'silence:2a6'], 'several silences begin with 2a6'],
-    [['--from', 'silence:77'], 'no silence 77 was made in this log'],
-    [['--to', 'config:9'], 'the log holds config:1 to config:2'],
+    [['--from', 'silence:77'], 'no silence 77 was created in this log'],
+    [['--to', 'config:9'], 'the log has config:1 to config:2'],
     [['--from', 'config:2', '--to', 'config:1'], '--from is after --to'],
     [['--around', '1795868000'], 'written @1795868000'],
   ])('%j is refused', async (args, sentence) => {

@@ -382,7 +382,9 @@ describe('the clusters of the two logs', () => {
     const { code, talk } = await compared(await of(a), await of(b));
 
     expect(code).toBe(0);
-    expect(talk).toContain(`A is of cluster ${a} and B of cluster ${b}; whether both got the same`);
+    expect(talk).toContain(
+      `A is of cluster ${a} and B of cluster ${b}; whether both received the same`,
+    );
   });
 
   test('two unrelated clusters: refused, and compared only with --other-cluster', async () => {
@@ -394,7 +396,7 @@ describe('the clusters of the two logs', () => {
     expect(refused.code).toBe(2);
     expect(refused.lines).toEqual([]);
     expect(refused.talk).toContain('error: A is of cluster c1 and B of cluster c2');
-    expect(refused.talk).toContain('--other-cluster compares them all the same');
+    expect(refused.talk).toContain('--other-cluster compares them anyway');
     expect(asked.code).toBe(0);
     expect(asked.talk).toContain('note: A is of cluster c1 and B of cluster c2');
   });
@@ -407,7 +409,7 @@ describe('the clusters of the two logs', () => {
     expect(lines).toEqual([]);
     expect(talk).toContain('0 only in A, 0 only in B');
     expect(talk).not.toContain('neither log has');
-    expect(talk).toContain('unknown: there is no time in the range of which both logs know');
+    expect(talk).toContain('unknown: the logs do not overlap in the range');
     expect(code).toBe(3);
   });
 });
@@ -482,7 +484,7 @@ describe('wrong usage', () => {
     await expect(parse(folder, '--against', folder, '--from', '3')).rejects.toThrow(
       'an index, config:N and silence:ID mean nothing in another log',
     );
-    await expect(parse(folder, '--tolerance', '5s')).rejects.toThrow('goes with --against');
+    await expect(parse(folder, '--tolerance', '5s')).rejects.toThrow('requires --against');
     await expect(parse(folder, '--against', folder, '--tolerance', 'soon')).rejects.toThrow(
       "'soon' is invalid",
     );
@@ -500,7 +502,7 @@ describe('wrong usage', () => {
 
     expect(talk).toBe(
       `error: ${folder}/nothing: there is no such directory, so there is nothing to replay. ` +
-        'Name the directory that `tocsin start --data-dir` was given.\n',
+        'Give the directory that was passed to `tocsin start --data-dir`.\n',
     );
     expect(code).toBe(1);
   });

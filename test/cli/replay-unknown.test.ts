@@ -128,7 +128,7 @@ describe('a log that the retention has cut', () => {
       );
       expect(unknown).toMatchObject([{ cause: 'before the log', from: 1, to: indexAt('35:00') }]);
     }
-    expect(before.talk).toContain('note: the range holds no entry of the log');
+    expect(before.talk).toContain('note: the range contains no log entries');
     expect(after.unknown).toEqual([]);
     expect(after.talk).toContain('all of the range is known');
     expect(after.moments.map(({ what }) => what)).not.toContain('gap');
@@ -156,7 +156,7 @@ describe('a log that the retention has cut', () => {
 
     expect(code).toBe(3);
     expect(moments[0]).toMatchObject({ what: 'gap', cause: 'before the log' });
-    expect(talk).toContain(`--from ${indexAt('35:00') + 1} begins where all is known`);
+    expect(talk).toContain(`--from ${indexAt('35:00') + 1} starts after the gap`);
   });
 
   test('never denies that an alert fired before it', async () => {
@@ -167,12 +167,12 @@ describe('a log that the retention has cut', () => {
     const after = await replayed(folder, { alert: subject, from: time('36:00') });
 
     expect(all.code).toBe(3);
-    expect(all.talk).not.toContain('no alert of that description fired');
+    expect(all.talk).not.toContain('no matching alert fired');
     expect(all.talk).toContain(
-      'no alert of that description was seen, but whether one fired in the unknown part cannot be known',
+      'no matching alert was seen, but whether one fired in the unknown part cannot be known',
     );
     expect(after.code).toBe(0);
-    expect(after.talk).toContain('no alert of that description fired in what was replayed');
+    expect(after.talk).toContain('no matching alert fired in the replayed range');
   });
 
   test('shows what was recorded before its first snapshot, and that its effect is not known', async () => {
@@ -197,7 +197,7 @@ describe('a log that the retention has cut', () => {
     expect(code).toBe(3);
     expect(moments[0]).toMatchObject({ what: 'gap', cause: 'before the log', knownFrom: null });
     expect(moments.map(({ what }) => what)).not.toContain('firing');
-    expect(talk).toContain('and no snapshot gives the state behind');
+    expect(talk).toContain('and no later snapshot restores the state');
   });
 
   test('reports no end of a silence that it cannot know of', async () => {
@@ -307,10 +307,10 @@ describe('another hole', () => {
 
     expect(beyond.code).toBe(3);
     expect(beyond.moments).toMatchObject([{ what: 'gap', cause: 'after the log' }]);
-    expect(beyond.talk).toContain('what happened later is not known');
+    expect(beyond.talk).toContain('later events are not known');
     expect(between.code).toBe(0);
     expect(between.moments).toEqual([]);
-    expect(between.talk).toContain('note: the range holds no entry of the log');
+    expect(between.talk).toContain('note: the range contains no log entries');
   });
 });
 
@@ -366,7 +366,7 @@ describe('two logs, one of them cut', () => {
     });
 
     expect(summary).toMatchObject({ undecided: 1, onlyInB: 0 });
-    expect(talk).toContain('nobody can say whether it has them');
+    expect(talk).toContain('an unknown part of the other log to be compared');
     expect(code).toBe(3);
   });
 });
@@ -428,11 +428,11 @@ describe('an invalid range', () => {
     [['--from', '-1h', '--to', '-2h'], '--from is after --to'],
     [['--from=-1h', '--to=-2h', '--against', 'y'], '--from is after --to'],
     [['--to', '0'], 'there is no entry 0'],
-    [['--from', '2026-02-30'], 'is no place in the log'],
-    [['--from', '2026-02-30T10:00:00Z'], 'is no place in the log'],
+    [['--from', '2026-02-30'], 'is not a point in the log'],
+    [['--from', '2026-02-30T10:00:00Z'], 'is not a point in the log'],
     [['--from', '@1767571200123'], 'write @1767571200123ms for milliseconds'],
-    [['--from', '@soon'], 'is no time since 1970'],
-    [['--from', ''], 'is no place in the log'],
+    [['--from', '@soon'], 'is not a Unix time'],
+    [['--from', ''], 'is not a point in the log'],
     [['--alert', '{'], 'at character 1: this brace is not closed'],
     [['--alert', '}'], 'at character 1: cannot read }'],
     [['--alert', '{}'], 'at character 2: a matcher is expected'],
@@ -448,7 +448,7 @@ describe('an invalid range', () => {
     [['--alert', 'a=~x{2}'], 'into double quotes'],
     [['--against', 'y', '--tolerance', '-5s'], 'is not a duration'],
     [['--against', 'y', '--tolerance', ''], 'is not a duration'],
-    [['--other-cluster'], 'goes with --against'],
+    [['--other-cluster'], 'requires --against'],
     [['-o', 'tabel'], 'Allowed choices are table, wide, json'],
   ])('%j is wrong usage', async (args, sentence) => {
     await expect(parse('x', ...args)).rejects.toThrow(sentence);

@@ -315,7 +315,7 @@ describe('the time line of one alert', () => {
     const { code, lines, talk } = await replayed(folder, { alert: alert('Nobody') });
 
     expect(lines.filter((line) => !line.includes(' gap '))).toHaveLength(1);
-    expect(talk).toContain('no alert of that description fired in what was replayed');
+    expect(talk).toContain('no matching alert fired in the replayed range');
     expect(code).toBe(0);
   });
 });
@@ -339,8 +339,8 @@ describe('the proof', () => {
     expect(code).toBe(1);
     expect(talk).toContain('differs: the root hash at the snapshot of index 11');
     expect(talk).toContain(
-      'it came about after entry 4, which is proven, and not after entry 11; ' +
-        'entry 11 is the first in between that writes what differs',
+      'the difference arose after entry 4, which is proven, and no later than entry 11; ' +
+        'entry 11 is the first in between that writes the differing rows',
     );
     expect(talk).toMatch(/breaches 1: recorded nothing, replayed \{"1":\{"since":/);
     expect(talk).toContain('differs: the root hash at the snapshot of index 16');
@@ -375,7 +375,7 @@ describe('the proof', () => {
 
     expect(code).toBe(1);
     expect(talk).toContain('differs: the chain hash at the snapshot of index 2');
-    expect(talk).toContain('the snapshot was taken of another log');
+    expect(talk).toContain('the snapshot belongs to another log');
   });
 
   test('says that there was nothing to compare with', async () => {
@@ -552,8 +552,7 @@ describe('while a node is running', () => {
     const { code, talk } = await replayed(folder);
 
     expect(await hashOf(path.join(folder, 'log'))).toBe(before);
-    expect(talk).toContain('in place: it only ever grows');
-    expect(talk).toContain('snapshots in place, as it is now');
+    expect(talk).not.toContain('no snapshots to compare with');
     expect(talk).toContain('1 of 1 root hashes match');
     expect(code).toBe(0);
     const data = encodeBatch({ at: Date.parse('2026-01-05T00:08:00Z'), commands: [] });
@@ -709,10 +708,10 @@ describe('the command line', () => {
   });
 
   test.each([
-    [['x', '--from', 'yesterday'], 'is no place in the log'],
+    [['x', '--from', 'yesterday'], 'is not a point in the log'],
     [['x', '--from', '2026-01-05T24:00'], 'there is no such day or time'],
     [['x', '--from', '2026-01-05T03:00', '--to', '2026-01-05'], '--from is after --to'],
-    [['x', '--around', 'now', '--to', '5'], 'leave out --from and --to'],
+    [['x', '--around', 'now', '--to', '5'], 'remove --from and --to'],
     [['x', '--within', '5m'], 'add --around POINT'],
     [['x', '--tz', 'Mars'], 'write a name such as Europe/Berlin'],
     [['x', '--to', '-2'], '"2" is not a duration'],

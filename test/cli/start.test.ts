@@ -178,7 +178,7 @@ describe('--external-url', () => {
 
     await expect(
       command.parseAsync(['--config', 'a', '--external-url', 'http://${HOST}/'], { from: 'user' }),
-    ).rejects.toThrow('has a character in its host that no host name has');
+    ).rejects.toThrow('has an invalid character in its host');
   });
 });
 

@@ -52,7 +52,7 @@ describe('tocsin snapshot show at a point of the log', () => {
     expect((await show(folder, '3')).stderr).toContain(
       'is proved by the whole log before it and the snapshot at 4',
     );
-    expect((await show(folder, '7')).stderr).toContain('no snapshot behind 7 proves its state');
+    expect((await show(folder, '7')).stderr).toContain('no snapshot after 7 proves its state');
   });
 
   it('reads a time as the last entry up to it', async () => {
@@ -98,7 +98,7 @@ describe('a data directory with a log and without snapshots', () => {
     expect((await snapshot('diff', folder, '1', '3')).stdout).toContain('added');
     expect(await show(folder, 'previous')).toMatchObject({ exit: 1, stdout: '' });
     expect((await show(folder, '2020-01-01')).stderr).toContain(
-      'the first known one is that of entry 1',
+      'the first known state is at entry 1',
     );
   });
 

@@ -147,7 +147,7 @@ describe('status', () => {
     const { code, lines, talk } = await asked('http://127.0.0.1:1');
 
     expect(talk).toMatch(
-      /^error: http:\/\/127\.0\.0\.1:1\/tocsin\/v1\/status gave no answer: .*ECONNREFUSED.* with --url\)$/m,
+      /^error: http:\/\/127\.0\.0\.1:1\/tocsin\/v1\/status did not respond: .*ECONNREFUSED.* with --url\)$/m,
     );
     expect(lines).toEqual([]);
     expect(code).toBe(4);
@@ -156,14 +156,14 @@ describe('status', () => {
   test('exits with 4 when no answer comes', async () => {
     const { code, talk } = await asked(await node(() => undefined), { timeoutMs: 50 });
 
-    expect(talk).toContain('gave no answer: nothing within 50 ms');
+    expect(talk).toContain('did not respond: timed out after 50 ms');
     expect(code).toBe(4);
   });
 
   test.each<readonly [string, RequestListener, string]>([
     ['an error', (_, response) => void response.writeHead(503).end(), 'answered 503'],
-    ['a web page', (_, response) => void response.end('<html>'), 'what it answered is not JSON'],
-    ['other JSON', (_, response) => void response.end('{"status":"ok"}'), 'is not a tocsin'],
+    ['a web page', (_, response) => void response.end('<html>'), 'the response is not JSON'],
+    ['other JSON', (_, response) => void response.end('{"status":"ok"}'), 'is not a Tocsin node'],
   ])('ends with 4 when the answer is %s', async (_, answer, sentence) => {
     const { code, talk } = await asked(await node(answer));
 

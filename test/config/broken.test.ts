@@ -53,7 +53,7 @@ const stories: readonly (readonly [title: string, source: string, ...problems: s
   [
     'a space that was copied from a web page',
     'route:\n  receiver:\u00a0team\n  group_by: [a]\n',
-    '2:12: a no-break space stands here, U+00A0, which separates nothing in YAML (hint: type a normal space)',
+    '2:12: found a no-break space, U+00A0, which separates nothing in YAML (hint: type a normal space)',
     '3:1: this line continues the value above it, and holds a key (hint: indent the key like the other keys of its map)',
   ],
   [
@@ -458,7 +458,7 @@ describe('a file that is wrong', () => {
     ).join(', ')}}}]\n`;
 
     expect(problemsOf(tooLong)).toEqual([
-      `tocsin.yml:1:1: has ${tooLong.length} characters, at most ${LIMITS.configText} fit`,
+      `tocsin.yml:1:1: has ${tooLong.length} characters; the limit is ${LIMITS.configText}`,
     ]);
     expect(problemsOf(tooMany)).toEqual([expect.stringContaining('has over 256 labels')]);
   });
@@ -487,9 +487,9 @@ test.each([
   [
     'alertmanager_config: |\n  route: {receiver: a}',
     'alertmanager_config',
-    'Mimir and Cortex have it',
+    'this is a key of Mimir and Cortex',
   ],
-  ['apiVersion: v1\nkind: Secret', 'apiVersion', 'an object of Kubernetes'],
+  ['apiVersion: v1\nkind: Secret', 'apiVersion', 'a Kubernetes object'],
   ['route: {receiver: a, groupBy: [a]}', 'route.groupBy', 'in a file it is group_by'],
 ])('a file of another product is recognised: %s', (source, path, hint) => {
   const found = problemsOf(`${source}\n`).find((problem) => problem.includes(` ${path}: `));
@@ -500,11 +500,11 @@ describe('characters of a word processor', () => {
   const route = (line: string): string => BASE.replace('team}', `team, routes: [{${line}}]}`);
 
   test.each([
-    [`${BASE}global:\n  resolve_timeout:\u00a05m\n`, '6:19: a no-break space stands here, U+00A0'],
+    [`${BASE}global:\n  resolve_timeout:\u00a05m\n`, '6:19: found a no-break space, U+00A0'],
     [`${BASE}global:\n\u00a0\u00a0resolve_timeout: 5m\n`, '6:1: a no-break space stands here'],
-    [`${BASE}\u200bglobal: {}\n`, '5:1: a zero-width space stands here, U+200B'],
-    [`${BASE}templates:\n  – a.tmpl\n`, '6:3: a typographic dash stands here, U+2013'],
-    [route('receiver: “team”'), '1:45: a smart quote stands here, U+201C'],
+    [`${BASE}\u200bglobal: {}\n`, '5:1: found a zero-width space, U+200B'],
+    [`${BASE}templates:\n  – a.tmpl\n`, '6:3: found a typographic dash, U+2013'],
+    [route('receiver: “team”'), '1:45: found a smart quote, U+201C'],
     [route('group_wait: 30\u202fs'), '"30<no-break space U+202F>s"'],
     [route(String.raw`receiver: "\e[2J\n"`), '<control character U+001B>[2J<line break U+000A>'],
   ])('are named when %j is refused', (source, named) => {
@@ -514,7 +514,7 @@ describe('characters of a word processor', () => {
   test.each([
     [
       "matchers: ['severity=“page”']",
-      'a smart quote stands here, U+201C, which becomes part of the value',
+      'found a smart quote, U+201C, which becomes part of the value',
     ],
     ['match: {team: db\u200b}', 'a zero-width space stands here'],
     ['match: {team: db\u00a0}', 'a no-break space stands here'],

@@ -34,7 +34,7 @@ test('a folder', async () => {
   await mkdir(join(folder, 'conf.d'));
 
   expect(await printed('conf.d')).toEqual([
-    'conf.d:1:1: is a folder, not a file (hint: name the file in it)',
+    'conf.d:1:1: is a directory, not a file (hint: name the file in it)',
   ]);
 });
 
@@ -65,7 +65,7 @@ test.skipIf(process.getuid?.() === 0)('a file of somebody else', async () => {
   await chmod(join(folder, 'secret.yml'), 0);
 
   expect(await printed('secret.yml')).toEqual([
-    'secret.yml:1:1: may not be read by this user (hint: check its owner and mode)',
+    'secret.yml:1:1: is not readable by this user (hint: check its owner and mode)',
   ]);
 });
 
@@ -143,7 +143,7 @@ describe('the files of templates', () => {
 
     expect(read.ok && 'templates' in read.command).toBe(false);
     expect(await printed('none.yml')).toEqual([
-      'none.yml:6:5: templates[0]: "nowhere/*.tmpl" matches no file (hint: the path is relative to the folder of the configuration file)',
+      'none.yml:6:5: templates[0]: "nowhere/*.tmpl" matches no file (hint: the path is relative to the directory of the configuration file)',
     ]);
   });
 
@@ -165,7 +165,7 @@ describe('the files of templates', () => {
 
     expect(await printed('wrong.yml')).toEqual([
       'wrong.yml:6:5: templates[0]: "[a" is not a pattern of file names (hint: write \\[ for a [ in a name)',
-      'templates/chat:1:1: is a folder, not a file (hint: name the file in it)',
+      'templates/chat:1:1: is a directory, not a file (hint: name the file in it)',
       'utf32.tmpl:1:1: is not UTF-8: it is UTF-32 (hint: save it as UTF-8)',
     ]);
   });

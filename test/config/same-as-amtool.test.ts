@@ -401,16 +401,16 @@ describe('a URL to which no client can connect', () => {
   test.each([
     [
       'http://${ALERT_HOST}:8080/hook',
-      'has a character in its host that no host name has (hint: write the value itself: ${NAME} is filled in only with --config-expand-env, and only in secrets)',
+      'has an invalid character in its host (hint: write the value itself: ${NAME} is expanded only with --config-expand-env, and only in secrets)',
     ],
     [
       'http://host:${PORT}/',
-      'has a port that is not a number (hint: write the value itself: ${NAME} is filled in only with --config-expand-env, and only in secrets)',
+      'has a port that is not a number (hint: write the value itself: ${NAME} is expanded only with --config-expand-env, and only in secrets)',
     ],
     ['http:/host', 'has no host (hint: write for example http://host:8080/path)'],
     [
       'http://host/%zz',
-      'has a broken percent-encoding (hint: write %25 for a percent sign itself)',
+      'has an invalid percent-encoding (hint: write %25 for a percent sign itself)',
     ],
   ])('%s', (url, problem) => {
     const quoted = `'${url}'`;
@@ -428,7 +428,7 @@ describe('a URL to which no client can connect', () => {
     const source = BASE.replace('http://hook.example.com/', 'http://hook.example.com/${TOKEN}');
 
     expect(warningsOf(source)).toEqual([
-      'tocsin.yml:4:24: receivers[0].webhook_configs[0].url: variables such as ${NAME} are not filled in here (hint: write the value, or start with --config-expand-env)',
+      'tocsin.yml:4:24: receivers[0].webhook_configs[0].url: variables such as ${NAME} are not expanded here (hint: write the value, or start with --config-expand-env)',
     ]);
   });
 });

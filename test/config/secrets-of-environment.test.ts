@@ -39,8 +39,8 @@ test('without the flag each secret with a variable causes a warning that does no
   const read = readConfig(SOURCE, { file: 'c' });
   const texts = read.ok ? read.warnings.map(({ path, message }) => `${path}: ${message}`) : [];
   expect(texts).toEqual([
-    'global.smtp_auth_password: variables such as ${NAME} are not filled in here',
-    'receivers[0].slack_configs[0].api_url: variables such as ${NAME} are not filled in here',
+    'global.smtp_auth_password: variables such as ${NAME} are not expanded here',
+    'receivers[0].slack_configs[0].api_url: variables such as ${NAME} are not expanded here',
   ]);
 });
 

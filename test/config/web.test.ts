@@ -132,7 +132,7 @@ describe('an invalid file is refused with the place', () => {
     ['tls_server_config: {cert_file: x, key_file: y, cert: z}', 'at most one of cert & cert_file'],
     [
       'tls_server_config: {cert_file: x, key_file: y, client_ca_file: z}',
-      'asks no client for a certificate',
+      'does not request client certificates',
     ],
     [
       'tls_server_config: {cert_file: x, key_file: y, client_auth_type: RequireAndVerifyClientCert}',
@@ -156,7 +156,7 @@ describe('an invalid file is refused with the place', () => {
     ],
     [
       'http_server_config: {headers: {X-XSS-Protection: "a\\nb"}}',
-      'has characters that a header cannot hold',
+      'has characters that are invalid in a header',
     ],
     ['http_server_config: {headers: {X-Frame-Options: allow}}', 'must be deny or sameorigin'],
     ['a: [', 'broken YAML'],

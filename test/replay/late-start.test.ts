@@ -177,10 +177,10 @@ test('--alert shows a recorded notification whose alerts are gone, and says that
   ];
 
   expect(named.lines.filter((line) => line.includes('| notify |'))).toHaveLength(2);
-  expect(named.talk).not.toMatch(/may be about it|no alert of that description/);
+  expect(named.talk).not.toMatch(/may be about it|no matching alert/);
   expect(open.lines).toEqual(named.lines);
   expect(open.talk).toContain(
-    '6 recorded decisions and tries there may be about it, or about other alerts',
+    '6 recorded decisions and attempts there may be about it, or about other alerts',
   );
   expect(other.text).not.toContain('notify');
 });

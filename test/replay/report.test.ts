@@ -192,7 +192,7 @@ describe('a report', () => {
     expect(await readFile(file, 'utf8')).toMatch(/^# Incident\n/);
     expect(await written(folder, { out: place })).toMatchObject({
       code: 6,
-      talk: `error: ${place} cannot be written: it is a folder\n`,
+      talk: `error: ${place} cannot be written: it is a directory\n`,
     });
   });
   it('shows the notes of people as text, in every format', async () => {

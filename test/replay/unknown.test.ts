@@ -101,13 +101,13 @@ test('an unknown name is an error', async () => {
   const sentences = [
     ['replay WHOLE --receiver nobody', 2, 'there is no receiver nobody (hint: there are chat'],
     ['replay WHOLE --set checks.HighCpu.for=15s --receiver nobody', 2, 'there is no receiver'],
-    ['replay WHOLE --by reload', 0, 'the filters leave out all events'],
+    ['replay WHOLE --by reload', 0, 'the filters exclude all events'],
     ['replay WHOLE --what-if none.yml', 2, 'check the path given with --what-if'],
     ['replay WHOLE --without constructor:1', 2, 'names nothing to leave out'],
     ['replay WHOLE --what-if other.yml@2026-01-05T01:00:00Z', 2, 'after the end of the log'],
     ['bisect WHOLE same.yml none.yml --expect to=chat', 2, 'there is no such file'],
-    ['export WHOLE --out same.yml', 1, 'is a file: give a folder'],
-    ['message WHOLE 1', 1, 'entry 1 is about no notification'],
+    ['export WHOLE --out same.yml', 1, 'is a file: give a directory'],
+    ['message WHOLE 1', 1, 'entry 1 does not concern a notification'],
   ] as const;
   const all = await stores();
   for (const [line, code, sentence] of sentences) {

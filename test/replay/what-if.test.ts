@@ -271,7 +271,7 @@ describe('an invalid change is an error, and never an answer', () => {
     [['--without', 'silence:s-1', '--receiver', 'chat/slack[0]'], 'there is no integration'],
     [['--without', 'nothing'], 'names nothing to leave out'],
     [['--without', 'config:9'], 'there is no config:9: the log holds config:1 to config:1'],
-    [['--without', 'silence:none'], 'no silence none was made in this log'],
+    [['--without', 'silence:none'], 'no silence none was created in this log'],
     [['--outcomes', 'down:web-pager'], 'has no time'],
     [['--what-if', 'no-such.yml'], 'there is no such file'],
   ] as const)('%s', async ([flags, message]) => {

@@ -32,7 +32,7 @@ describe('tocsin snapshot ls', () => {
     expect(newest).toContain(manifests[1]?.root.slice(0, 16));
     expect(oldest).toContain(manifests[0]?.root.slice(0, 16));
     expect(rest).toEqual([]);
-    expect(stderr).toMatch(/reading .*snapshots in place, as it was at \d{4}-\d\d-\d\dT/);
+    expect(stderr).toMatch(/reading .*snapshots as of \d{4}-\d\d-\d\dT/);
     expect(code).toBe(0);
   });
 
@@ -129,8 +129,8 @@ describe('what a person may mistype', () => {
     ['0x10', 2, '0x10 is neither an index'],
     ['\u001b[2J', 2, '\\u001b[2J is neither an index'],
     ['', 2, ' is neither an index'],
-    ['0', 1, 'there is no snapshot 0; readable are: '],
-    ['99999999', 1, 'there is no snapshot 99999999; readable are: '],
+    ['0', 1, 'there is no snapshot 0; readable snapshots: '],
+    ['99999999', 1, 'there is no snapshot 99999999; readable snapshots: '],
   ])('the index %j', async (index, code, sentence) => {
     const { dataDir } = await twoSnapshots();
     for (const args of [
@@ -322,7 +322,7 @@ describe('tocsin snapshot verify', () => {
       report.addPage(7, { path: `alerts/0/${i}`, hash: 'ab', fault: `is malformed: ${i}` });
     }
     expect(report.lines()).toHaveLength(21);
-    expect(report.lines().at(-1)).toBe('damaged: and 480 more of such kinds');
+    expect(report.lines().at(-1)).toBe('damaged: and 480 more of these kinds');
   });
 
   it('and show still shows the rest', async () => {
@@ -331,7 +331,7 @@ describe('tocsin snapshot verify', () => {
     await overwrite(dataDir, chunkKey(hash));
     const { stdout, code } = await run('show', dataDir);
     expect(stdout).toContain('\n\nSILENCES\n');
-    expect(stdout).toMatch(/\nDAMAGED +1 chunks, whose rows are left out \(1: is damaged/);
+    expect(stdout).toMatch(/\nDAMAGED +1 chunks, whose rows are omitted \(1: is damaged/);
     expect(code).toBe(5);
     const document = JSON.parse((await run('show', dataDir, '-o', 'json')).stdout);
     expect(document.snapshot).toMatchObject({ state: 'damaged', damagedChunks: 1 });
@@ -358,7 +358,7 @@ describe('tocsin snapshot verify', () => {
     expect(named.stderr).toContain(`error: snapshot ${newer}: its manifest is damaged`);
     const latest = await run('show', dataDir, 'latest', '-o', 'jsonl');
     expect(latest.stderr).toContain(
-      `snapshot ${newer} is newer and cannot be read: latest is taken to be ${older}`,
+      `snapshot ${newer} is newer and cannot be read: latest is interpreted as ${older}`,
     );
     expect(latest.code).toBe(5);
     const unknown = await run('show', dataDir, '12345');

@@ -27,7 +27,7 @@ const exit = (code: number): never => process.exit(code);
 const COMMANDS = commandList(io, exit);
 
 const NODE_HELP = `
-With --url URL in place of a data directory, a running node answers from its own log;
+With --url URL instead of a data directory, a running node answers from its own log;
 --web-client-config FILE has credentials and TLS.`;
 
 /** Subcommands with points as arguments, where `-2h` looks like a flag. */

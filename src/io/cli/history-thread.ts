@@ -50,7 +50,7 @@ async function answer({
   const asked: Asked = {
     present,
     onProgress: () => {
-      if (Atomics.load(cancelled, 0) === 1) throw new Cancelled('nobody waits');
+      if (Atomics.load(cancelled, 0) === 1) throw new Cancelled('query cancelled');
     },
   };
   const response = await responseTo(new URL(question.url, 'http://past'), asked).catch(

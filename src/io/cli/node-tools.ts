@@ -98,12 +98,14 @@ export function runTool([name = '', ...args]: readonly string[], node: ToolNode)
   const tool = TOOLS.get(name);
   if (tool === undefined) {
     const known = [...TOOLS.keys()].join(', ');
-    return Response.json(`a node runs ${known}, and not ${JSON.stringify(name)}`, { status: 400 });
+    return Response.json(`a node can run ${known}, but not ${JSON.stringify(name)}`, {
+      status: 400,
+    });
   }
   const refused = args.find((arg) => isFlag(arg) && !isAllowed(arg, tool.flags));
   if (refused !== undefined) {
-    const hint = `with --url, ${name} takes ${tool.flags.join(', ')}`;
-    const message = `${refused} does not go with --url: it is mistyped, or for a data directory on this machine (hint: ${hint})`;
+    const hint = `with --url, ${name} accepts ${tool.flags.join(', ')}`;
+    const message = `${refused} cannot be used with --url: it is unknown, or requires a local data directory (hint: ${hint})`;
     return Response.json(message, { status: 400 });
   }
   const lines = new PassThrough();

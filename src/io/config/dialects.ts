@@ -4,16 +4,18 @@
  */
 
 const SECTIONS: Readonly<Record<string, string>> = {
-  alertmanager_config: 'Mimir and Cortex have it: give the text below it as a file of its own',
-  template_files: 'Mimir and Cortex have it: write the texts to files, and name them in templates',
-  apiVersion: 'this is an object of Kubernetes: the configuration is in its data or its spec',
-  kind: 'this is an object of Kubernetes: the configuration is in its data or its spec',
-  metadata: 'this is an object of Kubernetes: the configuration is in its data or its spec',
-  spec: 'this is an object of Kubernetes: the configuration is below it',
-  groups: 'these are rules of Prometheus: they stay there, and Prometheus pushes its alerts',
-  scrape_configs: 'this is the configuration of Prometheus, not that of Alertmanager',
+  alertmanager_config:
+    'this is a key of Mimir and Cortex: save the text below it as a separate file',
+  template_files:
+    'this is a key of Mimir and Cortex: save the texts as files, and list them in templates',
+  apiVersion: 'this is a Kubernetes object: the configuration is in its data or its spec',
+  kind: 'this is a Kubernetes object: the configuration is in its data or its spec',
+  metadata: 'this is a Kubernetes object: the configuration is in its data or its spec',
+  spec: 'this is a Kubernetes object: the configuration is below it',
+  groups: 'these are Prometheus rules: keep them in Prometheus, which pushes its alerts',
+  scrape_configs: 'this is a Prometheus configuration, not an Alertmanager one',
   grafana_managed_receiver_configs:
-    'Grafana has it: use the keys of Alertmanager, such as slack_configs',
+    'this is a key of Grafana: use the keys of Alertmanager, such as slack_configs',
 };
 
 /**
@@ -25,6 +27,6 @@ export function hintOfDialect(key: string, known: readonly string[]): string {
   if (hint !== undefined) return hint;
   const snake = key.replace(/[A-Z]+/g, (letters) => `_${letters.toLowerCase()}`);
   return snake !== key && known.includes(snake)
-    ? `the operator of Prometheus writes it so; in a file it is ${snake}`
+    ? `this is the spelling of the Prometheus operator; in a file it is ${snake}`
     : '';
 }

@@ -68,7 +68,7 @@ export type ReadConfig =
 export function readConfig(source: string, options: ReadConfigOptions): ReadConfig {
   const { file, externalUrl = null, classicNames = false } = options;
   if (source.length > LIMITS.configText) {
-    return refused(file, `has ${source.length} characters, at most ${LIMITS.configText} fit`);
+    return refused(file, `has ${source.length} characters; the limit is ${LIMITS.configText}`);
   }
   const reader = new Reader(source, {
     file,
@@ -145,7 +145,7 @@ function warnOfOddValues(reader: Reader, value: Value, path: Path, canFill: bool
     const hint = fillable
       ? 'write the value, or start with --config-expand-env'
       : 'write the value';
-    reader.warning(path, 'variables such as ${NAME} are not filled in here', hint);
+    reader.warning(path, 'variables such as ${NAME} are not expanded here', hint);
   } else if (isFields(value)) {
     for (const [key, inner] of Object.entries(value)) {
       warnOfOddValues(reader, inner, [...path, key], canFill);

@@ -126,7 +126,7 @@ const tlsServerConfig = fields({
   const asks = type !== '' && type !== 'NoClientCert';
   if (hasCa && !asks) {
     const hint = 'add client_auth_type: RequireAndVerifyClientCert';
-    refuse(context, [], 'has a client CA, and asks no client for a certificate', hint);
+    refuse(context, [], 'has a client CA, but does not request client certificates', hint);
   }
   if (!hasCa && (type === 'RequireAndVerifyClientCert' || type === 'VerifyClientCertIfGiven')) {
     refuse(context, ['client_auth_type'], 'has no CA to verify with', 'add client_ca_file');
@@ -140,7 +140,7 @@ const tlsServerConfig = fields({
 });
 
 const headerValue = leaf((value) =>
-  /^[\t\x20-\x7e]*$/.test(value) ? good(value) : bad('has characters that a header cannot hold'),
+  /^[\t\x20-\x7e]*$/.test(value) ? good(value) : bad('has characters that are invalid in a header'),
 );
 
 const httpServerConfig = fields({

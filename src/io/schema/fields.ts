@@ -165,7 +165,7 @@ export function text(lengthMax: number): z.ZodType<string> {
   return leaf((value) =>
     value.length <= lengthMax
       ? good(value)
-      : bad(`has ${value.length} characters, at most ${lengthMax} fit`),
+      : bad(`has ${value.length} characters; the limit is ${lengthMax}`),
   );
 }
 
@@ -174,7 +174,7 @@ export function name(lengthMax: number): z.ZodType<string> {
   return leaf((value) => {
     if (value === '') return bad('is empty');
     if (value.length <= lengthMax) return good(value);
-    return bad(`has ${value.length} characters, at most ${lengthMax} fit`);
+    return bad(`has ${value.length} characters; the limit is ${lengthMax}`);
   });
 }
 

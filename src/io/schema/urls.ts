@@ -74,7 +74,7 @@ function userinfoProblem(userinfo: string): Parsed<never> | null {
   if (hasBrokenEscape(userinfo)) return brokenEscape();
   if (/^[A-Za-z0-9._:~!$&'()*+,;=%@-]*$/.test(userinfo)) return null;
   const hint = 'write such characters percent-encoded: a space is %20, { is %7B';
-  return bad('has a character in its user or password that must not stand there', hint);
+  return bad('has an invalid character in its user or password', hint);
 }
 
 /** Characters that Go accepts in a host, besides percent-encoding and non-ASCII characters. */
@@ -95,13 +95,13 @@ function hostnameProblem(host: string): Parsed<never> | null {
   if (hasBrokenEscape(host) || /%(?!25)[0-7]/.test(name)) return brokenEscape();
   const plain = (name + zoneText).replaceAll(/%[0-9a-fA-F]{2}/g, '');
   if (HOST.test(plain)) return null;
-  return bad('has a character in its host that no host name has', variableHint(host) ?? EXAMPLE);
+  return bad('has an invalid character in its host', variableHint(host) ?? EXAMPLE);
 }
 
 /** Users may expect variables to be replaced; the error states that they are not. */
 function variableHint(text: string): string | null {
   if (!/\$\{|\{\{/.test(text)) return null;
-  return 'write the value itself: ${NAME} is filled in only with --config-expand-env, and only in secrets';
+  return 'write the value itself: ${NAME} is expanded only with --config-expand-env, and only in secrets';
 }
 
 function hasBrokenEscape(text: string): boolean {
@@ -109,7 +109,7 @@ function hasBrokenEscape(text: string): boolean {
 }
 
 function brokenEscape(): Parsed<never> {
-  return bad('has a broken percent-encoding', 'write %25 for a percent sign itself');
+  return bad('has an invalid percent-encoding', 'write %25 for a percent sign itself');
 }
 
 /** The text before the first `mark`, and the text after it. */

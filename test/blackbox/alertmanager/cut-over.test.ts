@@ -134,7 +134,7 @@ it('a running cluster imports the storage of an Alertmanager, once', async ({ sk
     tocsin('import', 'alertmanager', before.storage, '--url', node.url(''));
   expect(await imports()).toMatchObject({
     code: 0,
-    stdout: '1 silences taken over, 0 were here, 0 have ended\n1 notified groups taken over\n',
+    stdout: '1 silences imported, 0 already present, 0 expired\n1 notified groups imported\n',
   });
   await push(node.addresses.http, 'h1');
   await push(node.addresses.http, 'h2');

@@ -97,7 +97,7 @@ it('a directory that is not empty is not touched: exit 1', async () => {
   const args = ['chaos', '--dir', `${folder}/..`];
   const { code, stderr } = await tocsin(...args);
 
-  expect(stderr).toContain('is not empty: name a directory that is');
+  expect(stderr).toContain('is not empty: give an empty directory');
   expect(code).toBe(1);
   expect(await readdir(folder)).toEqual([]);
 });

@@ -117,7 +117,7 @@ describe('the log of a running node', () => {
     expect(await readFile(file, 'utf8')).toMatch(/^# Incident/);
     const other = await tocsin('replay', '--url', n1.url(''), '--against', '/etc');
     expect(other).toMatchObject({ code: 1, stdout: '' });
-    expect(other.stderr).toContain('--against does not go with --url');
+    expect(other.stderr).toContain('--against cannot be used with --url');
   });
 });
 
@@ -175,7 +175,7 @@ describe('the past of a running node', () => {
     const first = early.headers.get('tocsin-earliest') ?? '';
     expect(await asked(n1, `/api/v2/alerts?at=${first}`)).toMatchObject({ status: 200, body: [] });
     for (const [at, message] of [
-      ['soon', 'is no place in the log'],
+      ['soon', 'is not a point in the log'],
       ['2222-01-01T00:00:00Z', 'is in the future'],
       ['99999999', 'is beyond the log'],
     ] as const) {

@@ -108,7 +108,7 @@ describe('a store that the retention has cut', () => {
       const fired = moments(after.stdout).filter(({ what }) => what === 'firing');
       expect(fired.map(({ labels }) => labels?.alertname)).toEqual(['Latency']);
       expect(denied.stderr).toContain('in the unknown part cannot be known');
-      expect(denied.stderr).not.toContain('no alert of that description fired');
+      expect(denied.stderr).not.toContain('no matching alert fired');
       expect(table.stdout).toMatch(
         /gap .* the log begins at entry \d+; the state is not known before/,
       );

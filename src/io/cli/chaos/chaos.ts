@@ -51,7 +51,9 @@ export function chaosCommand(io: CommandIo): Command {
         .argParser((text) => wholeNumber(text, 1, NODES_MAX)),
     )
     .addOption(
-      env(new Option('--for <duration>', 'how long')).default(60_000, '1m').argParser(duration),
+      env(new Option('--for <duration>', 'duration of the run'))
+        .default(60_000, '1m')
+        .argParser(duration),
     )
     .addOption(
       env(new Option('--every <duration>', 'average time between faults'))
@@ -65,22 +67,22 @@ export function chaosCommand(io: CommandIo): Command {
     )
     .addOption(
       env(new Option('--seed <number>', 'seed of another run, to repeat its faults'))
-        .default(undefined, 'a new one')
+        .default(undefined, 'random')
         .argParser((text) => wholeNumber(text, 0, SEED_MAX)),
     )
     .addOption(
-      env(new Option('--dir <dir>', 'where the members keep their data; it must be empty'))
-        .default(undefined, 'a new temporary one')
+      env(new Option('--dir <dir>', 'directory for the data of the members; must be empty'))
+        .default(undefined, 'a new temporary directory')
         .argParser(notEmpty),
     )
-    .addOption(env(new Option('--keep', 'keep the data, also after a clean run')).default(false))
+    .addOption(env(new Option('--keep', 'keep the data even after a clean run')).default(false))
     .addOption(
-      env(new Option('--alerts <rate>', 'new alerts pushed each second'))
+      env(new Option('--alerts <rate>', 'new alerts pushed per second'))
         .default(20)
         .argParser((text) => wholeNumber(text, 1, PER_SECOND_MAX)),
     )
     .addOption(
-      env(new Option('--readings <rate>', 'readings sent as carbon lines each second'))
+      env(new Option('--readings <rate>', 'readings sent as carbon lines per second'))
         .default(500)
         .argParser((text) => wholeNumber(text, 0, PER_SECOND_MAX)),
     )
@@ -101,20 +103,20 @@ export function chaosCommand(io: CommandIo): Command {
 const HELP = `
 Every flag but -o has an environment variable: --for is TOCSIN_FOR.
 
-Alerts are pushed to random members until one answers 200, and each is to be notified once, to a
-receiver in the command. Meanwhile members are killed, frozen, restarted and cut off from each other.
-In the end all is healed, and the report says what was lost, what was notified twice, how long notifications
-took, and whether the replays of all logs come to the same state.
+Alerts are pushed to random members until one answers 200, and each must be notified once, to a
+built-in receiver. Meanwhile members are killed, frozen, restarted and cut off from each other.
+At the end all faults are healed, and the report says what was lost, what was notified twice, how long notifications
+took, and whether the replays of all logs reach the same state.
 
-Without faults nobody may be elected: what is slow then is slow because of the load.
+Without faults no election is allowed, so any delay is caused by the load.
 
 Partitions need no privileges, but the address 127.0.0.2: Linux has it, elsewhere it must be added.
-Ctrl-C ends the run early, with a verdict; a second one ends it at once. Data are removed after a
-clean run, and stay for a look after any other.
+Ctrl-C ends the run early, with a verdict; a second one ends it at once. The data is removed after a
+clean run and kept for inspection otherwise.
 
-Exit codes: 0 nothing acknowledged was lost, nothing was notified twice without a mark, no process ended
-by itself, and all replays agree; 1 one of these is not so; 2 wrong usage; 4 the cluster did not come
-up, or not to rest in time, or elected a leader without a fault, and nothing worse was seen.
+Exit codes: 0 nothing acknowledged was lost, nothing was notified twice without a mark, no process exited
+unexpectedly, and all replays agree; 1 one of these checks failed; 2 wrong usage; 4 the cluster did not start
+or converge in time, or elected a leader without a fault, and nothing worse was seen.
 
 Examples:
   tocsin chaos
@@ -128,7 +130,7 @@ async function chaos(flags: Flags, { stdout, stderr }: Terminals): Promise<ExitC
   const talk = new Output(stderr);
   const directory = await directoryFor(flags.dir);
   if (directory === null) {
-    await talk.lines([`error: ${flags.dir} is not empty: name a directory that is`]);
+    await talk.lines([`error: ${flags.dir} is not empty: give an empty directory`]);
     return EXIT.refused;
   }
   const signal = stopSignal();
@@ -145,12 +147,12 @@ async function chaos(flags: Flags, { stdout, stderr }: Terminals): Promise<ExitC
   };
   const ran = await runChaos(options, { signal, print: (line) => void talk.lines([line]) });
   if (!ran.ok) {
-    await talk.lines([`error: ${ran.message}`, `the data are in ${directory}`]);
+    await talk.lines([`error: ${ran.message}`, `the data is in ${directory}`]);
     return EXIT.unavailable;
   }
   const { verdict, run } = ran;
   const isKept = flags.keep || !verdict.isClean;
-  if (isKept) await talk.lines([`the data are in ${directory}`]);
+  if (isKept) await talk.lines([`the data is in ${directory}`]);
   else await removeData(directory, flags.dir === undefined);
   const lines = verdictLines(
     verdict,
@@ -217,6 +219,6 @@ function wholeNumber(text: string, min: number, max: number): number {
 
 /** An unset variable of a shell must not become a path. */
 function notEmpty(text: string): string {
-  if (text.trim() === '') throw new InvalidArgumentError('it may not be empty.');
+  if (text.trim() === '') throw new InvalidArgumentError('it must not be empty.');
   return text;
 }

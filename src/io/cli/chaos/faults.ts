@@ -128,7 +128,7 @@ export class FaultMaker {
       if (!(await member.stop())) this.#report(`${member.name} did not stop: killed`);
       member.start();
       if (await this.#cluster.untilReady(member, READY_LIMIT_MS, this.#signal)) continue;
-      if (!this.#signal.aborted) this.#report(`${member.name} is not ready: going on`);
+      if (!this.#signal.aborted) this.#report(`${member.name} is not ready: continuing`);
     }
   }
 

@@ -74,7 +74,7 @@ function rowsOf(verdict: ChaosReport, run: Run): readonly Row[] {
       `${sum(replays.map(({ matched }) => matched))} of ${sum(replays.map(({ compared }) => compared))} snapshots match`,
     ]),
     promise('processes', ownEnds.length === 0, [
-      ownEnds.length === 0 ? 'none ended by itself' : ownEnds.join(', '),
+      ownEnds.length === 0 ? 'no unexpected exit' : ownEnds.join(', '),
     ]),
     figure('faults', [
       ...Object.entries(faults).map(([kind, count]) => `${count} ${kind}`),

@@ -139,16 +139,16 @@ function problemsOf(
   const { alerts, pages, twice, ownEnds, replays } = found;
   return [
     ...listing(alerts.lost, 'acknowledged, and lost'),
-    ...listing(pages.lost, 'acknowledged, and nobody was notified'),
+    ...listing(pages.lost, 'acknowledged, but never notified'),
     ...listing(twice.unmarked, 'notified twice, and not marked'),
-    ...ownEnds.map((end) => `ended by itself: ${end}`),
+    ...ownEnds.map((end) => `exited unexpectedly: ${end}`),
     ...disagreements(replays),
-    ...(seen.settledAt === null ? ['the members did not come to agree in time'] : []),
+    ...(seen.settledAt === null ? ['the members did not converge in time'] : []),
     ...[...seen.listed]
       .filter(([, alertsThere]) => alertsThere === null)
-      .map(([name]) => `${name} did not say which alerts it has`),
+      .map(([name]) => `${name} did not report its alerts`),
     ...(seen.faults.size === 0 && seen.electionsUnderLoad > 0
-      ? [`another leader was elected ${seen.electionsUnderLoad} times, and there was no fault`]
+      ? [`another leader was elected ${seen.electionsUnderLoad} times without a fault`]
       : []),
     ...(alerts.acknowledged === 0 ? ['no alert was acknowledged: nothing was tested'] : []),
   ];

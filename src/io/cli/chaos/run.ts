@@ -99,11 +99,11 @@ class ChaosRun {
     const load = this.#load();
     const faults = await this.#faults(load);
     const to = performance.now();
-    this.#say(this.#signal.aborted ? 'ends early: ends all faults' : 'ends all faults');
+    this.#say(this.#signal.aborted ? 'interrupted: healing all faults' : 'healing all faults');
     this.#cluster.heal();
     await load.stop(PUSH_LIMIT_MS);
     const settledAt = await this.#cluster.untilSettled(SETTLE_LIMIT_MS);
-    this.#say(settledAt === null ? 'does not come to rest' : `all agree at index ${settledAt}`);
+    this.#say(settledAt === null ? 'did not converge' : `all agree at index ${settledAt}`);
     const listedAt = Date.now();
     const listed = await this.#listed();
     const index = settledAt ?? (await this.#lowestIndex());
@@ -203,7 +203,7 @@ class ChaosRun {
   async #replays(index: number): Promise<readonly Replayed[]> {
     const replayed: Replayed[] = [];
     for (const member of this.#cluster.members) {
-      this.#say(`replays the log of ${member.name}`);
+      this.#say(`replaying the log of ${member.name}`);
       replayed.push(await replayTo(index, member));
     }
     return replayed;

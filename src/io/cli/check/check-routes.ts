@@ -37,18 +37,20 @@ interface Flags {
 
 export function checkRoutesCommand(io: CommandIo): Command {
   return new Command('routes')
-    .description('show which receivers alerts go to, or the whole tree of routes')
+    .description('show which receivers an alert is routed to, or the routing tree')
     .argument('<file>', 'a configuration file')
-    .argument('[labels...]', 'those of an alert, such as alertname=Down team=web', collectLabels)
+    .argument('[labels...]', 'labels of an alert, such as alertname=Down team=web', collectLabels)
     .option(
       '--alerts <file>',
       'count notifications for a JSON list of alerts, as GET /api/v2/alerts returns it, if all fire now',
     )
-    .option('--expect <receivers>', 'fail unless the alert goes to exactly these', (text) =>
-      text.split(','),
+    .option(
+      '--expect <receivers>',
+      'fail unless the alert is routed to exactly these receivers',
+      (text) => text.split(','),
     )
     .addOption(outputOption())
-    .addOption(toggle(new Option('--classic-names', 'only classic label names')))
+    .addOption(toggle(new Option('--classic-names', 'accept only classic label names')))
     .addHelpText('after', HELP)
     .action(async (file: string, labels: LabelPairs = [], flags: Flags) =>
       io.finish(await checkRoutes(file, labels, flags, io)),
@@ -103,7 +105,7 @@ async function checkRoutes(
   const receivers = taken.map(({ receiver }) => receiver);
   if (expect === undefined || expect.join() === receivers.join()) return EXIT.ok;
   await stderr.lines([
-    `error: expected ${expect.join(', ')}, and it goes to ${receivers.join(', ')}`,
+    `error: expected ${expect.join(', ')}, but the alert is routed to ${receivers.join(', ')}`,
   ]);
   return EXIT.refused;
 }

@@ -36,13 +36,13 @@ interface Flags {
 
 export function checkCommand(io: CommandIo): Command {
   const config = new Command('config')
-    .description('read a configuration file and name everything that is wrong with it')
-    .argument('<file>', 'an Alertmanager file is accepted')
+    .description('validate a configuration file and report all problems')
+    .argument('<file>', 'configuration file (an Alertmanager file is accepted)')
     .addOption(
-      new Option('-o, --output <format>', 'how to print it').choices(CHECK_FORMATS).default('text'),
+      new Option('-o, --output <format>', 'output format').choices(CHECK_FORMATS).default('text'),
     )
-    .addOption(toggle(new Option('--classic-names', 'only classic label names')))
-    .addOption(toggle(new Option('--config-expand-env', 'fill in ${NAME} in secrets')))
+    .addOption(toggle(new Option('--classic-names', 'accept only classic label names')))
+    .addOption(toggle(new Option('--config-expand-env', 'expand ${NAME} in secrets')))
     .showHelpAfterError('(add --help for the flags)')
     .exitOverride()
     .addHelpText('after', HELP)

@@ -41,11 +41,9 @@ interface Flags {
 
 export function templateCommand(io: CommandIo): Command {
   const render = new Command('render')
-    .description('render a template as a notification would have it')
-    .addOption(
-      new Option('--template.glob <pattern...>', 'files with templates').default([], 'none'),
-    )
-    .addOption(new Option('--template.text <template>', 'what to render').makeOptionMandatory())
+    .description('render a template as in a notification')
+    .addOption(new Option('--template.glob <pattern...>', 'template files').default([], 'none'))
+    .addOption(new Option('--template.text <template>', 'template to render').makeOptionMandatory())
     .addOption(
       new Option('--template.type <type>', 'how to escape values')
         .choices(['text', 'html'])
@@ -62,12 +60,12 @@ export function templateCommand(io: CommandIo): Command {
       };
       io.finish(await renderTemplate(args, io));
     });
-  return new Command('template').description('try templates').addCommand(render);
+  return new Command('template').description('test templates').addCommand(render);
 }
 
 const HELP = `
-The default templates are there without any file; a file replaces those of the same names.
-Exit codes: 0 rendered; 1 a file, the data or a template has a fault; 2 wrong usage.
+The default templates are built in; a file overrides templates of the same name.
+Exit codes: 0 rendered; 1 a file, the data or a template is invalid; 2 wrong usage.
 
 Examples:
   tocsin template render --template.text '{{ template "slack.default.title" . }}'

@@ -138,12 +138,12 @@ async function requirePassing(file: string): Promise<void> {
   const read = await readTests({ file });
   const problem = read.ok ? undefined : read.problems[0];
   if (problem !== undefined)
-    throw new Error(`what was written is refused: ${problemText(problem)}`);
+    throw new Error(`the recorded test is invalid: ${problemText(problem)}`);
   if (!read.ok) return;
   for (const test of read.file.tests) {
     const { comparisons } = judge(test, play(test, read.file.config, { localTimeIn }));
     const difference = comparisons.find(({ problem: why }) => why !== '');
     if (difference === undefined) continue;
-    throw new Error(`what was written does not pass: ${JSON.stringify(difference)}`);
+    throw new Error(`the recorded test does not pass: ${JSON.stringify(difference)}`);
   }
 }

@@ -30,15 +30,16 @@ interface Flags extends RangeFlags {
 export function testCommand(io: CommandIo): Command {
   const command: Command = new Command('test')
     .description('test a configuration: given inputs, and the expected notifications')
-    .argument('<files...>', 'files of tests')
+    .argument('<files...>', 'test files')
     .addOption(
-      new Option('--run <name>', 'only tests whose name this expression matches').argParser(
-        expression,
-      ),
+      new Option(
+        '--run <name>',
+        'run only tests whose name matches this regular expression',
+      ).argParser(expression),
     )
-    .option('--config <file>', 'test this configuration in place of the one that the files name')
+    .option('--config <file>', 'test this configuration instead of the one that the files name')
     .addOption(
-      new Option('-o, --output <format>', 'how to print').choices(TEST_FORMATS).default('text'),
+      new Option('-o, --output <format>', 'output format').choices(TEST_FORMATS).default('text'),
     )
     .option(
       '--record <data-dir>',
@@ -50,13 +51,13 @@ export function testCommand(io: CommandIo): Command {
     const { config, record: directory } = flags;
     if (directory === undefined) {
       const isRanged = flags.from ?? flags.to ?? flags.around ?? flags.within;
-      if (isRanged !== undefined) command.error('error: a range goes with --record');
+      if (isRanged !== undefined) command.error('error: a range requires --record');
       io.finish(await runTests(files, flags, io));
       return;
     }
     const [file, second] = files;
     if (file === undefined || second !== undefined) {
-      command.error('error: with --record, name the one file that is to be written');
+      command.error('error: --record requires exactly one output file');
     }
     const range = rangeOf(flags, command);
     io.finish(await recordTest({ directory, range, file, config }, io));
@@ -64,14 +65,14 @@ export function testCommand(io: CommandIo): Command {
 }
 
 const HELP = `
-A test lists readings, pushed alerts, what people do and which receivers fail, each with its time, and
+A test lists readings, pushed alerts, user actions and which receivers fail, each with its time, and
 what is expected. docs/testing.md describes the file.
 
 With --record, the file is written: a test of what happened in a range of the recorded log. It names a
 configuration that is written beside it, without secrets, or the one of --config.
 ${POINT_HELP}
 
-Exit codes: 0 all passed; 1 a test failed; 2 wrong usage, or a file with a mistake; 3 with --record, part of the
+Exit codes: 0 all passed; 1 a test failed; 2 wrong usage, or an invalid file; 3 with --record, part of the
 range is not known.
 
 Examples:

@@ -42,13 +42,16 @@ interface AddFlags extends NodeFlags {
 export function alertCommand(io: CommandIo): Command {
   const list = new Command('ls')
     .alias('query')
-    .description('list alerts; only those that are not muted, unless a state is given')
+    .description('list alerts; by default only those that are not muted')
     .argument('[matchers...]', 'such as severity=critical or team=~"web|db"', collectMatchers)
-    .option('-a, --active', 'those that are not muted')
-    .option('-s, --silenced', 'silenced ones')
-    .option('-i, --inhibited', 'inhibited ones')
-    .option('-u, --unprocessed', 'those that no route has handled yet')
-    .option('-r, --receiver <expression>', 'those that go to such a receiver')
+    .option('-a, --active', 'show alerts that are not muted')
+    .option('-s, --silenced', 'show silenced alerts')
+    .option('-i, --inhibited', 'show inhibited alerts')
+    .option('-u, --unprocessed', 'show alerts that are not routed yet')
+    .option(
+      '-r, --receiver <expression>',
+      'show alerts whose receiver matches this regular expression',
+    )
     .addOption(outputOption())
     .action(async (matchers: readonly Matcher[], flags: ListFlags) =>
       io.finish(await listAlerts(matchers, flags, io)),
@@ -57,13 +60,13 @@ export function alertCommand(io: CommandIo): Command {
     .description('push an alert, as Prometheus does')
     .argument('<labels...>', 'such as alertname=Down host=h1', collectLabels)
     .addOption(
-      new Option('--annotation <name=value>', 'may be repeated')
+      new Option('--annotation <name=value>', 'annotation of the alert; may be repeated')
         .default([], 'none')
         .argParser(collectPairs),
     )
-    .option('--start <time>', 'when it began; now unless given', parseInstant)
-    .option('--end <time>', 'when it ends; after resolve_timeout unless given', parseInstant)
-    .option('--generator-url <url>', 'where it comes from')
+    .option('--start <time>', 'start time (default: now)', parseInstant)
+    .option('--end <time>', 'end time (default: after resolve_timeout)', parseInstant)
+    .option('--generator-url <url>', 'URL of the source of the alert')
     .action(async (labels: LabelPairs, flags: AddFlags) =>
       io.finish(await addAlert(labels, flags, io)),
     );
@@ -79,7 +82,7 @@ export function alertCommand(io: CommandIo): Command {
 
 const HELP = `
 A first word without an operator is the value of alertname.
-Exit codes: 0 done; 1 refused; 2 wrong usage; 4 no answer, or not now: try again.
+Exit codes: 0 done; 1 rejected; 2 wrong usage; 4 node unreachable or unavailable: retry later.
 
 Examples:
   tocsin alert ls severity=critical

@@ -34,7 +34,7 @@ export function backupCommand(io: CommandIo): Command {
   const [url, timeout, web] = nodeOptions();
   return new Command('backup')
     .description('write the state of a running node to one file')
-    .argument('<file>', 'where to; it must not exist')
+    .argument('<file>', 'output file; must not exist')
     .addOption(url)
     .addOption(timeout)
     .addOption(web)
@@ -43,9 +43,9 @@ export function backupCommand(io: CommandIo): Command {
 }
 
 const HELP = `
-The file holds the secrets of the configuration. Run this on the machine of the node, as the user of the node.
---timeout is the longest time without a byte. tocsin restore makes a data directory of the file.
-Exit codes: 0 done, 1 refused, 2 wrong usage, 4 no answer or it broke off, 6 the file cannot be written.
+The file contains the secrets of the configuration. Run this on the machine of the node, as the user of the node.
+--timeout limits the time without progress. tocsin restore creates a data directory from the file.
+Exit codes: 0 done, 1 rejected, 2 wrong usage, 4 no response or an interrupted one, 6 the file cannot be written.
 
 Example:
   tocsin backup --url http://127.0.0.1:9093 /var/backups/tocsin-monday`;
@@ -106,7 +106,7 @@ async function fetchTo(
   const headers = authorization === null ? {} : { authorization };
   const ask = (key: Readonly<Record<string, string>>) =>
     request(place, { dispatcher, headers: { ...headers, ...key } }).catch((error: Error) => {
-      throw new Failed(`${place} gave no answer: ${error.message}`, EXIT.unavailable);
+      throw new Failed(`${place} did not respond: ${error.message}`, EXIT.unavailable);
     });
   try {
     let answer = await ask({});
@@ -134,7 +134,7 @@ async function write(file: string, body: Readable, place: string): Promise<numbe
     for (;;) {
       const next = await chunks.next().catch((error: Error) => {
         throw new Failed(
-          `${place} broke off after ${bytes} bytes: ${error.message}`,
+          `${place} closed the connection after ${bytes} bytes: ${error.message}`,
           EXIT.unavailable,
         );
       });
@@ -154,7 +154,7 @@ async function write(file: string, body: Readable, place: string): Promise<numbe
  * only to this machine, because the answering server chooses the path.
  */
 async function keyIn(file: string, place: string): Promise<string> {
-  const asks = `${place} asks for the key in ${file}`;
+  const asks = `${place} requires the key in ${file}`;
   if (!isLoopback(new URL(place).hostname) || path.basename(file) !== BACKUP_KEY_FILE) {
     throw new Failed(`${asks}: run this on the machine of the node`, EXIT.refused);
   }
@@ -162,7 +162,8 @@ async function keyIn(file: string, place: string): Promise<string> {
     const hint = 'run this as the user of the node, on its machine or in its container';
     throw new Failed(`${asks}, which cannot be read: ${error.message}. ${hint}`, EXIT.refused);
   });
-  if (!/^[0-9a-f]{64}\n$/.test(key)) throw new Failed(`${asks}, which holds none`, EXIT.refused);
+  if (!/^[0-9a-f]{64}\n$/.test(key))
+    throw new Failed(`${asks}, which contains no key`, EXIT.refused);
   return key.trim();
 }
 
@@ -178,7 +179,7 @@ async function checked(file: string): Promise<BackupHead> {
       if (part.kind === 'head') found = part.head;
     }
     if (found !== null) return found;
-    throw new BackupDamaged('it holds nothing');
+    throw new BackupDamaged('it is empty');
   } catch (error) {
     if (!(error instanceof BackupDamaged)) throw error;
     throw new Failed(
@@ -196,7 +197,7 @@ async function publish(from: string, to: string): Promise<void> {
     await link(from, to);
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
-    if (code === 'EEXIST') throw new Failed(`${to} exists by now`, EXIT.refused);
+    if (code === 'EEXIST') throw new Failed(`${to} was created in the meantime`, EXIT.refused);
     await refuseExisting(to);
     await rename(from, to).catch(cannotWrite(to));
   }

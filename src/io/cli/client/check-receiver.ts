@@ -23,10 +23,10 @@ const ANSWER_MS = 65_000;
 
 export function checkReceiverCommand(io: CommandIo): Command {
   const command = new Command('receiver')
-    .description('make a running node send a marked test to a receiver')
+    .description('send a test notification to a receiver through a running node')
     .argument('<name>', 'a receiver of the applied configuration')
     .addOption(
-      new Option('--label <name=value>', 'of the test alert; may be repeated')
+      new Option('--label <name=value>', 'label of the test alert; may be repeated')
         .default([], 'none')
         .argParser(collectPairs),
     )
@@ -38,8 +38,8 @@ export function checkReceiverCommand(io: CommandIo): Command {
 }
 
 const HELP = `
-Each integration is notified that an alert named TocsinTest fires, and that it is resolved if it takes such messages.
-Exit codes: 0 all were delivered; 1 one was not; 2 wrong usage; 4 no answer from the node.
+Each integration is notified that an alert named TocsinTest fires, and that it is resolved if send_resolved is set.
+Exit codes: 0 all were delivered; 1 one was not; 2 wrong usage; 4 no response from the node.
 
 Examples:
   tocsin check receiver team-web
@@ -68,7 +68,7 @@ async function checkReceiver(
   const { sent } = asked.value;
   if (sent.length === 0) {
     return refusal(
-      { exit: EXIT.refused, message: `${name} has no integration: it notifies nobody` },
+      { exit: EXIT.refused, message: `${name} has no integrations: it sends no notifications` },
       io,
     );
   }

@@ -45,8 +45,8 @@ export async function importParts(
   }
   const { ended, groups, known, silences } = total;
   return {
-    silences: `${silences} silences taken over, ${known} were here, ${ended} have ended`,
-    groups: `${groups} notified groups taken over`,
+    silences: `${silences} silences imported, ${known} already present, ${ended} expired`,
+    groups: `${groups} notified groups imported`,
     exit,
   };
 }

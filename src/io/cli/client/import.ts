@@ -17,22 +17,22 @@ import { Output } from '../shared/render-output.ts';
 
 export function importCommand(io: CommandIo): Command {
   const alertmanager = new Command('alertmanager')
-    .description("take over Alertmanager's silences and sent notifications")
-    .argument('<storage-dir>', 'its --storage.path, with the files silences and nflog')
+    .description("import Alertmanager's silences and notification log")
+    .argument('<storage-dir>', "Alertmanager's --storage.path, with the files silences and nflog")
     .addHelpText('after', HELP)
     .action(async (folder: string, flags: NodeFlags) =>
       io.finish(await importAlertmanager(folder, flags, io)),
     );
   for (const option of nodeOptions()) alertmanager.addOption(option);
   return new Command('import')
-    .description('take over what another alerter has stored')
+    .description('import the state of another alerter')
     .addCommand(alertmanager);
 }
 
 const HELP = `
-Stop Alertmanager first: it writes its files when it ends. Import before alerts reach the new cluster, or with
+Stop Alertmanager first: it writes its files on shutdown. Import before alerts reach the new cluster, or with
 --start-delay, so that nobody is notified twice.
-Exit codes: 0 everything is taken over, 1 something is not, 2 wrong usage, 4 no answer, or not now: try again.
+Exit codes: 0 all imported, 1 partly imported, 2 wrong usage, 4 node unreachable or unavailable: retry later.
 
 Example:
   tocsin import alertmanager /var/lib/alertmanager --url http://127.0.0.1:9093`;

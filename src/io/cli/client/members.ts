@@ -31,14 +31,14 @@ export function membersCommand(io: CommandIo): Command {
     .addHelpText('after', HELP);
   sub('list', 'list the members')
     .addOption(
-      new Option('-o, --output <format>', 'how to print them').choices(FORMATS).default('table'),
+      new Option('-o, --output <format>', 'output format').choices(FORMATS).default('table'),
     )
     .action(async (flags: Flags) => io.finish(await listMembers(flags, io)));
   sub(
     'remove',
     'remove a member permanently; it can rejoin with an empty data directory and --join',
   )
-    .argument('<node>', 'its name, or its node id if two members have the name')
+    .argument('<node>', 'member name, or node id if the name is ambiguous')
     .action(async (node: string, flags: Flags) => {
       const path = `/tocsin/v1/members/${encodeURIComponent(node)}`;
       io.finish(await change({ method: 'DELETE', path }, flags, io));
@@ -58,7 +58,7 @@ export function membersCommand(io: CommandIo): Command {
 }
 
 const HELP = `
-Exit codes: 0 done; 1 refused; 2 wrong usage; 4 no answer, or not now: try again.
+Exit codes: 0 done; 1 rejected; 2 wrong usage; 4 node unreachable or unavailable: retry later.
 
 Examples:
   tocsin members list
@@ -121,7 +121,7 @@ async function fetchMembers(
     return errorText(url, answer);
   }
   const parsed = listSchema.safeParse(answer.json);
-  return parsed.success ? parsed.data : `${url} is not a tocsin: it answered something else`;
+  return parsed.success ? parsed.data : `${url} is not a Tocsin node: unexpected response`;
 }
 
 type Change = Pick<Call, 'method' | 'body'> & { readonly path: string };

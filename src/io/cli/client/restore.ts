@@ -18,7 +18,7 @@ import { Output } from '../shared/render-output.ts';
 export function restoreCommand(io: CommandIo): Command {
   return new Command('restore')
     .description('create a new cluster from a backup')
-    .argument('<file>', 'what tocsin backup wrote')
+    .argument('<file>', 'file written by tocsin backup')
     .argument('<data-dir>', 'the new data directory; it must be empty or missing')
     .addHelpText('after', HELP)
     .action(async (file: string, directory: string) => {
@@ -27,9 +27,9 @@ export function restoreCommand(io: CommandIo): Command {
 }
 
 const HELP = `
-The cluster is a new epoch of the one of the backup: its other members join with empty data directories.
+The cluster starts a new epoch of the backed-up cluster: its other members join with empty data directories.
 What was delivered before the backup is not sent again. What happened after it is not known.
-Exit codes: 0 done, 1 refused, 2 wrong usage, 5 the file is damaged or cut short, 6 the disk failed.
+Exit codes: 0 done, 1 rejected, 2 wrong usage, 5 the file is damaged or truncated, 6 the disk failed.
 
 Example:
   tocsin restore /var/backups/tocsin-monday /var/lib/tocsin && tocsin start --data-dir /var/lib/tocsin …`;
@@ -51,7 +51,7 @@ async function restore(file: string, directory: string, { stderr }: Terminals): 
     const { clusterId, index } = await createRestoredCluster(directory, head, pages);
     const time = new Date(head.at).toISOString();
     await output.lines([
-      `${directory}: cluster ${clusterId} goes on from entry ${index} (${time}) of ${head.clusterId}`,
+      `${directory}: cluster ${clusterId} continues from entry ${index} (${time}) of ${head.clusterId}`,
     ]);
     return EXIT.ok;
   } catch (error) {
@@ -75,6 +75,6 @@ async function read(
     if (part.kind === 'head') ({ head } = part);
     else pages.push(part.page);
   }
-  if (head === null) throw new BackupDamaged('it holds nothing');
+  if (head === null) throw new BackupDamaged('it is empty');
   return { head, pages };
 }

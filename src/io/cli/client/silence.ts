@@ -53,50 +53,51 @@ interface AddFlags extends TimeFlags {
 
 export function silenceCommand(io: CommandIo): Command {
   const command = new Command('silence')
-    .description('show, add, change and end silences')
+    .description('list, add, update and expire silences')
     .addHelpText('after', HELP);
-  sub('ls', 'list silences that have not ended')
+  sub('ls', 'list active and pending silences')
     .alias('query')
-    .argument('[matchers...]', 'only those with these matchers', collectMatchers)
-    .option('--expired', 'those that have ended')
-    .option('--within <duration>', 'those that end, or have ended, within a time', durationOf)
-    .option('--created-by <name>', 'those of one author')
-    .option('-q, --quiet', 'only their ids')
+    .argument('[matchers...]', 'show only silences with these matchers', collectMatchers)
+    .option('--expired', 'show expired silences')
+    .option(
+      '--within <duration>',
+      'show silences that expire, or have expired, within this duration',
+      durationOf,
+    )
+    .option('--created-by <name>', 'show silences of this author')
+    .option('-q, --quiet', 'print only the ids')
     .addOption(outputOption())
     .action(async (matchers: readonly Matcher[], flags: ListFlags) =>
       io.finish(await listSilences(matchers, flags, io)),
     );
   timed(sub('add', 'mute all alerts that match; prints the id'))
     .argument('<matchers...>', 'such as alertname=Down host=~"web.*"', collectMatchers)
-    .option('-a, --author <name>', 'who asks for it', userName())
+    .option('-a, --author <name>', 'author of the silence', userName())
     .addOption(
-      new Option('--annotation <name=value>', 'may be repeated')
+      new Option('--annotation <name=value>', 'annotation of the alert; may be repeated')
         .default([], 'none')
         .argParser(collectPairs),
     )
     .action(async (matchers: readonly Matcher[], flags: AddFlags) =>
       io.finish(await addSilence(matchers, flags, io)),
     );
-  timed(sub('update', 'change when silences begin or end, or why; prints their ids'))
-    .argument('<ids...>')
+  timed(sub('update', 'change the start, end or comment of silences; prints their ids'))
+    .argument('<ids...>', 'silence ids')
     .action(async (ids: readonly string[], flags: TimeFlags) =>
       io.finish(await each(ids, io, (id) => updateSilence(id, flags))),
     );
-  sub('expire', 'end silences now')
-    .argument('<ids...>')
+  sub('expire', 'expire silences now')
+    .argument('<ids...>', 'silence ids')
     .action(async (ids: readonly string[], flags: NodeFlags) =>
       io.finish(await each(ids, io, (id) => expireSilence(id, flags))),
     );
-  sub('export', 'print all silences that have not ended, as JSON').action(
-    async (flags: NodeFlags) => io.finish(await exportSilences(flags, io)),
+  sub('export', 'print all active and pending silences as JSON').action(async (flags: NodeFlags) =>
+    io.finish(await exportSilences(flags, io)),
   );
-  sub(
-    'import',
-    'take silences over from JSON, with their ids if they have any; those that are known stay as they are',
-  )
+  sub('import', 'import silences from JSON, keeping their ids; existing silences are not changed')
     .argument(
       '[file]',
-      'from tocsin silence export or amtool silence query -o json; stdin unless given',
+      'output of tocsin silence export or amtool silence query -o json (default: stdin)',
     )
     .action(async (file: string | undefined, flags: NodeFlags) =>
       io.finish(await importSilences(file, flags, io)),
@@ -111,7 +112,7 @@ export function silenceCommand(io: CommandIo): Command {
 
 const HELP = `
 A first word without an operator is the value of alertname.
-Exit codes: 0 done; 1 refused; 2 wrong usage; 4 no answer, or not now: try again.
+Exit codes: 0 done; 1 rejected; 2 wrong usage; 4 node unreachable or unavailable: retry later.
 
 Examples:
   tocsin silence add Down host=h1 --duration 2h --comment "new disk"
@@ -121,9 +122,9 @@ Examples:
 
 function timed(command: Command): Command {
   return command
-    .option('-d, --duration <duration>', 'how long it lasts; 1h unless given', durationOf)
-    .option('--start <time>', 'when it begins; now unless given', parseInstant)
-    .option('--end <time>', 'when it ends, instead of a duration', parseInstant)
+    .option('-d, --duration <duration>', 'duration of the silence (default: 1h)', durationOf)
+    .option('--start <time>', 'start time (default: now)', parseInstant)
+    .option('--end <time>', 'end time, instead of a duration', parseInstant)
     .option('-c, --comment <text>', 'why');
 }
 

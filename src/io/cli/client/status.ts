@@ -41,9 +41,7 @@ export function statusCommand(io: CommandIo): Command {
   for (const option of nodeOptions()) command.addOption(option);
   return command
     .addOption(
-      new Option('-o, --output <format>', 'how to print it')
-        .choices(STATUS_FORMATS)
-        .default('table'),
+      new Option('-o, --output <format>', 'output format').choices(STATUS_FORMATS).default('table'),
     )
     .addHelpText('after', HELP)
     .action(async (flags: Flags) =>
@@ -62,11 +60,11 @@ export function statusCommand(io: CommandIo): Command {
 }
 
 const HELP = `
-One row for each member: LAG is what it lacks of the leader's log, CLOCK how far its clock is ahead
-of the leader's, DISK what its log takes, ALERTS those that fire, SILENCES those in force.
-A shadow decides everything and notifies nobody. A second table has
+One row for each member: LAG is its replication lag in entries, CLOCK how far its clock is ahead
+of the leader's, DISK the size of its log, ALERTS the firing alerts, SILENCES the active silences.
+A shadow decides notifications but sends none. A second table lists
 the integrations that cannot be notified. Members whose last reload failed follow, with the reason.
-Exit codes: 0 the node answered and knows a leader; 2 wrong usage; 4 no leader, or no answer.
+Exit codes: 0 the node responded and has a leader; 2 wrong usage; 4 no leader, or no response.
 
 Examples:
   tocsin status
@@ -202,8 +200,8 @@ function failedLines(
   const [which, kept] = file === 'config' ? ['', 'configuration'] : [` of --${file}`, 'one'];
   const [what, effect] =
     result === 'refused'
-      ? ['refused', `the running ${kept} stays`]
-      : ['not confirmed', 'it may be applied yet'];
+      ? ['refused', `the running ${kept} is kept`]
+      : ['not confirmed', 'it may still be applied'];
   const why = problems ?? ['the reason is in its log, and is shown here with the scope admin'];
   return [
     '',
@@ -271,5 +269,5 @@ async function fetchStatus(
   }
   const parsed = nodeSchema.safeParse(json);
   if (parsed.success) return { ok: true, node: parsed.data, json };
-  return { ok: false, message: `${url} is not a tocsin: it answered something else` };
+  return { ok: false, message: `${url} is not a Tocsin node: unexpected response` };
 }

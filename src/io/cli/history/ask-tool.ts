@@ -86,10 +86,10 @@ export async function askTool(
       else report += line.out;
       if (out.isGone) return EXIT.ok;
     }
-    await talk.lines([`error: ${url} broke off its answer`]);
+    await talk.lines([`error: the response of ${url} was interrupted`]);
     return EXIT.unavailable;
   } catch (error) {
-    await talk.lines([`error: ${url} gave no answer: ${(error as Error).message}`]);
+    await talk.lines([`error: ${url} did not respond: ${(error as Error).message}`]);
     return EXIT.unavailable;
   } finally {
     await dispatcher.destroy();

@@ -46,7 +46,7 @@ interface Flags {
 
 export function configCommand(io: CommandIo): Command {
   const command = new Command('config')
-    .description('show which configuration was in force when, from the recorded log')
+    .description('show the configuration history from the recorded log')
     .addHelpText('after', HELP);
   command
     .command('log')
@@ -59,7 +59,7 @@ export function configCommand(io: CommandIo): Command {
     );
   command
     .command('show')
-    .description('print the file that was in force')
+    .description('print the configuration that was active at a point')
     .argument('<data-dir>', DATA_DIR)
     .argument('[point]', POINT, 'latest')
     .addOption(zoneOption())
@@ -68,7 +68,7 @@ export function configCommand(io: CommandIo): Command {
     );
   command
     .command('diff')
-    .description('show what changed, as text and by its effect on the alerts of that moment')
+    .description('show what changed, as text and by its effect on the alerts firing at that time')
     .argument('<data-dir>', DATA_DIR)
     .argument('[from]', POINT, 'previous')
     .argument('[to]', POINT, 'latest')
@@ -79,11 +79,11 @@ export function configCommand(io: CommandIo): Command {
   return command;
 }
 
-const DATA_DIR = 'the directory of a node; it is only read, also while the node runs';
+const DATA_DIR = 'data directory of a node; opened read-only, even while the node runs';
 const POINT = 'config:N, any other point, latest or previous';
 
 const HELP = `${POINT_HELP}
-A point in time stands for the configuration that was in force then. Secrets are redacted.
+A point in time stands for the configuration that was active then. Secrets are redacted.
 Exit codes: 0 done; 1 there is no such configuration; 2 wrong usage; 3 log: the beginning is no longer in the log;
 5 part of the log is damaged.
 
@@ -154,7 +154,7 @@ async function log({ out, read, recording, talk }: Session, format: Format): Pro
   const [logFrom = 1] = recording.segments;
   if (logFrom === 1 || recording.exportedFrom !== null) return EXIT.ok;
   await talk.lines([
-    `unknown: the log begins at entry ${logFrom}; which configurations came before these is not known`,
+    `unknown: the log begins at entry ${logFrom}; earlier configurations are not known`,
   ]);
   return EXIT.unknown;
 }
@@ -193,10 +193,10 @@ async function diff(session: Session, from: string, to: string): Promise<ExitCod
     timeout: DIFF_MS_MAX,
   });
   const text = patch?.trimEnd().split('\n').slice(1) ?? [
-    'the files have too little in common to be compared',
+    'the files differ too much to be compared',
   ];
   if (a.command.source === b.command.source) {
-    await session.talk.lines(['note: both have the same text']);
+    await session.talk.lines(['note: the files are identical']);
   } else if (texts[0] === texts[1]) {
     await session.talk.lines(['note: the texts differ only in what is redacted']);
   }

@@ -36,16 +36,16 @@ interface Flags extends RangeFlags {
 export function explainCommand(io: CommandIo): Command {
   const command: Command = new Command('explain')
     .description('explain an alert: who was notified, when, and why others were not')
-    .argument('<data-dir>', 'the directory of a node; it is only read, also while the node runs')
+    .argument('<data-dir>', 'data directory of a node; opened read-only, even while the node runs')
     .argument(
       '<alert>',
-      'its name, matchers such as alertname=HighCpu,host=~"web-.*", or a fingerprint',
+      'alert name, matchers such as alertname=HighCpu,host=~"web-.*", or a fingerprint',
     )
-    .option('--receiver <name>', 'only what concerns this receiver')
-    .option('--why-not <receiver>', 'say what kept this receiver from being notified')
-    .option('--full', 'every line, however many')
+    .option('--receiver <name>', 'show only this receiver')
+    .option('--why-not <receiver>', 'explain why this receiver was not notified')
+    .option('--full', 'do not shorten the output')
     .addOption(
-      new Option('-o, --output <format>', 'how to print').choices(EXPLAIN_FORMATS).default('text'),
+      new Option('-o, --output <format>', 'output format').choices(EXPLAIN_FORMATS).default('text'),
     )
     .addHelpText('after', HELP);
   for (const option of rangeOptions()) command.addOption(option);

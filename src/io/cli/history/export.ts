@@ -34,18 +34,18 @@ interface Flags extends RangeFlags {
 
 export function exportCommand(io: CommandIo): Command {
   const command: Command = new Command('export')
-    .description('write one incident as a small data directory that every tool reads')
-    .argument('<data-dir>', 'the directory of a node; it is only read, also while the node runs')
+    .description('export a time range as a small data directory that every tool can read')
+    .argument('<data-dir>', 'data directory of a node; opened read-only, even while the node runs')
     .addOption(
-      new Option('--out <folder>', 'where to; it must not exist, or be empty')
+      new Option('--out <folder>', 'output directory; must be missing or empty')
         .argParser(notEmpty)
         .makeOptionMandatory(),
     )
-    .option('--redact', 'replace labels, names, series and texts, and leave out all settings')
+    .option('--redact', 'pseudonymize labels, names and series, and omit texts and settings')
     .addOption(
       new Option(
         '--keep <labels>',
-        'with --redact: labels whose values stay, such as alertname,severity',
+        'with --redact: labels whose values are kept, such as alertname,severity',
       ).argParser((text) => text.split(',').map((each) => each.trim())),
     )
     .addHelpText('after', HELP);
@@ -54,7 +54,7 @@ export function exportCommand(io: CommandIo): Command {
     const { range, remarks } = rangeOf(flags, command);
     await new Output(io.stderr).lines(remarks);
     const { keep, out, redact } = flags;
-    if (keep !== undefined && redact !== true) command.error('error: --keep goes with --redact');
+    if (keep !== undefined && redact !== true) command.error('error: --keep requires --redact');
     const keptLabels = redact === true ? (keep ?? []) : null;
     io.finish(await exportTo({ directory, range, out, keptLabels }, io));
   });
@@ -105,7 +105,7 @@ async function write(
     });
     if (listed === null || listed.length > 0) {
       const what = listed === null ? 'is a file' : 'is not empty';
-      await talk.lines([`error: ${out} ${what}: give a folder that is empty or missing`]);
+      await talk.lines([`error: ${out} ${what}: give a directory that is empty or missing`]);
       return EXIT.refused;
     }
     const onProgress = (index: number): void => progress.at(index);
@@ -122,7 +122,7 @@ async function write(
     await talk.lines([
       ...Array.from(recording.healed, (each) => `healed: ${each}`),
       ...differing.map(
-        (index) => `differs: the recorded state at ${index} is not what the log gives`,
+        (index) => `differs: the recorded state at ${index} does not match the replayed log`,
       ),
       `${out}: entries ${firstIndex} to ${lastIndex}, with the state before them`,
     ]);

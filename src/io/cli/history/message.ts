@@ -28,10 +28,16 @@ interface Flags {
 export function messageCommand(io: CommandIo): Command {
   return new Command('message')
     .description('show the text of a notification')
-    .argument('<data-dir>', 'the directory of a node; it is only read, also while the node runs')
-    .argument('<notification>', 'its id, such as 45.0, or the index of an entry about it', parseId)
+    .argument('<data-dir>', 'data directory of a node; opened read-only, even while the node runs')
+    .argument(
+      '<notification>',
+      'notification id, such as 45.0, or the index of a related entry',
+      parseId,
+    )
     .addOption(
-      new Option('-o, --output <format>', 'how to print').choices(['text', 'json']).default('text'),
+      new Option('-o, --output <format>', 'output format')
+        .choices(['text', 'json'])
+        .default('text'),
     )
     .addHelpText('after', HELP)
     .action(async (directory: string, asked: Asked, { output }: Flags) => {
@@ -81,12 +87,12 @@ async function printMessages(
   for (const each of ids) exits.push(await printMessage(recording, each, format, io));
   if (ids.length > 0) return worstOf(exits);
   await new Output(io.stderr).lines([
-    `error: entry ${index} is about no notification (hint: ${HINT})`,
+    `error: entry ${index} does not concern a notification (hint: ${HINT})`,
   ]);
   return EXIT.refused;
 }
 
-const HINT = 'tocsin replay and explain show which are';
+const HINT = 'tocsin replay and tocsin explain show the entries that do';
 
 async function notificationsAt(recording: Recording, index: number): Promise<readonly string[]> {
   const point = { kind: 'index', index } as const;

@@ -28,12 +28,12 @@ interface Flags extends RangeFlags {
 
 export function noiseCommand(io: CommandIo): Command {
   const command: Command = new Command('noise')
-    .description('count what fired, what flapped, and who was notified of it')
-    .argument('<data-dir>', 'the directory of a node; it is only read, also while the node runs')
+    .description('count firings, flaps and notifications')
+    .argument('<data-dir>', 'data directory of a node; opened read-only, even while the node runs')
     .addOption(
       new Option(
         '--by <what>',
-        'check, receiver, hour, host, team or any other label; several with commas',
+        'group by check, receiver, hour, host, team or any other label; separate several with commas',
       )
         .default(['check'], 'check')
         .argParser(parseDimensions),
@@ -52,9 +52,9 @@ export function noiseCommand(io: CommandIo): Command {
 
 const HELP = `${POINT_HELP}
 
-FLAPS are firings soon after the one before; QUIET-FOR is the \`for\` by which they would not have fired.
-NEEDLESS notifications were delivered after all that they said to fire had ended; ASLEEP ones between 22:00
-and 7:00 in --tz. What concerns several receivers, hosts or teams counts for each.
+FLAPS are firings soon after the previous one; QUIET-FOR is the \`for\` that would have prevented them.
+STALE notifications were delivered after all their firing alerts had resolved; AT-NIGHT ones between 22:00
+and 7:00 in --tz. An event that concerns several receivers, hosts or teams counts for each.
 Exit codes: 0 done; 1 the replay differs from a snapshot; 2 wrong usage; 3 part of the range is not known;
 5 stored data is damaged.
 
@@ -116,7 +116,7 @@ function columnsFor(by: readonly string[]): readonly Column<NoiseRow>[] {
     { title: 'NOTIFIED', text: ({ notified }) => String(notified) },
     { title: 'FAILED', text: ({ failed }) => String(failed) },
     { title: 'UNCERTAIN', text: ({ uncertain }) => String(uncertain) },
-    { title: 'NEEDLESS', text: ({ needless }) => String(needless) },
-    { title: 'ASLEEP', text: ({ asleep }) => String(asleep) },
+    { title: 'STALE', csvTitle: 'needless', text: ({ needless }) => String(needless) },
+    { title: 'AT-NIGHT', csvTitle: 'asleep', text: ({ asleep }) => String(asleep) },
   ];
 }

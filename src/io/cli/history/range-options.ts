@@ -32,18 +32,22 @@ applied) or silence:ID (where it was made). Times without a zone are UTC, or tho
 
 export function rangeOptions(): readonly Option[] {
   return [
-    new Option('--from <point>', 'begin at an index, a time, -2h, config:N, …'),
-    new Option('--to <point>', 'end there'),
-    new Option('--around <point>', 'instead: the time around a point'),
-    new Option('--within <duration>', 'with --around: how far to both sides (5m)').argParser(
-      durationFlag,
-    ),
+    new Option('--from <point>', 'start of the range: an index, a time, -2h, config:N, …'),
+    new Option('--to <point>', 'end of the range'),
+    new Option('--around <point>', 'center of the range, instead of --from and --to'),
+    new Option(
+      '--within <duration>',
+      'with --around: time on each side of the point (default: 5m)',
+    ).argParser(durationFlag),
     zoneOption(),
   ];
 }
 
 export function zoneOption(): Option {
-  const option = new Option('--tz <zone>', 'zone of local times, such as Europe/Berlin, or local');
+  const option = new Option(
+    '--tz <zone>',
+    'time zone of local times, such as Europe/Berlin, or local',
+  );
   return env(option).argParser((text) => {
     const zone = zoneNamed(text);
     if (zone !== null) return zone;

@@ -117,15 +117,15 @@ const SHADOW_MARK = 'shadow-';
 function unrelated(a: Recording, b: Recording): string {
   return (
     `A is of cluster ${a.clusterId ?? '(unknown)'} and B of cluster ${b.clusterId ?? '(unknown)'}, ` +
-    'and neither is a shadow: their notifications have nothing to do with each other ' +
-    '(hint: where both got the same input, --other-cluster compares them all the same)'
+    'and neither is a shadow: their notifications are unrelated ' +
+    '(hint: if both received the same input, --other-cluster compares them anyway)'
   );
 }
 
 function otherClusters(a: Recording, b: Recording): string {
   return (
     `A is of cluster ${a.clusterId ?? '(unknown)'} and B of cluster ${b.clusterId ?? '(unknown)'}; ` +
-    'whether both got the same input is not recorded'
+    'whether both received the same input is not recorded'
   );
 }
 
@@ -185,14 +185,13 @@ function comparedLine({ from, to }: Span): string {
   return `compared from ${timeText(from)}${to === Infinity ? ' on' : ` to ${timeText(to)}`}`;
 }
 
-const NOTHING_IN_COMMON =
-  'unknown: there is no time in the range of which both logs know: nothing was compared';
+const NOTHING_IN_COMMON = 'unknown: the logs do not overlap in the range: nothing was compared';
 
 function undecidedLines({ undecided }: Comparison): readonly string[] {
   if (undecided === 0) return [];
   return [
-    `unknown: ${counted(undecided, 'notification is', 'notifications are')} so near to ` +
-      'what is not known of the other log that nobody can say whether it has them',
+    `unknown: ${counted(undecided, 'notification is', 'notifications are')} too close to ` +
+      'an unknown part of the other log to be compared',
   ];
 }
 

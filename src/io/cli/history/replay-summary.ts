@@ -56,11 +56,13 @@ export function closingLines(run: Replay, tookMs: number): readonly string[] {
     ...Array.from(run.healed, (each) => `healed: ${each}`),
     ...damages.map((damage) => `damaged: ${damage}`),
     ...unreadable.map((problem) => `unreadable: ${problem}`),
-    ...(tail === null ? [] : [`note: ${tail}: being written just now, or cut off by a crash`]),
+    ...(tail === null
+      ? []
+      : [`note: ${tail}: a write is in progress, or was interrupted by a crash`]),
     ...proof.differences.flatMap(differenceLines),
     ...resumedAt.map((index) => `the state was taken from the snapshot at ${index}`),
     ...knowledgeLines(run),
-    ...(run.entriesInRange === 0 ? ['note: the range holds no entry of the log'] : []),
+    ...(run.entriesInRange === 0 ? ['note: the range contains no log entries'] : []),
     ...alertFilterLines(run),
     verdict(run, tookMs),
   ];
@@ -76,18 +78,18 @@ function unknownLine(unknown: Unknown, lastIndex: number): string {
   const { cause, from, fromAt, to, toAt, missingFrom, missingTo } = unknown;
   if (cause === 'after the log') {
     const ends = fromAt === 0 ? '' : ` (${timeText(fromAt)})`;
-    return `unknown: nothing is recorded behind entry ${from - 1}${ends}; what happened later is not known`;
+    return `unknown: nothing is recorded after entry ${from - 1}${ends}; later events are not known`;
   }
   if (cause === 'before the log' && missingTo === 0) {
-    return `unknown: the log begins at ${timeText(toAt + 1)}; what happened before is not in it`;
+    return `unknown: the log begins at ${timeText(toAt + 1)}; earlier events are not known`;
   }
   const what =
     cause === 'entry unreadable'
       ? `entry ${from} cannot be read by this build`
       : `${entriesText(missingFrom, missingTo)} not in this log`;
   const effect = 'what fired or resolved is not known, and of the rest only what was recorded';
-  if (to === null) return `unknown: ${what}, and no snapshot gives the state behind: ${effect}`;
-  const hint = to < lastIndex ? `; --from ${to + 1} begins where all is known` : '';
+  if (to === null) return `unknown: ${what}, and no later snapshot restores the state: ${effect}`;
+  const hint = to < lastIndex ? `; --from ${to + 1} starts after the gap` : '';
   return `unknown: ${what}; up to entry ${to} (${timeText(toAt)}) ${effect}${hint}`;
 }
 
@@ -103,17 +105,17 @@ function alertFilterLines({ alertFilter, unknown, possiblyMatching }: Replay): r
     possiblyMatching === 0
       ? []
       : [
-          `note: ${counted(possiblyMatching, 'recorded decisions and tries')} there may be about it, or about other alerts`,
+          `note: ${counted(possiblyMatching, 'recorded decisions and attempts')} there may be about it, or about other alerts`,
         ];
   if (unknown.length > 0) {
     const what =
       alertFilter.size === 0 && !alertFilter.hasRecorded
-        ? 'no alert of that description was seen, but whether one fired'
+        ? 'no matching alert was seen, but whether one fired'
         : 'whether more happened to it';
     return [`note: ${what} in the unknown part cannot be known`, ...possibly];
   }
   if (alertFilter.size > 0) return [];
-  return ['note: no alert of that description fired in what was replayed'];
+  return ['note: no matching alert fired in the replayed range'];
 }
 
 /** `replayed 12,345 entries (1,234,567 readings) in 1.2 s; 7 of 7 root hashes match` */
@@ -144,18 +146,19 @@ function differenceLines(difference: Difference): readonly string[] {
   return origin === null ? [line] : [line, ...originLines(index, origin)];
 }
 
-const CHAIN_LINE = '  the snapshot was taken of another log: do not mix folders of two directories';
+const CHAIN_LINE =
+  '  the snapshot belongs to another log: do not mix the contents of two data directories';
 
 function originLines(index: number, origin: Origin): readonly string[] {
   const { provenUpTo, firstWriter, rows, rowCount } = origin;
   const since = provenUpTo === 0 ? 'the beginning' : `entry ${provenUpTo}, which is proven`;
   const writer =
     firstWriter === 0
-      ? 'no entry in between writes what differs: it was lost, or written by another build'
-      : `entry ${firstWriter} is the first in between that writes what differs`;
+      ? 'no entry in between writes the differing rows: an entry was lost, or another build wrote them'
+      : `entry ${firstWriter} is the first in between that writes the differing rows`;
   return [
-    `  it came about after ${since}, and not after entry ${index}; ${writer}`,
-    `  rows that differ, of those that were looked at: ${rowCount}`,
+    `  the difference arose after ${since}, and no later than entry ${index}; ${writer}`,
+    `  differing rows among those examined: ${rowCount}`,
     ...rows.map(rowLine),
     ...(rows.length < rowCount ? [`  … and ${rowCount - rows.length} more`] : []),
   ];

@@ -76,43 +76,45 @@ interface Flags extends RangeFlags, WhatIfFlags {
 
 export function replayCommand(io: CommandIo): Command {
   const command: Command = new Command('replay')
-    .description('show what happened, from the recorded log alone, and prove it')
-    .argument('<data-dir>', 'the directory of a node; it is only read, also while the node runs')
+    .description('show the timeline of the recorded log, and verify it against the snapshots')
+    .argument('<data-dir>', 'data directory of a node; opened read-only, even while the node runs')
     .addOption(
       new Option(
         '--alert <alert>',
-        'the events of one alert: its name, matchers or fingerprint',
+        'show only one alert: its name, matchers or fingerprint',
       ).argParser((text) => valueOf(parseAlertQuery(text))),
     )
-    .option('--against <other-data-dir>', 'show only where its decisions differ from those there')
+    .option(
+      '--against <other-data-dir>',
+      'show only decisions that differ from those in another data directory',
+    )
     .addOption(
       new Option(
         '--tolerance <duration>',
-        'how far apart in time is the same: 30s with --against, 1s in a what-if',
+        'time difference that counts as equal: 30s with --against, 1s in a what-if',
       ).argParser((text) => valueOf(parseDuration(text))),
     )
-    .option('--other-cluster', 'with --against: also where the logs are of unrelated clusters')
+    .option('--other-cluster', 'with --against: allow logs of unrelated clusters')
     .addOption(
-      new Option('-o, --output <format>', 'format of the time line')
-        .choices(FORMATS)
-        .default('table'),
+      new Option('-o, --output <format>', 'output format').choices(FORMATS).default('table'),
     )
-    .option('--receiver <name>', 'what was decided about and sent to this receiver')
+    .option('--receiver <name>', 'show only decisions and notifications for this receiver')
     .addOption(
-      new Option('--what <kinds>', 'events of these kinds, such as firing,notify').argParser(
-        (text) => valueOf(parseEventKinds(text)),
-      ),
+      new Option(
+        '--what <kinds>',
+        'show only events of these kinds, such as firing,notify',
+      ).argParser((text) => valueOf(parseEventKinds(text))),
     )
     .option(
       '--by <cause>',
-      'with this cause: silence, silence:ID, inhibited, interval:NAME, reload, …',
+      'show only events with this cause: silence, silence:ID, inhibited, interval:NAME, reload, …',
       (text) => valueOf(parseCause(text)),
     )
-    .option('--text <word>', 'with this word in a label, a name or a detail')
-    .option('--failed', 'attempts that did not deliver, and notifications that were given up')
-    .option('--uncertain', 'where nobody knows whether the receiver was notified, or twice')
-    .option('--full', 'in tables: whole lines, and each repetition; -o wide is the same')
-    .option('--no-color', 'no colours on a terminal; NO_COLOR does the same')
+    .option('--text <word>', 'show only events with this word in a label, a name or a detail')
+    .option('--failed', 'show only failed attempts and abandoned notifications')
+    .option('--uncertain', 'show only deliveries with an unknown outcome or a possible duplicate')
+    .option('--full', 'do not shorten lines or collapse repetitions; same as -o wide')
+    .option('--no-color', 'disable colours; same as NO_COLOR')
     .addHelpText('after', HELP);
   for (const option of [...rangeOptions(), ...whatIfOptions()]) command.addOption(option);
   return command.action(async (directory: string, flags: Flags) => {
@@ -131,7 +133,8 @@ export function replayCommand(io: CommandIo): Command {
     }
     if (isWhatIf(flags, command)) {
       const [refused] = NOT_IN_WHAT_IF.filter((flag) => flags[flag] !== undefined);
-      if (refused !== undefined) command.error(`error: --${refused} does not go with a what-if`);
+      if (refused !== undefined)
+        command.error(`error: --${refused} cannot be combined with a what-if`);
       const { replayWhatIf, WHAT_IF_TOLERANCE_MS } = await import('../what-if/replay-what-if.ts');
       const toleranceMs = flags.tolerance ?? WHAT_IF_TOLERANCE_MS;
       const asked = {
@@ -146,9 +149,9 @@ export function replayCommand(io: CommandIo): Command {
       return;
     }
     if (flags.tolerance !== undefined) {
-      command.error('error: --tolerance goes with --against or a what-if');
+      command.error('error: --tolerance requires --against or a what-if');
     }
-    if (flags.otherCluster) command.error('error: --other-cluster goes with --against');
+    if (flags.otherCluster) command.error('error: --other-cluster requires --against');
     const isColored = color && (process.env['NO_COLOR'] ?? '') === '';
     const filter = filterOf(flags);
     const format = flags.full && output === 'table' ? 'wide' : output;
@@ -200,7 +203,7 @@ Readings that cross a condition are shown, all others only counted. For each int
 there is a line "notify" or "withhold" with the reason. JSON has more fields than the table:
 docs/schema/replay-1.json lists them.
 
-With --against both logs are folded, and there is a line for each page that only one of them sent,
+With --against both logs are folded, and there is a line for each notification that only one of them sent,
 with what the other decided instead, and for each that came later than the tolerance. DATA-DIR is A,
 the other is B.
 
@@ -209,7 +212,7 @@ the other is B.
 
 Exit codes, the first that applies: 2 wrong usage; 70 the proof of a what-if failed; 5 stored data is damaged; 1 the replay differs from
 a snapshot, or cannot be done; 3 part of the range is not known, because entries are not in the log
-and no snapshot stands for them; 1 with --against or a what-if: both are known, and decided differently;
+and no snapshot covers them; 1 with --against or a what-if: both are known, and decided differently;
 3 with a what-if: one side still waits at the end for a notification that the other has sent;
 0 the replay is what happened, and with --against or a what-if both decided the same.
 
@@ -271,7 +274,7 @@ async function replayRecording(
     return EXIT.usage;
   }
   await talk.lines(closingLines(run, tookMs()));
-  if (isNothing) await talk.lines(['note: the filters leave out all events of the range']);
+  if (isNothing) await talk.lines(['note: the filters exclude all events in the range']);
   return exitOf(run);
 }
 

@@ -26,7 +26,7 @@ interface Target {
 async function targetOf(file: string): Promise<Target> {
   const found = await stat(file).catch(() => null);
   if (found === null) return { path: file, isReplaced: true };
-  if (found.isDirectory()) throw new Error('it is a folder');
+  if (found.isDirectory()) throw new Error('it is a directory');
   return found.isFile()
     ? { path: await realpath(file), isReplaced: true }
     : { path: file, isReplaced: false };

@@ -46,8 +46,8 @@ interface Flags extends RangeFlags {
 
 export function reportCommand(io: CommandIo): Command {
   const command: Command = new Command('report')
-    .description('write what happened as one document, for a post-mortem')
-    .argument('<data-dir>', 'the directory of a node; it is only read, also while the node runs')
+    .description('write an incident report as one document')
+    .argument('<data-dir>', 'data directory of a node; opened read-only, even while the node runs')
     .addOption(
       new Option(
         '-o, --output <format>',
@@ -55,18 +55,17 @@ export function reportCommand(io: CommandIo): Command {
       ).choices(REPORT_FORMATS),
     )
     .addOption(
-      new Option('--out <file>', 'write to a file; its ending names the format').argParser(
+      new Option('--out <file>', 'write to a file; its extension selects the format').argParser(
         notEmpty,
       ),
     )
     .addOption(new Option('--title <text>', 'the title of the document'))
     .addOption(
-      new Option(
-        '--incident <file>',
-        'notes of people about the incident, shown at the top',
-      ).argParser(notEmpty),
+      new Option('--incident <file>', 'notes about the incident, shown at the top').argParser(
+        notEmpty,
+      ),
     )
-    .option('--what-if', 'add what would have been without each silence and each reload')
+    .option('--what-if', 'include the outcome without each silence and each reload')
     .addHelpText('after', HELP);
   for (const option of rangeOptions()) command.addOption(option);
   return command.action(async (directory: string, flags: Flags) => {
@@ -80,7 +79,7 @@ const HELP = `${POINT_HELP}
 
 --incident takes a text or Markdown file of up to 64 KiB: what people saw and did. It is shown as it is written.
 Without a range the whole log is reported. The report has no secrets of the configuration; it has labels, names and
-comments. Every member gives the same document, which names the command that makes it again.
+comments. Every member gives the same document, which names the command that reproduces it.
 Exit codes: as those of tocsin replay; 6 the file cannot be written.
 
 Examples:

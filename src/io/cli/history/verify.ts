@@ -31,8 +31,11 @@ import {
 
 export function verifyCommand(io: CommandIo): Command {
   return new Command('verify')
-    .description('prove that the directories of several members contain one record')
-    .argument('<data-dir...>', 'directories of nodes; they are only read, also while nodes run')
+    .description('verify that the data directories of several members contain the same history')
+    .argument(
+      '<data-dir...>',
+      'data directories of nodes; opened read-only, even while the nodes run',
+    )
     .addOption(outputOption())
     .addHelpText('after', HELP)
     .action(async (directories: readonly string[], { output }: { readonly output: Format }) => {

@@ -40,7 +40,7 @@ const FORMATS = ['logfmt', 'json'] as const;
 
 /** Flags with a value that have no effect here, with the reason. */
 const WITHOUT_MEANING: Readonly<Record<string, string>> = {
-  'data.maintenance-interval': 'every change is on disk before it is answered',
+  'data.maintenance-interval': 'every change is on disk before it is acknowledged',
   'alerts.gc-interval': 'resolved alerts are forgotten when their groups are notified',
   'alerts.per-alertname-limit': 'the limits of the configuration count all alerts',
   'dispatch.maintenance-interval': 'empty groups are forgotten at once',
@@ -128,34 +128,33 @@ interface Flags {
 /** Builds the subcommand; `finish` takes the exit code. */
 export function alertmanagerCommand(finish: (code: ExitCode) => void): Command {
   const command = new Command('alertmanager')
-    .description("run a node with Alertmanager's own command line")
-    .argument('[@file...]', 'files with more flags, one a line')
+    .description("run a node with Alertmanager's flags")
+    .argument('[@file...]', 'files with more flags, one per line')
     .addOption(
       new Option('--config.file <file>', 'configuration file')
         .default('alertmanager.yml')
         .argParser(notEmpty),
     )
-    .addOption(new Option('--config-expand-env', 'fill in ${NAME} in secrets of the configuration'))
+    .addOption(new Option('--config-expand-env', 'expand ${NAME} in secrets of the configuration'))
     .addOption(
-      new Option('--storage.path <dir>', 'where the log and the snapshots are stored')
+      new Option('--storage.path <dir>', 'directory for the log and the snapshots')
         .default('data/')
         .argParser(notEmpty),
     )
     .addOption(
-      new Option(
-        '--data.retention <duration>',
-        'history kept for replay; 14d unless given',
-      ).argParser(goDurationFlag),
+      new Option('--data.retention <duration>', 'history kept for replay (default: 14d)').argParser(
+        goDurationFlag,
+      ),
     )
     .addOption(
-      new Option('--dispatch.start-delay <duration>', 'hold notifications after the start')
+      new Option('--dispatch.start-delay <duration>', 'delay notifications after startup')
         .default(0, '0s')
         .argParser(goDurationFlag),
     )
     .addOption(
       new Option(
         '--web.listen-address <host:port>',
-        'HTTP API and status page, :9093 unless given; may be repeated',
+        'listen address of the HTTP API and web interface (default: :9093); may be repeated',
       ).argParser((text, before?: readonly HostPort[]) => [
         ...(before ?? []),
         parseWebAddress(text),
@@ -167,48 +166,49 @@ export function alertmanagerCommand(finish: (code: ExitCode) => void): Command {
       new Option('--web.config.file <file>', 'TLS, users and tokens of the HTTP port').default(''),
     )
     .addOption(
-      new Option('--web.external-url <url>', 'how notifications link here')
+      new Option('--web.external-url <url>', 'external URL used in the links of notifications')
         .default('')
         .argParser(orEmpty(parseExternalUrl)),
     )
     .addOption(
       new Option(
         '--web.route-prefix <path>',
-        'path under which HTTP is served; that of the external URL unless given',
+        'path prefix of all HTTP routes (default: the path of the external URL)',
       )
         .default('')
         // The root is an explicit path: it does not mean the path of the external URL.
         .argParser(orEmpty((text) => parsePrefix(text) || '/')),
     )
     .addOption(
-      new Option('--cluster.listen-address <host:port>', 'traffic between members; empty: none')
+      new Option(
+        '--cluster.listen-address <host:port>',
+        'listen address for peer traffic; empty disables it',
+      )
         .default(parseAddress(CLUSTER_ADDRESS), CLUSTER_ADDRESS)
         .argParser(orEmpty(parseAddress)),
     )
     .addOption(
       new Option(
         '--cluster.advertise-address <host:port>',
-        'address at which others reach this node',
+        'address advertised to other members',
       ).default(''),
     )
     .addOption(
-      new Option('--cluster.peer <host:port>', 'another member; may be repeated')
+      new Option('--cluster.peer <host:port>', 'peer address of another member; may be repeated')
         .default([], 'none')
         .argParser((text, before: readonly string[]) => [...before, text]),
     )
     .addOption(
-      new Option('--cluster.peer-name <name>', 'name of this node; that of the machine').default(
-        '',
-      ),
-    )
-    .addOption(
       new Option(
-        '--cluster.tls-config <file>',
-        'certificates of the traffic between members',
+        '--cluster.peer-name <name>',
+        'name of this node (default: the host name)',
       ).default(''),
     )
     .addOption(
-      new Option('--log.level <level>', 'least level to log')
+      new Option('--cluster.tls-config <file>', 'TLS configuration for peer traffic').default(''),
+    )
+    .addOption(
+      new Option('--log.level <level>', 'minimum log level')
         .choices(LOG_LEVELS)
         .default('info')
         .argParser(parseLevel),
@@ -221,7 +221,7 @@ export function alertmanagerCommand(finish: (code: ExitCode) => void): Command {
     )
     .addOption(
       env(
-        new Option('--cluster-secret-file <file>', 'secret that the members of a cluster share'),
+        new Option('--cluster-secret-file <file>', 'file with the shared cluster secret'),
       ).argParser(notEmpty),
     )
     .addHelpText('after', HELP);
@@ -261,9 +261,9 @@ const HELP = `
 The other flags of Alertmanager 0.34 are accepted, and named in the log if they have no effect here.
 A node without --cluster.peer creates a cluster. Nodes that name one another with --cluster.peer create one
 together once more than half of them run.
-As Alertmanager does, it lets in every member that reaches --cluster.listen-address, unless there are
-certificates or TOCSIN_CLUSTER_SECRET_FILE, and answers to every host name.
-A new cluster takes over the silences and sent notifications that Alertmanager has stored in --storage.path.
+As Alertmanager does, it accepts every member that reaches --cluster.listen-address, unless there are
+certificates or TOCSIN_CLUSTER_SECRET_FILE, and accepts every host name.
+A new cluster imports the silences and sent notifications that Alertmanager has stored in --storage.path.
 
 Example:
   tocsin alertmanager --config.file=/etc/alertmanager/alertmanager.yml --storage.path=/alertmanager`;
@@ -419,7 +419,7 @@ async function readClusterTls(file: string): Promise<DaemonOptions['peerTls'] | 
   const { tls_server_config: server, tls_client_config: client } = parsed.data;
   const ca = server.client_ca_file ?? client?.ca_file;
   if (ca === undefined) {
-    return `${flag}: tls_server_config has no client_ca_file: members prove who they are by certificates of one CA`;
+    return `${flag}: tls_server_config has no client_ca_file: members authenticate with certificates from one CA`;
   }
   const besides = (name: string): string => path.resolve(path.dirname(file), name);
   return {

@@ -9,7 +9,7 @@ import { CONFIG_SCHEMA, example } from '../programs.ts';
 
 export function initCommand(io: CommandIo): Command {
   return new Command('init')
-    .description('write a first configuration')
+    .description('write a starter configuration')
     .argument('[file]', 'the file to create', notEmpty, 'tocsin.yml')
     .action(async (file: string) => io.finish(await init(file, io)));
 }

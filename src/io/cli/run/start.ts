@@ -81,7 +81,7 @@ export function startCommand(finish: (code: ExitCode) => void): Command {
     )
     .addOption(
       env(
-        new Option('--data-dir <dir>', 'where the log and the snapshots are stored')
+        new Option('--data-dir <dir>', 'directory for the log and the snapshots')
           .default('data')
           .argParser(notEmpty),
       ),
@@ -89,16 +89,24 @@ export function startCommand(finish: (code: ExitCode) => void): Command {
     .addOption(
       env(new Option('--name <node>', 'name of this node').default(hostname()).argParser(notEmpty)),
     )
-    .addOption(address('--http', 'HTTP API and status page', '127.0.0.1:9093'))
-    .addOption(address('--peer', 'traffic between nodes', '127.0.0.1:9094'))
-    .addOption(address('--carbon', 'Graphite line protocol, TCP and UDP', '127.0.0.1:2003'))
+    .addOption(
+      address('--http', 'listen address of the HTTP API and web interface', '127.0.0.1:9093'),
+    )
+    .addOption(address('--peer', 'listen address for peer traffic', '127.0.0.1:9094'))
+    .addOption(
+      address(
+        '--carbon',
+        'listen address for the Graphite line protocol, TCP and UDP',
+        '127.0.0.1:2003',
+      ),
+    )
     .addOption(
       env(new Option('--retention <limits>', 'history kept for replay: 14d, 20GB or both'))
         .default(DEFAULT_RETENTION, '14d,20GB')
         .argParser(parseRetention),
     )
     .addOption(
-      env(new Option('--http-prefix <path>', 'path under which HTTP is served'))
+      env(new Option('--http-prefix <path>', 'path prefix of all HTTP routes'))
         .default('')
         .argParser(parsePrefix),
     )
@@ -108,13 +116,16 @@ export function startCommand(finish: (code: ExitCode) => void): Command {
       ),
     )
     .addOption(
-      env(new Option('--allowed-host <names>', 'further names of this server, NAME[,NAME]'))
+      env(new Option('--allowed-host <names>', 'additional host names of this server, NAME[,NAME]'))
         .default([], 'none')
         .argParser(parseHostNames),
     )
     .addOption(
       env(
-        new Option('--cors-origin <origins>', 'web pages that may change things, ORIGIN[,ORIGIN]'),
+        new Option(
+          '--cors-origin <origins>',
+          'origins allowed to make cross-origin writes, ORIGIN[,ORIGIN]',
+        ),
       )
         .default([], 'none')
         .argParser(parseOrigins),
@@ -123,19 +134,24 @@ export function startCommand(finish: (code: ExitCode) => void): Command {
       env(
         new Option(
           '--trusted-proxy <address>',
-          'proxy whose X-Forwarded-For counts, IP address or network; may be repeated',
+          'IP address or network of a proxy whose X-Forwarded-For is trusted; may be repeated',
         ),
       )
         .default([], 'none')
         .argParser(parseProxies),
     )
     .addOption(
-      env(new Option('--start-delay <duration>', 'hold notifications after the start'))
+      env(new Option('--start-delay <duration>', 'delay notifications after startup'))
         .default(0, '0s')
         .argParser(durationFlag),
     )
     .addOption(
-      env(new Option('--send-concurrency <count>', 'notifications sent to one integration at once'))
+      env(
+        new Option(
+          '--send-concurrency <count>',
+          'maximum concurrent notifications per integration',
+        ),
+      )
         .default(SENDS_PER_INTEGRATION)
         .argParser(parseConcurrency),
     )
@@ -143,26 +159,27 @@ export function startCommand(finish: (code: ExitCode) => void): Command {
       env(
         new Option(
           '--late-after <duration>',
-          'count older readings, do not judge them; 0s: judge all',
+          'readings older than this are counted but not evaluated; 0s evaluates all',
         ),
       )
         .default(0, '0s')
         .argParser(durationFlag),
     )
     .addOption(
-      toggle(new Option('--config-expand-env', 'fill in ${NAME} in secrets of the configuration')),
+      toggle(new Option('--config-expand-env', 'expand ${NAME} in secrets of the configuration')),
     )
-    .addOption(toggle(new Option('--classic-names', 'only classic label names')))
+    .addOption(toggle(new Option('--classic-names', 'accept only classic label names')))
     .addOption(
       env(
-        new Option('--external-url <url>', 'how notifications link here').argParser(
-          parseExternalUrl,
-        ),
+        new Option(
+          '--external-url <url>',
+          'external URL used in the links of notifications',
+        ).argParser(parseExternalUrl),
       ),
     )
     .addOption(
       env(
-        new Option('--log-level <level>', 'least level to log').choices(LOG_LEVELS).default('info'),
+        new Option('--log-level <level>', 'minimum log level').choices(LOG_LEVELS).default('info'),
       ),
     )
     .addOption(
@@ -174,13 +191,15 @@ export function startCommand(finish: (code: ExitCode) => void): Command {
       env(
         new Option(
           '--bootstrap-expect <nodes>',
-          'this number of nodes without data, this one and those of --join, create one cluster',
+          'create a cluster from this many empty nodes: this one and those of --join',
         ),
       ).argParser(parseExpected),
     )
-    .addOption(env(new Option('--etcd <urls>', 'find the members through etcd, URL[,URL]')))
-    .addOption(env(new Option('--etcd-ca <file>', "authority of etcd, in place of the machine's")))
-    .addOption(env(new Option('--etcd-cert <file>', 'certificate of this node for etcd')))
+    .addOption(env(new Option('--etcd <urls>', 'discover members through etcd, URL[,URL]')))
+    .addOption(
+      env(new Option('--etcd-ca <file>', 'CA certificate for etcd, instead of the system roots')),
+    )
+    .addOption(env(new Option('--etcd-cert <file>', 'client certificate for etcd')))
     .addOption(env(new Option('--etcd-key <file>', 'key of --etcd-cert')))
     .addOption(
       env(new Option('--cluster <name>', 'name of the cluster in etcd and Graphite'))
@@ -195,20 +214,20 @@ export function startCommand(finish: (code: ExitCode) => void): Command {
         ),
       ),
     )
-    .addOption(toggle(new Option('--shadow', 'decide everything and notify nobody')))
+    .addOption(toggle(new Option('--shadow', 'decide notifications but do not send them')))
     .addOption(
       env(
-        new Option('--advertise <host>', 'host at which others reach this node').argParser(
-          parseHost,
-        ),
+        new Option('--advertise <host>', 'host advertised to other members').argParser(parseHost),
       ),
     )
-    .addOption(env(new Option('--peer-cert <file>', 'certificate of this node for its peers')))
-    .addOption(env(new Option('--peer-key <file>', 'key of that certificate')))
-    .addOption(env(new Option('--peer-ca <file>', 'CA of the certificates of all members')))
+    .addOption(env(new Option('--peer-cert <file>', 'certificate of this node for peer traffic')))
+    .addOption(env(new Option('--peer-key <file>', 'key of --peer-cert')))
+    .addOption(
+      env(new Option('--peer-ca <file>', 'CA that signed the certificates of all members')),
+    )
     .addOption(
       env(
-        new Option('--cluster-secret-file <file>', 'secret that the members of a cluster share'),
+        new Option('--cluster-secret-file <file>', 'file with the shared cluster secret'),
       ).argParser(notEmpty),
     )
     .addOption(
@@ -217,15 +236,11 @@ export function startCommand(finish: (code: ExitCode) => void): Command {
       ),
     )
     .addOption(
-      env(new Option('--graphite <host:port>', 'push the metrics there as carbon lines')).argParser(
+      env(new Option('--graphite <host:port>', 'push metrics to this carbon address')).argParser(
         parseAddress,
       ),
     )
-    .addOption(
-      env(new Option('--graphite-prefix <path>', 'their first nodes in Graphite')).default(
-        'tocsin',
-      ),
-    )
+    .addOption(env(new Option('--graphite-prefix <path>', 'metric path prefix')).default('tocsin'))
     .addHelpText('after', HELP);
   return command.action(async (flags: Flags) => {
     if (command.getOptionValue('config') === undefined) command.error(NO_CONFIG);
@@ -239,14 +254,14 @@ const NO_CONFIG = `error: required option '--config <file>' not specified
 
 const HELP = `
 Every flag has an environment variable: --data-dir is TOCSIN_DATA_DIR. An empty variable is not set.
-Port 0 takes a free port.
+Port 0 selects a free port.
 When ready, one JSON line with "msg":"listening" on stderr names the addresses.
 A node with an empty data directory creates a cluster; others --join it. The same command line
 starts a node again: existing data is never replaced.
 A --shadow takes the same input as another cluster, and every notification ends as withheld;
 tocsin replay --against compares what both decided. A cluster has only shadows or none.
 SIGHUP reloads the configuration, the web configuration and the secret. SIGUSR2 accepts the wall clock at once, after
-it was corrected: the node does not wait for half a minute. SIGTERM stops in order, a second one at once.
+it was corrected: the node does not wait for half a minute. SIGTERM stops gracefully, a second one at once.
 
 Examples:
   tocsin start --config tocsin.yml --data-dir /var/lib/tocsin
@@ -280,7 +295,7 @@ function peerTlsOf({ peerCa, peerCert, peerKey }: Flags): DaemonOptions['peerTls
     ...(peerKey === undefined ? ['--peer-key'] : []),
     ...(peerCa === undefined ? ['--peer-ca'] : []),
   ];
-  return `TLS between members needs ${missing.join(' and ')}, too`;
+  return `TLS between members also requires ${missing.join(' and ')}`;
 }
 
 function optionsOf(flags: Flags): Omit<DaemonOptions, 'peerTls' | 'programs'> {

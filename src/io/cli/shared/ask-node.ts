@@ -51,7 +51,7 @@ export async function askNode<Answer>(
   }
   const parsed = schema.safeParse(answer.json);
   if (parsed.success) return { ok: true, value: parsed.data };
-  const message = `${url} is neither an Alertmanager nor a tocsin: it answered something else`;
+  const message = `${url} is neither an Alertmanager nor a Tocsin node: unexpected response`;
   return { ok: false, exit: EXIT.unavailable, message };
 }
 

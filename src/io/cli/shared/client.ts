@@ -56,12 +56,12 @@ export async function call({
       ...(body === undefined ? {} : { body: JSON.stringify(body) }),
     });
     if (answer.statusCode === 401) {
-      return { ok: false, message: `${url} asks for credentials: ${CREDENTIALS_HINT}` };
+      return { ok: false, message: `${url} requires credentials: ${CREDENTIALS_HINT}` };
     }
     const text = await answer.body.text();
     return { ok: true, status: answer.statusCode, json: jsonOf(text, answer.statusCode) };
   } catch (error) {
-    return { ok: false, message: `${url} gave no answer: ${causeOf(error as Error, timeoutMs)}` };
+    return { ok: false, message: `${url} did not respond: ${causeOf(error as Error, timeoutMs)}` };
   } finally {
     await dispatcher.destroy();
   }
@@ -76,7 +76,7 @@ export function errorText(
   return `${url} answered ${status}${reason}`;
 }
 
-const CREDENTIALS_HINT = 'give right ones in the file of --web-client-config';
+const CREDENTIALS_HINT = 'put valid credentials in the file of --web-client-config';
 
 /** Null for an answer without a body. */
 function jsonOf(text: string, status: number): unknown {
@@ -91,8 +91,8 @@ function jsonOf(text: string, status: number): unknown {
 }
 
 function causeOf(error: Error & { readonly code?: string }, timeoutMs: number): string {
-  if (error.name === 'TimeoutError') return `nothing within ${timeoutMs} ms`;
-  if (error instanceof SyntaxError) return 'what it answered is not JSON';
+  if (error.name === 'TimeoutError') return `timed out after ${timeoutMs} ms`;
+  if (error instanceof SyntaxError) return 'the response is not JSON';
   if (error.code === 'ECONNREFUSED') {
     return `${error.message || error.code} (hint: no node listens there; give the address of another member with --url)`;
   }
@@ -104,10 +104,10 @@ function causeOf(error: Error & { readonly code?: string }, timeoutMs: number): 
 /** The flags for the address of the node, the time limit and the credentials. */
 export function nodeOptions(): readonly [url: Option, timeout: Option, web: Option] {
   return [
-    env(new Option('--url <url>', 'where the node serves HTTP'))
+    env(new Option('--url <url>', 'HTTP address of the node'))
       .default('http://127.0.0.1:9093')
       .argParser(parseUrl),
-    env(new Option('--timeout <duration>', 'how long to wait for the answer'))
+    env(new Option('--timeout <duration>', 'request timeout'))
       .default(5_000, '5s')
       .argParser(parseTimeout),
     env(

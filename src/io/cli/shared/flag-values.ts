@@ -120,7 +120,7 @@ function partsOf(text: string): readonly string[] {
 
 /** An unset variable of a shell must not become a path or a name. */
 export function notEmpty(text: string): string {
-  if (text.trim() === '') throw new InvalidArgumentError('it may not be empty.');
+  if (text.trim() === '') throw new InvalidArgumentError('it must not be empty.');
   return text;
 }
 

@@ -26,11 +26,13 @@ export type Format = (typeof FORMATS)[number];
 
 /** The flag of commands that list something. */
 export function outputOption(): Option {
-  return new Option('-o, --output <format>', 'how to print').choices(FORMATS).default('table');
+  return new Option('-o, --output <format>', 'output format').choices(FORMATS).default('table');
 }
 
 export interface Column<Row> {
   readonly title: string;
+  /** The CSV header where it differs from the title: programs depend on it. */
+  readonly csvTitle?: string;
   readonly text: (row: Row) => string;
 }
 
@@ -150,7 +152,7 @@ export function cellLines<Row>(
   const titles = columns.map(({ title }) => title);
   const cells = rows.map((row) => columns.map(({ text }) => text(row)));
   return format === 'csv'
-    ? [csvHead(titles), ...cells.map(csvLine)]
+    ? [csvHead(columns.map(({ csvTitle, title }) => csvTitle ?? title)), ...cells.map(csvLine)]
     : [...markdownHead(titles), ...cells.map(markdownLine)];
 }
 

@@ -120,7 +120,7 @@ function contents(
   file: string | undefined,
   reference: string | undefined,
 ): string | null {
-  if (isGiven(reference)) throw new Error(`the reference "${reference}" leads to no secret here`);
+  if (isGiven(reference)) throw new Error(`the secret reference "${reference}" cannot be resolved`);
   if (isGiven(text)) return text;
   if (!isGiven(file)) return null;
   const read = decodeText(readFileSync(file));

@@ -85,7 +85,7 @@ export class DamageReport {
     const lines = [...this.#sentences, ...[...this.#causes.values()].map(causeText)];
     const more = lines.length - LINES_MAX;
     const shown = lines.slice(0, LINES_MAX).map((line) => `damaged: ${line}`);
-    return more > 0 ? [...shown, `damaged: and ${more} more of such kinds`] : shown;
+    return more > 0 ? [...shown, `damaged: and ${more} more of these kinds`] : shown;
   }
 
   #add(one: {

@@ -85,7 +85,7 @@ async function proved(
   const next = `the snapshot at ${snapshot}`;
   if (result === 'differs') {
     await session.printNotice(
-      `error: the state at ${index} does not lead to that of ${next} (hint: tocsin replay says where they part)`,
+      `error: the state at ${index} does not lead to the state at ${next} (hint: tocsin replay shows where they diverge)`,
     );
     return EXIT.refused;
   }
@@ -93,7 +93,7 @@ async function proved(
   await session.printNotice(
     result === 'same'
       ? `the state at ${index} is proved by ${from} and ${next}`
-      : `note: no snapshot behind ${index} proves its state; it is folded from ${from}`,
+      : `note: no snapshot after ${index} proves its state; it is folded from ${from}`,
   );
   return EXIT.ok;
 }

@@ -68,7 +68,7 @@ async function inOpened(
     if (lacks?.isDamage === true) session.damage.addSentence(lacks.message);
     await session.printNotice(
       lacks === null
-        ? `reading ${snapshots.folder} in place, as it was at ${timeText(io.now())}`
+        ? `reading ${snapshots.folder} as of ${timeText(io.now())}`
         : `${lacks.message}: states are folded from the log alone`,
     );
     const code = await run(session);
@@ -135,7 +135,7 @@ export class Session {
     for (const problem of problems) this.damage.addSentence(problem);
     const listed: ListedSnapshot[] = [];
     if (lost !== null) {
-      const problem = `snapshot ${lost}: it was saved last and is gone`;
+      const problem = `snapshot ${lost}: it is the latest one and is missing`;
       listed.push({ ok: false, index: lost, state: 'lost', problem });
     }
     for (const index of indexes) {
@@ -172,7 +172,7 @@ export class Session {
       return this.damage.isEmpty ? EXIT.refused : EXIT.corrupt;
     }
     if (passed !== undefined) {
-      const instead = `${name} is taken to be ${manifest.index}`;
+      const instead = `${name} is interpreted as ${manifest.index}`;
       await this.printNotice(`snapshot ${passed.index} is newer and cannot be read: ${instead}`);
     }
     return manifest;
@@ -192,8 +192,8 @@ export class Session {
     const more = indexes.length - INDEXES_NAMED_MAX;
     const readable = more > 0 ? `${some} and ${more} older ones` : some;
     return this.damage.isEmpty
-      ? `there is no snapshot ${name}; readable are: ${readable}`
-      : `snapshot ${name} is not found, and the store is damaged, so it may have been lost; readable are: ${readable}`;
+      ? `there is no snapshot ${name}; readable snapshots: ${readable}`
+      : `snapshot ${name} is not found, and the store is damaged, so it may have been lost; readable snapshots: ${readable}`;
   }
 }
 

@@ -67,7 +67,7 @@ type Pair = readonly [name: string, value: string];
 function damagePairs({ state, damagedChunks, damage }: Summary): readonly Pair[] {
   if (state === 'good') return [];
   const pages = damage.map(({ fault, pages: count }) => `${count}: ${fault}`).join('; ');
-  return [['DAMAGED', `${damagedChunks} chunks, whose rows are left out (${pages})`]];
+  return [['DAMAGED', `${damagedChunks} chunks, whose rows are omitted (${pages})`]];
 }
 
 /** The members by role, with their node ids; an empty list is left out, except for the voters. */

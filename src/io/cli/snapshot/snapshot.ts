@@ -23,7 +23,7 @@ interface Flags extends ZoneFlag, FilterFlags {
 /** Builds the subcommand with its own subcommands. */
 export function snapshotCommand({ finish, lastIndex, stderr, stdout }: CommandIo): Command {
   const io: SnapshotIo = { stdout, stderr, lastIndex, now: Date.now, redact: redactSecrets };
-  const ls = sub('ls', 'list the snapshots, the newest first')
+  const ls = sub('ls', 'list the snapshots, newest first')
     .argument('<data-dir>', DATA_DIR)
     .action(async (dataDir: string, { output }: Flags) =>
       finish(await listCommand({ dataDir, format: output }, io)),
@@ -64,7 +64,7 @@ export function snapshotCommand({ finish, lastIndex, stderr, stdout }: CommandIo
   return [ls, show, diff, verify].reduce(
     (parent, each) => parent.addCommand(each),
     new Command('snapshot')
-      .description('read the snapshots of a data directory')
+      .description('inspect the snapshots of a data directory')
       .addHelpText('after', HELP),
   );
 }
@@ -100,7 +100,7 @@ function sub(name: string, description: string, formats: readonly Format[] = FOR
   return new Command(name)
     .description(description)
     .addOption(
-      new Option('-o, --output <format>', 'how to print it').choices(formats).default('table'),
+      new Option('-o, --output <format>', 'output format').choices(formats).default('table'),
     )
     .showHelpAfterError('(add --help for the flags)')
     .exitOverride();

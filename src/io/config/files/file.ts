@@ -101,9 +101,9 @@ function unreadable(file: string, flag: string, error: NodeJS.ErrnoException): C
     case 'ENOENT':
       return problem(file, 'there is no such file', `check the path given with ${flag}`);
     case 'EISDIR':
-      return problem(file, 'is a folder, not a file', 'name the file in it');
+      return problem(file, 'is a directory, not a file', 'name the file in it');
     case 'EACCES':
-      return problem(file, 'may not be read by this user', 'check its owner and mode');
+      return problem(file, 'is not readable by this user', 'check its owner and mode');
     default:
       return problem(file, `cannot be read: ${error.message}`, '');
   }
@@ -135,7 +135,7 @@ async function readTemplates(
     const paths = await pathsOf(pattern, folder);
     if (typeof paths === 'string') problems.push(at(paths, 'write \\[ for a [ in a name'));
     else if (paths.length === 0) {
-      const hint = 'the path is relative to the folder of the configuration file';
+      const hint = 'the path is relative to the directory of the configuration file';
       warnings.push(at(`"${pattern}" matches no file`, hint));
     }
     for (const path of typeof paths === 'string' ? [] : paths) {

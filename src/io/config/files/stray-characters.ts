@@ -51,7 +51,7 @@ export function strayCharacters(text: string, document: Document): StrayCharacte
         const match = pattern.exec(text.slice(start, end));
         if (match === null) continue;
         const [char] = match;
-        const message = `a ${characterName(char)} stands here, ${codePointText(char)}, which ${effect}`;
+        const message = `found a ${characterName(char)}, ${codePointText(char)}, which ${effect}`;
         found.push({ at: start + match.index, message, hint: characterHint(char) });
         return;
       }

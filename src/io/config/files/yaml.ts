@@ -311,7 +311,7 @@ function controlCharacter(text: string): Fault[] {
   const at = text.search(found);
   if (at < 0) return [];
   const code = text.charCodeAt(at).toString(16).toUpperCase().padStart(4, '0');
-  return [{ at, message: `a control character stands here, U+${code}`, hint: 'remove it' }];
+  return [{ at, message: `found the control character U+${code}`, hint: 'remove it' }];
 }
 
 function tooDeep(at: number): Fault {

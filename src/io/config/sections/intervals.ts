@@ -86,7 +86,7 @@ function partFields(localZone: string | undefined) {
     if (text !== 'Local') return checkZone(text);
     if (local === undefined) local = machineZoneName(Date.now());
     if (local !== null) return good(local);
-    return bad('no known time zone has the clocks of this machine', ZONE_HINT);
+    return bad('no known time zone matches the local time of this machine', ZONE_HINT);
   });
   return fields({
     times: maybe(list(times, NO_RANGE)),

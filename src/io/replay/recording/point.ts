@@ -92,11 +92,11 @@ const EPOCH_SECONDS_MAX = 253_402_300_799;
 /** Reads `@1767582000` and `@1767582000123ms`. */
 function epoch(text: string): Parsed<Point> {
   const [, number, unit] = EPOCH.exec(text) ?? [];
-  if (number === undefined) return bad(`"${text}" is no time since 1970`, POINT_HINT);
+  if (number === undefined) return bad(`"${text}" is not a Unix time`, POINT_HINT);
   const at = Math.round(unit === 'ms' ? Number(number) : Number(number) * 1_000);
   if (at <= EPOCH_SECONDS_MAX * 1_000) return good({ kind: 'time', at });
   const hint = unit === 'ms' ? POINT_HINT : `write ${text}ms for milliseconds`;
-  return bad(`"${text}" lies behind the year 9999`, hint);
+  return bad(`"${text}" is after the year 9999`, hint);
 }
 
 /** A day, a time of a day, or both, and perhaps the zone. */
@@ -106,12 +106,12 @@ const TIME =
 function time(text: string, clock: Clock): Parsed<Point> {
   const { day, clock: clockTime, zone } = TIME.exec(text)?.groups ?? {};
   if (text === '' || (day === undefined && clockTime === undefined)) {
-    return bad(`"${text}" is no place in the log`, POINT_HINT);
+    return bad(`"${text}" is not a point in the log`, POINT_HINT);
   }
   const today = day ?? dayIn(clock, zone);
   const local = Date.parse(`${today}T${clockTime ?? '00:00'}Z`);
   if (Number.isNaN(local) || !timeText(local).startsWith(today)) {
-    return bad(`"${text}" is no place in the log: there is no such day or time`, POINT_HINT);
+    return bad(`"${text}" is not a point in the log: there is no such day or time`, POINT_HINT);
   }
   const at =
     zone === undefined ? instantIn(local, text, clock.zone ?? 'UTC') : good(local - offsetOf(zone));
@@ -119,7 +119,7 @@ function time(text: string, clock: Clock): Parsed<Point> {
   if (day === undefined && at.value > clock.now) {
     const yesterday = timeText(Date.parse(`${today}T00:00Z`) - 1).slice(0, 10);
     const hint = `write now, or ${yesterday}T${text} for yesterday`;
-    return bad(`"${text}" is a time of today, and still to come`, hint);
+    return bad(`"${text}" is a time of today, and in the future`, hint);
   }
   return good({ kind: 'time', at: at.value });
 }
@@ -144,7 +144,7 @@ function instantIn(local: number, text: string, zone: string): Parsed<number> {
   if (second === undefined) return good(at);
   const [first, later] = [at, second].map((each) => text + offsetText(offsetAt(each, zone)));
   return bad(
-    `"${text}" was shown twice in ${zone}: the clocks were put back`,
+    `"${text}" occurred twice in ${zone}: the clocks were put back`,
     `write ${first ?? ''} or ${later ?? ''}`,
   );
 }

@@ -212,7 +212,7 @@ async function openPart(directory: string): Promise<OpenedPart> {
   };
   const found = await segmentsIn(log, directory);
   if (!found.ok) return found;
-  const { snapshots, problem, remark } = await openSnapshots(path.join(directory, 'snapshots'));
+  const { snapshots, problem, remarks } = await openSnapshots(path.join(directory, 'snapshots'));
   const { manifests, problems } = await manifestsIn(snapshots);
   const note = await exportNoteIn(directory);
   return {
@@ -232,7 +232,7 @@ async function openPart(directory: string): Promise<OpenedPart> {
       exportedFrom: note?.firstIndex ?? null,
       exportedLeader: note?.leader ?? null,
       notes: note === null ? [] : [noteText(note, directory)],
-      remarks: [`reading ${log.disk.directory} in place: it only ever grows`, remark],
+      remarks,
       close: async () => snapshots?.close(),
     },
   };
@@ -250,7 +250,7 @@ export async function recordedState(
 ): Promise<State | string> {
   if (reducerVersion > REDUCERS_MAX) {
     const versions = `version ${reducerVersion}, and this build has version ${REDUCERS_MAX}`;
-    return `snapshot ${index}: it was folded by ${versions}: use a newer tocsin`;
+    return `snapshot ${index}: it has reducer ${versions}: use a newer tocsin`;
   }
   const read = await snapshots?.manifest(index);
   if (snapshots === null || read === undefined) return 'there are no snapshots';
@@ -304,7 +304,7 @@ async function nothingRecorded(directory: string, isMissing: boolean): Promise<F
   const what = isMissing ? await whatIsThere(directory) : 'the log is empty';
   const message =
     `${directory}: ${what}, so there is nothing to replay. ` +
-    'Name the directory that `tocsin start --data-dir` was given.';
+    'Give the directory that was passed to `tocsin start --data-dir`.';
   return { ok: false, code: 'refused', message };
 }
 
@@ -319,15 +319,12 @@ async function whatIsThere(directory: string): Promise<string> {
 async function openSnapshots(folder: string): Promise<{
   readonly snapshots: ReadOnlySnapshots | null;
   readonly problem: readonly string[];
-  readonly remark: string;
+  readonly remarks: readonly string[];
 }> {
   const opened = await openSnapshotsReadOnly(folder);
-  if (opened.ok) {
-    const remark = `reading ${folder} in place, as it is now`;
-    return { snapshots: opened.snapshots, problem: [], remark };
-  }
-  const remark = `no snapshots to compare with: ${opened.message}`;
-  return { snapshots: null, problem: opened.code === 'missing' ? [] : [opened.message], remark };
+  if (opened.ok) return { snapshots: opened.snapshots, problem: [], remarks: [] };
+  const remarks = [`no snapshots to compare with: ${opened.message}`];
+  return { snapshots: null, problem: opened.code === 'missing' ? [] : [opened.message], remarks };
 }
 
 async function manifestsIn(snapshots: ReadOnlySnapshots | null): Promise<{

@@ -315,7 +315,7 @@ export class Replay {
         return [{ ...position, what: 'damage', file, offset, problem: what }];
       }
       case 'tail':
-        this.tail = `${item.file} ends in ${item.bytes} bytes at ${item.offset} that are no whole write`;
+        this.tail = `${item.file} ends in an incomplete write of ${item.bytes} bytes at ${item.offset}`;
         return NONE;
     }
   }

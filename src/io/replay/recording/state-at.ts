@@ -60,9 +60,9 @@ export async function stateBeforeLog(
 /** Why {@link stateAt} gives none, as the end of a sentence. */
 export async function whyUnknown(recording: Recording, point: Point): Promise<string> {
   const first = await earliestKnown(recording);
-  if (first === null) return 'entries are missing, and no snapshot gives the state behind them';
+  if (first === null) return 'entries are missing, and no later snapshot restores the state';
   const { at, index } = first;
   return isBefore(point, index, at)
-    ? `the first known one is that of entry ${index} (${timeText(at)})`
-    : 'entries before it are missing or damaged, and no snapshot gives the state behind them';
+    ? `the first known state is at entry ${index} (${timeText(at)})`
+    : 'earlier entries are missing or damaged, and no later snapshot restores the state';
 }

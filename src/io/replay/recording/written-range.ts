@@ -50,13 +50,10 @@ export interface ReadRange {
 export function parseRange(texts: RangeTexts, clock: Clock): Parsed<ReadRange> {
   const { around, withinMs } = texts;
   if (around !== undefined && (texts.from ?? texts.to) !== undefined) {
-    return bad(
-      '--around already says where the range begins and ends',
-      'leave out --from and --to',
-    );
+    return bad('--around cannot be combined with --from or --to', 'remove --from and --to');
   }
   if (around === undefined && withinMs !== undefined) {
-    return bad('--within says how far around a point', 'add --around POINT');
+    return bad('--within requires --around', 'add --around POINT');
   }
   const remarks: string[] = [];
   const points = new Map<string, WrittenPoint>();
@@ -73,7 +70,7 @@ export function parseRange(texts: RangeTexts, clock: Clock): Parsed<ReadRange> {
   const middle = points.get('around');
   const [from, to] = [points.get('from') ?? null, points.get('to') ?? null];
   if (isReversed({ from: plain(from), to: plain(to) })) {
-    return bad('--from is after --to', 'exchange them');
+    return bad('--from is after --to', 'swap them');
   }
   const range =
     middle === undefined
@@ -104,7 +101,7 @@ export async function rangeIn(recording: Recording, written: WrittenRange): Prom
   }
   const [from = null, to = null] = ends;
   const range = { from, to };
-  if (isReversed(range)) return bad('--from is after --to', 'exchange them');
+  if (isReversed(range)) return bad('--from is after --to', 'swap them');
   return clamped(recording, range);
 }
 
@@ -152,7 +149,7 @@ async function configurationNumber(recording: Recording, wanted: number): Promis
     if (number === wanted) return good({ kind: 'index', index });
     last = number;
   }
-  const there = last === 0 ? 'holds none' : `holds config:1 to config:${last}`;
+  const there = last === 0 ? 'has none' : `has config:1 to config:${last}`;
   return bad(`there is no config:${wanted}: the log ${there}`, 'tocsin config log lists them');
 }
 
@@ -175,7 +172,10 @@ async function silenceWith(recording: Recording, id: string): Promise<Parsed<Poi
   if (first === undefined) {
     const begins = recording.segments[0] ?? 1;
     const since = begins > 1 ? `, which begins at entry ${begins}` : '';
-    return bad(`no silence ${id} was made in this log${since}`, 'tocsin silence ls has the ids');
+    return bad(
+      `no silence ${id} was created in this log${since}`,
+      'tocsin silence ls lists the ids',
+    );
   }
   if (second === undefined) return good({ kind: 'index', index: first[1] });
   return bad(`several silences begin with ${id}`, `write ${first[0]} or ${second[0]}`);
