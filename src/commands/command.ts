@@ -193,7 +193,7 @@ export function batchFromWire(wire: unknown): Batch {
   };
 }
 
-/** The place of an error is composed only for refused values. */
+/** The location of an error is composed only for refused values. */
 function eachCommand<From, To>(
   commands: readonly From[],
   convert: (command: From) => To,

@@ -235,7 +235,7 @@ export type StateLimits = TypeOf<typeof stateLimitsSchema>;
 const limitsField: Schema<StateLimits | undefined> = omittable(stateLimitsSchema);
 
 const ownLabelsSchema = record({
-  /** The place of the route in the tree, depth first; the root is 0. */
+  /** The position of the route in the tree, depth first; the root is 0. */
   route: whole(0, LIMITS.configText),
   /** Templates; an empty one replaces an inherited label. */
   labels: annotationsSchema,

@@ -50,7 +50,7 @@ const mutedSchema = record({
 export type Muted = TypeOf<typeof mutedSchema>;
 
 export const flushSchema = record({
-  /** The key of the group's row, which begins with the place of its route. */
+  /** The key of the group's row, which begins with the position of its route. */
   group: text(LIMITS.groupKey),
   tick: time,
   firing: fingerprints,

@@ -11,7 +11,7 @@ import { LIMITS } from './limits.ts';
 /** Bytes that one entry is filled with; half of what a batch may hold, as sizes are estimates. */
 export const ENTRY_BYTES = LIMITS.batchBytes / 2;
 
-/** Leaves room in a batch for proposals of the node itself and of other members. */
+/** Leaves capacity in a batch for proposals of the node itself and of other members. */
 export const ENTRY_COMMANDS = LIMITS.commandsPerBatch / 4;
 
 /** Commands in their order, as a leader spreads them over entries; none of the lists is empty. */
@@ -30,7 +30,7 @@ export function* inEntries(commands: readonly Command[]): Generator<readonly Com
   if (entry.length > 0) yield entry;
 }
 
-/** Leaves room for the head of a batch and the record of a gap. */
+/** Leaves capacity for the head of a batch and the record of a gap. */
 const FLUSH_BYTES_MAX = LIMITS.batchBytes - 4_096;
 /** A list of a decision that is this short stays. */
 const NAMED_MIN = 16;

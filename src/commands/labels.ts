@@ -93,7 +93,7 @@ export function fingerprint(labels: Labels): string {
     for (let i = 0; i <= length; i++) {
       let byte = i === length ? 0xff : bytes === null ? part.charCodeAt(i) : (bytes[i] as number);
       if (byte >= 0x80 && bytes === null && i < length) {
-        // Up to here the text is ASCII, so the place is the same in its UTF-8 form.
+        // Up to here the text is ASCII, so the position is the same in its UTF-8 form.
         bytes = encoder.encode(part);
         ({ length } = bytes);
         byte = bytes[i] as number;

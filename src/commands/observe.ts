@@ -3,7 +3,7 @@
  *
  * A known series is sent as its id; a new one is sent as a name and gets its id when the command is
  * folded, so that every node gives it the same id. Twelve bytes a reading: an object for each would
- * cost a hundred times as much to code (DESIGN section 6). A reading has no time of its own: it is
+ * cost a hundred times as much to code. A reading has no time of its own: it is
  * judged at the `at` of its entry (docs/adr/0002).
  */
 

@@ -3,7 +3,7 @@
  * arrays, strings, numbers and bytes in one fixed order, and reads it back with every check.
  *
  * Promise: equal values give equal wire forms, so their bytes can be hashed; an invalid value is
- * refused with the place and the reason. Knows nothing of msgpack, files or sockets.
+ * refused with the location and the reason. Knows nothing of msgpack, files or sockets.
  */
 
 /** What a schema writes: nothing but arrays, so that key order can never change the bytes. */
@@ -29,7 +29,7 @@ export class MalformedCommand extends Error {
 }
 
 /**
- * Rethrows what went wrong in a part that was read under the place `''`. Places are composed only
+ * Rethrows what went wrong in a part that was read under the location `''`. Locations are composed only
  * for errors, because a batch of a thousand alerts has ten thousand of them.
  */
 export function failedWithin(error: unknown, where: string): never {

@@ -236,7 +236,7 @@ export function chainAfter(previous: Uint8Array, entry: LogEntry, digest: Digest
 
 interface RawFrame {
   readonly kind: number;
-  /** Of an entry; frames of other kinds have none, and store 0. */
+  /** The type of an entry; frames of other kinds have none, and store 0. */
   readonly type?: number;
   readonly index: number;
   readonly term: number;

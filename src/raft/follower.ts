@@ -70,7 +70,7 @@ export function checkHealed(state: RaftState): void {
   emit(state, { type: 'healed' });
 }
 
-/** Every place that a message names at or below the commit index must be as it is here. */
+/** Every log position that a message names at or below the commit index must be as it is here. */
 function refuseToUncommit(state: RaftState, { prevIndex, prevTerm, entries }: Append): void {
   refuseAnother(state, { index: prevIndex, term: prevTerm }, 'an entry');
   for (const entry of entries) {

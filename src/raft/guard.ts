@@ -18,7 +18,7 @@ export const INDEX_LIMIT = 0x1_0000_0000_0000;
 
 /**
  * How far beyond its own term a node at the limit still follows. Without it, a sender that makes a cluster
- * reach the last term below the limit would leave it without a leader for good. A member that was away
+ * reach the last term below the limit would leave it without a leader for good. A member that was offline
  * meanwhile cannot follow: terms are to be guarded by a secret or TLS, not by arithmetic.
  */
 const TERMS_PAST_LIMIT = 0x10_0000;

@@ -93,7 +93,7 @@ export function onReadIndexReply(state: RaftState, reply: ReadIndexReply): void 
   }
 }
 
-/** Follower: gives up on questions whose time has passed. */
+/** Follower: gives up on read requests that have timed out. */
 export function expireReadIndex(state: RaftState): void {
   for (const [readId, { ref, untilTick }] of state.pendingReadIndex) {
     if (state.tick < untilTick) continue;

@@ -72,7 +72,7 @@ export function dropDeparted(state: RaftState): void {
   }
 }
 
-/** Sends each peer what its window has room for; the commit index goes along or alone. */
+/** Sends each peer what its window has capacity for; the commit index goes along or alone. */
 export function broadcastAppend(state: RaftState): void {
   for (const peer of sortedPeers(state)) sendAllowed(state, peer);
 }

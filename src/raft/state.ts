@@ -147,7 +147,7 @@ export function restore(options: RaftOptions, restored: Restored): RaftState {
     rounds: [],
     waitingReads: [],
     pendingReadIndex: new Map(),
-    // A reply to a question from before the last start must not answer a new one.
+    // A reply to a read request from before the last start must not answer a new one.
     nextReadId: random.below(0x8000_0000) * 0x10_0000,
     applied: restored.appliedIndex,
     applying: restored.appliedIndex,

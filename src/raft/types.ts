@@ -128,7 +128,7 @@ export interface AppendReply extends Envelope {
   readonly ok: boolean;
   /** Accepted: the log equals the leader's up to here, durably. Refused: the `prevIndex` refused. */
   readonly index: number;
-  /** Refused only: the last place where the logs may still agree, and the term there. */
+  /** Refused only: the last index at which the logs may still agree, and the term there. */
   readonly hintIndex: number;
   readonly hintTerm: number;
   /** Refused only: the sender lost entries that it had accepted, so the leader must drop what it recorded. */
@@ -165,7 +165,7 @@ export interface ReadIndexAsk extends Envelope {
 export interface ReadIndexReply extends Envelope {
   readonly type: 'readIndexReply';
   readonly readId: number;
-  /** Commit index of a leader whose leadership was confirmed after the question was put. */
+  /** Commit index of a leader whose leadership was confirmed after the read was requested. */
   readonly index: number;
   /** Last index of the leader's log at that time: the goal of a damaged node. */
   readonly lastIndex: number;

@@ -20,15 +20,15 @@ const head = () => parentPort.postMessage({ kind: 'head', status: 200, headers: 
 parentPort.on('message', (message) => {
   if (message.kind === 'ask') {
     ask = message;
-    const { url } = ask.question;
+    const { url } = ask.query;
     if (url === '/dies') process.exit(1);
     if (url !== '/hangs') head();
     return;
   }
-  if (ask === undefined || ask.question.url === '/hangs') return;
-  if (ask.question.url === '/stalls') return;
-  if (ask.question.url === '/breaks') process.exit(1);
-  parentPort.postMessage({ kind: 'piece', bytes: new TextEncoder().encode(ask.question.url) });
+  if (ask === undefined || ask.query.url === '/hangs') return;
+  if (ask.query.url === '/stalls') return;
+  if (ask.query.url === '/breaks') process.exit(1);
+  parentPort.postMessage({ kind: 'piece', bytes: new TextEncoder().encode(ask.query.url) });
   parentPort.postMessage({ kind: 'end' });
   ask = undefined;
 });
@@ -116,7 +116,7 @@ describe('a history thread', () => {
   it('that reaches its time limit in an answer does not let the answer look complete', async () => {
     const { ask, clock } = open();
     const begun = await ask('/stalls');
-    clock.advance(HISTORY_LIMITS.questionMs);
+    clock.advance(HISTORY_LIMITS.queryMs);
     await expect(textOf(begun)).rejects.toThrow('use a shorter range');
   });
 

@@ -1,7 +1,7 @@
 /** The choice of a proxy. No test connects. */
 
 import { describe, expect, it } from 'vitest';
-import { grpcProxyVariables } from '../../src/io/discovery/etcd-way.ts';
+import { grpcProxyVariables } from '../../src/io/discovery/etcd-connection.ts';
 import { proxyOf } from '../../src/io/http-client/settings.ts';
 import { environmentProxies, proxyFor } from '../../src/io/lib/net/proxy.ts';
 

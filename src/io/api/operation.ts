@@ -27,7 +27,7 @@ export interface Operation {
   readonly hasPast?: boolean;
   readonly parameters?: readonly Parameter[];
   readonly body?: Bodies;
-  /** Of status 200. */
+  /** The bodies of a response with status 200. */
   readonly answer: Bodies;
 }
 

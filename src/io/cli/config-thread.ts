@@ -6,10 +6,10 @@ import { parentPort } from 'node:worker_threads';
 import { alertmanagerConfig } from '../config/alertmanager-text.ts';
 import { redactSecrets } from '../config/redact.ts';
 import { inParts } from '../daemon/config/config-parts.ts';
-import type { ConfigAnswer, ConfigQuestion } from '../daemon/config/config-thread.ts';
+import type { ConfigAnswer, ConfigRequest } from '../daemon/config/config-thread.ts';
 import { readConfiguration } from '../daemon/config/configuration.ts';
 
-async function answerTo({ about, kind }: ConfigQuestion): Promise<ConfigAnswer> {
+async function answerTo({ about, kind }: ConfigRequest): Promise<ConfigAnswer> {
   try {
     switch (kind) {
       case 'read': {
@@ -26,6 +26,6 @@ async function answerTo({ about, kind }: ConfigQuestion): Promise<ConfigAnswer> 
   }
 }
 
-parentPort?.on('message', (question: ConfigQuestion) => {
-  void answerTo(question).then((answer) => parentPort?.postMessage(answer));
+parentPort?.on('message', (request: ConfigRequest) => {
+  void answerTo(request).then((answer) => parentPort?.postMessage(answer));
 });

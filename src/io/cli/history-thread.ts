@@ -9,7 +9,7 @@ import { parentPort, workerData } from 'node:worker_threads';
 import { HISTORY_PATHS } from '../api/history.ts';
 import { pastRoutesOf } from '../daemon/history/past-routes-of.ts';
 import { Past, refused, type Asked } from '../daemon/history/past.ts';
-import { Questions } from '../daemon/history/questions.ts';
+import { HistoryQueries } from '../daemon/history/queries.ts';
 import type { FromThread, HistorySettings, ToThread } from '../daemon/history/protocol.ts';
 
 /** A lower priority than that of the node, which must never wait for this thread. */
@@ -19,7 +19,7 @@ class Cancelled extends Error {}
 
 const settings = workerData as HistorySettings;
 const past = new Past(settings.dataDirectory, (node) => pastRoutesOf(settings, node));
-const questions = new Questions(settings);
+const queries = new HistoryQueries(settings);
 /** Parts of the answer that were requested and not sent yet. */
 let wanted = 0;
 let onWanted: () => void = () => undefined;
@@ -38,14 +38,14 @@ async function responseTo(target: URL, asked: Asked): Promise<Response> {
       lastIndex: asked.present.appliedIndex,
     });
   }
-  const answered = await questions.answer(target.pathname, target.searchParams, asked);
+  const answered = await queries.answer(target.pathname, target.searchParams, asked);
   return answered ?? past.answer(target, asked);
 }
 
 async function answer({
   cancelled,
   present,
-  question,
+  query,
 }: Extract<ToThread, { readonly kind: 'ask' }>): Promise<void> {
   const asked: Asked = {
     present,
@@ -53,7 +53,7 @@ async function answer({
       if (Atomics.load(cancelled, 0) === 1) throw new Cancelled('query cancelled');
     },
   };
-  const response = await responseTo(new URL(question.url, 'http://past'), asked).catch(
+  const response = await responseTo(new URL(query.url, 'http://past'), asked).catch(
     (error: unknown) => {
       if (error instanceof Cancelled) throw error;
       return refused(500, `the history cannot be read: ${(error as Error).message}`);
@@ -74,14 +74,14 @@ async function answer({
   }
 }
 
-/** What speeds up the next questions is done once nobody waits for an answer. */
+/** Work that speeds up later queries runs when no query is pending. */
 async function rollUp(): Promise<void> {
   if (isRollingUp) return;
   isRollingUp = true;
   try {
-    while (!isAsked && (await questions.rollUp())) continue;
+    while (!isAsked && (await queries.rollUp())) continue;
   } catch {
-    // The next question reads the log itself, and reports what is wrong with it.
+    // The next query reads the log itself, and reports what is wrong with it.
   } finally {
     isRollingUp = false;
   }

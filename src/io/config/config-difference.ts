@@ -2,7 +2,7 @@
  * The differences of two configuration files, as edits that can be applied one by one.
  *
  * Promise: pure. All edits together turn the first file into the second one, except for the order
- * of named items. Items of lists are the same by their `name`, routes by their place or, where one
+ * of named items. Items of lists are the same by their `name`, routes by their position or, where one
  * was added, by their matchers.
  */
 
@@ -15,7 +15,7 @@ interface Item {
   readonly at: number;
 }
 
-/** A key of a map, the place of an item in a list, or an item by its key. */
+/** A key of a map, the position of an item in a list, or an item by its key. */
 type Step = string | number | Item;
 
 export interface Difference {
@@ -31,26 +31,26 @@ export function differencesBetween(before: Fields, after: Fields): readonly Diff
   return ofFields(before, after, { name: '', path: [] });
 }
 
-interface Place {
+interface TreeLocation {
   readonly name: string;
   readonly path: readonly Step[];
 }
 
-function ofFields(before: Fields, after: Fields, place: Place): readonly Difference[] {
+function ofFields(before: Fields, after: Fields, place: TreeLocation): readonly Difference[] {
   const keys = new Set([...Object.keys(before), ...Object.keys(after)]);
   return [...keys].flatMap((key) => {
     return ofValues(before[key], after[key], within(place, key, key));
   });
 }
 
-function within({ name, path }: Place, step: Step, shown: string): Place {
+function within({ name, path }: TreeLocation, step: Step, shown: string): TreeLocation {
   return { name: name === '' ? shown : `${name}.${shown}`, path: [...path, step] };
 }
 
 function ofValues(
   before: Value | undefined,
   after: Value | undefined,
-  place: Place,
+  place: TreeLocation,
 ): readonly Difference[] {
   if (textOf(before) === textOf(after)) return [];
   if (isFields(before) && isFields(after)) return ofFields(before, after, place);
@@ -72,7 +72,7 @@ function isList(value: Value | undefined): value is readonly Value[] {
 function ofLists(
   before: readonly Value[],
   after: readonly Value[],
-  place: Place,
+  place: TreeLocation,
 ): readonly Difference[] | null {
   if (![...before, ...after].every(isFields)) return null;
   const isAligned =

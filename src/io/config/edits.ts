@@ -3,7 +3,7 @@
  * to a configuration text before it reads it.
  *
  * Promise: an edited file is checked like any other; inheritance follows from the edit. Items of lists are found by
- * their `name`, also one with dots, or by their place from 0.
+ * their `name`, also one with dots, or by their position from 0.
  */
 
 import { asObject } from '../schema/fields.ts';

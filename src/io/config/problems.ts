@@ -1,6 +1,6 @@
 /**
- * Problems of a configuration file: a {@link Problem} has the place in the text,
- * the place in the tree, a message, and a hint how to fix it.
+ * Problems of a configuration file: a {@link Problem} has the position in the text,
+ * the position in the tree, a message, and a hint how to fix it.
  *
  * Promise: the printed form is one line that an editor can jump to. Independent of YAML.
  */
@@ -38,7 +38,7 @@ export function pathText(path: Path): string {
   }, '');
 }
 
-/** In the order of the text. Problems at one place keep the order in which they were found. */
+/** In the order of the text. Problems at one position keep the order in which they were found. */
 export function byPlace(a: Problem, b: Problem): number {
   return a.line - b.line || a.column - b.column;
 }

@@ -28,7 +28,7 @@ import { readReceivers } from './sections/receivers.ts';
 import { countRoutes, placedLabels, readRoute } from './sections/routes.ts';
 import { IGNORED_SECTIONS, SECTIONS } from './sections.ts';
 import { readStateLimits } from './sections/state-limits.ts';
-import type { Place } from './files/yaml.ts';
+import type { TextPosition } from './files/yaml.ts';
 
 export interface ReadConfigOptions {
   /** The path as the user wrote it, for messages and the command. */
@@ -46,7 +46,7 @@ export interface ReadConfigOptions {
 }
 
 /** A pattern of template files, and its place in the file. */
-export interface TemplatePattern extends Place {
+export interface TemplatePattern extends TextPosition {
   readonly pattern: string;
   readonly path: string;
 }

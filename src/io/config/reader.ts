@@ -11,7 +11,7 @@ import { labelFields, type LabelFields } from './label-fields.ts';
 import { didYouMean } from './nearest.ts';
 import { byPlace, pathText, type Problem } from './problems.ts';
 import { isFields, type Fields, type Path, type Value } from '../schema/tree.ts';
-import { parseYaml, type Fault, type ParsedYaml, type Place } from './files/yaml.ts';
+import { parseYaml, type Fault, type ParsedYaml, type TextPosition } from './files/yaml.ts';
 
 /** The most problems to report; a broken file often has the same problem many times. */
 const PROBLEMS_MAX = 200;
@@ -71,7 +71,7 @@ export class Reader {
     return undefined;
   }
 
-  /** The items of a list that may be absent, with their places. */
+  /** The items of a list that may be absent, with their positions. */
   items(value: Value | undefined, path: Path): readonly (readonly [Value, Path])[] {
     if (value === undefined || value === null) return [];
     if (Array.isArray(value))
@@ -85,7 +85,7 @@ export class Reader {
     return this.items(value, path).filter(([item]) => item !== null);
   }
 
-  placeOf(path: Path): Place {
+  placeOf(path: Path): TextPosition {
     return this.#yaml.locate(path);
   }
 

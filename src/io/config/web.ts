@@ -2,9 +2,9 @@
  * The web configuration file: Alertmanager's (prometheus/exporter-toolkit), plus tokens, and the
  * scopes of users and tokens.
  *
- * Promise: an unknown key is refused with its place, because a misspelt protection would have no
+ * Promise: an unknown key is refused with its position, because a misspelt protection would have no
  * effect. The contents of other files are read elsewhere; their names are returned with their
- * places in this file.
+ * positions in this file.
  */
 
 import { dirname } from 'node:path';

@@ -1,6 +1,6 @@
 /** The options of the command line, and the signals for the daemon. */
 
-import type { EtcdTlsFiles } from '../discovery/etcd-way.ts';
+import type { EtcdTlsFiles } from '../discovery/etcd-connection.ts';
 import type { HttpOptions } from '../http/modules.ts';
 import type { FlagNames } from './process/flag-names.ts';
 import type { LogLevel } from './process/system-ports.ts';

@@ -8,7 +8,7 @@
  */
 
 import type { Etcd3 } from 'etcd3';
-import { Patience } from '../lib/net/patience.ts';
+import { AdaptiveTimeout } from '../lib/net/adaptive-timeout.ts';
 import { UnusableSetting } from '../lib/secret-files.ts';
 import type { Clock } from '../ports/system.ts';
 import {
@@ -16,7 +16,7 @@ import {
   readCredentials,
   type EtcdCredentials,
   type EtcdTlsFiles,
-} from './etcd-way.ts';
+} from './etcd-connection.ts';
 import type { EtcdSettings, Refused } from './settings.ts';
 import { within } from './within.ts';
 
@@ -88,8 +88,8 @@ function callsOver(
   { auth, hosts }: EtcdSettings,
   clock: Clock,
 ): EtcdCalls {
-  const patience = new Patience(SLOW_ANSWERS);
-  const answerMs = (): number => patience.limitMs('etcd', ANSWER_MS_MAX, clock);
+  const timeout = new AdaptiveTimeout(SLOW_ANSWERS);
+  const answerMs = (): number => timeout.limitMs('etcd', ANSWER_MS_MAX, clock);
   // gRPC compares deadlines with the clock of the machine, not with the injected clock.
   const deadline: Deadline = () => ({ deadline: Date.now() + answerMs() });
   let client = open(deadline);
@@ -98,7 +98,7 @@ function callsOver(
     // Each member has its own deadline. This one applies if the client loses a call.
     within(call(), answerMs() * (hosts.length + 1), clock).catch((error: unknown) => {
       if (/deadline.exceeded|no answer within/i.test(String(error)))
-        patience.noteSlow('etcd', clock);
+        timeout.noteSlow('etcd', clock);
       throw error;
     });
   const ask = async <T>(call: () => Promise<T>): Promise<T> => {

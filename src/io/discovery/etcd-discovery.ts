@@ -13,7 +13,7 @@ import type { Clock, Logger } from '../ports/system.ts';
 import { addressBook, watchBook, type Announced } from './address-book.ts';
 import { createAnnouncer } from './announcer.ts';
 import { openEtcdCalls } from './etcd-calls.ts';
-import type { EtcdTlsFiles } from './etcd-way.ts';
+import type { EtcdTlsFiles } from './etcd-connection.ts';
 import { claim, restate, type Claimed, type Restated } from './identity.ts';
 import { outageLog } from './outage.ts';
 import { parseClusterName, parseEtcdUrls } from './settings.ts';

@@ -7,7 +7,7 @@
  *
  * Promise: writing and reading keep one frame in memory at a time. Reading either returns what was
  * written, or throws a {@link BackupDamaged} that names the byte. The magic and the version keep
- * their places in every later version.
+ * their positions in every later version.
  */
 
 import { createHash, type Hash } from 'node:crypto';
@@ -52,7 +52,7 @@ const headSchema = record({
 
 export type BackupHead = TypeOf<typeof headSchema>;
 
-/** The problem of a file, with its place. */
+/** The problem of a file, with its position. */
 export class BackupDamaged extends Error {
   readonly code = 'backup-damaged';
 }

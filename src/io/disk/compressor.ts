@@ -36,7 +36,7 @@ export const brotliCompressor: Compressor = {
 };
 
 /**
- * Room for the whole result and one byte more, which shows that nothing is left. Node's own 16 KiB take a turn of the
+ * Space for the whole result and one byte more, which shows that nothing is left. Node's own 16 KiB take a turn of the
  * worker thread and of the event loop each: with them, to unpack a segment takes twice the processor time.
  */
 function chunkOf(bytes: number): number {

@@ -9,7 +9,7 @@ import net from 'node:net';
 import tls from 'node:tls';
 import type { Cancellation } from '../lib/cancellation.ts';
 import { lookUp } from '../lib/net/look-up.ts';
-import { Patience } from '../lib/net/patience.ts';
+import { AdaptiveTimeout } from '../lib/net/adaptive-timeout.ts';
 import { proxyFor, type ProxyRules } from '../lib/net/proxy.ts';
 import { tlsOptionsFor, type TlsSettings } from '../lib/net/trusted-roots.ts';
 import type { Clock } from '../ports/system.ts';
@@ -44,7 +44,7 @@ export interface Connection {
  */
 export const CONNECT_MS_MAX = 4_000;
 
-const patience = new Patience({ longMs: 30_000, remembersMs: 10 * 60_000 });
+const timeout = new AdaptiveTimeout({ longMs: 30_000, remembersMs: 10 * 60_000 });
 
 /** The time for each address of a host before Node.js gives it up for the next one. */
 const ADDRESS_MS_MAX = { usual: 1_000, slow: 3_000 };
@@ -64,7 +64,7 @@ export async function connect(
 ): Promise<Connection> {
   const proxy = proxyFor(url, route.proxy);
   const { servername: _name, ...forProxy } = route.tls;
-  // The first use reads the authorities, which says nothing about the way to the host.
+  // The first use reads the authorities, which says nothing about the route to the host.
   const options = {
     host: url.protocol === 'https:' ? await tlsOptionsFor(hostOf(url), route.tls) : null,
     proxy: proxy?.protocol === 'https:' ? await tlsOptionsFor(hostOf(proxy), forProxy) : null,
@@ -99,7 +99,7 @@ export function connectTcp(
 }
 
 async function inTime<T>(
-  way: string,
+  endpoint: string,
   shortMs: number,
   clock: Clock,
   signal: Cancellation,
@@ -111,11 +111,11 @@ async function inTime<T>(
     sockets.push(socket.on('error', () => undefined));
     return socket;
   };
-  const isSlow = patience.limitMs(way, shortMs, clock) > shortMs;
+  const isSlow = timeout.limitMs(endpoint, shortMs, clock) > shortMs;
   const addressMs = isSlow ? ADDRESS_MS_MAX.slow : ADDRESS_MS_MAX.usual;
   let cancel = (): void => undefined;
   const isLate = new Promise<never>((_, reject) => {
-    cancel = patience.start(way, shortMs, clock, (limitMs) =>
+    cancel = timeout.start(endpoint, shortMs, clock, (limitMs) =>
       reject(new HttpClientError(`no connection within ${limitMs} ms`)),
     );
   });
@@ -131,7 +131,7 @@ async function inTime<T>(
     if (!(error instanceof AggregateError)) throw error;
     // Each address of the host has its own error.
     const errors = error.errors as readonly NodeJS.ErrnoException[];
-    if (errors.some(({ code }) => code === 'ETIMEDOUT')) patience.noteSlow(way, clock);
+    if (errors.some(({ code }) => code === 'ETIMEDOUT')) timeout.noteSlow(endpoint, clock);
     throw errors[0] ?? error;
   } finally {
     cancel();

@@ -10,7 +10,7 @@
 import { Canceller, type Cancellation } from '../lib/cancellation.ts';
 import { JWT_BEARER, type HttpConfig } from '../schema/http-config.ts';
 import { jsonObject } from '../lib/text/json-answer.ts';
-import { Patience } from '../lib/net/patience.ts';
+import { AdaptiveTimeout } from '../lib/net/adaptive-timeout.ts';
 import { readSecret, UnusableSetting } from '../lib/secret-files.ts';
 import { TemporaryValues } from '../lib/temporary-values.ts';
 import { basicAuthorization, CONNECT_MS_MAX } from './connection.ts';
@@ -23,7 +23,7 @@ import { signedAssertion } from './signed-assertion.ts';
 type OAuth2 = NonNullable<HttpConfig['oauth2']>;
 
 interface Modules extends ExchangeModules {
-  /** Of this build, for the User-Agent. */
+  /** The version of this build, for the User-Agent. */
   readonly version?: string;
 }
 
@@ -31,7 +31,7 @@ interface Modules extends ExchangeModules {
 const BODY_BYTES_MAX = 1024 * 1024;
 
 const ANSWER_MS_MAX = 10_000;
-const patience = new Patience({ longMs: 60_000, remembersMs: 24 * 60 * 60_000 });
+const timeout = new AdaptiveTimeout({ longMs: 60_000, remembersMs: 24 * 60 * 60_000 });
 
 /** How long a token without an expiry is kept. */
 const TOKEN_MS_USUAL = 60 * 60 * 1_000;
@@ -95,7 +95,7 @@ function sharedRequest(
   if (running !== undefined) return running.token;
   const { clock } = modules;
   const ends = new Canceller();
-  const cancel = patience.start(config.token_url, ANSWER_MS_MAX, clock, (limitMs) =>
+  const cancel = timeout.start(config.token_url, ANSWER_MS_MAX, clock, (limitMs) =>
     ends.abort(new HttpClientError(`no answer within ${limitMs} ms`)),
   );
   const request = askForToken(config, secret, modules, ends)

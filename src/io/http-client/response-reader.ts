@@ -9,9 +9,9 @@
  * ResponseReader.mayContinue}). All buffers are limited.
  */
 
-/** Of all heads together, the 1xx ones included. curl reads 300 KiB, Go 10 MiB. */
+/** Maximum size of all response heads together, the 1xx ones included. curl reads 300 KiB, Go 10 MiB. */
 const HEAD_BYTES_MAX = 256 * 1024;
-/** Of the same: short lines take far longer to read than their bytes. curl reads 5,000, servers send some ten. */
+/** Maximum lines of those heads: short lines take far longer to read than their bytes. curl reads 5,000, servers send some ten. */
 const HEAD_LINES_MAX = 1_000;
 /** A line with the size of a chunk and its extensions. */
 const CHUNK_LINE_BYTES_MAX = 16 * 1024;
@@ -48,7 +48,7 @@ export interface ResponseReaderOptions {
 }
 
 /** The state of the reader; the body modes specify how the end of the body is found. */
-type Place =
+type ReaderState =
   | 'status'
   | 'fields'
   | 'length'
@@ -60,7 +60,7 @@ type Place =
 
 export class ResponseReader {
   readonly #options: ResponseReaderOptions;
-  #place: Place = 'status';
+  #place: ReaderState = 'status';
   /** Received bytes that are not parsed yet. */
   #pending: Buffer = EMPTY;
   #headBytes = 0;
@@ -219,7 +219,7 @@ export class ResponseReader {
     }
   }
 
-  #bodyPlace(): Place {
+  #bodyPlace(): ReaderState {
     const isBodiless = this.#status === 101 || this.#status === 204 || this.#status === 304;
     if (!this.#options.hasBody || isBodiless) return 'end';
     const codings = this.#list('transfer-encoding');

@@ -1,6 +1,6 @@
 /** The port through which the HTTP server queries the history. */
 
-export interface HistoryQuestion {
+export interface HistoryQuery {
   /** Path and query of a GET, without the prefix of the server. */
   readonly url: string;
 }
@@ -17,5 +17,5 @@ export type HistoryAnswer =
 
 export interface History {
   /** Never rejects. `gone` is aborted when the client disconnects. */
-  ask(question: HistoryQuestion, gone: AbortSignal): Promise<HistoryAnswer>;
+  ask(query: HistoryQuery, gone: AbortSignal): Promise<HistoryAnswer>;
 }

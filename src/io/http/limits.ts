@@ -61,7 +61,7 @@ export const HTTP_LIMITS = {
   connections: 1_024,
   /** Open connections of one IPv4 address or one IPv6 network (/64) that is not a trusted proxy. */
   connectionsPerAddress: 256,
-  /** A new connection has this long for its first request before it may make room for another. */
+  /** A new connection has this long for its first request before it may be closed for another. */
   freshMs: 1_000,
   /** Connections beyond those: each is for one probe, leader lookup or push, and then closed. */
   reservedConnections: 64,
@@ -73,7 +73,7 @@ export const HTTP_LIMITS = {
   pipelinedRequests: 16,
   /** A client that reads nothing of its response for this time is disconnected. */
   writeStallMs: 10_000,
-  /** The same while other reads wait for a place: above the pauses of a slow but honest reader. */
+  /** The same while other reads wait for a slot: above the pauses of a slow but honest reader. */
   readStallMs: 2_000,
   /**
    * Bytes that a client must read within those times, so that single bytes do not count as
@@ -90,7 +90,7 @@ export const HTTP_LIMITS = {
    * for them.
    */
   concurrentScrapes: 4,
-  /** Reads that wait for a place, and for how long; the time is above `readStallMs`. */
+  /** Reads that wait for a slot, and for how long; the time is above `readStallMs`. */
   readsWaiting: 256,
   readWaitMs: 4_000,
   /**

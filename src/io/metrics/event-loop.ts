@@ -13,7 +13,7 @@ const US_PER_SECOND = 1e6;
 
 /** Returns a function that records the delay of a tick in milliseconds. */
 export function eventLoopLag(registers: Registry[]): (lateMs: number) => void {
-  // Of microseconds, from 1 on.
+  // The histogram takes microseconds, at least 1.
   const lags = createHistogram();
   new Gauge({
     name: 'tocsin_event_loop_lag_seconds',

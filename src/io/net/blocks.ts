@@ -1,7 +1,7 @@
 /**
  * Blocks: the units in which members exchange bytes. A header of 16 bytes (a tag of 8, the
  * length and the CRC-32 of what follows, both unsigned and with the high byte first), then the
- * payload. With a secret, frames have a message authentication code in the place of tag and
+ * payload. With a secret, frames have a message authentication code instead of tag and
  * checksum.
  *
  * Promise: a block is delivered complete and intact, or not at all, for every split of the stream

@@ -3,7 +3,7 @@
  * there is a challenge and a proof in between. The tag of these blocks is `TOCSIN` and the version
  * of the protocol, two bytes.
  *
- * Promise: magic, version and the shape of `refused` keep their places in every later version, so
+ * Promise: magic, version and the shape of `refused` keep their positions in every later version, so
  * that any two versions can exchange the reason why they do not connect. Invalid blocks are
  * refused.
  */
@@ -236,7 +236,7 @@ const CHALLENGE = 4;
 const PROOF = 5;
 const PROVEN = 6;
 
-/** Of a block of the version with a secret. */
+/** Frames a payload in the protocol version that uses a secret. */
 export function secretBlock(payload: Uint8Array): Uint8Array {
   return blockOf(PREAMBLE[SECRET_VERSION], payload);
 }

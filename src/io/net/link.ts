@@ -2,7 +2,7 @@
  * An outgoing connection to a member for one channel; it only writes frames.
  *
  * Promise: a lost connection is dialled again, soon at first, then every two seconds; the queue is
- * bounded, and a frame without room or connection is dropped and counted. A connection to a member
+ * bounded, and a frame without queue capacity or a connection is dropped and counted. A connection to a member
  * that accepts no data, or returns no heartbeat, is closed, so that a repaired network is used
  * within seconds and not only after the next retransmission of TCP. Heartbeats are empty blocks:
  * this node sends one every few seconds, and the member sends it back.
@@ -16,7 +16,7 @@ import type { Dialled } from './dial.ts';
 import type { Traffic } from './traffic.ts';
 
 /** How a link gets its connection. */
-export interface Way {
+export interface Endpoint {
   readonly address: string;
   dial(signal: AbortSignal): Promise<Dialled>;
 }
@@ -25,10 +25,10 @@ export interface LinkOptions {
   readonly channel: Channel;
   readonly traffic: Traffic;
   /** The next address to try. */
-  nextWay(): Way;
-  onOpen(way: Way, name: string): void;
+  nextEndpoint(): Endpoint;
+  onOpen(endpoint: Endpoint, name: string): void;
   /** The connection was lost, or could not be opened. */
-  onBroken(way: Way, failure: Failure): void;
+  onBroken(endpoint: Endpoint, failure: Failure): void;
 }
 
 export type Failure = Pick<Extract<Dialled, { ok: false }>, 'code' | 'problem'>;
@@ -39,7 +39,7 @@ export interface LinkModules {
 }
 
 /**
- * Control frames are small and urgent; bulk must have room for a batch of entries or a part of a
+ * Control frames are small and urgent; bulk must have capacity for a batch of entries or a part of a
  * snapshot.
  */
 const QUEUE_BYTES_MAX: Readonly<Record<Channel, number>> = {
@@ -87,7 +87,7 @@ const NO_BYTES = new Uint8Array(0);
 export class Link {
   readonly #options: LinkOptions;
   readonly #modules: LinkModules;
-  #way: Way;
+  #endpoint: Endpoint;
   #phase: 'dialling' | 'open' | 'resting' | 'closed' = 'resting';
   #abort = new AbortController();
   #connection: Connection | null = null;
@@ -103,7 +103,7 @@ export class Link {
   constructor(options: LinkOptions, modules: LinkModules) {
     this.#options = options;
     this.#modules = modules;
-    this.#way = options.nextWay();
+    this.#endpoint = options.nextEndpoint();
     void this.#dial();
   }
 
@@ -113,7 +113,7 @@ export class Link {
 
   /** The address of the connection, or of the last attempt. */
   get address(): string {
-    return this.#way.address;
+    return this.#endpoint.address;
   }
 
   /**
@@ -193,7 +193,7 @@ export class Link {
   async #dial(): Promise<void> {
     this.#phase = 'dialling';
     const { signal } = this.#abort;
-    const dialled = await this.#way.dial(signal);
+    const dialled = await this.#endpoint.dial(signal);
     if (signal.aborted) {
       if (dialled.ok) dialled.socket.destroy();
     } else if (dialled.ok) {
@@ -210,7 +210,7 @@ export class Link {
     this.#silentPulses = 0;
     this.#pulses = 0;
     this.#listen(socket, seals);
-    this.#options.onOpen(this.#way, name);
+    this.#options.onOpen(this.#endpoint, name);
     this.#pump();
   }
 
@@ -249,18 +249,18 @@ export class Link {
   }
 
   #broken(failure: Failure): void {
-    const way = this.#way;
+    const endpoint = this.#endpoint;
     this.#letGo();
     this.#phase = 'resting';
     // Members that lost the same member at the same time must not reconnect at the same moment.
     const pauseMs = this.#pauseMs * (0.5 + this.#modules.random.next() / 2);
     this.#pauseMs = Math.min(2 * this.#pauseMs, PAUSE_MS.max);
     this.#cancelPause = this.#modules.clock.after(pauseMs, () => this.#redial());
-    this.#options.onBroken(way, failure);
+    this.#options.onBroken(endpoint, failure);
   }
 
   #redial(): void {
-    this.#way = this.#options.nextWay();
+    this.#endpoint = this.#options.nextEndpoint();
     void this.#dial();
   }
 

@@ -99,7 +99,7 @@ export class OutgoingPeer {
 
   #link(channel: Channel): Link {
     let tries = 0;
-    const nextWay = () => {
+    const nextEndpoint = () => {
       const addresses = this.#options.addresses();
       const address = addresses[tries++ % Math.max(1, addresses.length)] ?? '';
       const hello = this.#options.hello(channel);
@@ -111,7 +111,7 @@ export class OutgoingPeer {
       {
         channel,
         traffic: this.#options.traffic[channel],
-        nextWay,
+        nextEndpoint,
         onOpen: ({ address }, name) => this.#opened(channel, address, name),
         onBroken: ({ address }, failure) => this.#broken(channel, address, failure),
       },

@@ -4,7 +4,7 @@ export interface Traffic {
   framesSent: number;
   bytesSent: number;
   /**
-   * Frames that were dropped: without a connection, without room, or queued when the connection was
+   * Frames that were dropped: without a connection, with a full queue, or queued when the connection was
    * lost.
    */
   framesDropped: number;

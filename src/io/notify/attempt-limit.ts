@@ -8,13 +8,13 @@
 
 import type { Canceller } from '../lib/cancellation.ts';
 import { HttpClientError } from '../http-client/errors.ts';
-import { Patience } from '../lib/net/patience.ts';
+import { AdaptiveTimeout } from '../lib/net/adaptive-timeout.ts';
 import type { Delivery } from '../ports/notifier.ts';
 import type { Clock } from '../ports/system.ts';
 
 const ANSWER_MS_MAX = 10_000;
 
-const patience = new Patience({ longMs: 120_000, remembersMs: 24 * 60 * 60_000 });
+const timeout = new AdaptiveTimeout({ longMs: 120_000, remembersMs: 24 * 60 * 60_000 });
 
 type Confirm = Delivery['confirm'];
 
@@ -61,6 +61,6 @@ export class AttemptLimit {
     this.#cancel ??=
       this.#timeoutMs > 0
         ? this.#clock.after(this.#timeoutMs, () => onLate(this.#timeoutMs))
-        : patience.start(this.#integration, ANSWER_MS_MAX, this.#clock, onLate);
+        : timeout.start(this.#integration, ANSWER_MS_MAX, this.#clock, onLate);
   }
 }

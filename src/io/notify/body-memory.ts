@@ -7,21 +7,21 @@
 
 import { getHeapStatistics } from 'node:v8';
 
-/** Of each body; so large bodies for a slow receiver cannot shorten the usual ones. */
+/** Bytes of each body that are not counted, so that large bodies for a slow receiver cannot truncate ordinary ones. */
 const UNCOUNTED_BYTES = 512 * 1024;
 /** Well under the largest buffer. */
 const BYTES_MAX = 2 * 1024 ** 3;
 
 /** The part of one attempt. */
-export interface BodyRoom {
+export interface BodyReservation {
   /** Notes that the body has this size now; returns whether it may grow. */
   readonly mayGrow: (bytes: number) => boolean;
-  /** Notes the number of alerts that found no room. */
+  /** Notes the number of alerts that did not fit. */
   readonly omit?: (count: number) => void;
 }
 
 /** A preview shows only the start of a body. */
-export const PREVIEW_ROOM: BodyRoom = { mayGrow: (bytes) => bytes <= UNCOUNTED_BYTES };
+export const PREVIEW_ROOM: BodyReservation = { mayGrow: (bytes) => bytes <= UNCOUNTED_BYTES };
 
 export class BodyMemory {
   #free: number;
@@ -32,7 +32,7 @@ export class BodyMemory {
   }
 
   /** What `attempt` takes is free again when it ends. */
-  async during<Result>(attempt: (room: BodyRoom) => Promise<Result>): Promise<Result> {
+  async during<Result>(attempt: (room: BodyReservation) => Promise<Result>): Promise<Result> {
     let taken = 0;
     const mayGrow = (bytes: number): boolean => {
       const counted = Math.max(0, bytes - UNCOUNTED_BYTES);

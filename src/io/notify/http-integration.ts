@@ -21,7 +21,7 @@ import { namesFile, readHttpSettings, type HttpSettings } from '../http-client/s
 import type { Delivery, DeliveryResult, RenderedMessage } from '../ports/notifier.ts';
 import { TemplateError } from '../template/errors.ts';
 import { AttemptLimit } from './attempt-limit.ts';
-import type { BodyRoom } from './body-memory.ts';
+import type { BodyReservation } from './body-memory.ts';
 import { post, type Post, type Posted } from './http-post.ts';
 import { readSecretFile, UnsendableText, UnusableSetting } from './http-settings.ts';
 import type {
@@ -101,7 +101,7 @@ export interface HttpIntegration<
     delivery: Delivery,
     settings: Settings,
     texts: NotificationTexts,
-    room: BodyRoom,
+    room: BodyReservation,
   ) => HttpMessage | readonly HttpMessage[] | Promise<HttpMessage | readonly HttpMessage[]>;
   /** What a response means; {@link judgeByStatus} for most receivers. */
   readonly judge: (answer: HttpAnswer, settings: Settings) => Verdict | Judgement;

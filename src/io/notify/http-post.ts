@@ -131,7 +131,7 @@ function isLoginPage({ pathname, searchParams }: URL, home: URL): boolean {
   return isNamed || [...searchParams.values()].some(isHome);
 }
 
-/** Of the body of a response: enough to see what the receiver refuses. */
+/** Characters kept of a response body: enough to see what the receiver rejects. */
 const DETAIL_LENGTH_MAX = 512;
 
 /** What is read of an answer. Some receivers repeat the message in it, escaped and more than once. */
@@ -139,7 +139,7 @@ const ANSWER_BYTES = { least: 1024 * 1024, perByteSent: 8, most: 8 * 1024 * 1024
 
 const SEE_OTHER = 303;
 
-/** Of what was received instead of a response. */
+/** Characters kept of data that is not an HTTP response. */
 const UNREADABLE_LENGTH_MAX = 80;
 
 /** How long a response may take once its status is known: the rest is only shown in logs. */

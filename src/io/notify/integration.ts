@@ -12,7 +12,7 @@ import type { Line } from '../http-client/line.ts';
 import type { Delivery, DeliveryResult, RenderedMessage } from '../ports/notifier.ts';
 import type { Clock } from '../ports/system.ts';
 import type { Zones } from '../template/values.ts';
-import type { BodyRoom } from './body-memory.ts';
+import type { BodyReservation } from './body-memory.ts';
 import type { NotificationTexts } from './notification-texts.ts';
 
 /** One item of `<type>_configs`, as the schema reads it from a file. */
@@ -62,21 +62,21 @@ export type Repeatability = 'freely' | 'same-id' | 'marked';
 
 /** What each integration is given by the process. */
 export interface IntegrationContext {
-  /** Of this build, for the User-Agent. */
+  /** The version of this build, for the User-Agent. */
   readonly version: string;
   readonly clock: Clock;
   /** For the times in templates. */
   readonly zones: Zones;
   /** Where connections wait for the next notification; without it each has one of its own. */
   readonly connections?: KeptConnections<Line>;
-  /** Called with the number of alerts that a body had no room for. */
+  /** Called with the number of alerts that did not fit in a body. */
   readonly onOmitted?: (count: number) => void;
 }
 
 /** What an integration is given for one attempt. */
 export interface AttemptContext extends IntegrationContext {
   readonly texts: NotificationTexts;
-  readonly room: BodyRoom;
+  readonly room: BodyReservation;
 }
 
 /** Sends the notifications of one type. */

@@ -71,7 +71,7 @@ const JSON_ESCAPES: Readonly<Record<string, string>> = {
   f: '\f',
 };
 
-/** A text with the place of each of its characters in the original. */
+/** A text with the position of each of its characters in the original. */
 interface Traced {
   readonly text: string;
   readonly from: readonly number[];
@@ -169,7 +169,7 @@ function withoutBreaks({ text, from, to }: Traced): Traced {
 function unescaped({ text, from, to }: Traced): Traced {
   let plain = '';
   const [plainFrom, plainTo]: [number[], number[]] = [[], []];
-  /** Makes `meaning` of the characters between two places. */
+  /** Makes `meaning` of the characters between two positions. */
   const put = (meaning: string, at: number, end: number): void => {
     plain += meaning;
     for (let i = 0; i < meaning.length; i++) {

@@ -18,7 +18,7 @@ import { cutMessage, fits } from './text-limits.ts';
  */
 const SIZES = [24_000, 12_000, 6_000] as const;
 
-/** Of a title or a summary, in a card that is too large. */
+/** Maximum length of a title or summary in a card that is too large. */
 const HEADING_MAX = 1_000;
 
 export interface CardTexts {

@@ -52,7 +52,7 @@ const HOUR_MS = 3_600_000;
 
 type EventOf<What extends TimelineEvent['what']> = Extract<TimelineEvent, { readonly what: What }>;
 
-interface Life {
+interface Episode {
   readonly firedAt: number;
   /** 0 while it fires. */
   endedAt: number;
@@ -72,7 +72,7 @@ export class Noise {
   readonly #zone: string;
   readonly #rows = new Map<string, Kept>();
   /** The last life of each alert that may still flap. */
-  readonly #lives = new Map<string, Life>();
+  readonly #lives = new Map<string, Episode>();
   /** The content of the message that an integration of a group has not taken yet. */
   readonly #failing = new Map<string, string>();
 

@@ -208,7 +208,7 @@ export class Checker {
     if (keyBefore !== notification.idempotencyKey)
       throw new LawBroken('the key of a notification is stable', key);
     if (!notification.accepted || notification.uncertain) return;
-    // Of two that arrive one is marked; not always the later one, because a process may be stopped.
+    // One of two duplicates is marked; not always the later one, because a process may be stopped.
     if (this.#unmarked.has(notification.id))
       throw new LawBroken('a duplicate notification is marked', key);
     this.#unmarked.add(notification.id);

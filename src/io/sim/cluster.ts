@@ -48,7 +48,7 @@ const CLUSTER_ID = 'cluster-1';
 const TICK_MS = 100;
 
 export interface ClusterOptions {
-  /** Of all members; not measured when left out. */
+  /** The heap of each member; not measured when left out. */
   readonly heap?: SimulatedHeap | undefined;
   readonly seed: number;
   readonly config: Config;

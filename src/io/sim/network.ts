@@ -16,7 +16,7 @@ export interface Weather {
   /** Delays are drawn between these. */
   readonly delayMsMin: number;
   readonly delayMsMax: number;
-  /** Of all frames, from 0 to 1. */
+  /** The share of frames that is lost, from 0 to 1. */
   readonly lossShare: number;
   readonly doubledShare: number;
   /** Added to the delay on the bulk channel, as if its frames waited behind a large one. */

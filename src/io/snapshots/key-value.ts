@@ -19,7 +19,7 @@ export interface KeyRange {
 
 /** What reading takes: the database of the daemon, or our own reader of its files for the tools. */
 export interface ReadableKeyValues {
-  /** Undefined when there is no such key. Rejects when its place cannot be read. */
+  /** Undefined when there is no such key. Rejects when its location cannot be read. */
   get(key: string): Promise<Uint8Array | undefined>;
   /** The keys of a range in the order of their characters. */
   keys(range: KeyRange): AsyncIterable<string>;
@@ -30,7 +30,7 @@ export type KeyValueWrite =
   | { readonly type: 'del'; readonly key: string };
 
 export interface KeyValues extends ReadableKeyValues {
-  /** The name of this place in messages. */
+  /** The name of this location in messages. */
   readonly place: string;
   /**
    * Applies and syncs some writes, then replaces the note if one is given. Until `syncDirectory`, a power

@@ -30,7 +30,7 @@ const SHARED_LIST_MIN = 16;
 /** A smaller page is decoded at once, which is faster. */
 const LARGE_PAGE_BYTES = 1024 * 1024;
 
-/** One page of notifications can have the texts of all alerts, so it is decoded before they take room. */
+/** One page of notifications can have the texts of all alerts, so it is decoded before they take memory. */
 export function notificationsFirst(chunks: readonly Chunk[]): readonly Chunk[] {
   const isFirst = ([path]: Chunk): boolean => tableOf(path) === 'notifications';
   return [...chunks.filter(isFirst), ...chunks.filter((each) => !isFirst(each))];

@@ -75,7 +75,7 @@ export class SnapshotWrites {
     await this.#orFail(() => this.#db.syncDirectory());
   }
 
-  /** Gives back the room of deleted values with keys in a range. */
+  /** Reclaims the space of deleted values with keys in a range. */
   async compact(from: string, to: string): Promise<void> {
     await this.#orFail(() => this.#db.compact(from, to));
   }

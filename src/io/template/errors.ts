@@ -1,10 +1,10 @@
 /** An error in a template or its execution, with its place. */
 
-import { placeOf, type At, type Place } from './parse/ast.ts';
+import { placeOf, type At, type TextPosition } from './parse/ast.ts';
 
 export class TemplateError extends Error {
   override readonly name = 'TemplateError';
-  readonly place: Place;
+  readonly place: TextPosition;
   /** The message without the place. */
   readonly reason: string;
   /** Whether the template is valid, but its work or output is too large for this data. */

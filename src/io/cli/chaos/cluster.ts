@@ -12,7 +12,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Agent } from 'undici';
 import type { Random } from '../../ports/system.ts';
 import { CHAOS_GUARD } from '../programs.ts';
-import { Member, type MemberPlace, type OwnEnd } from './member.ts';
+import { Member, type MemberLocation, type OwnEnd } from './member.ts';
 import { alertsOf, owesPages, statusOf, type MemberStatus } from './member-status.ts';
 import { canListen, freePorts } from './ports.ts';
 import { PROXY_HOST, Wires } from './wires.ts';
@@ -48,7 +48,7 @@ export class Cluster {
   #isOver = false;
 
   private constructor(
-    places: readonly MemberPlace[],
+    places: readonly MemberLocation[],
     wires: Wires | null,
     directory: string,
     configFile: string,
@@ -195,7 +195,7 @@ export class Cluster {
 }
 
 /** The three ports of each member. */
-function placesOf(ports: readonly number[], hasDoors: boolean): readonly MemberPlace[] {
+function placesOf(ports: readonly number[], hasDoors: boolean): readonly MemberLocation[] {
   const [, founderPeer] = ports;
   // The advertised host also counts for HTTP, which has no proxy.
   const host = hasDoors ? PROXY_HOST : '127.0.0.1';

@@ -11,7 +11,7 @@ import { closeSync, openSync } from 'node:fs';
 import path from 'node:path';
 import { MAIN } from '../programs.ts';
 
-export interface MemberPlace {
+export interface MemberLocation {
   readonly name: string;
   /** HOST:PORT each. */
   readonly http: string;
@@ -42,14 +42,14 @@ export interface MemberModules {
 const STOP_LIMIT_MS = 20_000;
 
 export class Member {
-  readonly place: MemberPlace;
+  readonly place: MemberLocation;
   readonly dataDirectory: string;
   readonly logFile: string;
   readonly #modules: MemberModules;
   #child: ChildProcess | null = null;
   #isEnding = false;
 
-  constructor(place: MemberPlace, modules: MemberModules) {
+  constructor(place: MemberLocation, modules: MemberModules) {
     this.place = place;
     this.#modules = modules;
     this.dataDirectory = path.join(modules.directory, place.name);

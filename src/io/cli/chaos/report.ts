@@ -55,7 +55,7 @@ export interface ChaosReport {
     readonly expected: number;
     readonly received: number;
     readonly lost: readonly string[];
-    /** Of alerts that were not acknowledged; they may nevertheless have been committed. */
+    /** The number of alerts that were not acknowledged; they may nevertheless have been committed. */
     readonly unacknowledged: number;
   };
   readonly twice: {
@@ -64,7 +64,7 @@ export interface ChaosReport {
     /** Messages that repeated an earlier one. */
     readonly messages: number;
     readonly marked: number;
-    /** Of those, messages under a key that had not come before. */
+    /** The duplicates that came under a new key. */
     readonly underNewKey: number;
     readonly unmarked: readonly string[];
   };
@@ -200,7 +200,7 @@ function notificationsByAlert(
 }
 
 /**
- * Of all messages about one alert, all but one must be marked. Any of them may be the unmarked one,
+ * All messages about one alert but one must be marked. Any of them may be the unmarked one,
  * because a process that was stopped can send the first message last.
  */
 function twiceOf(

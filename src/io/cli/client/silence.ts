@@ -14,7 +14,7 @@ import { silenceIdSchema, silenceSchema, type SilenceAnswer } from '../../api/al
 import { importSchema } from '../../api/import.ts';
 import { parseDuration } from '../../lib/time/durations.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
-import { askNode, refusal, type Asked, type NodeFlags } from '../shared/ask-node.ts';
+import { askNode, refusal, type NodeResponse, type NodeFlags } from '../shared/ask-node.ts';
 import { nodeOptions } from '../shared/client.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { importParts, partsOf } from './import-parts.ts';
@@ -168,7 +168,7 @@ async function exportSilences(flags: NodeFlags, io: Terminals): Promise<ExitCode
 function askSilences(
   matchers: readonly Matcher[],
   flags: NodeFlags,
-): Promise<Asked<readonly SilenceAnswer[]>> {
+): Promise<NodeResponse<readonly SilenceAnswer[]>> {
   const query = filterQuery(matchers);
   return askNode({ method: 'GET', path: PATH, query }, z.array(silenceSchema), flags);
 }
@@ -196,7 +196,7 @@ async function addSilence(
   return each([''], io, () => post(body, flags));
 }
 
-async function updateSilence(id: string, flags: TimeFlags): Promise<Asked<string>> {
+async function updateSilence(id: string, flags: TimeFlags): Promise<NodeResponse<string>> {
   const path = `/api/v2/silence/${encodeURIComponent(id)}`;
   const asked = await askNode({ method: 'GET', path }, silenceSchema, flags);
   if (!asked.ok) return asked;
@@ -208,12 +208,12 @@ async function updateSilence(id: string, flags: TimeFlags): Promise<Asked<string
   return post({ ...silence, comment, startsAt: start, endsAt: end ?? lasting }, flags);
 }
 
-async function post(body: object, flags: NodeFlags): Promise<Asked<string>> {
+async function post(body: object, flags: NodeFlags): Promise<NodeResponse<string>> {
   const asked = await askNode({ method: 'POST', path: PATH, body }, silenceIdSchema, flags);
   return asked.ok ? { ok: true, value: asked.value.silenceID } : asked;
 }
 
-async function expireSilence(id: string, flags: NodeFlags): Promise<Asked<string>> {
+async function expireSilence(id: string, flags: NodeFlags): Promise<NodeResponse<string>> {
   const path = `/api/v2/silence/${encodeURIComponent(id)}`;
   const asked = await askNode({ method: 'DELETE', path }, z.unknown(), flags);
   return asked.ok ? { ok: true, value: id } : asked;
@@ -223,7 +223,7 @@ async function expireSilence(id: string, flags: NodeFlags): Promise<Asked<string
 async function each(
   ids: readonly string[],
   io: Terminals,
-  step: (id: string) => Promise<Asked<string>>,
+  step: (id: string) => Promise<NodeResponse<string>>,
 ): Promise<ExitCode> {
   let exit: ExitCode = EXIT.ok;
   for (const id of ids) {

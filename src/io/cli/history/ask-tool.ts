@@ -12,7 +12,7 @@ import { formatOf, problemOfReport, writeReport } from './report-file.ts';
 import { connectOptions, type WebClient } from '../shared/web-client.ts';
 
 /** The node may answer another query first, and the first line of a long log takes a while. */
-const PATIENCE_MS = 300_000;
+const TIMEOUT_MS = 300_000;
 
 const OWN_FLAGS = ['--url', '--web-client-config'] as const;
 /** The file of a report, which is written on this machine. */
@@ -50,14 +50,14 @@ export async function askTool(
   const refused = file === undefined ? null : await problemOfReport(file, talk);
   if (refused !== null) return refused;
   const [name = '', ...flags] = rest;
-  // Of two formats the last one counts, which is that of the command line.
+  // The last format counts, so the one on the command line wins.
   const format = file === undefined ? [] : [`--output=${formatOf(file)}`];
   const query = new URLSearchParams();
   for (const arg of [name, ...format, ...flags]) query.append('arg', arg);
   const url = `${node.url}${HISTORY_PATHS.output}`;
   const dispatcher = new Agent({
-    headersTimeout: PATIENCE_MS,
-    bodyTimeout: PATIENCE_MS,
+    headersTimeout: TIMEOUT_MS,
+    bodyTimeout: TIMEOUT_MS,
     connect: await connectOptions(url, web),
   });
   const authorization = web?.authorization ?? null;

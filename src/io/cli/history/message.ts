@@ -57,7 +57,7 @@ Examples:
   tocsin message /var/lib/tocsin 45.0
   tocsin message /var/lib/tocsin 47 -o json`;
 
-/** The index of the decision, and the place of the notification in its entry; or the index of any entry about it. */
+/** The index of the decision, and the position of the notification in its entry; or the index of any entry about it. */
 const ID = /^#?([1-9]\d{0,14})(\.\d{1,6})?$/;
 
 function parseId(text: string): Asked {

@@ -24,9 +24,9 @@ export type Summary = Readonly<Record<string, unknown>>;
 export interface PrintOptions {
   readonly format: Format;
   readonly isColored: boolean;
-  /** Of the terminal; left out, lines are as long as they are. */
+  /** The width of the terminal; without it, lines are not shortened. */
   readonly width?: number | undefined;
-  /** Of the times in tables; null or left out is UTC. JSON is always in UTC. */
+  /** The time zone of tables; null or left out is UTC. JSON is always in UTC. */
   readonly zone?: string | null;
   /** Names what mutes an alert, as of the event that was given last. */
   readonly causeText?: (recorded: string) => string;
@@ -148,7 +148,7 @@ function rowLine(
   return color === undefined ? line : `\u001b[${color}m${line}\u001b[0m`;
 }
 
-/** Details that are shorter say nothing: where there is no room for more, they have a line of their own. */
+/** Shorter details are useless: when less width is left, they get a line of their own. */
 const DETAIL_MIN = 40;
 
 function isNarrow(widths: readonly number[], width: number | undefined): boolean {
@@ -169,7 +169,7 @@ const COLORS: Partial<Readonly<Record<EventKind, string>>> = {
   gap: '35',
 };
 
-/** Of the cells but the last, whose width does not matter. */
+/** The widths of all cells but the last, whose width does not matter. */
 function widthsOf(rows: readonly Row[], least: readonly number[]): readonly number[] {
   return least.map((width, i) =>
     rows.reduce(

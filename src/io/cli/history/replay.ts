@@ -52,7 +52,7 @@ export interface ReplayArgs extends WrittenRange {
   readonly format: Format;
   /** Null or left out shows all events. */
   readonly filter?: EventFilter | null;
-  /** Of the times in tables. */
+  /** The time zone of tables. */
   readonly zone?: string | null;
   /** Whether colours may be used at all; they never are where stdout is no terminal. */
   readonly color: boolean;
@@ -176,15 +176,15 @@ const TOLERANCE_MS = 30_000;
 const PLACES_DIFFER =
   'error: with --against, a range takes times: an index, config:N and silence:ID mean nothing in another log';
 
-type TimeOrPlace = number | null | 'place';
+type TimeOrPosition = number | null | 'place';
 
 /** Both ends as epoch milliseconds, null for an open one; `place` for what only one log can find. */
 function timesOf({
   around,
   from,
   to,
-}: WrittenRange): readonly [from: TimeOrPlace, to: TimeOrPlace] {
-  const timeOf = (point: WrittenPoint | null): TimeOrPlace => {
+}: WrittenRange): readonly [from: TimeOrPosition, to: TimeOrPosition] {
+  const timeOf = (point: WrittenPoint | null): TimeOrPosition => {
     if (point === null) return null;
     return point.kind === 'time' ? point.at : 'place';
   };

@@ -22,7 +22,7 @@ interface Request extends Pick<Call, 'method' | 'body'> {
   readonly query?: URLSearchParams;
 }
 
-export type Asked<Answer> =
+export type NodeResponse<Answer> =
   | { readonly ok: true; readonly value: Answer }
   | { readonly ok: false; readonly exit: ExitCode; readonly message: string };
 
@@ -31,7 +31,7 @@ export async function askNode<Answer>(
   { method, path, query, body }: Request,
   schema: z.ZodType<Answer>,
   { timeout: timeoutMs, url: base, webClientConfig: web }: NodeFlags,
-): Promise<Asked<Answer>> {
+): Promise<NodeResponse<Answer>> {
   const asked = query?.toString() ?? '';
   const url = `${base}${path}${asked === '' ? '' : '?'}${asked}`;
   const answer = await call({

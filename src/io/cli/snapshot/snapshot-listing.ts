@@ -11,7 +11,7 @@ export interface ListingArgs {
 }
 
 export interface Listing<Name extends ListName, Row> {
-  /** Of the document. */
+  /** The name of the JSON document. */
   readonly name: Name;
   readonly columns: readonly Column<Row>[];
   /** The rows, the newest snapshot first. */

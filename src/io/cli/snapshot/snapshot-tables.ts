@@ -88,7 +88,7 @@ function memberPairs({
 
 /**
  * The sections of a state; a table without rows is left out. Of `shown` tables each has a section,
- * because a question about them needs an answer.
+ * because a query about them needs an answer.
  */
 export function* stateLines(state: State, shown: ShownRows | null = null): Generator<string> {
   if (shown !== null) {

@@ -8,10 +8,10 @@ import { isFields, Scalar, type Path, type Value } from '../../schema/tree.ts';
 import { resolved } from './file-glob.ts';
 import { pathText, type Problem } from '../problems.ts';
 import type { Reader } from '../reader.ts';
-import type { Place } from './yaml.ts';
+import type { TextPosition } from './yaml.ts';
 
 /** The name of a file, and its place in the configuration. */
-export interface NamedFile extends Place {
+export interface NamedFile extends TextPosition {
   readonly name: string;
   readonly path: string;
 }

@@ -31,7 +31,7 @@ export interface Fault {
   readonly hint: string;
 }
 
-export interface Place {
+export interface TextPosition {
   readonly line: number;
   readonly column: number;
 }
@@ -44,14 +44,14 @@ export interface ParsedYaml {
   readonly oddities: readonly Fault[];
   /** Characters that are probably not meant: warnings, or the cause of other problems. */
   readonly strays: readonly Fault[];
-  placeOf(offset: number): Place;
+  placeOf(offset: number): TextPosition;
   /**
-   * The place of the value at `path`; of its key if there is no value; otherwise of the nearest
+   * The position of the value at `path`; of its key if there is no value; otherwise of the nearest
    * parent.
    */
-  locate(path: Path): Place;
-  /** The place of the key at the end of `path`, or of the nearest parent. */
-  locateKey(path: Path): Place;
+  locate(path: Path): TextPosition;
+  /** The position of the key at the end of `path`, or of the nearest parent. */
+  locateKey(path: Path): TextPosition;
 }
 
 /** Values that aliases may add: enough for shared blocks, and too few for an alias bomb. */
@@ -70,7 +70,7 @@ export function parseYaml(source: string): ParsedYaml {
   const builder = new Builder();
   const document = faults.length === 0 ? first : undefined;
   const root = document === undefined ? null : builder.build(document);
-  const placeOf = (offset: number): Place => {
+  const placeOf = (offset: number): TextPosition => {
     const { line, col } = lines.linePos(offset);
     return { line: Math.max(1, line), column: Math.max(1, col) };
   };

@@ -86,7 +86,7 @@ export function readRoute(reader: Reader, names: Names): RouteTree | undefined {
   return read === undefined ? undefined : { root: read, labels: routes.labels };
 }
 
-/** The labels of `tree` by the places of their routes under `root`, which may have more children. */
+/** The labels of `tree` by the positions of their routes under `root`, which may have more children. */
 export function placedLabels(tree: RouteTree, root: Route): readonly RouteLabels[] {
   const below = ({ routes }: Route): readonly Route[] =>
     routes.flatMap((child) => [child, ...below(child)]);

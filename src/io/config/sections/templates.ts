@@ -143,7 +143,7 @@ function undefinedTemplates(
   return [...ofTexts, ...ofFiles];
 }
 
-/** Places of mails in which no value is safe. */
+/** Positions of mails in which no value is safe. */
 function unsafeHtml(
   surveys: readonly Survey[],
   texts: readonly ReceiverText[],

@@ -36,7 +36,7 @@ export interface ConfigFileModules {
 }
 
 /** A reload waits for its node as long as a proposal waits for a leader. */
-const READY_PATIENCE_MS = 10_000;
+const READY_TIMEOUT_MS = 10_000;
 const READY_LOOK_MS = 50;
 const NOT_READY =
   'this node is not ready: it is replaying its log or has no leader; retry the reload';
@@ -126,7 +126,7 @@ export class ConfigFile implements NodeConfiguration {
 
   async #waitFor(node: Pick<NodeHandle, 'ready'>): Promise<void> {
     const { clock } = this.#modules;
-    const untilMs = clock.monotonicMs() + READY_PATIENCE_MS;
+    const untilMs = clock.monotonicMs() + READY_TIMEOUT_MS;
     do await new Promise<void>((resolve) => clock.after(READY_LOOK_MS, resolve));
     while (!node.ready() && clock.monotonicMs() < untilMs);
     this.#waiting = null;

@@ -2,9 +2,9 @@
  * Reads configurations in a thread of its own: a file of a thousand receivers takes seconds to
  * parse, and a leader that is busy for so long loses its leadership.
  *
- * Promise: one question at a time; questions that are the same and wait share an answer; a thread that
- * fails rejects its question and has no effect on the next one. The thread ends after a while
- * without questions.
+ * Promise: one request at a time; requests that are the same and wait share an answer; a thread that
+ * fails rejects its request and has no effect on the next one. The thread ends after a while
+ * without requests.
  */
 
 import { Worker } from 'node:worker_threads';
@@ -15,11 +15,11 @@ import type { ConfigurationOptions, ReadConfiguration } from './configuration.ts
 export const CONFIG_THREAD_LIMITS = {
   /** Megabytes of its heap: some twenty times what the largest configuration needs. */
   heapMb: 1_024,
-  /** The thread is ended after this time without a question. */
+  /** The thread is ended after this time without a request. */
   idleMs: 10_000,
 } as const;
 
-/** The answer to each kind of question. */
+/** The answer to each kind of request. */
 interface Answers {
   /** The file and all that it names, as a reload applies it. */
   readonly read: ReadConfiguration<ConfigInParts>;
@@ -35,14 +35,14 @@ interface Subjects {
   readonly alertmanager: string;
 }
 
-export type ConfigQuestion = {
+export type ConfigRequest = {
   readonly [Kind in keyof Subjects]: { readonly kind: Kind; readonly about: Subjects[Kind] };
 }[keyof Subjects];
 
 export type ConfigAnswer = { readonly value: Answers[keyof Answers] } | { readonly error: string };
 
 interface Job {
-  readonly question: ConfigQuestion;
+  readonly request: ConfigRequest;
   readonly answer: Promise<Answers[keyof Answers]>;
   readonly resolve: (value: Answers[keyof Answers]) => void;
   readonly reject: (error: Error) => void;
@@ -66,9 +66,9 @@ export class ConfigThread {
   ask<Kind extends keyof Answers>(kind: Kind, about: Subjects[Kind]): Promise<Answers[Kind]> {
     // One that is already being answered may have read the file before it was changed.
     const same = this.#waiting.find(
-      ({ question }) => question.kind === kind && question.about === about,
+      ({ request }) => request.kind === kind && request.about === about,
     );
-    const job = same ?? jobOf({ kind, about } as ConfigQuestion);
+    const job = same ?? jobOf({ kind, about } as ConfigRequest);
     if (same === undefined) this.#waiting.push(job);
     this.#next();
     return job.answer as Promise<Answers[Kind]>;
@@ -92,7 +92,7 @@ export class ConfigThread {
     }
     this.#running = job;
     this.#thread ??= this.#start();
-    this.#thread.postMessage(job.question);
+    this.#thread.postMessage(job.request);
   }
 
   #start(): Worker {
@@ -114,7 +114,7 @@ export class ConfigThread {
     return thread;
   }
 
-  /** A question that comes before the thread has ended gets another one. */
+  /** A request that comes before the thread has ended gets another one. */
   #dropThread(): void {
     const thread = this.#thread;
     this.#thread = null;
@@ -131,12 +131,12 @@ export class ConfigThread {
   }
 }
 
-function jobOf(question: ConfigQuestion): Job {
+function jobOf(request: ConfigRequest): Job {
   let resolve: Job['resolve'] = () => undefined;
   let reject: Job['reject'] = () => undefined;
   const answer = new Promise<Answers[keyof Answers]>((onValue, onError) => {
     resolve = onValue;
     reject = onError;
   });
-  return { question, answer, resolve, reject };
+  return { request, answer, resolve, reject };
 }

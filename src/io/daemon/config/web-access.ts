@@ -2,7 +2,7 @@
  * `--web-config`: reads the file and the files that it names, and applies changes to the HTTP
  * server.
  *
- * Promise: an invalid file changes nothing and is reported with the place; a file that is still
+ * Promise: an invalid file changes nothing and is reported with the location; a file that is still
  * being written is not used; only a restart, and no change of files, can remove the protection.
  */
 

@@ -2,7 +2,7 @@
  * Reads what Alertmanager stores in its `--storage.path`: the files `silences` and `nflog`, which are
  * length-delimited protocol buffers (`silence/silencepb` and `nflog/nflogpb` of prometheus/alertmanager).
  *
- * Promise: either every record is read, or the file is refused with the place of the first
+ * Promise: either every record is read, or the file is refused with the location of the first
  * unreadable one.
  */
 
@@ -138,7 +138,7 @@ function parsed<Content>(folder: string, name: string, parse: () => Content): Co
 
 /**
  * The silences of the file. One with several sets of matchers, of which any one silences, becomes one
- * silence for each set. Throws an `Error` with the place.
+ * silence for each set. Throws an `Error` with the location.
  */
 function readSilences(bytes: Uint8Array): readonly ImportedSilence[] {
   return recordsOf<{ readonly silence: StoredSilence | null }>('MeshSilence', bytes).flatMap(
@@ -167,7 +167,7 @@ function readSilences(bytes: Uint8Array): readonly ImportedSilence[] {
   );
 }
 
-/** The newest notification of each group and integration. Throws an `Error` with the place. */
+/** The newest notification of each group and integration. Throws an `Error` with the location. */
 function readNotificationLog(bytes: Uint8Array): readonly ImportedNotification[] {
   const records = recordsOf<{
     readonly entry: StoredEntry | null;

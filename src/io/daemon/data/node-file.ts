@@ -49,7 +49,7 @@ const schema = z.object({
 
 export type NodeFacts = Omit<z.infer<typeof schema>, 'format'>;
 
-export interface Places {
+export interface NodeFilePaths {
   /** The data directory. */
   readonly directory: string;
   /** The folder of the copy. */
@@ -62,13 +62,13 @@ interface ReadNodeFile {
 }
 
 export class NodeFile {
-  readonly #places: Places;
+  readonly #places: NodeFilePaths;
   /** The problem of the file when only the copy was valid; null if there was none. */
   readonly problem: string | null;
   #facts: NodeFacts;
   #writing: Promise<void> = Promise.resolve();
 
-  private constructor(places: Places, { facts, problem }: ReadNodeFile) {
+  private constructor(places: NodeFilePaths, { facts, problem }: ReadNodeFile) {
     this.#places = places;
     this.#facts = facts;
     this.problem = problem;
@@ -76,7 +76,7 @@ export class NodeFile {
 
   /** Reads the file, or creates it from `fresh`; counts this start. Rejects with a sentence. */
   static async open(
-    places: Places,
+    places: NodeFilePaths,
     fresh: Pick<NodeFacts, 'nodeId' | 'starts'>,
   ): Promise<NodeFile> {
     const known = await readBoth(places);
@@ -109,7 +109,7 @@ export class NodeFile {
 }
 
 /** Null if both are missing. Rejects with a sentence when neither can be read. */
-async function readBoth({ directory, copies }: Places): Promise<ReadNodeFile | null> {
+async function readBoth({ directory, copies }: NodeFilePaths): Promise<ReadNodeFile | null> {
   const [own, copy] = await Promise.allSettled([read(directory), read(copies)]);
   // A damaged copy is ignored.
   const copied = copy.status === 'fulfilled' ? copy.value : null;

@@ -3,7 +3,7 @@
  * snapshots, the log.
  *
  * Promise: a directory with data never creates a new cluster; inconsistent data is refused with a
- * sentence that names the place and the fix. Only a snapshot store that cannot be opened is
+ * sentence that names the location and the fix. Only a snapshot store that cannot be opened is
  * quarantined automatically, because a new one can be made from the log.
  */
 
@@ -116,7 +116,7 @@ async function openParts(
 interface Parts {
   readonly file: NodeFile;
   readonly log: LogModules;
-  /** Of the disk of the log. */
+  /** Sync durations of the disk that has the log. */
   readonly syncTimes: SyncTimes;
   readonly snapshots: SnapshotStore;
   readonly logger: Logger;

@@ -8,7 +8,7 @@
  */
 
 import { Worker } from 'node:worker_threads';
-import type { History, HistoryAnswer, HistoryQuestion } from '../../http/history-port.ts';
+import type { History, HistoryAnswer, HistoryQuery } from '../../http/history-port.ts';
 import type { Clock, Logger } from '../../ports/system.ts';
 import type { FromThread, HistorySettings, Present, ToThread } from './protocol.ts';
 
@@ -17,7 +17,7 @@ export const HISTORY_LIMITS = {
   waiting: 16,
   waitMs: 20_000,
   /** Time limit of one query, including its answer. */
-  questionMs: 300_000,
+  queryMs: 300_000,
   /** A thread that has not stopped after this time is terminated. */
   cancelMs: 2_000,
   /** The thread and its cached states are dropped after this time without a query. */
@@ -27,7 +27,7 @@ export const HISTORY_LIMITS = {
 } as const;
 
 interface Job {
-  readonly question: HistoryQuestion;
+  readonly query: HistoryQuery;
   readonly cancelled: Int32Array;
   /** Null once the answer has begun. */
   resolve: ((answer: HistoryAnswer) => void) | null;
@@ -61,14 +61,14 @@ export class HistoryThread implements History {
     this.#modules = modules;
   }
 
-  ask(question: HistoryQuestion, gone: AbortSignal): Promise<HistoryAnswer> {
+  ask(query: HistoryQuery, gone: AbortSignal): Promise<HistoryAnswer> {
     if (this.#waiting.length >= HISTORY_LIMITS.waiting) {
       this.#modules.counters.historyAsked('refused');
       return Promise.resolve(refusal(429, `${HISTORY_LIMITS.waiting} queries are already queued`));
     }
     return new Promise((resolve) => {
       const job: Job = {
-        question,
+        query,
         cancelled: new Int32Array(new SharedArrayBuffer(4)),
         resolve,
         body: null,
@@ -102,12 +102,12 @@ export class HistoryThread implements History {
     this.#stopIdling();
     this.#running = job;
     job.cancelTimer();
-    job.cancelTimer = this.#modules.clock.after(HISTORY_LIMITS.questionMs, () => {
-      const seconds = HISTORY_LIMITS.questionMs / 1_000;
+    job.cancelTimer = this.#modules.clock.after(HISTORY_LIMITS.queryMs, () => {
+      const seconds = HISTORY_LIMITS.queryMs / 1_000;
       this.#end(job, refusal(503, `query timed out after ${seconds} s: use a shorter range`));
     });
-    const { cancelled, question } = job;
-    this.#send({ kind: 'ask', question, present: this.#modules.present(), cancelled });
+    const { cancelled, query } = job;
+    this.#send({ kind: 'ask', query, present: this.#modules.present(), cancelled });
   }
 
   #send(message: ToThread): void {

@@ -1,6 +1,6 @@
 /** The messages between the node and its history thread. */
 
-import type { HistoryQuestion } from '../../http/history-port.ts';
+import type { HistoryQuery } from '../../http/history-port.ts';
 import type { NodeStatus } from '../../ports/status.ts';
 
 /** What the thread is given when it starts. */
@@ -29,7 +29,7 @@ export interface Present {
 export type ToThread =
   | {
       readonly kind: 'ask';
-      readonly question: HistoryQuestion;
+      readonly query: HistoryQuery;
       readonly present: Present;
       /**
        * One shared number, set to 1 when the query is cancelled; the thread can read it during a

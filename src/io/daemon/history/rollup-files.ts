@@ -15,7 +15,7 @@ import type { SegmentRange } from '../../replay/readings/segment-readings.ts';
 
 /** Directories of files that are remembered: half a megabyte at most. */
 const OPEN_MAX = 1_024;
-/** Segments that wait for their rollup. A question about more of them is answered without. */
+/** Segments that wait for their rollup. A query about more of them is answered without. */
 const WANTED_MAX = 4_096;
 
 interface File {

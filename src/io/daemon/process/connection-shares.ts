@@ -9,7 +9,7 @@ import { descriptorLimit } from './descriptors.ts';
 import type { DaemonOptions } from '../options.ts';
 
 export interface ConnectionShares {
-  /** Of each HTTP port. */
+  /** The connection limits of each HTTP port. */
   readonly http: Pick<
     ConnectionLimits,
     'connections' | 'connectionsPerAddress' | 'reservedConnections'

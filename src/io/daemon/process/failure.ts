@@ -1,4 +1,4 @@
-/** How an error ends the daemon: its exit code, and the sentence that names the place and the fix. */
+/** How an error ends the daemon: its exit code, and the sentence that names the location and the fix. */
 
 import path from 'node:path';
 import { LogFailed } from '../../../log/damage.ts';
@@ -48,7 +48,7 @@ export function diskStartupError(error: unknown, directory: string): StartupErro
   return new StartupError(`${reason} Free disk space or repair the disk, then restart.`, EXIT.disk);
 }
 
-/** A file where a folder belongs, or one that may not be read: the system names the place. */
+/** A file where a folder belongs, or one that may not be read: the system names the location. */
 function strangeFileError(error: NodeJS.ErrnoException, directory: string): StartupError | null {
   const { message, path: place, syscall } = error;
   if (syscall === undefined || place === undefined) return null;

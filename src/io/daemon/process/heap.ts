@@ -5,7 +5,7 @@
  * causes no alarm. Only the old generation counts, because the process ends when that is full. A
  * measurement takes microseconds, and is made after each full collection and every few seconds.
  *
- * V8 itself collects only when half of the free room is used again: the figure would jump from 79 %
+ * V8 itself collects only when half of the free space is used again: the figure would jump from 79 %
  * to 89 %, and stay there while input is refused. So near the limit collections are requested.
  */
 

@@ -2,7 +2,7 @@
  * `POST /api/v2/alerts`: from JSON to commands, with Alertmanager's validation of alerts.
  *
  * Promise: each alert is read once; an invalid alert affects no other one, and is named with its
- * place. Unset times stay unset: the fold fills them in, because only then the time is known
+ * position. Unset times stay unset: the fold fills them in, because only then the time is known
  * (docs/adr/0002).
  */
 
@@ -35,7 +35,7 @@ export class PostedAlerts {
     return this.#alerts;
   }
 
-  /** Reads a slice; `first` is the place of its first item in the body. */
+  /** Reads a slice; `first` is the position of its first item in the body. */
   read(posted: readonly unknown[], first: number): void {
     for (let i = 0; i < posted.length; i++) {
       const alert = readAlert(posted[i], this.#rules);

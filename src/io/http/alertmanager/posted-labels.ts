@@ -68,7 +68,7 @@ function readPairs(
     if (name.length > LIMITS.labelName) over('label-name');
     pairs.push(cutName(name), value);
   }
-  // A list that has grown has room for up to twice its items, and this one stays in the state.
+  // A list that has grown has capacity for up to twice its items, and this one stays in the state.
   return pairs.slice();
 }
 

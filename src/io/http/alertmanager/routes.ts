@@ -92,7 +92,7 @@ export function alertmanagerRoutes(
   return app;
 }
 
-/** The routes of API v1, which Alertmanager has taken away. */
+/** The routes of API v1, which Alertmanager has removed. */
 export function removedRoutes(): Hono<HttpEnv> {
   const app = new Hono<HttpEnv>();
   app.all('*', (c) => problem(c, 410, 'API v1 was removed from Alertmanager: use /api/v2'));

@@ -11,7 +11,7 @@ import { HTTP_LIMITS, type LimitName } from '../limits.ts';
 
 export interface Slice {
   readonly items: readonly unknown[];
-  /** Place of the first item in the whole list. */
+  /** Position of the first item in the whole list. */
   readonly first: number;
 }
 

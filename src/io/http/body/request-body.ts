@@ -109,7 +109,7 @@ export async function listBody(c: Context<HttpEnv>, use: ListUse): Promise<Body<
 /** What a body of readings is read with. */
 export interface ReadingsUse {
   readonly json: ListUse;
-  /** Given some lines at a time, and the place of the first of them. */
+  /** Given some lines at a time, and the position of the first of them. */
   readonly lines: (lines: readonly string[], first: number) => void;
 }
 

@@ -37,7 +37,7 @@ function valuesIn(value: unknown, depth: number): number {
   return Math.max(1, count);
 }
 
-/** Whether there may be a number or a word over its limit: one would fill the space before one of the places. */
+/** Whether there may be a number or a word over its limit: one would fill the space before one of the positions. */
 function hasLongWord(body: Buffer): boolean {
   const step = HTTP_LIMITS.numberLength / 2;
   for (let place = step; place < body.length; place += step) {

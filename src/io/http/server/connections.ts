@@ -1,10 +1,10 @@
 /**
- * All connections of the HTTP port: which are accepted, which are closed to make room, and which
+ * All connections of the HTTP port: which are accepted, which are closed at the limit, and which
  * have waited too long for their client.
  *
  * Promise: there are never more than {@link HTTP_LIMITS.connections}, of one client never more than
  * {@link HTTP_LIMITS.connectionsPerAddress}, and a few beyond both for probes, the leader lookup and
- * pushes. The connection that has been idle for longest is closed to make room; one with a request
+ * pushes. The connection that has been idle for longest is closed at the limit; one with a request
  * in progress never is. Each refusal and each closing is counted by its reason.
  */
 

@@ -1,10 +1,10 @@
 /**
  * Limits the number of concurrent reads. The others wait in a bounded queue.
  *
- * Promise: a read keeps its place until its response was sent or its connection ended. While others
- * wait, a client that reads nothing loses its place after {@link HTTP_LIMITS.readStallMs}, so
- * clients that do not read delay others by little more than that. One address never has all places
- * nor, while others wait, the whole queue; a free place goes to the address with the fewest reads
+ * Promise: a read keeps its slot until its response was sent or its connection ended. While others
+ * wait, a client that reads nothing loses its slot after {@link HTTP_LIMITS.readStallMs}, so
+ * clients that do not read delay others by little more than that. One address never has all slots
+ * nor, while others wait, the whole queue; a free slot goes to the address with the fewest reads
  * in progress.
  */
 
@@ -64,17 +64,17 @@ export class ReadLimit {
     return problem(c, 503, message);
   };
 
-  /** Whether `read` has a place; false when there is none within {@link HTTP_LIMITS.readWaitMs}. */
+  /** Whether `read` has a slot; false when there is none within {@link HTTP_LIMITS.readWaitMs}. */
   #enter(read: Read): Promise<boolean> | boolean {
     const nowMs = this.#clock.monotonicMs();
     if (!this.#hasPlaceFor(read)) this.#cutStalled(nowMs, read);
-    // Reads that wait for a place of their own client do not delay others.
+    // Reads that wait for a slot of their own client do not delay others.
     const isNext = !this.#queue.some((waiter) => this.#hasPlaceFor(waiter));
     if (isNext && this.#hasPlaceFor(read)) return this.#take(read);
     if (this.#queue.length >= HTTP_LIMITS.readsWaiting && !this.#displace(read)) return false;
     return new Promise((resolve) => {
       this.#queue.push({ ...read, untilMs: nowMs + HTTP_LIMITS.readWaitMs, resolve });
-      // The place of a disconnected client in the queue becomes free.
+      // The slot of a disconnected client in the queue becomes free.
       read.exchange.onEnd(() => this.#advance());
       this.#lookLater();
     });
@@ -137,7 +137,7 @@ export class ReadLimit {
   }
 
   /**
-   * Frees the place of the client that has read nothing for longest; a client at its own limit
+   * Frees the slot of the client that has read nothing for longest; a client at its own limit
    * frees one of its own.
    */
   #cutStalled(nowMs: number, { client }: Read): void {
@@ -165,7 +165,7 @@ export class ReadLimit {
   }
 }
 
-/** Places that one client may have; the rest is for others. */
+/** Slots that one client may have; the rest is for others. */
 export function readsOfOneClient(atOnce: number): number {
   return Math.max(1, Math.floor((atOnce * 3) / 4));
 }

@@ -1,4 +1,4 @@
-/** How much room the disk of a node has. */
+/** Disk usage and free space of a node. */
 
 import { statfs } from 'node:fs/promises';
 import type { NodeStatusAnswer } from '../../api/status.ts';

@@ -2,7 +2,7 @@
  * `POST observations`: readings from scripts and agents, as JSON or as carbon lines, committed
  * before the answer.
  *
- * Promise: no reading is accepted if one is malformed, and every error is named with its place (the
+ * Promise: no reading is accepted if one is malformed, and every error is named with its position (the
  * carbon port has no answers). A reading that is too old to be judged is not an error: it is
  * counted, and its series is known from then on. A series that occurs twice in one body is judged
  * twice, in the order of the body, because the order of a sender is meaningful, unlike that of a
@@ -47,7 +47,7 @@ export class Readings {
     return this.#readings.length + this.problems.count;
   }
 
-  /** Reads a slice of the list in JSON; `first` is the place of its first item in the body. */
+  /** Reads a slice of the list in JSON; `first` is the position of its first item in the body. */
   readJson(posted: readonly unknown[], first: number): void {
     for (let i = 0; i < posted.length; i++) {
       this.#add(ofJson(posted[i], this.#names), () => `readings[${first + i}]`);

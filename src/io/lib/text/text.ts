@@ -2,7 +2,7 @@
  * The one reader of text, for files and bodies as editors and shells save them.
  *
  * Promise: UTF-8 and UTF-16 are read, with or without a byte order mark. Other encodings are
- * refused by name and place; no character is replaced unless the caller asks for it.
+ * refused by name and position; no character is replaced unless the caller asks for it.
  */
 
 import { isUtf8 } from 'node:buffer';

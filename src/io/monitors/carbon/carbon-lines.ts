@@ -40,7 +40,7 @@ export class CarbonLines {
   readonly #batch: ReadingBatch;
   readonly #ingestCounters: IngestCounters;
   readonly #cursor: Cursor = { at: 0 };
-  /** The start of an incomplete line, with room for the newline. */
+  /** The start of an incomplete line, with space for the newline. */
   readonly #pending = bytesOf(Buffer.alloc(LINE_BYTES_MAX + 1));
   #pendingLength = 0;
   /** True in the rest of a line that was too long. */

@@ -20,7 +20,7 @@ const DEFERRED_MS_MAX = 60 * 60_000;
 /** After so long without a further try, the hour of an address begins again. */
 const DEFERRAL_KEPT_MS = 10 * 60_000;
 
-/** Of partly sent mails, and of deferred addresses. */
+/** The limit on remembered partly sent mails, and on deferred addresses. */
 const KEPT_MAX = 16_384;
 
 interface Progress {

@@ -12,7 +12,7 @@ import { Readable } from 'node:stream';
 import { Canceller, type Cancellation } from '../../lib/cancellation.ts';
 import { connectTcp } from '../../http-client/connection.ts';
 import { HttpClientError, problemOf } from '../../http-client/errors.ts';
-import { Patience } from '../../lib/net/patience.ts';
+import { AdaptiveTimeout } from '../../lib/net/adaptive-timeout.ts';
 import { tlsOptionsFor, type TlsSettings } from '../../lib/net/trusted-roots.ts';
 import type { Confirmation, DeliveryResult } from '../../ports/notifier.ts';
 import type { Clock } from '../../ports/system.ts';
@@ -58,7 +58,7 @@ export interface Sent {
 
 /** For all that comes before the message; mail servers delay unknown senders on purpose. */
 const PRELUDE_MS_MAX = 30_000;
-const patience = new Patience({ longMs: 120_000, remembersMs: 24 * 60 * 60_000 });
+const timeout = new AdaptiveTimeout({ longMs: 120_000, remembersMs: 24 * 60 * 60_000 });
 
 /**
  * For the whole session, within the five minutes of an attempt. A server may scan the message for
@@ -135,7 +135,7 @@ export async function sendMail(
   const ends = new Canceller(signal);
   const onLate = (limitMs: number): void =>
     ends.abort(new HttpClientError(`no answer within ${limitMs} ms`));
-  const endPrelude = patience.start(`${host}:${port}`, PRELUDE_MS_MAX, clock, onLate);
+  const endPrelude = timeout.start(`${host}:${port}`, PRELUDE_MS_MAX, clock, onLate);
   const endSession = clock.after(SESSION_MS_MAX, () => onLate(SESSION_MS_MAX));
   let connection: SMTPConnection | undefined;
   let isWhole = false;

@@ -13,7 +13,7 @@ export const msteamsv2Schema = integrationSchema({
     text: '{{ template "msteamsv2.default.text" . }}',
   },
   check: checkWebhookUrl,
-  // Of all types this one alone takes the proxy of `global` into settings of its own.
+  // This is the only integration type that merges the proxy of `global` into its own settings.
   fromGlobal: ({ http_config: own }, { http_config: { proxy_url: proxy } = {} }) =>
     good(
       own === undefined || proxy === undefined || own.proxy_url !== undefined

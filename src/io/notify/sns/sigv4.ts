@@ -5,7 +5,7 @@ import { createHash, createHmac } from 'node:crypto';
 export interface AwsCredentials {
   readonly accessKey: string;
   readonly secretKey: string;
-  /** Of temporary credentials; empty for others. */
+  /** The token of temporary credentials; empty for others. */
   readonly sessionToken: string;
 }
 

@@ -7,20 +7,20 @@
 
 import type { Notification, NotifiedAlert } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
-import type { BodyRoom } from '../body-memory.ts';
+import type { BodyReservation } from '../body-memory.ts';
 import { goJsonWithList, goMap, goTime } from '../go-json.ts';
 import type { TemplateAlert } from '../../template/data.ts';
 import { alertData, templateDataInSteps, type GroupData } from '../template-data.ts';
 
 /**
- * The body as JSON, in steps. `alertsMax` 0 sends all alerts that find room; the number of the others is
+ * The body as JSON, in steps. `alertsMax` 0 sends all alerts that fit; the number of the others is
  * in the body. `whole` is about all of them.
  */
 export function* webhookPayload(
   notification: Notification,
   whole: GroupData,
   alertsMax: number,
-  room: BodyRoom = { mayGrow: () => true },
+  room: BodyReservation = { mayGrow: () => true },
   version = '4',
 ): Steps<Buffer> {
   const { alerts: all } = notification;

@@ -2,7 +2,7 @@
  * The readings of one series for a plot: the least, the greatest and the last value of each step, from the
  * recorded log.
  *
- * Promise: a question reads the log for its series only, and says of which segments a rollup would have helped. A series
+ * Promise: a query reads the log for its series only, and says of which segments a rollup would have helped. A series
  * is found by its id only while that id was its own, so that readings of another series are never shown as its.
  */
 
@@ -135,7 +135,7 @@ async function minutesOf(
 const FOUND_MAX = 4_096;
 
 /**
- * The place of the segment that holds a time, or of the first one. The snapshots, whose times are known, leave few
+ * The position of the segment that holds a time, or of the first one. The snapshots, whose times are known, leave few
  * segments to look into.
  */
 async function firstSegment(

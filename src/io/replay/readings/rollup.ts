@@ -24,7 +24,7 @@ export interface SegmentMinutes {
   readonly toAt: number;
   /** By the id of the series. */
   readonly known: MinuteColumns;
-  /** Readings that came with the name of their series: by the place of the name in `names`. */
+  /** Readings that came with the name of their series: by the position of the name in `names`. */
   readonly named: MinuteColumns;
   readonly names: readonly string[];
 }
@@ -33,14 +33,14 @@ interface Directory {
   readonly fromAt: number;
   readonly toAt: number;
   /** By the number of the block; `names` and the blocks of `named` have a letter before it. */
-  readonly blocks: Readonly<Record<string, Place>>;
+  readonly blocks: Readonly<Record<string, BlockLocation>>;
 }
 
-type Place = readonly [offset: number, length: number, unpacked: number, digest: string];
+type BlockLocation = readonly [offset: number, length: number, unpacked: number, digest: string];
 
 export async function encodeRollup(segment: SegmentMinutes): Promise<Uint8Array> {
   const { fromAt, known, named, names, toAt } = segment;
-  const blocks: Record<string, Place> = {};
+  const blocks: Record<string, BlockLocation> = {};
   const parts: Uint8Array[] = [];
   let offset = 0;
   const put = async (name: string, bytes: Uint8Array): Promise<void> => {
@@ -98,7 +98,7 @@ function bytesOf({ buffer, byteLength, byteOffset }: ArrayBufferView): Uint8Arra
   return new Uint8Array(buffer, byteOffset, byteLength);
 }
 
-/** Reads so many bytes from a place; fewer where the file ends. */
+/** Reads so many bytes from a position; fewer where the file ends. */
 export type ReadBytes = (offset: number, length: number) => Promise<Uint8Array>;
 
 /** A rollup that is read in parts. Each answer is null where its bytes are damaged. */

@@ -95,7 +95,7 @@ export async function minutesIn(
   return { ...times, known, named, names: [...places.keys()] };
 }
 
-/** Calls what `begin` gives with all readings; where a damaged place is met, it begins anew. */
+/** Calls what `begin` gives with all readings; after damage, it starts again. */
 async function take(
   recording: Recording,
   { firstIndex: from, lastIndex: to }: SegmentRange,

@@ -1,4 +1,4 @@
-/** Which data directories a text names: the tools take those of several members in the place of one. */
+/** Which data directories a text names: the tools take those of several members instead of one. */
 
 import { existsSync } from 'node:fs';
 import path from 'node:path';

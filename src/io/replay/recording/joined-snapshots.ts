@@ -31,7 +31,7 @@ export async function openSnapshotsOf(given: string): Promise<OpenedReadOnlySnap
   return all[0] ?? { ok: false, code: 'missing', message: 'no directory is named' };
 }
 
-/** What is wrong with directories of these clusters in the place of one; null for nothing. */
+/** What is wrong with directories of these clusters instead of one; null for nothing. */
 export function clustersProblem(ids: ReadonlySet<string>): string | null {
   const origins = new Set(Array.from(ids, (id) => epochOf(id).origin));
   if (origins.size < 2) return null;

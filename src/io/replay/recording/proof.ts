@@ -100,7 +100,7 @@ export class Proof {
   /** Compares at `index`; `state` is null where it is not known. */
   async check(index: number, state: State | null, chain: Uint8Array): Promise<void> {
     while (this.nextIndex < index) this.#next++;
-    // Of several members that disagree, each has a snapshot there.
+    // Members that disagree each have a snapshot at this index.
     const proven = this.#proven;
     for (; this.nextIndex === index; this.#next++) {
       const manifest = this.#recording.manifests[this.#next];

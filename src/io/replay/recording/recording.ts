@@ -2,7 +2,7 @@
  * A data directory opened for reading: its log and its snapshots, in place.
  *
  * Promise: nothing in the directory is written, locked or kept from a running daemon. For
- * unreadable data there is a message with the place and the fix.
+ * unreadable data there is a message with the location and the fix.
  */
 
 import { stat } from 'node:fs/promises';

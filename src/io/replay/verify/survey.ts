@@ -1,6 +1,6 @@
 /**
  * One store, read from its first entry to its last: where it begins and ends, what is damaged, and its hash
- * chain at enough places to compare it with another store.
+ * chain at enough positions to compare it with another store.
  *
  * Promise: memory grows with one hash for each {@link MARK_ENTRIES} entries, and not with the log.
  */
@@ -26,7 +26,7 @@ export interface Survey {
   readonly marks: ReadonlyMap<number, string>;
   /** Entries that are not there, between the first and the last. */
   readonly missing: readonly (readonly [from: number, to: number])[];
-  /** Sentences with the place. */
+  /** Sentences with the position. */
   readonly damages: readonly string[];
   /** The newest index that the store knows to be committed. */
   readonly commitIndex: number;

@@ -5,7 +5,7 @@
 
 /**
  * Something is wrong with a file of LevelDB. The message is a sentence with the file, and ends in
- * the place where there is one.
+ * the position where there is one.
  */
 export class LevelDamage extends Error {
   /** `at` is a byte of the file, or null when it is the file as a whole. */

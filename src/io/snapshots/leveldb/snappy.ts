@@ -5,7 +5,7 @@ import { Cursor, MalformedBytes } from './bytes.ts';
 /**
  * Throws {@link MalformedBytes} when the bytes do not unpack to what they say, or to too much.
  *
- * Most steps copy a few bytes, so it counts places itself: a view for each of them would take ten times as long.
+ * Most steps copy a few bytes, so it counts positions itself: a view for each of them would take ten times as long.
  */
 export function unpackSnappy(packed: Buffer, sizeMax: number): Buffer {
   const cursor = new Cursor(packed);

@@ -2,7 +2,7 @@
  * One table of LevelDB (doc/table_format.md), read block by block.
  *
  * Promise: a block is believed only when its checksum is right; all else throws
- * {@link LevelDamage} with the place.
+ * {@link LevelDamage} with the position.
  */
 
 import type { FileHandle } from 'node:fs/promises';

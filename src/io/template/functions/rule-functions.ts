@@ -88,7 +88,7 @@ function scaled(
 /** Go has such times as nanoseconds in an `int64`. */
 const SECONDS_MAX = 9_223_372_036;
 
-/** Of Unix seconds, to the millisecond. */
+/** Converts Unix seconds, to the millisecond. */
 function timeOf(seconds: number): GoTime {
   if (Math.abs(seconds) < SECONDS_MAX) return GoTime.ofMs(Math.trunc(seconds * 1_000));
   const value = floatText(seconds, 'g', -1);

@@ -59,7 +59,7 @@ export interface Context {
   readonly urlPart: 'nothing' | 'path' | 'query' | 'unclear';
   /** In a script, the meaning of a slash. */
   readonly slash: 'expression' | 'division' | 'unclear';
-  /** Of the attribute whose name was read last. */
+  /** The kind of the attribute whose name was read last. */
   readonly attribute: AttributeKind;
   readonly element: SpecialElement | null;
 }

@@ -19,7 +19,7 @@ export interface At {
   readonly offset: number;
 }
 
-export interface Place {
+export interface TextPosition {
   readonly file: string;
   /** From 1. */
   readonly line: number;
@@ -164,7 +164,7 @@ export interface Definition extends At {
   readonly body: readonly Node[];
 }
 
-export function placeOf({ source, offset }: At): Place {
+export function placeOf({ source, offset }: At): TextPosition {
   const before = source.text.slice(0, offset);
   const lineStart = before.lastIndexOf('\n') + 1;
   let line = 1;

@@ -22,7 +22,7 @@ export interface HappenedAnswer {
   readonly unknown: readonly string[];
 }
 
-interface Question {
+interface TimelineQuery {
   /** Kinds of events, such as `firing,notify`. */
   readonly what: string;
   /** `-24h`, or a time. */
@@ -32,7 +32,7 @@ interface Question {
 }
 
 export async function readHappened(
-  question: Question,
+  question: TimelineQuery,
   signal?: AbortSignal,
 ): Promise<HappenedAnswer> {
   const path = withQuery('tocsin/v1/history/timeline', { ...question });

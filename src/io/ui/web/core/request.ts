@@ -9,9 +9,9 @@ import { authorization, credentials, refuse } from './credentials.ts';
 import { asked, atInstant, earliest, shownAt } from './past.ts';
 
 /** A request without an answer within this time has failed: the member may be disconnected. */
-const PATIENCE_MS = 15_000;
+const TIMEOUT_MS = 15_000;
 /** Requests about the past take longer, because the server computes the answer from the log. */
-const PAST_PATIENCE_MS = 120_000;
+const PAST_TIMEOUT_MS = 120_000;
 
 const answers = signal(false);
 
@@ -84,8 +84,8 @@ export async function send<T = unknown>(
 }
 
 function patient(signal?: AbortSignal): AbortSignal {
-  const patience = AbortSignal.timeout(asked === null ? PATIENCE_MS : PAST_PATIENCE_MS);
-  return signal === undefined ? patience : AbortSignal.any([signal, patience]);
+  const timeout = AbortSignal.timeout(asked === null ? TIMEOUT_MS : PAST_TIMEOUT_MS);
+  return signal === undefined ? timeout : AbortSignal.any([signal, timeout]);
 }
 
 type Init = Omit<RequestInit, 'headers'> & { readonly headers: Readonly<Record<string, string>> };

@@ -1,18 +1,18 @@
 /**
  * A time limit that is short at first, and long for whatever has exceeded it lately. To fail early
- * is good once; the same limit at every try would make a slow way a cut one.
+ * is good once; the same limit at every attempt would make a slow endpoint unreachable.
  */
 
 import type { Clock } from '../../ports/system.ts';
 import { TemporaryValues } from '../temporary-values.ts';
 
-/** Slow ways that are remembered; the oldest gets the short limit again. */
-const WAYS_MAX = 1_024;
+/** Slow endpoints that are remembered; the oldest gets the short limit again. */
+const ENDPOINTS_MAX = 1_024;
 
-export class Patience {
+export class AdaptiveTimeout {
   readonly #longMs: number;
   readonly #remembersMs: number;
-  readonly #slow = new TemporaryValues<true>(WAYS_MAX);
+  readonly #slow = new TemporaryValues<true>(ENDPOINTS_MAX);
 
   constructor({ longMs, remembersMs }: { readonly longMs: number; readonly remembersMs: number }) {
     this.#longMs = longMs;

@@ -1,4 +1,4 @@
-/** The way to etcd: its certificates and its proxy, by the rules of all other connections. */
+/** Connection settings for etcd: its certificates and its proxy, by the rules of all other connections. */
 
 import { environmentProxies, proxyFor } from '../lib/net/proxy.ts';
 import { readSecretFile, UnusableSetting } from '../lib/secret-files.ts';

@@ -39,7 +39,7 @@ const LIMITS = {
 
 type Query = URLSearchParams;
 
-export class Questions {
+export class HistoryQueries {
   readonly #settings: HistorySettings;
   readonly #rollups: RollupFiles;
   readonly #answers = new Map<string, (recording: Recording, work: Work) => Promise<Response>>([
@@ -47,7 +47,7 @@ export class Questions {
     [HISTORY_PATHS.timeline, timeline],
     [HISTORY_PATHS.explain, story],
   ]);
-  /** What questions about readings have found out about segments. */
+  /** What queries about readings have found out about segments. */
   readonly #segments = { begins: new Map(), found: new Map() } satisfies Partial<ReadingsOptions>;
   #recording: Recording | null = null;
   #openedAtMs = 0;
@@ -72,7 +72,7 @@ export class Questions {
   }
 
   /**
-   * Makes one of the rollups that questions lacked; false where there is nothing to do. It takes some tenths of a
+   * Makes one of the rollups that queries lacked; false where there is nothing to do. It takes some tenths of a
    * second, so it is for a time in which nobody asks.
    */
   async rollUp(): Promise<boolean> {
