@@ -501,7 +501,7 @@ describe('characters of a word processor', () => {
 
   test.each([
     [`${BASE}global:\n  resolve_timeout:\u00a05m\n`, '6:19: found a no-break space, U+00A0'],
-    [`${BASE}global:\n\u00a0\u00a0resolve_timeout: 5m\n`, '6:1: a no-break space stands here'],
+    [`${BASE}global:\n\u00a0\u00a0resolve_timeout: 5m\n`, '6:1: found a no-break space'],
     [`${BASE}\u200bglobal: {}\n`, '5:1: found a zero-width space, U+200B'],
     [`${BASE}templates:\n  – a.tmpl\n`, '6:3: found a typographic dash, U+2013'],
     [route('receiver: “team”'), '1:45: found a smart quote, U+201C'],
@@ -516,8 +516,8 @@ describe('characters of a word processor', () => {
       "matchers: ['severity=“page”']",
       'found a smart quote, U+201C, which becomes part of the value',
     ],
-    ['match: {team: db\u200b}', 'a zero-width space stands here'],
-    ['match: {team: db\u00a0}', 'a no-break space stands here'],
+    ['match: {team: db\u200b}', 'found a zero-width space'],
+    ['match: {team: db\u00a0}', 'found a no-break space'],
   ])('are a warning where %j is valid and matches nothing', (line, named) => {
     expect(warningsOf(route(line))).toContainEqual(expect.stringContaining(named));
   });

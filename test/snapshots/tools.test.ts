@@ -194,7 +194,9 @@ describe('tocsin snapshot show', () => {
     expect(Object.values(JSON.parse(stdout))).not.toContain('servers.c.cpu');
     expect(await run('show', dataDir, '999')).toMatchObject({
       code: 1,
-      stderr: expect.stringContaining(`no snapshot 999; readable are: ${manifests[1]?.index}, `),
+      stderr: expect.stringContaining(
+        `no snapshot 999; readable snapshots: ${manifests[1]?.index}, `,
+      ),
     });
     expect(await run('show', dataDir, '--path', 'alerts/9/9')).toMatchObject({
       code: 1,

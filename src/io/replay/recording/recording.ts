@@ -249,7 +249,7 @@ export async function recordedState(
   tables: readonly TableName[] | null = null,
 ): Promise<State | string> {
   if (reducerVersion > REDUCERS_MAX) {
-    const versions = `version ${reducerVersion}, and this build has version ${REDUCERS_MAX}`;
+    const versions = `version ${reducerVersion}, but this build has version ${REDUCERS_MAX}`;
     return `snapshot ${index}: it has reducer ${versions}: use a newer tocsin`;
   }
   const read = await snapshots?.manifest(index);
