@@ -15,7 +15,7 @@ import type { AlertLimit } from '../../../projections/transitions.ts';
 import { valueOf } from '../../../projections/series/values.ts';
 import { alertTexts } from '../../template/alert-texts.ts';
 import { droppedText } from '../timeline/events/alerts.ts';
-import { conditionText, deferredText } from '../timeline/events/checks.ts';
+import { conditionText } from '../timeline/events/checks.ts';
 import { definitionOf, type EventOf, type TimelineEvent } from '../timeline/timeline-event.ts';
 import { timeText } from '../../lib/time/time-text.ts';
 import { counted } from '../../lib/text/counted.ts';
@@ -24,6 +24,7 @@ import { causeName, integrationName, receiverOf, roundedSpan } from './names.ts'
 import type { Progress } from './progress.ts';
 import { StageClock } from './stage-clock.ts';
 import { END_NOT_KNOWN, StoryLines, type Line, type LineContent } from './story-lines.ts';
+import { deferredText } from './waiting.ts';
 import { whyNot } from './why-not.ts';
 
 type Decision = EventOf<'notify' | 'withhold'>;

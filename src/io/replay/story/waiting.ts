@@ -2,7 +2,10 @@
 
 import type { AlertLimit } from '../../../projections/transitions.ts';
 import type { Story } from '../../api/stories.ts';
-import { deferredText } from '../timeline/events/checks.ts';
+
+export function deferredText({ limit }: { readonly limit: AlertLimit }): string {
+  return `${limit} leaves no room for its alert; it fires when there is room, if the breach lasts`;
+}
 
 /** `limit` is null unless its alert is deferred. */
 export function waitingText(firesAt: string | null, limit: AlertLimit | null): string {

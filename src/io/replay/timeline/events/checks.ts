@@ -4,10 +4,10 @@ import { z } from 'zod';
 import type { Check, Condition } from '../../../../commands/config.ts';
 import type { Labels } from '../../../../commands/labels.ts';
 import { alertLabels } from '../../../../projections/match/checks.ts';
-import type { AlertLimit } from '../../../../projections/transitions.ts';
 import { durationText } from '../../../lib/time/durations.ts';
 import { timeText } from '../../../lib/time/time-text.ts';
 import { alertName } from '../../story/names.ts';
+import { deferredText } from '../../story/waiting.ts';
 import { defineEvent, type SelectedAlerts } from '../event-definition.ts';
 import { labelsField, storedAs, timeField } from '../event-fields.ts';
 
@@ -94,7 +94,3 @@ export const deferred = defineEvent(
     },
   },
 );
-
-export function deferredText({ limit }: { readonly limit: AlertLimit }): string {
-  return `${limit} leaves no room for its alert; it fires when there is room, if the breach lasts`;
-}
