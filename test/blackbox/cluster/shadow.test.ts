@@ -82,7 +82,7 @@ describe('a shadow', () => {
           'delivered: withheld: this is a shadow, which sends no notifications',
         );
       }
-      expect(shadow.log.some((line) => line.includes('notifies nobody'))).toBe(true);
+      expect(shadow.log.some((line) => line.includes('decided but not sent'))).toBe(true);
       expect(await shadow.get('/tocsin/v1/status')).toMatchObject({ shadow: true });
       expect(await production.get('/tocsin/v1/status')).toMatchObject({ shadow: false });
       const status = await tocsin('status', '--url', shadow.url(''));
