@@ -220,6 +220,8 @@ function jsonFacts(name: string, text: string): string[] {
 const ID = /^\d|[\da-f]{12}/;
 
 function leaves(value: unknown, at: string): string[] {
+  // Which rows differ depends on when snapshots were taken; `snapshot show` holds their keys.
+  if (at === '.before' || at === '.after') return [at];
   if (Array.isArray(value)) return [`${at}[]`, ...value.flatMap((item) => leaves(item, `${at}[]`))];
   if (value === null) return [at];
   if (typeof value !== 'object') return [at, `${at}:${typeof value}`];
