@@ -166,7 +166,7 @@ it('users, tokens and files are read again when they change or on SIGHUP; broken
   // An empty file of users does not open the node to everybody.
   await writeFile(web, 'http_server_config: {http2: true}\n');
   await until(() => logged('web configuration refused') === 2);
-  expect(daemon.log.join('\n')).toContain('requires a restart all users and tokens');
+  expect(daemon.log.join('\n')).toContain('removing all users and tokens requires a restart');
   expect((await fetch(daemon.url('/metrics'))).status).toBe(401);
   const reload = await fetch(daemon.url('/-/reload'), {
     method: 'POST',

@@ -189,7 +189,7 @@ receivers:
   expect(old.stdout).toMatch(/old\/webhook\[0\] +firing +rejected +400/);
   const nobody = await check('nobody');
   expect(nobody).toMatchObject({ code: 1, stdout: '' });
-  expect(nobody.stderr).toContain('there are team, old');
+  expect(nobody.stderr).toContain('receivers: team, old');
   // The test notification leaves nothing in the state.
   expect(await daemon.get('/tocsin/v1/notifications')).toEqual([]);
 });

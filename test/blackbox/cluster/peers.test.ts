@@ -92,7 +92,9 @@ it('a cluster changes its secret in two rounds without a restart', async () => {
       await at.file(`s${i + 1}`, text);
       daemon.process.kill('SIGHUP');
       await until(() =>
-        daemon.log.slice(lines).some((line) => line.includes('secret of the cluster')),
+        daemon.log
+          .slice(lines)
+          .some((line) => /secret of the cluster changed|cluster secret reload failed/.test(line)),
       );
       await push(daemons, `Changed${i}`);
     }

@@ -332,14 +332,14 @@ const RANGES: Readonly<Record<string, Omit<Input, 'make'> & { readonly flags: st
   'is after the end of the record': {
     flags: '--from 2030-01-01T00:00:00Z',
     exit: 3,
-    says: /known|holds no entry/,
+    says: /known|contains no log entries/,
   },
   'is before its beginning': {
     flags: '--to 2020-01-01T00:00:00Z',
     exit: 3,
     // It needs a configuration to change.
     but: { tune: 2 },
-    says: /the log begins at|holds no entry|ends before what is known|^error: /m,
+    says: /the log begins at|contains no log entries|ends before what is known|^error: /m,
   },
 };
 
