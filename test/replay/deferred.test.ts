@@ -239,7 +239,7 @@ describe('the time that an alert is deferred', () => {
     const flags = ['--from', '2026-01-05T00:02:30Z', '--why-not', 'ok'];
     const { code, text } = await explained('s.4', ...flags);
     expect(text).toContain('9 is above 5 (before the range)');
-    expect(text).toContain('why not ok: deferred: max_alerts leaves no room');
+    expect(text).toContain('why not ok: deferred: max_alerts leaves no capacity');
     expect(code).toBe(0);
   });
 

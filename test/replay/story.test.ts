@@ -115,7 +115,7 @@ describe('the story of an alert', () => {
     const desk = new Desk({ config: WEB, reducers: 7 }).append({ kind: 'room', rows: 0 });
     desk.reading('servers.a.cpu', 99).at('5:00');
     const { text } = await explained(desk, 'HighCpu', '--why-not', 'web');
-    expect(text.match(/deferred: memory leaves no room for its alert/g)).toHaveLength(3);
+    expect(text.match(/deferred: memory leaves no capacity for its alert/g)).toHaveLength(3);
   });
 
   const breached = (): Desk => new Desk({ config: WEB, reducers: 7 }).reading('servers.a.cpu', 99);

@@ -23,11 +23,11 @@ const readingSchema = z.object({
 });
 
 export const accessSchema = z.object({
-  actor: actorSchema.describe('Who asks, as far as it is proven.'),
+  actor: actorSchema.describe('The authenticated identity of the client.'),
   scopes: z
     .array(z.enum(['read', 'push', 'silence', 'admin']))
     .readonly()
-    .describe('All that the client may do.'),
+    .describe('The scopes of the client.'),
 });
 
 export type AccessAnswer = z.infer<typeof accessSchema>;
@@ -40,8 +40,8 @@ export const observationsSchema = z.union([
 export const observedSchema = z.object({
   index: z.number().describe('Log index of the last entry with these readings.'),
   at: z.number().describe('Log time in epoch milliseconds.'),
-  count: z.number().describe('Readings that are judged.'),
-  late: z.number().optional().describe('Readings that are too old to be judged.'),
+  count: z.number().describe('Readings that are evaluated.'),
+  late: z.number().optional().describe('Readings that are too old to be evaluated.'),
 });
 
 export type ObservedAnswer = z.infer<typeof observedSchema>;
@@ -80,7 +80,9 @@ export type DoneAnswer = z.infer<typeof doneSchema>;
 export const auditSchema = z.object({
   recording: z
     .boolean()
-    .describe('False while members of an earlier build may be in the cluster: nothing is kept.'),
+    .describe(
+      'False while members of an earlier build may be in the cluster: no events are recorded.',
+    ),
   events: z
     .array(
       z.object({
@@ -91,7 +93,10 @@ export const auditSchema = z.object({
         subject: z.string(),
         detail: z.string(),
         actor: actorSchema.nullable(),
-        createdBy: z.string().nullable().describe('Who the client says made the silence.'),
+        createdBy: z
+          .string()
+          .nullable()
+          .describe('The author of the silence, as given by the client.'),
       }),
     )
     .readonly(),
@@ -108,7 +113,7 @@ export const ADMINISTRATION_OPERATIONS: readonly Operation[] = [
     method: 'POST',
     path: '/observations',
     scope: 'push',
-    summary: 'Commits readings before it answers: all of them, or none when one is malformed.',
+    summary: 'Commits readings before responding: all of them, or none if one is malformed.',
     body: { ...json(observationsSchema), 'text/plain': z.string().describe('Carbon lines.') },
     answer: json(observedSchema),
   },
@@ -117,7 +122,7 @@ export const ADMINISTRATION_OPERATIONS: readonly Operation[] = [
     path: '/config',
     scope: 'read',
     hasPast: true,
-    summary: 'The configuration that is applied, without its secrets.',
+    summary: 'The applied configuration, without secrets.',
     answer: json(configSchema),
   },
   {
@@ -125,15 +130,15 @@ export const ADMINISTRATION_OPERATIONS: readonly Operation[] = [
     path: '/configurations',
     scope: 'read',
     hasPast: true,
-    summary: 'The configurations that were applied, the newest first, and who applied them.',
+    summary: 'The applied configurations, newest first, and who applied them.',
     answer: json(configurationsSchema),
   },
   {
     method: 'DELETE',
     path: '/members/{node}',
     scope: 'admin',
-    summary: 'Removes a member for good.',
-    parameters: [inPath('node', 'A name, or a node id where two members have the name.')],
+    summary: 'Removes a member permanently.',
+    parameters: [inPath('node', 'A member name, or a node id if the name is ambiguous.')],
     answer: json(doneSchema),
   },
   {
@@ -164,9 +169,9 @@ export const ADMINISTRATION_OPERATIONS: readonly Operation[] = [
     path: '/audit',
     scope: 'admin',
     hasPast: true,
-    summary: 'What people did, and who they were, the newest first.',
+    summary: 'The audit log of user actions, newest first.',
     parameters: [
-      limitParameter('How many to list; 100 when left out.'),
+      limitParameter('Maximum number of events (default: 100).'),
       inQuery('before', 'The id of an event: only earlier ones are listed.', z.int().min(1)),
     ],
     answer: json(auditSchema),
@@ -175,14 +180,14 @@ export const ADMINISTRATION_OPERATIONS: readonly Operation[] = [
     method: 'GET',
     path: '/access',
     scope: 'read',
-    summary: 'Who the client is here, and what it may do.',
+    summary: 'The identity and scopes of the client.',
     answer: json(accessSchema),
   },
   {
     method: 'GET',
     path: '/openapi.json',
     scope: 'read',
-    summary: 'This document.',
+    summary: 'The OpenAPI description of this API.',
     answer: json(z.object({ openapi: z.string() }).loose()),
   },
 ];

@@ -108,15 +108,15 @@ export const ALERT_OPERATIONS: readonly Operation[] = [
     scope: 'read',
     hasPast: true,
     summary:
-      'Some firing alerts, as API v2 lists them: by their fingerprints, or the most urgent that nothing withholds.',
+      'Firing alerts in the format of API v2: selected by fingerprint, or the most urgent unmuted ones.',
     parameters: [
       inQuery('fingerprint', `Repeated for each alert, at most ${ALERTS_ASKED_MAX}.`),
       inQuery(
         'first',
-        `In place of fingerprints: how many of the most urgent, at most ${ALERTS_ASKED_MAX}.`,
+        `Instead of fingerprints: the number of most urgent alerts, at most ${ALERTS_ASKED_MAX}.`,
         z.int().min(1),
       ),
-      inQuery('filter', 'A matcher; only the alerts that all of them match.'),
+      inQuery('filter', 'A matcher; an alert must satisfy all of them.'),
     ],
     answer: json(z.array(alertSchema)),
   },

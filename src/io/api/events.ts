@@ -32,7 +32,7 @@ const eventLineSchema = z.object({
 /** The data of `event: applied`. Its `id:` is the index. */
 export const appliedEventSchema = z
   .object({
-    index: z.number().describe('Up to here the log is applied; the same on every member.'),
+    index: z.number().describe('The last applied log index; the same on every member.'),
     term: z.number(),
     at: z.number().describe('Log time of the last entry, in milliseconds since 1970.'),
     member: z.string().describe('The name of the member that answers.'),
@@ -44,22 +44,22 @@ export const appliedEventSchema = z
     silences: z.number(),
     notifications: z.number(),
     failing: z.number().describe('Integrations whose last attempts have failed.'),
-    deferred: z.number().describe('Breaches whose alerts wait for room.'),
+    deferred: z.number().describe('Breaches whose alerts are deferred for lack of capacity.'),
     changed: changedSchema.describe(
       'Changes of muting by time or inhibition follow some seconds later, and only on an open stream.',
     ),
     events: z
       .array(eventLineSchema)
       .readonly()
-      .describe('What happened, in the words of `tocsin replay`.'),
-    omitted: z.number().describe('How much more happened that `events` does not have.'),
+      .describe('Timeline events, as `tocsin replay` prints them.'),
+    omitted: z.number().describe('The number of events omitted from `events`.'),
   })
   .describe('The data of an event `applied` of the event stream.');
 
 /** The data of `event: reload`: the client must read everything again. */
 export const reloadEventSchema = z
   .object({ index: z.number(), why: z.string() })
-  .describe('The data of an event `reload`: whatever was read before must be read again.');
+  .describe('The data of an event `reload`: the client must fetch its state again.');
 
 export type Changed = z.infer<typeof changedSchema>;
 export type EventLine = z.infer<typeof eventLineSchema>;
@@ -75,14 +75,10 @@ export const EVENT_OPERATIONS: readonly Operation[] = [
       'Server-sent events: `applied` with an AppliedEvent when something changed and every five ' +
       'seconds, `reload` with a ReloadEvent where changes are missing. Their id is the log index.',
     parameters: [
-      inQuery(
-        'after',
-        'The id of the last event that was seen, here or at another member.',
-        z.int().min(0),
-      ),
+      inQuery('after', 'The id of the last event received, from any member.', z.int().min(0)),
       inHeader(
         'Last-Event-ID',
-        'The same, as browsers send it when they connect again.',
+        'The same, as browsers send it when they reconnect.',
         z.int().min(0),
       ),
     ],

@@ -32,8 +32,8 @@ export const readingsSchema = z
     to: z.number(),
     stepMs: z.number(),
     at: numbers('When each step begins; steps without a reading are left out.'),
-    min: numbers('The least value of each step.'),
-    max: numbers('The greatest value of each step.'),
+    min: numbers('The minimum of each step.'),
+    max: numbers('The maximum of each step.'),
     last: numbers('The last value of each step.'),
   })
   .describe('The readings of one series in columns of equal length.');
@@ -69,11 +69,11 @@ export const HISTORY_OPERATIONS: readonly Operation[] = [
     method: 'GET',
     path: '/readings',
     scope: 'read',
-    summary: 'The readings of a series for a plot: least, greatest and last value of each step.',
+    summary: 'The readings of a series for a plot: minimum, maximum and last value of each step.',
     parameters: [
       required(inQuery('series', 'The name of the series.')),
-      point('from', 'Where the plot begins; three hours before its end when left out.'),
-      point('to', 'Where it ends; now when left out.'),
+      point('from', 'Start of the range (default: three hours before its end).'),
+      point('to', 'End of the range (default: now).'),
       inQuery(
         'step',
         'A duration; at most 5,000 steps. When left out, whole minutes that give about 400.',
@@ -85,13 +85,13 @@ export const HISTORY_OPERATIONS: readonly Operation[] = [
     method: 'GET',
     path: '/history/timeline',
     scope: 'read',
-    summary: 'What happened, as `tocsin replay` says it: a line of JSON for each event.',
+    summary: 'The timeline, as `tocsin replay` prints it: one line of JSON per event.',
     parameters: [
-      point('from', 'The beginning; the whole log when left out.'),
-      point('to', 'The end; now when left out.'),
+      point('from', 'Start of the range (default: the start of the log).'),
+      point('to', 'End of the range (default: now).'),
       inQuery('alert', ALERT_QUERY),
       inQuery('what', 'Only these kinds of events, such as firing,notify.'),
-      limitParameter('How many events to list; 1,000 when left out.'),
+      limitParameter('Maximum number of events (default: 1,000).'),
     ],
     answer: { 'application/x-ndjson': timelineLineSchema },
   },
@@ -99,12 +99,12 @@ export const HISTORY_OPERATIONS: readonly Operation[] = [
     method: 'GET',
     path: '/history/explain',
     scope: 'read',
-    summary: 'The story of an alert out of the whole log, as `tocsin explain` tells it.',
+    summary: 'The history of an alert from the whole log, as `tocsin explain` prints it.',
     parameters: [
       required(inQuery('alert', ALERT_QUERY)),
-      point('from', 'The beginning; the whole log when left out.'),
-      point('to', 'The end; now when left out.'),
-      inQuery('why-not', 'A receiver: the answer says what kept it from being notified.'),
+      point('from', 'Start of the range (default: the start of the log).'),
+      point('to', 'End of the range (default: now).'),
+      inQuery('why-not', 'A receiver: the response explains why it was not notified.'),
     ],
     answer: json(storiesSchema),
   },
@@ -112,7 +112,7 @@ export const HISTORY_OPERATIONS: readonly Operation[] = [
     method: 'GET',
     path: '/history/output',
     scope: 'read',
-    summary: 'What a tool of the command line prints for the data of this node: `tocsin … --url`.',
+    summary: 'The output of a command-line tool on the data of this node: `tocsin … --url`.',
     parameters: [
       required(
         inQuery(

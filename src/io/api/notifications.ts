@@ -80,11 +80,11 @@ export const integrationSchema = z.object({
   rejected: z.number().describe('Notifications of the last 24 hours that the receiver refused.'),
   uncertain: z.number().describe('Those that may have arrived more than once.'),
   owed: z.number().describe('Notifications that are decided and not delivered.'),
-  medianMs: z.number().nullable().describe('What half of the delivered attempts took at most.'),
+  medianMs: z.number().nullable().describe('Median duration of delivered attempts.'),
   slowestMs: z.number().nullable(),
   failures: z.number().describe('Attempts that failed since the last one that succeeded.'),
   failingSince: optionalTime,
-  lastResult: z.string().describe('What became of the last attempt that failed.'),
+  lastResult: z.string().describe('The outcome of the last failed attempt.'),
   nextTryAt: optionalTime,
 });
 
@@ -155,7 +155,7 @@ export const explainedAlertSchema = z.object({
           recoverHigh: limit.describe('In breach until the value is at most this.'),
         })
         .nullable()
-        .describe('Of the check as it is configured now; null when it is gone.'),
+        .describe('Taken from the check as currently configured; null if it was removed.'),
     })
     .nullable()
     .describe('Its check and its newest reading in breach; null when it was pushed.'),
@@ -173,7 +173,7 @@ export const explainedAlertSchema = z.object({
 export type ExplainedAlert = z.infer<typeof explainedAlertSchema>;
 
 const pendingSchema = z.object({
-  fingerprint: z.string().describe('Of the alert that it becomes.'),
+  fingerprint: z.string().describe('The fingerprint of the alert that it becomes.'),
   text: z.string().describe('Its state in words: `pending, fires at …`.'),
   check: z.string(),
   series: z.string(),
@@ -185,7 +185,7 @@ const pendingSchema = z.object({
   limit: z
     .enum(['max_alerts', 'memory'])
     .optional()
-    .describe('Of a deferred one: what leaves no room for its alert.'),
+    .describe('For a deferred breach: the limit that defers its alert.'),
 });
 
 export type PendingAlert = z.infer<typeof pendingSchema>;
@@ -199,7 +199,7 @@ export const explanationSchema = z.object({
     .array(pendingSchema)
     .readonly()
     .describe(
-      'Breaches whose `for` has not elapsed, or whose alerts wait for room: nobody is notified of them yet.',
+      'Breaches whose `for` has not elapsed, or whose alerts are deferred: nobody is notified of them yet.',
     ),
   truncated: z.boolean().describe('True when more matched than are shown.'),
   memory: z
@@ -220,7 +220,7 @@ export const NOTIFICATION_OPERATIONS: readonly Operation[] = [
     path: '/notifications',
     scope: 'read',
     hasPast: true,
-    summary: 'Notifications and what became of them, the newest decision first.',
+    summary: 'Notifications and their outcomes, newest decision first.',
     parameters: [
       inQuery(
         'status',
@@ -230,7 +230,7 @@ export const NOTIFICATION_OPERATIONS: readonly Operation[] = [
         'integration',
         'Only those for the integration with this key, such as team/webhook[0].',
       ),
-      limitParameter('How many to list; 100 when left out.'),
+      limitParameter('Maximum number of events (default: 100).'),
     ],
     answer: json(z.array(notificationSchema)),
   },
@@ -239,7 +239,7 @@ export const NOTIFICATION_OPERATIONS: readonly Operation[] = [
     path: '/notifications/{id}/message',
     scope: 'read',
     hasPast: true,
-    summary: 'What the receiver of a notification gets to read.',
+    summary: 'The message that the receiver of a notification gets.',
     parameters: [inPath('id', 'The id of a notification, such as 1234.0.')],
     answer: json(messageSchema),
   },
@@ -248,8 +248,7 @@ export const NOTIFICATION_OPERATIONS: readonly Operation[] = [
     path: '/integrations',
     scope: 'read',
     hasPast: true,
-    summary:
-      'How the deliveries to each integration went in the last 24 hours; those that fail first.',
+    summary: 'Delivery statistics of each integration for the last 24 hours; failing ones first.',
     answer: json(z.array(integrationSchema)),
   },
   {

@@ -113,7 +113,7 @@ function operationJson(operation: Operation, schemaOf: (schema: z.ZodType) => Js
   return {
     operationId: `${method.toLowerCase()}${path.replaceAll(/\W+(\w?)/g, (_, letter: string) => letter.toUpperCase())}`,
     summary,
-    description: `Needs a credential with the scope \`${scope}\`, where the server asks for any.`,
+    description: `Requires a credential with the scope \`${scope}\` if authentication is enabled.`,
     ...(parameters.length === 0
       ? {}
       : {
@@ -126,7 +126,7 @@ function operationJson(operation: Operation, schemaOf: (schema: z.ZodType) => Js
     responses: {
       200: { description: 'Done.', content: content(answer) },
       default: {
-        description: 'Not done, or not known to be done: a sentence says why.',
+        description: 'The request failed, or its outcome is unknown; the body gives the reason.',
         content: content({ 'application/json': problemSchema }),
       },
     },

@@ -5,7 +5,9 @@ import { inPath, json, type Operation } from './operation.ts';
 import { labels } from './words.ts';
 
 export const receiverTestSchema = z.object({
-  labels: labels.optional().describe('Added to those of the test alert, or in place of them.'),
+  labels: labels
+    .optional()
+    .describe('Labels that are added to those of the test alert, or override them.'),
 });
 
 export const receiverTestedSchema = z.object({
@@ -31,7 +33,7 @@ export const RECEIVER_OPERATIONS: readonly Operation[] = [
     method: 'POST',
     path: '/receivers/{name}/test',
     scope: 'admin',
-    summary: 'Sends a marked test to the integrations of a receiver, from this node.',
+    summary: 'Sends a test notification to the integrations of a receiver, from this node.',
     parameters: [inPath('name', 'A receiver of the applied configuration.')],
     body: json(receiverTestSchema),
     answer: json(receiverTestedSchema),

@@ -7,8 +7,8 @@ import { optionalTime } from './words.ts';
 const roleSchema = z.enum(['follower', 'candidate', 'leader', 'learner']);
 
 const fitnessSchema = z.object({
-  syncMs: z.number().nullable().describe('What syncs of its disk take; null without a recent one.'),
-  lagMs: z.number().describe('How late its event loop is.'),
+  syncMs: z.number().nullable().describe('Duration of its disk syncs; null without a recent one.'),
+  lagMs: z.number().describe('Its event loop lag.'),
   descriptorsFree: z.number().nullable().describe('File descriptors that it may still open.'),
   unreachable: z
     .array(z.string())
@@ -22,13 +22,13 @@ export const memberSchema = z.object({
   nodeId: z.string(),
   peerAddress: z.string(),
   httpAddress: z.string(),
-  role: roleSchema.describe('Its place in the cluster, also while it is down.'),
+  role: roleSchema.describe('Its role in the cluster, also while it is down.'),
   health: z
     .enum(['up', 'down', 'unknown'])
     .describe(
       'Whether it answers the leader. Without a report of a leader it is `unknown`, or `down` after a long silence here.',
     ),
-  lag: z.number().nullable().describe('Entries that it lacks; null where that is unknown.'),
+  lag: z.number().nullable().describe('Its replication lag in entries; null if unknown.'),
   silentMs: z
     .number()
     .nullable()
@@ -57,7 +57,7 @@ const monitorSchema = z.object({
       }),
     )
     .readonly()
-    .describe('Readings that could not be judged since the monitor was started.'),
+    .describe('Readings that could not be evaluated since the monitor started.'),
   shared: z
     .object({ monitor: z.string(), series: z.string() })
     .nullable()
@@ -147,14 +147,14 @@ export const STATUS_OPERATIONS: readonly Operation[] = [
     method: 'GET',
     path: '/status',
     scope: 'read',
-    summary: 'How this node and its cluster are.',
+    summary: 'The status of this node and its cluster.',
     answer: json(nodeStatusSchema),
   },
   {
     method: 'GET',
     path: '/members',
     scope: 'read',
-    summary: 'Who belongs to the cluster.',
+    summary: 'The members of the cluster.',
     answer: json(membersSchema),
   },
 ];

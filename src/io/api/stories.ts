@@ -6,7 +6,7 @@ import { labels, optionalTime, time } from './words.ts';
 const latencySchema = z
   .object({
     forMs: z.number().describe('The `for` of its check.'),
-    deferredMs: z.number().default(0).describe('Its alert waited for room.'),
+    deferredMs: z.number().default(0).describe('Its alert was deferred for lack of capacity.'),
     groupMs: z
       .number()
       .describe('`group_wait`, or the next tick of a group that was notified before.'),

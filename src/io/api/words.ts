@@ -13,9 +13,7 @@ export const labels = z.record(z.string(), z.string());
 /**
  * Every route returns an error as a sentence in a JSON string, as Alertmanager's clients expect.
  */
-export const problemSchema = z
-  .string()
-  .describe('What is wrong, the place of it, and what to do instead.');
+export const problemSchema = z.string().describe('The problem, its location, and how to fix it.');
 
 export const actorSchema = z
   .object({

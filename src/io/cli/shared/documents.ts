@@ -93,7 +93,7 @@ const ROWS = {
       endedDeferred: z
         .number()
         .default(0)
-        .describe('Breaches that had lasted, and ended while their alerts waited for room.'),
+        .describe('Breaches that had lasted, and ended while their alerts were deferred.'),
       delayMs: z
         .number()
         .nullable()

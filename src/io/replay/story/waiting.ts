@@ -4,7 +4,7 @@ import type { AlertLimit } from '../../../projections/transitions.ts';
 import type { Story } from '../../api/stories.ts';
 
 export function deferredText({ limit }: { readonly limit: AlertLimit }): string {
-  return `${limit} leaves no room for its alert; it fires when there is room, if the breach lasts`;
+  return `${limit} leaves no capacity for its alert; it fires when capacity is available, if the breach lasts`;
 }
 
 /** `limit` is null unless its alert is deferred. */

@@ -53,7 +53,7 @@ function verdict({ firing, pending }: Counts, facts: PageFacts): string {
   if (view.state.config === null) return '… No configuration has been applied yet.';
   const deferred = deferredCount(view.state);
   if (deferred > 0)
-    return `✗ Alerts of checks wait for room: ${deferred} deferred, ${firing} firing.`;
+    return `✗ Alerts of checks wait for capacity: ${deferred} deferred, ${firing} firing.`;
   if (firing > 0) return `▲ ${counted(firing, 'alert')} firing.`;
   if (pending > 0) return '◔ No alert is firing, but a check is in breach.';
   return downNames(facts).length === 0 ? '✓ All quiet.' : '○ No alert is firing.';

@@ -8,7 +8,7 @@ import { Icon } from './icon.tsx';
 
 const WORDS = {
   missing: 'This server asks who you are.',
-  refused: 'The server does not know this token: it is wrong, or it was taken away.',
+  refused: 'The server does not know this token: it is wrong, or it was revoked.',
 } as const;
 
 export function SignInPage() {

@@ -48,7 +48,7 @@ function Waiting({ firesAt, limit, state, value }: PendingAlert) {
     </p>
   ) : (
     <p>
-      <strong>Deferred</strong> at {value}: {limit} leaves no room for its alert, so nobody is
+      <strong>Deferred</strong> at {value}: {limit} leaves no capacity for its alert, so nobody is
       notified. <a href="status#pending">Show all that wait</a>
     </p>
   );

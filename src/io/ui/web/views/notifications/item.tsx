@@ -99,7 +99,7 @@ function Status({ status, uncertain }: NotificationAnswer) {
       );
     case 'replaced':
       return (
-        <Mark tone="calm" icon="refresh" title="A newer decision about its group took its place">
+        <Mark tone="calm" icon="refresh" title="A newer decision about its group superseded it">
           replaced
         </Mark>
       );
