@@ -1,5 +1,5 @@
 import { Writable } from 'node:stream';
-import type { Command } from 'commander';
+import { Command } from 'commander';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { commandList } from '../../src/io/cli/command-list.ts';
 import { withSubcommands } from '../../src/io/cli/shared/subcommands.ts';
@@ -40,9 +40,11 @@ async function parsed(path: string, args: readonly string[]): Promise<Command> {
     .action(() => undefined)
     .exitOverride()
     .configureOutput({ writeErr: () => undefined });
-  return command.parseAsync([...required.flatMap(({ long = '' }) => [long, 'x']), ...args], {
-    from: 'user',
-  });
+  // A parent reads the leading arguments itself, so the line goes through one, as in the program.
+  const program = new Command().addCommand(command.parent ?? command);
+  const flags = required.flatMap(({ long = '' }) => [long, 'x']);
+  await program.parseAsync([...path.split(' '), ...args, ...flags], { from: 'user' });
+  return command;
 }
 
 /** The values of a command's flags when it is called with as little as it takes. */

@@ -35,13 +35,13 @@ function addDataFlag(command: Command, position: number): void {
       isVariadic ? [...(earlier ?? []), dir] : [dir],
     ),
   );
-  // Commander has no hook between reading the flags and checking the arguments.
-  const parseOptions = command.parseOptions.bind(command);
-  command.parseOptions = (args) => {
-    const { operands, unknown } = parseOptions(args);
+  // Commander has no public hook between collecting the arguments and checking them.
+  const step = '_processArguments';
+  const processArguments = Reflect.get(command, step) as () => void;
+  Reflect.set(command, step, () => {
     const directories = (command.getOptionValue('dataDir') ?? []) as readonly string[];
     // With an earlier argument missing, the directory would be taken for that one.
-    if (operands.length < position) return { operands, unknown };
-    return { operands: operands.toSpliced(position, 0, ...directories), unknown };
-  };
+    if (command.args.length >= position) command.args.splice(position, 0, ...directories);
+    processArguments.call(command);
+  });
 }
