@@ -380,7 +380,7 @@ describe('nodes that may not join', () => {
     await rm(`${site.dataDir('n1')}/snapshots`, { recursive: true });
     const { code, stderr } = await refused(site.options('n1'));
     expect(code).toBe(5);
-    expect(stderr).toContain('its log is missing');
+    expect(stderr).toContain('its log is gone');
   });
 });
 
