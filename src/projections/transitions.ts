@@ -118,7 +118,7 @@ interface AlertFired {
   readonly pushedBy: string | null;
   /** Its start, according to its sender. */
   readonly startsAt: number;
-  /** Of a check: templates, which are rendered when they are shown. */
+  /** The annotations of a check are templates, which are rendered when they are shown. */
   readonly annotations: Labels;
   readonly generatorUrl: string;
 }

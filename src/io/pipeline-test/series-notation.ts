@@ -12,7 +12,7 @@ import { bad, good, type Parsed } from '../lib/parsed.ts';
 /** A value for each interval; null where there is no reading. */
 export type Samples = readonly (number | null)[];
 
-/** Of one series: a week of a reading every second. */
+/** The limit for one series is a week of a reading every second. */
 const SAMPLES_MAX = 604_800;
 
 const HINT = "write for example '1+2x3' for 1 3 5 7, '5x2' for 5 5 5, and _ for no reading";

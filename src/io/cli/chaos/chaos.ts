@@ -127,10 +127,10 @@ Examples:
   tocsin chaos --for 2m --seed 42 --dir /tmp/chaos --keep`;
 
 async function chaos(flags: Flags, { stdout, stderr }: Terminals): Promise<ExitCode> {
-  const talk = new Output(stderr);
+  const diagnostics = new Output(stderr);
   const directory = await directoryFor(flags.dir);
   if (directory === null) {
-    await talk.lines([`error: ${flags.dir} is not empty: give an empty directory`]);
+    await diagnostics.lines([`error: ${flags.dir} is not empty: give an empty directory`]);
     return EXIT.refused;
   }
   const signal = stopSignal();
@@ -145,14 +145,14 @@ async function chaos(flags: Flags, { stdout, stderr }: Terminals): Promise<ExitC
     readingsPerSecond: flags.readings,
     storm: flags.storm,
   };
-  const ran = await runChaos(options, { signal, print: (line) => void talk.lines([line]) });
+  const ran = await runChaos(options, { signal, print: (line) => void diagnostics.lines([line]) });
   if (!ran.ok) {
-    await talk.lines([`error: ${ran.message}`, `the data is in ${directory}`]);
+    await diagnostics.lines([`error: ${ran.message}`, `the data is in ${directory}`]);
     return EXIT.unavailable;
   }
   const { verdict, run } = ran;
   const isKept = flags.keep || !verdict.isClean;
-  if (isKept) await talk.lines([`the data is in ${directory}`]);
+  if (isKept) await diagnostics.lines([`the data is in ${directory}`]);
   else await removeData(directory, flags.dir === undefined);
   const lines = verdictLines(
     verdict,

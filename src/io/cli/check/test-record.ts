@@ -44,9 +44,9 @@ export interface RecordArgs {
 }
 
 export function recordTest(args: RecordArgs, { stderr }: Terminals): Promise<ExitCode> {
-  const talk = new Output(stderr);
+  const diagnostics = new Output(stderr);
   const fail = async (code: ExitCode, message: string): Promise<ExitCode> => {
-    await talk.lines([`error: ${message}`]);
+    await diagnostics.lines([`error: ${message}`]);
     return code;
   };
   const { directory } = args;
@@ -55,7 +55,7 @@ export function recordTest(args: RecordArgs, { stderr }: Terminals): Promise<Exi
     if (!incident.ok) return fail(EXIT.unknown, sentenceOf(incident));
     const written = await writeTest(incident.value, args);
     if (!written.ok) return fail(EXIT.refused, sentenceOf(written));
-    await talk.lines([...args.range.remarks, ...written.value]);
+    await diagnostics.lines([...args.range.remarks, ...written.value]);
     return EXIT.ok;
   });
 }

@@ -94,7 +94,7 @@ async function runTests(
   { config, output, run }: Flags,
   io: Terminals,
 ): Promise<ExitCode> {
-  const talk = new Output(io.stderr);
+  const diagnostics = new Output(io.stderr);
   const files: TestFile[] = [];
   const problems: string[] = [];
   for (const file of paths) {
@@ -103,7 +103,7 @@ async function runTests(
     else problems.push(...read.problems.map((problem) => `error: ${problemText(problem)}`));
   }
   if (problems.length > 0) {
-    await talk.lines(new Set(problems));
+    await diagnostics.lines(new Set(problems));
     return EXIT.usage;
   }
   let results: readonly TestResult[];
@@ -111,11 +111,13 @@ async function runTests(
     results = files.flatMap((file) => resultsOf(file, run));
   } catch (error) {
     if (!(error instanceof TooLong)) throw error;
-    await talk.lines([`error: ${error.message}`]);
+    await diagnostics.lines([`error: ${error.message}`]);
     return EXIT.usage;
   }
   if (results.length === 0) {
-    await talk.lines(['error: there is no such test (hint: --run takes a part of its name)']);
+    await diagnostics.lines([
+      'error: there is no such test (hint: --run takes a part of its name)',
+    ]);
     return EXIT.usage;
   }
   await new Output(io.stdout).lines(resultLines(results, output));

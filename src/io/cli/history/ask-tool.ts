@@ -35,19 +35,19 @@ export async function askTool(
   args: readonly string[],
   { stderr, stdout }: Terminals,
 ): Promise<ExitCode> {
-  const [out, talk] = [new Output(stdout), new Output(stderr)];
+  const [out, diagnostics] = [new Output(stdout), new Output(stderr)];
   const { args: rest, own } = withoutOwnFlags(args);
   let node: AskedNode;
   try {
     node = readNode(own);
   } catch (error) {
     if (!(error instanceof InvalidArgumentError)) throw error;
-    await talk.lines([`error: ${error.message}`]);
+    await diagnostics.lines([`error: ${error.message}`]);
     return EXIT.usage;
   }
   const { web } = node;
   const file = own.get(FILE_FLAG);
-  const refused = file === undefined ? null : await problemOfReport(file, talk);
+  const refused = file === undefined ? null : await problemOfReport(file, diagnostics);
   if (refused !== null) return refused;
   const [name = '', ...flags] = rest;
   // The last format counts, so the one on the command line wins.
@@ -67,7 +67,7 @@ export async function askTool(
     const { body, statusCode: status } = answer;
     if (status !== 200) {
       const json: unknown = JSON.parse(await body.text());
-      await talk.lines([`error: ${errorText(url, { status, json })}`]);
+      await diagnostics.lines([`error: ${errorText(url, { status, json })}`]);
       return status === 429 || status >= 500 ? EXIT.unavailable : EXIT.refused;
     }
     // The request is aborted when the reader closes the output.
@@ -79,17 +79,17 @@ export async function askTool(
         const exit = line.exit as ExitCode;
         return file === undefined || report === ''
           ? exit
-          : await writeReport(file, report, { exit, talk });
+          : await writeReport(file, report, { exit, diagnostics });
       }
-      if ('err' in line) await talk.text(line.err);
+      if ('err' in line) await diagnostics.text(line.err);
       else if (file === undefined) await out.text(line.out);
       else report += line.out;
       if (out.isGone) return EXIT.ok;
     }
-    await talk.lines([`error: the response of ${url} was interrupted`]);
+    await diagnostics.lines([`error: the response of ${url} was interrupted`]);
     return EXIT.unavailable;
   } catch (error) {
-    await talk.lines([`error: ${url} did not respond: ${(error as Error).message}`]);
+    await diagnostics.lines([`error: ${url} did not respond: ${(error as Error).message}`]);
     return EXIT.unavailable;
   } finally {
     await dispatcher.destroy();

@@ -96,7 +96,7 @@ interface Session {
   readonly recording: Recording;
   readonly read: ConfigurationsRead;
   readonly out: Output;
-  readonly talk: Output;
+  readonly diagnostics: Output;
   readonly clock: Clock;
 }
 
@@ -107,13 +107,13 @@ function inSession(
   flags: ZoneFlag = {},
 ): Promise<ExitCode> {
   const { stderr, stdout } = io;
-  const talk = new Output(stderr);
+  const diagnostics = new Output(stderr);
   return inRecording(directory, io, async (recording) => {
     const damages: string[] = [];
     const clock = clockOf(flags);
-    const session = { recording, read: { damages }, out: new Output(stdout), talk, clock };
+    const session = { recording, read: { damages }, out: new Output(stdout), diagnostics, clock };
     const exit = await run(session);
-    await talk.lines(new Set(damages.map((damage) => `damaged: ${damage}`)));
+    await diagnostics.lines(new Set(damages.map((damage) => `damaged: ${damage}`)));
     return damages.length > 0 && exit !== EXIT.usage ? EXIT.corrupt : exit;
   });
 }
@@ -137,7 +137,10 @@ const COLUMNS: readonly Column<LogRow>[] = [
   { title: 'CHANGES', text: changesText },
 ];
 
-async function log({ out, read, recording, talk }: Session, format: Format): Promise<ExitCode> {
+async function log(
+  { out, read, recording, diagnostics }: Session,
+  format: Format,
+): Promise<ExitCode> {
   const rows: LogRow[] = [];
   /** The number of the first configuration with a content, by the hash of that content. */
   const first = new Map<string, number>();
@@ -153,7 +156,7 @@ async function log({ out, read, recording, talk }: Session, format: Format): Pro
   await out.lines(listLines('configurations', COLUMNS, rows, format));
   const [logFrom = 1] = recording.segments;
   if (logFrom === 1 || recording.exportedFrom !== null) return EXIT.ok;
-  await talk.lines([
+  await diagnostics.lines([
     `unknown: the log begins at entry ${logFrom}; earlier configurations are not known`,
   ]);
   return EXIT.unknown;
@@ -177,7 +180,7 @@ async function show(session: Session, name: string): Promise<ExitCode> {
   if (typeof found === 'number') return found;
   const [configuration] = found;
   if (configuration === undefined) return EXIT.refused;
-  await session.talk.lines([headOf(configuration)]);
+  await session.diagnostics.lines([headOf(configuration)]);
   await session.out.lines([redactSecrets(configuration.command.source).trimEnd()]);
   return EXIT.ok;
 }
@@ -196,9 +199,9 @@ async function diff(session: Session, from: string, to: string): Promise<ExitCod
     'the files differ too much to be compared',
   ];
   if (a.command.source === b.command.source) {
-    await session.talk.lines(['note: the files are identical']);
+    await session.diagnostics.lines(['note: the files are identical']);
   } else if (texts[0] === texts[1]) {
-    await session.talk.lines(['note: the texts differ only in what is redacted']);
+    await session.diagnostics.lines(['note: the texts differ only in what is redacted']);
   }
   const changes = changesBetween(a.command, b.command);
   const moved = await movedAlerts(session.recording, a, b);
@@ -226,12 +229,12 @@ async function choose(
   session: Session,
   names: readonly string[],
 ): Promise<readonly RecordedConfiguration[] | ExitCode> {
-  const { read, recording, talk } = session;
+  const { read, recording, diagnostics } = session;
   const wanted: Wanted[] = [];
   for (const name of names) {
     const point = await wantedBy(name, session);
     if (!point.ok) {
-      await talk.lines([`error: ${sentenceOf(point)}`]);
+      await diagnostics.lines([`error: ${sentenceOf(point)}`]);
       return EXIT.usage;
     }
     wanted.push(point.value);
@@ -250,7 +253,7 @@ async function choose(
   const missing = names.find((_, i) => chosen[i] === undefined);
   if (missing === undefined) return chosen.filter((each) => each !== undefined);
   const last = latest === undefined ? 'none' : `config:1 to config:${latest.number}`;
-  await talk.lines([`error: no configuration is known for ${missing}; there are ${last}`]);
+  await diagnostics.lines([`error: no configuration is known for ${missing}; there are ${last}`]);
   return EXIT.refused;
 }
 

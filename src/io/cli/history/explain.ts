@@ -93,26 +93,28 @@ async function explainRecording(
     onProgress: (index) => progress.at(index),
   });
   progress.clear();
-  const talk = new Output(io.stderr);
+  const diagnostics = new Output(io.stderr);
   const asked = args.whyNot ?? args.receiver;
   const isDoubtful =
     asked !== undefined && stories.stories.length > 0 && !isNamedIn(stories, asked);
   const problem = isDoubtful ? receiverProblem(asked, [run.state]) : null;
   if (problem !== null) {
-    await talk.lines([`error: ${problem}`]);
+    await diagnostics.lines([`error: ${problem}`]);
     return EXIT.usage;
   }
   const only =
     args.receiver === undefined ? {} : { receiver: integrationName(args.receiver, run.state) };
   await new Output(io.stdout).lines(linesOf(stories, { ...args, ...only }));
-  await talk.lines(closingLines(run, performance.now() - began));
+  await diagnostics.lines(closingLines(run, performance.now() - began));
   if (stories.more > 0) {
-    await talk.lines([`error: ${stories.more} more alerts match (hint: add matchers or a range)`]);
+    await diagnostics.lines([
+      `error: ${stories.more} more alerts match (hint: add matchers or a range)`,
+    ]);
     return EXIT.usage;
   }
   const exit = exitOf(run);
   if (stories.stories.length > 0 || exit !== EXIT.ok) return exit;
-  await talk.lines([`error: no alert ${args.text} fired or was in breach in this range`]);
+  await diagnostics.lines([`error: no alert ${args.text} fired or was in breach in this range`]);
   return EXIT.refused;
 }
 

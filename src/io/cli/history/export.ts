@@ -93,7 +93,7 @@ async function write(
   { keptLabels, out }: ExportArgs,
   { stderr }: Terminals,
 ): Promise<ExitCode> {
-  const talk = new Output(stderr);
+  const diagnostics = new Output(stderr);
   const target = path.resolve(out);
   const folder = `${target}.unfinished-${process.pid}`;
   const progress = new Progress(stderr, recording.segments);
@@ -105,7 +105,7 @@ async function write(
     });
     if (listed === null || listed.length > 0) {
       const what = listed === null ? 'is a file' : 'is not empty';
-      await talk.lines([`error: ${out} ${what}: give a directory that is empty or missing`]);
+      await diagnostics.lines([`error: ${out} ${what}: give a directory that is empty or missing`]);
       return EXIT.refused;
     }
     const onProgress = (index: number): void => progress.at(index);
@@ -119,7 +119,7 @@ async function write(
       return exported;
     });
     const { differing, firstIndex, lastIndex } = done;
-    await talk.lines([
+    await diagnostics.lines([
       ...Array.from(recording.healed, (each) => `healed: ${each}`),
       ...differing.map(
         (index) => `differs: the recorded state at ${index} does not match the replayed log`,
@@ -131,7 +131,7 @@ async function write(
     progress.clear();
     const { code, message } = error as NodeJS.ErrnoException;
     if (!(error instanceof NotExported) && code === undefined) throw error;
-    await talk.lines([`error: ${message}`]);
+    await diagnostics.lines([`error: ${message}`]);
     return error instanceof NotExported ? EXIT.unknown : EXIT.disk;
   }
 }

@@ -112,7 +112,7 @@ async function printMessage(
   format: Flags['output'],
   { stderr, stdout }: Terminals,
 ): Promise<ExitCode> {
-  const [out, talk] = [new Output(stdout), new Output(stderr)];
+  const [out, diagnostics] = [new Output(stdout), new Output(stderr)];
   const index = Number.parseInt(id, 10);
   const point = { kind: 'index', index } as const;
   const damages: string[] = [];
@@ -121,7 +121,7 @@ async function printMessage(
   // A log begins with entries of consensus, before which and in which there is no state.
   const isBefore = recording.segments[0] === 1 && (await entryUpTo(recording, point)) === null;
   if (found === null && !isBefore) {
-    await talk.lines([
+    await diagnostics.lines([
       ...damages.map((damage) => `damaged: ${damage}`),
       `error: the state at ${index} is not known: ${await whyUnknown(recording, point)}`,
     ]);
@@ -129,7 +129,7 @@ async function printMessage(
   }
   const message = found === null ? null : await messageIn(found.state, id, recording);
   if (found === null || message === null) {
-    await talk.lines([`error: there is no notification ${id} (hint: ${HINT})`]);
+    await diagnostics.lines([`error: there is no notification ${id} (hint: ${HINT})`]);
     return EXIT.refused;
   }
   const { messages, problem } = message;
@@ -139,8 +139,8 @@ async function printMessage(
   } else {
     await out.lines(messages.flatMap(({ text, to }) => [`${id} to ${to}`, text]));
   }
-  await talk.lines((found.replay?.damages ?? []).map((damage) => `damaged: ${damage}`));
-  if (problem !== null) await talk.lines([`error: ${id} has no text: ${problem}`]);
+  await diagnostics.lines((found.replay?.damages ?? []).map((damage) => `damaged: ${damage}`));
+  if (problem !== null) await diagnostics.lines([`error: ${id} has no text: ${problem}`]);
   if (problem !== null) return EXIT.refused;
   return found.replay === undefined ? EXIT.ok : exitOf(found.replay);
 }

@@ -36,12 +36,12 @@ export function inRange(
 ): Promise<ExitCode> {
   return inRecording(directory, io, async (recording) => {
     const range = await rangeIn(recording, written);
-    const talk = new Output(io.stderr);
+    const diagnostics = new Output(io.stderr);
     if (!range.ok) {
-      await talk.lines([`error: ${sentenceOf(range)}`]);
+      await diagnostics.lines([`error: ${sentenceOf(range)}`]);
       return EXIT.usage;
     }
-    await talk.lines(clampNotes(written, range.value));
+    await diagnostics.lines(clampNotes(written, range.value));
     return run(recording, range.value);
   });
 }

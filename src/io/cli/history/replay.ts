@@ -230,9 +230,9 @@ export function replay(args: ReplayArgs, io: Terminals): Promise<ExitCode> {
   const { directory } = args;
   const { stderr, stdout } = io;
   return inRange({ directory, written: args }, io, async (recording, range) => {
-    const talk = new Output(stderr);
-    await talk.lines(recording.remarks);
-    return replayRecording(recording, { ...args, range }, { stdout, stderr, talk });
+    const diagnostics = new Output(stderr);
+    await diagnostics.lines(recording.remarks);
+    return replayRecording(recording, { ...args, range }, { stdout, stderr, diagnostics });
   });
 }
 
@@ -246,7 +246,7 @@ async function replayRecording(
     filter = null,
     zone = null,
   }: ReplayArgs & { readonly range: Range },
-  { stdout, stderr, talk }: Terminals & { readonly talk: Output },
+  { stdout, stderr, diagnostics }: Terminals & { readonly diagnostics: Output },
 ): Promise<ExitCode> {
   const began = performance.now();
   const progress = new Progress(stderr, recording.segments);
@@ -270,11 +270,11 @@ async function replayRecording(
   const isNothing = filter !== null && found.count === 0;
   const problem = !isNothing || receiver === null ? null : receiverProblem(receiver, [run.state]);
   if (problem !== null) {
-    await talk.lines([`error: ${problem}`]);
+    await diagnostics.lines([`error: ${problem}`]);
     return EXIT.usage;
   }
-  await talk.lines(closingLines(run, tookMs()));
-  if (isNothing) await talk.lines(['note: the filters exclude all events in the range']);
+  await diagnostics.lines(closingLines(run, tookMs()));
+  if (isNothing) await diagnostics.lines(['note: the filters exclude all events in the range']);
   return exitOf(run);
 }
 

@@ -33,13 +33,13 @@ async function targetOf(file: string): Promise<Target> {
 }
 
 /** Prints why a file could not be written, before the log is read for it; null when it can. */
-export async function problemOfReport(file: string, talk: Output): Promise<ExitCode | null> {
+export async function problemOfReport(file: string, diagnostics: Output): Promise<ExitCode | null> {
   try {
     const { isReplaced, path: target } = await targetOf(file);
     await access(isReplaced ? path.dirname(target) : target, constants.W_OK);
     return null;
   } catch (error) {
-    return refuse(file, error as Error, talk);
+    return refuse(file, error as Error, diagnostics);
   }
 }
 
@@ -47,7 +47,7 @@ export async function problemOfReport(file: string, talk: Output): Promise<ExitC
 export async function writeReport(
   file: string,
   text: string,
-  { exit, talk }: { readonly exit: ExitCode; readonly talk: Output },
+  { exit, diagnostics }: { readonly exit: ExitCode; readonly diagnostics: Output },
 ): Promise<ExitCode> {
   try {
     const { isReplaced, path: target } = await targetOf(file);
@@ -55,7 +55,7 @@ export async function writeReport(
     else await writeFile(target, text);
     return exit;
   } catch (error) {
-    return refuse(file, error as Error, talk);
+    return refuse(file, error as Error, diagnostics);
   }
 }
 
@@ -67,9 +67,9 @@ function replace(file: string, text: string): Promise<void> {
   });
 }
 
-async function refuse(file: string, { message }: Error, talk: Output): Promise<ExitCode> {
+async function refuse(file: string, { message }: Error, diagnostics: Output): Promise<ExitCode> {
   // The end of a message of Node.js names the unfinished file.
   const why = message.replace(/, \w+ '.*$/s, '');
-  await talk.lines([`error: ${file} cannot be written: ${why}`]);
+  await diagnostics.lines([`error: ${file} cannot be written: ${why}`]);
   return EXIT.disk;
 }

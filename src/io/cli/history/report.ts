@@ -123,7 +123,7 @@ async function write(
   io: Terminals,
 ): Promise<ExitCode> {
   const began = performance.now();
-  const talk = new Output(io.stderr);
+  const diagnostics = new Output(io.stderr);
   const progress = new Progress(io.stderr, recording.segments);
   const read = await reportOf(recording, {
     range,
@@ -138,12 +138,12 @@ async function write(
   });
   progress.clear();
   const text = textOf(read.report, output ?? formatOf(out));
-  await talk.lines(closingLines(read.run, performance.now() - began));
+  await diagnostics.lines(closingLines(read.run, performance.now() - began));
   if (out === undefined) {
     await new Output(io.stdout).text(text);
     return exitOf(read.run);
   }
-  return writeReport(out, text, { exit: exitOf(read.run), talk });
+  return writeReport(out, text, { exit: exitOf(read.run), diagnostics });
 }
 
 function textOf(read: Report, format: ReportFormat): string {

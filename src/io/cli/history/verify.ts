@@ -60,13 +60,13 @@ async function verifyDirectories(
   format: Format,
   { stderr, stdout }: Terminals,
 ): Promise<ExitCode> {
-  const talk = new Output(stderr);
+  const diagnostics = new Output(stderr);
   const stores: NamedRecording[] = [];
   try {
     for (const directory of new Set(directories)) {
       const opened = await openRecording(directory);
       if (!opened.ok) {
-        await talk.lines([`error: ${opened.message}`]);
+        await diagnostics.lines([`error: ${opened.message}`]);
         return EXIT[opened.code];
       }
       stores.push({ directory, recording: opened.recording });

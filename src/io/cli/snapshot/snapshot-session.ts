@@ -52,9 +52,9 @@ async function inOpened(
   io: SnapshotIo,
   run: (session: Session) => Promise<ExitCode>,
 ): Promise<ExitCode> {
-  const talk = new Output(io.stderr);
+  const diagnostics = new Output(io.stderr);
   if (!opened.ok) {
-    await talk.lines([`error: ${opened.message}`]);
+    await diagnostics.lines([`error: ${opened.message}`]);
     return opened.code === 'damaged' ? EXIT.corrupt : EXIT.refused;
   }
   const { snapshots } = opened;
@@ -62,9 +62,9 @@ async function inOpened(
     const session = new Session(
       { snapshots, lastIndex: io.lastIndex },
       new Output(io.stdout),
-      talk,
+      diagnostics,
     );
-    await talk.lines(await exportNotesOf(directories));
+    await diagnostics.lines(await exportNotesOf(directories));
     if (lacks?.isDamage === true) session.damage.addSentence(lacks.message);
     await session.printNotice(
       lacks === null
@@ -72,7 +72,7 @@ async function inOpened(
         : `${lacks.message}: states are folded from the log alone`,
     );
     const code = await run(session);
-    await talk.lines(session.damage.lines());
+    await diagnostics.lines(session.damage.lines());
     return !session.damage.isEmpty && code !== EXIT.usage ? EXIT.corrupt : code;
   } finally {
     await snapshots.close();
@@ -106,22 +106,22 @@ export class Session {
   readonly out: Output;
   /** The damage that was found; it is printed at the end of the command. */
   readonly damage = new DamageReport();
-  readonly #talk: Output;
+  readonly #diagnostics: Output;
 
   constructor(
     { lastIndex, snapshots }: Pick<Session, 'lastIndex' | 'snapshots'>,
     out: Output,
-    talk: Output,
+    diagnostics: Output,
   ) {
     this.snapshots = snapshots;
     this.lastIndex = lastIndex;
     this.out = out;
-    this.#talk = talk;
+    this.#diagnostics = diagnostics;
   }
 
   /** Prints a line on stderr. */
   printNotice(sentence: string): Promise<void> {
-    return this.#talk.lines([sentence]);
+    return this.#diagnostics.lines([sentence]);
   }
 
   /** Records an unreadable page, which also affects the exit code. */

@@ -52,7 +52,7 @@ export function inZone(sentence: string, zone: string | null): string {
 
 interface Shown {
   readonly format: Format;
-  /** Of the times in tables; null is UTC. */
+  /** The zone of the times in tables; null is UTC. */
   readonly zone: string | null;
   /** The number of notifications for which one side still waits at the end. */
   readonly overdue: number;

@@ -37,7 +37,7 @@ function rowsOf(stories: Stories['stories']): readonly Row[] {
   );
 }
 
-/** Of all first notifications; 0 without any. */
+/** The longest delay of a first notification; 0 without any. */
 export function longestMs(stories: Stories['stories']): number {
   return rowsOf(stories).reduce((max, { totalMs }) => Math.max(max, totalMs), 0);
 }

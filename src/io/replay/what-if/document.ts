@@ -177,7 +177,7 @@ function textsOf(annotations: Labels): Record<string, string> {
 type Latency = NonNullable<Side['latency']>;
 
 /**
- * Of news about a firing alert: from the breach of the alert that came last, until the notification
+ * The delay of a notification about a firing alert: from the breach of the alert that came last, until the notification
  * was delivered.
  */
 function latencyOf(run: WhatIf, message: WhatIfMessage): Latency | null {

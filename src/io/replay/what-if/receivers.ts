@@ -33,7 +33,7 @@ interface Known {
 
 /** Deliveries of an integration from which the usual time is taken. */
 const DELIVERIES_KEPT = 101;
-/** Of an integration that was never tried. */
+/** The assumed duration of an attempt, for an integration that was never tried. */
 const ASSUMED_MS = 100;
 
 export class RecordedReceivers implements ReceiversOfB {
