@@ -103,7 +103,7 @@ export async function readIncident(
   }
   if (config === null) return bad('no configuration was in force', 'take a later range');
   const to = Math.min(range.to, fold.tally.lastAt);
-  if (to < from) return bad('the range holds no entry of the log', 'take an earlier range');
+  if (to < from) return bad('the range contains no log entries', 'take an earlier range');
   const names = idsOf(notes.names, [begin.state, fold.state]);
   const series = await readingsOf(recording, names, { from, to });
   return series.ok

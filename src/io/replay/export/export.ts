@@ -194,7 +194,7 @@ async function boundsOf(
   const first = Math.max(begins, from?.kind === 'index' ? from.index : (before ?? 0) + 1);
   const end = await entryUpTo(recording, to ?? { kind: 'index', index: Number.MAX_SAFE_INTEGER });
   if (end === null || end.index < first)
-    throw new NotExported('the range holds no entry of the log');
+    throw new NotExported('the range contains no log entries');
   return { first, last: end.index };
 }
 
