@@ -130,7 +130,8 @@ module.exports = {
       from: { path: '^src/io/pipeline-test/' },
       to: {
         path: '^src/io/',
-        pathNot: '^src/io/(pipeline-test|config|lib|replay|schema)/|^src/io/monitors/series-name\\.ts$',
+        pathNot:
+          '^src/io/(pipeline-test|config|lib|replay|schema)/|^src/io/monitors/series-name\\.ts$',
       },
     },
     {
@@ -156,7 +157,8 @@ module.exports = {
     },
     {
       name: 'config-reads-the-registries',
-      comment: 'The configuration reader takes the schemas of integrations and monitors from their registries.',
+      comment:
+        'The configuration reader takes the schemas of integrations and monitors from their registries.',
       from: { path: '^src/io/config/' },
       to: {
         path: '^src/io/',
