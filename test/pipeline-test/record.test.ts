@@ -123,6 +123,8 @@ describe('tocsin test --record', () => {
     const again = await run('--record', data, ...RANGE, file);
     expect(again.code).toBe(1);
     expect(again.talk).toMatch(/already exists.*hint: name another file/);
+    const misplaced = await run('--record', data, ...RANGE, `${file}.d/monday.yml`);
+    expect(misplaced.talk).toMatch(/\.d does not exist.*hint: create the directory/);
   });
 
   test('a configuration with secrets and templates is written without the secrets', async () => {

@@ -113,6 +113,7 @@ async function writeTest(
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     if (code === 'EEXIST') return bad(`${message.replace(/^EEXIST: /, '')}`, 'name another file');
+    if (code === 'ENOENT') return bad(`${folder} does not exist`, 'create the directory first');
     return bad(message);
   }
 }
