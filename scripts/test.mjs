@@ -40,6 +40,10 @@ async function runChecks() {
 async function runTests(args) {
   const folder = mkdtempSync(path.join(tmpdir(), 'tocsin-test-'));
   const file = path.join(folder, 'report.json');
+  // Node.js 20 parses these authorities at every start, and tests start hundreds of processes.
+  // Only the test that installs packages needs them.
+  const { NODE_EXTRA_CA_CERTS: TOCSIN_TEST_REGISTRY_CA, ...inherited } = process.env;
+  const env = { ...inherited, PATH, TOCSIN_TEST_BUILT: '1', TOCSIN_TEST_REGISTRY_CA };
   try {
     const { code } = await run(
       [
@@ -51,7 +55,7 @@ async function runTests(args) {
         `--outputFile.json=${file}`,
         ...args,
       ],
-      { stdio: 'inherit', env: { ...process.env, PATH, TOCSIN_TEST_BUILT: '1' } },
+      { stdio: 'inherit', env },
     );
     return count(readReport(file), code);
   } finally {

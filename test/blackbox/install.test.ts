@@ -26,12 +26,16 @@ beforeAll(async () => {
   const filter = (file: string) =>
     !/^(\.git|\.tocsin|dist|node_modules)$/.test(path.relative(ROOT, file));
   await cp(ROOT, clone, { recursive: true, filter });
-  const pack = await execute('npm', ['pack', '--json', '--pack-destination', home], { cwd: clone });
+  const env = { NODE_EXTRA_CA_CERTS: process.env['TOCSIN_TEST_REGISTRY_CA'], ...process.env };
+  const pack = await execute('npm', ['pack', '--json', '--pack-destination', home], {
+    cwd: clone,
+    env,
+  });
   [packed] = JSON.parse(pack.stdout);
   await rm(clone, { recursive: true });
   await mkdir(installed);
   const install = ['install', '--prefer-offline', '--no-audit', path.join(home, packed.filename)];
-  await execute('npm', [...install, '--prefix', installed], { cwd: installed });
+  await execute('npm', [...install, '--prefix', installed], { cwd: installed, env });
   program = path.join(installed, 'node_modules/.bin/tocsin');
 }, 600_000);
 

@@ -41,6 +41,11 @@ interface Mutation {
   readonly source: string;
 }
 
+/** A third of the values for each key, and other ones for the next key. */
+function isSampled(_: Mutation, i: number): boolean {
+  return (i + Math.floor(i / VALUES.length)) % 3 === 0;
+}
+
 function mutations(type: string, item: string): readonly Mutation[] {
   const http = type === 'webex' ? ', http_config: {authorization: {credentials: t}}}' : '}';
   const text = `global:${GLOBAL}
@@ -103,7 +108,8 @@ describe('amtool check-config and this reader agree', () => {
       .slice(0, 2);
     const all = items.flatMap((item) => mutations(type, item));
     // The second item adds the keys that the first one lacks.
-    const cases = thorough(all, [...new Map(all.map((each) => [each.at, each])).values()]);
+    const distinct = [...new Map(all.map((each) => [each.at, each])).values()];
+    const cases = thorough(all, distinct.filter(isSampled));
     const verdicts = amtoolVerdicts(
       cases.map(({ source }) => source),
       'amtool-later',
