@@ -37,8 +37,6 @@ export class AlertCapacity {
   readonly #modules: AlertCapacityModules;
   readonly #limiter: LogLimiter;
   #isProposing = false;
-  /** The first command waits for one tick, so that known seeds of the simulator give the same runs. */
-  #hasWaited = false;
   #isLogged = false;
 
   constructor(modules: AlertCapacityModules) {
@@ -54,8 +52,7 @@ export class AlertCapacity {
     if (this.#isProposing || (state.config?.command.config.checks.length ?? 0) === 0) return;
     const freeBytes = this.#modules.budget.freeBytes();
     if (freeBytes === null) return;
-    const rows = this.#hasWaited ? capacityFor(state, freeBytes) : null;
-    this.#hasWaited = true;
+    const rows = capacityFor(state, freeBytes);
     if (rows !== null) void this.#propose(rows);
   }
 
