@@ -349,7 +349,7 @@ describe('runs in which members are unfit again and again, and nothing else is w
 
   const coverage = new Coverage();
 
-  test.for([25, ...thorough([34, 10, 16], [])])(
+  test.for([25, 34, ...thorough([10, 16], [])])(
     'keep the law: seed %i',
     { timeout: 120_000 },
     async (seed) => {
