@@ -193,8 +193,7 @@ async function boundsOf(
   const before = from === null ? null : await entryBefore(recording, from);
   const first = Math.max(begins, from?.kind === 'index' ? from.index : (before ?? 0) + 1);
   const end = await entryUpTo(recording, to ?? { kind: 'index', index: Number.MAX_SAFE_INTEGER });
-  if (end === null || end.index < first)
-    throw new NotExported('the range contains no log entries');
+  if (end === null || end.index < first) throw new NotExported('the range contains no log entries');
   return { first, last: end.index };
 }
 
