@@ -9,6 +9,7 @@ import {
   type CarbonOptions,
 } from '../../src/io/monitors/carbon/carbon.ts';
 import { IngestCounters } from '../../src/io/monitors/ingest-counters.ts';
+import { freePort } from '../support/ports.ts';
 import { KeepingIngest, KeepingLogger, realClock, StandingClock } from './world.ts';
 
 const open: CarbonListener[] = [];
@@ -218,9 +219,10 @@ describe('the carbon listener', () => {
   });
 
   it('reports when only the UDP port is in use', async () => {
-    const squatter = dgram.createSocket('udp4').bind(0, '127.0.0.1');
+    // A port that the system assigns for UDP may be in use for TCP.
+    const port = await freePort();
+    const squatter = dgram.createSocket('udp4').bind(port, '127.0.0.1');
     await once(squatter, 'listening');
-    const { port } = squatter.address();
     const logger = new KeepingLogger();
     const started = await listenCarbon(
       { host: '127.0.0.1', port },
