@@ -335,9 +335,9 @@ export const MUTANTS: readonly Mutant[] = [
     name: 'a build proposes the new rules of the fold as soon as it has them',
     edits: [
       {
-        file: 'src/io/node/cluster/membership.ts',
-        was: 'Math.min(this.#build.reducersWanted, ...runnable)',
-        becomes: 'Math.min(this.#build.reducersMax, ...runnable)',
+        file: 'src/io/node/cluster/reducer-switch.ts',
+        was: 'Math.min(build.reducersWanted, ...runnable)',
+        becomes: 'Math.min(build.reducersMax, ...runnable)',
       },
     ],
   },

@@ -8,6 +8,7 @@ import { FitnessWatch } from './fitness-watch.ts';
 import { LostData } from './lost-data.ts';
 import { MemberHealth } from './member-health.ts';
 import { Membership } from './membership.ts';
+import { switchReducers } from './reducer-switch.ts';
 import { RollbackCheck } from './rollback-check.ts';
 
 export function createCluster(
@@ -34,7 +35,7 @@ export function createCluster(
   const { nodeId } = log.identity;
   const { incarnation, name } = options;
   const membership = new Membership(
-    { nodeId, name, incarnation, build },
+    { nodeId, name, incarnation },
     {
       ...modules,
       state,
@@ -46,6 +47,13 @@ export function createCluster(
       send: sendControl,
       setPeers: (addresses) => transport.setPeers(addresses),
       onOthers: () => cluster.notifyMembers(),
+      switchReducers: () =>
+        switchReducers(build, {
+          ...modules,
+          state,
+          raft: () => raft.status(),
+          propose: proposeOwn,
+        }),
     },
   );
   const lostData = new LostData({

@@ -11,7 +11,6 @@
 import { actorOf, type Actor } from '../../../commands/actor.ts';
 import type { Command } from '../../../commands/command.ts';
 import type { State } from '../../../projections/state.ts';
-import { type Build } from '../../../projections/reducers.ts';
 import { hasRule } from '../../../projections/rules.ts';
 import { entries, get } from '../../../projections/store/table.ts';
 import { members } from '../../../raft/confchange.ts';
@@ -36,6 +35,8 @@ export interface MembershipModules {
   readonly setPeers: (peers: readonly PeerAddress[]) => void;
   /** The others, or their addresses, may have changed. */
   readonly onOthers: () => void;
+  /** Leader: proposes a newer reducer version if one is due, and returns null otherwise. */
+  readonly switchReducers: () => Promise<unknown> | null;
 }
 
 interface Self {
@@ -43,7 +44,6 @@ interface Self {
   readonly name: string;
   readonly nodeId: NodeId;
   readonly incarnation: number;
-  readonly build: Build;
 }
 
 interface PendingRequest {
@@ -78,7 +78,6 @@ const ROUND_TICKS = 10;
 export class Membership {
   readonly #id: NodeId;
   readonly #name: string;
-  readonly #build: Build;
   readonly #modules: MembershipModules;
   readonly #asked = new Map<number, PendingRequest>();
   /** Addresses that nodes announced. A hint holds until the log has a new address of its node. */
@@ -91,10 +90,9 @@ export class Membership {
   #isBusy = false;
   #peers = '';
 
-  constructor({ build, incarnation, name, nodeId }: Self, modules: MembershipModules) {
+  constructor({ incarnation, name, nodeId }: Self, modules: MembershipModules) {
     this.#id = nodeId;
     this.#name = name;
-    this.#build = build;
     this.#firstRef = incarnation * REFS_PER_PROCESS;
     this.#modules = modules;
   }
@@ -323,7 +321,7 @@ export class Membership {
     const { configCommitted, config } = this.#modules.raft();
     if (this.#isBusy || !this.#modules.isLeading() || !configCommitted) return;
     if (config.confState.votersOutgoing.length > 0) return;
-    const work = this.#forgetRemoved() ?? this.#switchReducers() ?? this.#dropReplaced();
+    const work = this.#forgetRemoved() ?? this.#modules.switchReducers() ?? this.#dropReplaced();
     if (work === null) return;
     this.#isBusy = true;
     void work.finally(() => {
@@ -340,19 +338,6 @@ export class Membership {
       return propose([{ kind: 'forgetMember', node }]);
     }
     return null;
-  }
-
-  /** Switches the reducer version once all members have a newer one. */
-  #switchReducers(): Promise<unknown> | null {
-    const { logger, propose, raft, state } = this.#modules;
-    const { members: table, reducers } = state();
-    const runnable = members(raft().config.confState).map(
-      (node) => get(table, node)?.reducersMax ?? reducers.version,
-    );
-    const version = Math.min(this.#build.reducersWanted, ...runnable);
-    if (version <= reducers.version) return null;
-    logger.info('reducer version changed', { version, before: reducers.version });
-    return propose([{ kind: 'reducers', version }]);
   }
 
   #dropReplaced(): Promise<unknown> | null {
