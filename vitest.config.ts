@@ -19,6 +19,8 @@ const SHARED = [
   ...below('commands', 'config', 'log', 'projections', 'raft', 'template'),
   ...below('node', 'pipeline-test', 'replay', 'sim'),
 ];
+/** These need the files of `release`, and only `npm run test:packages` runs them. */
+const PACKAGES = below('packages');
 const LONG = thorough([], ['test/**/*.long.test.ts']);
 
 const SRC = path.join(import.meta.dirname, 'src/');
@@ -40,19 +42,24 @@ const built: Plugin = {
 };
 const isBuilt = process.env['TOCSIN_TEST_BUILT'] === '1';
 
+const projects =
+  process.env['TOCSIN_TEST_PACKAGES'] === '1'
+    ? [{ name: 'packages', include: PACKAGES, fileParallelism: false }]
+    : [
+        { name: 'blackbox', include: PROGRAMS, exclude: LONG },
+        {
+          name: 'isolated',
+          include: ['test/**/*.test.ts'],
+          exclude: [...PROGRAMS, ...SHARED, ...PACKAGES, ...LONG],
+        },
+        { name: 'shared', include: SHARED, exclude: LONG, isolate: false },
+      ];
+
 export default defineConfig({
   plugins: isBuilt ? [built] : [],
   test: {
     // Projects start in the order of their names.
-    projects: [
-      { name: 'blackbox', include: PROGRAMS, exclude: LONG },
-      {
-        name: 'isolated',
-        include: ['test/**/*.test.ts'],
-        exclude: [...PROGRAMS, ...SHARED, ...LONG],
-      },
-      { name: 'shared', include: SHARED, exclude: LONG, isolate: false },
-    ].map((test) => ({ extends: true, test })),
+    projects: projects.map((test) => ({ extends: true, test })),
     setupFiles: ['test/support/seed.ts'],
     pool: 'forks',
     server: { deps: { external: [/\/dist\/(?!ui\/).*\.js$/] } },
