@@ -1,0 +1,191 @@
+/** The flags of Alertmanager 0.34, and how their values are read. */
+
+import { networkInterfaces } from 'node:os';
+import { type Command, InvalidArgumentError, Option } from 'commander';
+import type { HostPort } from '../../daemon/options.ts';
+import { LOG_LEVELS, type LogLevel } from '../../daemon/process/system-ports.ts';
+import { parseGoDuration } from '../../lib/time/durations.ts';
+import { env } from '../shared/environment.ts';
+import { notEmpty, parseAddress, parseExternalUrl, parsePrefix } from '../shared/flag-values.ts';
+import { addIgnoredFlags } from './alertmanager-ignored.ts';
+
+/** The value of `--cluster.listen-address` when the flag is not given. */
+export const CLUSTER_ADDRESS = '0.0.0.0:9094';
+
+const FORMATS = ['logfmt', 'json'] as const;
+
+/** What `--enable-feature` may name, as Alertmanager 0.34 has it. */
+const FEATURES = [
+  'receiver-name-in-metrics',
+  'classic-mode',
+  'utf8-strict-mode',
+  'auto-gomemlimit',
+  'auto-gomaxprocs',
+  'alert-names-in-metrics',
+  'group-key-in-metrics',
+  'event-recorder',
+] as const;
+
+export interface AlertmanagerFlags {
+  readonly 'config.file': string;
+  readonly configExpandEnv?: boolean;
+  readonly 'storage.path': string;
+  readonly 'data.retention'?: number;
+  readonly 'dispatch.startDelay': number;
+  readonly 'web.listenAddress'?: readonly HostPort[];
+  readonly 'web.systemdSocket'?: boolean;
+  readonly 'web.config.file': string;
+  readonly 'web.externalUrl': string;
+  readonly 'web.routePrefix': string;
+  readonly 'cluster.listenAddress': HostPort | '';
+  readonly 'cluster.advertiseAddress': string;
+  readonly 'cluster.peer': readonly string[];
+  readonly 'cluster.peerName': string;
+  readonly 'cluster.tlsConfig': string;
+  readonly 'log.level': LogLevel;
+  readonly 'log.format'?: (typeof FORMATS)[number];
+  readonly enableFeature: readonly string[];
+  readonly clusterSecretFile?: string;
+}
+
+export function addAlertmanagerFlags(command: Command): void {
+  command
+    .addOption(
+      new Option('--config.file <file>', 'configuration file')
+        .default('alertmanager.yml')
+        .argParser(notEmpty),
+    )
+    .addOption(new Option('--config-expand-env', 'expand ${NAME} in secrets of the configuration'))
+    .addOption(
+      new Option('--storage.path <dir>', 'directory for the log and the snapshots')
+        .default('data/')
+        .argParser(notEmpty),
+    )
+    .addOption(
+      new Option('--data.retention <duration>', 'history kept for replay (default: 14d)').argParser(
+        goDurationFlag,
+      ),
+    )
+    .addOption(
+      new Option('--dispatch.start-delay <duration>', 'delay notifications after startup')
+        .default(0, '0s')
+        .argParser(goDurationFlag),
+    )
+    .addOption(
+      new Option(
+        '--web.listen-address <host:port>',
+        'listen address of the HTTP API and web interface (default: :9093); may be repeated',
+      ).argParser((text, before?: readonly HostPort[]) => [
+        ...(before ?? []),
+        parseWebAddress(text),
+      ]),
+    )
+    .addOption(new Option('--web.systemd-socket', 'not supported'))
+    .addOption(new Option('--no-web.systemd-socket').hideHelp())
+    .addOption(
+      new Option('--web.config.file <file>', 'TLS, users and tokens of the HTTP port').default(''),
+    )
+    .addOption(
+      new Option('--web.external-url <url>', 'external URL used in the links of notifications')
+        .default('')
+        .argParser(orEmpty(parseExternalUrl)),
+    )
+    .addOption(
+      new Option(
+        '--web.route-prefix <path>',
+        'path prefix of all HTTP routes (default: the path of the external URL)',
+      )
+        .default('')
+        // The root is an explicit path: it does not mean the path of the external URL.
+        .argParser(orEmpty((text) => parsePrefix(text) || '/')),
+    )
+    .addOption(
+      new Option(
+        '--cluster.listen-address <host:port>',
+        'listen address for peer traffic; empty disables it',
+      )
+        .default(parseAddress(CLUSTER_ADDRESS), CLUSTER_ADDRESS)
+        .argParser(orEmpty(parseAddress)),
+    )
+    .addOption(
+      new Option(
+        '--cluster.advertise-address <host:port>',
+        'address advertised to other members',
+      ).default(''),
+    )
+    .addOption(
+      new Option('--cluster.peer <host:port>', 'peer address of another member; may be repeated')
+        .default([], 'none')
+        .argParser((text, before: readonly string[]) => [...before, text]),
+    )
+    .addOption(
+      new Option(
+        '--cluster.peer-name <name>',
+        'name of this node (default: the host name)',
+      ).default(''),
+    )
+    .addOption(
+      new Option('--cluster.tls-config <file>', 'TLS configuration for peer traffic').default(''),
+    )
+    .addOption(
+      new Option('--log.level <level>', 'minimum log level')
+        .choices(LOG_LEVELS)
+        .default('info')
+        .argParser(parseLevel),
+    )
+    .addOption(new Option('--log.format <format>', 'log lines are always JSON').choices(FORMATS))
+    .addOption(
+      new Option('--enable-feature <names>', `any of ${FEATURES.join(', ')}`)
+        .default([], 'none')
+        .argParser(parseFeatures),
+    )
+    .addOption(
+      env(
+        new Option('--cluster-secret-file <file>', 'file with the shared cluster secret'),
+      ).argParser(notEmpty),
+    );
+  addIgnoredFlags(command);
+  for (const name of ['help-long', 'help-man']) {
+    command
+      .addOption(new Option(`--${name}`).hideHelp())
+      .on(`option:${name}`, () => command.help());
+  }
+}
+
+/** In Go an address without a host is that of all interfaces in both families, and no port is a free one. */
+export function parseWebAddress(text: string): HostPort {
+  const address = parseAddress(text.replace(/:$/, ':0'));
+  const hasIPv6 = (): boolean =>
+    Object.values(networkInterfaces()).some((all) => all?.some(({ family }) => family === 'IPv6'));
+  return text.startsWith(':') && hasIPv6() ? { ...address, host: '::' } : address;
+}
+
+function parseLevel(text: string): LogLevel {
+  const level = LOG_LEVELS.find((each) => each === text.toLowerCase());
+  if (level !== undefined) return level;
+  throw new InvalidArgumentError(`write one of ${LOG_LEVELS.join(', ')}.`);
+}
+
+/**
+ * An empty value counts as absent. Commander turns null and undefined into an empty text, so the
+ * value stays empty.
+ */
+export function orEmpty<T>(parseText: (text: string) => T): (text: string) => T | '' {
+  return (text) => (text === '' ? '' : parseText(text));
+}
+
+/** A negative duration has the effect of zero. */
+function goDurationFlag(text: string): number {
+  const parsed = parseGoDuration(text.replace(/^-/, ''));
+  if (!parsed.ok) throw new InvalidArgumentError(`${parsed.message}. Write 120h or 1m30s.`);
+  return text.startsWith('-') ? 0 : parsed.value;
+}
+
+function parseFeatures(text: string, before: readonly string[]): readonly string[] {
+  const names = text.split(',').filter((name) => name !== '');
+  const unknown = names.find((name) => !FEATURES.some((feature) => feature === name));
+  if (unknown === undefined) return [...before, ...names];
+  throw new InvalidArgumentError(
+    `${unknown} is not a feature. Write any of ${FEATURES.join(', ')}.`,
+  );
+}

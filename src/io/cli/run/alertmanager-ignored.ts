@@ -1,0 +1,53 @@
+/** The flags of Alertmanager that are accepted and have no effect. */
+
+import { type Command, Option } from 'commander';
+
+/** Flags with a value that have no effect here, with the reason. */
+const WITHOUT_MEANING: Readonly<Record<string, string>> = {
+  'data.maintenance-interval': 'every change is on disk before it is acknowledged',
+  'alerts.gc-interval': 'resolved alerts are forgotten when their groups are notified',
+  'alerts.per-alertname-limit': 'the limits of the configuration count all alerts',
+  'dispatch.maintenance-interval': 'empty groups are forgotten at once',
+  'silences.max-silences': 'the limits of the configuration apply',
+  'silences.max-silence-size-bytes': 'the limits of the configuration apply',
+  // prometheus-operator writes this name.
+  'silences.max-per-silence-bytes': 'the limits of the configuration apply',
+  'web.get-concurrency': 'reads have a limit of their own',
+  'web.timeout': 'requests have limits of their own',
+  'web.ui-path': 'the user interface is part of the program',
+  'auto-gomemlimit.ratio': 'Node.js has --max-old-space-size',
+  'cluster.peer-timeout': 'one member notifies at a time',
+  'cluster.peers-resolve-timeout': 'members are looked up until they are found',
+  'cluster.gossip-interval': 'members share one log',
+  'cluster.pushpull-interval': 'members share one log',
+  'cluster.tcp-timeout': 'members share one log',
+  'cluster.probe-timeout': 'members share one log',
+  'cluster.probe-interval': 'members share one log',
+  'cluster.settle-timeout': 'members share one log',
+  'cluster.reconnect-interval': 'members share one log',
+  'cluster.reconnect-timeout': 'members share one log',
+  'cluster.label': 'each cluster has an id that its members check',
+};
+
+/** Switches without a value that have no meaning here. */
+const SWITCHES_WITHOUT_MEANING: Readonly<Record<string, string>> = {
+  'log.silences': 'tocsin replay and /tocsin/v1/audit show who changed a silence',
+  'cluster.allow-insecure-public-advertise-address-discovery':
+    '--cluster.advertise-address names the address',
+};
+
+export function addIgnoredFlags(command: Command): void {
+  for (const name of Object.keys(WITHOUT_MEANING)) {
+    command.addOption(new Option(`--${name} <value>`).hideHelp());
+  }
+  for (const name of Object.keys(SWITCHES_WITHOUT_MEANING)) {
+    command.addOption(new Option(`--${name}`).hideHelp());
+    command.addOption(new Option(`--no-${name}`).hideHelp());
+  }
+}
+
+/** The note for a flag, named without its hyphens, if it has no effect. */
+export function withoutMeaning(name: string): readonly string[] {
+  const reason = WITHOUT_MEANING[name] ?? SWITCHES_WITHOUT_MEANING[name];
+  return reason === undefined ? [] : [`--${name} has no effect: ${reason}`];
+}

@@ -1,0 +1,46 @@
+/** Reads the file of `--cluster.tls-config`. */
+
+import path from 'node:path';
+import { parse } from 'yaml';
+import { z } from 'zod';
+import { readConfigText } from '../../config/files/file.ts';
+import { problemText } from '../../config/problems.ts';
+import type { DaemonOptions } from '../../daemon/options.ts';
+
+const clusterTls = z.object({
+  tls_server_config: z.object({
+    cert_file: z.string().min(1),
+    key_file: z.string().min(1),
+    client_ca_file: z.string().min(1).optional(),
+  }),
+  tls_client_config: z.object({ ca_file: z.string().min(1).optional() }).optional(),
+});
+
+/** The files that Alertmanager's TLS file of the cluster names, or a sentence. */
+export async function readClusterTls(file: string): Promise<DaemonOptions['peerTls'] | string> {
+  const flag = `--cluster.tls-config ${file}`;
+  const text = await readConfigText(file, '--cluster.tls-config');
+  if (!text.ok) return problemText(text.problem);
+  let content: unknown;
+  try {
+    content = parse(text.value);
+  } catch (error) {
+    return `${flag} cannot be read: ${(error as Error).message}`;
+  }
+  const parsed = clusterTls.safeParse(content);
+  if (!parsed.success) {
+    const [issue] = parsed.error.issues;
+    return `${flag}: ${issue?.path.join('.') ?? ''}: ${issue?.message ?? 'is not readable'}`;
+  }
+  const { tls_server_config: server, tls_client_config: client } = parsed.data;
+  const ca = server.client_ca_file ?? client?.ca_file;
+  if (ca === undefined) {
+    return `${flag}: tls_server_config has no client_ca_file: members authenticate with certificates from one CA`;
+  }
+  const besides = (name: string): string => path.resolve(path.dirname(file), name);
+  return {
+    certificate: besides(server.cert_file),
+    key: besides(server.key_file),
+    ca: besides(ca),
+  };
+}
