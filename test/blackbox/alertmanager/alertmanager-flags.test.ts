@@ -54,7 +54,7 @@ it('three nodes with one list of peers, started at once, create exactly one clus
 it('a node without peers creates its cluster at once, and listens at each address', async () => {
   const folder = await scratch();
   const config = await configFile(folder, CONFIG);
-  const [second] = await freePorts(1);
+  const [second, carbon = 0] = await freePorts(2);
   const node = await startAsAlertmanager([
     `--config.file=${config}`,
     `--storage.path=${folder}/data`,
@@ -63,7 +63,11 @@ it('a node without peers creates its cluster at once, and listens at each addres
     '--web.external-url=http://alerts.example.com/am/',
     '--cluster.listen-address=',
     '--data.retention=120h',
+    '--retention=1d,2GB',
+    `--carbon=127.0.0.1:${carbon}`,
   ]);
+  expect(node.addresses.carbon).toBe(`127.0.0.1:${carbon}`);
+  expect(node.log).toContain('note: --data.retention overrides the duration of --retention');
   await until(async () => (await fetch(node.url('/am/-/ready'))).status === 200);
   const other = await fetch(`http://127.0.0.1:${second ?? 0}/am/api/v2/status`, {
     headers: { host: 'alertmanager-operated.monitoring.svc' },

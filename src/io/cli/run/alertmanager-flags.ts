@@ -5,7 +5,6 @@ import { type Command, InvalidArgumentError, Option } from 'commander';
 import type { HostPort } from '../../daemon/options.ts';
 import { LOG_LEVELS, type LogLevel } from '../../daemon/process/system-ports.ts';
 import { parseGoDuration } from '../../lib/time/durations.ts';
-import { env } from '../shared/environment.ts';
 import { notEmpty, parseAddress, parseExternalUrl, parsePrefix } from '../shared/flag-values.ts';
 import { addIgnoredFlags } from './alertmanager-ignored.ts';
 
@@ -28,7 +27,6 @@ const FEATURES = [
 
 export interface AlertmanagerFlags {
   readonly 'config.file': string;
-  readonly configExpandEnv?: boolean;
   readonly 'storage.path': string;
   readonly 'data.retention'?: number;
   readonly 'dispatch.startDelay': number;
@@ -45,7 +43,6 @@ export interface AlertmanagerFlags {
   readonly 'log.level': LogLevel;
   readonly 'log.format'?: (typeof FORMATS)[number];
   readonly enableFeature: readonly string[];
-  readonly clusterSecretFile?: string;
 }
 
 export function addAlertmanagerFlags(command: Command): void {
@@ -55,7 +52,6 @@ export function addAlertmanagerFlags(command: Command): void {
         .default('alertmanager.yml')
         .argParser(notEmpty),
     )
-    .addOption(new Option('--config-expand-env', 'expand ${NAME} in secrets of the configuration'))
     .addOption(
       new Option('--storage.path <dir>', 'directory for the log and the snapshots')
         .default('data/')
@@ -138,11 +134,6 @@ export function addAlertmanagerFlags(command: Command): void {
       new Option('--enable-feature <names>', `any of ${FEATURES.join(', ')}`)
         .default([], 'none')
         .argParser(parseFeatures),
-    )
-    .addOption(
-      env(
-        new Option('--cluster-secret-file <file>', 'file with the shared cluster secret'),
-      ).argParser(notEmpty),
     );
   addIgnoredFlags(command);
   for (const name of ['help-long', 'help-man']) {

@@ -10,7 +10,6 @@ import { hostname } from 'node:os';
 import path from 'node:path';
 import { unescape } from 'node:querystring';
 import { Command, InvalidArgumentError } from 'commander';
-import { SENDS_PER_INTEGRATION } from '../../../projections/next-commands.ts';
 import { readConfigText } from '../../config/files/file.ts';
 import { problemText } from '../../config/problems.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
@@ -19,14 +18,17 @@ import type { DaemonOptions, HostPort } from '../../daemon/options.ts';
 import { DEFAULT_RETENTION, parseAddress, parseJoin } from '../shared/flag-values.ts';
 import {
   addAlertmanagerFlags,
-  type AlertmanagerFlags as Flags,
+  type AlertmanagerFlags,
   CLUSTER_ADDRESS,
   orEmpty,
   parseWebAddress,
 } from './alertmanager-flags.ts';
 import { withoutMeaning } from './alertmanager-ignored.ts';
 import { readClusterTls } from './alertmanager-tls.ts';
+import { addCommonFlags, type CommonFlags, commonOptions } from './common-flags.ts';
 import { runNode } from './run-node.ts';
+
+type Flags = AlertmanagerFlags & CommonFlags;
 
 const ANY_HOST = '0.0.0.0';
 const FREE_PORT: HostPort = { host: '127.0.0.1', port: 0 };
@@ -46,7 +48,6 @@ const FLAG_NAMES: FlagNames = {
   '--peer-cert': '--cluster.tls-config',
   '--peer-key': '--cluster.tls-config',
   '--peer-ca': '--cluster.tls-config',
-  '--retention': '--data.retention',
   '--start-delay': '--dispatch.start-delay',
 };
 
@@ -57,6 +58,8 @@ export function alertmanagerCommand(finish: (code: ExitCode) => void): Command {
     .argument('[@file...]', 'files with more flags, one per line')
     .addHelpText('after', HELP);
   addAlertmanagerFlags(command);
+  // A fixed port would keep a second node on the machine from starting.
+  addCommonFlags(command, '127.0.0.1:0');
   return command.action(async (files: readonly string[]) => {
     for (const file of files) await readFlagFile(command, file);
     const ignored = command.options
@@ -82,7 +85,9 @@ The other flags of Alertmanager 0.34 are accepted, and named in the log if they 
 A node without --cluster.peer creates a cluster. Nodes that name one another with --cluster.peer create one
 together once more than half of them run.
 As Alertmanager does, it accepts every member that reaches --cluster.listen-address, unless there are
-certificates or TOCSIN_CLUSTER_SECRET_FILE, and accepts every host name.
+certificates or TOCSIN_CLUSTER_SECRET_FILE, and accepts every host name unless there is --allowed-host.
+The flags from --carbon on are those of tocsin start, with their variables: TOCSIN_CARBON=:2003 opens the
+carbon port, and TOCSIN_RETENTION=2GB limits the size of the history.
 A new cluster imports the silences and sent notifications that Alertmanager has stored in --storage.path.
 
 Example:
@@ -97,6 +102,10 @@ async function start(flags: Flags, ignored: readonly string[]): Promise<ExitCode
   if (typeof peerTls === 'string') return refuse(peerTls);
   for (const line of ignored) process.stderr.write(`note: ${line}\n`);
   if (flags['log.format'] === 'logfmt') process.stderr.write('note: log lines are JSON\n');
+  const { ms } = flags.retention;
+  if (ms !== DEFAULT_RETENTION.ms && ms !== (flags['data.retention'] ?? ms)) {
+    process.stderr.write('note: --data.retention overrides the duration of --retention\n');
+  }
   const cluster = clusterOf(flags);
   if (typeof cluster === 'string') return refuse(cluster);
   return runNode({ ...optionsOf(flags, cluster), peerTls });
@@ -141,40 +150,28 @@ function optionsOf(
   const externalUrl = flags['web.externalUrl'] || null;
   const [http = parseWebAddress(':9093'), ...moreHttp] = flags['web.listenAddress'] ?? [];
   return {
+    ...commonOptions(flags),
     flagNames: FLAG_NAMES,
     configFile: flags['config.file'],
-    expandsEnv: flags.configExpandEnv ?? false,
     dataDirectory: flags['storage.path'],
     takesOver: true,
     name: flags['cluster.peerName'] || defaultName(peer),
     http,
     moreHttp,
     peer,
-    carbon: FREE_PORT,
     httpPrefix: (flags['web.routePrefix'] || prefixOf(externalUrl)).replace(/\/$/, ''),
     webConfig: flags['web.config.file'] || null,
-    allowedHosts: ['*'],
-    corsOrigins: [],
-    trustedProxies: [],
+    allowedHosts: flags.allowedHost.length === 0 ? ['*'] : flags.allowedHost,
     classicNames: flags.enableFeature.includes('classic-mode'),
     externalUrl,
     startDelayMs: flags['dispatch.startDelay'],
-    sendConcurrency: SENDS_PER_INTEGRATION,
-    lateAfterMs: 0,
-    retentionMs: flags['data.retention'] ?? DEFAULT_RETENTION.ms,
-    retentionBytes: DEFAULT_RETENTION.bytes,
+    retentionMs: flags['data.retention'] ?? flags.retention.ms,
     logLevel: flags['log.level'],
     join,
     bootstrapExpect: join.length === 0 ? null : 'listed',
     etcd: null,
-    cluster: 'tocsin',
-    standalone: false,
-    shadow: false,
-    clusterSecretFile: flags.clusterSecretFile ?? null,
     peerInsecure: flags.clusterSecretFile === undefined,
     advertise,
-    graphite: null,
-    graphitePrefix: 'tocsin',
   };
 }
 

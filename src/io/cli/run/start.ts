@@ -8,49 +8,33 @@
 
 import { hostname } from 'node:os';
 import { Command, Option } from 'commander';
-import { SENDS_PER_INTEGRATION } from '../../../projections/next-commands.ts';
 import type { DaemonOptions, HostPort } from '../../daemon/options.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { problemOfPeerPort } from '../../daemon/cluster/peer-port.ts';
 import { LOG_LEVELS, type LogLevel } from '../../daemon/process/system-ports.ts';
 import { env, toggle } from '../shared/environment.ts';
 import {
-  DEFAULT_RETENTION,
   durationFlag,
   notEmpty,
-  parseAddress,
-  parseConcurrency,
   parseExpected,
   parseExternalUrl,
   parseHost,
-  parseHostNames,
   parseJoin,
-  parseOrigins,
   parsePrefix,
-  parseProxies,
-  parseRetention,
-  type Retention,
 } from '../shared/flag-values.ts';
+import { addCommonFlags, address, type CommonFlags, commonOptions } from './common-flags.ts';
 import { runNode } from './run-node.ts';
 
-interface Flags {
+interface Flags extends CommonFlags {
   readonly config: string;
   readonly dataDir: string;
   readonly name: string;
   readonly http: HostPort;
   readonly peer: HostPort;
-  readonly carbon: HostPort;
-  readonly retention: Retention;
   readonly httpPrefix: string;
   readonly webConfig?: string;
-  readonly allowedHost: readonly string[];
-  readonly corsOrigin: readonly string[];
-  readonly trustedProxy: DaemonOptions['trustedProxies'];
   readonly startDelay: number;
-  readonly sendConcurrency: number;
-  readonly lateAfter: number;
   readonly classicNames: boolean;
-  readonly configExpandEnv: boolean;
   readonly externalUrl?: string;
   readonly logLevel: LogLevel;
   readonly join: readonly string[];
@@ -59,17 +43,11 @@ interface Flags {
   readonly etcdCa?: string;
   readonly etcdCert?: string;
   readonly etcdKey?: string;
-  readonly cluster: string;
-  readonly standalone: boolean;
-  readonly shadow: boolean;
   readonly advertise?: string;
   readonly peerCert?: string;
   readonly peerKey?: string;
   readonly peerCa?: string;
-  readonly clusterSecretFile?: string;
   readonly peerInsecure: boolean;
-  readonly graphite?: HostPort;
-  readonly graphitePrefix: string;
 }
 
 /** Builds the subcommand; `finish` takes the exit code. */
@@ -94,18 +72,6 @@ export function startCommand(finish: (code: ExitCode) => void): Command {
     )
     .addOption(address('--peer', 'listen address for peer traffic', '127.0.0.1:9094'))
     .addOption(
-      address(
-        '--carbon',
-        'listen address for the Graphite line protocol, TCP and UDP',
-        '127.0.0.1:2003',
-      ),
-    )
-    .addOption(
-      env(new Option('--retention <limits>', 'history kept for replay: 14d, 20GB or both'))
-        .default(DEFAULT_RETENTION, '14d,20GB')
-        .argParser(parseRetention),
-    )
-    .addOption(
       env(new Option('--http-prefix <path>', 'path prefix of all HTTP routes'))
         .default('')
         .argParser(parsePrefix),
@@ -116,57 +82,9 @@ export function startCommand(finish: (code: ExitCode) => void): Command {
       ),
     )
     .addOption(
-      env(new Option('--allowed-host <names>', 'additional host names of this server, NAME[,NAME]'))
-        .default([], 'none')
-        .argParser(parseHostNames),
-    )
-    .addOption(
-      env(
-        new Option(
-          '--cors-origin <origins>',
-          'origins allowed to make cross-origin writes, ORIGIN[,ORIGIN]',
-        ),
-      )
-        .default([], 'none')
-        .argParser(parseOrigins),
-    )
-    .addOption(
-      env(
-        new Option(
-          '--trusted-proxy <address>',
-          'IP address or network of a proxy whose X-Forwarded-For is trusted; may be repeated',
-        ),
-      )
-        .default([], 'none')
-        .argParser(parseProxies),
-    )
-    .addOption(
       env(new Option('--start-delay <duration>', 'delay notifications after startup'))
         .default(0, '0s')
         .argParser(durationFlag),
-    )
-    .addOption(
-      env(
-        new Option(
-          '--send-concurrency <count>',
-          'maximum concurrent notifications per integration',
-        ),
-      )
-        .default(SENDS_PER_INTEGRATION)
-        .argParser(parseConcurrency),
-    )
-    .addOption(
-      env(
-        new Option(
-          '--late-after <duration>',
-          'readings older than this are counted but not evaluated; 0s evaluates all',
-        ),
-      )
-        .default(0, '0s')
-        .argParser(durationFlag),
-    )
-    .addOption(
-      toggle(new Option('--config-expand-env', 'expand ${NAME} in secrets of the configuration')),
     )
     .addOption(toggle(new Option('--classic-names', 'accept only classic label names')))
     .addOption(
@@ -202,20 +120,6 @@ export function startCommand(finish: (code: ExitCode) => void): Command {
     .addOption(env(new Option('--etcd-cert <file>', 'client certificate for etcd')))
     .addOption(env(new Option('--etcd-key <file>', 'key of --etcd-cert')))
     .addOption(
-      env(new Option('--cluster <name>', 'name of the cluster in etcd and Graphite'))
-        .default('tocsin')
-        .argParser(notEmpty),
-    )
-    .addOption(
-      toggle(
-        new Option(
-          '--standalone',
-          'the majority is permanently lost: continue as a cluster of one',
-        ),
-      ),
-    )
-    .addOption(toggle(new Option('--shadow', 'decide notifications but do not send them')))
-    .addOption(
       env(
         new Option('--advertise <host>', 'host advertised to other members').argParser(parseHost),
       ),
@@ -226,22 +130,12 @@ export function startCommand(finish: (code: ExitCode) => void): Command {
       env(new Option('--peer-ca <file>', 'CA that signed the certificates of all members')),
     )
     .addOption(
-      env(
-        new Option('--cluster-secret-file <file>', 'file with the shared cluster secret'),
-      ).argParser(notEmpty),
-    )
-    .addOption(
       toggle(
         new Option('--peer-insecure', 'accept peers without authentication: see docs/security.md'),
       ),
     )
-    .addOption(
-      env(new Option('--graphite <host:port>', 'push metrics to this carbon address')).argParser(
-        parseAddress,
-      ),
-    )
-    .addOption(env(new Option('--graphite-prefix <path>', 'metric path prefix')).default('tocsin'))
     .addHelpText('after', HELP);
+  addCommonFlags(command, '127.0.0.1:2003');
   return command.action(async (flags: Flags) => {
     if (command.getOptionValue('config') === undefined) command.error(NO_CONFIG);
     finish(await start(flags));
@@ -300,46 +194,26 @@ function peerTlsOf({ peerCa, peerCert, peerKey }: Flags): DaemonOptions['peerTls
 
 function optionsOf(flags: Flags): Omit<DaemonOptions, 'peerTls' | 'programs'> {
   return {
+    ...commonOptions(flags),
     flagNames: {},
     configFile: flags.config,
-    expandsEnv: flags.configExpandEnv,
     dataDirectory: flags.dataDir,
     takesOver: false,
     name: flags.name,
     http: flags.http,
     moreHttp: [],
     peer: flags.peer,
-    carbon: flags.carbon,
     httpPrefix: flags.httpPrefix,
     webConfig: flags.webConfig ?? null,
-    allowedHosts: flags.allowedHost,
-    corsOrigins: flags.corsOrigin,
-    trustedProxies: flags.trustedProxy,
     classicNames: flags.classicNames,
     externalUrl: flags.externalUrl ?? null,
     startDelayMs: flags.startDelay,
-    sendConcurrency: flags.sendConcurrency,
-    lateAfterMs: flags.lateAfter,
-    retentionMs: flags.retention.ms,
-    retentionBytes: flags.retention.bytes,
     logLevel: flags.logLevel,
     join: flags.join,
     bootstrapExpect: flags.bootstrapExpect ?? null,
     etcd: flags.etcd ?? null,
     etcdTls: { ca: flags.etcdCa, cert: flags.etcdCert, key: flags.etcdKey },
-    cluster: flags.cluster,
-    standalone: flags.standalone,
-    shadow: flags.shadow,
-    clusterSecretFile: flags.clusterSecretFile ?? null,
     peerInsecure: flags.peerInsecure,
     advertise: flags.advertise ?? null,
-    graphite: flags.graphite ?? null,
-    graphitePrefix: flags.graphitePrefix,
   };
-}
-
-function address(flag: string, what: string, fallback: string): Option {
-  return env(new Option(`${flag} <host:port>`, what))
-    .default(parseAddress(fallback), fallback)
-    .argParser(parseAddress);
 }

@@ -1,0 +1,169 @@
+/**
+ * The flags that `tocsin start` and `tocsin alertmanager` share: those without a counterpart in
+ * Alertmanager. Each has its environment variable, since an operator fixes the arguments.
+ */
+
+import { type Command, Option } from 'commander';
+import { SENDS_PER_INTEGRATION } from '../../../projections/next-commands.ts';
+import type { DaemonOptions, HostPort } from '../../daemon/options.ts';
+import { env, toggle } from '../shared/environment.ts';
+import {
+  DEFAULT_RETENTION,
+  durationFlag,
+  notEmpty,
+  parseAddress,
+  parseConcurrency,
+  parseHostNames,
+  parseOrigins,
+  parseProxies,
+  parseRetention,
+  type Retention,
+} from '../shared/flag-values.ts';
+
+export interface CommonFlags {
+  readonly carbon: HostPort;
+  readonly retention: Retention;
+  readonly allowedHost: readonly string[];
+  readonly corsOrigin: readonly string[];
+  readonly trustedProxy: DaemonOptions['trustedProxies'];
+  readonly sendConcurrency: number;
+  readonly lateAfter: number;
+  readonly configExpandEnv: boolean;
+  readonly cluster: string;
+  readonly standalone: boolean;
+  readonly shadow: boolean;
+  readonly clusterSecretFile?: string;
+  readonly graphite?: HostPort;
+  readonly graphitePrefix: string;
+}
+
+type CommonOptions = Pick<
+  DaemonOptions,
+  | 'expandsEnv'
+  | 'carbon'
+  | 'allowedHosts'
+  | 'corsOrigins'
+  | 'trustedProxies'
+  | 'sendConcurrency'
+  | 'lateAfterMs'
+  | 'retentionMs'
+  | 'retentionBytes'
+  | 'cluster'
+  | 'standalone'
+  | 'shadow'
+  | 'clusterSecretFile'
+  | 'graphite'
+  | 'graphitePrefix'
+>;
+
+/** `carbon` is the default of `--carbon`. */
+export function addCommonFlags(command: Command, carbon: string): void {
+  command
+    .addOption(
+      address('--carbon', 'listen address for the Graphite line protocol, TCP and UDP', carbon),
+    )
+    .addOption(
+      env(new Option('--retention <limits>', 'history kept for replay: 14d, 20GB or both'))
+        .default(DEFAULT_RETENTION, '14d,20GB')
+        .argParser(parseRetention),
+    )
+    .addOption(
+      env(new Option('--allowed-host <names>', 'additional host names of this server, NAME[,NAME]'))
+        .default([], 'none')
+        .argParser(parseHostNames),
+    )
+    .addOption(
+      env(
+        new Option(
+          '--cors-origin <origins>',
+          'origins allowed to make cross-origin writes, ORIGIN[,ORIGIN]',
+        ),
+      )
+        .default([], 'none')
+        .argParser(parseOrigins),
+    )
+    .addOption(
+      env(
+        new Option(
+          '--trusted-proxy <address>',
+          'IP address or network of a proxy whose X-Forwarded-For is trusted; may be repeated',
+        ),
+      )
+        .default([], 'none')
+        .argParser(parseProxies),
+    )
+    .addOption(
+      env(
+        new Option(
+          '--send-concurrency <count>',
+          'maximum concurrent notifications per integration',
+        ),
+      )
+        .default(SENDS_PER_INTEGRATION)
+        .argParser(parseConcurrency),
+    )
+    .addOption(
+      env(
+        new Option(
+          '--late-after <duration>',
+          'readings older than this are counted but not evaluated; 0s evaluates all',
+        ),
+      )
+        .default(0, '0s')
+        .argParser(durationFlag),
+    )
+    .addOption(
+      toggle(new Option('--config-expand-env', 'expand ${NAME} in secrets of the configuration')),
+    )
+    .addOption(
+      env(new Option('--cluster <name>', 'name of the cluster in etcd and Graphite'))
+        .default('tocsin')
+        .argParser(notEmpty),
+    )
+    .addOption(
+      toggle(
+        new Option(
+          '--standalone',
+          'the majority is permanently lost: continue as a cluster of one',
+        ),
+      ),
+    )
+    .addOption(toggle(new Option('--shadow', 'decide notifications but do not send them')))
+    .addOption(
+      env(
+        new Option('--cluster-secret-file <file>', 'file with the shared cluster secret'),
+      ).argParser(notEmpty),
+    )
+    .addOption(
+      env(new Option('--graphite <host:port>', 'push metrics to this carbon address')).argParser(
+        parseAddress,
+      ),
+    )
+    .addOption(env(new Option('--graphite-prefix <path>', 'metric path prefix')).default('tocsin'));
+}
+
+export function commonOptions(flags: CommonFlags): CommonOptions {
+  return {
+    expandsEnv: flags.configExpandEnv,
+    carbon: flags.carbon,
+    allowedHosts: flags.allowedHost,
+    corsOrigins: flags.corsOrigin,
+    trustedProxies: flags.trustedProxy,
+    sendConcurrency: flags.sendConcurrency,
+    lateAfterMs: flags.lateAfter,
+    retentionMs: flags.retention.ms,
+    retentionBytes: flags.retention.bytes,
+    cluster: flags.cluster,
+    standalone: flags.standalone,
+    shadow: flags.shadow,
+    clusterSecretFile: flags.clusterSecretFile ?? null,
+    graphite: flags.graphite ?? null,
+    graphitePrefix: flags.graphitePrefix,
+  };
+}
+
+export function address(flag: string, what: string, fallback: string): Option {
+  return env(new Option(`${flag} <host:port>`, what))
+    .default(parseAddress(fallback), fallback)
+    .argParser(parseAddress);
+}
