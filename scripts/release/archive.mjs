@@ -25,7 +25,7 @@ import { gzipSync } from 'node:zlib';
 const BLOCK = 512;
 
 /**
- * @param {string | Buffer} data
+ * @param {string | Uint8Array} data
  * @returns {Entry}
  */
 export function file(data, mode = 0o644) {
@@ -93,7 +93,7 @@ export function tar(tree, epoch) {
 }
 
 /**
- * @param {Buffer | string} data
+ * @param {string | Uint8Array} data
  * @returns {Buffer}
  */
 export function gzip(data, level = 6) {
