@@ -8,7 +8,7 @@ import { chmodSync, existsSync, readdirSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { buildProgram } from './build-program.mjs';
 import { buildWeb, webFolder } from './build-web.mjs';
-import { root } from './prepare.mjs';
+import { root, writeRevision } from './prepare.mjs';
 
 const dist = path.join(root, 'dist');
 
@@ -22,3 +22,4 @@ if (existsSync(dist)) {
 await buildProgram();
 for (const form of ['bundle', 'cli']) chmodSync(path.join(dist, `io/${form}/main.js`), 0o755);
 await buildWeb();
+writeRevision();

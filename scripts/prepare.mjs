@@ -6,9 +6,9 @@
  * It uses nothing but Node, because it runs before anything is installed.
  */
 
-import { spawn } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 
@@ -41,9 +41,30 @@ export async function ensureInstalled() {
 /** Builds dist unless it was built from the sources that are here now. */
 export async function ensureBuilt() {
   const wanted = hashOf(sourceListing());
-  if (stampOf(buildStamp) === wanted) return;
+  if (stampOf(buildStamp) === wanted) return writeRevision();
   await announce('building', [process.execPath, path.join(root, 'scripts/build.mjs')]);
   writeFileSync(buildStamp, wanted);
+}
+
+/** Records the commit for `--version`. It is a file of its own, so that a commit needs no new build. */
+export function writeRevision() {
+  const file = path.join(root, 'dist/revision');
+  const revision = process.env.TOCSIN_REVISION || revisionOfCheckout();
+  if (stampOf(file) !== revision) writeFileSync(file, revision);
+}
+
+/** What git prints about this checkout; undefined without git, and in a copy inside another repository. */
+export function git(...args) {
+  if (!existsSync(path.join(root, '.git'))) return undefined;
+  const options = { cwd: root, encoding: 'utf8' };
+  const { status, stdout } = spawnSync('git', ['--no-optional-locks', ...args], options);
+  return status === 0 ? stdout.trim() : undefined;
+}
+
+function revisionOfCheckout() {
+  const commit = git('rev-parse', 'HEAD')?.slice(0, 12);
+  if (commit === undefined) return '';
+  return git('status', '--porcelain', '--untracked-files=no') ? `${commit}.dirty` : commit;
 }
 
 /**

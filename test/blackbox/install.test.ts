@@ -15,6 +15,7 @@ import { command, isReady, listening, scratch, until } from './program.ts';
 const execute = promisify(execFile);
 const ROOT = path.resolve(import.meta.dirname, '../..');
 const FREE_PORTS = ['http', 'peer', 'carbon'].map((name) => `--${name}=127.0.0.1:0`);
+const REVISION = '0123456789ab';
 
 let home: string;
 let program: string;
@@ -29,7 +30,7 @@ beforeAll(async () => {
   const env = { NODE_EXTRA_CA_CERTS: process.env['TOCSIN_TEST_REGISTRY_CA'], ...process.env };
   const pack = await execute('npm', ['pack', '--json', '--pack-destination', home], {
     cwd: clone,
-    env,
+    env: { ...env, TOCSIN_REVISION: REVISION },
   });
   [packed] = JSON.parse(pack.stdout);
   await rm(clone, { recursive: true });
@@ -88,6 +89,7 @@ it('the package has what runs, in under 5 MB', () => {
   expect(others.toSorted()).toEqual([
     'LICENSE',
     'README.md',
+    'dist/revision',
     'docs/schema/configuration.json',
     'docs/schema/web-configuration.json',
     'package.json',
@@ -120,8 +122,14 @@ it('a carbon line and a push to a service name are notified through a private au
     .poll(() => receiver.notified.toSorted())
     .toEqual(['is down', 'servers.web1.cpu is at 97']);
   expect((await fetch(node.url('/'))).headers.get('content-type')).toContain('text/html');
+  expect(await (await fetch(node.url('/metrics'))).text()).toContain(`revision="${REVISION}"`);
   expect(await node.kill('SIGTERM')).toBe(0);
   expect((await run(folder, ['replay', 'data']).ended).text).toContain('HighCpu');
+});
+
+it('--version prints one semantic version, with the commit of the build', async () => {
+  const { version } = JSON.parse(await readFile(path.join(ROOT, 'package.json'), 'utf8'));
+  expect((await run(home, ['--version']).ended).text).toBe(`${version}+${REVISION}\n`);
 });
 
 it('init writes a file that is valid as it is, and never replaces one', async () => {

@@ -4,7 +4,7 @@ import { writeSync } from 'node:fs';
 import { Command, CommanderError } from 'commander';
 import { freezeStates } from '../../projections/transaction.ts';
 import { EXIT } from '../daemon/process/exit.ts';
-import { VERSION } from '../daemon/version.ts';
+import { FULL_VERSION } from '../daemon/version.ts';
 import { PRIVATE_UMASK } from '../disk/private-files.ts';
 import { forgetEmptyVariables } from './shared/environment.ts';
 import { withAges } from './shared/ages.ts';
@@ -35,7 +35,7 @@ const TAKE_POINTS: ReadonlySet<string> = new Set(['config', 'snapshot']);
 
 const program = new Command('tocsin')
   .description('An event-sourced, fault-tolerant alerter.')
-  .version(VERSION, '-V, --version')
+  .version(FULL_VERSION, '-V, --version')
   .showSuggestionAfterError();
 
 const called = process.argv[2] ?? '';

@@ -25,7 +25,7 @@ import { rollupBytesOf } from './history/rollup-bytes.ts';
 import { HistoryThread } from './history/history-thread.ts';
 import { httpTexts } from './http-texts.ts';
 import type { DaemonOptions, HostPort } from './options.ts';
-import { VERSION } from './version.ts';
+import { REVISION, VERSION } from './version.ts';
 import { exposure, type WebAccess } from './config/web-access.ts';
 import { realClock, realRandom } from './process/system-ports.ts';
 import { writeBackupKey } from './data/backup-key.ts';
@@ -102,7 +102,7 @@ async function listen(
       classicNames,
       dataDirectory: path.resolve(options.dataDirectory),
       version: VERSION,
-      revision: '',
+      revision: REVISION,
     },
     {
       ...httpTexts(classicNames),

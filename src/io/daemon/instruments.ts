@@ -11,7 +11,7 @@ import type { Cleanups } from './process/cleanups.ts';
 import { Descriptors } from './process/descriptors.ts';
 import { Heap } from './process/heap.ts';
 import { realClock } from './process/system-ports.ts';
-import { VERSION } from './version.ts';
+import { REVISION, VERSION } from './version.ts';
 
 export class Instruments {
   readonly descriptors = new Descriptors(realClock);
@@ -26,7 +26,7 @@ export class Instruments {
     this.ingestCounters = new IngestCounters({ clock: realClock, logger });
     this.metrics = createMetrics({
       version: VERSION,
-      revision: '',
+      revision: REVISION,
       integrations,
       dropReasons: [...Object.keys(this.ingestCounters.dropped), 'refused'],
       limits: REFUSING_LIMITS,
