@@ -24,6 +24,7 @@ import { createJoiner } from './cluster/create-joiner.ts';
 import { openDiscovery } from './cluster/discovery.ts';
 import type { SecretFile } from './cluster/secret-file.ts';
 import { checkShadow } from './cluster/shadow.ts';
+import { fileStamp, startAutoReload } from './config/auto-reload.ts';
 import { ConfigFile } from './config/config-file.ts';
 import { ConfigThread } from './config/config-thread.ts';
 import { WebAccess } from './config/web-access.ts';
@@ -99,6 +100,7 @@ class Daemon {
         resolve(exitOf(error));
       };
     });
+    const stamp = await fileStamp(this.#options.configFile);
     // First, so that a typing error has no effect on data.
     const config = await this.#openConfigFile();
     const { webConfig } = this.#options;
@@ -149,6 +151,7 @@ class Daemon {
     reload.addEventListener('reload', () => {
       void this.#reload(slot, config, actorOf('signal', 'SIGHUP'));
     });
+    if (this.#options.autoReloads) this.#autoReload(slot, config, stamp);
     reload.addEventListener('clock', () => void slot.acceptClock(actorOf('signal', 'SIGUSR2')));
     reload.addEventListener('reload', () => void this.#secretFile?.look());
     const startNode = async (clusterId: string): Promise<Node> => {
@@ -334,6 +337,18 @@ class Daemon {
         this.#addresses.bound.http = address;
       },
     });
+  }
+
+  #autoReload(node: NodeHandle, config: ConfigFile, stamp: string): void {
+    const { configFile: file, name } = this.#options;
+    const stop = startAutoReload({
+      file,
+      stamp,
+      clock: realClock,
+      isReady: () => node.ready(),
+      reload: () => config.reload(node, actorOf('node', name)),
+    });
+    this.#cleanups.add('automatic reload', stop);
   }
 
   async #reload(node: NodeHandle, config: ConfigFile, actor: Actor): Promise<Reloaded> {

@@ -18,6 +18,8 @@ export interface DaemonOptions {
   readonly configFile: string;
   /** Whether `${NAME}` in secrets of the configuration is a variable of the environment. */
   readonly expandsEnv: boolean;
+  /** Whether a change of the configuration file causes a reload. */
+  readonly autoReloads: boolean;
   readonly dataDirectory: string;
   /** Whether a new cluster imports the storage of Alertmanager in the data directory. */
   readonly takesOver: boolean;

@@ -29,6 +29,7 @@ export interface CommonFlags {
   readonly sendConcurrency: number;
   readonly lateAfter: number;
   readonly configExpandEnv: boolean;
+  readonly configAutoReload: boolean;
   readonly cluster: string;
   readonly standalone: boolean;
   readonly shadow: boolean;
@@ -40,6 +41,7 @@ export interface CommonFlags {
 type CommonOptions = Pick<
   DaemonOptions,
   | 'expandsEnv'
+  | 'autoReloads'
   | 'carbon'
   | 'allowedHosts'
   | 'corsOrigins'
@@ -116,6 +118,9 @@ export function addCommonFlags(command: Command, carbon: string): void {
       toggle(new Option('--config-expand-env', 'expand ${NAME} in secrets of the configuration')),
     )
     .addOption(
+      toggle(new Option('--config-auto-reload', 'reload the configuration when its file changes')),
+    )
+    .addOption(
       env(new Option('--cluster <name>', 'name of the cluster in etcd and Graphite'))
         .default('tocsin')
         .argParser(notEmpty),
@@ -145,6 +150,7 @@ export function addCommonFlags(command: Command, carbon: string): void {
 export function commonOptions(flags: CommonFlags): CommonOptions {
   return {
     expandsEnv: flags.configExpandEnv,
+    autoReloads: flags.configAutoReload,
     carbon: flags.carbon,
     allowedHosts: flags.allowedHost,
     corsOrigins: flags.corsOrigin,

@@ -7,7 +7,6 @@
  */
 
 import { constants, createHash } from 'node:crypto';
-import { stat } from 'node:fs/promises';
 import { createSecureContext, type SecureContextOptions } from 'node:tls';
 import { readConfigText } from '../../config/files/file.ts';
 import { problemText } from '../../config/problems.ts';
@@ -17,6 +16,7 @@ import { asksWho, type TlsSettings, type WebSettings } from '../../http/auth/web
 import type { Clock, Logger } from '../../ports/system.ts';
 import { StartupError } from '../process/startup-error.ts';
 import { warnOfReaders } from '../cluster/secret-file.ts';
+import { fileStamp } from './auto-reload.ts';
 
 const FLAG = '--web-config';
 /** A change is applied once the files were the same at two successive checks. */
@@ -146,13 +146,8 @@ export class WebAccess {
     if (!this.#isClosed) this.#lookLater(isNew ? await this.#stamp() : applied, seen);
   }
 
-  /** Differs when a file was written, replaced, removed, or a link leads elsewhere. */
   async #stamp(): Promise<string> {
-    const stamps = this.#files.map(async (file) => {
-      const stats = await stat(file, { bigint: true }).catch(() => null);
-      return stats === null ? 'missing' : `${stats.ino} ${stats.size} ${stats.mtimeNs}`;
-    });
-    return (await Promise.all(stamps)).join(',');
+    return (await Promise.all(this.#files.map(fileStamp))).join(',');
   }
 }
 

@@ -1,0 +1,52 @@
+/**
+ * `--config-auto-reload`: reloads the configuration when its file changes.
+ *
+ * Promise: a file is reloaded only after it has stayed the same for one interval, and a change that
+ * could not be applied is tried again.
+ */
+
+import { stat } from 'node:fs/promises';
+import type { Clock } from '../../ports/system.ts';
+
+/** The file is polled, because a change behind a link or on a network disk is not always reported. */
+export const POLL_MS = 2_000;
+export const RETRY_MS = 60_000;
+
+/** Differs when the file was written, replaced, removed, or a link leads elsewhere. */
+export async function fileStamp(file: string): Promise<string> {
+  const stats = await stat(file, { bigint: true }).catch(() => null);
+  return stats === null ? 'missing' : `${stats.ino} ${stats.size} ${stats.mtimeNs}`;
+}
+
+export interface AutoReloadOptions {
+  readonly file: string;
+  /** The stamp of the file from before it was first read. */
+  readonly stamp: string;
+  readonly clock: Clock;
+  readonly isReady: () => boolean;
+  readonly reload: () => Promise<{ readonly ok: boolean }>;
+}
+
+/** Returns the function that stops it. */
+export function startAutoReload(options: AutoReloadOptions): () => void {
+  const { clock, file, isReady, reload } = options;
+  let tried = options.stamp;
+  let previous = options.stamp;
+  let retryAtMs = Infinity;
+  let isStopped = false;
+  const poll = async (): Promise<void> => {
+    const stamp = await fileStamp(file);
+    const isDue = stamp !== tried || clock.monotonicMs() >= retryAtMs;
+    if (isDue && stamp === previous && !isStopped && isReady()) {
+      tried = stamp;
+      retryAtMs = (await reload()).ok ? Infinity : clock.monotonicMs() + RETRY_MS;
+    }
+    previous = stamp;
+    if (!isStopped) cancel = clock.after(POLL_MS, () => void poll());
+  };
+  let cancel = clock.after(POLL_MS, () => void poll());
+  return () => {
+    isStopped = true;
+    cancel();
+  };
+}
