@@ -1,0 +1,1 @@
+../../examples/prometheus/tocsin-rules.yml

@@ -1,0 +1,206 @@
+{{- $name := include "tocsin.fullname" . }}
+{{- $existing := .Values.existingConfig }}
+{{- $hasOwnConfig := or $existing.secret $existing.configMap }}
+{{- $hasWebConfig := or .Values.webConfig .Values.existingWebConfig.secret }}
+{{- $host := .Values.listenAddress }}
+{{- if contains ":" $host }}{{ $host = printf "[%s]" $host }}{{ end }}
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  {{- include "tocsin.metadata" (list . "" dict) | nindent 2 }}
+spec:
+  replicas: {{ .Values.replicaCount }}
+  {{- with .Values.firstOrdinal }}
+  ordinals:
+    start: {{ . }}
+  {{- end }}
+  serviceName: {{ $name }}-headless
+  # A pod is not ready before a majority runs, so none may wait for another.
+  podManagementPolicy: Parallel
+  selector:
+    matchLabels:
+      {{- include "tocsin.selectorLabels" . | nindent 6 }}
+  template:
+    metadata:
+      labels:
+        {{- merge (include "tocsin.labels" . | fromYaml) (.Values.podLabels | default dict) | toYaml | nindent 8 }}
+      annotations:
+        kubectl.kubernetes.io/default-container: tocsin
+        {{- if not $hasOwnConfig }}
+        checksum/config: {{ include "tocsin.configData" . | sha256sum | quote }}
+        {{- end }}
+        {{- with .Values.podAnnotations }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
+    spec:
+      serviceAccountName: {{ include "tocsin.serviceAccount" . | quote }}
+      automountServiceAccountToken: false
+      # The variables of a service named tocsin would begin like those of the flags.
+      enableServiceLinks: false
+      terminationGracePeriodSeconds: {{ .Values.terminationGracePeriodSeconds }}
+      {{- range $key := list "imagePullSecrets" "priorityClassName" "nodeSelector" "tolerations" "topologySpreadConstraints" }}
+      {{- with get $.Values $key }}
+      {{- dict $key . | toYaml | nindent 6 }}
+      {{- end }}
+      {{- end }}
+      {{- with .Values.podSecurityContext }}
+      securityContext:
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
+      {{- $affinity := .Values.affinity | default dict | deepCopy }}
+      {{- if and .Values.podAntiAffinity (not $affinity.podAntiAffinity) }}
+      {{- $selector := dict "matchLabels" (include "tocsin.selectorLabels" . | fromYaml) }}
+      {{- $term := dict "topologyKey" .Values.podAntiAffinityTopologyKey "labelSelector" $selector }}
+      {{- $hard := dict "requiredDuringSchedulingIgnoredDuringExecution" (list $term) }}
+      {{- $soft := dict "preferredDuringSchedulingIgnoredDuringExecution" (list (dict "weight" 100 "podAffinityTerm" $term)) }}
+      {{- $_ := set $affinity "podAntiAffinity" (ternary $hard $soft (eq .Values.podAntiAffinity "hard")) }}
+      {{- end }}
+      {{- with $affinity }}
+      affinity:
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
+      containers:
+        - name: tocsin
+          {{- with .Values.image }}
+          image: "{{ .repository }}{{ if .digest }}@{{ .digest }}{{ else }}:{{ .tag | default $.Chart.AppVersion }}{{ end }}"
+          imagePullPolicy: {{ .pullPolicy }}
+          {{- end }}
+          command: [tocsin, start]
+          args:
+            - --name=$(POD_NAME)
+            {{- /* The root of the volume belongs to root and fsGroup; the folder below it is private. */}}
+            - --data-dir=/var/lib/tocsin/data
+            - --retention={{ include "tocsin.retention" . }}
+            {{- if $hasOwnConfig }}
+            - --config=/etc/tocsin/config/{{ $existing.key }}
+            - --config-auto-reload
+            {{- else }}
+            - --config=/etc/tocsin/config/tocsin.yml
+            {{- end }}
+            {{- if $hasWebConfig }}
+            - --web-config=/etc/tocsin/web/{{ if .Values.webConfig }}web.yml{{ else }}{{ .Values.existingWebConfig.key }}{{ end }}
+            {{- end }}
+            - --http={{ $host }}:9093
+            {{- if .Values.carbon.enabled }}
+            - --carbon={{ $host }}:2003
+            {{- end }}
+            - --peer={{ $host }}:9094
+            - --advertise=$(POD_IP)
+            - --peers={{ include "tocsin.hosts" . | replace "," ":9094," }}:9094
+            - --cluster-secret-file=/etc/tocsin/cluster/secret
+            {{- $hosts := list (printf "%s.%s" $name .Release.Namespace) (printf "%s-headless.%s" $name .Release.Namespace) }}
+            - {{ concat $hosts .Values.allowedHosts | join "," | printf "--allowed-host=%s" | quote }}
+            {{- with .Values.baseURL }}
+            - {{ printf "--external-url=%s" . | quote }}
+            {{- end }}
+            {{- with .Values.routePrefix }}
+            - --http-prefix={{ . }}
+            {{- end }}
+            - --log-level={{ .Values.logLevel }}
+            {{- range .Values.extraArgs }}
+            - {{ quote . }}
+            {{- end }}
+          env:
+            - name: POD_NAME
+              valueFrom: {fieldRef: {fieldPath: metadata.name}}
+            - name: POD_IP
+              valueFrom: {fieldRef: {fieldPath: status.podIP}}
+            # For `kubectl exec POD -- tocsin status`.
+            - name: TOCSIN_URL
+              value: {{ include "tocsin.scheme" . }}://127.0.0.1:9093{{ .Values.routePrefix }}
+            {{- with .Values.extraEnv }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
+          ports:
+            - {name: http, containerPort: 9093, protocol: TCP}
+            - {name: peer, containerPort: 9094, protocol: TCP}
+            {{- if .Values.carbon.enabled }}
+            - {name: carbon, containerPort: 2003, protocol: TCP}
+            - {name: carbon-udp, containerPort: 2003, protocol: UDP}
+            {{- end }}
+          {{- range $key, $path := dict "startupProbe" "/-/healthy" "livenessProbe" "/-/healthy" "readinessProbe" "/-/ready" }}
+          {{- with get $.Values $key }}
+          {{ $key }}:
+            {{- include "tocsin.probe" (list $ . $path) | nindent 12 }}
+          {{- end }}
+          {{- end }}
+          {{- with .Values.resources }}
+          resources:
+            {{- toYaml . | nindent 12 }}
+          {{- end }}
+          {{- with .Values.securityContext }}
+          securityContext:
+            {{- toYaml . | nindent 12 }}
+          {{- end }}
+          terminationMessagePolicy: FallbackToLogsOnError
+          volumeMounts:
+            - {name: data, mountPath: /var/lib/tocsin}
+            - {name: config, mountPath: /etc/tocsin/config, readOnly: true}
+            - {name: cluster-secret, mountPath: /etc/tocsin/cluster, readOnly: true}
+            {{- if $hasWebConfig }}
+            - {name: web-config, mountPath: /etc/tocsin/web, readOnly: true}
+            {{- end }}
+            {{- range .Values.extraSecretMounts }}
+            - {{ merge (omit . "secretName") (dict "readOnly" true) | toJson }}
+            {{- end }}
+            {{- with .Values.extraVolumeMounts }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
+      {{- /* The files of a Secret belong to root and fsGroup; 288 is the mode 0440. */}}
+      volumes:
+        - name: config
+          {{- if $existing.configMap }}
+          configMap:
+            name: {{ quote $existing.configMap }}
+          {{- else }}
+          secret:
+            secretName: {{ $existing.secret | default (printf "%s-config" $name) | quote }}
+            defaultMode: 288
+          {{- end }}
+        - name: cluster-secret
+          secret:
+            {{- with .Values.clusterSecret }}
+            secretName: {{ .existingSecret | default (printf "%s-cluster" $name) | quote }}
+            items: [{key: {{ if .existingSecret }}{{ quote .key }}{{ else }}secret{{ end }}, path: secret}]
+            {{- end }}
+            defaultMode: 288
+        {{- if $hasWebConfig }}
+        - name: web-config
+          secret:
+            secretName: {{ .Values.existingWebConfig.secret | default (printf "%s-web" $name) | quote }}
+            defaultMode: 288
+        {{- end }}
+        {{- range .Values.extraSecretMounts }}
+        - name: {{ quote .name }}
+          secret:
+            secretName: {{ quote .secretName }}
+            defaultMode: 288
+        {{- end }}
+        {{- if not .Values.persistence.enabled }}
+        - name: data
+          emptyDir:
+            sizeLimit: {{ .Values.persistence.size }}
+        {{- end }}
+        {{- with .Values.extraVolumes }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
+  {{- if .Values.persistence.enabled }}
+  {{- /* This part cannot be changed, so it has no label with a version. */}}
+  volumeClaimTemplates:
+    - apiVersion: v1
+      kind: PersistentVolumeClaim
+      metadata:
+        name: data
+        {{- with .Values.persistence.annotations }}
+        annotations:
+          {{- toYaml . | nindent 10 }}
+        {{- end }}
+      spec:
+        accessModes: {{ toJson .Values.persistence.accessModes }}
+        {{- with .Values.persistence.storageClass }}
+        storageClassName: {{ ternary "" . (eq . "-") | quote }}
+        {{- end }}
+        resources:
+          requests:
+            storage: {{ .Values.persistence.size }}
+  {{- end }}

@@ -1,0 +1,169 @@
+# Three members tolerate the loss of one, five the loss of two. Change the number with
+# `helm upgrade`, never with `kubectl scale`: every pod has the list of all pods.
+replicaCount: 3
+# The number of the first pod. With replicaCount 1, it chooses the survivor of a lost majority.
+firstOrdinal: 0
+
+image:
+  # Copy tocsin-VERSION.oci.tar to your registry, and name it here.
+  repository: tocsin
+  # The default is the version of the chart.
+  tag: ""
+  # sha256:..., instead of the tag.
+  digest: ""
+  pullPolicy: IfNotPresent
+imagePullSecrets: []
+
+nameOverride: ""
+fullnameOverride: ""
+
+# The configuration, as a map or as text (--set-file config=tocsin.yml). It is stored in a Secret,
+# and a change restarts the pods one by one. Without one, alerts are shown and nobody is notified.
+config:
+# Notification templates by file name, stored beside `config`, which names them: templates: ['*.tmpl']
+templates: {}
+# Instead of `config` and `templates`: your own Secret or ConfigMap. All its keys are files in
+# /etc/tocsin/config, and a change is applied without a restart.
+existingConfig:
+  secret: ""
+  configMap: ""
+  key: tocsin.yml
+
+# TLS, users and tokens of the HTTP port, as a map or as text. A change needs no restart.
+webConfig:
+# Instead of `webConfig`: your own Secret. All its keys are files in /etc/tocsin/web.
+existingWebConfig:
+  secret: ""
+  key: web.yml
+  # Whether that file has tls_server_config, so that probes and scrapes must use HTTPS.
+  tls: false
+
+# Members prove to each other that they have this secret. The chart generates it once, and reads it
+# back at each upgrade. `helm template`, and so Argo CD, cannot read it back: name your own Secret.
+clusterSecret:
+  existingSecret: ""
+  key: secret
+
+# The address of the web interface, for the links in notifications.
+baseURL: ""
+# A path in front of all routes, such as /tocsin.
+routePrefix: ""
+# Host names by which browsers reach the pods, beside that of baseURL and those of the services.
+allowedHosts: []
+# "::" in a cluster with IPv6.
+listenAddress: 0.0.0.0
+logLevel: info
+
+# History for replay.
+retention:
+  time: 14d
+  # Such as 5GB. The default is three quarters of persistence.size.
+  size: ""
+
+persistence:
+  # false uses an emptyDir: the state then lasts only while a majority of the pods keeps it.
+  enabled: true
+  # Also the limit of the emptyDir.
+  size: 10Gi
+  # "" is the default class, and "-" is none.
+  storageClass: ""
+  accessModes: [ReadWriteOnce]
+  annotations: {}
+
+service:
+  type: ClusterIP
+  port: 9093
+  annotations: {}
+  labels: {}
+  loadBalancerSourceRanges: []
+
+# The Graphite line protocol over TCP and UDP. It has no authentication.
+carbon:
+  enabled: true
+  port: 2003
+
+# A member refuses input before it reaches the memory limit. A CPU limit would delay heartbeats.
+resources:
+  requests:
+    cpu: 100m
+    memory: 256Mi
+  limits:
+    memory: 1Gi
+
+podDisruptionBudget:
+  enabled: true
+  maxUnavailable: 1
+
+# "soft" prefers a node for each pod, "hard" requires it, "" does neither.
+podAntiAffinity: soft
+podAntiAffinityTopologyKey: kubernetes.io/hostname
+affinity: {}
+nodeSelector: {}
+tolerations: []
+topologySpreadConstraints: []
+priorityClassName: ""
+
+podAnnotations: {}
+podLabels: {}
+terminationGracePeriodSeconds: 120
+
+serviceAccount:
+  create: true
+  name: ""
+  annotations: {}
+
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 65534
+  runAsGroup: 65534
+  fsGroup: 65534
+  # Otherwise each start would open the data directory to the group.
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile:
+    type: RuntimeDefault
+securityContext:
+  allowPrivilegeEscalation: false
+  readOnlyRootFilesystem: true
+  capabilities:
+    drop: [ALL]
+
+# The chart adds httpGet to a probe that has no handler.
+startupProbe:
+  periodSeconds: 2
+  timeoutSeconds: 3
+  failureThreshold: 300
+livenessProbe:
+  periodSeconds: 10
+  timeoutSeconds: 3
+  failureThreshold: 10
+readinessProbe:
+  periodSeconds: 5
+  timeoutSeconds: 3
+  failureThreshold: 3
+
+# Flags of `tocsin start`, such as --late-after=10m.
+extraArgs: []
+extraEnv: []
+# Secrets with the files that *_file keys name:
+#   - {name: slack, secretName: slack-url, mountPath: /etc/secrets/slack}
+extraSecretMounts: []
+extraVolumes: []
+extraVolumeMounts: []
+
+# Both need prometheus-operator. The job is NAMESPACE/NAME of the release.
+serviceMonitor:
+  enabled: false
+  additionalLabels: {}
+  interval: ""
+  scrapeTimeout: ""
+  # For a web configuration with TLS, users or tokens.
+  tlsConfig: {}
+  basicAuth: {}
+  authorization: {}
+  relabelings: []
+  metricRelabelings: []
+prometheusRule:
+  enabled: false
+  additionalLabels: {}
+  # Names of alerts to leave out, such as TocsinWatchdog.
+  disabled: []
