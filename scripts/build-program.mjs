@@ -23,10 +23,11 @@ const PROGRAMS = ['main', 'config-thread', 'history-thread', 'chaos/guard'];
 const WITH_OWN_FILES = ['etcd3', 'level', 'pino'];
 /** These are large and loaded on use; in the bundle they would take the package over 5 MB. */
 const LOADED_ON_USE = ['@aws-sdk/credential-providers', 'nodemailer', 'undici'];
+export const UNBUNDLED = [...WITH_OWN_FILES, ...LOADED_ON_USE];
 
 export async function buildProgram() {
   const programs = PROGRAMS.map((name) => [name, path.join(src, `io/cli/${name}.ts`)]);
-  const ssr = { noExternal: true, external: [...WITH_OWN_FILES, ...LOADED_ON_USE] };
+  const ssr = { noExternal: true, external: UNBUNDLED };
   // Source maps have the comments; those with a licence stay.
   const comments = { legal: true, annotation: false, jsdoc: false };
   await bundle(programs, path.join(dist, 'io/bundle'), ssr, { comments });
