@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest';
 import { ClusterJoiner } from '../../src/io/daemon/cluster/cluster-joiner.ts';
 import { realClock, realRandom } from '../../src/io/daemon/process/system-ports.ts';
-import { NO_VOTE, voteOn, type BootstrapRecord } from '../../src/io/discovery/bootstrap.ts';
+import { NO_VOTE, voteOn, type BootstrapRecord } from '../../src/io/node/peer-list/bootstrap.ts';
 import type { Logger } from '../../src/io/ports/system.ts';
 
 /** The nodes that run, by address; `a` is the one that asks. */

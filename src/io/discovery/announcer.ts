@@ -11,7 +11,7 @@ import type { Announced } from './address-book.ts';
 import type { EtcdCalls } from './etcd-calls.ts';
 import type { Activity } from './outage.ts';
 import { repeat } from './repeat.ts';
-import { within } from './within.ts';
+import { within } from '../lib/time/within.ts';
 
 export interface AnnouncerOptions {
   /** Keys are this prefix and the node id. */

@@ -18,7 +18,7 @@ import {
   type EtcdTlsFiles,
 } from './etcd-connection.ts';
 import type { EtcdSettings, Refused } from './settings.ts';
-import { within } from './within.ts';
+import { within } from '../lib/time/within.ts';
 
 export interface EtcdCalls {
   read(key: string): Promise<string | null>;

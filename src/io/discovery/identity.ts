@@ -11,7 +11,7 @@ import { isLaterEpoch } from '../../log/epoch.ts';
 import type { Clock, Logger } from '../ports/system.ts';
 import type { EtcdCalls } from './etcd-calls.ts';
 import { problemOf } from './outage.ts';
-import { pause, unlessAborted } from './within.ts';
+import { pause, unlessAborted } from '../lib/time/within.ts';
 
 export interface Claimed {
   /** True: bootstrap the cluster. False: join it. */

@@ -12,9 +12,9 @@ import {
   NO_VOTE,
   voteOn,
   type BootstrapRecord,
-} from '../../discovery/bootstrap.ts';
+} from '../../node/peer-list/bootstrap.ts';
 import type { EtcdDiscovery } from '../../discovery/etcd-discovery.ts';
-import { pause } from '../../discovery/within.ts';
+import { pause } from '../../lib/time/within.ts';
 import { LogLimiter } from '../../lib/log-limiter.ts';
 import type { TcpTransport } from '../../net/transport.ts';
 import type { Node } from '../../node/node.ts';

@@ -1,6 +1,6 @@
 /** Creates the part that finds a cluster for this node, with the addresses that it can ask. */
 
-import type { BootstrapRecord } from '../../discovery/bootstrap.ts';
+import type { BootstrapRecord } from '../../node/peer-list/bootstrap.ts';
 import type { EtcdDiscovery } from '../../discovery/etcd-discovery.ts';
 import type { TcpTransport } from '../../net/transport.ts';
 import { emptyClusterId } from '../../node/cluster/cluster-id.ts';

@@ -37,7 +37,7 @@ const schema = z.object({
   /** Whether --standalone has taken effect and has been on the command line since. */
   isStandalone: z.boolean(),
   /**
-   * Its vote on which node creates the cluster: see `discovery/bootstrap.ts`; absent without one.
+   * Its vote on which node creates the cluster: see `node/peer-list/bootstrap.ts`; absent without one.
    */
   bootstrap: z
     .object({

@@ -1,6 +1,6 @@
 /** Limits waiting: for a promise that may never settle, and for a time to pass. */
 
-import type { Clock } from '../ports/system.ts';
+import type { Clock } from '../../ports/system.ts';
 
 /**
  * Resolves or rejects as `promise` does, or rejects after `limitMs`. The work behind `promise`

@@ -7,7 +7,7 @@
  * list is needed.
  */
 
-import type { BootstrapRequest, BootstrapRound, BootstrapVote } from '../ports/membership.ts';
+import type { BootstrapRequest, BootstrapRound, BootstrapVote } from '../../ports/membership.ts';
 
 /** What a node has promised; it must be on its disk before the vote is sent. */
 export type BootstrapRecord = Pick<BootstrapVote, 'promised' | 'accepted'>;
