@@ -9,17 +9,18 @@
 
 import type { Command } from '../../../commands/command.ts';
 import type { State } from '../../../projections/state.ts';
-import { get } from '../../../projections/store/table.ts';
 import { hasRule } from '../../../projections/rules.ts';
 import type { Input } from '../../../raft/types.ts';
 import type { Proposed } from '../../ports/ingest.ts';
 import type { LogTime } from '../../ports/node.ts';
 import type { Clock, Logger } from '../../ports/system.ts';
+import type { Transport } from '../../ports/transport.ts';
 import { ClockCheck } from './clock-check.ts';
 import type { ClusterView } from '../cluster/cluster-view.ts';
 import { GapDetector } from './gap-detector.ts';
 import { LogClock, middleOf } from './log-clock.ts';
 import type { Peers } from '../consensus/peers.ts';
+import { FITNESS_LEVEL } from '../consensus/wire.ts';
 
 /** How often clocks are compared, and a leader sends the time. */
 const TIME_TICKS = 10;
@@ -30,6 +31,7 @@ export interface LogTimeKeeperModules {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly peers: Peers;
+  readonly transport: Pick<Transport, 'framesLevel'>;
   readonly cluster: ClusterView;
   readonly state: () => State;
   readonly step: (input: Input) => void;
@@ -81,12 +83,13 @@ export class LogTimeKeeper {
   #broadcast(): void {
     // Not while log time was set forward and the log has not recorded it yet.
     if (this.gaps.pendingGap().length > 0) return;
-    const { cluster, peers, state } = this.#modules;
+    const { cluster, peers, transport } = this.#modules;
     const offsetMs = this.clock.offsetMs();
     const at = this.clock.now();
     for (const to of cluster.others()) {
-      const { reducersMax = 1 } = get(state().members, to) ?? {};
-      if (reducersMax >= 2) peers.send(to, { kind: 'time', at, offsetMs }, 'control');
+      // The record of a member that has just gone back to an older build still names the newer one.
+      const reads = this.#isReadable() || (transport.framesLevel(to) ?? 0) >= FITNESS_LEVEL;
+      if (reads) peers.send(to, { kind: 'time', at, offsetMs }, 'control');
     }
   }
 
