@@ -1,6 +1,5 @@
 /** Creates the parts that manage the members and watch their health. */
 
-import { hasRule } from '../../../projections/rules.ts';
 import { isHarmless } from '../admission/reloads.ts';
 import type { NodeParts, PartsContext } from '../parts.ts';
 import { Announcement } from './announcement.ts';
@@ -86,7 +85,6 @@ export function createCluster(
     framesLevel: (node) => transport.framesLevel(node),
     send: sendControl,
     transfer: (to) => parts().leadership.transfer(to),
-    reportsHeap: () => hasRule(machine.state, 'stateLimits'),
   });
   const health = new MemberHealth(options.tickMs, {
     clock,

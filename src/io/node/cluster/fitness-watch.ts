@@ -37,8 +37,6 @@ export interface FitnessModules {
   readonly others: () => readonly NodeId[];
   readonly nameOf: (node: NodeId) => string;
   readonly framesLevel: (node: NodeId) => number | null;
-  /** Whether every member reads how full a heap is. */
-  readonly reportsHeap: () => boolean;
   readonly send: (to: NodeId, frame: Frame) => void;
   /** Resolves to whether leadership moved. */
   readonly transfer: (to: NodeId) => Promise<boolean>;
@@ -189,7 +187,6 @@ export class FitnessWatch {
       kind: 'fitnessReport',
       round,
       ...own,
-      heapPercent: this.#modules.reportsHeap() ? own.heapPercent : null,
       lastTransfer:
         lastTransfer === null
           ? null

@@ -275,7 +275,6 @@ const FRAMES = {
         unreachable: integrations,
         /** The last transfer of leadership because of fitness: in which term, and how long ago. */
         lastTransfer: optional(record({ term: number, tries: number, agoMs: number })),
-        /** For members that fold by version 4 or later. */
         heapPercent: optional(number),
       }),
     ),
