@@ -16,11 +16,20 @@ export interface SurveyAnswer {
   readonly hasRemovedAsker: boolean;
   /** Whether it votes on which node creates a cluster. */
   readonly votes: boolean;
+  /** Its `--cluster.label`; empty for none. */
+  readonly label: string;
 }
 
 export type SurveyResult =
   | { readonly ok: true; readonly answer: SurveyAnswer }
   | { readonly ok: false; readonly problem: string };
+
+/** A node as the other nodes of its list see it. */
+export interface Respondent {
+  answer(askerId: string): SurveyAnswer;
+  /** Null from a node that has no vote. Resolves once the vote is durable. */
+  vote(request: BootstrapRequest): Promise<BootstrapVote | null>;
+}
 
 /** How a node reaches the addresses of its list. No function rejects, and each ends within seconds. */
 export interface PeerListNetwork {

@@ -27,6 +27,11 @@ export interface BootstrapModules {
   readonly self: string;
   /** How many nodes the list names, this one included. */
   readonly size: () => number;
+  /**
+   * Nodes whose votes are needed besides the majority. Two nodes with different lists then agree
+   * if both reach one node, and a node that has got data since it was surveyed ends the round.
+   */
+  readonly needs?: readonly string[];
 }
 
 /**
@@ -35,19 +40,22 @@ export interface BootstrapModules {
  */
 export async function bootstrapRound(
   number: number,
-  { ask, self, size }: BootstrapModules,
+  { ask, needs = [], self, size }: BootstrapModules,
 ): Promise<{ readonly creator: string | null; readonly seen: number }> {
   const round = { number, by: self };
+  const isQuorum = (votes: readonly BootstrapVote[]): boolean =>
+    isMajority(votes.length, size()) &&
+    needs.every((needed) => votes.some(({ nodeId }) => nodeId === needed));
   const promises = await ask({ round, creator: null });
   const seen = Math.max(number, ...promises.map(({ promised }) => promised.number));
   const granted = promises.filter(({ promised }) => compareRounds(promised, round) === 0);
-  if (!isMajority(granted.length, size())) return { creator: null, seen };
+  if (!isQuorum(granted)) return { creator: null, seen };
   const creator = newestAccepted(granted) ?? self;
   const votes = await ask({ round, creator });
   const accepted = votes.filter(
     (vote) => vote.accepted !== null && compareRounds(vote.accepted.round, round) === 0,
   );
-  return { creator: isMajority(accepted.length, size()) ? creator : null, seen };
+  return { creator: isQuorum(accepted) ? creator : null, seen };
 }
 
 export function isMajority(count: number, size: number): boolean {

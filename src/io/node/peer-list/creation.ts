@@ -1,0 +1,156 @@
+/**
+ * How a node without data finds the cluster of its list, or creates it with the other nodes.
+ *
+ * Promise: no cluster is created while a listed node has data, whether or not that node can admit
+ * anyone. A node that waits logs why.
+ */
+
+import { LogLimiter } from '../../lib/log-limiter.ts';
+import { pause } from '../../lib/time/within.ts';
+import type { BootstrapRequest, BootstrapVote } from '../../ports/membership.ts';
+import { newClusterId } from '../cluster/cluster-id.ts';
+import { bootstrapRound, isMajority, NO_VOTE, voteOn } from './bootstrap.ts';
+import { nodesToJoin, withData } from './decisions.ts';
+import type { PeerListModules, PeerListOptions } from './options.ts';
+import type { ListedNode, Survey } from './survey.ts';
+
+/** The cluster that a node without data belongs to from now on. */
+export interface FoundCluster {
+  readonly clusterId: string;
+  /** Whether this node creates it. */
+  readonly founds: boolean;
+}
+
+const ROUND_MS = 500;
+/** How long a bare majority waits for the other nodes, and a name for further addresses. */
+const GRACE_MS = 3_000;
+/** A node that had data and stops answering may only be restarting. */
+const RESTART_MS = 60_000;
+const REMIND_MS = 30_000;
+
+const IF_MAJORITY_IS_LOST =
+  'no new cluster is created beside a node with data. If its cluster has lost its majority for good, start that ' +
+  'node with --standalone or with a list of peers that names only itself (replicas: 1), or delete its data';
+
+export class Creation {
+  readonly #options: PeerListOptions;
+  readonly #modules: PeerListModules;
+  readonly #limitedLog: LogLimiter;
+  /** When each listed node last answered with data. */
+  #hadData: ReadonlyMap<string, number> = new Map();
+  /** The nodes of the list, and since when they have been the same. */
+  #listed = { text: '', sinceMs: 0 };
+  #round = 0;
+
+  constructor(options: PeerListOptions, modules: PeerListModules) {
+    this.#options = options;
+    this.#modules = modules;
+    this.#limitedLog = new LogLimiter(modules, REMIND_MS);
+  }
+
+  /** Rejects with the reason of the signal. */
+  async find(survey: () => Promise<Survey>, signal: AbortSignal): Promise<FoundCluster> {
+    const { clock, random } = this.#modules;
+    for (;;) {
+      const surveyed = await survey();
+      signal.throwIfAborted();
+      const found = await this.#joinOrCreate(surveyed);
+      if (found !== null) return found;
+      // Two nodes with equal pauses could raise their rounds against each other for ever.
+      await pause(ROUND_MS * (1 + random.next()), signal, clock);
+    }
+  }
+
+  async vote(request: BootstrapRequest): Promise<BootstrapVote> {
+    const { store } = this.#modules;
+    const before = store.facts.bootstrap ?? NO_VOTE;
+    const after = voteOn(before, request);
+    if (after !== before) await store.change({ bootstrap: after });
+    return { nodeId: this.#options.self().nodeId, ...after };
+  }
+
+  async #joinOrCreate(survey: Survey): Promise<FoundCluster | null> {
+    this.#note(survey);
+    const members = nodesToJoin(survey, this.#options.label ?? '');
+    if (members.length > 0)
+      return Promise.any(members.map((at) => this.#join(at))).catch(() => null);
+    for (const address of this.#hadData.keys()) {
+      this.#wait(address, 'the node had data a moment ago, and may be restarting');
+    }
+    if (this.#hadData.size > 0 || !(await this.#isChosen(survey))) return null;
+    const clusterId = newClusterId(this.#options.isShadow, this.#modules.random.uuid());
+    return { clusterId, founds: true };
+  }
+
+  #note({ others }: Survey): void {
+    const nowMs = this.#modules.clock.monotonicMs();
+    const silent = others.filter(({ answer }) => answer === null).map(({ listed }) => listed);
+    this.#hadData = new Map([
+      ...[...this.#hadData].filter(([at, ms]) => silent.includes(at) && nowMs - ms < RESTART_MS),
+      ...withData(others).map(({ listed }) => [listed, nowMs] as const),
+    ]);
+    const text = JSON.stringify(others.map(({ listed }) => listed).sort());
+    if (text !== this.#listed.text) this.#listed = { text, sinceMs: nowMs };
+  }
+
+  async #join({ address, answer, listed }: ListedNode): Promise<FoundCluster> {
+    const result = await this.#modules.network.askToJoin(address, this.#options.self());
+    if (result.ok) return { clusterId: result.clusterId, founds: false };
+    const { code, message: problem } = result;
+    if (code === 'retry') {
+      this.#wait(listed, problem, answer?.hasLeader === true ? undefined : IF_MAJORITY_IS_LOST);
+    } else {
+      const key = `${listed} ${problem}`;
+      this.#limitedLog.error('join request rejected', { address: listed, problem }, key);
+    }
+    throw new Error(problem);
+  }
+
+  /** Whether the nodes of the list choose this one to create the cluster. */
+  async #isChosen({ mayGrow, others }: Survey): Promise<boolean> {
+    const { clock, store } = this.#modules;
+    const { expect, self } = this.#options;
+    const size = typeof expect === 'number' ? expect : others.length + 1;
+    const voters = others.filter(({ answer }) => answer?.votes === true);
+    const silent = others.filter(({ answer }) => answer === null);
+    if (!isMajority(voters.length + 1, size)) {
+      const problem = `a majority of the ${size} empty nodes must agree on which one creates the cluster`;
+      const hint = silent.map((node) => `${node.listed}: ${node.problem}`).join('; ');
+      this.#wait(others.map(({ listed }) => listed).join(', '), problem, hint || undefined);
+      return false;
+    }
+    const isComplete = silent.length === 0 && !mayGrow;
+    if (!isComplete && clock.monotonicMs() - this.#listed.sinceMs < GRACE_MS) return false;
+    const number = Math.max(this.#round, store.facts.bootstrap?.promised.number ?? 0) + 1;
+    const { creator, seen } = await bootstrapRound(number, {
+      self: self().nodeId,
+      ask: (request) => this.#votesOn(request, voters),
+      size: () => size,
+      needs: voters.map(({ answer }) => answer?.nodeId ?? ''),
+    });
+    this.#round = seen;
+    if (creator !== null && creator !== self().nodeId) {
+      const isThere = voters.some(({ answer }) => answer?.nodeId === creator);
+      const hint = 'if it has lost its data, empty the data directories of the waiting nodes';
+      if (!isThere) this.#wait('', `node ${creator} was chosen to create the cluster`, hint);
+    }
+    return creator === self().nodeId;
+  }
+
+  async #votesOn(
+    request: BootstrapRequest,
+    voters: readonly ListedNode[],
+  ): Promise<readonly BootstrapVote[]> {
+    const own = await this.vote(request);
+    const asked = voters.map(({ address }) =>
+      this.#modules.network.askToBootstrap(address, request),
+    );
+    const votes = (await Promise.all(asked)).filter((vote) => vote !== null);
+    return [...new Map([...votes, own].map((vote) => [vote.nodeId, vote])).values()];
+  }
+
+  #wait(address: string, problem: string, hint?: string): void {
+    const fields = hint === undefined ? { address, problem } : { address, problem, hint };
+    this.#limitedLog.warn('waiting for the cluster', fields, `${address} ${problem}`);
+  }
+}

@@ -1,0 +1,144 @@
+/**
+ * A node and its list of peers: it surveys the list, answers the surveys of others, and says when
+ * the node must create, join, leave or recover a cluster. ADR 46 has the rules.
+ *
+ * Promise: it knows only ports, so the simulator runs it too. It changes no membership and no log:
+ * the caller carries out its verdicts.
+ */
+
+import { pause } from '../../lib/time/within.ts';
+import type { BootstrapRequest, BootstrapVote } from '../../ports/membership.ts';
+import type { PeerListView, Respondent, SurveyAnswer, Verdict } from '../../ports/peer-list.ts';
+import { Creation, type FoundCluster } from './creation.ts';
+import { mergeVerdict, viewOf, type Standing } from './decisions.ts';
+import type { PeerListModules, PeerListOptions } from './options.ts';
+import { Order } from './order.ts';
+import { Surveyor, type Survey } from './survey.ts';
+
+/** The running node. */
+export interface WatchedNode {
+  status(): { readonly leader: string | null };
+  refusalFor(nodeId: string): string | null;
+}
+
+/** The pause between two surveys while the list and the cluster differ, and while they agree. */
+const UNSETTLED_MS = 1_000;
+const SETTLED_MS = 5_000;
+
+export class PeerList implements Respondent {
+  readonly #options: PeerListOptions;
+  readonly #modules: PeerListModules;
+  readonly #surveyor: Surveyor;
+  readonly #creation: Creation;
+  readonly #order: Order;
+  #node: WatchedNode | null = null;
+  /** The cluster that `find` has returned; its log may not exist yet. */
+  #found: string | null = null;
+  #last: Survey | null = null;
+  #view: PeerListView | null = null;
+  #leaderSeenMs: number | null = null;
+
+  constructor(options: PeerListOptions, modules: PeerListModules) {
+    this.#options = options;
+    this.#modules = modules;
+    this.#surveyor = new Surveyor(modules.network, options.self);
+    this.#creation = new Creation(options, modules);
+    this.#order = new Order(options, modules);
+  }
+
+  answer(askerId: string): SurveyAnswer {
+    const clusterId = this.#modules.store.facts.clusterId ?? this.#found;
+    return {
+      nodeId: this.#options.self().nodeId,
+      hasData: clusterId !== null,
+      clusterId: clusterId ?? '',
+      hasLeader: this.#hasLeader(),
+      hasRemovedAsker: (this.#node?.refusalFor(askerId) ?? null) !== null,
+      votes: this.#votes(),
+      label: this.#options.label ?? '',
+    };
+  }
+
+  async vote(request: BootstrapRequest): Promise<BootstrapVote | null> {
+    return this.#votes() ? this.#creation.vote(request) : null;
+  }
+
+  /** For a node without data. Rejects with the reason of the signal. */
+  async find(signal: AbortSignal): Promise<FoundCluster> {
+    const found = await this.#creation.find(() => this.#survey(), signal);
+    this.#found = found.clusterId;
+    if (this.#last !== null && this.#isList()) this.#view = viewOf(this.#last, this.#standing());
+    return found;
+  }
+
+  /** For a node with data, before it may notify. Null: it starts as the member that it was. */
+  async beforeStart(signal: AbortSignal): Promise<Verdict | null> {
+    return this.#isList() ? this.#decide(signal) : null;
+  }
+
+  /**
+   * Surveys the list while the node runs, until there is a verdict. Null at once without a list.
+   * Rejects with the reason of the signal.
+   */
+  async watch(node: WatchedNode, signal: AbortSignal): Promise<Verdict | null> {
+    this.#node = node;
+    while (this.#isList()) {
+      await pause(this.#isSettled() ? SETTLED_MS : UNSETTLED_MS, signal, this.#modules.clock);
+      const verdict = await this.#decide(signal);
+      if (verdict !== null) return verdict;
+    }
+    return null;
+  }
+
+  /** Null without a list, and before the first survey. */
+  view(): PeerListView | null {
+    return this.#view;
+  }
+
+  async #decide(signal: AbortSignal): Promise<Verdict | null> {
+    const survey = await this.#survey();
+    signal.throwIfAborted();
+    const standing = this.#standing();
+    this.#view = viewOf(survey, standing);
+    if (await this.#order.isDue(survey, this.#hasLeader(), signal)) return { kind: 'recover' };
+    return mergeVerdict(survey, standing);
+  }
+
+  async #survey(): Promise<Survey> {
+    const survey = await this.#surveyor.survey(this.#options.addresses);
+    this.#last = survey;
+    if (this.#isList()) await this.#order.remember(survey);
+    return survey;
+  }
+
+  #standing(): Standing {
+    const { clock, store } = this.#modules;
+    const nowMs = clock.monotonicMs();
+    if (this.#leaderSeenMs === null || this.#hasLeader()) this.#leaderSeenMs = nowMs;
+    return {
+      self: this.answer(''),
+      members: store.facts.others.map(({ nodeId }) => nodeId),
+      leaderlessMs: nowMs - this.#leaderSeenMs,
+    };
+  }
+
+  #isSettled(): boolean {
+    if (this.#view === null || this.#order.isWaiting || !this.#hasLeader()) return false;
+    const { inCluster, isWanted, size } = this.#view;
+    const members = this.#modules.store.facts.others.length + 1;
+    return inCluster === size && (!isWanted || members === size);
+  }
+
+  #isList(): boolean {
+    return this.#options.expect === 'listed' || this.#options.isOrder;
+  }
+
+  #votes(): boolean {
+    const hasData = (this.#modules.store.facts.clusterId ?? this.#found) !== null;
+    return this.#options.expect !== null && !hasData;
+  }
+
+  #hasLeader(): boolean {
+    return (this.#node?.status().leader ?? null) !== null;
+  }
+}

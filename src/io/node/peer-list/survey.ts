@@ -1,0 +1,105 @@
+/**
+ * One survey: asks every address of a list, and finds out how many nodes the list names.
+ *
+ * Promise: a node counts once, however many addresses it has; an address that does not answer
+ * counts as a node of its own. All addresses are asked at the same time.
+ */
+
+import type { JoinRequest } from '../../ports/membership.ts';
+import type { PeerListNetwork, SurveyAnswer } from '../../ports/peer-list.ts';
+
+/** A node of the list. */
+export interface ListedNode {
+  /** As the list has it; an IP address for one of several nodes behind a name. */
+  readonly listed: string;
+  /** Where it was asked. */
+  readonly address: string;
+  /** Null if it did not answer. */
+  readonly answer: SurveyAnswer | null;
+  /** Why it did not answer. */
+  readonly problem: string;
+}
+
+export interface Survey {
+  readonly others: readonly ListedNode[];
+  readonly namesSelf: boolean;
+  /** Whether a name stands for several nodes. */
+  readonly isElastic: boolean;
+  /** Whether a name may get further addresses when further nodes start. */
+  readonly mayGrow: boolean;
+}
+
+/** More addresses of one name than any cluster has members. */
+const ADDRESSES_MAX = 64;
+
+export class Surveyor {
+  readonly #network: PeerListNetwork;
+  readonly #self: () => JoinRequest;
+  /** The entries of the list at which this node last found itself. */
+  readonly #own = new Set<string>();
+
+  constructor(network: PeerListNetwork, self: () => JoinRequest) {
+    this.#network = network;
+    this.#self = self;
+  }
+
+  async survey(list: readonly string[]): Promise<Survey> {
+    const entries = [...new Set(list)];
+    const isOnlyEntry = entries.length === 1;
+    const found = await Promise.all(entries.map((entry) => this.#nodesAt(entry, isOnlyEntry)));
+    const all = found.flatMap(({ nodes }) => nodes);
+    const others = distinct(all.filter((node) => !this.#isSelf(node)));
+    const isElastic = found.some(({ nodes }) => nodes.length > 1);
+    const mayGrow = isElastic || (isOnlyEntry && found.some(({ isName }) => isName));
+    return { others, namesSelf: all.some((node) => this.#isSelf(node)), isElastic, mayGrow };
+  }
+
+  async #nodesAt(
+    entry: string,
+    isOnlyEntry: boolean,
+  ): Promise<{ readonly nodes: readonly ListedNode[]; readonly isName: boolean }> {
+    const resolved = await this.#network.resolve(entry);
+    const isName = resolved !== null && !entry.startsWith('localhost:');
+    const addresses = (resolved ?? [entry]).slice(0, ADDRESSES_MAX);
+    const nodes = distinct(ofOneFamily(await Promise.all(addresses.map((at) => this.#ask(at)))));
+    const answering = nodes.filter(({ answer }) => answer !== null);
+    // Beside other entries, a name with one node is a machine with several interfaces.
+    if (answering.length > 1 || (isOnlyEntry && nodes.length > 1)) return { nodes, isName };
+    const unknown = { address: entry, answer: null, problem: 'the name does not resolve' };
+    const node = { ...(answering[0] ?? nodes[0] ?? unknown), listed: entry };
+    if (node.answer?.nodeId === this.#self().nodeId) this.#own.add(entry);
+    else if (node.answer !== null) this.#own.delete(entry);
+    return { nodes: [node], isName };
+  }
+
+  async #ask(address: string): Promise<ListedNode> {
+    const result = await this.#network.survey(address, this.#self());
+    if (result.ok) return { listed: address, address, answer: result.answer, problem: '' };
+    return { listed: address, address, answer: null, problem: result.problem };
+  }
+
+  #isSelf({ address, answer, listed }: ListedNode): boolean {
+    const { name, nodeId, peerAddress } = this.#self();
+    if (answer !== null) return answer.nodeId === nodeId;
+    // The name of a new pod resolves late, or to the address of its predecessor.
+    const isOwnName = listed.startsWith(`${name}.`) && portOf(listed) === portOf(peerAddress);
+    return isOwnName || address === peerAddress || this.#own.has(listed);
+  }
+}
+
+function portOf(address: string): string {
+  return address.slice(address.lastIndexOf(':'));
+}
+
+function distinct(nodes: readonly ListedNode[]): readonly ListedNode[] {
+  return [...new Map(nodes.map((node) => [node.answer?.nodeId || node.address, node])).values()];
+}
+
+/** A node with an IPv4 and an IPv6 address may listen at only one of them. */
+function ofOneFamily(nodes: readonly ListedNode[]): readonly ListedNode[] {
+  const v6 = nodes.filter(({ address }) => address.startsWith('['));
+  const v4 = nodes.filter((node) => !v6.includes(node));
+  const answers = (family: readonly ListedNode[]): number =>
+    family.filter(({ answer }) => answer !== null).length;
+  return v4.length === 0 || answers(v6) > answers(v4) ? v6 : v4;
+}
