@@ -169,6 +169,15 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} runs and knows no leader, or lacks a part of the log'
 
+      - alert: TocsinClusterMerged
+        expr: time() - (tocsin_cluster_last_merge_timestamp_seconds{job="tocsin"} > 0) < 3600
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.instance }} has set its data aside and joined the cluster as a new node'
+          description: >-
+            This is expected after a change of the number of replicas. Its log says under "merged into the cluster" what was
+            carried over, what was not, and where the old data is.
+
       - alert: TocsinConfigRefused
         expr: tocsin_config_last_reload_successful{job="tocsin"} == 0
         for: 5m

@@ -17,6 +17,7 @@ export const ADMIN_ACTIONS = [
   'acceptClock',
   'backup',
   'forceNewCluster',
+  'mergeCluster',
 ] as const;
 
 export type AdminAction = (typeof ADMIN_ACTIONS)[number];

@@ -70,6 +70,8 @@ export const RULES = {
   routeLabels: { since: 8, fields: ['routeLabels'] },
   /** A silence also counts the notifications that it has withheld. */
   withheldNotifications: { since: 8 },
+  /** The audit has an action for a node that has merged into the cluster (ADR 46). */
+  merges: { since: 8 },
 } as const satisfies Readonly<Record<string, RuleDefinition>>;
 
 export type Rule = keyof typeof RULES;

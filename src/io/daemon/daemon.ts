@@ -14,6 +14,7 @@ import type { TcpTransport } from '../net/transport.ts';
 import type { Node } from '../node/node.ts';
 import { createNotifiers, type Notifiers } from '../notify/notifiers.ts';
 import type { NodeHandle } from '../ports/node.ts';
+import type { Verdict } from '../ports/peer-list.ts';
 import type { MonitorReport } from '../ports/status.ts';
 import type { Logger } from '../ports/system.ts';
 import { NodeAddresses } from './addresses.ts';
@@ -31,9 +32,10 @@ import { WebAccess } from './config/web-access.ts';
 import { createNode } from './create-node.ts';
 import { forceNewCluster } from './data/standalone.ts';
 import { openStorage, type Storage } from './data/storage.ts';
-import { takeOver } from './data/take-over.ts';
+import { hasToTakeOver, takeOver } from './data/take-over.ts';
 import { startInputs } from './inputs.ts';
 import { Instruments } from './instruments.ts';
+import { canMerge, optionsAfterRestart, orderMerge } from './merge/restart.ts';
 import { NodeProxy } from './node-proxy.ts';
 import type { DaemonOptions, DaemonSignals } from './options.ts';
 import { Cleanups } from './process/cleanups.ts';
@@ -44,9 +46,24 @@ import { StartupError } from './process/startup-error.ts';
 import { realClock, stderrLogger, SYSTEM_PORTS } from './process/system-ports.ts';
 import { VERSION } from './version.ts';
 
+/** How a daemon ends: with an exit code, or with the options of the next one. */
+type Ending = ExitCode | { readonly next: DaemonOptions };
+
 /** Runs a node until it is stopped or fails; the result is the exit code. */
 export async function runDaemon(options: DaemonOptions, signals: DaemonSignals): Promise<ExitCode> {
   const logger = stderrLogger(options.logLevel, options.name);
+  let ending = await runOnce(options, signals, logger);
+  while (typeof ending === 'object') {
+    ending = signals.stop.aborted ? EXIT.ok : await runOnce(ending.next, signals, logger);
+  }
+  return ending;
+}
+
+async function runOnce(
+  options: DaemonOptions,
+  signals: DaemonSignals,
+  logger: Logger,
+): Promise<Ending> {
   const cleanups = new Cleanups(logger);
   try {
     return await new Daemon(options, logger, cleanups).run(signals);
@@ -70,6 +87,8 @@ class Daemon {
   readonly #instruments: Instruments;
   #secretFile: SecretFile | null = null;
   #fail: (error: Error) => void = () => undefined;
+  #restart: () => void = () => undefined;
+  #hasVerdict = false;
   #node: Node | null = null;
   #monitorReports: () => readonly MonitorReport[] = () => [];
   #web: WebAccess | null = null;
@@ -91,9 +110,13 @@ class Daemon {
     cleanups.add('configuration thread', () => this.#configThread.close());
   }
 
-  async run({ stop, reload }: DaemonSignals): Promise<ExitCode> {
-    const ended = new Promise<ExitCode>((resolve) => {
-      stop.addEventListener('abort', () => resolve(EXIT.ok));
+  async run({ stop, reload }: DaemonSignals): Promise<Ending> {
+    // The signals outlast this daemon if another follows it.
+    const untilEnd = { signal: this.#ending.signal };
+    this.#cleanups.add('signals', () => this.#ending.abort());
+    const ended = new Promise<Ending>((resolve) => {
+      stop.addEventListener('abort', () => resolve(EXIT.ok), untilEnd);
+      this.#restart = () => resolve({ next: optionsAfterRestart(this.#options, this.#addresses) });
       if (stop.aborted) resolve(EXIT.ok);
       this.#fail = (error) => {
         logFailure(error, this.#logger);
@@ -148,20 +171,22 @@ class Daemon {
       await this.#node?.stop();
     });
     await this.#startInputs(slot, config);
-    reload.addEventListener('reload', () => {
-      void this.#reload(slot, config, actorOf('signal', 'SIGHUP'));
-    });
+    const on = (event: 'reload' | 'clock', act: () => unknown): void =>
+      reload.addEventListener(event, () => void act(), untilEnd);
+    on('reload', () => this.#reload(slot, config, actorOf('signal', 'SIGHUP')));
     if (this.#options.autoReloads) this.#autoReload(slot, config, stamp);
-    reload.addEventListener('clock', () => void slot.acceptClock(actorOf('signal', 'SIGUSR2')));
-    reload.addEventListener('reload', () => void this.#secretFile?.look());
+    on('clock', () => slot.acceptClock(actorOf('signal', 'SIGUSR2')));
+    on('reload', () => this.#secretFile?.look());
     const startNode = async (clusterId: string): Promise<Node> => {
       const node = await this.#startNode(clusterId, config, storage, transport);
       slot.fill(node);
       if (aloneFrom !== null) void this.#recordAlone(node, aloneFrom);
       this.#keepFindable(node, joiner, clusterId);
-      if (storage.file.facts.takesOver === true) {
-        // An alert that came before the silences and the notification log of Alertmanager would be notified again.
-        await Promise.race([slot.holdUntil(this.#takeOver(node, storage)), ended]);
+      if (hasToTakeOver(storage)) {
+        // An alert that came before the silences and the sent notifications would be notified again.
+        const held = slot.holdUntil(this.#takeOver(node, storage));
+        // Only a cluster that this node has created is sure to have a leader.
+        if (storage.file.facts.takesOver === true) await Promise.race([held, ended]);
       }
       return node;
     };
@@ -197,16 +222,22 @@ class Daemon {
     node.record({ action: 'forceNewCluster', subject: clusterId, detail: '', actor });
   }
 
-  /** Only once: a silence that is expired later must not return at the next start. */
-  async #takeOver(node: Node, { file }: Storage): Promise<void> {
-    const { classicNames, dataDirectory: folder } = this.#options;
+  async #takeOver(node: Node, storage: Storage): Promise<void> {
     const { signal } = this.#ending;
-    try {
-      await takeOver(node, { folder, classicNames }, { logger: this.#logger, signal });
-      await file.change({ takesOver: false });
-    } catch (error) {
-      if (!signal.aborted) this.#fail(error as Error);
-    }
+    const modules = { node, clock: realClock, logger: this.#logger, signal };
+    await takeOver(storage, this.#options, modules).catch((error: Error) => {
+      if (!signal.aborted) this.#fail(error);
+    });
+  }
+
+  /** Ends this daemon. The next one recovers the cluster, or sets the data aside and joins as a new node. */
+  onVerdict(verdict: Verdict, storage: Storage): void {
+    if (this.#hasVerdict || this.#ending.signal.aborted) return;
+    if (verdict.kind === 'merge' && !canMerge(storage, verdict, this.#options)) return;
+    this.#hasVerdict = true;
+    const modules = { clock: realClock, logger: this.#logger };
+    if (verdict.kind !== 'merge') this.#restart();
+    else orderMerge(storage, verdict, modules).then(this.#restart, this.#fail);
   }
 
   #openConfigFile(): Promise<ConfigFile> {
@@ -230,6 +261,7 @@ class Daemon {
     if (!opened.ok) throw new StartupError(opened.message, opened.exit);
     const { storage } = opened;
     this.#cleanups.add('storage', () => storage.close());
+    this.#instruments.metrics.merged(storage.merges.at(-1)?.at ?? 0);
     return storage;
   }
 

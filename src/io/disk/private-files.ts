@@ -23,7 +23,7 @@ const OTHERS = 0o077;
 
 /** What a node, or a tool for it, puts into a data directory. */
 const OWN =
-  /^(?:(?:node\.json|backup\.key)(?:\.new)?|lock|log|acknowledged|snapshots(?:\.damaged-\d+)?)$/;
+  /^(?:(?:node\.json|backup\.key)(?:\.new)?|lock|log|merged|acknowledged|snapshots(?:\.damaged-\d+)?)$/;
 /** What a file system puts into its root. */
 const OF_SYSTEM = /^lost\+found$/;
 

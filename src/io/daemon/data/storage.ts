@@ -1,6 +1,6 @@
 /**
- * Opens the parts of a data directory in this order: the lock, the identity of the node, the
- * snapshots, the log.
+ * Opens the parts of a data directory in this order: the lock, the data that a merge sets aside, the
+ * identity of the node, the snapshots, the log.
  *
  * Promise: a directory with data never creates a new cluster; inconsistent data is refused with a
  * sentence that names the location and the fix. Only a snapshot store that cannot be opened is
@@ -28,6 +28,13 @@ import { openData, type OpenedData } from '../../node/storage/open.ts';
 import { START_ANEW } from '../../node/storage/restore.ts';
 import type { Clock, Logger, Random } from '../../ports/system.ts';
 import type { SnapshotStore } from '../../ports/snapshots.ts';
+import {
+  beginMerge,
+  completeMerge,
+  setAside,
+  type Merge,
+  type MergeOrder,
+} from '../merge/merged-data.ts';
 import { EXIT, type ExitCode } from '../process/exit.ts';
 import { NodeFile } from './node-file.ts';
 
@@ -70,6 +77,7 @@ async function openParts(
   closers: (() => Promise<void>)[],
 ): Promise<StorageResult> {
   await closeToOthers(directory, logger);
+  const merges = await setAside(directory);
   const witness = path.join(directory, WITNESS_FOLDER);
   const syncTimes = new SyncTimes(clock);
   const log: LogModules = {
@@ -109,6 +117,7 @@ async function openParts(
       logger,
       closers,
       isRecovering,
+      merges,
     }),
   };
 }
@@ -122,6 +131,7 @@ interface Parts {
   readonly logger: Logger;
   readonly closers: (() => Promise<void>)[];
   readonly isRecovering: boolean;
+  readonly merges: readonly Merge[];
 }
 
 export class Storage {
@@ -145,6 +155,11 @@ export class Storage {
   /** Whether {@link forkAsSingleNode} was begun by a process that ended before it was complete. */
   get isRecovering(): boolean {
     return this.#parts.isRecovering;
+  }
+
+  /** The merges of this directory as they were when it was opened, the oldest first. */
+  get merges(): readonly Merge[] {
+    return this.#parts.merges;
   }
 
   /** The sync times of the log. */
@@ -182,6 +197,18 @@ export class Storage {
     await log.close();
     await this.file.change({ clusterId: recovered.clusterId, others: [], isStandalone: true });
     return { ok: true, recovered };
+  }
+
+  /** From now on the data belongs to no node: the next open sets it aside, and finds the directory empty. */
+  beginMerge(order: MergeOrder): Promise<Merge> {
+    // A change that is still being written would bring the file back after it has moved.
+    this.#parts.closers.push(() => this.file.change({}));
+    return beginMerge(this.#directory, order);
+  }
+
+  /** Called when the carry-over of a merge is committed. */
+  completeMerge(merge: Merge): Promise<void> {
+    return completeMerge(this.#directory, merge);
   }
 
   async #open(

@@ -1,8 +1,9 @@
 /**
- * Imports the storage of Alertmanager into a new cluster: silences and the notification log.
+ * Imports the silences and sent notifications that the data directory had before this node: the
+ * storage of Alertmanager into a new cluster, and the data that a merge has set aside.
  *
- * Promise: the files are only read. Records that cannot be read or stored are logged, and do not
- * prevent the start.
+ * Promise: each is imported once, so that a silence that is expired later does not return. The files
+ * are only read. Records that cannot be read or stored are logged, and do not prevent the start.
  */
 
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -11,24 +12,39 @@ import { finished } from '../../../projections/store/steps.ts';
 import { clientTime } from '../../http/modules.ts';
 import { proposeInTurn } from '../../http/proposals.ts';
 import { importCommands } from '../../http/tocsin/import.ts';
-import type { NodeHandle } from '../../ports/node.ts';
-import type { Logger } from '../../ports/system.ts';
+import { carryOver, type CarryOverModules } from '../merge/carry-over.ts';
+import type { DaemonOptions } from '../options.ts';
 import { readStorage } from './alertmanager-files.ts';
+import type { Storage } from './storage.ts';
 
-export interface TakeOverOptions {
-  /** Alertmanager's `--storage.path`. */
-  readonly folder: string;
-  readonly classicNames: boolean;
-}
+type TakeOverOptions = Pick<DaemonOptions, 'classicNames' | 'dataDirectory'>;
 
 /** How often the node checks whether all members can read an import. */
 const LOOK_MS = 50;
 
+export function hasToTakeOver({ file, merges }: Storage): boolean {
+  return file.facts.takesOver === true || merges.some(({ step }) => step !== 'done');
+}
+
 /** Resolves when all is committed; rejects when `signal` aborts. */
 export async function takeOver(
-  node: NodeHandle,
-  { classicNames, folder }: TakeOverOptions,
-  { logger, signal }: { readonly logger: Logger; readonly signal: AbortSignal },
+  storage: Storage,
+  options: TakeOverOptions,
+  modules: CarryOverModules,
+): Promise<void> {
+  if (storage.file.facts.takesOver === true) {
+    await importAlertmanager(options, modules);
+    await storage.file.change({ takesOver: false });
+  }
+  for (const merge of storage.merges.filter(({ step }) => step !== 'done')) {
+    await carryOver(merge, modules);
+    await storage.completeMerge(merge);
+  }
+}
+
+async function importAlertmanager(
+  { classicNames, dataDirectory: folder }: TakeOverOptions,
+  { logger, node, signal }: CarryOverModules,
 ): Promise<void> {
   const stored = await readStorage(folder).catch((error: Error) => error);
   if (stored === null) return;

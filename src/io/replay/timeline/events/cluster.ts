@@ -129,6 +129,7 @@ const ACTIONS: Readonly<Record<AdminAction, string>> = {
   acceptClock: 'took the wall clock for right',
   backup: 'took a backup',
   forceNewCluster: 'made a new cluster of one of this data',
+  mergeCluster: 'merged into this cluster from another',
 };
 
 /** A request of an administrator that takes effect outside of the log. */

@@ -17,6 +17,7 @@ const WORDS: Readonly<Record<string, string>> = {
   acceptClock: 'accepted the clock',
   backup: 'took a backup',
   forceNewCluster: 'began a new cluster out of a copy',
+  mergeCluster: 'merged into this cluster from',
 };
 
 /** Empty for users without the permission. */

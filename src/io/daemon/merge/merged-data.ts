@@ -1,0 +1,136 @@
+/**
+ * `merged/` in the data directory: the data that this node had before it merged into another
+ * cluster. Each folder is a data directory for the history tools, with the record of its merge.
+ *
+ * Promise: a merge that is recorded is completed, however often the process ends in between, and a
+ * completed one is not repeated. The caller holds the lock of the data directory.
+ */
+
+import { mkdir, open, readdir, readFile, rename, rm } from 'node:fs/promises';
+import path from 'node:path';
+import { z } from 'zod';
+
+const FOLDER = 'merged';
+const RECORD = 'merge.json';
+
+/** Folders of completed merges that are kept, the newest; `--retention` does not count them. */
+export const MERGES_KEPT = 3;
+
+/** What belongs to one node of one cluster. */
+const MOVED = ['log', 'snapshots', 'acknowledged', 'node.json'];
+/** Derived from the log, and named by its indexes. */
+const REMOVED = ['readings'];
+
+const schema = z.object({
+  /** The cluster of the data. */
+  from: z.string(),
+  /** The cluster that the node was told to join. */
+  into: z.string(),
+  reason: z.string(),
+  /** Epoch milliseconds. */
+  at: z.number(),
+  step: z.enum(['moving', 'carrying', 'done']),
+});
+
+type MergeRecord = z.infer<typeof schema>;
+
+export type MergeOrder = Omit<MergeRecord, 'step'>;
+
+export interface Merge extends MergeRecord {
+  readonly folder: string;
+}
+
+/** Durable when it resolves. The data moves at the next {@link setAside}. */
+export async function beginMerge(directory: string, record: MergeOrder): Promise<Merge> {
+  const name = new Date(record.at).toISOString().replaceAll(':', '-');
+  const folder = path.resolve(directory, FOLDER, name);
+  await mkdir(folder, { recursive: true, mode: 0o700 });
+  await sync(directory);
+  await sync(path.dirname(folder));
+  return write({ ...record, folder, step: 'moving' });
+}
+
+/** Moves the data of a recorded merge out of the way, before it is opened. Returns all merges, the oldest first. */
+export async function setAside(directory: string): Promise<readonly Merge[]> {
+  const merges: Merge[] = [];
+  for (const merge of await readMerges(directory)) {
+    merges.push(merge.step === 'moving' ? await move(directory, merge) : merge);
+  }
+  return merges;
+}
+
+/** Records that the carry-over is committed, and removes the oldest data beyond {@link MERGES_KEPT}. */
+export async function completeMerge(directory: string, merge: Merge): Promise<void> {
+  await write({ ...merge, step: 'done' });
+  const others = (await readMerges(directory)).filter(
+    ({ folder, step }) => step === 'done' && folder !== merge.folder,
+  );
+  for (const { folder } of others.toReversed().slice(MERGES_KEPT - 1)) {
+    // The record goes last, so that the next merge finds what an interruption has left.
+    for (const name of [...MOVED, '.']) {
+      await rm(path.join(folder, name), { recursive: true, force: true });
+    }
+  }
+}
+
+async function move(directory: string, merge: Merge): Promise<Merge> {
+  for (const name of MOVED) {
+    await rename(path.join(directory, name), path.join(merge.folder, name)).catch(unlessMissing);
+  }
+  for (const name of REMOVED) {
+    await rm(path.join(directory, name), { recursive: true, force: true });
+  }
+  await sync(merge.folder);
+  await sync(directory);
+  return write({ ...merge, step: 'carrying' });
+}
+
+/** A folder without a valid record is not of a merge, or its process ended before anything happened. */
+async function readMerges(directory: string): Promise<readonly Merge[]> {
+  const parent = path.resolve(directory, FOLDER);
+  const merges: Merge[] = [];
+  for (const name of ((await readdir(parent).catch(unlessMissing)) ?? []).toSorted()) {
+    const folder = path.join(parent, name);
+    const text = await readFile(path.join(folder, RECORD), 'utf8').catch(unlessMissing);
+    const record = recordOf(text ?? '');
+    if (record !== null) merges.push({ ...record, folder });
+  }
+  return merges;
+}
+
+function recordOf(text: string): MergeRecord | null {
+  try {
+    return schema.parse(JSON.parse(text));
+  } catch {
+    return null;
+  }
+}
+
+async function write(merge: Merge): Promise<Merge> {
+  const { folder, ...record } = merge;
+  const file = path.join(folder, RECORD);
+  const next = await open(`${file}.new`, 'w', 0o600);
+  try {
+    await next.writeFile(`${JSON.stringify(record, null, 2)}\n`);
+    await next.sync();
+  } finally {
+    await next.close();
+  }
+  await rename(`${file}.new`, file);
+  await sync(folder);
+  return merge;
+}
+
+async function sync(folder: string): Promise<void> {
+  const handle = await open(folder, 'r');
+  try {
+    await handle.sync();
+  } finally {
+    await handle.close();
+  }
+}
+
+function unlessMissing(error: NodeJS.ErrnoException): null {
+  if (error.code === 'ENOENT' || error.code === 'ENOTDIR') return null;
+  throw error;
+}

@@ -1,0 +1,166 @@
+/** What a node carries over when it merges: no page is lost or repeated, and nothing that has ended returns. */
+
+import { describe, expect, test } from 'vitest';
+import { carryState } from '../../src/io/daemon/merge/carry-over.ts';
+import { realClock } from '../../src/io/daemon/process/system-ports.ts';
+import type { Proposed } from '../../src/io/ports/ingest.ts';
+import { decodeBatch } from '../../src/log/codec.ts';
+import { readableCommands } from '../../src/projections/readable-commands.ts';
+import { entries } from '../../src/projections/store/table.ts';
+import { silenceStatus } from '../../src/projections/suppressors/silences.ts';
+import { InstantNode } from '../support/instant-node.ts';
+import { check, config, route } from '../support/scenario-config.ts';
+import { Desk } from '../support/scenario.ts';
+
+const DOWN = { alertname: 'Down' };
+const LONG = { until: '999:00:00' };
+/** The id of an earlier epoch needs a later one; {@link InstantNode} is `cluster-1`. */
+const EPOCH = 'cluster-1~0';
+
+function desk(reducers = 8): Desk {
+  const model = config({ route: route({ wait: '30s', repeat: '999h' }), checks: [check()] });
+  return new Desk({ reducers, config: model });
+}
+
+interface Circumstances {
+  readonly from?: string;
+  /** The refusal of a proposal, by the ids of its silences. */
+  readonly refuses?: (ids: readonly string[]) => Proposed | null;
+}
+
+async function merge(old: Desk, present: Desk, { from = 'other', refuses }: Circumstances = {}) {
+  const node = new InstantNode(realClock);
+  node.view = () => ({ state: present.state, index: present.log.length, term: 1, at: present.now });
+  node.time = () => ({ at: present.now, offsetMs: 0 });
+  node.propose = (commands) => {
+    const refusal = refuses?.(commands.flatMap((each) => ('freshId' in each ? each.freshId : [])));
+    if (refusal) return Promise.resolve(refusal);
+    present.append(...readableCommands(present.state, commands));
+    return Promise.resolve({ ok: true, index: present.log.length, at: present.now });
+  };
+  const errors: unknown[] = [];
+  const quiet = () => undefined;
+  const error = (_: string, fields?: object) => void errors.push(fields);
+  const logger = { debug: quiet, info: quiet, warn: quiet, error };
+  const oldAt = decodeBatch(old.log.at(-1) ?? new Uint8Array()).at;
+  const modules = { node, logger, clock: realClock, signal: new AbortController().signal };
+  return { ...(await carryState({ old: old.state, oldAt }, from, modules)), errors };
+}
+
+function active({ now, state }: Desk): readonly string[] {
+  const rows = [...entries(state.silences)];
+  return rows.flatMap(([id, row]) => (silenceStatus(row, now) === 'active' ? [id] : [])).sort();
+}
+
+describe('silences', () => {
+  test('one keeps its id and its times, and mutes the alerts that come with it', async () => {
+    const old = desk().silence('s1', ['alertname=Down'], LONG).push(DOWN, LONG).at('2:00');
+    const present = desk().at('2:00');
+    expect(await merge(old, present)).toMatchObject({ silences: { carried: 1 } });
+    expect([...entries(present.state.silences)]).toEqual([...entries(old.state.silences)]);
+    expect(present.at('30:00').firing()).toHaveLength(1);
+    expect(present.notified()).toEqual([]);
+  });
+
+  test.each([7, 8])('of two versions the later one wins, at version %i', async (version) => {
+    const [old, present] = [desk(version), desk(version)];
+    for (const id of ['ended-here', 'ended-there', 'extended']) {
+      for (const each of [old, present]) each.silence(id, ['a=b'], { until: '10:00' });
+    }
+    present.at('1:00').unsilence('ended-here');
+    old.at('1:00').unsilence('ended-there');
+    old.silence('unused', ['a=b'], { edits: 'extended', from: '0:00', ...LONG });
+    await merge(old, present.at('2:00'));
+    expect(active(present)).toEqual(['extended']);
+    expect(active(present.at('20:00'))).toEqual(['extended']);
+  });
+
+  test('a member that had not seen the end of a silence does not bring it back', async () => {
+    const behind = desk().silence('s1', ['a=b'], LONG);
+    const ahead = desk().silence('s1', ['a=b'], LONG).at('1:00').unsilence('s1');
+    const present = desk().at('2:00');
+    await merge(ahead, present);
+    await merge(behind, present);
+    expect(active(present)).toEqual([]);
+  });
+
+  test('an earlier epoch brings what the recovery lost, but not what was expired and forgotten', async () => {
+    const old = desk().silence('forgotten', ['a=b'], LONG);
+    const present = desk().silence('forgotten', ['a=b'], LONG).at('1:00').unsilence('forgotten');
+    old.wait('6d').silence('lost', ['a=c'], LONG);
+    const report = await merge(old, present.wait('6d'), { from: EPOCH });
+    expect(active(present)).toEqual(['lost']);
+    expect(report).toMatchObject({ silences: { stale: 1 }, errors: [{ silence: 'forgotten' }] });
+  });
+
+  test('a new cluster gets the old silences of one that was idle', async () => {
+    const old = desk().silence('s1', ['a=b'], LONG);
+    const present = new Desk({ reducers: 8, startsAt: '2026-01-15T00:00:00Z' });
+    await merge(old, present);
+    expect(active(present)).toEqual(['s1']);
+  });
+
+  test('a refused one is named and does not affect the others; a lost leader only delays', async () => {
+    const old = desk();
+    for (const id of ['s1', 's2', 's3']) old.silence(id, ['a=b'], LONG);
+    const present = desk();
+    const lost: Proposed[] = [{ ok: false, code: 'not-leader', message: 'no leader' }];
+    const full = { ok: false, code: 'over-limit', message: 'full' } as const;
+    const refuses = (ids: readonly string[]) => lost.pop() ?? (ids.includes('s2') ? full : null);
+    expect(await merge(old, present, { refuses })).toMatchObject({
+      silences: { carried: 2, refused: 1 },
+      errors: [{ silence: 's2', problem: 'full' }],
+    });
+    expect(active(present)).toEqual(['s1', 's3']);
+  });
+});
+
+describe('alerts and notifications', () => {
+  test('a notified alert is not notified again, but its end is; a repetition changes nothing', async () => {
+    const old = desk().push(DOWN, LONG).at('2:00');
+    const present = desk().at('2:00');
+    await merge(old, present);
+    await merge(old, present.at('3:00'));
+    expect(present.at('20:00').notified()).toEqual([]);
+    present.push(DOWN, { from: '0:00', until: '20:00' }).at('30:00');
+    expect(present.notified()).toEqual([expect.stringContaining('all alerts resolved')]);
+  });
+
+  test('an alert and an end that were not notified yet are notified', async () => {
+    const old = desk().push(DOWN, LONG).at('1:00').push(DOWN, { from: '0:00', until: '1:00' });
+    old.push({ alertname: 'New' }, LONG);
+    const present = desk().at('1:10');
+    await merge(old, present);
+    const all = present.at('20:00').notified().join('\n');
+    expect(all).toMatch(/firing New/);
+    expect(all).toMatch(/resolved Down/);
+  });
+
+  test('an alert that was resolved here does not return, and its next firing is notified', async () => {
+    const old = desk().push(DOWN, LONG).at('1:00');
+    const present = desk().push(DOWN, LONG).at('1:00').push(DOWN, { from: '0:00', until: '1:00' });
+    await merge(old, present.at('7:00'));
+    expect(present.firing()).toEqual([]);
+    expect(present.push(DOWN, LONG).at('9:00').notified()).toHaveLength(3);
+  });
+
+  test.each(['other', EPOCH])('nor does one that is forgotten here, from %s', async (from) => {
+    const old = desk().push(DOWN, LONG).at('1:00');
+    const present = desk().push(DOWN, LONG).at('1:00').push(DOWN, { from: '0:00', until: '1:00' });
+    // The members of an earlier epoch elect a leader before they learn of the later one.
+    if (from === EPOCH) old.dies().at('59:00').leads('node-1');
+    expect(await merge(old, present.at('59:00'), { from })).toMatchObject({ alerts: { stale: 1 } });
+    expect(present.firing()).toEqual([]);
+    expect(present.push(DOWN, LONG).wait('1m').notified()).toHaveLength(3);
+  });
+
+  test('the alert of a check is not notified again when its check fires here', async () => {
+    const old = desk().reading('servers.a.cpu', 99).at('10:00').reading('servers.a.cpu', 99);
+    expect(old.notified()).toHaveLength(1);
+    const present = desk().at('10:00');
+    await merge(old, present);
+    expect(present.firing()).toEqual([]);
+    expect(present.reading('servers.a.cpu', 99).at('30:00').firing()).toHaveLength(1);
+    expect(present.notified()).toEqual([]);
+  });
+});
