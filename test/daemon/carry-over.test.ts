@@ -14,7 +14,7 @@ import { Desk } from '../support/scenario.ts';
 
 const DOWN = { alertname: 'Down' };
 const LONG = { until: '999:00:00' };
-/** The id of an earlier epoch needs a later one; {@link InstantNode} is `cluster-1`. */
+/** Another epoch of the cluster of {@link InstantNode}. */
 const EPOCH = 'cluster-1~0';
 
 function desk(reducers = 8): Desk {
@@ -113,6 +113,14 @@ describe('silences', () => {
     });
     expect(active(present)).toEqual(['s1', 's3']);
   });
+});
+
+test('a removed member has nothing that its cluster lacks', async () => {
+  const history = () => desk().silence('s1', ['a=b'], LONG).push(DOWN, LONG).at('1:00');
+  const present = history().unsilence('s1').at('2:00');
+  const before = present.log.length;
+  await merge(history(), present, { from: 'cluster-1' });
+  expect(present.log).toHaveLength(before);
 });
 
 describe('alerts and notifications', () => {

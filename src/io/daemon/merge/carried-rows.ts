@@ -14,6 +14,7 @@ import type { Imported } from '../../../commands/imported.ts';
 import { RESOLVED_KEEP_MS } from '../../../projections/alerts/alerts.ts';
 import { logTimeOf } from '../../../projections/client-time.ts';
 import { auditEvents } from '../../../projections/cluster/audit.ts';
+import { NOT_OURS } from '../../../projections/notifications/imported.ts';
 import { labelHash } from '../../../projections/notifications/label-hash.ts';
 import { certainlyNotified } from '../../../projections/notifications/uncertain-deliveries.ts';
 import { hasRule } from '../../../projections/rules.ts';
@@ -85,9 +86,15 @@ export function carriedAlert(
  * What the receivers of a group were told. It names only alerts that still are what was notified,
  * because it would otherwise suppress the notification of their next firing.
  */
-export function* carriedNotifications(group: Group, sides: Sides): Steps<Carried<Imported>> {
+export function* carriedNotifications(
+  [key, group]: readonly [string, Group],
+  sides: Sides,
+): Steps<Carried<Imported>> {
+  const known = get(sides.present.groups, key)?.told;
   const notified: Imported['notified'][number][] = [];
   for (const [integration, told] of Object.entries(group.told)) {
+    // An import does not replace what the present cluster has notified itself.
+    if ((known?.[integration]?.notification ?? NOT_OURS) !== NOT_OURS) continue;
     const firing: string[] = [];
     for (const fingerprint of certainlyNotified(told, group.doubts?.[integration])) {
       const alert = get(sides.old.alerts, fingerprint);

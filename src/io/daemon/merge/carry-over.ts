@@ -69,8 +69,8 @@ export async function carryOver(merge: Merge, modules: CarryOverModules): Promis
   const { logger, node } = modules;
   const { folder: oldData, from, reason } = merge;
   const { clusterId } = node.status();
-  // A member that was removed has nothing that its cluster lacks.
-  const old = from === clusterId ? null : await readOldState(oldData).catch(String);
+  // Also for the same cluster id: two members may each have been recovered to it.
+  const old = await readOldState(oldData).catch(String);
   const hint = `tocsin replay ${oldData} shows the history from before the merge`;
   const about = { clusterId, before: from, reason, oldData, hint };
   if (old === null || typeof old === 'string') {
@@ -133,9 +133,9 @@ export async function carryState(
     },
   });
   const notifiedGroups = await carryRows(entries(old.groups), modules, {
-    *judge([, group]) {
+    *judge(entry) {
       const each = sides();
-      return hasRule(each.present, 'imports') ? yield* carriedNotifications(group, each) : 'stale';
+      return hasRule(each.present, 'imports') ? yield* carriedNotifications(entry, each) : 'stale';
     },
     commands: (items) => items,
   });
