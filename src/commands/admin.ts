@@ -18,6 +18,8 @@ export const ADMIN_ACTIONS = [
   'backup',
   'forceNewCluster',
   'mergeCluster',
+  /** Only behind the switch that it records: releases before reducer version 8 cannot read it. */
+  'finalizeUpgrade',
 ] as const;
 
 export type AdminAction = (typeof ADMIN_ACTIONS)[number];

@@ -10,28 +10,16 @@ import type { SetReducers } from '../commands/membership.ts';
 import type { State } from './state.ts';
 import type { Transaction } from './transaction.ts';
 
-/** The highest version that this build can run. */
+/** The highest version that this build can run, and the one at which it creates a cluster. */
 export const REDUCERS_MAX: number = 8;
 
-/**
- * The version to which a leader of this build switches once all members support it. A build that
- * introduces new rules supports them and does not want them yet; the next build wants them. So a
- * downgrade to the previous build is always possible. A cluster that this build creates starts at
- * the highest version that it supports, because no earlier build was part of it.
- */
-export const REDUCERS_WANTED: number = 7;
-
-/**
- * The version that a build supports, and the one that it wants. The simulator runs several builds
- * in one cluster.
- */
+/** The versions that a build supports. The simulator runs several builds in one cluster. */
 export interface Build {
   readonly reducersMax: number;
-  readonly reducersWanted: number;
 }
 
 /** The build that this code is. */
-export const THIS_BUILD: Build = { reducersMax: REDUCERS_MAX, reducersWanted: REDUCERS_WANTED };
+export const THIS_BUILD: Build = { reducersMax: REDUCERS_MAX };
 
 /** The log continues with rules that this build does not have. */
 export class UnsupportedReducerVersion extends Error {

@@ -80,3 +80,6 @@ export type Rule = keyof typeof RULES;
 export function hasRule(at: Pick<State, 'reducers'> | number, rule: Rule): boolean {
   return (typeof at === 'number' ? at : at.reducers.version) >= RULES[rule].since;
 }
+
+/** What a user runs to get the rules of a newer version. */
+export const FINALIZE_COMMAND = 'tocsin members finalize';

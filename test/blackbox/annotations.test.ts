@@ -57,8 +57,8 @@ it('a store of the build before opens, and loses empty annotations until its clu
   const receiver = await Receiver.listen();
   const config = await configFile(folder, CONFIG.replace('URL', receiver.url));
   const options = { config, dataDir: `${folder}/data` };
-  const before = await buildWith('0.0.9', { REDUCERS_MAX: 1, REDUCERS_WANTED: 1 });
-  const next = await buildWith('0.2.0', { REDUCERS_MAX: 2, REDUCERS_WANTED: 1 });
+  const before = await buildWith('0.0.9', { REDUCERS_MAX: 1 });
+  const next = await buildWith('0.2.0', { REDUCERS_MAX: 2 });
   const first = await start({ ...options, main: before });
   await until(() => isReady(first));
   await first.kill('SIGTERM');

@@ -197,11 +197,9 @@ it('without users only the address is recorded, and SIGUSR2 accepts a clock', as
 it('a cluster with members of the previous build records no actors until all of its members can read them', async () => {
   const folder = await scratch();
   const config = await configFile(folder, CONFIG);
-  // Reducer version 3 records actors: the first build does not know it, the second knows it and
-  // does not want it yet.
-  const before = await buildWith('0.0.9', { REDUCERS_MAX: 2, REDUCERS_WANTED: 1 });
-  const next = await buildWith('0.2.0', { REDUCERS_MAX: 3, REDUCERS_WANTED: 2 });
-  const afterNext = await buildWith('0.3.0', { REDUCERS_MAX: 3, REDUCERS_WANTED: 3 });
+  // Reducer version 3 records actors.
+  const before = await buildWith('0.0.9', { REDUCERS_MAX: 2 });
+  const next = await buildWith('0.2.0', { REDUCERS_MAX: 3 });
   const options = (name: string) => ({ config, dataDir: `${folder}/${name}`, name });
   const n1 = await start({ ...options('n1'), main: before, flags: await lasting('--peer') });
   const joining = async () => ['--join', n1.addresses.peer, ...(await lasting('--peer'))];
@@ -230,8 +228,13 @@ it('a cluster with members of the previous build records no actors until all of 
   await roll(1, before);
   await silence(daemons[1] ?? n2);
   await roll(1, next);
-  for (const i of [0, 1, 2]) await roll(i, afterNext);
+  await until(
+    async () => (await ask(daemons[2] ?? n3, 'POST', '/tocsin/v1/finalize', '')).status === 200,
+  );
   await until(async () => (await audit(daemons[2] ?? n3)).recording);
   await silence(daemons[2] ?? n3);
-  expect(named(await audit(daemons[2] ?? n3))).toEqual(['createSilence address 127.0.0.1']);
+  expect(named(await audit(daemons[2] ?? n3))).toEqual([
+    'createSilence address 127.0.0.1',
+    'finalizeUpgrade address 127.0.0.1',
+  ]);
 }, 180_000);

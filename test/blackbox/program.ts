@@ -27,7 +27,7 @@ export const PROGRAM = [process.execPath, MAIN];
  */
 export async function buildWith(
   version: string,
-  reducers: { readonly REDUCERS_MAX: number; readonly REDUCERS_WANTED: number },
+  reducers: { readonly REDUCERS_MAX: number },
 ): Promise<string> {
   const folder = await scratch();
   const bundle = path.join(folder, 'dist/io/bundle');

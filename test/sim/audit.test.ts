@@ -6,7 +6,7 @@ import { expect, test } from 'vitest';
 import type { Command } from '../../src/commands/command.ts';
 import { localTimeIn } from '../../src/io/lib/time/zone.ts';
 import { nodeDigest } from '../../src/io/disk/digest.ts';
-import { canRead } from '../../src/io/sim/builds.ts';
+import { canRead, FINALIZE_AFTER_MS, NEWEST_BUILD } from '../../src/io/sim/builds.ts';
 import { SimulatedCluster } from '../../src/io/sim/cluster.ts';
 import { type Host, type Witness } from '../../src/io/sim/host.ts';
 import { auditEvents } from '../../src/projections/cluster/audit.ts';
@@ -15,8 +15,8 @@ import { CONFIG } from './runs.ts';
 
 const ANN = { kind: 'user', name: 'ann' } as const;
 const BOT = { kind: 'token', name: 'bot' } as const;
-/** Places in the list of builds: the one before this, this one, and the one that wants its rules. */
-const [BEFORE, THIS, NEXT] = [1, 2, 3];
+/** Places in the list of builds: the last one without an audit, and this one. */
+const [BEFORE, THIS] = [1, NEWEST_BUILD];
 
 test('a request to a follower is recorded with its actor, whichever member leads or starts afterwards', async () => {
   const cluster = await threeMembers(THIS);
@@ -80,20 +80,22 @@ test('while a member runs the build before, requests are served and it meets not
     expect(eventsOf(host)).toEqual([]);
   }
 
-  // All are of this build, which does not want its rules: there is a way back.
-  for (const host of cluster.hosts.values()) await upgrade(cluster, host, THIS);
+  // All are of this build, and the upgrade is not finalized: there is a way back.
+  const last = [...cluster.hosts.values()].at(-1);
+  if (last === undefined) throw new Error('no host');
+  await upgrade(cluster, last, THIS);
   await propose(cluster, inRoles(cluster)[1], silence('still-nobody'));
-  const [host] = cluster.hosts.values();
-  if (host === undefined) throw new Error('no host');
-  await upgrade(cluster, host, BEFORE);
+  await upgrade(cluster, last, BEFORE);
   expect(met).toEqual([]);
 
-  await upgrade(cluster, host, THIS);
-  for (const each of cluster.hosts.values()) await upgrade(cluster, each, NEXT);
-  await cluster.time.run(5_000);
+  await upgrade(cluster, last, THIS);
+  await cluster.time.run(FINALIZE_AFTER_MS);
   await propose(cluster, inRoles(cluster)[1], silence('known'));
   for (const each of cluster.living()) {
-    expect(eventsOf(each)).toEqual([['createSilence', 'known', 'ann']]);
+    expect(eventsOf(each)).toEqual([
+      ['createSilence', 'known', 'ann'],
+      ['finalizeUpgrade', '8', expect.any(String)],
+    ]);
   }
 });
 

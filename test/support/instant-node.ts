@@ -121,6 +121,7 @@ export class InstantNode implements NodeHandle {
     } as const;
     const address = { peerAddress: '127.0.0.1:9094', httpAddress: '127.0.0.1:9093' };
     const { name, nodeId, role } = self;
+    const { version } = this.view().state.reducers;
     return {
       name,
       nodeId,
@@ -137,6 +138,13 @@ export class InstantNode implements NodeHandle {
       snapshotRoot: '',
       startedAt: 1_700_000_000_000,
       logBytes: 0,
+      upgrade: {
+        reducerVersion: version,
+        availableVersion: version,
+        canGoBack: false,
+        finalizeAt: null,
+        waitingFor: [],
+      },
       members: [{ ...self, ...address, lag: null, silentMs: null, clockOffsetMs: 0 }],
     };
   }
@@ -159,6 +167,10 @@ export class InstantNode implements NodeHandle {
 
   acceptClock(): number {
     return 0;
+  }
+
+  finalizeUpgrade(): Promise<MembershipAnswer> {
+    return Promise.resolve(this.changeAnswer);
   }
 
   changeMembership(change: MembershipChange): Promise<MembershipAnswer> {

@@ -77,12 +77,17 @@ export const doneSchema = z.object({ ok: z.literal(true) });
 
 export type DoneAnswer = z.infer<typeof doneSchema>;
 
+export const finalizedSchema = doneSchema.extend({
+  changed: z.boolean().describe('False if there was no upgrade to finalize.'),
+  reducerVersion: z.number().describe('The reducer version that is now in force.'),
+});
+
+export type FinalizedAnswer = z.infer<typeof finalizedSchema>;
+
 export const auditSchema = z.object({
   recording: z
     .boolean()
-    .describe(
-      'False while members of an earlier build may be in the cluster: no events are recorded.',
-    ),
+    .describe('False until the upgrade from a release without an audit is finalized.'),
   events: z
     .array(
       z.object({
@@ -148,6 +153,13 @@ export const ADMINISTRATION_OPERATIONS: readonly Operation[] = [
     summary: 'Transfers leadership.',
     body: json(transferSchema),
     answer: json(doneSchema),
+  },
+  {
+    method: 'POST',
+    path: '/finalize',
+    scope: 'admin',
+    summary: 'Finalizes an upgrade: members can no longer go back to their earlier release.',
+    answer: json(finalizedSchema),
   },
   {
     method: 'GET',

@@ -91,6 +91,31 @@ const failedReloadSchema = z.object({
     .describe('The first 20; null without the scope admin, because they may quote a secret.'),
 });
 
+export const upgradeSchema = z.object({
+  reducerVersion: z.number().describe('The reducer version in force.'),
+  availableVersion: z.number().describe('The highest reducer version that a member supports.'),
+  canGoBack: z
+    .boolean()
+    .describe('Whether an upgrade is not finalized: members can return to their earlier release.'),
+  finalizeAt: optionalTime.describe(
+    'When it is finalized automatically; null while it waits for a member, or is not pending.',
+  ),
+  waitingFor: z
+    .array(
+      z.object({
+        name: z.string(),
+        nodeId: z.string(),
+        reason: z.enum(['earlier-release', 'unreachable', 'manual']),
+        message: z.string(),
+      }),
+    )
+    .readonly()
+    .describe('Members that prevent the automatic switch; `manual` is `--finalize-after never`.'),
+  command: z.string().nullable().describe('The command that finalizes it; null if not pending.'),
+});
+
+export type UpgradeAnswer = z.infer<typeof upgradeSchema>;
+
 export const nodeStatusSchema = z.object({
   name: z.string(),
   nodeId: z.string(),
@@ -120,6 +145,7 @@ export const nodeStatusSchema = z.object({
     .object({ freeBytes: z.number(), totalBytes: z.number() })
     .nullable()
     .describe('The file system of the data directory; null where the system does not say.'),
+  upgrade: upgradeSchema,
   members: membersSchema,
   monitors: z.array(monitorSchema).readonly(),
   deliveries: z

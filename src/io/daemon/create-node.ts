@@ -8,6 +8,7 @@ import type { Logger } from '../ports/system.ts';
 import type { PeerAddress, Transport } from '../ports/transport.ts';
 import type { NodeAddresses } from './addresses.ts';
 import type { ConfigFile } from './config/config-file.ts';
+import { finalizeInMs } from './data/release-time.ts';
 import type { Storage } from './data/storage.ts';
 import { warnOfFailedAttempts } from './failed-attempts.ts';
 import { rollupBytesOf } from './history/rollup-bytes.ts';
@@ -70,6 +71,7 @@ export async function createNode(
     {
       name,
       startDelayMs,
+      finalizeInMs: await finalizeInMs(storage.file, options.finalizeAfterMs, realClock.now()),
       sendConcurrency,
       sendsMax: connectionShares(options).sends,
       retentionMs,

@@ -11,6 +11,7 @@ import type { Admin } from '../../commands/admin.ts';
 import type { Command } from '../../commands/command.ts';
 import type { Observe } from '../../commands/observe.ts';
 import { INITIAL_STATE } from '../../projections/initial.ts';
+import { REDUCERS_MAX } from '../../projections/reducers.ts';
 import type { OnReadingsLost, Proposed } from '../ports/ingest.ts';
 import type { MembershipAnswer, MembershipChange } from '../ports/membership.ts';
 import type { AppliedListener, LogTime, NodeHandle, View } from '../ports/node.ts';
@@ -110,6 +111,11 @@ export class NodeProxy implements NodeHandle {
     return Promise.resolve({ code: 'retry', message: OUTSIDE });
   }
 
+  finalizeUpgrade(actor?: Actor): Promise<MembershipAnswer> {
+    if (this.#node !== null) return this.#node.finalizeUpgrade(actor);
+    return Promise.resolve({ code: 'retry', message: OUTSIDE });
+  }
+
   onApplied(listener: AppliedListener): () => void {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);
@@ -135,6 +141,13 @@ function pendingStatus({ addresses, name, nodeId, shadow, startedAt }: PendingNo
     snapshotRoot: '',
     startedAt,
     logBytes: 0,
+    upgrade: {
+      reducerVersion: INITIAL_STATE.reducers.version,
+      availableVersion: REDUCERS_MAX,
+      canGoBack: false,
+      finalizeAt: null,
+      waitingFor: [],
+    },
     members: [
       {
         ...self,

@@ -50,6 +50,8 @@ export interface DaemonOptions {
   readonly sendConcurrency: number;
   /** Readings whose own time is further back are counted and not judged; 0 for no limit. */
   readonly lateAfterMs: number;
+  /** How long the node runs a new release before it agrees to finalize; null for never. */
+  readonly finalizeAfterMs: number | null;
   readonly retentionMs: number;
   readonly retentionBytes: number;
   readonly logLevel: LogLevel;

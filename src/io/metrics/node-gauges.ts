@@ -44,6 +44,22 @@ export function nodeGauges(
       () => node.status().snapshotIndex,
     ],
     tocsin_members: ['Members of the cluster.', () => node.status().members.length],
+    tocsin_reducer_version: [
+      'The reducer version in force.',
+      () => node.view().state.reducers.version,
+    ],
+    tocsin_reducer_version_available: [
+      'The highest reducer version that a member supports.',
+      () => node.status().upgrade.availableVersion,
+    ],
+    tocsin_upgrade_pending: [
+      'Whether an upgrade is not finalized, so that members can go back; see tocsin members finalize.',
+      () => (node.status().upgrade.canGoBack ? 1 : 0),
+    ],
+    tocsin_upgrade_finalize_timestamp_seconds: [
+      'When a pending upgrade is finalized automatically; 0 if that is not scheduled.',
+      () => Math.round((node.status().upgrade.finalizeAt ?? 0) / 1_000),
+    ],
     tocsin_series: ['Series tracked in the state.', () => seriesTotal(node.view().state.facts)],
     tocsin_groups: ['Groups of alerts.', () => node.view().state.groups.size],
     tocsin_group_tick_overdue_seconds: [

@@ -20,6 +20,7 @@ import type { Peers } from './consensus/peers.ts';
 import type { Proposer } from './proposals/proposer.ts';
 import type { RaftDriver } from './consensus/raft-driver.ts';
 import type { RollbackCheck } from './cluster/rollback-check.ts';
+import type { Upgrade } from './cluster/upgrade.ts';
 import type { StateMachine } from './consensus/state-machine.ts';
 import { LOG_TIME_LIMIT } from './consensus/wire.ts';
 
@@ -35,6 +36,7 @@ export interface IncomingFramesModules {
   readonly membership: Membership;
   readonly fitness: FitnessWatch;
   readonly health: MemberHealth;
+  readonly upgrade: Upgrade;
   readonly rollbackCheck: RollbackCheck;
   /** Whether a node belongs to the cluster, or leads it, as this node sees it. */
   readonly isKnown: (node: NodeId) => boolean;
@@ -70,6 +72,9 @@ export class IncomingFrames {
         return null;
       case 'members':
         this.#modules.health.onReport(from, frame);
+        return null;
+      case 'upgrade':
+        this.#modules.upgrade.onReport(from, frame);
         return null;
       case 'time':
         if (from === leadership.leader) logTime.clock.follow(frame.at, frame.offsetMs ?? 0);

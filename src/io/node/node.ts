@@ -201,6 +201,7 @@ export class Node implements NodeHandle, PeerReceiver {
       snapshotRoot: newest.root,
       startedAt: this.#startedAt,
       logBytes: log.segments().reduce((sum, { bytes }) => sum + bytes, 0),
+      upgrade: this.#parts.upgrade.status(),
       members: memberStatuses(this.#parts.raft.status(), this.#parts.machine.state, {
         nodeId,
         name: this.#options.name,
@@ -245,6 +246,10 @@ export class Node implements NodeHandle, PeerReceiver {
 
   changeMembership(request: MembershipChange): Promise<MembershipAnswer> {
     return this.#parts.membership.ask(request);
+  }
+
+  finalizeUpgrade(actor?: Actor): Promise<MembershipAnswer> {
+    return this.#parts.upgrade.finalize(actor);
   }
 
   /** Notes the address of a member, as a join request or another source gives it. */
@@ -333,6 +338,7 @@ export class Node implements NodeHandle, PeerReceiver {
     this.#parts.proposer.tick();
     this.#parts.fitness.tick(lateMs);
     this.#parts.health.tick();
+    if (this.#phase === 'running') this.#parts.upgrade.tick();
     this.#parts.budget.tick();
     this.#parts.announcement.tick();
     if (this.#parts.leadership.isLeading()) this.#parts.decider.tick();

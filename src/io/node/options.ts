@@ -11,6 +11,7 @@ import type { Vitals } from '../ports/status.ts';
 import type { Clock, Logger, Random } from '../ports/system.ts';
 import type { Transport } from '../ports/transport.ts';
 import type { SnapshotStore } from '../ports/snapshots.ts';
+import type { UpgradeOptions } from './cluster/upgrade.ts';
 import type { HousekeepingOptions } from './storage/housekeeping.ts';
 
 /** The configuration file of this process. */
@@ -28,16 +29,13 @@ export interface NodeConfiguration {
   readonly onAnnounced?: () => void;
 }
 
-export interface NodeOptions extends HousekeepingOptions {
+export interface NodeOptions extends HousekeepingOptions, UpgradeOptions {
   readonly name: string;
   /** Rises with every start of this node. */
   readonly incarnation: number;
   /** The version of the program, for display. */
   readonly version: string;
-  /**
-   * The reducer versions that it supports and wants; the simulator runs several builds, all others
-   * use this one.
-   */
+  /** The simulator runs several builds; all others use this one. */
   readonly build?: Build;
   /** The address of this node; a function, because a port of 0 is known only once it is bound. */
   readonly addresses: () => { readonly http: string; readonly peer: string };

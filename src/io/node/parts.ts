@@ -16,6 +16,7 @@ import type { LostData } from './cluster/lost-data.ts';
 import type { MemberHealth } from './cluster/member-health.ts';
 import type { Membership } from './cluster/membership.ts';
 import type { RollbackCheck } from './cluster/rollback-check.ts';
+import type { Upgrade } from './cluster/upgrade.ts';
 import type { Peers } from './consensus/peers.ts';
 import type { RaftDriver } from './consensus/raft-driver.ts';
 import type { ReadIndex } from './consensus/read-index.ts';
@@ -74,6 +75,7 @@ export interface NodeParts {
   readonly latestSnapshot: LatestSnapshot;
   readonly catchUp: CatchUp;
 
+  readonly upgrade: Upgrade;
   readonly membership: Membership;
   readonly lostData: LostData;
   readonly rollbackCheck: RollbackCheck;

@@ -53,6 +53,8 @@ export interface NodeHandle extends Ingest {
   record(request: Omit<Admin, 'kind'>): void;
   /** Changes the members of the cluster, here or through the leader. Never rejects. */
   changeMembership(change: MembershipChange): Promise<MembershipAnswer>;
+  /** Switches to the highest reducer version that all members run. Never rejects. */
+  finalizeUpgrade(actor?: Actor): Promise<MembershipAnswer>;
   /**
    * Calls `listener` after each group of applied entries, until the returned function is called.
    */

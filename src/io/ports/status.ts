@@ -23,7 +23,29 @@ export interface NodeStatus {
   readonly startedAt: number;
   /** The size of the log on disk. */
   readonly logBytes: number;
+  readonly upgrade: UpgradeStatus;
   readonly members: readonly MemberStatus[];
+}
+
+export interface UpgradeStatus {
+  /** The reducer version in force. */
+  readonly reducerVersion: number;
+  /** The highest one that a member supports. */
+  readonly availableVersion: number;
+  /** Whether an upgrade is not finalized, so that members can return to their earlier release. */
+  readonly canGoBack: boolean;
+  /** When it is finalized without a request; null while it waits for a member, or is not pending. */
+  readonly finalizeAt: number | null;
+  readonly waitingFor: readonly UpgradeObstacle[];
+}
+
+/** A member because of which an upgrade is not finalized automatically. */
+export interface UpgradeObstacle {
+  readonly name: string;
+  readonly nodeId: string;
+  /** `manual` does not prevent a request. */
+  readonly reason: 'earlier-release' | 'unreachable' | 'manual';
+  readonly message: string;
 }
 
 export interface MemberStatus {

@@ -14,7 +14,7 @@ import type { Digest } from '../../log/disk.ts';
 import type { LocalTimeIn } from '../../projections/suppressors/muting.ts';
 import type { JoinRequest } from '../ports/membership.ts';
 import type { Logger } from '../ports/system.ts';
-import { buildAt, mayRun } from './builds.ts';
+import { buildAt, FINALIZE_AFTER_MS, isBeforeFinalizing, NEWEST_BUILD } from './builds.ts';
 import type { SimulatedHeap } from './heap.ts';
 import { SYNC_MS_MAX } from '../node/cluster/fitness.ts';
 import { isEarlierStart } from '../node/storage/latest-start.ts';
@@ -84,14 +84,15 @@ export class SimulatedCluster {
   readonly #configHash: string;
   readonly #nodeIds = new Set<string>();
   readonly #newHosts: SeededRandom;
-  readonly #founder: number;
-  #newestBuild: number;
+  readonly founder: number;
+  #isUpgrading = false;
+  /** Hosts whose build was replaced while they were members. */
+  readonly #upgraded = new Set<Host>();
 
   constructor(options: ClusterOptions, modules: ClusterModules) {
     this.#options = options;
     this.#modules = modules;
-    this.#founder = options.founder ?? 0;
-    this.#newestBuild = this.#founder;
+    this.founder = options.founder ?? 0;
     this.random = new SeededRandom(options.seed);
     this.#newHosts = new SeededRandom(options.seed ^ 0xb11d);
     this.network = new SimulatedNetwork({ random: this.random });
@@ -108,12 +109,11 @@ export class SimulatedCluster {
     this.#configHash = hex(modules.digest.sha256(bytes));
   }
 
-  /**
-   * True while no upgrade has begun, and when every member has the newest build that one of them
-   * ever had.
-   */
+  /** True while no upgrade has begun, and when every member has the newest build. */
   isUpgraded(): boolean {
-    return [...this.hosts.values()].every(({ build }) => build === this.#newestBuild);
+    return (
+      !this.#isUpgrading || [...this.hosts.values()].every(({ build }) => build === NEWEST_BUILD)
+    );
   }
 
   /** Hosts with a running process that has not failed. */
@@ -161,6 +161,7 @@ export class SimulatedCluster {
       descriptorsFree: DESCRIPTORS,
       troubles: 0,
       build: this.#buildOfNewHost(),
+      installedAtMs: this.time.nowMs,
       starts: 0,
       hasOthers: false,
       wasPutBack: false,
@@ -213,6 +214,7 @@ export class SimulatedCluster {
         incarnation,
         tickMs: TICK_MS,
         startDelayMs: 0,
+        finalizeInMs: host.installedAtMs + FINALIZE_AFTER_MS - this.time.nowMs,
         snapshotEntries,
         snapshotMs: 60_000,
         retentionMs: 14 * 86_400_000,
@@ -261,24 +263,29 @@ export class SimulatedCluster {
   /** Asks a member to admit the node of a host, so that it can be started. */
   async admit(host: Host, through: Host): Promise<void> {
     const { nodeId } = host;
+    if (this.#isUpgrading && host.process === null) {
+      // The switch does not wait for a node that is no member yet.
+      if (host.build < NEWEST_BUILD) this.install(host, NEWEST_BUILD);
+      this.#upgraded.delete(host);
+    }
     const answer = await through.process?.node.onJoin(candidateOf(host));
     if (answer?.ok === true && host.nodeId === nodeId) host.isAdmitted = true;
   }
 
-  /**
-   * Whether the next process of a host may be of another build, while the other hosts keep theirs.
-   */
+  /** Whether the next process of a host may be of another build, without being locked out. */
   mayInstall(host: Host, build: number): boolean {
-    const others = [...this.hosts.values()].filter((each) => each !== host);
-    const newestEver = this.#newestBuild;
-    const founder = this.#founder;
-    return mayRun(build, { others: others.map((each) => each.build), newestEver, founder });
+    if (build >= host.build) return build > host.build && build <= NEWEST_BUILD;
+    const isEarly = isBeforeFinalizing(this.time.nowMs - host.installedAtMs);
+    // A host that was added later may have joined after the switch.
+    return build >= this.founder && isEarly && this.#upgraded.has(host);
   }
 
   /** Sets the build of the next process of a host. */
   install(host: Host, build: number): void {
     host.build = build;
-    this.#newestBuild = Math.max(this.#newestBuild, build);
+    host.installedAtMs = this.time.nowMs;
+    this.#upgraded.add(host);
+    this.#isUpgrading = true;
   }
 
   /** `kill -9`: the next process finds everything that was written, also what was not synced. */
@@ -378,7 +385,7 @@ export class SimulatedCluster {
   /** A new host gets the build of one of the others. */
   #buildOfNewHost(): number {
     const builds = [...this.hosts.values()].map(({ build }) => build);
-    return builds[Math.floor(this.#newHosts.next() * builds.length)] ?? this.#founder;
+    return builds[Math.floor(this.#newHosts.next() * builds.length)] ?? this.founder;
   }
 
   /** No node id is used twice. */

@@ -50,15 +50,15 @@ export function expectNotified(
   }
 }
 
-/** All members have long supported the reducer version that all of them want. */
+/** All members have had their builds for longer than they wait before they finalize. */
 export function expectSwitched(cluster: SimulatedCluster): void {
   for (const { build, name, process } of cluster.hosts.values()) {
-    const { reducersWanted } = buildAt(build);
-    const version = process?.node.view().state.reducers.version ?? reducersWanted;
-    if (version >= reducersWanted) continue;
+    const { reducersMax } = buildAt(build);
+    const version = process?.node.view().state.reducers.version ?? reducersMax;
+    if (version >= reducersMax) continue;
     throw new LawBroken(
-      'the fold is switched once all members want it',
-      `${name} folds by version ${version}, and its build wants ${reducersWanted}`,
+      'an upgrade is finalized once all members have run it for long enough',
+      `${name} folds by version ${version}, and its build has ${reducersMax}`,
     );
   }
 }

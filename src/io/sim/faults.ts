@@ -8,6 +8,7 @@
  */
 
 import { members } from '../../raft/confchange.ts';
+import { NEWEST_BUILD } from './builds.ts';
 import { type SimulatedCluster } from './cluster.ts';
 import { DESCRIPTORS, type Host } from './host.ts';
 import { FAIR_WEATHER } from './network.ts';
@@ -138,12 +139,11 @@ export class Faults {
     const hosts = [...cluster.hosts.values()];
     if (!this.#isOver || cluster.isUpgraded()) return;
     if (!hosts.every(({ process }) => process?.node.ready() === true)) return;
-    const build = Math.min(...hosts.map((host) => host.build));
-    const host = hosts.find((each) => each.build === build);
+    const host = hosts.find(({ build }) => build < NEWEST_BUILD);
     if (host === undefined) return;
     note(`${host.name} is upgraded`);
     cluster.kill(host);
-    cluster.install(host, build + 1);
+    cluster.install(host, NEWEST_BUILD);
   }
 
   /** New machines of one action start together, once all of them are admitted. */
@@ -204,9 +204,9 @@ export class Faults {
       case 'transfer':
         return this.#transfer();
       case 'upgrade':
-        return this.#replaceBuild(host, host.build + 1, action);
+        return this.#replaceBuild(host, NEWEST_BUILD, action);
       case 'downgrade':
-        return this.#replaceBuild(host, host.build - 1, action);
+        return this.#replaceBuild(host, this.#modules.cluster.founder, action);
       case 'snapshot rot':
         return this.#rotSnapshot(host, how, lastsMs);
       case 'put back':
@@ -257,9 +257,9 @@ export class Faults {
   #candidates(kind: Action['kind']): readonly Host[] {
     const { cluster } = this.#modules;
     const hosts = [...cluster.hosts.values()];
-    if (kind === 'upgrade') return hosts.filter((host) => cluster.mayInstall(host, host.build + 1));
+    if (kind === 'upgrade') return hosts.filter((host) => cluster.mayInstall(host, NEWEST_BUILD));
     if (kind === 'downgrade') {
-      return hosts.filter((host) => cluster.mayInstall(host, host.build - 1));
+      return hosts.filter((host) => cluster.mayInstall(host, cluster.founder));
     }
     if (kind === 'put back') {
       return hosts.filter(({ process }) => process?.node.isServing() === false);

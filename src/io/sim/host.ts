@@ -74,6 +74,8 @@ export interface Host {
   troubles: number;
   /** Its build, as an index in the list of builds. */
   build: number;
+  /** When it got that build, in simulated time. */
+  installedAtMs: number;
   /** Starts so far, as `node.json` has them; incarnations count them. */
   starts: number;
   /**

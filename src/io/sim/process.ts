@@ -25,8 +25,13 @@ import { openStoreIn } from '../snapshots/store.ts';
 import type { KeyValues } from '../snapshots/key-value.ts';
 import type { VirtualClock } from './virtual-clock.ts';
 
-export interface ProcessOptions extends Omit<NodeOptions, 'addresses' | 'externalUrl' | 'version'> {
+export interface ProcessOptions extends Omit<
+  NodeOptions,
+  'addresses' | 'externalUrl' | 'finalizeInMs' | 'version'
+> {
   readonly version?: string;
+  /** At once when left out. */
+  readonly finalizeInMs?: number | null;
   /** The owner of a new log. */
   readonly identity: LogIdentity;
   /** Whether a new log belongs to a new cluster. */
@@ -86,6 +91,7 @@ export async function startProcess(
   const node = new Node(
     {
       version: 'simulated',
+      finalizeInMs: 0,
       ...options,
       addresses: () => ({ http: `${options.name}:9093`, peer: `${options.name}:9094` }),
       externalUrl: () => `http://${options.name}:9093`,

@@ -20,22 +20,19 @@ const CONFIG = 'route: {receiver: team}\nreceivers: [{name: team}]\n';
 it('a cluster is upgraded and downgraded one member at a time, and switches its reducer version at one entry', async () => {
   const folder = await scratch();
   const config = await configFile(folder, CONFIG);
-  // The first build knows only the old reducers, the second knows new ones and does not want them
-  // yet, the third wants them.
-  const before = await buildWith('0.0.9', { REDUCERS_MAX: 1, REDUCERS_WANTED: 1 });
-  const next = await buildWith('0.2.0', { REDUCERS_MAX: 2, REDUCERS_WANTED: 1 });
-  const afterNext = await buildWith('0.3.0', { REDUCERS_MAX: 2, REDUCERS_WANTED: 2 });
+  const before = await buildWith('0.0.9', { REDUCERS_MAX: 1 });
+  const next = await buildWith('0.2.0', { REDUCERS_MAX: 2 });
   const options = (name: string) => ({ config, dataDir: `${folder}/${name}`, name, main: before });
   const n1 = await start({ ...options('n1'), flags: await lasting('--peer') });
   const joining = async () => ['--join', n1.addresses.peer, ...(await lasting('--peer'))];
   const n2 = await start({ ...options('n2'), flags: await joining() });
   const n3 = await start({ ...options('n3'), flags: await joining() });
   const daemons: Daemon[] = [n1, n2, n3];
-  const roll = async (i: number, main: string): Promise<void> => {
+  const roll = async (i: number, main: string, ...flags: string[]): Promise<void> => {
     const [name, peer] = [`n${i + 1}`, daemons[i]?.addresses.peer ?? ''];
     await together(daemons);
     expect(await daemons[i]?.kill('SIGTERM')).toBe(0);
-    daemons[i] = await start({ ...options(name), main, flags: ['--peer', peer] });
+    daemons[i] = await start({ ...options(name), main, flags: ['--peer', peer, ...flags] });
     await together(daemons);
   };
 
@@ -43,10 +40,8 @@ it('a cluster is upgraded and downgraded one member at a time, and switches its 
   await roll(1, before);
   expect(await alertsAfterPush(daemons, 'MixedDown')).toBe(200);
   await roll(1, next);
-  for (const i of [0, 1, 2]) await roll(i, afterNext);
+  for (const i of [0, 1, 2]) await roll(i, next, '--finalize-after', '0s');
   await until(() => daemons.some(({ log }) => log.join('').includes('reducer version changed')));
-  // One version down after the switch: the previous build knows the new reducers.
-  await roll(2, next);
   expect(await alertsAfterPush(daemons, 'NewRules')).toBe(200);
 
   for (const daemon of daemons) await daemon.kill('SIGTERM');
@@ -58,7 +53,7 @@ it('a cluster is upgraded and downgraded one member at a time, and switches its 
 it('a cluster that this build creates begins with the new reducers, and the oldest build refuses it', async () => {
   const folder = await scratch();
   const config = await configFile(folder, CONFIG);
-  const before = await buildWith('0.0.9', { REDUCERS_MAX: 1, REDUCERS_WANTED: 1 });
+  const before = await buildWith('0.0.9', { REDUCERS_MAX: 1 });
   const options = { config, dataDir: `${folder}/n1`, name: 'n1' };
   const daemon = await start(options);
   expect(await alertsAfterPush([daemon], 'Founded')).toBe(200);

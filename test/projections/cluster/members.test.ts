@@ -131,7 +131,7 @@ describe('the reducer version', () => {
   });
 
   it('only rises, and only to one that the build has', () => {
-    const next = { reducersMax: 2, reducersWanted: 1 };
+    const next = { reducersMax: 2 };
     const projection = new Projection(INITIAL_STATE, next);
     projection.fold(1, { at: 1, commands: [{ kind: 'reducers', version: 2 }] });
     const { state } = projection;

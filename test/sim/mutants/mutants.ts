@@ -332,22 +332,22 @@ export const MUTANTS: readonly Mutant[] = [
     ],
   },
   {
-    name: 'a build proposes the new rules of the fold as soon as it has them',
+    name: 'an upgrade is finalized although a member runs an earlier release',
     edits: [
       {
-        file: 'src/io/node/cluster/reducer-switch.ts',
-        was: 'Math.min(build.reducersWanted, ...runnable)',
-        becomes: 'Math.min(build.reducersMax, ...runnable)',
+        file: 'src/io/node/cluster/upgrade.ts',
+        was: 'if (obstacles.length > 0 || reports.some(',
+        becomes: 'if (reports.some(',
       },
     ],
   },
   {
-    name: 'a member that was upgraded does not announce what it can fold now',
+    name: 'a member that was upgraded does not report what it can fold now',
     edits: [
       {
-        file: ANNOUNCEMENT,
-        was: 'reducersMax: this.#modules.build.reducersMax,',
-        becomes: 'reducersMax: 1,',
+        file: 'src/io/node/cluster/upgrade.ts',
+        was: 'if (reducersMax <= state().reducers.version) return;',
+        becomes: 'if (reducersMax >= state().reducers.version) return;',
       },
     ],
   },

@@ -8,7 +8,7 @@
 
 import { Command, Option } from 'commander';
 import { z } from 'zod';
-import type { TransferRequest } from '../../api/administration.ts';
+import { finalizedSchema, type TransferRequest } from '../../api/administration.ts';
 import { memberSchema } from '../../api/status.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { call, errorText, nodeOptions, urlOfMember, type Call } from '../shared/client.ts';
@@ -24,6 +24,8 @@ interface Flags {
   readonly output?: Format;
   readonly webClientConfig?: WebClient;
 }
+
+const FINALIZE_PATH = '/tocsin/v1/finalize';
 
 export function membersCommand(io: CommandIo): Command {
   const command = new Command('members')
@@ -49,6 +51,16 @@ export function membersCommand(io: CommandIo): Command {
       const body: TransferRequest = { to: node ?? null };
       io.finish(await change({ method: 'POST', path: '/tocsin/v1/leader', body }, flags, io));
     });
+  sub('finalize', 'finalize an upgrade now; members can then no longer go back')
+    .addOption(
+      new Option('-o, --output <format>', 'output format')
+        .choices(['table', 'json'])
+        .default('table'),
+    )
+    .action(async (flags: Flags) => {
+      const request = { method: 'POST', path: FINALIZE_PATH } as const;
+      io.finish(await change(request, flags, io, (json) => printFinalized(json, flags, io)));
+    });
   return command;
 
   function sub(name: string, description: string): Command {
@@ -63,6 +75,7 @@ Exit codes: 0 done; 1 rejected; 2 wrong usage; 4 node unreachable or unavailable
 Examples:
   tocsin members list
   tocsin members remove node-2
+  tocsin members finalize
   tocsin members transfer node-3 --url http://10.0.0.7:9093`;
 
 /** Members of an earlier build report neither fitness nor health. */
@@ -130,16 +143,39 @@ async function change(
   { path, ...what }: Change,
   { timeout, url, webClientConfig: web }: Flags,
   io: Terminals,
+  print: (json: unknown) => Promise<ExitCode> = () => printDone(io),
 ): Promise<ExitCode> {
   const answer = await call({ ...what, url: `${url}${path}`, timeoutMs: timeout, web });
   if (!answer.ok) return failed(answer.message, io);
   const { json, status } = answer;
-  if (status === 200) {
-    await new Output(io.stderr).lines(['done']);
-    return EXIT.ok;
+  if (status === 200) return print(json);
+  if (status === 404 && path === FINALIZE_PATH) {
+    const why = `${url} runs an earlier release, or is not a Tocsin node: upgrade every member first`;
+    return failed(why, io, EXIT.refused);
   }
   const message = typeof json === 'string' ? json : `${url} answered ${status}`;
   return failed(message, io, status < 500 ? EXIT.refused : EXIT.unavailable);
+}
+
+async function printDone({ stderr }: Terminals): Promise<ExitCode> {
+  await new Output(stderr).lines(['done']);
+  return EXIT.ok;
+}
+
+async function printFinalized(
+  json: unknown,
+  { output, url }: Flags,
+  io: Terminals,
+): Promise<ExitCode> {
+  const { data } = finalizedSchema.safeParse(json);
+  if (data === undefined) return failed(`${url} is not a Tocsin node: unexpected response`, io);
+  const result = data.changed ? 'upgrade finalized' : 'nothing to finalize';
+  await new Output(io.stdout).lines([
+    output === 'json'
+      ? JSON.stringify({ schema: 'tocsin.finalize/1', ...data }, null, 2)
+      : `${result}: the cluster runs reducer version ${data.reducerVersion}`,
+  ]);
+  return EXIT.ok;
 }
 
 async function failed(

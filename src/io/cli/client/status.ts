@@ -8,7 +8,7 @@
 
 import { Command, Option } from 'commander';
 import { z } from 'zod';
-import { memberSchema, nodeStatusSchema } from '../../api/status.ts';
+import { memberSchema, nodeStatusSchema, type UpgradeAnswer } from '../../api/status.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { call, errorText, nodeOptions, urlOfMember } from '../shared/client.ts';
 import type { WebClient } from '../shared/web-client.ts';
@@ -63,7 +63,8 @@ const HELP = `
 One row for each member: LAG is its replication lag in entries, CLOCK how far its clock is ahead
 of the leader's, DISK the size of its log, ALERTS the firing alerts, SILENCES the active silences.
 A shadow decides notifications but sends none. A second table lists
-the integrations that cannot be notified. Members whose last reload failed follow, with the reason.
+the integrations that cannot be notified. Members whose last reload failed follow, with the reason,
+and then an upgrade that is not finalized.
 Exit codes: 0 the node responded and has a leader; 2 wrong usage; 4 no leader, or no response.
 
 Examples:
@@ -114,6 +115,8 @@ export async function status(
       ...tableLines(COLUMNS, rows.toSorted(byName)),
       ...(failing.length === 0 ? [] : ['', ...tableLines(FAILING_COLUMNS, failing)]),
       ...answers.toSorted(byName).flatMap(reloadLines),
+      // A leader of an earlier release does not know of an upgrade.
+      ...upgradeLines([seen, ...answers].find(({ upgrade }) => upgrade?.canGoBack)?.upgrade),
     ]);
   }
   await new Output(stderr).lines(downWarnings(seen.members));
@@ -141,6 +144,7 @@ const nodeSchema = nodeStatusSchema
     deliveries: true,
     failedReload: true,
     failedReloads: true,
+    upgrade: true,
   })
   .partial({
     active: true,
@@ -149,6 +153,7 @@ const nodeSchema = nodeStatusSchema
     deliveries: true,
     failedReload: true,
     failedReloads: true,
+    upgrade: true,
   })
   .extend({
     members: z
@@ -207,6 +212,22 @@ function failedLines(
     '',
     `${name}: the last reload${which} was ${what} at ${at ?? '?'}: ${effect}`,
     ...why.map((line) => `  ${line}`),
+  ];
+}
+
+function upgradeLines(upgrade: UpgradeAnswer | undefined): readonly string[] {
+  if (upgrade === undefined) return [];
+  const { availableVersion, command, finalizeAt, reducerVersion, waitingFor } = upgrade;
+  const reasons = waitingFor.map(({ message }) => message).join(', ');
+  const isPossible = waitingFor.every(({ reason }) => reason === 'manual');
+  return [
+    '',
+    `upgrade not finalized: reducer version ${reducerVersion} is in force, version ${availableVersion} is available`,
+    '  members can still go back to their earlier release',
+    finalizeAt === null
+      ? `  it is not finalized automatically while ${reasons}`
+      : `  it is finalized automatically at ${finalizeAt}`,
+    `  to finalize it ${isPossible ? 'now' : 'once all members run the new release'}: ${command ?? ''}`,
   ];
 }
 

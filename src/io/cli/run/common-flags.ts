@@ -13,6 +13,7 @@ import {
   notEmpty,
   parseAddress,
   parseConcurrency,
+  parseFinalizeAfter,
   parseHostNames,
   parseOrigins,
   parseProxies,
@@ -28,6 +29,7 @@ export interface CommonFlags {
   readonly trustedProxy: DaemonOptions['trustedProxies'];
   readonly sendConcurrency: number;
   readonly lateAfter: number;
+  readonly finalizeAfter: number | 'never';
   readonly configExpandEnv: boolean;
   readonly configAutoReload: boolean;
   readonly cluster: string;
@@ -48,6 +50,7 @@ type CommonOptions = Pick<
   | 'trustedProxies'
   | 'sendConcurrency'
   | 'lateAfterMs'
+  | 'finalizeAfterMs'
   | 'retentionMs'
   | 'retentionBytes'
   | 'cluster'
@@ -115,6 +118,16 @@ export function addCommonFlags(command: Command, carbon: string): void {
         .argParser(durationFlag),
     )
     .addOption(
+      env(
+        new Option(
+          '--finalize-after <duration>',
+          'finalize an upgrade once all members have run it this long; never waits for tocsin members finalize',
+        ),
+      )
+        .default(24 * 3_600_000, '24h')
+        .argParser(parseFinalizeAfter),
+    )
+    .addOption(
       toggle(new Option('--config-expand-env', 'expand ${NAME} in secrets of the configuration')),
     )
     .addOption(
@@ -157,6 +170,7 @@ export function commonOptions(flags: CommonFlags): CommonOptions {
     trustedProxies: flags.trustedProxy,
     sendConcurrency: flags.sendConcurrency,
     lateAfterMs: flags.lateAfter,
+    finalizeAfterMs: flags.finalizeAfter === 'never' ? null : flags.finalizeAfter,
     retentionMs: flags.retention.ms,
     retentionBytes: flags.retention.bytes,
     cluster: flags.cluster,

@@ -6,6 +6,7 @@
  */
 
 import { z } from 'zod';
+import { finalizedSchema } from '../../api/administration.ts';
 import { alertSchema, silenceSchema } from '../../api/alertmanager.ts';
 import { receiverTestedSchema } from '../../api/receivers.ts';
 import { noiseRow } from '../../api/noise.ts';
@@ -186,6 +187,7 @@ export const DOCUMENTS: Readonly<Record<string, z.ZodType>> = {
       .record(z.string(), z.unknown())
       .describe('Rows by table and key, as this build stores them.'),
   }),
+  finalize: finalizedSchema.extend({ schema: z.literal('tocsin.finalize/1') }),
   status: z.looseObject({
     schema: z.literal('tocsin.status/1'),
     name: z.string(),

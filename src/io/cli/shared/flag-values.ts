@@ -130,6 +130,13 @@ export function durationFlag(text: string): number {
   return parsed.value;
 }
 
+export function parseFinalizeAfter(text: string): number | 'never' {
+  if (text === 'never') return text;
+  const parsed = parseDuration(text);
+  if (!parsed.ok) throw new InvalidArgumentError(`${parsed.message}. Write 0s, 24h, 7d or never.`);
+  return parsed.value;
+}
+
 /** The URL without slashes at the end of its path, because links append to it. */
 export function parseExternalUrl(text: string): string {
   const parsed = parseHttpUrl(text);

@@ -34,6 +34,8 @@ const schema = z.object({
   takesOver: z.boolean().optional(),
   /** The other members with their last addresses; empty for an unknown address. */
   others: z.array(z.object({ nodeId: z.string().min(1), address: z.string() })),
+  /** The highest reducer version of its release, and the time of the first start with it. */
+  release: z.object({ reducersMax: z.int(), since: z.number() }).optional(),
   /** Whether --standalone has taken effect and has been on the command line since. */
   isStandalone: z.boolean(),
   /**

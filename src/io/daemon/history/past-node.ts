@@ -82,6 +82,10 @@ export class PastNode implements NodeHandle {
     return Promise.resolve({ code: 'refused', message: REFUSED });
   }
 
+  finalizeUpgrade(): Promise<MembershipAnswer> {
+    return this.changeMembership();
+  }
+
   onApplied(): () => void {
     return () => undefined;
   }

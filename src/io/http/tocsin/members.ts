@@ -1,9 +1,9 @@
-/** Changes of the membership: the removal of a member, and the transfer of leadership. */
+/** Changes of the cluster: the removal of a member, the transfer of leadership, the end of an upgrade. */
 
 import type { Context } from 'hono';
 import type { MembershipAnswer } from '../../ports/membership.ts';
 import type { NodeHandle } from '../../ports/node.ts';
-import { transferSchema, type DoneAnswer } from '../../api/administration.ts';
+import { transferSchema, type DoneAnswer, type FinalizedAnswer } from '../../api/administration.ts';
 import { problem } from '../body/answers.ts';
 import type { HttpEnv } from '../env.ts';
 import type { HttpModules } from '../modules.ts';
@@ -36,6 +36,19 @@ export async function transferLeadership(
   }
   const actor = c.get('actor');
   return answerOf(c, await node.changeMembership({ op: 'transfer', node: found.nodeId, actor }));
+}
+
+/** `POST /tocsin/v1/finalize`. */
+export async function finalizeUpgrade(
+  c: Context<HttpEnv>,
+  { node }: HttpModules,
+): Promise<Response> {
+  const before = node.view().state.reducers.version;
+  const answer = await node.finalizeUpgrade(c.get('actor'));
+  if (answer.code !== 'ok') return answerOf(c, answer);
+  const reducerVersion = node.view().state.reducers.version;
+  const changed = reducerVersion > before;
+  return c.json({ ok: true, changed, reducerVersion } satisfies FinalizedAnswer);
 }
 
 const LEADER_CHOOSES = { ok: true, nodeId: null } as const;

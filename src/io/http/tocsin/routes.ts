@@ -13,6 +13,7 @@ import {
   refused,
   type RefusedProposal,
 } from '../body/answers.ts';
+import { FINALIZE_COMMAND } from '../../../projections/rules.ts';
 import { seriesTotal } from '../../../projections/series/series-ids.ts';
 import {
   deliveriesInSteps,
@@ -57,7 +58,7 @@ import type { AlertSelector } from '../../queries/alert-selector.ts';
 import { explain } from '../../queries/explain.ts';
 import { integrationRows } from '../../queries/integration-rows.ts';
 import { notificationsSince } from '../../queries/retained-history.ts';
-import { removeMember, transferLeadership } from './members.ts';
+import { finalizeUpgrade, removeMember, transferLeadership } from './members.ts';
 import { isStatus, notificationRows, STATUS_WORDS } from '../../queries/notification-rows.ts';
 import { observeCommands, Readings } from './observations.ts';
 import { ReceiverTests } from './receivers.ts';
@@ -120,6 +121,7 @@ export function tocsinRoutes(
   app.get('/members', (c) => c.json(modules.node.status().members));
   app.delete('/members/:node', (c) => removeMember(c, modules));
   app.post('/leader', (c) => transferLeadership(c, modules));
+  app.post('/finalize', (c) => finalizeUpgrade(c, modules));
   const receiverTests = new ReceiverTests(modules);
   app.post('/receivers/:name/test', (c) => receiverTests.run(c));
   app.post('/import', (c) => postImport(c, options, modules));
@@ -212,13 +214,18 @@ function statusJson(
   { monitors, node }: HttpModules,
   views: readonly DeliveryView[],
 ): Omit<NodeStatusAnswer, 'active' | 'disk' | 'failedReload' | 'failedReloads'> {
-  const { startedAt, ...status } = node.status();
+  const { startedAt, upgrade, ...status } = node.status();
   const { state, at } = node.view();
   return {
     ...status,
     ready: node.ready(),
     startedAt: timeOrNull(startedAt),
     appliedAt: timeOrNull(at),
+    upgrade: {
+      ...upgrade,
+      finalizeAt: upgrade.finalizeAt === null ? null : timeOrNull(upgrade.finalizeAt),
+      command: upgrade.canGoBack ? FINALIZE_COMMAND : null,
+    },
     configIndex: state.config?.index ?? null,
     monitors: monitors().map(monitorJson),
     deliveries: deliveriesJson(views),

@@ -7,8 +7,8 @@ import { FitnessWatch } from './fitness-watch.ts';
 import { LostData } from './lost-data.ts';
 import { MemberHealth } from './member-health.ts';
 import { Membership } from './membership.ts';
-import { switchReducers } from './reducer-switch.ts';
 import { RollbackCheck } from './rollback-check.ts';
+import { Upgrade } from './upgrade.ts';
 
 export function createCluster(
   context: PartsContext,
@@ -26,13 +26,25 @@ export function createCluster(
   >,
 ): Pick<
   NodeParts,
-  'membership' | 'lostData' | 'rollbackCheck' | 'fitness' | 'health' | 'announcement'
+  'upgrade' | 'membership' | 'lostData' | 'rollbackCheck' | 'fitness' | 'health' | 'announcement'
 > {
   const { build, modules, onFailure, options, parts, proposeOwn, sendControl, start, state, step } =
     context;
   const { clock, log, transport } = modules;
   const { nodeId } = log.identity;
   const { incarnation, name } = options;
+  const upgrade = new Upgrade(options, {
+    ...modules,
+    nodeId,
+    build,
+    state,
+    ready: () => parts().leadership.isReady(),
+    others: () => cluster.others(),
+    nameOf: (node) => cluster.nameOf(node),
+    framesLevel: (node) => transport.framesLevel(node),
+    send: sendControl,
+    propose: (commands) => proposer.propose(commands),
+  });
   const membership = new Membership(
     { nodeId, name, incarnation },
     {
@@ -46,13 +58,7 @@ export function createCluster(
       send: sendControl,
       setPeers: (addresses) => transport.setPeers(addresses),
       onOthers: () => cluster.notifyMembers(),
-      switchReducers: () =>
-        switchReducers(build, {
-          ...modules,
-          state,
-          raft: () => raft.status(),
-          propose: proposeOwn,
-        }),
+      switchReducers: () => upgrade.switchIfDue(),
     },
   );
   const lostData = new LostData({
@@ -101,5 +107,5 @@ export function createCluster(
     isHarmless: (config) => isHarmless(config, state()),
     propose: (commands) => admission.admit(commands),
   });
-  return { membership, lostData, rollbackCheck, fitness, health, announcement };
+  return { upgrade, membership, lostData, rollbackCheck, fitness, health, announcement };
 }

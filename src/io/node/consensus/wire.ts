@@ -36,11 +36,13 @@ export const WIRE_VERSION = 1;
 
 /**
  * Which kinds of frames this build reads: each level has those of all levels below. Level 1 has the kinds
- * up to `time`; level 2 adds those up to `fitnessReport`; level 3 adds `members`.
+ * up to `time`; level 2 adds those up to `fitnessReport`; level 3 adds `members`; level 4
+ * adds `upgrade`.
  */
-export const FRAMES_LEVEL = 3;
+export const FRAMES_LEVEL = 4;
 export const FITNESS_LEVEL = 2;
 export const MEMBERS_LEVEL = 3;
+export const UPGRADE_LEVEL = 4;
 
 const number = whole(0, Number.MAX_SAFE_INTEGER);
 /** The index of an entry. */
@@ -225,6 +227,9 @@ const answerCode = oneOf(['ok', 'retry', 'refused', 'unknown']);
  * that refuses it cannot get that chunk in any other way.
  *
  * `members` is what a leader knows of the others, for display; it needs {@link MEMBERS_LEVEL}.
+ *
+ * `upgrade` says that the sender could run a newer reducer version, and in how long it agrees to the
+ * switch (null: only on request); it needs {@link UPGRADE_LEVEL}.
  */
 const FRAMES = {
   forward: [2, record({ sequence: number, settledBelow: number, batch: bytes(ENTRY_BYTES_MAX) })],
@@ -294,6 +299,7 @@ const FRAMES = {
     20,
     record({ members: list(record({ node: id, lag: optional(number), silentMs: number }), 4_096) }),
   ],
+  upgrade: [21, record({ reducersMax: number, finalizeInMs: optional(number) })],
 } as const satisfies Readonly<Record<string, readonly [number, Schema<unknown>]>>;
 
 type FrameKind = keyof typeof FRAMES;

@@ -128,6 +128,7 @@ const ACTIONS: Readonly<Record<AdminAction, string>> = {
   transferLeadership: 'asked to transfer leadership',
   acceptClock: 'took the wall clock for right',
   backup: 'took a backup',
+  finalizeUpgrade: 'finalized an upgrade',
   forceNewCluster: 'made a new cluster of one of this data',
   mergeCluster: 'merged into this cluster from another',
 };

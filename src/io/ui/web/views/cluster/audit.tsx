@@ -16,6 +16,7 @@ const WORDS: Readonly<Record<string, string>> = {
   transferLeadership: 'transferred leadership',
   acceptClock: 'accepted the clock',
   backup: 'took a backup',
+  finalizeUpgrade: 'finalized an upgrade',
   forceNewCluster: 'began a new cluster out of a copy',
   mergeCluster: 'merged into this cluster from',
 };
