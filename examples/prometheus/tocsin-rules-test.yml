@@ -90,17 +90,20 @@ tests:
           - {labels: '{alertname="TocsinStateFull", instance="b"}', value: 1}
           - {labels: '{alertname="TocsinHeapFilling"}', value: 1}
 
-  - name: one member has merged into the cluster
+  - name: one member has merged into the cluster of another that was recovered
     interval: 1m
     input_series:
       - {series: 'up{job="tocsin", instance="a"}', values: '1x90'}
       - {series: 'tocsin_cluster_last_merge_timestamp_seconds{job="tocsin", instance="a"}', values: '0 60x89'}
       - {series: 'tocsin_cluster_last_merge_timestamp_seconds{job="tocsin", instance="b"}', values: '0x90'}
+      - {series: 'tocsin_cluster_last_recovery_timestamp_seconds{job="tocsin", instance="a"}', values: '0x90'}
+      - {series: 'tocsin_cluster_last_recovery_timestamp_seconds{job="tocsin", instance="b"}', values: '0 60x89'}
     promql_expr_test:
       - expr: count by (alertname, instance) (ALERTS{alertstate="firing", severity!="none"})
         eval_time: 10m
         exp_samples:
           - {labels: '{alertname="TocsinClusterMerged", instance="a"}', value: 1}
+          - {labels: '{alertname="TocsinClusterRecovered", instance="b"}', value: 1}
       - expr: ALERTS{alertstate="firing", severity!="none"}
         eval_time: 70m
         exp_samples: []

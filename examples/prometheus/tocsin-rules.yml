@@ -169,6 +169,15 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} runs and knows no leader, or lacks a part of the log'
 
+      - alert: TocsinClusterRecovered
+        expr: time() - (tocsin_cluster_last_recovery_timestamp_seconds{job="tocsin"} > 0) < 3600
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.instance }} continues alone, and may lack the last changes of its cluster'
+          description: >-
+            This is expected after --standalone, or a change to one replica. Its log says under "mayMiss" where its data
+            ends. Check the silences of that time.
+
       - alert: TocsinClusterMerged
         expr: time() - (tocsin_cluster_last_merge_timestamp_seconds{job="tocsin"} > 0) < 3600
         labels: {severity: warning}

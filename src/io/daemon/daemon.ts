@@ -12,6 +12,7 @@ import type { Reloaded } from '../http/modules.ts';
 import { timeZones } from '../lib/time/template-zones.ts';
 import type { TcpTransport } from '../net/transport.ts';
 import type { Node } from '../node/node.ts';
+import type { PeerList } from '../node/peer-list/peer-list.ts';
 import { createNotifiers, type Notifiers } from '../notify/notifiers.ts';
 import type { NodeHandle } from '../ports/node.ts';
 import type { Verdict } from '../ports/peer-list.ts';
@@ -30,7 +31,7 @@ import { ConfigFile } from './config/config-file.ts';
 import { ConfigThread } from './config/config-thread.ts';
 import { WebAccess } from './config/web-access.ts';
 import { createNode } from './create-node.ts';
-import { forceNewCluster } from './data/standalone.ts';
+import { forceNewCluster, lastRecovery, recordRecovery, recoverByList } from './data/standalone.ts';
 import { openStorage, type Storage } from './data/storage.ts';
 import { hasToTakeOver, takeOver } from './data/take-over.ts';
 import { startInputs } from './inputs.ts';
@@ -140,7 +141,7 @@ class Daemon {
     if (this.#options.shadow)
       this.#logger.warn('shadow mode: notifications are decided but not sent');
     const transport = await this.#bindPeer(storage);
-    const joiner = createJoiner(this.#options, {
+    const { joiner, peerList } = createJoiner(this.#options, {
       storage,
       transport,
       discovery,
@@ -150,13 +151,11 @@ class Daemon {
       addresses: () =>
         this.#options.advertise === null ? this.#addresses.bound : this.#addresses.advertised(),
     });
-    let aloneFrom: string | null = null;
     if (this.#options.standalone || storage.isRecovering) {
       const modules = { logger: this.#logger, clock: realClock };
-      aloneFrom = await forceNewCluster(storage, joiner, modules);
-    } else {
-      await storage.file.change({ isStandalone: false });
+      await forceNewCluster(storage, joiner, modules);
     }
+    if (!this.#options.standalone) await storage.file.change({ isStandalone: false });
     const slot = new NodeProxy({
       name: this.#options.name,
       nodeId: storage.file.facts.nodeId,
@@ -180,7 +179,7 @@ class Daemon {
     const startNode = async (clusterId: string): Promise<Node> => {
       const node = await this.#startNode(clusterId, config, storage, transport);
       slot.fill(node);
-      if (aloneFrom !== null) void this.#recordAlone(node, aloneFrom);
+      this.#followList(node, peerList, storage);
       this.#keepFindable(node, joiner, clusterId);
       if (hasToTakeOver(storage)) {
         // An alert that came before the silences and the sent notifications would be notified again.
@@ -191,7 +190,9 @@ class Daemon {
       return node;
     };
     if (storage.clusterId !== null) {
-      await this.#untilListening(await startNode(storage.clusterId), storage, ended);
+      const clusterId = await this.#clusterToStart(storage.clusterId, peerList, storage, ended);
+      if (clusterId === null) return ended;
+      await this.#untilListening(await startNode(clusterId), storage, ended);
     } else if (joiner.isAlone) {
       const clusterId = await this.#joinOrCreateCluster(storage, joiner);
       await this.#untilListening(await startNode(clusterId), storage, ended);
@@ -212,14 +213,37 @@ class Daemon {
     return ended;
   }
 
-  /**
-   * `--standalone` is a flag of the process, so no user is authenticated: the recorded actor is the
-   * node.
-   */
-  async #recordAlone(node: Node, clusterId: string): Promise<void> {
-    await node.whenLeading();
-    const actor = actorOf('node', this.#options.name);
-    node.record({ action: 'forceNewCluster', subject: clusterId, detail: '', actor });
+  /** Surveys the list before a node with data may notify. Null if this daemon ends instead. */
+  async #clusterToStart(
+    clusterId: string,
+    peerList: PeerList,
+    storage: Storage,
+    ended: Promise<Ending>,
+  ): Promise<string | null> {
+    const verdict = await Promise.race([
+      peerList.beforeStart(this.#ending.signal),
+      ended.then(() => 'ended' as const),
+    ]);
+    if (verdict === null) return clusterId;
+    if (verdict === 'ended') return null;
+    if (verdict.kind === 'recover') {
+      return recoverByList(storage, clusterId, { logger: this.#logger, clock: realClock });
+    }
+    this.#onVerdict(verdict, storage);
+    return this.#hasVerdict ? null : clusterId;
+  }
+
+  /** Reports the last recovery, and surveys the list while the node runs. */
+  #followList(node: Node, peerList: PeerList, storage: Storage): void {
+    const { signal } = this.#ending;
+    const fail = (error: Error): void => {
+      if (!signal.aborted) this.#fail(error);
+    };
+    this.#instruments.metrics.recovered(lastRecovery(storage.file.facts)?.at ?? 0);
+    recordRecovery(node, storage, { clock: realClock, signal }).catch(fail);
+    peerList.watch(node, signal).then((verdict) => {
+      if (verdict !== null) this.#onVerdict(verdict, storage);
+    }, fail);
   }
 
   async #takeOver(node: Node, storage: Storage): Promise<void> {
@@ -231,7 +255,7 @@ class Daemon {
   }
 
   /** Ends this daemon. The next one recovers the cluster, or sets the data aside and joins as a new node. */
-  onVerdict(verdict: Verdict, storage: Storage): void {
+  #onVerdict(verdict: Verdict, storage: Storage): void {
     if (this.#hasVerdict || this.#ending.signal.aborted) return;
     if (verdict.kind === 'merge' && !canMerge(storage, verdict, this.#options)) return;
     this.#hasVerdict = true;

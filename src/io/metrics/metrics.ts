@@ -75,6 +75,8 @@ export interface Metrics extends NodeObserver {
   configReloaded(ok: boolean, at: number | null): void;
   /** Records when this node last merged into another cluster, in epoch milliseconds. */
   merged(at: number): void;
+  /** Records when this node last continued alone in a new epoch, in epoch milliseconds. */
+  recovered(at: number): void;
 }
 
 /** karma requires at least 0.22; this is the Alertmanager version whose API we implement. */
@@ -132,6 +134,7 @@ export function createMetrics(options: MetricsOptions, registry = new Registry()
       if (ok && at !== null) counts.reloadedAt.set(at / 1000);
       alertmanager.configReloaded(ok, at);
     },
+    recovered: (at) => counts.recoveredAt.set(at / 1000),
     merged: (at) => counts.mergedAt.set(at / 1000),
     ticked,
     appended: (seconds) => counts.append.observe(seconds),
@@ -240,6 +243,11 @@ function counters({ integrations, limits }: MetricsOptions, registers: Registers
       name: 'tocsin_snapshot_seconds',
       help: 'Time to save a snapshot, including the sync of its manifest.',
       buckets: [0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60],
+      registers,
+    }),
+    recoveredAt: new Gauge({
+      name: 'tocsin_cluster_last_recovery_timestamp_seconds',
+      help: 'Time at which this node last continued alone in a new epoch, without the other members; 0 if it never did.',
       registers,
     }),
     mergedAt: new Gauge({

@@ -10,6 +10,7 @@
 
 import { createHash, randomBytes } from 'node:crypto';
 import {
+  flag,
   list,
   MalformedCommand,
   mintedId,
@@ -39,6 +40,8 @@ export const HELLO_BYTES_MAX = 4_096;
 
 const MAGIC = 'TOCSIN';
 const MESSAGE_LENGTH_MAX = 1_000;
+/** As in Alertmanager. */
+export const LABEL_LENGTH_MAX = 255;
 
 const clusterId = text(64);
 const name = text(256);
@@ -171,6 +174,19 @@ const ANSWERS = {
       accepted: bootstrapRound,
       /** Empty when nothing was accepted. */
       creator: optionalId,
+    }),
+  ],
+  surveyed: [
+    8,
+    record({
+      nodeId: mintedId,
+      name,
+      hasData: flag,
+      clusterId,
+      hasLeader: flag,
+      hasRemovedAsker: flag,
+      votes: flag,
+      label: text(LABEL_LENGTH_MAX),
     }),
   ],
 } as const satisfies Readonly<Record<string, readonly [number, Schema<unknown>]>>;

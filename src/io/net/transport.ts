@@ -16,13 +16,21 @@ import type {
   JoinRequest,
   JoinAnswer,
 } from '../ports/membership.ts';
+import type { Respondent, SurveyResult } from '../ports/peer-list.ts';
 import type { Clock, Logger, Random } from '../ports/system.ts';
 import type { Channel, PeerAddress, PeerReceiver, Transport } from '../ports/transport.ts';
 import { addressText, parseAddress } from './addresses.ts';
 import { isOutdated, refusalOf } from './admission.ts';
 import { createTlsSide, type TlsOptions, type TlsSide } from './certificates.ts';
-import { dial, type DialModules } from './dial.ts';
-import { encodeAnswer, framesLevelOf, processNonce, refused, type PeerHello } from './hello.ts';
+import { dial, type Dialled, type DialModules } from './dial.ts';
+import {
+  encodeAnswer,
+  framesLevelOf,
+  processNonce,
+  refused,
+  type Hello,
+  type PeerHello,
+} from './hello.ts';
 import { InboundPeers } from './inbound-peers.ts';
 import { askToJoin, JOIN_LIMIT_MS, verifyReachable } from './join.ts';
 import {
@@ -34,6 +42,7 @@ import {
 } from './listener.ts';
 import { OutgoingPeer } from './outgoing-peer.ts';
 import { Keyring } from './secret.ts';
+import { answerSurvey, answerVote, askToBootstrap, isSurvey, survey } from './survey.ts';
 import { LogLimiter } from '../lib/log-limiter.ts';
 import { noTraffic, type Traffic } from './traffic.ts';
 
@@ -97,11 +106,10 @@ export interface TcpTransport extends Transport {
    * answer. Never rejects.
    */
   askToBootstrap(address: string, request: BootstrapRequest): Promise<BootstrapVote | null>;
-  /**
-   * Sets the function that votes while this node is in no cluster. Its promise resolves once the
-   * vote is durable.
-   */
-  onBootstrap(vote: (request: BootstrapRequest) => Promise<BootstrapVote>): void;
+  /** Asks the node at `address` about itself. Never rejects. */
+  survey(address: string, asker: JoinRequest): Promise<SurveyResult>;
+  /** Sets who answers surveys and requests for votes. */
+  answerWith(respondent: Respondent): void;
   /** Replaces the secrets; connections that use other secrets are opened again. */
   changeSecrets(secrets: readonly string[]): void;
   stats(): TransportStats;
@@ -147,7 +155,7 @@ class Tcp implements TcpTransport {
   #listener: PeerListener | null = null;
   #clusterId: string | null;
   #receiver: PeerReceiver | null = null;
-  #voter: ((request: BootstrapRequest) => Promise<BootstrapVote>) | null = null;
+  #respondent: Respondent | null = null;
   #listed: ReadonlyMap<string, string> = new Map();
   #framesUndeliverable = 0;
   #cancelPulse: () => void = () => undefined;
@@ -182,8 +190,11 @@ class Tcp implements TcpTransport {
         port,
         onHello: (hello, visitor) => {
           if (hello.kind === 'peer') this.#peerCame(hello, visitor);
-          else if (hello.kind === 'join') void this.#applicantCame(hello.applicant, visitor);
-          else void this.#vote(hello.request, visitor);
+          else if (hello.kind === 'bootstrap')
+            void answerVote(hello.request, visitor, this.#options, this.#respondent);
+          else if (isSurvey(hello.applicant))
+            answerSurvey(hello.applicant, visitor, this.#options, this.#respondent);
+          else void this.#applicantCame(hello.applicant, visitor);
         },
       },
       { ...this.#modules, limitedLog: this.#limitedLog, tls: this.#tls, trust: () => this.#trust },
@@ -239,25 +250,21 @@ class Tcp implements TcpTransport {
     );
   }
 
-  async askToBootstrap(address: string, request: BootstrapRequest): Promise<BootstrapVote | null> {
-    const { nodeId, name } = this.#options;
-    const hello = { kind: 'bootstrap', nodeId, name, request } as const;
-    const to = { nodeId: null, address, hello, limitMs: HELLO_LIMIT_MS };
-    const dialled = await dial(to, this.#dialModules(), this.#stopping.signal);
-    if (!dialled.ok) return null;
-    dialled.socket.destroy();
-    const { answer } = dialled;
-    if (answer.kind !== 'vote') return null;
-    const { accepted: round, creator, promised } = answer;
-    return {
-      nodeId: answer.nodeId,
-      promised,
-      accepted: creator === '' ? null : { round, creator },
-    };
+  askToBootstrap(address: string, request: BootstrapRequest): Promise<BootstrapVote | null> {
+    return askToBootstrap(this.#options, request, (hello) => this.#askOnce(address, hello));
   }
 
-  onBootstrap(vote: (request: BootstrapRequest) => Promise<BootstrapVote>): void {
-    this.#voter = vote;
+  survey(address: string, asker: JoinRequest): Promise<SurveyResult> {
+    return survey(asker, (hello) => this.#askOnce(address, hello));
+  }
+
+  #askOnce(address: string, hello: Hello): Promise<Dialled> {
+    const to = { nodeId: null, address, hello, limitMs: HELLO_LIMIT_MS };
+    return dial(to, this.#dialModules(), this.#stopping.signal);
+  }
+
+  answerWith(respondent: Respondent): void {
+    this.#respondent = respondent;
   }
 
   changeSecrets(secrets: readonly string[]): void {
@@ -406,7 +413,7 @@ class Tcp implements TcpTransport {
     const receiver = this.#receiver;
     if (receiver === null) {
       const what =
-        this.#clusterId === null
+        this.#clusterId === null && this.#respondent?.answer('').hasData !== true
           ? 'is itself waiting to join a cluster: if none exists yet, start one node without --join'
           : 'is starting';
       refuse('retry', `node ${name} (${nodeId}) ${what}`);
@@ -421,25 +428,6 @@ class Tcp implements TcpTransport {
           : refused(answer.code, answer.message),
       ),
     );
-  }
-
-  /**
-   * Nodes without data agree on which of them creates the cluster. A node that is in a cluster has
-   * no vote.
-   */
-  async #vote(request: BootstrapRequest, { inbound, encode, refuse }: Visitor): Promise<void> {
-    const { nodeId, name } = this.#options;
-    if (this.#clusterId !== null || this.#voter === null) {
-      refuse('retry', `node ${name} (${nodeId}) does not take part in bootstrapping a cluster`);
-      return;
-    }
-    try {
-      const { promised, accepted } = await this.#voter(request);
-      const { round, creator } = accepted ?? { round: { number: 0, by: '' }, creator: '' };
-      inbound.part(encode({ kind: 'vote', nodeId, name, promised, accepted: round, creator }));
-    } catch (error) {
-      refuse('retry', `node ${name} (${nodeId}) cannot vote: ${(error as Error).message}`);
-    }
   }
 
   /** A member that was removed while it was connected is informed when it connects again. */

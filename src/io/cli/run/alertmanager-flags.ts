@@ -38,6 +38,7 @@ export interface AlertmanagerFlags {
   readonly 'cluster.listenAddress': HostPort | '';
   readonly 'cluster.advertiseAddress': string;
   readonly 'cluster.peer': readonly string[];
+  readonly 'cluster.label': string;
   readonly 'cluster.peerName': string;
   readonly 'cluster.tlsConfig': string;
   readonly 'log.level': LogLevel;
@@ -110,9 +111,14 @@ export function addAlertmanagerFlags(command: Command): void {
       ).default(''),
     )
     .addOption(
-      new Option('--cluster.peer <host:port>', 'peer address of another member; may be repeated')
+      new Option('--cluster.peer <host:port>', 'peer address of a member; repeat it for all')
         .default([], 'none')
         .argParser((text, before: readonly string[]) => [...before, text]),
+    )
+    .addOption(
+      new Option('--cluster.label <text>', 'clusters with different labels never merge').default(
+        '',
+      ),
     )
     .addOption(
       new Option(

@@ -26,7 +26,6 @@ const WITHOUT_MEANING: Readonly<Record<string, string>> = {
   'cluster.settle-timeout': 'members share one log',
   'cluster.reconnect-interval': 'members share one log',
   'cluster.reconnect-timeout': 'members share one log',
-  'cluster.label': 'each cluster has an id that its members check',
 };
 
 /** Switches without a value that have no meaning here. */

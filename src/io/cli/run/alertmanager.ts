@@ -83,7 +83,8 @@ async function readFlagFile(command: Command, argument: string): Promise<void> {
 const HELP = `
 The other flags of Alertmanager 0.34 are accepted, and named in the log if they have no effect here.
 A node without --cluster.peer creates a cluster. Nodes that name one another with --cluster.peer create one
-together once more than half of them run.
+together once more than half of them run, and keep its members as listed. A member with a single --cluster.peer
+and an empty --cluster.listen-address continues alone, once the others have stopped.
 As Alertmanager does, it accepts every member that reaches --cluster.listen-address, unless there are
 certificates or TOCSIN_CLUSTER_SECRET_FILE, and accepts every host name unless there is --allowed-host.
 The flags from --carbon on are those of tocsin start, with their variables: TOCSIN_CARBON=:2003 opens the
@@ -169,6 +170,10 @@ function optionsOf(
     logLevel: flags['log.level'],
     join,
     bootstrapExpect: join.length === 0 ? null : 'listed',
+    ...{
+      listsOnlySelf: flags['cluster.listenAddress'] === '' && flags['cluster.peer'].length === 1,
+      clusterLabel: flags['cluster.label'],
+    },
     etcd: null,
     peerInsecure: flags.clusterSecretFile === undefined,
     advertise,

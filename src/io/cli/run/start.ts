@@ -37,6 +37,7 @@ interface Flags extends CommonFlags {
   readonly classicNames: boolean;
   readonly externalUrl?: string;
   readonly logLevel: LogLevel;
+  readonly peers?: readonly string[];
   readonly join: readonly string[];
   readonly bootstrapExpect?: number;
   readonly etcd?: string;
@@ -101,6 +102,14 @@ export function startCommand(finish: (code: ExitCode) => void): Command {
       ),
     )
     .addOption(
+      env(
+        new Option(
+          '--peers <addresses>',
+          'peer addresses of all members, this node included, HOST:PORT[,HOST:PORT]; the cluster follows this list',
+        ),
+      ).argParser(parseJoin),
+    )
+    .addOption(
       env(new Option('--join <addresses>', 'peer addresses of members, HOST:PORT[,HOST:PORT]'))
         .default([], 'none: a node without data creates a cluster')
         .argParser(parseJoin),
@@ -152,6 +161,8 @@ Port 0 selects a free port.
 When ready, one JSON line with "msg":"listening" on stderr names the addresses.
 A node with an empty data directory creates a cluster; others --join it. The same command line
 starts a node again: existing data is never replaced.
+With the same --peers on all nodes, they create a cluster together and keep its members as listed. A member whose
+list is changed to name only itself continues alone, once the others have stopped.
 A --shadow takes the same input as another cluster, and every notification ends as withheld;
 tocsin replay --against compares what both decided. A cluster has only shadows or none.
 SIGHUP reloads the configuration, the web configuration and the secret. SIGUSR2 accepts the wall clock at once, after
@@ -164,6 +175,11 @@ Examples:
     --join a.example.com:9094`;
 
 async function start(flags: Flags): Promise<ExitCode> {
+  const conflict = problemOfPeers(flags);
+  if (conflict !== null) {
+    process.stderr.write(`error: ${conflict}\n`);
+    return EXIT.usage;
+  }
   const peerTls = peerTlsOf(flags);
   if (typeof peerTls === 'string') {
     process.stderr.write(`error: ${peerTls}\n`);
@@ -176,6 +192,18 @@ async function start(flags: Flags): Promise<ExitCode> {
     return EXIT.usage;
   }
   return runNode({ ...optionsOf(flags), peerTls });
+}
+
+function problemOfPeers({ bootstrapExpect, etcd, join, peers }: Flags): string | null {
+  if (peers === undefined) return null;
+  if (peers.length === 0) return '--peers is empty: list the peer addresses of all members';
+  const others = [
+    ...(join.length === 0 ? [] : ['--join (TOCSIN_JOIN)']),
+    ...(bootstrapExpect === undefined ? [] : ['--bootstrap-expect (TOCSIN_BOOTSTRAP_EXPECT)']),
+    ...(etcd === undefined ? [] : ['--etcd (TOCSIN_ETCD)']),
+  ].join(' and ');
+  if (others === '') return null;
+  return `--peers cannot be used with ${others}: the list already names all members. Remove one of them.`;
 }
 
 /** The three files belong together; a text says which one is missing. */
@@ -195,7 +223,7 @@ function peerTlsOf({ peerCa, peerCert, peerKey }: Flags): DaemonOptions['peerTls
 function optionsOf(flags: Flags): Omit<DaemonOptions, 'peerTls' | 'programs'> {
   return {
     ...commonOptions(flags),
-    flagNames: {},
+    flagNames: flags.peers === undefined ? {} : { '--join': '--peers' },
     configFile: flags.config,
     dataDirectory: flags.dataDir,
     takesOver: false,
@@ -209,8 +237,8 @@ function optionsOf(flags: Flags): Omit<DaemonOptions, 'peerTls' | 'programs'> {
     externalUrl: flags.externalUrl ?? null,
     startDelayMs: flags.startDelay,
     logLevel: flags.logLevel,
-    join: flags.join,
-    bootstrapExpect: flags.bootstrapExpect ?? null,
+    join: flags.peers ?? flags.join,
+    bootstrapExpect: flags.peers === undefined ? (flags.bootstrapExpect ?? null) : 'listed',
     etcd: flags.etcd ?? null,
     etcdTls: { ca: flags.etcdCa, cert: flags.etcdCert, key: flags.etcdKey },
     peerInsecure: flags.peerInsecure,

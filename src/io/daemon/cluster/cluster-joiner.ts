@@ -7,19 +7,15 @@
  * can fix the others on either side.
  */
 
-import {
-  bootstrapRound,
-  NO_VOTE,
-  voteOn,
-  type BootstrapRecord,
-} from '../../node/peer-list/bootstrap.ts';
 import type { EtcdDiscovery } from '../../discovery/etcd-discovery.ts';
 import { pause } from '../../lib/time/within.ts';
 import { LogLimiter } from '../../lib/log-limiter.ts';
 import type { TcpTransport } from '../../net/transport.ts';
 import type { Node } from '../../node/node.ts';
 import { newClusterId } from '../../node/cluster/cluster-id.ts';
-import type { BootstrapRequest, BootstrapVote, JoinRequest } from '../../ports/membership.ts';
+import type { FoundCluster } from '../../node/peer-list/creation.ts';
+import type { PeerList } from '../../node/peer-list/peer-list.ts';
+import type { JoinRequest } from '../../ports/membership.ts';
 import type { Clock, Logger, Random } from '../../ports/system.ts';
 import type { DaemonOptions } from '../options.ts';
 import { StartupError } from '../process/startup-error.ts';
@@ -37,27 +33,13 @@ export interface ClusterJoinerOptions {
   readonly bootstrapExpect: DaemonOptions['bootstrapExpect'];
 }
 
-/** Where the vote of this node on who creates the cluster is stored. */
-export interface BootstrapStore {
-  readonly read: () => BootstrapRecord | undefined;
-  /** Durable when it resolves. */
-  readonly write: (record: BootstrapRecord) => Promise<void>;
-}
-
 export interface ClusterJoinerModules {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly random: Random;
-  readonly transport: Pick<TcpTransport, 'askToBootstrap' | 'askToJoin' | 'onBootstrap'>;
-  readonly votes: BootstrapStore;
+  readonly transport: Pick<TcpTransport, 'askToJoin'>;
+  readonly peerList: Pick<PeerList, 'find' | 'view'>;
   readonly discovery: EtcdDiscovery | null;
-}
-
-/** The cluster that a node without data belongs to from now on. */
-export interface FoundMember {
-  readonly clusterId: string;
-  /** Whether this node creates it. */
-  readonly founds: boolean;
 }
 
 /** The time between two rounds of join requests. */
@@ -69,8 +51,6 @@ export class ClusterJoiner {
   readonly #options: ClusterJoinerOptions;
   readonly #modules: ClusterJoinerModules;
   readonly #limitedLog: LogLimiter;
-  /** The node that answered the last request for votes, by address. */
-  #voters: ReadonlyMap<string, string> = new Map();
   /** The answer of a member of a later epoch. */
   #superseded: string | null = null;
 
@@ -86,8 +66,8 @@ export class ClusterJoiner {
   }
 
   /** For a node without data. Rejects with the reason of the signal. */
-  async find(signal: AbortSignal): Promise<FoundMember> {
-    const { clock, discovery, random } = this.#modules;
+  async find(signal: AbortSignal): Promise<FoundCluster> {
+    const { clock, discovery, peerList, random } = this.#modules;
     const newId = newClusterId(this.#options.isShadow, random.uuid());
     if (this.isAlone) return { clusterId: newId, founds: true };
     if (discovery !== null) {
@@ -95,80 +75,12 @@ export class ClusterJoiner {
       const claimed = await discovery.claim(nodeId, newId, signal);
       if (claimed.founder) return { clusterId: claimed.clusterId, founds: true };
     }
-    const { bootstrapExpect } = this.#options;
-    if (bootstrapExpect !== null) {
-      this.#modules.transport.onBootstrap((request) => this.#vote(request));
-    }
-    let round = 0;
+    if (this.#options.bootstrapExpect !== null && discovery === null) return peerList.find(signal);
     for (;;) {
       const clusterId = await this.#askAll(await this.#addresses());
       if (clusterId !== null) return { clusterId, founds: false };
-      if (bootstrapExpect !== null) {
-        const { creator, seen } = await this.#bootstrap(round + 1);
-        if (creator === this.#options.self().nodeId) return { clusterId: newId, founds: true };
-        round = seen;
-      }
-      // The pause is random, because two nodes with equal pauses could raise their rounds against
-      // each other for ever.
-      const jitterMs = bootstrapExpect === null ? 0 : random.next() * ROUND_MS;
-      await pause(ROUND_MS + jitterMs, signal, clock);
+      await pause(ROUND_MS, signal, clock);
     }
-  }
-
-  /** Lets the nodes of the list vote on which of them creates the cluster. */
-  async #bootstrap(
-    number: number,
-  ): Promise<{ readonly creator: string | null; readonly seen: number }> {
-    const { nodeId } = this.#options.self();
-    const { join } = this.#options;
-    const promised = this.#modules.votes.read()?.promised.number ?? 0;
-    const outcome = await bootstrapRound(Math.max(number, promised + 1), {
-      self: nodeId,
-      ask: (request) => this.#votesOn(request),
-      size: () => this.#bootstrapSize(),
-    });
-    if (outcome.creator === null) {
-      const size = this.#bootstrapSize();
-      const others = join.filter((address) => this.#nodeAt(address) !== nodeId).join(', ');
-      const problem = `a majority of the ${size} empty nodes must agree on which one creates the cluster`;
-      this.#logRejection(others, 'retry', problem);
-    }
-    return outcome;
-  }
-
-  #bootstrapSize(): number {
-    const { bootstrapExpect, join } = this.#options;
-    if (typeof bootstrapExpect === 'number') return bootstrapExpect;
-    const listed = join.map((address) => this.#nodeAt(address));
-    return new Set([this.#options.self().nodeId, ...listed]).size;
-  }
-
-  /** The id of the node at an address. An address that does not answer counts as a node of its own. */
-  #nodeAt(address: string): string {
-    const { nodeId, peerAddress } = this.#options.self();
-    return address === peerAddress ? nodeId : (this.#voters.get(address) ?? address);
-  }
-
-  async #votesOn(request: BootstrapRequest): Promise<readonly BootstrapVote[]> {
-    const own = await this.#vote(request);
-    const voters = new Map<string, string>();
-    const asked = (await this.#addresses()).map(async (address) => {
-      const vote = await this.#modules.transport.askToBootstrap(address, request);
-      if (vote !== null) voters.set(address, vote.nodeId);
-      return vote;
-    });
-    const votes = (await Promise.all(asked)).filter((vote) => vote !== null);
-    this.#voters = voters;
-    // Several addresses may belong to one node, including this one.
-    return [...new Map([...votes, own].map((vote) => [vote.nodeId, vote])).values()];
-  }
-
-  async #vote(request: BootstrapRequest): Promise<BootstrapVote> {
-    const { votes } = this.#modules;
-    const before = votes.read() ?? NO_VOTE;
-    const after = voteOn(before, request);
-    if (after !== before) await votes.write(after);
-    return { nodeId: this.#options.self().nodeId, ...after };
   }
 
   /** The address of a member that knows a leader, of those that can be reached. */
@@ -194,7 +106,9 @@ export class ClusterJoiner {
       const addresses = await this.#addresses(logged);
       if (addresses.length > 0) await this.#askAll(addresses);
       else if (this.isAlone) return;
-      if (this.#superseded !== null) throw new StartupError(this.#superseded);
+      // A node whose list is the wanted membership merges instead.
+      const merges = this.#modules.peerList.view()?.isWanted === true;
+      if (this.#superseded !== null && !merges) throw new StartupError(this.#superseded);
       await pause(ROUND_MS, signal, this.#modules.clock).catch(() => undefined);
     }
   }

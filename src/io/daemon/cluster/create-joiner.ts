@@ -1,10 +1,12 @@
-/** Creates the part that finds a cluster for this node, with the addresses that it can ask. */
+/** Creates the parts that find a cluster for this node and follow its list of peers. */
 
-import type { BootstrapRecord } from '../../node/peer-list/bootstrap.ts';
 import type { EtcdDiscovery } from '../../discovery/etcd-discovery.ts';
+import { resolveAll } from '../../net/survey.ts';
 import type { TcpTransport } from '../../net/transport.ts';
 import { emptyClusterId } from '../../node/cluster/cluster-id.ts';
+import { PeerList } from '../../node/peer-list/peer-list.ts';
 import type { JoinRequest } from '../../ports/membership.ts';
+import type { PeerListNetwork } from '../../ports/peer-list.ts';
 import type { Logger } from '../../ports/system.ts';
 import { ClusterJoiner } from './cluster-joiner.ts';
 import type { DaemonOptions } from '../options.ts';
@@ -21,22 +23,45 @@ export interface JoinerModules {
 }
 
 export function createJoiner(
-  { bootstrapExpect, join, name, shadow }: DaemonOptions,
+  {
+    bootstrapExpect,
+    clusterLabel = '',
+    join,
+    listsOnlySelf = false,
+    name,
+    shadow,
+  }: DaemonOptions & { readonly listsOnlySelf?: boolean; readonly clusterLabel?: string },
   { addresses, discovery, logger, storage, transport }: JoinerModules,
-): ClusterJoiner {
+): { readonly joiner: ClusterJoiner; readonly peerList: PeerList } {
   const { nodeId, others } = storage.file.facts;
-  const votes = {
-    read: () => storage.file.facts.bootstrap,
-    write: (bootstrap: BootstrapRecord) => storage.file.change({ bootstrap }),
-  };
   const self = (): JoinRequest => {
     const { http, peer } = addresses();
     const clusterId = storage.clusterId ?? emptyClusterId(shadow);
     return { nodeId, name, peerAddress: peer, httpAddress: http, clusterId };
   };
   const remembered = others.map(({ address }) => address);
-  return new ClusterJoiner(
-    { join, remembered, self, isShadow: shadow, bootstrapExpect },
-    { clock: realClock, random: realRandom, logger, transport, discovery, votes },
+  const network: PeerListNetwork = {
+    resolve: (address) => resolveAll(address, realClock),
+    survey: (address, asker) => transport.survey(address, asker),
+    askToJoin: (address, applicant) => transport.askToJoin(address, applicant),
+    askToBootstrap: (address, request) => transport.askToBootstrap(address, request),
+  };
+  const system = { clock: realClock, random: realRandom, logger };
+  const peerList = new PeerList(
+    {
+      addresses: join,
+      expect: discovery === null ? bootstrapExpect : null,
+      isOrder: listsOnlySelf,
+      isShadow: shadow,
+      label: clusterLabel,
+      self,
+    },
+    { ...system, network, store: storage.file },
   );
+  transport.answerWith(peerList);
+  const joiner = new ClusterJoiner(
+    { join, remembered, self, isShadow: shadow, bootstrapExpect },
+    { ...system, transport, discovery, peerList },
+  );
+  return { joiner, peerList };
 }

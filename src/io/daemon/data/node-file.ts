@@ -47,6 +47,12 @@ const schema = z.object({
       accepted: z.object({ round, creator: z.string().min(1).max(100) }).nullable(),
     })
     .optional(),
+  /** The last list of peers that named other nodes: see `node/peer-list/order.ts`. */
+  wantedList: z.array(z.string()).optional(),
+  /** The last recovery that it began: from which cluster, when, why, and whether the audit has it. */
+  recovery: z
+    .object({ from: z.string(), at: z.number(), reason: z.string(), isRecorded: z.boolean() })
+    .optional(),
 });
 
 export type NodeFacts = Omit<z.infer<typeof schema>, 'format'>;

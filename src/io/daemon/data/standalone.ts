@@ -1,23 +1,37 @@
 /**
- * `--standalone`, for a permanent loss of the majority: this node's data becomes that of a cluster
- * of one. docs/runbooks.md has the procedure.
+ * Recovery after a permanent loss of the majority, by `--standalone` or by a list of peers that names
+ * only this node: its data becomes that of a cluster of one. docs/runbooks.md has the procedure.
  *
- * Promise: it is refused while the cluster runs; it takes effect once each time that the flag is
- * added to the command line, however often the process restarts, also during the recovery; it logs
- * what may be missing.
+ * Promise: `--standalone` is refused while the cluster runs; it takes effect once each time that the
+ * flag is added to the command line, however often the process restarts, also during the recovery.
+ * Each recovery logs what may be missing, and stays in `node.json` for the audit and the metric.
  */
 
+import { actorOf } from '../../../commands/actor.ts';
+import { isLaterEpoch } from '../../../log/epoch.ts';
+import { pause } from '../../lib/time/within.ts';
+import type { Node } from '../../node/node.ts';
+import { recordOf } from '../../node/proposals/admin-records.ts';
 import type { Clock, Logger } from '../../ports/system.ts';
 import type { ClusterJoiner } from '../cluster/cluster-joiner.ts';
 import { EXIT } from '../process/exit.ts';
 import { StartupError } from '../process/startup-error.ts';
+import type { NodeFacts } from './node-file.ts';
 import type { Storage } from './storage.ts';
+
+interface RecoveryModules {
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+const BY_LIST = 'the list of peers names only this node';
+const RECORD_RETRY_MS = 5_000;
 
 /** Returns the cluster of one, or null when there was nothing to do. */
 export async function forceNewCluster(
   storage: Storage,
   joiner: Pick<ClusterJoiner, 'findReachableMember'>,
-  { clock, logger }: { readonly clock: Clock; readonly logger: Logger },
+  { clock, logger }: RecoveryModules,
 ): Promise<string | null> {
   const { clusterId, file } = storage;
   if (clusterId === null) {
@@ -44,6 +58,34 @@ export async function forceNewCluster(
       `${reachable} reports a leader. Start without --standalone, or stop the other members first.`;
     throw new StartupError(message);
   }
+  return recover(storage, clusterId, '', { clock, logger });
+}
+
+/** Carries out the order of a list of peers. Returns the cluster of one. */
+export async function recoverByList(
+  storage: Storage,
+  clusterId: string,
+  modules: RecoveryModules,
+): Promise<string> {
+  const recovered = await recover(storage, clusterId, BY_LIST, modules);
+  await storage.file.change({ isStandalone: false, wantedList: [] });
+  return recovered;
+}
+
+/** `reason` is empty for `--standalone`. */
+async function recover(
+  storage: Storage,
+  clusterId: string,
+  reason: string,
+  { clock, logger }: RecoveryModules,
+): Promise<string> {
+  const { file, isRecovering } = storage;
+  if (!isRecovering || file.facts.recovery?.from !== clusterId) {
+    await file.change({
+      recovery: { from: clusterId, at: clock.now(), reason, isRecorded: false },
+    });
+  }
+  const because = file.facts.recovery?.reason || '--standalone';
   const result = await storage.forkAsSingleNode(clusterId);
   if (!result.ok) throw new StartupError(result.message, result.exit);
   const { clusterId: recovered, lastAt, lastIndex } = result.recovered;
@@ -52,10 +94,39 @@ export async function forceNewCluster(
   logger.warn('standalone: a new cluster of one goes on from the data of this node', {
     clusterId: recovered,
     before: clusterId,
+    because,
     lastIndex,
     lastEntryAt: last,
     mayMiss: `any entries that other members committed after entry ${lastIndex} (${last}, ${minutes} min ago)`,
-    hint: 'to rejoin, start the other members with an empty data directory and --join',
+    hint: 'to rejoin, start the other members with a list of peers that names all, or with an empty data directory and --join',
   });
   return recovered;
+}
+
+/** The last recovery of this node that took effect. */
+export function lastRecovery({ clusterId, recovery }: NodeFacts): NodeFacts['recovery'] {
+  return recovery && isLaterEpoch(clusterId ?? '', recovery.from) ? recovery : undefined;
+}
+
+/**
+ * Adds the last recovery to the audit, as soon as the reducer version has one. No user is
+ * authenticated, so the actor is the node. Rejects with the reason of the signal.
+ */
+export async function recordRecovery(
+  node: Pick<Node, 'propose' | 'status' | 'view' | 'whenLeading'>,
+  { file }: Storage,
+  { clock, signal }: { readonly clock: Clock; readonly signal: AbortSignal },
+): Promise<void> {
+  const recovery = lastRecovery(file.facts);
+  if (recovery === undefined || recovery.isRecorded) return;
+  const { clusterId: subject, name } = node.status();
+  const actor = actorOf('node', name);
+  const request = { action: 'forceNewCluster', subject, detail: recovery.reason, actor } as const;
+  if (file.facts.others.length === 0) await node.whenLeading();
+  for (;;) {
+    const command = recordOf(node.view().state, request);
+    if (command !== null && (await node.propose([command])).ok) break;
+    await pause(RECORD_RETRY_MS, signal, clock);
+  }
+  await file.change({ recovery: { ...recovery, isRecorded: true } });
 }

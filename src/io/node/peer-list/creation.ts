@@ -26,11 +26,13 @@ const ROUND_MS = 500;
 const GRACE_MS = 3_000;
 /** A node that had data and stops answering may only be restarting. */
 const RESTART_MS = 60_000;
+/** A cluster that admits nobody for longer is not just starting, or in an election. */
+const ELECTION_MS = 5_000;
 const REMIND_MS = 30_000;
 
 const IF_MAJORITY_IS_LOST =
-  'no new cluster is created beside a node with data. If its cluster has lost its majority for good, start that ' +
-  'node with --standalone or with a list of peers that names only itself (replicas: 1), or delete its data';
+  'no new cluster is created beside a node with data. If its cluster has lost its majority for good, restart that ' +
+  'node with --standalone, or save its silences and delete its data: see "The majority is lost" in docs/runbooks.md';
 
 export class Creation {
   readonly #options: PeerListOptions;
@@ -40,6 +42,7 @@ export class Creation {
   #hadData: ReadonlyMap<string, number> = new Map();
   /** The nodes of the list, and since when they have been the same. */
   #listed = { text: '', sinceMs: 0 };
+  #askedSinceMs: number | null = null;
   #round = 0;
 
   constructor(options: PeerListOptions, modules: PeerListModules) {
@@ -93,12 +96,14 @@ export class Creation {
     if (text !== this.#listed.text) this.#listed = { text, sinceMs: nowMs };
   }
 
-  async #join({ address, answer, listed }: ListedNode): Promise<FoundCluster> {
+  async #join({ address, listed }: ListedNode): Promise<FoundCluster> {
     const result = await this.#modules.network.askToJoin(address, this.#options.self());
     if (result.ok) return { clusterId: result.clusterId, founds: false };
     const { code, message: problem } = result;
     if (code === 'retry') {
-      this.#wait(listed, problem, answer?.hasLeader === true ? undefined : IF_MAJORITY_IS_LOST);
+      const nowMs = this.#modules.clock.monotonicMs();
+      const isLong = nowMs - (this.#askedSinceMs ??= nowMs) >= ELECTION_MS;
+      this.#wait(listed, problem, isLong ? IF_MAJORITY_IS_LOST : undefined);
     } else {
       const key = `${listed} ${problem}`;
       this.#limitedLog.error('join request rejected', { address: listed, problem }, key);
@@ -151,6 +156,10 @@ export class Creation {
 
   #wait(address: string, problem: string, hint?: string): void {
     const fields = hint === undefined ? { address, problem } : { address, problem, hint };
-    this.#limitedLog.warn('waiting for the cluster', fields, `${address} ${problem}`);
+    this.#limitedLog.warn(
+      'waiting for the cluster',
+      fields,
+      `${address} ${problem} ${hint === undefined}`,
+    );
   }
 }

@@ -1,0 +1,270 @@
+/** What nodes conclude from their list of peers, on virtual time: who creates, joins, merges or recovers. */
+
+import { describe, expect, it } from 'vitest';
+import type { PeerListFacts, PeerListOptions } from '../../../src/io/node/peer-list/options.ts';
+import { PeerList } from '../../../src/io/node/peer-list/peer-list.ts';
+import type { PeerListNetwork, Verdict } from '../../../src/io/ports/peer-list.ts';
+import { SeededRandom } from '../../../src/io/sim/seeded-random.ts';
+import { VirtualClock } from '../../../src/io/sim/virtual-clock.ts';
+import { VirtualTime } from '../../../src/io/sim/virtual-time.ts';
+
+interface Setup extends Partial<Pick<PeerListOptions, 'expect' | 'isOrder' | 'label'>> {
+  readonly clusterId?: string;
+  /** The other members of its cluster, a letter each. */
+  readonly others?: string;
+  readonly hasLeader?: boolean;
+  readonly removed?: string;
+  readonly wantedList?: readonly string[];
+}
+
+interface Host {
+  readonly list: PeerList;
+  readonly store: { facts: PeerListFacts };
+  readonly log: string[];
+  hasLeader: boolean;
+  founds: boolean;
+  verdict: Verdict | null;
+}
+
+/** A node is a letter, and listens at `LETTER:1`; longer hosts are names. */
+class World {
+  readonly time = new VirtualTime();
+  readonly hosts = new Map<string, Host>();
+  readonly #clock = new VirtualClock({ epochMs: 0 }, { time: this.time });
+  readonly #random: SeededRandom;
+  /** The addresses of a name, as a node sees them. */
+  resolve: (name: string, by: string) => readonly string[] = () => [];
+
+  constructor(seed = 1) {
+    this.#random = new SeededRandom(seed);
+  }
+
+  start(id: string, listed: string, setup: Setup = {}): Host {
+    const { clusterId = null, hasLeader = false, others = '', removed = '', wantedList } = setup;
+    const members = others.split('').map((nodeId) => ({ nodeId, address: `${nodeId}:1` }));
+    const store = {
+      facts: { clusterId, others: members, wantedList } as PeerListFacts,
+      change: (changes: Partial<PeerListFacts>) => {
+        store.facts = { ...store.facts, ...changes };
+        return Promise.resolve();
+      },
+    };
+    const log: string[] = [];
+    const write = (message: string, fields?: object): void =>
+      void log.push(`${message} ${JSON.stringify(fields)}`);
+    const self = { nodeId: id, name: id, peerAddress: `${id}:1`, httpAddress: '', clusterId: '' };
+    const addresses = listed.split(' ').flatMap((host) => (host === '' ? [] : [`${host}:1`]));
+    const list = new PeerList(
+      { expect: 'listed', isOrder: false, ...setup, addresses, isShadow: false, self: () => self },
+      {
+        clock: this.#clock,
+        random: this.#random,
+        logger: { debug: write, info: write, warn: write, error: write },
+        network: this.#network(id),
+        store,
+      },
+    );
+    const host: Host = { list, store, log, hasLeader, founds: false, verdict: null };
+    this.hosts.set(`${id}:1`, host);
+    const { signal } = new AbortController();
+    const run = async (): Promise<void> => {
+      if (clusterId === null) {
+        const found = await list.find(signal);
+        await store.change({ clusterId: found.clusterId });
+        Object.assign(host, { founds: found.founds, hasLeader: true });
+      } else if (!hasLeader) host.verdict = await list.beforeStart(signal);
+      const node = {
+        status: () => ({ leader: host.hasLeader ? id : null }),
+        refusalFor: (asker: string) => (removed.split('').includes(asker) ? 'removed' : null),
+      };
+      host.verdict ??= await list.watch(node, signal);
+    };
+    void run();
+    return host;
+  }
+
+  founders(): number {
+    return [...this.hosts.values()].filter(({ founds }) => founds).length;
+  }
+
+  #network(id: string): PeerListNetwork {
+    // An address without a node drops packets.
+    const reach = (address: string): Promise<Host | undefined> =>
+      new Promise((resolve) => {
+        const ms = this.hosts.has(address) ? 1 + this.#random.next() * 50 : 3_000;
+        this.#clock.after(ms, () => resolve(ms < 3_000 ? this.hosts.get(address) : undefined));
+      });
+    return {
+      resolve: (address) => {
+        const name = address.slice(0, -2);
+        const hosts = name.length === 1 ? null : this.resolve(name, id);
+        return Promise.resolve(hosts?.map((host) => `${host}:1`) ?? null);
+      },
+      survey: async (address, { nodeId }) => {
+        const answer = (await reach(address))?.list.answer(nodeId);
+        return answer === undefined ? { ok: false, problem: 'timeout' } : { ok: true, answer };
+      },
+      askToBootstrap: async (address, request) =>
+        (await reach(address))?.list.vote(request) ?? null,
+      askToJoin: async (address) => {
+        const host = await reach(address);
+        if (host?.hasLeader !== true) return { ok: false, code: 'retry', message: 'no leader' };
+        return { ok: true, clusterId: host.store.facts.clusterId ?? '' };
+      },
+    };
+  }
+}
+
+describe('nodes without data', () => {
+  const NAMES: Readonly<Record<string, readonly string[]>> = {
+    'to-a': ['a'],
+    'to-b': ['b'],
+    'two-families': ['[::1]', 'b'],
+    'two-interfaces': ['x', 'b'],
+    all: ['a', 'b', 'c'],
+    five: ['a', 'b', 'c', 'd', 'e'],
+  };
+
+  it.each([
+    ['a b', 1],
+    ['to-a a b to-b down', 1],
+    ['a two-families x', 1],
+    ['a two-interfaces y', 1],
+    ['all', 1],
+    ['five', 0],
+    ['to-a b to-b down gone', 0],
+  ])('a and b with the list "%s" create %i cluster within seconds', async (list, clusters) => {
+    const world = new World();
+    world.resolve = (name) => NAMES[name] ?? [];
+    for (const id of 'ab') world.start(id, list);
+    await world.time.run(12_000);
+    expect(world.founders()).toBe(clusters);
+  });
+
+  it('create one cluster while the addresses of their name still grow', async () => {
+    for (let seed = 1; seed <= 20; seed++) {
+      const world = new World(seed);
+      const random = new SeededRandom(seed);
+      const startedMs = new Map<string, number>();
+      const lagMs = new Map<string, number>();
+      world.resolve = (_, by) =>
+        [...startedMs]
+          .filter(([id, ms]) => id === by || ms + (lagMs.get(by) ?? 0) <= world.time.nowMs)
+          .map(([id]) => id);
+      for (const id of 'abcde') {
+        startedMs.set(id, world.time.nowMs);
+        lagMs.set(id, random.next() * 2_500);
+        world.start(id, 'headless');
+        await world.time.run(random.next() * 2_000);
+      }
+      await world.time.run(15_000);
+      const clusters = [...world.hosts.values()].map(({ store }) => store.facts.clusterId);
+      expect([seed, world.founders(), new Set(clusters).size]).toEqual([seed, 1, 1]);
+    }
+  });
+
+  it.each(['listed', 3] as const)('wait beside data without a leader (%s)', async (size) => {
+    const world = new World();
+    const survivor = { clusterId: 'x', others: 'yz' };
+    world.start('a', 'a b c', survivor);
+    const b = world.start('b', 'a b c', { expect: size });
+    world.start('c', 'a b c', { expect: size });
+    await world.time.run(90_000);
+    expect(b.log.join()).toContain('--standalone');
+    // The survivor restarts.
+    world.hosts.delete('a:1');
+    await world.time.run(30_000);
+    expect(world.founders()).toBe(0);
+    // Its data is deleted.
+    world.start('a', 'a b c', { expect: size });
+    await world.time.run(10_000);
+    expect(world.founders()).toBe(1);
+  });
+
+  it('join the latest epoch, although an earlier one has more members', async () => {
+    const world = new World();
+    world.start('a', 'a', { clusterId: 'x~1', hasLeader: true });
+    for (const id of 'bc') world.start(id, id, { clusterId: 'x', hasLeader: true });
+    const d = world.start('d', 'a b c d');
+    await world.time.run(1_000);
+    expect(d.store.facts.clusterId).toBe('x~1');
+  });
+});
+
+describe('members', () => {
+  const led = (clusterId: string, others = '', more: Setup = {}): Setup => ({
+    clusterId,
+    others,
+    hasLeader: true,
+    ...more,
+  });
+
+  it.each<[string, string, Record<string, Setup>, string]>([
+    ['a later epoch', 'a b c', { a: led('x~1'), b: led('x', 'ac'), c: led('x', 'ab') }, 'bc'],
+    ['more members', 'a b c', { a: led('x'), b: led('y', 'c'), c: led('y', 'b') }, 'a'],
+    ['the smaller id', 'a b', { a: led('y'), b: led('x') }, 'a'],
+    ['a removal', 'a b', { a: led('x', '', { removed: 'b' }), b: led('x', 'a') }, 'b'],
+    [
+      'two recoveries of one cluster',
+      'a b',
+      { a: led('x~1', '', { removed: 'b' }), b: led('x~1', '', { removed: 'a' }) },
+      'b',
+    ],
+    ['a lost majority', 'a b', { a: { clusterId: 'x', others: 'yz' }, b: led('y') }, 'a'],
+    ['a silent member', 'a b c', { a: led('x'), b: led('y', 'c') }, ''],
+    ['labels', 'a b', { a: led('x', '', { label: '1' }), b: led('y', '', { label: '2' }) }, ''],
+    ['a shadow', 'a b', { a: led('x'), b: led('shadow-y') }, ''],
+  ])('with %s, on the list "%s", merge as their rank says', async (_, list, nodes, merging) => {
+    const world = new World();
+    for (const [id, setup] of Object.entries(nodes)) world.start(id, list, setup);
+    await world.time.run(60_000);
+    const merged = [...world.hosts].filter(([, { verdict }]) => verdict?.kind === 'merge');
+    expect(merged.map(([address]) => address[0]).join('')).toBe(merging);
+  });
+
+  it('do not merge because of an election', async () => {
+    const world = new World();
+    const b = world.start('b', 'a b c', { clusterId: 'y', others: 'c' });
+    world.start('c', 'a b c', { clusterId: 'y', others: 'b' });
+    world.start('a', 'a b c', led('x'));
+    await world.time.run(10_000);
+    expect(b.verdict).toBeNull();
+    expect(b.list.view()).toMatchObject({ size: 3, inCluster: 2, isOutranked: true });
+  });
+
+  const ALL = ['a:1', 'b:1', 'c:1'];
+  const member = { clusterId: 'x', others: 'bc' };
+
+  it.each<[string, string, Setup, boolean]>([
+    ['the list was changed to itself', 'a', { wantedList: ALL }, true],
+    ['it has one peer and no peer port', '', { isOrder: true, expect: null }, true],
+    ['its peers are only unreachable', 'a b c', { wantedList: ALL }, false],
+    ['the list always named only itself', 'a', {}, false],
+    ['the one address is another', 'b', { wantedList: ALL }, false],
+    ['its name has lost the other addresses', 'headless', { wantedList: ['headless:1'] }, false],
+    ['it is already alone', 'a', { wantedList: ALL, others: '' }, false],
+  ])('recover or not if %s', async (_, list, setup, recovers) => {
+    const world = new World();
+    world.resolve = () => ['a'];
+    const a = world.start('a', list, { ...member, ...setup });
+    await world.time.run(recovers ? 4_000 : 600_000);
+    expect(a.verdict).toEqual(recovers ? { kind: 'recover' } : null);
+  });
+
+  it.each([
+    [120_000, { kind: 'recover' }],
+    [200_000, null],
+  ])('obey the order if the others stop after %i ms: %o', async (ms, verdict) => {
+    const world = new World();
+    for (const id of 'bc') world.start(id, 'a b c', led('x', 'a'));
+    const a = world.start('a', 'a', { ...member, wantedList: ALL });
+    await world.time.run(2_000);
+    a.hasLeader = true;
+    await world.time.run(ms);
+    expect(a.verdict).toBeNull();
+    for (const id of 'bc') world.hosts.delete(`${id}:1`);
+    await world.time.run(60_000);
+    expect(a.verdict).toEqual(verdict);
+    expect(a.store.facts.wantedList).toEqual(verdict === null ? [] : ALL);
+  });
+});
