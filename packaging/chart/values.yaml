@@ -17,8 +17,8 @@ imagePullSecrets: []
 nameOverride: ""
 fullnameOverride: ""
 
-# The configuration, as a map or as text (--set-file config=tocsin.yml). It is stored in a Secret,
-# and a change restarts the pods one by one. Without one, alerts are shown and nobody is notified.
+# The configuration, as a map or as text (--set-file config=tocsin.yml). It is stored in a Secret.
+# With persistence, a change also restarts the pods one by one. The default notifies nobody.
 config:
 # Notification templates by file name, stored beside `config`, which names them: templates: ['*.tmpl']
 templates: {}

@@ -45,13 +45,14 @@ async function watched() {
   await replace();
   const file = path.join(folder, 'data/tocsin.yml');
   const clock = new PollClock(0);
-  const node = { isReady: true, accepts: true, reloads: 0 };
+  const node = { isReady: true, isApplied: true, accepts: true, reloads: 0 };
   const reload = (): Promise<{ ok: boolean }> => {
     node.reloads++;
     return Promise.resolve({ ok: node.accepts });
   };
   const stamp = await fileStamp(file);
-  onTestFinished(startAutoReload({ file, stamp, clock, isReady: () => node.isReady, reload }));
+  const state = { isReady: () => node.isReady, isApplied: () => node.isApplied };
+  onTestFinished(startAutoReload({ file, stamp, clock, reload, ...state }));
   return { clock, node, replace };
 }
 
@@ -63,6 +64,13 @@ it('reloads once for a change, when the file has stopped changing', async () => 
   await replace();
   await clock.poll(1);
   expect(node.reloads).toBe(0);
+  await clock.poll(RETRY_MS / POLL_MS + 2);
+  expect(node.reloads).toBe(1);
+});
+
+it('applies the file of the start once, if the cluster has another configuration', async () => {
+  const { clock, node } = await watched();
+  node.isApplied = false;
   await clock.poll(RETRY_MS / POLL_MS + 2);
   expect(node.reloads).toBe(1);
 });

@@ -26,7 +26,8 @@ spec:
         {{- merge (include "tocsin.labels" . | fromYaml) (.Values.podLabels | default dict) | toYaml | nindent 8 }}
       annotations:
         kubectl.kubernetes.io/default-container: tocsin
-        {{- if not $hasOwnConfig }}
+        {{- /* A rollout lets `helm upgrade --wait` fail on an invalid file. On an emptyDir it could cost the state. */}}
+        {{- if and .Values.persistence.enabled (not $hasOwnConfig) }}
         checksum/config: {{ include "tocsin.configData" . | sha256sum | quote }}
         {{- end }}
         {{- with .Values.podAnnotations }}
@@ -71,12 +72,8 @@ spec:
             {{- /* The root of the volume belongs to root and fsGroup; the folder below it is private. */}}
             - --data-dir=/var/lib/tocsin/data
             - --retention={{ include "tocsin.retention" . }}
-            {{- if $hasOwnConfig }}
-            - --config=/etc/tocsin/config/{{ $existing.key }}
+            - --config=/etc/tocsin/config/{{ if $hasOwnConfig }}{{ $existing.key }}{{ else }}tocsin.yml{{ end }}
             - --config-auto-reload
-            {{- else }}
-            - --config=/etc/tocsin/config/tocsin.yml
-            {{- end }}
             {{- if $hasWebConfig }}
             - --web-config=/etc/tocsin/web/{{ if .Values.webConfig }}web.yml{{ else }}{{ .Values.existingWebConfig.key }}{{ end }}
             {{- end }}

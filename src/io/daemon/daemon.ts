@@ -402,6 +402,7 @@ class Daemon {
       stamp,
       clock: realClock,
       isReady: () => node.ready(),
+      isApplied: () => config.commandFor(node.view().state, null) === null,
       reload: () => config.reload(node, actorOf('node', name)),
     });
     this.#cleanups.add('automatic reload', stop);

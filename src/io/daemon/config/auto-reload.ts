@@ -2,7 +2,8 @@
  * `--config-auto-reload`: reloads the configuration when its file changes.
  *
  * Promise: a file is reloaded only after it has stayed the same for one interval, and a change that
- * could not be applied is tried again.
+ * could not be applied is tried again. The file of the start is applied if the cluster has another
+ * configuration: a member that starts without data would otherwise keep that of the cluster.
  */
 
 import { stat } from 'node:fs/promises';
@@ -24,13 +25,15 @@ export interface AutoReloadOptions {
   readonly stamp: string;
   readonly clock: Clock;
   readonly isReady: () => boolean;
+  /** Whether the cluster has the configuration that the file had at the start. */
+  readonly isApplied: () => boolean;
   readonly reload: () => Promise<{ readonly ok: boolean }>;
 }
 
 /** Returns the function that stops it. */
 export function startAutoReload(options: AutoReloadOptions): () => void {
-  const { clock, file, isReady, reload } = options;
-  let tried = options.stamp;
+  const { clock, file, isApplied, isReady, reload } = options;
+  let tried: string | null = null;
   let previous = options.stamp;
   let retryAtMs = Infinity;
   let isStopped = false;
@@ -38,8 +41,9 @@ export function startAutoReload(options: AutoReloadOptions): () => void {
     const stamp = await fileStamp(file);
     const isDue = stamp !== tried || clock.monotonicMs() >= retryAtMs;
     if (isDue && stamp === previous && !isStopped && isReady()) {
+      const isInForce = tried === null && stamp === options.stamp && isApplied();
       tried = stamp;
-      retryAtMs = (await reload()).ok ? Infinity : clock.monotonicMs() + RETRY_MS;
+      retryAtMs = isInForce || (await reload()).ok ? Infinity : clock.monotonicMs() + RETRY_MS;
     }
     previous = stamp;
     if (!isStopped) cancel = clock.after(POLL_MS, () => void poll());
