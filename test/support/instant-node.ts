@@ -5,6 +5,7 @@
  * other members: the server and the page must not depend on them.
  */
 
+import { lagText } from '../../src/io/lib/text/lag-text.ts';
 import type { Admin } from '../../src/commands/admin.ts';
 import { batchFromWire, batchToWire, type Command } from '../../src/commands/command.ts';
 import type { Observe } from '../../src/commands/observe.ts';
@@ -151,6 +152,10 @@ export class InstantNode implements NodeHandle {
 
   ready(): boolean {
     return this.isReady;
+  }
+
+  unreadiness(): string | null {
+    return this.isReady ? null : lagText(this.status());
   }
 
   isServing(): boolean {

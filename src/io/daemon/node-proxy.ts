@@ -90,6 +90,11 @@ export class NodeProxy implements NodeHandle {
     return this.#held === null && (this.#node?.ready() ?? false);
   }
 
+  unreadiness(): string | null {
+    if (this.#node === null) return `no leader is known: this ${OUTSIDE}`;
+    return this.#held === null ? this.#node.unreadiness() : 'earlier state is still being imported';
+  }
+
   isServing(): boolean {
     return this.#node?.isServing() ?? false;
   }

@@ -18,7 +18,8 @@ export function lifecycleRoutes(modules: HttpModules, scrapes: ReadLimit): Hono<
   });
   app.get('/-/healthy', (c) => c.text('OK\n'));
   app.get('/-/ready', (c) => {
-    return node.ready() ? c.text('OK\n') : c.text(`not ready: ${unreadiness(modules)}\n`, 503);
+    const problem = node.unreadiness();
+    return problem === null ? c.text('OK\n') : c.text(`not ready: ${problem}\n`, 503);
   });
   app.get('/-/leader', (c) => {
     const { leader } = node.status();
@@ -41,13 +42,4 @@ export function lifecycleRoutes(modules: HttpModules, scrapes: ReadLimit): Hono<
     '/metrics': 'GET',
   });
   return app;
-}
-
-function unreadiness({ node }: HttpModules): string {
-  const { leader, appliedIndex, commitIndex } = node.status();
-  if (leader === null) return 'no leader is known';
-  if (appliedIndex < commitIndex)
-    return `applied ${appliedIndex} of ${commitIndex} committed entries`;
-  // A follower knows only of the committed entries that it has received.
-  return `applied up to entry ${appliedIndex}; the leader ${leader} may have committed more`;
 }

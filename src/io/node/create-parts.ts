@@ -6,6 +6,7 @@
 import { THIS_BUILD } from '../../projections/reducers.ts';
 import { createAdmission } from './admission/create-parts.ts';
 import { createCluster } from './cluster/create-parts.ts';
+import { createRollout } from './cluster/create-rollout.ts';
 import { createConsensus } from './consensus/create-parts.ts';
 import { createDelivery } from './delivery/create-parts.ts';
 import { EffectHandler } from './effects.ts';
@@ -41,7 +42,8 @@ export function createParts(
   const delivery = createDelivery(context, input);
   const storage = createStorage(context, core);
   const cluster = createCluster(context, { ...input, ...delivery });
-  const all = { ...input, ...delivery, ...storage, ...cluster };
+  const rollout = createRollout(context, { ...consensus, ...cluster });
+  const all = { ...input, ...delivery, ...storage, ...cluster, ...rollout };
   const leadership = new Leadership(options, {
     ...shared,
     ...all,

@@ -10,6 +10,7 @@ import { decodeBatch } from '../../log/codec.ts';
 import type { Message, NodeId, SnapshotPosition } from '../../raft/types.ts';
 import type { FrameProblem } from '../ports/transport.ts';
 import type { CatchUp } from './storage/catch-up.ts';
+import type { Departures } from './cluster/departures.ts';
 import type { FitnessWatch } from './cluster/fitness-watch.ts';
 import type { LatestSnapshot } from './storage/latest-snapshot.ts';
 import type { Leadership } from './leadership.ts';
@@ -34,6 +35,7 @@ export interface IncomingFramesModules {
   readonly latestSnapshot: LatestSnapshot;
   readonly catchUp: CatchUp;
   readonly membership: Membership;
+  readonly departures: Departures;
   readonly fitness: FitnessWatch;
   readonly health: MemberHealth;
   readonly upgrade: Upgrade;
@@ -54,12 +56,14 @@ export class IncomingFrames {
     const { catchUp, fitness, leadership, logTime, membership, peers, proposer } = this.#modules;
     const frame = peers.receive(from, data, incarnation);
     if (!('kind' in frame)) return frame;
+    this.#modules.departures.heard(from, incarnation);
     if (frame.kind === 'raft') return this.#onMessages(from, incarnation, frame.messages);
     // A member that is not yet in this node's configuration can send only messages of consensus and
     // answers.
     if (!this.#modules.isKnown(from) && frame.kind !== 'recalled')
       return peers.refuse(`${frame.kind} of ${from}, which is not a member`, false);
     if (this.#modules.rollbackCheck.onFrame(from, incarnation, frame)) return null;
+    if (this.#modules.departures.onFrame(from, incarnation, frame)) return null;
     switch (frame.kind) {
       case 'forward':
         proposer.onForward(from, incarnation, frame);

@@ -15,6 +15,7 @@ import type { Observe } from '../../commands/observe.ts';
 import { isLaterEpoch } from '../../log/epoch.ts';
 import { hasPending } from '../../projections/series/gaps.ts';
 import type { NodeId, RaftStatus } from '../../raft/types.ts';
+import { lagText } from '../lib/text/lag-text.ts';
 import type { OnReadingsLost, Proposed } from '../ports/ingest.ts';
 import type {
   JoinAnswer,
@@ -30,7 +31,7 @@ import { isShadowCluster, joinProblem } from './cluster/cluster-id.ts';
 import { memberStatuses } from './cluster/member-status.ts';
 import type { NodeModules, NodeOptions } from './options.ts';
 import { createParts } from './create-parts.ts';
-import type { NodeParts } from './parts.ts';
+import type { NodeParts, PartsContext } from './parts.ts';
 import { ELECTION_TICKS, HEARTBEAT_TICKS } from './consensus/raft-driver.ts';
 import type { StartPoint } from './storage/restore.ts';
 import { Ticker } from './ticker.ts';
@@ -61,7 +62,7 @@ export class Node implements NodeHandle, PeerReceiver {
 
   constructor(
     options: NodeOptions,
-    modules: NodeModules,
+    modules: PartsContext['modules'],
     start: StartPoint,
     snapshot: { readonly index: number; readonly root: string },
   ) {
@@ -111,8 +112,8 @@ export class Node implements NodeHandle, PeerReceiver {
   }
 
   /**
-   * Stops: waits briefly for notifications in progress, transfers leadership, accepts no more
-   * input, takes a last snapshot. The log and the snapshot store stay open for the caller that
+   * Stops: waits briefly for notifications in progress, transfers leadership, hands its vote back if
+   * the others need that, accepts no more input, takes a last snapshot. The log and the snapshot store stay open for the caller that
    * opened them. Safe to call twice.
    */
   stop(): Promise<void> {
@@ -121,14 +122,13 @@ export class Node implements NodeHandle, PeerReceiver {
 
   async #stop(): Promise<void> {
     if (this.#phase === 'failed') return;
+    this.#parts.departures.announce();
     this.#parts.decider.stop();
     // An attempt that is being appended is still sent, because otherwise its outcome would be
     // unknown.
     await this.#settled();
     await this.#parts.sender.drain(DRAIN_MS);
-    if (this.#parts.leadership.isLeading() && this.#parts.cluster.isCluster()) {
-      await this.#parts.leadership.transfer(null);
-    }
+    await this.#parts.departures.leave();
     if (!this.#hasFailed()) this.#phase = 'stopping';
     await this.#settled();
     this.#ticker.stop();
@@ -173,6 +173,10 @@ export class Node implements NodeHandle, PeerReceiver {
 
   ready(): boolean {
     return this.#parts.leadership.isReady();
+  }
+
+  unreadiness(): string | null {
+    return this.#parts.readiness.problem(() => lagText(this.status()));
   }
 
   isServing(): boolean {
@@ -338,6 +342,8 @@ export class Node implements NodeHandle, PeerReceiver {
     this.#parts.proposer.tick();
     this.#parts.fitness.tick(lateMs);
     this.#parts.health.tick();
+    this.#parts.departures.tick();
+    this.#parts.readiness.tick();
     if (this.#phase === 'running') this.#parts.upgrade.tick();
     this.#parts.budget.tick();
     this.#parts.announcement.tick();
@@ -371,6 +377,7 @@ export class Node implements NodeHandle, PeerReceiver {
   #runDuties(): void {
     this.#parts.catchUp.tick(DUTY_TICKS);
     this.#parts.membership.tick(DUTY_TICKS);
+    this.#parts.unlisted.tick();
     this.#parts.logTime.checkClock();
   }
 

@@ -5,17 +5,21 @@ import type { Build } from '../../projections/reducers.ts';
 import type { State } from '../../projections/state.ts';
 import type { NodeId, Input } from '../../raft/types.ts';
 import type { Proposed } from '../ports/ingest.ts';
+import type { PeerListView } from '../ports/peer-list.ts';
 import type { Admission } from './admission/admission.ts';
 import type { AlertCapacity } from './admission/alert-capacity.ts';
 import type { MemoryBudget } from './admission/memory-budget.ts';
 import type { SeriesExpiry } from './admission/series-expiry.ts';
 import type { Announcement } from './cluster/announcement.ts';
 import type { ClusterView } from './cluster/cluster-view.ts';
+import type { Departures } from './cluster/departures.ts';
 import type { FitnessWatch } from './cluster/fitness-watch.ts';
 import type { LostData } from './cluster/lost-data.ts';
 import type { MemberHealth } from './cluster/member-health.ts';
 import type { Membership } from './cluster/membership.ts';
+import type { Readiness } from './cluster/readiness.ts';
 import type { RollbackCheck } from './cluster/rollback-check.ts';
+import type { UnlistedMembers } from './cluster/unlisted-members.ts';
 import type { Upgrade } from './cluster/upgrade.ts';
 import type { Peers } from './consensus/peers.ts';
 import type { RaftDriver } from './consensus/raft-driver.ts';
@@ -82,6 +86,9 @@ export interface NodeParts {
   readonly fitness: FitnessWatch;
   readonly health: MemberHealth;
   readonly announcement: Announcement;
+  readonly departures: Departures;
+  readonly unlisted: UnlistedMembers;
+  readonly readiness: Readiness;
 
   readonly leadership: Leadership;
   readonly effects: EffectHandler;
@@ -90,7 +97,7 @@ export interface NodeParts {
 
 export interface PartsContext {
   readonly options: NodeOptions;
-  readonly modules: NodeModules;
+  readonly modules: NodeModules & { readonly peerList?: () => PeerListView | null };
   readonly start: StartPoint;
   readonly snapshot: { readonly index: number; readonly root: string };
   readonly lifecycle: NodeLifecycle;

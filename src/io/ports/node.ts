@@ -40,6 +40,8 @@ export interface NodeHandle extends Ingest {
    * started.
    */
   ready(): boolean;
+  /** Why the next member may not be stopped yet, for `/-/ready`; null when it may. */
+  unreadiness(): string | null;
   /** Whether this node leads and has applied all entries that were committed before. */
   isServing(): boolean;
   /** The current log time, and its difference to the wall clock of users and senders. */

@@ -45,6 +45,10 @@ export class PastNode implements NodeHandle {
     return true;
   }
 
+  unreadiness(): null {
+    return null;
+  }
+
   isServing(): boolean {
     return false;
   }

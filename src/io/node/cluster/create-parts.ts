@@ -58,6 +58,8 @@ export function createCluster(
       send: sendControl,
       setPeers: (addresses) => transport.setPeers(addresses),
       onOthers: () => cluster.notifyMembers(),
+      isLeaving: (node) => parts().departures.isLeaving(node),
+      hasList: () => modules.peerList?.()?.isWanted === true,
       switchReducers: () => upgrade.switchIfDue(),
     },
   );

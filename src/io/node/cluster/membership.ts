@@ -5,7 +5,7 @@
  * Any member accepts requests; a follower forwards them to the leader. Promise: a node is admitted
  * once under its id and never again after its removal; no two running nodes have the same name; no
  * member is removed without a request, except for a dead member that was replaced, and only while
- * all the others are reachable.
+ * a majority of the others is reachable.
  */
 
 import { actorOf, type Actor } from '../../../commands/actor.ts';
@@ -13,7 +13,7 @@ import type { Command } from '../../../commands/command.ts';
 import type { State } from '../../../projections/state.ts';
 import { hasRule } from '../../../projections/rules.ts';
 import { entries, get } from '../../../projections/store/table.ts';
-import { members } from '../../../raft/confchange.ts';
+import { isJoint, members } from '../../../raft/confchange.ts';
 import type { ConfChange, NodeId, RaftStatus } from '../../../raft/types.ts';
 import type { Proposed } from '../../ports/ingest.ts';
 import type { Candidate, MembershipAnswer } from '../../ports/membership.ts';
@@ -37,6 +37,10 @@ export interface MembershipModules {
   readonly onOthers: () => void;
   /** Leader: proposes a newer reducer version if one is due, and returns null otherwise. */
   readonly switchReducers: () => Promise<unknown> | null;
+  /** Whether a member has said that it stops, and has not started since. */
+  readonly isLeaving: (node: NodeId) => boolean;
+  /** Whether this node has a wanted list of peers. */
+  readonly hasList: () => boolean;
 }
 
 interface Self {
@@ -65,6 +69,8 @@ const ASK_TICKS = 80;
 const HINTS_MAX = 256;
 /** A member without a frame for this time may be replaced by one with the same name. */
 const SILENT_TICKS = 50;
+/** The same for a member that has said that it stops. */
+const LEFT_TICKS = 5;
 /** A member without a frame for this time does not count as alive when another one is removed. */
 const MISSED_TICKS = 10;
 /**
@@ -74,6 +80,9 @@ const MISSED_TICKS = 10;
 const DEAD_TICKS = 600;
 /** How often the leader runs maintenance. */
 const ROUND_TICKS = 10;
+
+const REPLACED = 'dead member removed: a new member has replaced it';
+const UNLISTED = 'silent member removed: the list of peers does not name it';
 
 export class Membership {
   readonly #id: NodeId;
@@ -193,12 +202,28 @@ export class Membership {
     return true;
   }
 
+  /** Leader: makes these members learners that are promoted only once they run again. */
+  demote(nodes: readonly NodeId[]): void {
+    const { logger, raft } = this.#modules;
+    if (this.#isBusy || nodes.length === 0) return;
+    const changes = nodes.map((node) => ({ op: 'learner', node }) as const);
+    this.#busyWith(
+      this.#change(changes, raft().config.index).then(({ code }) => {
+        if (code !== 'ok') return;
+        const names = nodes.map((node) => this.#nameOf(node) || node);
+        logger.info('votes handed back: members are stopping or absent', { names });
+      }),
+    );
+  }
+
   #handleRequest(request: MembershipRequest): Promise<MembershipAnswer> {
     switch (request.op) {
       case 'join':
         return this.#admit(request);
       case 'remove':
         return this.#remove(request.node, request.actor);
+      case 'drop':
+        return this.#dropUnlisted(request.node, request.actor);
       case 'transfer':
         return this.#transfer(request.node, request.actor);
     }
@@ -210,6 +235,8 @@ export class Membership {
     const refusal = this.refusalFor(nodeId) ?? this.#liveMemberNamed(name, nodeId);
     if (refusal !== null) return { code: 'refused', message: refusal };
     this.hint(nodeId, peerAddress);
+    const hindered = this.#modules.hasList() ? this.#makeRoomFor(candidate) : null;
+    if (hindered !== null) return hindered;
     const { config, configCommitted } = this.#modules.raft();
     if (!members(config.confState).includes(nodeId)) {
       if (!configCommitted) return retry('another membership change is in progress');
@@ -226,11 +253,26 @@ export class Membership {
     return { code: 'ok', message: '' };
   }
 
+  /**
+   * Removes the predecessor of a new node, and then admits it; null if there is none. While both were
+   * voters, the loss of the new node would count twice.
+   */
+  #makeRoomFor(candidate: Candidate): Promise<MembershipAnswer> | null {
+    const { config, configCommitted } = this.#modules.raft();
+    const all = members(config.confState);
+    if (all.includes(candidate.nodeId) || !configCommitted) return null;
+    const node = all.find((each) => this.#nameOf(each) === candidate.name);
+    if (node === undefined) return null;
+    return this.#removeDead(node, REPLACED, actorOf('node', this.#name)).then((answer) =>
+      answer.code === 'ok' ? this.#admit(candidate) : retry(answer.message),
+    );
+  }
+
   /** A sentence when another member that is alive has this name. */
   #liveMemberNamed(name: string, nodeId: NodeId): string | null {
     for (const [id, row] of entries(this.#modules.state().members)) {
       if (row.removed || row.name !== name || id === nodeId) continue;
-      if (this.#silentTicks(id) >= SILENT_TICKS) continue;
+      if (this.#isGone(id)) continue;
       return (
         `${name} is the name of a member that is alive (node ${id} at ${row.peer}). Give this node ` +
         'another --name, or stop that one first.'
@@ -249,6 +291,28 @@ export class Membership {
     const failed = await this.#recordRemoval(node, actor);
     if (failed !== null) return failed;
     return this.#change([{ op: 'remove', node }], config.index);
+  }
+
+  async #dropUnlisted(node: NodeId, actor: Actor | undefined): Promise<MembershipAnswer> {
+    const { config, configCommitted } = this.#modules.raft();
+    if (this.#isBusy || !configCommitted || isJoint(config.confState)) {
+      return retry('another membership change is in progress');
+    }
+    if (!this.#isGone(node)) return retry(`${node} is alive`);
+    const removal = this.#removeDead(node, UNLISTED, actor);
+    this.#busyWith(removal);
+    return removal;
+  }
+
+  async #removeDead(
+    node: NodeId,
+    message: string,
+    actor: Actor | undefined,
+  ): Promise<MembershipAnswer> {
+    const name = this.#nameOf(node);
+    const answer = await this.#remove(node, actor);
+    if (answer.code === 'ok') this.#modules.logger.warn(message, { node, name });
+    return answer;
   }
 
   #recordRemoval(node: NodeId, actor: Actor | undefined): Promise<MembershipAnswer | null> {
@@ -316,17 +380,43 @@ export class Membership {
     return peers[node]?.ticksSinceContact ?? 0;
   }
 
+  /** Whether a member has been silent for so long that it may be replaced. */
+  #isGone(node: NodeId): boolean {
+    return this.#silentTicks(node) >= (this.#modules.isLeaving(node) ? LEFT_TICKS : SILENT_TICKS);
+  }
+
   /** Leader: at most one change at a time, and none while another one is in progress. */
   #runMaintenance(): void {
     const { configCommitted, config } = this.#modules.raft();
     if (this.#isBusy || !this.#modules.isLeading() || !configCommitted) return;
     if (config.confState.votersOutgoing.length > 0) return;
-    const work = this.#forgetRemoved() ?? this.#modules.switchReducers() ?? this.#dropReplaced();
-    if (work === null) return;
+    const work =
+      this.#giveVotesBack() ??
+      this.#forgetRemoved() ??
+      this.#modules.switchReducers() ??
+      this.#dropReplaced();
+    if (work !== null) this.#busyWith(work);
+  }
+
+  #busyWith(work: Promise<unknown>): void {
     this.#isBusy = true;
     void work.finally(() => {
       this.#isBusy = false;
     });
+  }
+
+  /** Lets consensus promote the demoted members that run again, once they have caught up. */
+  #giveVotesBack(): Promise<unknown> | null {
+    const { isLeaving, raft } = this.#modules;
+    const { config, peers } = raft();
+    const { learners, promote } = config.confState;
+    const back = learners.filter((node) => {
+      const hasAnswered = (peers[node]?.match ?? 0) > 0 && this.#silentTicks(node) < MISSED_TICKS;
+      return hasAnswered && !promote.includes(node) && !isLeaving(node);
+    });
+    if (back.length === 0) return null;
+    const changes = back.map((node) => ({ op: 'join', node }) as const);
+    return this.#change(changes, config.index);
   }
 
   /** Records nodes that are no longer members as removed, so that they are refused. */
@@ -341,14 +431,8 @@ export class Membership {
   }
 
   #dropReplaced(): Promise<unknown> | null {
-    const { logger, raft } = this.#modules;
     const node = this.#findReplacedMember() ?? this.#findReplacedVoter();
-    if (node === null) return null;
-    logger.warn('dead member removed: a new member has replaced it', { node });
-    const { index } = raft().config;
-    return this.#recordRemoval(node, actorOf('node', this.#name)).then(
-      (failed) => failed ?? this.#change([{ op: 'remove', node }], index),
-    );
+    return node === null ? null : this.#removeDead(node, REPLACED, actorOf('node', this.#name));
   }
 
   /** An unreachable member whose name a new voter has. */
@@ -359,12 +443,12 @@ export class Membership {
       return !row.removed && members(confState).includes(id);
     });
     for (const [id, row] of rows) {
-      if (this.#silentTicks(id) < SILENT_TICKS) continue;
+      if (!this.#isGone(id)) continue;
       const hasHeir = rows.some(([other, { name }]) => {
-        const isThere = this.#silentTicks(other) < SILENT_TICKS;
+        const isThere = !this.#isGone(other);
         return other !== id && name === row.name && confState.voters.includes(other) && isThere;
       });
-      if (hasHeir && this.#othersAreThere(id)) return id;
+      if (hasHeir && this.#problemOfRemoving(id) === null) return id;
     }
     return null;
   }

@@ -6,7 +6,7 @@
  * number that never changes. Uses no socket: a transport moves the bytes.
  */
 
-import { actorField } from '../../../commands/actor.ts';
+import { actorField, type Actor } from '../../../commands/actor.ts';
 import {
   list,
   flag,
@@ -37,11 +37,12 @@ export const WIRE_VERSION = 1;
 /**
  * Which kinds of frames this build reads: each level has those of all levels below. Level 1 has the kinds
  * up to `time`; level 2 adds those up to `fitnessReport`; level 3 adds `members`; level 4
- * adds `upgrade`.
+ * adds `upgrade`, `leaving`, `released` and the request `drop`.
  */
 export const FRAMES_LEVEL = 4;
 export const FITNESS_LEVEL = 2;
 export const MEMBERS_LEVEL = 3;
+export const DEPARTURES_LEVEL = 4;
 export const UPGRADE_LEVEL = 4;
 
 const number = whole(0, Number.MAX_SAFE_INTEGER);
@@ -185,11 +186,16 @@ const REQUESTS = {
   remove: withLaterField(2, record({ node: id, actor: actorField })),
   /** Without a node the leader chooses. */
   transfer: withLaterField(2, record({ node: optional(id), actor: actorField })),
+  /** Removes a member only if it is silent. */
+  drop: record({ node: id, actor: actorField }),
 } satisfies Readonly<Record<string, Schema<unknown>>>;
 
-export type MembershipRequest = MembershipChange | ({ readonly op: 'join' } & Candidate);
+export type MembershipRequest =
+  | MembershipChange
+  | ({ readonly op: 'join' } & Candidate)
+  | { readonly op: 'drop'; readonly node: string; readonly actor?: Actor | undefined };
 
-const requestOp = oneOf(['join', 'remove', 'transfer']);
+const requestOp = oneOf(['join', 'remove', 'transfer', 'drop']);
 
 const membershipRequest: Schema<MembershipRequest> = {
   encode: (value, where) => [
@@ -230,6 +236,9 @@ const answerCode = oneOf(['ok', 'retry', 'refused', 'unknown']);
  *
  * `upgrade` says that the sender could run a newer reducer version, and in how long it agrees to the
  * switch (null: only on request); it needs {@link UPGRADE_LEVEL}.
+ *
+ * `leaving` says that the sender stops, and whether it waits for `released` of the leader; they need
+ * {@link DEPARTURES_LEVEL}.
  */
 const FRAMES = {
   forward: [2, record({ sequence: number, settledBelow: number, batch: bytes(ENTRY_BYTES_MAX) })],
@@ -300,6 +309,8 @@ const FRAMES = {
     record({ members: list(record({ node: id, lag: optional(number), silentMs: number }), 4_096) }),
   ],
   upgrade: [21, record({ reducersMax: number, finalizeInMs: optional(number) })],
+  leaving: [22, record({ waits: flag })],
+  released: [23, record({ incarnation })],
 } as const satisfies Readonly<Record<string, readonly [number, Schema<unknown>]>>;
 
 type FrameKind = keyof typeof FRAMES;

@@ -1,0 +1,11 @@
+/** Why a node does not answer reads yet, as a sentence. */
+
+import type { NodeStatus } from '../../ports/status.ts';
+
+export function lagText({ appliedIndex, commitIndex, leader }: NodeStatus): string {
+  if (leader === null) return 'no leader is known';
+  if (appliedIndex < commitIndex)
+    return `applied ${appliedIndex} of ${commitIndex} committed entries`;
+  // A follower knows only of the committed entries that it has received.
+  return `applied up to entry ${appliedIndex}; the leader ${leader} may have committed more`;
+}

@@ -1,0 +1,58 @@
+/** Creates the parts that let members be stopped and replaced one after another. */
+
+import { actorOf } from '../../../commands/actor.ts';
+import type { NodeId } from '../../../raft/types.ts';
+import type { NodeParts, PartsContext } from '../parts.ts';
+import { Departures } from './departures.ts';
+import { Readiness } from './readiness.ts';
+import { UnlistedMembers } from './unlisted-members.ts';
+
+export function createRollout(
+  { lifecycle, modules, options, parts, sendControl, state }: PartsContext,
+  {
+    cluster,
+    health,
+    membership,
+    peers,
+    raft,
+  }: Pick<NodeParts, 'cluster' | 'health' | 'membership' | 'peers' | 'raft'>,
+): Pick<NodeParts, 'departures' | 'readiness' | 'unlisted'> {
+  const { clock, peerList, transport } = modules;
+  const shared = {
+    list: () => peerList?.() ?? null,
+    raft: () => raft.status(),
+    contactOf: (node: NodeId) => health.contactOf(node),
+    framesLevel: (node: NodeId) => transport.framesLevel(node),
+  };
+  const departures = new Departures(options, {
+    ...shared,
+    clock,
+    others: () => cluster.others(),
+    handsVoteBack: () => {
+      const view = shared.list();
+      // An outranked cluster should lose its majority.
+      return view !== null && view.isWanted && !view.isOutranked;
+    },
+    isLeading: () => parts().leadership.isLeading(),
+    isHalted: lifecycle.isHalted,
+    heardAtMs: (node) => peers.heardAtMs(node),
+    send: sendControl,
+    transfer: (to) => parts().leadership.transfer(to),
+    demote: (nodes) => membership.demote(nodes),
+  });
+  const unlisted = new UnlistedMembers({
+    ...shared,
+    drop: (node) => membership.ask({ op: 'drop', node, actor: actorOf('node', options.name) }),
+  });
+  const readiness = new Readiness(options.name, {
+    ...shared,
+    state,
+    committed: () => cluster.configApplied().confState,
+    isCurrent: () => parts().leadership.isReady(),
+    nameOf: (node) => cluster.nameOf(node),
+    isLeaving: (node) => departures.isLeaving(node),
+    ticksSinceNotice: () => departures.ticksSinceNotice(),
+    unlisted: (config) => unlisted.due(config),
+  });
+  return { departures, unlisted, readiness };
+}
