@@ -1,8 +1,9 @@
 /**
- * `npm run sim -- [--seeds N] [--seed S] [--length SECONDS] [--jobs J] [--storm]`: runs N simulated
+ * `npm run sim -- [--seeds N] [--seed S] [--length SECONDS] [--jobs J] [--storm | --rollouts]`: runs N simulated
  * clusters, from seed S on, each with so many simulated seconds of faults, on J cores (all of them when
  * left out). Prints every failed run with its seed and its trace, and the coverage; exits 1 when a run
- * failed. With `--storm` nothing is broken, and everything fires at once.
+ * failed. With `--storm` nothing is broken, and everything fires at once. With `--rollouts` an
+ * operator of Kubernetes replaces pods and changes their number.
  */
 
 import { availableParallelism } from 'node:os';
@@ -19,7 +20,7 @@ if (isMainThread) await runAll();
 else await serve();
 
 async function runAll() {
-  const { seed, seeds, length, jobs, storm } = options();
+  const { seed, seeds, length, jobs, storm, rollouts } = options();
   const stretches = [];
   for (let first = 0; first < seeds; first += STRETCH) {
     stretches.push({ firstSeed: seed + first, seeds: Math.min(STRETCH, seeds - first) });
@@ -42,7 +43,7 @@ async function runAll() {
     coverage = new Coverage();
     startedAt = Date.now();
     const work = Array.from({ length: cores }, () => {
-      return runSome({ program, faultyMs: length * 1_000, storm }, stretches, take);
+      return runSome({ program, faultyMs: length * 1_000, storm, rollouts }, stretches, take);
     });
     await Promise.all(work);
   });
@@ -50,6 +51,7 @@ async function runAll() {
   const seconds = (Date.now() - startedAt) / 1_000;
   if (!storm) console.log('\ncoverage');
   for (const [name, count] of storm ? [] : coverage.entries()) {
+    if (rollouts && count === 0) continue;
     console.log(`${String(count).padStart(10)}  ${name}`);
   }
   console.log(
@@ -88,9 +90,9 @@ function answerOf(worker, stretch) {
 
 /** The other thread: runs one stretch after the other, as the main thread requests them. */
 async function serve() {
-  const { program, faultyMs, storm } = workerData;
-  const { campaign, storms } = await import(program);
-  const kind = storm ? storms : campaign;
+  const { program, faultyMs, storm, rollouts } = workerData;
+  const main = await import(program);
+  const kind = (storm && main.storms) || (rollouts && main.rollouts) || main.campaign;
   const runStretch = async (stretch) => {
     const lines = [];
     const print = (line) => lines.push(line);
@@ -102,12 +104,12 @@ async function serve() {
 }
 
 function options() {
-  const { storm, ...given } = flags();
+  const { storm, rollouts, ...given } = flags();
   const numbers = Object.entries(given).map(([name, text]) => {
     if (/^\d+$/.test(text) && (name === 'seed' || Number(text) > 0)) return [name, Number(text)];
     return refuse(`--${name} ${text} is not a whole number${name === 'seed' ? '' : ' above 0'}`);
   });
-  return { ...Object.fromEntries(numbers), storm };
+  return { ...Object.fromEntries(numbers), storm, rollouts };
 }
 
 function flags() {
@@ -119,10 +121,13 @@ function flags() {
         length: { type: 'string', default: '60' },
         jobs: { type: 'string', default: String(availableParallelism()) },
         storm: { type: 'boolean', default: false },
+        rollouts: { type: 'boolean', default: false },
       },
     }).values;
   } catch (error) {
-    return refuse(`${error.message}; there are --seeds, --seed, --length, --jobs and --storm`);
+    return refuse(
+      `${error.message}; there are --seeds, --seed, --length, --jobs, --storm and --rollouts`,
+    );
   }
 }
 

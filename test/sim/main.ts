@@ -8,6 +8,7 @@
 import { freezeStates } from '../../src/projections/transaction.ts';
 import { Coverage } from '../../src/io/sim/coverage.ts';
 import type { SimulationResult } from '../../src/io/sim/simulation.ts';
+import { runRollout } from './rollouts.ts';
 import { runCluster } from './runs.ts';
 import { reportOn } from './shortest.ts';
 import { runStorm } from './storms.ts';
@@ -66,6 +67,30 @@ export async function storms(options: Omit<CampaignOptions, 'faultyMs'>): Promis
     print(`again: npm run sim -- --storm --seed ${seed} --seeds 1`);
   }
   return { broken, coverage: new Coverage(), simulatedMs };
+}
+
+/** Runs one sequence of the operator for each seed. */
+export async function rollouts(
+  options: Omit<CampaignOptions, 'faultyMs'>,
+): Promise<CampaignResult> {
+  const { firstSeed, print, seeds } = options;
+  const coverage = new Coverage();
+  const broken: number[] = [];
+  let simulatedMs = 0;
+  freezeStates(false);
+  for (let seed = firstSeed; seed < firstSeed + seeds; seed++) {
+    const { name, problem, trace, ...result } = await runRollout(seed);
+    simulatedMs += result.simulatedMs;
+    coverage.count(name);
+    coverage.count('acknowledged writes', result.writes);
+    coverage.count('recoveries and merges', result.reports);
+    if (problem === null) continue;
+    broken.push(seed);
+    print(`seed ${seed} (${name}): ${problem}`);
+    for (const line of trace) print(`  ${line}`);
+    print(`again: npm run sim -- --rollouts --seed ${seed} --seeds 1`);
+  }
+  return { broken, coverage, simulatedMs };
 }
 
 async function differs({ seed, traceHash }: SimulationResult, faultyMs: number) {

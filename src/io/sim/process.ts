@@ -16,6 +16,7 @@ import type { NodeOptions } from '../node/options.ts';
 import { openData } from '../node/storage/open.ts';
 import type { NodeObserver } from '../ports/node.ts';
 import type { Notifier } from '../ports/notifier.ts';
+import type { PeerListView } from '../ports/peer-list.ts';
 import type { HeapUse } from '../ports/status.ts';
 import type { Logger, Random } from '../ports/system.ts';
 import type { Transport } from '../ports/transport.ts';
@@ -53,6 +54,7 @@ export interface ProcessModules {
   readonly localTimeIn: LocalTimeIn;
   readonly logger: Logger;
   readonly observer: NodeObserver;
+  readonly peerList?: () => PeerListView | null;
   /** File descriptors that the process may still open; not known when left out. */
   readonly descriptorsFree?: () => number;
   /** How full the heap is; not known when left out. */
@@ -135,7 +137,7 @@ export async function openSnapshots(
 }
 
 /** Compresses nothing: a real compressor uses a separate thread, in real time. */
-const storing: Compressor = {
+export const storing: Compressor = {
   compress: (bytes) => Promise.resolve(Uint8Array.from(bytes)),
   decompress: (bytes) => Promise.resolve(Uint8Array.from(bytes)),
 };

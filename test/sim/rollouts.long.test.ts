@@ -1,0 +1,10 @@
+/** The operator's sequences with many seeds, most of them with faults. */
+
+import { expect, test } from 'vitest';
+import { runRollout, SEQUENCE_NAMES } from './rollouts.ts';
+
+const SEEDS = Array.from({ length: 8 * SEQUENCE_NAMES.length }, (_, seed) => seed);
+
+test.for(SEEDS)('a rollout breaks no law: seed %i', async (seed) => {
+  expect((await runRollout(seed)).problem).toBeNull();
+});
