@@ -170,14 +170,17 @@ function optionsOf(
     logLevel: flags['log.level'],
     join,
     bootstrapExpect: join.length === 0 ? null : 'listed',
-    ...{
-      listsOnlySelf: flags['cluster.listenAddress'] === '' && flags['cluster.peer'].length === 1,
-      clusterLabel: flags['cluster.label'],
-    },
+    ...listOptions(flags),
     etcd: null,
     peerInsecure: flags.clusterSecretFile === undefined,
     advertise,
   };
+}
+
+/** With one replica, prometheus-operator disables the peer port and lists the pod itself. */
+function listOptions(flags: Flags): { listsOnlySelf: boolean; clusterLabel: string } {
+  const listsOnlySelf = flags['cluster.listenAddress'] === '' && flags['cluster.peer'].length === 1;
+  return { listsOnlySelf, clusterLabel: flags['cluster.label'] };
 }
 
 /** Two nodes on one machine need two names: a node replaces a dead one of its name. */
