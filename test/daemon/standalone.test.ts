@@ -4,7 +4,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { forceNewCluster } from '../../src/io/daemon/data/standalone.ts';
+import { forceNewCluster, lastRecovery } from '../../src/io/daemon/data/standalone.ts';
 import { openStorage, type Storage } from '../../src/io/daemon/data/storage.ts';
 import { realClock, realRandom } from '../../src/io/daemon/process/system-ports.ts';
 import { forkAsSingleNode } from '../../src/io/node/storage/epoch.ts';
@@ -74,6 +74,19 @@ describe('a --standalone that is killed', () => {
     const [clusterId, lastIndex, isStandalone] = await startAlone(directory);
     expect([clusterId, isStandalone]).toEqual(['c~1', true]);
     expect(await startAlone(directory)).toEqual(['c~1', lastIndex, true]);
+  });
+
+  test('keeps the time and the reason of a recovery that a list of peers has ordered', async () => {
+    const directory = await survivor();
+    const recovery = { from: 'c', at: 5, reason: 'the list', isRecorded: false };
+    await opened(directory, async (storage) => {
+      await storage.file.change({ recovery });
+      expect(lastRecovery(storage.file.facts)).toBeUndefined();
+      await (await logOf(storage, 'c')).beginEpoch('c~1');
+    });
+    await startAlone(directory);
+    const facts = await opened(directory, ({ file }) => Promise.resolve(file.facts));
+    expect(lastRecovery(facts)).toEqual(recovery);
   });
 
   test('is the next epoch when the flag is given again after a start without it', async () => {
