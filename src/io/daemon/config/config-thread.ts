@@ -9,8 +9,7 @@
 
 import { Worker } from 'node:worker_threads';
 import type { Clock } from '../../ports/system.ts';
-import type { ConfigInParts } from './config-parts.ts';
-import type { ConfigurationOptions, ReadConfiguration } from './configuration.ts';
+import type { Answers, ConfigAnswer, ConfigRequest, Subjects } from './config-answers.ts';
 
 export const CONFIG_THREAD_LIMITS = {
   /** Megabytes of its heap: some twenty times what the largest configuration needs. */
@@ -18,28 +17,6 @@ export const CONFIG_THREAD_LIMITS = {
   /** The thread is ended after this time without a request. */
   idleMs: 10_000,
 } as const;
-
-/** The answer to each kind of request. */
-interface Answers {
-  /** The file and all that it names, as a reload applies it. */
-  readonly read: ReadConfiguration<ConfigInParts>;
-  /** The text without its secrets. */
-  readonly redact: string;
-  /** The part that Alertmanager supports, without secrets. */
-  readonly alertmanager: string;
-}
-
-interface Subjects {
-  readonly read: ConfigurationOptions;
-  readonly redact: string;
-  readonly alertmanager: string;
-}
-
-export type ConfigRequest = {
-  readonly [Kind in keyof Subjects]: { readonly kind: Kind; readonly about: Subjects[Kind] };
-}[keyof Subjects];
-
-export type ConfigAnswer = { readonly value: Answers[keyof Answers] } | { readonly error: string };
 
 interface Job {
   readonly request: ConfigRequest;

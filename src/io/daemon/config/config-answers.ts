@@ -1,0 +1,46 @@
+/** The work of the configuration thread. */
+
+import { alertmanagerConfig } from '../../config/alertmanager-text.ts';
+import { redactSecrets } from '../../config/redact.ts';
+import { inParts, type ConfigInParts } from './config-parts.ts';
+import { readConfiguration, type ConfigurationOptions, type ReadConfiguration } from './configuration.ts';
+
+/** The answer to each kind of request. */
+export interface Answers {
+  /** The file and all that it names, as a reload applies it. */
+  readonly read: ReadConfiguration<ConfigInParts>;
+  /** The text without its secrets. */
+  readonly redact: string;
+  /** The part that Alertmanager supports, without secrets. */
+  readonly alertmanager: string;
+}
+
+export interface Subjects {
+  readonly read: ConfigurationOptions;
+  readonly redact: string;
+  readonly alertmanager: string;
+}
+
+export type ConfigRequest = {
+  readonly [Kind in keyof Subjects]: { readonly kind: Kind; readonly about: Subjects[Kind] };
+}[keyof Subjects];
+
+export type ConfigAnswer = { readonly value: Answers[keyof Answers] } | { readonly error: string };
+
+export async function answerTo({ about, kind }: ConfigRequest): Promise<ConfigAnswer> {
+  try {
+    switch (kind) {
+      case 'read': {
+        const read = await readConfiguration(about);
+        return { value: read.ok ? { ...read, command: inParts(read.command) } : read };
+      }
+      case 'redact':
+        return { value: redactSecrets(about) };
+      case 'alertmanager':
+        return { value: alertmanagerConfig(about) };
+    }
+  } catch (error) {
+    return { error: (error as Error).message };
+  }
+}
+
