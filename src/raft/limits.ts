@@ -24,6 +24,12 @@ const DEFAULT_LIMITS: Limits = {
   persistStallTicks: 40,
 };
 
+/** The limits of the entries that are held in memory, each lowered to `bytesMax`. */
+export function limitsWithin(bytesMax: number): Partial<Limits> {
+  const names = ['inflightBytesMax', 'uncommittedBytesMax', 'applyInflightBytesMax', 'windowBytesMax'] as const;
+  return Object.fromEntries(names.map((name) => [name, Math.min(DEFAULT_LIMITS[name], bytesMax)]));
+}
+
 export function entryBytes(entry: Entry): number {
   return entry.data.length + ENTRY_OVERHEAD_BYTES;
 }

@@ -9,6 +9,7 @@ import { addressTaken } from './process/failure.ts';
 import type { DaemonOptions } from './options.ts';
 import { connectionShares } from './process/connection-shares.ts';
 import { senderClock } from './sender-clock.ts';
+import { memoryShares } from './process/memory-shares.ts';
 import { StartupError } from './process/startup-error.ts';
 import { realClock } from './process/system-ports.ts';
 
@@ -21,13 +22,14 @@ export interface CarbonModules {
 
 /** Returns the address that is bound. Rejects with a StartupError when it is taken. */
 export async function bindCarbon(
-  options: Pick<DaemonOptions, 'carbon' | 'lateAfterMs' | 'moreHttp'>,
+  options: Pick<DaemonOptions, 'carbon' | 'lateAfterMs' | 'memoryLimitBytes' | 'moreHttp'>,
   { cleanups, ingestCounters, logger, node }: CarbonModules,
 ): Promise<string> {
   const modules = { clock: senderClock(node, realClock), ingest: node, ingestCounters, logger };
   const { carbon, lateAfterMs } = options;
   const connectionsMax = connectionShares(options).carbon;
-  const started = await listenCarbon({ ...carbon, lateAfterMs, connectionsMax }, modules);
+  const waitingBytesMax = memoryShares(options.memoryLimitBytes).queueBytes;
+  const started = await listenCarbon({ ...carbon, lateAfterMs, connectionsMax, waitingBytesMax }, modules);
   if (!started.ok) throw new StartupError(addressTaken('--carbon', carbon, started.message));
   cleanups.add('carbon', () => started.listener.stop());
   return started.listener.address;

@@ -20,6 +20,8 @@ import { readWebApp } from '../ui/web-files.ts';
 import type { Cleanups } from './process/cleanups.ts';
 import type { ConfigThread } from './config/config-thread.ts';
 import { connectionShares } from './process/connection-shares.ts';
+import { anonymousBytes } from './process/memory-limit.ts';
+import { memoryShares } from './process/memory-shares.ts';
 import { listenError } from './process/failure.ts';
 import { rollupBytesOf } from './history/rollup-bytes.ts';
 import { HistoryThread } from './history/history-thread.ts';
@@ -97,6 +99,7 @@ async function listen(
       allowedHosts: hostNames(options),
       corsOrigins: options.corsOrigins,
       trustedProxies: options.trustedProxies,
+      bodyBytesMax: memoryShares(options.memoryLimitBytes).queueBytes,
       connectionLimits: connectionShares(options).http,
       ...(web === null ? {} : { web: web.settings }),
       classicNames,
@@ -144,7 +147,7 @@ async function listen(
 }
 
 function historyOf(
-  { classicNames, dataDirectory, programs, retentionBytes }: DaemonOptions,
+  { classicNames, dataDirectory, memoryLimitBytes, programs, retentionBytes }: DaemonOptions,
   { externalUrl, logger, metrics, node }: HttpPortModules,
 ): HistoryThread {
   const settings = {
@@ -154,10 +157,13 @@ function historyOf(
     rollupFolder: path.resolve(dataDirectory, 'readings'),
     rollupBytesMax: rollupBytesOf(retentionBytes),
   };
+  const { historyHeapBytes, historyUntilBytes } = memoryShares(memoryLimitBytes);
+  const memory = { heapBytes: historyHeapBytes, freeBytes: () => historyUntilBytes - anonymousBytes() };
   return new HistoryThread(programs.history, settings, {
     clock: realClock,
     logger,
     counters: metrics,
+    ...(Number.isFinite(historyUntilBytes) ? { memory } : {}),
     present: () => {
       const { at, index } = node.view();
       const { at: now, offsetMs } = node.time();

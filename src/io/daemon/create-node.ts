@@ -15,6 +15,7 @@ import { rollupBytesOf } from './history/rollup-bytes.ts';
 import type { Instruments } from './instruments.ts';
 import type { DaemonOptions } from './options.ts';
 import { connectionShares } from './process/connection-shares.ts';
+import { memoryShares } from './process/memory-shares.ts';
 import { StartupError } from './process/startup-error.ts';
 import { realClock, realRandom } from './process/system-ports.ts';
 import { VERSION } from './version.ts';
@@ -67,13 +68,15 @@ export async function createNode(
     snapshotIndex: snapshot.index,
   });
   const { name, retentionMs, retentionBytes, sendConcurrency, startDelayMs } = options;
+  const memory = memoryShares(options.memoryLimitBytes);
   const node = new Node(
     {
       name,
       startDelayMs,
       finalizeInMs: await finalizeInMs(storage.file, options.finalizeAfterMs, realClock.now()),
       sendConcurrency,
-      sendsMax: connectionShares(options).sends,
+      sendsMax: Math.min(connectionShares(options).sends, memory.sends),
+      queueBytesMax: memory.queueBytes,
       retentionMs,
       retentionBytes: retentionBytes - rollupBytesOf(retentionBytes),
       tickMs: TICK_MS,
@@ -98,6 +101,7 @@ export async function createNode(
         syncMs: () => storage.syncTimes.recentMs(),
         descriptorsFree: () => descriptors.free(),
         heapPercent: () => heap.usedPercent(),
+        isHeapLimitSoft: heap.isShare,
         measureHeap: (when) => heap.measure(when),
       },
       observer: {

@@ -43,6 +43,7 @@ import { Cleanups } from './process/cleanups.ts';
 import { EXIT, type ExitCode } from './process/exit.ts';
 import { diskStartupError, exitOf, logFailure } from './process/failure.ts';
 import { withFlagNames } from './process/flag-names.ts';
+import { memoryShares } from './process/memory-shares.ts';
 import { StartupError } from './process/startup-error.ts';
 import { realClock, stderrLogger, SYSTEM_PORTS } from './process/system-ports.ts';
 import { VERSION } from './version.ts';
@@ -100,14 +101,16 @@ class Daemon {
     this.#options = options;
     this.#logger = logger;
     this.#cleanups = cleanups;
-    this.#configThread = new ConfigThread(options.programs.config, realClock);
+    const { memoryLimitBytes = null, programs } = options;
+    const memory = memoryShares(memoryLimitBytes);
+    this.#configThread = new ConfigThread(memory.hasConfigThread ? programs.config : null, realClock);
     this.#addresses = new NodeAddresses(options.advertise);
     const onOmitted = (count: number): void => this.#instruments.omitted('body-bytes', count);
     this.#notifiers = createNotifiers(
-      { version: VERSION, isShadow: options.shadow },
+      { version: VERSION, isShadow: options.shadow, bodyBytesMax: memory.notificationBytes },
       { clock: realClock, zones: timeZones, onOmitted },
     );
-    this.#instruments = new Instruments([...this.#notifiers.byType.keys()], logger, cleanups);
+    this.#instruments = new Instruments([...this.#notifiers.byType.keys()], memoryLimitBytes, logger, cleanups);
     cleanups.add('configuration thread', () => this.#configThread.close());
   }
 

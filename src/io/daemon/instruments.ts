@@ -10,24 +10,29 @@ import { LimitWarnings } from './limit-warnings.ts';
 import type { Cleanups } from './process/cleanups.ts';
 import { Descriptors } from './process/descriptors.ts';
 import { Heap } from './process/heap.ts';
+import { anonymousBytes } from './process/memory-limit.ts';
 import { realClock } from './process/system-ports.ts';
 import { REVISION, VERSION } from './version.ts';
 
 export class Instruments {
   readonly descriptors = new Descriptors(realClock);
-  readonly heap = new Heap(realClock);
+  readonly heap: Heap;
   readonly ingestCounters: IngestCounters;
   readonly metrics: Metrics;
   readonly #limitWarnings: LimitWarnings;
 
   /** `integrations` are the types of the notifiers. */
-  constructor(integrations: readonly string[], logger: Logger, cleanups: Cleanups) {
+  constructor(integrations: readonly string[], memoryLimitBytes: number | null, logger: Logger, cleanups: Cleanups) {
+    this.heap = new Heap(realClock, { processBytes: memoryLimitBytes });
+    const heapLimitBytes = this.heap.limitBytes;
+    if (memoryLimitBytes !== null) logger.info('memory limit', { memoryLimitBytes, heapLimitBytes });
     this.#limitWarnings = new LimitWarnings(realClock, logger);
     this.ingestCounters = new IngestCounters({ clock: realClock, logger });
     this.metrics = createMetrics({
       version: VERSION,
       revision: REVISION,
       integrations,
+      memory: { limitBytes: memoryLimitBytes, heapLimitBytes, usedBytes: anonymousBytes },
       dropReasons: [...Object.keys(this.ingestCounters.dropped), 'refused'],
       limits: REFUSING_LIMITS,
       connectionReasons: { refused: REFUSAL_REASONS, closed: CLOSING_REASONS },

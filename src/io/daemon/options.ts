@@ -54,6 +54,8 @@ export interface DaemonOptions {
   readonly finalizeAfterMs: number | null;
   readonly retentionMs: number;
   readonly retentionBytes: number;
+  /** The memory that the process may take; null or absent without a limit. */
+  readonly memoryLimitBytes?: number | null;
   readonly logLevel: LogLevel;
   /** The programs of the threads that read configurations and the history. */
   readonly programs: { readonly config: URL; readonly history: URL };

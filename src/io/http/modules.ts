@@ -43,6 +43,8 @@ export interface HttpOptions {
   readonly web?: WebSettings;
   /** Addresses and networks of proxies whose `X-Forwarded-For` counts. */
   readonly trustedProxies?: readonly Network[];
+  /** Lowers the limit of a request body, and with it that of all bodies in flight. */
+  readonly bodyBytesMax?: number;
   /** Limits of connections that differ from {@link HTTP_LIMITS}. */
   readonly connectionLimits?: Partial<ConnectionLimits>;
 }

@@ -51,7 +51,7 @@ export async function createHttpServer(
   options: HttpOptions,
   modules: HttpModules,
 ): Promise<HttpServer> {
-  const work = new RequestWork(modules.counters);
+  const work = new RequestWork(modules.counters, options.bodyBytesMax);
   const events = new EventStreams(modules, work);
   const trusted = new TrustedProxies(options.trustedProxies ?? []);
   const limitedLog = new LogLimiter(modules, WARN_INTERVAL_MS);

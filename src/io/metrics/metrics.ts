@@ -20,6 +20,7 @@ import {
   type ConnectionReasons,
 } from './connection-counters.ts';
 import { eventLoopLag } from './event-loop.ts';
+import { memoryGauges, type ProcessMemory } from './memory-gauges.ts';
 import { monitorCounters } from './monitor-counters.ts';
 import { nodeGauges } from './node-gauges.ts';
 import { countsInSteps, mutedInSteps } from './state-counts.ts';
@@ -41,6 +42,7 @@ export interface MetricsOptions {
   readonly limits: readonly string[];
   /** Why HTTP connections are refused and closed. */
   readonly connectionReasons: ConnectionReasons;
+  readonly memory?: ProcessMemory;
 }
 
 export interface Metrics extends NodeObserver {
@@ -85,6 +87,7 @@ const ALERTMANAGER_VERSION = '0.28.0';
 export function createMetrics(options: MetricsOptions, registry = new Registry()): Metrics {
   const registers = [registry];
   buildInfo(options, registers);
+  memoryGauges(options.memory, registers);
   const counts = counters(options, registers);
   const drops: (() => Readonly<Record<string, number>>)[] = [];
   droppedReadings(options, counts.dropped, drops, registers);

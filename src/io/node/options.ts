@@ -49,6 +49,8 @@ export interface NodeOptions extends HousekeepingOptions, UpgradeOptions {
   readonly sendConcurrency?: number;
   /** Notifications under way to all integrations together, at most. */
   readonly sendsMax?: number;
+  /** Lowers the limit of each queue of input and of entries to this many bytes. */
+  readonly queueBytesMax?: number;
   readonly configuration: NodeConfiguration;
 }
 

@@ -26,9 +26,9 @@ export const PREVIEW_ROOM: BodyReservation = { mayGrow: (bytes) => bytes <= UNCO
 export class BodyMemory {
   #free: number;
 
-  /** By default half as much as the heap, which is the only size that an operator gives. */
-  constructor(bytesMax = Math.min(BYTES_MAX, getHeapStatistics().heap_size_limit / 2)) {
-    this.#free = bytesMax;
+  /** By default half as much as the heap; `bytesMax` lowers that. */
+  constructor(bytesMax = Infinity) {
+    this.#free = Math.min(bytesMax, BYTES_MAX, getHeapStatistics().heap_size_limit / 2);
   }
 
   /** What `attempt` takes is free again when it ends. */

@@ -104,7 +104,9 @@ export interface Vitals {
   descriptorsFree(): number | null;
   /** The used part of the heap's limit in percent; null when it is not measured. */
   heapPercent(): number | null;
-  /** The same for a rare decision that must not rest on an old figure: with garbage, or after the next full collection. */
+  /** Whether the process survives a heap that is somewhat over its limit. */
+  readonly isHeapLimitSoft?: boolean;
+  /** The used part for a rare decision that must not rest on an old figure: with garbage, or after the next full collection. */
   measureHeap?(when: HeapMoment): Promise<HeapUse>;
 }
 

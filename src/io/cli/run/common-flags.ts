@@ -15,6 +15,7 @@ import {
   parseConcurrency,
   parseFinalizeAfter,
   parseHostNames,
+  parseMemoryLimit,
   parseOrigins,
   parseProxies,
   parseRetention,
@@ -24,6 +25,7 @@ import {
 export interface CommonFlags {
   readonly carbon: HostPort;
   readonly retention: Retention;
+  readonly memoryLimit?: number;
   readonly allowedHost: readonly string[];
   readonly corsOrigin: readonly string[];
   readonly trustedProxy: DaemonOptions['trustedProxies'];
@@ -52,7 +54,7 @@ type CommonOptions = Pick<
   | 'lateAfterMs'
   | 'finalizeAfterMs'
   | 'retentionMs'
-  | 'retentionBytes'
+  | 'retentionBytes' | 'memoryLimitBytes'
   | 'cluster'
   | 'standalone'
   | 'shadow'
@@ -72,6 +74,7 @@ export function addCommonFlags(command: Command, carbon: string): void {
         .default(DEFAULT_RETENTION, '14d,20GB')
         .argParser(parseRetention),
     )
+    .addOption(env(new Option('--memory-limit <size>', 'memory that the process may take, such as 256Mi (default: the limit of its cgroup)')).argParser(parseMemoryLimit))
     .addOption(
       env(new Option('--allowed-host <names>', 'additional host names of this server, NAME[,NAME]'))
         .default([], 'none')
@@ -171,6 +174,7 @@ export function commonOptions(flags: CommonFlags): CommonOptions {
     sendConcurrency: flags.sendConcurrency,
     lateAfterMs: flags.lateAfter,
     finalizeAfterMs: flags.finalizeAfter === 'never' ? null : flags.finalizeAfter,
+    memoryLimitBytes: flags.memoryLimit ?? null,
     retentionMs: flags.retention.ms,
     retentionBytes: flags.retention.bytes,
     cluster: flags.cluster,

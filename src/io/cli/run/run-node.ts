@@ -5,6 +5,8 @@
 
 import type { DaemonOptions } from '../../daemon/options.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
+import { cgroupMemoryLimit } from '../../daemon/process/memory-limit.ts';
+import { tuneHeapFor } from '../../daemon/process/memory-shares.ts';
 import { CONFIG_THREAD, HISTORY_THREAD } from '../programs.ts';
 import { replaceSignalHandlers } from './signals.ts';
 
@@ -18,7 +20,9 @@ export async function runNode(options: Omit<DaemonOptions, 'programs'>): Promise
     if (stop.signal.aborted) process.exit(EXIT.ok);
     stop.abort();
   });
+  const memoryLimitBytes = options.memoryLimitBytes ?? cgroupMemoryLimit();
+  tuneHeapFor(memoryLimitBytes);
   const { runDaemon } = await import('../../daemon/daemon.ts');
   const programs = { config: CONFIG_THREAD, history: HISTORY_THREAD };
-  return runDaemon({ ...options, programs }, { stop: stop.signal, reload });
+  return runDaemon({ ...options, memoryLimitBytes, programs }, { stop: stop.signal, reload });
 }

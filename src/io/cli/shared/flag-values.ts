@@ -10,6 +10,7 @@ import { parseNetwork } from '../../config/networks.ts';
 import type { Parsed } from '../../lib/parsed.ts';
 import { parseHttpUrl } from '../../schema/urls.ts';
 import type { DaemonOptions, HostPort } from '../../daemon/options.ts';
+import { MEMORY_LIMIT_MIN } from '../../daemon/process/memory-shares.ts';
 
 export interface Retention {
   readonly ms: number;
@@ -164,6 +165,15 @@ export function parseRetention(text: string): Retention {
         : { ...retention, bytes: Number(size[1]) * (SIZES[size[2] ?? ''] ?? 1) };
   }
   return retention;
+}
+
+/** Bytes, or a size as Kubernetes writes it: `Mi` and `Gi` are binary, `M` and `G` decimal. */
+export function parseMemoryLimit(text: string): number {
+  const [, amount, unit = '', binary] = /^(\d+(?:\.\d+)?)(?:([kKMGT])(i)?B?)?$/.exec(text) ?? [];
+  const power = ['', 'K', 'M', 'G', 'T'].indexOf(unit.toUpperCase());
+  const bytes = Math.floor(Number(amount) * (binary === undefined ? 1_000 : 1_024) ** power);
+  if (bytes >= MEMORY_LIMIT_MIN) return bytes;
+  throw new InvalidArgumentError(`write a size of at least ${MEMORY_LIMIT_MIN / 2 ** 20}Mi, such as 256Mi or 2Gi.`);
 }
 
 /** What a text means; ends the program with its problem if it means nothing. */

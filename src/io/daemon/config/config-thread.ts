@@ -9,7 +9,7 @@
 
 import { Worker } from 'node:worker_threads';
 import type { Clock } from '../../ports/system.ts';
-import type { Answers, ConfigAnswer, ConfigRequest, Subjects } from './config-answers.ts';
+import { answerTo, type Answers, type ConfigAnswer, type ConfigRequest, type Subjects } from './config-answers.ts';
 
 export const CONFIG_THREAD_LIMITS = {
   /** Megabytes of its heap: some twenty times what the largest configuration needs. */
@@ -26,15 +26,15 @@ interface Job {
 }
 
 export class ConfigThread {
-  readonly #program: URL;
+  readonly #program: URL | null;
   readonly #clock: Pick<Clock, 'after'>;
   readonly #waiting: Job[] = [];
   #running: Job | null = null;
   #thread: Worker | null = null;
   #stopIdling: () => void = () => undefined;
 
-  /** `program` is the file of the thread. */
-  constructor(program: URL, clock: Pick<Clock, 'after'>) {
+  /** `program` is the file of the thread. With null there is no thread, and requests hold the event loop. */
+  constructor(program: URL | null, clock: Pick<Clock, 'after'>) {
     this.#program = program;
     this.#clock = clock;
   }
@@ -68,24 +68,30 @@ export class ConfigThread {
       return;
     }
     this.#running = job;
-    this.#thread ??= this.#start();
+    if (this.#program === null) {
+      void answerTo(job.request).then((answer) => this.#answered(answer));
+      return;
+    }
+    this.#thread ??= this.#start(this.#program);
     this.#thread.postMessage(job.request);
   }
 
-  #start(): Worker {
-    const thread = new Worker(this.#program, {
+  #answered(answer: ConfigAnswer): void {
+    const job = this.#running;
+    this.#running = null;
+    if ('error' in answer) job?.reject(new Error(answer.error));
+    else job?.resolve(answer.value);
+    this.#next();
+  }
+
+  #start(program: URL): Worker {
+    const thread = new Worker(program, {
       resourceLimits: { maxOldGenerationSizeMb: CONFIG_THREAD_LIMITS.heapMb },
       // Options of the process, such as a heap limit, must not apply to this thread.
       execArgv: [],
     });
     thread.unref();
-    thread.on('message', (answer: ConfigAnswer) => {
-      const job = this.#running;
-      this.#running = null;
-      if ('error' in answer) job?.reject(new Error(answer.error));
-      else job?.resolve(answer.value);
-      this.#next();
-    });
+    thread.on('message', (answer: ConfigAnswer) => this.#answered(answer));
     thread.on('error', ({ message }: Error) => this.#lost(thread, message));
     thread.on('exit', () => this.#lost(thread, 'worker thread exited'));
     return thread;

@@ -4,7 +4,7 @@
  *
  * Promise: one query at a time, a bounded queue, and a time limit for each; a thread that fails or
  * does not stop is terminated, without an effect on the node. It has its own heap, which is freed
- * after a while without queries.
+ * after a while without queries. Under a memory limit it runs only while the process has memory to spare.
  */
 
 import { Worker } from 'node:worker_threads';
@@ -24,6 +24,10 @@ export const HISTORY_LIMITS = {
   idleMs: 60_000,
   /** Megabytes of the heap of the thread. */
   heapMb: 1_024,
+  /** What a thread takes before it has loaded a state. */
+  startBytes: 48 * 1024 * 1024,
+  /** How often the free memory is checked while there is a thread. */
+  memoryMs: 10,
 } as const;
 
 interface Job {
@@ -40,6 +44,8 @@ interface Modules {
   readonly clock: Pick<Clock, 'after'>;
   readonly logger: Logger;
   readonly present: () => Present;
+  /** Only under a memory limit. */
+  readonly memory?: { readonly heapBytes: number; readonly freeBytes: () => number };
   readonly counters: {
     readonly historyAsked: (result: 'answered' | 'refused' | 'given up') => void;
   };
@@ -96,7 +102,13 @@ export class HistoryThread implements History {
     if (this.#running !== null) return;
     const job = this.#waiting.shift();
     if (job === undefined) {
+      this.#stopIdling();
       this.#stopIdling = this.#modules.clock.after(HISTORY_LIMITS.idleMs, () => this.#dropThread());
+      return;
+    }
+    if (this.#thread === null && this.#freeBytes() < HISTORY_LIMITS.startBytes) {
+      this.#end(job, refusal(503, NO_MEMORY));
+      this.#next();
       return;
     }
     this.#stopIdling();
@@ -116,14 +128,17 @@ export class HistoryThread implements History {
   }
 
   #start(): Worker {
+    const heapMb = Math.min(HISTORY_LIMITS.heapMb, (this.#modules.memory?.heapBytes ?? Infinity) / 2 ** 20);
     const thread = new Worker(this.#file, {
       workerData: this.#settings,
-      resourceLimits: { maxOldGenerationSizeMb: HISTORY_LIMITS.heapMb },
+      resourceLimits: { maxOldGenerationSizeMb: heapMb },
       // Options of the process, such as a heap limit, must not apply to this thread.
       execArgv: [],
     });
     thread.unref();
-    thread.on('message', (message: FromThread) => this.#heard(message));
+    thread.on('message', (message: FromThread) => {
+      if (this.#thread === thread) this.#heard(message);
+    });
     thread.on('error', (error: NodeJS.ErrnoException) => {
       this.#modules.logger.warn('history thread failed', { error: error.message });
       const isFull = error.code === 'ERR_WORKER_OUT_OF_MEMORY';
@@ -133,7 +148,22 @@ export class HistoryThread implements History {
       );
     });
     thread.on('exit', () => this.#lost(thread, 'worker thread exited'));
+    if (this.#modules.memory !== undefined) this.#watchMemory(thread);
     return thread;
+  }
+
+  #freeBytes(): number {
+    return this.#modules.memory?.freeBytes() ?? Infinity;
+  }
+
+  /** The limit of its heap does not cover its buffers, and the node may need the memory back. */
+  #watchMemory(thread: Worker): void {
+    this.#modules.clock.after(HISTORY_LIMITS.memoryMs, () => {
+      if (this.#thread !== thread) return;
+      if (this.#freeBytes() > 0) return this.#watchMemory(thread);
+      void thread.terminate();
+      this.#lost(thread, NO_MEMORY);
+    });
   }
 
   #heard(message: FromThread): void {
@@ -216,6 +246,8 @@ export class HistoryThread implements History {
   }
 }
 
+const NO_MEMORY =
+  'the memory limit of this node leaves too little for it: raise the limit, or run the tool on a backup';
 const NOBODY = 'query cancelled by the client';
 
 function closeBody(job: Job): void {

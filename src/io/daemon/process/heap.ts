@@ -7,12 +7,17 @@
  *
  * V8 itself collects only when half of the free space is used again: the figure would jump from 79 %
  * to 89 %, and stay there while input is refused. So near the limit collections are requested.
+ *
+ * Under a memory limit of the process the heap's limit is its share of that. V8 does not know the
+ * share, so its collections are paced here, also by the memory of the whole process.
  */
 
 import { PerformanceObserver, constants } from 'node:perf_hooks';
 import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from 'node:v8';
 import type { HeapMoment, HeapUse } from '../../ports/status.ts';
 import type { Clock } from '../../ports/system.ts';
+import { anonymousBytes } from './memory-limit.ts';
+import { memoryShares } from './memory-shares.ts';
 
 const LOOK_EVERY_MS = 2_000;
 /** How often, and for how long, a measurement looks whether its collection has ended. */
@@ -41,6 +46,21 @@ const TRIGGER_BYTES = 72 * MIB;
  */
 const GROWING = { liveBytesMax: 192 * MIB, percent: 250 };
 
+/** A share of the memory limit counts if V8's own limit leaves this much room above it. */
+const SHARE_OF_V8_MAX = 0.9;
+/** Refreshed alerts alone would keep a small heap collecting, above all one that accepts no new rows. */
+const SHARE_GROWTH = { bytesMin: 2 * MIB, fullFrom: 0.85, whenFull: 0.08 };
+/** With less, V8 would collect without a pause. */
+const GROWING_PERCENT_MIN = 10;
+/** From this part of the memory limit on, each such growth of the process is followed by a collection. */
+const PROCESS = { nearFrom: 0.75, growthMax: 0.03 };
+
+interface HeapLimits {
+  readonly oldGenerationBytes?: number;
+  /** The memory limit of the process. */
+  readonly processBytes?: number | null;
+}
+
 /** An entry of the type `gc`, whose detail the types of Node.js leave out. */
 interface GcEntry {
   readonly detail?: { readonly kind?: number };
@@ -49,6 +69,10 @@ interface GcEntry {
 export class Heap {
   readonly #clock: Clock;
   readonly #limit: number;
+  /** Null unless it decides the limit of the heap. */
+  readonly #processLimit: number | null;
+  /** Bytes of the process after the last full collection. */
+  #processBytes = 0;
   readonly #observer: PerformanceObserver;
   /** Bytes after the last full collection. */
   #live = 0;
@@ -58,9 +82,11 @@ export class Heap {
   #cancel: () => void = () => undefined;
 
   /** Watches until it is stopped. */
-  constructor(clock: Clock, limitBytes = oldGenerationLimit()) {
+  constructor(clock: Clock, { oldGenerationBytes = oldGenerationLimit(), processBytes = null }: HeapLimits = {}) {
     this.#clock = clock;
-    this.#limit = limitBytes - Math.min(RESERVE_BYTES, limitBytes / 4);
+    const { heapBytes } = memoryShares(processBytes);
+    this.#processLimit = heapBytes <= SHARE_OF_V8_MAX * oldGenerationBytes ? processBytes : null;
+    this.#limit = this.#processLimit === null ? oldGenerationBytes - Math.min(RESERVE_BYTES, oldGenerationBytes / 4) : heapBytes;
     // Otherwise V8 ends a busy process from 80 % on, where a node only begins to refuse input.
     setFlagsFromString('--no-detect-ineffective-gcs-near-heap-limit');
     // One decoder makes lasting rows and short-lived frames. After many rows V8 would put all its objects into the old
@@ -73,6 +99,7 @@ export class Heap {
       });
       if (!isFull) return;
       this.#live = usedOfOldGeneration();
+      if (this.#processLimit !== null) this.#processBytes = anonymousBytes();
       this.#setGrowing();
       const ageMs = clock.monotonicMs() - this.#collectedAtMs;
       this.#ageMsMax = Math.min(AGE_MS.max, Math.max(AGE_MS.min, 2 * ageMs));
@@ -82,6 +109,16 @@ export class Heap {
     this.#observer.observe({ entryTypes: ['gc'] });
     this.#setGrowing();
     this.#look();
+  }
+
+  /** The bytes of which {@link usedPercent} is a part. */
+  get limitBytes(): number {
+    return this.#limit;
+  }
+
+  /** Whether the limit is a share of the process's, so that the heap can exceed it for a while. */
+  get isShare(): boolean {
+    return this.#processLimit !== null;
   }
 
   /** Percent of the limit, from 0 to 100. Requests a collection if the figure may be outdated. */
@@ -115,16 +152,37 @@ export class Heap {
 
   /** With 0, V8 chooses. */
   #setGrowing(): void {
-    const percent = this.#live <= GROWING.liveBytesMax ? GROWING.percent : 0;
+    let percent = this.#live <= GROWING.liveBytesMax ? GROWING.percent : 0;
+    if (this.isShare) {
+      // Halfway to the limit, as V8 does with its own.
+      const halfway = Math.round(50 * (this.#limit / (this.#live || usedOfOldGeneration()) - 1));
+      percent = Math.min(GROWING.percent, Math.max(GROWING_PERCENT_MIN, halfway));
+    }
     setFlagsFromString(`--heap-growing-percent=${percent}`);
   }
 
   #isOutdated(): boolean {
     const live = this.#live / this.#limit;
-    if (live < WATCHED_FROM) return false;
+    if (live < WATCHED_FROM && !this.isShare) return false;
+    if (this.#hasProcessGrown()) return true;
     const isOld = this.#clock.monotonicMs() - this.#collectedAtMs >= this.#ageMsMax;
     if (live >= NEAR_FROM && isOld) return true;
-    return usedOfOldGeneration() / this.#limit >= Math.max(NEAR_FROM, live) + GROWTH_MAX;
+    return usedOfOldGeneration() / this.#limit >= Math.max(NEAR_FROM, live) + this.#growthMax(live);
+  }
+
+  #growthMax(live: number): number {
+    if (!this.isShare) return GROWTH_MAX;
+    const { bytesMin, fullFrom, whenFull } = SHARE_GROWTH;
+    return live >= fullFrom ? whenFull : Math.max(GROWTH_MAX, bytesMin / this.#limit);
+  }
+
+  /** Dead buffers are outside of the heap, and V8 tolerates 64 MiB of them. */
+  #hasProcessGrown(): boolean {
+    const limit = this.#processLimit;
+    if (limit === null) return false;
+    const bytes = anonymousBytes();
+    this.#processBytes = Math.min(this.#processBytes, bytes);
+    return bytes / limit >= Math.max(PROCESS.nearFrom, this.#processBytes / limit + PROCESS.growthMax);
   }
 
   /** `gc()` would stop the event loop for seconds. The buffer is never written, so it takes no memory. */

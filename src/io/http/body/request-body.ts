@@ -95,7 +95,7 @@ export interface ListUse {
  * not a list. Bytes that are not UTF-8 become U+FFFD, as in Alertmanager: a refused alert is lost.
  */
 export async function listBody(c: Context<HttpEnv>, use: ListUse): Promise<Body<boolean>> {
-  const read = await bytesBody(c, HTTP_LIMITS.bodyBytes);
+  const read = await bytesBody(c, c.get('work').bodyBytesMax);
   if (!read.ok) return read;
   const { bytes } = read.value;
   const head = bytes.toString('latin1', 0, 4_096);
@@ -122,7 +122,7 @@ export async function readingsBody(
   c: Context<HttpEnv>,
   { json, lines }: ReadingsUse,
 ): Promise<Body<boolean>> {
-  const read = await textBody(c, HTTP_LIMITS.bodyBytes);
+  const read = await textBody(c, c.get('work').bodyBytesMax);
   if (!read.ok) return read;
   const { bytes, holding } = read.value;
   const head = bytes.toString('latin1', 0, 4_096);
@@ -139,7 +139,7 @@ export async function readingsBody(
   }
   const done = await inTurns(c, read.value, lineSlices(bytes), {
     use: ({ first, items }) => {
-      if (!holding.take(items.length * json.bytesPerItem)) throw tooMuchInFlight();
+      if (!holding.take(items.length * json.bytesPerItem)) throw tooMuchInFlight(c);
       lines(items, first);
     },
     end: () => undefined,
@@ -160,7 +160,7 @@ async function listFrom(
   const slices = close === '' ? listSlices(bytes, at, shape) : jsonSlices(bytes, at, shape);
   const done = await inTurns(c, read, slices, {
     use: ({ items, first }) => {
-      if (!holding.take(items.length * bytesPerItem)) throw tooMuchInFlight();
+      if (!holding.take(items.length * bytesPerItem)) throw tooMuchInFlight(c);
       for (const item of items) if (item instanceof Oversized) c.get('work').over(item.limit);
       use(items, first);
     },
@@ -263,8 +263,8 @@ function used(c: Context<HttpEnv>, use: () => void): Body<boolean> {
   }
 }
 
-function tooMuchInFlight(): BodyFault {
-  const message = `request bodies in flight exceed ${HTTP_LIMITS.bytesInFlight} bytes; retry later`;
+function tooMuchInFlight(c: Context<HttpEnv>): BodyFault {
+  const message = `request bodies in flight exceed ${c.get('work').bytesInFlightMax} bytes; retry later`;
   return new BodyFault(503, message, 'bytes-in-flight');
 }
 
@@ -317,7 +317,7 @@ async function bytesBody(c: Context<HttpEnv>, bytesMax: number): Promise<Body<Re
       const bytes = chunk as Buffer;
       length += bytes.length;
       if (length > bytesMax) return tooLarge();
-      if (!holding.take(bytes.length)) return bodyRefused(c, tooMuchInFlight());
+      if (!holding.take(bytes.length)) return bodyRefused(c, tooMuchInFlight(c));
       chunks.push(bytes);
     }
     const [first] = chunks;
@@ -326,7 +326,7 @@ async function bytesBody(c: Context<HttpEnv>, bytesMax: number): Promise<Body<Re
     const text = toUtf8(whole);
     if (!text.ok) return badText(text);
     const growth = text.value.length - length;
-    if (growth > 0 && !holding.take(growth)) return bodyRefused(c, tooMuchInFlight());
+    if (growth > 0 && !holding.take(growth)) return bodyRefused(c, tooMuchInFlight(c));
     return { ok: true, value: { bytes: text.value, size: length, holding } };
   } catch (error) {
     return {

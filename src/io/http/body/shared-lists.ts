@@ -88,7 +88,7 @@ class SharedList {
     const next = await this.#making.next();
     if (next.done === true) this.#isDone = true;
     else this.#chunks.push(next.value);
-    if (this.#chunks.length > HTTP_LIMITS.sharedChunks) {
+    if (this.#chunks.length > this.#work.sharedChunksMax) {
       this.#chunks.shift();
       this.#dropped++;
     }

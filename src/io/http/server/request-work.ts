@@ -15,6 +15,10 @@ import type { Exchange } from './exchange.ts';
 import { HTTP_LIMITS, type LimitName } from '../limits.ts';
 
 export class RequestWork {
+  /** Those of {@link HTTP_LIMITS}, or less in a process with little memory. */
+  readonly bodyBytesMax: number;
+  readonly bytesInFlightMax: number;
+  readonly sharedChunksMax: number;
   readonly #counters: Pick<HttpCounters, 'bytesInFlight' | 'overLimit'>;
   readonly #waiting: Turn[] = [];
   #isRunning = false;
@@ -22,8 +26,12 @@ export class RequestWork {
   #spentMs = 0;
   #heldBytes = 0;
 
-  constructor(counters: Pick<HttpCounters, 'bytesInFlight' | 'overLimit'>) {
+  constructor(counters: Pick<HttpCounters, 'bytesInFlight' | 'overLimit'>, bodyBytesMax = Infinity) {
     this.#counters = counters;
+    this.bodyBytesMax = Math.min(HTTP_LIMITS.bodyBytes, bodyBytesMax);
+    const part = this.bodyBytesMax / HTTP_LIMITS.bodyBytes;
+    this.bytesInFlightMax = Math.ceil(HTTP_LIMITS.bytesInFlight * part);
+    this.sharedChunksMax = Math.ceil(HTTP_LIMITS.sharedChunks * part);
   }
 
   /** Counts a request, or a part of one, that was refused because of a limit. */
@@ -51,7 +59,7 @@ export class RequestWork {
         // A disconnected client gets no memory, because nothing would release it.
         if (exchange.isOver) return false;
         change(more);
-        return shared() === 0 || this.#heldBytes <= HTTP_LIMITS.bytesInFlight;
+        return shared() === 0 || this.#heldBytes <= this.bytesInFlightMax;
       },
     };
   }

@@ -34,6 +34,8 @@ export interface CarbonOptions {
    * fit: most senders notice a close by losing their next line.
    */
   readonly idleMs?: number;
+  /** Lowers the number of unread bytes from which senders are slowed down. */
+  readonly waitingBytesMax?: number;
   /** Readings whose own time is further back than this are late; 0, the default, for no limit. */
   readonly lateAfterMs?: number;
 }
@@ -62,7 +64,7 @@ export async function listenCarbon(
   modules: CarbonModules,
 ): Promise<CarbonStarted> {
   const readers: Readers = {
-    turns: new ReadingTurns(modules.clock),
+    turns: new ReadingTurns(modules.clock, options.waitingBytesMax),
     table: new SeriesTable(),
     batch: new ReadingBatch({ source: CARBON }, modules),
     ingestCounters: modules.ingestCounters,

@@ -70,11 +70,13 @@ export class ReadingTurns {
   readonly #short: Queue = { backlogs: new Set(), cost: 0 };
   readonly #long: Queue = { backlogs: new Set(), cost: 0 };
   readonly #byHost = new Map<string, Set<Backlog>>();
+  readonly #bytesMax: number;
   #bytes = 0;
   #endedCount = 0;
   #isTurnScheduled = false;
 
-  constructor(clock: Pick<Clock, 'after'>) {
+  constructor(clock: Pick<Clock, 'after'>, bytesMax = Infinity) {
+    this.#bytesMax = Math.min(WAITING_BYTES.all, bytesMax);
     this.#clock = clock;
   }
 
@@ -94,7 +96,7 @@ export class ReadingTurns {
       this.#long.backlogs.add(backlog);
     }
     this.#work();
-    const isFull = stream.bytes >= WAITING_BYTES.each || this.#bytes >= WAITING_BYTES.all;
+    const isFull = stream.bytes >= WAITING_BYTES.each || this.#bytes >= this.#bytesMax;
     if (!isFull || stream.bytes === 0 || stream.isPaused) return;
     stream.isPaused = true;
     stream.socket.pause();

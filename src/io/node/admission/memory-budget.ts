@@ -44,7 +44,7 @@ const SERIES_AT_WORK = LIMITS.batchBytes / 12;
 
 export interface MemoryBudgetModules {
   readonly logger: Logger;
-  readonly vitals: Pick<Vitals, 'heapPercent' | 'measureHeap'>;
+  readonly vitals: Pick<Vitals, 'heapPercent' | 'isHeapLimitSoft' | 'measureHeap'>;
   readonly state: () => State;
   readonly breaches: BreachCounter;
   /** The recent reports of the other voters. */
@@ -170,7 +170,7 @@ export class MemoryBudget {
     if (this.#ticks % PEERS_TICKS === 0 || this.#pressure !== 'ample') {
       this.#peers = peerHeapsOf(peers(), voters());
     }
-    const pressure = nextPressure(this.#pressure, own, this.#peers);
+    const pressure = nextPressure(this.#pressure, own, this.#peers, vitals.isHeapLimitSoft);
     if (pressure === this.#pressure) return;
     this.#pressure = pressure;
     logPressure(logger, pressure, own, this.#peers.fullest);

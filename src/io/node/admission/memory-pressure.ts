@@ -5,7 +5,8 @@
  * Promise: new series are refused from 80 % on, while known series can still be updated. From 85 %
  * on a node refuses all input, because a process with a full heap crashes, and crashes again after a
  * restart. The others refuse new alerts only if they have no majority without it: a minority may
- * crash, but it must not stop the alerting.
+ * crash, but it must not stop the alerting. Where the heap's limit is soft, a node too refuses only new
+ * rows at 85 %, and all input at 100 %: firing alerts are still refreshed and resolved.
  */
 
 import type { Logger } from '../../ports/system.ts';
@@ -16,6 +17,7 @@ export type MemoryPressure = 'ample' | 'short' | 'full' | 'critical';
 /** Percent of the heap in use after a full garbage collection. */
 export const SHORT_PERCENT = 80;
 export const CRITICAL_PERCENT = 85;
+const SOFT_CRITICAL_PERCENT = 100;
 /** Hysteresis, so that the level does not change with each collection. */
 const RELIEF_PERCENT = 3;
 /** Smaller, because a flood of names ends a little over 80 %, where alerts must be accepted. */
@@ -43,12 +45,13 @@ export function fullestOf(heaps: readonly MemberHeap[]): MemberHeap {
   return heaps.reduce((a, b) => (b.heapPercent > a.heapPercent ? b : a), none);
 }
 
-export function nextPressure(last: MemoryPressure, own: number, peers: PeerHeaps): MemoryPressure {
-  const criticalFrom = CRITICAL_PERCENT - (last === 'critical' ? CRITICAL_RELIEF_PERCENT : 0);
+export function nextPressure(last: MemoryPressure, own: number, peers: PeerHeaps, isLimitSoft = false): MemoryPressure {
+  const critical = isLimitSoft ? SOFT_CRITICAL_PERCENT : CRITICAL_PERCENT;
+  const criticalFrom = critical - (last === 'critical' ? CRITICAL_RELIEF_PERCENT : 0);
   const fullFrom = CRITICAL_PERCENT - (last === 'full' ? CRITICAL_RELIEF_PERCENT : 0);
   const shortFrom = SHORT_PERCENT - (last === 'ample' ? 0 : RELIEF_PERCENT);
   if (own >= criticalFrom) return 'critical';
-  if (peers.quorumPercent >= fullFrom) return 'full';
+  if (Math.max(peers.quorumPercent, isLimitSoft ? own : 0) >= fullFrom) return 'full';
   return Math.max(own, peers.fullest.heapPercent) >= shortFrom ? 'short' : 'ample';
 }
 
@@ -61,7 +64,7 @@ export function logPressure(
 ): void {
   const fields = {
     ...(own >= heapPercent ? { heapPercent: own } : { heapPercent, member: name }),
-    hint: 'raise --max-old-space-size in NODE_OPTIONS, or lower max_series and max_alerts',
+    hint: 'raise --max-old-space-size in NODE_OPTIONS or the memory limit of the container, or lower max_series and max_alerts',
   };
   switch (pressure) {
     case 'ample':

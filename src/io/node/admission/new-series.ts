@@ -22,7 +22,7 @@ import { noMemoryFor, refuse, type AdmissionContext, type Admitted } from './con
 
 export const NO_MEMORY_FOR_BREACHES =
   'the heap has no room for the breaches of new series, if all checks on all series breach at once ' +
-  '(raise --max-old-space-size in NODE_OPTIONS, or let the checks watch fewer series)';
+  '(raise --max-old-space-size in NODE_OPTIONS or the memory limit of the container, or let the checks watch fewer series)';
 
 /** Leaves out the readings of new series if a limit is reached. Reserves nothing. */
 export function checkSeries(

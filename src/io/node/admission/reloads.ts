@@ -77,6 +77,6 @@ function tooLarge(state: State, growth: Growth, shortfall: Shortfall): string {
   const [what, remedy] = causeOf(state, growth, shortfall);
   return (
     `this configuration would ${what}, which takes about ${Math.ceil(bytes / MIB)} MiB more, and a member has ` +
-    `${Math.floor(freeBytes / MIB)} MiB free: ${remedy}, or raise --max-old-space-size in NODE_OPTIONS`
+    `${Math.floor(freeBytes / MIB)} MiB free: ${remedy}, or raise --max-old-space-size in NODE_OPTIONS or the memory limit of the container`
   );
 }

@@ -19,6 +19,7 @@ export function createConsensus(
   });
   const raft = new RaftDriver(start.restored, {
     ...modules,
+    queueBytesMax: context.options.queueBytesMax,
     handle: (effect) => parts().effects.handle(effect),
     pointOf: (index) => parts().effects.pointOf(index),
     isHalted: lifecycle.isHalted,

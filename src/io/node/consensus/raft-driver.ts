@@ -9,6 +9,7 @@
 
 import { ENTRY_BYTES_MAX, type HardState, type LogPoint } from '../../../log/entry.ts';
 import type { Log } from '../../../log/log.ts';
+import { limitsWithin } from '../../../raft/limits.ts';
 import { createRaft } from '../../../raft/core.ts';
 import type {
   ConfigAt,
@@ -36,6 +37,7 @@ type RefusedMessage = Extract<Effect, { type: 'refused' }>;
 export type NodeEffect = Exclude<Effect, Persist | ReadEntries | RefusedMessage>;
 
 export interface RaftDriverModules {
+  readonly queueBytesMax?: number | undefined;
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Log;
@@ -70,7 +72,7 @@ export class RaftDriver {
         heartbeatTicks: HEARTBEAT_TICKS,
         seed: Math.floor(modules.random.next() * 2 ** 32),
         // The codec has a lower limit, which users reach first.
-        limits: { entryBytesMax: ENTRY_BYTES_MAX },
+        limits: { ...limitsWithin(modules.queueBytesMax ?? Infinity), entryBytesMax: ENTRY_BYTES_MAX },
       },
       restored,
     );

@@ -11,11 +11,13 @@ export function createProposals(
   const { build, lifecycle, modules, options, parts, step } = context;
   const { cluster, logTime, machine, peers, raft } = earlier;
   const { clock, log } = modules;
-  const queue = new ProposalQueue(waitingBytesMaxFor(options.retentionBytes));
+  const { queueBytesMax = Infinity } = options;
+  const queue = new ProposalQueue(Math.min(waitingBytesMaxFor(options.retentionBytes), queueBytesMax));
   const proposer = new Proposer(
     { nodeId: log.identity.nodeId, incarnation: options.incarnation },
     {
       queue,
+      forwardedBytesMax: queueBytesMax,
       clock,
       build,
       gapDetector: logTime.gaps,

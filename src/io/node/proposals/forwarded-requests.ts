@@ -29,6 +29,12 @@ export class ForwardedRequests {
   /** Requests that wait or are being appended. */
   readonly #underWay = new Set<string>();
 
+  readonly #bytesMax: number;
+
+  constructor(bytesMax = Infinity) {
+    this.#bytesMax = Math.min(WAITING_BYTES_MAX, bytesMax);
+  }
+
   get isEmpty(): boolean {
     return this.#waiting.length === 0;
   }
@@ -36,7 +42,7 @@ export class ForwardedRequests {
   /** Adds a request; false when the queue is full. A repeated one is not added again. */
   add(request: ForwardedRequest): boolean {
     if (this.#underWay.has(keyOf(request))) return true;
-    if (this.#bytes + request.bytes > WAITING_BYTES_MAX) return false;
+    if (this.#bytes + request.bytes > this.#bytesMax && !this.isEmpty) return false;
     this.#underWay.add(keyOf(request));
     this.#waiting.push(request);
     this.#bytes += request.bytes;

@@ -28,6 +28,8 @@ export interface LeadershipView {
 
 export interface ProposerModules {
   readonly queue: ProposalQueue;
+  /** Lowers the limit of the requests of other members that wait. */
+  readonly forwardedBytesMax?: number;
   readonly clock: Clock;
   /** What it can fold: nothing else is proposed. */
   readonly build: Pick<Build, 'reducersMax'>;

@@ -73,7 +73,7 @@ export class Proposer {
   readonly #queue: ProposalQueue;
   readonly #requests: Requests;
   readonly #pace: EntryPace;
-  readonly #forwarded = new ForwardedRequests();
+  readonly #forwarded: ForwardedRequests;
   /** Proposed entries by the ref under which consensus knows them, until it gives them an index. */
   readonly #byRef = new Map<number, Pending>();
   readonly #byIndex = new Map<number, Pending & { readonly term: number }>();
@@ -86,6 +86,7 @@ export class Proposer {
     this.#self = self;
     this.#modules = modules;
     this.#queue = modules.queue;
+    this.#forwarded = new ForwardedRequests(modules.forwardedBytesMax);
     this.#requests = new Requests(this.#queue);
     this.#pace = new EntryPace(modules.clock, () => this.flushSoon());
   }

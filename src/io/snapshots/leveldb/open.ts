@@ -9,6 +9,9 @@ import { chmod, mkdir, readdir, stat } from 'node:fs/promises';
 import path from 'node:path';
 import { Level } from 'level';
 
+/** A page is read once and then held by the state, so the default of 8 MiB would only take memory. */
+const CACHE_BYTES = 1024 * 1024;
+
 export type LevelFolder = Level<string, Uint8Array>;
 
 export type LevelRefusalCode = 'locked' | 'damaged' | 'failed';
@@ -75,7 +78,7 @@ function holdsNothing(files: readonly string[]): boolean {
 
 async function open(folder: string, createIfMissing: boolean): Promise<OpenedLevel> {
   const options = { keyEncoding: 'utf8', valueEncoding: 'view', createIfMissing } as const;
-  const db: LevelFolder = new Level<string, Uint8Array>(folder, options);
+  const db: LevelFolder = new Level<string, Uint8Array>(folder, { ...options, cacheSize: CACHE_BYTES });
   try {
     await db.open();
     return { ok: true, db };

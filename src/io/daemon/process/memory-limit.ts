@@ -1,0 +1,74 @@
+/**
+ * The memory limit of the process as the kernel enforces it, and the memory that counts against it.
+ *
+ * `process.constrainedMemory()` reads only the group of the process: it misses the limit of a pod or
+ * of a systemd slice, and reports no limit as 2^64.
+ */
+
+import { readFileSync } from 'node:fs';
+import { totalmem } from 'node:os';
+import path from 'node:path';
+
+/** Returns an empty text for a file that cannot be read. */
+type ReadText = (file: string) => string;
+
+/** Above `memory.high` the kernel stalls the process, which is as bad as ending it. */
+const LIMIT_FILES = ['memory.max', 'memory.high', 'memory.limit_in_bytes'];
+/** Containers show their own group here. */
+const USUAL_FOLDERS = ['/sys/fs/cgroup', '/sys/fs/cgroup/memory'];
+
+/** The lowest limit, in bytes, of this process's cgroup and those above it; null without one. */
+export function cgroupMemoryLimit(
+  read: ReadText = readText,
+  machineBytes = totalmem(),
+): number | null {
+  const limits = [...USUAL_FOLDERS, ...groupFolders(read)].flatMap((folder) => [
+    ...LIMIT_FILES.map((name) => Number(read(path.posix.join(folder, name)))),
+    // Version 1 also reports the limits of groups above the mount.
+    Number(/^hierarchical_memory_limit (\d+)$/m.exec(read(`${folder}/memory.stat`))?.[1]),
+  ]);
+  const lowest = Math.min(...limits.filter((bytes) => bytes > 0));
+  return lowest < machineBytes ? lowest : null;
+}
+
+/** The folders of the process's group and its ancestors, in each mounted hierarchy with memory limits. */
+function groupFolders(read: ReadText): readonly string[] {
+  const groups = read('/proc/self/cgroup');
+  const groupOf: Readonly<Record<string, string | undefined>> = {
+    cgroup: /^\d+:(?:[^:]*,)?memory(?:,[^:]*)?:(.*)$/m.exec(groups)?.[1],
+    cgroup2: /^0::(.*)$/m.exec(groups)?.[1],
+  };
+  const mounts = read('/proc/self/mountinfo').matchAll(
+    /^\S+ \S+ \S+ (\S+) (\S+) .* - (cgroup2|cgroup(?= .*\bmemory\b)) /gm,
+  );
+  return [...mounts].flatMap(([, root = '', mount = '', type = '']) => {
+    const group = groupOf[type];
+    if (group === undefined) return [];
+    const below = path.posix.relative(unescaped(root), group).split('/');
+    const names = below[0] === '..' ? [] : below;
+    return ['', ...names].map((_, depth) =>
+      path.posix.join(unescaped(mount), ...names.slice(0, depth)),
+    );
+  });
+}
+
+/** The kernel writes spaces and backslashes in mountinfo as octal escapes. */
+function unescaped(text: string): string {
+  return text.replace(/\\([0-7]{3})/g, (_, code: string) =>
+    String.fromCharCode(Number.parseInt(code, 8)),
+  );
+}
+
+/** Resident bytes that the kernel cannot reclaim: the pages of files, such as the program, are left out. */
+export function anonymousBytes(): number {
+  const kibibytes = /^RssAnon:\s*(\d+)/m.exec(readText('/proc/self/status'))?.[1];
+  return kibibytes === undefined ? process.memoryUsage.rss() : Number(kibibytes) * 1024;
+}
+
+function readText(file: string): string {
+  try {
+    return readFileSync(file, 'utf8');
+  } catch {
+    return '';
+  }
+}

@@ -1,0 +1,50 @@
+/**
+ * How a node divides the memory limit of its process. Each part also has a fixed limit, and keeps the
+ * lower one; without a memory limit every share is infinite.
+ */
+
+import { setFlagsFromString } from 'node:v8';
+
+const MIB = 1024 * 1024;
+
+/** Below this limit the program itself leaves no memory for a state. */
+export const MEMORY_LIMIT_MIN = 80 * MIB;
+
+export interface MemoryShares {
+  /** Live bytes of the heap. The rest of the limit is for garbage, Node.js itself and the shares below. */
+  readonly heapBytes: number;
+  /** Bytes of each queue of input, and of one request body. Decoded, they take several times as much. */
+  readonly queueBytes: number;
+  /** Bytes of the bodies of large notifications together. */
+  readonly notificationBytes: number;
+  /** Notifications under way: each has a connection and a body. */
+  readonly sends: number;
+  /** The heap of the history thread. */
+  readonly historyHeapBytes: number;
+  /** The history thread is ended when the process takes more. */
+  readonly historyUntilBytes: number;
+  /** Whether configurations are read in a thread, which takes 25 MiB. */
+  readonly hasConfigThread: boolean;
+}
+
+export function memoryShares(limitBytes: number | null = null): MemoryShares {
+  const limit = limitBytes ?? Infinity;
+  return {
+    heapBytes: Math.floor(0.43 * limit + 5 * MIB),
+    queueBytes: Math.floor(limit / 64),
+    notificationBytes: Math.floor(limit / 32),
+    sends: Math.floor(limit / (2 * MIB)),
+    historyHeapBytes: Math.floor(limit / 3),
+    historyUntilBytes: Math.floor(0.85 * limit),
+    hasConfigThread: limit >= 256 * MIB,
+  };
+}
+
+/**
+ * Call it before the daemon is loaded, which enlarges the young generation to up to 128 MiB where V8
+ * does not know the limit. The sizes of the heap cannot be set once a process runs, but their growth can.
+ */
+export function tuneHeapFor(limitBytes: number | null): void {
+  if (limitBytes === null || limitBytes >= 1024 * MIB) return;
+  setFlagsFromString('--semi-space-growth-factor=1');
+}
