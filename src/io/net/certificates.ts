@@ -2,7 +2,8 @@
  * Mutual TLS between members: TLS 1.3, a certificate on both sides, both from one CA.
  *
  * Promise: a certificate must name its member, as `DNS:<name>` or `URI:tocsin:<node id>`, and is
- * compared with the name and id in the member's hello. Every holder of a certificate of that CA
+ * compared with the name and id in the member's hello. Only a node whose own certificate is shared, and
+ * does not name it so, also accepts shared ones. Every holder of a certificate of that CA
  * belongs to the cluster: Raft does not protect against malicious members.
  */
 
@@ -16,6 +17,18 @@ export interface TlsOptions {
   readonly certificate: string | Uint8Array;
   readonly key: string | Uint8Array;
   readonly ca: string | Uint8Array;
+  /** Alertmanager's `tls_client_config`; what it leaves out is taken from above. */
+  readonly client?: ClientTls<string | Uint8Array>;
+}
+
+export interface ClientTls<Pem> {
+  readonly certificate?: Pem | undefined;
+  readonly key?: Pem | undefined;
+  readonly ca?: Pem | undefined;
+  /** A host name that the certificates of all members have. */
+  readonly serverName?: string | undefined;
+  /** Whether the node's own certificate may have any names. */
+  readonly skipsNames?: boolean | undefined;
 }
 
 /** The identity that the other side claims. */
@@ -31,42 +44,21 @@ export interface TlsSide {
   dial(to: HostPort): Socket;
   /** A server that does not listen: it gets sockets by its event `connection`. */
   createServer(handshakeMs: number): Server;
+  /** Why the certificate of the other side does not match its claimed identity; null if it does. */
+  problemOf(socket: Socket, named: Named): string | null;
 }
 
-/** Throws with a sentence when the files do not fit together, or do not name this node. */
+type Files = Readonly<Record<'cert' | 'key' | 'ca', Buffer>> & { readonly minVersion: 'TLSv1.3' };
+
+/** Whether a certificate that does not name a member may be used by it. */
+type IsShared = (certificate: X509Certificate, named: Named) => boolean;
+
+const CLIENT_AUTH = '1.3.6.1.5.5.7.3.2';
+
+/** Throws with a sentence when the files do not fit together, or are not for this node. */
 export function createTlsSide(options: TlsOptions, self: Named): TlsSide {
-  const files = {
-    cert: Buffer.from(options.certificate),
-    key: Buffer.from(options.key),
-    ca: Buffer.from(options.ca),
-    minVersion: 'TLSv1.3',
-  } as const;
-  const secureContext = checkedContext(files, self);
-  return {
-    // The host is not checked: members can move, and their certificates name the member.
-    dial: (to) => connect({ ...to, secureContext, checkServerIdentity: () => undefined }),
-    createServer: (handshakeTimeout) =>
-      createServer({
-        ...files,
-        handshakeTimeout,
-        requestCert: true,
-        // This way the other side can get the reason: `certificateProblem` checks every connection
-        // before anything else is read from it.
-        rejectUnauthorized: false,
-      }),
-  };
-}
-
-function checkedContext(
-  files: Readonly<Record<'cert' | 'key' | 'ca', Buffer>> & { readonly minVersion: 'TLSv1.3' },
-  self: Named,
-) {
   try {
-    const secureContext = createSecureContext(files);
-    const { subjectAltName = '' } = new X509Certificate(files.cert);
-    const problem = namesProblem(subjectAltName, self);
-    if (problem !== null) throw new Error(problem);
-    return secureContext;
+    return sideOf(options, self);
   } catch (error) {
     throw new Error(`invalid TLS files for the peer port: ${(error as Error).message}`, {
       cause: error,
@@ -74,26 +66,93 @@ function checkedContext(
   }
 }
 
-/**
- * Why the certificate of the other side does not match its claimed identity; null if it does, and
- * without TLS.
- */
-export function certificateProblem(socket: Socket, named: Named): string | null {
-  if (!(socket instanceof TLSSocket)) return null;
-  // A resumed session without a certificate counts as authorized, so both are checked.
-  const { subjectaltname } = socket.getPeerCertificate();
-  if (subjectaltname === undefined)
-    return `${personOf(named)} presented no certificate with a name`;
-  if (!socket.authorized) {
-    const reason = String(socket.authorizationError);
-    return `the certificate of ${personOf(named)} is not trusted (${reason}): the CA file of both members must contain the CA that signed it`;
+function sideOf(options: TlsOptions, self: Named): TlsSide {
+  const server = filesOf(options);
+  createSecureContext(server);
+  const client = clientFilesOf(server, options.client ?? {}, self);
+  const secureContext = createSecureContext(client);
+  const own = [new X509Certificate(server.cert), new X509Certificate(client.cert)] as const;
+  const problem = namesProblem(own[0].subjectAltName, self);
+  if (problem !== null && !mayShare(own[0], self, options.client)) {
+    throw new Error(`${problem}; in a shared certificate, DNS:${self.name}.DOMAIN or DNS:*.DOMAIN`);
   }
-  return namesProblem(subjectaltname, named);
+  const isOwn = problem === null && namesProblem(own[1].subjectAltName, self) === null;
+  const isShared = isOwn ? () => false : sharedWith(own, options.client?.serverName);
+  return {
+    // The host is not checked: members can move, and their certificates name the member.
+    dial: (to) => connect({ ...to, secureContext, checkServerIdentity: () => undefined }),
+    createServer: (handshakeTimeout) =>
+      createServer({
+        ...server,
+        handshakeTimeout,
+        requestCert: true,
+        // This way the other side can get the reason: `problemOf` checks every connection
+        // before anything else is read from it.
+        rejectUnauthorized: false,
+      }),
+    problemOf: (socket, named) => certificateProblem(socket, named, isShared),
+  };
 }
 
-function namesProblem(subjectAltName: string, { nodeId, name }: Named): string | null {
+function filesOf({ ca, certificate, key }: TlsOptions): Files {
+  return { cert: Buffer.from(certificate), key: Buffer.from(key), ca: Buffer.from(ca), minVersion: 'TLSv1.3' };
+}
+
+/** A certificate that names its member serves both directions where it can: peers then insist on that name. */
+function clientFilesOf(server: Files, client: NonNullable<TlsOptions['client']>, self: Named): Files {
+  const { ca = server.ca, certificate = server.cert, key = server.key } = client;
+  const files = filesOf({ ca, certificate, key });
+  const served = new X509Certificate(server.cert);
+  const usages = served.keyUsage as readonly string[] | undefined;
+  const servesBoth = (usages?.includes(CLIENT_AUTH) ?? true) && files.ca.equals(server.ca);
+  return servesBoth && namesProblem(served.subjectAltName, self) === null ? server : files;
+}
+
+/** Whether a node starts with a certificate that does not name it: with `client`, wherever Alertmanager would connect. */
+function mayShare(certificate: X509Certificate, self: Named, client: TlsOptions['client']): boolean {
+  if (domainsOf(certificate, self).length > 0) return true;
+  if (client === undefined) return false;
+  const hasAddress = namesIn(certificate.subjectAltName ?? '').some((name) => name.startsWith('IP Address:'));
+  return client.skipsNames === true || hasAddress || hasHost(certificate, client.serverName);
+}
+
+/** Names are compared, not keys, so that members with a renewed certificate can meet those with the old one. */
+function sharedWith(own: readonly X509Certificate[], serverName: string | undefined): IsShared {
+  const domains = new Set(own.flatMap((each) => domainsOf(each)));
+  return (certificate, named) =>
+    own.some(({ subject, subjectAltName }) => subject === certificate.subject && subjectAltName === certificate.subjectAltName) ||
+    domainsOf(certificate, named).some((domain) => domains.has(domain)) ||
+    hasHost(certificate, serverName);
+}
+
+/** Each DOMAIN of the names `DNS:HOST.DOMAIN`; with `named`, of those whose HOST is its name or a wildcard. */
+function domainsOf({ subjectAltName = '' }: X509Certificate, named?: Named): readonly string[] {
+  return namesIn(subjectAltName.toLowerCase()).flatMap((entry) => {
+    const [, host, domain] = /^dns:([^."]+)\.(.+?)\.?$/.exec(entry) ?? [];
+    const isWanted = named === undefined || host === '*' || host === named.name.toLowerCase();
+    return domain !== undefined && isWanted ? [domain] : [];
+  });
+}
+
+function hasHost(certificate: X509Certificate, host = ''): boolean {
+  return host !== '' && certificate.checkHost(host.replace(/\.$/, ''), { subject: 'never' }) !== undefined;
+}
+
+function certificateProblem(socket: Socket, named: Named, isShared: IsShared): string | null {
+  // A resumed session without a certificate counts as authorized, so both are checked.
+  const raw = socket instanceof TLSSocket ? (socket.getPeerCertificate().raw as Buffer | undefined) : undefined;
+  if (raw === undefined) return `${personOf(named)} presented no certificate`;
+  const { authorizationError, authorized } = socket as TLSSocket;
+  if (!authorized) {
+    return `the certificate of ${personOf(named)} is not trusted (${String(authorizationError)}): the CA file of both members must contain the CA that signed it`;
+  }
+  const certificate = new X509Certificate(raw);
+  return isShared(certificate, named) ? null : namesProblem(certificate.subjectAltName, named);
+}
+
+function namesProblem(subjectAltName: string | undefined, { nodeId, name }: Named): string | null {
   const wanted = [`DNS:${name.toLowerCase()}`, `URI:tocsin:${nodeId}`];
-  const names = namesIn(subjectAltName).map((each) =>
+  const names = namesIn(subjectAltName ?? '').map((each) =>
     each.startsWith('DNS:') ? `DNS:${each.slice(4).toLowerCase()}` : each,
   );
   if (wanted.some((each) => names.includes(each))) return null;

@@ -17,7 +17,7 @@ import {
   type BlockProblem,
   type Seals,
 } from './blocks.ts';
-import { certificateProblem, type TlsSide } from './certificates.ts';
+import type { TlsSide } from './certificates.ts';
 import {
   decodeAnswer,
   decodeSecretAnswer,
@@ -120,7 +120,7 @@ interface WithSecret {
 class Greeting {
   readonly #to: Dial;
   readonly #socket: Socket;
-  readonly #tls: boolean;
+  readonly #tls: TlsSide | null;
   readonly #secret: WithSecret | null;
   readonly #resolve: (greeted: Greeted) => void;
   readonly #undo: (() => void)[] = [];
@@ -137,7 +137,7 @@ class Greeting {
     resolve: (greeted: Greeted) => void,
   ) {
     this.#to = to;
-    this.#tls = tls !== null;
+    this.#tls = tls;
     this.#secret = secret;
     this.#resolve = resolve;
     const way = { ...target, lookup: lookUp };
@@ -161,7 +161,7 @@ class Greeting {
         if (this.#isAnswered(payload)) reader.stop();
       },
     });
-    this.#on(this.#tls ? 'secureConnect' : 'connect', () => {
+    this.#on(this.#tls === null ? 'connect' : 'secureConnect', () => {
       this.#greeted = true;
       socket.write(hello);
     });
@@ -265,7 +265,7 @@ class Greeting {
     if (nodeId !== null && answer.nodeId !== nodeId) {
       return `at ${address} is node ${answer.name} (${answer.nodeId}), not ${nodeId}`;
     }
-    return certificateProblem(this.#socket, answer);
+    return this.#tls?.problemOf(this.#socket, answer) ?? null;
   }
 
   #fail(problem: string, code: Refusal['code'] | 'unreachable' = 'unreachable'): void {
@@ -287,7 +287,7 @@ class Greeting {
   #errorProblem(error: NodeJS.ErrnoException): string {
     // A failure at several addresses of one name has a code, but no message.
     const reason = error.message || (error.code ?? 'unknown error');
-    if (this.#greeted || !this.#tls || error.syscall !== undefined) return reason;
+    if (this.#greeted || this.#tls === null || error.syscall !== undefined) return reason;
     return `TLS handshake failed (${error.code ?? reason}): both members need certificates from one CA, or neither`;
   }
 }

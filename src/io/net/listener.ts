@@ -12,7 +12,7 @@ import type { Server as TlsServer } from 'node:tls';
 import type { Clock, Logger } from '../ports/system.ts';
 import { boundAddress, remoteHostOf, type HostPort } from './addresses.ts';
 import { hasChecksum, type BlockProblem, type Seals } from './blocks.ts';
-import { certificateProblem, type TlsSide } from './certificates.ts';
+import type { TlsSide } from './certificates.ts';
 import {
   challengePayload,
   decodeHello,
@@ -334,7 +334,7 @@ class PeerAcceptor {
       onClose: () => undefined,
     });
     const named = hello.kind === 'join' ? hello.applicant : hello;
-    const problem = certificateProblem(inbound.socket, named);
+    const problem = this.#modules.tls?.problemOf(inbound.socket, named) ?? null;
     if (problem !== null) {
       refuse('refused', problem);
       return;

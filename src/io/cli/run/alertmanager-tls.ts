@@ -7,13 +7,16 @@ import { readConfigText } from '../../config/files/file.ts';
 import { problemText } from '../../config/problems.ts';
 import type { DaemonOptions } from '../../daemon/options.ts';
 
+/** An empty text counts as absent. */
+const optionalText = z.string().nullish().transform((text) => text || undefined);
+
 const clusterTls = z.object({
   tls_server_config: z.object({
     cert_file: z.string().min(1),
     key_file: z.string().min(1),
-    client_ca_file: z.string().min(1).optional(),
+    client_ca_file: optionalText,
   }),
-  tls_client_config: z.object({ ca_file: z.string().min(1).optional() }).optional(),
+  tls_client_config: z.object({ cert_file: optionalText, key_file: optionalText, ca_file: optionalText, server_name: optionalText, insecure_skip_verify: z.boolean().nullish() }).refine((client) => (client.cert_file === undefined) === (client.key_file === undefined), 'cert_file and key_file belong together').nullish(),
 });
 
 /** The files that Alertmanager's TLS file of the cluster names, or a sentence. */
@@ -42,5 +45,12 @@ export async function readClusterTls(file: string): Promise<DaemonOptions['peerT
     certificate: besides(server.cert_file),
     key: besides(server.key_file),
     ca: besides(ca),
+    client: {
+      certificate: client?.cert_file && besides(client.cert_file),
+      key: client?.key_file && besides(client.key_file),
+      ca: client?.ca_file && besides(client.ca_file),
+      serverName: client?.server_name,
+      skipsNames: client?.insecure_skip_verify === true,
+    },
   };
 }

@@ -2,7 +2,7 @@
 
 import { readFile } from 'node:fs/promises';
 import { textProblemLine, toUtf8 } from '../../lib/text/text.ts';
-import type { TlsOptions } from '../../net/certificates.ts';
+import type { ClientTls, TlsOptions } from '../../net/certificates.ts';
 import { StartupError } from '../process/startup-error.ts';
 
 /** Paths. */
@@ -10,6 +10,7 @@ export interface TlsFiles {
   readonly certificate: string;
   readonly key: string;
   readonly ca: string;
+  readonly client?: ClientTls<string>;
 }
 
 /**
@@ -22,7 +23,12 @@ export async function readTlsFiles(files: TlsFiles): Promise<TlsOptions> {
     read('--peer-key', files.key),
     read('--peer-ca', files.ca),
   ]);
-  return { certificate, key, ca };
+  const { client } = files;
+  if (client === undefined) return { certificate, key, ca };
+  const [clientCertificate, clientKey, clientCa] = await Promise.all(
+    [client.certificate, client.key, client.ca].map(async (file) => file === undefined ? undefined : read('--cluster.tls-config', file)),
+  );
+  return { certificate, key, ca, client: { ...client, certificate: clientCertificate, key: clientKey, ca: clientCa } };
 }
 
 /** OpenSSL skips the text around the blocks, whatever its encoding. */
