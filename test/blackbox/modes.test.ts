@@ -101,6 +101,9 @@ it('a data directory that was open to others is closed at the start, and the log
   expect(said).toHaveLength(1);
   expect(JSON.parse(said[0] ?? '')).toMatchObject({ level: 'warn', directory: dataDir });
   await daemon.kill('SIGTERM');
+  // Kubernetes does this to a volume with `fsGroup` at every mount.
+  await command('chmod', '-R', 'g+rwX', dataDir);
+  await chmod(dataDir, 0o2777);
   const again = await start({ config, dataDir });
   expect(again.log.filter((line) => line.includes('data directory'))).toEqual([]);
 });

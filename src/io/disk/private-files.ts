@@ -3,14 +3,15 @@
  *
  * New files are private by {@link PRIVATE_UMASK}, which also holds for the files that LevelDB makes.
  * This module handles an existing data directory: of an earlier build, restored from a copy, or
- * created by an installer.
+ * created by an installer. A set-group-ID directory is shared with its group on purpose, as Kubernetes does
+ * for `fsGroup` at every mount: that group keeps its permissions.
  *
  * Promise: only files of a node are touched, only permissions of the group and of others are
  * removed, and no link is followed, because in a directory that others could write to a link may
  * lead anywhere.
  */
 
-import { constants } from 'node:fs';
+import { constants, type Stats } from 'node:fs';
 import { lstat, open, opendir, stat } from 'node:fs/promises';
 import path from 'node:path';
 
@@ -20,6 +21,8 @@ export const PRIVATE_UMASK = 0o077;
 /** Paths that one report names. */
 const NAMED_MAX = 10;
 const OTHERS = 0o077;
+const OUTSIDE_GROUP = 0o007;
+const SET_GROUP_ID = 0o2000;
 
 /** What a node, or a tool for it, puts into a data directory. */
 const OWN =
@@ -42,20 +45,35 @@ export interface Narrowed {
  * when the directory cannot be listed.
  */
 export async function makePrivate(dataDirectory: string): Promise<Narrowed> {
-  const report = { count: 0, left: [] as string[] };
+  const group = await sharedGroupOf(dataDirectory);
+  const report: Report = { count: 0, left: [], group };
   const names = await namesIn(dataDirectory);
   const own = names.filter((name) => OWN.test(name));
   // From the top down, so that other users can no longer insert links below.
   if (names.every((name) => OWN.test(name) || OF_SYSTEM.test(name))) {
-    await narrow(dataDirectory, report, constants.O_DIRECTORY);
+    // The root of a volume is open to all and belongs to root, which reveals no content.
+    const ofRoot = group === null ? report : { count: 0, left: [], group };
+    await narrow(dataDirectory, ofRoot, constants.O_DIRECTORY);
   }
   for (const name of own) await narrowAll(path.join(dataDirectory, name), report);
-  return report;
+  return { count: report.count, left: report.left };
+}
+
+/** The group of a set-group-ID directory; null for any other. */
+export async function sharedGroupOf(directory: string): Promise<number | null> {
+  const found = await stat(directory).catch(() => null);
+  return found !== null && (found.mode & SET_GROUP_ID) !== 0 ? found.gid : null;
+}
+
+/** The permissions of a file that must be removed. */
+function excessOf({ gid, mode }: Stats, { group }: Report): number {
+  return mode & (gid === group ? OUTSIDE_GROUP : OTHERS);
 }
 
 interface Report {
   count: number;
   readonly left: string[];
+  readonly group: number | null;
 }
 
 /** A path and what is below it. Files that are removed meanwhile are ignored. */
@@ -67,7 +85,7 @@ async function narrowAll(place: string, report: Report): Promise<void> {
     return;
   }
   if (!found.isFile() && !found.isDirectory()) return;
-  if ((found.mode & OTHERS) !== 0) await narrow(place, report, constants.O_NOFOLLOW);
+  if (excessOf(found, report) !== 0) await narrow(place, report, constants.O_NOFOLLOW);
   if (!found.isDirectory()) return;
   for (const name of await namesIn(place).catch(() => [])) {
     await narrowAll(path.join(place, name), report);
@@ -88,11 +106,12 @@ async function narrow(place: string, report: Report, flag: number): Promise<void
   try {
     const handle = await open(place, constants.O_RDONLY | constants.O_NONBLOCK | flag);
     try {
-      const { mode } = await handle.stat();
-      if ((mode & OTHERS) === 0) return;
-      await handle.chmod(mode & 0o700);
+      const found = await handle.stat();
+      const excess = excessOf(found, report);
+      if (excess === 0) return;
+      await handle.chmod(found.mode & ~excess & (report.group === null ? 0o700 : SET_GROUP_ID | 0o770));
       // Some file systems have no modes, and report no error.
-      if (((await handle.stat()).mode & OTHERS) !== 0)
+      if (excessOf(await handle.stat(), report) !== 0)
         throw new Error('the file mode did not change');
       report.count++;
     } finally {

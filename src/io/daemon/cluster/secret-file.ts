@@ -5,6 +5,8 @@
  */
 
 import { readFile, stat } from 'node:fs/promises';
+import path from 'node:path';
+import { sharedGroupOf } from '../../disk/private-files.ts';
 import type { FailedReload } from '../../http/modules.ts';
 import { decodeText } from '../../lib/text/text.ts';
 import { parseSecrets, SECRETS_MAX } from '../../net/secret.ts';
@@ -55,6 +57,9 @@ export async function warnOfReaders(
   for (const file of files) {
     const found = await stat(file).catch(() => null);
     if (found === null || (found.mode & 0o077) === 0) continue;
+    // Another user, such as root, provides the file through its group or on a volume with `fsGroup`.
+    const isProvided = (found.mode & 0o007) === 0 || (await sharedGroupOf(path.dirname(file))) === found.gid;
+    if (isProvided && found.uid !== process.getuid?.()) continue;
     logger.warn(`${what} is readable by users other than its owner`, {
       file,
       hint: `chmod 600 ${file}`,

@@ -25,7 +25,10 @@ export async function openLevel(folder: string): Promise<OpenedLevel> {
   // LevelDB makes its files as the umask allows, and the state may hold secrets: nobody else may
   // enter the folder, also where the data directory was made by somebody else.
   await mkdir(folder, { recursive: true, mode: 0o700 });
-  await chmod(folder, 0o700);
+  await chmod(folder, 0o700).catch((error: NodeJS.ErrnoException) => {
+    // A volume may belong to an earlier user, and be shared through its group.
+    if (error.code !== 'EPERM') throw error;
+  });
   return open(folder, holdsNothing((await filesIn(folder)) ?? []));
 }
 
