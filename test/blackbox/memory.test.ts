@@ -48,6 +48,38 @@ it('a heap of 96 MiB refuses with 429 before it is full, and the node restarts w
   expect(await again.kill('SIGTERM')).toBe(0);
 }, 120_000);
 
+it('under a memory limit of 100 MiB new alerts are refused, and known ones are still refreshed and notified', async () => {
+  const receiver = await Receiver.listen();
+  const config = await configFile(await scratch(), `route: {receiver: r, group_by: [alertname], group_wait: 0s}\nreceivers: [{name: r, webhook_configs: [{url: '${receiver.url}'}]}]`);
+  const env = { TOCSIN_MEMORY_LIMIT: '100Mi' };
+  const daemon = await start({ config, dataDir: `${await scratch()}/data`, env });
+  await until(() => isReady(daemon));
+  expect(daemon.log.join('\n')).toContain('"memoryLimitBytes":104857600');
+  const pushRound = async (round: number): Promise<number> => {
+    const alerts = Array.from({ length: 8 }, (_, i) => ({
+      labels: { alertname: `Storm${round}`, instance: `${i}` },
+      annotations: { description: `${round}-${i} ${'stack '.repeat(2_000)}` },
+    }));
+    const response = await daemon.post('/api/v2/alerts', alerts);
+    await response.arrayBuffer();
+    return response.status;
+  };
+
+  // 400 rounds are 38 MB of text, which the heap of V8 would hold.
+  let round = 0;
+  while (round < 400 && (await pushRound(round)) === 200) round++;
+  expect(round).toBeGreaterThan(20);
+  expect(round).toBeLessThan(400);
+  await until(async () => (await pushRound(0)) === 200);
+  await until(() => receiver.notifications.length >= round);
+
+  const past = await fetch(daemon.url('/tocsin/v1/history/timeline'));
+  expect([past.status, await past.text()]).toEqual([503, expect.stringContaining('memory limit')]);
+  const metrics = await (await fetch(daemon.url('/metrics'))).text();
+  expect(metrics).toContain('tocsin_memory_limit_bytes 104857600\n');
+  expect(metrics).toMatch(/tocsin_state_refused_total\{limit="memory"\} [1-9]/);
+}, 120_000);
+
 it('when more series breach than a heap of 96 MiB has room for alerts, the others wait, also after a restart', async () => {
   // given
   const dataDir = `${await scratch()}/data`;
