@@ -26,7 +26,12 @@ const DEFAULT_LIMITS: Limits = {
 
 /** The limits of the entries that are held in memory, each lowered to `bytesMax`. */
 export function limitsWithin(bytesMax: number): Partial<Limits> {
-  const names = ['inflightBytesMax', 'uncommittedBytesMax', 'applyInflightBytesMax', 'windowBytesMax'] as const;
+  const names = [
+    'inflightBytesMax',
+    'uncommittedBytesMax',
+    'applyInflightBytesMax',
+    'windowBytesMax',
+  ] as const;
   return Object.fromEntries(names.map((name) => [name, Math.min(DEFAULT_LIMITS[name], bytesMax)]));
 }
 

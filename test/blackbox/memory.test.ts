@@ -50,7 +50,10 @@ it('a heap of 96 MiB refuses with 429 before it is full, and the node restarts w
 
 it('under a memory limit of 100 MiB new alerts are refused, and known ones are still refreshed and notified', async () => {
   const receiver = await Receiver.listen();
-  const config = await configFile(await scratch(), `route: {receiver: r, group_by: [alertname], group_wait: 0s}\nreceivers: [{name: r, webhook_configs: [{url: '${receiver.url}'}]}]`);
+  const config = await configFile(
+    await scratch(),
+    `route: {receiver: r, group_by: [alertname], group_wait: 0s}\nreceivers: [{name: r, webhook_configs: [{url: '${receiver.url}'}]}]`,
+  );
   const env = { TOCSIN_MEMORY_LIMIT: '100Mi' };
   const daemon = await start({ config, dataDir: `${await scratch()}/data`, env });
   await until(() => isReady(daemon));

@@ -9,7 +9,9 @@ const MIB = 1024 * 1024;
 
 it('near the limit, growth and freed memory are noticed without more allocation', async () => {
   const clock = new HandClock(0);
-  const heap = new Heap(clock, { oldGenerationBytes: getHeapStatistics().used_heap_size + 200 * MIB });
+  const heap = new Heap(clock, {
+    oldGenerationBytes: getHeapStatistics().used_heap_size + 200 * MIB,
+  });
   onTestFinished(() => heap.stop());
   const percent = (): number => {
     clock.advance(10_000);

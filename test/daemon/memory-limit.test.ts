@@ -17,9 +17,18 @@ function v1(group: string, root: string, files: Record<string, string>): Record<
   return filesOf(`4:memory:${group}\n1:cpu:/other\n0::/\n`, mounts, '/cg/m m', files);
 }
 
-function filesOf(groups: string, mounts: string, folder: string, files: Record<string, string>): Record<string, string> {
+function filesOf(
+  groups: string,
+  mounts: string,
+  folder: string,
+  files: Record<string, string>,
+): Record<string, string> {
   const below = Object.entries(files).map(([name, text]) => [`${folder}/${name}`, text] as const);
-  return { '/proc/self/cgroup': groups, '/proc/self/mountinfo': mounts, ...Object.fromEntries(below) };
+  return {
+    '/proc/self/cgroup': groups,
+    '/proc/self/mountinfo': mounts,
+    ...Object.fromEntries(below),
+  };
 }
 
 const bytes = (mib: number): string => `${mib * MIB}\n`;
@@ -28,11 +37,23 @@ it.each([
   ['a container', v2('/', { 'memory.max': bytes(100), 'memory.high': 'max\n' }), 100],
   ['no limit', v2('/a', { 'a/memory.max': 'max\n', 'b/memory.max': bytes(100) }), null],
   ['memory.high', v2('/a', { 'a/memory.max': bytes(300), 'a/memory.high': bytes(200) }), 200],
-  ['a lower limit above', v2('/a/b/c', { 'a/memory.max': bytes(128), 'a/b/c/memory.max': bytes(512) }), 128],
+  [
+    'a lower limit above',
+    v2('/a/b/c', { 'a/memory.max': bytes(128), 'a/b/c/memory.max': bytes(512) }),
+    128,
+  ],
   ['more than the machine has', v2('/', { 'memory.max': bytes(9_000) }), null],
   ['version 1 without a limit', v1('/a', '/', { 'a/memory.limit_in_bytes': NO_LIMIT_V1 }), null],
-  ['version 1 below its mount', v1('/pod/a/b', '/pod/a', { 'b/memory.limit_in_bytes': bytes(256) }), 256],
-  ['version 1 above its mount', v1('/pod/a', '/pod/a', { 'memory.stat': `rss 1\nhierarchical_memory_limit ${bytes(100)}` }), 100],
+  [
+    'version 1 below its mount',
+    v1('/pod/a/b', '/pod/a', { 'b/memory.limit_in_bytes': bytes(256) }),
+    256,
+  ],
+  [
+    'version 1 above its mount',
+    v1('/pod/a', '/pod/a', { 'memory.stat': `rss 1\nhierarchical_memory_limit ${bytes(100)}` }),
+    100,
+  ],
   ['no /proc', { '/sys/fs/cgroup/memory.max': bytes(100) }, 100],
   ['another system', {}, null],
 ])('the limit of the cgroup: %s', (_, files: Record<string, string>, mib) => {

@@ -57,7 +57,9 @@ describe.skipIf(!hasOpenssl)('a shared certificate', () => {
     ['for a pod that it does not name', 'DNS:one.pods.svc', 'DNS:three.pods.svc'],
   ])('is refused %s', async (_, own, other) => {
     const one = await member('one', { tls: await tlsOf(own) });
-    const two = await member('two', { tls: await tlsOf(other, { skipsNames: true, serverName: 'one.pods.svc' }) });
+    const two = await member('two', {
+      tls: await tlsOf(other, { skipsNames: true, serverName: 'one.pods.svc' }),
+    });
     two.transport.setPeers([one]);
     await until(() => one.logged('peer rejected', 'reason').length > 0);
     expect(one.logged('peer rejected', 'reason')[0]).toContain('must include DNS:two');

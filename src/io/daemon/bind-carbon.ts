@@ -29,7 +29,10 @@ export async function bindCarbon(
   const { carbon, lateAfterMs } = options;
   const connectionsMax = connectionShares(options).carbon;
   const waitingBytesMax = memoryShares(options.memoryLimitBytes).queueBytes;
-  const started = await listenCarbon({ ...carbon, lateAfterMs, connectionsMax, waitingBytesMax }, modules);
+  const started = await listenCarbon(
+    { ...carbon, lateAfterMs, connectionsMax, waitingBytesMax },
+    modules,
+  );
   if (!started.ok) throw new StartupError(addressTaken('--carbon', carbon, started.message));
   cleanups.add('carbon', () => started.listener.stop());
   return started.listener.address;

@@ -158,7 +158,10 @@ function historyOf(
     rollupBytesMax: rollupBytesOf(retentionBytes),
   };
   const { historyHeapBytes, historyUntilBytes } = memoryShares(memoryLimitBytes);
-  const memory = { heapBytes: historyHeapBytes, freeBytes: () => historyUntilBytes - anonymousBytes() };
+  const memory = {
+    heapBytes: historyHeapBytes,
+    freeBytes: () => historyUntilBytes - anonymousBytes(),
+  };
   return new HistoryThread(programs.history, settings, {
     clock: realClock,
     logger,

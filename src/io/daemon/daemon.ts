@@ -103,14 +103,22 @@ class Daemon {
     this.#cleanups = cleanups;
     const { memoryLimitBytes = null, programs } = options;
     const memory = memoryShares(memoryLimitBytes);
-    this.#configThread = new ConfigThread(memory.hasConfigThread ? programs.config : null, realClock);
+    this.#configThread = new ConfigThread(
+      memory.hasConfigThread ? programs.config : null,
+      realClock,
+    );
     this.#addresses = new NodeAddresses(options.advertise);
     const onOmitted = (count: number): void => this.#instruments.omitted('body-bytes', count);
     this.#notifiers = createNotifiers(
       { version: VERSION, isShadow: options.shadow, bodyBytesMax: memory.notificationBytes },
       { clock: realClock, zones: timeZones, onOmitted },
     );
-    this.#instruments = new Instruments([...this.#notifiers.byType.keys()], memoryLimitBytes, logger, cleanups);
+    this.#instruments = new Instruments(
+      [...this.#notifiers.byType.keys()],
+      memoryLimitBytes,
+      logger,
+      cleanups,
+    );
     cleanups.add('configuration thread', () => this.#configThread.close());
   }
 

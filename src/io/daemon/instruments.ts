@@ -22,10 +22,16 @@ export class Instruments {
   readonly #limitWarnings: LimitWarnings;
 
   /** `integrations` are the types of the notifiers. */
-  constructor(integrations: readonly string[], memoryLimitBytes: number | null, logger: Logger, cleanups: Cleanups) {
+  constructor(
+    integrations: readonly string[],
+    memoryLimitBytes: number | null,
+    logger: Logger,
+    cleanups: Cleanups,
+  ) {
     this.heap = new Heap(realClock, { processBytes: memoryLimitBytes });
     const heapLimitBytes = this.heap.limitBytes;
-    if (memoryLimitBytes !== null) logger.info('memory limit', { memoryLimitBytes, heapLimitBytes });
+    if (memoryLimitBytes !== null)
+      logger.info('memory limit', { memoryLimitBytes, heapLimitBytes });
     this.#limitWarnings = new LimitWarnings(realClock, logger);
     this.ingestCounters = new IngestCounters({ clock: realClock, logger });
     this.metrics = createMetrics({

@@ -27,7 +27,10 @@ const LINES: Readonly<Record<Limit, readonly [message: string, hint: string]>> =
     'raise --max-old-space-size in NODE_OPTIONS or the memory limit of the container, or lower max_series and max_alerts',
   ],
   'group-size': [OMITTED, 'group by more labels'],
-  'body-bytes': [OMITTED, 'group by more labels, or raise --max-old-space-size in NODE_OPTIONS or the memory limit of the container'],
+  'body-bytes': [
+    OMITTED,
+    'group by more labels, or raise --max-old-space-size in NODE_OPTIONS or the memory limit of the container',
+  ],
 };
 
 interface Pause {

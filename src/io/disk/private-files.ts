@@ -109,7 +109,9 @@ async function narrow(place: string, report: Report, flag: number): Promise<void
       const found = await handle.stat();
       const excess = excessOf(found, report);
       if (excess === 0) return;
-      await handle.chmod(found.mode & ~excess & (report.group === null ? 0o700 : SET_GROUP_ID | 0o770));
+      await handle.chmod(
+        found.mode & ~excess & (report.group === null ? 0o700 : SET_GROUP_ID | 0o770),
+      );
       // Some file systems have no modes, and report no error.
       if (excessOf(await handle.stat(), report) !== 0)
         throw new Error('the file mode did not change');

@@ -147,7 +147,10 @@ export function alertmanagerGauges(
 ): void {
   const config = () => node.view().state.config;
   const numbers: ReadGauges = {
-    alertmanager_cluster_members: ['Members that this node does not consider down, itself included.', () => node.status().members.filter(({ health }) => health !== 'down').length],
+    alertmanager_cluster_members: [
+      'Members that this node does not consider down, itself included.',
+      () => node.status().members.filter(({ health }) => health !== 'down').length,
+    ],
     alertmanager_cluster_failed_peers: [
       'Members that this node considers down.',
       () => node.status().members.filter(({ health }) => health === 'down').length,

@@ -12,9 +12,18 @@ export interface ProcessMemory {
 export function memoryGauges(memory: ProcessMemory | undefined, registers: Registry[]): void {
   readGauges(
     {
-      tocsin_memory_limit_bytes: ['Memory limit of this process, from its cgroup or --memory-limit; 0 without one.', () => memory?.limitBytes ?? 0],
-      tocsin_memory_used_bytes: ['Resident memory of this process, on Linux without the pages of files.', () => memory?.usedBytes() ?? 0],
-      tocsin_heap_limit_bytes: ['Heap limit of this node, of which tocsin_member_heap_used_ratio is a part.', () => memory?.heapLimitBytes ?? 0],
+      tocsin_memory_limit_bytes: [
+        'Memory limit of this process, from its cgroup or --memory-limit; 0 without one.',
+        () => memory?.limitBytes ?? 0,
+      ],
+      tocsin_memory_used_bytes: [
+        'Resident memory of this process, on Linux without the pages of files.',
+        () => memory?.usedBytes() ?? 0,
+      ],
+      tocsin_heap_limit_bytes: [
+        'Heap limit of this node, of which tocsin_member_heap_used_ratio is a part.',
+        () => memory?.heapLimitBytes ?? 0,
+      ],
     },
     registers,
   );

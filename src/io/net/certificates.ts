@@ -95,11 +95,20 @@ function sideOf(options: TlsOptions, self: Named): TlsSide {
 }
 
 function filesOf({ ca, certificate, key }: TlsOptions): Files {
-  return { cert: Buffer.from(certificate), key: Buffer.from(key), ca: Buffer.from(ca), minVersion: 'TLSv1.3' };
+  return {
+    cert: Buffer.from(certificate),
+    key: Buffer.from(key),
+    ca: Buffer.from(ca),
+    minVersion: 'TLSv1.3',
+  };
 }
 
 /** A certificate that names its member serves both directions where it can: peers then insist on that name. */
-function clientFilesOf(server: Files, client: NonNullable<TlsOptions['client']>, self: Named): Files {
+function clientFilesOf(
+  server: Files,
+  client: NonNullable<TlsOptions['client']>,
+  self: Named,
+): Files {
   const { ca = server.ca, certificate = server.cert, key = server.key } = client;
   const files = filesOf({ ca, certificate, key });
   const served = new X509Certificate(server.cert);
@@ -109,10 +118,16 @@ function clientFilesOf(server: Files, client: NonNullable<TlsOptions['client']>,
 }
 
 /** Whether a node starts with a certificate that does not name it: with `client`, wherever Alertmanager would connect. */
-function mayShare(certificate: X509Certificate, self: Named, client: TlsOptions['client']): boolean {
+function mayShare(
+  certificate: X509Certificate,
+  self: Named,
+  client: TlsOptions['client'],
+): boolean {
   if (domainsOf(certificate, self).length > 0) return true;
   if (client === undefined) return false;
-  const hasAddress = namesIn(certificate.subjectAltName ?? '').some((name) => name.startsWith('IP Address:'));
+  const hasAddress = namesIn(certificate.subjectAltName ?? '').some((name) =>
+    name.startsWith('IP Address:'),
+  );
   return client.skipsNames === true || hasAddress || hasHost(certificate, client.serverName);
 }
 
@@ -120,7 +135,10 @@ function mayShare(certificate: X509Certificate, self: Named, client: TlsOptions[
 function sharedWith(own: readonly X509Certificate[], serverName: string | undefined): IsShared {
   const domains = new Set(own.flatMap((each) => domainsOf(each)));
   return (certificate, named) =>
-    own.some(({ subject, subjectAltName }) => subject === certificate.subject && subjectAltName === certificate.subjectAltName) ||
+    own.some(
+      ({ subject, subjectAltName }) =>
+        subject === certificate.subject && subjectAltName === certificate.subjectAltName,
+    ) ||
     domainsOf(certificate, named).some((domain) => domains.has(domain)) ||
     hasHost(certificate, serverName);
 }
@@ -135,12 +153,18 @@ function domainsOf({ subjectAltName = '' }: X509Certificate, named?: Named): rea
 }
 
 function hasHost(certificate: X509Certificate, host = ''): boolean {
-  return host !== '' && certificate.checkHost(host.replace(/\.$/, ''), { subject: 'never' }) !== undefined;
+  return (
+    host !== '' &&
+    certificate.checkHost(host.replace(/\.$/, ''), { subject: 'never' }) !== undefined
+  );
 }
 
 function certificateProblem(socket: Socket, named: Named, isShared: IsShared): string | null {
   // A resumed session without a certificate counts as authorized, so both are checked.
-  const raw = socket instanceof TLSSocket ? (socket.getPeerCertificate().raw as Buffer | undefined) : undefined;
+  const raw =
+    socket instanceof TLSSocket
+      ? (socket.getPeerCertificate().raw as Buffer | undefined)
+      : undefined;
   if (raw === undefined) return `${personOf(named)} presented no certificate`;
   const { authorizationError, authorized } = socket as TLSSocket;
   if (!authorized) {

@@ -8,7 +8,10 @@ import { problemText } from '../../config/problems.ts';
 import type { DaemonOptions } from '../../daemon/options.ts';
 
 /** An empty text counts as absent. */
-const optionalText = z.string().nullish().transform((text) => text || undefined);
+const optionalText = z
+  .string()
+  .nullish()
+  .transform((text) => text || undefined);
 
 const clusterTls = z.object({
   tls_server_config: z.object({
@@ -16,7 +19,19 @@ const clusterTls = z.object({
     key_file: z.string().min(1),
     client_ca_file: optionalText,
   }),
-  tls_client_config: z.object({ cert_file: optionalText, key_file: optionalText, ca_file: optionalText, server_name: optionalText, insecure_skip_verify: z.boolean().nullish() }).refine((client) => (client.cert_file === undefined) === (client.key_file === undefined), 'cert_file and key_file belong together').nullish(),
+  tls_client_config: z
+    .object({
+      cert_file: optionalText,
+      key_file: optionalText,
+      ca_file: optionalText,
+      server_name: optionalText,
+      insecure_skip_verify: z.boolean().nullish(),
+    })
+    .refine(
+      (client) => (client.cert_file === undefined) === (client.key_file === undefined),
+      'cert_file and key_file belong together',
+    )
+    .nullish(),
 });
 
 /** The files that Alertmanager's TLS file of the cluster names, or a sentence. */

@@ -54,7 +54,8 @@ type CommonOptions = Pick<
   | 'lateAfterMs'
   | 'finalizeAfterMs'
   | 'retentionMs'
-  | 'retentionBytes' | 'memoryLimitBytes'
+  | 'retentionBytes'
+  | 'memoryLimitBytes'
   | 'cluster'
   | 'standalone'
   | 'shadow'
@@ -74,7 +75,14 @@ export function addCommonFlags(command: Command, carbon: string): void {
         .default(DEFAULT_RETENTION, '14d,20GB')
         .argParser(parseRetention),
     )
-    .addOption(env(new Option('--memory-limit <size>', 'memory that the process may take, such as 256Mi (default: the limit of its cgroup)')).argParser(parseMemoryLimit))
+    .addOption(
+      env(
+        new Option(
+          '--memory-limit <size>',
+          'memory that the process may take, such as 256Mi (default: the limit of its cgroup)',
+        ),
+      ).argParser(parseMemoryLimit),
+    )
     .addOption(
       env(new Option('--allowed-host <names>', 'additional host names of this server, NAME[,NAME]'))
         .default([], 'none')

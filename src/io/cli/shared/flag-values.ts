@@ -173,7 +173,9 @@ export function parseMemoryLimit(text: string): number {
   const power = ['', 'K', 'M', 'G', 'T'].indexOf(unit.toUpperCase());
   const bytes = Math.floor(Number(amount) * (binary === undefined ? 1_000 : 1_024) ** power);
   if (bytes >= MEMORY_LIMIT_MIN) return bytes;
-  throw new InvalidArgumentError(`write a size of at least ${MEMORY_LIMIT_MIN / 2 ** 20}Mi, such as 256Mi or 2Gi.`);
+  throw new InvalidArgumentError(
+    `write a size of at least ${MEMORY_LIMIT_MIN / 2 ** 20}Mi, such as 256Mi or 2Gi.`,
+  );
 }
 
 /** What a text means; ends the program with its problem if it means nothing. */

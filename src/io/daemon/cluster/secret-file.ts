@@ -58,7 +58,8 @@ export async function warnOfReaders(
     const found = await stat(file).catch(() => null);
     if (found === null || (found.mode & 0o077) === 0) continue;
     // Another user, such as root, provides the file through its group or on a volume with `fsGroup`.
-    const isProvided = (found.mode & 0o007) === 0 || (await sharedGroupOf(path.dirname(file))) === found.gid;
+    const isProvided =
+      (found.mode & 0o007) === 0 || (await sharedGroupOf(path.dirname(file))) === found.gid;
     if (isProvided && found.uid !== process.getuid?.()) continue;
     logger.warn(`${what} is readable by users other than its owner`, {
       file,

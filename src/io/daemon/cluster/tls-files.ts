@@ -26,9 +26,16 @@ export async function readTlsFiles(files: TlsFiles): Promise<TlsOptions> {
   const { client } = files;
   if (client === undefined) return { certificate, key, ca };
   const [clientCertificate, clientKey, clientCa] = await Promise.all(
-    [client.certificate, client.key, client.ca].map(async (file) => file === undefined ? undefined : read('--cluster.tls-config', file)),
+    [client.certificate, client.key, client.ca].map(async (file) =>
+      file === undefined ? undefined : read('--cluster.tls-config', file),
+    ),
   );
-  return { certificate, key, ca, client: { ...client, certificate: clientCertificate, key: clientKey, ca: clientCa } };
+  return {
+    certificate,
+    key,
+    ca,
+    client: { ...client, certificate: clientCertificate, key: clientKey, ca: clientCa },
+  };
 }
 
 /** OpenSSL skips the text around the blocks, whatever its encoding. */

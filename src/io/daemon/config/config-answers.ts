@@ -3,7 +3,11 @@
 import { alertmanagerConfig } from '../../config/alertmanager-text.ts';
 import { redactSecrets } from '../../config/redact.ts';
 import { inParts, type ConfigInParts } from './config-parts.ts';
-import { readConfiguration, type ConfigurationOptions, type ReadConfiguration } from './configuration.ts';
+import {
+  readConfiguration,
+  type ConfigurationOptions,
+  type ReadConfiguration,
+} from './configuration.ts';
 
 /** The answer to each kind of request. */
 export interface Answers {
@@ -43,4 +47,3 @@ export async function answerTo({ about, kind }: ConfigRequest): Promise<ConfigAn
     return { error: (error as Error).message };
   }
 }
-

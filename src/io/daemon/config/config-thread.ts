@@ -9,7 +9,13 @@
 
 import { Worker } from 'node:worker_threads';
 import type { Clock } from '../../ports/system.ts';
-import { answerTo, type Answers, type ConfigAnswer, type ConfigRequest, type Subjects } from './config-answers.ts';
+import {
+  answerTo,
+  type Answers,
+  type ConfigAnswer,
+  type ConfigRequest,
+  type Subjects,
+} from './config-answers.ts';
 
 export const CONFIG_THREAD_LIMITS = {
   /** Megabytes of its heap: some twenty times what the largest configuration needs. */

@@ -128,7 +128,10 @@ export class HistoryThread implements History {
   }
 
   #start(): Worker {
-    const heapMb = Math.min(HISTORY_LIMITS.heapMb, (this.#modules.memory?.heapBytes ?? Infinity) / 2 ** 20);
+    const heapMb = Math.min(
+      HISTORY_LIMITS.heapMb,
+      (this.#modules.memory?.heapBytes ?? Infinity) / 2 ** 20,
+    );
     const thread = new Worker(this.#file, {
       workerData: this.#settings,
       resourceLimits: { maxOldGenerationSizeMb: heapMb },

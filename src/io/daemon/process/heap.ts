@@ -82,11 +82,17 @@ export class Heap {
   #cancel: () => void = () => undefined;
 
   /** Watches until it is stopped. */
-  constructor(clock: Clock, { oldGenerationBytes = oldGenerationLimit(), processBytes = null }: HeapLimits = {}) {
+  constructor(
+    clock: Clock,
+    { oldGenerationBytes = oldGenerationLimit(), processBytes = null }: HeapLimits = {},
+  ) {
     this.#clock = clock;
     const { heapBytes } = memoryShares(processBytes);
     this.#processLimit = heapBytes <= SHARE_OF_V8_MAX * oldGenerationBytes ? processBytes : null;
-    this.#limit = this.#processLimit === null ? oldGenerationBytes - Math.min(RESERVE_BYTES, oldGenerationBytes / 4) : heapBytes;
+    this.#limit =
+      this.#processLimit === null
+        ? oldGenerationBytes - Math.min(RESERVE_BYTES, oldGenerationBytes / 4)
+        : heapBytes;
     // Otherwise V8 ends a busy process from 80 % on, where a node only begins to refuse input.
     setFlagsFromString('--no-detect-ineffective-gcs-near-heap-limit');
     // One decoder makes lasting rows and short-lived frames. After many rows V8 would put all its objects into the old
@@ -182,7 +188,9 @@ export class Heap {
     if (limit === null) return false;
     const bytes = anonymousBytes();
     this.#processBytes = Math.min(this.#processBytes, bytes);
-    return bytes / limit >= Math.max(PROCESS.nearFrom, this.#processBytes / limit + PROCESS.growthMax);
+    return (
+      bytes / limit >= Math.max(PROCESS.nearFrom, this.#processBytes / limit + PROCESS.growthMax)
+    );
   }
 
   /** `gc()` would stop the event loop for seconds. The buffer is never written, so it takes no memory. */

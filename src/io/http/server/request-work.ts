@@ -26,7 +26,10 @@ export class RequestWork {
   #spentMs = 0;
   #heldBytes = 0;
 
-  constructor(counters: Pick<HttpCounters, 'bytesInFlight' | 'overLimit'>, bodyBytesMax = Infinity) {
+  constructor(
+    counters: Pick<HttpCounters, 'bytesInFlight' | 'overLimit'>,
+    bodyBytesMax = Infinity,
+  ) {
     this.#counters = counters;
     this.bodyBytesMax = Math.min(HTTP_LIMITS.bodyBytes, bodyBytesMax);
     const part = this.bodyBytesMax / HTTP_LIMITS.bodyBytes;

@@ -22,7 +22,8 @@ const DEFERRED = 'alerts of checks are deferred';
 
 const HINTS = {
   max_alerts: 'raise max_alerts, or let the checks watch fewer series',
-  memory: 'raise --max-old-space-size in NODE_OPTIONS or the memory limit of the container, or let the checks watch fewer series',
+  memory:
+    'raise --max-old-space-size in NODE_OPTIONS or the memory limit of the container, or let the checks watch fewer series',
 } as const;
 
 export interface AlertCapacityModules {

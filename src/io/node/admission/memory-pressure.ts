@@ -45,7 +45,12 @@ export function fullestOf(heaps: readonly MemberHeap[]): MemberHeap {
   return heaps.reduce((a, b) => (b.heapPercent > a.heapPercent ? b : a), none);
 }
 
-export function nextPressure(last: MemoryPressure, own: number, peers: PeerHeaps, isLimitSoft = false): MemoryPressure {
+export function nextPressure(
+  last: MemoryPressure,
+  own: number,
+  peers: PeerHeaps,
+  isLimitSoft = false,
+): MemoryPressure {
   const critical = isLimitSoft ? SOFT_CRITICAL_PERCENT : CRITICAL_PERCENT;
   const criticalFrom = critical - (last === 'critical' ? CRITICAL_RELIEF_PERCENT : 0);
   const fullFrom = CRITICAL_PERCENT - (last === 'full' ? CRITICAL_RELIEF_PERCENT : 0);

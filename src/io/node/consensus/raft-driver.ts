@@ -72,7 +72,10 @@ export class RaftDriver {
         heartbeatTicks: HEARTBEAT_TICKS,
         seed: Math.floor(modules.random.next() * 2 ** 32),
         // The codec has a lower limit, which users reach first.
-        limits: { ...limitsWithin(modules.queueBytesMax ?? Infinity), entryBytesMax: ENTRY_BYTES_MAX },
+        limits: {
+          ...limitsWithin(modules.queueBytesMax ?? Infinity),
+          entryBytesMax: ENTRY_BYTES_MAX,
+        },
       },
       restored,
     );

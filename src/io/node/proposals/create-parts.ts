@@ -12,7 +12,9 @@ export function createProposals(
   const { cluster, logTime, machine, peers, raft } = earlier;
   const { clock, log } = modules;
   const { queueBytesMax = Infinity } = options;
-  const queue = new ProposalQueue(Math.min(waitingBytesMaxFor(options.retentionBytes), queueBytesMax));
+  const queue = new ProposalQueue(
+    Math.min(waitingBytesMaxFor(options.retentionBytes), queueBytesMax),
+  );
   const proposer = new Proposer(
     { nodeId: log.identity.nodeId, incarnation: options.incarnation },
     {

@@ -81,7 +81,10 @@ function holdsNothing(files: readonly string[]): boolean {
 
 async function open(folder: string, createIfMissing: boolean): Promise<OpenedLevel> {
   const options = { keyEncoding: 'utf8', valueEncoding: 'view', createIfMissing } as const;
-  const db: LevelFolder = new Level<string, Uint8Array>(folder, { ...options, cacheSize: CACHE_BYTES });
+  const db: LevelFolder = new Level<string, Uint8Array>(folder, {
+    ...options,
+    cacheSize: CACHE_BYTES,
+  });
   try {
     await db.open();
     return { ok: true, db };
