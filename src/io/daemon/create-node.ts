@@ -102,6 +102,7 @@ export async function createNode(
         descriptorsFree: () => descriptors.free(),
         heapPercent: () => heap.usedPercent(),
         isHeapLimitSoft: heap.isShare,
+        isMeasuringHeap: () => heap.isMeasuring(),
         measureHeap: (when) => heap.measure(when),
       },
       observer: {

@@ -106,6 +106,8 @@ export interface Vitals {
   heapPercent(): number | null;
   /** Whether the process survives a heap that is somewhat over its limit. */
   readonly isHeapLimitSoft?: boolean;
+  /** Whether the heap may be full, which a collection in progress will show. */
+  isMeasuringHeap?(): boolean;
   /** The used part for a rare decision that must not rest on an old figure: with garbage, or after the next full collection. */
   measureHeap?(when: HeapMoment): Promise<HeapUse>;
 }

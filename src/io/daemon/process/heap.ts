@@ -133,6 +133,11 @@ export class Heap {
     return Math.min(100, Math.floor((100 * this.#live) / this.#limit));
   }
 
+  /** Whether the heap may be full, which a collection in progress will show. */
+  isMeasuring(): boolean {
+    return this.#isRequested && usedOfOldGeneration() / this.#limit >= SHARE_GROWTH.fullFrom;
+  }
+
   /** Far from the limit {@link usedPercent} may be half of the truth. Without a collection, garbage counts. */
   async measure(when: HeapMoment): Promise<HeapUse> {
     const isCollected = when === 'collected' && (await this.#collect());

@@ -37,7 +37,7 @@ const OVER_RETENTION: Refusal = {
     'retention limit exceeded; readings are rejected until old segments are deleted (--retention)',
 };
 
-/** The longest delay of alerts while history is deleted; it slows their senders down. */
+/** The longest delay of alerts while history is deleted or the heap is measured; it slows their senders down. */
 const HELD_MS_MAX = 800;
 const HELD_CHECK_MS = 20;
 
@@ -58,7 +58,7 @@ export class Admission {
   /** Appends the accepted part; if that is not all, the answer is the refusal of the rest. */
   async admit(commands: readonly Command[]): Promise<Proposed> {
     if (commands.some(({ kind }) => kind === 'alerts')) {
-      if (this.#modules.isCutting()) this.#held ??= this.#hold();
+      if (this.#mustHold()) this.#held ??= this.#hold();
       if (this.#held !== null) await this.#held;
     }
     const all = commands.map((command) => this.#reserve(command));
@@ -121,10 +121,14 @@ export class Admission {
     return result;
   }
 
+  #mustHold(): boolean {
+    return this.#modules.isCutting() || this.#context.budget.awaitsCollection();
+  }
+
   async #hold(): Promise<void> {
     for (let heldMs = 0; heldMs < HELD_MS_MAX; heldMs += HELD_CHECK_MS) {
       await new Promise<void>((resolve) => this.#context.clock.after(HELD_CHECK_MS, resolve));
-      if (!this.#modules.isCutting()) break;
+      if (!this.#mustHold()) break;
     }
     this.#held = null;
   }

@@ -44,7 +44,10 @@ const SERIES_AT_WORK = LIMITS.batchBytes / 12;
 
 export interface MemoryBudgetModules {
   readonly logger: Logger;
-  readonly vitals: Pick<Vitals, 'heapPercent' | 'isHeapLimitSoft' | 'measureHeap'>;
+  readonly vitals: Pick<
+    Vitals,
+    'heapPercent' | 'isHeapLimitSoft' | 'isMeasuringHeap' | 'measureHeap'
+  >;
   readonly state: () => State;
   readonly breaches: BreachCounter;
   /** The recent reports of the other voters. */
@@ -91,6 +94,18 @@ export class MemoryBudget {
     this.#readReport();
     if (!breaches.hasCurrentBreaches || !breaches.hasCurrentSeries) this.#recount();
     this.#ticks++;
+  }
+
+  /**
+   * Whether pushes should wait for a collection. A soft limit may be so small that they fill the
+   * rest of the heap between two ticks, so this also updates the pressure.
+   */
+  awaitsCollection(): boolean {
+    const { vitals } = this.#modules;
+    if (vitals.isHeapLimitSoft !== true) return false;
+    this.#updatePressure();
+    const isAccepting = this.#pressure === 'ample' || this.#pressure === 'short';
+    return isAccepting && vitals.isMeasuringHeap?.() === true;
   }
 
   /** Called after entries are folded: other members accept names too, many of them between two ticks. */
