@@ -101,7 +101,11 @@ test('a request names the members of an earlier release, and is recorded once wh
   }
   await time.run(1_000);
   expect(versions()).toEqual([REDUCERS_MAX, REDUCERS_MAX, REDUCERS_MAX]);
-  expect(auditEvents(nodeOf(first).view().state, { before: Infinity, limit: 9 })).toMatchObject([
+  const events = auditEvents(nodeOf(first).view().state, { before: Infinity, limit: 9 });
+  expect(events).toMatchObject([
     { action: 'finalizeUpgrade', subject: String(REDUCERS_MAX), actor: ANN },
   ]);
+  // An earlier release refuses that snapshot, also after a crash.
+  const [{ index } = { index: 0 }] = events;
+  expect(hosts.map((host) => nodeOf(host).status().snapshotIndex)).toEqual([index, index, index]);
 });

@@ -178,7 +178,11 @@ export class Housekeeping {
     this.#bytesInSpan = bytesBefore + bytes;
     const part = this.#options.retentionBytes * SNAPSHOT_PART;
     const isLarge = Math.floor(this.#bytesInSpan / part) > Math.floor(bytesBefore / part);
-    return isAtMultiple || beginsSpan || isMuch || isLarge;
+    // An earlier release refuses a newer snapshot with a message, and crashes on a newer entry.
+    const isFinalized = batch.commands.some(
+      (command) => command.kind === 'admin' && command.action === 'finalizeUpgrade',
+    );
+    return isAtMultiple || beginsSpan || isMuch || isLarge || isFinalized;
   }
 
   /** A snapshot of the leader has replaced the state. */
