@@ -20,6 +20,7 @@ import { Audit } from './audit.tsx';
 import { Configurations } from './configurations.tsx';
 import { Elections } from './elections.tsx';
 import { Members } from './members.tsx';
+import { Upgrade } from './upgrade.tsx';
 import './cluster.css';
 
 export function Cluster({ path, query }: Route) {
@@ -40,6 +41,7 @@ export function Cluster({ path, query }: Route) {
         </p>
       )}
       <Health {...value} />
+      <Upgrade upgrade={value.upgrade} />
       <Members status={value} onChanged={refresh} />
       <Facts {...value} />
       <Elections />
@@ -117,7 +119,7 @@ function spareText(spare: number, voters: number): string {
 function Facts(status: NodeStatusAnswer) {
   const { appliedIndex, disk, firstIndex, logBytes, name, snapshotIndex, startedAt, term } = status;
   // A member of an earlier build behind the same address does not count them.
-  const { active }: Partial<NodeStatusAnswer> = status;
+  const { active, upgrade }: Partial<NodeStatusAnswer> = status;
   return (
     <section class="card">
       <h2>
@@ -128,6 +130,7 @@ function Facts(status: NodeStatusAnswer) {
           <Time at={startedAt} />
         </Fact>
         <Fact name="Term">{term}</Fact>
+        {upgrade !== undefined && <Fact name="Reducer version">{upgrade.reducerVersion}</Fact>}
         <Fact name="Log">
           entries {firstIndex.toLocaleString('en')} to {appliedIndex.toLocaleString('en')},{' '}
           {bytesText(logBytes)}
