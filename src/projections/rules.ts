@@ -4,13 +4,21 @@
  */
 
 import type { Command } from '../commands/command.ts';
+import type { ApplyConfig } from '../commands/config.ts';
 import type { State } from './state.ts';
+import { FAILURES_SERIES } from './tables/failures.ts';
 
 export interface RuleDefinition {
   readonly since: number;
   /** A kind of command, and fields of commands, that earlier builds cannot read. */
   readonly kind?: Command['kind'];
   readonly fields?: readonly string[];
+  /** The part of a configuration that needs the rule, in the words of the file. */
+  readonly setting?: string;
+  /** Whether a configuration has that part; by default, whether it has one of `fields`. */
+  readonly usedBy?: (command: ApplyConfig) => boolean;
+  /** Earlier releases accept the setting and ignore it, so a file that has it keeps working. */
+  readonly wasIgnored?: true;
 }
 
 export const RULES = {
@@ -29,13 +37,23 @@ export const RULES = {
   /** Outcomes carry a receipt, and the delay that the receiver asks for. */
   receipts: { since: 4, fields: ['retryAfterMs', 'receipt'] },
   /** The texts of template files are part of the configuration. */
-  templates: { since: 4, fields: ['templates'] },
+  templates: { since: 4, fields: ['templates'], setting: 'templates', wasIgnored: true },
   /** Notifications that Alertmanager has sent can be imported. */
   imports: { since: 4, kind: 'imported' },
   /** Series without readings are forgotten, and the limits of the state hold. */
-  stateLimits: { since: 4, kind: 'forgetSeries', fields: ['limits', 'generation'] },
+  stateLimits: {
+    since: 4,
+    kind: 'forgetSeries',
+    fields: ['limits', 'generation'],
+    setting: 'max_series, series_expiry, max_alerts or max_silences',
+  },
   /** The state has the integrations that fail, and the back-off has jitter (ADR 30). */
-  failures: { since: 4 },
+  failures: {
+    since: 4,
+    setting: 'delivery_failures',
+    usedBy: ({ config }) =>
+      config.checks.some(({ series }) => series === `${FAILURES_SERIES};integration=*`),
+  },
 
   /** Notifications list their last attempts. */
   attempts: { since: 5 },
@@ -67,7 +85,7 @@ export const RULES = {
   /** Imported silences keep their times. */
   importedTimes: { since: 8, fields: ['updatedAt'] },
   /** Routes have labels. */
-  routeLabels: { since: 8, fields: ['routeLabels'] },
+  routeLabels: { since: 8, fields: ['routeLabels'], setting: 'labels of routes', wasIgnored: true },
   /** A silence also counts the notifications that it has withheld. */
   withheldNotifications: { since: 8 },
   /** The audit has an action for a node that has merged into the cluster (ADR 46). */
@@ -83,3 +101,17 @@ export function hasRule(at: Pick<State, 'reducers'> | number, rule: Rule): boole
 
 /** What a user runs to get the rules of a newer version. */
 export const FINALIZE_COMMAND = 'tocsin members finalize';
+
+/** The sentence that refuses `what` until the cluster has a rule; null once it has. */
+export function ruleRefusal(
+  state: Pick<State, 'reducers'>,
+  rule: Rule,
+  what: string,
+): string | null {
+  if (hasRule(state, rule)) return null;
+  return (
+    `${what}: this needs reducer version ${RULES[rule].since}, and the cluster keeps version ` +
+    `${state.reducers.version} until its upgrade is finalized. Once all members run this release, ` +
+    `run \`${FINALIZE_COMMAND}\`; they can then no longer go back.`
+  );
+}

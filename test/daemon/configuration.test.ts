@@ -5,12 +5,8 @@
 
 import { describe, expect, it } from 'vitest';
 import type { ApplyConfig } from '../../src/commands/config.ts';
-import {
-  asReadBy,
-  commandFor,
-  configHash,
-  reloadWarnings,
-} from '../../src/io/daemon/config/configuration.ts';
+import { asReadBy, commandFor, configHash } from '../../src/io/daemon/config/configuration.ts';
+import { ignoredWarnings, versionRefusal } from '../../src/io/daemon/config/versioned-settings.ts';
 import { INITIAL_STATE } from '../../src/projections/initial.ts';
 import { Projection } from '../../src/projections/projection.ts';
 import { readableCommands } from '../../src/projections/readable-commands.ts';
@@ -37,7 +33,7 @@ describe('a file with templates', () => {
   it('is applied without them while a member may not be able to read them, and the reload says so', () => {
     const state = applied(3, file('old'));
     expect(asReadBy(given, state)).toEqual(file('x'));
-    expect(reloadWarnings({ ok: true, command: given, warnings: [] }, state)).toHaveLength(1);
+    expect(ignoredWarnings(given, state)).toHaveLength(1);
     expect(commandFor(given, applied(3, file('x')), null)).toBeNull();
   });
 
@@ -52,7 +48,7 @@ describe('a file with templates', () => {
     expect(configHash(given, state)).not.toBe(before);
     expect(commandFor(given, state, before)).toEqual(given);
     expect(commandFor(given, applied(4, given), before)).toBeNull();
-    expect(reloadWarnings({ ok: true, command: given, warnings: [] }, state)).toEqual([]);
+    expect(ignoredWarnings(given, state)).toEqual([]);
   });
 
   it('does not restore a file that a reload on another member has replaced', () => {
@@ -71,8 +67,8 @@ describe('a file with labels of routes', () => {
     expect(configHash(given, state)).toBe(configHash(before, state));
     expect(commandFor(given, state, null)).toBeNull();
     expect(readableCommands(state, [given])).toEqual([before]);
-    expect(reloadWarnings({ ok: true, command: given, warnings: [] }, state)).toEqual([
-      expect.stringMatching(/^labels of routes: /),
+    expect(ignoredWarnings(given, state)).toEqual([
+      expect.stringMatching(/^labels of routes .*tocsin members finalize/),
     ]);
   });
 
@@ -81,5 +77,45 @@ describe('a file with labels of routes', () => {
     expect(commandFor(given, applied(8, before), announced)).toEqual(given);
     expect(commandFor(given, applied(8, given), announced)).toBeNull();
     expect(commandFor(given, applied(8, file('other')), announced)).toBeNull();
+  });
+});
+
+describe('a file with settings that earlier releases ignore', () => {
+  const given = { ...file('x', [page]), routeLabels: [{ route: 0, labels: ['owner', 'ops'] }] };
+  const state = applied(1, file('x'));
+
+  it('can be reloaded if it had them already, but cannot get them before the switch', () => {
+    expect(versionRefusal({ ...given, source: 'edited' }, given, state)).toBeNull();
+    expect(versionRefusal(given, file('x', [page]), state)).toMatch(
+      /^labels of routes: this needs reducer version 8, .*`tocsin members finalize`[^\n]*$/,
+    );
+    expect(versionRefusal(given, file('x'), applied(8, file('x')))).toBeNull();
+  });
+
+  it('gets all of them after a switch that skips versions, unless another member has reloaded', () => {
+    const announced = configHash(given, state);
+    expect(commandFor(given, applied(8, file('x')), announced)).toEqual(given);
+    expect(commandFor(given, applied(8, file('other')), announced)).toBeNull();
+  });
+});
+
+describe('a file with settings that earlier releases refuse', () => {
+  const limits = { maxSeries: 10, seriesExpiryMs: 60_000, maxAlerts: 10, maxSilences: 10 };
+  const given = { ...file('new'), limits };
+  const state = applied(1, file('old'));
+
+  it('is refused at a reload, also if the node was started with it', () => {
+    expect(versionRefusal(given, given, state)).toMatch(/^max_series.*tocsin members finalize/);
+  });
+
+  it('is held back at a start, and applied after the switch', () => {
+    expect(commandFor(given, state, configHash(file('old'), state))).toBeNull();
+    const [announced, after] = [configHash(given, state), applied(8, file('old'))];
+    expect(configHash(given, after)).not.toBe(announced);
+    expect(commandFor(given, after, announced)).toEqual(given);
+  });
+
+  it('creates a new cluster', () => {
+    expect(commandFor(given, INITIAL_STATE, null)).toEqual(given);
   });
 });

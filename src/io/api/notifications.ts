@@ -48,7 +48,7 @@ export const notificationSchema = z.object({
     )
     .readonly()
     .describe(
-      'The last attempts that ended, at most 10, the oldest first. Empty while members of an earlier build may be in the cluster.',
+      'The last attempts that ended, at most 10, the oldest first. Empty before reducer version 5.',
     ),
 });
 

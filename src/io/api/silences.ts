@@ -26,9 +26,7 @@ export const listedSilenceSchema = silenceSchema.extend({
     .number()
     .nullable()
     .describe('Firing alerts that it matches now; null for one that has expired.'),
-  withheld: withheldSchema
-    .nullable()
-    .describe('Null while members of an earlier build may be in the cluster: nobody counts.'),
+  withheld: withheldSchema.nullable().describe('Null before reducer version 5: nobody counts.'),
 });
 
 export type ListedSilence = z.infer<typeof listedSilenceSchema>;

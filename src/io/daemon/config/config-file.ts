@@ -2,7 +2,7 @@
  * The configuration file while the daemon runs: its content at the start, and each reload.
  *
  * Promise: the node announces the content that was last applied, and each refusal is logged and shown in the metrics and
- * the status.
+ * the status. A file of the start that needs a newer reducer version is held back, and applied after the switch.
  */
 
 import type { Actor } from '../../../commands/actor.ts';
@@ -22,10 +22,10 @@ import {
   commandFor,
   configHash,
   readConfiguration,
-  reloadWarnings,
   type ConfigurationOptions,
   type ReadConfiguration,
 } from './configuration.ts';
+import { heldBackBy, ignoredWarnings, versionRefusal } from './versioned-settings.ts';
 import { StartupError } from '../process/startup-error.ts';
 
 export interface ConfigFileModules {
@@ -41,6 +41,9 @@ const READY_LOOK_MS = 50;
 const NOT_READY =
   'this node is not ready: it is replaying its log or has no leader; retry the reload';
 
+const HELD_BACK =
+  'this node runs with the configuration of the cluster, and applies its file when the upgrade is finalized';
+
 export class ConfigFile implements NodeConfiguration {
   readonly #options: ConfigurationOptions;
   readonly #modules: ConfigFileModules;
@@ -49,6 +52,8 @@ export class ConfigFile implements NodeConfiguration {
   /** Whether the file of the start is neither accepted nor replaced by a reload. */
   #isStartOpen = true;
   #failedReload: FailedReload | null = null;
+  /** The state for which the hash was last computed. */
+  #state: State | null = null;
   /** All reloads wait for the same promise, so that they keep their order. */
   #waiting: Promise<void> | null = null;
 
@@ -83,6 +88,7 @@ export class ConfigFile implements NodeConfiguration {
   }
 
   hash(state: State): string {
+    this.#state = state;
     return configHash(this.#command, state);
   }
 
@@ -95,7 +101,15 @@ export class ConfigFile implements NodeConfiguration {
   }
 
   onAnnounced(): void {
-    if (this.#isStartOpen) this.#accept();
+    const state = this.#state;
+    if (!this.#isStartOpen || state === null) return;
+    const needs = heldBackBy(this.#command, state);
+    if (needs.length === 0) {
+      this.#warn(ignoredWarnings(this.#command, state));
+      this.#accept();
+    } else if (this.#failedReload === null) {
+      this.#refuse([...needs, HELD_BACK].join('\n'));
+    }
   }
 
   /** Reads the file again and appends it; the timers of groups restart even if nothing changed. */
@@ -114,12 +128,18 @@ export class ConfigFile implements NodeConfiguration {
     if (!node.ready()) this.#waiting ??= this.#waitFor(node);
     if (this.#waiting !== null) await this.#waiting;
     if (!node.ready()) return this.#refuse(NOT_READY);
-    const result = await node.propose([{ ...asReadBy(config.command, node.view().state), actor }]);
+    const { state } = node.view();
+    const tooNew = versionRefusal(config.command, this.#command, state);
+    if (tooNew !== null) {
+      // The file of the start is still applied after the switch, which ends the failure.
+      this.#isStartOpen = heldBackBy(this.#command, state).length > 0;
+      return this.#refuse(tooNew);
+    }
+    const result = await node.propose([{ ...asReadBy(config.command, state), actor }]);
     if (!result.ok) return this.#refuse(result.message, result.code === 'indeterminate');
     this.#accept();
     this.#command = config.command;
-    const warnings = reloadWarnings(config, node.view().state);
-    for (const warning of warnings) logger.warn('configuration', { warning });
+    this.#warn([...config.warnings, ...ignoredWarnings(config.command, state)]);
     logger.info('configuration applied', { file: this.#options.file });
     return { ok: true };
   }
@@ -137,6 +157,10 @@ export class ConfigFile implements NodeConfiguration {
     const read = await thread.ask('read', this.#options);
     if (!read.ok) return read;
     return { ...read, command: await finishedInTurns(clock, fromParts(read.command)) };
+  }
+
+  #warn(warnings: readonly string[]): void {
+    for (const warning of warnings) this.#modules.logger.warn('configuration', { warning });
   }
 
   #accept(): void {

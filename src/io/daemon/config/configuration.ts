@@ -14,6 +14,7 @@ import type { State } from '../../../projections/state.ts';
 import { readConfigFile } from '../../config/files/file.ts';
 import type { Environment } from '../../config/secrets-of-environment.ts';
 import { problemText } from '../../config/problems.ts';
+import { earlierForms, heldBackBy, withoutIgnored } from './versioned-settings.ts';
 
 export interface ConfigurationOptions {
   readonly file: string;
@@ -37,59 +38,20 @@ export async function readConfiguration(options: ConfigurationOptions): Promise<
 }
 
 /**
- * A configuration that every member can read: limits and empty annotations are left out while a
- * member may run a build that does not know them. A new cluster has no such member.
+ * A configuration that every member can read: empty annotations, and settings that earlier releases
+ * ignore, are left out until the upgrade is finalized. A new cluster has no such member.
  */
 export function asReadBy(command: ApplyConfig, state: State): ApplyConfig {
-  const readable = withNewFieldsFor(command, state);
-  if (state.config === null || hasRule(state, 'emptyAnnotations')) return readable;
-  const checks = readable.config.checks.map((check) => {
+  const readable = withoutIgnored(command, state);
+  const isRead = state.config === null || hasRule(state, 'emptyAnnotations');
+  return isRead ? readable : withoutEmptyAnnotations(readable);
+}
+
+function withoutEmptyAnnotations(command: ApplyConfig): ApplyConfig {
+  const checks = command.config.checks.map((check) => {
     return { ...check, annotations: labelsFrom(labelPairs(check.annotations)) };
   });
-  return { ...readable, config: { ...readable.config, checks } };
-}
-
-/** Fields that members fold from version 8 on, and with them those from version 4 on. */
-const SINCE_8 = ['routeLabels'] as const;
-const SINCE_4 = ['templates', 'limits', ...SINCE_8] as const;
-
-const before8 = new WeakMap<ApplyConfig, ApplyConfig>();
-const before4 = new WeakMap<ApplyConfig, ApplyConfig>();
-
-/** The same object for the same command, since the node asks for its hash with every tick. */
-function withNewFieldsFor(command: ApplyConfig, state: State): ApplyConfig {
-  if (state.config === null || hasRule(state, 'routeLabels')) return command;
-  const [fields, plain] = hasRule(state, 'stateLimits') ? [SINCE_8, before8] : [SINCE_4, before4];
-  if (fields.every((field) => command[field] === undefined)) return command;
-  const known = plain.get(command) ?? without(command, fields);
-  plain.set(command, known);
-  return known;
-}
-
-/**
- * Warnings about accepted values that are probably mistakes, and about those that not all members
- * can read yet.
- */
-export function reloadWarnings(
-  { command, warnings }: Extract<ReadConfiguration, { ok: true }>,
-  state: State,
-): readonly string[] {
-  const said = withNewFieldsFor(command, state);
-  const later = [
-    ...(command.templates === said.templates ? [] : ['templates: their files are']),
-    ...(command.limits === said.limits
-      ? []
-      : ['max_series and other limits of the state: they are']),
-    ...(command.routeLabels === said.routeLabels ? [] : ['labels of routes: they are']),
-  ];
-  return [
-    ...warnings,
-    ...later.map(
-      (what) =>
-        `${what} not applied while members may run the build before ` +
-        '(hint: they are applied once all members run the next build)',
-    ),
-  ];
+  return { ...command, config: { ...command.config, checks } };
 }
 
 /**
@@ -102,16 +64,15 @@ export function commandFor(
   announced: string | null,
 ): ApplyConfig | null {
   const said = asReadBy(file, state);
-  if (isApplied(said, state)) return null;
-  const fields = said.routeLabels === undefined ? SINCE_4 : SINCE_8;
-  const isPlain = fields.every((field) => said[field] === undefined);
-  if (state.config === null || isPlain) return said;
-  // If the file has not changed and only these fields are new to the cluster, a reload on another
-  // member may have replaced it: then it is not applied again.
-  const rest = without(said, fields);
-  const isTouched = announced !== hashOf(rest);
-  const applied = { kind: 'config', ...without(state.config.command, fields) } as const;
-  return isTouched || hashOf(rest) === hashOf(applied) ? said : null;
+  if (heldBackBy(file, state).length > 0 || isApplied(said, state)) return null;
+  if (state.config === null) return said;
+  // If the file has not changed and only some of its fields are new to the cluster, a reload on
+  // another member may have replaced it: then it is not applied again.
+  const form = earlierForms(file, state).find(({ command }) => hashOf(command) === announced);
+  if (form === undefined) return said;
+  const applied = without(state.config.command, form.fields);
+  const hash = hashOf({ kind: 'config', ...applied });
+  return hash === announced || hash === hashOf(withoutEmptyAnnotations(form.command)) ? said : null;
 }
 
 /** Whether a configuration is byte for byte the one that the log has applied. */
@@ -121,10 +82,13 @@ function isApplied(command: ApplyConfig, { config }: State): boolean {
 
 /**
  * Hex SHA-256 of the content of a file: equal for equal configurations. Newer fields count
- * from when they can be applied, so that each member applies those of its file then.
+ * from when they can be applied, and a file that is held back has another hash until then, so that
+ * each member applies its file when the upgrade is finalized.
  */
 export function configHash(file: ApplyConfig, state: State): string {
-  return hashOf(withNewFieldsFor(file, state));
+  const hash = hashOf(withoutIgnored(file, state));
+  if (heldBackBy(file, state).length === 0) return hash;
+  return createHash('sha256').update(`held back ${hash}`).digest('hex');
 }
 
 /** The node asks with every tick, and a file may be long. */

@@ -8,7 +8,7 @@
 import type { Context } from 'hono';
 import type { Command } from '../../../commands/command.ts';
 import type { Imported } from '../../../commands/imported.ts';
-import { hasRule } from '../../../projections/rules.ts';
+import { hasRule, ruleRefusal } from '../../../projections/rules.ts';
 import type { State } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
 import { get } from '../../../projections/store/table.ts';
@@ -36,10 +36,8 @@ export async function postImport(
   // A silence that an old state lacks would be stored again, also if it was expired since.
   if (!node.ready()) return notReady(c);
   const { state } = node.view();
-  if (request.notifications.length > 0 && !hasRule(state, 'imports')) {
-    const message = 'sent notifications can be imported once all members run this build';
-    return problem(c, 409, message);
-  }
+  const tooNew = ruleRefusal(state, 'imports', 'import of sent notifications');
+  if (request.notifications.length > 0 && tooNew !== null) return problem(c, 409, tooNew);
   const rules = {
     classicNames,
     keepsEmptyAnnotations: hasRule(state, 'emptyAnnotations'),

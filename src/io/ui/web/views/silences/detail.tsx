@@ -94,8 +94,8 @@ function Withheld({ latest, withheld }: SilenceDetails) {
       <h2>Withheld so far</h2>
       {withheld === null ? (
         <p class="soft">
-          Not counted yet: some members run an earlier build. The log has every decision:{' '}
-          <code>tocsin replay</code> shows them.
+          Not counted until the upgrade is finalized (<code>tocsin members finalize</code>). The log
+          has every decision: <code>tocsin replay</code> shows them.
         </p>
       ) : (
         <>
