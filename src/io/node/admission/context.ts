@@ -9,7 +9,10 @@ import type { MemoryBudget } from './memory-budget.ts';
 
 export interface AdmissionContext {
   readonly clock: Clock;
-  readonly budget: Pick<MemoryBudget, 'pressure' | 'release' | 'reserve' | 'shortfall'>;
+  readonly budget: Pick<
+    MemoryBudget,
+    'awaitsCollection' | 'pressure' | 'release' | 'reserve' | 'shortfall'
+  >;
   readonly state: () => State;
   readonly time: () => LogTime;
   /** Returns -1 for an unknown name. */
