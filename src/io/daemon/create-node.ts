@@ -4,6 +4,7 @@ import { localTimeIn } from '../lib/time/zone.ts';
 import { Node } from '../node/node.ts';
 import { segmentBytesMaxFor } from '../node/storage/retention.ts';
 import type { Notifier } from '../ports/notifier.ts';
+import type { PeerListView } from '../ports/peer-list.ts';
 import type { Logger } from '../ports/system.ts';
 import type { PeerAddress, Transport } from '../ports/transport.ts';
 import type { NodeAddresses } from './addresses.ts';
@@ -37,6 +38,7 @@ export interface CreateNodeModules {
   readonly logger: Logger;
   readonly notifiers: ReadonlyMap<string, Notifier>;
   readonly onFailure: (error: Error) => void;
+  readonly peerList: () => PeerListView | null;
   readonly storage: Storage;
   readonly transport: Transport;
 }
@@ -97,6 +99,7 @@ export async function createNode(
       transport,
       notifiers,
       localTimeIn,
+      peerList: modules.peerList,
       vitals: {
         syncMs: () => storage.syncTimes.recentMs(),
         descriptorsFree: () => descriptors.free(),

@@ -188,7 +188,7 @@ class Daemon {
     on('clock', () => slot.acceptClock(actorOf('signal', 'SIGUSR2')));
     on('reload', () => this.#secretFile?.look());
     const startNode = async (clusterId: string): Promise<Node> => {
-      const node = await this.#startNode(clusterId, config, storage, transport);
+      const node = await this.#startNode(clusterId, config, storage, { peerList, transport });
       slot.fill(node);
       this.#followList(node, peerList, storage);
       this.#keepFindable(node, joiner, clusterId);
@@ -324,7 +324,7 @@ class Daemon {
     clusterId: string,
     config: ConfigFile,
     storage: Storage,
-    transport: TcpTransport,
+    { peerList, transport }: { readonly peerList: PeerList; readonly transport: TcpTransport },
   ): Promise<Node> {
     const node = await createNode(clusterId, this.#options, {
       addresses: this.#addresses,
@@ -334,6 +334,7 @@ class Daemon {
       logger: this.#logger,
       notifiers: this.#notifiers.byType,
       onFailure: (error) => this.#fail(error),
+      peerList: () => peerList.view(),
       storage,
       transport,
     });

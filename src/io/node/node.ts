@@ -31,7 +31,7 @@ import { isShadowCluster, joinProblem } from './cluster/cluster-id.ts';
 import { memberStatuses } from './cluster/member-status.ts';
 import type { NodeModules, NodeOptions } from './options.ts';
 import { createParts } from './create-parts.ts';
-import type { NodeParts, PartsContext } from './parts.ts';
+import type { NodeParts } from './parts.ts';
 import { ELECTION_TICKS, HEARTBEAT_TICKS } from './consensus/raft-driver.ts';
 import type { StartPoint } from './storage/restore.ts';
 import { Ticker } from './ticker.ts';
@@ -62,7 +62,7 @@ export class Node implements NodeHandle, PeerReceiver {
 
   constructor(
     options: NodeOptions,
-    modules: PartsContext['modules'],
+    modules: NodeModules,
     start: StartPoint,
     snapshot: { readonly index: number; readonly root: string },
   ) {

@@ -7,6 +7,7 @@ import type { Build } from '../../projections/reducers.ts';
 import type { State } from '../../projections/state.ts';
 import type { NodeObserver } from '../ports/node.ts';
 import type { Notifier } from '../ports/notifier.ts';
+import type { PeerListView } from '../ports/peer-list.ts';
 import type { Vitals } from '../ports/status.ts';
 import type { Clock, Logger, Random } from '../ports/system.ts';
 import type { Transport } from '../ports/transport.ts';
@@ -65,6 +66,8 @@ export interface NodeModules {
   readonly localTimeIn: LocalTimeIn;
   readonly observer: NodeObserver;
   readonly vitals: Vitals;
+  /** The last survey of the list of peers; null or left out without a list. */
+  readonly peerList?: () => PeerListView | null;
   /** Called once when the node cannot continue; the process must end. */
   readonly onFailure: (error: Error) => void;
 }

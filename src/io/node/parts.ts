@@ -5,7 +5,6 @@ import type { Build } from '../../projections/reducers.ts';
 import type { State } from '../../projections/state.ts';
 import type { NodeId, Input } from '../../raft/types.ts';
 import type { Proposed } from '../ports/ingest.ts';
-import type { PeerListView } from '../ports/peer-list.ts';
 import type { Admission } from './admission/admission.ts';
 import type { AlertCapacity } from './admission/alert-capacity.ts';
 import type { MemoryBudget } from './admission/memory-budget.ts';
@@ -97,7 +96,7 @@ export interface NodeParts {
 
 export interface PartsContext {
   readonly options: NodeOptions;
-  readonly modules: NodeModules & { readonly peerList?: () => PeerListView | null };
+  readonly modules: NodeModules;
   readonly start: StartPoint;
   readonly snapshot: { readonly index: number; readonly root: string };
   readonly lifecycle: NodeLifecycle;
