@@ -54,6 +54,15 @@ export const RULES = {
     usedBy: ({ config }) =>
       config.checks.some(({ series }) => series === `${FAILURES_SERIES};integration=*`),
   },
+  /** A webhook can have a body of its own. A leader of version 1 would send the default one. */
+  webhookPayloads: {
+    since: 4,
+    setting: 'payload of a webhook',
+    usedBy: ({ config }) =>
+      config.receivers.some(({ integrations }) =>
+        integrations.some((each) => each.type === 'webhook' && sets(each, 'payload')),
+      ),
+  },
 
   /** Notifications list their last attempts. */
   attempts: { since: 5 },
@@ -86,11 +95,22 @@ export const RULES = {
   importedTimes: { since: 8, fields: ['updatedAt'] },
   /** Routes have labels. */
   routeLabels: { since: 8, fields: ['routeLabels'], setting: 'labels of routes', wasIgnored: true },
+  /** Monitors have more settings. An earlier leader would poll without credentials, or judge open steps. */
+  monitorSettings: {
+    since: 8,
+    setting: 'http_config or skip_open_step of a monitor',
+    usedBy: ({ config }) =>
+      config.monitors.some((each) => sets(each, 'http_config') || sets(each, 'skip_open_step')),
+  },
   /** A silence also counts the notifications that it has withheld. */
   withheldNotifications: { since: 8 },
   /** The audit has an action for a node that has merged into the cluster (ADR 46). */
   merges: { since: 8 },
 } as const satisfies Readonly<Record<string, RuleDefinition>>;
+
+function sets({ settings }: { readonly settings: string }, key: string): boolean {
+  return key in (JSON.parse(settings) as object);
+}
 
 export type Rule = keyof typeof RULES;
 

@@ -11,6 +11,7 @@ import { INITIAL_STATE } from '../../src/projections/initial.ts';
 import { Projection } from '../../src/projections/projection.ts';
 import { readableCommands } from '../../src/projections/readable-commands.ts';
 import type { State } from '../../src/projections/state.ts';
+import { configOf } from '../config/reading.ts';
 import { config } from '../support/scenario-config.ts';
 
 const page = { name: 'page.tmpl', text: '{{ define "page" }}!{{ end }}' };
@@ -117,5 +118,36 @@ describe('a file with settings that earlier releases refuse', () => {
 
   it('creates a new cluster', () => {
     expect(commandFor(given, INITIAL_STATE, null)).toEqual(given);
+  });
+});
+
+describe('settings that an earlier leader would not use', () => {
+  const url = 'url: "http://127.0.0.1:1/"';
+  const graphite = `graphite: {${url}, targets: [a]`;
+  const fileWith = (webhook: string, monitor: string): ApplyConfig => ({
+    ...file('x'),
+    config: configOf(
+      `route: {receiver: a}\nreceivers: [{name: a, webhook_configs: [{${url}${webhook}}]}]\n` +
+        `monitors: [{name: m, ${monitor}}}]`,
+    ),
+  });
+  const plain = fileWith('', graphite);
+
+  it.each([
+    [4, 'payload', fileWith(', payload: {text: hi}', graphite)],
+    [8, 'skip_open_step', fileWith('', `${graphite}, skip_open_step: true`)],
+    [8, 'http_config', fileWith('', `${graphite}, http_config: {bearer_token: t}`)],
+    [8, 'http_config', fileWith('', `http: {${url}, http_config: {bearer_token: t}`)],
+  ])('wait for version %i: %s', (version, key, given) => {
+    expect(versionRefusal(given, plain, applied(version - 1, plain))).toMatch(
+      new RegExp(`${key}.*tocsin members finalize`),
+    );
+    expect(versionRefusal(given, plain, applied(version, plain))).toBeNull();
+  });
+
+  it('are not implied by defaults', () => {
+    for (const given of [plain, fileWith('', `http: {${url}`)]) {
+      expect(versionRefusal(given, plain, applied(1, plain))).toBeNull();
+    }
   });
 });
