@@ -91,6 +91,7 @@ test('while a member runs the build before, requests are served and it meets not
   await upgrade(cluster, last, THIS);
   await cluster.time.run(FINALIZE_AFTER_MS);
   await propose(cluster, inRoles(cluster)[1], silence('known'));
+  await cluster.time.run(1_000);
   for (const each of cluster.living()) {
     expect(eventsOf(each)).toEqual([
       ['createSilence', 'known', 'ann'],
