@@ -1,54 +1,24 @@
-/** Builds of different versions in one cluster: one version up and one down is supported. */
+/** When a cluster gets the newest reducer version. test/released upgrades clusters of real releases. */
 
 import { expect, it } from 'vitest';
 import { REDUCERS_MAX } from '../../../src/projections/reducers.ts';
-import { lasting } from '../../support/ports.ts';
-import {
-  buildWith,
-  configFile,
-  refused,
-  scratch,
-  start,
-  tocsin,
-  together,
-  until,
-  type Daemon,
-} from '../program.ts';
+import { buildWith, configFile, refused, scratch, start, tocsin, type Daemon } from '../program.ts';
 
 const CONFIG = 'route: {receiver: team}\nreceivers: [{name: team}]\n';
 
-it('a cluster is upgraded and downgraded one member at a time, and switches its reducer version at one entry', async () => {
+it('an upgrade is finalized without a command when --finalize-after is over', async () => {
   const folder = await scratch();
-  const config = await configFile(folder, CONFIG);
-  const before = await buildWith('0.0.9', { REDUCERS_MAX: 1 });
-  const next = await buildWith('0.2.0', { REDUCERS_MAX: 2 });
-  const options = (name: string) => ({ config, dataDir: `${folder}/${name}`, name, main: before });
-  const n1 = await start({ ...options('n1'), flags: await lasting('--peer') });
-  const joining = async () => ['--join', n1.addresses.peer, ...(await lasting('--peer'))];
-  const n2 = await start({ ...options('n2'), flags: await joining() });
-  const n3 = await start({ ...options('n3'), flags: await joining() });
-  const daemons: Daemon[] = [n1, n2, n3];
-  const roll = async (i: number, main: string, ...flags: string[]): Promise<void> => {
-    const [name, peer] = [`n${i + 1}`, daemons[i]?.addresses.peer ?? ''];
-    await together(daemons);
-    expect(await daemons[i]?.kill('SIGTERM')).toBe(0);
-    daemons[i] = await start({ ...options(name), main, flags: ['--peer', peer, ...flags] });
-    await together(daemons);
-  };
+  const options = { config: await configFile(folder, CONFIG), dataDir: `${folder}/n1` };
+  const old = await start({ ...options, main: await buildWith('0.0.9', { REDUCERS_MAX: 1 }) });
+  expect(await statusOfPush(old, 'OldRules')).toBe(200);
+  await old.kill('SIGTERM');
 
-  for (const i of [0, 1, 2]) await roll(i, next);
-  await roll(1, before);
-  expect(await alertsAfterPush(daemons, 'MixedDown')).toBe(200);
-  await roll(1, next);
-  for (const i of [0, 1, 2]) await roll(i, next, '--finalize-after', '0s');
-  await until(() => daemons.some(({ log }) => log.join('').includes('reducer version changed')));
-  expect(await alertsAfterPush(daemons, 'NewRules')).toBe(200);
-
-  for (const daemon of daemons) await daemon.kill('SIGTERM');
-  const tooOld = await refused(options('n1'));
-  expect(tooOld.code).toBe(5);
-  expect(tooOld.stderr).toMatch(/version 2.*version 1/);
-}, 120_000);
+  const daemon = await start({ ...options, flags: ['--finalize-after', '1s'] });
+  await expect
+    .poll(() => daemon.get('/tocsin/v1/status'))
+    .toMatchObject({ upgrade: { reducerVersion: REDUCERS_MAX, canGoBack: false } });
+  expect(await statusOfPush(daemon, 'NewRules')).toBe(200);
+});
 
 it('a cluster that this build creates begins with the new reducers, and the oldest build refuses it', async () => {
   const folder = await scratch();
@@ -56,7 +26,7 @@ it('a cluster that this build creates begins with the new reducers, and the olde
   const before = await buildWith('0.0.9', { REDUCERS_MAX: 1 });
   const options = { config, dataDir: `${folder}/n1`, name: 'n1' };
   const daemon = await start(options);
-  expect(await alertsAfterPush([daemon], 'Founded')).toBe(200);
+  expect(await statusOfPush(daemon, 'Founded')).toBe(200);
   await daemon.kill('SIGTERM');
 
   const tooOld = await refused({ ...options, main: before });
@@ -66,7 +36,6 @@ it('a cluster that this build creates begins with the new reducers, and the olde
   expect(replay.code).toBe(0);
 });
 
-async function alertsAfterPush([daemon]: readonly Daemon[], alertname: string): Promise<number> {
-  const answer = await daemon?.post('/api/v2/alerts', [{ labels: { alertname } }]);
-  return answer?.status ?? 0;
+async function statusOfPush(daemon: Daemon, alertname: string): Promise<number> {
+  return (await daemon.post('/api/v2/alerts', [{ labels: { alertname } }])).status;
 }

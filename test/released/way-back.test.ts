@@ -1,0 +1,246 @@
+/** Real builds of a release and of today in one cluster: forward, back, forward, and the finalization. */
+
+import { appendFile } from 'node:fs/promises';
+import { expect, it } from 'vitest';
+import { REDUCERS_MAX } from '../../src/projections/reducers.ts';
+import {
+  command,
+  configFile,
+  leaderOf,
+  PROGRAM,
+  Receiver,
+  refused,
+  scratch,
+  start,
+  tocsin,
+  together,
+  until,
+  type Daemon,
+  type StartOptions,
+} from '../blackbox/program.ts';
+import { lasting } from '../support/ports.ts';
+import { thorough } from '../support/thorough.ts';
+import { releasedBuild, RELEASES, type Release } from './builds.ts';
+import { push, pushBallast, silence, Traffic } from './traffic.ts';
+
+const TODAY = PROGRAM[1] as string;
+
+const CASES = thorough<readonly (readonly [Release, number])[]>(
+  [
+    ['5dea275c', 3],
+    ['5dea275c', 1],
+    ['5502540', 3],
+    ['5502540', 1],
+  ],
+  [['5dea275c', 3]],
+);
+
+it.for(CASES)(
+  'a cluster of %s with %i members goes forward under pushes, back, forward, and is finalized',
+  { timeout: 300_000 },
+  async ([release, size], { skip }) => {
+    const old = await releasedBuild(release, skip);
+    const [team, late] = [await Receiver.listen(), await Receiver.listen()];
+    late.answers.push(...Array.from({ length: 10_000 }, () => 503));
+    const cluster = await Cluster.create(old, size, configOf(team, late));
+    const { daemons } = cluster;
+    const first = await leaderOf(daemons);
+    const muting = await silence(first, 'Muted');
+    expect(muting).toHaveLength(1);
+    for (const alertname of ['Muted', 'Owed']) expect(await push(first, { alertname })).toBe(true);
+    await first.carbon('cpu.a 99 -1\nload.a 99 -1\n');
+    await until(() => late.notifications.length > 0 && notified(team).has('HighCpu'));
+    const traffic = new Traffic(daemons);
+    const expectNothingLost = async (): Promise<void> => {
+      const alerts = [...traffic.alerts, 'HighCpu', 'Muted', 'Owed'];
+      const silences = [...traffic.silences, ...muting];
+      for (const daemon of daemons) await expectToHave(daemon, alerts, silences);
+    };
+
+    await cluster.roll(TODAY);
+    await expectNothingLost();
+
+    // Today's build writes all that it can: a configuration, snapshots, compressed segments, a cut log.
+    await appendFile(cluster.config, '# reloaded\n');
+    await until(async () => (await (await leaderOf(daemons)).post('/-/reload', {})).ok);
+    const behind = size === 1 ? null : size - 1;
+    if (behind !== null) await cluster.stop(behind, 'SIGKILL');
+    const running = daemons.filter((_, i) => i !== behind);
+    const leader = await leaderOf(running);
+    const { lastIndex } = (await leader.get('/tocsin/v1/status')) as { lastIndex: number };
+    while (!running.every((each) => firstIndexOf(each) > lastIndex + 1)) await pushBallast(leader);
+    if (behind !== null) {
+      const { log } = await cluster.start(behind, old);
+      await until(() => log.some((line) => line.includes('snapshot received')));
+      await together(daemons);
+      expect((await leader.post('/tocsin/v1/finalize', {})).ok).toBe(false);
+    }
+    await cluster.replace(0, old, 'SIGKILL');
+    await cluster.roll(old);
+    await expectNothingLost();
+    await expectToReplay(old, cluster.dataDir(0));
+
+    await cluster.roll(TODAY);
+    for (const daemon of daemons) {
+      expect(await upgradeOf(daemon)).toMatchObject({
+        reducerVersion: RELEASES[release].reducers,
+        canGoBack: true,
+      });
+    }
+    const url = (daemons[0] as Daemon).url('');
+    // It asks for a retry while a member has not reported yet.
+    await expect.poll(() => tocsin('members', 'finalize', '--url', url)).toMatchObject({ code: 0 });
+    for (const daemon of daemons) {
+      await expect
+        .poll(() => upgradeOf(daemon))
+        .toMatchObject({ reducerVersion: REDUCERS_MAX, canGoBack: false });
+    }
+
+    late.answers.length = 0;
+    const failedAttempts = late.notifications.length;
+    await traffic.stop();
+    await expectNothingLost();
+    await until(() => traffic.alerts.every((name) => notified(team).has(name)));
+    await until(() => late.notifications.length > failedAttempts);
+    expect(notified(team).has('Muted')).toBe(false);
+    expect(repeatedUnmarked(team)).toEqual([]);
+
+    for (const i of daemons.keys()) await cluster.stop(i, 'SIGTERM');
+    const tooOld = await refused(cluster.optionsOf(0, old));
+    expect(tooOld.code).toBe(5);
+    expect(tooOld.stderr).toMatch(new RegExp(`version ${REDUCERS_MAX}\\b.*newer`));
+    const folders = daemons.map((_, i) => cluster.dataDir(i));
+    expect(await tocsin('verify', ...folders)).toMatchObject({ code: 0 });
+    await expectToReplay(TODAY, cluster.dataDir(0));
+  },
+);
+
+function configOf(team: Receiver, late: Receiver): string {
+  return `
+checks:
+  - {name: HighCpu, series: 'cpu.*', above: 90}
+  - {name: HighLoad, series: 'load.*', above: 8, for: 1h}
+route:
+  receiver: team
+  group_by: [alertname]
+  group_wait: 100ms
+  routes:
+    - {matchers: [alertname = Owed], receiver: late, group_interval: 2s}
+    - {matchers: [alertname = Ballast], receiver: nobody}
+receivers:
+  - {name: team, webhook_configs: [{url: '${team.url}'}]}
+  - {name: late, webhook_configs: [{url: '${late.url}'}]}
+  - {name: nobody}
+`;
+}
+
+class Cluster {
+  readonly daemons: Daemon[] = [];
+  readonly config: string;
+  readonly #folder: string;
+  readonly #flags: (readonly string[])[] = [];
+  readonly #builds: string[] = [];
+
+  private constructor(folder: string, config: string) {
+    this.#folder = folder;
+    this.config = config;
+  }
+
+  static async create(main: string, size: number, text: string): Promise<Cluster> {
+    const folder = await scratch();
+    const cluster = new Cluster(folder, await configFile(folder, text));
+    for (let i = 0; i < size; i++) {
+      const join = cluster.daemons
+        .slice(0, 1)
+        .flatMap(({ addresses }) => ['--join', addresses.peer]);
+      // A small retention makes segments small and snapshots frequent.
+      cluster.#flags.push([...join, ...(await lasting('--peer')), '--retention', '6MB']);
+      await cluster.start(i, main);
+    }
+    await together(cluster.daemons);
+    return cluster;
+  }
+
+  dataDir(i: number): string {
+    return `${this.#folder}/n${i}`;
+  }
+
+  optionsOf(i: number, main: string): StartOptions {
+    const flags = this.#flags[i] ?? [];
+    return { config: this.config, dataDir: this.dataDir(i), name: `n${i}`, main, flags };
+  }
+
+  async start(i: number, main: string): Promise<Daemon> {
+    const daemon = await start(this.optionsOf(i, main));
+    this.daemons[i] = daemon;
+    this.#builds[i] = main;
+    return daemon;
+  }
+
+  /** Fails if the member has ended by itself, as one does whose state differs. */
+  async stop(i: number, signal: 'SIGKILL' | 'SIGTERM'): Promise<void> {
+    const daemon = this.daemons[i] as Daemon;
+    expect(await daemon.kill(signal)).toBe(signal === 'SIGTERM' ? 0 : null);
+    expect(daemon.log.filter((line) => /"frame (refused|rejected)"/.test(line))).toEqual([]);
+  }
+
+  async replace(i: number, main: string, signal: 'SIGKILL' | 'SIGTERM'): Promise<void> {
+    await this.stop(i, signal);
+    await this.start(i, main);
+    await together(this.daemons);
+  }
+
+  /** Replaces the members that run another build, one after the other. */
+  async roll(main: string): Promise<void> {
+    for (const [i, build] of this.#builds.entries()) {
+      if (build !== main) await this.replace(i, main, 'SIGTERM');
+    }
+  }
+}
+
+async function expectToHave(
+  daemon: Daemon,
+  alerts: readonly string[],
+  silences: readonly string[],
+): Promise<void> {
+  const names = async (): Promise<unknown> => {
+    const rows = (await daemon.getWhenReady('/api/v2/alerts')) as {
+      labels: { alertname: string };
+    }[];
+    return rows.map(({ labels }) => labels.alertname);
+  };
+  const ids = async (): Promise<unknown> => {
+    const rows = (await daemon.getWhenReady('/api/v2/silences')) as { id: string }[];
+    return rows.map(({ id }) => id);
+  };
+  await expect.poll(names).toEqual(expect.arrayContaining([...alerts]));
+  await expect.poll(ids).toEqual(expect.arrayContaining([...silences]));
+}
+
+/** A build folds the log, which several builds have appended, and arrives at the roots of its snapshots. */
+async function expectToReplay(main: string, dataDir: string): Promise<void> {
+  const { stderr } = await command(process.execPath, main, 'replay', dataDir);
+  expect(stderr).toMatch(/ ([1-9]\d*) of \1 root hash/);
+}
+
+async function upgradeOf(daemon: Daemon): Promise<unknown> {
+  return ((await daemon.get('/tocsin/v1/status')) as { upgrade: unknown }).upgrade;
+}
+
+/** Where the log begins since this process last cut it; 0 before that. */
+function firstIndexOf({ log }: Daemon): number {
+  const line = log.findLast((each) => each.includes('old log segments deleted'));
+  return line === undefined ? 0 : (JSON.parse(line) as { firstIndex: number }).firstIndex;
+}
+
+function notified({ notifications }: Receiver): Set<string | undefined> {
+  return new Set(notifications.map(({ groupLabels }) => groupLabels['alertname']));
+}
+
+/** Each alert is a group of its own, and its repeat is hours away. */
+function repeatedUnmarked({ notifications }: Receiver): readonly unknown[] {
+  const names = notifications
+    .filter(({ headers }) => headers['tocsin-possible-duplicate'] === undefined)
+    .map(({ groupLabels }) => groupLabels['alertname']);
+  return names.filter((name, i) => names.indexOf(name) < i);
+}
