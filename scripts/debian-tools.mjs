@@ -127,6 +127,12 @@ export async function ensureBenchTools() {
   return [...(await ensure(benchTools)), ...(await ensure(laterTools, fetchLater))];
 }
 
+/** The same for `npm run test:packages`. */
+export async function ensurePackageTools() {
+  const shows = 'the Debian package installs';
+  return ensure([...tools, { program: 'mmdebstrap', packages: ['mmdebstrap'], shows }]);
+}
+
 async function ensure(wanted, fetch = fetchPackages) {
   const pinned = ({ program, anyVersion }) =>
     anyVersion ? isOnPath(program) : existsSync(path.join(toolsPath, program));
@@ -240,7 +246,7 @@ async function fetchLater(packages) {
   return undefined;
 }
 
-async function mirrorOfThisMachine() {
+export async function mirrorOfThisMachine() {
   const format = ['--no-release-info', '--format', '$(REPO_URI)'];
   const { output } = await run(['apt-get', 'indextargets', ...format]);
   return output.split('\n').find((uri) => /\/debian\/?$/.test(uri));
