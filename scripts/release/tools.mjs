@@ -14,6 +14,31 @@ const cache = path.join(root, 'node_modules/.cache/conda-tools');
 export class ReleaseError extends Error {}
 
 /**
+ * Runs a command's work, and ends the process with the message of a {@link ReleaseError}.
+ * @param {() => unknown} work
+ */
+export async function reportingErrors(work) {
+  try {
+    await work();
+  } catch (error) {
+    if (!(error instanceof ReleaseError)) throw error;
+    console.error(`error: ${error.message}`);
+    process.exit(1);
+  }
+}
+
+/**
+ * Names all missing programs at once.
+ * @param {Record<string, string>} packages the Debian package of each program
+ */
+export function requirePrograms(packages) {
+  const missing = Object.keys(packages).filter((program) => findProgram(program) === undefined);
+  if (missing.length === 0) return;
+  const names = missing.map((program) => packages[program]).join(' ');
+  throw new ReleaseError(`missing: ${missing.join(', ')}. Run: sudo apt-get install ${names}`);
+}
+
+/**
  * The path of `program` on the PATH, if any.
  * @param {string} program
  * @returns {string | undefined}
@@ -34,7 +59,9 @@ export function findProgram(program) {
 export function condaEnvironment(specs, alternative) {
   const prefix = path.join(cache, specs[0].replaceAll(/[^\w.]+/g, '-'));
   const stamp = path.join(prefix, '.tocsin-installed');
-  if (existsSync(stamp) && readFileSync(stamp, 'utf8') === specs.join(' ')) return prefix;
+  // An environment works only in the folder in which it was installed.
+  const wanted = [prefix, ...specs].join(' ');
+  if (existsSync(stamp) && readFileSync(stamp, 'utf8') === wanted) return prefix;
   if (findProgram('micromamba') === undefined) {
     throw new ReleaseError(
       `${specs[0]} is missing. Put micromamba on the PATH, and this command installs it from conda-forge` +
@@ -45,8 +72,8 @@ export function condaEnvironment(specs, alternative) {
   rmSync(prefix, { recursive: true, force: true });
   mkdirSync(cache, { recursive: true });
   const channel = ['--override-channels', '-c', 'conda-forge'];
-  execute('micromamba', ['create', '-y', '-q', '-p', prefix, ...channel, ...specs]);
-  writeFileSync(stamp, specs.join(' '));
+  execute('micromamba', ['create', '-y', '-p', prefix, ...channel, ...specs]);
+  writeFileSync(stamp, wanted);
   return prefix;
 }
 

@@ -1,0 +1,26 @@
+# The image of `npm run package`, built from a clone without any other tool:
+#
+#   docker build --build-arg TOCSIN_REVISION=$(git rev-parse --short=12 HEAD) -t tocsin .
+
+# Any Debian with Node.js 24 in /usr/local, and with strip.
+ARG BUILDER=docker.io/library/node:24.16.0-bookworm
+
+FROM ${BUILDER} AS build
+ARG TOCSIN_REVISION
+ARG SOURCE_DATE_EPOCH
+WORKDIR /src
+COPY . .
+RUN npm run package -- --node /usr/local rootfs \
+  && mkdir /rootfs \
+  && tar -xf release/tocsin-*.rootfs.tar -C /rootfs
+
+FROM scratch
+COPY --from=build /rootfs /
+COPY --from=build --chown=65534:65534 /rootfs/alertmanager /alertmanager
+ENV PATH=/usr/bin
+USER 65534:65534
+WORKDIR /alertmanager
+VOLUME /alertmanager
+EXPOSE 9093 9094
+ENTRYPOINT ["/usr/bin/tocsin", "alertmanager"]
+CMD ["--config.file=/etc/alertmanager/alertmanager.yml", "--storage.path=/alertmanager"]

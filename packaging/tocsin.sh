@@ -1,0 +1,6 @@
+#!/bin/sh
+# Starts Tocsin on the Node.js beside it. `exec` keeps the process id, so signals reach the program.
+self=$0
+[ -L "$self" ] && self=$(command -p readlink -f -- "$self")
+case $self in */*) home=${self%/*}/.. ;; *) home=.. ;; esac
+exec "$home/node/bin/node" -- "$home/dist/io/bundle/main.js" "$@"
