@@ -23,6 +23,7 @@ class World {
   readonly desk: Desk;
   readonly budget = {
     pressure: 'ample' as MemoryPressure,
+    awaitsCollection: (): boolean => false,
     reserve: () => 0,
     release: () => undefined,
     shortfall: () => Promise.resolve(null),

@@ -10,6 +10,9 @@ const MIB = 1024 * 1024;
 /** Below this limit the program itself leaves no memory for a state. */
 export const MEMORY_LIMIT_MIN = 80 * MIB;
 
+/** The optimizing compiler saves a fifth of the processor time, and its threads and code take 12 MiB. */
+const OPTIMIZING_FROM_BYTES = 160 * MIB;
+
 export interface MemoryShares {
   /** Live bytes of the heap. The rest of the limit is for garbage, Node.js itself and the shares below. */
   readonly heapBytes: number;
@@ -47,4 +50,7 @@ export function memoryShares(limitBytes: number | null = null): MemoryShares {
 export function tuneHeapFor(limitBytes: number | null): void {
   if (limitBytes === null || limitBytes >= 1024 * MIB) return;
   setFlagsFromString('--semi-space-growth-factor=1');
+  if (limitBytes >= OPTIMIZING_FROM_BYTES) return;
+  setFlagsFromString('--no-turbofan');
+  setFlagsFromString('--max-optimized-bytecode-size=0');
 }
