@@ -18,7 +18,7 @@ const SUMMARIES: Readonly<Record<string, string>> = {
   'DELETE /api/v2/silence/{id}': 'Expires a silence.',
   'GET /-/healthy': 'Liveness: 200 while the process runs.',
   'GET /-/ready':
-    'Readiness: 200 once the node knows a leader and has caught up; otherwise 503 with the reason.',
+    'Readiness: 200 once the node has caught up and the next member may be stopped; otherwise 503 with the reason.',
   'GET /-/leader': 'The name of the leader, or 503.',
   'POST /-/reload':
     'Reloads the configuration, as SIGHUP does; 400 with the problems if that fails.',
