@@ -362,10 +362,12 @@ class Daemon {
    * A cluster of one waits for no other node: it logs that it listens once its own log is folded.
    */
   async #untilListening(node: Node, { file }: Storage, ended: Promise<unknown>): Promise<void> {
-    const { members, role } = node.status();
+    const { members } = node.status();
+    const { config, id } = node.raftStatus();
     // A new node that was killed before it received anything has neither a member in its log nor a
     // vote.
-    if (file.facts.others.length > 0 || members.length > 1 || role === 'learner') return;
+    const isVoter = config.confState.voters.includes(id);
+    if (file.facts.others.length > 0 || members.length > 1 || !isVoter) return;
     await Promise.race([node.whenLeading(), ended]);
   }
 
