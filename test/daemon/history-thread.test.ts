@@ -39,7 +39,7 @@ afterEach(async () => {
   for (const thread of closing.splice(0)) await thread.close();
 });
 
-function open() {
+function open(freeBytes?: () => number) {
   const clock = new HandClock(0);
   const node = new InstantNode(clock, 2);
   const log = (): void => undefined;
@@ -55,6 +55,7 @@ function open() {
   const thread = new HistoryThread(file, settings, {
     clock,
     logger: { debug: log, info: log, warn: log, error: log },
+    ...(freeBytes === undefined ? {} : { memory: { heapBytes: Infinity, freeBytes } }),
     counters: { historyAsked: (result) => void counted.push(result) },
     present: () => ({
       appliedIndex: 1,
@@ -75,6 +76,18 @@ async function textOf(answer: HistoryAnswer): Promise<string> {
 }
 
 describe('a history thread', () => {
+  it('is ended when the process runs out of memory, and not started until there is enough', async () => {
+    let freeBytes = HISTORY_LIMITS.startBytes;
+    const { ask, clock } = open(() => freeBytes);
+    const running = ask('/hangs');
+    freeBytes = 0;
+    clock.advance(HISTORY_LIMITS.memoryMs);
+    expect(await textOf(await running)).toContain('memory limit');
+    expect(await textOf(await ask('/a'))).toContain('memory limit');
+    freeBytes = HISTORY_LIMITS.startBytes;
+    expect(await textOf(await ask('/b'))).toBe('/b');
+  });
+
   it('answers one query after the other', async () => {
     const { ask, counted } = open();
     const answers = await Promise.all(

@@ -11,6 +11,7 @@ import type { Cleanups } from './process/cleanups.ts';
 import { Descriptors } from './process/descriptors.ts';
 import { Heap } from './process/heap.ts';
 import { anonymousBytes } from './process/memory-limit.ts';
+import { MEMORY_LIMIT_MIN } from './process/memory-shares.ts';
 import { realClock } from './process/system-ports.ts';
 import { REVISION, VERSION } from './version.ts';
 
@@ -32,6 +33,11 @@ export class Instruments {
     const heapLimitBytes = this.heap.limitBytes;
     if (memoryLimitBytes !== null)
       logger.info('memory limit', { memoryLimitBytes, heapLimitBytes });
+    if ((memoryLimitBytes ?? Infinity) < MEMORY_LIMIT_MIN) {
+      logger.warn('memory limit is too low: the kernel may end this process', {
+        hint: 'raise it to at least 100 MiB',
+      });
+    }
     this.#limitWarnings = new LimitWarnings(realClock, logger);
     this.ingestCounters = new IngestCounters({ clock: realClock, logger });
     this.metrics = createMetrics({

@@ -116,6 +116,17 @@ describe('while history is dropped for --retention', () => {
   });
 });
 
+it('alerts wait for a collection that may find the heap full, and are then judged by it', async () => {
+  const world = new World({});
+  world.budget.awaitsCollection = () => world.budget.pressure === 'ample';
+  const answer = world.admission.admit([alert('First')]);
+  await world.pass(100);
+  world.budget.pressure = 'full';
+  await world.pass(100);
+  expect(await answer).toMatchObject({ ok: false, code: 'memory' });
+  expect(world.proposed).toEqual([]);
+});
+
 describe('max_series', () => {
   it('accepts only the readings of known series from a message with new ones', () => {
     const world = new World({ maxSeries: 2 });
