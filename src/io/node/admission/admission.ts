@@ -60,7 +60,7 @@ export class Admission {
     if (commands.some(({ kind }) => kind === 'alerts')) {
       if (this.#mustHold()) this.#held ??= this.#hold();
       if (this.#held !== null) await this.#held;
-    } else if (this.#context.budget.awaitsCollection()) {
+    } else if (commands[0]?.kind === 'silence' && this.#context.budget.awaitsCollection()) {
       await (this.#held ??= this.#hold());
     }
     const all = commands.map((command) => this.#reserve(command));
