@@ -27,7 +27,7 @@ export interface NodeConfiguration {
   /** Called when that command would enlarge the state too much, so that the applied configuration stays. */
   readonly onRefused?: (message: string) => void;
   /** Called again and again while the log has the hash of the file, which it never has of a refused one. */
-  readonly onAnnounced?: () => void;
+  readonly onAnnounced?: (state: State) => void;
 }
 
 export interface NodeOptions extends HousekeepingOptions, UpgradeOptions {

@@ -52,8 +52,6 @@ export class ConfigFile implements NodeConfiguration {
   /** Whether the file of the start is neither accepted nor replaced by a reload. */
   #isStartOpen = true;
   #failedReload: FailedReload | null = null;
-  /** The state for which the hash was last computed. */
-  #state: State | null = null;
   /** All reloads wait for the same promise, so that they keep their order. */
   #waiting: Promise<void> | null = null;
 
@@ -88,7 +86,6 @@ export class ConfigFile implements NodeConfiguration {
   }
 
   hash(state: State): string {
-    this.#state = state;
     return configHash(this.#command, state);
   }
 
@@ -100,9 +97,8 @@ export class ConfigFile implements NodeConfiguration {
     this.#refuse(message);
   }
 
-  onAnnounced(): void {
-    const state = this.#state;
-    if (!this.#isStartOpen || state === null) return;
+  onAnnounced(state: State): void {
+    if (!this.#isStartOpen) return;
     const needs = heldBackBy(this.#command, state);
     if (needs.length === 0) {
       this.#warn(ignoredWarnings(this.#command, state));

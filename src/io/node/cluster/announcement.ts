@@ -59,7 +59,7 @@ export class Announcement {
     if (this.#isAnnouncing || this.#restTicks-- > 0 || !this.#modules.ready()) return;
     const commands = this.#commands();
     this.#restTicks = commands.length === 0 ? REVIEW_TICKS - 1 : 0;
-    if (this.#isFileAnnounced()) this.#options.configuration.onAnnounced?.();
+    if (this.#isFileAnnounced()) this.#options.configuration.onAnnounced?.(this.#modules.state());
     if (commands.length === 0) return;
     this.#isAnnouncing = true;
     void this.#announce(commands).finally(() => {
