@@ -63,9 +63,13 @@ export interface DaemonOptions {
   readonly join: readonly string[];
   /**
    * How many nodes without data create one cluster together, this one included; `join` names the
-   * others. `listed`: as many as `join` names. Null: one node is started without `join`.
+   * others. `listed`: `join` is a list of peers. Null: one node is started without `join`.
    */
   readonly bootstrapExpect: number | 'listed' | null;
+  /** The peer port is disabled and one peer is listed: a member must continue alone. */
+  readonly listsOnlySelf?: boolean;
+  /** Clusters with different labels never merge. */
+  readonly clusterLabel?: string;
   /** `URL[,URL]` of etcd, or null. */
   readonly etcd: string | null;
   readonly etcdTls?: EtcdTlsFiles;

@@ -10,6 +10,7 @@
  * wait, queue and table is bounded. The transport does not interpret frames.
  */
 
+import { setMaxListeners } from 'node:events';
 import type {
   BootstrapRequest,
   BootstrapVote,
@@ -164,6 +165,8 @@ class Tcp implements TcpTransport {
     this.#options = options;
     this.#modules = modules;
     this.#tls = tls;
+    // Each open dial listens, and a survey dials all addresses at once.
+    setMaxListeners(0, this.#stopping.signal);
     const { secrets = null, acceptsPlain = false } = options;
     this.#trust = { keyring: secrets === null ? null : new Keyring(secrets), acceptsPlain };
     this.#limitedLog = new LogLimiter(modules);

@@ -178,7 +178,7 @@ function optionsOf(
 }
 
 /** With one replica, prometheus-operator disables the peer port and lists the pod itself. */
-function listOptions(flags: Flags): { listsOnlySelf: boolean; clusterLabel: string } {
+function listOptions(flags: Flags): Pick<DaemonOptions, 'clusterLabel' | 'listsOnlySelf'> {
   const listsOnlySelf = flags['cluster.listenAddress'] === '' && flags['cluster.peer'].length === 1;
   return { listsOnlySelf, clusterLabel: flags['cluster.label'] };
 }

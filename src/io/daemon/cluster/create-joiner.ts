@@ -23,14 +23,7 @@ export interface JoinerModules {
 }
 
 export function createJoiner(
-  {
-    bootstrapExpect,
-    clusterLabel = '',
-    join,
-    listsOnlySelf = false,
-    name,
-    shadow,
-  }: DaemonOptions & { readonly listsOnlySelf?: boolean; readonly clusterLabel?: string },
+  { bootstrapExpect, clusterLabel = '', join, listsOnlySelf = false, name, shadow }: DaemonOptions,
   { addresses, discovery, logger, storage, transport }: JoinerModules,
 ): { readonly joiner: ClusterJoiner; readonly peerList: PeerList } {
   const { nodeId, others } = storage.file.facts;
