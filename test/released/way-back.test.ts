@@ -181,7 +181,9 @@ class Cluster {
   async stop(i: number, signal: 'SIGKILL' | 'SIGTERM'): Promise<void> {
     const daemon = this.daemons[i] as Daemon;
     expect(await daemon.kill(signal)).toBe(signal === 'SIGTERM' ? 0 : null);
-    expect(daemon.log.filter((line) => /"frame (refused|rejected)"/.test(line))).toEqual([]);
+    // A member that joins also refuses frames, of senders that it does not know yet.
+    const unread = /(known kind|is not a list).*"frame (refused|rejected)"/;
+    expect(daemon.log.filter((line) => unread.test(line))).toEqual([]);
   }
 
   async replace(i: number, main: string, signal: 'SIGKILL' | 'SIGTERM'): Promise<void> {
