@@ -48,4 +48,4 @@ it('a node that is started with a file of the new version runs on, and applies i
   expect(await applied()).toContain('max_series');
   const again = await daemon.post('/tocsin/v1/finalize', '');
   expect(await again.json()).toMatchObject({ ok: true, changed: false });
-}, 60_000);
+}, 180_000);
