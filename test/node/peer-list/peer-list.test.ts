@@ -141,6 +141,13 @@ describe('nodes without data', () => {
     expect(world.founders()).toBe(clusters);
   });
 
+  it('wait only once for an address that drops packets', async () => {
+    const world = new World();
+    const hosts = ['a', 'b'].map((id) => world.start(id, 'a b c'));
+    await world.time.run(9_000);
+    expect(hosts.filter(({ store }) => store.facts.clusterId !== null)).toHaveLength(2);
+  });
+
   it('create one cluster while the addresses of their name still grow', async () => {
     for (let seed = 1; seed <= 20; seed++) {
       const world = new World(seed);

@@ -41,7 +41,7 @@ export class PeerList implements Respondent {
   constructor(options: PeerListOptions, modules: PeerListModules) {
     this.#options = options;
     this.#modules = modules;
-    this.#surveyor = new Surveyor(modules.network, options.self);
+    this.#surveyor = new Surveyor(modules.network, modules.clock, options.self);
     this.#creation = new Creation(options, modules);
     this.#order = new Order(options, modules);
   }

@@ -5,8 +5,10 @@
  * counts as a node of its own. All addresses are asked at the same time.
  */
 
+import { within } from '../../lib/time/within.ts';
 import type { JoinRequest } from '../../ports/membership.ts';
 import type { PeerListNetwork, SurveyAnswer } from '../../ports/peer-list.ts';
+import type { Clock } from '../../ports/system.ts';
 
 /** A node of the list. */
 export interface ListedNode {
@@ -31,14 +33,23 @@ export interface Survey {
 
 /** More addresses of one name than any cluster has members. */
 const ADDRESSES_MAX = 64;
+/** An address that took this long to fail drops packets. */
+const TIMED_OUT_MS = 2_000;
+/** How long later surveys wait for it, so that it does not slow every round. */
+const SHORT_WAIT_MS = 300;
+const TIMED_OUT_MAX = 256;
 
 export class Surveyor {
   readonly #network: PeerListNetwork;
+  readonly #clock: Clock;
   readonly #self: () => JoinRequest;
   /** The entries of the list at which this node last found itself. */
   readonly #own = new Set<string>();
+  /** The addresses whose last question timed out, with that result. */
+  readonly #timedOut = new Map<string, ListedNode>();
 
-  constructor(network: PeerListNetwork, self: () => JoinRequest) {
+  constructor(network: PeerListNetwork, clock: Clock, self: () => JoinRequest) {
+    this.#clock = clock;
     this.#network = network;
     this.#self = self;
   }
@@ -72,10 +83,22 @@ export class Surveyor {
     return { nodes: [node], isName };
   }
 
-  async #ask(address: string): Promise<ListedNode> {
+  #ask(address: string): Promise<ListedNode> {
+    const before = this.#timedOut.get(address);
+    const asked = this.#askToTheEnd(address);
+    if (before === undefined) return asked;
+    return within(asked, SHORT_WAIT_MS, this.#clock).catch(() => before);
+  }
+
+  async #askToTheEnd(address: string): Promise<ListedNode> {
+    const startedMs = this.#clock.monotonicMs();
     const result = await this.#network.survey(address, this.#self());
+    this.#timedOut.delete(address);
     if (result.ok) return { listed: address, address, answer: result.answer, problem: '' };
-    return { listed: address, address, answer: null, problem: result.problem };
+    const node = { listed: address, address, answer: null, problem: result.problem };
+    if (this.#timedOut.size >= TIMED_OUT_MAX) this.#timedOut.clear();
+    if (this.#clock.monotonicMs() - startedMs >= TIMED_OUT_MS) this.#timedOut.set(address, node);
+    return node;
   }
 
   #isSelf({ address, answer, listed }: ListedNode): boolean {
