@@ -17,7 +17,7 @@ RUN npm run package -- --node /usr/local rootfs \
 FROM scratch
 COPY --from=build /rootfs /
 COPY --from=build --chown=65534:65534 /rootfs/alertmanager /alertmanager
-ENV PATH=/usr/bin
+ENV PATH=/usr/bin MALLOC_ARENA_MAX=1 MALLOC_MMAP_THRESHOLD_=131072
 USER 65534:65534
 WORKDIR /alertmanager
 VOLUME /alertmanager

@@ -12,7 +12,8 @@ const HOME = 'usr/lib/tocsin';
 const SETTINGS = {
   User: `${NOBODY}:${NOBODY}`,
   ExposedPorts: { '9093/tcp': {}, '9094/tcp': {} },
-  Env: ['PATH=/usr/bin'],
+  // glibc then returns freed memory sooner, which matters under a small limit.
+  Env: ['PATH=/usr/bin', 'MALLOC_ARENA_MAX=1', 'MALLOC_MMAP_THRESHOLD_=131072'],
   Entrypoint: ['/usr/bin/tocsin', 'alertmanager'],
   Cmd: ['--config.file=/etc/alertmanager/alertmanager.yml', '--storage.path=/alertmanager'],
   Volumes: { '/alertmanager': {} },

@@ -39,6 +39,7 @@ let home: string;
 let settings: {
   Entrypoint: string[];
   Cmd: string[];
+  Env: string[];
   User: string;
   WorkingDir: string;
   Labels: object;
@@ -77,7 +78,8 @@ async function startAs(
   const rights = ['--cap-drop', 'ALL', '--cap-add', 'CAP_SETUID', '--cap-add', 'CAP_SETGID'];
   const become = `process.setgroups([]); process.setgid(${gid}); process.setuid(${uid});
     process.execve(process.argv[1], process.argv.slice(1), process.env)`;
-  const all = [...root, ...mounts, ...rights, '--chdir', settings.WorkingDir];
+  const env = settings.Env.flatMap((each) => ['--setenv', ...each.split('=')]);
+  const all = [...root, ...mounts, ...rights, ...env, '--chdir', settings.WorkingDir];
   const node = await startIn(
     all,
     '/usr/lib/tocsin/node/bin/node',
@@ -149,7 +151,7 @@ it("the Dockerfile's last stage gives the same root the same settings", async ()
     `mkdir /tmp/empty; sed -n '/^FROM scratch/,$p' /srv/Dockerfile >/tmp/empty/Dockerfile
     mkdir /srv/stage; cp -a /srv/rootfs /srv/stage
     ${buildah} build --isolation=chroot --build-context=build=/srv/stage -t built /tmp/empty >&2
-    ${buildah} inspect --type=image built`,
+    ${buildah} inspect --type=image localhost/built`,
   );
   expect(stdout === '' ? stderr : JSON.parse(stdout).OCIv1.config).toEqual({
     ...settings,

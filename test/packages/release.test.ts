@@ -41,11 +41,10 @@ it('the bill of materials and the licence texts name what is shipped', async () 
   const installed = (await readdir(folder, { recursive: true })).flatMap(
     (name) => /^(.*node_modules\/(?:@[^/]+\/)?[^/]+)\/package\.json$/.exec(name)?.[1] ?? [],
   );
-  const regions = String.raw`^//#region \K(node_modules/(@[^/]+/)?[^/]+/)+`;
-  const bundled = (await output('grep', '-rhoP', regions, `${folder}/dist/io/bundle`))
-    .trim()
-    .split('\n');
-  const packages = new Set([...installed, ...bundled, 'node_modules/preact', 'node_modules/uplot']);
+  const { dependencies } = JSON.parse(await readFile(`${ROOT}/package.json`, 'utf8'));
+  // The last ones are only in a bundle, and not among the dependencies.
+  const bundled = [...Object.keys(dependencies), 'tdigest', 'preact', 'uplot'];
+  const packages = new Set([...installed, ...bundled.map((name) => `node_modules/${name}`)]);
   expect(packages.size).toBeGreaterThan(80);
   for (const each of packages) {
     const { name, version } = JSON.parse(await readFile(`${ROOT}/${each}/package.json`, 'utf8'));

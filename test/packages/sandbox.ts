@@ -19,8 +19,8 @@ export const FULL_VERSION = `${VERSION}+${readFileSync(`${ROOT}/dist/revision`, 
 export const BARE_DEBIAN: string = debianRoot('bare');
 
 const BWRAP: string = condaTool('bwrap', 'bubblewrap=0.11.1');
-const SYSTEM = ['--unshare-net', '--unshare-pid', '--proc', '/proc', '--dev', '/dev', '--clearenv'];
-const PATH = ['--setenv', 'PATH', '/usr/sbin:/usr/bin:/sbin:/bin'];
+const SYSTEM = ['--unshare-net', '--unshare-pid', '--proc', '/proc', '--dev', '/dev'];
+const ENVIRONMENT = ['--clearenv', '--setenv', 'PATH', '/usr/sbin:/usr/bin:/sbin:/bin'];
 
 /** Notifies the receiver of probe.mjs. */
 export const CONFIG = `route: {receiver: hook, group_by: [alertname], group_wait: 0s}
@@ -35,7 +35,7 @@ export async function output(program: string, ...args: readonly string[]): Promi
 
 /** Runs `call` to its end; `mounts` are arguments of bubblewrap, and begin with the root. */
 export function runIn(mounts: readonly string[], ...call: readonly string[]): Promise<Finished> {
-  return command(BWRAP, ...mounts, ...SYSTEM, ...PATH, '--', ...call);
+  return command(BWRAP, ...ENVIRONMENT, ...mounts, ...SYSTEM, '--', ...call);
 }
 
 /** Runs a script with Debian's tools. It sees `release` as /mnt and `folder` as /srv. */
@@ -48,7 +48,16 @@ export function withTools(folder: string, script: string): Promise<Finished> {
 
 /** Starts a node as process 1, and waits until it listens. `pid` is its id on this machine. */
 export async function startIn(mounts: readonly string[], ...call: readonly string[]) {
-  const args = [...mounts, ...SYSTEM, ...PATH, '--as-pid-1', '--info-fd', '3', '--', ...call];
+  const args = [
+    ...ENVIRONMENT,
+    ...mounts,
+    ...SYSTEM,
+    '--as-pid-1',
+    '--info-fd',
+    '3',
+    '--',
+    ...call,
+  ];
   const child = spawn(BWRAP, args, { stdio: ['ignore', 'ignore', 'pipe', 'pipe'] });
   const ended = once(child, 'exit');
   const started = listening(child, call.join(' '));
