@@ -13,8 +13,9 @@ const CONFIG = 'route: {receiver: team}\nreceivers: [{name: team}]\n';
 
 /** A path and all paths below it, with their modes in octal: `644 log/a`. */
 async function modes(place: string, name = '.'): Promise<readonly string[]> {
-  const found = await lstat(place);
-  if (found.isSymbolicLink()) return [];
+  // A running node renames and removes files.
+  const found = await lstat(place).catch(() => null);
+  if (found === null || found.isSymbolicLink()) return [];
   const own = `${(found.mode & 0o777).toString(8)} ${name}${found.isDirectory() ? '/' : ''}`;
   if (!found.isDirectory()) return [own];
   const inside = (await readdir(place)).toSorted();
