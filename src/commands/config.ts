@@ -9,12 +9,13 @@
  */
 
 import { actorField } from './actor.ts';
+import { conditionSchema } from './conditions.ts';
+import { expressionCheckSchema } from './expression-checks.ts';
 import { annotationsSchema, labelsSchema } from './labels.ts';
 import { LIMITS } from './limits.ts';
 import { matchersSchema, type Matcher } from './matchers.ts';
 import {
   MalformedCommand,
-  finite,
   flag,
   list,
   oneOf,
@@ -117,24 +118,6 @@ const timeIntervalSchema = record({ name, parts: list(intervalPartSchema, 1_024)
 export type IntervalPart = TypeOf<typeof intervalPartSchema>;
 export type TimeInterval = TypeOf<typeof timeIntervalSchema>;
 
-/**
- * When a check is in breach. Values are compared as they were received. With `recover` a breach
- * lasts until the value has passed it, so that a value at the threshold does not flap.
- */
-const conditionSchema = record({
-  kind: oneOf(['above', 'below', 'outside', 'missing']),
-  /** `below` and `outside`: in breach under this. */
-  low: finite,
-  /** `above` and `outside`: in breach over this. */
-  high: finite,
-  /** In breach until the value is at least this (`below`, `outside`). */
-  recoverLow: finite,
-  /** In breach until the value is at most this (`above`, `outside`). */
-  recoverHigh: finite,
-  /** `missing`: in breach after this long without a reading. */
-  missingMs: span,
-});
-
 export type Condition = TypeOf<typeof conditionSchema>;
 
 const checkSchema = record({
@@ -161,15 +144,21 @@ const monitorSchema = record({
 
 export type Monitor = TypeOf<typeof monitorSchema>;
 
-export const configSchema = record({
-  resolveTimeoutMs: span,
-  route: routeSchema,
-  receivers: list(receiverSchema, 16_384),
-  inhibitRules: list(inhibitRuleSchema, 4_096),
-  timeIntervals: list(timeIntervalSchema, 4_096),
-  checks: list(checkSchema, 65_536),
-  monitors: list(monitorSchema, 16_384),
-});
+export const configSchema = record(
+  {
+    resolveTimeoutMs: span,
+    route: routeSchema,
+    receivers: list(receiverSchema, 16_384),
+    inhibitRules: list(inhibitRuleSchema, 4_096),
+    timeIntervals: list(timeIntervalSchema, 4_096),
+    checks: list(checkSchema, 65_536),
+    monitors: list(monitorSchema, 16_384),
+  },
+  {
+    /** Absent without any, like all that follow. */
+    expressionChecks: list(expressionCheckSchema, 65_536),
+  },
+);
 
 export type Config = TypeOf<typeof configSchema>;
 

@@ -176,8 +176,41 @@ export function omittable<T>(inner: Schema<T>): Schema<T | undefined> {
 type Fields = Readonly<Record<string, Schema<unknown>>>;
 type RecordOf<F> = { readonly [K in keyof F]: TypeOf<F[K]> };
 
-/** A record, written as an array of its fields in the order in which they are declared here. */
-export function record<const F extends Fields>(fields: F): Schema<RecordOf<F>> {
+/**
+ * A record, written as an array of its fields in the order in which they are declared here. The `later` fields came with
+ * a later reducer version and may be absent: a record without any of them has the bytes that earlier builds read.
+ */
+export function record<const F extends Fields>(fields: F): Schema<RecordOf<F>>;
+export function record<const F extends Fields, const L extends Fields>(
+  fields: F,
+  later: L,
+): Schema<RecordOf<F> & Partial<RecordOf<L>>>;
+export function record(fields: Fields, later?: Fields): Schema<RecordOf<Fields>> {
+  return later === undefined ? fixedRecord(fields) : extendedRecord(fields, later);
+}
+
+function extendedRecord(fields: Fields, later: Fields): Schema<RecordOf<Fields>> {
+  const optionals = Object.entries(later).map(([name, each]) => [name, omittable(each)] as const);
+  const full = fixedRecord({ ...fields, ...Object.fromEntries(optionals) });
+  const countMin = Object.keys(fields).length;
+  const countMax = countMin + optionals.length;
+  return {
+    encode: (value, where) => {
+      const wire = full.encode(value, where) as readonly Wire[];
+      return wire.slice(0, Math.max(countMin, wire.findLastIndex((each) => each !== null) + 1));
+    },
+    decode: (wire, where) => {
+      if (!Array.isArray(wire) || wire.length < countMin || wire.length > countMax) {
+        throw new MalformedCommand(where, `is not a list of ${countMin} to ${countMax} fields`);
+      }
+      const padded = Array.from({ length: countMax }, (_, i): unknown => wire[i] ?? null);
+      const given = Object.entries(full.decode(padded, where));
+      return Object.fromEntries(given.filter(([, value]) => value !== undefined));
+    },
+  };
+}
+
+function fixedRecord<const F extends Fields>(fields: F): Schema<RecordOf<F>> {
   const all = Object.entries(fields).map(([name, schema]) => ({
     name,
     dotted: `.${name}`,

@@ -121,6 +121,15 @@ export function checkTimers(state: State): void {
       if (firesAt > 0) fold.take(`pending:${checkId}:${series}`, firesAt);
     }
   }
+  for (const [series, tracks] of rowsOf(state.tracks)) {
+    for (const { checkId, instance } of tracks) {
+      if (typeof instance === 'string' || instance.wakeAt === 0) continue;
+      fold.take(`track:${checkId}:${series}`, instance.wakeAt);
+    }
+  }
+  for (const [key, { wakeAt }] of entries(state.instances)) {
+    if (wakeAt > 0) fold.take(`instance:${key}`, wakeAt);
+  }
   for (const [key, { wakeAt }] of entries(state.alerts)) {
     if (wakeAt > 0) fold.take(`alert:${key}`, wakeAt);
   }

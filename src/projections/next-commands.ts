@@ -147,5 +147,6 @@ export function nextWakeAt(
 /** Whether an entry is due only to record that the node listens. */
 export function owesSignOfLife(state: State, now: number, appliedAt: number): boolean {
   if (!hasRule(state, 'gaps') || now - appliedAt < SIGN_OF_LIFE_MS) return false;
-  return hasPending(state.breaches);
+  // Every duration of an expression check leaves gaps out.
+  return state.config?.command.config.expressionChecks !== undefined || hasPending(state.breaches);
 }

@@ -12,6 +12,8 @@ import type { BeginRequest } from '../commands/membership.ts';
 import { admin } from './cluster/audit.ts';
 import { alertDue, postponeAlerts, pushAlerts } from './alerts/alerts.ts';
 import type { Checks, Watchers } from './match/checks.ts';
+import { instanceDue, judgeInstances } from './conditions/named-instances.ts';
+import { trackDue } from './conditions/tracks.ts';
 import { applyConfig } from './config/config.ts';
 import {
   countCheckAlerts,
@@ -123,6 +125,7 @@ export class Projection {
     if (leads) yield* postpone(tx, resumeListening(tx, first));
     yield* fireTimers(tx);
     const commands = yield* reduceFrom(leads ? 1 : 0, tx, batch.commands, this.#build);
+    if (tx.instancesToJudge.size > 0) yield* judgeInstances(tx);
     const state = yield* tx.finish();
     const took = commands === batch.commands ? batch : { at: batch.at, commands };
     if (deferredCount(state) === 0 || limitReached(state) !== null) {
@@ -183,6 +186,12 @@ function* fireTimers(tx: Transaction): Steps<void> {
         break;
       case 'missing':
         missingDue(tx, Number(rest[0]), Number(rest[1]));
+        break;
+      case 'track':
+        trackDue(tx, Number(rest[0]), Number(rest[1]));
+        break;
+      case 'instance':
+        instanceDue(tx, id);
         break;
       case 'alert':
         alertDue(tx, id);

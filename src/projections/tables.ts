@@ -9,6 +9,7 @@
 
 import { ALERTS } from './tables/alerts.ts';
 import { AUDIT } from './tables/audit.ts';
+import { INSTANCES, TRACKS } from './tables/conditions.ts';
 import { CONFIG } from './tables/config.ts';
 import { FACTS } from './tables/facts.ts';
 import { GENERATIONS } from './tables/generations.ts';
@@ -35,6 +36,8 @@ export const TABLES = {
   values: VALUES,
   deferred: DEFERRED,
   seen: SEEN,
+  tracks: TRACKS,
+  instances: INSTANCES,
   alerts: ALERTS,
   groups: GROUPS,
   silences: SILENCES,

@@ -70,6 +70,8 @@ export class Transaction {
   readonly transitions: Transition[] = [];
   /** Rows that the entry has created, for the limits: the tables have their sizes only after it. */
   readonly added = { alerts: 0, groups: 0 };
+  /** Keys of `instances` that are evaluated at the end of the entry, each with the reason. */
+  readonly instancesToJudge = new Map<string, 'reading' | 'timer' | 'start'>();
   /** Rows that the entry writes, by table; null removes a row. */
   readonly #keyed: { readonly [Name in KeyedName]?: LargeMap<string, KeyedRow<Name>> } = {};
   readonly #breaches: LargeMap<number, NumberedRow<'breaches'>> = new LargeMap();

@@ -27,6 +27,7 @@ export type Transition =
   | BreachBegan
   | BreachEnded
   | AlertDeferred
+  | PendingChanged
   | AlertFired
   | AlertResolved
   | AlertDropped
@@ -99,6 +100,18 @@ interface AlertDeferred {
   readonly series: string;
   readonly limit: AlertLimit;
 }
+
+/** The same three for an alert that belongs to no plain check; `check` is the name of what raises it. */
+export type PendingChanged = { readonly check: string; readonly labels: Labels } & (
+  | {
+      readonly kind: 'alertPending';
+      readonly value: number | null;
+      /** When it will fire if the breach lasts; null if that depends on further readings. */
+      readonly firesAt: number | null;
+    }
+  | { readonly kind: 'alertCleared' }
+  | { readonly kind: 'alertDeferred'; readonly limit: AlertLimit }
+);
 
 /** The limit that defers an alert. */
 export type AlertLimit = 'max_alerts' | 'memory';

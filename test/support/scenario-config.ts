@@ -13,6 +13,7 @@ import type {
   Route,
   TimeInterval,
 } from '../../src/commands/config.ts';
+import type { ExpressionCheck } from '../../src/commands/expression-checks.ts';
 import { labelsFrom } from '../../src/commands/labels.ts';
 import type { Matcher } from '../../src/commands/matchers.ts';
 
@@ -104,6 +105,56 @@ export function check(sketch: CheckSketch = {}): Check {
     forMs: span(sketch.for ?? '0s'),
     labels: labelsFrom(Object.entries({ alertname: name, ...sketch.labels })),
     annotations: labelsFrom(Object.entries(sketch.annotations ?? {})),
+  };
+}
+
+export interface ExpressionSketch {
+  readonly name?: string;
+  /** One pattern, or named inputs. */
+  readonly series?: string | Readonly<Record<string, string>>;
+  readonly value?: string;
+  readonly when?: string;
+  /** One threshold, or levels with the highest last. */
+  readonly above?: number | Readonly<Record<string, number>>;
+  readonly below?: number;
+  readonly recover?: number;
+  /** A duration, or N and M. */
+  readonly for?: string | readonly [number, number];
+  readonly keepFiringFor?: string;
+  readonly cooldown?: string;
+  readonly staleAfter?: string;
+  readonly noData?: ExpressionCheck['noData'];
+}
+
+export function expressionCheck(sketch: ExpressionSketch): ExpressionCheck {
+  const { name = 'HighCpu', series = 'servers.*.cpu', above, below, for: lasts = '0s' } = sketch;
+  const isNamed = typeof series !== 'string';
+  const threshold =
+    above === undefined && below === undefined ? null : conditionOf(sketch as CheckSketch);
+  return {
+    name,
+    inputs: Object.entries(isNamed ? series : { series }).map(([input, pattern]) => ({
+      name: input,
+      pattern,
+    })),
+    isNamed,
+    value: sketch.value ?? null,
+    when: sketch.when ?? null,
+    levels:
+      typeof above === 'object'
+        ? Object.entries(above).map(([severity, bound]) => ({
+            severity,
+            threshold: conditionOf({ above: bound }),
+          }))
+        : [{ severity: null, threshold }],
+    forMs: typeof lasts === 'string' ? span(lasts) : 0,
+    among: typeof lasts === 'string' ? null : { count: lasts[0], readings: lasts[1] },
+    keepFiringMs: span(sketch.keepFiringFor ?? '0s'),
+    cooldownMs: span(sketch.cooldown ?? '0s'),
+    staleAfterMs: span(sketch.staleAfter ?? '10m'),
+    noData: sketch.noData ?? 'keep',
+    labels: labelsFrom([['alertname', name]]),
+    annotations: labelsFrom([]),
   };
 }
 

@@ -492,6 +492,10 @@ function transitionText(transition: Transition): string {
       return `recovered ${transition.check.name} ${transition.series}`;
     case 'deferred':
       return `deferred ${transition.check.name} ${transition.series}: ${transition.limit}`;
+    case 'alertPending':
+    case 'alertCleared':
+    case 'alertDeferred':
+      return `${transition.kind} ${nameOf(transition)}`;
     case 'firing':
       return `firing ${nameOf(transition)}`;
     case 'resolved':

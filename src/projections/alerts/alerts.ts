@@ -24,6 +24,7 @@ import { alertsPerStep } from '../match/routing.ts';
 import { seriesName } from '../series/series-ids.ts';
 import type { Alert } from '../state.ts';
 import type { Steps } from '../store/steps.ts';
+import type { Origin } from '../tables/alerts.ts';
 import { integrationOfSeries } from '../tables/failures.ts';
 import type { Transaction } from '../transaction.ts';
 import type { AlertLimit, ResolvedCause, Transition } from '../transitions.ts';
@@ -149,20 +150,73 @@ export function fireCheck(
   value: number,
 ): AlertLimit | null {
   const name = seriesName(tx, series);
-  const labels = alertLabels(check, name);
-  const key = fingerprint(labels);
+  const raised = {
+    labels: alertLabels(check, name),
+    annotations: check.annotations,
+    generatorUrl: '',
+    origin: { check: check.name, series, value },
+  };
+  const reading = check.condition.kind === 'missing' ? null : value;
+  return fireRaised(tx, fingerprint(raised.labels), raised, reading, !isFailing(tx, name));
+}
+
+/** An alert that the fold raises itself. It has no end until {@link endAlert}. */
+export interface Raised extends Pick<Alert, 'labels' | 'annotations' | 'generatorUrl'> {
+  readonly origin: Origin;
+}
+
+/**
+ * Fires an alert, or gives a firing one these annotations and this origin without a transition. Returns null, or the limit
+ * for which it cannot fire now.
+ */
+export function raiseAlert(tx: Transaction, raised: Raised): AlertLimit | null {
+  const key = fingerprint(raised.labels);
   const before = tx.get('alerts', key);
-  const needsCapacity =
-    (before === undefined || before.groups.length === 0) && !isFailing(tx, name);
+  if (before === undefined || before.resolved || before.origin === null) {
+    return fireRaised(tx, key, raised, raised.origin.value, true);
+  }
+  const annotations = reuseIfEqual(before.annotations, raised.annotations);
+  tx.put('alerts', key, {
+    ...before,
+    annotations,
+    generatorUrl: raised.generatorUrl,
+    origin: raised.origin,
+  });
+  return null;
+}
+
+/** Resolves the alert with these labels, if it fires. */
+export function endAlert(tx: Transaction, labels: Labels, cause: ResolvedCause): void {
+  const key = fingerprint(labels);
+  const alert = tx.get('alerts', key);
+  if (alert === undefined || alert.resolved) return;
+  const endsAt = clientTimeOf(tx.at, alert);
+  resolve(
+    tx,
+    key,
+    { ...alert, endsAt, endsByTimeout: false, resolved: true, updatedAt: tx.at },
+    cause,
+  );
+}
+
+function fireRaised(
+  tx: Transaction,
+  key: string,
+  { annotations, generatorUrl, labels, origin }: Raised,
+  value: number | null,
+  isLimited: boolean,
+): AlertLimit | null {
+  const before = tx.get('alerts', key);
+  const needsCapacity = (before === undefined || before.groups.length === 0) && isLimited;
   const limit = needsCapacity ? limitReachedIn(tx, before === undefined) : null;
   if (limit !== null) return limit;
   if (before === undefined) tx.added.alerts++;
   if (before === undefined || before.origin === null) countCheckAlert(tx, 1);
   const row: Alert = {
     labels,
-    annotations: check.annotations,
-    generatorUrl: '',
-    origin: { check: check.name, series, value },
+    annotations,
+    generatorUrl,
+    origin,
     startsAt: tx.at,
     endsAt: 0,
     endsByTimeout: false,
@@ -172,8 +226,7 @@ export function fireCheck(
     wakeAt: before?.wakeAt ?? 0,
     groups: before?.groups ?? [],
   };
-  const reading = check.condition.kind === 'missing' ? null : value;
-  fire(tx, key, row, { check: check.name, value: reading, pushedBy: null });
+  fire(tx, key, row, { check: origin.check, value, pushedBy: null });
   return null;
 }
 

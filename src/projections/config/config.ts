@@ -6,9 +6,15 @@
  * reading is judged by the new condition.
  */
 
-import type { ApplyConfig, Check } from '../../commands/config.ts';
+import type { ApplyConfig, Check, Config } from '../../commands/config.ts';
 import { resolveCheck } from '../alerts/alerts.ts';
 import { audit } from '../cluster/audit.ts';
+import {
+  compileExpressionChecks,
+  expressionCheckKey,
+  expressionChecksOf,
+} from '../conditions/compiled-checks.ts';
+import { ConditionsReload } from '../conditions/reload.ts';
 import { checkKey, checksOf, recompileChecks, type Checks } from '../match/checks.ts';
 import { forgetFailures } from '../notifications/failures.ts';
 import { hasRule } from '../rules.ts';
@@ -22,7 +28,12 @@ import type { Transaction } from '../transaction.ts';
 /** Folds a configuration that was applied, in steps: it may concern every series and every alert. */
 export function* applyConfig(tx: Transaction, command: ApplyConfig): Steps<void> {
   const before = checksOf(tx.config, tx.facts);
-  tx.facts = yield* withCheckIds(tx.facts, command.config.checks, hasRule(tx, 'stateLimits'));
+  const expressionsBefore = expressionChecksOf(tx);
+  tx.facts = yield* withCheckIds(
+    tx.facts,
+    keysOfChecks(command.config),
+    hasRule(tx, 'stateLimits'),
+  );
   const { actor, origin, source, externalUrl, config, limits, routeLabels, templates } = command;
   audit(tx, { action: 'applyConfig', subject: origin, actor });
   tx.note({ kind: 'config', origin, config, actor: actor ?? null });
@@ -39,8 +50,15 @@ export function* applyConfig(tx: Transaction, command: ApplyConfig): Steps<void>
   tx.config = { index: tx.index, at: tx.at, command: applied };
   const checks = yield* recompileChecks(last, tx.config, tx.facts);
   const routing = yield* routingInSteps(config);
-  yield* forgetFailures(tx, config);
-  yield* dropUnwatched(tx, before);
+  const expressions = yield* compileExpressionChecks(tx, expressionsBefore);
+  const conditions = new ConditionsReload(tx, expressionsBefore, expressions);
+  // It may fold readings, for which the rows of expression checks must match the configuration.
+  if (!conditions.hasChanges) yield* forgetFailures(tx, config);
+  yield* dropUnwatched(tx, before, conditions);
+  if (conditions.hasChanges) {
+    yield* conditions.run();
+    yield* forgetFailures(tx, config);
+  }
   if (setsMissingTimers(tx, last?.command.config.checks ?? [], config.checks))
     yield* watchMissing(tx, checks);
   yield* regroup(tx, routing);
@@ -49,30 +67,44 @@ export function* applyConfig(tx: Transaction, command: ApplyConfig): Steps<void>
 /** Some milliseconds of work. */
 const CHECKS_PER_STEP = 2_048;
 
+function* keysOfChecks({ checks, expressionChecks = [] }: Config): Generator<string> {
+  for (const check of checks) yield checkKey(check);
+  for (const check of expressionChecks) yield expressionCheckKey(check);
+}
+
 /** Gives new checks their ids, and removes those of removed checks. Before version 4 all earlier ids were kept. */
-function* withCheckIds(facts: Facts, checks: readonly Check[], forgetsGone: boolean): Steps<Facts> {
+function* withCheckIds(facts: Facts, keys: Iterable<string>, forgetsGone: boolean): Steps<Facts> {
   const { checkIds: before } = facts;
   const checkIds: Record<string, number> = forgetsGone ? {} : { ...before };
   let { nextCheckId } = facts;
-  for (const [i, check] of checks.entries()) {
-    if (i % CHECKS_PER_STEP === 0) yield;
-    const key = checkKey(check);
+  let count = 0;
+  for (const key of keys) {
+    if (count++ % CHECKS_PER_STEP === 0) yield;
     if (Object.hasOwn(checkIds, key)) continue;
     checkIds[key] = Object.hasOwn(before, key) ? (before[key] as number) : nextCheckId++;
   }
   return { ...facts, checkIds, nextCheckId };
 }
 
-function* dropUnwatched(tx: Transaction, before: Checks): Steps<void> {
+function* dropUnwatched(
+  tx: Transaction,
+  before: Checks,
+  conditions: ConditionsReload,
+): Steps<void> {
   for (const row of tx.rows('breaches')) {
     yield* tx.pauseAmong('foldTimers');
     if (row === undefined) continue;
     const [series, breaches] = row;
     const watching = watchers(tx, series);
-    for (const { checkId: id, firesAt } of breaches) {
+    for (const breach of breaches) {
+      const { checkId: id, firesAt } = breach;
       if (watching.some((compiled) => compiled.id === id)) continue;
       const gone = before.byId.get(id);
-      if (firesAt === 0 && gone !== undefined) {
+      if (
+        gone !== undefined &&
+        !conditions.takesBreach(gone.check, series, breach) &&
+        firesAt === 0
+      ) {
         resolveCheck(tx, gone.check, series, 'check changed');
       }
       dropBreach(tx, series, id);

@@ -72,7 +72,12 @@ export function gapsSince(facts: Facts, since: number): number {
   return sumSince(facts, since, ({ ms }) => ms);
 }
 
-/** The same without steps of log time. */
+/** A log time without the gaps so far. Durations between two such times contain no gap. */
+export function listeningTime(facts: Facts, at: number): number {
+  return facts.gaps === undefined ? at : at - gapsSince(facts, 0);
+}
+
+/** The same as {@link gapsSince} without steps of log time. */
 export function lostSince(facts: Facts, since: number): number {
   return sumSince(facts, since, ({ ms, stepMs = 0 }) => ms - stepMs);
 }

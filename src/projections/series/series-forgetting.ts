@@ -7,6 +7,13 @@
  */
 
 import type { ForgetSeries } from '../../commands/series.ts';
+import {
+  expressionChecksOf,
+  requiredSeries,
+  type Configured,
+} from '../conditions/compiled-checks.ts';
+import { forgetTracks } from '../conditions/tracks.ts';
+import { READ_AT_LOG_TIME } from '../conditions/windows.ts';
 import { checksOf, checksOfSeries, type CompiledCheck } from '../match/checks.ts';
 import { countsFailures } from '../notifications/failures.ts';
 import { rowAt } from '../store/pages.ts';
@@ -29,8 +36,9 @@ export function forgetSeries(tx: Transaction, { ids, knownUntil }: ForgetSeries)
     const name = tx.rowAt('series', id);
     if (name === undefined) continue;
     const watching = watchers(tx, id);
-    if (watching.some(mustExist) || isNews(tx, id, knownUntil)) continue;
+    if (watching.some(mustExist) || isRequired(tx, name) || isNews(tx, id, knownUntil)) continue;
     for (const compiled of watching) endBreach(tx, id, compiled, 'series forgotten');
+    forgetTracks(tx, id);
     tx.removeRow('seen', id);
     tx.removeRow('series', id);
     tx.series.ids.delete(name);
@@ -43,7 +51,7 @@ export function forgetSeries(tx: Transaction, { ids, knownUntil }: ForgetSeries)
 /** Whether the state allows a series without readings to be removed. */
 export function mayForget(state: State, id: number): boolean {
   const name = rowAt(state.series, id);
-  if (name === undefined || countsFailures(state, name)) return false;
+  if (name === undefined || countsFailures(state, name) || isRequired(state, name)) return false;
   return !checksOfSeries(checksOf(state.config, state.facts), name).some(mustExist);
 }
 
@@ -52,9 +60,16 @@ function mustExist({ check, glob }: CompiledCheck): boolean {
   return check.condition.kind === 'missing' && glob.literal !== null;
 }
 
+function isRequired(state: Configured, name: string): boolean {
+  return expressionChecksOf(state)
+    .feedsOf(name)
+    .some(([compiled]) => requiredSeries(compiled) !== null);
+}
+
 /** Whether a breach began after the leader had made its list: then a reading was being appended. */
 function isNews(tx: Transaction, id: number, knownUntil: number): boolean {
   // A series without a breach has no row.
   const breaches = tx.breachesAt(id) ?? [];
-  return breaches.some(({ since }) => since > knownUntil);
+  const readAt = tx.rowAt('tracks', id)?.[0]?.samples[READ_AT_LOG_TIME] ?? 0;
+  return readAt > knownUntil || breaches.some(({ since }) => since > knownUntil);
 }

@@ -6,8 +6,11 @@
  */
 
 import type { Observe } from '../../commands/observe.ts';
-import { fireCheck, resolveCheck } from '../alerts/alerts.ts';
+import { fireCheck, raiseAlert, resolveCheck } from '../alerts/alerts.ts';
+import { expressionChecksOf } from '../conditions/compiled-checks.ts';
+import { trackReading, trackSeries } from '../conditions/tracks.ts';
 import {
+  alertLabels,
   checksOf,
   inBreach,
   seenStepMs,
@@ -49,6 +52,33 @@ export function* observe(tx: Transaction, command: Observe): Steps<void> {
   const newIds = yield* internAll(tx, command);
   let next = 0;
   while ((next = judgeFrom(next, tx, command, newIds)) < command.ids.length) yield;
+  if (expressionChecksOf(tx).byId.size === 0) return;
+  next = 0;
+  while ((next = trackFrom(next, tx, command, newIds)) < command.ids.length) {
+    yield* tx.pauseAmong('foldTimers');
+  }
+}
+
+/** As {@link judgeFrom}, for expression checks. */
+function trackFrom(
+  first: number,
+  tx: Transaction,
+  command: Observe,
+  newIds: readonly number[],
+): number {
+  const checks = expressionChecksOf(tx);
+  const { generation = 0, ids, values } = command;
+  const isOld = generation < seriesGenerationOf(tx.facts);
+  const pauseAt = tx.transitions.length + alertsPerStep(tx);
+  const workMax = rowsVisited() + ROWS_PER_STEP;
+  for (let i = first; i < ids.length; i++) {
+    const raw = ids[i] as number;
+    const id = raw >= 0 ? raw : (newIds[-1 - raw] ?? REFUSED);
+    if (id === REFUSED || (isOld && raw >= 0 && isFreedSince(tx, raw, generation))) continue;
+    trackReading(tx, checks, id, values[i] as number);
+    if (tx.transitions.length >= pauseAt || rowsVisited() >= workMax) return i + 1;
+  }
+  return ids.length;
 }
 
 /**
@@ -112,6 +142,7 @@ function nextToJudge(
 export function observeOwn(tx: Transaction, name: string, value: number): void {
   const id = intern(tx, name);
   judge(tx, id, value, watchers(tx, id));
+  trackReading(tx, expressionChecksOf(tx), id, value);
 }
 
 /** The id of a name that exceeds the limit. */
@@ -147,6 +178,7 @@ export function intern(tx: Transaction, name: string): number {
   tx.series.ids.set(name, id);
   tx.setRow('series', id, name);
   watch(tx, id, watchers(tx, id));
+  trackSeries(tx, id, name);
   return id;
 }
 
@@ -237,6 +269,22 @@ function beginBreach(tx: Transaction, id: number, compiled: CompiledCheck, value
   if (check.forMs === 0) return fireOrDefer(tx, id, compiled, breach, value);
   setBreach(tx, id, breach);
   tx.setTimer('foldTimers', pendingTimer(compiled.id, id), endsAt);
+}
+
+/** Continues the pending or firing alert of an expression check that a reload has made plain. */
+export function adoptBreach(
+  tx: Transaction,
+  id: number,
+  { id: checkId, check }: CompiledCheck,
+  { isFiring, since, value }: Pick<Breach, 'since' | 'value'> & { readonly isFiring: boolean },
+): void {
+  if (breachOf(tx.breachesAt(id), checkId) !== undefined) return;
+  const endsAt = isFiring ? 0 : since + check.forMs;
+  setBreach(tx, id, { checkId, since, value, firesAt: endsAt });
+  if (!isFiring) return tx.setTimer('foldTimers', pendingTimer(checkId, id), endsAt);
+  const labels = alertLabels(check, seriesName(tx, id));
+  const origin = { check: check.name, series: id, value };
+  raiseAlert(tx, { labels, annotations: check.annotations, generatorUrl: '', origin });
 }
 
 /** A breach has lasted. */

@@ -10,12 +10,8 @@ export interface Alert extends ByClientClock {
   /** As the check or the sender wrote them; the texts of a check may contain templates. */
   readonly annotations: Labels;
   readonly generatorUrl: string;
-  /** Null for a pushed alert. `value` is the reading with which it fired or was resolved: see `values.ts`. */
-  readonly origin: {
-    readonly check: string;
-    readonly series: number;
-    readonly value: number;
-  } | null;
+  /** Null for a pushed alert. */
+  readonly origin: Origin | null;
   readonly startsAt: number;
   /** When it ended or, pushed and firing, when it will unless it is pushed again; 0: not known. */
   readonly endsAt: number;
@@ -30,6 +26,22 @@ export interface Alert extends ByClientClock {
   /** Keys of its groups. */
   readonly groups: readonly string[];
 }
+
+/** What has raised an alert that nobody pushed. */
+export interface Origin {
+  /** The name of its check, heartbeat or rule. */
+  readonly check: string;
+  /** The series of a plain check, or {@link NO_SERIES}. */
+  readonly series: number;
+  /** The newest value. For a plain check it is the reading with which it fired or was resolved: see `values.ts`. */
+  readonly value: number;
+  /** Absent for a plain check. */
+  readonly kind?: 'expression' | 'heartbeat' | 'rule';
+  /** The severities of the higher levels of its check; absent without any. */
+  readonly higher?: readonly string[];
+}
+
+export const NO_SERIES = -1;
 
 export const ALERTS = {
   ...keyed<Alert>(),

@@ -1,0 +1,194 @@
+/**
+ * One evaluation of a formula for one instance. NaN stands for "no value"; it is never stored.
+ *
+ * Promise: it writes nothing, so queries can evaluate too. Both sides of every operator are evaluated, because each
+ * `held` must see every result, and each term must report when it changes.
+ */
+
+import type { Steps } from '../store/steps.ts';
+import type { Instance } from '../tables/conditions.ts';
+import type { Operator } from './expression.ts';
+import { TIME_FUNCTIONS_MAX, type Aggregate, type Formula, type Term } from './formula.ts';
+import {
+  combined,
+  NEVER,
+  READ_AT,
+  READING,
+  resultOf,
+  valueOfWindow,
+  type Horizon,
+  type Samples,
+} from './windows.ts';
+
+/** The series of an input, in the order of their ids. */
+export type SeriesOfInput = (input: number) => Iterable<readonly [id: number, samples: Samples]>;
+
+/** Results that all instances of a check share; valid until a reading or the time changes. */
+export type SharedResults = Map<Aggregate, { readonly result: number; readonly changesAt: number }>;
+
+/** Series that are evaluated between two pauses: about a millisecond. */
+const SERIES_PER_STEP = 2_048;
+
+const NOTHING_HELD: readonly number[] = [];
+
+export class Evaluation implements Horizon {
+  changesAt = Infinity;
+  /** The samples that each input stands for; undefined without a series. */
+  readonly samples: (Samples | undefined)[];
+  readonly #staleAfterMs: number;
+  readonly #instance: Instance;
+  readonly #now: number;
+  #results: number[] | null = null;
+  #held: number[] | null = null;
+  #heldBefore: Map<number, number> | null = null;
+  /** The series that a function over series is at; -1 outside of one. */
+  #series = -1;
+
+  /** `now` is a listening time. */
+  constructor(
+    staleAfterMs: number,
+    instance: Instance,
+    now: number,
+    samples: (Samples | undefined)[],
+  ) {
+    this.#staleAfterMs = staleAfterMs;
+    this.#instance = instance;
+    this.#now = now;
+    this.samples = samples;
+  }
+
+  /** The `held` of the instance after this evaluation; the same list if nothing has changed. */
+  get held(): readonly number[] {
+    const before = this.#instance.held;
+    const after = this.#held ?? NOTHING_HELD;
+    const isSame = before.length === after.length && before.every((each, i) => each === after[i]);
+    return isSame ? before : after;
+  }
+
+  /** Computes the functions over series, which must precede {@link valueOf}. */
+  *aggregate({ aggregates }: Formula, seriesOf: SeriesOfInput, shared: SharedResults): Steps<void> {
+    const results: number[] = (this.#results = []);
+    for (const aggregate of aggregates) {
+      let known = shared.get(aggregate);
+      if (known === undefined) {
+        known = { result: yield* this.#over(aggregate, seriesOf), changesAt: this.changesAt };
+        if (aggregate.isShared) shared.set(aggregate, known);
+      }
+      results.push(known.result);
+      this.changesAt = Math.min(this.changesAt, known.changesAt);
+    }
+  }
+
+  *#over({ input, name, of }: Aggregate, seriesOf: SeriesOfInput): Steps<number> {
+    const outside = this.samples[input];
+    let [total, weight, count] = [0, 0, 0];
+    for (const [id, samples] of seriesOf(input)) {
+      if (++count % SERIES_PER_STEP === 0) yield;
+      this.#series = id;
+      this.samples[input] = samples;
+      const value = this.valueOf(of);
+      if (!Number.isNaN(value)) total = combined(name, total, weight++, value);
+    }
+    this.#series = -1;
+    this.samples[input] = outside;
+    return resultOf(name, total, weight);
+  }
+
+  valueOf(term: Term): number {
+    switch (term.kind) {
+      case 'number':
+        return term.value;
+      case 'input': {
+        const samples = this.samples[term.input];
+        if (samples === undefined || samples[READ_AT] === NEVER) return NaN;
+        const isStale = this.hasCome((samples[READ_AT] as number) + this.#staleAfterMs + 1);
+        return isStale ? NaN : (samples[READING] as number);
+      }
+      case 'not':
+        return applied('==', this.valueOf(term.of), 0);
+      case 'negate':
+        return 0 - this.valueOf(term.of);
+      case 'binary':
+        return applied(term.operator, this.valueOf(term.left), this.valueOf(term.right));
+      case 'window': {
+        const samples = this.samples[term.input];
+        if (samples === undefined) return resultOf(term.window.name, 0, 0);
+        return valueOfWindow(samples, term.window, this.#now, this);
+      }
+      case 'missing': {
+        const readAt = this.samples[term.input]?.[READ_AT] ?? NEVER;
+        return Number(
+          this.hasCome((readAt === NEVER ? this.#instance.startedAt : readAt) + term.ms),
+        );
+      }
+      case 'held':
+        return this.#hold(term.slot, this.valueOf(term.of), term.ms);
+      case 'aggregate':
+        return this.#results?.[term.slot] ?? NaN;
+      case 'default': {
+        const value = this.valueOf(term.of);
+        return Number.isNaN(value) ? term.value : value;
+      }
+    }
+  }
+
+  /** Whether a listening time has come. If not, the instance must be evaluated again then. */
+  hasCome(time: number): boolean {
+    if (time <= this.#now) return true;
+    this.changesAt = Math.min(this.changesAt, time);
+    return false;
+  }
+
+  #hold(slot: number, value: number, ms: number): number {
+    if (value === 0 || Number.isNaN(value)) return value + 0;
+    const key = (this.#series + 1) * TIME_FUNCTIONS_MAX + slot;
+    this.#heldBefore ??= mapOfPairs(this.#instance.held);
+    const since = this.#heldBefore.get(key) ?? this.#now;
+    (this.#held ??= []).push(key, since);
+    return Number(this.hasCome(since + ms));
+  }
+}
+
+function mapOfPairs(pairs: readonly number[]): Map<number, number> {
+  const map = new Map<number, number>();
+  for (let i = 0; i < pairs.length; i += 2) map.set(pairs[i] as number, pairs[i + 1] as number);
+  return map;
+}
+
+/** An operator in three-valued logic: no value spreads, unless the other side decides alone. */
+export function applied(operator: Operator, left: number, right: number): number {
+  if (operator === '&&' && (left === 0 || right === 0)) return 0;
+  if (operator === '||' && (Boolean(left) || Boolean(right))) return 1;
+  if (Number.isNaN(left) || Number.isNaN(right)) return NaN;
+  const result = Number(ofValues(operator, left, right));
+  return Number.isFinite(result) ? result + 0 : NaN;
+}
+
+function ofValues(operator: Operator, left: number, right: number): number | boolean {
+  switch (operator) {
+    case '+':
+      return left + right;
+    case '-':
+      return left - right;
+    case '*':
+      return left * right;
+    case '/':
+      return left / right;
+    case '<':
+      return left < right;
+    case '<=':
+      return left <= right;
+    case '>':
+      return left > right;
+    case '>=':
+      return left >= right;
+    case '==':
+      return left === right;
+    case '!=':
+      return left !== right;
+    case '&&':
+      return true;
+    case '||':
+      return false;
+  }
+}

@@ -1,0 +1,233 @@
+/**
+ * The syntax of the expressions of checks: numbers, inputs, the operators of C, and functions.
+ *
+ * Promise: time and depth are bounded for every text, and a mistake has its position.
+ */
+
+export const WINDOW_FUNCTIONS = ['avg', 'min', 'max', 'sum', 'count', 'rate', 'delta'] as const;
+export const AGGREGATIONS = ['avg', 'min', 'max', 'sum', 'count'] as const;
+
+export type WindowFunction = (typeof WINDOW_FUNCTIONS)[number];
+export type Aggregation = (typeof AGGREGATIONS)[number];
+
+/** From the weakest binding to the strongest. Of two that begin alike, the longer is first. */
+const OPERATORS = [
+  ['||'],
+  ['&&'],
+  ['==', '!='],
+  ['<=', '>=', '<', '>'],
+  ['+', '-'],
+  ['*', '/'],
+] as const;
+
+export type Operator = (typeof OPERATORS)[number][number];
+
+export interface InputName {
+  readonly kind: 'input';
+  readonly name: string;
+  readonly position: number;
+}
+
+/** `position` is the offset in the text. */
+export type Expression = { readonly position: number } & (
+  | InputName
+  | { readonly kind: 'number'; readonly value: number }
+  | { readonly kind: 'not' | 'negate'; readonly of: Expression }
+  | {
+      readonly kind: 'binary';
+      readonly operator: Operator;
+      readonly left: Expression;
+      readonly right: Expression;
+    }
+  | {
+      readonly kind: 'window';
+      readonly name: WindowFunction;
+      readonly of: InputName;
+      readonly ms: number;
+    }
+  | { readonly kind: 'missing'; readonly of: InputName; readonly ms: number }
+  | { readonly kind: 'held'; readonly of: Expression; readonly ms: number }
+  | { readonly kind: 'aggregate'; readonly name: Aggregation; readonly of: Expression }
+  | { readonly kind: 'default'; readonly of: Expression; readonly value: number }
+);
+
+/** A mistake in an expression or a pattern, at an offset in its text. */
+export class Mistake extends Error {
+  readonly position: number;
+  readonly hint: string | undefined;
+
+  constructor(message: string, position: number, hint?: string) {
+    super(message);
+    this.position = position;
+    this.hint = hint;
+  }
+}
+
+const DEPTH_MAX = 32;
+const DAY_MS = 86_400_000;
+const WINDOW_MS_MAX = DAY_MS;
+const DURATION_MS_MAX = 365 * DAY_MS;
+
+const NAME = /[A-Za-z_]\w*/y;
+const NUMBER = /(?:\d+\.?\d*|\.\d+)(?:[eE][+-]?\d+)?/y;
+const WORD = /[\w.]+/y;
+const SPACE = /\s*/y;
+const DURATION = /^(?:(\d+)y)?(?:(\d+)w)?(?:(\d+)d)?(?:(\d+)h)?(?:(\d+)m)?(?:(\d+)s)?(?:(\d+)ms)?$/;
+const UNITS_MS = [365 * DAY_MS, 7 * DAY_MS, DAY_MS, 3_600_000, 60_000, 1_000, 1];
+
+/** What people write from habit in other languages, with its spelling here. */
+const HABITS: Readonly<Record<string, string>> = {
+  and: 'write &&',
+  or: 'write ||',
+  '&': 'write &&',
+  '|': 'write ||',
+  '=': 'write ==',
+  '%': 'write a ratio as a number, such as 0.05',
+  '[': 'a window is the second argument of its function, as in avg(NAME, 5m)',
+  '.': 'patterns stand under series; an expression uses their names',
+};
+
+/** Throws a {@link Mistake}. */
+export function parseExpression(text: string): Expression {
+  return new Parser(text).parse();
+}
+
+class Parser {
+  readonly #text: string;
+  #at = 0;
+  #depth = 0;
+
+  constructor(text: string) {
+    this.#text = text;
+  }
+
+  parse(): Expression {
+    const expression = this.#binary(0);
+    if (this.#skip() < this.#text.length) throw this.#unexpected('an operator');
+    return expression;
+  }
+
+  #binary(level: number): Expression {
+    const operators: readonly Operator[] | undefined = OPERATORS[level];
+    if (operators === undefined) return this.#unary();
+    let left = this.#binary(level + 1);
+    for (;;) {
+      const position = this.#skip();
+      const operator = operators.find((each) => this.#takes(each));
+      if (operator === undefined) return left;
+      left = { kind: 'binary', operator, left, right: this.#binary(level + 1), position };
+    }
+  }
+
+  #unary(): Expression {
+    const position = this.#skip();
+    if (++this.#depth > DEPTH_MAX) throw new Mistake(`is nested over ${DEPTH_MAX} deep`, position);
+    let result: Expression;
+    if (this.#takes('!')) result = { kind: 'not', of: this.#unary(), position };
+    else if (this.#takes('-')) result = { kind: 'negate', of: this.#unary(), position };
+    else result = this.#takes('+') ? this.#unary() : this.#primary(position);
+    this.#depth--;
+    return result;
+  }
+
+  #primary(position: number): Expression {
+    if (this.#takes('(')) {
+      const inner = this.#binary(0);
+      this.#expect(')');
+      return inner;
+    }
+    const digits = this.#match(NUMBER);
+    if (digits !== null) return { kind: 'number', value: this.#number(digits, position), position };
+    const name = this.#match(NAME);
+    if (name === null) throw this.#unexpected('a number, an input or a function');
+    if (!this.#takes('(')) return { kind: 'input', name, position };
+    const call = this.#call(name, position);
+    this.#expect(')');
+    return call;
+  }
+
+  #number(digits: string, position: number): number {
+    const suffix = this.#match(WORD);
+    if (suffix !== null) {
+      const hint = 'a duration can only be the last argument of a function over time';
+      throw new Mistake(`${digits}${suffix} is not a number`, position, hint);
+    }
+    if (!Number.isFinite(Number(digits))) throw new Mistake(`${digits} is too large`, position);
+    return Number(digits);
+  }
+
+  #call(name: string, position: number): Expression {
+    const window = WINDOW_FUNCTIONS.find((each) => each === name);
+    if (window === undefined && !['missing', 'held', 'default'].includes(name)) {
+      const hint = `the functions are ${WINDOW_FUNCTIONS.join(', ')}, missing, held and default`;
+      throw new Mistake(`${name} is not a function`, position, hint);
+    }
+    const of = this.#binary(0);
+    const aggregation = AGGREGATIONS.find((each) => each === name);
+    if (aggregation === undefined) {
+      this.#expect(',', `write ${name}(…, ${name === 'default' ? '0' : '5m'})`);
+    } else if (!this.#takes(',')) {
+      return { kind: 'aggregate', name: aggregation, of, position };
+    }
+    if (name === 'default') return { kind: 'default', of, value: this.#constant(), position };
+    if (name === 'held') return { kind: 'held', of, ms: this.#duration(DURATION_MS_MAX), position };
+    if (of.kind !== 'input') {
+      const hint = `apply it to each input, as in ${name}(a, 5m)`;
+      throw new Mistake(`${name} over time takes an input, not an expression`, position, hint);
+    }
+    return window === undefined
+      ? { kind: 'missing', of, ms: this.#duration(DURATION_MS_MAX), position }
+      : { kind: 'window', name: window, of, ms: this.#duration(WINDOW_MS_MAX), position };
+  }
+
+  #constant(): number {
+    const given = this.#unary();
+    if (given.kind === 'number') return given.value;
+    if (given.kind === 'negate' && given.of.kind === 'number') return 0 - given.of.value;
+    throw new Mistake('the second argument of default must be a number', given.position);
+  }
+
+  #duration(msMax: number): number {
+    const position = this.#skip();
+    const word = this.#match(WORD);
+    if (word === null) throw this.#unexpected('a duration such as 5m');
+    const counts = DURATION.exec(word)?.slice(1);
+    if (counts === undefined) {
+      throw new Mistake(`${word} is not a duration`, position, 'write for example 30s or 1h30m');
+    }
+    const ms = UNITS_MS.reduce((sum, unit, i) => sum + unit * Number(counts[i] ?? 0), 0);
+    if (ms >= 1_000 && ms <= msMax) return ms;
+    throw new Mistake(`${word} is out of range`, position, `write 1s to ${msMax / DAY_MS}d`);
+  }
+
+  #expect(token: string, hint?: string): void {
+    if (!this.#takes(token)) throw this.#unexpected(`"${token}"`, hint);
+  }
+
+  #unexpected(expected: string, hint?: string): Mistake {
+    const position = this.#skip();
+    const found = this.#match(NAME) ?? this.#match(NUMBER) ?? this.#match(/./suy);
+    if (found === null) return new Mistake(`expected ${expected} at the end`, position, hint);
+    const habit = Object.hasOwn(HABITS, found) ? HABITS[found] : hint;
+    return new Mistake(`expected ${expected}, found "${found}"`, position, habit);
+  }
+
+  #takes(token: string): boolean {
+    if (!this.#text.startsWith(token, this.#skip())) return false;
+    this.#at += token.length;
+    return true;
+  }
+
+  /** Skips white space, and returns the position after it. */
+  #skip(): number {
+    this.#match(SPACE);
+    return this.#at;
+  }
+
+  #match(pattern: RegExp): string | null {
+    pattern.lastIndex = this.#at;
+    const found = pattern.exec(this.#text)?.[0] ?? null;
+    this.#at += found?.length ?? 0;
+    return found;
+  }
+}

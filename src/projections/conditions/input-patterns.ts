@@ -1,0 +1,64 @@
+/** The patterns of named inputs: globs in which `<name>` captures one whole part or tag value. */
+
+import { parseGlob, tagValues, type Glob, type Part } from '../match/glob.ts';
+import { Mistake } from './expression.ts';
+
+export interface InputPattern {
+  /** With a star for each capture. */
+  readonly glob: Glob;
+  /** Sorted by name. `from` is the index of a part, or the name of a tag. */
+  readonly captures: readonly { readonly name: string; readonly from: number | string }[];
+  /** Whether it has wildcards besides its captures. */
+  readonly hasWildcards: boolean;
+}
+
+const CAPTURE = /^<([A-Za-z_]\w*)>$/;
+
+/** The only pattern of a check, in which `<name>` is text. Throws a {@link Mistake}. */
+export function singlePattern(text: string): InputPattern {
+  return { glob: globOf(text), captures: [], hasWildcards: false };
+}
+
+/** Throws a {@link Mistake}. */
+export function namedPattern(text: string): InputPattern {
+  const { parts, tags } = globOf(text);
+  const captures: InputPattern['captures'][number][] = [];
+  let hasWildcards = false;
+  const starred = ({ text: part }: Part, from: number | string): string => {
+    const name = CAPTURE.exec(part)?.[1];
+    if (name === undefined && /[<>]/.test(part)) {
+      const hint = 'a capture is a label name in <> and a whole part or tag value: web.<dc>.cpu';
+      throw new Mistake(`${part} is not a capture`, text.indexOf(part), hint);
+    }
+    if (name === undefined) {
+      hasWildcards ||= /[*?[{]/.test(part);
+      return part;
+    }
+    if (captures.some((each) => each.name === name)) {
+      throw new Mistake(`captures ${part} twice`, text.lastIndexOf(part), 'rename one');
+    }
+    captures.push({ name, from });
+    return '*';
+  };
+  const path = parts.map(starred).join('.');
+  const values = tags.map(({ name, value }) => `${name}=${starred(value, name)}`);
+  captures.sort((a, b) => (a.name < b.name ? -1 : 1));
+  return { glob: globOf([path, ...values].join(';')), captures, hasWildcards };
+}
+
+/** The values of the captures in a series that matches the pattern. */
+export function capturedIn({ captures }: InputPattern, series: string): readonly string[] {
+  if (captures.length === 0) return [];
+  const [path = ''] = series.split(';', 1);
+  const parts = path.split('.');
+  const tags = tagValues(series.slice(path.length + 1));
+  return captures.map(
+    ({ from }) => (typeof from === 'number' ? parts[from] : tags.get(from)) ?? '',
+  );
+}
+
+function globOf(text: string): Glob {
+  const parsed = parseGlob(text);
+  if (parsed.ok) return parsed.glob;
+  throw new Mistake(parsed.message, parsed.position);
+}

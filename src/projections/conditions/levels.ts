@@ -1,0 +1,243 @@
+/**
+ * From the results of a formula to the alerts of one instance: thresholds, the policy without data, `for`,
+ * `keep_firing_for` and `cooldown`. Each level has its own alert.
+ *
+ * Promise: a level has a row only while it differs from one that was never in breach.
+ */
+
+import type { ExpressionCheck } from '../../commands/expression-checks.ts';
+import type { Labels } from '../../commands/labels.ts';
+import { endAlert, raiseAlert } from '../alerts/alerts.ts';
+import { inBreach } from '../match/checks.ts';
+import { gapsSince, listeningTime } from '../series/gaps.ts';
+import type { Facts } from '../state.ts';
+import { NO_SERIES } from '../tables/alerts.ts';
+import type { Instance, LevelAlert } from '../tables/conditions.ts';
+import type { Transaction } from '../transaction.ts';
+import type { AlertLimit } from '../transitions.ts';
+import { labelsOfLevel, type CompiledExpressionCheck } from './compiled-checks.ts';
+import { applied, type Evaluation } from './evaluation.ts';
+
+/** Why an instance is evaluated. After `start` only its timer is set: its series may not have had a reading yet. */
+export type Occasion = 'reading' | 'timer' | 'start';
+
+/** The instance that is judged. */
+export interface Subject {
+  readonly compiled: CompiledExpressionCheck;
+  /** The name of its series, or the values of its captures. Only alerts need it. */
+  readonly values: () => readonly string[];
+}
+
+/** How often an alert that found no capacity is tried again. */
+const DEFERRED_RETRY_MS = 10_000;
+
+export const QUIET: Omit<LevelAlert, 'level'> = {
+  phase: 'clear',
+  isInBreach: false,
+  changedAt: 0,
+  since: 0,
+  coolsUntil: 0,
+  recent: 0,
+  value: 0,
+};
+
+/** The instance after an evaluation, the same object if nothing has changed. `evaluation` gets the deadlines. */
+export function judged<Row extends Instance>(
+  tx: Transaction,
+  subject: Subject,
+  instance: Row,
+  evaluation: Evaluation,
+  occasion: Occasion,
+): Row {
+  const { check, formula } = subject.compiled;
+  const now = listeningTime(tx.facts, tx.at);
+  const value = evaluation.valueOf(formula.value);
+  const when = formula.when === null ? 1 : evaluation.valueOf(formula.when);
+  if (occasion === 'start') {
+    evaluation.hasCome(now + check.staleAfterMs);
+    for (const alert of instance.alerts) evaluation.hasCome(Math.max(dueAt(check, alert), now + 1));
+    return instance;
+  }
+  let { alerts, hadValue } = instance;
+  // The highest level first, so that it inhibits the others from their first moment.
+  for (let level = check.levels.length - 1; level >= 0; level--) {
+    const before = alerts.find((each) => each.level === level);
+    let result = resultOfLevel(check, level, value, when, before);
+    const hasValue = !Number.isNaN(result);
+    hadValue ||= hasValue;
+    if (!hasValue && (hadValue || evaluation.hasCome(instance.startedAt + check.staleAfterMs))) {
+      result = resultWithoutData(check, level);
+    }
+    if (before === undefined && result !== 1) continue;
+    let alert = before ?? { level, ...QUIET };
+    if (!Number.isNaN(result)) {
+      alert = withResult(check, alert, result === 1, hasValue ? occasion : 'no data', now);
+    }
+    alert = advanced(tx, subject, alert, Number.isNaN(value) ? alert.value : value, now);
+    if (alert.phase === 'deferred') evaluation.hasCome(now + DEFERRED_RETRY_MS);
+    evaluation.hasCome(dueAt(check, alert));
+    const isQuiet = alert.phase === 'clear' && alert.recent === 0 && alert.coolsUntil <= now;
+    if (alert !== before || isQuiet) alerts = withLevel(alerts, level, isQuiet ? [] : [alert]);
+  }
+  const { held } = evaluation;
+  const isSame =
+    alerts === instance.alerts && held === instance.held && hadValue === instance.hadValue;
+  return isSame ? instance : { ...instance, alerts, held, hadValue };
+}
+
+function withLevel(
+  alerts: readonly LevelAlert[],
+  level: number,
+  rows: readonly LevelAlert[],
+): readonly LevelAlert[] {
+  return [...alerts.filter((each) => each.level !== level), ...rows].sort(
+    (a, b) => a.level - b.level,
+  );
+}
+
+/** 1 in breach, 0 not, NaN without a value. */
+function resultOfLevel(
+  { among, levels }: ExpressionCheck,
+  level: number,
+  value: number,
+  when: number,
+  before: LevelAlert | undefined,
+): number {
+  const threshold = levels[level]?.threshold ?? null;
+  if (threshold === null) return applied('&&', 1, when);
+  if (Number.isNaN(value)) return applied('&&', NaN, when);
+  const was =
+    before !== undefined && (among === null ? before.isInBreach : before.recent % 2 === 1);
+  return applied('&&', Number(inBreach(threshold, value, was)), when);
+}
+
+function resultWithoutData({ levels, noData }: ExpressionCheck, level: number): number {
+  if (noData === 'resolve') return 0;
+  return noData === 'fire' && level === levels.length - 1 ? 1 : NaN;
+}
+
+function withResult(
+  { among }: ExpressionCheck,
+  alert: LevelAlert,
+  result: boolean,
+  occasion: Occasion | 'no data',
+  now: number,
+): LevelAlert {
+  let { recent } = alert;
+  let isInBreach = result;
+  if (among === null || (occasion === 'no data' && !result)) {
+    recent = 0;
+  } else if (occasion !== 'no data') {
+    if (occasion === 'reading') recent = lowestBits(recent * 2 + Number(result), among.readings);
+    isInBreach = recent.toString(2).replaceAll('0', '').length >= among.count;
+  }
+  if (isInBreach !== alert.isInBreach) return { ...alert, recent, isInBreach, changedAt: now };
+  return recent === alert.recent ? alert : { ...alert, recent };
+}
+
+/** `count` is from 1 to 32. */
+export function lowestBits(bits: number, count: number): number {
+  return (bits << (32 - count)) >>> (32 - count);
+}
+
+/** The listening time at which the phase changes if the result stays; Infinity for never. */
+function dueAt({ forMs, keepFiringMs }: ExpressionCheck, alert: LevelAlert): number {
+  const { changedAt, coolsUntil, isInBreach, phase } = alert;
+  if (phase === 'firing') return isInBreach ? Infinity : changedAt + keepFiringMs;
+  if (isInBreach) return Math.max(changedAt + forMs, coolsUntil);
+  return coolsUntil === 0 ? Infinity : coolsUntil;
+}
+
+/** The log time at which a pending alert fires if its breach lasts; null if that depends on readings or on capacity. */
+export function firesAtOf(facts: Facts, check: ExpressionCheck, alert: LevelAlert): number | null {
+  if (alert.phase === 'deferred' || !alert.isInBreach) return null;
+  return dueAt(check, alert) + gapsSince(facts, 0);
+}
+
+/** Changes the phase if that is due, with its alert and its transition. */
+function advanced(
+  tx: Transaction,
+  subject: Subject,
+  before: LevelAlert,
+  value: number,
+  now: number,
+): LevelAlert {
+  const { check } = subject.compiled;
+  const isDue = dueAt(check, before) <= now;
+  let alert = before.value === value ? before : { ...before, value };
+  if (before.phase === 'firing') {
+    if (!isDue && alert !== before) raiseLevel(tx, subject, alert);
+    if (!isDue) return alert;
+    endAlert(tx, labelsOf(subject, alert), 'recovered');
+    return {
+      ...alert,
+      phase: 'clear',
+      coolsUntil: check.cooldownMs === 0 ? 0 : now + check.cooldownMs,
+    };
+  }
+  // Under `N of M` an alert is pending while the newest reading is in breach.
+  if (!alert.isInBreach && alert.recent % 2 === 0) {
+    if (alert.phase === 'clear') return alert;
+    tx.note({ kind: 'alertCleared', check: check.name, labels: labelsOf(subject, alert) });
+    return { ...alert, phase: 'clear' };
+  }
+  if (alert.phase === 'clear') {
+    alert = { ...alert, phase: 'pending', since: tx.at };
+    const firesAt = firesAtOf(tx.facts, check, alert);
+    tx.note({
+      kind: 'alertPending',
+      check: check.name,
+      labels: labelsOf(subject, alert),
+      value,
+      firesAt,
+    });
+  }
+  if (!alert.isInBreach || !isDue)
+    return alert.phase === 'pending' ? alert : { ...alert, phase: 'pending' };
+  const limit = raiseLevel(tx, subject, alert);
+  if (limit === null) return { ...alert, phase: 'firing', coolsUntil: 0 };
+  if (alert.phase === 'deferred') return alert;
+  tx.note({ kind: 'alertDeferred', check: check.name, labels: labelsOf(subject, alert), limit });
+  return { ...alert, phase: 'deferred' };
+}
+
+/** Fires the alert of a level, or gives a firing one its value and annotations. */
+export function raiseLevel(
+  tx: Transaction,
+  subject: Subject,
+  alert: LevelAlert,
+): AlertLimit | null {
+  const { annotations, levels, name } = subject.compiled.check;
+  const higher = levels.slice(alert.level + 1).flatMap(({ severity }) => severity ?? []);
+  const origin = {
+    check: name,
+    series: NO_SERIES,
+    value: alert.value,
+    kind: 'expression',
+  } as const;
+  return raiseAlert(tx, {
+    labels: labelsOf(subject, alert),
+    annotations,
+    generatorUrl: '',
+    origin: higher.length === 0 ? origin : { ...origin, higher },
+  });
+}
+
+export function labelsOf(
+  { compiled, values }: Subject,
+  { level }: Pick<LevelAlert, 'level'>,
+): Labels {
+  return labelsOfLevel(compiled, values(), level);
+}
+
+/** Ends an alert whose instance or check is removed. */
+export function endLevel(
+  tx: Transaction,
+  check: string,
+  labels: Labels,
+  { phase }: LevelAlert,
+  cause: 'check changed' | 'series forgotten',
+): void {
+  if (phase === 'firing') endAlert(tx, labels, cause);
+  else if (phase !== 'clear') tx.note({ kind: 'alertCleared', check, labels });
+}

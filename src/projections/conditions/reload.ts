@@ -1,0 +1,220 @@
+/**
+ * What a reload does to expression checks.
+ *
+ * Promise: an unchanged check keeps all its rows and timers. A changed one keeps its windows if its inputs and expressions
+ * are the same. A pending or firing alert goes on wherever the new configuration has one with its labels, also between a
+ * plain check and an expression check; the next reading is judged by the new condition.
+ */
+
+import type { Check } from '../../commands/config.ts';
+import type { ExpressionCheck } from '../../commands/expression-checks.ts';
+import { fingerprint, labelValue, sameLabels, type Labels } from '../../commands/labels.ts';
+import { alertLabels } from '../match/checks.ts';
+import { gapsSince, listeningTime } from '../series/gaps.ts';
+import { seriesName } from '../series/series-ids.ts';
+import { adoptBreach, intern, watchers } from '../series/series.ts';
+import type { Steps } from '../store/steps.ts';
+import { newInstance, type Instance, type LevelAlert, type Track } from '../tables/conditions.ts';
+import type { Breach } from '../tables/series.ts';
+import type { Transaction } from '../transaction.ts';
+import {
+  checkWithId,
+  requiredSeries,
+  type CompiledExpressionCheck,
+  type ExpressionChecks,
+  type Feed,
+} from './compiled-checks.ts';
+import { clearTimerOf, instanceTimer, trackTimer } from './instance-timers.ts';
+import { endLevel, labelsOf, lowestBits, QUIET, raiseLevel, type Subject } from './levels.ts';
+import { ensureInstance, subjectOf } from './named-instances.ts';
+import { startTrack, subjectOfSeries } from './tracks.ts';
+import { emptySamples } from './windows.ts';
+
+/** An alert whose check was changed or removed, until another check takes it. */
+interface Orphan {
+  readonly check: string;
+  readonly labels: Labels;
+  readonly alert: LevelAlert;
+}
+
+export class ConditionsReload {
+  readonly #tx: Transaction;
+  readonly #before: ExpressionChecks;
+  readonly #after: ExpressionChecks;
+  /** The new and the changed checks. */
+  readonly #started: readonly CompiledExpressionCheck[];
+  readonly #startedNames: ReadonlySet<string>;
+  /** By fingerprint. */
+  readonly #orphans = new Map<string, Orphan>();
+  readonly #earlierInstances = new Map<string, Instance>();
+
+  constructor(tx: Transaction, before: ExpressionChecks, after: ExpressionChecks) {
+    this.#tx = tx;
+    this.#before = before;
+    this.#after = after;
+    this.#started = [...after.byId.values()].filter(({ id }) => !this.#isUnchanged(id));
+    this.#startedNames = new Set(this.#started.map(({ check }) => check.name));
+  }
+
+  /** Takes the breach of a removed plain check, if an expression check may continue it. */
+  takesBreach(check: Check, series: number, { firesAt, since, value }: Breach): boolean {
+    if (!this.#startedNames.has(check.name)) return false;
+    const { facts } = this.#tx;
+    const labels = alertLabels(check, seriesName(this.#tx, series));
+    const phase = firesAt === 0 ? 'firing' : 'pending';
+    const changedAt = listeningTime(facts, since) + gapsSince(facts, since);
+    const alert = { level: 0, ...QUIET, phase, isInBreach: true, changedAt, since, value } as const;
+    this.#orphans.set(fingerprint(labels), { check: check.name, labels, alert });
+    return true;
+  }
+
+  get hasChanges(): boolean {
+    return this.#started.length > 0 || this.#before.byId.size !== this.#after.byId.size;
+  }
+
+  *run(): Steps<void> {
+    yield* this.#stopInstances();
+    yield* this.#stopTracks();
+    for (const compiled of this.#started) {
+      yield;
+      if (compiled.check.isNamed) ensureInstance(this.#tx, compiled, []);
+    }
+    yield* this.#startTracks();
+    yield* this.#continueInstances();
+    yield* this.#settleOrphans();
+  }
+
+  #isUnchanged(id: number): boolean {
+    return this.#before.byId.get(id) === this.#after.byId.get(id);
+  }
+
+  #keepsWindows({ id, check }: CompiledExpressionCheck): boolean {
+    const before = this.#before.byId.get(id)?.check;
+    const formulaOf = ({ inputs, value, when }: ExpressionCheck): string =>
+      JSON.stringify([inputs, value, when]);
+    return before !== undefined && formulaOf(before) === formulaOf(check);
+  }
+
+  #orphan(subject: Subject, { alerts }: Instance): void {
+    for (const alert of alerts) {
+      const labels = labelsOf(subject, alert);
+      this.#orphans.set(fingerprint(labels), { check: subject.compiled.check.name, labels, alert });
+    }
+  }
+
+  *#stopInstances(): Steps<void> {
+    const tx = this.#tx;
+    for (const entry of tx.walk('instances')) {
+      yield* tx.pauseAmong('foldTimers');
+      if (entry === undefined || this.#isUnchanged(entry[1].checkId)) continue;
+      const [key, row] = entry;
+      this.#orphan(subjectOf(checkWithId(this.#before, row.checkId), row), row);
+      this.#earlierInstances.set(key, row);
+      clearTimerOf(tx, instanceTimer(key), row);
+      tx.remove('instances', key);
+    }
+  }
+
+  *#stopTracks(): Steps<void> {
+    const tx = this.#tx;
+    for (const row of tx.rows('tracks')) {
+      yield* tx.pauseAmong('foldTimers');
+      if (row === undefined) continue;
+      const [id, tracks] = row;
+      for (const { checkId, instance } of tracks) {
+        if (typeof instance === 'string' || this.#isUnchanged(checkId)) continue;
+        this.#orphan(subjectOfSeries(tx, checkWithId(this.#before, checkId), id), instance);
+        clearTimerOf(tx, trackTimer(checkId, id), instance);
+      }
+    }
+  }
+
+  *#startTracks(): Steps<void> {
+    const tx = this.#tx;
+    for (const row of tx.rows('series')) {
+      yield* tx.pauseAmong('foldTimers');
+      if (row === undefined) continue;
+      const [id, name] = row;
+      const before = tx.rowAt('tracks', id) ?? [];
+      const kept = before.filter(({ checkId }) => this.#isUnchanged(checkId));
+      const feeds = this.#after.feedsOf(name).filter(([each]) => !this.#isUnchanged(each.id));
+      if (feeds.length === 0 && kept.length === before.length) continue;
+      const tracks = [...kept, ...feeds.map((feed) => this.#trackOf(feed, id, before))];
+      if (tracks.length === 0) tx.removeRow('tracks', id);
+      else tx.setRow('tracks', id, tracks);
+    }
+    for (const compiled of this.#started) {
+      const required = requiredSeries(compiled);
+      yield;
+      if (required !== null) intern(tx, required);
+    }
+  }
+
+  #trackOf(feed: Feed, id: number, before: readonly Track[]): Track {
+    const [compiled, input] = feed;
+    const own = before.find((each) => each.checkId === compiled.id && each.input === input);
+    const kept = own !== undefined && this.#keepsWindows(compiled) ? own : undefined;
+    const windows = compiled.formula.inputs[input]?.windows ?? [];
+    const samples = kept?.samples ?? emptySamples(windows, before[0]?.samples);
+    let instance = newInstance(listeningTime(this.#tx.facts, this.#tx.at));
+    if (!compiled.check.isNamed) {
+      const earlier = typeof kept?.instance === 'object' ? kept.instance : undefined;
+      instance = this.#continued(subjectOfSeries(this.#tx, compiled, id), instance, earlier);
+    }
+    return startTrack(this.#tx, feed, id, samples, instance);
+  }
+
+  *#continueInstances(): Steps<void> {
+    const tx = this.#tx;
+    for (const key of tx.instancesToJudge.keys()) {
+      yield;
+      const row = tx.get('instances', key);
+      if (row === undefined || this.#isUnchanged(row.checkId)) continue;
+      const compiled = checkWithId(this.#after, row.checkId);
+      if (row.captures.length < compiled.formula.captures.length) continue;
+      const earlier = this.#keepsWindows(compiled) ? this.#earlierInstances.get(key) : undefined;
+      tx.put('instances', key, this.#continued(subjectOf(compiled, row), row, earlier));
+      // Without a series there is no reading to wait for.
+      if (row.series.every((list) => list.length === 0)) tx.instancesToJudge.set(key, 'timer');
+    }
+  }
+
+  /** A new instance with the history of `earlier`, and with the orphans that have the labels of its levels. */
+  #continued<Row extends Instance>(subject: Subject, fresh: Row, earlier: Instance = fresh): Row {
+    const { hadValue, held, startedAt } = earlier;
+    const { among, levels } = subject.compiled.check;
+    const alerts: LevelAlert[] = [];
+    for (let level = 0; level < levels.length && this.#orphans.size > 0; level++) {
+      const key = fingerprint(labelsOf(subject, { level }));
+      const orphan = this.#orphans.get(key)?.alert;
+      if (orphan === undefined) continue;
+      this.#orphans.delete(key);
+      // A firing alert that had no count of readings must not resolve at the next one in breach.
+      const isUncounted = orphan.recent === 0 && orphan.isInBreach && orphan.phase === 'firing';
+      const recent =
+        among === null ? 0 : lowestBits(isUncounted ? -1 : orphan.recent, among.readings);
+      const alert = { ...orphan, level, recent };
+      if (alert.phase === 'firing') raiseLevel(this.#tx, subject, alert);
+      alerts.push(alert);
+    }
+    return { ...fresh, startedAt, hadValue, held, alerts };
+  }
+
+  /** Plain checks take what they can continue; the rest ends. */
+  *#settleOrphans(): Steps<void> {
+    const tx = this.#tx;
+    for (const { alert, check, labels } of this.#orphans.values()) {
+      yield* tx.pauseAmong('foldTimers');
+      const name = labelValue(labels, 'series');
+      const id = tx.series.ids.get(name);
+      const plain = id === undefined || alert.phase === 'clear' ? [] : watchers(tx, id);
+      const heir = plain.find((each) => sameLabels(alertLabels(each.check, name), labels));
+      const isFiring = alert.phase === 'firing';
+      if (id !== undefined && heir !== undefined && (isFiring || alert.isInBreach)) {
+        adoptBreach(tx, id, heir, { isFiring, since: alert.since, value: alert.value });
+      } else {
+        endLevel(tx, check, labels, alert, 'check changed');
+      }
+    }
+  }
+}

@@ -1,0 +1,165 @@
+/**
+ * What expression checks keep for each series: a track for each input that matches it.
+ *
+ * Promise: a single pattern is judged at each reading. A reading of a named input only marks its instance, which is
+ * judged at the end of the entry.
+ */
+
+import { listeningTime } from '../series/gaps.ts';
+import { seriesName } from '../series/series-ids.ts';
+import { finished } from '../store/steps.ts';
+import { newInstance, type Instance, type Track } from '../tables/conditions.ts';
+import type { Transaction } from '../transaction.ts';
+import {
+  checkWithId,
+  expressionChecksOf,
+  type CompiledExpressionCheck,
+  type ExpressionChecks,
+  type Feed,
+} from './compiled-checks.ts';
+import { Evaluation } from './evaluation.ts';
+import {
+  clearTimerOf,
+  logTimeOfDeadline,
+  needsTimer,
+  trackTimer,
+  withTimer,
+} from './instance-timers.ts';
+import { endLevel, judged, labelsOf, type Occasion, type Subject } from './levels.ts';
+import { joinInstance, leaveInstance } from './named-instances.ts';
+import { emptySamples, withReading, type Samples } from './windows.ts';
+
+export function subjectOfSeries(
+  tx: Transaction,
+  compiled: CompiledExpressionCheck,
+  id: number,
+): Subject {
+  return { compiled, values: () => [seriesName(tx, id)] };
+}
+
+/** Starts the tracks of a new series. */
+export function trackSeries(tx: Transaction, id: number, name: string): void {
+  const feeds = expressionChecksOf(tx).feedsOf(name);
+  if (feeds.length === 0) return;
+  const instance = newInstance(listeningTime(tx.facts, tx.at));
+  const tracks = feeds.map((feed) => {
+    const windows = feed[0].formula.inputs[feed[1]]?.windows ?? [];
+    return startTrack(tx, feed, id, emptySamples(windows), instance);
+  });
+  tx.setRow('tracks', id, tracks);
+}
+
+/** `instance` is used for a single pattern only. */
+export function startTrack(
+  tx: Transaction,
+  [compiled, input]: Feed,
+  id: number,
+  samples: Samples,
+  instance: Instance,
+): Track {
+  const own = compiled.check.isNamed
+    ? joinInstance(tx, compiled, input, id, seriesName(tx, id))
+    : judgedSeries(tx, compiled, id, samples, instance, 'start');
+  return { checkId: compiled.id, input, samples, instance: own };
+}
+
+/** Folds one reading. */
+export function trackReading(
+  tx: Transaction,
+  checks: ExpressionChecks,
+  id: number,
+  value: number,
+): void {
+  const tracks = tx.rowAt('tracks', id);
+  if (tracks === undefined) return;
+  const now = listeningTime(tx.facts, tx.at);
+  const after = tracks.map(({ checkId, input, instance, samples: before }) => {
+    const compiled = checkWithId(checks, checkId);
+    const windows = compiled.formula.inputs[input]?.windows ?? [];
+    const samples = withReading(before, windows, value, now, tx.at);
+    if (typeof instance === 'string') tx.instancesToJudge.set(instance, 'reading');
+    else instance = judgedSeries(tx, compiled, id, samples, instance, 'reading');
+    return { checkId, input, samples, instance };
+  });
+  tx.setRow('tracks', id, after);
+}
+
+/** The timer of the instance of a single pattern. */
+export function trackDue(tx: Transaction, checkId: number, id: number): void {
+  const tracks = tx.rowAt('tracks', id) ?? [];
+  const position = tracks.findIndex((each) => each.checkId === checkId);
+  const track = tracks[position];
+  if (track === undefined || typeof track.instance === 'string') return;
+  const compiled = checkWithId(expressionChecksOf(tx), checkId);
+  const { input, samples } = track;
+  const instance = judgedSeries(
+    tx,
+    compiled,
+    id,
+    samples,
+    { ...track.instance, wakeAt: 0 },
+    'timer',
+  );
+  tx.setRow('tracks', id, tracks.with(position, { checkId, input, samples, instance }));
+}
+
+/** An evaluation of a single pattern at a listening time. */
+export function evaluationOfSeries(
+  { check, formula }: CompiledExpressionCheck,
+  id: number,
+  samples: Samples,
+  instance: Instance,
+  now: number,
+): Evaluation {
+  const evaluation = new Evaluation(check.staleAfterMs, instance, now, [samples]);
+  if (formula.aggregates.length > 0) {
+    finished(evaluation.aggregate(formula, () => [[id, samples]], new Map()));
+  }
+  return evaluation;
+}
+
+function judgedSeries(
+  tx: Transaction,
+  compiled: CompiledExpressionCheck,
+  id: number,
+  samples: Samples,
+  before: Instance,
+  occasion: Occasion,
+): Instance {
+  const evaluation = evaluationOfSeries(
+    compiled,
+    id,
+    samples,
+    before,
+    listeningTime(tx.facts, tx.at),
+  );
+  const after = judged(tx, subjectOfSeries(tx, compiled, id), before, evaluation, occasion);
+  const dueAt = logTimeOfDeadline(tx, evaluation.changesAt);
+  return needsTimer(after, dueAt)
+    ? withTimer(tx, trackTimer(compiled.id, id), after, dueAt)
+    : after;
+}
+
+/** Removes the tracks of a series that is forgotten, while it still has its name. */
+export function forgetTracks(tx: Transaction, id: number): void {
+  const tracks = tx.rowAt('tracks', id);
+  if (tracks === undefined) return;
+  for (const { checkId, input, instance } of tracks) {
+    if (typeof instance === 'string') {
+      leaveInstance(tx, instance, input, id);
+      continue;
+    }
+    const subject = subjectOfSeries(tx, checkWithId(expressionChecksOf(tx), checkId), id);
+    for (const alert of instance.alerts) {
+      endLevel(
+        tx,
+        subject.compiled.check.name,
+        labelsOf(subject, alert),
+        alert,
+        'series forgotten',
+      );
+    }
+    clearTimerOf(tx, trackTimer(checkId, id), instance);
+  }
+  tx.removeRow('tracks', id);
+}

@@ -1,0 +1,79 @@
+/**
+ * The rows of expression checks: a track for each series and input, and the instances of checks with named inputs.
+ *
+ * A *listening time* is log time without the gaps before it, so that a gap counts towards no duration.
+ */
+
+import type { SortedList } from '../store/sorted-list.ts';
+import { keyed, numbered } from './layout.ts';
+
+/** One series as one input of one check sees it. */
+export interface Track {
+  readonly checkId: number;
+  /** The index of the input. */
+  readonly input: number;
+  /** The newest reading and the windows: see `conditions/windows.ts`. */
+  readonly samples: readonly number[];
+  /** The instance of a single pattern, or the key of the instance that the series belongs to. */
+  readonly instance: Instance | string;
+}
+
+/** What can have an alert for each level: a series of a single pattern, or one value of the captures. */
+export interface Instance {
+  /** A listening time. */
+  readonly startedAt: number;
+  /** Its time in `foldTimers`, or 0. It may be early. */
+  readonly wakeAt: number;
+  /** Whether its condition ever had a value. */
+  readonly hadValue: boolean;
+  /** Pairs: a key for each `held` and series whose expression is true, and the listening time since which it is. */
+  readonly held: readonly number[];
+  /** Ascending by level. */
+  readonly alerts: readonly LevelAlert[];
+}
+
+export interface NamedInstance extends Instance {
+  readonly checkId: number;
+  /** The values, in the order of the names. */
+  readonly captures: readonly string[];
+  /** The ids of the series of each input. */
+  readonly series: readonly SortedList<number>[];
+  /** In the row without captures: the keys of the other rows of its check. */
+  readonly instances: SortedList<string>;
+  /** The log time of the last evaluation, or 0. */
+  readonly judgedAt: number;
+}
+
+export interface LevelAlert {
+  /** The index of the level in its check. */
+  readonly level: number;
+  /** `deferred` waits for capacity. */
+  readonly phase: 'clear' | 'pending' | 'deferred' | 'firing';
+  readonly isInBreach: boolean;
+  /** The listening time at which `isInBreach` last changed. */
+  readonly changedAt: number;
+  /** The log time at which it last became pending. */
+  readonly since: number;
+  /** The listening time before which it does not fire again, or 0. */
+  readonly coolsUntil: number;
+  /** For `N of M`: a bit for each of the last readings that was in breach, the newest lowest. */
+  readonly recent: number;
+  /** The newest value; 0 if there never was one. */
+  readonly value: number;
+}
+
+const NONE: readonly never[] = [];
+
+export function newInstance(startedAt: number): Instance {
+  return { startedAt, wakeAt: 0, hadValue: false, held: NONE, alerts: NONE };
+}
+
+/** By series id; a series that no expression check matches has no row. */
+export const TRACKS = { ...numbered<readonly Track[]>(), counted: 'never', section: null } as const;
+
+/** By the id of the check and the values of the captures. */
+export const INSTANCES = {
+  ...keyed<NamedInstance>(),
+  counted: 'with rows',
+  section: null,
+} as const;

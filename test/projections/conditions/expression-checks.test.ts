@@ -1,0 +1,199 @@
+/** Expression checks in the fold: windows, named inputs, levels, absent data, flapping, gaps and reloads. */
+
+import { describe, expect, it } from 'vitest';
+import { valueOf } from '../../../src/projections/series/values.ts';
+import { entries } from '../../../src/projections/store/table.ts';
+import {
+  check,
+  config,
+  expressionCheck,
+  route,
+  type ExpressionSketch,
+} from '../../support/scenario-config.ts';
+import { Desk } from '../../support/scenario.ts';
+
+const CPU = 'servers.a.cpu';
+const A = `HighCpu(${CPU})`;
+
+function configWith(...sketches: readonly ExpressionSketch[]) {
+  return config({ route: route({ wait: '0s' }), expressionChecks: sketches.map(expressionCheck) });
+}
+
+function deskWith(...sketches: readonly ExpressionSketch[]): Desk {
+  return new Desk({ config: configWith(...sketches), reducers: 8 });
+}
+
+const alertsOf = (desk: Desk) => desk.timeline('firing', 'resolved');
+
+const valuesOf = ({ state }: Desk) =>
+  [...entries(state.alerts)].map(([, alert]) => valueOf(state, alert));
+
+/** One reading each ten seconds. */
+function feed(desk: Desk, ...values: readonly number[]): Desk {
+  for (const value of values) desk.reading(CPU, value).wait('10s');
+  return desk;
+}
+
+describe('windows', () => {
+  it('judge a young window on what it has, and again when a bucket leaves', () => {
+    const desk = feed(deskWith({ value: 'avg(series, 100s)', above: 50 }), 100, 20);
+    desk.at('5:00');
+    expect(alertsOf(desk)).toEqual([`0:00 firing ${A}`, `1:50 resolved ${A}: recovered`]);
+  });
+
+  it('take the new reading as the rise of a counter that fell', () => {
+    const desk = feed(deskWith({ value: 'rate(series, 1m)', above: 0 }), 1_000, 1_100, 300);
+    expect(valuesOf(desk)).toEqual([20]);
+  });
+
+  it('count an empty window as 0', () => {
+    const desk = feed(deskWith({ value: 'count(series, 100s)', below: 1 }), 1).at('5:00');
+    expect(alertsOf(desk)).toEqual([`1:50 firing ${A}`]);
+  });
+});
+
+describe('named inputs', () => {
+  const ratio = {
+    name: 'Ratio',
+    series: { errors: 'web.<dc>.*.errors', total: 'requests;dc=<dc>;host=*' },
+    value: 'sum(errors) / sum(total)',
+    above: 0.05,
+  };
+
+  it('give an alert for each value of the captures, with its newest value', () => {
+    const desk = deskWith(ratio).readings({
+      'web.eu.a.errors': 4,
+      'web.eu.b.errors': 6,
+      'web.us.a.errors': 1,
+      'requests;dc=eu;host=a': 100,
+      'requests;dc=us;host=a': 100,
+    });
+    desk.at('0:00.200').reading('web.eu.a.errors', 14).at('0:00.999');
+    expect(valuesOf(desk)).toEqual([0.1]);
+    expect(valuesOf(desk.at('0:01'))).toEqual([0.2]);
+    expect(alertsOf(desk)).toEqual(['0:00 firing Ratio(eu)']);
+  });
+
+  it('end an instance with its last series', () => {
+    const desk = deskWith(ratio).readings({ 'web.eu.a.errors': 9, 'requests;dc=eu;host=a': 10 });
+    desk.at('1:00').forgets('web.eu.a.errors').at('2:00').forgets('requests;dc=eu;host=a');
+    expect(alertsOf(desk).at(-1)).toBe('2:00 resolved Ratio(eu): series forgotten');
+    expect(desk.state.instances.size).toBe(1);
+  });
+
+  it('let an input without captures serve every instance', () => {
+    const desk = deskWith({
+      series: { used: 'disk.<host>', limit: 'limit' },
+      value: 'used / limit',
+      above: 1,
+    });
+    desk.readings({ 'disk.a': 5, 'disk.b': 8 }).at('0:10').reading('limit', 6);
+    expect(alertsOf(desk)).toEqual(['0:10 firing HighCpu(b)']);
+  });
+
+  it('count no series as 0, and leave stale ones out', () => {
+    const desk = deskWith({
+      series: { cpu: '*.cpu' },
+      value: 'count(cpu)',
+      below: 2,
+      staleAfter: '1m',
+    });
+    desk.at('0:10').readings({ 'a.cpu': 1, 'b.cpu': 1 }).at('0:50').reading('a.cpu', 1).at('1:30');
+    expect(desk.timeline('firing', 'resolved').map((line) => line.split(' ', 2).join(' '))).toEqual(
+      ['0:00 firing', '0:10 resolved', '1:10.001 firing'],
+    );
+  });
+
+  it('hold each series apart inside a function over series', () => {
+    const desk = deskWith({ series: { cpu: '*.cpu' }, when: 'max(held(cpu > 90, 1m))' });
+    desk.reading('a.cpu', 95).at('0:30').readings({ 'a.cpu': 1, 'b.cpu': 95 }).at('3:00');
+    expect(alertsOf(desk)).toEqual([expect.stringMatching(/^1:30 firing/)]);
+  });
+});
+
+describe('levels and flapping', () => {
+  it('keep the lower level firing when it gets worse', () => {
+    const desk = feed(deskWith({ above: { warning: 8, critical: 16 } }), 9, 17, 9);
+    expect(alertsOf(desk)).toEqual([
+      `0:00 firing HighCpu(${CPU},warning)`,
+      `0:10 firing HighCpu(${CPU},critical)`,
+      `0:20 resolved HighCpu(${CPU},critical): recovered`,
+    ]);
+  });
+
+  it('fire while N of the last M readings were in breach', () => {
+    const desk = feed(deskWith({ above: 5, for: [3, 5] }), 9, 0, 9, 0, 9, 0, 0, 0, 0, 0);
+    expect(alertsOf(desk)).toEqual([`0:40 firing ${A}`, `0:50 resolved ${A}: recovered`]);
+  });
+
+  it('keep firing, then cool down', () => {
+    const desk = feed(
+      deskWith({ above: 5, keepFiringFor: '15s', cooldown: '1m' }),
+      9,
+      0,
+      9,
+      0,
+      0,
+      9,
+    );
+    expect(alertsOf(desk.at('3:00'))).toEqual([
+      `0:00 firing ${A}`,
+      `0:45 resolved ${A}: recovered`,
+      `1:45 firing ${A}`,
+    ]);
+  });
+});
+
+describe('without data', () => {
+  it.each([
+    ['keep', 9, [`2:00 firing ${A}`]],
+    ['resolve', 9, []],
+    ['fire', 0, [`3:00.001 firing ${A}`]],
+  ] as const)('%s', (noData, reading, expected) => {
+    const desk = deskWith({ above: 5, for: '2m', staleAfter: '1m', noData });
+    expect(alertsOf(desk.reading(CPU, reading).at('9:00'))).toEqual(expected);
+  });
+
+  it('an instance that never had a value waits first', () => {
+    const desk = deskWith({ series: { a: 'a' }, above: 5, staleAfter: '1m', noData: 'fire' });
+    expect(alertsOf(desk.at('9:00'))).toEqual([expect.stringMatching(/^1:00 firing/)]);
+  });
+
+  it('a series without wildcards is missing although it never had a reading', () => {
+    const desk = deskWith({ series: CPU, when: 'missing(series, 1m)' }).at('2:00').forgets(CPU);
+    expect(alertsOf(desk)).toEqual([`1:00 firing ${A}`]);
+  });
+
+  it('a gap counts towards no duration', () => {
+    const desk = deskWith({ above: 5, for: '1m', staleAfter: '2m', noData: 'resolve' });
+    desk.reading(CPU, 9).at('0:30').dies().at('10:30').leads('b').at('20:00');
+    expect(alertsOf(desk)).toEqual([`11:00 firing ${A}`, `12:00.001 resolved ${A}: recovered`]);
+  });
+});
+
+describe('a reload', () => {
+  it('keeps an alert through another expression, and from and to a plain check', () => {
+    const plain = config({ route: route({ wait: '0s' }), checks: [check({ above: 5 })] });
+    const desk = feed(new Desk({ config: plain, reducers: 8 }), 9);
+    feed(desk.config(configWith({ value: 'avg(series, 1m)', above: 5, for: '1m' })), 9);
+    feed(desk.config(configWith({ value: 'max(series, 1m)', above: 5, for: [3, 5] })), 9);
+    feed(desk.config(plain), 9, 0);
+    expect(alertsOf(desk)).toEqual([`0:00 firing ${A}`, `0:40 resolved ${A}: recovered`]);
+  });
+
+  it('keeps the windows if only the threshold changes', () => {
+    const desk = feed(deskWith({ value: 'sum(series, 5m)', above: 100 }), 4, 4);
+    feed(desk.config(configWith({ value: 'sum(series, 5m)', above: 10 })), 4);
+    expect(alertsOf(desk)).toEqual([`0:20 firing ${A}`]);
+  });
+
+  it('removes all rows of a removed check, and resolves its alerts', () => {
+    const desk = deskWith(
+      { above: 5 },
+      { name: 'Named', series: { cpu: 'servers.<h>.cpu' }, above: 5 },
+    );
+    feed(desk, 9).config(config());
+    expect(desk.timeline('resolved')).toHaveLength(2);
+    expect([desk.state.tracks, desk.state.instances.size]).toEqual([{}, 0]);
+  });
+});
