@@ -119,7 +119,7 @@ const stories: readonly (readonly [title: string, source: string, ...problems: s
   [
     'an unknown key of a check, with nothing near',
     check('above: 1, wat: 2'),
-    '6:38: checks[0].wat: unknown key (hint: known keys: name, series, above, below, outside, missing, recover, for, severity, labels, annotations)',
+    '6:38: checks[0].wat: unknown key (hint: known keys: name, series, value, above, below, outside, missing, when, recover, for, keep_firing_for, cooldown, stale_after, no_data, severity, labels, annotations)',
   ],
 
   [
@@ -303,7 +303,7 @@ mute_time_intervals:
   [
     'a for of two years',
     check('above: 1, for: 2y'),
-    '6:43: checks[0].for: "2y" is over a year (hint: an alert would never fire: use a shorter time)',
+    '6:43: checks[0].for: "2y" is over a year (hint: use a shorter time)',
   ],
   [
     'a for without a unit',

@@ -119,7 +119,7 @@ function readSections(
     receivers,
     inhibitRules: readInhibitRules(reader),
     timeIntervals,
-    checks: readChecks(reader),
+    ...readChecks(reader),
     monitors: readMonitors(reader),
   };
   if (tree === undefined) return undefined;
@@ -198,7 +198,7 @@ function summaryOf(config: Config): string {
   const parts = [
     counted(config.receivers.length, 'receiver'),
     counted(countRoutes(config.route), 'route'),
-    counted(config.checks.length, 'check'),
+    counted(config.checks.length + (config.expressionChecks?.length ?? 0), 'check'),
     counted(config.monitors.length, 'monitor'),
     counted(config.inhibitRules.length, 'inhibition rule'),
     counted(config.timeIntervals.length, 'time interval'),

@@ -94,6 +94,12 @@ export class Reader {
     this.#problems.push({ file: this.file, ...place, path: pathText(path), message, hint });
   }
 
+  /** A problem inside a text, after its beginning `before`. */
+  problemWithin(path: Path, before: string, message: string, hint = ''): void {
+    const place = this.#yaml.locateWithin(path, before);
+    this.#problems.push({ file: this.file, ...place, path: pathText(path), message, hint });
+  }
+
   warning(path: Path, message: string, hint = ''): void {
     const place = this.#yaml.locateKey(path);
     this.#warnings.push({ file: this.file, ...place, path: pathText(path), message, hint });

@@ -5,7 +5,7 @@
 
 import { z } from 'zod';
 import { LIMITS } from '../../commands/limits.ts';
-import { checkFields } from './sections/checks.ts';
+import { checkFields } from './checks/fields.ts';
 import { deliveryFailuresFields } from './sections/delivery-failures.ts';
 import { list, maps, maybe, text } from '../schema/fields.ts';
 import { globalFields } from '../schema/global.ts';

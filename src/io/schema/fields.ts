@@ -124,6 +124,15 @@ export function listOr<L, S>(many: z.ZodType<L>, single: z.ZodType<S>): z.ZodTyp
   return writtenAs(either, () => ({ anyOf: [single, many].map(jsonSchemaOf) }));
 }
 
+/** One of two forms: a map, or anything else. */
+export function mapOr<M, S>(map: z.ZodType<M>, other: z.ZodType<S>): z.ZodType<M | S> {
+  const either = z.unknown().transform((value, context): M | S => {
+    const read = inner<M | S>(isFields(value) ? map : other, value, context, []);
+    return read.ok ? read.value : z.NEVER;
+  });
+  return writtenAs(either, () => ({ anyOf: [other, map].map(jsonSchemaOf) }));
+}
+
 /** One of two forms: a single value, or a map. */
 export function valueOr<S, P>(single: z.ZodType<S>, parts: z.ZodType<P>): z.ZodType<S | P> {
   const read = z.unknown().transform((value, context): S | P => {

@@ -50,6 +50,8 @@ export interface ParsedYaml {
    * parent.
    */
   locate(path: Path): TextPosition;
+  /** The position in the text at `path` that follows its beginning `before`. */
+  locateWithin(path: Path, before: string): TextPosition;
   /** The position of the key at the end of `path`, or of the nearest parent. */
   locateKey(path: Path): TextPosition;
 }
@@ -81,8 +83,31 @@ export function parseYaml(source: string): ParsedYaml {
     strays: first === undefined ? [] : strayCharacters(text, first),
     placeOf,
     locate: (path) => placeOf(builder.offsetOf(root, path, 'value')),
+    locateWithin: (path, before) =>
+      placeOf(offsetAfter(text, builder.offsetOf(root, path, 'value'), before)),
     locateKey: (path) => placeOf(builder.offsetOf(root, path, 'key')),
   };
+}
+
+/** The opening quote of a scalar, or the header of a block. */
+const SCALAR_OPENING = /['"]|[|>][^\n]*\n/y;
+
+/**
+ * Follows the visible characters of `before` through the scalar at `start`, since folding changes only white space. Where
+ * the source differs, as with an escape or an alias, it gives the start.
+ */
+function offsetAfter(source: string, start: number, before: string): number {
+  SCALAR_OPENING.lastIndex = start;
+  let offset = start + (SCALAR_OPENING.exec(source)?.[0].length ?? 0);
+  const skipSpace = (): void => {
+    while (/\s/.test(source[offset] ?? '')) offset++;
+  };
+  for (const unit of before.replace(/\s/g, '').split('')) {
+    skipSpace();
+    if (source[offset++] !== unit) return start;
+  }
+  if (before === '' || /\s$/.test(before)) skipSpace();
+  return offset;
 }
 
 /** The text of a scalar; `composeYaml` reads every scalar as text. */

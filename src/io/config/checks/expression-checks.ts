@@ -1,0 +1,139 @@
+/** The keys of a check beyond one threshold on each reading: inputs, expressions, levels and policies. */
+
+import type { Check } from '../../../commands/config.ts';
+import { INPUTS_MAX, type ExpressionCheck } from '../../../commands/expression-checks.ts';
+import { labelValue } from '../../../commands/labels.ts';
+import { LIMITS } from '../../../commands/limits.ts';
+import { compileFormula, type Formula } from '../../../projections/conditions/formula.ts';
+import { MINUTE_MS, SECOND_MS } from '../../lib/time/durations.ts';
+import type { Path } from '../../schema/tree.ts';
+import type { Reader } from '../reader.ts';
+import type { GivenCheck } from './fields.ts';
+
+const STALE_AFTER_MS = 10 * MINUTE_MS;
+
+/** Undefined after its problems have been noted. `captures` are the names of the labels that its instances add. */
+export function readExpressionCheck(
+  reader: Reader,
+  given: GivenCheck,
+  read: Pick<Check, 'name' | 'labels' | 'annotations' | 'forMs'> & Pick<ExpressionCheck, 'levels'>,
+  path: Path,
+): { readonly check: ExpressionCheck; readonly captures: readonly string[] } | undefined {
+  const { series, missing } = given;
+  const isNamed = typeof series !== 'string';
+  const inputs = (isNamed ? series : [['series', series] as const]).map(([name, pattern]) => ({
+    name,
+    pattern,
+  }));
+  const check: ExpressionCheck = {
+    name: read.name,
+    inputs,
+    isNamed,
+    value: given.value ?? null,
+    when:
+      missing === undefined
+        ? (given.when ?? null)
+        : `missing(series, ${Math.max(missing, SECOND_MS)}ms)`,
+    levels: missing === undefined ? read.levels : [{ severity: null, threshold: null }],
+    forMs: read.forMs,
+    among: typeof given.for === 'object' ? given.for : null,
+    keepFiringMs: given.keep_firing_for ?? 0,
+    cooldownMs: given.cooldown ?? 0,
+    staleAfterMs: given.stale_after ?? STALE_AFTER_MS,
+    noData: given.no_data ?? 'keep',
+    labels: read.labels,
+    annotations: read.annotations,
+  };
+  const misuses = [...misusesOf(given, check)];
+  for (const [at, message, hint] of misuses) reader.problem([...path, ...at], message, hint);
+  if (misuses.length > 0) return undefined;
+  const compiled = compileFormula(check);
+  if (!compiled.ok) {
+    const { mistake, part } = compiled;
+    const input = typeof part === 'number' ? inputs[part] : undefined;
+    const at = input === undefined ? [part] : ['series', input.name];
+    const text = typeof part === 'number' ? input?.pattern : check[part];
+    reader.problemWithin(
+      [...path, ...at],
+      (text ?? '').slice(0, mistake.position),
+      mistake.message,
+      mistake.hint,
+    );
+    return undefined;
+  }
+  reviewFormula(reader, check, compiled.formula, path);
+  return { check, captures: isNamed ? compiled.formula.captures : ['series'] };
+}
+
+type Misuse = readonly [at: Path, message: string, hint: string];
+
+function* misusesOf(
+  given: GivenCheck,
+  { among, inputs, isNamed, staleAfterMs }: ExpressionCheck,
+): Generator<Misuse> {
+  if (inputs.length === 0 || inputs.length > INPUTS_MAX) {
+    yield [['series'], `has ${inputs.length} inputs`, `a check has 1 to ${INPUTS_MAX}`];
+  }
+  for (const { name } of inputs) {
+    if (/^[A-Za-z_]\w*$/.test(name) && name.length <= LIMITS.name) continue;
+    yield [
+      ['series', name],
+      'is not a name that an expression can use',
+      'write letters, digits and _',
+    ];
+  }
+  if (staleAfterMs === 0)
+    yield [['stale_after'], 'cannot be zero', 'no reading would have a value: write 1s or more'];
+  if (given.missing !== undefined) {
+    const hint = 'make a second check, or write when: missing(NAME, 10m)';
+    if (isNamed) yield [['missing'], 'cannot be used with named inputs', hint];
+    if (given.value !== undefined) yield [['value'], 'cannot be used with missing', hint];
+    if (given.when !== undefined) yield [['when'], 'cannot be used with missing', hint];
+    if (among !== null)
+      yield [['for'], 'cannot count readings that are missing', 'write a duration'];
+  } else if (isNamed && among !== null) {
+    yield [
+      ['for'],
+      'N of M needs a single pattern',
+      'named inputs are not judged at each reading: write a duration',
+    ];
+  }
+}
+
+function reviewFormula(reader: Reader, check: ExpressionCheck, formula: Formula, path: Path): void {
+  const { inputs, isNamed, labels, levels } = check;
+  const hasThreshold = levels.some(({ threshold }) => threshold !== null);
+  if (hasThreshold && check.value === null && formula.value.kind !== 'input') {
+    const names = formula.inputs.map(({ hasWildcards, name }) =>
+      hasWildcards ? `sum(${name})` : name,
+    );
+    reader.problem(
+      path,
+      'has a threshold and no value',
+      `say what it judges, such as value: ${names.slice(0, 2).join(' / ')}`,
+    );
+    return;
+  }
+  const hasLevels = levels.some(({ severity }) => severity !== null);
+  for (const capture of formula.captures) {
+    if (labelValue(labels, capture) === '' && !(hasLevels && capture === 'severity')) continue;
+    const input = inputs.find(({ pattern }) => pattern.includes(`<${capture}>`))?.name ?? '';
+    reader.problem(
+      [...path, 'series', input],
+      `<${capture}> is a label that the check sets itself`,
+      'rename the capture',
+    );
+  }
+  if (isNamed) {
+    for (const name of formula.unused)
+      reader.warning([...path, 'series', name], 'no expression uses this input');
+  } else if (formula.aggregates.length > 0) {
+    const hint =
+      'add a duration for a window, as in avg(series, 5m), or name the input to combine series';
+    reader.warning(
+      [...path, 'series'],
+      'a function over series sees one series at a time here',
+      hint,
+    );
+  }
+}

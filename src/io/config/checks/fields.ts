@@ -1,0 +1,114 @@
+/** The keys of a check. */
+
+import type { z } from 'zod';
+import {
+  COUNTED_READINGS_MAX,
+  EXPRESSION_LENGTH_MAX,
+} from '../../../commands/expression-checks.ts';
+import { LIMITS } from '../../../commands/limits.ts';
+import { withPlainDots } from '../../../commands/series-path.ts';
+import { parseGlob } from '../../../projections/match/glob.ts';
+import { bad, good, type Parsed } from '../../lib/parsed.ts';
+import { parseDuration, YEAR_MS } from '../../lib/time/durations.ts';
+import {
+  duration,
+  fields,
+  leaf,
+  list,
+  listOr,
+  mapOr,
+  maybe,
+  name,
+  number,
+  pairs,
+  text,
+} from '../../schema/fields.ts';
+import { jsonSchemaOf, matching, writtenAs } from '../../schema/json-schema.ts';
+import type { LabelFields } from '../label-fields.ts';
+
+const series = leaf((written) => {
+  // A pattern uses the same spelling as the names that it must match.
+  const value = withPlainDots(written);
+  if (value.length > LIMITS.seriesName) return bad(`has over ${LIMITS.seriesName} characters`);
+  const parsed = parseGlob(value);
+  if (parsed.ok) return good(value);
+  const at = parsed.position + 1;
+  const hint = /[ (]/.test(value)
+    ? 'a pattern cannot name this: give the Graphite target a plain name with alias(TARGET, "web.rps") and write that here'
+    : "write for example 'servers.*.cpu.{user,system}' or 'cpu.user;host=web-*'";
+  return bad(`"${value}" is not a series pattern: ${parsed.message}, at character ${at}`, hint);
+});
+
+function parseSpan(value: string): Parsed<number> {
+  const parsed = parseDuration(value);
+  if (!parsed.ok || parsed.value <= YEAR_MS) return parsed;
+  return bad(`"${value}" is over a year`, 'use a shorter time');
+}
+
+const span = writtenAs(leaf(parseSpan), () => jsonSchemaOf(duration));
+
+const N_OF_M = /^(\d+) +of +(\d+)$/;
+
+/** A duration, or `N of M` readings. */
+const lasting = leaf((value): Parsed<number | { count: number; readings: number }> => {
+  const [, count, readings] = N_OF_M.exec(value)?.map(Number) ?? [];
+  if (count === undefined || readings === undefined) return parseSpan(value);
+  if (count >= 1 && count <= readings && readings <= COUNTED_READINGS_MAX)
+    return good({ count, readings });
+  return bad(
+    `"${value}" is not possible`,
+    `write N of M with 1 <= N <= M <= ${COUNTED_READINGS_MAX}`,
+  );
+});
+writtenAs(lasting, () => ({
+  anyOf: [
+    jsonSchemaOf(duration),
+    { type: ['string'], ...matching([N_OF_M], 'Write for example 3 of 5.') },
+  ],
+}));
+
+const POLICIES = ['keep', 'resolve', 'fire'] as const;
+
+const noData = leaf((value) => {
+  const policy = POLICIES.find((each) => each === value);
+  return policy === undefined
+    ? bad(`"${value}" is not a policy`, 'write keep, resolve or fire')
+    : good(policy);
+});
+writtenAs(noData, () => ({ enum: POLICIES }));
+
+/** One threshold, or one for each level. */
+function levelled<T>(threshold: z.ZodType<T>) {
+  return maybe(
+    mapOr(
+      pairs(threshold).transform((levels) => new Map(levels)),
+      threshold,
+    ),
+  );
+}
+
+const bounds = list(number);
+
+export function checkFields(labels: LabelFields) {
+  return fields({
+    name: name(LIMITS.labelValue),
+    series: mapOr(pairs(series), series),
+    value: maybe(name(EXPRESSION_LENGTH_MAX)),
+    above: levelled(number),
+    below: levelled(number),
+    outside: levelled(bounds),
+    missing: maybe(span),
+    when: maybe(name(EXPRESSION_LENGTH_MAX)),
+    recover: levelled(listOr(bounds, number)),
+    for: maybe(lasting),
+    keep_firing_for: maybe(span),
+    cooldown: maybe(span),
+    stale_after: maybe(span),
+    no_data: maybe(noData),
+    severity: maybe(text(LIMITS.labelValue)),
+    labels: maybe(labels.labels),
+    annotations: maybe(labels.labels),
+  });
+}
+
+export type GivenCheck = z.infer<ReturnType<typeof checkFields>>;
