@@ -1,8 +1,9 @@
-/** Inhibition: a firing alert mutes others by the inhibition rules of the configuration. */
+/** Inhibition: a firing alert mutes others by the inhibition rules of the configuration, and by its level. */
 
 import type { Labels } from '../../commands/labels.ts';
 import { activeTargetsOf, inhibitionRulesOf, type InhibitionRules } from './inhibition-rules.ts';
 import { sourcesOf, type Sources } from './inhibition-sources.ts';
+import { higherLevels } from './levels.ts';
 import type { CausesOfAlert, Suppressor } from './suppressor.ts';
 
 const NOTHING: CausesOfAlert = { lookInto: () => [], of: () => [] };
@@ -13,7 +14,12 @@ export const inhibitionSuppressor: Suppressor = {
   scope: 'alert',
   *prepare({ state }) {
     const config = state.config?.command.config;
-    if (config === undefined || config.inhibitRules.length === 0) return NOTHING;
+    if (config === undefined) return NOTHING;
+    const byLevel: CausesOfAlert =
+      config.expressionChecks === undefined
+        ? NOTHING
+        : { ...NOTHING, of: (key, labels) => higherLevels(state, key, labels) };
+    if (config.inhibitRules.length === 0) return byLevel;
     const all = yield* inhibitionRulesOf(config);
     const sources = yield* sourcesOf(state.alerts, all);
     const rules = { ...all, targets: yield* activeTargetsOf(all, sources.counts) };
@@ -22,7 +28,11 @@ export const inhibitionSuppressor: Suppressor = {
         yield* rules.targets.lookInto(labels);
         yield* rules.sources.lookInto(labels);
       },
-      of: (_fingerprint, labels) => inhibitorsOf(rules, sources, labels),
+      of(key, labels) {
+        const byRule = inhibitorsOf(rules, sources, labels);
+        const higher = byLevel.of(key, labels).filter((each) => !byRule.includes(each));
+        return higher.length === 0 ? byRule : [...higher, ...byRule];
+      },
     };
   },
 };

@@ -121,6 +121,13 @@ describe('levels and flapping', () => {
     ]);
   });
 
+  it('notify of the higher level alone while it fires', () => {
+    const desk = deskWith({ above: { warning: 8, critical: 16 } }).reading(CPU, 17);
+    expect(desk.notified()).toEqual([
+      `0:00 team | first notification | firing HighCpu(${CPU},critical)`,
+    ]);
+  });
+
   it('fire while N of the last M readings were in breach', () => {
     const desk = feed(deskWith({ above: 5, for: [3, 5] }), 9, 0, 9, 0, 9, 0, 0, 0, 0, 0);
     expect(alertsOf(desk)).toEqual([`0:40 firing ${A}`, `0:50 resolved ${A}: recovered`]);

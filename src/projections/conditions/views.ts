@@ -1,0 +1,96 @@
+/** What queries read of expression checks: their instances, their pending alerts, and the values behind a result. */
+
+import type { Labels } from '../../commands/labels.ts';
+import { listeningTime } from '../series/gaps.ts';
+import type { State } from '../state.ts';
+import { rowAt, rowsOf } from '../store/pages.ts';
+import type { Steps } from '../store/steps.ts';
+import { entries, get } from '../store/table.ts';
+import type { Instance, LevelAlert, NamedInstance } from '../tables/conditions.ts';
+import {
+  checkWithId,
+  expressionChecksOf,
+  labelsOfLevel,
+  type CompiledExpressionCheck,
+} from './compiled-checks.ts';
+import type { Evaluation, SeriesOfInput } from './evaluation.ts';
+import { firesAtOf } from './levels.ts';
+import { evaluationOf, seriesOfInputs, type ConditionRows } from './named-instances.ts';
+import { evaluationOfSeries } from './tracks.ts';
+
+export interface InstanceView {
+  readonly compiled: CompiledExpressionCheck;
+  readonly instance: Instance | NamedInstance;
+  /** The name of its series, or the values of its captures. */
+  readonly values: readonly string[];
+  readonly seriesOf: SeriesOfInput;
+}
+
+function rowsOfState(state: State): ConditionRows {
+  return {
+    tracksOf: (id) => rowAt(state.tracks, id),
+    instanceAt: (key) => get(state.instances, key),
+  };
+}
+
+/** All instances. Undefined stands for a row without one, so that the caller can pause there too. */
+export function* instancesOf(state: State): Generator<InstanceView | undefined> {
+  const checks = expressionChecksOf(state);
+  for (const [id, tracks] of rowsOf(state.tracks)) {
+    yield undefined;
+    for (const { checkId, instance, samples } of tracks) {
+      if (typeof instance === 'string') continue;
+      const values = [rowAt(state.series, id) ?? ''];
+      yield {
+        compiled: checkWithId(checks, checkId),
+        instance,
+        values,
+        seriesOf: () => [[id, samples]],
+      };
+    }
+  }
+  const rows = rowsOfState(state);
+  for (const [, instance] of entries(state.instances)) {
+    const compiled = checkWithId(checks, instance.checkId);
+    const isShared = instance.captures.length < compiled.formula.captures.length;
+    const seriesOf = seriesOfInputs(rows, compiled, instance);
+    yield isShared ? undefined : { compiled, instance, values: instance.captures, seriesOf };
+  }
+}
+
+/** An evaluation of an instance at a log time; `valueOf` then gives the value of any term of its formula. */
+export function* evaluationAt(state: State, view: InstanceView, at: number): Steps<Evaluation> {
+  const { compiled, instance } = view;
+  const now = listeningTime(state.facts, at);
+  if ('captures' in instance)
+    return yield* evaluationOf(rowsOfState(state), compiled, instance, now);
+  const [[id, samples] = [0, []]] = view.seriesOf(0);
+  return evaluationOfSeries(compiled, id, samples, instance, now);
+}
+
+export interface PendingLevel {
+  readonly check: string;
+  readonly labels: Labels;
+  readonly alert: LevelAlert;
+  /** Null if that depends on further readings or on capacity. */
+  readonly firesAt: number | null;
+}
+
+/** The pending and the deferred alerts, with undefined as in {@link instancesOf}. */
+export function* pendingLevels(state: State): Generator<PendingLevel | undefined> {
+  for (const view of instancesOf(state)) {
+    yield undefined;
+    if (view === undefined) continue;
+    const { compiled, instance, values } = view;
+    for (const alert of instance.alerts) {
+      if (alert.phase === 'clear' || alert.phase === 'firing') continue;
+      const labels = labelsOfLevel(compiled, values, alert.level);
+      yield {
+        check: compiled.check.name,
+        labels,
+        alert,
+        firesAt: firesAtOf(state.facts, compiled.check, alert),
+      };
+    }
+  }
+}
