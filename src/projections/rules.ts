@@ -106,6 +106,13 @@ export const RULES = {
   withheldNotifications: { since: 8 },
   /** The audit has an action for a node that has merged into the cluster (ADR 46). */
   merges: { since: 8 },
+  /** Checks have expressions, named inputs, levels and policies, with the tables `tracks` and `instances`. */
+  expressionChecks: {
+    since: 8,
+    setting:
+      'value, when, named inputs, levels, N of M, no_data, keep_firing_for or cooldown of a check',
+    usedBy: ({ config }) => config.expressionChecks !== undefined,
+  },
 } as const satisfies Readonly<Record<string, RuleDefinition>>;
 
 function sets({ settings }: { readonly settings: string }, key: string): boolean {
