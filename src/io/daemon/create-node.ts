@@ -61,7 +61,10 @@ export async function createNode(
     transport,
   } = modules;
   const { descriptors, heap, metrics } = instruments;
-  const opened = await storage.openData(clusterId, segmentBytesMaxFor(options.retentionBytes));
+  const memory = memoryShares(options.memoryLimitBytes);
+  // A segment is read whole, at a start and for a follower that lags.
+  const segmentBytesMax = Math.min(segmentBytesMaxFor(options.retentionBytes), memory.queueBytes);
+  const opened = await storage.openData(clusterId, segmentBytesMax);
   if (!opened.ok) throw new StartupError(opened.message, opened.exit);
   const { log, snapshot, start } = opened.data;
   logger.info('data opened', {
@@ -70,7 +73,6 @@ export async function createNode(
     snapshotIndex: snapshot.index,
   });
   const { name, retentionMs, retentionBytes, sendConcurrency, startDelayMs } = options;
-  const memory = memoryShares(options.memoryLimitBytes);
   const node = new Node(
     {
       name,

@@ -16,7 +16,7 @@ const OPTIMIZING_FROM_BYTES = 160 * MIB;
 export interface MemoryShares {
   /** Live bytes of the heap. The rest of the limit is for garbage, Node.js itself and the shares below. */
   readonly heapBytes: number;
-  /** Bytes of each queue of input, and of one request body. Decoded, they take several times as much. */
+  /** Bytes of each queue of input, of one request body and of a log segment. Decoded, they take several times as much. */
   readonly queueBytes: number;
   /** Bytes of the bodies of large notifications together. */
   readonly notificationBytes: number;
@@ -33,7 +33,7 @@ export interface MemoryShares {
 export function memoryShares(limitBytes: number | null = null): MemoryShares {
   const limit = limitBytes ?? Infinity;
   return {
-    heapBytes: Math.floor(0.43 * limit + 5 * MIB),
+    heapBytes: Math.floor(0.43 * limit + 2 * MIB),
     queueBytes: Math.floor(limit / 64),
     notificationBytes: Math.floor(limit / 32),
     sends: Math.floor(limit / (2 * MIB)),
