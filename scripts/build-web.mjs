@@ -24,6 +24,8 @@ const COMPRESSED_MIN_BYTES = 512;
 export async function buildWeb() {
   const wanted = hashOfSources();
   if (existsSync(stamp) && readFileSync(stamp, 'utf8') === wanted) return;
+  // With another value, such as a test runner's, vite writes development code with this machine's paths.
+  process.env.NODE_ENV = 'production';
   const { build } = await import('vite');
   await build({
     configFile: false,

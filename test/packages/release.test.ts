@@ -60,11 +60,11 @@ it('the bill of materials and the licence texts name what is shipped', async () 
   expect((await command('grep', '-rlF', ROOT, folder)).stdout).toBe('');
 });
 
-it('a build in another folder, with another umask, time zone and locale, has the same bytes', async () => {
+it('a build in another folder, with another umask, time zone, locale and NODE_ENV, has the same bytes', async () => {
   const copy = await scratch();
   const script = `umask 077
     tar -C "$0" -c --exclude=./dist --exclude=./release --exclude=./node_modules/.cache . | tar -x --no-same-permissions
-    TZ=Asia/Tokyo LC_ALL=C npm run package`;
+    TZ=Asia/Tokyo LC_ALL=C NODE_ENV=development npm run package`;
   await output('env', '-C', copy, 'sh', '-ec', script, ROOT);
   const sums = (folder: string) => readFile(`${folder}/release/SHA256SUMS`, 'utf8');
   expect(await sums(copy)).toBe(await sums(ROOT));
