@@ -11,6 +11,7 @@ import { pushAlertsSchema, type PushAlerts } from './alerts.ts';
 import { applyConfigSchema, type ApplyConfig } from './config.ts';
 import { flushSchema, type Flush } from './decisions.ts';
 import { attemptSchema, outcomeSchema, type Attempt, type Outcome } from './delivery.ts';
+import { evaluationSchema, type Evaluation } from './evaluation.ts';
 import { clockSchema, leadSchema, type Clock, type Lead } from './leadership.ts';
 import { importedSchema, type Imported } from './imported.ts';
 import { LIMITS } from './limits.ts';
@@ -55,7 +56,8 @@ export type Command =
   | Imported
   | ForgetSeries
   | Lost
-  | SetRoom;
+  | SetRoom
+  | Evaluation;
 
 export type CommandKind = Command['kind'];
 
@@ -130,6 +132,7 @@ const FAMILIES: { readonly [K in CommandKind]: Family } = {
   forgetSeries: { tag: 17, version: 1, schema: forgetSeriesSchema, upcasters: [] },
   lost: { tag: 18, version: 1, schema: lostSchema, upcasters: [] },
   room: { tag: 19, version: 1, schema: setRoomSchema, upcasters: [] },
+  evaluation: { tag: 20, version: 1, schema: evaluationSchema, upcasters: [] },
 };
 
 export const COMMAND_KINDS = Object.keys(FAMILIES) as readonly CommandKind[];

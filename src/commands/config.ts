@@ -14,6 +14,7 @@ import { expressionCheckSchema } from './expression-checks.ts';
 import { annotationsSchema, labelsSchema } from './labels.ts';
 import { LIMITS } from './limits.ts';
 import { matchersSchema, type Matcher } from './matchers.ts';
+import { RULE_GROUPS_MAX, ruleGroupSchema } from './rule-groups.ts';
 import {
   MalformedCommand,
   flag,
@@ -133,14 +134,20 @@ const checkSchema = record({
 
 export type Check = TypeOf<typeof checkSchema>;
 
-const monitorSchema = record({
-  name,
-  type: oneOf(['http', 'graphite', 'host']),
-  intervalMs: span,
-  timeoutMs: span,
-  /** The settings for the monitor of this type, as JSON with sorted keys. */
-  settings: text(LIMITS.labelValue),
-});
+const monitorSchema = record(
+  {
+    name,
+    type: oneOf(['http', 'graphite', 'host', 'prometheus']),
+    intervalMs: span,
+    timeoutMs: span,
+    /** The settings for the monitor of this type, as JSON with sorted keys. */
+    settings: text(LIMITS.labelValue),
+  },
+  {
+    /** The groups with alerting rules in the rule files of a `prometheus` monitor. */
+    ruleGroups: list(ruleGroupSchema, RULE_GROUPS_MAX),
+  },
+);
 
 export type Monitor = TypeOf<typeof monitorSchema>;
 

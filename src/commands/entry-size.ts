@@ -5,7 +5,9 @@
  */
 
 import type { Command } from './command.ts';
+import type { Config } from './config.ts';
 import type { Flush } from './decisions.ts';
+import type { RuleResult } from './evaluation.ts';
 import { LIMITS } from './limits.ts';
 
 /** Bytes that one entry is filled with; half of what a batch may hold, as sizes are estimates. */
@@ -70,6 +72,7 @@ function estimatedBytes(command: Command): number {
     case 'config':
       return (
         4 * command.source.length +
+        ruleGroupBytes(command.config) +
         (command.templates ?? []).reduce((sum, { text }) => sum + text.length, 4_096)
       );
     case 'flush':
@@ -85,9 +88,33 @@ function estimatedBytes(command: Command): number {
         (sum, { firing, resolved }) => sum + 18 * (firing.length + resolved.length) + 256,
         512,
       );
+    case 'evaluation':
+      return command.results.reduce((sum, result) => sum + resultBytes(result), 64);
     default:
       return 512;
   }
+}
+
+function ruleGroupBytes({ monitors }: Config): number {
+  return monitors
+    .flatMap(({ ruleGroups = [] }) => ruleGroups.flatMap(({ rules }) => rules))
+    .reduce(
+      (sum, { name, expr, labels, annotations }) =>
+        sum + 64 + textBytes([name, expr, ...labels, ...annotations]),
+      0,
+    );
+}
+
+function resultBytes({ error, generatorUrl, appeared, updated, vanished }: RuleResult): number {
+  return (
+    mostBytes([error ?? '', generatorUrl ?? '']) +
+    appeared.reduce(
+      (sum, each) => sum + 40 + textBytes(each.labels) + textBytes(each.annotations),
+      40,
+    ) +
+    updated.reduce((sum, each) => sum + 56 + textBytes(each.annotations ?? []), 0) +
+    17 * vanished.length
+  );
 }
 
 function textBytes(texts: readonly string[]): number {

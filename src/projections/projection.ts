@@ -278,6 +278,7 @@ function* reduce(
     case 'lost':
       tx.note(command);
       return;
+    case 'evaluation':
     case 'clock':
       return;
   }

@@ -113,6 +113,13 @@ export const RULES = {
       'value, when, named inputs, levels, N of M, no_data, keep_firing_for or cooldown of a check',
     usedBy: ({ config }) => config.expressionChecks !== undefined,
   },
+  /** Monitors evaluate Prometheus rule files, and the state has the label sets of each rule. */
+  ruleFiles: {
+    since: 8,
+    kind: 'evaluation',
+    setting: 'a prometheus monitor',
+    usedBy: ({ config }) => config.monitors.some(({ type }) => type === 'prometheus'),
+  },
 } as const satisfies Readonly<Record<string, RuleDefinition>>;
 
 function sets({ settings }: { readonly settings: string }, key: string): boolean {

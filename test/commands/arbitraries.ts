@@ -187,6 +187,24 @@ const FIELDS: {
     ids: fc.array(fc.nat(2_147_483_647), { maxLength: 20 }).map((ids) => Int32Array.from(ids)),
     knownUntil: time,
   }),
+  evaluation: fc.record({
+    group: fingerprint,
+    at: time,
+    previousAt: time,
+    isAnswered: fc.boolean(),
+    results: list(
+      fc.record({
+        rule: fingerprint,
+        error: fc.option(text),
+        tookMs: time,
+        generatorUrl: fc.option(text),
+        appeared: list(fc.record({ labels, annotations, value: text })),
+        updated: list(fc.record({ fingerprint, annotations: fc.option(annotations), value: text })),
+        vanished: list(fingerprint),
+        hasMore: fc.boolean(),
+      }),
+    ),
+  }),
   room: fc.record({ rows: fc.maxSafeNat() }),
   lost: fc.record({
     node: text,

@@ -8,10 +8,12 @@ import { graphiteMonitor } from './graphite/graphite-monitor.ts';
 import { hostMonitor } from './host/host-monitor.ts';
 import { httpMonitor } from './http/http-monitor.ts';
 import type { MonitorType } from './monitor-type.ts';
+import { prometheusMonitor } from './prometheus/prometheus-monitor.ts';
 
 /** Messages list the types in this order. */
 export const MONITOR_TYPES: Readonly<Record<Monitor['type'], MonitorType>> = {
   http: httpMonitor,
   graphite: graphiteMonitor,
   host: hostMonitor,
+  prometheus: prometheusMonitor,
 };

@@ -85,6 +85,7 @@ export function redactedCommand(command: Command, words: CommandWords): readonly
       const subject = names.of('subject', command.subject);
       return [{ ...withoutActor(command, words), subject, detail: '' }];
     }
+    case 'evaluation':
     case 'imported':
       return [];
     case 'clock':
