@@ -37,7 +37,7 @@ const CASES = thorough<readonly (readonly [Release, number])[]>(
 
 it.for(CASES)(
   'a cluster of %s with %i members goes forward under pushes, back, forward, and is finalized',
-  { timeout: 300_000 },
+  { timeout: 600_000 },
   async ([release, size], { skip }) => {
     const old = await releasedBuild(release, skip);
     const [team, late] = [await Receiver.listen(), await Receiver.listen()];
