@@ -1,0 +1,41 @@
+/** Rollouts and changes of the replicas under prometheus-operator; `table.long.test.ts` has the other cases. */
+
+import { expect, it } from 'vitest';
+import { tocsin, until } from '../program.ts';
+import { audited, Deployment, metric } from './deployment.ts';
+
+it('on emptyDir, rollouts of 3 and of 2 replicas lose no page and no silence', async () => {
+  const deployment = await Deployment.of(3, { storage: 'emptyDir' });
+  const { set } = deployment;
+  const clusterId = await deployment.oneCluster();
+
+  await deployment.underPushes(() => set.rollOut());
+  expect(await deployment.expectNothingLost()).toBe(clusterId);
+
+  // Two of three pods stop at once, and then each of the two that stay is replaced.
+  await deployment.underPushes(() => set.scale(2));
+  expect(await deployment.expectNothingLost()).toBe(clusterId);
+}, 300_000);
+
+it('with volumes, 1 to 3 replicas merge, 3 to 1 recover, and both are reported', async () => {
+  const deployment = await Deployment.of(1, { storage: 'volumes' });
+  const { set } = deployment;
+
+  await set.scale(3);
+  const merged = await deployment.expectNothingLost();
+  const line = set.pod(0).log.find((each) => each.includes('"msg":"merged into the cluster"'));
+  const report = JSON.parse(line ?? '{}') as { oldData: string };
+  expect(report).toMatchObject({ silences: { carried: 1 }, alerts: { carried: 1 } });
+  expect((await tocsin('replay', report.oldData)).stdout).toContain('maintenance');
+  expect(await audited(set.pod(1))).toContain('mergeCluster');
+  const mergedAt = await metric(set.pod(0), 'tocsin_cluster_last_merge_timestamp_seconds');
+  expect(mergedAt).toBeGreaterThan(0);
+
+  await set.scale(1);
+  expect(await deployment.expectNothingLost()).toBe(`${merged}~1`);
+  await until(async () => (await audited(set.pod(0))).includes('forceNewCluster'));
+  expect(
+    await metric(set.pod(0), 'tocsin_cluster_last_recovery_timestamp_seconds'),
+  ).toBeGreaterThan(0);
+  expect(await metric(set.pod(0), 'tocsin_cluster_last_merge_timestamp_seconds')).toBe(mergedAt);
+}, 300_000);
