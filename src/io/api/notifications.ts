@@ -4,6 +4,8 @@
  */
 
 import { z } from 'zod';
+import { checkStatusSchema } from './definitions.ts';
+import { evaluationSchema, limitsSchema } from './evaluations.ts';
 import { inPath, inQuery, json, limitParameter, required, type Operation } from './operation.ts';
 import { labels, optionalTime } from './words.ts';
 
@@ -90,7 +92,13 @@ export const integrationSchema = z.object({
 
 export type IntegrationAnswer = z.infer<typeof integrationSchema>;
 
-const limit = z.number().nullable();
+const originKind = z
+  .enum(['check', 'expression', 'heartbeat', 'rule'])
+  .describe('What raises it; `check` is a plain check.');
+
+const evaluation = evaluationSchema
+  .optional()
+  .describe('Of an expression check: the present values of its instance.');
 
 const groupSchema = z.object({
   group: z.string(),
@@ -145,15 +153,11 @@ export const explainedAlertSchema = z.object({
   origin: z
     .object({
       check: z.string(),
-      series: z.string(),
+      kind: originKind.optional(),
+      series: z.string().describe('Empty if it is not about one series.'),
       value: z.number(),
-      limits: z
-        .object({
-          low: limit.describe('In breach under this.'),
-          high: limit.describe('In breach over this.'),
-          recoverLow: limit.describe('In breach until the value is at least this.'),
-          recoverHigh: limit.describe('In breach until the value is at most this.'),
-        })
+      evaluation,
+      limits: limitsSchema
         .nullable()
         .describe('Taken from the check as currently configured; null if it was removed.'),
     })
@@ -172,12 +176,14 @@ export const explainedAlertSchema = z.object({
 
 export type ExplainedAlert = z.infer<typeof explainedAlertSchema>;
 
-const pendingSchema = z.object({
+export const pendingSchema = z.object({
   fingerprint: z.string().describe('The fingerprint of the alert that it becomes.'),
   text: z.string().describe('Its state in words: `pending, fires at …`.'),
   check: z.string(),
-  series: z.string(),
+  kind: originKind.optional(),
+  series: z.string().describe('Empty if it is not about one series.'),
   labels,
+  evaluation,
   state: z.enum(['pending', 'deferred']),
   value: z.number(),
   since: optionalTime,
@@ -201,6 +207,25 @@ export const explanationSchema = z.object({
     .describe(
       'Breaches whose `for` has not elapsed, or whose alerts are deferred: nobody is notified of them yet.',
     ),
+  checks: z
+    .array(
+      z.object({
+        name: z.string(),
+        status: checkStatusSchema,
+        text: z.string().describe('What it watches, or that it matches nothing.'),
+        instances: z
+          .array(evaluationSchema)
+          .readonly()
+          .describe('The first 10 that match and have no pending or firing alert.'),
+      }),
+    )
+    .readonly()
+    .optional()
+    .describe('The checks that a matcher `alertname="…"` names, at most 10.'),
+  hint: z
+    .string()
+    .optional()
+    .describe('If nothing was found: what has that name, or that nothing has.'),
   truncated: z.boolean().describe('True when more matched than are shown.'),
   memory: z
     .object({

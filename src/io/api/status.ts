@@ -64,6 +64,11 @@ const monitorSchema = z.object({
     .describe('Another monitor that gives a series of the same name.'),
 });
 
+const namesSchema = z.object({
+  count: z.number(),
+  names: z.array(z.string()).readonly().describe('The first 10.'),
+});
+
 const deliverySchema = z.object({
   integration: z.string().describe('Key of the integration, such as team/webhook[0].'),
   failingSince: optionalTime.describe(
@@ -148,6 +153,12 @@ export const nodeStatusSchema = z.object({
   upgrade: upgradeSchema,
   members: membersSchema,
   monitors: z.array(monitorSchema).readonly(),
+  attention: z
+    .object({
+      unmatchedChecks: namesSchema.describe('Checks with a pattern that matches no series.'),
+      failingMonitors: namesSchema.describe('Monitors whose last poll failed, on any member.'),
+    })
+    .optional(),
   deliveries: z
     .array(deliverySchema)
     .readonly()

@@ -1,0 +1,92 @@
+/** The definitions of the configuration, each with its status: `GET /tocsin/v1/KIND` and `GET /tocsin/v1/KIND/NAME`. */
+
+import { z } from 'zod';
+import { inPath, json, type Operation } from './operation.ts';
+import { optionalTime } from './words.ts';
+
+export const DEFINITION_KINDS = [
+  'checks',
+  'heartbeats',
+  'monitors',
+  'receivers',
+  'time_intervals',
+] as const;
+
+export type DefinitionKind = (typeof DEFINITION_KINDS)[number];
+
+const unmatchedSchema = z.object({
+  input: z.string().describe('`series` for a single pattern.'),
+  pattern: z.string(),
+  nearest: z
+    .array(z.string())
+    .readonly()
+    .describe('Up to 3 similar series names; in a list only for the first 20 such patterns.'),
+});
+
+export type UnmatchedInput = z.infer<typeof unmatchedSchema>;
+
+export const checkStatusSchema = z.object({
+  series: z.number().describe('Series that it matches.'),
+  pending: z.number().describe('Its pending alerts, deferred ones included.'),
+  firing: z.number(),
+  unmatched: z
+    .array(unmatchedSchema)
+    .readonly()
+    .optional()
+    .describe('Its patterns that match no series; absent without any.'),
+});
+
+export type CheckStatus = z.infer<typeof checkStatusSchema>;
+
+const heartbeatStatusSchema = z.looseObject({
+  state: z.enum(['new', 'up', 'down']),
+  lastPingAt: optionalTime,
+  dueAt: optionalTime,
+});
+
+const monitorStatusSchema = z.looseObject({
+  members: z.array(z.string()).readonly().describe('Names of the members that poll it.'),
+  problem: z.string().nullable().describe('Why the last poll failed; null when it did not.'),
+});
+
+const itemOf = <Status extends z.ZodType>(status: Status) =>
+  z.object({
+    name: z.string(),
+    owner: z.enum(['file', 'api']),
+    version: z.number().describe('Log index of the entry that applied it.'),
+    definition: z
+      .record(z.string(), z.unknown())
+      .describe('The item of the configuration as it was written; secrets are `<secret>`.'),
+    status,
+  });
+
+const ITEM_SCHEMAS = {
+  checks: itemOf(checkStatusSchema),
+  heartbeats: itemOf(heartbeatStatusSchema),
+  monitors: itemOf(monitorStatusSchema),
+  receivers: itemOf(z.object({})),
+  time_intervals: itemOf(z.object({})),
+} as const satisfies Record<DefinitionKind, z.ZodType>;
+
+export type DefinitionItem<Kind extends DefinitionKind = DefinitionKind> = z.infer<
+  (typeof ITEM_SCHEMAS)[Kind]
+>;
+
+export const DEFINITION_OPERATIONS: readonly Operation[] = DEFINITION_KINDS.flatMap((kind) => [
+  {
+    method: 'GET',
+    path: `/${kind}`,
+    scope: 'read',
+    summary: `The \`${kind}\` of the configuration, each with its status.`,
+    answer: json(z.array(ITEM_SCHEMAS[kind])),
+  },
+  {
+    method: 'GET',
+    path: `/${kind}/{name}`,
+    scope: 'read',
+    summary:
+      kind === 'checks' ? 'One of them; the first, if several have the name.' : 'One of them.',
+    parameters: [inPath('name', 'Percent-encoded.')],
+    answer: json(ITEM_SCHEMAS[kind]),
+  },
+]);

@@ -1,0 +1,98 @@
+/** What checks watch: the instances of a check, the search of series, and the pending alerts. */
+
+import { z } from 'zod';
+import { checkStatusSchema } from './definitions.ts';
+import { evaluationSchema } from './evaluations.ts';
+import { pendingSchema } from './notifications.ts';
+import { inQuery, json, limitParameter, required, type Operation } from './operation.ts';
+import { optionalTime } from './words.ts';
+
+const numbers = z.array(z.number()).readonly();
+
+const pointsSchema = z.object({
+  series: z.string(),
+  at: numbers.describe('Milliseconds since 1970; steps without a reading are left out.'),
+  values: numbers.describe('The last reading of each step.'),
+});
+
+export type Points = z.infer<typeof pointsSchema>;
+
+export const instancesSchema = z.object({
+  check: z.string(),
+  now: optionalTime,
+  status: checkStatusSchema,
+  count: z.number().describe('All instances that `search` selects.'),
+  instances: z
+    .array(evaluationSchema)
+    .readonly()
+    .describe('Firing ones first, then deferred, pending, without data, and the others.'),
+  points: z
+    .array(pointsSchema)
+    .readonly()
+    .describe('The last hour of the first series of each input of these instances.'),
+  problem: z.string().nullable().describe('Why the log could not be read for readings.'),
+});
+
+export type InstancesAnswer = z.infer<typeof instancesSchema>;
+
+export const seriesSearchSchema = z.object({
+  count: z.number().describe('All series that match.'),
+  series: z.array(z.string()).readonly().describe('The first of them by name.'),
+  nearest: z.array(z.string()).readonly().describe('Similar names, if none matches.'),
+});
+
+export type SeriesSearchAnswer = z.infer<typeof seriesSearchSchema>;
+
+export const pendingListSchema = z.object({
+  count: z.number().describe('All that match, deferred ones included.'),
+  pending: z.array(pendingSchema).readonly().describe('Deferred ones first, then by `firesAt`.'),
+});
+
+export type PendingListAnswer = z.infer<typeof pendingListSchema>;
+
+export const WATCHED_OPERATIONS: readonly Operation[] = [
+  {
+    method: 'GET',
+    path: '/instances',
+    scope: 'read',
+    summary: 'The series or instances of a check, each with its values, its state and the reason.',
+    parameters: [
+      required(inQuery('check', 'The name of the check.')),
+      inQuery('position', 'Among several checks with that name, from 0.', z.int().min(0)),
+      inQuery('search', 'Only instances whose name contains this text.'),
+      inQuery('offset', 'Instances to skip.', z.int().min(0)),
+      limitParameter('At most 100 (default: 20).'),
+      inQuery(
+        'readings',
+        'With `false` the log is not read: no points, and a plain check has a value only in breach.',
+        z.boolean(),
+      ),
+    ],
+    answer: json(instancesSchema),
+  },
+  {
+    method: 'GET',
+    path: '/series',
+    scope: 'read',
+    hasPast: true,
+    summary: 'Searches the names of series.',
+    parameters: [
+      inQuery('match', 'A pattern as in a check; a `<capture>` counts as `*`.'),
+      inQuery('search', 'A text that the name contains, in any case.'),
+      limitParameter('At most 1,000 (default: 100).'),
+    ],
+    answer: json(seriesSearchSchema),
+  },
+  {
+    method: 'GET',
+    path: '/pending',
+    scope: 'read',
+    hasPast: true,
+    summary: 'The pending and the deferred alerts, which API v2 does not list.',
+    parameters: [
+      inQuery('filter', 'A matcher on labels; may be repeated.', z.array(z.string())),
+      limitParameter('At most 1,000 (default: 100).'),
+    ],
+    answer: json(pendingListSchema),
+  },
+];
