@@ -11,6 +11,7 @@ import type { Command } from '../src/commands/command.ts';
 import type { PushedAlert } from '../src/commands/alerts.ts';
 import { labelsFrom } from '../src/commands/labels.ts';
 import { INITIAL_STATE } from '../src/projections/initial.ts';
+import { nextCronTime } from '../src/io/lib/time/cron.ts';
 import { nextCommands } from '../src/projections/next-commands.ts';
 import { Projection } from '../src/projections/projection.ts';
 import { REDUCERS_MAX } from '../src/projections/reducers.ts';
@@ -190,6 +191,7 @@ function notify(history: History): void {
     node: 'bench',
     senders: new Set(['webhook']),
     localTimeIn: noTimeIntervals,
+    nextCronTime,
     underWay: [],
     appliedAt: history.at,
     holdUntil: 0,

@@ -12,6 +12,7 @@ import { applyConfigSchema, type ApplyConfig } from './config.ts';
 import { flushSchema, type Flush } from './decisions.ts';
 import { attemptSchema, outcomeSchema, type Attempt, type Outcome } from './delivery.ts';
 import { evaluationSchema, type Evaluation } from './evaluation.ts';
+import { pingSchema, scheduleSchema, type Ping, type Schedule } from './heartbeats.ts';
 import { clockSchema, leadSchema, type Clock, type Lead } from './leadership.ts';
 import { importedSchema, type Imported } from './imported.ts';
 import { LIMITS } from './limits.ts';
@@ -56,6 +57,8 @@ export type Command =
   | Imported
   | ForgetSeries
   | Lost
+  | Ping
+  | Schedule
   | SetRoom
   | Evaluation;
 
@@ -133,6 +136,8 @@ const FAMILIES: { readonly [K in CommandKind]: Family } = {
   lost: { tag: 18, version: 1, schema: lostSchema, upcasters: [] },
   room: { tag: 19, version: 1, schema: setRoomSchema, upcasters: [] },
   evaluation: { tag: 20, version: 1, schema: evaluationSchema, upcasters: [] },
+  ping: { tag: 21, version: 1, schema: pingSchema, upcasters: [] },
+  schedule: { tag: 23, version: 1, schema: scheduleSchema, upcasters: [] },
 };
 
 export const COMMAND_KINDS = Object.keys(FAMILIES) as readonly CommandKind[];

@@ -11,6 +11,7 @@
 import { actorField } from './actor.ts';
 import { conditionSchema } from './conditions.ts';
 import { expressionCheckSchema } from './expression-checks.ts';
+import { heartbeatSchema, HEARTBEATS_MAX } from './heartbeats.ts';
 import { annotationsSchema, labelsSchema } from './labels.ts';
 import { LIMITS } from './limits.ts';
 import { matchersSchema, type Matcher } from './matchers.ts';
@@ -164,6 +165,7 @@ export const configSchema = record(
   {
     /** Absent without any, like all that follow. */
     expressionChecks: list(expressionCheckSchema, 65_536),
+    heartbeats: list(heartbeatSchema, HEARTBEATS_MAX),
   },
 );
 

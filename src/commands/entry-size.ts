@@ -90,6 +90,8 @@ function estimatedBytes(command: Command): number {
       );
     case 'evaluation':
       return command.results.reduce((sum, result) => sum + resultBytes(result), 64);
+    case 'ping':
+      return 256 + mostBytes([command.output]);
     default:
       return 512;
   }

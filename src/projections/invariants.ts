@@ -22,6 +22,7 @@
  * 11. Deferred breaches are counted and indexed by their series, and there are some only while a limit is reached.
  *     From version 7 on, alerts of checks are counted too.
  * 12. Only a series in breach has a value.
+ * 13. Exactly the heartbeats of the configuration have rows. One has a timer unless its alert was raised.
  */
 
 /* oxlint-disable walks/in-steps -- Tests and the simulator call these, and no node does. */
@@ -29,6 +30,8 @@
 import { fingerprint } from '../commands/labels.ts';
 import { LIMITS } from '../commands/limits.ts';
 import { deferredCount, limitReached } from './series/deferrals.ts';
+import { heartbeatsOf } from './heartbeats/definitions.ts';
+import { heartbeatTimer } from './heartbeats/heartbeats.ts';
 import { NOT_OURS } from './notifications/imported.ts';
 import { rowAt, rowsOf } from './store/pages.ts';
 import { hasRule } from './rules.ts';
@@ -55,6 +58,7 @@ export function checkState(state: State): void {
   checkRequests(state);
   checkDeferred(state);
   checkValues(state);
+  checkHeartbeats(state);
 }
 
 /** 1. */
@@ -142,6 +146,11 @@ export function checkTimers(state: State): void {
     if (status === 'owed') attempts.take(id, wakeAt);
     else if (status !== 'trying') fold.take(`notification:${id}`, wakeAt);
   }
+  const schedules = new TimersLeft('scheduleTimers', state.scheduleTimers);
+  for (const [name, { scheduleAt, wakeAt }] of entries(state.heartbeats)) {
+    if (wakeAt > 0) fold.take(heartbeatTimer(name), wakeAt);
+    if (scheduleAt > 0) schedules.take(name, scheduleAt);
+  }
   const flushes = new TimersLeft('flushTimers', state.flushTimers);
   for (const [key, { nextFlush }] of entries(state.groups)) flushes.take(key, nextFlush);
   for (const key of fold.keys('missing:')) {
@@ -150,7 +159,7 @@ export function checkTimers(state: State): void {
     const wasForgotten = rowAt(state.generations, series) !== undefined;
     if (isWatched || wasForgotten) fold.takeAny(key);
   }
-  for (const left of [fold, attempts, flushes]) left.expectNone();
+  for (const left of [fold, attempts, schedules, flushes]) left.expectNone();
 }
 
 /** The timers of one index; each is taken by the row that it belongs to. */
@@ -318,6 +327,25 @@ export function checkDeferred(state: State): void {
 export function checkValues({ breaches, values }: State): void {
   for (const [id] of rowsOf(values)) {
     hold(12, rowAt(breaches, id) !== undefined, `series ${id} has a value and no breach`);
+  }
+}
+
+/** 13. */
+export function checkHeartbeats(state: State): void {
+  const all = heartbeatsOf(state);
+  hold(
+    13,
+    all.size === state.heartbeats.size,
+    `${all.size} heartbeats have ${state.heartbeats.size} rows`,
+  );
+  for (const [name, { down, scheduleAt, wakeAt }] of entries(state.heartbeats)) {
+    hold(13, all.has(name), `heartbeat ${name} is not in the configuration`);
+    const isRaised = down !== null && !down.isDeferred;
+    hold(
+      13,
+      isRaised ? wakeAt === 0 : wakeAt + scheduleAt > 0,
+      `heartbeat ${name} has the wrong timers`,
+    );
   }
 }
 

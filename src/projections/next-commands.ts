@@ -15,6 +15,7 @@ import {
 import type { Attempt } from '../commands/delivery.ts';
 import { bytesOf, ENTRY_BYTES, ENTRY_COMMANDS } from '../commands/entry-size.ts';
 import { decide, type DecideOptions } from './decide.ts';
+import { dueSchedules, type NextCronTime } from './heartbeats/schedules.ts';
 import { hasPending } from './series/gaps.ts';
 import type { LocalTimeIn } from './suppressors/muting.ts';
 import type { State } from './state.ts';
@@ -57,6 +58,7 @@ export interface NextOptions extends Pick<DecideOptions, 'onOmitted' | 'startBud
   /** Integration types that this build can send. */
   readonly senders: ReadonlySet<string>;
   readonly localTimeIn: LocalTimeIn;
+  readonly nextCronTime: NextCronTime;
   /** The integration of each running attempt of this process. */
   readonly underWay: readonly string[];
   /** The queue of attempts, reused from one call to the next; created when left out. */
@@ -86,7 +88,8 @@ export function* nextCommandsInSteps(
     dueBy < holdUntil
       ? []
       : yield* decide(state, now, { ...options, dueBy, groupsMax: GROUPS_MAX });
-  const commands = [...flushes, ...(yield* dueAttempts(state, dueBy, options))];
+  const schedules = yield* dueSchedules(state, now, options.nextCronTime);
+  const commands = [...schedules, ...flushes, ...(yield* dueAttempts(state, dueBy, options))];
   return needsClock ? [{ kind: 'clock' }, ...commands] : commands;
 }
 
@@ -141,12 +144,14 @@ export function nextWakeAt(
   { holdUntil, queue = new AttemptQueue() }: Pick<NextOptions, 'holdUntil' | 'queue'>,
 ): number {
   const flush = Math.max(nextTimer(state.flushTimers), holdUntil);
-  return Math.min(nextTimer(state.foldTimers), flush, queue.update(state).next(now));
+  const deadline = Math.min(nextTimer(state.foldTimers), nextTimer(state.scheduleTimers));
+  return Math.min(deadline, flush, queue.update(state).next(now));
 }
 
 /** Whether an entry is due only to record that the node listens. */
 export function owesSignOfLife(state: State, now: number, appliedAt: number): boolean {
   if (!hasRule(state, 'gaps') || now - appliedAt < SIGN_OF_LIFE_MS) return false;
-  // Every duration of an expression check leaves gaps out.
+  // Every duration of an expression check or a heartbeat leaves gaps out.
+  if (state.heartbeats.size > 0) return true;
   return state.config?.command.config.expressionChecks !== undefined || hasPending(state.breaches);
 }

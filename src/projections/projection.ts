@@ -23,6 +23,7 @@ import {
 } from './series/deferrals.ts';
 import { flush } from './alerts/flushes.ts';
 import { resumeListening } from './series/gaps.ts';
+import { heartbeatDue, ping, postponeHeartbeats, schedule } from './heartbeats/heartbeats.ts';
 import { postponeGroups } from './alerts/groups.ts';
 import { forgetMember, setMember } from './cluster/members.ts';
 import { attempt, notificationDue, outcome } from './notifications/notifications.ts';
@@ -193,6 +194,9 @@ function* fireTimers(tx: Transaction): Steps<void> {
       case 'instance':
         instanceDue(tx, id);
         break;
+      case 'heartbeat':
+        heartbeatDue(tx, id, at);
+        break;
       case 'alert':
         alertDue(tx, id);
         break;
@@ -217,6 +221,7 @@ function* postpone(tx: Transaction, stepMs: number): Steps<void> {
   yield* postponeAlerts(tx, stepMs);
   yield* postponeSilences(tx, stepMs);
   yield* postponeGroups(tx, stepMs);
+  yield* postponeHeartbeats(tx, stepMs);
 }
 
 function* reduce(
@@ -274,6 +279,12 @@ function* reduce(
       return;
     case 'room':
       setAlertCapacity(tx, command);
+      return;
+    case 'ping':
+      ping(tx, command);
+      return;
+    case 'schedule':
+      schedule(tx, command);
       return;
     case 'lost':
       tx.note(command);

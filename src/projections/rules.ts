@@ -120,6 +120,15 @@ export const RULES = {
     setting: 'a prometheus monitor',
     usedBy: ({ config }) => config.monitors.some(({ type }) => type === 'prometheus'),
   },
+  /** Jobs ping, and the state has the table `heartbeats`. */
+  heartbeats: {
+    since: 8,
+    kind: 'ping',
+    setting: 'heartbeats',
+    usedBy: ({ config }) => config.heartbeats !== undefined,
+  },
+  /** The leader records the times of cron at which heartbeats are due. */
+  heartbeatSchedules: { since: 8, kind: 'schedule' },
 } as const satisfies Readonly<Record<string, RuleDefinition>>;
 
 function sets({ settings }: { readonly settings: string }, key: string): boolean {

@@ -14,6 +14,7 @@ import { CONFIG } from './tables/config.ts';
 import { FACTS } from './tables/facts.ts';
 import { GENERATIONS } from './tables/generations.ts';
 import { GROUPS } from './tables/groups.ts';
+import { HEARTBEATS } from './tables/heartbeats.ts';
 import { IMPORTED } from './tables/imported.ts';
 import { FAILURES } from './tables/failures.ts';
 import type { Layout, StoredForm, TableDefinition } from './tables/layout.ts';
@@ -23,7 +24,7 @@ import { REDUCERS } from './tables/reducers.ts';
 import { REQUESTS } from './tables/requests.ts';
 import { BREACHES, DEFERRED, SEEN, SERIES, VALUES } from './tables/series.ts';
 import { SILENCES } from './tables/silences.ts';
-import { ATTEMPT_TIMERS, FLUSH_TIMERS, FOLD_TIMERS } from './tables/timers.ts';
+import { ATTEMPT_TIMERS, FLUSH_TIMERS, FOLD_TIMERS, SCHEDULE_TIMERS } from './tables/timers.ts';
 import { WITHHELD } from './tables/withheld.ts';
 
 export const TABLES = {
@@ -38,6 +39,7 @@ export const TABLES = {
   seen: SEEN,
   tracks: TRACKS,
   instances: INSTANCES,
+  heartbeats: HEARTBEATS,
   alerts: ALERTS,
   groups: GROUPS,
   silences: SILENCES,
@@ -50,6 +52,7 @@ export const TABLES = {
   audit: AUDIT,
   foldTimers: FOLD_TIMERS,
   flushTimers: FLUSH_TIMERS,
+  scheduleTimers: SCHEDULE_TIMERS,
   attemptTimers: ATTEMPT_TIMERS,
 } as const satisfies Readonly<Record<string, TableDefinition>>;
 

@@ -13,6 +13,7 @@ import type { Command } from '../commands/command.ts';
 import type { Check, Config } from '../commands/config.ts';
 import type { Flush, Reason } from '../commands/decisions.ts';
 import type { Outcome } from '../commands/delivery.ts';
+import type { Ping } from '../commands/heartbeats.ts';
 import type { Lost } from '../commands/losses.ts';
 import type { Labels } from '../commands/labels.ts';
 import type { Notification, Silence } from './state.ts';
@@ -28,6 +29,8 @@ export type Transition =
   | BreachEnded
   | AlertDeferred
   | PendingChanged
+  | Pinged
+  | HeartbeatOverdue
   | AlertFired
   | AlertResolved
   | AlertDropped
@@ -112,6 +115,26 @@ export type PendingChanged = { readonly check: string; readonly labels: Labels }
   | { readonly kind: 'alertCleared' }
   | { readonly kind: 'alertDeferred'; readonly limit: AlertLimit }
 );
+
+interface Pinged extends Ping {
+  /** Those of the heartbeat's alert. */
+  readonly labels: Labels;
+  /** For an end after a start: how long the job ran. */
+  readonly durationMs: number | null;
+}
+
+/** A heartbeat went down because no ping came in time. */
+interface HeartbeatOverdue {
+  readonly kind: 'overdue';
+  readonly heartbeat: string;
+  readonly labels: Labels;
+  readonly reason: 'late' | 'overrun';
+  /** When the grace began: when the ping was due, or the job started. */
+  readonly dueAt: number;
+  readonly graceMs: number;
+  /** 0 for never. */
+  readonly lastPingAt: number;
+}
 
 /** The limit that defers an alert. */
 export type AlertLimit = 'max_alerts' | 'memory';

@@ -205,6 +205,18 @@ const FIELDS: {
       }),
     ),
   }),
+  ping: fc.record({
+    heartbeat: text,
+    signal: fc.constantFrom('success', 'fail', 'start', 'log'),
+    exitStatus: fc.option(fc.integer({ min: 0, max: 255 })),
+    output: text,
+  }),
+  schedule: fc.record({
+    heartbeat: text,
+    cron: fc.record({ expression: text, zone: text }),
+    after: time,
+    dueAt: time,
+  }),
   room: fc.record({ rows: fc.maxSafeNat() }),
   lost: fc.record({
     node: text,

@@ -6,6 +6,7 @@ import {
   nextWakeAt,
   SENDS_PER_INTEGRATION,
 } from '../../src/projections/next-commands.ts';
+import { nextCronTime } from '../../src/io/lib/time/cron.ts';
 import { localTimeIn } from '../../src/io/lib/time/zone.ts';
 import { Desk } from '../support/scenario.ts';
 
@@ -14,6 +15,7 @@ function optionsAt(now: number) {
     node: 'node-2',
     senders: new Set(['webhook']),
     localTimeIn,
+    nextCronTime,
     underWay: [] as readonly string[],
     appliedAt: now,
     holdUntil: 0,

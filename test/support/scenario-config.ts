@@ -14,6 +14,7 @@ import type {
   TimeInterval,
 } from '../../src/commands/config.ts';
 import type { ExpressionCheck } from '../../src/commands/expression-checks.ts';
+import type { Heartbeat } from '../../src/commands/heartbeats.ts';
 import { labelsFrom } from '../../src/commands/labels.ts';
 import type { Matcher } from '../../src/commands/matchers.ts';
 
@@ -155,6 +156,27 @@ export function expressionCheck(sketch: ExpressionSketch): ExpressionCheck {
     noData: sketch.noData ?? 'keep',
     labels: labelsFrom([['alertname', name]]),
     annotations: labelsFrom([]),
+  };
+}
+
+export interface HeartbeatSketch extends Pick<CheckSketch, 'annotations' | 'labels' | 'name'> {
+  readonly interval?: string;
+  readonly cron?: string;
+  readonly grace?: string;
+  readonly keyHash?: string;
+}
+
+/** A heartbeat; by default `backup`, due each ten minutes with a grace of two. */
+export function heartbeat(sketch: HeartbeatSketch = {}): Heartbeat {
+  const { cron, name = 'backup' } = sketch;
+  return {
+    name,
+    intervalMs: cron === undefined ? span(sketch.interval ?? '10m') : 0,
+    cron: cron === undefined ? null : { expression: cron, zone: 'UTC' },
+    graceMs: span(sketch.grace ?? '2m'),
+    keyHash: sketch.keyHash ?? '',
+    labels: labelsFrom(Object.entries({ alertname: name, ...sketch.labels })),
+    annotations: labelsFrom(Object.entries(sketch.annotations ?? {})),
   };
 }
 

@@ -16,6 +16,7 @@ import { labelPairs, labelsFrom } from '../../src/commands/labels.ts';
 import { decodeBatch, encodeBatch } from '../../src/log/codec.ts';
 import { decide } from '../../src/projections/decide.ts';
 import { keyOf } from '../../src/projections/notifications/uncertain-deliveries.ts';
+import type { Ping } from '../../src/commands/heartbeats.ts';
 import { nextCommands, nextWakeAt } from '../../src/projections/next-commands.ts';
 import { INITIAL_STATE } from '../../src/projections/initial.ts';
 import { receiptFor } from '../../src/projections/notifications/notifications.ts';
@@ -29,6 +30,7 @@ import { entries, get } from '../../src/projections/store/table.ts';
 import { nextTimer } from '../../src/projections/store/timers.ts';
 import type { Transition } from '../../src/projections/transitions.ts';
 import { alertView, isFiring, openAttempts, type AlertView } from '../../src/projections/views.ts';
+import { nextCronTime } from '../../src/io/lib/time/cron.ts';
 import { localTimeIn } from '../../src/io/lib/time/zone.ts';
 import { config as defaultConfig, matchers, span } from './scenario-config.ts';
 import { checkInvariants } from './scenario-invariants.ts';
@@ -254,6 +256,10 @@ export class Desk {
     return this.append(...decisions);
   }
 
+  ping(heartbeat: string, signal: Ping['signal'] = 'success', output = ''): this {
+    return this.append({ kind: 'ping', heartbeat, signal, exitStatus: null, output });
+  }
+
   /** The leader crashes: time passes, and nothing is appended. */
   dies(): this {
     this.#leader = null;
@@ -378,6 +384,7 @@ export class Desk {
       node,
       senders: this.#senders,
       localTimeIn,
+      nextCronTime,
       underWay: [],
       // Entries that only show that a leader listens are not needed: the scenarios state when one
       // does.
@@ -496,6 +503,10 @@ function transitionText(transition: Transition): string {
     case 'alertCleared':
     case 'alertDeferred':
       return `${transition.kind} ${nameOf(transition)}`;
+    case 'ping':
+      return `ping ${transition.heartbeat} ${transition.signal}`;
+    case 'overdue':
+      return `overdue ${transition.heartbeat}: ${transition.reason}`;
     case 'firing':
       return `firing ${nameOf(transition)}`;
     case 'resolved':

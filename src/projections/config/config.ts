@@ -15,6 +15,8 @@ import {
   expressionChecksOf,
 } from '../conditions/compiled-checks.ts';
 import { ConditionsReload } from '../conditions/reload.ts';
+import { heartbeatsOf } from '../heartbeats/definitions.ts';
+import { endHeartbeats, reloadHeartbeats } from '../heartbeats/heartbeats.ts';
 import { checkKey, checksOf, recompileChecks, type Checks } from '../match/checks.ts';
 import { forgetFailures } from '../notifications/failures.ts';
 import { hasRule } from '../rules.ts';
@@ -29,6 +31,7 @@ import type { Transaction } from '../transaction.ts';
 export function* applyConfig(tx: Transaction, command: ApplyConfig): Steps<void> {
   const before = checksOf(tx.config, tx.facts);
   const expressionsBefore = expressionChecksOf(tx);
+  const heartbeatsBefore = heartbeatsOf(tx);
   tx.facts = yield* withCheckIds(
     tx.facts,
     keysOfChecks(command.config),
@@ -50,6 +53,7 @@ export function* applyConfig(tx: Transaction, command: ApplyConfig): Steps<void>
   tx.config = { index: tx.index, at: tx.at, command: applied };
   const checks = yield* recompileChecks(last, tx.config, tx.facts);
   const routing = yield* routingInSteps(config);
+  yield* endHeartbeats(tx, heartbeatsBefore);
   const expressions = yield* compileExpressionChecks(tx, expressionsBefore);
   const conditions = new ConditionsReload(tx, expressionsBefore, expressions);
   // It may fold readings, for which the rows of expression checks must match the configuration.
@@ -62,6 +66,7 @@ export function* applyConfig(tx: Transaction, command: ApplyConfig): Steps<void>
   if (setsMissingTimers(tx, last?.command.config.checks ?? [], config.checks))
     yield* watchMissing(tx, checks);
   yield* regroup(tx, routing);
+  yield* reloadHeartbeats(tx, heartbeatsBefore);
 }
 
 /** Some milliseconds of work. */

@@ -1,4 +1,4 @@
-/** Deadlines: three indexes of timers. */
+/** Deadlines: four indexes of timers. */
 
 import { dueTimers, type Timers } from '../store/timers.ts';
 import { section, timers } from './layout.ts';
@@ -6,6 +6,7 @@ import { section, timers } from './layout.ts';
 interface AllTimers {
   readonly foldTimers: Timers;
   readonly flushTimers: Timers;
+  readonly scheduleTimers: Timers;
   readonly attemptTimers: Timers;
 }
 
@@ -15,7 +16,10 @@ export const FOLD_TIMERS = { ...timers(), counted: 'never', section: null } as c
 /** When a group is due for a decision. */
 export const FLUSH_TIMERS = { ...timers(), counted: 'never', section: null } as const;
 
-/** When an owed notification is due for an attempt. The section has the timers of all three. */
+/** Since when a heartbeat waits for the leader to record its time of cron. */
+export const SCHEDULE_TIMERS = { ...timers(), counted: 'never', section: null } as const;
+
+/** When an owed notification is due for an attempt. The section has the timers of all four. */
 export const ATTEMPT_TIMERS = {
   ...timers(),
   counted: 'never',
@@ -33,7 +37,7 @@ interface ShownTimer {
 }
 
 function allTimers(state: AllTimers): readonly ShownTimer[] {
-  return (['foldTimers', 'flushTimers', 'attemptTimers'] as const)
+  return (['foldTimers', 'flushTimers', 'scheduleTimers', 'attemptTimers'] as const)
     .flatMap((index) =>
       dueTimers(state[index], Infinity, Infinity).map(({ key, at }) => ({ at, index, key })),
     )

@@ -2,6 +2,7 @@
 
 import { expect, test } from 'vitest';
 import type { Command } from '../../../src/commands/command.ts';
+import { nextCronTime } from '../../../src/io/lib/time/cron.ts';
 import { localTimeIn } from '../../../src/io/lib/time/zone.ts';
 import { Decider } from '../../../src/io/node/delivery/decider.ts';
 import { Sender } from '../../../src/io/node/delivery/sender.ts';
@@ -91,7 +92,7 @@ async function firstProposals(
   };
   new Decider(
     { node: 'n1', senders: new Set(['webhook']), limits: sendLimits() },
-    { ...modules, localTimeIn, sender, appliedAt: () => START, now, propose },
+    { ...modules, localTimeIn, nextCronTime, sender, appliedAt: () => START, now, propose },
   ).start(0);
   await time.run(1_000);
   return proposed;

@@ -3,6 +3,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Command } from '../../../src/commands/command.ts';
+import { nextCronTime } from '../../../src/io/lib/time/cron.ts';
 import { localTimeIn } from '../../../src/io/lib/time/zone.ts';
 import {
   AttemptQueue,
@@ -32,6 +33,7 @@ function entryAt(state: State, now: number, { underWay = [], limits = sendLimits
     node: 'n1',
     senders: new Set(['webhook']),
     localTimeIn,
+    nextCronTime,
     appliedAt: now,
     holdUntil: 0,
     underWay,

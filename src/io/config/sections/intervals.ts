@@ -79,22 +79,26 @@ const daysOfMonth = rangeOf(
   },
 );
 
-function partFields(localZone: string | undefined) {
+/** `location`. */
+export function zoneField(localZone: string | undefined) {
   let local: string | null | undefined = localZone;
-  const zone = leaf((text) => {
+  return leaf((text) => {
     if (text === '') return good('UTC');
     if (text !== 'Local') return checkZone(text);
     if (local === undefined) local = machineZoneName(Date.now());
     if (local !== null) return good(local);
     return bad('no known time zone matches the local time of this machine', ZONE_HINT);
   });
+}
+
+function partFields(localZone: string | undefined) {
   return fields({
     times: maybe(list(times, NO_RANGE)),
     weekdays: maybe(list(weekdays, NO_RANGE)),
     days_of_month: maybe(list(daysOfMonth, NO_RANGE)),
     months: maybe(list(months, NO_RANGE)),
     years: maybe(list(years, NO_RANGE)),
-    location: maybe(zone),
+    location: maybe(zoneField(localZone)),
   }).transform((given): IntervalPart => ({
     times: given.times ?? [],
     weekdays: given.weekdays ?? [],

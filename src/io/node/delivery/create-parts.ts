@@ -3,6 +3,7 @@
 import type { Command } from '../../../commands/command.ts';
 import { sendLimits } from '../../../projections/next-commands.ts';
 import { readableCommands } from '../../../projections/readable-commands.ts';
+import { nextCronTime } from '../../lib/time/cron.ts';
 import type { NodeParts, PartsContext } from '../parts.ts';
 import { Decider } from './decider.ts';
 import { ReceiverProbes } from './receiver-probes.ts';
@@ -54,6 +55,10 @@ export function createDelivery(
       sender,
       // Calendars use the believed clock.
       localTimeIn: (at, zone) => modules.localTimeIn(at + logTime.clock.offsetMs(), zone),
+      nextCronTime: (cron, after) => {
+        const offsetMs = logTime.clientOffsetMs();
+        return nextCronTime(cron, after + offsetMs) - offsetMs;
+      },
       appliedAt: () => machine.appliedAt,
       now: () => logTime.clock.now(),
       propose: (commands, attempts) => parts().leadership.proposeConfirming(commands, attempts),

@@ -11,6 +11,7 @@
 import type { Command } from '../../../commands/command.ts';
 import type { Attempt } from '../../../commands/delivery.ts';
 import { AttemptQueue, type SendLimits } from '../../../projections/notifications/attempt-queue.ts';
+import type { NextCronTime } from '../../../projections/heartbeats/schedules.ts';
 import type { LocalTimeIn } from '../../../projections/suppressors/muting.ts';
 import {
   firstAttempts,
@@ -47,6 +48,7 @@ export interface DeciderModules {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly localTimeIn: LocalTimeIn;
+  readonly nextCronTime: NextCronTime;
   readonly state: () => State;
   readonly sender: Sender;
   /** The time of the last entry. */
@@ -126,11 +128,12 @@ export class Decider {
   }
 
   #nextOptions(): NextOptions & Required<Pick<NextOptions, 'limits' | 'queue'>> {
-    const { appliedAt, localTimeIn, sender } = this.#modules;
+    const { appliedAt, localTimeIn, nextCronTime, sender } = this.#modules;
     const holdUntil = this.#holdUntil;
     const underWay = sender.underWay();
     const queue = this.#queue;
-    return { ...this.#options, localTimeIn, underWay, queue, appliedAt: appliedAt(), holdUntil };
+    const calendars = { localTimeIn, nextCronTime };
+    return { ...this.#options, ...calendars, underWay, queue, appliedAt: appliedAt(), holdUntil };
   }
 
   async #propose(commands: readonly Command[], attempts: FirstAttempts | null): Promise<void> {

@@ -34,6 +34,7 @@ import {
   type Timers,
 } from '../../../projections/store/timers.ts';
 import { openAttempts } from '../../../projections/views.ts';
+import { nextCronTime } from '../../lib/time/cron.ts';
 import type { ModelledTry, Outcomes } from './outcome-models.ts';
 
 /** The log that the leader appends to, with the fold over it. */
@@ -44,10 +45,10 @@ export interface VirtualLog {
 }
 
 /** The tables of the state that say when a leader has something to do. */
-const DUE_TABLES = ['foldTimers', 'flushTimers', 'attemptTimers'] as const;
+const DUE_TABLES = ['foldTimers', 'flushTimers', 'attemptTimers', 'scheduleTimers'] as const;
 
 /**
- * A deadline of the fold, the tick of a group (its key), or a notification that waits for an attempt (its id) or,
+ * A deadline of the fold, the tick of a group (its key), a heartbeat without its time of cron, or a notification that waits for an attempt (its id) or,
  * as `openAttempt`, for the outcome of one.
  */
 export interface Due extends Timer {
@@ -274,6 +275,7 @@ export class VirtualLeader {
       node,
       senders,
       localTimeIn,
+      nextCronTime,
       underWay: this.#underWay.map(({ integration }) => integration),
       queue: this.#queue,
       ...(limits === undefined ? {} : { limits }),
@@ -287,10 +289,10 @@ export class VirtualLeader {
   #own(until: number): State {
     const { leaves, log } = this.#modules;
     if (leaves === undefined) return log.state;
-    const [foldTimers, flushTimers, attemptTimers] = DUE_TABLES.map((table) =>
+    const [foldTimers, flushTimers, attemptTimers, scheduleTimers] = DUE_TABLES.map((table) =>
       this.#ownTimers(table, until),
-    ) as [Timers, Timers, Timers];
-    return { ...log.state, foldTimers, flushTimers, attemptTimers };
+    ) as [Timers, Timers, Timers, Timers];
+    return { ...log.state, foldTimers, flushTimers, attemptTimers, scheduleTimers };
   }
 
   #ownTimers(table: (typeof DUE_TABLES)[number], until: number): Timers {

@@ -85,6 +85,10 @@ export function redactedCommand(command: Command, words: CommandWords): readonly
       const subject = names.of('subject', command.subject);
       return [{ ...withoutActor(command, words), subject, detail: '' }];
     }
+    case 'ping':
+      return [{ ...command, heartbeat: names.value('alertname', command.heartbeat), output: '' }];
+    case 'schedule':
+      return [{ ...command, heartbeat: names.value('alertname', command.heartbeat) }];
     case 'evaluation':
     case 'imported':
       return [];

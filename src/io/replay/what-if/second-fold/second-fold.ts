@@ -10,6 +10,8 @@
 import type { Batch, Command } from '../../../../commands/command.ts';
 import type { Flush } from '../../../../commands/decisions.ts';
 import type { Attempt, Outcome } from '../../../../commands/delivery.ts';
+import { isSameCron } from '../../../../commands/heartbeats.ts';
+import { heartbeatsOf } from '../../../../projections/heartbeats/definitions.ts';
 import type { LocalTimeIn } from '../../../../projections/suppressors/muting.ts';
 import { Projection } from '../../../../projections/projection.ts';
 import type { Notification, State } from '../../../../projections/state.ts';
@@ -199,12 +201,13 @@ export class SecondFold {
   }
 
   #advance(until: number): void {
-    const { attemptTimers, flushTimers, foldTimers } = this.state;
+    const { attemptTimers, flushTimers, foldTimers, scheduleTimers } = this.state;
     const isIdle =
       this.#underWay === 0 &&
       nextTimer(attemptTimers) >= until &&
       nextTimer(flushTimers) >= until &&
-      nextTimer(foldTimers) >= until;
+      nextTimer(foldTimers) >= until &&
+      nextTimer(scheduleTimers) >= until;
     if (!isIdle) this.#leader.advanceTo(until);
   }
 
@@ -339,9 +342,18 @@ export class SecondFold {
         return this.#isRecordedTick(key, at);
       case 'attemptTimers':
         return this.#isRecordedTry(key, 'owed');
+      case 'scheduleTimers':
+        return this.#isRecordedSchedule(key);
       case 'openAttempt':
         return this.#isRecordedTry(key, 'trying');
     }
+  }
+
+  #isRecordedSchedule(name: string): boolean {
+    const [a, b] = [get(this.#a.heartbeats, name), get(this.state.heartbeats, name)];
+    if (a === undefined || a.scheduleAt === 0 || a.since.at !== b?.since.at) return false;
+    const cronIn = (state: State) => heartbeatsOf(state).get(name)?.cron ?? null;
+    return isSameCron(cronIn(this.#a), cronIn(this.state));
   }
 
   #isRecordedTick(key: string, tick: number): boolean {

@@ -1,0 +1,68 @@
+/** Heartbeats: their model in the configuration, the pings of jobs, and the due times that a leader reads from cron. */
+
+import { annotationsSchema, labelsSchema } from './labels.ts';
+import { LIMITS } from './limits.ts';
+import { hexText, oneOf, optional, record, span, text, time, whole } from './schema.ts';
+import type { TypeOf } from './schema.ts';
+
+export const HEARTBEATS_MAX = 65_536;
+export const HEARTBEAT_NAME_MAX = 200;
+export const CRON_LENGTH_MAX = 400;
+/** Characters of a failure's body that are kept. */
+export const OUTPUT_CHARACTERS_MAX = 1_000;
+export const EXIT_STATUS_MAX = 255;
+
+const name = text(HEARTBEAT_NAME_MAX);
+
+const cronSchema = record({
+  /** Five fields. */
+  expression: text(CRON_LENGTH_MAX),
+  /** An IANA zone. */
+  zone: text(LIMITS.name),
+});
+
+export type Cron = TypeOf<typeof cronSchema>;
+
+export function isSameCron(a: Cron | null, b: Cron | null): boolean {
+  return a?.expression === b?.expression && a?.zone === b?.zone;
+}
+
+export const heartbeatSchema = record({
+  name,
+  /** 0 with `cron`. */
+  intervalMs: span,
+  cron: optional(cronSchema),
+  graceMs: span,
+  /** The SHA-256 of its key, so that the content of a `key_file` stays out of the log; empty without a key. */
+  keyHash: hexText(LIMITS.hash),
+  /** `alertname`, `severity` and those of the file. */
+  labels: labelsSchema,
+  annotations: annotationsSchema,
+});
+
+export type Heartbeat = TypeOf<typeof heartbeatSchema>;
+
+export const PING_SIGNALS = ['success', 'fail', 'start', 'log'] as const;
+
+export const pingSchema = record({
+  heartbeat: name,
+  signal: oneOf(PING_SIGNALS),
+  /** Null unless the job has sent one. */
+  exitStatus: optional(whole(0, EXIT_STATUS_MAX)),
+  /** The beginning of a failure's body. A character takes up to two UTF-16 units. */
+  output: text(2 * OUTPUT_CHARACTERS_MAX),
+});
+
+/** Appended by the member that a job has called. */
+export type Ping = { readonly kind: 'ping' } & TypeOf<typeof pingSchema>;
+
+export const scheduleSchema = record({
+  heartbeat: name,
+  cron: cronSchema,
+  after: time,
+  /** The first time of `cron` after `after`. */
+  dueAt: time,
+});
+
+/** Appended by the leader, because the rules of time zones differ between builds and must not enter the fold. */
+export type Schedule = { readonly kind: 'schedule' } & TypeOf<typeof scheduleSchema>;

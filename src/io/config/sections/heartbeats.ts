@@ -1,0 +1,202 @@
+/**
+ * `heartbeats`: jobs that must ping in time.
+ *
+ * Promise: a name or a key identifies one heartbeat, and no problem or warning quotes a key.
+ */
+
+import type { z } from 'zod';
+import type { Config } from '../../../commands/config.ts';
+import {
+  CRON_LENGTH_MAX,
+  HEARTBEAT_NAME_MAX,
+  type Heartbeat,
+} from '../../../commands/heartbeats.ts';
+import { annotationsFrom, fingerprint, labelPairs, labelsFrom } from '../../../commands/labels.ts';
+import { LIMITS } from '../../../commands/limits.ts';
+import { keyHashOf } from '../../lib/key-hash.ts';
+import { bad, good, type Parsed } from '../../lib/parsed.ts';
+import { parseCron } from '../../lib/time/cron.ts';
+import { parseDuration, SECOND_MS, YEAR_MS } from '../../lib/time/durations.ts';
+import { duration, fields, leaf, maybe, name, text } from '../../schema/fields.ts';
+import { jsonSchemaOf, writtenAs } from '../../schema/json-schema.ts';
+import type { Path } from '../../schema/tree.ts';
+import { faultOfText } from '../../template/alert-texts.ts';
+import type { LabelFields, Pairs } from '../label-fields.ts';
+import type { Reader } from '../reader.ts';
+import { zoneField } from './intervals.ts';
+
+const KEY_LENGTH = { min: 16, max: 256 };
+const KEY_HINT = 'use the output of uuidgen';
+
+const heartbeatName = leaf((value) => {
+  if (value.length > HEARTBEAT_NAME_MAX) return bad(`has over ${HEARTBEAT_NAME_MAX} characters`);
+  if (/^[\w-]+$/.test(value)) return good(value);
+  return bad(`"${value}" cannot be part of a URL and a series`, 'use letters, digits, _ and -');
+});
+
+function spanFrom(minMs: number): z.ZodType<number> {
+  const span = leaf((value): Parsed<number> => {
+    const parsed = parseDuration(value);
+    if (!parsed.ok || (parsed.value >= minMs && parsed.value <= YEAR_MS)) return parsed;
+    return bad(`"${value}" is not possible`, `it must be from ${minMs / SECOND_MS}s to 1y`);
+  });
+  return writtenAs(span, () => jsonSchemaOf(duration));
+}
+
+const cron = leaf((value) =>
+  value.length > CRON_LENGTH_MAX ? bad(`has over ${CRON_LENGTH_MAX} characters`) : parseCron(value),
+);
+
+export function heartbeatFields(labels: LabelFields, localZone?: string) {
+  return fields({
+    name: heartbeatName,
+    interval: maybe(spanFrom(SECOND_MS)),
+    cron: maybe(cron),
+    location: maybe(zoneField(localZone)),
+    grace: spanFrom(0),
+    key: maybe(text(LIMITS.labelValue)),
+    key_file: maybe(name(LIMITS.seriesName)),
+    severity: maybe(text(LIMITS.labelValue)),
+    labels: maybe(labels.labels),
+    annotations: maybe(labels.labels),
+  });
+}
+
+type Given = z.infer<ReturnType<typeof heartbeatFields>>;
+
+/** The keys of heartbeats with `key_file` are left to `withKeyFiles`. */
+export function readHeartbeats(
+  reader: Reader,
+  { expressionChecks = [] }: Pick<Config, 'expressionChecks'>,
+  localZone?: string,
+): Pick<Config, 'heartbeats'> {
+  const schema = heartbeatFields(reader.labels, localZone);
+  const all = reader
+    .items(reader.sections['heartbeats'], ['heartbeats'])
+    .flatMap(([value, path]) => {
+      const given = reader.read(schema, value, path);
+      return given === undefined ? [] : [{ given, path }];
+    });
+  const keys = new Keys(all.map(({ given }) => ({ name: given.name, keyHash: '' })));
+  // Other checks add a series or captures to their labels.
+  const checks = new Set(
+    expressionChecks
+      .filter(({ inputs, isNamed }) => isNamed && !inputs.some((i) => i.pattern.includes('<')))
+      .flatMap(({ labels, levels }) =>
+        levels.map(({ severity }) =>
+          fingerprint(labelsFrom([...labelPairs(labels), ...severityLabel(severity)])),
+        ),
+      ),
+  );
+  const pathByName = new Map<string, Path>();
+  const heartbeats = all.map(({ given, path }) => {
+    const heartbeat = readHeartbeat(reader, given, path, keys);
+    const [at, other] = [[...path, 'name'], pathByName.get(given.name)];
+    if (other !== undefined) {
+      const message = `a heartbeat "${given.name}" is already on line ${reader.placeOf(other).line}`;
+      reader.problem(at, message, 'names are unique: rename one');
+    } else if (checks.size > 0 && checks.has(fingerprint(heartbeat.labels))) {
+      const message = 'has the same labels as a check: their alerts would be one';
+      reader.problem(at, message, 'give one another name, severity or label');
+    }
+    pathByName.set(given.name, at);
+    return heartbeat;
+  });
+  return heartbeats.length === 0 ? {} : { heartbeats };
+}
+
+function readHeartbeat(reader: Reader, given: Given, path: Path, keys: Keys): Heartbeat {
+  checkSchedule(reader, given, path);
+  checkLabels(reader, given, path);
+  const severity = severityLabel(given.severity ?? null);
+  return {
+    name: given.name,
+    intervalMs: given.interval ?? 0,
+    cron:
+      given.cron === undefined ? null : { expression: given.cron, zone: given.location ?? 'UTC' },
+    graceMs: given.grace,
+    keyHash: readKey(reader, given, path, keys),
+    labels: labelsFrom([...(given.labels ?? []), ...severity, ['alertname', given.name]]),
+    annotations: annotationsFrom(given.annotations ?? []),
+  };
+}
+
+function severityLabel(severity: string | null): Pairs {
+  return severity === null ? [] : [['severity', severity]];
+}
+
+function checkSchedule(reader: Reader, given: Given, path: Path): void {
+  if (given.cron !== undefined) {
+    if (given.interval === undefined) return;
+    reader.problem([...path, 'cron'], 'cannot be used with interval', 'keep one of them');
+  } else if (given.interval === undefined) {
+    reader.problem(path, 'has no schedule', "add interval: 10m, or cron: '0 3 * * *'");
+  } else if (given.location !== undefined) {
+    reader.problem([...path, 'location'], 'applies only to cron', 'remove the line');
+  }
+}
+
+function checkLabels(reader: Reader, given: Given, path: Path): void {
+  for (const [label] of given.labels ?? []) {
+    const at = [...path, 'labels', label];
+    if (label === 'alertname') {
+      reader.problem(
+        at,
+        'alertname cannot be set: it is the name of the heartbeat',
+        'remove the line',
+      );
+    } else if (label === 'severity' && given.severity !== undefined) {
+      reader.problem(at, 'severity is set twice', 'keep "severity:" of the heartbeat');
+    }
+  }
+  for (const [annotation, template] of given.annotations ?? []) {
+    const [at, fault] = [[...path, 'annotations', annotation], faultOfText(template)];
+    if (annotation === 'reason' || annotation === 'output') {
+      reader.problem(at, `${annotation} cannot be set: the heartbeat sets it`, 'use another name');
+    } else if (fault !== null) {
+      reader.warning(at, `is not a template, and is sent as text: ${fault}`);
+    }
+  }
+}
+
+function readKey(reader: Reader, given: Given, path: Path, keys: Keys): string {
+  if (given.key === undefined) return '';
+  if (given.key_file !== undefined) {
+    const message = 'at most one of key & key_file must be configured';
+    reader.problem([...path, 'key_file'], message, 'keep one of them');
+  }
+  // The name of a variable is no secret. The reader warns that it was not expanded.
+  if (/\$\{\w+\}/.test(given.key)) return '';
+  const hash = keys.add(given.name, given.key);
+  if (hash.ok) return hash.value;
+  reader.problem([...path, 'key'], hash.message, hash.hint);
+  return '';
+}
+
+/** The keys that are taken. */
+export class Keys {
+  readonly #names: ReadonlySet<string>;
+  readonly #nameByHash: Map<string, string>;
+
+  constructor(heartbeats: readonly Pick<Heartbeat, 'keyHash' | 'name'>[]) {
+    this.#names = new Set(heartbeats.map((each) => each.name));
+    this.#nameByHash = new Map(heartbeats.map((each) => [each.keyHash, each.name]));
+  }
+
+  /** The hash of the key of one more heartbeat. */
+  add(heartbeat: string, key: string): Parsed<string> {
+    const { max, min } = KEY_LENGTH;
+    if (key.length < min || key.length > max) {
+      return bad(`the key has ${key.length} characters, and needs ${min} to ${max}`, KEY_HINT);
+    }
+    if (/[^!-~]|[/\\?#%]/.test(key)) {
+      return bad('the key has a character that cannot be part of a URL path', KEY_HINT);
+    }
+    if (this.#names.has(key)) return bad('the key is the name of a heartbeat', KEY_HINT);
+    const hash = keyHashOf(key);
+    const other = this.#nameByHash.get(hash);
+    if (other !== undefined) return bad(`the heartbeat "${other}" has the same key`, KEY_HINT);
+    this.#nameByHash.set(hash, heartbeat);
+    return good(hash);
+  }
+}

@@ -1,0 +1,210 @@
+/**
+ * The projection of heartbeats: pings, deadlines and reloads.
+ *
+ * Promise: each heartbeat of the configuration has a row. One that is not down has a timer for its deadline, or for the
+ * leader to record its time of cron. One that is down has a firing alert, or a timer to try it again; only a success ends that.
+ */
+
+import { isSameCron, type Heartbeat, type Ping, type Schedule } from '../../commands/heartbeats.ts';
+import { annotationsFrom, labelPairs, sameLabels } from '../../commands/labels.ts';
+import { endAlert, raiseAlert } from '../alerts/alerts.ts';
+import { listeningTime } from '../series/gaps.ts';
+import type { Steps } from '../store/steps.ts';
+import { NO_SERIES } from '../tables/alerts.ts';
+import type { Down, DownReason, HeartbeatRow, Instant } from '../tables/heartbeats.ts';
+import type { TimersName, Transaction } from '../transaction.ts';
+import { deadlineOf, dueAtOf } from './deadlines.ts';
+import { heartbeatsOf } from './definitions.ts';
+
+/** How often an alert that found no capacity is tried again. */
+const DEFERRED_RETRY_MS = 10_000;
+
+export function heartbeatTimer(name: string): string {
+  return `heartbeat:${name}`;
+}
+
+export function ping(tx: Transaction, command: Ping): void {
+  const { exitStatus, heartbeat: name, output, signal } = command;
+  const [heartbeat, row] = [heartbeatsOf(tx).get(name), tx.get('heartbeats', name)];
+  if (heartbeat === undefined || row === undefined) {
+    return tx.note({ kind: 'ignored', command: 'ping', subject: name, why: 'no such heartbeat' });
+  }
+  const isEnd = signal === 'success' || signal === 'fail';
+  const durationMs = isEnd && row.started !== null ? tx.at - row.started.at : null;
+  const { labels } = heartbeat;
+  tx.note({ kind: 'ping', heartbeat: name, labels, signal, exitStatus, output, durationMs });
+  if (signal === 'start') store(tx, heartbeat, { ...row, started: now(tx) });
+  if (!isEnd) return;
+  const ended = {
+    ...row,
+    since: now(tx),
+    lastPingAt: tx.at,
+    started: null,
+    // Until a time of cron has come, it stays the next one.
+    cronDueAt: row.cronDueAt > tx.at ? row.cronDueAt : 0,
+  };
+  if (signal === 'fail')
+    return store(tx, heartbeat, wentDown(tx, heartbeat, ended, 'failed', output));
+  endDown(tx, heartbeat, row, 'recovered');
+  const lastRun = durationMs === null ? row.lastRun : { index: tx.index, durationMs };
+  store(tx, heartbeat, { ...ended, down: null, lastRun });
+}
+
+/** Folds a time of cron. A ping or a reload may have overtaken it; then the leader appends another. */
+export function schedule(tx: Transaction, { after, cron, dueAt, heartbeat: name }: Schedule): void {
+  const [heartbeat, row] = [heartbeatsOf(tx).get(name), tx.get('heartbeats', name)];
+  if (heartbeat !== undefined && row?.since.at === after && isSameCron(heartbeat.cron, cron)) {
+    if (row.cronDueAt === 0) return store(tx, heartbeat, { ...row, cronDueAt: dueAt });
+  }
+  tx.note({ kind: 'ignored', command: 'schedule', subject: name, why: 'it is outdated' });
+}
+
+/** Called when its timer for `timerAt` fires. A step of log time in the same entry may have moved it. */
+export function heartbeatDue(tx: Transaction, name: string, timerAt: number): void {
+  const [heartbeat, stored] = [heartbeatsOf(tx).get(name), tx.get('heartbeats', name)];
+  if (heartbeat === undefined || stored?.wakeAt !== timerAt) return;
+  const row = { ...stored, wakeAt: 0 };
+  if (row.down !== null) {
+    return store(tx, heartbeat, { ...row, down: raised(tx, heartbeat, row.down) });
+  }
+  const { at, reason } = deadlineOf(tx.facts, heartbeat, row);
+  store(tx, heartbeat, at <= tx.at ? wentDown(tx, heartbeat, row, reason, '') : row);
+}
+
+/** Called when a configuration was applied and the alerts have their new groups; `before` are the heartbeats until then. */
+export function* reloadHeartbeats(
+  tx: Transaction,
+  before: ReadonlyMap<string, Heartbeat>,
+): Steps<void> {
+  const all = heartbeatsOf(tx);
+  for (const [name, heartbeat] of all) {
+    yield* tx.pauseAmong('foldTimers');
+    const [last, row] = [before.get(name), tx.get('heartbeats', name)];
+    if (last === undefined || row === undefined) {
+      store(tx, heartbeat, newRow(tx));
+      continue;
+    }
+    const down = row.down === null ? null : raised(tx, heartbeat, row.down);
+    const cronDueAt = isSameCron(last.cron, heartbeat.cron) ? row.cronDueAt : 0;
+    const isSame = down === row.down && cronDueAt === row.cronDueAt;
+    store(tx, heartbeat, isSame ? row : { ...row, down, cronDueAt });
+  }
+}
+
+/** Called first when a configuration was applied: ends the heartbeats that it lacks, and the alerts whose labels it changes. */
+export function* endHeartbeats(
+  tx: Transaction,
+  before: ReadonlyMap<string, Heartbeat>,
+): Steps<void> {
+  const all = heartbeatsOf(tx);
+  for (const [name, last] of before) {
+    yield* tx.pauseAmong('foldTimers');
+    const heartbeat = all.get(name);
+    if (heartbeat !== undefined && sameLabels(heartbeat.labels, last.labels)) continue;
+    const row = tx.get('heartbeats', name);
+    if (row === undefined) continue;
+    endDown(tx, last, row, 'check changed');
+    if (heartbeat !== undefined) continue;
+    moveTimer(tx, 'foldTimers', heartbeatTimer(name), row.wakeAt, 0);
+    moveTimer(tx, 'scheduleTimers', name, row.scheduleAt, 0);
+    tx.remove('heartbeats', name);
+  }
+}
+
+/** Called when log time was set forward. The recorded times of cron were by the clock before that. */
+export function* postponeHeartbeats(tx: Transaction, stepMs: number): Steps<void> {
+  const moved = (instant: Instant): Instant => ({ ...instant, at: instant.at + stepMs });
+  for (const [name, heartbeat] of heartbeatsOf(tx)) {
+    yield* tx.pauseAmong('foldTimers');
+    const row = tx.get('heartbeats', name);
+    if (row === undefined) continue;
+    const [since, started] = [moved(row.since), row.started === null ? null : moved(row.started)];
+    store(tx, heartbeat, { ...row, since, started, cronDueAt: 0 });
+  }
+}
+
+function now(tx: Transaction): Instant {
+  return { at: tx.at, listenedAt: listeningTime(tx.facts, tx.at) };
+}
+
+function newRow(tx: Transaction): HeartbeatRow {
+  const unset = { lastPingAt: 0, cronDueAt: 0, wakeAt: 0, scheduleAt: 0 };
+  return { since: now(tx), started: null, lastRun: null, down: null, ...unset };
+}
+
+function wentDown(
+  tx: Transaction,
+  heartbeat: Heartbeat,
+  row: HeartbeatRow,
+  reason: DownReason,
+  output: string,
+): HeartbeatRow {
+  const { graceMs, labels, name } = heartbeat;
+  if (reason !== 'failed') {
+    const dueAt = reason === 'late' ? dueAtOf(heartbeat, row) : (row.started?.at ?? 0);
+    const { lastPingAt } = row;
+    tx.note({ kind: 'overdue', heartbeat: name, labels, reason, dueAt, graceMs, lastPingAt });
+  }
+  const down = { reason, output, isDeferred: row.down?.isDeferred ?? false };
+  return { ...row, down: raised(tx, heartbeat, down) };
+}
+
+/** Fires the alert or updates its annotations. */
+function raised(tx: Transaction, { annotations, labels, name }: Heartbeat, down: Down): Down {
+  const output = down.output === '' ? [] : [['output', asTemplate(down.output)] as const];
+  const limit = raiseAlert(tx, {
+    labels,
+    annotations: annotationsFrom([...labelPairs(annotations), ['reason', down.reason], ...output]),
+    generatorUrl: '',
+    origin: { check: name, series: NO_SERIES, value: 1, kind: 'heartbeat' },
+  });
+  if (down.isDeferred === (limit !== null)) return down;
+  if (limit !== null) tx.note({ kind: 'alertDeferred', check: name, labels, limit });
+  return { ...down, isDeferred: limit !== null };
+}
+
+/** The template that prints exactly this text: all annotations of the alert are rendered, and a job's output must not run. */
+function asTemplate(text: string): string {
+  return text.replaceAll('{{', '{{"{{"}}');
+}
+
+function endDown(
+  tx: Transaction,
+  { labels, name }: Heartbeat,
+  { down }: HeartbeatRow,
+  cause: 'recovered' | 'check changed',
+): void {
+  if (down?.isDeferred === true) tx.note({ kind: 'alertCleared', check: name, labels });
+  else if (down !== null) endAlert(tx, labels, cause);
+}
+
+/** Writes a row with its timers, if either has changed. */
+function store(tx: Transaction, heartbeat: Heartbeat, row: HeartbeatRow): void {
+  const { cron, name } = heartbeat;
+  const wakeAt = wakeTimeOf(tx, heartbeat, row);
+  const scheduleAt = cron !== null && row.cronDueAt === 0 ? row.scheduleAt || tx.at : 0;
+  const hasSameTimers = wakeAt === row.wakeAt && scheduleAt === row.scheduleAt;
+  if (hasSameTimers && row === tx.get('heartbeats', name)) return;
+  moveTimer(tx, 'foldTimers', heartbeatTimer(name), row.wakeAt, wakeAt);
+  moveTimer(tx, 'scheduleTimers', name, row.scheduleAt, scheduleAt);
+  tx.put('heartbeats', name, { ...row, wakeAt, scheduleAt });
+}
+
+function wakeTimeOf(tx: Transaction, heartbeat: Heartbeat, row: HeartbeatRow): number {
+  if (row.down !== null) return row.down.isDeferred ? tx.at + DEFERRED_RETRY_MS : 0;
+  const { at } = deadlineOf(tx.facts, heartbeat, row);
+  return at === Infinity ? 0 : Math.max(at, tx.at);
+}
+
+/** 0 is no timer. */
+function moveTimer(
+  tx: Transaction,
+  timers: TimersName,
+  key: string,
+  from: number,
+  to: number,
+): void {
+  if (from === to) return;
+  if (from !== 0) tx.clearTimer(timers, key, from);
+  if (to !== 0) tx.setTimer(timers, key, to);
+}

@@ -1,0 +1,30 @@
+/** The times of cron that a leader has to record. */
+
+import type { Cron, Schedule } from '../../commands/heartbeats.ts';
+import type { State } from '../state.ts';
+import type { Steps } from '../store/steps.ts';
+import { existing } from '../store/table.ts';
+import { someDue } from '../store/timers.ts';
+import { heartbeatsOf } from './definitions.ts';
+
+/** The first time of a schedule after a log time. It depends on the rules of time zones, so `src/io` provides it. */
+export type NextCronTime = (cron: Cron, after: number) => number;
+
+/** Times that one entry records. */
+const SCHEDULES_MAX = 256;
+
+export function* dueSchedules(
+  state: State,
+  now: number,
+  nextCronTime: NextCronTime,
+): Steps<readonly Schedule[]> {
+  const schedules: Schedule[] = [];
+  for (const { key: heartbeat } of someDue(state.scheduleTimers, now, SCHEDULES_MAX)) {
+    const cron = heartbeatsOf(state).get(heartbeat)?.cron ?? null;
+    if (cron === null) throw new Error(`heartbeat ${heartbeat} waits for a time and has no cron`);
+    const after = existing(state.heartbeats, heartbeat).since.at;
+    schedules.push({ kind: 'schedule', heartbeat, cron, after, dueAt: nextCronTime(cron, after) });
+    yield;
+  }
+  return schedules;
+}

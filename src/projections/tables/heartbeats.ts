@@ -1,0 +1,64 @@
+/** What is known of the job of each heartbeat, by the name of the heartbeat. */
+
+import { entries, type Table } from '../store/table.ts';
+import { keyed, section } from './layout.ts';
+
+export const DOWN_REASONS = ['late', 'failed', 'overrun'] as const;
+
+export type DownReason = (typeof DOWN_REASONS)[number];
+
+/** One instant by two clocks. */
+export interface Instant {
+  /** A log time. It moves when log time is set forward. */
+  readonly at: number;
+  /** The listening time, which leaves gaps out. */
+  readonly listenedAt: number;
+}
+
+export interface HeartbeatRow {
+  /** The last success or failure, or else the definition. */
+  readonly since: Instant;
+  /** The log time of the last success or failure, or 0. */
+  readonly lastPingAt: number;
+  /** The first time of `cron` after `since`; 0 until the leader has recorded it, and without `cron`. */
+  readonly cronDueAt: number;
+  /** The newest start that has no end yet. */
+  readonly started: Instant | null;
+  /** The last success after a start: the log index of its ping, and how long the job ran. */
+  readonly lastRun: { readonly index: number; readonly durationMs: number } | null;
+  readonly down: Down | null;
+  /** Its time in `foldTimers`, or 0. After a gap it is early. */
+  readonly wakeAt: number;
+  /** Its time in `scheduleTimers`, or 0. */
+  readonly scheduleAt: number;
+}
+
+export interface Down {
+  readonly reason: DownReason;
+  /** The beginning of a failure's body. */
+  readonly output: string;
+  /** Whether its alert waits for capacity. */
+  readonly isDeferred: boolean;
+}
+
+export function heartbeatState({ down, lastPingAt }: HeartbeatRow): 'new' | 'up' | 'down' {
+  if (down !== null) return 'down';
+  return lastPingAt === 0 ? 'new' : 'up';
+}
+
+export const HEARTBEATS = {
+  ...keyed<HeartbeatRow>(),
+  counted: 'with rows',
+  section: section(
+    'HEARTBEATS',
+    ({ heartbeats }: { readonly heartbeats: Table<HeartbeatRow> }) => entries(heartbeats),
+    [
+      { title: 'NAME', cell: ([name]) => name },
+      { title: 'STATE', cell: ([, row]) => heartbeatState(row) },
+      { title: 'REASON', cell: ([, { down }]) => down?.reason ?? '' },
+      { title: 'LAST-PING', cell: ([, row], timeText) => timeText(row.lastPingAt) },
+      { title: 'STARTED', cell: ([, row], timeText) => timeText(row.started?.at ?? 0) },
+      { title: 'DEADLINE', cell: ([, row], timeText) => timeText(row.wakeAt) },
+    ],
+  ),
+} as const;
