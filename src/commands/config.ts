@@ -53,22 +53,27 @@ export interface Route {
   /** Names of the intervals outside which this route is muted; empty means always active. */
   readonly activeIntervals: readonly string[];
   readonly routes: readonly Route[];
+  /** A route of a check or a heartbeat, which takes no alert from elsewhere; absent for others. */
+  readonly isOfDefinition?: boolean;
 }
 
 const routeSchema: Schema<Route> = recursive<Route>(LIMITS.routeDepth, (self) =>
-  record({
-    receiver: name,
-    matchers: matchersSchema,
-    groupBy: names,
-    groupByAll: flag,
-    groupWaitMs: span,
-    groupIntervalMs: span,
-    repeatIntervalMs: span,
-    continue: flag,
-    muteIntervals: names,
-    activeIntervals: names,
-    routes: list(self, 4_096),
-  }),
+  record(
+    {
+      receiver: name,
+      matchers: matchersSchema,
+      groupBy: names,
+      groupByAll: flag,
+      groupWaitMs: span,
+      groupIntervalMs: span,
+      repeatIntervalMs: span,
+      continue: flag,
+      muteIntervals: names,
+      activeIntervals: names,
+      routes: list(self, 4_096),
+    },
+    { isOfDefinition: flag },
+  ),
 );
 
 const integrationSchema = record({

@@ -129,6 +129,13 @@ export const RULES = {
   },
   /** The leader records the times of cron at which heartbeats are due. */
   heartbeatSchedules: { since: 8, kind: 'schedule' },
+  /** Checks and heartbeats have routes of their own. */
+  ownRoutes: {
+    since: 8,
+    setting: 'routes of a check',
+    usedBy: ({ config }) =>
+      config.route.routes.some(({ isOfDefinition }) => isOfDefinition === true),
+  },
 } as const satisfies Readonly<Record<string, RuleDefinition>>;
 
 function sets({ settings }: { readonly settings: string }, key: string): boolean {

@@ -18,6 +18,7 @@ import { readGlobal } from './sections/global.ts';
 import { readInhibitRules } from './sections/inhibition.ts';
 import { readIntervals } from './sections/intervals.ts';
 import { readMonitors } from './sections/monitors.ts';
+import { withOwnRoutes, type AlertSource } from './sections/own-routes.ts';
 import { readNamedFiles, type NamedFile } from './files/named-files.ts';
 import { pathText, type Problem } from './problems.ts';
 import { Reader } from './reader.ts';
@@ -114,16 +115,17 @@ function readSections(
     receivers: namesIn(reader, ['receivers']),
     intervals: namesIn(reader, ['time_intervals', 'mute_time_intervals']),
   });
+  const sources: AlertSource[] = [];
   const config = {
     resolveTimeoutMs: global.resolveTimeoutMs,
     receivers,
     inhibitRules: readInhibitRules(reader),
     timeIntervals,
-    ...readChecks(reader),
+    ...readChecks(reader, sources),
     monitors: readMonitors(reader),
   };
   if (tree === undefined) return undefined;
-  const whole = withDeliveryFailures(reader, { ...config, route: tree.root });
+  const whole = withDeliveryFailures(reader, { ...config, route: withOwnRoutes(tree, sources) });
   if (tree.labels.size === 0) return { config: whole };
   return { config: whole, routeLabels: placedLabels(tree, whole.route) };
 }

@@ -45,7 +45,7 @@ export function* postponeGroups(tx: Transaction, stepMs: number): Steps<void> {
 export function joinGroups(tx: Transaction, fingerprint: string, alert: Alert): readonly string[] {
   if (tx.config === null) return alert.groups;
   const routing = routingOf(tx.config.command.config);
-  const joined = routesOf(routing, alert.labels).map((node) =>
+  const joined = routesOf(routing, alert.labels, alert.origin).map((node) =>
     joinGroup(tx, node, fingerprint, alert),
   );
   // The usual case: a new alert with one route.
@@ -60,7 +60,7 @@ export function joinGroups(tx: Transaction, fingerprint: string, alert: Alert): 
 export function joinToEnd(tx: Transaction, fingerprint: string, alert: Alert): readonly string[] {
   if (tx.config === null || !tx.mayHaveRows('imported')) return alert.groups;
   const routing = routingOf(tx.config.command.config);
-  return routesOf(routing, alert.labels)
+  return routesOf(routing, alert.labels, alert.origin)
     .filter((node) => {
       const { text } = groupOf(node, alert.labels);
       return wasNotifiedBefore(tx, { receiver: node.route.receiver, text }, alert);

@@ -46,7 +46,7 @@ export function* regroup(tx: Transaction, routing: Routing): Steps<void> {
     const [fingerprint, alert] = row;
     if (!isGrouped(alert)) continue;
     const ungrouped = { ...alert, groups: [] };
-    const joined = routesOf(routing, alert.labels).map((node) => {
+    const joined = routesOf(routing, alert.labels, alert.origin).map((node) => {
       const identity = sharedIdentity(node, alert, previous);
       keys.set(identity.key, true);
       return joinGroup(tx, node, fingerprint, ungrouped, identity);

@@ -112,7 +112,7 @@ function* groupsBy(config: Config, state: State): Steps<Omit<Growth, 'breaches' 
   for (const [, alert] of entries(state.alerts)) {
     yield;
     if (!isGrouped(alert)) continue;
-    const nodes = routesOf(routing, alert.labels);
+    const nodes = routesOf(routing, alert.labels, alert.origin);
     moreMembers += nodes.length - alert.groups.length;
     for (const node of nodes) {
       const { key, text } = groupOf(node, alert.labels);

@@ -19,7 +19,7 @@ import { matcherText } from '../../commands/matchers.ts';
 import { CandidateIndex } from './candidate-index.ts';
 import { NeedCounts, needsOf, type Needs } from './demands.ts';
 import { matchesAll } from './matching.ts';
-import type { AppliedConfig, Group } from '../state.ts';
+import type { Alert, AppliedConfig, Group } from '../state.ts';
 import { finished, type Steps } from '../store/steps.ts';
 
 export interface RouteNode {
@@ -132,19 +132,33 @@ export function alertsPerStep({ config }: { readonly config: AppliedConfig | nul
   return Math.min(ALERTS_PER_STEP, Math.ceil(ROUTES_PER_STEP / routes));
 }
 
-/** The routes that an alert with these labels takes, at least one. */
-export function routesOf(routing: Routing, labels: Labels): readonly RouteNode[] {
+/**
+ * The routes that an alert with these labels takes, at least one. An alert of unknown `origin` may be that of a check or
+ * a heartbeat with its labels.
+ */
+export function routesOf(
+  routing: Routing,
+  labels: Labels,
+  origin?: Alert['origin'],
+): readonly RouteNode[] {
   const found: RouteNode[] = [];
-  collect(routing, routing.root, labels, found);
+  collect(routing, routing.root, labels, origin === null || origin?.kind === 'rule', found);
   return found;
 }
 
 /** Adds the routes of a subtree; answers whether its top matched. */
-function collect(routing: Routing, node: RouteNode, labels: Labels, found: RouteNode[]): boolean {
+function collect(
+  routing: Routing,
+  node: RouteNode,
+  labels: Labels,
+  isExternal: boolean,
+  found: RouteNode[],
+): boolean {
+  if (isExternal && node.route.isOfDefinition === true) return false;
   if (!matchesAll(node.route.matchers, labels)) return false;
   const before = found.length;
   for (const child of routing.indexes.get(node)?.(labels) ?? node.children) {
-    if (collect(routing, child, labels, found) && !child.route.continue) break;
+    if (collect(routing, child, labels, isExternal, found) && !child.route.continue) break;
   }
   if (found.length === before) found.push(node);
   return true;

@@ -25,6 +25,7 @@ import {
 } from '../../schema/fields.ts';
 import { jsonSchemaOf, matching, writtenAs } from '../../schema/json-schema.ts';
 import type { LabelFields } from '../label-fields.ts';
+import { childRoutes } from '../sections/routes.ts';
 
 const series = leaf((written) => {
   // A pattern uses the same spelling as the names that it must match.
@@ -108,6 +109,7 @@ export function checkFields(labels: LabelFields) {
     severity: maybe(text(LIMITS.labelValue)),
     labels: maybe(labels.labels),
     annotations: maybe(labels.labels),
+    routes: childRoutes,
   });
 }
 

@@ -13,6 +13,7 @@ import { readExpressionCheck } from '../checks/expression-checks.ts';
 import { checkFields, type GivenCheck } from '../checks/fields.ts';
 import { readLevels } from '../checks/thresholds.ts';
 import type { Reader } from '../reader.ts';
+import type { AlertSource } from './own-routes.ts';
 
 /** Labels that a check sets itself. */
 const OWN_LABELS: Readonly<Record<string, string>> = {
@@ -20,7 +21,11 @@ const OWN_LABELS: Readonly<Record<string, string>> = {
   series: 'it is the name of the series that is in breach',
 };
 
-export function readChecks(reader: Reader): Pick<Config, 'checks' | 'expressionChecks'> {
+/** Adds each check to `sources`. */
+export function readChecks(
+  reader: Reader,
+  sources: AlertSource[],
+): Pick<Config, 'checks' | 'expressionChecks'> {
   const schema = checkFields(reader.labels);
   const checks: Check[] = [];
   const expressionChecks: ExpressionCheck[] = [];
@@ -52,6 +57,8 @@ export function readChecks(reader: Reader): Pick<Config, 'checks' | 'expressionC
       expressionChecks.push(read.check);
       captures = read.captures;
     }
+    const severities = levels.flatMap((level) => level.severity ?? []);
+    sources.push({ labels, captures, levels: severities, routes: given.routes, path });
     const alerts = levels.map(({ severity: level }) => {
       const all =
         level === null ? labels : labelsFrom([...labelPairs(labels), ['severity', level]]);

@@ -26,6 +26,11 @@ export interface Names {
   readonly intervals: readonly string[];
 }
 
+/** Each child is read on its own, so that a problem of its parent does not hide its own. */
+export const childRoutes = maybe(
+  writtenAs(z.unknown(), () => ({ type: ['array'], items: { $ref: '#/definitions/route' } })),
+).transform((value) => value as Value | undefined);
+
 export function routeFields(labels: LabelFields) {
   return fields({
     receiver: maybe(text(LIMITS.name)),
@@ -40,10 +45,7 @@ export function routeFields(labels: LabelFields) {
     mute_time_intervals: maybe(list(text(LIMITS.name))),
     active_time_intervals: maybe(list(text(LIMITS.name))),
     labels: maybe(labels.labels),
-    // Each child is read on its own, so that a problem of its parent does not hide its own.
-    routes: maybe(
-      writtenAs(z.unknown(), () => ({ type: ['array'], items: { $ref: '#/definitions/route' } })),
-    ),
+    routes: childRoutes,
   });
 }
 
@@ -67,6 +69,12 @@ export interface RouteTree {
   readonly root: Route;
   /** The labels that routes set themselves. */
   readonly labels: ReadonlyMap<Route, Labels>;
+  /** Reads further children of the root from elsewhere in the file; `adapt` gives each its final form. */
+  readonly readChildren: (
+    value: Value | undefined,
+    path: Path,
+    adapt: (route: Route) => Route,
+  ) => readonly Route[];
 }
 
 /** The tree; undefined after its problems have been noted. */
@@ -83,7 +91,15 @@ export function readRoute(reader: Reader, names: Names): RouteTree | undefined {
   }
   const routes = new RouteReader(reader, names);
   const read = routes.read(root, ['route'], DEFAULTS, 0);
-  return read === undefined ? undefined : { root: read, labels: routes.labels };
+  if (read === undefined) return undefined;
+  const readChildren: RouteTree['readChildren'] = (value, path, adapt) =>
+    routes.children(value, path, read, 0).map((route) => {
+      const adapted = adapt(route);
+      const labels = routes.labels.get(route);
+      if (labels !== undefined) routes.labels.set(adapted, labels);
+      return adapted;
+    });
+  return { root: read, labels: routes.labels, readChildren };
 }
 
 /** The labels of `tree` by the positions of their routes under `root`, which may have more children. */
@@ -117,7 +133,7 @@ class RouteReader {
     const given = this.#reader.read(this.#fields, value, path);
     const own = given === undefined ? parent : inherit(parent, given);
     const children = isFields(value) ? value['routes'] : undefined;
-    const routes = this.#children(children, [...path, 'routes'], own, depth);
+    const routes = this.children(children, [...path, 'routes'], own, depth);
     if (given === undefined) return undefined;
     this.#checkNames(given, path);
     this.#checkGrouping(given, path);
@@ -137,7 +153,7 @@ class RouteReader {
     return route;
   }
 
-  #children(value: Value | undefined, path: Path, own: Inherited, depth: number): Route[] {
+  children(value: Value | undefined, path: Path, own: Inherited, depth: number): Route[] {
     const items = this.#reader.items(value, path);
     if (items.length > 0 && depth + 1 >= LIMITS.routeDepth) {
       this.#reader.problem(path, `routes are nested over ${LIMITS.routeDepth} deep`);

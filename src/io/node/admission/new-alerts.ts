@@ -101,7 +101,7 @@ export function alertReservations(): (push: Push, context: AdmissionContext) => 
 /** Returns none if each alert has one route: the capacity for alerts then never exceeds that for groups. */
 function missingGroups(state: State, labels: Labels): readonly string[] {
   if (state.config === null || routesMax(state) === 1) return [];
-  return routesOf(routingOf(state.config.command.config), labels)
+  return routesOf(routingOf(state.config.command.config), labels, null)
     .map((node) => groupOf(node, labels).key)
     .filter((key) => get(state.groups, key) === undefined);
 }
