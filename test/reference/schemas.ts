@@ -1,6 +1,6 @@
 /**
  * The JSON Schemas for editors: keys and types from the schemas of the readers, descriptions from
- * the tables of docs/configuration.md.
+ * the tables of docs/configuration.md and docs/web-configuration.md.
  */
 
 import { duration, fields, flag, goDuration, maybe } from '../../src/io/schema/fields.ts';
@@ -34,19 +34,15 @@ const DEFINITIONS = {
   boolean: maybe(flag),
 };
 
-const [mainText = '', webText = ''] = readPage('configuration.md').split(
-  '\n## The web configuration file\n',
-);
-
 export const CONFIGURATION = documented(
   'Tocsin configuration',
   jsonSchemaOf(fields(SECTIONS)),
-  mainText,
+  readPage('configuration.md'),
 );
 export const WEB_CONFIGURATION = documented(
   'Tocsin web configuration',
   jsonSchemaOf(maybe(webFile)),
-  webText,
+  readPage('web-configuration.md'),
 );
 
 function documented(title: string, root: JsonSchema, markdown: string): Documented {
