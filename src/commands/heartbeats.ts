@@ -8,8 +8,9 @@ import type { TypeOf } from './schema.ts';
 export const HEARTBEATS_MAX = 65_536;
 export const HEARTBEAT_NAME_MAX = 200;
 export const CRON_LENGTH_MAX = 400;
+export const KEY_LENGTH_MIN = 16;
 /** Characters of a failure's body that are kept. */
-export const OUTPUT_CHARACTERS_MAX = 1_000;
+const OUTPUT_CHARACTERS_MAX = 1_000;
 export const EXIT_STATUS_MAX = 255;
 
 const name = text(HEARTBEAT_NAME_MAX);
@@ -55,6 +56,22 @@ export const pingSchema = record({
 
 /** Appended by the member that a job has called. */
 export type Ping = { readonly kind: 'ping' } & TypeOf<typeof pingSchema>;
+
+/** The signal of the last part of a ping's URL, which is empty for a plain success; null if it is none. */
+export function signalOf(suffix: string): Pick<Ping, 'exitStatus' | 'signal'> | null {
+  if (suffix === '') return { signal: 'success', exitStatus: null };
+  if (suffix === 'start' || suffix === 'fail' || suffix === 'log') {
+    return { signal: suffix, exitStatus: null };
+  }
+  const exitStatus = /^\d+$/.test(suffix) ? Number(suffix) : Infinity;
+  if (exitStatus > EXIT_STATUS_MAX) return null;
+  return { signal: exitStatus === 0 ? 'success' : 'fail', exitStatus };
+}
+
+/** What is kept of a failure's body. */
+export function outputOf(body: string): string {
+  return Array.from(body).slice(0, OUTPUT_CHARACTERS_MAX).join('');
+}
 
 export const scheduleSchema = record({
   heartbeat: name,

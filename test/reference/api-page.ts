@@ -24,6 +24,13 @@ const SUMMARIES: Readonly<Record<string, string>> = {
     'Reloads the configuration, as SIGHUP does; 400 with the problems if that fails.',
   'GET /metrics': 'The [metrics](metrics.md).',
   'GET /': 'The web interface. Without a credential it asks for one.',
+  'GET /ping/{heartbeat}':
+    'A success of a [heartbeat](heartbeats.md), by name. With its key in place of the name it needs no credential.',
+  'POST /ping/{heartbeat}': 'The same; the body is ignored.',
+  'GET /ping/{heartbeat}/{signal}':
+    'The signal is `start`, `fail`, `log` or an exit status from 0 to 255.',
+  'POST /ping/{heartbeat}/{signal}':
+    'The same; the body of a failure becomes the annotation `output`.',
   'GET /status': 'A status page without scripts.',
 };
 

@@ -19,6 +19,8 @@ export interface HttpEnv {
      * change.
      */
     readonly mayStay: () => boolean;
+    /** Set below `/ping/`: the name of the heartbeat, if any, and whether the path has a key, which needs no credential. */
+    ping?: { readonly heartbeat: string | null; readonly isKey: boolean };
     /** The authenticated actor. */
     actor: Actor;
     /** The scopes of the client; `admin` includes the others. */

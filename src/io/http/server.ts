@@ -24,6 +24,7 @@ import type { HttpEnv } from './env.ts';
 import type { HttpModules, HttpOptions } from './modules.ts';
 import { origins } from './auth/origins.ts';
 import { pageRoutes } from './page.ts';
+import { pingRoutes, pingTargets } from './pings.ts';
 import { cleanPaths, pathReader } from './server/paths.ts';
 import { ReadLimit } from './server/read-limit.ts';
 import { RequestWork } from './server/request-work.ts';
@@ -125,15 +126,19 @@ function routesOf(
   const scrapes = new ReadLimit(HTTP_LIMITS.concurrentScrapes, clock, connections);
   const prefix = normalPrefix(options.prefix);
   const apiRoot = `${prefix}/api/v2`;
-  const app = new Hono<HttpEnv>({ getPath: pathReader(apiRoot) });
+  const pingRoot = `${prefix}/ping`;
+  const app = new Hono<HttpEnv>({ getPath: pathReader([apiRoot, pingRoot]) });
   app.use(access.headers);
   app.use(access.rate);
+  app.use(`${pingRoot}/*`, pingTargets(pingRoot, modules));
   app.use(origins(options, prefix, () => access.needsCredentials()));
   app.use(cleanPaths(apiRoot));
   app.use(access.guard(prefix));
   app.use(requestWork(work, connections));
   app.onError((error, c) => {
-    const { method, path } = c.req;
+    const { method } = c.req;
+    // The path of a ping may have a key.
+    const path = c.get('ping') === undefined ? c.req.path : pingRoot;
     logger.error('request failed', { method, path, error: error.stack ?? error.message });
     return problem(c, 500, 'internal error: see the server log');
   });
@@ -144,6 +149,7 @@ function routesOf(
   app.route(apiRoot, alertmanagerRoutes(options, modules, reads));
   app.route(`${prefix}/api/v1`, removedRoutes());
   app.route(`${prefix}${TOCSIN_API}`, tocsinRoutes(options, modules, events, reads));
+  app.route(pingRoot, pingRoutes(modules));
   app.route(`${prefix}/`, lifecycleRoutes(modules, scrapes));
   app.route(`${prefix}/`, webAppRoutes(modules));
   app.route(`${prefix}/`, pageRoutes(modules, reads));

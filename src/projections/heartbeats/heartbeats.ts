@@ -9,7 +9,9 @@ import { isSameCron, type Heartbeat, type Ping, type Schedule } from '../../comm
 import { annotationsFrom, labelPairs, sameLabels } from '../../commands/labels.ts';
 import { endAlert, raiseAlert } from '../alerts/alerts.ts';
 import { listeningTime } from '../series/gaps.ts';
+import type { State } from '../state.ts';
 import type { Steps } from '../store/steps.ts';
+import { get } from '../store/table.ts';
 import { NO_SERIES } from '../tables/alerts.ts';
 import type { Down, DownReason, HeartbeatRow, Instant } from '../tables/heartbeats.ts';
 import type { TimersName, Transaction } from '../transaction.ts';
@@ -48,6 +50,17 @@ export function ping(tx: Transaction, command: Ping): void {
   endDown(tx, heartbeat, row, 'recovered');
   const lastRun = durationMs === null ? row.lastRun : { index: tx.index, durationMs };
   store(tx, heartbeat, { ...ended, down: null, lastRun });
+}
+
+/** The reading that follows the ping at `index` if that was a success after a start. Its sender appends it. */
+export function durationReading(
+  state: State,
+  { heartbeat, signal }: Ping,
+  index: number,
+): { readonly series: string; readonly value: number } | null {
+  const run = get(state.heartbeats, heartbeat)?.lastRun;
+  if (signal !== 'success' || run?.index !== index) return null;
+  return { series: `${heartbeat}.duration_ms`, value: run.durationMs };
 }
 
 /** Folds a time of cron. A ping or a reload may have overtaken it; then the leader appends another. */

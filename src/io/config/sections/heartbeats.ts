@@ -9,6 +9,7 @@ import type { Config } from '../../../commands/config.ts';
 import {
   CRON_LENGTH_MAX,
   HEARTBEAT_NAME_MAX,
+  KEY_LENGTH_MIN,
   type Heartbeat,
 } from '../../../commands/heartbeats.ts';
 import { annotationsFrom, fingerprint, labelPairs, labelsFrom } from '../../../commands/labels.ts';
@@ -25,7 +26,7 @@ import type { LabelFields, Pairs } from '../label-fields.ts';
 import type { Reader } from '../reader.ts';
 import { zoneField } from './intervals.ts';
 
-const KEY_LENGTH = { min: 16, max: 256 };
+const KEY_LENGTH = { min: KEY_LENGTH_MIN, max: 256 };
 const KEY_HINT = 'use the output of uuidgen';
 
 const heartbeatName = leaf((value) => {

@@ -23,6 +23,11 @@ export const ROUTE_SCOPES: Readonly<Record<string, Scope | 'public' | 'page'>> =
   'GET /ui/assets/:name': 'public',
   'GET /status': 'read',
   'GET /assets/:name': 'read',
+  // The key of a heartbeat replaces the credential.
+  'GET /ping/:heartbeat': 'push',
+  'POST /ping/:heartbeat': 'push',
+  'GET /ping/:heartbeat/:signal': 'push',
+  'POST /ping/:heartbeat/:signal': 'push',
   'GET /api/v2/status': 'read',
   'GET /api/v2/receivers': 'read',
   'GET /api/v2/alerts': 'read',

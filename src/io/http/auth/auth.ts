@@ -106,6 +106,7 @@ export class Access {
       c.set('scopes', ['admin']);
       c.set('isRefused', false);
       if (!asksWho(this.#settings) || isPreflight(c)) return next();
+      if (c.get('ping')?.isKey === true) return next();
       const route = matchedRoutes(c).find(({ method }) => method !== 'ALL');
       // Without a route there is nothing to protect, but only an authenticated client learns that it does not exist.
       const scope =

@@ -42,6 +42,7 @@ export function origins(
     // A browser names the origin of every change.
     (READS.has(c.req.method) ? probes.has(c.req.path) : c.req.header('origin') === undefined) ||
     needsCredentials() ||
+    c.get('ping')?.isKey === true ||
     (c.env.incoming.socket as Partial<TLSSocket>).authorized === true;
   // Cached, because nearly every request has the same host as the one before it.
   let last = { name: 'localhost', asked: readHost('localhost') };

@@ -11,12 +11,13 @@ import type { MiddlewareHandler } from 'hono';
 import { getPath } from 'hono/utils/url';
 import type { HttpEnv } from '../env.ts';
 
-/** How requests are routed: below `root` a slash at the end means nothing. */
-export function pathReader(root: string): (request: Request) => string {
+/** How requests are routed: below one of `roots` a slash at the end means nothing. */
+export function pathReader(roots: readonly string[]): (request: Request) => string {
   return (request) => {
     const asked = getPath(request);
-    const hasMore = asked.startsWith(`${root}/`) && asked.endsWith('/');
-    return hasMore && asked.length > root.length + 1 ? asked.slice(0, -1) : asked;
+    const isBelow = (root: string): boolean =>
+      asked.startsWith(`${root}/`) && asked.length > root.length + 1;
+    return asked.endsWith('/') && roots.some(isBelow) ? asked.slice(0, -1) : asked;
   };
 }
 

@@ -1,0 +1,131 @@
+/** The routes under `/ping/`: signals, bodies, credentials and the guards against other sites. */
+
+import { request } from 'node:http';
+import { gzipSync } from 'node:zlib';
+import { describe, expect, it } from 'vitest';
+import { labelValue } from '../../src/commands/labels.ts';
+import { OPEN } from '../../src/io/http/auth/web-settings.ts';
+import type { HttpOptions } from '../../src/io/http/modules.ts';
+import { keyHashOf } from '../../src/io/lib/key-hash.ts';
+import { heartbeatStatus } from '../../src/io/queries/heartbeats.ts';
+import { entries } from '../../src/projections/store/table.ts';
+import { check, heartbeat } from '../support/scenario-config.ts';
+import { openDesk, type Desk } from './harness.ts';
+
+const KEY = '5bf66975-d4c7-4bf5+bcc8-b8d8a82ea278';
+const LONG_NAME = 'a-name-as-long-as-a-key';
+
+const MODEL = {
+  heartbeats: [heartbeat({ keyHash: keyHashOf(KEY) }), heartbeat({ name: LONG_NAME })],
+  checks: [check({ name: 'Slow', series: 'backup.duration_ms', above: 1_000 })],
+};
+
+const open = (options: Partial<HttpOptions> = {}) => openDesk(options, MODEL, 8);
+const stateOf = ({ node }: Desk) => heartbeatStatus(node.view().state, 'backup')?.state;
+const alertsOf = ({ node }: Desk) => [...entries(node.view().state.alerts)].map(([, row]) => row);
+
+describe('a ping', () => {
+  it('has the signal of its path, with every method and under a prefix', async () => {
+    const desk = await open({ prefix: '/ops' });
+    for (const [method, path, status, state] of [
+      ['GET', 'backup/log', 200, 'new'],
+      ['POST', 'backup/start/', 200, 'new'],
+      ['GET', 'backup/256', 400, 'new'],
+      ['GET', 'backup/-1', 404, 'new'],
+      ['GET', 'backup/finish', 404, 'new'],
+      ['GET', 'backup/0/0', 404, 'new'],
+      ['GET', 'Backup', 404, 'new'],
+      ['GET', '%E0%A4%A', 404, 'new'],
+      ['GET', '', 404, 'new'],
+      ['DELETE', 'backup', 405, 'new'],
+      ['HEAD', 'backup', 200, 'up'],
+      ['GET', `${KEY}/fail?rid=${KEY}`, 200, 'down'],
+      ['POST', 'backup/0', 200, 'up'],
+      ['HEAD', `${encodeURIComponent(KEY)}/255`, 200, 'down'],
+      ['GET', `${KEY}/?create=1`, 200, 'up'],
+    ] as const) {
+      const answer = await desk.request(`/ops/ping/${path}`, { method });
+      expect([path, answer.status, stateOf(desk)]).toEqual([path, status, state]);
+      expect(answer.headers.get('cache-control')).toBe('no-store');
+    }
+    expect((await desk.get('/ops/ping/backup')).text).toBe('OK');
+  });
+
+  it('gives a reading for a success after a start, and none for a failure', async () => {
+    const desk = await open();
+    for (const end of ['fail', '0']) {
+      expect(desk.node.seriesId('backup.duration_ms')).toBe(-1);
+      await desk.get('/ping/backup/start');
+      desk.clock.advance(1_500);
+      await desk.get(`/ping/backup/${end}`);
+    }
+    expect(alertsOf(desk).find(({ resolved }) => !resolved)?.origin).toMatchObject({
+      check: 'Slow',
+      value: 1_500,
+    });
+  });
+
+  it('keeps the beginning of any body', async () => {
+    const desk = await open();
+    const long = '😀'.repeat(500_000);
+    for (const [body, encoding, output] of [
+      [long, 'identity', '😀'.repeat(1_000)],
+      [gzipSync(long), 'gzip', '😀'.repeat(1_000)],
+      [Buffer.from('\uFEFFfüll', 'utf16le'), 'identity', 'füll'],
+      [Buffer.from('f\xfcll', 'latin1'), 'identity', 'f\uFFFDll'],
+      ['not gzip', 'gzip', ''],
+    ] as const) {
+      const headers = { 'content-encoding': encoding };
+      const answer = await desk.request('/ping/backup/3', { method: 'POST', body, headers });
+      const annotations = alertsOf(desk)[0]?.annotations ?? [];
+      expect([answer.status, labelValue(annotations, 'output')]).toEqual([200, output]);
+    }
+  });
+
+  it('is 503 without a commit, also for a name that an unready node does not know', async () => {
+    const desk = await open();
+    desk.node.isReady = false;
+    desk.node.refusal = { ok: false, code: 'not-leader', message: 'no leader' };
+    expect((await desk.get('/ping/backup')).status).toBe(503);
+    expect((await desk.get('/ping/other')).status).toBe(503);
+  });
+
+  it('says what to do before the upgrade is finalized', async () => {
+    const desk = await openDesk({}, {}, 7);
+    const text = expect.stringContaining('tocsin members finalize');
+    expect(await desk.get('/ping/backup')).toMatchObject({ status: 409, text });
+  });
+});
+
+describe('a key', () => {
+  it('replaces the credential that a name needs', async () => {
+    const tokens = new Map([[keyHashOf('token'), { name: 'job', scopes: ['push'] as const }]]);
+    const desk = await open({ web: { ...OPEN, tokens } });
+    const statuses = (headers: Record<string, string>) =>
+      Promise.all(
+        ['backup', LONG_NAME, KEY, `${KEY}0`].map(
+          async (path) => (await desk.request(`/ping/${path}`, { headers })).status,
+        ),
+      );
+    expect(await statuses({})).toEqual([401, 401, 200, 404]);
+    expect(await statuses({ authorization: 'Bearer token' })).toEqual([200, 200, 200, 404]);
+  });
+
+  it.each([
+    [{ host: 'hc.example.com' }, 421],
+    [{ 'sec-fetch-site': 'cross-site' }, 403],
+    [{ origin: 'https://other.example.com' }, 403],
+  ])('passes with %j, unlike a name', async (headers, refusal) => {
+    const desk = await open();
+    const status = (path: string) =>
+      new Promise((resolve, reject) => {
+        request(`${desk.url}/ping/${path}`, { headers, agent: false }, (answer) =>
+          resolve(answer.resume().statusCode),
+        )
+          .on('error', reject)
+          .end();
+      });
+    expect([await status('backup'), stateOf(desk)]).toEqual([refusal, 'new']);
+    expect([await status(KEY), stateOf(desk)]).toEqual([200, 'up']);
+  });
+});
