@@ -15,10 +15,12 @@ import { readChecks } from './sections/checks.ts';
 import { withDeliveryFailures } from './sections/delivery-failures.ts';
 import { isFields, Scalar, type Fields, type Path, type Value } from '../schema/tree.ts';
 import { readGlobal } from './sections/global.ts';
+import { readHeartbeats } from './sections/heartbeats.ts';
 import { readInhibitRules } from './sections/inhibition.ts';
 import { readIntervals } from './sections/intervals.ts';
 import { readMonitors } from './sections/monitors.ts';
 import { withOwnRoutes, type AlertSource } from './sections/own-routes.ts';
+import { readKeyFiles, type KeyFile } from './files/key-files.ts';
 import { readNamedFiles, type NamedFile } from './files/named-files.ts';
 import { pathText, type Problem } from './problems.ts';
 import { Reader } from './reader.ts';
@@ -42,6 +44,8 @@ export interface ReadConfigOptions {
   readonly localZone?: string;
   /** Replaces `${NAME}` in secrets; without it the text remains. */
   readonly environment?: Environment;
+  /** Whether a `key_file` that cannot be used is a problem. Tools that take no pings need none. */
+  readonly needsKeys?: boolean;
   /** Changes the sections of the file before they are read. */
   readonly prepare?: (sections: Fields) => Fields;
 }
@@ -61,6 +65,7 @@ export type ReadConfig =
       readonly summary: string;
       readonly templates: readonly TemplatePattern[];
       readonly files: readonly NamedFile[];
+      readonly keyFiles: readonly KeyFile[];
       /** The texts of receivers that need a template of a file. */
       readonly texts: readonly ReceiverText[];
     }
@@ -96,7 +101,16 @@ export function readConfig(source: string, options: ReadConfigOptions): ReadConf
   if (unfit !== null) return refused(file, unfit);
   const { warnings } = reader;
   const files = readNamedFiles(reader);
-  return { ok: true, command, warnings, summary: summaryOf(config), templates, files, texts };
+  return {
+    ok: true,
+    command,
+    warnings,
+    summary: summaryOf(config),
+    templates,
+    files,
+    keyFiles: readKeyFiles(reader),
+    texts,
+  };
 }
 
 function readSections(
@@ -116,12 +130,14 @@ function readSections(
     intervals: namesIn(reader, ['time_intervals', 'mute_time_intervals']),
   });
   const sources: AlertSource[] = [];
+  const checks = readChecks(reader, sources);
   const config = {
     resolveTimeoutMs: global.resolveTimeoutMs,
     receivers,
     inhibitRules: readInhibitRules(reader),
     timeIntervals,
-    ...readChecks(reader, sources),
+    ...checks,
+    ...readHeartbeats(reader, checks, sources, localZone),
     monitors: readMonitors(reader),
   };
   if (tree === undefined) return undefined;
@@ -201,6 +217,7 @@ function summaryOf(config: Config): string {
     counted(config.receivers.length, 'receiver'),
     counted(countRoutes(config.route), 'route'),
     counted(config.checks.length + (config.expressionChecks?.length ?? 0), 'check'),
+    counted(config.heartbeats?.length ?? 0, 'heartbeat'),
     counted(config.monitors.length, 'monitor'),
     counted(config.inhibitRules.length, 'inhibition rule'),
     counted(config.timeIntervals.length, 'time interval'),

@@ -9,6 +9,7 @@ import { checkFields } from './checks/fields.ts';
 import { deliveryFailuresFields } from './sections/delivery-failures.ts';
 import { list, maps, maybe, text } from '../schema/fields.ts';
 import { globalFields } from '../schema/global.ts';
+import { heartbeatFields } from './sections/heartbeats.ts';
 import { inhibitFields } from './sections/inhibition.ts';
 import { intervalFields } from './sections/intervals.ts';
 import { labelFields } from './label-fields.ts';
@@ -38,6 +39,7 @@ export const SECTIONS = {
   ...ALERTMANAGER_SECTIONS,
   monitors: maybe(list(monitorFields)),
   checks: maybe(list(checkFields(labels))),
+  heartbeats: maybe(list(heartbeatFields(labels))),
   ...LIMIT_FIELDS,
   delivery_failures: deliveryFailuresFields,
   ...IGNORED_SECTIONS,

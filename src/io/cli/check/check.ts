@@ -74,6 +74,7 @@ export async function checkConfig(
   const read = await readConfigFile({
     file,
     classicNames,
+    needsKeys: true,
     environment: expandsEnv ? process.env : null,
   });
   if (format === 'json')

@@ -9,6 +9,7 @@ import { dirname } from 'node:path';
 import type { TemplateFile } from '../../../commands/config.ts';
 import { LIMITS } from '../../../commands/limits.ts';
 import { decodeText } from '../../lib/text/text.ts';
+import { withKeyFiles } from './key-files.ts';
 import { warnOfUnreadable } from './named-files.ts';
 import type { Problem } from '../problems.ts';
 import { BadPattern, matchingPaths, resolved } from './file-glob.ts';
@@ -40,10 +41,12 @@ export async function readConfigFile(
   const names = new Set(found.files.map(({ name }) => name));
   const located = (each: Problem): Problem =>
     names.has(each.file) ? { ...each, file: resolved(each.file, folder) } : each;
+  const keyed = await withKeyFiles(read.command.config, read.keyFiles, file);
   const problems = [...found.problems, ...checked.problems.map(located)];
+  if (options.needsKeys === true) problems.push(...keyed.problems);
   if (problems.length > 0) return { ok: false, problems };
-  const command =
-    found.files.length === 0 ? read.command : { ...read.command, templates: found.files };
+  const withKeys = { ...read.command, config: keyed.config };
+  const command = found.files.length === 0 ? withKeys : { ...withKeys, templates: found.files };
   const unfit = whyUnfit(command);
   if (unfit !== null) return refused(file, unfit);
   const warnings = [

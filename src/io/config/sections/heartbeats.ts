@@ -25,6 +25,8 @@ import { faultOfText } from '../../template/alert-texts.ts';
 import type { LabelFields, Pairs } from '../label-fields.ts';
 import type { Reader } from '../reader.ts';
 import { zoneField } from './intervals.ts';
+import type { AlertSource } from './own-routes.ts';
+import { childRoutes } from './routes.ts';
 
 const KEY_LENGTH = { min: KEY_LENGTH_MIN, max: 256 };
 const KEY_HINT = 'use the output of uuidgen';
@@ -60,15 +62,17 @@ export function heartbeatFields(labels: LabelFields, localZone?: string) {
     severity: maybe(text(LIMITS.labelValue)),
     labels: maybe(labels.labels),
     annotations: maybe(labels.labels),
+    routes: childRoutes,
   });
 }
 
 type Given = z.infer<ReturnType<typeof heartbeatFields>>;
 
-/** The keys of heartbeats with `key_file` are left to `withKeyFiles`. */
+/** Adds each heartbeat to `sources`. The keys of those with `key_file` are left to `withKeyFiles`. */
 export function readHeartbeats(
   reader: Reader,
   { expressionChecks = [] }: Pick<Config, 'expressionChecks'>,
+  sources: AlertSource[],
   localZone?: string,
 ): Pick<Config, 'heartbeats'> {
   const schema = heartbeatFields(reader.labels, localZone);
@@ -101,6 +105,13 @@ export function readHeartbeats(
       reader.problem(at, message, 'give one another name, severity or label');
     }
     pathByName.set(given.name, at);
+    sources.push({
+      labels: heartbeat.labels,
+      captures: [],
+      levels: [],
+      routes: given.routes,
+      path,
+    });
     return heartbeat;
   });
   return heartbeats.length === 0 ? {} : { heartbeats };
