@@ -23,6 +23,8 @@
  *     From version 7 on, alerts of checks are counted too.
  * 12. Only a series in breach has a value.
  * 13. Exactly the heartbeats of the configuration have rows. One has a timer unless its alert was raised.
+ * 14. Only groups and rules of the configuration have rows. A rule lists exactly its label sets, and has a timer while it
+ *     has any. Each firing alert of a rule has a label set.
  */
 
 /* oxlint-disable walks/in-steps -- Tests and the simulator call these, and no node does. */
@@ -33,6 +35,8 @@ import { deferredCount, limitReached } from './series/deferrals.ts';
 import { heartbeatsOf } from './heartbeats/definitions.ts';
 import { heartbeatTimer } from './heartbeats/heartbeats.ts';
 import { NOT_OURS } from './notifications/imported.ts';
+import { ruleIndexOf } from './prometheus/definitions.ts';
+import { ruleTimer } from './prometheus/evaluations.ts';
 import { rowAt, rowsOf } from './store/pages.ts';
 import { hasRule } from './rules.ts';
 import type { Group, Notification, State } from './state.ts';
@@ -59,6 +63,7 @@ export function checkState(state: State): void {
   checkDeferred(state);
   checkValues(state);
   checkHeartbeats(state);
+  checkAlertingRules(state);
 }
 
 /** 1. */
@@ -150,6 +155,9 @@ export function checkTimers(state: State): void {
   for (const [name, { scheduleAt, wakeAt }] of entries(state.heartbeats)) {
     if (wakeAt > 0) fold.take(heartbeatTimer(name), wakeAt);
     if (scheduleAt > 0) schedules.take(name, scheduleAt);
+  }
+  for (const [id, { wakeAt }] of entries(state.alertingRules)) {
+    if (wakeAt > 0) fold.take(ruleTimer(id), wakeAt);
   }
   const flushes = new TimersLeft('flushTimers', state.flushTimers);
   for (const [key, { nextFlush }] of entries(state.groups)) flushes.take(key, nextFlush);
@@ -346,6 +354,28 @@ export function checkHeartbeats(state: State): void {
       isRaised ? wakeAt === 0 : wakeAt + scheduleAt > 0,
       `heartbeat ${name} has the wrong timers`,
     );
+  }
+}
+
+/** 14. */
+function checkAlertingRules(state: State): void {
+  const { groups, rules } = ruleIndexOf(state);
+  for (const [id] of entries(state.ruleGroups)) hold(14, groups.has(id), `no rule group ${id}`);
+  const listed = new Set<string>();
+  for (const [id, { sets, wakeAt }] of entries(state.alertingRules)) {
+    hold(14, rules.has(id), `rule ${id} is not in the configuration`);
+    hold(14, sets.length > 0 === wakeAt > 0, `rule ${id} has the wrong timer`);
+    for (const key of sets.flat()) listed.add(`${id} ${key}`);
+  }
+  for (const [key, { alerts, labels }] of entries(state.labelSets)) {
+    hold(14, key === fingerprint(labels) && alerts.length > 0, `label set ${key} is malformed`);
+    for (const { rule } of alerts) hold(14, listed.delete(`${rule} ${key}`), `${rule}: no ${key}`);
+  }
+  hold(14, listed.size === 0, `rules list ${listed.size} label sets that do not exist`);
+  for (const [key, { origin, resolved }] of entries(state.alerts)) {
+    if (resolved || origin?.kind !== 'rule') continue;
+    const isHeld = get(state.labelSets, key)?.alerts.some(({ phase }) => phase === 'firing');
+    hold(14, isHeld === true, `no rule would end alert ${key}`);
   }
 }
 

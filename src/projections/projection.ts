@@ -27,6 +27,7 @@ import { heartbeatDue, ping, postponeHeartbeats, schedule } from './heartbeats/h
 import { postponeGroups } from './alerts/groups.ts';
 import { forgetMember, setMember } from './cluster/members.ts';
 import { attempt, notificationDue, outcome } from './notifications/notifications.ts';
+import { evaluate, ruleDue } from './prometheus/evaluations.ts';
 import { IdSet } from './store/id-set.ts';
 import { NameIndex } from './store/name-index.ts';
 import { rowsOf } from './store/pages.ts';
@@ -197,6 +198,9 @@ function* fireTimers(tx: Transaction): Steps<void> {
       case 'heartbeat':
         heartbeatDue(tx, id, at);
         break;
+      case 'rule':
+        yield* ruleDue(tx, id);
+        break;
       case 'alert':
         alertDue(tx, id);
         break;
@@ -290,6 +294,8 @@ function* reduce(
       tx.note(command);
       return;
     case 'evaluation':
+      yield* evaluate(tx, command);
+      return;
     case 'clock':
       return;
   }

@@ -20,6 +20,7 @@ import { FAILURES } from './tables/failures.ts';
 import type { Layout, StoredForm, TableDefinition } from './tables/layout.ts';
 import { MEMBERS } from './tables/members.ts';
 import { NOTIFICATIONS } from './tables/notifications.ts';
+import { ALERTING_RULES, LABEL_SETS, RULE_GROUPS } from './tables/prometheus.ts';
 import { REDUCERS } from './tables/reducers.ts';
 import { REQUESTS } from './tables/requests.ts';
 import { BREACHES, DEFERRED, SEEN, SERIES, VALUES } from './tables/series.ts';
@@ -40,6 +41,9 @@ export const TABLES = {
   tracks: TRACKS,
   instances: INSTANCES,
   heartbeats: HEARTBEATS,
+  ruleGroups: RULE_GROUPS,
+  alertingRules: ALERTING_RULES,
+  labelSets: LABEL_SETS,
   alerts: ALERTS,
   groups: GROUPS,
   silences: SILENCES,

@@ -31,6 +31,7 @@ export type Transition =
   | PendingChanged
   | Pinged
   | HeartbeatOverdue
+  | RuleHealthChanged
   | AlertFired
   | AlertResolved
   | AlertDropped
@@ -134,6 +135,16 @@ interface HeartbeatOverdue {
   readonly graceMs: number;
   /** 0 for never. */
   readonly lastPingAt: number;
+}
+
+/** A Prometheus rule began to fail, or has a result again. */
+interface RuleHealthChanged {
+  readonly kind: 'ruleHealth';
+  readonly monitor: string;
+  readonly group: string;
+  readonly rule: string;
+  /** Null when it has recovered. */
+  readonly error: string | null;
 }
 
 /** The limit that defers an alert. */

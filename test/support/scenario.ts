@@ -507,6 +507,8 @@ function transitionText(transition: Transition): string {
       return `ping ${transition.heartbeat} ${transition.signal}`;
     case 'overdue':
       return `overdue ${transition.heartbeat}: ${transition.reason}`;
+    case 'ruleHealth':
+      return `rule ${transition.rule}: ${transition.error ?? 'ok'}`;
     case 'firing':
       return `firing ${nameOf(transition)}`;
     case 'resolved':

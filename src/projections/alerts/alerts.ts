@@ -163,6 +163,8 @@ export function fireCheck(
 /** An alert that the fold raises itself. It has no end until {@link endAlert}. */
 export interface Raised extends Pick<Alert, 'labels' | 'annotations' | 'generatorUrl'> {
   readonly origin: Origin;
+  /** By default the time of the entry. */
+  readonly startsAt?: number;
 }
 
 /**
@@ -173,9 +175,19 @@ export function raiseAlert(tx: Transaction, raised: Raised): AlertLimit | null {
   const key = fingerprint(raised.labels);
   const before = tx.get('alerts', key);
   if (before === undefined || before.resolved || before.origin === null) {
-    return fireRaised(tx, key, raised, raised.origin.value, true);
+    // The texts of a rule are final, and a value would have them rendered.
+    const value = raised.origin.kind === 'rule' ? null : raised.origin.value;
+    return fireRaised(tx, key, raised, value, true);
   }
   const annotations = reuseIfEqual(before.annotations, raised.annotations);
+  // Each evaluation of a rule raises all its alerts, and most have not changed.
+  const isSame =
+    before.origin.kind === 'rule' &&
+    raised.origin.kind === 'rule' &&
+    before.origin.value === raised.origin.value &&
+    before.generatorUrl === raised.generatorUrl &&
+    before.annotations === annotations;
+  if (isSame) return null;
   tx.put('alerts', key, {
     ...before,
     annotations,
@@ -202,7 +214,7 @@ export function endAlert(tx: Transaction, labels: Labels, cause: ResolvedCause):
 function fireRaised(
   tx: Transaction,
   key: string,
-  { annotations, generatorUrl, labels, origin }: Raised,
+  { annotations, generatorUrl, labels, origin, startsAt = tx.at }: Raised,
   value: number | null,
   isLimited: boolean,
 ): AlertLimit | null {
@@ -217,7 +229,7 @@ function fireRaised(
     annotations,
     generatorUrl,
     origin,
-    startsAt: tx.at,
+    startsAt,
     endsAt: 0,
     endsByTimeout: false,
     resolved: false,

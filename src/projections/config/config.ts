@@ -19,6 +19,8 @@ import { heartbeatsOf } from '../heartbeats/definitions.ts';
 import { endHeartbeats, reloadHeartbeats } from '../heartbeats/heartbeats.ts';
 import { checkKey, checksOf, recompileChecks, type Checks } from '../match/checks.ts';
 import { forgetFailures } from '../notifications/failures.ts';
+import { ruleIndexOf } from '../prometheus/definitions.ts';
+import { reloadRules } from '../prometheus/evaluations.ts';
 import { hasRule } from '../rules.ts';
 import { regroup } from '../alerts/regroup.ts';
 import { routingInSteps } from '../match/routing.ts';
@@ -32,6 +34,7 @@ export function* applyConfig(tx: Transaction, command: ApplyConfig): Steps<void>
   const before = checksOf(tx.config, tx.facts);
   const expressionsBefore = expressionChecksOf(tx);
   const heartbeatsBefore = heartbeatsOf(tx);
+  const rulesBefore = ruleIndexOf(tx);
   tx.facts = yield* withCheckIds(
     tx.facts,
     keysOfChecks(command.config),
@@ -54,6 +57,7 @@ export function* applyConfig(tx: Transaction, command: ApplyConfig): Steps<void>
   const checks = yield* recompileChecks(last, tx.config, tx.facts);
   const routing = yield* routingInSteps(config);
   yield* endHeartbeats(tx, heartbeatsBefore);
+  yield* reloadRules(tx, rulesBefore);
   const expressions = yield* compileExpressionChecks(tx, expressionsBefore);
   const conditions = new ConditionsReload(tx, expressionsBefore, expressions);
   // It may fold readings, for which the rows of expression checks must match the configuration.

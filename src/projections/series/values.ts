@@ -15,9 +15,9 @@ import type { Transaction } from '../transaction.ts';
 
 type Configured = Pick<State, 'config' | 'facts'>;
 
-/** The `$value` of an alert; null for a pushed one. */
+/** The `$value` of an alert; null for a pushed one and that of a rule, whose texts are not templates. */
 export function valueOf(state: State, alert: Alert): number | null {
-  if (alert.origin === null) return null;
+  if (alert.origin === null || alert.origin.kind === 'rule') return null;
   const { series, value } = alert.origin;
   const newest = alert.resolved ? undefined : rowAt(state.values, series);
   if (newest === undefined) return value;
@@ -27,7 +27,7 @@ export function valueOf(state: State, alert: Alert): number | null {
 
 /** The same while an entry is folded. */
 export function valueIn(tx: Transaction, alert: Alert): number | null {
-  if (alert.origin === null) return null;
+  if (alert.origin === null || alert.origin.kind === 'rule') return null;
   const { series, value } = alert.origin;
   const newest = alert.resolved ? undefined : tx.rowAt('values', series);
   if (newest === undefined) return value;

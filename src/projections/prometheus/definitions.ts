@@ -1,0 +1,39 @@
+/** The rule groups and alerting rules of the applied configuration, by id. */
+
+import type { Config } from '../../commands/config.ts';
+import type { AlertingRule, RuleGroup } from '../../commands/rule-groups.ts';
+import type { State } from '../state.ts';
+
+export interface PlacedRule {
+  readonly rule: AlertingRule;
+  readonly group: RuleGroup;
+  /** The name of its monitor. */
+  readonly monitor: string;
+}
+
+/** Both in the order of the configuration. */
+export interface RuleIndex {
+  readonly groups: ReadonlyMap<string, RuleGroup>;
+  readonly rules: ReadonlyMap<string, PlacedRule>;
+}
+
+const NONE: RuleIndex = { groups: new Map(), rules: new Map() };
+const indexes = new WeakMap<Config['monitors'], RuleIndex>();
+
+export function ruleIndexOf({ config }: Pick<State, 'config'>): RuleIndex {
+  return config === null ? NONE : indexRules(config.command.config);
+}
+
+export function indexRules({ monitors }: Pick<Config, 'monitors'>): RuleIndex {
+  const known = indexes.get(monitors);
+  if (known !== undefined) return known;
+  const index = { groups: new Map<string, RuleGroup>(), rules: new Map<string, PlacedRule>() };
+  for (const { name: monitor, ruleGroups = [] } of monitors) {
+    for (const group of ruleGroups) {
+      index.groups.set(group.id, group);
+      for (const rule of group.rules) index.rules.set(rule.id, { rule, group, monitor });
+    }
+  }
+  indexes.set(monitors, index);
+  return index;
+}

@@ -1,0 +1,163 @@
+/**
+ * The projection of Prometheus rules: evaluations, reloads, and the expiry of alerts whose rule has no result.
+ *
+ * Promise: only an evaluation fires an alert. A rule with label sets has a timer, so they end even if no evaluation follows.
+ */
+
+import type { Evaluation, RuleResult } from '../../commands/evaluation.ts';
+import { alertsPerStep } from '../match/routing.ts';
+import { listeningTime } from '../series/gaps.ts';
+import { stateLimitsOf } from '../state-limits.ts';
+import { EMPTY_LIST, itemsOf } from '../store/sorted-list.ts';
+import type { Steps } from '../store/steps.ts';
+import type { RuleRow } from '../tables/prometheus.ts';
+import type { Transaction } from '../transaction.ts';
+import type { ResolvedCause } from '../transitions.ts';
+import { ruleIndexOf, type PlacedRule, type RuleIndex } from './definitions.ts';
+import { RuleAlerts } from './label-sets.ts';
+import { clockAt } from './rule-time.ts';
+
+/** An evaluation from further in the future would block all later ones until its time. */
+const AHEAD_MAX_MS = 60_000;
+
+export function ruleTimer(id: string): string {
+  return `rule:${id}`;
+}
+
+export function* evaluate(tx: Transaction, command: Evaluation): Steps<void> {
+  const { at, group: id, isAnswered, previousAt, results } = command;
+  const { groups, rules } = ruleIndexOf(tx);
+  const group = groups.get(id);
+  const ignore = (why: string): void =>
+    tx.note({ kind: 'ignored', command: 'evaluation', subject: group?.name ?? id, why });
+  if (group === undefined) return ignore('no such rule group');
+  const evaluatedAt = tx.get('ruleGroups', id)?.evaluatedAt ?? 0;
+  if (previousAt !== evaluatedAt || at < evaluatedAt) return ignore('it is outdated');
+  if (at > tx.at + AHEAD_MAX_MS) return ignore('its time is in the future');
+  let hasEffect = at > evaluatedAt;
+  for (const result of results) {
+    yield;
+    const [placed, row] = [rules.get(result.rule), tx.get('alertingRules', result.rule)];
+    if (placed?.group !== group || (row !== undefined && !isNewer(at, row))) continue;
+    hasEffect = true;
+    yield* foldResult(tx, placed, row ?? newRow(at), at, result);
+  }
+  if (hasEffect) tx.put('ruleGroups', id, { evaluatedAt: at, isAnswered });
+  else ignore('it is outdated');
+}
+
+function isNewer(at: number, { evaluatedAt, hasMore }: RuleRow): boolean {
+  return at > evaluatedAt || (at === evaluatedAt && hasMore);
+}
+
+function newRow(at: number): RuleRow {
+  const unset = { tookMs: 0, generatorUrl: '', resultAt: 0, wakeAt: 0 };
+  return { evaluatedAt: at, clock: at, hasMore: false, error: null, ...unset, sets: EMPTY_LIST };
+}
+
+function* foldResult(
+  tx: Transaction,
+  placed: PlacedRule,
+  before: RuleRow,
+  at: number,
+  result: RuleResult,
+): Steps<void> {
+  const { error, hasMore, tookMs } = result;
+  const row: RuleRow = {
+    ...before,
+    evaluatedAt: at,
+    clock: clockAt(tx.facts, placed, before, at),
+    hasMore,
+    error,
+    tookMs,
+    generatorUrl: result.generatorUrl ?? before.generatorUrl,
+    resultAt: error === null ? listeningTime(tx.facts, tx.at) : before.resultAt,
+  };
+  if ((error === null) !== (before.error === null)) {
+    const { group, monitor, rule } = placed;
+    tx.note({ kind: 'ruleHealth', monitor, group: group.name, rule: rule.name, error });
+  }
+  if (error !== null) return store(tx, placed, row);
+  const alerts = new RuleAlerts(tx, placed, row);
+  yield* forEach(tx, result.vanished, (key) => alerts.vanish(key));
+  yield* forEach(tx, result.updated, (each) =>
+    alerts.update(each.fingerprint, each.annotations, each.value),
+  );
+  yield* forEach(tx, result.appeared, (each) =>
+    alerts.appear(each.labels, each.annotations, each.value),
+  );
+  if (!hasMore) yield* forEach(tx, itemsOf(alerts.row.sets), (key) => alerts.judge(key));
+  store(tx, placed, alerts.row);
+}
+
+/** Each item may fire or resolve an alert. */
+function* forEach<Item>(
+  tx: Transaction,
+  items: Iterable<Item>,
+  act: (item: Item) => void,
+): Steps<void> {
+  const perStep = alertsPerStep(tx);
+  let count = 0;
+  for (const item of items) {
+    act(item);
+    if (++count % perStep === 0) yield* tx.pauseAmong('foldTimers');
+  }
+}
+
+/** Called when its timer fires. */
+export function* ruleDue(tx: Transaction, id: string): Steps<void> {
+  const [placed, stored] = [ruleIndexOf(tx).rules.get(id), tx.get('alertingRules', id)];
+  if (placed === undefined || stored === undefined) return;
+  const row = { ...stored, wakeAt: 0 };
+  const hasExpired = expiresAt(tx, placed, row) <= tx.at;
+  store(tx, placed, hasExpired ? yield* withoutSets(tx, placed, row, 'expired') : row);
+}
+
+/** Called when a configuration was applied: ends the rules that it lacks, and moves the timers of the others. */
+export function* reloadRules(tx: Transaction, before: RuleIndex): Steps<void> {
+  const { groups, rules } = ruleIndexOf(tx);
+  for (const id of before.groups.keys()) {
+    if (!groups.has(id) && tx.get('ruleGroups', id) !== undefined) tx.remove('ruleGroups', id);
+    yield;
+  }
+  for (const [id, last] of before.rules) {
+    yield* tx.pauseAmong('foldTimers');
+    const [placed, row] = [rules.get(id), tx.get('alertingRules', id)];
+    if (row === undefined) continue;
+    if (placed !== undefined) {
+      store(tx, placed, row);
+      continue;
+    }
+    store(tx, last, yield* withoutSets(tx, last, row, 'check changed'));
+    tx.remove('alertingRules', id);
+  }
+}
+
+function* withoutSets(
+  tx: Transaction,
+  placed: PlacedRule,
+  row: RuleRow,
+  cause: ResolvedCause,
+): Steps<RuleRow> {
+  const alerts = new RuleAlerts(tx, placed, row);
+  yield* forEach(tx, itemsOf(row.sets), (key) => alerts.end(key, cause));
+  return alerts.row;
+}
+
+/** When the label sets end unless a result comes first. A healthy rule with a long interval keeps them. */
+function expiresAt(tx: Transaction, { group }: PlacedRule, { resultAt }: RuleRow): number {
+  const keptMs = Math.max(stateLimitsOf(tx).seriesExpiryMs, 2 * group.intervalMs);
+  return tx.at + resultAt + keptMs - listeningTime(tx.facts, tx.at);
+}
+
+/** Writes a row with its timer. An early timer stays, so that an evaluation moves none. */
+function store(tx: Transaction, placed: PlacedRule, row: RuleRow): void {
+  const { id } = placed.rule;
+  const dueAt = Math.max(tx.at, expiresAt(tx, placed, row));
+  const wakeAt = row.sets.length === 0 ? 0 : Math.min(dueAt, row.wakeAt || Infinity);
+  if (wakeAt !== row.wakeAt) {
+    if (row.wakeAt !== 0) tx.clearTimer('foldTimers', ruleTimer(id), row.wakeAt);
+    if (wakeAt !== 0) tx.setTimer('foldTimers', ruleTimer(id), wakeAt);
+  }
+  tx.put('alertingRules', id, wakeAt === row.wakeAt ? row : { ...row, wakeAt });
+}

@@ -1,0 +1,144 @@
+/**
+ * From the label sets of a rule to alerts: `for` and `keep_firing_for`, as in Prometheus.
+ *
+ * Promise: rules that give the same labels share one alert, which ends with the last of them. An alert that a client or a
+ * check keeps firing is left to it, and the rule raises its own at the first evaluation after that has ended.
+ */
+
+import { fingerprint, type Labels } from '../../commands/labels.ts';
+import { endAlert, raiseAlert } from '../alerts/alerts.ts';
+import { withItem, withoutItem } from '../store/sorted-list.ts';
+import { NO_SERIES } from '../tables/alerts.ts';
+import type { LabelSet, RuleAlert, RuleRow } from '../tables/prometheus.ts';
+import type { Transaction } from '../transaction.ts';
+import type { AlertLimit, ResolvedCause } from '../transitions.ts';
+import type { PlacedRule } from './definitions.ts';
+import { firesAtOf } from './rule-time.ts';
+
+/** Changes the label sets of one rule. The caller stores `row` afterwards. */
+export class RuleAlerts {
+  readonly #tx: Transaction;
+  readonly #placed: PlacedRule;
+  row: RuleRow;
+
+  constructor(tx: Transaction, placed: PlacedRule, row: RuleRow) {
+    this.#tx = tx;
+    this.#placed = placed;
+    this.row = row;
+  }
+
+  /** The result has this label set, and the previous one may not. */
+  appear(labels: Labels, annotations: Labels, value: string): void {
+    const key = fingerprint(labels);
+    if (this.#own(key) !== undefined) return this.update(key, annotations, value);
+    const { rule } = this.#placed;
+    const { clock, evaluatedAt, sets } = this.row;
+    const alert: RuleAlert = {
+      rule: rule.id,
+      phase: 'pending',
+      activeAt: evaluatedAt,
+      since: clock,
+      absentSince: null,
+      annotations,
+      value,
+    };
+    const alerts = [...(this.#tx.get('labelSets', key)?.alerts ?? []), alert];
+    this.#tx.put('labelSets', key, { labels, alerts });
+    this.row = { ...this.row, sets: withItem(sets, key) };
+    const firesAt = firesAtOf(this.#placed, this.row, alert);
+    const number = finiteValue(value);
+    this.#tx.note({ kind: 'alertPending', check: rule.name, labels, value: number, firesAt });
+  }
+
+  /** The result has this label set; null keeps its annotations. */
+  update(key: string, annotations: Labels | null, value: string): void {
+    const alert = this.#own(key);
+    if (alert === undefined) return;
+    const texts = annotations ?? alert.annotations;
+    this.#replace(key, { ...alert, absentSince: null, annotations: texts, value });
+  }
+
+  /** The result lacks this label set. */
+  vanish(key: string): void {
+    const alert = this.#own(key);
+    if (alert === undefined || alert.absentSince !== null) return;
+    if (alert.phase === 'pending') this.end(key, 'recovered');
+    else this.#replace(key, { ...alert, absentSince: this.row.clock });
+  }
+
+  /** Called for each label set once the result is complete. */
+  judge(key: string): void {
+    const alert = this.#own(key);
+    if (alert === undefined) return;
+    const { forMs, keepFiringMs, name } = this.#placed.rule;
+    const { clock } = this.row;
+    if (alert.absentSince !== null && clock - alert.absentSince >= keepFiringMs) {
+      return this.end(key, 'recovered');
+    }
+    if (alert.phase === 'pending' && clock - alert.since < forMs) return;
+    const { alerts, labels } = this.#set(key);
+    const first = alerts.find((each) => each === alert || each.phase === 'firing');
+    const limit = this.#raise(key, labels, first ?? alert);
+    const phase = limit === null ? 'firing' : 'deferred';
+    if (phase === alert.phase) return;
+    if (limit !== null) this.#tx.note({ kind: 'alertDeferred', check: name, labels, limit });
+    this.#replace(key, { ...alert, phase });
+  }
+
+  end(key: string, cause: ResolvedCause): void {
+    const alert = this.#own(key);
+    if (alert === undefined) return;
+    const tx = this.#tx;
+    const { alerts, labels } = this.#set(key);
+    const others = alerts.filter((each) => each !== alert);
+    if (others.length === 0) tx.remove('labelSets', key);
+    else tx.put('labelSets', key, { labels, alerts: others });
+    this.row = { ...this.row, sets: withoutItem(this.row.sets, key) };
+    if (alert.phase !== 'firing') {
+      tx.note({ kind: 'alertCleared', check: this.#placed.rule.name, labels });
+    } else if (!others.some(({ phase }) => phase === 'firing')) {
+      if (tx.get('alerts', key)?.origin?.kind === 'rule') endAlert(tx, labels, cause);
+    }
+  }
+
+  /** Fires the alert, or gives it the texts of `from` if they have changed. */
+  #raise(key: string, labels: Labels, from: RuleAlert): AlertLimit | null {
+    const tx = this.#tx;
+    const { id, name } = this.#placed.rule;
+    const before = tx.get('alerts', key);
+    const isFiring = before !== undefined && !before.resolved;
+    if (isFiring && (from.rule !== id || before.origin?.kind !== 'rule')) return null;
+    const { evaluatedAt, generatorUrl } = this.row;
+    return raiseAlert(tx, {
+      labels,
+      annotations: from.annotations,
+      generatorUrl,
+      origin: { check: name, series: NO_SERIES, value: finiteValue(from.value) ?? 0, kind: 'rule' },
+      startsAt: Math.min(evaluatedAt, tx.at),
+    });
+  }
+
+  #set(key: string): LabelSet {
+    const set = this.#tx.get('labelSets', key);
+    if (set === undefined) throw new Error(`there is no label set ${key}`);
+    return set;
+  }
+
+  #own(key: string): RuleAlert | undefined {
+    const { id } = this.#placed.rule;
+    return this.#tx.get('labelSets', key)?.alerts.find(({ rule }) => rule === id);
+  }
+
+  #replace(key: string, alert: RuleAlert): void {
+    const { alerts, labels } = this.#set(key);
+    const replaced = alerts.map((each) => (each.rule === alert.rule ? alert : each));
+    this.#tx.put('labelSets', key, { labels, alerts: replaced });
+  }
+}
+
+/** A value as a number that the state can hold; null for `NaN` and the infinities. */
+export function finiteValue(value: string): number | null {
+  const number = Number(value);
+  // The sum turns -0 into 0, which has one encoding.
+  return Number.isFinite(number) ? number + 0 : null;
+}
