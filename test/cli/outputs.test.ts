@@ -9,7 +9,7 @@ import { csvLine, fitted, markdownLine, wrapped } from '../../src/io/cli/shared/
 import { tableLines, terminalLines } from '../../src/io/cli/shared/render-table.ts';
 import { EVENT_KINDS } from '../../src/io/replay/timeline/timeline-event.ts';
 import { Desk } from '../support/scenario.ts';
-import { check, config, interval, receiver, route } from '../support/scenario-config.ts';
+import { check, config, heartbeat, interval, receiver, route } from '../support/scenario-config.ts';
 import { Captured, record, temporaryFolder } from './recording.ts';
 
 /** One receiver is down, another one is notified, and a silence mutes a third alert for an hour. */
@@ -119,7 +119,7 @@ test('every kind of event has its schema', async () => {
   const quick = route({ wait: '1s', interval: '10s' });
   const timeIntervals = [interval('early', { times: [[1, 2]] })];
   const model = config({ checks: [check({ for: '20s' })], route: quick, timeIntervals });
-  const desk = new Desk({ config: model, reducers: 7 });
+  const desk = new Desk({ config: model, reducers: 8 });
   desk.answers('team', 503, 503, 'hangs').reading('servers.a.cpu', 99).reading('servers.b.cpu', 99);
   desk.at('0:10').reading('servers.b.cpu', 1).at('0:40').silence('s1', ['a=b'], { until: '9:00' });
   desk.unsilence('s1').unsilence('s2').reading('servers.a.cpu', 1).dies().at('2:00').leads('n2');
@@ -133,6 +133,7 @@ test('every kind of event has its schema', async () => {
     .answers('team', ...Array<number>(9).fill(404));
   desk.wait('2d').answers('team').config(model).push({ alertname: 'Disk' });
   desk.append({ kind: 'room', rows: 0 }).reading('servers.c.cpu', 99);
+  desk.config({ ...model, heartbeats: [heartbeat({ interval: '1m' })] }).ping('backup');
   const { length } = desk.wait('7m').log;
   await record(folder, { batches: desk.log, segmentBytesMax: 1_500, snapshotsAt: [length - 1] });
   const seen = new Set<string>();

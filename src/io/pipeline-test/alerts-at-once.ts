@@ -32,6 +32,7 @@ export function firstNotifications(
     intervalMs: SECOND_MS,
     series: [],
     alerts: alerts.map((labels) => ({ atMs: 0, forMs: null, labels, annotations: [] })),
+    pings: [],
     people: [],
     receivers: [],
     expect: { pages: [], none: [], withheld: [] },

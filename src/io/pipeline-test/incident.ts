@@ -7,6 +7,7 @@
  */
 
 import type { ApplyConfig } from '../../commands/config.ts';
+import type { Ping } from '../../commands/heartbeats.ts';
 import type { Labels } from '../../commands/labels.ts';
 import type { Matcher } from '../../commands/matchers.ts';
 import { decodeBatch } from '../../log/codec.ts';
@@ -31,6 +32,7 @@ export interface Incident {
   /** The readings of each series, the last one before the range first. */
   readonly series: ReadonlyMap<string, readonly Reading[]>;
   readonly alerts: readonly RecordedAlert[];
+  readonly pings: readonly { readonly at: number; readonly ping: Ping }[];
   readonly silences: readonly RecordedSilence[];
   readonly tries: readonly RecordedAttempt[];
   /** Inputs that a test cannot reproduce, as sentences. */
@@ -99,7 +101,7 @@ export async function readIncident(
     if (folded.batch.at > range.to) break;
     config ??= folded.after?.config ?? null;
     for (const fact of folded.transitions) notes.note(fact, folded.batch.at);
-    if (notes.size > ITEMS_MAX) return bad(`over ${ITEMS_MAX} alerts and series`, SHORTER);
+    if (notes.size > ITEMS_MAX) return bad(`over ${ITEMS_MAX} alerts, series and pings`, SHORTER);
   }
   if (config === null) return bad('no configuration was in force', 'take a later range');
   const to = Math.min(range.to, fold.tally.lastAt);
@@ -135,6 +137,7 @@ class IncidentNotes {
   readonly #alerts: RecordedAlert[] = [];
   readonly #firing = new Map<string, RecordedAlert>();
   readonly #silences = new Map<string, RecordedSilence>();
+  readonly #pings: Incident['pings'][number][] = [];
   readonly #tries: RecordedAttempt[] = [];
   /** By notification: its alerts are forgotten when it is final. */
   readonly #sent = new Map<string, readonly Labels[]>();
@@ -144,6 +147,9 @@ class IncidentNotes {
   constructor(begin: State, from: number) {
     this.#hasConfig = begin.config !== null;
     this.#from = from;
+    if (begin.heartbeats.size > 0) {
+      this.#remarks.add('heartbeats count from the start of the test, not from an earlier ping');
+    }
     for (const [id] of rowsOf(begin.breaches)) this.names.add(rowAt(begin.series, id) ?? '');
     for (const [fingerprint, { labels, origin, resolved }] of entries(begin.alerts)) {
       if (!resolved && origin === null) this.#fires(fingerprint, labels, from);
@@ -159,12 +165,13 @@ class IncidentNotes {
   }
 
   get size(): number {
-    return this.names.size + this.#alerts.length;
+    return this.names.size + this.#alerts.length + this.#pings.length;
   }
 
-  inputs(): Pick<Incident, 'alerts' | 'silences' | 'tries' | 'remarks'> {
+  inputs(): Pick<Incident, 'alerts' | 'pings' | 'silences' | 'tries' | 'remarks'> {
     return {
       alerts: this.#alerts,
+      pings: this.#pings,
       silences: [...this.#silences.values()],
       tries: this.#tries,
       remarks: [...this.#remarks],
@@ -177,6 +184,13 @@ class IncidentNotes {
       case 'recovered':
         this.names.add(fact.series);
         return;
+      case 'ping': {
+        // The output of a job may hold secrets, and a test is shared.
+        const { exitStatus, heartbeat, kind, signal } = fact;
+        const ping = { kind, heartbeat, signal, exitStatus, output: '' };
+        if (signal !== 'log') this.#pings.push({ at, ping });
+        return;
+      }
       case 'firing':
         if (fact.check === null) this.#fires(fact.fingerprint, fact.labels, at);
         return;

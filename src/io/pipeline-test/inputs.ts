@@ -7,7 +7,7 @@ import type { Observe } from '../../commands/observe.ts';
 import { matchersText } from './matchers-text.ts';
 import type { UserAction, PipelineTest, TestAlert } from './pipeline-test.ts';
 
-/** The inputs at one time. Readings come before alerts, and alerts before actions of users. */
+/** The inputs at one time. Readings come first, then alerts, pings, and actions of users. */
 export interface Input {
   /** Milliseconds since the start of the test. */
   readonly atMs: number;
@@ -40,8 +40,9 @@ function eventsOf(test: PipelineTest): readonly Input[] {
   const done = people.map((action, i): Input => {
     return { atMs: action.atMs, commands: actionCommands(people, action, i, startAt, endAt) };
   });
+  const pinged = test.pings.map(({ atMs, ping }): Input => ({ atMs, commands: [ping] }));
   // The sort is stable: alerts remain before actions of users.
-  return together([...pushed, ...done].sort((a, b) => a.atMs - b.atMs));
+  return together([...pushed, ...pinged, ...done].sort((a, b) => a.atMs - b.atMs));
 }
 
 /** All inputs at one time are one entry, because thousands of alerts may start together. */

@@ -3,6 +3,7 @@
 import type { ApplyConfig } from '../../commands/config.ts';
 import type { CauseKind } from '../../commands/causes.ts';
 import type { NOTIFY_REASONS, WITHHOLD_REASONS } from '../../commands/decisions.ts';
+import type { Ping } from '../../commands/heartbeats.ts';
 import type { Labels } from '../../commands/labels.ts';
 import type { Matcher } from '../../commands/matchers.ts';
 import type { Span } from './test-times.ts';
@@ -29,6 +30,7 @@ export interface PipelineTest {
   readonly intervalMs: number;
   readonly series: readonly TestSeries[];
   readonly alerts: readonly TestAlert[];
+  readonly pings: readonly TestPing[];
   readonly people: readonly UserAction[];
   readonly receivers: readonly TestReceiver[];
   readonly expect: Expectations;
@@ -46,6 +48,11 @@ export interface TestAlert {
   readonly forMs: number | null;
   readonly labels: Labels;
   readonly annotations: Labels;
+}
+
+export interface TestPing {
+  readonly atMs: number;
+  readonly ping: Ping;
 }
 
 /** An action of a user during a test. */

@@ -9,6 +9,7 @@ import type { Command } from '../../commands/command.ts';
 import type { ApplyConfig, Config } from '../../commands/config.ts';
 import { fingerprint, type Labels } from '../../commands/labels.ts';
 import { alertLabels } from '../../projections/match/checks.ts';
+import { durationReading } from '../../projections/heartbeats/heartbeats.ts';
 import { INITIAL_STATE } from '../../projections/initial.ts';
 import type { LocalTimeIn } from '../../projections/suppressors/muting.ts';
 import { Projection } from '../../projections/projection.ts';
@@ -113,6 +114,7 @@ export function play(
     if (atMs > endMs) break;
     leader.advanceTo(startAt + atMs);
     log.append(startAt + atMs, commands);
+    log.appendDurations(startAt + atMs, commands);
   }
   leader.advanceTo(startAt + endMs + 1);
   return log.run(endMs);
@@ -163,6 +165,18 @@ class RecordedLog implements VirtualLog {
     for (const transition of this.#projection.apply(++this.#index, { at, commands })) {
       this.#note(transition, at - this.#startAt, before);
     }
+  }
+
+  /** The readings that a node appends after the pings among the commands of the last entry. */
+  appendDurations(at: number, commands: readonly Command[]): void {
+    const readings = commands.flatMap((command) =>
+      command.kind === 'ping' ? (durationReading(this.state, command, this.#index) ?? []) : [],
+    );
+    if (readings.length === 0) return;
+    const names = readings.map(({ series }) => series);
+    const ids = Int32Array.from(readings, (_, i) => -1 - i);
+    const values = Float64Array.from(readings, ({ value }) => value);
+    this.append(at, [{ kind: 'observe', source: 'test', names, ids, values }]);
   }
 
   /** The same outcomes; it also records the delivered messages. */

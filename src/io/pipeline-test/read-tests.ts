@@ -7,6 +7,7 @@
 
 import { dirname, resolve } from 'node:path';
 import { integrationKey, type Config } from '../../commands/config.ts';
+import { outputOf } from '../../commands/heartbeats.ts';
 import { MalformedCommand } from '../../commands/schema.ts';
 import { encodeBatch } from '../../log/codec.ts';
 import { routingOf } from '../../projections/match/routing.ts';
@@ -43,6 +44,8 @@ export interface ReadTestsOptions {
 
 /** Samples of all series of one test. */
 const SAMPLES_MAX = 20_000_000;
+const PINGS_MAX = 100_000;
+const SUCCESS = { signal: 'success', exitStatus: null } as const;
 const EMPTY_HINT = 'add config: tocsin.yml and tests: [{name: …, expect: …}]';
 
 export async function readTests({ config, file }: ReadTestsOptions): Promise<ReadTests> {
@@ -117,6 +120,7 @@ class TestReader {
         this.#refuseUnfit(alert, ['alerts', i]);
         return alert;
       }),
+      pings: this.#pings(written),
       people: this.#people(written),
       receivers: Object.entries(receivers).map(([name, { down = [], latency = 0 }]) => {
         this.#requireReceiver(name, ['receivers', name]);
@@ -143,6 +147,27 @@ class TestReader {
       if (count > SAMPLES_MAX) this.#problem(path, `a test has over ${SAMPLES_MAX} samples`);
       return { name: name ?? written, samples };
     });
+  }
+
+  #pings({ pings = [] }: WrittenTest): PipelineTest['pings'] {
+    const names = (this.#config.heartbeats ?? []).map(({ name }) => name);
+    let total = 0;
+    return pings.flatMap(
+      ({ at, every = SECOND_MS, heartbeat, output = '', signal = SUCCESS }, i) => {
+        if (!names.includes(heartbeat)) {
+          const { hint, message } = missingName('heartbeat', heartbeat, names);
+          this.#problem(['pings', i, 'heartbeat'], message, hint);
+        }
+        const count = Math.floor((at.to - at.from) / every) + 1;
+        if ((total += count) > PINGS_MAX) {
+          this.#problem(['pings', i], `a test has over ${PINGS_MAX} pings`);
+          return [];
+        }
+        const kept = signal.signal === 'fail' ? outputOf(output) : '';
+        const ping = { kind: 'ping', heartbeat, ...signal, output: kept } as const;
+        return Array.from({ length: count }, (_, n) => ({ atMs: at.from + n * every, ping }));
+      },
+    );
   }
 
   #people({ people = [] }: WrittenTest): readonly UserAction[] {
@@ -210,11 +235,12 @@ class TestReader {
  * the last alerts are still notified.
  */
 function endOf(test: Omit<PipelineTest, 'endMs'>, config: Config): number {
-  const { alerts, expect, intervalMs, people, receivers, series } = test;
+  const { alerts, expect, intervalMs, people, pings, receivers, series } = test;
   const ends = (span: Span): number => (span.to === Infinity ? span.from : span.to);
   const moments = [
     ...series.map(({ samples }) => (samples.length - 1) * intervalMs),
     ...alerts.map(({ atMs, forMs }) => atMs + (forMs ?? 0)),
+    ...pings.map(({ atMs }) => atMs),
     ...people.map((action) => action.atMs + (action.kind === 'silence' ? (action.forMs ?? 0) : 0)),
     ...receivers.flatMap(({ down }) => down.map(ends)),
     ...[...expect.pages, ...expect.none, ...expect.withheld].map(({ at }) => ends(at)),

@@ -39,6 +39,7 @@ export function testOfIncident(name: string, incident: Incident): PipelineTest {
         endsAt === null ? null : Math.max(SECOND_MS, wholeSeconds(endsAt - startAt) - atMs);
       return { atMs, forMs, labels, annotations: [] };
     }),
+    pings: incident.pings.map(({ at, ping }) => ({ atMs: wholeSeconds(at - startAt), ping })),
     people: peopleOf(incident, startAt),
     receivers: receiversOf(incident, startAt),
     expect: { pages: [], none: [], withheld: [] },

@@ -8,9 +8,10 @@
 import { z } from 'zod';
 import type { CauseKind } from '../../commands/causes.ts';
 import { NOTIFY_REASONS, WITHHOLD_REASONS } from '../../commands/decisions.ts';
+import { signalOf } from '../../commands/heartbeats.ts';
 import { labelsFrom, annotationsFrom } from '../../commands/labels.ts';
 import { LIMITS } from '../../commands/limits.ts';
-import { parseDuration } from '../lib/time/durations.ts';
+import { parseDuration, SECOND_MS } from '../lib/time/durations.ts';
 import {
   duration,
   exclusive,
@@ -100,6 +101,25 @@ const alert = fields({
   annotations: maybe(labels.transform(annotationsFrom)),
 });
 
+const ping = fields({
+  heartbeat: name(LIMITS.name),
+  at: span,
+  every: maybe(duration),
+  signal: maybe(
+    leaf((value) => {
+      const signal = signalOf(value === 'success' ? '' : value);
+      const hint = 'write success, fail, start, log, or an exit status from 0 to 255';
+      return signal === null ? bad(`"${value}" is not a signal`, hint) : good(signal);
+    }),
+  ),
+  output: maybe(text(LIMITS.labelValue)),
+}).superRefine(({ at, every }, context) => {
+  const isValid = every === undefined ? at.to - at.from < SECOND_MS : every > 0 && at.to < Infinity;
+  if (isValid) return;
+  const hint = 'write for example at: 5m, or at: 0s..1h with every: 10m';
+  refuse(context, ['at'], 'a range of pings needs an end, and every over 0s', hint);
+});
+
 const action = fields({
   at: duration,
   silence: maybe(matchers),
@@ -156,6 +176,7 @@ const test = fields({
   end: maybe(duration),
   series: maybe(record(leaf(parseSamples))),
   alerts: maybe(list(alert)),
+  pings: maybe(list(ping)),
   people: maybe(list(action)),
   receivers: maybe(record(fields({ down: maybe(outages), latency: maybe(duration) }))),
   expect: expectations,

@@ -10,6 +10,7 @@ import type {
   UserAction,
   PipelineTest,
   TestAlert,
+  TestPing,
   TestReceiver,
 } from './pipeline-test.ts';
 import { samplesText } from './series-notation.ts';
@@ -31,6 +32,7 @@ export function testText(
       Object.fromEntries(series.map((each) => [each.name, samplesText(each.samples)])),
     ),
     ...some('alerts', alerts.map(alertOf)),
+    ...some('pings', test.pings.map(pingOf)),
     ...some('people', people.map(actionOf)),
     ...some('receivers', Object.fromEntries(receivers.map(receiverOf))),
     expect: {
@@ -42,7 +44,7 @@ export function testText(
   const document = new Document({ config, tests: [written] });
   document.commentBefore = remarks.map((remark) => ` ${remark}`).join('\n');
   const [first] = listIn(document.contents, 'tests');
-  for (const key of ['alerts', 'people']) onOneLine(listIn(first, key));
+  for (const key of ['alerts', 'pings', 'people']) onOneLine(listIn(first, key));
   for (const key of ['pages', 'none', 'withheld']) onOneLine(listIn(valueIn(first, 'expect'), key));
   const failing = valueIn(first, 'receivers');
   if (isMap(failing)) onOneLine(failing.items.map(({ value }) => value));
@@ -61,6 +63,11 @@ function alertOf({ annotations, atMs, forMs, labels }: TestAlert): object {
     labels: objectOf(labels),
     ...some('annotations', objectOf(annotations)),
   };
+}
+
+function pingOf({ atMs, ping: { exitStatus, heartbeat, signal } }: TestPing): object {
+  const at = durationText(atMs);
+  return { heartbeat, at, ...(signal === 'success' ? {} : { signal: exitStatus ?? signal }) };
 }
 
 function objectOf(labels: Labels): object {

@@ -21,13 +21,17 @@ export function redactedConfig(applied: AppliedConfig, redact: Redact): AppliedC
     ...monitor,
     settings: redactedIn(monitor.type, monitor.settings, redact),
   }));
+  // A weak key could be guessed from its hash.
+  const heartbeats = config.heartbeats?.map((each) =>
+    each.keyHash === '' ? each : { ...each, keyHash: '<secret>' },
+  );
   return {
     ...applied,
     command: {
       ...applied.command,
       source: redact(source),
       externalUrl: externalUrl === null ? null : redact(externalUrl),
-      config: { ...config, receivers, monitors },
+      config: { ...config, receivers, monitors, ...(heartbeats && { heartbeats }) },
       // A template may contain a URL or a token, and its structure does not show where.
       ...(templates === undefined
         ? {}

@@ -63,6 +63,15 @@ const KNOBS: readonly Knob[] = [
     String(condition.kind === 'below' ? condition.recoverLow : condition.recoverHigh),
   ),
   ofCheck('missing', ({ condition }) => durationText(condition.missingMs)),
+  ...(['grace', 'interval'] as const).map((flag): Knob => ({
+    flag,
+    isOfCheck: true,
+    pathOf: (name) => `heartbeats.${name}.${flag}`,
+    valueOf: ({ heartbeats = [] }, name) => {
+      const heartbeat = heartbeats.find((each) => each.name === name);
+      return heartbeat === undefined ? '' : durationText(heartbeat[`${flag}Ms`]);
+    },
+  })),
   ...(['groupWait', 'groupInterval', 'repeatInterval'] as const).map((key): Knob => {
     const flag = key.replace(/[A-Z]/, (letter) => `-${letter.toLowerCase()}`);
     return {
@@ -86,7 +95,7 @@ export function tuneCommand(io: CommandIo): Command {
   const command: Command = new Command('tune')
     .description('show what a check would have done with other values')
     .argument('<data-dir>', 'data directory of a node; opened read-only, even while the node runs')
-    .requiredOption('--check <name>', 'whose alerts are counted')
+    .requiredOption('--check <name>', 'the check or heartbeat whose alerts are counted')
     .addOption(outputOption())
     .addHelpText('after', HELP);
   for (const { flag } of KNOBS) {
@@ -229,7 +238,9 @@ async function rowsOf(
     known = knowledgeOf(run, args);
     if (run.stateOfB === null) return { known, rows: [], waiting };
     const config = run.stateOfB.config?.command.config;
-    const named = config?.checks.filter(({ name }) => name === check).length ?? 0;
+    const named = [...(config?.checks ?? []), ...(config?.heartbeats ?? [])].filter(
+      ({ name }) => name === check,
+    ).length;
     if (config === undefined || named === 0) {
       throw new ChangeRefused(`there is no check ${check} at the end of the range`);
     }

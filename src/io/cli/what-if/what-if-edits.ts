@@ -79,6 +79,10 @@ const WITHOUT: Readonly<Record<string, Without | undefined>> = {
     );
     return { ...config, receivers };
   },
+  heartbeat: (config, name) => {
+    if (config.heartbeats?.some((each) => each.name === name) !== true) return null;
+    return { ...config, heartbeats: config.heartbeats.filter((each) => each.name !== name) };
+  },
   check: (config, name) => {
     const checks = config.checks.filter((each) => each.name !== name);
     return checks.length === config.checks.length ? null : { ...config, checks };

@@ -130,7 +130,11 @@ export class EventFeed {
     return eventBytes('reload', index, { index, why } satisfies ReloadEvent);
   }
 
-  #applied({ facts, omitted }: Happened): void {
+  #applied({ facts: all, omitted }: Happened): void {
+    // Routine pings would crowd out everything else, as readings would.
+    const facts = all.filter(
+      ({ transition: each }) => each.kind !== 'ping' || each.signal === 'fail',
+    );
     // One transition may be two lines.
     const room = Math.max(0, HTTP_LIMITS.eventLines - this.#lines.length);
     const lines = facts.slice(0, room).flatMap(linesOf);

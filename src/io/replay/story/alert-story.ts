@@ -16,7 +16,12 @@ import { valueOf } from '../../../projections/series/values.ts';
 import { alertTexts } from '../../template/alert-texts.ts';
 import { droppedText } from '../timeline/events/alerts.ts';
 import { conditionText } from '../timeline/events/checks.ts';
-import { definitionOf, type EventOf, type TimelineEvent } from '../timeline/timeline-event.ts';
+import {
+  definitionOf,
+  detailText,
+  type EventOf,
+  type TimelineEvent,
+} from '../timeline/timeline-event.ts';
 import { timeText } from '../../lib/time/time-text.ts';
 import { counted } from '../../lib/text/counted.ts';
 import { BLOCKING_REASONS, mutedBlocker } from '../why-not/blocker.ts';
@@ -170,6 +175,13 @@ export class AlertStory {
       event,
       (times, longestMs) => `fired ${times} times, for ${roundedSpan(longestMs)} at most`,
     );
+  }
+
+  /** Why a heartbeat fires. */
+  wentDown(event: EventOf<'overdue' | 'ping'>): void {
+    const key = event.what === 'ping' ? 'failed' : event.reason;
+    this.#check = event.heartbeat;
+    this.#lines.add(event, { what: 'breach', text: detailText(event), key });
   }
 
   dropped(event: EventOf<'dropped'>): void {

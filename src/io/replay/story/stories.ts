@@ -147,6 +147,11 @@ export class StoryTeller {
       case 'deferred':
         this.#storyOf(fingerprint(event.labels), event.labels, state)?.deferred(event);
         return;
+      case 'ping':
+      case 'overdue':
+        if (event.what === 'ping' && (event.signal !== 'fail' || event.effectUnknown)) return;
+        this.#storyOf(fingerprint(event.labels), event.labels, state)?.wentDown(event);
+        return;
       case 'dropped':
         this.#storyOf(event.fingerprint, event.labels, state)?.dropped(event);
         return;

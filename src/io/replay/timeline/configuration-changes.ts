@@ -23,6 +23,7 @@ export function changesBetween(before: Applied, after: Applied): readonly string
   const [a, b] = [before.config, after.config];
   const changes: ByField = {
     checks: checkChanges(a.checks, b.checks),
+    heartbeats: namedChanges('heartbeat', heartbeatsIn(a), heartbeatsIn(b)),
     monitors: namedChanges('monitor', a.monitors, b.monitors),
     route: routeChanges('default route', a.route, b.route),
     receivers: namedChanges('receiver', a.receivers, b.receivers),
@@ -54,6 +55,15 @@ export function contentOf(applied: Applied): string {
     limits: limitsOf(applied),
   };
   return textOf(content) ?? '';
+}
+
+/** With the keys of the file. */
+function heartbeatsIn({ heartbeats = [] }: Config): readonly Named[] {
+  return heartbeats.map(({ cron, intervalMs, keyHash, ...rest }) => ({
+    ...rest,
+    ...(cron === null ? { intervalMs } : { cron: cron.expression, location: cron.zone }),
+    key: keyHash,
+  }));
 }
 
 function globalOf({ resolveTimeoutMs }: Config): object {
@@ -117,7 +127,7 @@ function listChanges(
 }
 
 /** Fields whose values may hold secrets, or too much for a line. */
-const ONLY_NAMED = new Set(['integrations', 'settings', 'parts', 'annotations', 'text']);
+const ONLY_NAMED = new Set(['integrations', 'settings', 'parts', 'annotations', 'text', 'key']);
 
 function fieldChanges(what: string, before: object, after: object): readonly string[] {
   const values = (each: object): Readonly<Record<string, unknown>> => ({ ...each });

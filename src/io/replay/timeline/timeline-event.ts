@@ -19,6 +19,7 @@ import * as alerts from './events/alerts.ts';
 import * as checks from './events/checks.ts';
 import * as cluster from './events/cluster.ts';
 import * as config from './events/config.ts';
+import * as heartbeats from './events/heartbeats.ts';
 import * as notifications from './events/notifications.ts';
 import * as recording from './events/recording.ts';
 import * as silences from './events/silences.ts';
@@ -36,6 +37,8 @@ const DEFINITIONS = [
   checks.breach,
   checks.recovered,
   checks.deferred,
+  heartbeats.ping,
+  heartbeats.overdue,
   alerts.firing,
   alerts.resolved,
   alerts.dropped,

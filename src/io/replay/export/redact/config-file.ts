@@ -14,6 +14,7 @@ import type {
   Receiver,
   Route,
 } from '../../../../commands/config.ts';
+import type { Heartbeat } from '../../../../commands/heartbeats.ts';
 import { labelPairs } from '../../../../commands/labels.ts';
 import { matcherText } from '../../../../commands/matchers.ts';
 import { durationText } from '../../../lib/time/durations.ts';
@@ -58,6 +59,7 @@ export function configFileOf(config: Config, words: Words): string {
       {
         global: { resolve_timeout: durationText(config.resolveTimeoutMs) },
         checks: config.checks.map((check) => checkOf(check, words)),
+        heartbeats: config.heartbeats?.map((heartbeat) => heartbeatOf(heartbeat, words)),
         route: routeOf(config.route, words, true),
         inhibit_rules: config.inhibitRules.map((rule) => ruleOf(rule, words)),
         time_intervals: config.timeIntervals.map(({ name, parts }) => ({
@@ -89,6 +91,21 @@ function checkOf(
     ...conditions[kind],
     for: durationText(forMs),
     labels: Object.fromEntries(own.map(([label, value]) => [label, names.value(label, value)])),
+  };
+}
+
+function heartbeatOf(
+  { cron, graceMs, intervalMs, labels, name }: Heartbeat,
+  { names }: Words,
+): object {
+  const own = [...labelPairs(names.labels(labels))].filter(([label]) => label !== 'alertname');
+  return {
+    name: names.value('alertname', name),
+    ...(cron === null
+      ? { interval: durationText(intervalMs) }
+      : { cron: cron.expression, location: cron.zone }),
+    grace: durationText(graceMs),
+    labels: Object.fromEntries(own),
   };
 }
 

@@ -33,6 +33,7 @@ export function redactedState(state: State, words: Words, redacted: RedactedConf
     );
   const prints = (all: readonly string[]): readonly string[] =>
     all.map((each) => names.fingerprint(each));
+  const heartbeat = (name: string): string => names.value('alertname', name);
   const group = (row: Group, key: string): Group => ({
     ...row,
     text: groupOfKey(key).text,
@@ -93,6 +94,11 @@ export function redactedState(state: State, words: Words, redacted: RedactedConf
       (key) => names.integration(key),
       (row) => ({ ...row, lastResult: '' }),
     ),
+    heartbeats: mapped(state.heartbeats, heartbeat, (row) => ({
+      ...row,
+      down: row.down === null ? null : { ...row.down, output: '' },
+    })),
+    scheduleTimers: mappedTimers(state.scheduleTimers, heartbeat),
     imported: emptyTable(),
     members: mapped(state.members, same, (row) => ({
       ...row,
@@ -110,6 +116,7 @@ export function redactedState(state: State, words: Words, redacted: RedactedConf
     })),
     foldTimers: mappedTimers(state.foldTimers, (key) => {
       if (key.startsWith('imported:')) return null;
+      if (key.startsWith('heartbeat:')) return `heartbeat:${heartbeat(key.slice(10))}`;
       return key.startsWith('alert:') ? `alert:${names.fingerprint(key.slice(6))}` : key;
     }),
     flushTimers: mappedTimers(state.flushTimers, groupKey),

@@ -1,0 +1,88 @@
+/** Events of heartbeats: a job pings, or does not ping in time. */
+
+import { z } from 'zod';
+import { PING_SIGNALS } from '../../../../commands/heartbeats.ts';
+import type { Labels } from '../../../../commands/labels.ts';
+import { durationText } from '../../../lib/time/durations.ts';
+import { timeText } from '../../../lib/time/time-text.ts';
+import { alertName } from '../../story/names.ts';
+import { defineEvent, type SelectedAlerts } from '../event-definition.ts';
+import { labelsField, storedAs, timeField } from '../event-fields.ts';
+
+/** Characters of a failure's output in a line; JSON has all. */
+const OUTPUT_SHOWN = 200;
+
+const HEARTBEAT_FIELDS = {
+  heartbeat: z.string(),
+  /** The labels of its alert; only the name where the state is not known. */
+  labels: labelsField,
+  fingerprint: storedAs<never>(z.string()),
+};
+
+const ABOUT_HEARTBEAT = {
+  subject: ({ labels }: { readonly labels: Labels }) => alertName(labels),
+  concerns: ({ labels }: { readonly labels: Labels }, alerts: SelectedAlerts) =>
+    alerts.select(labels),
+} as const;
+
+export const ping = defineEvent(
+  'ping',
+  {
+    ...HEARTBEAT_FIELDS,
+    signal: z.enum(PING_SIGNALS),
+    exitStatus: z.number().nullable(),
+    /** The beginning of a failure's body. */
+    output: z.string(),
+    /** For an end after a start: how long the job ran. */
+    durationMs: z.number().nullable(),
+  },
+  {
+    ...ABOUT_HEARTBEAT,
+    stage: 'input',
+    text({ durationMs, exitStatus, output, signal }) {
+      const status = exitStatus === null ? '' : `, exit status ${exitStatus}`;
+      const ran = durationMs === null ? '' : `, after ${durationText(durationMs)}`;
+      const shown = output.trim().slice(0, OUTPUT_SHOWN).toWellFormed();
+      const what = signal === 'fail' ? 'failed' : signal;
+      return `${what}${status}${ran}${shown === '' ? '' : `: ${JSON.stringify(shown)}`}`;
+    },
+    fromTransition: {
+      ping: ({ kind, ...pinged }, position) => [{ ...position, what: kind, ...pinged }],
+    },
+    fromCommand: {
+      ping: ({ kind, ...sent }, position) => [
+        {
+          ...position,
+          what: kind,
+          ...sent,
+          labels: ['alertname', sent.heartbeat],
+          durationMs: null,
+        },
+      ],
+    },
+  },
+);
+
+export const overdue = defineEvent(
+  'overdue',
+  {
+    ...HEARTBEAT_FIELDS,
+    reason: z.enum(['late', 'overrun']),
+    /** When the grace began: when the ping was due, or the job started. */
+    dueAt: timeField,
+    graceMs: z.number(),
+    lastPingAt: timeField,
+  },
+  {
+    ...ABOUT_HEARTBEAT,
+    stage: 'alert',
+    text({ dueAt, graceMs, lastPingAt, reason }) {
+      const since = reason === 'late' ? 'a ping was due' : 'the job started';
+      const last = lastPingAt === 0 ? 'never pinged' : `last ping ${timeText(lastPingAt)}`;
+      return `${reason}: ${since} at ${timeText(dueAt)}, grace ${durationText(graceMs)}; ${last}`;
+    },
+    fromTransition: {
+      overdue: ({ kind, ...late }, position) => [{ ...position, what: kind, ...late }],
+    },
+  },
+);
