@@ -20,7 +20,15 @@ import { tableOf } from '../../src/projections/store/snapshot-pages.ts';
 import type { State } from '../../src/projections/state.ts';
 import { TABLES } from '../../src/projections/tables.ts';
 import { freezeStates } from '../../src/projections/transaction.ts';
-import { check, config, matchers, receiver, route, span } from '../support/scenario-config.ts';
+import {
+  check,
+  config,
+  heartbeat,
+  matchers,
+  receiver,
+  route,
+  span,
+} from '../support/scenario-config.ts';
 import { pageBytes } from '../support/scenario-fold.ts';
 
 const HOUR = span('1h');
@@ -156,10 +164,14 @@ function eachHour(cluster: Cluster, hour: number): readonly Command[] {
   ];
 }
 
-/** A reload with a check of the day, and an import that asks to stay for a thousand years. */
+/** A reload with a check and a heartbeat of the day, and an import that asks to stay for a thousand years. */
 function eachDay(hour: number, at: number): readonly Command[] {
   const [name = ''] = podsOf(hour, 1);
-  const model = { ...MODEL, checks: [...MODEL.checks, check({ name, series: 'none' })] };
+  const model = {
+    ...MODEL,
+    checks: [...MODEL.checks, check({ name, series: 'none' })],
+    heartbeats: [heartbeat({ name, cron: '0 3 * * *' })],
+  };
   const notified = [{ integration: 'team/webhook[0]', at, firing: ['0'.repeat(16)], resolved: [] }];
   return [
     { kind: 'config', origin: 'tocsin.yml', source: '', externalUrl: null, config: model },
@@ -207,7 +219,7 @@ it('after a month of churn, failing receivers and a storm, no table is larger th
   expect(grown(early, late)).toEqual([]);
   // A table that stays empty is not tested: give it input above, or name it here.
   const empty = Object.keys(TABLES).filter((name) => late[name] === 0);
-  expect(['members', 'requests', 'attemptTimers', 'deferred']).toEqual(
+  expect(['members', 'requests', 'attemptTimers', 'scheduleTimers', 'deferred']).toEqual(
     expect.arrayContaining(empty),
   );
 });

@@ -153,6 +153,14 @@ const STORY: readonly Batch[] = [
       { kind: 'admin', action: 'removeMember', subject: 'b', detail: 'web-b' },
       { kind: 'lost', node: 'a', withinMs: 60_000, losses: [{ reason: 'late', count: 3 }] },
       { kind: 'room', rows: 1_000 },
+      { kind: 'ping', heartbeat: 'backup', signal: 'fail', exitStatus: 3, output: 'voll' },
+      {
+        kind: 'schedule',
+        heartbeat: 'backup',
+        cron: { expression: '0 3 * * *', zone: 'Europe/Berlin' },
+        after: NOON,
+        dueAt: NOON + MINUTE_MS,
+      },
     ],
   },
   // The minute of `for` has passed: the check fires because the log says what time it is.

@@ -68,6 +68,8 @@ const READ_SINCE: Partial<Record<CommandKind, number>> = {
   forgetSeries: 4,
   lost: 5,
   room: 7,
+  ping: 8,
+  schedule: 8,
 };
 
 /**

@@ -82,14 +82,19 @@ export class Listening {
     const pending = this.#pending.get(key);
     this.#pending.delete(key);
     if (pending === undefined || !hasRule(this.#version, 'gaps')) return;
+    this.expectListened(key, pending.since, pending.forMs);
+  }
+
+  /** Throws unless a leader has listened for about `forMs` since a time. */
+  expectListened(key: string, since: number, forMs: number): void {
     let listenedMs = 0;
     for (const { from, until } of this.#spans) {
-      listenedMs += Math.max(0, until - Math.max(from, pending.since));
+      listenedMs += Math.max(0, until - Math.max(from, since));
     }
-    if (listenedMs >= pending.forMs - UNCOUNTED_MS) return;
+    if (listenedMs >= forMs - UNCOUNTED_MS) return;
     throw new LawBroken(
       'nothing fires to which nobody listened for long enough',
-      `${key} was bad for ${listenedMs} ms of ${pending.forMs}`,
+      `${key} was bad for ${listenedMs} ms of ${forMs}`,
     );
   }
 

@@ -36,6 +36,7 @@ import {
 } from './end-state.ts';
 import { Gray } from './gray.ts';
 import { heapFor } from './heap.ts';
+import { Jobs, JOBS_SETTLE_MS } from './jobs.ts';
 import { Listening } from './listening.ts';
 import { ACTIONS, scheduleOf, type Action, type ActionKind } from './schedule.ts';
 import { SeededRandom } from './seeded-random.ts';
@@ -122,6 +123,7 @@ class Simulation implements Witness {
   readonly #faults: Faults;
   readonly #listening: Listening;
   readonly #gray: Gray;
+  readonly #jobs: Jobs;
   /** The newest entry that any node has folded. */
   #foldedIndex = 0;
   #committedIndex = 0;
@@ -154,6 +156,12 @@ class Simulation implements Witness {
       { ...modules, witness: this },
     );
     this.#gray = new Gray(this.#cluster);
+    const world = {
+      cluster: this.#cluster,
+      listening: this.#listening,
+      count: this.#coverage.count,
+    };
+    this.#jobs = new Jobs(config.heartbeats ?? [], seed, world);
     const drawn = scheduleOf({
       seed,
       lengthMs: options.faultyMs,
@@ -212,6 +220,7 @@ class Simulation implements Witness {
     for (const action of this.#actions) time.after(action.atMs, () => this.#faults.strike(action));
     this.#keepRunning();
     if (this.#options.clientPauseMsMax < Infinity) this.#work();
+    this.#jobs.start(this.#options.faultyMs);
     await this.#pass(this.#options.faultyMs);
     this.#faults.end();
     this.#note('the faults end');
@@ -311,6 +320,10 @@ class Simulation implements Witness {
     const lost = this.#checker.lost();
     if (lost.length > 0) throw new LawBroken('nothing acknowledged is lost', lost.join(' '));
     expectSwitched(this.#cluster);
+    const isSettled = (): boolean => this.#jobs.unsettled() === null;
+    if (!isSettled()) await this.#pass(JOBS_SETTLE_MS, isSettled);
+    const unsettled = this.#jobs.unsettled();
+    if (unsettled !== null) throw unsettled;
     await this.#expectLogTime();
     await this.#compareStates();
   }
@@ -401,6 +414,7 @@ class Simulation implements Witness {
     if (index > this.#foldedIndex) {
       this.#foldedIndex = index;
       this.#listening.applied(entry, this.#cluster.wallMs());
+      this.#jobs.applied(entry);
       expectTimely(host, batch, this.#coverage.count);
     }
     this.#watchFold(host);

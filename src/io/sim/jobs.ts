@@ -1,0 +1,102 @@
+/**
+ * The jobs of the heartbeats in a simulated cluster, and their laws. Every second job stops in the middle of the faults.
+ *
+ * Promise: reports a heartbeat that is overdue although nobody listened for its whole time, a stopped job that notifies
+ * nobody, and a running job that stays down.
+ */
+
+import type { Heartbeat, Ping } from '../../commands/heartbeats.ts';
+import { get } from '../../projections/store/table.ts';
+import type { AppliedEntry } from '../ports/node.ts';
+import { LawBroken } from './checker.ts';
+import type { SimulatedCluster } from './cluster.ts';
+import type { Listening } from './listening.ts';
+import { SeededRandom } from './seeded-random.ts';
+
+/** After the cluster is whole: a minute of cron, the grace, and the waits of groups and receivers. */
+export const JOBS_SETTLE_MS = 120_000;
+const PAUSE_MS_MAX = 3_000;
+const SIGNALS = ['success', 'success', 'success', 'start', 'log', 'fail'] as const;
+
+interface JobsModules {
+  readonly cluster: SimulatedCluster;
+  readonly listening: Listening;
+  readonly count: (condition: string) => void;
+}
+
+export class Jobs {
+  readonly #heartbeats: readonly Heartbeat[];
+  readonly #modules: JobsModules;
+  readonly #random: SeededRandom;
+
+  constructor(heartbeats: readonly Heartbeat[], seed: number, modules: JobsModules) {
+    this.#heartbeats = heartbeats;
+    this.#modules = modules;
+    this.#random = new SeededRandom(seed ^ 0x10b5);
+  }
+
+  start(faultyMs: number): void {
+    for (const [i, { name }] of this.#heartbeats.entries()) {
+      this.#run(name, stops(i) ? faultyMs / 2 : Infinity, faultyMs);
+    }
+  }
+
+  /** A job that stops never fails, so that only a deadline can raise its alert. */
+  #run(heartbeat: string, stopsAtMs: number, faultyMs: number): void {
+    const { cluster } = this.#modules;
+    const { nowMs } = cluster.time;
+    if (nowMs > stopsAtMs) return;
+    const isTroubled = stopsAtMs === Infinity && nowMs < faultyMs;
+    const signal = (isTroubled ? this.#pick(SIGNALS) : undefined) ?? 'success';
+    const ping: Ping = { kind: 'ping', heartbeat, signal, exitStatus: null, output: '' };
+    void this.#pick(cluster.living())?.process?.node.propose([ping]);
+    const pauseMs = 1 + this.#random.next() * PAUSE_MS_MAX;
+    cluster.time.after(pauseMs, () => this.#run(heartbeat, stopsAtMs, faultyMs));
+  }
+
+  #pick<Item>(items: readonly Item[]): Item | undefined {
+    return items[Math.floor(this.#random.next() * items.length)];
+  }
+
+  /** Called when the first node folds an entry. */
+  applied({ transitions }: AppliedEntry): void {
+    for (const fact of transitions) {
+      if (fact.kind !== 'overdue') continue;
+      const heartbeat = this.#heartbeats.find(({ name }) => name === fact.heartbeat);
+      const intervalMs = fact.reason === 'late' ? (heartbeat?.intervalMs ?? 0) : 0;
+      const since =
+        intervalMs > 0 && fact.lastPingAt > 0 ? fact.lastPingAt : fact.dueAt - intervalMs;
+      this.#modules.count(`heartbeat ${fact.reason}`);
+      this.#modules.listening.expectListened(fact.heartbeat, since, intervalMs + fact.graceMs);
+    }
+  }
+
+  /** The first law that does not hold yet at the end of a run, or null. */
+  unsettled(): LawBroken | null {
+    const { cluster } = this.#modules;
+    const state = cluster.living()[0]?.process?.node.view().state;
+    for (const [i, { name }] of this.#heartbeats.entries()) {
+      const isDown = state !== undefined && (get(state.heartbeats, name)?.down ?? null) !== null;
+      if (!stops(i)) {
+        if (isDown) return new LawBroken('a job that pings is up', name);
+        continue;
+      }
+      const last = cluster.receivers.notifications.findLast(
+        ({ accepted, firing, resolved }) =>
+          accepted && [...firing, ...resolved].some((alert) => isOf(alert, name)),
+      );
+      if (isDown && last?.firing.some((alert) => isOf(alert, name)) === true) continue;
+      return new LawBroken('a job that stops is notified', name);
+    }
+    return null;
+  }
+}
+
+function stops(position: number): boolean {
+  return position % 2 === 1;
+}
+
+/** Receivers record an alert as its name, with more in parentheses. */
+function isOf(alert: string, name: string): boolean {
+  return alert.startsWith(`${name}(`);
+}
