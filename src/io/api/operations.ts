@@ -14,6 +14,7 @@ import { IMPORT_OPERATIONS } from './import.ts';
 import { NOTIFICATION_OPERATIONS } from './notifications.ts';
 import type { Operation, Parameter } from './operation.ts';
 import { RECEIVER_OPERATIONS } from './receivers.ts';
+import { RULE_OPERATIONS } from './rules.ts';
 import { SILENCE_OPERATIONS } from './silences.ts';
 import { STATUS_OPERATIONS } from './status.ts';
 
@@ -25,6 +26,7 @@ export const OPERATIONS: readonly Operation[] = [
   ...IMPORT_OPERATIONS,
   ...NOTIFICATION_OPERATIONS,
   ...RECEIVER_OPERATIONS,
+  ...RULE_OPERATIONS,
   ...SILENCE_OPERATIONS,
   ...STATUS_OPERATIONS,
 ];

@@ -1,10 +1,14 @@
 /** What the state knows of Prometheus rules, for the member that polls them and for queries. */
 
-import type { Labels } from '../../commands/labels.ts';
+import type { Evaluation } from '../../commands/evaluation.ts';
+import { fingerprint as fingerprintOf, type Labels } from '../../commands/labels.ts';
 import type { State } from '../state.ts';
 import { itemsOf } from '../store/sorted-list.ts';
-import { existing, get } from '../store/table.ts';
+import { entries, existing, get } from '../store/table.ts';
 import type { RuleAlert, RuleGroupRow, RuleRow } from '../tables/prometheus.ts';
+import { ruleIndexOf, type PlacedRule } from './definitions.ts';
+import { finiteValue } from './label-sets.ts';
+import { firesAtOf } from './rule-time.ts';
 
 /** Undefined before the first evaluation. */
 export function groupStatus(state: State, groupId: string): RuleGroupRow | undefined {
@@ -32,4 +36,54 @@ export function* activeSets(state: State, ruleId: string): Generator<ActiveSet> 
 /** Those that are in the last result, and not only held by `keep_firing_for`. */
 export function* presentSets(state: State, ruleId: string): Generator<ActiveSet> {
   for (const set of activeSets(state, ruleId)) if (set.absentSince === null) yield set;
+}
+
+/** The rows that an evaluation would add to `labelSets`. */
+export function newSetCount({ labelSets }: State, { results }: Evaluation): number {
+  return results
+    .flatMap(({ appeared }) => appeared)
+    .filter(({ labels }) => get(labelSets, fingerprintOf(labels)) === undefined).length;
+}
+
+/** A label set that waits for `for` or for capacity. Times are log times. */
+export interface WaitingSet extends PlacedRule {
+  readonly labels: Labels;
+  readonly since: number;
+  /** Null if it is not finite. */
+  readonly value: number | null;
+  /** The evaluation at which it fires, or would have fired if it were not deferred. */
+  readonly firesAt: number;
+  readonly isDeferred: boolean;
+  /** The intervals that it has lost in gaps. */
+  readonly gapsMs: number;
+}
+
+/** One for each alert, however many rules give its labels. Undefined is a label set that does not wait. */
+export function* waitingSets(state: State): Generator<WaitingSet | undefined> {
+  for (const [key] of entries(state.labelSets)) yield waitingSet(state, key);
+}
+
+/** For the rule that fires the alert with this fingerprint first; undefined if one has fired it, or none has it. */
+export function waitingSet(state: State, fingerprint: string): WaitingSet | undefined {
+  const set = get(state.labelSets, fingerprint);
+  if (set === undefined || set.alerts.some(({ phase }) => phase === 'firing')) return undefined;
+  const all = set.alerts.flatMap((alert): WaitingSet[] => {
+    const placed = ruleIndexOf(state).rules.get(alert.rule);
+    if (placed === undefined) return [];
+    const row = existing(state.alertingRules, alert.rule);
+    const { activeAt: since, phase } = alert;
+    const gapsMs = row.evaluatedAt - since - (row.clock - alert.since);
+    const isDeferred = phase === 'deferred';
+    const firesAt = isDeferred ? since + gapsMs + placed.rule.forMs : firesAtOf(placed, row, alert);
+    const value = finiteValue(alert.value);
+    return [{ ...placed, labels: set.labels, since, value, firesAt, isDeferred, gapsMs }];
+  });
+  return all.sort((a, b) => a.firesAt - b.firesAt)[0];
+}
+
+/** The rules whose last evaluation had no result, in the order of the configuration. Undefined is another rule. */
+export function* failingRules(state: State): Generator<PlacedRule | undefined> {
+  for (const [id, placed] of ruleIndexOf(state).rules) {
+    yield typeof ruleStatus(state, id)?.error === 'string' ? placed : undefined;
+  }
 }

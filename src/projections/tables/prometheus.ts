@@ -97,6 +97,6 @@ function* alertsOfRules({
   readonly labelSets: Table<LabelSet>;
 }): Generator<RuleAlert & Pick<LabelSet, 'labels'>> {
   for (const [, { alerts, labels }] of entries(labelSets)) {
-    for (const alert of alerts) yield { ...alert, labels };
+    yield* alerts.map((alert) => ({ ...alert, labels }));
   }
 }

@@ -62,6 +62,7 @@ import { finalizeUpgrade, removeMember, transferLeadership } from './members.ts'
 import { isStatus, notificationRows, STATUS_WORDS } from '../../queries/notification-rows.ts';
 import { observeCommands, Readings } from './observations.ts';
 import { ReceiverTests } from './receivers.ts';
+import { getRules } from './rules.ts';
 import { silenceRoutes } from './silences.ts';
 import { SCOPES } from '../auth/web-settings.ts';
 import { timeOrNull } from '../../lib/time/time-text.ts';
@@ -87,6 +88,7 @@ export function tocsinRoutes(
     '/explain',
     '/config',
     '/audit',
+    '/rules',
   ])
     app.use(path, reads.limit);
   app.use('/backup', ownPages, withBackupTimeout);
@@ -99,6 +101,7 @@ export function tocsinRoutes(
     '/config',
     '/backup',
     '/audit',
+    '/rules',
     '/import',
     '/receivers/*',
   ])
@@ -131,6 +134,7 @@ export function tocsinRoutes(
   app.get('/integrations', (c) => jsonList(c, integrationRows(modules.node.view().state)));
   app.get('/alerts', (c) => getAlerts(c, modules));
   app.get('/explain', (c) => getExplanation(c, options, modules));
+  app.get('/rules', (c) => getRules(c, modules));
   app.get('/events', (c) => events.open(c));
   historyRoutes(app, options.prefix, modules);
   app.get('/backup', backupRoute(modules));

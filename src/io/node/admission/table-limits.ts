@@ -8,6 +8,7 @@
 
 import type { Command } from '../../../commands/command.ts';
 import { IMPORTED_KEEP_MS } from '../../../projections/notifications/imported.ts';
+import { newSetCount } from '../../../projections/prometheus/views.ts';
 import { hasRule } from '../../../projections/rules.ts';
 import { stateLimitsOf } from '../../../projections/state-limits.ts';
 import type { State } from '../../../projections/state.ts';
@@ -48,6 +49,15 @@ export function createTableLimits(): TableLimits {
   return {
     observe: { inputs: ({ ids }) => ids.length, reserve: reserveSeries },
     alerts: { inputs: ({ alerts }) => alerts.length, reserve: alertReservations() },
+    // A label set is to a rule what a series is to a check. Its alert is deferred by `max_alerts`, as that of a check.
+    evaluation: rowLimit({
+      rows: 'label sets of rules',
+      limit: 'max_series',
+      max: (state) => stateLimitsOf(state).maxSeries,
+      used: ({ labelSets }) => labelSets.size,
+      added: (command, { state }) => newSetCount(state(), command),
+      exceeded: (max) => `rules would have over ${max} pending or firing label sets (max_series)`,
+    }),
     silence: rowLimit({
       rows: 'silences',
       limit: 'max_silences',

@@ -1,0 +1,77 @@
+/** The state of Prometheus rules, in the shape of `/api/v1/rules` of Prometheus. */
+
+import { z } from 'zod';
+import { inQuery, json, type Operation } from './operation.ts';
+import { labels, time } from './words.ts';
+
+const seconds = z.number().describe('In seconds.');
+const lastEvaluation = time.describe('The year 1 before the first evaluation.');
+
+const ruleAlertSchema = z.object({
+  labels: labels.describe('With the external labels.'),
+  annotations: labels,
+  state: z.enum(['pending', 'firing']).describe('An alert that waits for capacity is pending.'),
+  activeAt: time.describe('The first evaluation that had it.'),
+  keepFiringSince: time.optional().describe('The first evaluation without it.'),
+  value: z.string().describe('Such as 9.7e+01, NaN or +Inf.'),
+});
+
+export type RuleAlertAnswer = z.infer<typeof ruleAlertSchema>;
+
+const ruleSchema = z.object({
+  type: z.literal('alerting'),
+  name: z.string(),
+  query: z.string(),
+  duration: z.number().describe('Its `for`, in seconds.'),
+  keepFiringFor: seconds,
+  labels,
+  annotations: labels,
+  health: z.enum(['unknown', 'ok', 'err']),
+  lastError: z.string().describe('Empty unless health is err.'),
+  lastEvaluation,
+  evaluationTime: seconds,
+  alerts: z.array(ruleAlertSchema).readonly(),
+  state: z.enum(['inactive', 'pending', 'firing']),
+});
+
+export type RuleAnswer = z.infer<typeof ruleSchema>;
+
+const groupSchema = z.object({
+  name: z.string(),
+  file: z.string(),
+  monitor: z.string().describe('The name of the monitor that evaluates it.'),
+  interval: seconds,
+  limit: z.number(),
+  lastEvaluation,
+  evaluationTime: seconds,
+  rules: z.array(ruleSchema).readonly(),
+});
+
+export type RuleGroupAnswer = z.infer<typeof groupSchema>;
+
+const rulesSchema = z.object({
+  status: z.literal('success'),
+  data: z.object({ groups: z.array(groupSchema).readonly() }),
+});
+
+export type RulesAnswer = z.infer<typeof rulesSchema>;
+
+const REPEATED = 'may be given more than once.';
+
+export const RULE_OPERATIONS: readonly Operation[] = [
+  {
+    method: 'GET',
+    path: '/rules',
+    scope: 'read',
+    hasPast: true,
+    summary: 'The Prometheus rules with their health and alerts, as Prometheus lists them.',
+    parameters: [
+      inQuery('type', 'Tocsin has no rules of the type record.', z.enum(['alert', 'record'])),
+      inQuery('rule_name[]', `Only rules with this name; ${REPEATED}`),
+      inQuery('rule_group[]', `Only groups with this name; ${REPEATED}`),
+      inQuery('file[]', `Only groups of this file; ${REPEATED}`),
+      inQuery('exclude_alerts', 'Leaves the lists of alerts empty.', z.boolean()),
+    ],
+    answer: json(rulesSchema),
+  },
+];

@@ -1,0 +1,134 @@
+/**
+ * The answer of `GET /rules`: the configured Prometheus rules with their state.
+ *
+ * Promise: it depends on the state alone, so every member gives the same, and it comes in parts of one alert.
+ */
+
+import type { AlertingRule, RuleGroup } from '../../commands/rule-groups.ts';
+import {
+  activeSets,
+  groupStatus,
+  ruleStatus,
+  type ActiveSet,
+} from '../../projections/prometheus/views.ts';
+import type { State } from '../../projections/state.ts';
+import type { RuleRow } from '../../projections/tables/prometheus.ts';
+import { labelsObject } from '../../projections/views.ts';
+import type { RuleAlertAnswer, RuleAnswer, RuleGroupAnswer } from '../api/rules.ts';
+import { timeOrNull, timeText } from '../lib/time/time-text.ts';
+
+/** An empty set selects all. */
+export interface RulesQuery {
+  readonly names: ReadonlySet<string>;
+  readonly groups: ReadonlySet<string>;
+  readonly files: ReadonlySet<string>;
+  readonly wantsAlertingRules: boolean;
+  readonly wantsAlerts: boolean;
+}
+
+/** The zero time of Go, which clients of Prometheus expect. */
+const NEVER = '0001-01-01T00:00:00Z';
+
+/** The parts of a JSON text; undefined is a pause. */
+export function* rulesText(state: State, query: RulesQuery): Generator<string | void> {
+  const selects = (wanted: ReadonlySet<string>, name: string): boolean =>
+    wanted.size === 0 || wanted.has(name);
+  const monitors = query.wantsAlertingRules ? (state.config?.command.config.monitors ?? []) : [];
+  yield '{"status":"success","data":{"groups":[';
+  let count = 0;
+  for (const { name: monitor, ruleGroups = [] } of monitors) {
+    for (const group of ruleGroups) {
+      yield;
+      if (!selects(query.groups, group.name) || !selects(query.files, group.file)) continue;
+      const rules = group.rules.filter(({ name }) => selects(query.names, name));
+      if (rules.length === 0) continue;
+      yield `${comma(count++)}${unclosed(groupJson(state, monitor, group))},"rules":[`;
+      for (const [i, rule] of rules.entries()) {
+        yield comma(i);
+        yield* ruleText(state, rule, query.wantsAlerts);
+      }
+      yield ']}';
+    }
+  }
+  yield ']}}';
+}
+
+function groupJson(
+  state: State,
+  monitor: string,
+  group: RuleGroup,
+): Omit<RuleGroupAnswer, 'rules'> {
+  const { file, id, intervalMs, limit, name, rules } = group;
+  const tookMs = rules.reduce((sum, rule) => sum + (ruleStatus(state, rule.id)?.tookMs ?? 0), 0);
+  return {
+    name,
+    file,
+    monitor,
+    interval: intervalMs / 1_000,
+    limit,
+    lastEvaluation: timeOrNull(groupStatus(state, id)?.evaluatedAt ?? 0) ?? NEVER,
+    evaluationTime: tookMs / 1_000,
+  };
+}
+
+function* ruleText(
+  state: State,
+  rule: AlertingRule,
+  wantsAlerts: boolean,
+): Generator<string | void> {
+  const row = ruleStatus(state, rule.id);
+  const head: Omit<RuleAnswer, 'alerts' | 'state'> = {
+    type: 'alerting',
+    name: rule.name,
+    query: rule.expr,
+    duration: rule.forMs / 1_000,
+    keepFiringFor: rule.keepFiringMs / 1_000,
+    labels: labelsObject(rule.labels),
+    annotations: labelsObject(rule.annotations),
+    health: row === undefined ? 'unknown' : row.error === null ? 'ok' : 'err',
+    lastError: row?.error ?? '',
+    lastEvaluation: timeOrNull(row?.evaluatedAt ?? 0) ?? NEVER,
+    evaluationTime: (row?.tookMs ?? 0) / 1_000,
+  };
+  yield `${unclosed(head)},"alerts":[`;
+  let highest: RuleAnswer['state'] = 'inactive';
+  let count = 0;
+  for (const set of activeSets(state, rule.id)) {
+    if (highest !== 'firing') highest = stateOf(set);
+    yield wantsAlerts ? comma(count++) + JSON.stringify(alertJson(set, row as RuleRow)) : undefined;
+  }
+  yield `],"state":"${highest}"}`;
+}
+
+function stateOf({ phase }: ActiveSet): RuleAlertAnswer['state'] {
+  return phase === 'firing' ? phase : 'pending';
+}
+
+function alertJson(set: ActiveSet, { clock, evaluatedAt }: RuleRow): RuleAlertAnswer {
+  const { absentSince, activeAt, annotations, labels, value } = set;
+  return {
+    labels: labelsObject(labels),
+    annotations: labelsObject(annotations),
+    state: stateOf(set),
+    activeAt: timeText(activeAt),
+    // After a gap it is later by as much as the end is.
+    ...(absentSince === null
+      ? {}
+      : { keepFiringSince: timeText(evaluatedAt - (clock - absentSince)) }),
+    value: withExponent(value),
+  };
+}
+
+/** As Go's `FormatFloat(v, 'e', -1, 64)`, whose exponent has at least two digits. */
+function withExponent(value: string): string {
+  const number = Number(value);
+  return Number.isFinite(number) ? number.toExponential().replace(/e([+-])(\d)$/, 'e$10$2') : value;
+}
+
+function unclosed(value: object): string {
+  return JSON.stringify(value).slice(0, -1);
+}
+
+function comma(position: number): string {
+  return position === 0 ? '' : ',';
+}
