@@ -52,8 +52,10 @@ async function watched() {
   };
   const stamp = await fileStamp(file);
   const state = { isReady: () => node.isReady, isApplied: () => node.isApplied };
-  onTestFinished(startAutoReload({ file, stamp, clock, reload, ...state }));
-  return { clock, node, replace };
+  const rules: string[] = [];
+  const ruleFiles = (): Promise<readonly string[]> => Promise.resolve(rules);
+  onTestFinished(startAutoReload({ file, ruleFiles, stamp, clock, reload, ...state }));
+  return { clock, folder, node, replace, rules };
 }
 
 it('reloads once for a change, when the file has stopped changing', async () => {
@@ -66,6 +68,18 @@ it('reloads once for a change, when the file has stopped changing', async () => 
   expect(node.reloads).toBe(0);
   await clock.poll(RETRY_MS / POLL_MS + 2);
   expect(node.reloads).toBe(1);
+});
+
+it('reloads when a rule file is added or changed', async () => {
+  const { clock, folder, node, rules } = await watched();
+  const file = path.join(folder, 'rules.yml');
+  await writeFile(file, 'groups:');
+  rules.push(file);
+  await clock.poll(3);
+  expect(node.reloads).toBe(1);
+  await writeFile(file, 'groups: []');
+  await clock.poll(3);
+  expect(node.reloads).toBe(2);
 });
 
 it('applies the file of the start once, if the cluster has another configuration', async () => {

@@ -3,7 +3,7 @@
  *
  * Promise: a file of Alertmanager is accepted unchanged; an accepted command can be appended to the
  * log; one call reports all problems of a file, each with line, column and hint. It reads only the
- * text: the files of templates are left to `readConfigFile`.
+ * text: the files of templates and rules are left to `readConfigFile`.
  */
 
 import type { ApplyConfig, Config } from '../../commands/config.ts';
@@ -24,6 +24,7 @@ import { readKeyFiles, type KeyFile } from './files/key-files.ts';
 import { readNamedFiles, type NamedFile } from './files/named-files.ts';
 import { pathText, type Problem } from './problems.ts';
 import { Reader } from './reader.ts';
+import { readRulePatterns, type RulePattern } from './rule-files/rule-files.ts';
 import { isSecret } from './redact.ts';
 import { withSecretsOf, type Environment } from './secrets-of-environment.ts';
 import { readReceiverTexts, type ReceiverText } from './sections/templates.ts';
@@ -66,6 +67,7 @@ export type ReadConfig =
       readonly templates: readonly TemplatePattern[];
       readonly files: readonly NamedFile[];
       readonly keyFiles: readonly KeyFile[];
+      readonly rulePatterns: readonly RulePattern[];
       /** The texts of receivers that need a template of a file. */
       readonly texts: readonly ReceiverText[];
     }
@@ -109,6 +111,7 @@ export function readConfig(source: string, options: ReadConfigOptions): ReadConf
     templates,
     files,
     keyFiles: readKeyFiles(reader),
+    rulePatterns: readRulePatterns(reader),
     texts,
   };
 }
@@ -212,13 +215,15 @@ export function refused(file: string, message: string): ReadConfig {
   return { ok: false, problems: [{ file, line: 1, column: 1, path: '', message, hint: '' }] };
 }
 
-function summaryOf(config: Config): string {
+export function summaryOf(config: Config): string {
+  const ruleGroups = config.monitors.flatMap((monitor) => monitor.ruleGroups ?? []);
   const parts = [
     counted(config.receivers.length, 'receiver'),
     counted(countRoutes(config.route), 'route'),
     counted(config.checks.length + (config.expressionChecks?.length ?? 0), 'check'),
     counted(config.heartbeats?.length ?? 0, 'heartbeat'),
     counted(config.monitors.length, 'monitor'),
+    counted(ruleGroups.flatMap(({ rules }) => rules).length, 'alerting rule'),
     counted(config.inhibitRules.length, 'inhibition rule'),
     counted(config.timeIntervals.length, 'time interval'),
   ];

@@ -31,20 +31,22 @@ export class Reader {
       file: string;
       classicNames: boolean;
       emptyHint?: string;
+      /** As Prometheus reads one: it may be empty, and documents after the first are ignored. */
+      isRuleFile?: boolean;
       /** Changes the sections before they are read. */
       prepare?: (sections: Fields, reader: Reader) => Fields;
     },
   ) {
     this.file = options.file;
     this.labels = labelFields(options.classicNames);
-    this.#yaml = parseYaml(source);
+    this.#yaml = parseYaml(source, options.isRuleFile);
     for (const fault of this.#yaml.faults) this.#problems.push(this.#ofFault(fault));
     for (const oddity of this.#yaml.oddities) this.#warnings.push(this.#ofFault(oddity));
     const { root } = this.#yaml;
     const sections = isFields(root) ? root : {};
     this.sections = options.prepare?.(sections, this) ?? sections;
-    if (root !== sections && this.#problems.length === 0) {
-      const empty = root === null;
+    const empty = root === null;
+    if (root !== sections && this.#problems.length === 0 && !(empty && options.isRuleFile)) {
       this.problem(
         [],
         empty ? 'the file is empty' : 'the file must be a map of sections',

@@ -41,7 +41,7 @@ const SECRET_KEYS_OF: ReadonlyMap<string, readonly string[]> = new Map([
 const SECRET_HEADER = /authorization|cookie|token|secret|key|password|signature/i;
 
 /** Maps with keys that users choose: a label called `key` is not a secret. */
-const FREE_MAPS = /^(labels|annotations|match|match_re|(source|target)_match(_re)?)$/;
+const FREE_MAPS = /^((external_)?labels|annotations|match|match_re|(source|target)_match(_re)?)$/;
 
 class SecretFinder {
   readonly scalars = new Set<Scalar>();

@@ -26,7 +26,7 @@ import { createJoiner } from './cluster/create-joiner.ts';
 import { openDiscovery } from './cluster/discovery.ts';
 import type { SecretFile } from './cluster/secret-file.ts';
 import { checkShadow } from './cluster/shadow.ts';
-import { fileStamp, startAutoReload } from './config/auto-reload.ts';
+import { filesStamp, fileStamp, startAutoReload } from './config/auto-reload.ts';
 import { ConfigFile } from './config/config-file.ts';
 import { ConfigThread } from './config/config-thread.ts';
 import { WebAccess } from './config/web-access.ts';
@@ -138,6 +138,7 @@ class Daemon {
     const stamp = await fileStamp(this.#options.configFile);
     // First, so that a typing error has no effect on data.
     const config = await this.#openConfigFile();
+    const rulesStamp = await filesStamp(await config.ruleFiles());
     const { webConfig } = this.#options;
     if (webConfig !== null) {
       this.#web = await WebAccess.open(webConfig, { clock: realClock, logger: this.#logger });
@@ -184,7 +185,7 @@ class Daemon {
     const on = (event: 'reload' | 'clock', act: () => unknown): void =>
       reload.addEventListener(event, () => void act(), untilEnd);
     on('reload', () => this.#reload(slot, config, actorOf('signal', 'SIGHUP')));
-    if (this.#options.autoReloads) this.#autoReload(slot, config, stamp);
+    if (this.#options.autoReloads) this.#autoReload(slot, config, stamp + rulesStamp);
     on('clock', () => slot.acceptClock(actorOf('signal', 'SIGUSR2')));
     on('reload', () => this.#secretFile?.look());
     const startNode = async (clusterId: string): Promise<Node> => {
@@ -413,6 +414,7 @@ class Daemon {
     const { configFile: file, name } = this.#options;
     const stop = startAutoReload({
       file,
+      ruleFiles: () => config.ruleFiles(),
       stamp,
       clock: realClock,
       isReady: () => node.ready(),

@@ -3,6 +3,7 @@
 import type { Observable } from 'rxjs';
 import type { z } from 'zod';
 import type { Condition, Monitor } from '../../commands/config.ts';
+import type { NodeHandle } from '../ports/node.ts';
 import type { Clock } from '../ports/system.ts';
 import type { Path } from '../schema/tree.ts';
 import type { PollingModules, PollResult } from './polling.ts';
@@ -17,6 +18,8 @@ export interface MonitorType {
 
 export interface MonitorContext extends PollingModules {
   readonly clock: Clock;
+  /** For monitors that keep their state in the log. */
+  readonly node?: Pick<NodeHandle, 'propose' | 'time' | 'view'>;
   readonly userAgent: string;
   /** Points whose own time is further back are late; 0 for the default of the type. */
   readonly lateAfterMs: number;
@@ -35,6 +38,8 @@ export interface MonitorSchema<Given extends PollingFields = PollingFields> {
   /** The shortest useful settings, for hints. */
   readonly example: string;
   readonly defaultIntervalMs: number;
+  /** Five seconds unless given. */
+  readonly defaultTimeoutMs?: number;
   /**
    * The settings to store. They have all defaults, so that every build polls alike. A key that an
    * earlier release did not have is absent unless given, so that an unchanged file gives the same command.

@@ -5,6 +5,8 @@ import { placeOf, type At, type TextPosition } from './parse/ast.ts';
 export class TemplateError extends Error {
   override readonly name = 'TemplateError';
   readonly place: TextPosition;
+  /** UTF-16 code units from the start of the source. */
+  readonly offset: number;
   /** The message without the place. */
   readonly reason: string;
   /** Whether the template is valid, but its work or output is too large for this data. */
@@ -14,6 +16,7 @@ export class TemplateError extends Error {
     const place = placeOf(at);
     super(`${place.file}:${place.line}:${place.column}: ${reason}`);
     this.place = place;
+    this.offset = at.offset;
     this.reason = reason;
     this.overLimit = overLimit;
   }

@@ -18,6 +18,11 @@ export const TEMPLATE_LIMITS = {
   shownSteps: 200_000,
   /** Steps of one annotation of a check; a web page shows many of them. */
   annotationSteps: 10_000,
+  /** Steps of one label or annotation of a Prometheus rule, for one sample. */
+  ruleSteps: 200_000,
+  /** Different queries that the templates of one rule make in an evaluation, and the samples of all their answers. */
+  ruleQueries: 1_000,
+  ruleQuerySamples: 10_000,
   /** Characters of the output of one rendering. */
   output: 4_194_304,
   /** Texts whose parsed form is cached. */

@@ -173,7 +173,10 @@ export function parsedSource(source: Source): {
 }
 
 /** The templates of one source, which may define each name only once. */
-function definitionsOf(source: Source, { definitions }: ParsedSource): Map<string, Definition> {
+export function definitionsOf(
+  source: Source,
+  { definitions }: ParsedSource,
+): Map<string, Definition> {
   const known = new Map<string, Definition>();
   for (const definition of definitions) {
     const earlier = known.get(definition.name);

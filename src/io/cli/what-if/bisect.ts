@@ -13,6 +13,7 @@ import {
 } from '../../config/config-difference.ts';
 import { isFields, type Fields } from '../../schema/tree.ts';
 import { readConfigFile } from '../../config/files/file.ts';
+import { withRuleGroupsOf } from '../../config/rule-files/rule-files.ts';
 import { bad, good, type Parsed } from '../../lib/parsed.ts';
 import { problemText } from '../../config/problems.ts';
 import { readConfig } from '../../config/read.ts';
@@ -214,7 +215,8 @@ function withSome(
   const edited = readConfig(source, { file, prepare: () => withDifferences(sections, some) });
   if (!edited.ok) return null;
   const { templates } = command;
-  return { kind: 'config', ...edited.command, ...(templates === undefined ? {} : { templates }) };
+  const config = withRuleGroupsOf(edited.command.config, command.config);
+  return { kind: 'config', ...edited.command, config, ...(templates === undefined ? {} : { templates }) };
 }
 
 async function runWith(

@@ -1,5 +1,5 @@
 /**
- * A configuration from the disk: reads the file and the files of its templates.
+ * A configuration from the disk: reads the file and the files of its templates and rules.
  *
  * Promise: an unreadable file is a problem with a hint, like any other; the function never throws.
  */
@@ -16,11 +16,13 @@ import { BadPattern, matchingPaths, resolved } from './file-glob.ts';
 import {
   readConfig,
   refused,
+  summaryOf,
   whyUnfit,
   type ReadConfig,
   type ReadConfigOptions,
   type TemplatePattern,
 } from '../read.ts';
+import { readRuleFiles } from '../rule-files/rule-files.ts';
 import { checkTemplateFiles } from '../sections/templates.ts';
 
 /** `flag` is the command-line flag that names the file. */
@@ -42,11 +44,12 @@ export async function readConfigFile(
   const located = (each: Problem): Problem =>
     names.has(each.file) ? { ...each, file: resolved(each.file, folder) } : each;
   const keyed = await withKeyFiles(read.command.config, read.keyFiles, file);
-  const problems = [...found.problems, ...checked.problems.map(located)];
+  const rules = await readRuleFiles(keyed.config, read.rulePatterns, options, readConfigText);
+  const problems = [...found.problems, ...checked.problems.map(located), ...rules.problems];
   if (options.needsKeys === true) problems.push(...keyed.problems);
   if (problems.length > 0) return { ok: false, problems };
-  const withKeys = { ...read.command, config: keyed.config };
-  const command = found.files.length === 0 ? withKeys : { ...withKeys, templates: found.files };
+  const whole = { ...read.command, config: rules.config };
+  const command = found.files.length === 0 ? whole : { ...whole, templates: found.files };
   const unfit = whyUnfit(command);
   if (unfit !== null) return refused(file, unfit);
   const warnings = [
@@ -54,8 +57,9 @@ export async function readConfigFile(
     ...(await warnOfUnreadable(read.files, { file, folder })),
     ...found.warnings,
     ...checked.warnings.map(located),
+    ...rules.warnings,
   ];
-  return { ...read, command, warnings };
+  return { ...read, command, warnings, summary: summaryOf(command.config) };
 }
 
 export type ConfigText =

@@ -59,16 +59,19 @@ export interface ParsedYaml {
 /** Values that aliases may add: enough for shared blocks, and too few for an alias bomb. */
 const ALIASED_VALUES_MAX = 100_000;
 
-export function parseYaml(source: string): ParsedYaml {
+/** With `ignoresLater`, a second document is an oddity and not a fault. */
+export function parseYaml(source: string, ignoresLater = false): ParsedYaml {
   // YAML 1.2, 5.4: a carriage return alone ends a line, too. The library does not know that.
   const text = source.includes('\n') ? source : source.replaceAll('\r', '\n');
   const lines = new LineCounter();
   const composed = composeYaml(text, lines);
+  const documents = composed.ok ? composed.documents : [];
+  const read = ignoresLater ? documents.slice(0, 1) : documents;
   const faults = [
     ...controlCharacter(text),
-    ...(composed.ok ? syntaxFaults(composed.documents, lines) : [tooDeep(composed.tooDeepAt)]),
+    ...(composed.ok ? syntaxFaults(read, lines) : [tooDeep(composed.tooDeepAt)]),
   ];
-  const [first] = composed.ok ? composed.documents : [];
+  const [first] = documents;
   const builder = new Builder();
   const document = faults.length === 0 ? first : undefined;
   const root = document === undefined ? null : builder.build(document);
@@ -79,7 +82,10 @@ export function parseYaml(source: string): ParsedYaml {
   return {
     root,
     faults: [...faults, ...builder.faults],
-    oddities: document?.warnings.map(oddity) ?? [],
+    oddities: [
+      ...(document?.warnings.map(oddity) ?? []),
+      ...documents.slice(read.length).map(ignoredDocument),
+    ],
     strays: first === undefined ? [] : strayCharacters(text, first),
     placeOf,
     locate: (path) => placeOf(builder.offsetOf(root, path, 'value')),
@@ -345,6 +351,11 @@ function tooDeep(at: number): Fault {
 
 function oddity(warning: YAMLError): Fault {
   return { at: warning.pos[0], message: `${warning.message}: the tag is ignored`, hint: '' };
+}
+
+function ignoredDocument({ range }: Document): Fault {
+  const message = 'only the first document of a file is read';
+  return { at: range?.[0] ?? 0, message, hint: 'move this one into a file of its own' };
 }
 
 const CHECK_LINES = 'check the indentation and the quotes of this line and the one before';

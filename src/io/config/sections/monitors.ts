@@ -69,7 +69,7 @@ function readMonitor(reader: Reader, given: Given, type: Monitor['type'], path: 
     warning: (below, message, hint) => reader.warning([...path, ...below], message, hint),
   });
   const intervalMs = own.interval ?? schema.defaultIntervalMs;
-  const timeoutMs = own.timeout ?? Math.min(5 * SECOND_MS, intervalMs);
+  const timeoutMs = own.timeout ?? Math.min(schema.defaultTimeoutMs ?? 5 * SECOND_MS, intervalMs);
   if (intervalMs < INTERVAL_MIN_MS || intervalMs > INTERVAL_MAX_MS) {
     const message = `an interval of ${durationText(intervalMs)} is not possible`;
     reader.problem([...path, 'interval'], message, 'it must be from 100ms to 1d');

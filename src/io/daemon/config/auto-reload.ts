@@ -1,5 +1,5 @@
 /**
- * `--config-auto-reload`: reloads the configuration when its file changes.
+ * `--config-auto-reload`: reloads the configuration when its file or one of its rule files changes.
  *
  * Promise: a file is reloaded only after it has stayed the same for one interval, and a change that
  * could not be applied is tried again. The file of the start is applied if the cluster has another
@@ -19,9 +19,17 @@ export async function fileStamp(file: string): Promise<string> {
   return stats === null ? 'missing' : `${stats.ino} ${stats.size} ${stats.mtimeNs}`;
 }
 
+/** The same for several files; it also differs when one is added or left out. */
+export async function filesStamp(files: readonly string[]): Promise<string> {
+  const stamps = await Promise.all(files.map(async (file) => `\n${file} ${await fileStamp(file)}`));
+  return stamps.join('');
+}
+
 export interface AutoReloadOptions {
   readonly file: string;
-  /** The stamp of the file from before it was first read. */
+  /** The files that its `rule_files` match now. */
+  readonly ruleFiles: () => Promise<readonly string[]>;
+  /** The stamp of the file from before it was first read, followed by that of its rule files. */
   readonly stamp: string;
   readonly clock: Clock;
   readonly isReady: () => boolean;
@@ -32,13 +40,13 @@ export interface AutoReloadOptions {
 
 /** Returns the function that stops it. */
 export function startAutoReload(options: AutoReloadOptions): () => void {
-  const { clock, file, isApplied, isReady, reload } = options;
+  const { clock, file, isApplied, isReady, reload, ruleFiles } = options;
   let tried: string | null = null;
   let previous = options.stamp;
   let retryAtMs = Infinity;
   let isStopped = false;
   const poll = async (): Promise<void> => {
-    const stamp = await fileStamp(file);
+    const stamp = (await fileStamp(file)) + (await filesStamp(await ruleFiles()));
     const isDue = stamp !== tried || clock.monotonicMs() >= retryAtMs;
     if (isDue && stamp === previous && !isStopped && isReady()) {
       const isInForce = tried === null && stamp === options.stamp && isApplied();

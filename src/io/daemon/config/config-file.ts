@@ -9,6 +9,7 @@ import type { Actor } from '../../../commands/actor.ts';
 import type { ApplyConfig } from '../../../commands/config.ts';
 import { encodeConfig, keepEncoded } from '../../../log/codec.ts';
 import type { State } from '../../../projections/state.ts';
+import { ruleFilePaths } from '../../config/rule-files/rule-files.ts';
 import type { FailedReload, Reloaded } from '../../http/modules.ts';
 import type { Metrics } from '../../metrics/metrics.ts';
 import type { NodeConfiguration } from '../../node/options.ts';
@@ -83,6 +84,11 @@ export class ConfigFile implements NodeConfiguration {
   /** Null once a later one has succeeded. */
   get failedReload(): FailedReload | null {
     return this.#failedReload;
+  }
+
+  /** The files that the `rule_files` of the content that was last applied match now. */
+  ruleFiles(): Promise<readonly string[]> {
+    return ruleFilePaths(this.#command.config, this.#options.file);
   }
 
   hash(state: State): string {

@@ -1,15 +1,73 @@
 /** The settings of a `prometheus` monitor, in the file and as they are stored. */
 
-import type { z } from 'zod';
-import { MINUTE_MS } from '../../lib/time/durations.ts';
-import { duration, fields, maybe, url } from '../../schema/fields.ts';
-import type { MonitorSchema } from '../monitor-type.ts';
+import { z } from 'zod';
+import { labelsFrom } from '../../../commands/labels.ts';
+import { LIMITS } from '../../../commands/limits.ts';
+import { MINUTE_MS, SECOND_MS } from '../../lib/time/durations.ts';
+import {
+  duration,
+  fields,
+  list,
+  listOr,
+  maybe,
+  name,
+  pairs,
+  text,
+  url,
+} from '../../schema/fields.ts';
+import { httpConfig, storedHttpConfig } from '../../schema/http-config.ts';
+import type { MonitorSchema, Report } from '../monitor-type.ts';
 
-const prometheusFields = fields({ url, interval: maybe(duration), timeout: maybe(duration) });
+/** A query may wait for each of them in turn. */
+const URLS_MAX = 16;
 
-export const prometheusSchema: MonitorSchema<z.infer<typeof prometheusFields>> = {
+const prometheusFields = fields({
+  url: listOr(
+    list(url),
+    url.transform((one) => [one]),
+  ),
+  rule_files: list(name(LIMITS.seriesName)),
+  interval: maybe(duration),
+  timeout: maybe(duration),
+  external_labels: maybe(pairs(text(LIMITS.matchedText), '')),
+  http_config: maybe(httpConfig),
+});
+
+type Given = z.infer<typeof prometheusFields>;
+
+export const storedSettings = z.object({
+  url: z.array(z.string()).readonly(),
+  rule_files: z.array(z.string()).readonly(),
+  /** A list, because a label named like `log_file` must not be taken for the path of a file. */
+  external_labels: z.array(z.string()).readonly(),
+  http_config: storedHttpConfig,
+});
+
+export type Settings = z.infer<typeof storedSettings>;
+
+export const prometheusSchema: MonitorSchema<Given> = {
   fields: prometheusFields,
   example: '{url: …, rule_files: […]}',
   defaultIntervalMs: MINUTE_MS,
-  settingsOf: (given) => ({ url: [given.url] }),
+  defaultTimeoutMs: 10 * SECOND_MS,
+  settingsOf,
 };
+
+function settingsOf(given: Given, report: Report): z.input<typeof storedSettings> {
+  const { external_labels: labels = [], http_config, rule_files, url: urls } = given;
+  if (urls.length === 0 || urls.length > URLS_MAX) {
+    report.problem(['url'], `has ${urls.length} URLs`, `list 1 to ${URLS_MAX} replicas`);
+  }
+  if (urls.some((each) => /\/api\/v1(?:\/query)?\/?$/.test(new URL(each).pathname))) {
+    report.warning(['url'], '/api/v1/query is added to the URL', 'end it before /api/v1');
+  }
+  if (rule_files.length === 0) {
+    report.problem(['rule_files'], 'is empty', "write for example ['rules/*.yml']");
+  }
+  for (const [label] of labels) {
+    if (label !== '' && label.length <= LIMITS.labelName) continue;
+    const hint = `a name has 1 to ${LIMITS.labelName} characters`;
+    report.problem(['external_labels', label], 'is not a label name', hint);
+  }
+  return { url: urls, rule_files, external_labels: labelsFrom(labels), http_config };
+}

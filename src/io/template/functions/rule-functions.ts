@@ -91,6 +91,7 @@ const SECONDS_MAX = 9_223_372_036;
 /** Converts Unix seconds, to the millisecond. */
 function timeOf(seconds: number): GoTime {
   if (Math.abs(seconds) < SECONDS_MAX) return GoTime.ofMs(Math.trunc(seconds * 1_000));
+  if (!Number.isFinite(seconds)) throw new Error('value is NaN or Inf');
   const value = floatText(seconds, 'g', -1);
   throw new Error(
     `${value} cannot be represented as a nanoseconds timestamp since it overflows int64`,

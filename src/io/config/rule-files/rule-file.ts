@@ -1,0 +1,196 @@
+/**
+ * The text of a Prometheus rule file as its groups of alerting rules. Source: Prometheus 3, model/rulefmt/rulefmt.go.
+ *
+ * Promise: what `promtool check rules` refuses is a problem with its line, and what it accepts is accepted; PromQL is
+ * not parsed.
+ */
+
+import type { z } from 'zod';
+import { annotationsFrom, type Labels } from '../../../commands/labels.ts';
+import { LIMITS } from '../../../commands/limits.ts';
+import {
+  GROUP_RULES_MAX,
+  type AlertingRule,
+  type RuleGroup,
+} from '../../../commands/rule-groups.ts';
+import { counted } from '../../lib/text/counted.ts';
+import { duration, fields, integer, maybe, name, text, textTree } from '../../schema/fields.ts';
+import { isFields, type Path, type Value } from '../../schema/tree.ts';
+import { faultOfRuleText } from '../../template/prometheus/rule-texts.ts';
+import type { LabelFields, Pairs } from '../label-fields.ts';
+import type { Problem } from '../problems.ts';
+import { Reader } from '../reader.ts';
+
+/** A group before it belongs to a monitor; `intervalMs` is 0 without one of its own. */
+export interface WrittenGroup extends Omit<RuleGroup, 'id' | 'file' | 'rules'> {
+  readonly rules: readonly Omit<AlertingRule, 'id'>[];
+}
+
+export interface RuleFile {
+  readonly groups: readonly WrittenGroup[];
+  readonly problems: readonly Problem[];
+  readonly warnings: readonly Problem[];
+}
+
+/** As for monitors: a shorter interval would measure the poller. */
+const INTERVAL_MIN_MS = 100;
+/** Recording rules that the warning of a file names. */
+const NAMED_RECORDS_MAX = 5;
+
+function schemasOf({ labels }: LabelFields) {
+  return {
+    group: fields({
+      name: name(LIMITS.name),
+      interval: maybe(duration),
+      query_offset: maybe(duration),
+      limit: maybe(integer),
+      labels: maybe(labels),
+      rules: maybe(textTree),
+    }),
+    rule: fields({
+      alert: maybe(text(LIMITS.name)),
+      record: maybe(text(LIMITS.labelValue)),
+      expr: name(LIMITS.labelValue),
+      for: maybe(duration),
+      keep_firing_for: maybe(duration),
+      labels: maybe(labels),
+      annotations: maybe(labels),
+    }),
+  };
+}
+
+type GivenRule = z.infer<ReturnType<typeof schemasOf>['rule']>;
+
+interface Reading {
+  readonly reader: Reader;
+  readonly schemas: ReturnType<typeof schemasOf>;
+  readonly pathByName: Map<string, Path>;
+  readonly records: { readonly name: string; readonly path: Path }[];
+}
+
+export function readRuleFile(source: string, file: string, classicNames: boolean): RuleFile {
+  const emptyHint = 'write groups: [{name: NAME, rules: [{alert: NAME, expr: QUERY}]}]';
+  const reader = new Reader(source, { file, classicNames, emptyHint, isRuleFile: true });
+  const schemas = schemasOf(reader.labels);
+  const reading: Reading = { reader, schemas, pathByName: new Map(), records: [] };
+  for (const key of Object.keys(reader.sections)) {
+    if (key !== 'groups') reader.unknownKey([], key, ['groups']);
+  }
+  const groups = reader
+    .presentItems(reader.sections['groups'], ['groups'])
+    .flatMap(([value, path]) => readGroup(reading, value, path));
+  warnOfRecords(reading);
+  return { groups, problems: reader.problems, warnings: reader.warnings };
+}
+
+function readGroup(reading: Reading, value: Value, path: Path): readonly WrittenGroup[] {
+  const { pathByName, reader, schemas } = reading;
+  const given = reader.read(schemas.group, value, path);
+  const shared = given?.labels ?? [];
+  const rules = reader
+    .presentItems(isFields(value) ? value['rules'] : null, [...path, 'rules'])
+    .flatMap(([rule, at]) => readRule(reading, rule, at, shared));
+  if (given === undefined) return [];
+  const other = pathByName.get(given.name);
+  if (other === undefined) pathByName.set(given.name, [...path, 'name']);
+  else {
+    const message = `a group "${given.name}" is already on line ${reader.placeOf(other).line}`;
+    reader.problem([...path, 'name'], message, 'names are unique in a file: rename one');
+  }
+  refuseMetricName(reader, shared, [...path, 'labels']);
+  for (const [label, template] of shared) {
+    // Prometheus parses these only when it expands them.
+    const fault = faultOfRuleText(template);
+    if (fault !== null)
+      reader.warning([...path, 'labels', label], `is not a template: ${fault.reason}`);
+  }
+  if (rules.length > GROUP_RULES_MAX) {
+    const message = `has ${rules.length} alerting rules; the limit is ${GROUP_RULES_MAX}`;
+    reader.problem([...path, 'rules'], message, 'split the group');
+  }
+  const { interval = 0, limit = 0, query_offset: queryOffsetMs = 0 } = given;
+  const isShort = interval > 0 && interval < INTERVAL_MIN_MS;
+  if (isShort) reader.warning([...path, 'interval'], `is raised to ${INTERVAL_MIN_MS}ms`);
+  const intervalMs = isShort ? INTERVAL_MIN_MS : interval;
+  const group = { name: given.name, intervalMs, queryOffsetMs, limit: Math.max(0, limit), rules };
+  return rules.length === 0 ? [] : [group];
+}
+
+function readRule(
+  reading: Reading,
+  value: Value,
+  path: Path,
+  shared: Pairs,
+): WrittenGroup['rules'] {
+  const { reader, records, schemas } = reading;
+  const given = reader.read(schemas.rule, value, path);
+  if (given === undefined) return [];
+  const { alert = '', record = '', labels = [], annotations = [] } = given;
+  refuseMetricName(reader, labels, [...path, 'labels']);
+  if ((alert === '') === (record === '')) {
+    const message = alert === '' ? 'has neither alert nor record' : 'has both alert and record';
+    reader.problem(path, message, 'a rule has one of them');
+    return [];
+  }
+  if (record !== '') {
+    checkRecord(reader, given, path);
+    records.push({ name: record, path: [...path, 'record'] });
+    return [];
+  }
+  checkTemplates(reader, labels, [...path, 'labels']);
+  checkTemplates(reader, annotations, [...path, 'annotations']);
+  return [
+    {
+      name: alert,
+      expr: given.expr,
+      forMs: given.for ?? 0,
+      keepFiringMs: given.keep_firing_for ?? 0,
+      labels: bounded(reader, [...shared, ...labels], [...path, 'labels']),
+      annotations: bounded(reader, annotations, [...path, 'annotations']),
+    },
+  ];
+}
+
+function checkRecord(reader: Reader, given: GivenRule, path: Path): void {
+  const sizes = {
+    for: given.for,
+    keep_firing_for: given.keep_firing_for,
+    annotations: given.annotations?.length,
+  };
+  for (const [key, size = 0] of Object.entries(sizes)) {
+    if (size > 0) reader.problem([...path, key], 'is not for a recording rule', 'remove it');
+  }
+  if (/[{}]/.test(given.record ?? '')) {
+    reader.problem([...path, 'record'], 'is a metric name and has braces', 'put the query in expr');
+  }
+}
+
+function refuseMetricName(reader: Reader, labels: Pairs, path: Path): void {
+  if (!labels.some(([label]) => label === '__name__')) return;
+  reader.problem([...path, '__name__'], 'is not a name for a label of a rule', 'remove it');
+}
+
+function checkTemplates(reader: Reader, texts: Pairs, path: Path): void {
+  for (const [key, template] of texts) {
+    const fault = faultOfRuleText(template);
+    if (fault === null) continue;
+    reader.problemWithin([...path, key], fault.before, `is not a template: ${fault.reason}`);
+  }
+}
+
+function bounded(reader: Reader, texts: Pairs, path: Path): Labels {
+  const list = annotationsFrom(texts);
+  if (list.length > 2 * LIMITS.labelsPerAlert) {
+    reader.problem(path, `has ${list.length / 2} entries; the limit is ${LIMITS.labelsPerAlert}`);
+  }
+  return list;
+}
+
+function warnOfRecords({ reader, records }: Reading): void {
+  const [first] = records;
+  if (first === undefined) return;
+  const names = records.slice(0, NAMED_RECORDS_MAX).map((each) => each.name);
+  const listed = [...names, ...(records.length > names.length ? ['…'] : [])].join(', ');
+  const message = `skipped ${counted(records.length, 'recording rule')}: ${listed}`;
+  reader.warning(first.path, message, 'recording rules must stay in Prometheus');
+}

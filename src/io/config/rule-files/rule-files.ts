@@ -1,0 +1,186 @@
+/**
+ * The files that `rule_files` of the `prometheus` monitors name, as the rule groups of these monitors.
+ *
+ * Promise: the id of a rule depends on its monitor, group, name and labels, and not on its file or its neighbours.
+ */
+
+import { dirname, normalize } from 'node:path';
+import type { Config, Monitor } from '../../../commands/config.ts';
+import { fingerprint } from '../../../commands/labels.ts';
+import { LIMITS } from '../../../commands/limits.ts';
+import { RULE_GROUPS_MAX, type RuleGroup } from '../../../commands/rule-groups.ts';
+import { isFields, Scalar, type Path } from '../../schema/tree.ts';
+import { BadPattern, matchingPaths, resolved } from '../files/file-glob.ts';
+import type { TextPosition } from '../files/yaml.ts';
+import { pathText, type Problem } from '../problems.ts';
+import type { Reader } from '../reader.ts';
+import { readRuleFile, type WrittenGroup } from './rule-file.ts';
+
+/** Rule files of a configuration; together they may be as long as the configuration itself. */
+const FILES_MAX = 1_024;
+
+/** An item of `rule_files`, and its place in the configuration. */
+export interface RulePattern extends TextPosition {
+  /** The name of the monitor. */
+  readonly monitor: string;
+  readonly pattern: string;
+  readonly path: string;
+}
+
+/** The patterns as they are written; their problems are reported with the monitors. */
+export function readRulePatterns(reader: Reader): readonly RulePattern[] {
+  const listed = (value: unknown, path: Path) =>
+    Array.isArray(value) ? reader.items(value, path) : [];
+  return listed(reader.sections['monitors'], ['monitors']).flatMap(([monitor, at]) => {
+    const { name, prometheus } = isFields(monitor) ? monitor : { name: null, prometheus: null };
+    if (!(name instanceof Scalar) || !isFields(prometheus)) return [];
+    const patterns = listed(prometheus['rule_files'], [...at, 'prometheus', 'rule_files']);
+    return patterns.flatMap(([item, path]) => {
+      const place = { ...reader.placeOf(path), path: pathText(path) };
+      return item instanceof Scalar ? [{ ...place, monitor: name.text, pattern: item.text }] : [];
+    });
+  });
+}
+
+export interface RuleFilesOptions {
+  /** The path of the configuration. */
+  readonly file: string;
+  readonly classicNames?: boolean;
+}
+
+type ReadText = (
+  file: string,
+  flag: string,
+) => Promise<
+  { readonly ok: true; readonly value: string } | { readonly ok: false; readonly problem: Problem }
+>;
+
+interface Found {
+  readonly problems: Problem[];
+  readonly warnings: Problem[];
+}
+
+/** The configuration with the rule groups of its monitors. */
+export async function readRuleFiles(
+  config: Config,
+  patterns: readonly RulePattern[],
+  { classicNames = false, file }: RuleFilesOptions,
+  readText: ReadText,
+): Promise<Found & { readonly config: Config }> {
+  const found: Found = { problems: [], warnings: [] };
+  const groupsByPath = new Map<string, readonly WrittenGroup[]>();
+  /** The paths of each monitor, in the order of its patterns. */
+  const named = new Map<string, Set<string>>();
+  let length = 0;
+  for (const { monitor, pattern, ...place } of patterns) {
+    const at = (message: string, hint: string): Problem => ({ file, ...place, message, hint });
+    const paths = named.get(monitor) ?? new Set();
+    named.set(monitor, paths);
+    for (const path of await pathsOf(pattern, dirname(file), at, found)) {
+      paths.add(path);
+      if (groupsByPath.has(path)) continue;
+      const located = resolved(path, dirname(file));
+      const text = await readText(located, 'rule_files');
+      length += text.ok ? text.value.length : 0;
+      if (groupsByPath.size === FILES_MAX || length > LIMITS.configText) {
+        const limits = `${FILES_MAX} files and ${LIMITS.configText} characters`;
+        found.problems.push(at(`the rule files exceed the limits of ${limits} together`, ''));
+        return { ...found, config };
+      }
+      const read = text.ok
+        ? readRuleFile(text.value, located, classicNames)
+        : { groups: [], problems: [text.problem], warnings: [] };
+      groupsByPath.set(path, read.groups);
+      found.problems.push(...read.problems);
+      found.warnings.push(...read.warnings);
+    }
+    if (
+      [...paths].reduce((sum, path) => sum + (groupsByPath.get(path)?.length ?? 0), 0) >
+      RULE_GROUPS_MAX
+    ) {
+      found.problems.push(
+        at(`the monitor has over ${RULE_GROUPS_MAX} groups`, 'use several monitors'),
+      );
+    }
+  }
+  const monitors = config.monitors.map((monitor) => {
+    const paths = named.get(monitor.name);
+    if (paths === undefined) return monitor;
+    const files = [...paths].map((path) => [path, groupsByPath.get(path) ?? []] as const);
+    return { ...monitor, ruleGroups: ruleGroupsOf(monitor, files) };
+  });
+  return { ...found, config: { ...config, monitors } };
+}
+
+async function pathsOf(
+  pattern: string,
+  folder: string,
+  at: (message: string, hint: string) => Problem,
+  { problems, warnings }: Found,
+): Promise<readonly string[]> {
+  try {
+    const paths = await matchingPaths(pattern, folder);
+    const hint = 'the path is relative to the directory of the configuration file';
+    // As in `promtool check config`: a file that is named without wildcards must exist.
+    const findings = /[*?[]/.test(pattern) ? warnings : problems;
+    if (paths.length === 0) findings.push(at(`"${pattern}" matches no file`, hint));
+    return paths.map((path) => normalize(path));
+  } catch (error) {
+    if (!(error instanceof BadPattern)) throw error;
+    problems.push(at(error.message, 'write \\[ for a [ in a name'));
+    return [];
+  }
+}
+
+function ruleGroupsOf(
+  monitor: Monitor,
+  files: readonly (readonly [path: string, groups: readonly WrittenGroup[]])[],
+): readonly RuleGroup[] {
+  const counts = new Map<string, number>();
+  const idOf = (...parts: readonly string[]): string => {
+    const key = fingerprint([monitor.name, ...parts]);
+    const count = counts.get(key) ?? 0;
+    counts.set(key, count + 1);
+    return count === 0 ? key : fingerprint([key, String(count)]);
+  };
+  return files.flatMap(([file, groups]) =>
+    groups.map((group) => ({
+      ...group,
+      id: idOf(group.name),
+      file,
+      intervalMs: group.intervalMs === 0 ? monitor.intervalMs : group.intervalMs,
+      rules: group.rules.map((rule) => ({
+        ...rule,
+        id: idOf(group.name, rule.name, ...rule.labels),
+      })),
+    })),
+  );
+}
+
+/** A configuration that was read from a text alone, with the rule groups that its monitors have in `recorded`. */
+export function withRuleGroupsOf(config: Config, recorded: Pick<Config, 'monitors'>): Config {
+  const groups = new Map(recorded.monitors.map(({ name, ruleGroups }) => [name, ruleGroups]));
+  const monitors = config.monitors.map((monitor) => {
+    const ruleGroups = monitor.type === 'prometheus' ? groups.get(monitor.name) : undefined;
+    return ruleGroups === undefined ? monitor : { ...monitor, ruleGroups };
+  });
+  return { ...config, monitors };
+}
+
+/** The paths of the files that the monitors of the configuration `file` would read now. */
+export async function ruleFilePaths(
+  { monitors }: Config,
+  file: string,
+): Promise<readonly string[]> {
+  const patterns = monitors
+    .filter(({ type }) => type === 'prometheus')
+    .flatMap(
+      ({ settings }) => (JSON.parse(settings) as { rule_files: readonly string[] }).rule_files,
+    );
+  const folder = dirname(file);
+  const paths = await Promise.all(patterns.map((pattern) => matchingPaths(pattern, folder)));
+  return paths
+    .flat()
+    .slice(0, FILES_MAX)
+    .map((path) => resolved(path, folder));
+}

@@ -1,0 +1,132 @@
+/**
+ * Reads the answer of `/api/v1/query`, as Prometheus and compatible servers write it.
+ *
+ * Promise: it works in short steps for any size, and a result with one invalid sample is invalid as a whole: a sample
+ * that is left out would resolve its alert.
+ */
+
+import { RULE_ALERTS_MAX } from '../../../commands/evaluation.ts';
+import { labelsFromList } from '../../../commands/labels.ts';
+import type { Steps } from '../../../projections/store/steps.ts';
+import { jsonObject } from '../../lib/text/json-answer.ts';
+import { floatText } from '../../template/floats.ts';
+import type { Histogram, Sample } from '../../template/prometheus/functions.ts';
+
+export type Answer =
+  | { readonly ok: true; readonly samples: readonly Sample[] }
+  | { readonly ok: false; readonly error: string };
+
+type Json = Readonly<Record<string, unknown>>;
+
+/** Null for a body that is no answer of this API. */
+export function* readAnswer(body: Buffer): Steps<Answer | null> {
+  const cut = yield* withoutSamples(body);
+  if (cut === null) return failed(`the result has over ${RULE_ALERTS_MAX} samples`);
+  const { data, error, status } = jsonObject(cut.envelope) ?? {};
+  if (status === 'error')
+    return failed(typeof error === 'string' && error !== '' ? error : 'the query failed');
+  if (status !== 'success') return null;
+  const { result, resultType } = (data ?? {}) as Json;
+  if (resultType === 'scalar') {
+    const sample = sampleOf({ value: result });
+    return sample === null ? null : { ok: true, samples: [sample] };
+  }
+  if (typeof resultType !== 'string') return null;
+  if (resultType !== 'vector') return failed('rule result is not a vector or scalar');
+  // Go writes an empty list as null unless it is told otherwise.
+  if (result !== null && !Array.isArray(result)) return null;
+  const samples: Sample[] = [];
+  for (const item of (result ?? []) as readonly unknown[]) {
+    const [start, end] = (typeof item === 'number' ? cut.ranges[item] : undefined) ?? [0, 0];
+    const sample = sampleOf(jsonObject(body.toString('utf8', start, end)) ?? {});
+    if (sample === null) return null;
+    samples.push(sample);
+    yield;
+  }
+  return { ok: true, samples };
+}
+
+function failed(error: string): Answer {
+  return { ok: false, error };
+}
+
+/** Samples are objects in `{"data": {"result": [`. */
+const SAMPLE_DEPTH = 4;
+const BYTES_PER_STEP = 65_536;
+/** Objects of that depth may also be statistics. */
+const OBJECTS_MAX = RULE_ALERTS_MAX + 1_000;
+const [QUOTE, BACKSLASH, OPEN_LIST, CLOSE_LIST, OPEN_MAP, CLOSE_MAP] = Buffer.from('"\\[]{}');
+
+interface Cut {
+  /** The JSON with the position in `ranges` in the place of each sample. */
+  readonly envelope: string;
+  readonly ranges: readonly (readonly [start: number, end: number])[];
+}
+
+/** One `JSON.parse` of a large answer would hold the event loop. Null if it has too many samples. */
+function* withoutSamples(body: Buffer): Steps<Cut | null> {
+  const ranges: [number, number][] = [];
+  let envelope = '';
+  let [copied, depth, start, isInText] = [0, 0, -1, false];
+  for (let at = 0; at < body.length;) {
+    for (const end = Math.min(at + BYTES_PER_STEP, body.length); at < end; at++) {
+      const byte = body[at];
+      if (isInText) {
+        if (byte === BACKSLASH) at++;
+        else if (byte === QUOTE) isInText = false;
+      } else if (byte === QUOTE) isInText = true;
+      else if (byte === OPEN_MAP || byte === OPEN_LIST) {
+        if (++depth === SAMPLE_DEPTH) start = byte === OPEN_MAP ? at : -1;
+      } else if (
+        (byte === CLOSE_MAP || byte === CLOSE_LIST) &&
+        depth-- === SAMPLE_DEPTH &&
+        start >= 0
+      ) {
+        envelope += body.toString('utf8', copied, start) + String(ranges.length);
+        copied = at + 1;
+        ranges.push([start, copied]);
+      }
+    }
+    if (ranges.length > OBJECTS_MAX) return null;
+    yield;
+  }
+  return { envelope: envelope + body.toString('utf8', copied), ranges };
+}
+
+function sampleOf({ histogram, metric, value }: Json): Sample | null {
+  const list: string[] = [];
+  for (const [name, text] of Object.entries(metric ?? {})) {
+    if (typeof text !== 'string' || name === '') return null;
+    list.push(name.toWellFormed(), text.toWellFormed());
+  }
+  const labels = labelsFromList(list);
+  if (Array.isArray(value)) {
+    const number = floatOf(value[1]);
+    return number === null ? null : { labels, value: number };
+  }
+  if (!Array.isArray(histogram)) return null;
+  return { labels, value: 0, histogram: histogramOf((histogram[1] ?? {}) as Json) };
+}
+
+function floatOf(text: unknown): number | null {
+  if (typeof text === 'number') return text;
+  if (typeof text !== 'string' || text.trim() === '') return null;
+  const value = Number(text.replace(/^([+-]?)Inf$/, '$1Infinity'));
+  return Number.isNaN(value) && text !== 'NaN' ? null : value;
+}
+
+/** By the first number of a bucket. */
+const BRACKETS = ['(]', '[)', '()', '[]'] as const;
+
+function histogramOf({ buckets, count, sum }: Json): Histogram {
+  const shown = (text: unknown): string => floatText(floatOf(text) ?? NaN, 'g');
+  const lists = (Array.isArray(buckets) ? buckets : []).filter((each) => Array.isArray(each));
+  return {
+    count: floatOf(count) ?? NaN,
+    sum: floatOf(sum) ?? NaN,
+    buckets: lists.map(([bounds, lower, upper, size]: readonly unknown[]) => {
+      const [open, close] = BRACKETS[Number(bounds)] ?? BRACKETS[0];
+      return `${open}${shown(lower)},${shown(upper)}${close}:${shown(size)}`;
+    }),
+  };
+}

@@ -1,0 +1,125 @@
+/**
+ * The labels and annotations of a Prometheus rule, expanded for one sample as Prometheus does it.
+ *
+ * Promise: pure, and a faulty text never prevents an alert: the error replaces the text. A `query` whose answer is
+ * unknown ends the expansion; the caller fetches the answer and expands again.
+ */
+
+import type { Labels } from '../../../commands/labels.ts';
+import { TemplateError } from '../errors.ts';
+import { programOf, rendered } from '../executor.ts';
+import { TEMPLATE_LIMITS } from '../limits.ts';
+import type { Source } from '../parse/ast.ts';
+import { parseSource, type ParsedSource } from '../parse/parser.ts';
+import { definitionsOf } from '../templates.ts';
+import { GoStruct, type GoStructType, type Zones } from '../values.ts';
+import { executionErrorText } from './error-text.ts';
+import {
+  labelMap,
+  PROMETHEUS_FUNCTIONS,
+  valueOf,
+  type EvaluationContext,
+  type QueryAnswer,
+  type Sample,
+} from './functions.ts';
+
+/** What the texts of one rule share in an evaluation. */
+export interface Expansion {
+  readonly nowMs: number;
+  readonly zones: Zones;
+  readonly externalUrl: string;
+  /** The answers of the queries that are known, by their texts. */
+  readonly answers: ReadonlyMap<string, QueryAnswer>;
+}
+
+/** The text, or the query that it needs first. */
+export type Expanded = string | { readonly query: string };
+
+export type RuleText = (data: GoStruct, expansion: Expansion) => Expanded;
+
+const DATA: GoStructType = {
+  name: 'struct { Labels map[string]string; ExternalLabels map[string]string; ExternalURL string; Value interface {} }',
+  methods: new Map(),
+  fields: ['Labels', 'ExternalLabels', 'ExternalURL', 'Value'],
+};
+
+/** Makes the data of templates for each sample of a result. */
+export function sampleData(externalLabels: Labels, url: string): (sample: Sample) => GoStruct {
+  const external = labelMap(externalLabels);
+  return (sample) =>
+    new GoStruct(DATA, {
+      Labels: labelMap(sample.labels),
+      ExternalLabels: external,
+      ExternalURL: url,
+      Value: valueOf(sample),
+    });
+}
+
+/** As long as in Prometheus, whose errors count columns from here. */
+const VARIABLES =
+  '{{$labels := .Labels}}{{$externalLabels := .ExternalLabels}}{{$externalURL := .ExternalURL}}{{$value := .Value}}';
+
+/** Why a text is no template, and the part of the text before that place; or null. */
+export function faultOfRuleText(
+  text: string,
+): { readonly reason: string; readonly before: string } | null {
+  if (!text.includes('{{')) return null;
+  const parsed = parsedText({ name: 'the text', text: VARIABLES + text });
+  if (!(parsed instanceof TemplateError)) return null;
+  const before = text.slice(0, Math.max(0, parsed.offset - VARIABLES.length));
+  return { reason: parsed.reason, before };
+}
+
+/** Prepares a text of the rule `alert`. */
+export function ruleText(alert: string, text: string): RuleText {
+  if (!text.includes('{{')) return () => text;
+  const source = { name: `__alert_${alert}`, text: VARIABLES + text };
+  const { name } = source;
+  const parsed = parsedText(source);
+  if (parsed instanceof TemplateError) {
+    const why = `template: ${name}:${parsed.place.line}: ${parsed.reason}`;
+    return () => `<error expanding template: error parsing template ${name}: ${why}>`;
+  }
+  const program = programOf(parsed.main, PROMETHEUS_FUNCTIONS);
+  const defined = [...definitionsOf(source, parsed).values()];
+  const own = new Map(
+    defined.map((each) => [each.name, programOf(each.body, PROMETHEUS_FUNCTIONS)]),
+  );
+  const nodes = [...parsed.main, ...defined.flatMap(({ body }) => body)];
+  return (data, { answers, externalUrl, nowMs, zones }) => {
+    const unknown: string[] = [];
+    const query = (asked: string): QueryAnswer => {
+      const answer = answers.get(asked);
+      if (answer !== undefined) return answer;
+      if (answers.size >= TEMPLATE_LIMITS.ruleQueries) return TOO_MANY_QUERIES;
+      unknown.push(asked);
+      return 'not answered yet';
+    };
+    const budget = { used: 0, limit: TEMPLATE_LIMITS.ruleSteps };
+    const context: EvaluationContext = { budget, externalUrl, nowMs, query, zones };
+    try {
+      return rendered(program, { source, offset: 0 }, data, context, (called) => own.get(called));
+    } catch (error) {
+      if (!(error instanceof TemplateError)) throw error;
+      if (unknown[0] !== undefined) return { query: unknown[0] };
+      const why = executionErrorText(error, source, nodes);
+      return `<error expanding template: error executing template ${name}: ${why}>`;
+    }
+  };
+}
+
+const TOO_MANY_QUERIES = `the templates of one rule can make ${TEMPLATE_LIMITS.ruleQueries} different queries in an evaluation`;
+
+function parsedText(source: Source): ParsedSource | TemplateError {
+  try {
+    const parsed = parseSource(source, {
+      hasFunction: (name) => PROMETHEUS_FUNCTIONS.has(name) || name === 'and' || name === 'or',
+      hintFor: () => '',
+    });
+    definitionsOf(source, parsed);
+    return parsed;
+  } catch (error) {
+    if (error instanceof TemplateError) return error;
+    throw error;
+  }
+}
