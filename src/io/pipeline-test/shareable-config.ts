@@ -1,11 +1,12 @@
 /**
  * A recorded configuration as files that are safe to share: valid placeholders replace secrets, and
- * templates are in separate files.
+ * templates and rules are in separate files.
  */
 
 import { isMap, isSeq, parseDocument } from 'yaml';
 import type { ApplyConfig } from '../../commands/config.ts';
 import { redactSecrets, SECRET } from '../config/redact.ts';
+import { shareableRules } from './shareable-rules.ts';
 
 export interface SharedFile {
   /** Relative to the folder of the test. */
@@ -25,22 +26,25 @@ function withoutKeys(text: string): string {
   return document.toString({ lineWidth: 0 });
 }
 
-/** The configuration first, under this name, and then its templates. */
+/** The configuration first, under this name, and then its templates and rule files. */
 export function shareableConfig(
-  { source, templates = [] }: Omit<ApplyConfig, 'kind'>,
+  { config, source, templates = [] }: Omit<ApplyConfig, 'kind'>,
   name: string,
 ): readonly SharedFile[] {
   const text = withoutKeys(redactSecrets(source))
     .replace(SECRET_URL, `$1http://${STAND_IN}.example/`)
     .replaceAll(SECRET, STAND_IN);
-  if (templates.length === 0) return [{ name, text }];
-  const files = templates.map((template, i): SharedFile => {
-    return { name: `${name.replace(/\.yml$/, '')}-${i + 1}.tmpl`, text: template.text };
-  });
   const document = parseDocument(text);
-  document.set(
-    'templates',
-    files.map((file) => file.name),
-  );
-  return [{ name, text: document.toString({ lineWidth: 0 }) }, ...files];
+  const stem = name.replace(/\.yml$/, '');
+  const rules = shareableRules(document, config, stem);
+  if (templates.length + rules.length === 0) return [{ name, text }];
+  const files = templates.map((template, i): SharedFile => {
+    return { name: `${stem}-${i + 1}.tmpl`, text: template.text };
+  });
+  if (files.length > 0)
+    document.set(
+      'templates',
+      files.map((file) => file.name),
+    );
+  return [{ name, text: document.toString({ lineWidth: 0 }) }, ...files, ...rules];
 }

@@ -216,7 +216,12 @@ function withSome(
   if (!edited.ok) return null;
   const { templates } = command;
   const config = withRuleGroupsOf(edited.command.config, command.config);
-  return { kind: 'config', ...edited.command, config, ...(templates === undefined ? {} : { templates }) };
+  return {
+    kind: 'config',
+    ...edited.command,
+    config,
+    ...(templates === undefined ? {} : { templates }),
+  };
 }
 
 async function runWith(

@@ -5,6 +5,7 @@ import { parseEdit, withEdit } from '../../config/edits.ts';
 import { bad, good, type Parsed } from '../../lib/parsed.ts';
 import { problemText } from '../../config/problems.ts';
 import { readConfig } from '../../config/read.ts';
+import { withRuleGroupsOf } from '../../config/rule-files/rule-files.ts';
 import { ChangeRefused, type Wanted } from '../../replay/what-if/changes.ts';
 
 export interface WantedEdit {
@@ -37,7 +38,13 @@ export function settingOf(text: string): Parsed<WantedEdit> {
       if (!isThere) return null;
       if (!read.ok)
         throw new ChangeRefused(`with ${text}: ${read.problems.map(problemText).join('; ')}`);
-      return { kind: 'config', ...read.command, ...(templates === undefined ? {} : { templates }) };
+      const config = withRuleGroupsOf(read.command.config, command.config);
+      return {
+        kind: 'config',
+        ...read.command,
+        config,
+        ...(templates === undefined ? {} : { templates }),
+      };
     }),
   );
 }

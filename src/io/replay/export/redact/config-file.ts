@@ -17,6 +17,7 @@ import type {
 import type { Heartbeat } from '../../../../commands/heartbeats.ts';
 import { labelPairs } from '../../../../commands/labels.ts';
 import { matcherText } from '../../../../commands/matchers.ts';
+import type { RuleGroup } from '../../../../commands/rule-groups.ts';
 import { durationText } from '../../../lib/time/durations.ts';
 import type { Pseudonyms } from './pseudonyms.ts';
 import type { Words } from './words.ts';
@@ -60,6 +61,7 @@ export function configFileOf(config: Config, words: Words): string {
         global: { resolve_timeout: durationText(config.resolveTimeoutMs) },
         checks: config.checks.map((check) => checkOf(check, words)),
         heartbeats: config.heartbeats?.map((heartbeat) => heartbeatOf(heartbeat, words)),
+        monitors: ruleMonitorsOf(config, names),
         route: routeOf(config.route, words, true),
         inhibit_rules: config.inhibitRules.map((rule) => ruleOf(rule, words)),
         time_intervals: config.timeIntervals.map(({ name, parts }) => ({
@@ -71,6 +73,45 @@ export function configFileOf(config: Config, words: Words): string {
       { lineWidth: 0, aliasDuplicateObjects: false },
     )
   );
+}
+
+/** Only these monitors matter to the fold. Without any the key is left out. */
+function ruleMonitorsOf({ monitors }: Config, names: Pseudonyms): readonly object[] | undefined {
+  const written = monitors
+    .filter(({ ruleGroups }) => ruleGroups !== undefined)
+    .map(({ intervalMs, name }) => ({
+      name: names.of('source', name),
+      prometheus: { url: URL, rule_files: ['redacted-*.yml'], interval: durationText(intervalMs) },
+    }));
+  return written.length === 0 ? undefined : written;
+}
+
+/** What was read from {@link configFileOf}, with the rule groups of `original`, which are in no text. */
+export function withRedactedRules(read: Config, original: Config, names: Pseudonyms): Config {
+  const all = original.monitors.flatMap(({ ruleGroups }) =>
+    ruleGroups === undefined ? [] : [ruleGroups],
+  );
+  if (all.length === 0) return read;
+  const groupOf = (group: RuleGroup): RuleGroup => ({
+    ...group,
+    // An id is a hash of names, from which they could be guessed.
+    id: names.fingerprint(group.id),
+    name: names.of('group', group.name),
+    file: names.of('file', group.file),
+    rules: group.rules.map((rule) => ({
+      ...rule,
+      id: names.fingerprint(rule.id),
+      name: names.value('alertname', rule.name),
+      expr: names.of('query', rule.expr),
+      labels: names.labels(rule.labels),
+      annotations: [],
+    })),
+  });
+  const monitors = read.monitors.map((monitor, i) => ({
+    ...monitor,
+    ruleGroups: (all[i] ?? []).map(groupOf),
+  }));
+  return { ...read, monitors };
 }
 
 function checkOf(

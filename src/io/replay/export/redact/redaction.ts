@@ -18,7 +18,7 @@ import { Fold, type Folded } from '../../recording/fold.ts';
 import { COMMANDS } from '../../recording/fold.ts';
 import { NotExported } from '../not-exported.ts';
 import { redactedCommand } from './commands.ts';
-import { configFileOf } from './config-file.ts';
+import { configFileOf, withRedactedRules } from './config-file.ts';
 import { Patterns } from './patterns.ts';
 import { Pseudonyms } from './pseudonyms.ts';
 import { groupNames, redactedState } from './state.ts';
@@ -115,8 +115,9 @@ export class Redaction {
       checkShape(command.config, read.config);
       this.#configs.set(file, read);
     }
-    // The file has no limits, so commands with the same file may differ in them.
-    return command.limits === undefined ? read : { ...read, limits: command.limits };
+    // The file has neither limits nor rule groups, so commands with the same file may differ in them.
+    const config = withRedactedRules(read.config, command.config, this.#words.names);
+    return { ...read, config, ...(command.limits === undefined ? {} : { limits: command.limits }) };
   }
 }
 

@@ -1,0 +1,52 @@
+/** The rule groups of a recorded configuration as rule files again. */
+
+import { isMap, isSeq, stringify, type Document } from 'yaml';
+import type { Config } from '../../commands/config.ts';
+import { labelPairs } from '../../commands/labels.ts';
+import type { RuleGroup } from '../../commands/rule-groups.ts';
+import { durationText } from '../lib/time/durations.ts';
+
+/** Gives the files, whose names begin with `stem`, and makes `rule_files` in the document name them. */
+export function shareableRules(
+  document: Document,
+  { monitors }: Config,
+  stem: string,
+): readonly { readonly name: string; readonly text: string }[] {
+  const written = document.get('monitors');
+  return monitors.flatMap(({ ruleGroups }, position) => {
+    const item = isSeq(written) ? written.items[position] : undefined;
+    const settings = isMap(item) ? item.get('prometheus') : undefined;
+    if (ruleGroups === undefined || !isMap(settings)) return [];
+    // Groups of different files may share a name, and a monitor needs at least one file.
+    const paths = ruleGroups.length === 0 ? [''] : new Set(ruleGroups.map(({ file }) => file));
+    const files = [...paths].map((path, i) => ({
+      name: `${stem}-${position + 1}-${i + 1}.rules`,
+      text: stringify(
+        { groups: ruleGroups.filter(({ file }) => file === path).map(groupOf) },
+        { lineWidth: 0 },
+      ),
+    }));
+    settings.set(
+      'rule_files',
+      files.map(({ name }) => name),
+    );
+    return files;
+  });
+}
+
+function groupOf({ intervalMs, limit, name, queryOffsetMs, rules }: RuleGroup): object {
+  return {
+    name,
+    interval: durationText(intervalMs),
+    query_offset: durationText(queryOffsetMs),
+    limit,
+    rules: rules.map((rule) => ({
+      alert: rule.name,
+      expr: rule.expr,
+      for: durationText(rule.forMs),
+      keep_firing_for: durationText(rule.keepFiringMs),
+      labels: new Map(labelPairs(rule.labels)),
+      annotations: new Map(labelPairs(rule.annotations)),
+    })),
+  };
+}
