@@ -20,6 +20,12 @@ const latencySchema = z
 
 export type Latency = z.infer<typeof latencySchema>;
 
+export const waitsForSchema = z
+  .enum(['readings', 'cooldown'])
+  .describe('What keeps it pending, unless that is the time of `for`.');
+
+export type WaitsFor = z.infer<typeof waitsForSchema>;
+
 export const STORY_EVENTS = [
   'breach',
   'recovered',
@@ -74,6 +80,7 @@ const storySchema = z.object({
     .object({
       state: z.enum(['pending', 'deferred', 'ended']),
       firesAt: optionalTime.describe('Of a pending one, if it lasts.'),
+      waitsFor: waitsForSchema.optional(),
       endedAt: optionalTime.describe('Null also where a reload has ended it.'),
       limit: z
         .enum(['max_alerts', 'memory'])

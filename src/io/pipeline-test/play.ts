@@ -8,7 +8,6 @@
 import type { Command } from '../../commands/command.ts';
 import type { ApplyConfig, Config } from '../../commands/config.ts';
 import { fingerprint, type Labels } from '../../commands/labels.ts';
-import { alertLabels } from '../../projections/match/checks.ts';
 import { durationReading } from '../../projections/heartbeats/heartbeats.ts';
 import { INITIAL_STATE } from '../../projections/initial.ts';
 import type { LocalTimeIn } from '../../projections/suppressors/muting.ts';
@@ -25,7 +24,7 @@ import {
 } from '../replay/what-if/outcome-models.ts';
 import { VirtualLeader, type VirtualLog } from '../replay/what-if/virtual-leader.ts';
 import { causeText } from '../replay/why-not/blocker.ts';
-import type { StateView } from '../replay/why-not/first-blocker.ts';
+import { pendingChangeOf, type StateView } from '../replay/checks/waiting-alerts.ts';
 import { inputsOf } from './inputs.ts';
 import type { PipelineTest } from './pipeline-test.ts';
 
@@ -218,6 +217,9 @@ class RecordedLog implements VirtualLog {
   }
 
   #note(transition: Transition, atMs: number, before: State): void {
+    const change = pendingChangeOf(transition);
+    if (change?.kind === 'alertCleared') this.#pending.delete(fingerprint(change.labels));
+    else if (change !== null) this.#pending.set(fingerprint(change.labels), change.labels);
     switch (transition.kind) {
       case 'firing': {
         const fired = { atMs, labels: transition.labels, ended: null };
@@ -232,15 +234,6 @@ class RecordedLog implements VirtualLog {
         this.#firing.delete(transition.fingerprint);
         return;
       }
-      case 'breach':
-      case 'deferred': {
-        const labels = alertLabels(transition.check, transition.series);
-        this.#pending.set(fingerprint(labels), labels);
-        return;
-      }
-      case 'recovered':
-        this.#pending.delete(fingerprint(alertLabels(transition.check, transition.series)));
-        return;
       case 'decision':
         this.#decisions.push(decisionOf(transition, atMs, before));
         return;

@@ -5,13 +5,13 @@
  * Promise: pure; what is kept grows with the rows of the answer and with what fires at once, not with the log.
  */
 
-import type { Check } from '../../commands/config.ts';
-import { labelValue, sameLabels, type Labels } from '../../commands/labels.ts';
-import { alertLabels } from '../../projections/match/checks.ts';
+import type { Route } from '../../commands/config.ts';
+import { fingerprint, labelValue, type Labels } from '../../commands/labels.ts';
 import { routesOf, routingOf } from '../../projections/match/routing.ts';
 import type { State } from '../../projections/state.ts';
-import { entries } from '../../projections/store/table.ts';
+import { entries, get } from '../../projections/store/table.ts';
 import { labelsInKey } from './recording/recorded-lookup.ts';
+import { checkOfAlert, isPlain } from './checks/check-of-alert.ts';
 import type { Replay } from './recording/run.ts';
 import { receiverOf } from './story/names.ts';
 import type { TimelineEvent } from './timeline/timeline-event.ts';
@@ -139,7 +139,7 @@ export class Noise {
     life.endedAt = at;
     if (life.isCarried) return;
     const lastedMs = at - life.firedAt;
-    const forMs = checkOf(labels, state)?.forMs;
+    const forMs = forOf(labels, state);
     for (const { lives, row } of this.#rowsOf([labels], receiversOf(labels, state), life.firedAt)) {
       lives.add(lastedMs);
       if (!life.isFlap || forMs === undefined) continue;
@@ -250,15 +250,18 @@ function byText(a: NoiseRow, b: NoiseRow): number {
 }
 
 function receiversOf(labels: Labels, state: State | null): readonly string[] {
-  const config = state?.config?.command.config;
-  if (config === undefined) return [''];
-  return [...new Set(routesOf(routingOf(config), labels).map(({ route }) => route.receiver))];
+  const receivers = routesTaken(labels, state).map(({ receiver }) => receiver);
+  return receivers.length === 0 ? [''] : [...new Set(receivers)];
 }
 
 function intervalOf(labels: Labels, state: State | null): number {
-  const config = state?.config?.command.config;
-  if (config === undefined) return 0;
-  return Math.max(...routesOf(routingOf(config), labels).map(({ route }) => route.groupIntervalMs));
+  return Math.max(0, ...routesTaken(labels, state).map(({ groupIntervalMs }) => groupIntervalMs));
+}
+
+function routesTaken(labels: Labels, state: State | null): readonly Route[] {
+  if (state === null || state.config === null) return [];
+  const origin = get(state.alerts, fingerprint(labels))?.origin;
+  return routesOf(routingOf(state.config.command.config), labels, origin).map(({ route }) => route);
 }
 
 /** Values of which the median is asked for: all of them, or of many each second, fourth, eighth. */
@@ -283,10 +286,8 @@ class Sample {
 
 const SAMPLE_MAX = 1_000;
 
-/** The check that raises an alert. Its name is not enough, because checks may share one. */
-function checkOf(labels: Labels, state: State | null): Check | undefined {
-  const [name, series] = [labelValue(labels, 'alertname'), labelValue(labels, 'series')];
-  return state?.config?.command.config.checks.find(
-    (check) => check.name === name && sameLabels(alertLabels(check, series), labels),
-  );
+/** Undefined unless a longer `for` would keep the alert from firing. */
+function forOf(labels: Labels, state: State | null): number | undefined {
+  const check = checkOfAlert(state?.config?.command.config, labels)?.check;
+  return check === undefined || (!isPlain(check) && check.among !== null) ? undefined : check.forMs;
 }

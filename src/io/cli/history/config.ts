@@ -31,7 +31,7 @@ import { parsePoint, type Clock, type Point } from '../../replay/recording/point
 import type { Recording } from '../../replay/recording/recording.ts';
 import { stateAt } from '../../replay/recording/state-at.ts';
 import { timeText } from '../../lib/time/time-text.ts';
-import { alertLabels } from '../../../projections/match/checks.ts';
+import { namesakesOf } from '../../replay/checks/check-of-alert.ts';
 import { labelValue, sameLabels, type Labels } from '../../../commands/labels.ts';
 import { pointIn } from '../../replay/recording/written-range.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
@@ -309,19 +309,22 @@ function integrationsFor(config: Config, alert: Alert): readonly string[] {
   const labels = labelsUnder(config, alert);
   if (labels === null) return [];
   const routing = routingOf(config);
-  return routesOf(routing, labels).flatMap(({ route: { receiver } }) =>
+  return routesOf(routing, labels, alert.origin).flatMap(({ route: { receiver } }) =>
     (routing.receivers.get(receiver)?.integrations ?? []).map((each) =>
       integrationKey(receiver, each),
     ),
   );
 }
 
-function labelsUnder({ checks }: Config, { labels, origin }: Alert): Labels | null {
-  if (origin === null) return labels;
-  const series = labelValue(labels, 'series');
-  const name = labelValue(labels, 'alertname');
-  const ofName = checks.filter((check) => check.name === name);
+function labelsUnder(config: Config, { labels, origin }: Alert): Labels | null {
+  if (origin === null || origin.kind === 'heartbeat' || origin.kind === 'rule') return labels;
+  const all = namesakesOf(config, labels).map((each) => each.labels);
+  const severity = labelValue(labels, 'severity');
   // Checks may share a name: one with the same labels is the same check.
-  const all = ofName.map((check) => alertLabels(check, series));
-  return all.find((each) => sameLabels(each, labels)) ?? all[0] ?? null;
+  return (
+    all.find((each) => sameLabels(each, labels)) ??
+    all.find((each) => labelValue(each, 'severity') === severity) ??
+    all[0] ??
+    null
+  );
 }

@@ -10,7 +10,7 @@ import type { Path } from '../../schema/tree.ts';
 import type { Reader } from '../reader.ts';
 import type { GivenCheck } from './fields.ts';
 
-const STALE_AFTER_MS = 10 * MINUTE_MS;
+export const STALE_AFTER_MS = 10 * MINUTE_MS;
 
 /** Undefined after its problems have been noted. `captures` are the names of the labels that its instances add. */
 export function readExpressionCheck(

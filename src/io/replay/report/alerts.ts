@@ -1,10 +1,10 @@
 /** When each alert was pending and firing in the range, as spans of time. */
 
 import { fingerprint, type Labels } from '../../../commands/labels.ts';
-import { alertLabels } from '../../../projections/match/checks.ts';
 import type { State } from '../../../projections/state.ts';
 import { entries } from '../../../projections/store/table.ts';
-import { isFiring, waitingBreaches } from '../../../projections/views.ts';
+import { isFiring } from '../../../projections/views.ts';
+import { waitingAlerts } from '../checks/waiting-alerts.ts';
 import type { TimelineEvent } from '../timeline/timeline-event.ts';
 
 type AlertEvent = Extract<
@@ -55,8 +55,7 @@ export class ReportedAlerts {
     for (const [key, alert] of entries(state.alerts)) {
       if (isFiring(alert, at)) carry(this.#alertOf(key, alert.labels, true)?.firing, at);
     }
-    for (const { check, series } of waitingBreaches(state)) {
-      const labels = alertLabels(check, series);
+    for (const { labels } of waitingAlerts(state)) {
       carry(this.#alertOf(fingerprint(labels), labels, false)?.pending, at);
     }
   }

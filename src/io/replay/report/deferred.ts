@@ -1,12 +1,10 @@
 /** The alerts of checks that were deferred in the range (docs/adr/0041), and what became of each. */
 
 import { fingerprint, labelsText, type Labels } from '../../../commands/labels.ts';
-import { alertLabels } from '../../../projections/match/checks.ts';
 import { limitReached } from '../../../projections/series/deferrals.ts';
 import type { State } from '../../../projections/state.ts';
-import { isDeferred } from '../../../projections/tables/series.ts';
 import type { AlertLimit } from '../../../projections/transitions.ts';
-import { waitingBreaches, type WaitingBreach } from '../../../projections/views.ts';
+import { pendingChangeOf, waitingAlerts } from '../checks/waiting-alerts.ts';
 import type { Folded } from '../recording/fold.ts';
 import type { Span } from './alerts.ts';
 
@@ -35,23 +33,25 @@ export class Deferrals {
   /** Called with each entry of the range. */
   entry({ after, batch: { at }, before, transitions }: Folded): void {
     // The first entry, or one that does not continue the state of the last.
-    if (before?.deferred !== this.#state?.deferred) this.#begin(before, at);
+    if (before?.facts !== this.#state?.facts) this.#begin(before, at);
     this.#state = after;
     this.#at = at;
     if (after === null) return;
+    const isReload = transitions.some(({ kind }) => kind === 'config');
     for (const fact of transitions) {
-      if (fact.kind === 'deferred')
-        this.#add(fact, { from: at, limit: fact.limit, isCarried: false });
-      if (this.#open.size === 0) continue;
-      if (fact.kind === 'recovered') this.#end(keyOf(fact), 'recovered');
-      if (fact.kind === 'breach') this.#end(keyOf(fact), 'check changed');
-      if (fact.kind === 'firing' && fact.check !== null) {
+      const change = pendingChangeOf(fact);
+      if (change?.kind === 'alertDeferred') {
+        this.#add(change.labels, { from: at, limit: change.limit, isCarried: false });
+      } else if (change !== null && this.#open.size > 0) {
+        const isRecovery = change.kind === 'alertCleared' && !isReload;
+        this.#end(labelsText(change.labels), isRecovery ? 'recovered' : 'check changed');
+      } else if (fact.kind === 'firing' && fact.check !== null && this.#open.size > 0) {
         this.#end(labelsText(fact.labels), 'fired');
       }
     }
-    if (this.#open.size === 0 || !transitions.some(({ kind }) => kind === 'config')) return;
+    if (this.#open.size === 0 || !isReload) return;
     // A reload drops the breaches of a changed check without a fact.
-    const kept = new Set(deferredIn(after).map(keyOf));
+    const kept = new Set(deferredIn(after).map((labels) => labelsText(labels)));
     for (const key of this.#open.keys()) if (!kept.has(key)) this.#end(key, 'check changed');
   }
 
@@ -62,16 +62,15 @@ export class Deferrals {
     for (const each of deferredIn(state)) this.#add(each, { from, limit, isCarried: true });
   }
 
-  #add(breach: Named, how: Pick<Deferral, 'from' | 'limit' | 'isCarried'>): void {
+  #add(labels: Labels, how: Pick<Deferral, 'from' | 'limit' | 'isCarried'>): void {
     if (this.all.length >= DEFERRALS_MAX) {
       this.more++;
       return;
     }
-    const labels = alertLabels(breach.check, breach.series);
     const alert = { fingerprint: fingerprint(labels), labels };
     const row: Deferral = { ...alert, ...how, to: Infinity, ending: 'waiting' };
     this.all.push(row);
-    this.#open.set(keyOf(breach), row);
+    this.#open.set(labelsText(labels), row);
   }
 
   #end(key: string, ending: Deferral['ending']): void {
@@ -83,13 +82,8 @@ export class Deferrals {
   }
 }
 
-type Named = Pick<WaitingBreach, 'check' | 'series'>;
-
-/** Not the name of the check, which several may share. */
-function keyOf({ check, series }: Named): string {
-  return labelsText(alertLabels(check, series));
-}
-
-function deferredIn(state: State): readonly WaitingBreach[] {
-  return [...waitingBreaches(state)].filter(({ breach }) => isDeferred(breach));
+function deferredIn(state: State): readonly Labels[] {
+  return [...waitingAlerts(state)].flatMap(({ deferredAt, labels }) =>
+    deferredAt === null ? [] : [labels],
+  );
 }

@@ -5,9 +5,9 @@
  * Its input is the events of the timeline in order, with the state after each.
  */
 
-import type { WaitingBreach } from '../../../projections/views.ts';
 import type { Story } from '../../api/stories.ts';
-import { labelPairs, labelValue, type Labels } from '../../../commands/labels.ts';
+import type { Config } from '../../../commands/config.ts';
+import { labelPairs, type Labels } from '../../../commands/labels.ts';
 import { routesOf, routingOf } from '../../../projections/match/routing.ts';
 import type { State } from '../../../projections/state.ts';
 import { get } from '../../../projections/store/table.ts';
@@ -15,7 +15,9 @@ import type { AlertLimit } from '../../../projections/transitions.ts';
 import { valueOf } from '../../../projections/series/values.ts';
 import { alertTexts } from '../../template/alert-texts.ts';
 import { droppedText } from '../timeline/events/alerts.ts';
-import { conditionText } from '../timeline/events/checks.ts';
+import { breachWords, readingText } from '../checks/breach-words.ts';
+import { checkOfAlert } from '../checks/check-of-alert.ts';
+import type { WaitingAlert } from '../checks/waiting-alerts.ts';
 import {
   definitionOf,
   detailText,
@@ -33,6 +35,14 @@ import { deferredText } from './waiting.ts';
 import { whyNot } from './why-not.ts';
 
 type Decision = EventOf<'notify' | 'withhold'>;
+
+/** What a history needs of the state before its range. */
+interface Beginning {
+  /** That of the entry before the range. */
+  readonly index: number;
+  readonly limit: AlertLimit | null;
+  readonly config: Config | undefined;
+}
 
 const ENDED = { state: 'ended', firesAt: null, endedAt: null, limit: null } as const;
 
@@ -94,42 +104,44 @@ export class AlertStory {
     return this.#state === 'resolved' && this.#clock === null;
   }
 
-  get series(): string {
-    return labelValue(this.#labels, 'series');
+  get labels(): Labels {
+    return this.#labels;
   }
 
   get isOver(): boolean {
     return this.#state === 'resolved';
   }
 
-  breach({ at, check, condition, index, value }: EventOf<'breach'>): void {
+  breach(event: EventOf<'breach'>): void {
+    const { at, check, condition, waitsFor } = event;
     this.#begin('for', at);
     this.#check = check;
-    this.#breach = ENDED;
-    const reading = value === null ? condition : `${value} is ${condition}`;
-    this.#lines.add({ at, index }, { what: 'breach', text: reading, key: condition });
+    this.#breach = waitsFor === undefined ? ENDED : { ...ENDED, waitsFor };
+    const text = readingText(event) + (waitsFor === 'cooldown' ? ', during its cooldown' : '');
+    this.#lines.add(event, { what: 'breach', text, key: condition });
   }
 
-  /** Its breach began before the range. `index` is the entry before the range; `limit` is null unless it is deferred. */
-  carried({ breach, check }: WaitingBreach, index: number, limit: AlertLimit | null): void {
-    const { gapsMs = 0, since, value } = breach;
-    const condition = conditionText(check.condition);
-    const reading = check.condition.kind === 'missing' ? condition : `${value} is ${condition}`;
+  /** Its breach began before the range. */
+  carried(waiting: WaitingAlert, { index, limit, config }: Beginning): void {
+    const { check, deferredAt, gapsMs, labels, since, value, waitsFor } = waiting;
+    const words = breachWords(checkOfAlert(config, labels), value);
     this.#begin('for', since);
-    this.#check = check.name;
-    this.#breach = { ...ENDED, limit };
-    const text = `${reading} (before the range)`;
-    this.#lines.add({ at: since, index }, { what: 'breach', text, key: condition });
+    this.#check = check;
+    this.#breach = waitsFor === undefined ? ENDED : { ...ENDED, waitsFor };
+    const text = `${readingText(words)} (before the range)`;
+    this.#lines.add({ at: since, index }, { what: 'breach', text, key: words.condition });
     // Gaps do not count towards `for`.
     this.#clock?.pause(gapsMs, since + gapsMs);
-    if (limit === null) return;
-    const at = since + gapsMs + check.forMs;
-    this.#clock?.move('deferred', at);
+    if (deferredAt === null || limit === null) return;
+    this.#breach = { ...ENDED, limit };
+    this.#clock?.move('deferred', deferredAt);
     const why = `deferred before the range: ${deferredText({ limit })}`;
-    this.#lines.add({ at, index }, { what: 'deferred', text: why });
+    this.#lines.add({ at: deferredAt, index }, { what: 'deferred', text: why });
   }
 
   deferred(event: EventOf<'deferred'>): void {
+    // A heartbeat is deferred without being pending first.
+    if (this.#clock === null) this.#begin('for', event.at);
     this.#clock?.move('deferred', event.at);
     this.#check = event.check;
     this.#breach = { ...ENDED, limit: event.limit };
@@ -137,8 +149,10 @@ export class AlertStory {
   }
 
   recovered(event: EventOf<'recovered'>): void {
-    this.#breach = { ...(this.#breach ?? ENDED), endedAt: timeText(event.at) };
-    this.#lines.add(event, { what: 'recovered', text: 'recovered before it fired' });
+    const { at, isByReload = false } = event;
+    this.#breach = { ...(this.#breach ?? ENDED), endedAt: isByReload ? null : timeText(at) };
+    const text = `${isByReload ? 'its check changed' : 'recovered'} before it fired`;
+    this.#lines.add(event, { what: 'recovered', text });
     this.#end(
       event,
       (times, longestMs) => `breached ${times} times, for ${roundedSpan(longestMs)} at most`,
@@ -452,8 +466,9 @@ export class AlertStory {
 
   #receiversIn(state: State | null): readonly string[] {
     const config = state?.config?.command.config;
-    if (config === undefined) return this.#receivers;
-    const nodes = routesOf(routingOf(config), this.#labels);
+    if (state === null || config === undefined) return this.#receivers;
+    const origin = get(state.alerts, this.fingerprint)?.origin;
+    const nodes = routesOf(routingOf(config), this.#labels, origin);
     return [...new Set(nodes.map(({ route }) => route.receiver))];
   }
 }

@@ -3,15 +3,12 @@
  * history over HTTP and reports show.
  */
 
-import { fingerprint, type Labels } from '../../../commands/labels.ts';
-import { alertLabels } from '../../../projections/match/checks.ts';
+import { fingerprint, labelsText, type Labels } from '../../../commands/labels.ts';
 import { limitReached } from '../../../projections/series/deferrals.ts';
-import { firesAt } from '../../../projections/series/gaps.ts';
 import type { State } from '../../../projections/state.ts';
 import { get } from '../../../projections/store/table.ts';
-import { isDeferred } from '../../../projections/tables/series.ts';
-import { waitingBreaches } from '../../../projections/views.ts';
 import type { Stories, Story } from '../../api/stories.ts';
+import { waitingAlerts } from '../checks/waiting-alerts.ts';
 import { AlertFilter, type AlertQuery } from '../timeline/alert-filter.ts';
 import type { Folded } from '../recording/fold.ts';
 import { isAfter, type Range } from '../recording/point.ts';
@@ -114,12 +111,11 @@ export class StoryTeller {
 
   /** Takes the breaches whose alerts have not fired in the state before the range, after the entry at `index`. */
   begin(state: State, index: number): void {
-    const limit = limitReached(state);
-    for (const waiting of waitingBreaches(state)) {
-      const labels = alertLabels(waiting.check, waiting.series);
+    const beginning = { index, limit: limitReached(state), config: state.config?.command.config };
+    for (const waiting of waitingAlerts(state)) {
+      const { labels } = waiting;
       if (!this.#filter.select(labels)) continue;
-      const tell = (story: AlertStory): void =>
-        story.carried(waiting, index, isDeferred(waiting.breach) ? limit : null);
+      const tell = (story: AlertStory): void => story.carried(waiting, beginning);
       this.#carried.set(fingerprint(labels), { labels, tell });
     }
   }
@@ -225,19 +221,19 @@ export class StoryTeller {
 
   /** The breaches that have not fired and have a story, by fingerprint. */
   *#waitingIn(state: State): Generator<readonly [string, Story['breach']]> {
-    const told = new Set([...this.#stories.values()].map((story) => story.series));
-    for (const { breach, check, series } of waitingBreaches(state)) {
-      if (!told.has(series)) continue;
+    const told = new Set([...this.#stories.values()].map(({ labels }) => labelsText(labels)));
+    for (const { deferredAt, firesAt, labels, waitsFor } of waitingAlerts(state)) {
+      if (!told.has(labelsText(labels))) continue;
+      const isDeferred = deferredAt !== null;
       yield [
-        fingerprint(alertLabels(check, series)),
-        isDeferred(breach)
-          ? { state: 'deferred', firesAt: null, endedAt: null, limit: limitReached(state) }
-          : {
-              state: 'pending',
-              firesAt: timeText(firesAt(state.facts, breach)),
-              endedAt: null,
-              limit: null,
-            },
+        fingerprint(labels),
+        {
+          state: isDeferred ? 'deferred' : 'pending',
+          firesAt: firesAt === null ? null : timeText(firesAt),
+          ...(waitsFor === undefined ? {} : { waitsFor }),
+          endedAt: null,
+          limit: isDeferred ? limitReached(state) : null,
+        },
       ];
     }
   }

@@ -54,7 +54,7 @@ function blockerIn(
 function breachBlocker(breach: Story['breach']): Blocker {
   if (breach === null) return { kind: 'not firing' };
   if (breach.state === 'ended') return { kind: 'breach ended', text: breachText(breach) };
-  return breach.firesAt === null
-    ? { kind: 'deferred', limit: breach.limit }
-    : { kind: 'pending', firesAt: Date.parse(breach.firesAt) };
+  const { firesAt, limit, state, waitsFor } = breach;
+  if (state === 'deferred') return { kind: 'deferred', limit };
+  return { kind: 'pending', firesAt: firesAt === null ? null : Date.parse(firesAt), waitsFor };
 }

@@ -3,14 +3,16 @@
  * and not lines of the file.
  */
 
-import type { Check, Condition, Config, Route, StateLimits } from '../../../commands/config.ts';
+import type { Condition, Config, Route, StateLimits } from '../../../commands/config.ts';
 import { labelPairs, labelsText, labelValue, type Labels } from '../../../commands/labels.ts';
 import { matcherText } from '../../../commands/matchers.ts';
 import { DEFAULT_STATE_LIMITS } from '../../../projections/state-limits.ts';
 import type { AppliedConfig } from '../../../projections/state.ts';
+import { STALE_AFTER_MS } from '../../config/checks/expression-checks.ts';
 import { durationText } from '../../lib/time/durations.ts';
 import { counted } from '../../lib/text/counted.ts';
-import { conditionText } from './events/checks.ts';
+import { conditionText } from '../checks/breach-words.ts';
+import { allChecks, isPlain, levelsOf, type AnyCheck } from '../checks/check-of-alert.ts';
 
 /** A configuration as the state holds it. */
 export type Applied = AppliedConfig['command'];
@@ -22,7 +24,9 @@ type ByField = Record<Exclude<keyof Applied, 'config'> | keyof Config, readonly 
 export function changesBetween(before: Applied, after: Applied): readonly string[] {
   const [a, b] = [before.config, after.config];
   const changes: ByField = {
-    checks: checkChanges(a.checks, b.checks),
+    checks: checkChanges(allChecks(a), allChecks(b)),
+    // A reload can turn one kind of check into the other, so both are compared together.
+    expressionChecks: [],
     heartbeats: namedChanges('heartbeat', heartbeatsIn(a), heartbeatsIn(b)),
     monitors: namedChanges('monitor', a.monitors, b.monitors),
     route: routeChanges('default route', a.route, b.route),
@@ -75,14 +79,38 @@ function limitsOf({ limits }: Applied): StateLimits {
 }
 
 /** Checks that share a name are told apart as the fold does it: by their labels. */
-function checkChanges(before: readonly Check[], after: readonly Check[]): readonly string[] {
+function checkChanges(before: readonly AnyCheck[], after: readonly AnyCheck[]): readonly string[] {
   const shared = new Set([...repeatedNames(before), ...repeatedNames(after)]);
-  const distinct = (check: Check): Check => {
-    if (!shared.has(check.name)) return check;
+  const distinct = (check: AnyCheck): Named => {
     const labels = [...labelPairs(check.labels)].filter(([name]) => name !== 'alertname');
-    return { ...check, name: check.name + labelsText(labels.flat()) };
+    const name = shared.has(check.name) ? check.name + labelsText(labels.flat()) : check.name;
+    return { ...keysOf(check), name };
   };
   return namedChanges('check', before.map(distinct), after.map(distinct));
+}
+
+/** The same keys for both kinds of check, named as in the file. */
+function keysOf(check: AnyCheck): object {
+  const { annotations, forMs, labels } = check;
+  const own = isPlain(check) ? undefined : check;
+  const among = own?.among ?? null;
+  return {
+    series: isPlain(check)
+      ? check.series
+      : check.inputs
+          .map(({ name, pattern }) => (check.isNamed ? `${name}: ${pattern}` : pattern))
+          .join(', '),
+    value: own?.value ?? undefined,
+    condition: levelsOf(check),
+    when: own?.when ?? undefined,
+    for: among === null ? durationText(forMs) : `${among.count} of ${among.readings}`,
+    keepFiringForMs: own?.keepFiringMs ?? 0,
+    cooldownMs: own?.cooldownMs ?? 0,
+    staleAfterMs: own?.staleAfterMs ?? STALE_AFTER_MS,
+    noData: own?.noData ?? 'keep',
+    labels,
+    annotations,
+  };
 }
 
 interface Named {
@@ -161,8 +189,19 @@ function keyOf(field: string): string {
 function valueText(field: string, value: unknown): string {
   if (typeof value === 'string') return value;
   if (field.endsWith('Ms') && typeof value === 'number') return durationText(value);
-  if (field === 'condition') return wholeText(value as Condition);
+  if (field === 'condition') return levelsText(value as Levels);
   return textOf(value) ?? 'nothing';
+}
+
+type Levels = ReturnType<typeof levelsOf>;
+
+function levelsText(levels: Levels): string {
+  const texts = levels.map(({ severity, threshold }) =>
+    threshold === null
+      ? 'no threshold'
+      : wholeText(threshold) + (severity === null ? '' : ` (${severity})`),
+  );
+  return texts.join(', ');
 }
 
 function wholeText(condition: Condition): string {

@@ -31,7 +31,8 @@ import {
   type Owed,
 } from './results/messages.ts';
 import { waitsUntil } from '../why-not/blocker.ts';
-import { firstBlocker, type StateView, type WhyNotQuery } from '../why-not/first-blocker.ts';
+import type { StateView } from '../checks/waiting-alerts.ts';
+import { firstBlocker, type WhyNotQuery } from '../why-not/first-blocker.ts';
 import type { RecordedReceivers } from './receivers.ts';
 import { SecondFold, type FirstDifference, type OwnEntry } from './second-fold/second-fold.ts';
 

@@ -11,6 +11,7 @@ import { matcherText } from '../../../commands/matchers.ts';
 import type { Notification, State } from '../../../projections/state.ts';
 import { get } from '../../../projections/store/table.ts';
 import type { AlertLimit } from '../../../projections/transitions.ts';
+import type { WaitsFor } from '../../api/stories.ts';
 import { counted } from '../../lib/text/counted.ts';
 import { timeText } from '../../lib/time/time-text.ts';
 import { causeName } from '../story/names.ts';
@@ -19,7 +20,12 @@ import { waitingText } from '../story/waiting.ts';
 /** In the order of the pipeline, from the reading to the receiver. Times are epoch milliseconds. */
 export type Blocker =
   | { readonly kind: 'not firing' }
-  | { readonly kind: 'pending'; readonly firesAt: number }
+  /** `firesAt` is null if that depends on further readings. */
+  | {
+      readonly kind: 'pending';
+      readonly firesAt: number | null;
+      readonly waitsFor?: WaitsFor | undefined;
+    }
   /** `limit` is null when none is reached any more. */
   | { readonly kind: 'deferred'; readonly limit: AlertLimit | null }
   | { readonly kind: 'resolved'; readonly at: number }
@@ -82,8 +88,10 @@ export function blockerText(blocker: Blocker, { alert, time = timeText }: Wordin
   switch (blocker.kind) {
     case 'not firing':
       return `${subject} does not fire`;
-    case 'pending':
-      return is + waitingText(time(blocker.firesAt), null);
+    case 'pending': {
+      const { firesAt, waitsFor } = blocker;
+      return is + waitingText(firesAt === null ? null : time(firesAt), null, waitsFor);
+    }
     case 'deferred':
       return is + waitingText(null, blocker.limit);
     case 'resolved':
@@ -125,7 +133,7 @@ export function blockerText(blocker: Blocker, { alert, time = timeText }: Wordin
 
 /** When time alone may lift a blocker; undefined if it does not. */
 export function waitsUntil(blocker: Blocker | undefined): number | undefined {
-  if (blocker?.kind === 'pending') return blocker.firesAt;
+  if (blocker?.kind === 'pending') return blocker.firesAt ?? undefined;
   return blocker !== undefined && 'decidesAt' in blocker ? blocker.decidesAt : undefined;
 }
 

@@ -12,22 +12,13 @@ import {
   type Labels,
 } from '../../../commands/labels.ts';
 import { integrationKey } from '../../../commands/config.ts';
-import { alertLabels, checksOf, checksOfSeries } from '../../../projections/match/checks.ts';
 import { integrationsOf, routingOf } from '../../../projections/match/routing.ts';
 import { limitReached } from '../../../projections/series/deferrals.ts';
-import { firesAt } from '../../../projections/series/gaps.ts';
 import type { Alert, Group, NotifiedAlert, State } from '../../../projections/state.ts';
-import { rowAt } from '../../../projections/store/pages.ts';
 import { get } from '../../../projections/store/table.ts';
-import { breachOf, isDeferred } from '../../../projections/tables/series.ts';
+import { namesakesOf } from '../checks/check-of-alert.ts';
+import { waitingAlertOf, type StateView } from '../checks/waiting-alerts.ts';
 import { BLOCKING_REASONS, deliveryBlocker, mutedBlocker, type Blocker } from './blocker.ts';
-
-/** A state, and the names of its series. */
-export interface StateView {
-  readonly state: State;
-  /** The id of a series, or -1. */
-  seriesId(name: string): number;
-}
 
 /** The notification that is missing. */
 export interface WhyNotQuery {
@@ -68,22 +59,19 @@ function checkBlocker(view: StateView, { fingerprint: key, labels }: QueriedAler
   const { state } = view;
   const alert = get(state.alerts, key);
   if (alert?.resolved === false) return { kind: 'still firing' };
-  const series = labelValue(labels, 'series');
-  const checks = series === '' ? [] : checksOfSeries(checksOf(state.config, state.facts), series);
-  const own = checks.find(({ check }) => sameLabels(alertLabels(check, series), labels));
-  if (own === undefined) {
-    for (const { check } of checks) {
-      if (check.name !== labelValue(labels, 'alertname')) continue;
-      const other = get(state.alerts, fingerprint(alertLabels(check, series)));
+  const namesakes = namesakesOf(state.config?.command.config, labels);
+  if (!namesakes.some((each) => sameLabels(each.labels, labels))) {
+    // The highest level that fires.
+    for (const each of namesakes.toSorted((a, b) => b.level - a.level)) {
+      const other = get(state.alerts, fingerprint(each.labels));
       if (other?.resolved === false) return otherLabels(state, other, labels);
     }
   }
-  const id = own === undefined ? -1 : view.seriesId(series);
-  const breach =
-    own === undefined || id < 0 ? undefined : breachOf(rowAt(state.breaches, id), own.id);
-  if (breach !== undefined) {
-    if (isDeferred(breach)) return { kind: 'deferred', limit: limitReached(state) };
-    if (breach.firesAt > 0) return { kind: 'pending', firesAt: firesAt(state.facts, breach) };
+  const waiting = waitingAlertOf(view, labels);
+  if (waiting !== undefined) {
+    const { deferredAt, firesAt, waitsFor } = waiting;
+    if (deferredAt !== null) return { kind: 'deferred', limit: limitReached(state) };
+    return { kind: 'pending', firesAt, ...(waitsFor === undefined ? {} : { waitsFor }) };
   }
   return alert === undefined ? { kind: 'not firing' } : { kind: 'resolved', at: alert.endsAt };
 }

@@ -1,11 +1,14 @@
 /** Events of checks: a breach begins, ends before its alert fires, or is deferred. */
 
 import { z } from 'zod';
-import type { Check, Condition } from '../../../../commands/config.ts';
-import type { Labels } from '../../../../commands/labels.ts';
+import type { Check } from '../../../../commands/config.ts';
+import { labelValue, type Labels } from '../../../../commands/labels.ts';
+import type { PendingChanged } from '../../../../projections/transitions.ts';
 import { alertLabels } from '../../../../projections/match/checks.ts';
-import { durationText } from '../../../lib/time/durations.ts';
+import { waitsForSchema } from '../../../api/stories.ts';
 import { timeText } from '../../../lib/time/time-text.ts';
+import { breachWords, readingText } from '../../checks/breach-words.ts';
+import { checkOfAlert } from '../../checks/check-of-alert.ts';
 import { alertName } from '../../story/names.ts';
 import { deferredText } from '../../story/waiting.ts';
 import { defineEvent, type SelectedAlerts } from '../event-definition.ts';
@@ -13,6 +16,7 @@ import { labelsField, storedAs, timeField } from '../event-fields.ts';
 
 const BREACH_FIELDS = {
   check: z.string(),
+  /** Empty for an alert without the label `series`. */
   series: z.string(),
   /** The labels of the alert that the breach may become. */
   labels: labelsField,
@@ -31,6 +35,10 @@ function breachFields({ check, series }: { readonly check: Check; readonly serie
   return { check: check.name, series, labels: alertLabels(check, series) };
 }
 
+function pendingFields({ check, labels }: PendingChanged) {
+  return { check, series: labelValue(labels, 'series'), labels };
+}
+
 export const breach = defineEvent(
   'breach',
   {
@@ -39,46 +47,68 @@ export const breach = defineEvent(
     value: z.number().nullable(),
     /** The condition as text: `above 90`. */
     condition: z.string(),
-    /** When the alert fires if the breach lasts. */
+    /** When the alert fires if the breach lasts; not set if that depends on further readings. */
     firesAt: timeField,
+    waitsFor: waitsForSchema.optional(),
   },
   {
     ...ABOUT_BREACH,
-    text({ at, condition, firesAt, value }) {
-      const reading = value === null ? condition : `${value} is ${condition}`;
-      return firesAt > at ? `${reading}; fires at ${timeText(firesAt)} if it lasts` : reading;
+    text(event) {
+      const { at, firesAt, waitsFor } = event;
+      const reading = readingText(event);
+      if (waitsFor === 'readings') return `${reading}; fires if enough readings are in breach`;
+      const after = waitsFor === 'cooldown' ? ', after its cooldown,' : '';
+      return firesAt > at
+        ? `${reading}; fires at ${timeText(firesAt)}${after} if it lasts`
+        : reading;
     },
     fromTransition: {
       breach(began, position) {
         const { check, firesAt, value } = began;
-        const condition = conditionText(check.condition);
-        return [{ ...position, what: 'breach', ...breachFields(began), value, condition, firesAt }];
+        const words = breachWords({ check, level: 0 }, value);
+        return [{ ...position, what: 'breach', ...breachFields(began), ...words, firesAt }];
+      },
+      alertPending(began, position, { after }) {
+        const found = checkOfAlert(after?.config?.command.config, began.labels);
+        const words = breachWords(found, began.value);
+        const firesAt = began.firesAt ?? 0;
+        const event = {
+          ...position,
+          what: 'breach',
+          ...pendingFields(began),
+          ...words,
+          firesAt,
+        } as const;
+        if (found === undefined) return [event];
+        if (began.firesAt === null) return [{ ...event, waitsFor: 'readings' }];
+        return [
+          firesAt > position.at + found.check.forMs ? { ...event, waitsFor: 'cooldown' } : event,
+        ];
       },
     },
   },
 );
 
-export function conditionText({ kind, low, high, missingMs }: Condition): string {
-  switch (kind) {
-    case 'above':
-      return `above ${high}`;
-    case 'below':
-      return `below ${low}`;
-    case 'outside':
-      return `outside ${low} to ${high}`;
-    case 'missing':
-      return `missing for ${durationText(missingMs)}`;
-  }
-}
-
 /** A breach ended before its alert fired. */
-export const recovered = defineEvent('recovered', BREACH_FIELDS, {
-  ...ABOUT_BREACH,
-  text: () => 'before it fired',
-  fromTransition: {
-    recovered: (ended, position) => [{ ...position, what: 'recovered', ...breachFields(ended) }],
+export const recovered = defineEvent(
+  'recovered',
+  {
+    ...BREACH_FIELDS,
+    /** Set if a reload has ended it. */
+    isByReload: z.literal(true).optional(),
   },
-});
+  {
+    ...ABOUT_BREACH,
+    text: ({ isByReload }) => `before it fired${isByReload ? ': its check has changed' : ''}`,
+    fromTransition: {
+      recovered: (ended, position) => [{ ...position, what: 'recovered', ...breachFields(ended) }],
+      alertCleared(ended, position, { after, before }) {
+        const event = { ...position, what: 'recovered', ...pendingFields(ended) } as const;
+        return [before?.config === after?.config ? event : { ...event, isByReload: true }];
+      },
+    },
+  },
+);
 
 /** A breach has lasted, and its alert waits for capacity. */
 export const deferred = defineEvent(
@@ -90,6 +120,9 @@ export const deferred = defineEvent(
     fromTransition: {
       deferred: (waiting, position) => [
         { ...position, what: 'deferred', ...breachFields(waiting), limit: waiting.limit },
+      ],
+      alertDeferred: (waiting, position) => [
+        { ...position, what: 'deferred', ...pendingFields(waiting), limit: waiting.limit },
       ],
     },
   },

@@ -3,6 +3,7 @@
 import { z } from 'zod';
 import type { Config, Route } from '../../../../commands/config.ts';
 import { counted } from '../../../lib/text/counted.ts';
+import { allChecks } from '../../checks/check-of-alert.ts';
 import { changesBetween } from '../configuration-changes.ts';
 import { anySelected, defineEvent, type EntryContext } from '../event-definition.ts';
 import { actorField, actorSuffix } from '../event-fields.ts';
@@ -42,9 +43,10 @@ export const config = defineEvent(
   },
 );
 
-function countsOf({ checks, inhibitRules, monitors, receivers, route, timeIntervals }: Config) {
+function countsOf(applied: Config) {
+  const { inhibitRules, monitors, receivers, route, timeIntervals } = applied;
   return {
-    checks: checks.length,
+    checks: allChecks(applied).length,
     receivers: receivers.length,
     routes: routesIn(route),
     inhibitRules: inhibitRules.length,

@@ -2,6 +2,7 @@
 
 import type { State } from '../../../../projections/state.ts';
 import type { Transition } from '../../../../projections/transitions.ts';
+import { pendingChangeOf } from '../../checks/waiting-alerts.ts';
 import { Breaches } from './breaches.ts';
 
 export class CheckCounts {
@@ -32,8 +33,7 @@ export class CheckCounts {
       const waited = this.#breaches.take(at, fact);
       if (at < this.#from) continue;
       if (fact.kind === 'firing' && fact.check === this.#check) this.firings++;
-      if (fact.kind !== 'recovered' || fact.check.name !== this.#check) continue;
-      if (waited === undefined) throw new Error(`a breach of ${fact.series} ends and never began`);
+      if (waited === undefined || pendingChangeOf(fact)?.check !== this.#check) continue;
       if (waited.deferredAt === null) {
         this.notFired++;
         this.longestMs = Math.max(this.longestMs, at - waited.since - waited.pausedMs);

@@ -6,9 +6,9 @@
  */
 
 import { labelsText } from '../../../../commands/labels.ts';
-import { alertLabels } from '../../../../projections/match/checks.ts';
 import type { AlertLimit, Transition } from '../../../../projections/transitions.ts';
 import { counted } from '../../../lib/text/counted.ts';
+import { pendingChangeOf } from '../../checks/waiting-alerts.ts';
 
 export interface DeferredInB {
   readonly limit: AlertLimit;
@@ -31,12 +31,11 @@ export class Deferrals {
   take(at: number, facts: readonly Transition[]): void {
     if (at > this.#range.to) return;
     for (const fact of facts) {
-      if (fact.kind === 'deferred')
-        this.#add(labelsText(alertLabels(fact.check, fact.series)), fact.limit);
+      const change = pendingChangeOf(fact);
+      if (change?.kind === 'alertDeferred') this.#add(labelsText(change.labels), change.limit);
       // One that ends during the warm-up is no part of the range.
       if (at >= this.#range.from || this.#alerts.size === 0) continue;
-      if (fact.kind === 'recovered')
-        this.#alerts.delete(labelsText(alertLabels(fact.check, fact.series)));
+      if (change?.kind === 'alertCleared') this.#alerts.delete(labelsText(change.labels));
       if (fact.kind === 'firing' && fact.check !== null) {
         this.#alerts.delete(labelsText(fact.labels));
       }

@@ -1,5 +1,8 @@
 /** When alerts fired, from one beginning to one end each, in one fold. */
 
+import { fingerprint as fingerprintOf } from '../../../../commands/labels.ts';
+import { labelsOfLevel } from '../../../../projections/conditions/compiled-checks.ts';
+import { instancesOf } from '../../../../projections/conditions/views.ts';
 import { checksOf } from '../../../../projections/match/checks.ts';
 import { rowAt } from '../../../../projections/store/pages.ts';
 import type { Alert, Breach, State } from '../../../../projections/state.ts';
@@ -24,9 +27,22 @@ export class Episodes {
   readonly #breaches = new Breaches();
   /** The state with which the fold begins: alerts that fired already. */
   #first: State | null = null;
+  /** By fingerprint: since when the alerts of expression checks that fire in that state are in breach. */
+  readonly #carriedSince = new Map<string, number>();
 
   begin(state: State): void {
     this.#first = state;
+    this.#carriedSince.clear();
+    for (const view of instancesOf(state)) {
+      if (view === undefined) continue;
+      for (const { level, phase, since } of view.instance.alerts) {
+        if (phase !== 'firing') continue;
+        this.#carriedSince.set(
+          fingerprintOf(labelsOfLevel(view.compiled, view.values, level)),
+          since,
+        );
+      }
+    }
     this.#breaches.begin(state);
   }
 
@@ -52,7 +68,7 @@ export class Episodes {
     const alert = this.#first === null ? undefined : get(this.#first.alerts, fingerprint);
     const from = alert?.startsAt ?? at;
     const isCarried = alert !== undefined && !alert.resolved;
-    const breachedAt = this.#breachOf(alert)?.since ?? from;
+    const breachedAt = this.#carriedSince.get(fingerprint) ?? this.#breachOf(alert)?.since ?? from;
     const episode = { breachedAt, deferredMs: 0, from, to: Infinity, isCarried };
     this.#latest.set(fingerprint, episode);
     return episode;
@@ -61,7 +77,7 @@ export class Episodes {
   /** The breach that made an alert of the first state fire. */
   #breachOf(alert: Alert | undefined): Breach | undefined {
     const [state, origin] = [this.#first, alert?.origin ?? null];
-    if (state === null || origin === null) return undefined;
+    if (state === null || origin === null || origin.kind !== undefined) return undefined;
     const { byId } = checksOf(state.config, state.facts);
     return rowAt(state.breaches, origin.series)?.find(
       ({ checkId, firesAt }) => firesAt === 0 && byId.get(checkId)?.check.name === origin.check,

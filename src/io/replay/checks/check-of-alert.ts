@@ -1,0 +1,80 @@
+/** From the labels of an alert back to its check, plain or with expressions. The name is not enough: checks may share one. */
+
+import type { Check, Config } from '../../../commands/config.ts';
+import type { ExpressionCheck } from '../../../commands/expression-checks.ts';
+import {
+  labelPairs,
+  labelsFrom,
+  labelValue,
+  sameLabels,
+  type Labels,
+} from '../../../commands/labels.ts';
+import { namedPattern } from '../../../projections/conditions/input-patterns.ts';
+
+export type AnyCheck = Check | ExpressionCheck;
+
+export function allChecks({ checks, expressionChecks = [] }: Config): readonly AnyCheck[] {
+  return [...checks, ...expressionChecks];
+}
+
+export function isPlain(check: AnyCheck): check is Check {
+  return 'condition' in check;
+}
+
+/** A plain check has one level. */
+export function levelsOf(check: AnyCheck): ExpressionCheck['levels'] {
+  return isPlain(check) ? [{ severity: null, threshold: check.condition }] : check.levels;
+}
+
+/** The sorted names of the labels that differ between the instances of a check. */
+export function capturesOf(check: AnyCheck): readonly string[] {
+  if (isPlain(check) || !check.isNamed) return ['series'];
+  const captures = check.inputs.flatMap(({ pattern }) => namedPattern(pattern).captures);
+  return [...new Set(captures.map(({ name }) => name))].sort();
+}
+
+export interface CheckOfAlert {
+  readonly check: AnyCheck;
+  /** The index of the level. */
+  readonly level: number;
+  /** The name of its series, or the values of its captures. */
+  readonly values: readonly string[];
+  readonly labels: Labels;
+}
+
+type Namesakes = (readonly [check: AnyCheck, captures: readonly string[]])[];
+
+const byConfig = new WeakMap<Config, ReadonlyMap<string, Namesakes>>();
+
+function checksByName(config: Config): ReadonlyMap<string, Namesakes> {
+  const known = byConfig.get(config);
+  if (known !== undefined) return known;
+  const byName = new Map<string, Namesakes>();
+  for (const check of allChecks(config)) {
+    const namesakes = byName.get(check.name) ?? [];
+    namesakes.push([check, capturesOf(check)]);
+    byName.set(check.name, namesakes);
+  }
+  byConfig.set(config, byName);
+  return byName;
+}
+
+/** The alerts that the checks with the name of an alert can raise for its series or its captures. */
+export function namesakesOf(config: Config | undefined, alert: Labels): readonly CheckOfAlert[] {
+  if (config === undefined) return [];
+  const namesakes = checksByName(config).get(labelValue(alert, 'alertname')) ?? [];
+  return namesakes.flatMap(([check, captures]) => {
+    const pairs = captures.map((name) => [name, labelValue(alert, name)] as const);
+    const values = pairs.map(([, value]) => value);
+    if (values.includes('')) return [];
+    return levelsOf(check).map(({ severity }, level) => {
+      const own = severity === null ? pairs : [...pairs, ['severity', severity] as const];
+      return { check, level, values, labels: labelsFrom([...labelPairs(check.labels), ...own]) };
+    });
+  });
+}
+
+/** Undefined for an alert that no check of the configuration raises. */
+export function checkOfAlert(config: Config | undefined, alert: Labels): CheckOfAlert | undefined {
+  return namesakesOf(config, alert).find(({ labels }) => sameLabels(labels, alert));
+}
