@@ -96,7 +96,7 @@ function stops(position: number): boolean {
   return position % 2 === 1;
 }
 
-/** Receivers record an alert as its name, with more in parentheses. */
+/** Receivers record an alert as its name, with any other labels in parentheses. */
 function isOf(alert: string, name: string): boolean {
-  return alert.startsWith(`${name}(`);
+  return alert === name || alert.startsWith(`${name}(`);
 }
