@@ -108,6 +108,23 @@ tests:
         eval_time: 70m
         exp_samples: []
 
+  - name: a check and a monitor that stay blind, and others that are so only at first
+    interval: 1m
+    input_series:
+      - {series: 'up{job="tocsin", instance="a"}', values: '1x30'}
+      - {series: 'tocsin_check_unmatched{job="tocsin", instance="a", check="Typo"}', values: '1x30'}
+      - {series: 'tocsin_check_unmatched{job="tocsin", instance="b", check="Typo"}', values: '1x30'}
+      - {series: 'tocsin_check_unmatched{job="tocsin", instance="a", check="New"}', values: '_x14 1x15'}
+      - {series: 'tocsin_monitor_failing{job="tocsin", instance="a", monitor="graphite"}', values: '1x17 stale'}
+      - {series: 'tocsin_monitor_failing{job="tocsin", instance="b", monitor="graphite"}', values: '_x18 1x12'}
+      - {series: 'tocsin_monitor_failing{job="tocsin", instance="b", monitor="site"}', values: '_x18 1x12'}
+    promql_expr_test:
+      - expr: count by (alertname, check, monitor) (ALERTS{alertstate="firing", severity!="none"})
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="TocsinCheckMatchesNothing", check="Typo"}', value: 1}
+          - {labels: '{alertname="TocsinMonitorFailing", monitor="graphite"}', value: 1}
+
   - name: everything that can go wrong in a cluster that answers
     interval: 1m
     input_series:

@@ -214,3 +214,22 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} refuses input because of {{ $labels.limit }}'
           description: What is new is refused, and what is known goes on. See "State" in docs/limits.md.
+
+      # --- Something looks healthy because it is not watched --------------------------------------
+      # The first readings of a new check may take a while.
+      - alert: TocsinCheckMatchesNothing
+        expr: max by (job, check) (tocsin_check_unmatched{job="tocsin"}) == 1
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: 'A pattern of the check {{ $labels.check }} matches no series'
+          description: >-
+            The pattern has a mistake, or its series do not arrive. `tocsin definition ls checks` shows the nearest names.
+
+      - alert: TocsinMonitorFailing
+        expr: max by (job, monitor) (tocsin_monitor_failing{job="tocsin"}) == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: 'Every poll of the monitor {{ $labels.monitor }} fails'
+          description: Checks on its series may see no readings. `tocsin definition ls monitors` shows the last error.

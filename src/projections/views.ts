@@ -8,7 +8,13 @@
 
 import type { Cause } from '../commands/causes.ts';
 import type { Check } from '../commands/config.ts';
-import { labelPairs, type Labels } from '../commands/labels.ts';
+import { labelPairs, labelValue, type Labels } from '../commands/labels.ts';
+import { waitingTracks } from './census/waiting.ts';
+import { pendingLevels } from './conditions/views.ts';
+import { heartbeatsOf } from './heartbeats/definitions.ts';
+import { ruleIndexOf } from './prometheus/definitions.ts';
+import { finiteValue } from './prometheus/label-sets.ts';
+import { firesAtOf } from './prometheus/rule-time.ts';
 import { checksOf } from './match/checks.ts';
 import { logTimeOf } from './client-time.ts';
 import { limitReached } from './series/deferrals.ts';
@@ -18,6 +24,7 @@ import type { Alert, Member, Notification, State } from './state.ts';
 import { finished, type Steps } from './store/steps.ts';
 import type { Suppressions } from './suppressors/suppressions.ts';
 import { entries, existing, get } from './store/table.ts';
+import type { Origin } from './tables/alerts.ts';
 import { isDeferred, type Breach } from './tables/series.ts';
 import type { AlertLimit } from './transitions.ts';
 import { valueOf, valueOfBreach } from './series/values.ts';
@@ -86,12 +93,18 @@ export function isFiring(alert: Alert, now: number): boolean {
 }
 
 export interface PendingView {
+  /** Absent for a plain check. */
+  readonly kind?: NonNullable<Origin['kind']>;
+  /** The name of its check, heartbeat or rule. */
   readonly check: string;
+  /** Empty if it is not about one series. */
   readonly series: string;
   readonly labels: Readonly<Record<string, string>>;
   readonly since: number;
-  /** 0 while its alert is deferred. */
+  /** 0 while its alert is deferred, or if it is open-ended. */
   readonly firesAt: number;
+  /** Whether further readings decide when it fires, as under `for: N of M`. */
+  readonly isOpenEnded?: boolean;
   /** The limit that defers its alert; null while `for` has not elapsed. */
   readonly deferredBy: AlertLimit | null;
   readonly value: number;
@@ -120,8 +133,8 @@ export function* waitingBreaches(state: State): Generator<WaitingBreach> {
   }
 }
 
-/** The same breaches, as the API and the status page show them. */
-export function* pendingAlerts(state: State): Generator<PendingView> {
+/** The pending and the deferred alerts of every kind, for the API and the status page. Undefined is a pause. */
+export function* pendingAlerts(state: State): Generator<PendingView | undefined> {
   const limit = limitReached(state);
   for (const { breach, check, series, value } of waitingBreaches(state)) {
     const labels = { ...labelsObject(check.labels), series };
@@ -130,6 +143,59 @@ export function* pendingAlerts(state: State): Generator<PendingView> {
       ? { firesAt: 0, deferredBy: limit }
       : { firesAt: firesAt(state.facts, breach), deferredBy: null };
     yield { check: check.name, series, labels, since, value, ...waits };
+  }
+  yield* waitingLevels(state, limit);
+  yield* waitingRules(state, limit);
+  for (const [check, { down, since }] of entries(state.heartbeats)) {
+    if (down?.isDeferred !== true) continue;
+    const labels = labelsObject(heartbeatsOf(state).get(check)?.labels ?? []);
+    const waits = { since: since.at, firesAt: 0, deferredBy: limit };
+    yield { kind: 'heartbeat', check, series: '', labels, value: 1, ...waits };
+  }
+}
+
+function* waitingLevels(
+  state: State,
+  limit: AlertLimit | null,
+): Generator<PendingView | undefined> {
+  const tracks = yield* waitingTracks(state);
+  for (const each of pendingLevels({ ...state, tracks })) {
+    yield (
+      each && {
+        kind: 'expression',
+        check: each.check,
+        series: labelValue(each.labels, 'series'),
+        labels: labelsObject(each.labels),
+        since: each.alert.since,
+        firesAt: each.firesAt ?? 0,
+        isOpenEnded: each.alert.phase === 'pending' && each.firesAt === null,
+        deferredBy: each.alert.phase === 'deferred' ? limit : null,
+        value: each.alert.value,
+      }
+    );
+  }
+}
+
+function* waitingRules(state: State, limit: AlertLimit | null): Generator<PendingView | undefined> {
+  const { rules } = ruleIndexOf(state);
+  for (const [, { alerts, labels }] of entries(state.labelSets)) {
+    yield;
+    for (const alert of alerts) {
+      const placed = rules.get(alert.rule);
+      if (placed === undefined || alert.phase === 'firing') continue;
+      const row = existing(state.alertingRules, alert.rule);
+      const isPending = alert.phase === 'pending';
+      yield {
+        kind: 'rule',
+        check: placed.rule.name,
+        series: '',
+        labels: labelsObject(labels),
+        since: alert.activeAt,
+        firesAt: isPending ? firesAtOf(placed, row, alert) : 0,
+        deferredBy: isPending ? null : limit,
+        value: finiteValue(alert.value) ?? 0,
+      };
+    }
   }
 }
 

@@ -8,6 +8,7 @@ import type { Actor } from '../../src/commands/actor.ts';
 import { backupOf } from '../../src/io/disk/backup-format.ts';
 import { afterEach } from 'vitest';
 import { alertmanagerConfig } from '../../src/io/config/alertmanager-text.ts';
+import { writtenDefinitions } from '../../src/io/config/definitions.ts';
 import { redactSecrets } from '../../src/io/config/redact.ts';
 import { parseMatcher, parseMatchers } from '../../src/io/config/matcher-text.ts';
 import { BACKUP_KEY_HEADER } from '../../src/io/api/backup-key.ts';
@@ -184,6 +185,7 @@ function modulesOf(classicNames: boolean, parts: Parts): HttpModules {
     backupKey: BACKUP_KEY,
     redactConfig: redactSecrets,
     alertmanagerConfig,
+    writtenDefinitions,
     reload: (actor) => Promise.resolve(parts.reload(actor)),
     failedReloads: parts.failedReloads,
     history: { ask: () => Promise.resolve(NO_HISTORY) },

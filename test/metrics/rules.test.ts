@@ -31,6 +31,7 @@ function metricsOf(node: InstantNode, integrations: readonly string[]): Metrics 
     connectionReasons: { refused: ['certificate'], closed: ['room'] },
   });
   metrics.watch(node);
+  metrics.watchMonitors(() => []);
   return metrics;
 }
 

@@ -54,7 +54,7 @@ export async function cliPage(): Promise<string> {
   return filledPage('cli.md', {
     'exit codes': table(['code', 'meaning'], exits),
     shared: `${[...shared.values()].map((entry) => `- ${textOf(entry)}`).join('\n')}\n\n${remote}`,
-    commands: sections.join('\n\n'),
+    commands: sections.join('\n'),
   });
 }
 

@@ -38,15 +38,20 @@ export const checkStatusSchema = z.object({
 
 export type CheckStatus = z.infer<typeof checkStatusSchema>;
 
-const heartbeatStatusSchema = z.looseObject({
+export const heartbeatStatusSchema = z.looseObject({
   state: z.enum(['new', 'up', 'down']),
   lastPingAt: optionalTime,
   dueAt: optionalTime,
+  firesAt: optionalTime.optional().describe('When its alert fires unless a ping comes first.'),
+  startedAt: optionalTime.optional().describe('The start of a run that has not ended.'),
+  reason: z.enum(['late', 'failed', 'overrun']).nullable().optional(),
 });
 
-const monitorStatusSchema = z.looseObject({
+export const monitorStatusSchema = z.looseObject({
   members: z.array(z.string()).readonly().describe('Names of the members that poll it.'),
   problem: z.string().nullable().describe('Why the last poll failed; null when it did not.'),
+  lastPollAt: optionalTime.optional(),
+  failingSince: optionalTime.optional(),
 });
 
 const itemOf = <Status extends z.ZodType>(status: Status) =>
@@ -60,13 +65,18 @@ const itemOf = <Status extends z.ZodType>(status: Status) =>
     status,
   });
 
-const ITEM_SCHEMAS = {
+export const ITEM_SCHEMAS = {
   checks: itemOf(checkStatusSchema),
   heartbeats: itemOf(heartbeatStatusSchema),
   monitors: itemOf(monitorStatusSchema),
   receivers: itemOf(z.object({})),
   time_intervals: itemOf(z.object({})),
 } as const satisfies Record<DefinitionKind, z.ZodType>;
+
+/** A row of `tocsin definition ls`. */
+export const listedDefinitionSchema = itemOf(z.record(z.string(), z.unknown())).extend({
+  kind: z.enum(DEFINITION_KINDS),
+});
 
 export type DefinitionItem<Kind extends DefinitionKind = DefinitionKind> = z.infer<
   (typeof ITEM_SCHEMAS)[Kind]

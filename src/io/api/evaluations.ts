@@ -14,7 +14,12 @@ export const limitsSchema = z.object({
 
 export type Limits = z.infer<typeof limitsSchema>;
 
-export const instanceStateSchema = z.enum(['firing', 'deferred', 'pending', 'no-data', 'ok']);
+/** The most urgent is first. */
+export const INSTANCE_STATES = ['firing', 'deferred', 'pending', 'no-data', 'ok'] as const;
+
+const instanceStateSchema = z.enum(INSTANCE_STATES);
+
+const termsSchema = z.array(z.object({ text: z.string(), value })).readonly();
 
 export type InstanceState = z.infer<typeof instanceStateSchema>;
 
@@ -23,13 +28,17 @@ const readingSchema = z.object({
   value: value.describe('The newest reading, also a stale one; null if none is known.'),
   readAt: optionalTime,
   isStale: z.boolean().describe('Whether it is older than `stale_after`, and so has no value.'),
+  windows: termsSchema.describe('The functions over time of this series.'),
 });
 
 const inputSchema = z.object({
   name: z.string().describe('`series` for a single pattern.'),
   pattern: z.string(),
   series: z.number().describe('The number of its series in this instance.'),
-  readings: z.array(readingSchema).readonly().describe('Of its first 5 series.'),
+  readings: z
+    .array(readingSchema)
+    .readonly()
+    .describe('Of the 5 series that were read last, the newest first.'),
 });
 
 const levelSchema = z.object({
@@ -52,10 +61,9 @@ export const evaluationSchema = z.object({
   value: value.describe('What the threshold judges; null for no value.'),
   readAt: optionalTime.describe('The newest reading of any input.'),
   when: z.boolean().nullable().describe('Null without `when`, or if that has no value.'),
-  terms: z
-    .array(z.object({ text: z.string(), value }))
-    .readonly()
-    .describe('The functions of its expressions, inner ones first, then `value` and `when`.'),
+  terms: termsSchema.describe(
+    'The functions of its expressions, inner ones first, then `value` and `when`.',
+  ),
   inputs: z.array(inputSchema).readonly(),
   levels: z.array(levelSchema).readonly().describe('The highest is last.'),
 });

@@ -14,7 +14,7 @@ export const changedSchema = z.object({
   alerts: changedKeys('Fingerprints of alerts'),
   silences: changedKeys('Ids of silences'),
   notifications: changedKeys('Ids of notifications'),
-  pending: z.boolean().describe('Whether breaches began or ended.'),
+  pending: z.boolean().describe('Whether pending or deferred alerts began, ended or changed.'),
   members: z
     .boolean()
     .describe('Whether members, their roles, their health or the leader changed.'),
@@ -44,7 +44,7 @@ export const appliedEventSchema = z
     silences: z.number(),
     notifications: z.number(),
     failing: z.number().describe('Integrations whose last attempts have failed.'),
-    deferred: z.number().describe('Breaches whose alerts are deferred for lack of capacity.'),
+    deferred: z.number().describe('Alerts that are deferred for lack of capacity.'),
     changed: changedSchema.describe(
       'Changes of muting by time or inhibition follow some seconds later, and only on an open stream.',
     ),

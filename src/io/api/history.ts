@@ -63,6 +63,28 @@ export const HISTORY_PATHS = {
   output: `${TOCSIN_API}/history/output`,
 } as const;
 
+/** A query of the node to its own thread, with a {@link RecentQuery} as the parameter `query`. It is no route. */
+export const RECENT_READINGS_PATH = '/recent-readings';
+
+export interface RecentQuery {
+  /** The id is -1 if the series has none; a reused one belonged to another series before. */
+  readonly series: readonly {
+    readonly name: string;
+    readonly id: number;
+    readonly isReused: boolean;
+  }[];
+  /** `series_expiry`. */
+  readonly expiryMs: number;
+}
+
+/** The answer has one for each series. */
+export interface RecentReadings {
+  readonly series: string;
+  readonly last: { readonly at: number; readonly value: number } | null;
+  readonly at: readonly number[];
+  readonly values: readonly number[];
+}
+
 /** Operations that a worker thread answers from the log. */
 export const HISTORY_OPERATIONS: readonly Operation[] = [
   {

@@ -156,6 +156,10 @@ export const explainedAlertSchema = z.object({
       kind: originKind.optional(),
       series: z.string().describe('Empty if it is not about one series.'),
       value: z.number(),
+      text: z
+        .string()
+        .optional()
+        .describe('Its present condition in words; absent for a plain check.'),
       evaluation,
       limits: limitsSchema
         .nullable()

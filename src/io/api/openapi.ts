@@ -7,12 +7,14 @@
 
 import { z } from 'zod';
 import { auditSchema, configSchema, observedSchema } from './administration.ts';
+import { checkStatusSchema, ITEM_SCHEMAS } from './definitions.ts';
+import { evaluationSchema } from './evaluations.ts';
 import { appliedEventSchema, reloadEventSchema } from './events.ts';
 import { readingsSchema, timelineLineSchema, toolLineSchema } from './history.ts';
 import { explainedAlertSchema, explanationSchema, notificationSchema } from './notifications.ts';
 import { TOCSIN_API, type Bodies, type Operation, type Parameter } from './operation.ts';
 import { AT, OPERATIONS } from './operations.ts';
-import { memberSchema, membersSchema, nodeStatusSchema } from './status.ts';
+import { attentionSchema, memberSchema, membersSchema, nodeStatusSchema } from './status.ts';
 import { storiesSchema } from './stories.ts';
 import { actorSchema, problemSchema } from './words.ts';
 
@@ -20,19 +22,27 @@ import { actorSchema, problemSchema } from './words.ts';
 const NAMED = {
   Actor: actorSchema,
   AppliedEvent: appliedEventSchema,
+  Attention: attentionSchema,
   Audit: auditSchema,
+  Check: ITEM_SCHEMAS.checks,
+  CheckStatus: checkStatusSchema,
   Config: configSchema,
+  Evaluation: evaluationSchema,
   ExplainedAlert: explainedAlertSchema,
   Explanation: explanationSchema,
+  Heartbeat: ITEM_SCHEMAS.heartbeats,
   Member: memberSchema,
   Members: membersSchema,
+  Monitor: ITEM_SCHEMAS.monitors,
   NodeStatus: nodeStatusSchema,
   Notification: notificationSchema,
   Observed: observedSchema,
   Problem: problemSchema,
   Readings: readingsSchema,
+  Receiver: ITEM_SCHEMAS.receivers,
   ReloadEvent: reloadEventSchema,
   Stories: storiesSchema,
+  TimeInterval: ITEM_SCHEMAS.time_intervals,
   TimelineLine: timelineLineSchema,
   ToolLine: toolLineSchema,
 } as const;

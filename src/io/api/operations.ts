@@ -8,6 +8,7 @@
 import { z } from 'zod';
 import { ADMINISTRATION_OPERATIONS } from './administration.ts';
 import { ALERT_OPERATIONS } from './alertmanager.ts';
+import { DEFINITION_OPERATIONS } from './definitions.ts';
 import { EVENT_OPERATIONS } from './events.ts';
 import { HISTORY_OPERATIONS } from './history.ts';
 import { IMPORT_OPERATIONS } from './import.ts';
@@ -17,10 +18,12 @@ import { RECEIVER_OPERATIONS } from './receivers.ts';
 import { RULE_OPERATIONS } from './rules.ts';
 import { SILENCE_OPERATIONS } from './silences.ts';
 import { STATUS_OPERATIONS } from './status.ts';
+import { WATCHED_OPERATIONS } from './watched.ts';
 
 export const OPERATIONS: readonly Operation[] = [
   ...ADMINISTRATION_OPERATIONS,
   ...ALERT_OPERATIONS,
+  ...DEFINITION_OPERATIONS,
   ...EVENT_OPERATIONS,
   ...HISTORY_OPERATIONS,
   ...IMPORT_OPERATIONS,
@@ -29,6 +32,7 @@ export const OPERATIONS: readonly Operation[] = [
   ...RULE_OPERATIONS,
   ...SILENCE_OPERATIONS,
   ...STATUS_OPERATIONS,
+  ...WATCHED_OPERATIONS,
 ];
 
 /** Paths of API v2 that take `at=POINT`, too. */

@@ -69,6 +69,12 @@ const namesSchema = z.object({
   names: z.array(z.string()).readonly().describe('The first 10.'),
 });
 
+export const attentionSchema = z.object({
+  unmatchedChecks: namesSchema.describe('Checks with a pattern that matches no series.'),
+  failingMonitors: namesSchema.describe('Monitors whose last poll failed, on any member.'),
+  failingRules: namesSchema.describe('Prometheus rules whose last evaluation failed.'),
+});
+
 const deliverySchema = z.object({
   integration: z.string().describe('Key of the integration, such as team/webhook[0].'),
   failingSince: optionalTime.describe(
@@ -153,12 +159,7 @@ export const nodeStatusSchema = z.object({
   upgrade: upgradeSchema,
   members: membersSchema,
   monitors: z.array(monitorSchema).readonly(),
-  attention: z
-    .object({
-      unmatchedChecks: namesSchema.describe('Checks with a pattern that matches no series.'),
-      failingMonitors: namesSchema.describe('Monitors whose last poll failed, on any member.'),
-    })
-    .optional(),
+  attention: attentionSchema.optional(),
   deliveries: z
     .array(deliverySchema)
     .readonly()

@@ -5,6 +5,7 @@ import { checkStatusSchema } from './definitions.ts';
 import { evaluationSchema } from './evaluations.ts';
 import { pendingSchema } from './notifications.ts';
 import { inQuery, json, limitParameter, required, type Operation } from './operation.ts';
+import { attentionSchema } from './status.ts';
 import { optionalTime } from './words.ts';
 
 const numbers = z.array(z.number()).readonly();
@@ -29,7 +30,7 @@ export const instancesSchema = z.object({
   points: z
     .array(pointsSchema)
     .readonly()
-    .describe('The last hour of the first series of each input of these instances.'),
+    .describe('The last hour of the newest series of each input of these instances.'),
   problem: z.string().nullable().describe('Why the log could not be read for readings.'),
 });
 
@@ -38,6 +39,10 @@ export type InstancesAnswer = z.infer<typeof instancesSchema>;
 export const seriesSearchSchema = z.object({
   count: z.number().describe('All series that match.'),
   series: z.array(z.string()).readonly().describe('The first of them by name.'),
+  watchedBy: z
+    .array(z.array(z.string()).readonly())
+    .readonly()
+    .describe('For each of them, the names of up to 10 checks that match it.'),
   nearest: z.array(z.string()).readonly().describe('Similar names, if none matches.'),
 });
 
@@ -53,6 +58,13 @@ export type PendingListAnswer = z.infer<typeof pendingListSchema>;
 export const WATCHED_OPERATIONS: readonly Operation[] = [
   {
     method: 'GET',
+    path: '/attention',
+    scope: 'read',
+    summary: 'The checks that match nothing, and the monitors and rules that fail.',
+    answer: json(attentionSchema),
+  },
+  {
+    method: 'GET',
     path: '/instances',
     scope: 'read',
     summary: 'The series or instances of a check, each with its values, its state and the reason.',
@@ -60,7 +72,7 @@ export const WATCHED_OPERATIONS: readonly Operation[] = [
       required(inQuery('check', 'The name of the check.')),
       inQuery('position', 'Among several checks with that name, from 0.', z.int().min(0)),
       inQuery('search', 'Only instances whose name contains this text.'),
-      inQuery('offset', 'Instances to skip.', z.int().min(0)),
+      inQuery('offset', 'Instances to skip, at most 10,000.', z.int().min(0)),
       limitParameter('At most 100 (default: 20).'),
       inQuery(
         'readings',

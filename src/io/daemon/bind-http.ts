@@ -110,6 +110,7 @@ async function listen(
     {
       ...httpTexts(classicNames),
       redactConfig: (source) => configThread.ask('redact', source),
+      writtenDefinitions: (source) => configThread.ask('definitions', source),
       alertmanagerConfig: (source) => configThread.ask('alertmanager', source),
       node,
       history: modules.history,

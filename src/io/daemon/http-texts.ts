@@ -3,6 +3,7 @@
  */
 
 import { alertmanagerConfig } from '../config/alertmanager-text.ts';
+import { writtenDefinitions } from '../config/definitions.ts';
 import { parseMatcher, parseMatchers } from '../config/matcher-text.ts';
 import { redactSecrets } from '../config/redact.ts';
 import { backupOf } from '../disk/backup-format.ts';
@@ -21,6 +22,7 @@ export function httpTexts(classicNames: boolean) {
     backup: backupOf,
     redactConfig: redactSecrets,
     alertmanagerConfig,
+    writtenDefinitions,
     page: createStatusPage({ version: VERSION, localTimeIn }),
   } satisfies Partial<HttpModules>;
 }

@@ -9,16 +9,23 @@ import type { State } from '../../projections/state.ts';
 export function configText(
   render: (source: string) => string | Promise<string>,
 ): (state: State) => Promise<string> {
-  let entry = { source: '', text: Promise.resolve('') };
+  return fromSource((source) => (source === '' ? '' : render(source)));
+}
+
+/** Gives what `read` makes of the file of a state's configuration, which is empty without one. */
+export function fromSource<Result>(
+  read: (source: string) => Result | Promise<Result>,
+): (state: State) => Promise<Result> {
+  let entry: { readonly source: string; readonly result: Promise<Result> } | null = null;
   return ({ config }) => {
     const source = config?.command.source ?? '';
-    if (source === entry.source) return entry.text;
-    const next = { source, text: Promise.resolve(render(source)) };
+    if (source === entry?.source) return entry.result;
+    const next = { source, result: Promise.resolve(read(source)) };
     entry = next;
     // The next request tries again.
-    next.text.catch(() => {
-      if (entry === next) entry = { source: '', text: Promise.resolve('') };
+    next.result.catch(() => {
+      if (entry === next) entry = null;
     });
-    return next.text;
+    return next.result;
   };
 }

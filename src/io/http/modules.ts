@@ -14,6 +14,7 @@ import type { Network } from './server/client-address.ts';
 import type { History } from './history-port.ts';
 import type { HttpCounters } from './counters.ts';
 import type { ConnectionLimits } from './limits.ts';
+import type { WrittenDefinitions } from '../ports/definitions.ts';
 import type { NodeHandle, View } from '../ports/node.ts';
 import type { MonitorReport } from '../ports/status.ts';
 import type { Clock, Logger, Random } from '../ports/system.ts';
@@ -78,6 +79,8 @@ export interface HttpModules {
   readonly redactConfig: (source: string) => string | Promise<string>;
   /** The part of it that Alertmanager supports, as a file that amtool can load; without secrets. */
   readonly alertmanagerConfig: (source: string) => string | Promise<string>;
+  /** The items of its sections, without secrets. */
+  readonly writtenDefinitions: (source: string) => WrittenDefinitions | Promise<WrittenDefinitions>;
   /** Reads the configuration file again and applies it for `actor`; the message has every problem. */
   readonly reload: (actor: Actor) => Promise<Reloaded>;
   /** One for each file whose last reload on this node failed; the configuration first. */

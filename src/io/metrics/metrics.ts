@@ -8,12 +8,14 @@
 
 import { Counter, Gauge, Histogram, Registry } from 'prom-client';
 import { UNREADABLE_STATUS, type Outcome } from '../../commands/delivery.ts';
+import { unmatchedChecks } from '../../projections/census/checks.ts';
 import { deliveriesInSteps } from '../../projections/notifications/deliveries.ts';
 import type { Steps } from '../../projections/store/steps.ts';
 import type { AppliedEntry, NodeHandle, NodeObserver, StateLimitName } from '../ports/node.ts';
 import type { TransferReason, MonitorReport } from '../ports/status.ts';
 import type { SnapshotWritten } from '../ports/snapshots.ts';
 import { alertmanagerNames, type AlertmanagerNames } from './alertmanager-names.ts';
+import { failingGauges, unmatchedGauges } from './attention-gauges.ts';
 import {
   connectionCounters,
   type HistoryResult,
@@ -96,12 +98,14 @@ export function createMetrics(options: MetricsOptions, registry = new Registry()
   const alertmanager = alertmanagerNames(options.integrations, registers);
   let watched: NodeHandle | null = null;
   let muted = 0;
+  let unmatched: readonly string[] = [];
   const connections = connectionCounters(options.connectionReasons, registers);
   const ticked = eventLoopLag(registers);
   return {
     contentType: registry.contentType,
     *count() {
       if (watched === null) return;
+      unmatched = yield* unmatchedChecks(watched.view().state);
       yield* countsInSteps(watched.view().state, watched.time().at);
       muted = yield* mutedInSteps(watched.view().state, watched.time().at);
       yield* deliveriesInSteps(watched.view().state);
@@ -111,9 +115,13 @@ export function createMetrics(options: MetricsOptions, registry = new Registry()
       watched = node;
       nodeGauges(node, options.integrations, () => muted, registers);
       stateLimitGauges(node, registers);
+      unmatchedGauges(() => unmatched, registers);
     },
     watchDrops: (read) => void drops.push(read),
-    watchMonitors: (read) => monitorCounters(read, registers),
+    watchMonitors: (read) => {
+      monitorCounters(read, registers);
+      failingGauges(read, registers);
+    },
     readingsDropped: (reason, count) => {
       counts.dropped.set(reason, (counts.dropped.get(reason) ?? 0) + count);
     },

@@ -5,6 +5,7 @@
  * and number of metrics.
  */
 
+import { waitingCounts } from '../../projections/census/waiting.ts';
 import { logTimeOf } from '../../projections/client-time.ts';
 import { deferredCount } from '../../projections/series/deferrals.ts';
 import { silenceStatus, type SilenceStatus } from '../../projections/suppressors/silences.ts';
@@ -42,8 +43,14 @@ export function stateCounter(): (state: State, now: number) => StateCounts {
 
 /** Counts in steps of some hundred rows; pages that did not change are not counted again. */
 export function* countsInSteps(state: State, now: number): Steps<StateCounts> {
-  const pending = yield* pendingIn(state.breaches);
-  const alerts = { pending, deferred: deferredCount(state), firing: 0, resolved: 0 };
+  const others = yield* waitingCounts(state);
+  const pending = others.pending + (yield* pendingIn(state.breaches));
+  const alerts = {
+    pending,
+    deferred: others.deferred + deferredCount(state),
+    firing: 0,
+    resolved: 0,
+  };
   yield* countInto(alerts, state.alerts, now, alertsIn);
   const silences = { pending: 0, active: 0, expired: 0 };
   yield* countInto(silences, state.silences, now, silencesIn);

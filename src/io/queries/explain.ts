@@ -6,7 +6,7 @@
  * `tocsin replay` finds it. Removed data is reported as unknown, never denied.
  */
 
-import { integrationKey, type Condition } from '../../commands/config.ts';
+import { integrationKey } from '../../commands/config.ts';
 import { causesByField } from '../../commands/causes.ts';
 import { matchesAll } from '../../projections/match/matching.ts';
 import { repeatsAt } from '../../projections/decide.ts';
@@ -16,21 +16,13 @@ import {
   routeOfGroup,
   routingOf,
 } from '../../projections/match/routing.ts';
-import { fingerprint as fingerprintOf, labelsFrom, type Labels } from '../../commands/labels.ts';
+import { fingerprint as fingerprintOf, type Labels } from '../../commands/labels.ts';
 import type { Alert, Group, Notification, State } from '../../projections/state.ts';
 import { firstOf, type First, type Steps } from '../../projections/store/steps.ts';
 import { Suppressions } from '../../projections/suppressors/suppressions.ts';
 import type { StateAtTime } from '../../projections/suppressors/suppressor.ts';
 import { entries, get } from '../../projections/store/table.ts';
-import { valueOf } from '../../projections/series/values.ts';
-import {
-  alertView,
-  isFiring,
-  labelsObject,
-  pendingAlerts,
-  type PendingView,
-} from '../../projections/views.ts';
-import { waitingText } from '../replay/story/waiting.ts';
+import { alertView, isFiring, labelsObject } from '../../projections/views.ts';
 import { alertTexts } from '../template/alert-texts.ts';
 import type {
   ExplainedAlert,
@@ -39,6 +31,10 @@ import type {
   PendingAlert,
 } from '../api/notifications.ts';
 import type { AlertSelector } from './alert-selector.ts';
+import { Evaluator } from './evaluations.ts';
+import { explainedChecks } from './explained-checks.ts';
+import { originOf } from './origins.ts';
+import { firstPending, labelsOfPending } from './pending-rows.ts';
 import { retainedHistory } from './retained-history.ts';
 import { byDecision, notificationJson } from './notification-rows.ts';
 import { timeOrNull } from '../lib/time/time-text.ts';
@@ -48,11 +44,12 @@ const EXPLAINED_ALERTS_MAX = 100;
 
 export type Explanation = Omit<ExplanationAnswer, 'index' | 'term' | 'now'>;
 
-/** Explains in steps, because all alerts and notifications may be selected. */
+/** Explains in steps, because all alerts and notifications may be selected. `seriesId` spares the search of a series. */
 export function* explain(
   stateAt: StateAtTime,
   selector: AlertSelector,
   dataDirectory: string,
+  seriesId?: (name: string) => number,
 ): Steps<Explanation> {
   const { state, now } = stateAt;
   const found = yield* selectedAlerts(state, selector);
@@ -62,19 +59,37 @@ export function* explain(
   );
   const pending = yield* selectedPending(state, selector);
   const suppressions = yield* Suppressions.at(stateAt);
+  const evaluator = new Evaluator(state, now);
   const alerts: ExplainedAlert[] = [];
   for (const [fingerprint, alert] of found.items) {
     yield* suppressions.lookInto(alert.labels);
     const own = notifications.get(fingerprint) ?? [];
-    alerts.push(alertJson(stateAt, fingerprint, alert, suppressions, own));
+    const isEvaluated = alert.origin?.kind === 'expression';
+    const evaluation = isEvaluated ? yield* evaluator.ofAlert(alert.labels, seriesId) : null;
+    const origin = originOf(state, fingerprint, alert, evaluation);
+    alerts.push({ ...alertJson(stateAt, fingerprint, alert, suppressions, own), origin });
   }
+  const waiting: PendingAlert[] = [];
+  for (const each of pending.items) {
+    const isEvaluated = each.kind === 'expression';
+    const evaluation = isEvaluated
+      ? yield* evaluator.ofAlert(labelsOfPending(each), seriesId)
+      : null;
+    waiting.push(evaluation === null ? each : { ...each, evaluation });
+    yield;
+  }
+  const matchers = 'matchers' in selector ? selector.matchers : [];
+  const { checks, hint } = yield* explainedChecks(state, matchers, now);
+  const isFound = found.count + pending.count > 0;
   return {
     alerts,
-    pending: pending.items.map(pendingJson),
+    pending: waiting,
+    ...(checks.length === 0 ? {} : { checks }),
+    ...(isFound || hint === '' ? {} : { hint }),
     truncated: Math.max(found.count, pending.count) > EXPLAINED_ALERTS_MAX,
     memory: retainedHistory(state, selector, {
       now,
-      isFound: found.count + pending.count > 0,
+      isFound,
       dataDirectory,
     }),
   };
@@ -97,24 +112,16 @@ function* selectedAlerts(state: State, selector: AlertSelector): Steps<First<Ale
   return yield* firstOf(matching, EXPLAINED_ALERTS_MAX, ([a], [b]) => (a < b ? -1 : 1));
 }
 
-function* selectedPending(state: State, selector: AlertSelector): Steps<First<PendingView>> {
-  const items: PendingView[] = [];
-  let count = 0;
+function* selectedPending(state: State, selector: AlertSelector): Steps<First<PendingAlert>> {
   const isSelected = (labels: Labels): boolean =>
     'fingerprint' in selector
       ? fingerprintOf(labels) === selector.fingerprint
       : matchesAll(selector.matchers, labels);
   // An open alert of the web interface is asked for every few seconds; it has no waiting breach.
   if ('fingerprint' in selector && get(state.alerts, selector.fingerprint)?.resolved === false) {
-    return { items, count };
+    return { items: [], count: 0 };
   }
-  for (const view of pendingAlerts(state)) {
-    yield;
-    if (!isSelected(labelsFrom(Object.entries(view.labels)))) continue;
-    count++;
-    if (items.length < EXPLAINED_ALERTS_MAX) items.push(view);
-  }
-  return { items, count };
+  return yield* firstPending(state, isSelected, EXPLAINED_ALERTS_MAX);
 }
 
 type NotificationEntry = readonly [id: string, row: Notification];
@@ -144,7 +151,7 @@ function alertJson(
   alert: Alert,
   suppressions: Suppressions,
   notifications: readonly NotificationEntry[],
-): ExplainedAlert {
+): Omit<ExplainedAlert, 'origin'> {
   const view = alertView(state, fingerprint, alert, suppressions);
   const { inhibitedBy, mutedBy, silencedBy } = causesByField(view.causes);
   return {
@@ -156,7 +163,6 @@ function alertJson(
     endsAt: timeOrNull(alert.endsAt),
     updatedAt: timeOrNull(alert.updatedAt),
     clockOffsetMs: alert.offsetMs ?? 0,
-    origin: originOf(state, alert),
     silencedBy,
     inhibitedBy,
     inhibitors: inhibitedBy.map((key) => ({
@@ -171,30 +177,6 @@ function alertJson(
       return [groupJson(state, fingerprint, group, causes.mutedBy)];
     }),
     notifications: notifications.map(([id, row]) => notificationJson(id, row)),
-  };
-}
-
-/** Its check and its newest reading in breach, or null when it was pushed. */
-function originOf(state: State, alert: Alert): ExplainedAlert['origin'] {
-  const { origin, labels } = alert;
-  if (origin === null) return null;
-  const series = labelsObject(labels)['series'] ?? String(origin.series);
-  const checks = state.config?.command.config.checks ?? [];
-  const condition = checks.find(({ name }) => name === origin.check)?.condition;
-  const limits = condition === undefined ? null : limitsOf(condition);
-  return { check: origin.check, series, value: valueOf(state, alert) ?? origin.value, limits };
-}
-
-/** Only the ones that this kind of condition uses. */
-function limitsOf(condition: Condition): NonNullable<ExplainedAlert['origin']>['limits'] {
-  const { kind, low, high, recoverLow, recoverHigh } = condition;
-  const hasLow = kind === 'below' || kind === 'outside';
-  const hasHigh = kind === 'above' || kind === 'outside';
-  return {
-    low: hasLow ? low : null,
-    high: hasHigh ? high : null,
-    recoverLow: hasLow ? recoverLow : null,
-    recoverHigh: hasHigh ? recoverHigh : null,
   };
 }
 
@@ -241,14 +223,4 @@ function lastJson(fingerprint: string, { last }: Group): ExplainedGroup['last'] 
     mutedBy: last.muted.find((each) => each.fingerprint === fingerprint)?.by ?? [],
     verdicts: last.verdicts,
   };
-}
-
-function pendingJson(view: PendingView): PendingAlert {
-  const { check, deferredBy: limit, firesAt, labels, series, since, value } = view;
-  const times = { since: timeOrNull(since), firesAt: timeOrNull(firesAt) };
-  const fingerprint = fingerprintOf(labelsFrom(Object.entries(labels)));
-  const about = { fingerprint, text: waitingText(times.firesAt, limit), check, series, labels };
-  return limit === null
-    ? { ...about, state: 'pending', value, ...times }
-    : { ...about, state: 'deferred', value, ...times, limit };
 }

@@ -99,7 +99,7 @@ function tagsMatch(glob: Glob, text: string): boolean {
   });
 }
 
-function partMatches(part: Part, text: string, start: number, end: number): boolean {
+export function partMatches(part: Part, text: string, start: number, end: number): boolean {
   return part.alternatives.some((steps) => stepsMatch(steps, text, start, end));
 }
 

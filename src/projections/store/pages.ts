@@ -183,6 +183,22 @@ export function* rowsOf<Row>(pages: Pages<Row>): Generator<readonly [id: number,
   }
 }
 
+/** All pages with their positions, for walks that skip most rows or keep a result for each page. */
+export function* pagesIn<Row>(
+  pages: Pages<Row>,
+): Generator<readonly [position: number, page: Page<Row>]> {
+  for (const [high, directory] of Object.entries(pages)) {
+    for (const [middle, page] of Object.entries(directory)) {
+      yield [(Number(high) << DIRECTORY_BITS) | Number(middle), page];
+    }
+  }
+}
+
+/** The id of the row with this index in the page at `position`. */
+export function idAt(position: number, { keys }: Page<unknown>, index: number): number {
+  return (position << PAGE_BITS) + (keys[index] as number);
+}
+
 /** The ids in those pages of `after` that `before` does not share, each with whether its row differs. */
 export function* comparedRows<Row>(
   before: Pages<Row>,

@@ -12,10 +12,18 @@ import {
 import { HISTORY_PATHS } from '../../../src/io/api/history.ts';
 import { TOCSIN_API, type Operation } from '../../../src/io/api/operation.ts';
 import { OPERATIONS } from '../../../src/io/api/operations.ts';
-import { check, config, receiver } from '../../support/scenario-config.ts';
+import { check, heartbeat, receiver } from '../../support/scenario-config.ts';
 import { NOON, openDesk, type Answer, type Desk } from '../harness.ts';
 
 type Json = Readonly<Record<string, unknown>>;
+
+const SOURCE = `
+checks: [{name: Slow, series: 'disks.*'}]
+heartbeats: [{name: backup}]
+monitors: [{name: graphite}]
+receivers: [{name: team}]
+time_intervals: [{name: night}]
+`;
 
 /** Firing, silenced and pending alerts, notifications, a monitor, an audit event. */
 async function busyDesk(): Promise<Desk> {
@@ -25,8 +33,9 @@ async function busyDesk(): Promise<Desk> {
   ];
   const desk = await openDesk(
     {},
-    config({ checks, receivers: [receiver('team', true, false)] }),
-    3,
+    { checks, heartbeats: [heartbeat()], receivers: [receiver('team', true, false)] },
+    8,
+    SOURCE,
   );
   desk.monitors = [
     {
@@ -70,6 +79,12 @@ const REQUESTS: Readonly<Record<string, { readonly path: string; readonly body?:
   'GET /silences/{id}': { path: '/silences/fresh-1' },
   'GET /alerts': { path: '/alerts?fingerprint=0000000000000000' },
   'GET /notifications/{id}/message': { path: '/notifications/6.0/message' },
+  'GET /checks/{name}': { path: '/checks/Slow' },
+  'GET /heartbeats/{name}': { path: '/heartbeats/backup' },
+  'GET /monitors/{name}': { path: '/monitors/graphite' },
+  'GET /receivers/{name}': { path: '/receivers/team' },
+  'GET /time_intervals/{name}': { path: '/time_intervals/night' },
+  'GET /instances': { path: '/instances?check=Slow' },
   'GET /explain': { path: `/explain?alert=${encodeURIComponent('{alertname=~".+"}')}` },
 };
 

@@ -32,9 +32,9 @@ const firing = (desk: Desk): readonly string[] =>
     .toSorted();
 
 const deferred = ({ state }: Desk): readonly string[] =>
-  [...pendingAlerts(state)].flatMap(({ deferredBy, series }) =>
-    deferredBy === null ? [] : [`${series}: ${deferredBy}`],
-  );
+  [...pendingAlerts(state)]
+    .filter((each) => each !== undefined)
+    .flatMap(({ deferredBy, series }) => (deferredBy === null ? [] : [`${series}: ${deferredBy}`]));
 
 describe('with room for two alerts', () => {
   it.each([

@@ -10,6 +10,7 @@ import { Command, Option } from 'commander';
 import { z } from 'zod';
 import { memberSchema, nodeStatusSchema, type UpgradeAnswer } from '../../api/status.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
+import { counted } from '../../lib/text/counted.ts';
 import { call, errorText, nodeOptions, urlOfMember } from '../shared/client.ts';
 import type { WebClient } from '../shared/web-client.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
@@ -64,7 +65,8 @@ One row for each member: LAG is its replication lag in entries, CLOCK how far it
 of the leader's, DISK the size of its log, ALERTS the firing alerts, SILENCES the active silences.
 A shadow decides notifications but sends none. A second table lists
 the integrations that cannot be notified. Members whose last reload failed follow, with the reason,
-and then an upgrade that is not finalized.
+and then an upgrade that is not finalized. Warnings name checks that match nothing, and monitors
+and rules that fail.
 Exit codes: 0 the node responded and has a leader; 2 wrong usage; 4 no leader, or no response.
 
 Examples:
@@ -119,7 +121,7 @@ export async function status(
       ...upgradeLines([seen, ...answers].find(({ upgrade }) => upgrade?.canGoBack)?.upgrade),
     ]);
   }
-  await new Output(stderr).lines(downWarnings(seen.members));
+  await new Output(stderr).lines([...downWarnings(seen.members), ...attentionWarnings(seen)]);
   if (node.leader !== null) return EXIT.ok;
   await new Output(stderr).lines([`error: ${node.name} knows no leader`]);
   return EXIT.unavailable;
@@ -145,6 +147,7 @@ const nodeSchema = nodeStatusSchema
     failedReload: true,
     failedReloads: true,
     upgrade: true,
+    attention: true,
   })
   .partial({
     active: true,
@@ -213,6 +216,21 @@ function failedLines(
     `${name}: the last reload${which} was ${what} at ${at ?? '?'}: ${effect}`,
     ...why.map((line) => `  ${line}`),
   ];
+}
+
+function attentionWarnings({ attention }: NodeAnswer): readonly string[] {
+  if (attention === undefined) return [];
+  const kinds = [
+    [attention.unmatchedChecks, 'check matches nothing', 'checks match nothing', 'checks'],
+    [attention.failingMonitors, 'monitor fails', 'monitors fail', 'monitors'],
+    [attention.failingRules, 'rule fails', 'rules fail', null],
+  ] as const;
+  return kinds.flatMap(([{ count, names }, singular, plural, kind]) => {
+    if (count === 0) return [];
+    const shown = [...names, ...(count > names.length ? ['…'] : [])].join(', ');
+    const where = kind === null ? 'GET /tocsin/v1/rules' : `tocsin definition ls ${kind}`;
+    return `warning: ${counted(count, singular, plural)}: ${shown} (see ${where})`;
+  });
 }
 
 function upgradeLines(upgrade: UpgradeAnswer | undefined): readonly string[] {

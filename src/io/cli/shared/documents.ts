@@ -8,6 +8,7 @@
 import { z } from 'zod';
 import { finalizedSchema } from '../../api/administration.ts';
 import { alertSchema, silenceSchema } from '../../api/alertmanager.ts';
+import { listedDefinitionSchema } from '../../api/definitions.ts';
 import { receiverTestedSchema } from '../../api/receivers.ts';
 import { noiseRow } from '../../api/noise.ts';
 import { reportSchema } from '../../api/report.ts';
@@ -30,6 +31,7 @@ const snapshotState = z.enum(['good', 'damaged', 'unreadable', 'newer', 'lost'])
 const ROWS = {
   alerts: alertSchema,
   silences: silenceSchema,
+  definitions: listedDefinitionSchema,
   members: memberSchema.omit({ fitness: true }),
   deliveries: receiverTestedSchema.shape.sent.unwrap().element,
   configurations: z.object({

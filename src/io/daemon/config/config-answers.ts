@@ -1,7 +1,9 @@
 /** The work of the configuration thread. */
 
 import { alertmanagerConfig } from '../../config/alertmanager-text.ts';
+import { writtenDefinitions } from '../../config/definitions.ts';
 import { redactSecrets } from '../../config/redact.ts';
+import type { WrittenDefinitions } from '../../ports/definitions.ts';
 import { inParts, type ConfigInParts } from './config-parts.ts';
 import {
   readConfiguration,
@@ -17,12 +19,14 @@ export interface Answers {
   readonly redact: string;
   /** The part that Alertmanager supports, without secrets. */
   readonly alertmanager: string;
+  readonly definitions: WrittenDefinitions;
 }
 
 export interface Subjects {
   readonly read: ConfigurationOptions;
   readonly redact: string;
   readonly alertmanager: string;
+  readonly definitions: string;
 }
 
 export type ConfigRequest = {
@@ -40,6 +44,8 @@ export async function answerTo({ about, kind }: ConfigRequest): Promise<ConfigAn
       }
       case 'redact':
         return { value: redactSecrets(about) };
+      case 'definitions':
+        return { value: writtenDefinitions(about) };
       case 'alertmanager':
         return { value: alertmanagerConfig(about) };
     }

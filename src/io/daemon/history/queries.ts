@@ -7,7 +7,12 @@
  * query are not shown.
  */
 
-import { HISTORY_PATHS, type ReadingsAnswer } from '../../api/history.ts';
+import {
+  HISTORY_PATHS,
+  RECENT_READINGS_PATH,
+  type ReadingsAnswer,
+  type RecentQuery,
+} from '../../api/history.ts';
 import { MINUTE_MS, parseDuration } from '../../lib/time/durations.ts';
 import { AlertFilter, parseAlertQuery } from '../../replay/timeline/alert-filter.ts';
 import { parseEventKinds } from '../../replay/timeline/event-filter.ts';
@@ -15,6 +20,7 @@ import { eventJson } from '../../replay/timeline/event-json.ts';
 import type { Point, Range } from '../../replay/recording/point.ts';
 import { entryUpTo } from '../../replay/recording/range.ts';
 import { readingsOf, type ReadingsOptions } from '../../replay/readings/readings.ts';
+import { RecentReader } from '../../replay/readings/recent.ts';
 import { minutesIn } from '../../replay/readings/segment-readings.ts';
 import { identityOf } from '../../replay/readings/series-identity.ts';
 import { limitedTo, openRecording, type Recording } from '../../replay/recording/recording.ts';
@@ -44,11 +50,13 @@ export class HistoryQueries {
   readonly #rollups: RollupFiles;
   readonly #answers = new Map<string, (recording: Recording, work: Work) => Promise<Response>>([
     [HISTORY_PATHS.readings, (recording, work) => this.#readings(recording, work)],
+    [RECENT_READINGS_PATH, (recording, work) => this.#recentReadings(recording, work)],
     [HISTORY_PATHS.timeline, timeline],
     [HISTORY_PATHS.explain, story],
   ]);
   /** What queries about readings have found out about segments. */
   readonly #segments = { begins: new Map(), found: new Map() } satisfies Partial<ReadingsOptions>;
+  readonly #recent = new RecentReader();
   #recording: Recording | null = null;
   #openedAtMs = 0;
 
@@ -96,6 +104,13 @@ export class HistoryQueries {
     this.#openedAtMs = nowMs;
     await this.#rollups.forgetBefore(opened.recording.segments[0] ?? 1);
     return opened.recording;
+  }
+
+  async #recentReadings(recording: Recording, { asked, query }: Work): Promise<Response> {
+    const wanted = JSON.parse(query.get('query') ?? '') as RecentQuery;
+    return Response.json(
+      await this.#recent.read(recording, wanted, asked.present, asked.onProgress),
+    );
   }
 
   async #readings(recording: Recording, { asked, query, range }: Work): Promise<Response> {

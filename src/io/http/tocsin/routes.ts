@@ -21,7 +21,7 @@ import {
 } from '../../../projections/notifications/deliveries.ts';
 import type { State } from '../../../projections/state.ts';
 import { requireReady, requireState } from '../require-ready.ts';
-import { configText } from '../config-text.ts';
+import { configText, fromSource } from '../config-text.ts';
 import { historyRoutes } from '../history.ts';
 import { HTTP_LIMITS } from '../limits.ts';
 import type { HttpEnv } from '../env.ts';
@@ -50,6 +50,10 @@ import type { NodeStatusAnswer } from '../../api/status.ts';
 import { activeCounts } from '../../queries/active-counts.ts';
 import { getAudit } from './audit.ts';
 import { configurations } from './configurations.ts';
+import { DEFINITION_KINDS } from '../../api/definitions.ts';
+import { definitionRoutes } from './definitions.ts';
+import { attention } from './monitor-status.ts';
+import { watchedRoutes } from './watched.ts';
 import { diskOf } from './disk.ts';
 import { backupRoute } from './backup.ts';
 import type { EventStreams } from './events.ts';
@@ -79,6 +83,12 @@ export function tocsinRoutes(
     c.header('Cache-Control', 'no-store');
     await next();
   });
+  const watched = [
+    ...DEFINITION_KINDS.map((kind) => `/${kind}/*`),
+    '/instances',
+    '/series',
+    '/attention',
+  ];
   // The routes that name the leader do not wait for long reads.
   for (const path of [
     '/notifications/*',
@@ -89,6 +99,8 @@ export function tocsinRoutes(
     '/config',
     '/audit',
     '/rules',
+    '/pending',
+    ...watched,
   ])
     app.use(path, reads.limit);
   app.use('/backup', ownPages, withBackupTimeout);
@@ -104,6 +116,8 @@ export function tocsinRoutes(
     '/rules',
     '/import',
     '/receivers/*',
+    '/pending',
+    ...watched,
   ])
     app.use(path, requireReady(modules));
   for (const path of ['/configurations', '/import', '/receivers/*'])
@@ -116,10 +130,15 @@ export function tocsinRoutes(
     const reloads = { failedReload: failedReloads[0] ?? null, failedReloads };
     const status = statusJson(modules, views);
     const active = await c.get('work').steps(activeCounts(stateAtTime(modules)));
-    return c.json({ ...status, ...reloads, active, disk: await diskOf(options.dataDirectory) });
+    const needs = await c.get('work').steps(attention(modules.node.view().state, modules));
+    const disk = await diskOf(options.dataDirectory);
+    return c.json({ ...status, ...reloads, active, attention: needs, disk });
   });
   const config = configText(modules.redactConfig);
   app.get('/config', async (c) => c.json(await configJson(modules, config)));
+  const definitionsOf = fromSource(modules.writtenDefinitions);
+  definitionRoutes(app, modules, definitionsOf);
+  watchedRoutes(app, modules, definitionsOf);
   app.get('/configurations', (c) => c.json(configurations(modules.node.view().state)));
   app.get('/members', (c) => c.json(modules.node.status().members));
   app.delete('/members/:node', (c) => removeMember(c, modules));
@@ -367,7 +386,9 @@ async function getExplanation(
   const now = readingTime(modules.node);
   const { index, term, state } = view;
   const localTimeIn = localTimeOf(modules);
-  const steps = explain({ state, now, localTimeIn }, asked.value, dataDirectory);
+  const steps = explain({ state, now, localTimeIn }, asked.value, dataDirectory, (series) =>
+    modules.node.seriesId(series),
+  );
   const explanation = await c.get('work').steps(steps);
   const answer: ExplanationAnswer = { index, term, now: timeOrNull(now), ...explanation };
   return jsonText(c, explanationText(answer));

@@ -6,6 +6,7 @@
  */
 
 import { fingerprint } from '../../../commands/labels.ts';
+import { hasWaitingChanged } from '../../../projections/census/waiting.ts';
 import { alertLabels, checksOf } from '../../../projections/match/checks.ts';
 import { comparedRows, rowAt } from '../../../projections/store/pages.ts';
 import {
@@ -30,7 +31,10 @@ export function stateChanges(before: State, after: State): ChangedRows {
       changedKeys(before.withheld, after.withheld, hasWithheldMore),
     ),
     notifications: changedKeys(before.notifications, after.notifications),
-    pending: before.breaches !== after.breaches || values.pending,
+    pending:
+      before.breaches !== after.breaches ||
+      values.pending ||
+      hasWaitingChanged(before, after, HTTP_LIMITS.rowsCompared),
     config: before.config !== after.config,
   };
 }

@@ -27,7 +27,7 @@ interface Times {
 }
 
 /** An id below zero stands for a name: `names[-1 - id]`. */
-type Take = (
+export type Take = (
   at: number,
   count: number,
   ids: Int32Array,
@@ -69,7 +69,7 @@ export async function readingsIn(
       }
     };
   };
-  return { ...(await take(recording, segment, begin, onProgress)), readings };
+  return { ...(await takeReadings(recording, segment, begin, onProgress)), readings };
 }
 
 /** All readings as minutes. */
@@ -91,12 +91,12 @@ export async function minutesIn(
       }
     };
   };
-  const times = await take(recording, segment, begin, onProgress);
+  const times = await takeReadings(recording, segment, begin, onProgress);
   return { ...times, known, named, names: [...places.keys()] };
 }
 
 /** Calls what `begin` gives with all readings; after damage, it starts again. */
-async function take(
+export async function takeReadings(
   recording: Recording,
   { firstIndex: from, lastIndex: to }: SegmentRange,
   begin: () => Take,

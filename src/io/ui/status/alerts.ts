@@ -114,7 +114,7 @@ function toneOf(name: string, value: string): string {
 
 export function* pendingSection(state: State, now: number): Steps<Counted> {
   // The state has them in the order of their series.
-  const pending = yield* firstOf(pendingAlerts(state), ROWS_MAX, () => 0);
+  const pending = yield* firstOf<PendingView>(pendingAlerts(state), ROWS_MAX, () => 0);
   const markup = section({
     id: 'pending',
     title: 'Pending breaches',
@@ -127,10 +127,15 @@ export function* pendingSection(state: State, now: number): Steps<Counted> {
 }
 
 function pendingRow(view: PendingView, now: number): Markup {
-  const { check, deferredBy, firesAt, series, since, value } = view;
+  const { check, deferredBy, firesAt, labels, since, value } = view;
+  const others = Object.entries(labels).filter(([name]) => name !== 'alertname');
+  const series = view.series || others.map((pair) => pair.join('=')).join(' ');
   const [state, fires] =
     deferredBy === null
-      ? [html`<span class="mark warn">◔ pending</span>`, timeElement(firesAt, now)]
+      ? [
+          html`<span class="mark warn">◔ pending</span>`,
+          firesAt === 0 ? html`not known` : timeElement(firesAt, now),
+        ]
       : [html`<span class="mark bad">▲ deferred</span>`, html`when ${deferredBy} leaves room`];
   return html`<tr>
     <td data-name="State">${state}</td>

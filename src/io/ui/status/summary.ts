@@ -1,6 +1,6 @@
 /** The summary at the top of the page: four numbers and one sentence. */
 
-import { deferredCount } from '../../../projections/series/deferrals.ts';
+import { deferredAlerts } from '../../../projections/census/waiting.ts';
 import { counted } from '../../lib/text/counted.ts';
 import type { PageFacts } from '../../ports/ui.ts';
 import { html, type Markup, type Part } from '../../template/markup.ts';
@@ -51,7 +51,7 @@ function verdict({ firing, pending }: Counts, facts: PageFacts): string {
   if (status.leader === null) return '✗ No leader is known: no notification can be sent now.';
   if (!isReady) return '… Starting: the log is still being read.';
   if (view.state.config === null) return '… No configuration has been applied yet.';
-  const deferred = deferredCount(view.state);
+  const deferred = deferredAlerts(view.state);
   if (deferred > 0)
     return `✗ Alerts of checks wait for capacity: ${deferred} deferred, ${firing} firing.`;
   if (firing > 0) return `▲ ${counted(firing, 'alert')} firing.`;

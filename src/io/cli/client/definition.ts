@@ -1,0 +1,104 @@
+/** `tocsin definition`: the checks, heartbeats, monitors, receivers and time intervals of a running cluster. */
+
+import { Argument, Command } from 'commander';
+import { z } from 'zod';
+import {
+  checkStatusSchema,
+  DEFINITION_KINDS,
+  heartbeatStatusSchema,
+  listedDefinitionSchema,
+  monitorStatusSchema,
+  type DefinitionKind,
+} from '../../api/definitions.ts';
+import { TOCSIN_API } from '../../api/operation.ts';
+import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
+import { counted } from '../../lib/text/counted.ts';
+import { unmatchedText } from '../../lib/text/evaluation-text.ts';
+import { askNode, refusal, type NodeFlags } from '../shared/ask-node.ts';
+import { nodeOptions } from '../shared/client.ts';
+import type { CommandIo, Terminals } from '../shared/command-io.ts';
+import { Output } from '../shared/render-output.ts';
+import { listLines, outputOption, type Column, type Format } from '../shared/render-table.ts';
+
+type Row = z.infer<typeof listedDefinitionSchema>;
+
+interface ListFlags extends NodeFlags {
+  readonly output: Format;
+}
+
+export function definitionCommand(io: CommandIo): Command {
+  const command = new Command('definition')
+    .description('list the checks, heartbeats, monitors, receivers and time intervals')
+    .addHelpText('after', HELP);
+  const list = command
+    .command('ls')
+    .description('list definitions with their status')
+    .addArgument(new Argument('[kind]', 'show only this kind').choices(DEFINITION_KINDS));
+  for (const option of [...nodeOptions(), outputOption()]) list.addOption(option);
+  list.action(async (kind: DefinitionKind | undefined, flags: ListFlags) =>
+    io.finish(await listDefinitions(kind === undefined ? DEFINITION_KINDS : [kind], flags, io)),
+  );
+  return command;
+}
+
+const HELP = `
+A state in capitals needs attention: a check that MATCHES NOTHING, a monitor that is FAILING,
+a heartbeat that is DOWN.
+Exit codes: 0 done; 1 rejected; 2 wrong usage; 4 node unreachable or unavailable: retry later.
+
+Examples:
+  tocsin definition ls
+  tocsin definition ls checks -o json`;
+
+async function listDefinitions(
+  kinds: readonly DefinitionKind[],
+  flags: ListFlags,
+  io: Terminals,
+): Promise<ExitCode> {
+  const schema = z.array(listedDefinitionSchema.omit({ kind: true }));
+  let rows: readonly Row[] = [];
+  for (const kind of kinds) {
+    const asked = await askNode({ method: 'GET', path: `${TOCSIN_API}/${kind}` }, schema, flags);
+    if (!asked.ok) return refusal(asked, io);
+    rows = [...rows, ...asked.value.map((item) => ({ kind, ...item }))];
+  }
+  await new Output(io.stdout).lines(listLines('definitions', COLUMNS, rows, flags.output));
+  return EXIT.ok;
+}
+
+const COLUMNS: readonly Column<Row>[] = [
+  { title: 'KIND', text: ({ kind }) => kind },
+  { title: 'NAME', text: ({ name }) => name },
+  { title: 'OWNER', text: ({ owner }) => owner },
+  { title: 'STATE', text: (row) => wordsOf(row)[0] },
+  { title: 'DETAIL', text: (row) => wordsOf(row)[1] },
+];
+
+type Words = readonly [state: string, detail: string];
+
+function wordsOf({ kind, status }: Row): Words {
+  const read = <Status>(schema: z.ZodType<Status>, words: (status: Status) => Words): Words => {
+    const parsed = schema.safeParse(status);
+    return parsed.success ? words(parsed.data) : ['', ''];
+  };
+  if (kind === 'checks') return read(checkStatusSchema, checkWords);
+  if (kind === 'monitors') {
+    return read(monitorStatusSchema, ({ members, problem }) =>
+      problem === null
+        ? ['ok', `polled by ${members.join(', ') || 'nobody'}`]
+        : ['FAILING', problem],
+    );
+  }
+  return read(heartbeatStatusSchema, ({ dueAt, lastPingAt, state }) => [
+    state === 'down' ? 'DOWN' : state,
+    `last ping ${lastPingAt ?? 'never'}, due ${dueAt ?? 'never'}`,
+  ]);
+}
+
+function checkWords(status: z.infer<typeof checkStatusSchema>): Words {
+  const { firing, pending, series, unmatched } = status;
+  if (unmatched !== undefined) return ['MATCHES NOTHING', unmatchedText(status)];
+  const counts = `${counted(series, 'series', 'series')}, ${pending} pending, ${firing} firing`;
+  if (firing > 0) return ['firing', counts];
+  return [pending > 0 ? 'pending' : 'ok', counts];
+}

@@ -1,0 +1,206 @@
+/** What checks watch: `GET /instances`, `GET /series` and `GET /pending`. */
+
+import type { Context, Hono } from 'hono';
+import { checksWatching, type AnyCheck } from '../../../projections/census/checks.ts';
+import { parseGlob } from '../../../projections/match/glob.ts';
+import { matchesAll } from '../../../projections/match/matching.ts';
+import { seriesExpiryMs } from '../../../projections/state-limits.ts';
+import type { State } from '../../../projections/state.ts';
+import { rowAt } from '../../../projections/store/pages.ts';
+import type { First, Steps } from '../../../projections/store/steps.ts';
+import { LIMITS } from '../../../commands/limits.ts';
+import type { Labels } from '../../../commands/labels.ts';
+import type { EvaluationAnswer } from '../../api/evaluations.ts';
+import { RECENT_READINGS_PATH, type RecentQuery, type RecentReadings } from '../../api/history.ts';
+import type { InstancesAnswer, PendingListAnswer, SeriesSearchAnswer } from '../../api/watched.ts';
+import { timeOrNull } from '../../lib/time/time-text.ts';
+import { checkStatuses } from '../../queries/check-status.ts';
+import { instancesOfCheck, plainInstance, plainSeries } from '../../queries/instances.ts';
+import { firstPending } from '../../queries/pending-rows.ts';
+import { firstSeries, nearestSeries } from '../../queries/series-search.ts';
+import { QueryText } from '../alertmanager/query-text.ts';
+import { filtersOf } from '../alertmanager/query.ts';
+import { problem } from '../body/answers.ts';
+import type { HttpEnv } from '../env.ts';
+import { readingTime, type HttpModules } from '../modules.ts';
+import { expressionTurn } from '../server/work-middleware.ts';
+import { checkFinder, notFoundText, type DefinitionsOf } from './definitions.ts';
+import { attention } from './monitor-status.ts';
+
+export function watchedRoutes(
+  app: Hono<HttpEnv>,
+  modules: HttpModules,
+  definitionsOf: DefinitionsOf,
+): void {
+  app.get('/instances', (c) => getInstances(c, modules, definitionsOf));
+  app.get('/attention', async (c) =>
+    c.json(await c.get('work').steps(attention(modules.node.view().state, modules))),
+  );
+  app.get('/series', (c) => getSeries(c, modules));
+  app.get('/pending', (c) => getPending(c, modules));
+}
+
+type Range = readonly [min: number, usual: number, max: number];
+
+const LIST = { limit: [1, 100, 1_000] } as const;
+const PAGE = { limit: [1, 20, 100], offset: [0, 0, 10_000], position: [0, 0, 65_536] } as const;
+
+/** Whole numbers of the query by name, or the message for the first that is out of its range. */
+function numbersOf<Name extends string>(
+  c: Context<HttpEnv>,
+  ranges: Readonly<Record<Name, Range>>,
+): Readonly<Record<Name, number>> | string {
+  const numbers: Record<string, number> = {};
+  for (const [name, [min, usual, max]] of Object.entries<Range>(ranges)) {
+    const value = Number(c.req.query(name) || usual);
+    if (!Number.isInteger(value) || value < min || value > max) {
+      return `${name} must be a number from ${min} to ${max}`;
+    }
+    numbers[name] = value;
+  }
+  return numbers as Record<Name, number>;
+}
+
+const searchOf = (c: Context<HttpEnv>): string => c.req.query('search')?.toLowerCase() ?? '';
+
+async function getInstances(
+  c: Context<HttpEnv>,
+  modules: HttpModules,
+  definitionsOf: DefinitionsOf,
+): Promise<Response> {
+  const name = c.req.query('check') ?? '';
+  if (name === '') return problem(c, 400, 'check=… is required: give the name of a check');
+  const numbers = numbersOf(c, PAGE);
+  if (typeof numbers === 'string') return problem(c, 400, numbers);
+  const { state } = modules.node.view();
+  const now = readingTime(modules.node);
+  const items = (await definitionsOf(state)).checks.filter((each) => each.name === name);
+  const check = items.map(checkFinder(state))[numbers.position];
+  if (check === undefined) return problem(c, 404, notFoundText('checks', name));
+  const work = c.get('work');
+  const status = await work.steps(statusOf(state, check));
+  const query = { text: searchOf(c), offset: numbers.offset, countMax: numbers.limit };
+  let page: First<EvaluationAnswer>;
+  let recent: Recent;
+  if ('formula' in check) {
+    page = await work.steps(instancesOfCheck(state, check, query, now));
+    const names = page.items.flatMap(({ inputs }) =>
+      inputs.flatMap(({ readings }) => readings[0]?.series ?? []),
+    );
+    recent = await recentReadings(c, modules, names);
+  } else {
+    const { count, items: series } = await work.steps(plainSeries(state, check, query));
+    const names = series.map((each) => each.name);
+    recent = await recentReadings(c, modules, names);
+    const lastOf = new Map(recent.readings.map((each) => [each.series, each.last ?? undefined]));
+    const instances = series.map((each) =>
+      plainInstance(state, check, each, lastOf.get(each.name)),
+    );
+    page = { count, items: instances };
+  }
+  return c.json({
+    check: name,
+    now: timeOrNull(now),
+    status,
+    count: page.count,
+    instances: page.items,
+    points: recent.readings.map(({ at, series, values }) => ({ series, at, values })),
+    problem: recent.problem,
+  } satisfies InstancesAnswer);
+}
+
+function* statusOf(state: State, check: AnyCheck): Steps<InstancesAnswer['status']> {
+  return yield* (yield* checkStatuses(state))(check);
+}
+
+interface Recent {
+  readonly readings: readonly RecentReadings[];
+  readonly problem: string | null;
+}
+
+/** The state has no readings of plain checks, which keeps them fast. The log has them on every member, also after a restart. */
+async function recentReadings(
+  c: Context<HttpEnv>,
+  { history, node }: HttpModules,
+  names: readonly string[],
+): Promise<Recent> {
+  if (names.length === 0 || c.req.query('readings') === 'false') {
+    return { readings: [], problem: null };
+  }
+  const { state } = node.view();
+  const series = [...new Set(names)].sort().map((name) => {
+    const id = node.seriesId(name);
+    return { name, id, isReused: id >= 0 && rowAt(state.generations, id) !== undefined };
+  });
+  const query = JSON.stringify({ series, expiryMs: seriesExpiryMs(state) } satisfies RecentQuery);
+  const gone = new AbortController();
+  c.get('exchange').onEnd(() => gone.abort());
+  const url = `${RECENT_READINGS_PATH}?${new URLSearchParams({ query }).toString()}`;
+  const answer = await history.ask({ url }, gone.signal);
+  if (!answer.ok) return { readings: [], problem: answer.message };
+  try {
+    const json: unknown = await new Response(answer.body).json();
+    return answer.status === 200
+      ? { readings: json as readonly RecentReadings[], problem: null }
+      : { readings: [], problem: String(json) };
+  } catch (error) {
+    return { readings: [], problem: (error as Error).message };
+  }
+}
+
+async function getSeries(c: Context<HttpEnv>, { node }: HttpModules): Promise<Response> {
+  const numbers = numbersOf(c, LIST);
+  if (typeof numbers === 'string') return problem(c, 400, numbers);
+  const pattern = c.req.query('match') ?? '';
+  if (pattern.length > LIMITS.seriesName) {
+    return problem(c, 400, `match has over ${LIMITS.seriesName} characters`);
+  }
+  // Stars of the same length keep the position of a mistake.
+  const starred = pattern.replaceAll(/<\w+>/g, ({ length }) => '*'.repeat(length));
+  const parsed = pattern === '' ? null : parseGlob(starred);
+  if (parsed?.ok === false) {
+    const { message, position } = parsed;
+    return problem(
+      c,
+      400,
+      `match is not a series pattern: ${message}, at character ${position + 1}`,
+    );
+  }
+  const glob = parsed?.glob ?? null;
+  const text = searchOf(c);
+  const { state } = node.view();
+  const work = c.get('work');
+  const { count, items } = await work.steps(firstSeries(state, { glob, text }, numbers.limit));
+  const isUnmatched = count === 0 && glob !== null && text === '';
+  const nearest = isUnmatched ? await work.steps(nearestSeries(state, glob)) : [];
+  const series = items.map(({ name }) => name);
+  const watchedBy = await work.steps(watchersOf(state, series));
+  return c.json({ count, series, watchedBy, nearest } satisfies SeriesSearchAnswer);
+}
+
+const WATCHERS_MAX = 10;
+
+function* watchersOf(
+  state: State,
+  series: readonly string[],
+): Steps<SeriesSearchAnswer['watchedBy']> {
+  const lists: (readonly string[])[] = [];
+  for (const name of series) {
+    const names = new Set(checksWatching(state, name).map(({ check }) => check.name));
+    lists.push([...names].slice(0, WATCHERS_MAX));
+    yield;
+  }
+  return lists;
+}
+
+async function getPending(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {
+  const numbers = numbersOf(c, LIST);
+  if (typeof numbers === 'string') return problem(c, 400, numbers);
+  const matchers = await expressionTurn(c, () => filtersOf(new QueryText(c.req.url), modules));
+  if (!matchers.ok) return problem(c, 400, matchers.message);
+  const wants = (labels: Labels): boolean => matchesAll(matchers.value, labels);
+  const { state } = modules.node.view();
+  const steps = firstPending(state, matchers.value.length === 0 ? null : wants, numbers.limit);
+  const { count, items } = await c.get('work').steps(steps);
+  return c.json({ count, pending: items } satisfies PendingListAnswer);
+}

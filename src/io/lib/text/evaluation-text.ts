@@ -1,0 +1,74 @@
+/** The evaluation of an instance and the status of a check, as text for a terminal. */
+
+interface Valued {
+  readonly text: string;
+  readonly value: number | null;
+}
+
+/** The parts of an evaluation of the API that are printed. */
+interface Evaluated {
+  readonly terms: readonly Valued[];
+  readonly inputs: readonly {
+    readonly name: string;
+    readonly pattern: string;
+    readonly series: number;
+    readonly readings: readonly {
+      readonly series: string;
+      readonly value: number | null;
+      readonly readAt: string | null;
+      readonly isStale: boolean;
+      readonly windows: readonly Valued[];
+    }[];
+  }[];
+  readonly levels: readonly { readonly severity: string | null; readonly text: string }[];
+}
+
+interface Status {
+  readonly series: number;
+  readonly unmatched?:
+    | readonly {
+        readonly input: string;
+        readonly pattern: string;
+        readonly nearest: readonly string[];
+      }[]
+    | undefined;
+}
+
+/** A fraction with six significant digits; a whole part is never rounded. */
+export function numberText(value: number | null): string {
+  if (value === null) return 'no value';
+  return String(Math.abs(value) >= 1e6 ? Math.round(value) : Number(value.toPrecision(6)));
+}
+
+const equation = ({ text, value }: Valued): string => `${text} = ${numberText(value)}`;
+
+/** The inputs, the functions and the levels, one on each line. */
+export function evaluationLines({ inputs, levels, terms }: Evaluated): readonly string[] {
+  const shown = new Set(terms.map(({ text }) => text));
+  const ofInputs = inputs.flatMap(({ name, pattern, readings, series }) => {
+    if (series === 0) return [`${name}: no series matches ${pattern}`];
+    const lines = readings.flatMap(({ isStale, readAt, series: each, value, windows }) => {
+      if (value === null) return [];
+      const parts = [equation({ text: each, value }) + (readAt === null ? '' : ` at ${readAt}`)];
+      if (isStale) parts.push('stale');
+      parts.push(...windows.filter(({ text }) => !shown.has(text)).map(equation));
+      return [`${name}: ${parts.join(', ')}`];
+    });
+    const more = series - readings.length;
+    return more === 0 ? lines : [...lines, `${name}: and ${more} more series`];
+  });
+  const ofLevels = levels.map(({ severity, text }) =>
+    severity === null ? text : `${severity}: ${text}`,
+  );
+  return [...ofInputs, ...terms.map(equation), ...ofLevels];
+}
+
+/** Continues a sentence whose subject is the check; empty if all its patterns match. */
+export function unmatchedText({ series, unmatched = [] }: Status): string {
+  if (unmatched.length === 0) return '';
+  const parts = unmatched.map(({ input, nearest, pattern }) => {
+    const named = series === 0 ? pattern : `${pattern} (input ${input})`;
+    return nearest.length === 0 ? named : `${named}; nearest series: ${nearest.join(', ')}`;
+  });
+  return `matches nothing with ${parts.join('; and with ')}`;
+}

@@ -1,0 +1,48 @@
+/**
+ * Checks that match nothing and monitors that fail: both look healthy, because they raise no alert.
+ *
+ * Promise: each gauge with a name as its label has a bounded number of series; the gauge beside it counts all.
+ */
+
+import { Gauge, type Registry } from 'prom-client';
+import type { MonitorReport } from '../ports/status.ts';
+import { readGauges } from './read-gauges.ts';
+
+const NAMES_MAX = 100;
+
+/** `read` gives their names, as of the last count. */
+export function unmatchedGauges(read: () => readonly string[], registers: Registry[]): void {
+  const help = 'Checks with a pattern that matches no series.';
+  readGauges({ tocsin_checks_unmatched: [help, () => read().length] }, registers);
+  const each = `1 for each of the first ${NAMES_MAX} checks with a pattern that matches no series.`;
+  nameGauge({ name: 'tocsin_check_unmatched', help: each, label: 'check' }, read, registers);
+}
+
+export function failingGauges(
+  reports: () => readonly MonitorReport[],
+  registers: Registry[],
+): void {
+  const read = (): readonly string[] =>
+    reports().flatMap(({ name, problem }) => (problem === null ? [] : name));
+  const help = 'Monitors whose last poll on this node failed.';
+  readGauges({ tocsin_monitors_failing: [help, () => read().length] }, registers);
+  const each = `1 for each of the first ${NAMES_MAX} monitors whose last poll on this node failed.`;
+  nameGauge({ name: 'tocsin_monitor_failing', help: each, label: 'monitor' }, read, registers);
+}
+
+function nameGauge(
+  { help, label, name }: Readonly<Record<'name' | 'help' | 'label', string>>,
+  read: () => readonly string[],
+  registers: Registry[],
+): void {
+  new Gauge({
+    name,
+    help,
+    labelNames: [label],
+    registers,
+    collect() {
+      this.reset();
+      for (const each of read().slice(0, NAMES_MAX)) this.set({ [label]: each }, 1);
+    },
+  });
+}

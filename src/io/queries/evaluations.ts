@@ -1,0 +1,232 @@
+/**
+ * The values behind the state of an instance: its inputs, its functions, the result, and each level with its reason.
+ *
+ * Promise: it evaluates with the code of the fold, at the time that the caller names, and writes nothing.
+ */
+
+import { fingerprint, labelValue, sameLabels, type Labels } from '../../commands/labels.ts';
+import { checksByName } from '../../projections/census/checks.ts';
+import {
+  labelsOfLevel,
+  type CompiledExpressionCheck,
+} from '../../projections/conditions/compiled-checks.ts';
+import type { SharedResults } from '../../projections/conditions/evaluation.ts';
+import { firesAtOf } from '../../projections/conditions/levels.ts';
+import {
+  evaluationOf,
+  instanceKey,
+  seriesOfInputs,
+  type ConditionRows,
+} from '../../projections/conditions/named-instances.ts';
+import { evaluationAt, type InstanceView } from '../../projections/conditions/views.ts';
+import {
+  NEVER,
+  READ_AT,
+  READ_AT_LOG_TIME,
+  READING,
+  valueOfWindow,
+  type Samples,
+} from '../../projections/conditions/windows.ts';
+import { limitReached } from '../../projections/series/deferrals.ts';
+import { listeningTime } from '../../projections/series/gaps.ts';
+import type { State } from '../../projections/state.ts';
+import { rowAt } from '../../projections/store/pages.ts';
+import { firstOf, type Steps } from '../../projections/store/steps.ts';
+import { get } from '../../projections/store/table.ts';
+import { labelsObject } from '../../projections/views.ts';
+import { INSTANCE_STATES, type EvaluationAnswer } from '../api/evaluations.ts';
+import { timeOrNull } from '../lib/time/time-text.ts';
+import { callsIn, limitsOf, termText, thresholdText } from './formula-text.ts';
+import { hasNoValue, levelReason, type LevelFacts } from './level-reasons.ts';
+import { seriesIdIn } from './series-search.ts';
+
+type InputAnswer = EvaluationAnswer['inputs'][number];
+type LevelAnswer = EvaluationAnswer['levels'][number];
+
+/** Series of an input whose readings are shown. */
+const READINGS_MAX = 5;
+
+/** Evaluates instances of one state at one log time. What the instances of a check share is computed once. */
+export class Evaluator {
+  readonly #state: State;
+  readonly #at: number;
+  readonly #now: number;
+  readonly #rows: ConditionRows;
+  readonly #sharedResults: SharedResults = new Map();
+  readonly #sharedInputs = new Map<object, InputAnswer>();
+
+  constructor(state: State, at: number) {
+    this.#state = state;
+    this.#at = at;
+    this.#now = listeningTime(state.facts, at);
+    this.#rows = {
+      tracksOf: (id) => rowAt(state.tracks, id),
+      instanceAt: (key) => get(state.instances, key),
+    };
+  }
+
+  /** The instance of a single pattern for a series; null if there is none, as in {@link namedInstance}. */
+  seriesInstance(compiled: CompiledExpressionCheck, id: number): InstanceView | null {
+    const track = this.#rows.tracksOf(id)?.find(({ checkId }) => checkId === compiled.id);
+    if (track === undefined || typeof track.instance === 'string') return null;
+    const values = [rowAt(this.#state.series, id) ?? ''];
+    return { compiled, instance: track.instance, values, seriesOf: () => [[id, track.samples]] };
+  }
+
+  namedInstance(compiled: CompiledExpressionCheck, values: readonly string[]): InstanceView | null {
+    const instance = this.#rows.instanceAt(instanceKey(compiled.id, values));
+    if (instance === undefined) return null;
+    return { compiled, instance, values, seriesOf: seriesOfInputs(this.#rows, compiled, instance) };
+  }
+
+  /** Null unless an expression check has an instance for these labels. `guess` may know the id of a series. */
+  *ofAlert(labels: Labels, guess?: (series: string) => number): Steps<EvaluationAnswer | null> {
+    for (const compiled of checksByName(this.#state).get(labelValue(labels, 'alertname')) ?? []) {
+      if (!('formula' in compiled)) continue;
+      const { isNamed, levels } = compiled.check;
+      const names = isNamed ? compiled.formula.captures : ['series'];
+      const values = names.map((name) => labelValue(labels, name));
+      if (!levels.some((_, i) => sameLabels(labelsOfLevel(compiled, values, i), labels))) continue;
+      const view = isNamed
+        ? this.namedInstance(compiled, values)
+        : this.seriesInstance(compiled, yield* this.#idOf(values[0] ?? '', guess));
+      if (view !== null) return yield* this.of(view);
+    }
+    return null;
+  }
+
+  *#idOf(series: string, guess?: (series: string) => number): Steps<number> {
+    const id = guess?.(series) ?? -1;
+    return rowAt(this.#state.series, id) === series ? id : yield* seriesIdIn(this.#state, series);
+  }
+
+  /** Whether a series has a reading that is not stale. */
+  isFresh({ check }: CompiledExpressionCheck, samples: Samples): boolean {
+    const readAt = samples[READ_AT] as number;
+    return readAt !== NEVER && this.#now <= readAt + check.staleAfterMs;
+  }
+
+  *of(view: InstanceView): Steps<EvaluationAnswer> {
+    const { compiled, instance } = view;
+    const { check, formula } = compiled;
+    const evaluation =
+      'captures' in instance
+        ? yield* evaluationOf(this.#rows, compiled, instance, this.#now, this.#sharedResults)
+        : yield* evaluationAt(this.#state, view, this.#at);
+    const inputs: InputAnswer[] = [];
+    for (const input of formula.inputs.keys()) inputs.push(yield* this.#input(view, input));
+    const value = evaluation.valueOf(formula.value);
+    const when = formula.when === null ? 1 : evaluation.valueOf(formula.when);
+    const roots = [
+      ...(check.value === null ? [] : [formula.value]),
+      ...(formula.when === null ? [] : [formula.when]),
+    ];
+    const terms = new Map(
+      [...roots.flatMap((root) => callsIn(formula, root)), ...roots].map((term) => [
+        termText(formula, term),
+        numberOrNull(evaluation.valueOf(term)),
+      ]),
+    );
+    const levels = check.levels.map((_, level) =>
+      this.#level(view, level, { inputs, value, when }),
+    );
+    const { state, text } = mostUrgent(levels);
+    const times = inputs.flatMap(({ readings }) => readings[0]?.readAt ?? []);
+    return {
+      check: check.name,
+      name: instanceName(view),
+      state,
+      text,
+      value: numberOrNull(value),
+      readAt: times.sort().at(-1) ?? null,
+      when: formula.when === null || Number.isNaN(when) ? null : when !== 0,
+      terms: Array.from(terms, ([term, result]) => ({ text: term, value: result })),
+      inputs,
+      levels,
+    };
+  }
+
+  *#input({ compiled, seriesOf }: InstanceView, index: number): Steps<InputAnswer> {
+    const { check, formula } = compiled;
+    const input = formula.inputs[index] as (typeof formula.inputs)[number];
+    const known = this.#sharedInputs.get(input);
+    if (known !== undefined) return known;
+    const { count, items } = yield* firstOf(
+      seriesOf(index),
+      READINGS_MAX,
+      ([, a], [, b]) => (b[READ_AT] as number) - (a[READ_AT] as number),
+    );
+    const readings = items.map(([id, samples]) => {
+      const hasReading = samples[READ_AT] !== NEVER;
+      return {
+        series: rowAt(this.#state.series, id) ?? '',
+        value: hasReading ? (samples[READING] as number) : null,
+        readAt: hasReading ? timeOrNull(samples[READ_AT_LOG_TIME] as number) : null,
+        isStale: hasReading && !this.isFresh(compiled, samples),
+        windows: input.windows.map((window) => ({
+          text: termText(formula, { kind: 'window', input: index, window }),
+          value: numberOrNull(valueOfWindow(samples, window, this.#now, { changesAt: Infinity })),
+        })),
+      };
+    });
+    const pattern = check.inputs[index]?.pattern ?? '';
+    const answer = { name: input.name, pattern, series: count, readings };
+    if (check.isNamed && input.captures.length === 0) this.#sharedInputs.set(input, answer);
+    return answer;
+  }
+
+  #level(
+    { compiled, instance, values }: InstanceView,
+    level: number,
+    results: Pick<LevelFacts, 'inputs' | 'value' | 'when'>,
+  ): LevelAnswer {
+    const { check } = compiled;
+    const { severity = null, threshold = null } = check.levels[level] ?? {};
+    const alert = instance.alerts.find((each) => each.level === level);
+    const times = { now: this.#now, gapsMs: this.#at - this.#now };
+    const facts = { check, level, alert, ...results, ...times, limit: limitReached(this.#state) };
+    const labels = labelsOfLevel(compiled, values, level);
+    const phase = alert?.phase ?? 'clear';
+    const firesAt = alert?.phase === 'pending' ? firesAtOf(this.#state.facts, check, alert) : null;
+    const quiet = hasNoValue(facts) ? 'no-data' : 'ok';
+    return {
+      severity,
+      threshold: threshold === null ? '' : thresholdText(threshold),
+      limits: threshold === null ? null : limitsOf(threshold),
+      fingerprint: fingerprint(labels),
+      labels: labelsObject(labels),
+      state: phase === 'clear' ? quiet : phase,
+      since: phase === 'clear' ? null : timeOrNull(alert?.since ?? 0),
+      firesAt: timeOrNull(firesAt ?? 0),
+      text: levelReason(facts),
+    };
+  }
+}
+
+/** The evaluation of the instance that has, or would have, the alert with these labels; null for other alerts. */
+export function evaluationOfAlert(
+  state: State,
+  labels: Labels,
+  now: number,
+): Steps<EvaluationAnswer | null> {
+  return new Evaluator(state, now).ofAlert(labels);
+}
+
+export function instanceName({
+  compiled,
+  values,
+}: Pick<InstanceView, 'compiled' | 'values'>): string {
+  if (!compiled.check.isNamed) return values[0] ?? '';
+  return compiled.formula.captures.map((name, i) => `${name}=${values[i] ?? ''}`).join(', ');
+}
+
+/** Of levels with an alert the highest, and of quiet ones the lowest, which is the next to be reached. */
+function mostUrgent(levels: readonly LevelAnswer[]): LevelAnswer {
+  const state = INSTANCE_STATES.find((each) => levels.some((level) => level.state === each));
+  const same = levels.filter((level) => level.state === state);
+  return same.at(state === 'ok' || state === 'no-data' ? 0 : -1) as LevelAnswer;
+}
+
+function numberOrNull(value: number): number | null {
+  return Number.isNaN(value) ? null : value;
+}

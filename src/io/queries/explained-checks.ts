@@ -1,0 +1,87 @@
+/** What an explanation says of a name that has no alert: the checks with that name and their instances, or that nothing has it. */
+
+import type { Matcher } from '../../commands/matchers.ts';
+import { checksByName } from '../../projections/census/checks.ts';
+import { heartbeatsOf } from '../../projections/heartbeats/definitions.ts';
+import { matchesAll } from '../../projections/match/matching.ts';
+import { ruleIndexOf } from '../../projections/prometheus/definitions.ts';
+import type { State } from '../../projections/state.ts';
+import type { Steps } from '../../projections/store/steps.ts';
+import type { ExplanationAnswer } from '../api/notifications.ts';
+import { counted } from '../lib/text/counted.ts';
+import { nearestName } from '../lib/text/edit-distance.ts';
+import { unmatchedText } from '../lib/text/evaluation-text.ts';
+import { checkStatuses } from './check-status.ts';
+import { instancesOfCheck } from './instances.ts';
+import { heartbeatText, ruleText } from './origins.ts';
+
+const CHECKS_MAX = 10;
+const INSTANCES_MAX = 10;
+/** Names that are compared with an unknown one between two pauses. */
+const NAMES_PER_STEP = 64;
+
+export interface ExplainedChecks {
+  readonly checks: NonNullable<ExplanationAnswer['checks']>;
+  /** One line for each definition with the name, or one that says that there is none. */
+  readonly hint: string;
+}
+
+/** Without a matcher `alertname="…"` both parts are empty. `now` is a log time. */
+export function* explainedChecks(
+  state: State,
+  matchers: readonly Matcher[],
+  now: number,
+): Steps<ExplainedChecks> {
+  const name = exactValue(matchers, 'alertname');
+  if (name === undefined) return { checks: [], hint: '' };
+  const named = checksByName(state).get(name)?.slice(0, CHECKS_MAX);
+  const others = yield* otherDefinitions(state, name);
+  if (named === undefined) {
+    return { checks: [], hint: others.join('\n') || (yield* unknownText(state, name)) };
+  }
+  const statusOf = yield* checkStatuses(state);
+  const checks: ExplainedChecks['checks'][number][] = [];
+  for (const check of named) {
+    const status = yield* statusOf(check);
+    const query = {
+      text: exactValue(matchers, 'series')?.toLowerCase() ?? '',
+      offset: 0,
+      countMax: INSTANCES_MAX,
+      quietWith: matchesAll.bind(null, matchers),
+    };
+    const { items: instances } = yield* instancesOfCheck(state, check, query, now);
+    const { firing, pending, series, unmatched } = status;
+    const watches = `watches ${counted(series, 'series', 'series')}: ${firing} firing, ${pending} pending`;
+    const text = unmatched === undefined ? watches : unmatchedText(status);
+    checks.push({ name, status, text: `The check ${name} ${text}`, instances });
+  }
+  return { checks, hint: [...checks.map(({ text }) => text), ...others].join('\n') };
+}
+
+function exactValue(matchers: readonly Matcher[], label: string): string | undefined {
+  return matchers.find(({ name, op }) => name === label && op === '=')?.value;
+}
+
+/** The heartbeat and the rules with this name. */
+function* otherDefinitions(state: State, name: string): Steps<readonly string[]> {
+  const texts = [heartbeatText(state, name) ?? []].flat();
+  for (const placed of ruleIndexOf(state).rules.values()) {
+    if (placed.rule.name === name && texts.length < CHECKS_MAX) texts.push(ruleText(state, placed));
+    yield;
+  }
+  return texts;
+}
+
+function* unknownText(state: State, name: string): Steps<string> {
+  const rules = Array.from(ruleIndexOf(state).rules.values(), ({ rule }) => rule.name);
+  const known = [...checksByName(state).keys(), ...heartbeatsOf(state).keys(), ...rules];
+  const candidates: string[] = [];
+  for (let i = 0; i < known.length; i += NAMES_PER_STEP) {
+    const near = nearestName(name, known.slice(i, i + NAMES_PER_STEP));
+    if (near !== null) candidates.push(near);
+    yield;
+  }
+  const near = nearestName(name, candidates);
+  const unknown = `No check, heartbeat or rule is named ${name}, so only a client can push such an alert`;
+  return near === null ? unknown : `${unknown}; did you mean ${near}?`;
+}

@@ -1,0 +1,98 @@
+/** The terms of a formula and the thresholds of a check, written as in the configuration. */
+
+import type { Condition } from '../../commands/config.ts';
+import type { Operator } from '../../projections/conditions/expression.ts';
+import type { Formula, Term } from '../../projections/conditions/formula.ts';
+import type { Limits } from '../api/evaluations.ts';
+import { durationText } from '../lib/time/durations.ts';
+
+const BINDING: Readonly<Record<Operator, number>> = {
+  '||': 1,
+  '&&': 2,
+  '==': 3,
+  '!=': 3,
+  '<': 4,
+  '<=': 4,
+  '>': 4,
+  '>=': 4,
+  '+': 5,
+  '-': 5,
+  '*': 6,
+  '/': 6,
+};
+const UNARY_BINDING = 7;
+
+/** With parentheses if its operator binds less than `binding`. */
+export function termText(formula: Formula, term: Term, binding = 0): string {
+  const nameOf = (input: number): string => formula.inputs[input]?.name ?? '';
+  switch (term.kind) {
+    case 'number':
+      return String(term.value);
+    case 'input':
+      return nameOf(term.input);
+    case 'not':
+    case 'negate':
+      return (term.kind === 'not' ? '!' : '-') + termText(formula, term.of, UNARY_BINDING);
+    case 'binary': {
+      const own = BINDING[term.operator];
+      const text = `${termText(formula, term.left, own)} ${term.operator} ${termText(formula, term.right, own + 1)}`;
+      return own < binding ? `(${text})` : text;
+    }
+    case 'window':
+      return `${term.window.name}(${nameOf(term.input)}, ${durationText(term.window.ms)})`;
+    case 'missing':
+      return `missing(${nameOf(term.input)}, ${durationText(term.ms)})`;
+    case 'held':
+      return `held(${termText(formula, term.of)}, ${durationText(term.ms)})`;
+    case 'default':
+      return `default(${termText(formula, term.of)}, ${term.value})`;
+    case 'aggregate': {
+      const aggregate = formula.aggregates[term.slot];
+      return aggregate === undefined ? '' : `${aggregate.name}(${termText(formula, aggregate.of)})`;
+    }
+  }
+}
+
+/** The function calls that have one value for an instance, inner ones first. Within a function over series, others have not. */
+export function callsIn(formula: Formula, term: Term, isOverSeries = false): readonly Term[] {
+  const within = (inner: Term): readonly Term[] => callsIn(formula, inner, isOverSeries);
+  const own = isOverSeries ? [] : [term];
+  switch (term.kind) {
+    case 'number':
+    case 'input':
+      return [];
+    case 'not':
+    case 'negate':
+      return within(term.of);
+    case 'binary':
+      return [...within(term.left), ...within(term.right)];
+    case 'window':
+    case 'missing':
+      return own;
+    case 'held':
+    case 'default':
+      return [...within(term.of), ...own];
+    case 'aggregate': {
+      const inner = formula.aggregates[term.slot]?.of;
+      return [...(inner === undefined ? [] : callsIn(formula, inner, true)), term];
+    }
+  }
+}
+
+export function thresholdText({ high, kind, low, missingMs }: Condition): string {
+  if (kind === 'missing') return `missing ${durationText(missingMs)}`;
+  if (kind === 'outside') return `outside ${low} to ${high}`;
+  return `${kind} ${kind === 'above' ? high : low}`;
+}
+
+/** Only the ones that this kind of condition uses. */
+export function limitsOf({ high, kind, low, recoverHigh, recoverLow }: Condition): Limits {
+  const hasLow = kind === 'below' || kind === 'outside';
+  const hasHigh = kind === 'above' || kind === 'outside';
+  return {
+    low: hasLow ? low : null,
+    high: hasHigh ? high : null,
+    recoverLow: hasLow ? recoverLow : null,
+    recoverHigh: hasHigh ? recoverHigh : null,
+  };
+}

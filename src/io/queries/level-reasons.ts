@@ -1,0 +1,99 @@
+/** Why the alert of one level of an expression check fires, waits, or does not fire, in words. */
+
+import type { ExpressionCheck } from '../../commands/expression-checks.ts';
+import { inBreach } from '../../projections/match/checks.ts';
+import type { LevelAlert } from '../../projections/tables/conditions.ts';
+import type { AlertLimit } from '../../projections/transitions.ts';
+import type { EvaluationAnswer } from '../api/evaluations.ts';
+import { numberText } from '../lib/text/evaluation-text.ts';
+import { durationText } from '../lib/time/durations.ts';
+import { timeText } from '../lib/time/time-text.ts';
+import { waitingText } from '../replay/story/waiting.ts';
+import { thresholdText } from './formula-text.ts';
+
+export interface LevelFacts {
+  readonly check: ExpressionCheck;
+  readonly level: number;
+  readonly alert: LevelAlert | undefined;
+  /** NaN for no value, as is `when`; that is 1 in a check without it. */
+  readonly value: number;
+  readonly when: number;
+  readonly inputs: EvaluationAnswer['inputs'];
+  /** A listening time, and what makes it a log time. */
+  readonly now: number;
+  readonly gapsMs: number;
+  readonly limit: AlertLimit | null;
+}
+
+/** Whether the condition has no value, so that `no_data` applies. */
+export function hasNoValue(facts: LevelFacts): boolean {
+  const { check, level, value, when } = facts;
+  if (when === 0 || isWithinThreshold(facts)) return false;
+  const hasThreshold = (check.levels[level]?.threshold ?? null) !== null;
+  return Number.isNaN(when) || (hasThreshold && Number.isNaN(value));
+}
+
+function isWithinThreshold({ alert, check, level, value }: LevelFacts): boolean {
+  const threshold = check.levels[level]?.threshold ?? null;
+  if (threshold === null || Number.isNaN(value)) return false;
+  const was = check.among === null ? alert?.isInBreach === true : (alert?.recent ?? 0) % 2 === 1;
+  return !inBreach(threshold, value, was);
+}
+
+export function levelReason(facts: LevelFacts): string {
+  const reasons = [conditionText(facts), ...policyTexts(facts)].join('; ');
+  const phase = facts.alert?.phase ?? 'clear';
+  if (phase === 'firing') return `firing: ${reasons}`;
+  if (phase === 'clear') return `does not fire: ${reasons}`;
+  return `${waitingLevelText(facts)}: ${reasons}`;
+}
+
+function waitingLevelText({ alert, check, gapsMs, limit }: LevelFacts): string {
+  if (alert?.phase === 'deferred') return waitingText(null, limit);
+  if (alert?.isInBreach !== true) return 'pending';
+  const firesAt = Math.max(alert.changedAt + check.forMs, alert.coolsUntil) + gapsMs;
+  return waitingText(timeText(firesAt), null);
+}
+
+function conditionText(facts: LevelFacts): string {
+  const { check, level, value, when } = facts;
+  if (hasNoValue(facts)) return `${noValueText(facts)} (no_data: ${check.noData})`;
+  const threshold = check.levels[level]?.threshold ?? null;
+  const ofWhen = `\`${check.when ?? ''}\` is ${when === 0 ? 'false' : 'true'}`;
+  if (threshold === null || Number.isNaN(value)) return ofWhen;
+  const [shown, words] = [numberText(value), thresholdText(threshold)];
+  if (isWithinThreshold(facts)) return `${shown} is not ${words}`;
+  const breach = inBreach(threshold, value, false)
+    ? `${shown} is ${words}`
+    : `${shown} has not passed the threshold of \`recover\``;
+  return when === 0 ? `${breach}, but ${ofWhen}` : breach;
+}
+
+function noValueText({ check, inputs }: LevelFacts): string {
+  const causes = inputs.flatMap(({ name, readings, series }) => {
+    if (series === 0) return `${name} has no series`;
+    // The newest reading is first.
+    const [newest] = readings;
+    if (newest?.readAt === null) return `${name} has had no reading`;
+    const limit = `stale_after (${durationText(check.staleAfterMs)})`;
+    return newest?.isStale === true ? `the last reading of ${name} is older than ${limit}` : [];
+  });
+  const other = 'a window has too few readings, or the result is not finite';
+  return `no value, because ${causes.length === 0 ? other : causes.join(' and ')}`;
+}
+
+function policyTexts({ alert, check, gapsMs, now }: LevelFacts): readonly string[] {
+  if (alert === undefined) return [];
+  const { changedAt, coolsUntil, isInBreach, phase, recent } = alert;
+  const texts: string[] = [];
+  if (check.among !== null) {
+    const count = recent.toString(2).replaceAll('0', '').length;
+    const { count: needed, readings } = check.among;
+    texts.push(`${count} of the last ${readings} readings in breach, and it takes ${needed}`);
+  }
+  if (phase === 'firing' && !isInBreach) {
+    texts.push(`keep_firing_for ends at ${timeText(changedAt + check.keepFiringMs + gapsMs)}`);
+  }
+  if (coolsUntil > now) texts.push(`cooldown ends at ${timeText(coolsUntil + gapsMs)}`);
+  return texts;
+}

@@ -1,0 +1,81 @@
+/** What has raised an alert that nobody pushed: a check, a heartbeat or a rule. */
+
+import { labelValue, sameLabels } from '../../commands/labels.ts';
+import { checksByName } from '../../projections/census/checks.ts';
+import { alertLabels } from '../../projections/match/checks.ts';
+import { ruleIndexOf, type PlacedRule } from '../../projections/prometheus/definitions.ts';
+import { ruleStatus } from '../../projections/prometheus/views.ts';
+import { valueOf } from '../../projections/series/values.ts';
+import type { Alert, State } from '../../projections/state.ts';
+import { get } from '../../projections/store/table.ts';
+import type { EvaluationAnswer } from '../api/evaluations.ts';
+import type { ExplainedAlert } from '../api/notifications.ts';
+import { counted } from '../lib/text/counted.ts';
+import { timeText } from '../lib/time/time-text.ts';
+import { limitsOf } from './formula-text.ts';
+import { heartbeatStatus } from './heartbeats.ts';
+
+/** Null when it was pushed. `evaluation` is that of its instance, if it has one. */
+export function originOf(
+  state: State,
+  fingerprint: string,
+  alert: Alert,
+  evaluation: EvaluationAnswer | null,
+): ExplainedAlert['origin'] {
+  const { labels, origin } = alert;
+  if (origin === null) return null;
+  const { check, kind = 'check' } = origin;
+  const isOfCheck = kind === 'check' || kind === 'expression';
+  const series = isOfCheck ? labelValue(labels, 'series') : '';
+  const known = {
+    check,
+    kind,
+    series,
+    value: valueOf(state, alert) ?? origin.value,
+    limits: null,
+  } as const;
+  if (evaluation !== null) {
+    const level = evaluation.levels.find((each) => each.fingerprint === fingerprint);
+    return { ...known, limits: level?.limits ?? null, text: level?.text, evaluation };
+  }
+  if (kind === 'heartbeat') return { ...known, text: heartbeatText(state, check) };
+  if (kind === 'rule') return { ...known, text: labelSetText(state, fingerprint) };
+  for (const each of checksByName(state).get(check) ?? []) {
+    if ('glob' in each && sameLabels(alertLabels(each.check, series), labels)) {
+      return { ...known, limits: limitsOf(each.check.condition) };
+    }
+  }
+  return known;
+}
+
+/** Undefined without such a heartbeat. */
+export function heartbeatText(state: State, name: string): string | undefined {
+  const status = heartbeatStatus(state, name);
+  if (status === null) return undefined;
+  const { dueAt, firesAt, lastPingAt, reason } = status;
+  const ping = lastPingAt === null ? 'it has had no ping' : `its last ping was at ${lastPingAt}`;
+  return reason === null
+    ? `The heartbeat ${name} is ${status.state}: ${ping}, and it fires at ${firesAt ?? dueAt} without one`
+    : `The heartbeat ${name} is down (${reason}): ${ping}, and only a success resolves it`;
+}
+
+export function ruleText(state: State, { group, monitor, rule }: PlacedRule): string {
+  const subject = `The rule ${rule.name} (monitor ${monitor}, group ${group.name})`;
+  const row = ruleStatus(state, rule.id);
+  if (row === undefined) return `${subject} has not been evaluated yet`;
+  const at = timeText(row.evaluatedAt);
+  if (row.error !== null) return `${subject} failed at ${at}, which changes no alert: ${row.error}`;
+  const count = row.sets.reduce((sum, { length }) => sum + length, 0);
+  return `${subject} had ${counted(count, 'active alert')} at ${at}: ${rule.expr}`;
+}
+
+function labelSetText(state: State, fingerprint: string): string | undefined {
+  const alert = get(state.labelSets, fingerprint)?.alerts.find(({ phase }) => phase === 'firing');
+  const placed = ruleIndexOf(state).rules.get(alert?.rule ?? '');
+  if (alert === undefined || placed === undefined) return undefined;
+  const own =
+    alert.absentSince === null
+      ? `Its value is ${alert.value}`
+      : 'It is no longer in the result, and keep_firing_for holds it';
+  return `${own}. ${ruleText(state, placed)}`;
+}

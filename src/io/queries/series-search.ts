@@ -1,0 +1,134 @@
+/**
+ * Finds series by a pattern, by a part of the name, and by similarity to a pattern that matches nothing.
+ *
+ * Promise: the last searches are kept for each page of names, so a repeated one reads only the pages that changed.
+ */
+
+import { globMatches, type Glob } from '../../projections/match/glob.ts';
+import type { State } from '../../projections/state.ts';
+import { idAt, pagesIn, type Page } from '../../projections/store/pages.ts';
+import type { First, Steps } from '../../projections/store/steps.ts';
+import { byText, Leading } from './leading.ts';
+import { DISTANCE_MIN, distanceTo } from './pattern-distance.ts';
+
+export interface SeriesSelector {
+  readonly glob: Glob | null;
+  /** In lower case; empty for any name. */
+  readonly text: string;
+}
+
+export interface FoundSeries {
+  readonly id: number;
+  readonly name: string;
+}
+
+/** The results of the last searches, each by page. */
+class Searches<Result> {
+  readonly #byKey = new Map<string, WeakMap<Page<string>, Result>>();
+  readonly #countMax: number;
+
+  constructor(countMax: number) {
+    this.#countMax = countMax;
+  }
+
+  of(key: string): WeakMap<Page<string>, Result> {
+    const results = this.#byKey.get(key) ?? new WeakMap<Page<string>, Result>();
+    this.#byKey.delete(key);
+    this.#byKey.set(key, results);
+    const [oldest = ''] = this.#byKey.keys();
+    if (this.#byKey.size > this.#countMax) this.#byKey.delete(oldest);
+    return results;
+  }
+}
+
+/** Indexes of the rows that match, in the order of their names: at most 2 MB for a million series. */
+const matching = new Searches<Uint16Array>(8);
+
+/** Names between two pauses. A pattern may have a thousand alternatives in each part. */
+const NAMES_PER_STEP = 64;
+
+export function isSelected({ glob, text }: SeriesSelector, name: string): boolean {
+  return (
+    (glob === null || globMatches(glob, name)) && (text === '' || name.toLowerCase().includes(text))
+  );
+}
+
+/** The first selected series by name, and the number of all. */
+export function* firstSeries(
+  { series }: State,
+  selector: SeriesSelector,
+  countMax: number,
+): Steps<First<FoundSeries>> {
+  const known = matching.of(`${selector.glob?.text ?? ''} ${selector.text}`);
+  const first = new Leading<FoundSeries>(countMax, (a, b) => byText(a.name, b.name));
+  let count = 0;
+  for (const [position, page] of pagesIn(series)) {
+    const rows = known.get(page) ?? (yield* selectedRows(page, selector));
+    known.set(page, rows);
+    count += rows.length;
+    for (const row of rows) {
+      if (!first.offer({ id: idAt(position, page, row), name: page.rows[row] as string })) break;
+    }
+    yield;
+  }
+  return { items: first.items(), count };
+}
+
+function* selectedRows({ rows }: Page<string>, selector: SeriesSelector): Steps<Uint16Array> {
+  const selected: number[] = [];
+  for (const [row, name] of rows.entries()) {
+    if (isSelected(selector, name)) selected.push(row);
+    if (row % NAMES_PER_STEP === 0) yield;
+  }
+  return Uint16Array.from(selected.sort((a, b) => byText(rows[a] as string, rows[b] as string)));
+}
+
+interface Near {
+  readonly name: string;
+  readonly distance: number;
+}
+
+const NEAREST_MAX = 3;
+const similar = new Searches<readonly Near[]>(32);
+
+function nearest(all: readonly Near[]): readonly Near[] {
+  return all
+    .toSorted((a, b) => a.distance - b.distance || byText(a.name, b.name))
+    .slice(0, NEAREST_MAX);
+}
+
+/** The names that a pattern without a match most likely means; none unless they are similar. */
+export function* nearestSeries({ series }: State, glob: Glob): Steps<readonly string[]> {
+  const known = similar.of(glob.text);
+  const distanceOf = distanceTo(glob);
+  let best: readonly Near[] = [];
+  for (const [, page] of pagesIn(series)) {
+    let own = known.get(page);
+    if (own === undefined) {
+      const found: Near[] = [];
+      for (const [row, name] of page.rows.entries()) {
+        const distance = distanceOf(name);
+        if (distance < Infinity) found.push({ name, distance });
+        if (row % NAMES_PER_STEP === 0) yield;
+      }
+      known.set(page, (own = nearest(found)));
+    }
+    best = nearest([...best, ...own]);
+    if ((best[NEAREST_MAX - 1]?.distance ?? Infinity) <= DISTANCE_MIN) break;
+    yield;
+  }
+  // Beside a typing error, a name with another part is no suggestion.
+  return best
+    .filter(({ distance }) => distance <= 2 * (best[0]?.distance ?? 0))
+    .map(({ name }) => name);
+}
+
+/** The id of a series, or -1. A node has an index for this; a state has none. */
+export function* seriesIdIn({ series }: State, name: string): Steps<number> {
+  for (const [position, page] of pagesIn(series)) {
+    const row = page.rows.indexOf(name);
+    if (row >= 0) return idAt(position, page, row);
+    yield;
+  }
+  return -1;
+}

@@ -1,0 +1,253 @@
+/**
+ * The checks of both kinds, and how many series and alerts each has.
+ *
+ * Promise: a name is matched once for each list of checks; later counts read only the names that have changed. The
+ * caches change no result.
+ */
+
+import {
+  expressionChecksOf,
+  type CompiledExpressionCheck,
+  type Configured,
+  type ExpressionChecks,
+} from '../conditions/compiled-checks.ts';
+import {
+  checksOf,
+  checksOfSeries,
+  watchingOf,
+  type Checks,
+  type CompiledCheck,
+  type Watching,
+} from '../match/checks.ts';
+import type { Glob } from '../match/glob.ts';
+import type { AppliedConfig, State } from '../state.ts';
+import { comparedRows, pagesIn, rowAt } from '../store/pages.ts';
+import type { Steps } from '../store/steps.ts';
+import { pagesOf } from '../store/table.ts';
+import { rowsVisited } from '../store/visited.ts';
+import type { Instance } from '../tables/conditions.ts';
+import { FAILURES_SERIES } from '../tables/failures.ts';
+
+export type AnyCheck = CompiledCheck | CompiledExpressionCheck;
+
+export interface CheckInput {
+  readonly name: string;
+  /** As it was written. */
+  readonly pattern: string;
+  readonly glob: Glob;
+}
+
+export function inputsOf(compiled: AnyCheck): readonly CheckInput[] {
+  if ('glob' in compiled)
+    return [{ name: 'series', pattern: compiled.glob.text, glob: compiled.glob }];
+  return compiled.formula.inputs.map(({ glob, name }, i) => ({
+    name,
+    pattern: compiled.check.inputs[i]?.pattern ?? glob.text,
+    glob,
+  }));
+}
+
+const byNameOf = new WeakMap<AppliedConfig, ReadonlyMap<string, readonly AnyCheck[]>>();
+
+/** Plain checks come first, and each kind has the order of the configuration. */
+export function checksByName(state: Configured): ReadonlyMap<string, readonly AnyCheck[]> {
+  const { config, facts } = state;
+  const known = config === null ? undefined : byNameOf.get(config);
+  if (known !== undefined) return known;
+  const byName = new Map<string, AnyCheck[]>();
+  for (const each of [...checksOf(config, facts).all, ...expressionChecksOf(state).byId.values()]) {
+    const same = byName.get(each.check.name);
+    if (same === undefined) byName.set(each.check.name, [each]);
+    else same.push(each);
+  }
+  if (config !== null) byNameOf.set(config, byName);
+  return byName;
+}
+
+/** The checks with a pattern that matches a series; one with several such inputs is repeated. */
+export function checksWatching(state: Configured, series: string): readonly AnyCheck[] {
+  const others = expressionChecksOf(state).feedsOf(series);
+  return [
+    ...checksOfSeries(checksOf(state.config, state.facts), series),
+    ...others.map(([each]) => each),
+  ];
+}
+
+/** The number of series of each input. A series that several inputs match counts once in `all`. */
+interface Matches {
+  readonly all: number;
+  readonly byInput: readonly number[];
+}
+
+/** By the id of the check. */
+export type SeriesCounts = (id: number) => Matches;
+
+interface Counted {
+  readonly series: State['series'];
+  readonly byCheck: ReadonlyMap<number, Matches>;
+}
+
+const NO_MATCHES: Matches = { all: 0, byInput: [] };
+const counted = new WeakMap<Checks | ExpressionChecks, Counted>();
+
+/** Work between two pauses, in names and visited rows: about a millisecond. */
+const WORK_PER_STEP = 1_024;
+
+export function* seriesCounts(state: State): Steps<SeriesCounts> {
+  const plain = yield* plainCounts(checksOf(state.config, state.facts), state.series);
+  const others = yield* expressionCounts(expressionChecksOf(state), state.series);
+  return (id) => plain.get(id) ?? others.get(id) ?? NO_MATCHES;
+}
+
+function* plainCounts(checks: Checks, series: State['series']): Steps<Counted['byCheck']> {
+  const before = counted.get(checks) ?? { series: {}, byCheck: new Map<number, Matches>() };
+  if (before.series === series || checks.all.length === 0) return before.byCheck;
+  // Series with the same checks share a list, so a thousand checks on one pattern cost no more than one.
+  const changes = new Map<Watching, number>();
+  yield* forChangedNames(before.series, series, (name, change) => {
+    const watching = watchingOf(checks, name);
+    changes.set(watching, (changes.get(watching) ?? 0) + change);
+  });
+  const byCheck = new Map(before.byCheck);
+  for (const [watching, change] of changes) {
+    for (const { id } of watching.checks) {
+      const all = (byCheck.get(id)?.all ?? 0) + change;
+      byCheck.set(id, { all, byInput: [all] });
+    }
+    yield;
+  }
+  counted.set(checks, { series, byCheck });
+  return byCheck;
+}
+
+function* expressionCounts(
+  checks: ExpressionChecks,
+  series: State['series'],
+): Steps<Counted['byCheck']> {
+  const before = counted.get(checks) ?? { series: {}, byCheck: new Map<number, Matches>() };
+  if (before.series === series || checks.byId.size === 0) return before.byCheck;
+  const changed = new Map<number, { all: number; readonly byInput: number[] }>();
+  yield* forChangedNames(before.series, series, (name, change) => {
+    let lastId = -1;
+    for (const [{ id, formula }, input] of checks.feedsOf(name)) {
+      let matches = changed.get(id);
+      if (matches === undefined) {
+        const { all, byInput } = before.byCheck.get(id) ?? NO_MATCHES;
+        matches = { all, byInput: formula.inputs.map((_, i) => byInput[i] ?? 0) };
+        changed.set(id, matches);
+      }
+      if (id !== lastId) matches.all += change;
+      matches.byInput[input] = (matches.byInput[input] ?? 0) + change;
+      lastId = id;
+    }
+  });
+  const byCheck = new Map([...before.byCheck, ...changed]);
+  counted.set(checks, { series, byCheck });
+  return byCheck;
+}
+
+/** Calls `take` with 1 for each name that was added, and with -1 for each that was removed. */
+function* forChangedNames(
+  before: State['series'],
+  after: State['series'],
+  take: (name: string, change: number) => void,
+): Steps<void> {
+  let [work, pauseAt] = [0, 0];
+  for (const [from, to, change] of [
+    [before, after, 1],
+    [after, before, -1],
+  ] as const) {
+    for (const [id, isChanged] of comparedRows(from, to)) {
+      if (isChanged) take(rowAt(to, id) ?? '', change);
+      if (++work + rowsVisited() < pauseAt) continue;
+      yield;
+      pauseAt = work + rowsVisited() + WORK_PER_STEP;
+    }
+  }
+}
+
+/** The inputs that match no series. The check of `delivery_failures` has none while all is well, and is left out. */
+export function unmatchedInputs(compiled: AnyCheck, counts: SeriesCounts): readonly CheckInput[] {
+  const { byInput } = counts(compiled.id);
+  return inputsOf(compiled).filter(
+    ({ pattern }, i) => (byInput[i] ?? 0) === 0 && !pattern.startsWith(`${FAILURES_SERIES};`),
+  );
+}
+
+/** The names of the checks with an input that matches no series, each once. */
+export function* unmatchedChecks(state: State): Steps<readonly string[]> {
+  const counts = yield* seriesCounts(state);
+  const names: string[] = [];
+  let seen = 0;
+  for (const [name, checks] of checksByName(state)) {
+    if (checks.some((each) => unmatchedInputs(each, counts).length > 0)) names.push(name);
+    if (++seen % WORK_PER_STEP === 0) yield;
+  }
+  return names;
+}
+
+export interface AlertCounts {
+  /** With the deferred ones. */
+  pending: number;
+  firing: number;
+}
+
+type Tally = ReadonlyMap<number, Readonly<AlertCounts>>;
+type Add = (checkId: number, isFiring: boolean) => void;
+
+const NO_TALLY: Tally = new Map();
+const tallies = new WeakMap<object, Tally>();
+
+/** By the id of the check; a check without alerts is absent. */
+export function* alertCounts(state: State): Steps<Tally> {
+  const sums = new Map<number, AlertCounts>();
+  const addPage = <Row>(
+    page: { readonly rows: readonly Row[] },
+    read: (row: Row, add: Add) => void,
+  ): void => {
+    for (const [id, { firing, pending }] of tallyOf(page, read)) {
+      const sum = countsIn(sums, id);
+      sum.firing += firing;
+      sum.pending += pending;
+    }
+  };
+  for (const [, page] of pagesIn(state.breaches)) {
+    yield addPage(page, (breaches, add) => {
+      for (const { checkId, firesAt } of breaches) add(checkId, firesAt === 0);
+    });
+  }
+  for (const [, page] of pagesIn(state.tracks)) {
+    yield addPage(page, (tracks, add) => {
+      for (const { checkId, instance } of tracks) {
+        if (typeof instance !== 'string') addLevels(checkId, instance, add);
+      }
+    });
+  }
+  for (const page of pagesOf(state.instances)) {
+    yield addPage(page, (instance, add) => addLevels(instance.checkId, instance, add));
+  }
+  return sums;
+}
+
+function addLevels(checkId: number, { alerts }: Instance, add: Add): void {
+  for (const { phase } of alerts) if (phase !== 'clear') add(checkId, phase === 'firing');
+}
+
+function tallyOf<Row>(
+  page: { readonly rows: readonly Row[] },
+  read: (row: Row, add: Add) => void,
+): Tally {
+  const known = tallies.get(page);
+  if (known !== undefined) return known;
+  const tally = new Map<number, AlertCounts>();
+  const add: Add = (id, isFiring) => void countsIn(tally, id)[isFiring ? 'firing' : 'pending']++;
+  for (const row of page.rows) read(row, add);
+  tallies.set(page, tally.size === 0 ? NO_TALLY : tally);
+  return tally;
+}
+
+function countsIn(all: Map<number, AlertCounts>, id: number): AlertCounts {
+  let counts = all.get(id);
+  if (counts === undefined) all.set(id, (counts = { pending: 0, firing: 0 }));
+  return counts;
+}
