@@ -127,3 +127,13 @@ tests:
   expect(passed.text).toMatch(/\n2 passed\n$/);
   expect((await ask(testCommand, bad)).talk).toMatch(/bad.yml:9:.*miror.*mirror/);
 });
+
+test('explain says that an alert still waits for capacity, also since before the range', async () => {
+  const desk = new Desk({ config: null, reducers: 8 }).append(commandOf(FILE));
+  desk.append({ kind: 'room', rows: 0 }).at('1:00').ping('mirror', 'fail').at('3:00');
+  const data = await recorded(desk);
+  for (const range of [[], ['--from', '2026-01-05T00:02:00Z']]) {
+    const { text } = await ask(explainCommand, data, 'mirror', '-o', 'json', ...range);
+    expect(JSON.parse(text)).toMatchObject({ stories: [{ breach: { state: 'deferred' } }] });
+  }
+});

@@ -71,16 +71,18 @@ export class Jobs {
     }
   }
 
-  /** The first law that does not hold yet at the end of a run, or null. */
-  unsettled(): LawBroken | null {
+  /** The first law that does not hold yet, or null. At the very end an alert may still lack capacity, which the heaps keep tight. */
+  unsettled(isEnd = false): LawBroken | null {
     const { cluster } = this.#modules;
     const state = cluster.living()[0]?.process?.node.view().state;
     for (const [i, { name }] of this.#heartbeats.entries()) {
-      const isDown = state !== undefined && (get(state.heartbeats, name)?.down ?? null) !== null;
+      const down = state === undefined ? null : (get(state.heartbeats, name)?.down ?? null);
+      const isDown = down !== null;
       if (!stops(i)) {
         if (isDown) return new LawBroken('a job that pings is up', name);
         continue;
       }
+      if (isEnd && down?.isDeferred === true) continue;
       const last = cluster.receivers.notifications.findLast(
         ({ accepted, firing, resolved }) =>
           accepted && [...firing, ...resolved].some((alert) => isOf(alert, name)),

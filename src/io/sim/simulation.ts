@@ -322,7 +322,7 @@ class Simulation implements Witness {
     expectSwitched(this.#cluster);
     const isSettled = (): boolean => this.#jobs.unsettled() === null;
     if (!isSettled()) await this.#pass(JOBS_SETTLE_MS, isSettled);
-    const unsettled = this.#jobs.unsettled();
+    const unsettled = this.#jobs.unsettled(true);
     if (unsettled !== null) throw unsettled;
     await this.#expectLogTime();
     await this.#compareStates();

@@ -158,7 +158,7 @@ function wentDown(
     const { lastPingAt } = row;
     tx.note({ kind: 'overdue', heartbeat: name, labels, reason, dueAt, graceMs, lastPingAt });
   }
-  const down = { reason, output, isDeferred: row.down?.isDeferred ?? false };
+  const down = { since: tx.at, isDeferred: false, ...row.down, reason, output };
   return { ...row, down: raised(tx, heartbeat, down) };
 }
 

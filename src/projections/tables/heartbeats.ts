@@ -3,9 +3,7 @@
 import { entries, type Table } from '../store/table.ts';
 import { keyed, section } from './layout.ts';
 
-export const DOWN_REASONS = ['late', 'failed', 'overrun'] as const;
-
-export type DownReason = (typeof DOWN_REASONS)[number];
+export type DownReason = 'late' | 'failed' | 'overrun';
 
 /** One instant by two clocks. */
 export interface Instant {
@@ -34,6 +32,8 @@ export interface HeartbeatRow {
 }
 
 export interface Down {
+  /** A log time. */
+  readonly since: number;
   readonly reason: DownReason;
   /** The beginning of a failure's body. */
   readonly output: string;

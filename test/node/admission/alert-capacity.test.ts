@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest';
 import { deferredCount } from '../../../src/projections/series/deferrals.ts';
-import { check, config } from '../../support/scenario-config.ts';
+import { check, config, heartbeat } from '../../support/scenario-config.ts';
 import { World } from '../world.ts';
 
 /** With a heap that is 10 % full, 500 rows are free. */
@@ -62,4 +62,18 @@ it('a heap that changes little causes no entry', async () => {
   world.heapPercent = 30;
   await world.wait('1m');
   expect(world.node.view().index).toBe(index);
+});
+
+it('the capacity returns for a heartbeat after the last check was removed', async () => {
+  const world = await smallWorld();
+  world.heapPercent = 86;
+  await world.wait('5s');
+  expect(world.state.facts.room).toBe(0);
+  const model = config({ heartbeats: [heartbeat({ interval: '1s', grace: '1s' })] });
+  await world.propose({ kind: 'config', origin: '', source: '', externalUrl: null, config: model });
+  await world.wait('5s');
+  expect(world.state.alerts.size).toBe(0);
+  world.heapPercent = 10;
+  await world.wait('15s');
+  expect(world.state.alerts.size).toBe(1);
 });

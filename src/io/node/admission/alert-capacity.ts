@@ -50,7 +50,10 @@ export class AlertCapacity {
     const state = this.#modules.state();
     if (!hasRule(state, 'deferrals')) return;
     this.#log(state);
-    if (this.#isProposing || (state.config?.command.config.checks.length ?? 0) === 0) return;
+    // A capacity that was set outlasts the checks, and also limits the alerts of heartbeats.
+    const isNeeded =
+      (state.config?.command.config.checks.length ?? 0) > 0 || state.facts.room !== undefined;
+    if (this.#isProposing || !isNeeded) return;
     const freeBytes = this.#modules.budget.freeBytes();
     if (freeBytes === null) return;
     const rows = capacityFor(state, freeBytes);

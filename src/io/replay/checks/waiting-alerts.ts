@@ -4,11 +4,12 @@
  * Promise: the tools that read the past learn of such alerts only here, so a new source is added once.
  */
 
-import type { Labels } from '../../../commands/labels.ts';
+import { labelValue, sameLabels, type Labels } from '../../../commands/labels.ts';
 import { expressionCheckKey } from '../../../projections/conditions/compiled-checks.ts';
 import { firesAtOf } from '../../../projections/conditions/levels.ts';
 import { instanceKey } from '../../../projections/conditions/named-instances.ts';
 import { pendingLevels } from '../../../projections/conditions/views.ts';
+import { heartbeatsOf } from '../../../projections/heartbeats/definitions.ts';
 import { alertLabels, checkKey } from '../../../projections/match/checks.ts';
 import { firesAt, gapsSince } from '../../../projections/series/gaps.ts';
 import type { Breach, State } from '../../../projections/state.ts';
@@ -76,6 +77,10 @@ function namesOf({ check, series }: OfSeries): Pick<WaitingAlert, 'check' | 'lab
 
 export function* waitingAlerts(state: State): Generator<WaitingAlert> {
   for (const each of waitingBreaches(state)) yield ofBreach(state, each, each.breach);
+  for (const name of heartbeatsOf(state).keys()) {
+    const deferred = ofHeartbeat(state, name);
+    if (deferred !== undefined) yield deferred;
+  }
   for (const each of pendingLevels(state)) {
     if (each === undefined) continue;
     const check = checkOfAlert(state.config?.command.config, each.labels)?.check;
@@ -87,6 +92,8 @@ export function* waitingAlerts(state: State): Generator<WaitingAlert> {
 /** One of {@link waitingAlerts}, with a few look-ups. */
 export function waitingAlertOf(view: StateView, labels: Labels): WaitingAlert | undefined {
   const { state } = view;
+  const deferred = ofHeartbeat(state, labelValue(labels, 'alertname'));
+  if (deferred !== undefined && sameLabels(deferred.labels, labels)) return deferred;
   const found = checkOfAlert(state.config?.command.config, labels);
   if (found === undefined) return undefined;
   const { check, level, values } = found;
@@ -102,6 +109,15 @@ export function waitingAlertOf(view: StateView, labels: Labels): WaitingAlert | 
   return breach === undefined || breach.firesAt === 0
     ? undefined
     : ofBreach(state, { check, series }, breach);
+}
+
+/** A heartbeat waits only for capacity. */
+function ofHeartbeat(state: State, check: string): WaitingAlert | undefined {
+  const labels = heartbeatsOf(state).get(check)?.labels;
+  const down = get(state.heartbeats, check)?.down;
+  if (labels === undefined || down?.isDeferred !== true) return undefined;
+  const { since } = down;
+  return { check, labels, since, value: null, firesAt: null, deferredAt: since, gapsMs: 0 };
 }
 
 function instanceOf(
