@@ -28,6 +28,7 @@ import {
   type SetReducers,
 } from './membership.ts';
 import { observeSchema, type Observe } from './observe.ts';
+import { reportPollsSchema, setPollersSchema, type ReportPolls, type SetPollers } from './polls.ts';
 import { setRoomSchema, type SetRoom } from './room.ts';
 import { failedWithin, MalformedCommand, time, type Schema, type Wire } from './schema.ts';
 import { forgetSeriesSchema, type ForgetSeries } from './series.ts';
@@ -60,6 +61,8 @@ export type Command =
   | Ping
   | Schedule
   | SetRoom
+  | SetPollers
+  | ReportPolls
   | Evaluation;
 
 export type CommandKind = Command['kind'];
@@ -137,7 +140,9 @@ const FAMILIES: { readonly [K in CommandKind]: Family } = {
   room: { tag: 19, version: 1, schema: setRoomSchema, upcasters: [] },
   evaluation: { tag: 20, version: 1, schema: evaluationSchema, upcasters: [] },
   ping: { tag: 21, version: 1, schema: pingSchema, upcasters: [] },
+  pollers: { tag: 22, version: 1, schema: setPollersSchema, upcasters: [] },
   schedule: { tag: 23, version: 1, schema: scheduleSchema, upcasters: [] },
+  polls: { tag: 24, version: 1, schema: reportPollsSchema, upcasters: [] },
 };
 
 export const COMMAND_KINDS = Object.keys(FAMILIES) as readonly CommandKind[];

@@ -143,7 +143,7 @@ export type Check = TypeOf<typeof checkSchema>;
 const monitorSchema = record(
   {
     name,
-    type: oneOf(['http', 'graphite', 'host', 'prometheus']),
+    type: oneOf(['http', 'graphite', 'host', 'prometheus', 'tcp']),
     intervalMs: span,
     timeoutMs: span,
     /** The settings for the monitor of this type, as JSON with sorted keys. */
@@ -152,6 +152,8 @@ const monitorSchema = record(
   {
     /** The groups with alerting rules in the rule files of a `prometheus` monitor. */
     ruleGroups: list(ruleGroupSchema, RULE_GROUPS_MAX),
+    /** Absent where the leader polls. */
+    pollFrom: oneOf(['any', 'all']),
   },
 );
 

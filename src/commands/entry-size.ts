@@ -90,6 +90,11 @@ function estimatedBytes(command: Command): number {
       );
     case 'evaluation':
       return command.results.reduce((sum, result) => sum + resultBytes(result), 64);
+    case 'polls':
+      return command.results.reduce(
+        (sum, { monitor, part, problem }) => sum + mostBytes([monitor, part, problem ?? '']),
+        512,
+      );
     case 'ping':
       return 256 + mostBytes([command.output]);
     default:

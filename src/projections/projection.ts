@@ -26,6 +26,7 @@ import { resumeListening } from './series/gaps.ts';
 import { heartbeatDue, ping, postponeHeartbeats, schedule } from './heartbeats/heartbeats.ts';
 import { postponeGroups } from './alerts/groups.ts';
 import { forgetMember, setMember } from './cluster/members.ts';
+import { notePoll, reloadPolls, reportPolls, setPollers } from './monitors/polls.ts';
 import { attempt, notificationDue, outcome } from './notifications/notifications.ts';
 import { evaluate, ruleDue } from './prometheus/evaluations.ts';
 import { IdSet } from './store/id-set.ts';
@@ -236,12 +237,14 @@ function* reduce(
   switch (command.kind) {
     case 'observe':
       yield* observe(tx, command);
+      notePoll(tx, command.source);
       return;
     case 'alerts':
       yield* pushAlerts(tx, command);
       return;
     case 'config':
       yield* applyConfig(tx, command);
+      yield* reloadPolls(tx);
       return;
     case 'lead':
       yield* postpone(tx, resumeListening(tx, command));
@@ -289,6 +292,12 @@ function* reduce(
       return;
     case 'schedule':
       schedule(tx, command);
+      return;
+    case 'pollers':
+      yield* setPollers(tx, command);
+      return;
+    case 'polls':
+      reportPolls(tx, command);
       return;
     case 'lost':
       tx.note(command);

@@ -129,6 +129,21 @@ export const RULES = {
   },
   /** The leader records the times of cron at which heartbeats are due. */
   heartbeatSchedules: { since: 8, kind: 'schedule' },
+  /** Monitors run on other members than the leader, which records those that it hears. */
+  pollers: {
+    since: 8,
+    kind: 'pollers',
+    setting: 'poll_from of a monitor',
+    usedBy: ({ config }) => config.monitors.some(({ pollFrom }) => pollFrom !== undefined),
+  },
+  /** The state has the last result of each monitor, in the table `polls`. */
+  pollResults: { since: 8, kind: 'polls' },
+  /** Monitors probe TCP ports and certificates. */
+  tcpMonitors: {
+    since: 8,
+    setting: 'a tcp monitor',
+    usedBy: ({ config }) => config.monitors.some(({ type }) => type === 'tcp'),
+  },
   /** Checks and heartbeats have routes of their own. */
   ownRoutes: {
     since: 8,

@@ -21,6 +21,7 @@ import type { Layout, StoredForm, TableDefinition } from './tables/layout.ts';
 import { MEMBERS } from './tables/members.ts';
 import { NOTIFICATIONS } from './tables/notifications.ts';
 import { ALERTING_RULES, LABEL_SETS, RULE_GROUPS } from './tables/prometheus.ts';
+import { POLLS } from './tables/polls.ts';
 import { REDUCERS } from './tables/reducers.ts';
 import { REQUESTS } from './tables/requests.ts';
 import { BREACHES, DEFERRED, SEEN, SERIES, VALUES } from './tables/series.ts';
@@ -44,6 +45,7 @@ export const TABLES = {
   ruleGroups: RULE_GROUPS,
   alertingRules: ALERTING_RULES,
   labelSets: LABEL_SETS,
+  polls: POLLS,
   alerts: ALERTS,
   groups: GROUPS,
   silences: SILENCES,

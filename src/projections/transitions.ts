@@ -16,6 +16,7 @@ import type { Outcome } from '../commands/delivery.ts';
 import type { Ping } from '../commands/heartbeats.ts';
 import type { Lost } from '../commands/losses.ts';
 import type { Labels } from '../commands/labels.ts';
+import type { SetPollers } from '../commands/polls.ts';
 import type { Notification, Silence } from './state.ts';
 
 export type Transition =
@@ -38,7 +39,19 @@ export type Transition =
   | Decided
   | NotificationChanged
   | CommandIgnored
+  | SetPollers
+  | PollChanged
   | Lost;
+
+/** A monitor began to fail, fails for another reason, or has recovered. */
+interface PollChanged {
+  readonly kind: 'poll';
+  readonly monitor: string;
+  /** The name of its rule group, or empty. */
+  readonly group: string;
+  readonly node: string;
+  readonly problem: string | null;
+}
 
 export interface LeaderBegan {
   readonly kind: 'leader';

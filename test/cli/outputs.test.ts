@@ -133,6 +133,10 @@ test('every kind of event has its schema', async () => {
     .answers('team', ...Array<number>(9).fill(404));
   desk.wait('2d').answers('team').config(model).push({ alertname: 'Disk' });
   desk.append({ kind: 'room', rows: 0 }).reading('servers.c.cpu', 99);
+  const db = { name: 'db', type: 'tcp', intervalMs: 9, timeoutMs: 9, settings: '{}' } as const;
+  desk.config({ ...model, monitors: [db] });
+  desk.append({ kind: 'pollers', voters: ['n2'], learners: [] });
+  desk.append({ kind: 'polls', node: 'n2', results: [{ monitor: 'db', part: '', problem: 'no' }] });
   desk.config({ ...model, heartbeats: [heartbeat({ interval: '1m' })] }).ping('backup');
   const { length } = desk.wait('7m').log;
   await record(folder, { batches: desk.log, segmentBytesMax: 1_500, snapshotsAt: [length - 1] });

@@ -217,6 +217,11 @@ const FIELDS: {
     after: time,
     dueAt: time,
   }),
+  pollers: fc.record({ voters: list(text), learners: list(text) }),
+  polls: fc.record({
+    node: text,
+    results: list(fc.record({ monitor: text, part: text, problem: fc.option(text) })),
+  }),
   room: fc.record({ rows: fc.maxSafeNat() }),
   lost: fc.record({
     node: text,

@@ -9,7 +9,7 @@ import { demoWave } from '../../src/io/monitors/host/host-monitor.ts';
 import { IngestCounters } from '../../src/io/monitors/ingest-counters.ts';
 import { Monitors, type MonitorsOptions } from '../../src/io/monitors/monitors.ts';
 import type { Random } from '../../src/io/ports/system.ts';
-import { KeepingIngest, KeepingLogger, realClock } from './world.ts';
+import { KeepingIngest, KeepingLogger, realClock, unconfiguredNode } from './world.ts';
 import { BASE, configOf } from '../config/reading.ts';
 import { rawServer } from '../http-client/servers.ts';
 
@@ -33,12 +33,13 @@ function running(
   const logger = new KeepingLogger();
   const ingestCounters = new IngestCounters({ clock: realClock, logger });
   const monitors = new Monitors(
-    { version: '0.1.0', carbon },
+    { member: 'a', version: '0.1.0', carbon },
     {
       clock: realClock,
       ingest,
       ingestCounters,
       logger,
+      node: unconfiguredNode,
       random: steadyChance(),
       scheduler,
       conditionsOf: () => [],

@@ -3,6 +3,8 @@
  * ingest that records its readings, and a logger that records its lines.
  */
 
+import type { MonitorContext } from '../../src/io/monitors/monitor-type.ts';
+import { INITIAL_STATE } from '../../src/projections/initial.ts';
 import type { Observe } from '../../src/commands/observe.ts';
 import type { Ingest, OnReadingsLost } from '../../src/io/ports/ingest.ts';
 import type { Clock, LogFields, Logger } from '../../src/io/ports/system.ts';
@@ -154,3 +156,10 @@ export class KeepingLogger implements Logger {
     this.lines.push({ level: 'error', message, fields });
   }
 }
+
+/** A node before its first entry. */
+export const unconfiguredNode: MonitorContext['node'] = {
+  view: () => ({ state: INITIAL_STATE, index: 0, term: 0, at: 0 }),
+  time: () => ({ at: realClock.now(), offsetMs: 0 }),
+  propose: () => Promise.resolve({ ok: false, code: 'not-leader', message: 'no leader' }),
+};

@@ -153,6 +153,8 @@ const STORY: readonly Batch[] = [
       { kind: 'admin', action: 'removeMember', subject: 'b', detail: 'web-b' },
       { kind: 'lost', node: 'a', withinMs: 60_000, losses: [{ reason: 'late', count: 3 }] },
       { kind: 'room', rows: 1_000 },
+      { kind: 'pollers', voters: ['a'], learners: [] },
+      { kind: 'polls', node: 'a', results: [{ monitor: 'db', part: '', problem: null }] },
       { kind: 'ping', heartbeat: 'backup', signal: 'fail', exitStatus: 3, output: 'voll' },
       {
         kind: 'schedule',

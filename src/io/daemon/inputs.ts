@@ -37,6 +37,7 @@ export async function startInputs(
     reportLosses(options.name, { clock: realClock, node, dropped: () => ingestCounters.dropped }),
   );
   const monitors = runMonitors(node, {
+    member: options.name,
     version: VERSION,
     lateAfterMs: options.lateAfterMs,
     carbon: addresses.bound.carbon,

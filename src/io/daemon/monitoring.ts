@@ -1,12 +1,13 @@
 /**
- * Runs the monitors of the active configuration, on the leader: so each series has one
- * source, whichever member leads. A new leader starts the monitors after the previous one has
- * stopped them.
+ * Runs this member's share of the monitors of the active configuration.
+ *
+ * Promise: a monitor of the leader starts on a new leader after the previous one has stopped it. One with `poll_from`
+ * runs on through an election, and stops on a member that has been without a leader for some seconds.
  */
 
 import { asyncScheduler } from 'rxjs';
-import type { Monitor } from '../../commands/config.ts';
 import { checksOf, checksOfSeries } from '../../projections/match/checks.ts';
+import { monitorsOf, needsPollers, shareOf } from '../../projections/monitors/placement.ts';
 import type { IngestCounters } from '../monitors/ingest-counters.ts';
 import { Monitors } from '../monitors/monitors.ts';
 import { parseAddress } from '../net/addresses.ts';
@@ -17,6 +18,8 @@ import { senderClock } from './sender-clock.ts';
 import { realClock, realRandom } from './process/system-ports.ts';
 
 export interface MonitoringOptions {
+  /** The name of this member. */
+  readonly member: string;
   readonly version: string;
   /** Where this node listens for carbon lines, as HOST:PORT. */
   readonly carbon: string;
@@ -25,16 +28,19 @@ export interface MonitoringOptions {
   readonly logger: Logger;
 }
 
-const NONE: readonly Monitor[] = [];
+/** A member that is cut off applies no entry, so it looks for its leader by a timer. */
+const LOOK_EVERY_MS = 1_000;
+/** Longer than an election takes. */
+const LEADERLESS_LOOKS_MAX = 5;
 
-/** Follows the configuration and the leadership until it is stopped. */
+/** Follows the configuration, the leadership and the pollers until it is stopped. */
 export function runMonitors(
   node: NodeHandle,
-  { carbon, lateAfterMs, ingestCounters, logger, version }: MonitoringOptions,
+  { carbon, lateAfterMs, ingestCounters, logger, member, version }: MonitoringOptions,
 ): { reports(): readonly MonitorReport[]; stop(): Promise<void> } {
   const { host = '', port = 0 } = parseAddress(carbon) ?? {};
   const monitors = new Monitors(
-    { version, carbon: { host: reachable(host), port }, lateAfterMs },
+    { member, version, carbon: { host: reachable(host), port }, lateAfterMs },
     {
       clock: senderClock(node, realClock),
       conditionsOf: (series) => {
@@ -44,21 +50,38 @@ export function runMonitors(
       ingest: node,
       ingestCounters,
       logger,
+      node,
       random: realRandom,
       scheduler: asyncScheduler,
     },
   );
-  let running = NONE;
-  const unfollow = node.onApplied(({ state }) => {
-    const wanted = (node.isServing() ? state.config?.command.config.monitors : undefined) ?? NONE;
-    if (wanted === running) return;
-    running = wanted;
-    monitors.apply(wanted);
-  });
+  let applied: readonly unknown[] = [];
+  // The state of a node that has just started may be old.
+  let leaderlessLooks = Infinity;
+  let cancelLook: (() => void) | null = null;
+  const follow = (): void => {
+    const { state } = node.view();
+    if (node.ready()) leaderlessLooks = 0;
+    const all = monitorsOf(state);
+    const leader = node.isServing() ? member : null;
+    const pollers = leaderlessLooks > LEADERLESS_LOOKS_MAX ? undefined : state.facts.pollers;
+    if (needsPollers(state)) cancelLook ??= realClock.after(LOOK_EVERY_MS, look);
+    const wanted = [all, leader, pollers];
+    if (wanted.every((each, i) => each === applied[i])) return;
+    applied = wanted;
+    monitors.apply(shareOf(member, all.values(), { leader, pollers }));
+  };
+  const look = (): void => {
+    cancelLook = null;
+    leaderlessLooks++;
+    follow();
+  };
+  const unfollow = node.onApplied(follow);
   return {
     reports: () => monitors.reports(),
     async stop() {
       unfollow();
+      cancelLook?.();
       monitors.stop();
     },
   };

@@ -1,5 +1,5 @@
 /**
- * Counters of the monitors of this node, by name. Monitors run only on the leader.
+ * Counters of the monitors that run on this node, by name.
  *
  * Promise: a monitor that was removed from the configuration is missing from the next scrape.
  */

@@ -19,7 +19,7 @@ export interface MonitorType {
 export interface MonitorContext extends PollingModules {
   readonly clock: Clock;
   /** For monitors that keep their state in the log. */
-  readonly node?: Pick<NodeHandle, 'propose' | 'time' | 'view'>;
+  readonly node: Pick<NodeHandle, 'view' | 'propose' | 'time'>;
   readonly userAgent: string;
   /** Points whose own time is further back are late; 0 for the default of the type. */
   readonly lateAfterMs: number;
@@ -38,6 +38,8 @@ export interface MonitorSchema<Given extends PollingFields = PollingFields> {
   /** The shortest useful settings, for hints. */
   readonly example: string;
   readonly defaultIntervalMs: number;
+  /** Whether its result depends on the member that polls, so that `poll_from: all` makes sense. */
+  readonly canPollFromAll?: true;
   /** Five seconds unless given. */
   readonly defaultTimeoutMs?: number;
   /**

@@ -1,11 +1,12 @@
 /**
  * Runs the monitors of the configuration and offers their readings to the node.
  *
- * Promise: a new configuration restarts the monitors that changed and leaves the others running;
+ * Promise: a new configuration restarts the monitors and rule groups that changed and leaves the others running;
  * a failing monitor is logged when it starts to fail and when it recovers, not each time. A reading
  * that cannot be offered is counted and logged, and does not affect others.
  */
 
+import { isDeepStrictEqual } from 'node:util';
 import { defer, type Observable, type SchedulerLike, type Subscription } from 'rxjs';
 import type { Condition, Monitor } from '../../commands/config.ts';
 import type { Ingest } from '../ports/ingest.ts';
@@ -13,6 +14,8 @@ import type { DroppedOfMonitor, MonitorReport } from '../ports/status.ts';
 import type { Clock, Logger, Random } from '../ports/system.ts';
 import { CarbonWriter, type CarbonWriterOptions } from './carbon/carbon-writer.ts';
 import type { IngestCounters } from './ingest-counters.ts';
+import type { MonitorContext } from './monitor-type.ts';
+import { PollReports } from './poll-reports.ts';
 import type { Fault, PollResult, Reading } from './polling.ts';
 import { ReadingBatch } from './reading-batch.ts';
 import { MONITOR_TYPES } from './registry.ts';
@@ -20,6 +23,8 @@ import { monitorSeriesName } from './series-name.ts';
 import { SeriesOwners } from './series-owners.ts';
 
 export interface MonitorsOptions {
+  /** The name of this member. */
+  readonly member: string;
   /** For the User-Agent. */
   readonly version: string;
   /**
@@ -38,6 +43,7 @@ export interface MonitorsModules {
   readonly ingest: Ingest;
   readonly ingestCounters: IngestCounters;
   readonly logger: Logger;
+  readonly node: MonitorContext['node'];
   readonly random: Random;
   readonly scheduler: SchedulerLike;
 }
@@ -50,58 +56,83 @@ interface MonitorCounters {
 /** A monitor as {@link MonitorReport} shows it. */
 interface MonitorState {
   readonly type: string;
-  problem: string | null;
+  readonly counters: { polls: number; failures: number };
+  /** Of its running tasks, by their keys; null after a successful poll, and before the first. */
+  readonly problems: Map<string, string | null>;
   shared: MonitorReport['shared'];
   readonly dropped: Map<string, DroppedOfMonitor>;
 }
 
+/** What polls on a schedule of its own: a monitor, or one of its rule groups. */
+interface Task {
+  readonly key: string;
+  /** With only that rule group. */
+  readonly monitor: Monitor;
+  /** As in the command `polls`. */
+  readonly part: string;
+}
+
 interface Running {
-  readonly state: MonitorState;
-  /** The complete settings of a monitor: it is restarted when they differ. */
-  readonly definition: string;
+  readonly monitor: Monitor;
   readonly stop: () => void;
 }
+
+/** Some milliseconds of work. */
+const STARTS_PER_TURN = 64;
+
+/** With so many tasks, readings wait for those of other polls: each log entry costs every member a sync. */
+const GATHER = { fromTasks: 16, ms: 200 } as const;
 
 export class Monitors {
   readonly #options: MonitorsOptions;
   readonly #modules: MonitorsModules;
   readonly #running = new Map<string, Running>();
-  readonly #counters = new Map<string, { polls: number; failures: number }>();
+  readonly #states = new Map<string, MonitorState>();
   readonly #owners = new SeriesOwners();
+  readonly #reports: PollReports;
+  /** Readings that wait, one call for each poll. */
+  readonly #writes: (() => void)[] = [];
+  #cancelWrite: (() => void) | null = null;
+  #cancelStarts: (() => void) | null = null;
 
   constructor(options: MonitorsOptions, modules: MonitorsModules) {
     this.#options = options;
     this.#modules = modules;
+    this.#reports = new PollReports(options.member, modules);
   }
 
   /** By the name of the monitor, for those that run. */
   get counters(): ReadonlyMap<string, MonitorCounters> {
-    return this.#counters;
+    return new Map([...this.#states].map(([name, { counters }]) => [name, counters]));
   }
 
   /** The running monitors, by name. */
   reports(): readonly MonitorReport[] {
-    return [...this.#running].map(([name, { state }]) => {
-      const { dropped, ...facts } = state;
-      const { polls = 0, failures = 0 } = this.#counters.get(name) ?? {};
-      return { name, polls, failures, ...facts, dropped: [...dropped.values()] };
+    return [...this.#states].map(([name, { counters, dropped, problems, shared, type }]) => {
+      const problem = [...problems.values()].find((each) => each !== null) ?? null;
+      return { name, ...counters, type, problem, shared, dropped: [...dropped.values()] };
     });
   }
 
   /** Runs exactly these monitors from now on; an empty list pauses all. */
   apply(monitors: readonly Monitor[]): void {
-    const wanted = new Map(monitors.map((monitor) => [monitor.name, monitor]));
-    for (const [name, { definition, stop }] of this.#running) {
-      const monitor = wanted.get(name);
-      if (monitor !== undefined && definitionOf(monitor) === definition) continue;
+    this.#writeAll();
+    this.#cancelStarts?.();
+    const tasks = monitors.flatMap((monitor) => tasksOf(monitor, this.#options.member));
+    const wanted = new Map(tasks.map(({ key, monitor }) => [key, monitor]));
+    const ended = new Set<string>();
+    for (const [key, { monitor, stop }] of this.#running) {
+      if (isSame(monitor, wanted.get(key))) continue;
       stop();
-      this.#running.delete(name);
-      this.#counters.delete(name);
-      this.#owners.forget(name);
+      this.#running.delete(key);
+      this.#reports.forget(key);
+      const problems = this.#states.get(monitor.name)?.problems;
+      problems?.delete(key);
+      if (problems?.size === 0) ended.add(monitor.name);
     }
-    for (const monitor of wanted.values()) {
-      if (!this.#running.has(monitor.name)) this.#start(monitor);
-    }
+    for (const name of ended) this.#states.delete(name);
+    this.#owners.forget(ended);
+    this.#startSome(tasks.filter(({ key }) => !this.#running.has(key)));
   }
 
   /** Stops all monitors and aborts the requests that they wait for. */
@@ -109,46 +140,75 @@ export class Monitors {
     this.apply([]);
   }
 
-  #start(monitor: Monitor): void {
-    const counters = { polls: 0, failures: 0 };
+  #startSome(tasks: Task[]): void {
+    for (const task of tasks.splice(0, STARTS_PER_TURN)) this.#start(task);
+    if (tasks.length === 0) return;
+    this.#cancelStarts = this.#modules.clock.after(0, () => this.#startSome(tasks));
+  }
+
+  #start({ key, monitor, part }: Task): void {
+    const { name } = monitor;
     const sink = this.#sinkFor(monitor);
-    const state: MonitorState = {
-      type: monitor.type,
-      problem: null,
-      shared: null,
-      dropped: new Map(),
-    };
+    const state = this.#stateOf(monitor);
+    const tag = monitor.pollFrom === 'all' ? memberTag(this.#options.member) : '';
+    state.problems.set(key, null);
     let hasWarned = false;
     const subscription: Subscription = defer(() => this.#resultsOf(monitor)).subscribe({
       next: (result) => {
-        counters.polls++;
-        if (result.problem !== null) counters.failures++;
-        this.#logChange(monitor, state.problem, result.problem);
-        state.problem = result.problem;
-        if (result.warning !== undefined && !hasWarned) {
+        const { mentions = [], problem, warning } = result;
+        state.counters.polls++;
+        if (problem !== null) state.counters.failures++;
+        this.#logChange(monitor, state.problems.get(key) ?? null, problem);
+        state.problems.set(key, problem);
+        if (warning !== undefined && !hasWarned) {
           hasWarned = true;
-          const fields = { monitor: monitor.name, problem: result.warning };
-          this.#modules.logger.warn('monitor has no readings', fields);
+          this.#modules.logger.warn('monitor has no readings', { monitor: name, problem: warning });
         }
-        const valid = validated(result);
-        this.#countFaults(monitor, state, valid.faults);
-        this.#noteShared(monitor, state, valid.readings);
-        sink.write(valid.readings, result.mentions ?? []);
+        const { faults, readings } = validated(result, tag);
+        this.#countFaults(monitor, state, faults);
+        this.#noteShared(monitor, state, readings);
+        this.#write(() => sink.write(readings, mentions));
+        const isObserved = readings.length > 0 && !(sink instanceof CarbonWriter);
+        this.#reports.note(key, { monitor: name, part, problem }, isObserved);
       },
       error: (error: unknown) => {
-        const { logger } = this.#modules;
-        logger.error('monitor cannot run', { monitor: monitor.name, problem: String(error) });
+        this.#modules.logger.error('monitor cannot run', { monitor: name, problem: String(error) });
+        // The error may quote the settings.
+        const problem = `cannot run: see the log of ${this.#options.member}`;
+        state.problems.set(key, problem);
+        this.#reports.note(key, { monitor: name, part, problem }, false);
       },
     });
-    this.#counters.set(monitor.name, counters);
-    this.#running.set(monitor.name, {
-      state,
-      definition: definitionOf(monitor),
-      stop: () => {
-        subscription.unsubscribe();
-        sink.close();
-      },
-    });
+    const stop = (): void => {
+      subscription.unsubscribe();
+      sink.close();
+    };
+    this.#running.set(key, { monitor, stop });
+  }
+
+  #stateOf({ name, type }: Monitor): MonitorState {
+    const state = this.#states.get(name) ?? {
+      type,
+      counters: { polls: 0, failures: 0 },
+      problems: new Map(),
+      shared: null,
+      dropped: new Map(),
+    };
+    this.#states.set(name, state);
+    return state;
+  }
+
+  #write(write: () => void): void {
+    this.#writes.push(write);
+    if (this.#running.size < GATHER.fromTasks) this.#writeAll();
+    else this.#cancelWrite ??= this.#modules.clock.after(GATHER.ms, () => this.#writeAll());
+  }
+
+  /** What is offered in one turn of the event loop shares an entry. */
+  #writeAll(): void {
+    this.#cancelWrite?.();
+    this.#cancelWrite = null;
+    for (const write of this.#writes.splice(0)) write();
   }
 
   #resultsOf(monitor: Monitor): Observable<PollResult> {
@@ -217,12 +277,12 @@ interface ValidatedReadings {
   readonly faults: readonly Fault[];
 }
 
-/** The valid readings of a poll, with normalized names; the others are faults. */
-function validated({ readings, faults = [] }: PollResult): ValidatedReadings {
+/** The valid readings of a poll, with `tag` in their normalized names; the others are faults. */
+function validated({ readings, faults = [] }: PollResult, tag: string): ValidatedReadings {
   const valid: Reading[] = [];
   const more: Fault[] = [];
   for (const [given, value] of readings) {
-    const name = monitorSeriesName(given);
+    const name = monitorSeriesName(given + tag);
     const reason = name === null ? 'bad-name' : Number.isFinite(value) ? null : 'not-a-number';
     if (name !== null && reason === null) valid.push([name, value]);
     else if (reason !== null) more.push({ reason, count: 1, sample: `${given} ${value}` });
@@ -236,7 +296,23 @@ interface Sink {
   close(): void;
 }
 
-function definitionOf(monitor: Monitor): string {
-  const { name, type, intervalMs, timeoutMs, settings } = monitor;
-  return JSON.stringify([name, type, intervalMs, timeoutMs, settings]);
+function tasksOf(monitor: Monitor, member: string): readonly Task[] {
+  const { name, pollFrom, ruleGroups } = monitor;
+  const task = (part: string, own: Monitor): Task => ({
+    key: JSON.stringify([name, part]),
+    monitor: own,
+    part,
+  });
+  if (ruleGroups === undefined) return [task(pollFrom === 'all' ? member : '', monitor)];
+  return ruleGroups.map((group) => task(group.id, { ...monitor, ruleGroups: [group] }));
+}
+
+/** A task is restarted when its settings differ. */
+function isSame(running: Monitor, wanted: Monitor | undefined): boolean {
+  return wanted === running || isDeepStrictEqual(wanted, running);
+}
+
+/** Replaces the characters that a value of a tag or a carbon line cannot have. */
+function memberTag(member: string): string {
+  return `;member=${member.replace(/^~|[;\s\p{C}]/gu, '_')}`;
 }

@@ -9,6 +9,7 @@ import { hostMonitor } from './host/host-monitor.ts';
 import { httpMonitor } from './http/http-monitor.ts';
 import type { MonitorType } from './monitor-type.ts';
 import { prometheusMonitor } from './prometheus/prometheus-monitor.ts';
+import { tcpMonitor } from './tcp/tcp-monitor.ts';
 
 /** Messages list the types in this order. */
 export const MONITOR_TYPES: Readonly<Record<Monitor['type'], MonitorType>> = {
@@ -16,4 +17,5 @@ export const MONITOR_TYPES: Readonly<Record<Monitor['type'], MonitorType>> = {
   graphite: graphiteMonitor,
   host: hostMonitor,
   prometheus: prometheusMonitor,
+  tcp: tcpMonitor,
 };

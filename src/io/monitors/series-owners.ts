@@ -34,10 +34,11 @@ export class SeriesOwners {
     return shared;
   }
 
-  /** The monitor has stopped: releases its series. */
-  forget(monitor: string): void {
+  /** The monitors have stopped: releases their series. */
+  forget(monitors: ReadonlySet<string>): void {
+    if (monitors.size === 0) return;
     for (const [series, owner] of this.#owners) {
-      if (owner === monitor) this.#owners.delete(series);
+      if (monitors.has(owner)) this.#owners.delete(series);
     }
   }
 }

@@ -349,6 +349,7 @@ export class Node implements NodeHandle, PeerReceiver {
     this.#parts.announcement.tick();
     if (this.#parts.leadership.isLeading()) this.#parts.decider.tick();
     if (this.#parts.leadership.isServing()) this.#parts.alertCapacity.tick();
+    if (this.#parts.leadership.isServing()) this.#parts.pollers.tick();
     const isDuty = this.#ticks % DUTY_TICKS === 0;
     if (isDuty) this.#runDuties();
     if (isDuty || this.#parts.seriesExpiry.isLooking) this.#parts.seriesExpiry.tick();

@@ -16,6 +16,7 @@ import type { FitnessWatch } from './cluster/fitness-watch.ts';
 import type { LostData } from './cluster/lost-data.ts';
 import type { MemberHealth } from './cluster/member-health.ts';
 import type { Membership } from './cluster/membership.ts';
+import type { PollerWatch } from './cluster/poller-watch.ts';
 import type { Readiness } from './cluster/readiness.ts';
 import type { RollbackCheck } from './cluster/rollback-check.ts';
 import type { UnlistedMembers } from './cluster/unlisted-members.ts';
@@ -88,6 +89,7 @@ export interface NodeParts {
   readonly departures: Departures;
   readonly unlisted: UnlistedMembers;
   readonly readiness: Readiness;
+  readonly pollers: PollerWatch;
 
   readonly leadership: Leadership;
   readonly effects: EffectHandler;

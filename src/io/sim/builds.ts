@@ -68,6 +68,8 @@ const READ_SINCE: Partial<Record<CommandKind, number>> = {
   forgetSeries: 4,
   lost: 5,
   room: 7,
+  pollers: 8,
+  polls: 8,
   ping: 8,
   schedule: 8,
 };

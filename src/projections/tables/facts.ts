@@ -1,5 +1,6 @@
 /** Small facts that fit in no table. */
 
+import type { Pollers } from '../../commands/polls.ts';
 import type { WholeLayout } from './layout.ts';
 
 export interface Facts {
@@ -24,6 +25,8 @@ export interface Facts {
   readonly checkAlerts?: number;
   /** The number of deferred breaches; absent without any. */
   readonly deferred?: number;
+  /** The members that the leader hears; absent while no monitor has `poll_from`. */
+  readonly pollers?: Pollers;
 }
 
 export interface ForgottenSeries {

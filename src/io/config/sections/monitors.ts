@@ -1,13 +1,14 @@
-/** `monitors`: targets that the leader polls. Each type reads its own settings; see `monitors/registry.ts`. */
+/** `monitors`: targets that members poll. Each type reads its own settings; see `monitors/registry.ts`. */
 
 import { posix } from 'node:path';
 import type { z } from 'zod';
 import type { Monitor } from '../../../commands/config.ts';
 import { LIMITS } from '../../../commands/limits.ts';
+import { bad, good } from '../../lib/parsed.ts';
 import { DAY_MS, durationText, SECOND_MS } from '../../lib/time/durations.ts';
 import type { CheckedSeries, PollingFields } from '../../monitors/monitor-type.ts';
 import { MONITOR_TYPES } from '../../monitors/registry.ts';
-import { fields, maybe, name } from '../../schema/fields.ts';
+import { fields, leaf, maybe, name } from '../../schema/fields.ts';
 import { withFilesIn } from '../../schema/http-config.ts';
 import { isFields, Scalar, type Path } from '../../schema/tree.ts';
 import { jsonOf } from '../files/json.ts';
@@ -26,7 +27,17 @@ const typeFields = Object.fromEntries(
   TYPES.map((type) => [type, maybe(MONITOR_TYPES[type].schema.fields)]),
 ) as Record<Monitor['type'], z.ZodType<PollingFields | undefined>>;
 
-export const monitorFields = fields({ name: name(LIMITS.name), ...typeFields });
+const pollFrom = leaf((text) =>
+  /^(leader|any|all)$/.test(text)
+    ? good(text)
+    : bad(`"${text}" does not say who polls`, 'write leader, any or all'),
+);
+
+export const monitorFields = fields({
+  name: name(LIMITS.name),
+  ...typeFields,
+  poll_from: maybe(pollFrom),
+});
 
 type Given = z.infer<typeof monitorFields>;
 
@@ -51,7 +62,9 @@ export function readMonitors(reader: Reader): readonly Monitor[] {
         reader.problem(path, message, TYPE_HINT);
       }
       const [type] = types;
-      return type === undefined ? [] : readMonitor(reader, given, type, [...path, type]);
+      if (type === undefined) return [];
+      const monitor = readMonitor(reader, given, type, [...path, type]);
+      return { ...monitor, ...readPollFrom(reader, given, type, [...path, 'poll_from']) };
     });
   const checks = checkedSeries(reader);
   for (const type of TYPES) {
@@ -80,6 +93,21 @@ function readMonitor(reader: Reader, given: Given, type: Monitor['type'], path: 
   }
   const located = withFilesIn(posix.dirname(reader.file), settings);
   return { name: given.name, type, intervalMs, timeoutMs, settings: jsonOf(located) };
+}
+
+/** The default is not stored, so that an unchanged file gives the same command. */
+function readPollFrom(
+  reader: Reader,
+  { poll_from: from }: Given,
+  type: Monitor['type'],
+  path: Path,
+): Pick<Monitor, 'pollFrom'> {
+  if (from === 'all' && MONITOR_TYPES[type].schema.canPollFromAll !== true) {
+    const types = TYPES.filter((each) => MONITOR_TYPES[each].schema.canPollFromAll);
+    const message = `a ${type} monitor cannot poll from all members: each would get the same answer`;
+    reader.problem(path, message, `write any or leader; all is for ${types.join(', ')}`);
+  }
+  return from === 'any' || from === 'all' ? { pollFrom: from } : {};
 }
 
 /** The `series` of the checks as they are written; their problems are reported with the checks. */

@@ -13,5 +13,6 @@ export const hostSchema: MonitorSchema<z.infer<typeof hostFields>> = {
   fields: hostFields,
   example: '{interval: 10s}',
   defaultIntervalMs: 10 * SECOND_MS,
+  canPollFromAll: true,
   settingsOf: ({ demo }): z.input<typeof storedSettings> => (demo === true ? { demo } : {}),
 };

@@ -41,6 +41,7 @@ export const httpSchema: MonitorSchema<z.infer<typeof httpFields>> = {
   fields: httpFields,
   example: '{url: …}',
   defaultIntervalMs: 15 * SECOND_MS,
+  canPollFromAll: true,
   settingsOf: (given): z.input<typeof storedSettings> => ({
     url: given.url,
     method: given.method ?? 'GET',

@@ -4,11 +4,12 @@ import { actorOf } from '../../../commands/actor.ts';
 import type { NodeId } from '../../../raft/types.ts';
 import type { NodeParts, PartsContext } from '../parts.ts';
 import { Departures } from './departures.ts';
+import { PollerWatch } from './poller-watch.ts';
 import { Readiness } from './readiness.ts';
 import { UnlistedMembers } from './unlisted-members.ts';
 
 export function createRollout(
-  { lifecycle, modules, options, parts, sendControl, state }: PartsContext,
+  { lifecycle, modules, options, parts, proposeOwn, sendControl, state }: PartsContext,
   {
     cluster,
     health,
@@ -16,7 +17,7 @@ export function createRollout(
     peers,
     raft,
   }: Pick<NodeParts, 'cluster' | 'health' | 'membership' | 'peers' | 'raft'>,
-): Pick<NodeParts, 'departures' | 'readiness' | 'unlisted'> {
+): Pick<NodeParts, 'departures' | 'pollers' | 'readiness' | 'unlisted'> {
   const { clock, peerList, transport } = modules;
   const shared = {
     list: () => peerList?.() ?? null,
@@ -54,5 +55,12 @@ export function createRollout(
     ticksSinceNotice: () => departures.ticksSinceNotice(),
     unlisted: (config) => unlisted.due(config),
   });
-  return { departures, unlisted, readiness };
+  const pollers = new PollerWatch({
+    ...shared,
+    state,
+    tick: lifecycle.tick,
+    isLeaving: (node) => departures.isLeaving(node),
+    propose: proposeOwn,
+  });
+  return { departures, pollers, unlisted, readiness };
 }

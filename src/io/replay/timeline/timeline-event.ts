@@ -20,6 +20,7 @@ import * as checks from './events/checks.ts';
 import * as cluster from './events/cluster.ts';
 import * as config from './events/config.ts';
 import * as heartbeats from './events/heartbeats.ts';
+import * as monitors from './events/monitors.ts';
 import * as notifications from './events/notifications.ts';
 import * as recording from './events/recording.ts';
 import * as silences from './events/silences.ts';
@@ -32,6 +33,8 @@ const DEFINITIONS = [
   cluster.lost,
   config.config,
   cluster.admin,
+  monitors.pollers,
+  monitors.poll,
   silences.silence,
   silences.expired,
   checks.breach,

@@ -5,7 +5,7 @@
 
 import type { Command } from '../../../../commands/command.ts';
 import type { Words, RedactedConfig } from './words.ts';
-import { actorIn, mutedIn } from './state.ts';
+import { actorIn, mutedIn, pollersIn } from './state.ts';
 
 export interface CommandWords extends Words {
   readonly redacted: RedactedConfig;
@@ -81,6 +81,8 @@ export function redactedCommand(command: Command, words: CommandWords): readonly
       const name = names.of('node', command.name);
       return [{ ...command, name, peer: '', http: '', configHash: '' }];
     }
+    case 'pollers':
+      return [{ ...command, ...pollersIn(command, words) }];
     case 'admin': {
       const subject = names.of('subject', command.subject);
       return [{ ...withoutActor(command, words), subject, detail: '' }];
@@ -91,6 +93,7 @@ export function redactedCommand(command: Command, words: CommandWords): readonly
       return [{ ...command, heartbeat: names.value('alertname', command.heartbeat) }];
     case 'evaluation':
     case 'imported':
+    case 'polls':
       return [];
     case 'clock':
     case 'forgetMember':

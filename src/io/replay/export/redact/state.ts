@@ -6,6 +6,7 @@
 import type { Check, Config } from '../../../../commands/config.ts';
 import type { Muted } from '../../../../commands/decisions.ts';
 import type { Actor } from '../../../../commands/actor.ts';
+import type { Pollers } from '../../../../commands/polls.ts';
 import { checkKey } from '../../../../projections/match/checks.ts';
 import type { Pages } from '../../../../projections/store/pages.ts';
 import { groupOf, routingOf, type GroupIdentity } from '../../../../projections/match/routing.ts';
@@ -71,7 +72,13 @@ export function redactedState(state: State, words: Words, redacted: RedactedConf
   return {
     ...state,
     config,
-    facts: { ...state.facts, checkIds: checkIds(state, config?.command.config ?? null, words) },
+    facts: {
+      ...state.facts,
+      ...(state.facts.pollers === undefined
+        ? {}
+        : { pollers: pollersIn(state.facts.pollers, words) }),
+      checkIds: checkIds(state, config?.command.config ?? null, words),
+    },
     series: mappedPages(state.series, (name) => names.series(name)),
     alerts: mapped(
       state.alerts,
@@ -100,6 +107,7 @@ export function redactedState(state: State, words: Words, redacted: RedactedConf
     })),
     scheduleTimers: mappedTimers(state.scheduleTimers, heartbeat),
     imported: emptyTable(),
+    polls: emptyTable(),
     members: mapped(state.members, same, (row) => ({
       ...row,
       name: names.of('node', row.name),
@@ -197,6 +205,11 @@ function notificationIn(row: Notification, groupOfKey: GroupNames, { names }: Wo
 
 export function mutedIn({ by, fingerprint }: Muted, { names }: Words): Muted {
   return { fingerprint: names.fingerprint(fingerprint), by: by.map((cause) => names.cause(cause)) };
+}
+
+export function pollersIn({ learners, voters }: Pollers, { names }: Words): Pollers {
+  const pseudonym = (name: string): string => names.of('node', name);
+  return { voters: voters.map(pseudonym), learners: learners.map(pseudonym) };
 }
 
 export function actorIn(actor: Actor | null, { names }: Words): Actor | null {

@@ -1,0 +1,101 @@
+/**
+ * Brings the results of this member's polls into the state, so that every member can show them.
+ *
+ * Promise: nothing is proposed while the state agrees with the last results. A report that was lost is repeated, and a
+ * problem whose text changes with each poll is reported only every few seconds.
+ */
+
+import {
+  POLL_PROBLEM_LENGTH_MAX,
+  POLL_RESULTS_MAX,
+  type ReportedPoll,
+} from '../../commands/polls.ts';
+import { pollChange } from '../../projections/monitors/polls.ts';
+import { hasRule } from '../../projections/rules.ts';
+import { get } from '../../projections/store/table.ts';
+import { printable } from '../lib/text/characters.ts';
+import type { NodeHandle } from '../ports/node.ts';
+import type { Clock } from '../ports/system.ts';
+
+export interface PollReportsModules {
+  readonly clock: Clock;
+  readonly node: Pick<NodeHandle, 'propose' | 'time' | 'view'>;
+}
+
+/** Monitors that fail together share a command. */
+const GATHER_MS = 100;
+const RETRY_MS = 1_000;
+const TEXT_EVERY_MS = 5_000;
+/** How old the time of the last poll may get, where the log has no readings under the monitor's name. */
+const TIME_EVERY_MS = 30_000;
+
+export class PollReports {
+  readonly #member: string;
+  readonly #modules: PollReportsModules;
+  /** By the key of the running monitor or rule group, like the next. */
+  readonly #waiting = new Map<string, ReportedPoll>();
+  readonly #reportedAtMs = new Map<string, number>();
+  #inFlight = new Map<string, ReportedPoll>();
+  #isBusy = false;
+
+  constructor(member: string, modules: PollReportsModules) {
+    this.#member = member;
+    this.#modules = modules;
+  }
+
+  /** `isObserved`: the poll has readings under the name of its monitor, by which the fold knows its time. */
+  note(key: string, poll: ReportedPoll, isObserved: boolean): void {
+    const result = { ...poll, problem: poll.problem === null ? null : storable(poll.problem) };
+    if (!this.#isDue(key, result, isObserved)) return void this.#waiting.delete(key);
+    this.#waiting.set(key, result);
+    this.#reportAfter(GATHER_MS);
+  }
+
+  /** The monitor has stopped here, and another member may know better. */
+  forget(key: string): void {
+    this.#waiting.delete(key);
+    this.#inFlight.delete(key);
+    this.#reportedAtMs.delete(key);
+  }
+
+  #isDue(key: string, result: ReportedPoll, isObserved: boolean): boolean {
+    const { clock, node } = this.#modules;
+    const { state } = node.view();
+    if (!hasRule(state, 'pollResults')) return false;
+    const sent = this.#inFlight.get(key);
+    if (sent !== undefined) return (sent.problem === null) !== (result.problem === null);
+    const row = get(state.polls, result.monitor);
+    const change = pollChange(row, result);
+    if (change === null)
+      return !isObserved && node.time().at - (row?.polledAt ?? 0) > TIME_EVERY_MS;
+    const sinceMs = clock.monotonicMs() - (this.#reportedAtMs.get(key) ?? -Infinity);
+    return change === 'health' || sinceMs >= TEXT_EVERY_MS;
+  }
+
+  #reportAfter(delayMs: number): void {
+    if (this.#isBusy || this.#waiting.size === 0) return;
+    this.#isBusy = true;
+    this.#modules.clock.after(delayMs, () => void this.#report());
+  }
+
+  async #report(): Promise<void> {
+    const { clock, node } = this.#modules;
+    this.#inFlight = new Map([...this.#waiting].slice(0, POLL_RESULTS_MAX));
+    for (const key of this.#inFlight.keys()) this.#waiting.delete(key);
+    const results = [...this.#inFlight.values()];
+    const isDone =
+      results.length === 0 ||
+      (await node.propose([{ kind: 'polls', node: this.#member, results }])).ok;
+    for (const [key, result] of this.#inFlight) {
+      if (isDone) this.#reportedAtMs.set(key, clock.monotonicMs());
+      else if (!this.#waiting.has(key)) this.#waiting.set(key, result);
+    }
+    this.#inFlight.clear();
+    this.#isBusy = false;
+    this.#reportAfter(isDone ? GATHER_MS : RETRY_MS);
+  }
+}
+
+function storable(problem: string): string {
+  return printable(problem).slice(0, POLL_PROBLEM_LENGTH_MAX).toWellFormed();
+}

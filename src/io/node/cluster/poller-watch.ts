@@ -1,0 +1,108 @@
+/**
+ * Records in the log which members the leader hears, while a monitor has `poll_from`.
+ *
+ * Promise: a member that stops, is silent or stores no entries leaves the list within three seconds; an election alone
+ * removes none. Nothing is proposed while the list is right.
+ */
+
+import type { Command } from '../../../commands/command.ts';
+import type { Pollers } from '../../../commands/polls.ts';
+import { needsPollers } from '../../../projections/monitors/placement.ts';
+import type { State } from '../../../projections/state.ts';
+import { get } from '../../../projections/store/table.ts';
+import { isVoter, members } from '../../../raft/confchange.ts';
+import type { NodeId, RaftStatus } from '../../../raft/types.ts';
+import type { Proposed } from '../../ports/ingest.ts';
+import type { Contact } from './member-health.ts';
+
+export interface PollerWatchModules {
+  readonly state: () => State;
+  readonly raft: () => RaftStatus;
+  readonly tick: () => number;
+  readonly contactOf: (node: NodeId) => Contact;
+  readonly isLeaving: (node: NodeId) => boolean;
+  readonly propose: (commands: readonly Command[]) => Promise<Proposed>;
+}
+
+/** A running member has answered a new leader by then. */
+const FIRST_ANSWER_TICKS = 5;
+/** A member that lacks committed entries and stores none for this long does not learn of new monitors. */
+const STUCK_TICKS = 25;
+/** A member gets monitors only once it lacks no more entries than these. */
+const LAG_MAX = 100;
+
+export class PollerWatch {
+  readonly #modules: PollerWatchModules;
+  /** For the members that lack committed entries: their position, and since which tick they have it. */
+  readonly #behind = new Map<NodeId, { readonly match: number; readonly since: number }>();
+  #term = 0;
+  #isProposing = false;
+
+  constructor(modules: PollerWatchModules) {
+    this.#modules = modules;
+  }
+
+  /** Called with each tick of a leader. */
+  tick(): void {
+    const state = this.#modules.state();
+    if (!needsPollers(state)) return this.#behind.clear();
+    const raft = this.#modules.raft();
+    this.#noteProgress(raft);
+    if (this.#isProposing) return;
+    const heard = this.#heard(state, raft);
+    const known = state.facts.pollers;
+    const isKnown = isSame(heard.voters, known?.voters) && isSame(heard.learners, known?.learners);
+    if (!isKnown && heard.voters.length > 0) void this.#propose(heard);
+  }
+
+  async #propose(pollers: Pollers): Promise<void> {
+    this.#isProposing = true;
+    // If it is refused, the next tick finds the same difference.
+    await this.#modules.propose([{ kind: 'pollers', ...pollers }]);
+    this.#isProposing = false;
+  }
+
+  #noteProgress({ commitIndex, peers, term }: RaftStatus): void {
+    if (term !== this.#term) this.#behind.clear();
+    this.#term = term;
+    for (const [node, { match }] of this.#behind) {
+      if (peers[node]?.match !== match) this.#behind.delete(node);
+    }
+    for (const [node, { match }] of Object.entries(peers)) {
+      if (match >= commitIndex || this.#behind.has(node)) continue;
+      this.#behind.set(node, { match, since: this.#modules.tick() });
+    }
+  }
+
+  #heard(state: State, raft: RaftStatus): Pollers {
+    const { confState } = raft.config;
+    const known = state.facts.pollers;
+    const [voters, learners] = [new Set<string>(), new Set<string>()];
+    for (const node of members(confState)) {
+      const name = get(state.members, node)?.name;
+      if (name === undefined) continue;
+      const isListed = known?.voters.includes(name) || known?.learners.includes(name);
+      if (!this.#canPoll(node, isListed === true, raft)) continue;
+      (isVoter(confState, node) ? voters : learners).add(name);
+    }
+    return {
+      voters: [...voters].sort(),
+      learners: [...learners].filter((name) => !voters.has(name)).sort(),
+    };
+  }
+
+  #canPoll(node: NodeId, isListed: boolean, { id, peers }: RaftStatus): boolean {
+    const { contactOf, isLeaving, tick } = this.#modules;
+    if (isLeaving(node)) return false;
+    const peer = peers[node];
+    if (node === id || peer === undefined) return node === id;
+    if (tick() - (this.#behind.get(node)?.since ?? Infinity) > STUCK_TICKS) return false;
+    if (peer.match === 0 && peer.ticksSinceContact < FIRST_ANSWER_TICKS) return isListed;
+    const { health, lag } = contactOf(node);
+    return health === 'up' && (isListed || (lag ?? Infinity) <= LAG_MAX);
+  }
+}
+
+function isSame(names: readonly string[], others: readonly string[] = []): boolean {
+  return names.length === others.length && names.every((name, i) => name === others[i]);
+}

@@ -1,0 +1,42 @@
+/** The status of a monitor, which is the same on every member. */
+
+import type { Monitor } from '../../commands/config.ts';
+import { membersOf } from '../../projections/monitors/placement.ts';
+import { hasRule } from '../../projections/rules.ts';
+import type { State } from '../../projections/state.ts';
+import { get } from '../../projections/store/table.ts';
+import type { PollFailure } from '../../projections/tables/polls.ts';
+import type { MonitorReport } from '../ports/status.ts';
+
+interface MonitorStatus {
+  /** The names of the members that poll it. */
+  readonly members: readonly string[];
+  /** Why its last poll failed; of several members or rule groups, that of the one that has failed longest. */
+  readonly problem: string | null;
+  readonly lastPollAt: number | null;
+  readonly failingSince: number | null;
+}
+
+/** `local` is the report of this member. Until an upgrade is finalized the log has no results, and only it is known. */
+export function monitorStatus(
+  state: State,
+  monitor: Monitor,
+  { leader, local }: { readonly leader: string | null; readonly local?: MonitorReport | undefined },
+): MonitorStatus {
+  const members = membersOf(monitor, { leader, pollers: state.facts.pollers });
+  if (!hasRule(state, 'pollResults')) {
+    return { members, problem: local?.problem ?? null, lastPollAt: null, failingSince: null };
+  }
+  const row = get(state.polls, monitor.name);
+  const [failure] = row?.failures ?? [];
+  return {
+    members,
+    problem: failure === undefined ? null : problemText(monitor, failure),
+    lastPollAt: row?.polledAt ?? null,
+    failingSince: failure?.since ?? null,
+  };
+}
+
+function problemText({ pollFrom }: Monitor, { part, problem }: PollFailure): string {
+  return pollFrom === 'all' ? `from ${part}: ${problem}` : problem;
+}

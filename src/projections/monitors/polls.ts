@@ -1,0 +1,97 @@
+/**
+ * The projection of monitors: the members that can poll, and the last result of each monitor.
+ *
+ * Promise: a row ends with its monitor, and a failure with its rule group or member. A failure keeps its start when
+ * its problem changes, or another member takes the monitor over.
+ */
+
+import type { Monitor } from '../../commands/config.ts';
+import type { ReportedPoll, ReportPolls, SetPollers } from '../../commands/polls.ts';
+import { hasRule } from '../rules.ts';
+import type { State } from '../state.ts';
+import type { Steps } from '../store/steps.ts';
+import { POLL_FAILURES_MAX, type PollFailure, type PollRow } from '../tables/polls.ts';
+import type { Transaction } from '../transaction.ts';
+import { monitorsOf, needsPollers } from './placement.ts';
+
+export function* setPollers(tx: Transaction, command: SetPollers): Steps<void> {
+  tx.facts = { ...tx.facts, pollers: { voters: command.voters, learners: command.learners } };
+  tx.note(command);
+  yield* prunePolls(tx);
+}
+
+/** Readings under the name of a monitor are a poll, which therefore needs no command of its own. */
+export function notePoll(tx: Transaction, source: string): void {
+  if (!monitorsOf(tx).has(source) || !hasRule(tx, 'pollResults')) return;
+  tx.put('polls', source, { polledAt: tx.at, failures: tx.get('polls', source)?.failures ?? [] });
+}
+
+export function reportPolls(tx: Transaction, { node, results }: ReportPolls): void {
+  for (const result of results) {
+    const { part, problem } = result;
+    const monitor = monitorsOf(tx).get(result.monitor);
+    if (monitor === undefined || !isPartOf(monitor, part, tx)) continue;
+    const row = tx.get('polls', monitor.name);
+    let failures = row?.failures ?? [];
+    if (pollChange(row, result) !== null) {
+      failures = withResult(failures, result, tx.at);
+      const group = monitor.ruleGroups?.find(({ id }) => id === part)?.name ?? '';
+      tx.note({ kind: 'poll', monitor: monitor.name, group, node, problem });
+    }
+    tx.put('polls', monitor.name, { polledAt: tx.at, failures });
+  }
+}
+
+/** What a result would change in a row: whether its part fails, only the text of the problem, or nothing. */
+export function pollChange(
+  row: PollRow | undefined,
+  { part, problem }: ReportedPoll,
+): 'health' | 'text' | null {
+  const failures = row?.failures ?? [];
+  const known = failures.find((each) => each.part === part);
+  if (known === undefined) {
+    return problem === null || failures.length >= POLL_FAILURES_MAX ? null : 'health';
+  }
+  if (problem === null) return 'health';
+  return problem === known.problem ? null : 'text';
+}
+
+function withResult(
+  failures: readonly PollFailure[],
+  { part, problem }: ReportedPoll,
+  at: number,
+): readonly PollFailure[] {
+  if (problem === null) return failures.filter((each) => each.part !== part);
+  return failures.some((each) => each.part === part)
+    ? failures.map((each) => (each.part === part ? { ...each, problem } : each))
+    : [...failures, { part, problem, since: at }];
+}
+
+/** Call after a configuration was applied. */
+export function* reloadPolls(tx: Transaction): Steps<void> {
+  const { pollers, ...facts } = tx.facts;
+  if (pollers !== undefined && !needsPollers(tx)) tx.facts = facts;
+  yield* prunePolls(tx);
+}
+
+function* prunePolls(tx: Transaction): Steps<void> {
+  for (const entry of tx.walk('polls')) {
+    yield;
+    if (entry === undefined) continue;
+    const [name, row] = entry;
+    const monitor = monitorsOf(tx).get(name);
+    if (monitor === undefined) {
+      tx.remove('polls', name);
+      continue;
+    }
+    const failures = row.failures.filter(({ part }) => isPartOf(monitor, part, tx));
+    if (failures.length < row.failures.length) tx.put('polls', name, { ...row, failures });
+  }
+}
+
+function isPartOf(monitor: Monitor, part: string, { facts }: Pick<State, 'facts'>): boolean {
+  if (monitor.ruleGroups !== undefined) return monitor.ruleGroups.some(({ id }) => id === part);
+  if (monitor.pollFrom !== 'all') return part === '';
+  const { voters = [], learners = [] } = facts.pollers ?? {};
+  return voters.includes(part) || learners.includes(part);
+}
