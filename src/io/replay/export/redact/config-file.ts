@@ -7,7 +7,6 @@
 
 import { stringify } from 'yaml';
 import type {
-  Check,
   Config,
   InhibitRule,
   IntervalPart,
@@ -19,6 +18,8 @@ import { labelPairs } from '../../../../commands/labels.ts';
 import { matcherText } from '../../../../commands/matchers.ts';
 import type { RuleGroup } from '../../../../commands/rule-groups.ts';
 import { durationText } from '../../../lib/time/durations.ts';
+import { allChecks } from '../../checks/check-of-alert.ts';
+import { checkOf } from './checks.ts';
 import type { Pseudonyms } from './pseudonyms.ts';
 import type { Words } from './words.ts';
 
@@ -54,25 +55,37 @@ export function configFileOf(config: Config, words: Words): string {
   const { names } = words;
   const head =
     '# Redacted by tocsin export: names are replaced, integrations have no settings of their own.\n';
-  return (
-    head +
-    stringify(
-      {
-        global: { resolve_timeout: durationText(config.resolveTimeoutMs) },
-        checks: config.checks.map((check) => checkOf(check, words)),
-        heartbeats: config.heartbeats?.map((heartbeat) => heartbeatOf(heartbeat, words)),
-        monitors: ruleMonitorsOf(config, names),
-        route: routeOf(config.route, words, true),
-        inhibit_rules: config.inhibitRules.map((rule) => ruleOf(rule, words)),
-        time_intervals: config.timeIntervals.map(({ name, parts }) => ({
-          name: names.of('interval', name),
-          time_intervals: parts.map(partOf),
-        })),
-        receivers: config.receivers.map((receiver) => receiverOf(receiver, names)),
-      },
-      { lineWidth: 0, aliasDuplicateObjects: false },
-    )
+  // A new field of the configuration does not compile until it is written, or left out, here.
+  const sections: Record<keyof Config, object> = {
+    resolveTimeoutMs: { global: { resolve_timeout: durationText(config.resolveTimeoutMs) } },
+    checks: { checks: allChecks(config).map((check) => checkOf(check, words)) },
+    expressionChecks: {},
+    heartbeats: {
+      heartbeats: config.heartbeats?.map((heartbeat) => heartbeatOf(heartbeat, words)),
+    },
+    monitors: { monitors: ruleMonitorsOf(config, names) },
+    route: { route: routeOf(config.route, words, true) },
+    inhibitRules: { inhibit_rules: config.inhibitRules.map((rule) => ruleOf(rule, words)) },
+    timeIntervals: {
+      time_intervals: config.timeIntervals.map(({ name, parts }) => ({
+        name: names.of('interval', name),
+        time_intervals: parts.map(partOf),
+      })),
+    },
+    receivers: { receivers: config.receivers.map((receiver) => receiverOf(receiver, names)) },
+  };
+  const file = Object.fromEntries(Object.values(sections).flatMap((each) => Object.entries(each)));
+  return head + stringify(file, { lineWidth: 0, aliasDuplicateObjects: false });
+}
+
+/** The file has the routes of checks and heartbeats as children of the root, so that all routes keep their positions. */
+export function withOwnRoutesOf(read: Config, original: Config): Config {
+  const isOwn = original.route.routes.map(({ isOfDefinition }) => isOfDefinition === true);
+  if (!isOwn.includes(true)) return read;
+  const routes = read.route.routes.map((route, i) =>
+    isOwn[i] === true ? { ...route, isOfDefinition: true } : route,
   );
+  return { ...read, route: { ...read.route, routes } };
 }
 
 /** Only these monitors matter to the fold. Without any the key is left out. */
@@ -112,27 +125,6 @@ export function withRedactedRules(read: Config, original: Config, names: Pseudon
     ruleGroups: (all[i] ?? []).map(groupOf),
   }));
   return { ...read, monitors };
-}
-
-function checkOf(
-  { condition, forMs, labels, name, series }: Check,
-  { names, patterns }: Words,
-): object {
-  const { high, kind, low, missingMs, recoverHigh, recoverLow } = condition;
-  const conditions = {
-    above: { above: high, recover: recoverHigh },
-    below: { below: low, recover: recoverLow },
-    outside: { outside: [low, high], recover: [recoverLow, recoverHigh] },
-    missing: { missing: durationText(missingMs) },
-  };
-  const own = [...labelPairs(labels)].filter(([label]) => label !== 'alertname');
-  return {
-    name: names.value('alertname', name),
-    series: patterns.glob(series),
-    ...conditions[kind],
-    for: durationText(forMs),
-    labels: Object.fromEntries(own.map(([label, value]) => [label, names.value(label, value)])),
-  };
 }
 
 function heartbeatOf(

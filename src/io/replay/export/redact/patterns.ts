@@ -10,6 +10,7 @@ import { labelPairs } from '../../../../commands/labels.ts';
 import { LIMITS } from '../../../../commands/limits.ts';
 import type { Matcher } from '../../../../commands/matchers.ts';
 import { FAILURES_SERIES } from '../../../../projections/tables/failures.ts';
+import { capturedIn, namedPattern } from '../../../../projections/conditions/input-patterns.ts';
 import { globMatches, parseGlob } from '../../../../projections/match/glob.ts';
 import { matches } from '../../../../projections/match/matching.ts';
 import type { Pseudonyms } from './pseudonyms.ts';
@@ -18,6 +19,11 @@ import { NotExported } from '../not-exported.ts';
 /** Patterns without a word of their own stay. */
 const PLAIN_EXPRESSION = /^[.*+?|()]*$/;
 const PLAIN_GLOB = /^[*?]+$/;
+const CAPTURE = /^<\w+>$/;
+const WILDCARD = /[*?[\]{}]/;
+
+/** The part of the name of a series that a part of a pattern is compared with. */
+type PartIn = (series: string) => string | undefined;
 
 export class Patterns {
   readonly #names: Pseudonyms;
@@ -41,6 +47,18 @@ export class Patterns {
     this.#series.add(name);
   }
 
+  /** Takes the pattern of a named input, after all series. */
+  learnCaptures(pattern: string): void {
+    const input = namedPattern(pattern);
+    if (input.captures.length === 0) return;
+    for (const series of this.#series) {
+      if (!globMatches(input.glob, series)) continue;
+      for (const [i, text] of capturedIn(input, series).entries()) {
+        this.#names.learnCapture(input.captures[i]?.name ?? '', text, series);
+      }
+    }
+  }
+
   matcher(matcher: Matcher): Matcher {
     const { name, op, value } = matcher;
     if (op === '=' || op === '!=') return { name, op, value: this.#names.value(name, value) };
@@ -59,12 +77,19 @@ export class Patterns {
     return { name, op, value: pattern };
   }
 
-  /** The pattern of a check, part by part. */
-  glob(pattern: string): string {
+  /** The pattern of a check, part by part. Only that of a named input has captures. */
+  glob(pattern: string, of: 'check' | 'input' = 'check'): string {
     if (pattern.startsWith(FAILURES_SERIES)) return pattern;
     const [path = '', ...tags] = pattern.split(';');
+    const partOf = (part: string, kind: string, partIn: PartIn): string => {
+      if (of === 'check') return this.#part(part, kind, partIn);
+      if (CAPTURE.test(part)) return part;
+      const text = this.#part(part, kind, partIn);
+      // Functions over series run over the input that has a wildcard.
+      return WILDCARD.test(part) && !WILDCARD.test(text) ? `{${text}}` : text;
+    };
     const parts = partsOf(path).map((part, position) =>
-      this.#part(part, 'part', (series) => series.split(';')[0]?.split('.')[position]),
+      partOf(part, 'part', (series) => series.split(';')[0]?.split('.')[position]),
     );
     const values = tags.map((tag) => {
       const at = tag.indexOf('=');
@@ -74,16 +99,16 @@ export class Patterns {
           .split(';')
           .find((each) => each.startsWith(`${name}=`))
           ?.slice(name.length + 1);
-      return `${name}=${this.#part(tag.slice(at + 1), name, valueIn)}`;
+      return `${name}=${partOf(tag.slice(at + 1), name, valueIn)}`;
     });
     const text = [parts.join('.'), ...values].join(';');
     if (text.length <= LIMITS.seriesName) return text;
     throw new NotExported('a check watches too many series by a part of their names to list them');
   }
 
-  #part(part: string, kind: string, partIn: (series: string) => string | undefined): string {
+  #part(part: string, kind: string, partIn: PartIn): string {
     if (PLAIN_GLOB.test(part)) return part;
-    if (!/[*?[\]{}]/.test(part)) return this.#names.of(kind, part);
+    if (!WILDCARD.test(part)) return this.#names.of(kind, part);
     const parsed = parseGlob(part);
     const matched = new Set<string>();
     for (const series of this.#series) {

@@ -49,6 +49,12 @@ export class Pseudonyms {
     return label === 'series' ? this.series(text) : this.of(label, text);
   }
 
+  /** Makes a part of a series name that becomes the value of a label the same in both. Precedes all pseudonyms. */
+  learnCapture(label: string, text: string, series: string): void {
+    if (this.#keptLabels.has(label)) this.#names.set(text, text);
+    else if (series === FAILURES + text) this.#names.set(text, this.integration(text));
+  }
+
   /** Names of labels stay. */
   labels(labels: Labels): Labels {
     const pairs = [...labelPairs(labels)];

@@ -8,6 +8,7 @@
 
 import type { Batch } from '../../../../commands/command.ts';
 import type { Config } from '../../../../commands/config.ts';
+import type { Labels } from '../../../../commands/labels.ts';
 import { decodeBatch, encodeBatch } from '../../../../log/codec.ts';
 import type { LogEntry } from '../../../../log/entry.ts';
 import type { State } from '../../../../projections/state.ts';
@@ -16,9 +17,10 @@ import { rowsOf } from '../../../../projections/store/pages.ts';
 import { INITIAL_STATE } from '../../../../projections/initial.ts';
 import { Fold, type Folded } from '../../recording/fold.ts';
 import { COMMANDS } from '../../recording/fold.ts';
+import { allChecks, isPlain, levelsOf } from '../../checks/check-of-alert.ts';
 import { NotExported } from '../not-exported.ts';
 import { redactedCommand } from './commands.ts';
-import { configFileOf, withRedactedRules } from './config-file.ts';
+import { configFileOf, withOwnRoutesOf, withRedactedRules } from './config-file.ts';
 import { Patterns } from './patterns.ts';
 import { Pseudonyms } from './pseudonyms.ts';
 import { groupNames, redactedState } from './state.ts';
@@ -31,6 +33,10 @@ export class Redaction {
   readonly #words: Words;
   readonly #readFile: ReadFile;
   readonly #configs = new Map<string, ConfigCommand>();
+  /** By fingerprint. Their pseudonyms are given when it is known which texts stay. */
+  readonly #alerts = new Map<string, Labels>();
+  /** The patterns of named inputs. */
+  readonly #inputs = new Set<string>();
   /** What happened, and what happens with the new names. */
   readonly #before = new Fold();
   readonly #after = new Fold();
@@ -43,20 +49,22 @@ export class Redaction {
 
   /** The first pass: the state before the range, then each of its entries. */
   learnState(state: State): void {
-    const { names, patterns } = this.#words;
+    const { patterns } = this.#words;
+    if (state.config !== null) this.#learnInputs(state.config.command.config);
     for (const [key, { labels }] of entries(state.alerts)) {
       patterns.learnLabels(labels);
-      names.learn(key, labels);
+      this.#alerts.set(key, labels);
     }
     for (const [, { alerts }] of entries(state.notifications)) {
-      for (const { fingerprint, labels } of alerts) names.learn(fingerprint, labels);
+      for (const { fingerprint, labels } of alerts) this.#alerts.set(fingerprint, labels);
     }
     for (const [, name] of rowsOf(state.series)) patterns.learnSeries(name);
   }
 
   learn({ batch, transitions }: Folded): void {
-    const { names, patterns } = this.#words;
+    const { patterns } = this.#words;
     for (const command of batch.commands) {
+      if (command.kind === 'config') this.#learnInputs(command.config);
       if (command.kind === 'observe') for (const name of command.names) patterns.learnSeries(name);
       if (command.kind === 'alerts') {
         for (const { labels } of command.alerts) patterns.learnLabels(labels);
@@ -65,12 +73,21 @@ export class Redaction {
     for (const transition of transitions) {
       if (transition.kind !== 'firing') continue;
       patterns.learnLabels(transition.labels);
-      names.learn(transition.fingerprint, transition.labels);
+      this.#alerts.set(transition.fingerprint, transition.labels);
+    }
+  }
+
+  #learnInputs({ expressionChecks = [] }: Config): void {
+    for (const { inputs, isNamed } of expressionChecks) {
+      if (isNamed) for (const { pattern } of inputs) this.#inputs.add(pattern);
     }
   }
 
   /** The second pass begins with the state, and gives it back with pseudonyms. */
   begin(state: State, index: number): State {
+    const { names, patterns } = this.#words;
+    for (const input of this.#inputs) patterns.learnCaptures(input);
+    for (const [key, labels] of this.#alerts) names.learn(key, labels);
     const redacted = redactedState(state, this.#words, (command) => this.#config(command));
     this.#before.resumeFrom(index, state);
     this.#after.resumeFrom(index, redacted);
@@ -116,7 +133,11 @@ export class Redaction {
       this.#configs.set(file, read);
     }
     // The file has neither limits nor rule groups, so commands with the same file may differ in them.
-    const config = withRedactedRules(read.config, command.config, this.#words.names);
+    const config = withRedactedRules(
+      withOwnRoutesOf(read.config, command.config),
+      command.config,
+      this.#words.names,
+    );
     return { ...read, config, ...(command.limits === undefined ? {} : { limits: command.limits }) };
   }
 }
@@ -133,14 +154,18 @@ function byName([a]: readonly [string, unknown], [b]: readonly [string, unknown]
 }
 
 function checkShape(before: Config, after: Config): void {
-  const shape = ({ checks, inhibitRules, receivers, timeIntervals }: Config): string =>
+  const shape = (config: Config): string =>
     JSON.stringify([
-      checks.map(({ condition, forMs }) => [...Object.entries(condition).sort(byName), forMs]),
-      receivers.map(({ integrations }) =>
+      allChecks(config).map((check) => [
+        isPlain(check),
+        check.forMs,
+        levelsOf(check).map(({ threshold }) => Object.entries(threshold ?? {}).sort(byName)),
+      ]),
+      config.receivers.map(({ integrations }) =>
         integrations.map(({ position, type }) => [type, position]),
       ),
-      inhibitRules.length,
-      timeIntervals.length,
+      config.inhibitRules.length,
+      config.timeIntervals.length,
     ]);
   if (shape(before) === shape(after)) return;
   throw new NotExported(

@@ -3,10 +3,11 @@
  * programs wrote becomes a pseudonym or is left out.
  */
 
-import type { Check, Config } from '../../../../commands/config.ts';
+import type { Config } from '../../../../commands/config.ts';
 import type { Muted } from '../../../../commands/decisions.ts';
 import type { Actor } from '../../../../commands/actor.ts';
 import type { Pollers } from '../../../../commands/polls.ts';
+import { expressionCheckKey } from '../../../../projections/conditions/compiled-checks.ts';
 import { checkKey } from '../../../../projections/match/checks.ts';
 import type { Pages } from '../../../../projections/store/pages.ts';
 import { groupOf, routingOf, type GroupIdentity } from '../../../../projections/match/routing.ts';
@@ -19,6 +20,10 @@ import {
   type Table,
 } from '../../../../projections/store/table.ts';
 import { changedTimers, dueTimers, type Timers } from '../../../../projections/store/timers.ts';
+import type { Origin } from '../../../../projections/tables/alerts.ts';
+import { allChecks, isPlain } from '../../checks/check-of-alert.ts';
+import { NotExported } from '../not-exported.ts';
+import { instanceNames } from './instances.ts';
 import type { RedactedConfig, Words } from './words.ts';
 
 /** The state with pseudonyms; `redacted` gives the configuration in its new form. */
@@ -35,6 +40,7 @@ export function redactedState(state: State, words: Words, redacted: RedactedConf
   const prints = (all: readonly string[]): readonly string[] =>
     all.map((each) => names.fingerprint(each));
   const heartbeat = (name: string): string => names.value('alertname', name);
+  const instances = instanceNames(state, words);
   const group = (row: Group, key: string): Group => ({
     ...row,
     text: groupOfKey(key).text,
@@ -69,8 +75,41 @@ export function redactedState(state: State, words: Words, redacted: RedactedConf
             })),
           },
   });
+  /** By the kind of a timer; null leaves it out. */
+  const timerIds: Readonly<Record<string, ((id: string) => string) | null>> = {
+    pending: same,
+    missing: same,
+    track: same,
+    silence: same,
+    notification: same,
+    instance: instances.key,
+    heartbeat,
+    alert: (key) => names.fingerprint(key),
+    rule: null,
+    imported: null,
+  };
+  // Each table is named, so that a new one does not compile until it is redacted. These have numbers and random ids only.
+  const {
+    attemptTimers,
+    breaches,
+    deferred,
+    generations,
+    reducers,
+    requests,
+    seen,
+    values,
+    withheld,
+  } = state;
   return {
-    ...state,
+    attemptTimers,
+    breaches,
+    deferred,
+    generations,
+    reducers,
+    requests,
+    seen,
+    values,
+    withheld,
     config,
     facts: {
       ...state.facts,
@@ -80,6 +119,11 @@ export function redactedState(state: State, words: Words, redacted: RedactedConf
       checkIds: checkIds(state, config?.command.config ?? null, words),
     },
     series: mappedPages(state.series, (name) => names.series(name)),
+    tracks: mappedPages(state.tracks, instances.tracks),
+    instances: mapped(state.instances, instances.key, instances.row),
+    ruleGroups: emptyTable(),
+    alertingRules: emptyTable(),
+    labelSets: emptyTable(),
     alerts: mapped(
       state.alerts,
       (key) => names.fingerprint(key),
@@ -123,9 +167,11 @@ export function redactedState(state: State, words: Words, redacted: RedactedConf
       createdBy: row.createdBy === null ? null : names.of('person', row.createdBy),
     })),
     foldTimers: mappedTimers(state.foldTimers, (key) => {
-      if (key.startsWith('imported:')) return null;
-      if (key.startsWith('heartbeat:')) return `heartbeat:${heartbeat(key.slice(10))}`;
-      return key.startsWith('alert:') ? `alert:${names.fingerprint(key.slice(6))}` : key;
+      const kind = key.slice(0, key.indexOf(':'));
+      const idIn = timerIds[kind];
+      if (idIn === undefined)
+        throw new NotExported(`timers of the kind ${kind} cannot be redacted: report this`);
+      return idIn === null ? null : `${kind}:${idIn(key.slice(kind.length + 1))}`;
     }),
     flushTimers: mappedTimers(state.flushTimers, groupKey),
   };
@@ -154,8 +200,9 @@ function checkIds(
   config: Config | null,
   { names }: Words,
 ): State['facts']['checkIds'] {
-  const old = state.config?.command.config.checks ?? [];
-  const keys = new Map(old.map((check, i) => [checkKey(check), checkKeyAt(config, i) ?? '']));
+  const renamed = checkKeysOf(config);
+  const old = checkKeysOf(state.config?.command.config ?? null);
+  const keys = new Map(old.map((key, i) => [key, renamed[i] ?? '']));
   return Object.fromEntries(
     Object.entries(state.facts.checkIds).map(([key, id]) => [
       keys.get(key) ?? names.of('check', key),
@@ -164,19 +211,25 @@ function checkIds(
   );
 }
 
-function checkKeyAt(config: Config | null, position: number): string | undefined {
-  const check: Check | undefined = config?.checks[position];
-  return check === undefined ? undefined : checkKey(check);
+function checkKeysOf(config: Config | null): readonly string[] {
+  const checks = config === null ? [] : allChecks(config);
+  return checks.map((check) => (isPlain(check) ? checkKey(check) : expressionCheckKey(check)));
 }
 
-function alertIn(row: Alert, groupKey: (key: string) => string, { names }: Words): Alert {
+function originIn(origin: Origin, { names }: Words): Origin {
+  const higher = origin.higher?.map((severity) => names.value('severity', severity));
+  return { ...origin, check: names.value('alertname', origin.check), ...(higher && { higher }) };
+}
+
+function alertIn(row: Alert, groupKey: (key: string) => string, words: Words): Alert {
+  const { names } = words;
   const { origin } = row;
   return {
     ...row,
     labels: names.labels(row.labels),
     annotations: [],
     generatorUrl: '',
-    origin: origin === null ? null : { ...origin, check: names.value('alertname', origin.check) },
+    origin: origin === null ? null : originIn(origin, words),
     groups: row.groups.map(groupKey),
   };
 }

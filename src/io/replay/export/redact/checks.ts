@@ -1,0 +1,79 @@
+/** Checks with pseudonyms, as items of a file. The names of captures stay, because they are names of labels. */
+
+import type { Condition } from '../../../../commands/config.ts';
+import type { ExpressionCheck } from '../../../../commands/expression-checks.ts';
+import { labelPairs } from '../../../../commands/labels.ts';
+import { durationText } from '../../../lib/time/durations.ts';
+import { isPlain, type AnyCheck } from '../../checks/check-of-alert.ts';
+import type { Words } from './words.ts';
+
+export function checkOf(check: AnyCheck, words: Words): object {
+  const { names, patterns } = words;
+  const own = [...labelPairs(check.labels)].filter(([label]) => label !== 'alertname');
+  return {
+    name: names.value('alertname', check.name),
+    ...(isPlain(check)
+      ? {
+          series: patterns.glob(check.series),
+          ...conditionOf(check.condition),
+          for: durationText(check.forMs),
+        }
+      : expressionKeysOf(check, words)),
+    labels: Object.fromEntries(own.map(([label, value]) => [label, names.value(label, value)])),
+  };
+}
+
+function conditionOf(condition: Condition): Readonly<Record<string, unknown>> {
+  const { high, kind, low, missingMs, recoverHigh, recoverLow } = condition;
+  const conditions = {
+    above: { above: high, recover: recoverHigh },
+    below: { below: low, recover: recoverLow },
+    outside: { outside: [low, high], recover: [recoverLow, recoverHigh] },
+    missing: { missing: durationText(missingMs) },
+  };
+  return conditions[kind];
+}
+
+function expressionKeysOf(check: ExpressionCheck, words: Words): object {
+  const { names, patterns } = words;
+  const { among, inputs, isNamed } = check;
+  const inputName = (name: string): string => names.of('input', name).replaceAll('-', '_');
+  const expression = (text: string | null): string | undefined =>
+    // A word that is no number, duration or function is an input.
+    text?.replace(/(?<![\w.])[A-Za-z_]\w*\b(?!\s*\()/g, (word) =>
+      isNamed ? inputName(word) : word,
+    );
+  const series = isNamed
+    ? Object.fromEntries(
+        inputs.map(({ name, pattern }) => [inputName(name), patterns.glob(pattern, 'input')]),
+      )
+    : patterns.glob(inputs[0]?.pattern ?? '');
+  // A new field of a check does not compile until it is written here.
+  const keys: Record<Exclude<keyof ExpressionCheck, 'name' | 'labels'>, object> = {
+    inputs: { series },
+    isNamed: {},
+    value: { value: expression(check.value) },
+    when: { when: expression(check.when) },
+    levels: thresholdsOf(check, words),
+    forMs: among === null ? { for: durationText(check.forMs) } : {},
+    among: among === null ? {} : { for: `${among.count} of ${among.readings}` },
+    keepFiringMs: { keep_firing_for: durationText(check.keepFiringMs) },
+    cooldownMs: { cooldown: durationText(check.cooldownMs) },
+    staleAfterMs: { stale_after: durationText(check.staleAfterMs) },
+    noData: { no_data: check.noData },
+    annotations: {},
+  };
+  return Object.fromEntries(Object.values(keys).flatMap((each) => Object.entries(each)));
+}
+
+function thresholdsOf({ levels }: ExpressionCheck, { names }: Words): object {
+  const keys: Record<string, object> = {};
+  for (const { severity, threshold } of levels) {
+    if (threshold === null) return {};
+    if (severity === null) return conditionOf(threshold);
+    for (const [key, bound] of Object.entries(conditionOf(threshold))) {
+      keys[key] = { ...keys[key], [names.value('severity', severity)]: bound };
+    }
+  }
+  return keys;
+}
