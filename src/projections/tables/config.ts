@@ -49,7 +49,7 @@ function namedValues({ index, at, command }: AppliedConfig): readonly NamedValue
     ['INTEGRATIONS', () => String(integrations.length)],
     ['INHIBIT-RULES', () => String(config.inhibitRules.length)],
     ['TIME-INTERVALS', () => String(config.timeIntervals.length)],
-    ['CHECKS', () => namesOf(config.checks)],
+    ['CHECKS', () => namesOf([...config.checks, ...(config.expressionChecks ?? [])])],
     ['MONITORS', () => namesOf(config.monitors)],
     // None without files, as for snapshots of earlier builds.
     ...(templates.length === 0 ? [] : [['TEMPLATES', () => namesOf(templates)] as const]),

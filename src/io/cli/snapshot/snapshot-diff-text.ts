@@ -3,6 +3,7 @@
 import { labelsText } from '../../../commands/labels.ts';
 import { matcherText, type Matcher } from '../../../commands/matchers.ts';
 import { isSameData } from '../../../log/codec.ts';
+import type { Instance, Track } from '../../../projections/tables/conditions.ts';
 import { timeText } from '../../lib/time/time-text.ts';
 import { listLines, type Column, type Format } from '../shared/render-table.ts';
 
@@ -35,7 +36,7 @@ export function changeLines(
 }
 
 /** Tables whose keys are ids of series. */
-const BY_SERIES: ReadonlySet<string> = new Set(['breaches', 'deferred', 'seen']);
+const BY_SERIES: ReadonlySet<string> = new Set(['breaches', 'deferred', 'seen', 'tracks']);
 
 function columnsWith(seriesName: (id: number) => string | undefined): readonly Column<Change>[] {
   const nameIn = ({ key, table }: Change): string | undefined =>
@@ -56,16 +57,34 @@ const CONFIRMED: ReadonlySet<string> = new Set(['endsAt', 'updatedAt', 'wakeAt']
 
 function isUpkeep({ after, before, change, table }: Change): boolean {
   if (table.endsWith('Timers')) return true;
+  if (OF_EXPRESSIONS.has(table) && change !== 'unreadable')
+    return phasesIn(before) === phasesIn(after);
   if (table !== 'alerts' || change !== 'changed' || !isRecord(before) || !isRecord(after)) {
     return false;
   }
   return changedFields(before, after).every((field) => CONFIRMED.has(field));
 }
 
+/** Their rows change with each reading. */
+const OF_EXPRESSIONS: ReadonlySet<string> = new Set(['tracks', 'instances']);
+
+/** The levels that are pending or firing, in a row of such a table. */
+function phasesIn(row: unknown): string {
+  const instances = Array.isArray(row)
+    ? (row as readonly Track[]).map(({ instance }) => instance)
+    : [row as Instance | undefined];
+  const phases = instances
+    .flatMap((instance) => (typeof instance === 'object' ? instance.alerts : []))
+    .filter(({ phase }) => phase !== 'clear')
+    .map(({ level, phase }) => (level === 0 ? phase : `level ${level + 1} ${phase}`));
+  return phases.join(' and ') || 'no breach';
+}
+
 type Fields = Readonly<Record<string, unknown>>;
 
-function detailOf({ change, before, after, pages }: Change): string {
+function detailOf({ change, before, after, pages, table }: Change): string {
   if (change === 'unreadable') return `${pages} pages cannot be compared`;
+  if (OF_EXPRESSIONS.has(table)) return `${phasesIn(before)} → ${phasesIn(after)}`;
   if (change !== 'changed') return rowText(before ?? after);
   if (!isRecord(before) || !isRecord(after)) return `${valueText(before)} → ${valueText(after)}`;
   const changes = changedFields(before, after).map(

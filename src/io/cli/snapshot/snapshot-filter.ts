@@ -9,6 +9,9 @@
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import { fingerprint, labelPairs, type Labels } from '../../../commands/labels.ts';
 import { matcherText } from '../../../commands/matchers.ts';
+import { labelsOfLevel } from '../../../projections/conditions/compiled-checks.ts';
+import { instanceKey } from '../../../projections/conditions/named-instances.ts';
+import { instancesOf } from '../../../projections/conditions/views.ts';
 import { alertLabels, checksOf } from '../../../projections/match/checks.ts';
 import { matchesAll } from '../../../projections/match/matching.ts';
 import { IndexPart, MatcherIndex } from '../../../projections/match/matcher-index.ts';
@@ -33,6 +36,8 @@ const NAMES = Object.keys(TABLES) as readonly TableName[];
 /** The tables whose rows are about alerts; the others have none for `--where`. */
 const ABOUT_ALERTS = [
   'breaches',
+  'tracks',
+  'instances',
   'alerts',
   'groups',
   'silences',
@@ -46,6 +51,7 @@ type TableAboutAlerts = (typeof ABOUT_ALERTS)[number];
 const READ_FOR_ALERTS: readonly TableName[] = [...ABOUT_ALERTS, 'config', 'facts', 'series'];
 /** The tables that have the names of series and checks in breach. */
 const READ_FOR_BREACHES: readonly TableName[] = ['facts', 'series'];
+const OF_CHECKS: readonly TableName[] = ['breaches', 'tracks', 'instances'];
 
 export interface FilterFlags {
   readonly table?: readonly TableName[] | undefined;
@@ -97,6 +103,8 @@ export class RowFilter {
   /** The selected rows of the states that were read. */
   readonly #keys: Readonly<Record<TableAboutAlerts, Set<string>>> = {
     breaches: new Set(),
+    tracks: new Set(),
+    instances: new Set(),
     alerts: new Set(),
     groups: new Set(),
     silences: new Set(),
@@ -110,7 +118,7 @@ export class RowFilter {
     if (this.tables === null) this.#read = null;
     else {
       const more = where === undefined ? READ_FOR_BREACHES : READ_FOR_ALERTS;
-      const needsMore = where !== undefined || this.tables.includes('breaches');
+      const needsMore = where !== undefined || this.tables.some((name) => OF_CHECKS.includes(name));
       this.#read = new Set([...this.tables, ...(needsMore ? more : [])]);
     }
   }
@@ -158,6 +166,7 @@ export class RowFilter {
       breaches.add(String(series));
       found.set(fingerprint(labels), labels);
     }
+    this.#selectInstances(state, where, found);
     // oxlint-disable-next-line walks/in-steps -- a tool has nothing else to do
     for (const [key, group] of entries(state.groups)) {
       if (group.alerts.some((alert) => found.has(alert))) groups.add(key);
@@ -169,6 +178,28 @@ export class RowFilter {
     for (const id of silencesOf(state, where, found)) silences.add(id);
     // oxlint-disable-next-line walks/in-steps -- a tool has nothing else to do
     for (const [id] of entries(state.withheld)) if (silences.has(id)) withheld.add(id);
+  }
+
+  /** The instances that have or can have such an alert, with the tracks of their series. */
+  #selectInstances(state: State, where: AlertQuery, found: Map<string, Labels>): void {
+    // A damaged snapshot may lack the configuration.
+    if (state.config === null) return;
+    for (const view of instancesOf(state)) {
+      if (view === undefined) continue;
+      const { compiled, instance, seriesOf, values } = view;
+      const wanted = compiled.check.levels
+        .map((_, level) => [level, labelsOfLevel(compiled, values, level)] as const)
+        .filter(([, labels]) => isWanted(where, labels));
+      if (wanted.length === 0) continue;
+      for (const [level, labels] of wanted) {
+        const phase = instance.alerts.find((each) => each.level === level)?.phase ?? 'clear';
+        if (phase !== 'clear') found.set(fingerprint(labels), labels);
+      }
+      if (compiled.check.isNamed) this.#keys.instances.add(instanceKey(compiled.id, values));
+      for (const input of compiled.check.inputs.keys()) {
+        for (const [id] of seriesOf(input)) this.#keys.tracks.add(String(id));
+      }
+    }
   }
 
   /** The state with the selected rows; tables that are not about alerts stay as they are. */

@@ -111,7 +111,10 @@ function* shownLines(state: State, { tables }: ShownRows): Generator<string> {
       yield* sectionLines(name.toUpperCase(), ['KEY', 'ROW'], rowsAsStored(state, name), true);
     } else {
       const { columns, print, title } = section;
-      yield* sectionLines(title, columns, print(state, ROWS_SHOWN_MAX, timeText), true);
+      // Most configurations have no expression check, and `--where` selects their tables too.
+      const isAskedFor =
+        (name !== 'tracks' && name !== 'instances') || !tables.includes('breaches');
+      yield* sectionLines(title, columns, print(state, ROWS_SHOWN_MAX, timeText), isAskedFor);
     }
   }
 }
