@@ -8,7 +8,7 @@
 
 import type { ApplyConfig } from '../../commands/config.ts';
 import type { Ping } from '../../commands/heartbeats.ts';
-import type { Labels } from '../../commands/labels.ts';
+import { labelsText, type Labels } from '../../commands/labels.ts';
 import type { Matcher } from '../../commands/matchers.ts';
 import { decodeBatch } from '../../log/codec.ts';
 import { INITIAL_STATE } from '../../projections/initial.ts';
@@ -22,6 +22,7 @@ import { COMMANDS, Fold } from '../replay/recording/fold.ts';
 import { entryUpTo } from '../replay/recording/range.ts';
 import type { Recording } from '../replay/recording/recording.ts';
 import { stateAt, stateBeforeLog, type StateAt } from '../replay/recording/state-at.ts';
+import { addInputs } from './incident-series.ts';
 
 /** All times are epoch milliseconds. */
 export interface Incident {
@@ -106,6 +107,12 @@ export async function readIncident(
   if (config === null) return bad('no configuration was in force', 'take a later range');
   const to = Math.min(range.to, fold.tally.lastAt);
   if (to < from) return bad('the range contains no log entries', 'take an earlier range');
+  for (const state of [begin.state, fold.state]) {
+    if (state !== null) addInputs(notes.names, state, notes.breached);
+  }
+  if (notes.size > ITEMS_MAX) {
+    return bad(`its checks read over ${ITEMS_MAX} series`, 'write a test with some of them');
+  }
   const names = idsOf(notes.names, [begin.state, fold.state]);
   const series = await readingsOf(recording, names, { from, to });
   return series.ok
@@ -133,6 +140,8 @@ async function beginningOf(
 /** Collects facts. */
 class IncidentNotes {
   readonly names = new Set<string>();
+  /** The labels, as text, of the alerts of expression checks and rules that became pending. */
+  readonly breached = new Set<string>();
   readonly #from: number;
   readonly #alerts: RecordedAlert[] = [];
   readonly #firing = new Map<string, RecordedAlert>();
@@ -147,6 +156,11 @@ class IncidentNotes {
   constructor(begin: State, from: number) {
     this.#hasConfig = begin.config !== null;
     this.#from = from;
+    if (begin.config?.command.config.expressionChecks !== undefined) {
+      this.#remarks.add(
+        'windows, counts of readings and cooldowns are empty at the start of the test',
+      );
+    }
     if (begin.heartbeats.size > 0) {
       this.#remarks.add('heartbeats count from the start of the test, not from an earlier ping');
     }
@@ -191,6 +205,9 @@ class IncidentNotes {
         if (signal !== 'log') this.#pings.push({ at, ping });
         return;
       }
+      case 'alertPending':
+        this.breached.add(labelsText(fact.labels));
+        return;
       case 'firing':
         if (fact.check === null) this.#fires(fact.fingerprint, fact.labels, at);
         return;

@@ -1,7 +1,11 @@
 /** Why an expected notification was not sent during a test, as a sentence. */
 
 import { fingerprint, type Labels } from '../../commands/labels.ts';
+import type { Matcher } from '../../commands/matchers.ts';
+import type { State } from '../../projections/state.ts';
+import { finished } from '../../projections/store/steps.ts';
 import { durationText } from '../lib/time/durations.ts';
+import { explainedChecks } from '../queries/explained-checks.ts';
 import { receiverOf } from '../replay/story/names.ts';
 import { blockerText, deliveryBlocker, type Blocker } from '../replay/why-not/blocker.ts';
 import { firstBlocker } from '../replay/why-not/first-blocker.ts';
@@ -48,7 +52,20 @@ export function whyNotNotified(
     return `at the end, ${blockerText(blockerOf(pending), { alert: alertsText([pending]), time })}`;
   }
   const others = run.fired.map(({ labels }) => labels);
-  return others.length === 0 ? 'no alert fired' : `it did not fire; fired: ${alertsText(others)}`;
+  const what =
+    others.length === 0 ? 'no alert fired' : `it did not fire; fired: ${alertsText(others)}`;
+  const seen = seenAtEnd(firing?.[0]?.matchers ?? [], run.end.state, test.startAt + test.endMs);
+  return seen === null ? what : `${what}; at the end: ${seen}`;
+}
+
+/** What the expression check of an expected alert sees; null for other alerts. */
+function seenAtEnd(matchers: readonly Matcher[], state: State, at: number): string | null {
+  const [check] = finished(explainedChecks(state, matchers, at)).checks;
+  const all = state.config?.command.config.expressionChecks ?? [];
+  if (check === undefined || !all.some(({ name }) => name === check.name)) return null;
+  const [instance] = check.instances;
+  if (instance === undefined || check.status.unmatched !== undefined) return check.text;
+  return instance.name === '' ? instance.text : `${instance.name}: ${instance.text}`;
 }
 
 /** Of several alerts, one that was notified explains least, and then one for another receiver. */

@@ -1,0 +1,47 @@
+/**
+ * The series that a test of an incident needs for the expression checks.
+ *
+ * Promise: an instance has all its series in the test or does not exist there, so a part of a sum raises no alert.
+ */
+
+import { labelsText } from '../../commands/labels.ts';
+import { labelsOfLevel, requiredSeries } from '../../projections/conditions/compiled-checks.ts';
+import { instancesOf, type InstanceView } from '../../projections/conditions/views.ts';
+import type { State } from '../../projections/state.ts';
+import { rowAt } from '../../projections/store/pages.ts';
+
+/** Adds to `names`. `breached` has the labels, as text, of the alerts that were pending in the range. */
+export function addInputs(names: Set<string>, state: State, breached: ReadonlySet<string>): void {
+  const waiting = new Set([...instancesOf(state)].filter((view) => view !== undefined));
+  const seriesOf = ({ compiled, seriesOf: of }: InstanceView, isOwn: boolean): readonly string[] =>
+    compiled.formula.inputs.flatMap(({ captures }, input) =>
+      isOwn && captures.length < compiled.formula.captures.length
+        ? []
+        : Array.from(of(input), ([id]) => rowAt(state.series, id) ?? ''),
+    );
+  for (let size = -1; size < names.size;) {
+    size = names.size;
+    for (const view of waiting) {
+      if (!matters(view, breached) && !seriesOf(view, true).some((name) => names.has(name)))
+        continue;
+      for (const name of seriesOf(view, false)) names.add(name);
+      waiting.delete(view);
+    }
+  }
+}
+
+function matters(
+  { compiled, instance, values }: InstanceView,
+  breached: ReadonlySet<string>,
+): boolean {
+  const { isNamed, levels, noData, value, when } = compiled.check;
+  // These exist without a series, and may be in breach for the lack of one.
+  const isAlwaysThere = isNamed ? values.length === 0 : requiredSeries(compiled) !== null;
+  const judgesAbsence =
+    noData === 'fire' || /\b(?:count|missing|default)\s*\(/.test(`${value} ${when}`);
+  return (
+    (isAlwaysThere && judgesAbsence) ||
+    instance.alerts.some(({ phase }) => phase !== 'clear') ||
+    levels.some((_, level) => breached.has(labelsText(labelsOfLevel(compiled, values, level))))
+  );
+}
