@@ -45,9 +45,9 @@ function edit(value: Value, path: readonly string[], to: Value): Value | undefin
   if (step === undefined) return to;
   if (isFields(value)) {
     const before = value[step];
-    // Only the last step may be a missing key: it has its default.
-    if (before === undefined && rest.length > 0) return undefined;
-    const after = edit(before ?? null, rest, to);
+    // Only the last step may be a missing key: it has its default. So has each level of `recover`.
+    if (before === undefined && rest.length > 0 && step !== 'recover') return undefined;
+    const after = edit(before ?? asObject([]), rest, to);
     return after === undefined ? undefined : asObject([...Object.entries(value), [step, after]]);
   }
   if (!Array.isArray(value)) return undefined;

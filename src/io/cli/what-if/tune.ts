@@ -4,10 +4,12 @@
  */
 
 import { Command, Option } from 'commander';
-import type { Config } from '../../../commands/config.ts';
+import type { Condition, Config } from '../../../commands/config.ts';
 import type { ListRow } from '../shared/documents.ts';
 import { durationText } from '../../lib/time/durations.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
+import { allChecks, isPlain, levelsOf, type AnyCheck } from '../../replay/checks/check-of-alert.ts';
+import { STALE_AFTER_MS } from '../../config/checks/expression-checks.ts';
 import type { Recording } from '../../replay/recording/recording.ts';
 import { ChangeRefused, type Wanted } from '../../replay/what-if/changes.ts';
 import { CheckCounts } from '../../replay/what-if/results/check-counts.ts';
@@ -42,27 +44,52 @@ interface Knob {
   readonly flag: string;
   readonly isOfCheck: boolean;
   readonly pathOf: (check: string) => string;
-  readonly valueOf: (config: Config, check: string) => string;
+  readonly valueOf: (config: Config, check: string, level?: string) => string;
+  /** Whether each level has its own value. */
+  readonly isOfLevel?: boolean;
 }
 
-const ofCheck = (flag: string, valueOf: (check: Config['checks'][number]) => string): Knob => ({
+const ofCheck = (flag: string, valueOf: (check: AnyCheck, level?: string) => string): Knob => ({
   flag,
   isOfCheck: true,
-  pathOf: (check) => `checks.${check}.${flag}`,
-  valueOf: ({ checks }, name) => {
-    const check = checks.find((each) => each.name === name);
-    return check === undefined ? '' : valueOf(check);
+  pathOf: (check) => `checks.${check}.${flag.replaceAll('-', '_')}`,
+  valueOf: (config, name, level) => {
+    const named = allChecks(config).find((each) => each.name === name);
+    return named === undefined ? '' : valueOf(named, level);
   },
 });
 
+const ofLevel = (flag: string, valueOf: (threshold: Condition) => number): Knob => ({
+  ...ofCheck(flag, (check, level) => {
+    const threshold =
+      levelsOf(check).find(({ severity }) => severity === (level ?? null))?.threshold ?? null;
+    return threshold === null ? '' : String(valueOf(threshold));
+  }),
+  isOfLevel: true,
+});
+
 const KNOBS: readonly Knob[] = [
-  ofCheck('for', ({ forMs }) => durationText(forMs)),
-  ofCheck('above', ({ condition }) => String(condition.high)),
-  ofCheck('below', ({ condition }) => String(condition.low)),
-  ofCheck('recover', ({ condition }) =>
-    String(condition.kind === 'below' ? condition.recoverLow : condition.recoverHigh),
+  ofCheck('for', (check) =>
+    isPlain(check) || check.among === null
+      ? durationText(check.forMs)
+      : `${check.among.count} of ${check.among.readings}`,
   ),
-  ofCheck('missing', ({ condition }) => durationText(condition.missingMs)),
+  ofLevel('above', ({ high }) => high),
+  ofLevel('below', ({ low }) => low),
+  ofLevel('recover', ({ kind, recoverHigh, recoverLow }) =>
+    kind === 'below' ? recoverLow : recoverHigh,
+  ),
+  ofCheck('missing', (check) => {
+    if (isPlain(check)) return durationText(check.condition.missingMs);
+    // The reader writes the key as an expression.
+    const ms = /^missing\(series, (\d+)ms\)$/.exec(check.when ?? '')?.[1];
+    return ms === undefined ? '' : durationText(Number(ms));
+  }),
+  ofCheck('keep-firing-for', (check) => durationText(isPlain(check) ? 0 : check.keepFiringMs)),
+  ofCheck('cooldown', (check) => durationText(isPlain(check) ? 0 : check.cooldownMs)),
+  ofCheck('stale-after', (check) =>
+    durationText(isPlain(check) ? STALE_AFTER_MS : check.staleAfterMs),
+  ),
   ...(['grace', 'interval'] as const).map((flag): Knob => ({
     flag,
     isOfCheck: true,
@@ -88,6 +115,7 @@ const VALUES_MAX = 20;
 
 interface Flags extends RangeFlags {
   readonly check: string;
+  readonly level?: string;
   readonly output: Format;
 }
 
@@ -96,6 +124,7 @@ export function tuneCommand(io: CommandIo): Command {
     .description('show what a check would have done with other values')
     .argument('<data-dir>', 'data directory of a node; opened read-only, even while the node runs')
     .requiredOption('--check <name>', 'the check or heartbeat whose alerts are counted')
+    .option('--level <name>', 'the level whose threshold is tried, in a check with levels')
     .addOption(outputOption())
     .addHelpText('after', HELP);
   for (const { flag } of KNOBS) {
@@ -106,7 +135,7 @@ export function tuneCommand(io: CommandIo): Command {
   return command.action(async (directory: string, flags: Flags) => {
     const given = command.opts<Readonly<Record<string, readonly string[] | undefined>>>();
     const knobs = KNOBS.flatMap((knob) => {
-      const name = knob.flag.replace(/-[a-z]/, (letter) => letter.slice(1).toUpperCase());
+      const name = knob.flag.replace(/-[a-z]/g, (letter) => letter.slice(1).toUpperCase());
       const values = given[name];
       return values === undefined ? [] : [{ knob, values }];
     });
@@ -123,10 +152,13 @@ export function tuneCommand(io: CommandIo): Command {
     if (chosen.values.length > VALUES_MAX) {
       command.error(`error: at most ${VALUES_MAX} values can be tried at once`);
     }
+    if (flags.level !== undefined && chosen.knob.isOfLevel !== true) {
+      command.error('error: --level requires --above, --below or --recover');
+    }
     const { range, remarks } = rangeOf(flags, command);
     await new Output(io.stderr).lines(remarks);
-    const { check, output: format } = flags;
-    io.finish(await tune({ ...chosen, ...range, directory, check, format }, io));
+    const { check, level, output: format } = flags;
+    io.finish(await tune({ ...chosen, ...range, directory, check, level, format }, io));
   });
 }
 
@@ -142,11 +174,14 @@ notification still waits at its end; 5 stored data is damaged; 70 the proof of a
 
 Examples:
   tocsin tune /var/lib/tocsin --check Latency --for 5s,10s,15s,30s --from -1d
+  tocsin tune /var/lib/tocsin --check HighLoad --level warning --above 6,8,10
+  tocsin tune /var/lib/tocsin --check HighLoad --for '2 of 3,3 of 5'
   tocsin tune /var/lib/tocsin --check Latency --group-wait 5s,30s,1m`;
 
 interface TuneArgs extends WrittenRange {
   readonly directory: string;
   readonly check: string;
+  readonly level: string | undefined;
   readonly knob: Knob;
   readonly values: readonly string[];
   readonly format: Format;
@@ -199,14 +234,15 @@ async function rowsOf(
   args: TuneArgs & Span,
   { stderr }: Terminals,
 ): Promise<Tried | string> {
-  const { check, knob, values } = args;
+  const { check, knob, level, values } = args;
+  const path = knob.pathOf(check) + (level === undefined ? '' : `.${level}`);
   const rows: Row[] = [];
   const waiting: string[] = [];
   const inForce = new Set<string>();
   let known: ExitCode = EXIT.ok;
   for (const value of [null, ...values]) {
     const progress = new Progress(stderr, recording.segments);
-    const setting = value === null ? null : settingOf(`${knob.pathOf(check)}=${value}`);
+    const setting = value === null ? null : settingOf(`${path}=${value}`);
     if (setting !== null && !setting.ok) throw new ChangeRefused(sentenceOf(setting));
     const wanted: readonly Wanted[] = setting === null ? [] : [setting.value.wanted];
     const { start, end } = args;
@@ -220,7 +256,7 @@ async function rowsOf(
       onBegin: (state) => {
         counts.begin(state);
         const first = state.config?.command.config;
-        if (value === null && first !== undefined) inForce.add(knob.valueOf(first, check));
+        if (value === null && first !== undefined) inForce.add(knob.valueOf(first, check, level));
       },
       onFacts: (at, facts) => {
         if (at > end) return;
@@ -229,7 +265,7 @@ async function rowsOf(
           if (value !== null || fact.kind !== 'config') continue;
           // Of those before the range only the last one was in force in it.
           if (at < start) inForce.clear();
-          inForce.add(knob.valueOf(fact.config, check));
+          inForce.add(knob.valueOf(fact.config, check, level));
         }
       },
     });
@@ -238,12 +274,14 @@ async function rowsOf(
     known = knowledgeOf(run, args);
     if (run.stateOfB === null) return { known, rows: [], waiting };
     const config = run.stateOfB.config?.command.config;
-    const named = [...(config?.checks ?? []), ...(config?.heartbeats ?? [])].filter(
-      ({ name }) => name === check,
-    ).length;
+    const named = [
+      ...(config === undefined ? [] : allChecks(config)),
+      ...(config?.heartbeats ?? []),
+    ].filter(({ name }) => name === check).length;
     if (config === undefined || named === 0) {
       throw new ChangeRefused(`there is no check ${check} at the end of the range`);
     }
+    if (value === null && knob.isOfLevel === true) requireLevel(config, args);
     if (value === null && named > 1) await new Output(stderr).lines([sharedNote(named, args)]);
     const messages = run.messages.b.filter((message) => isAbout(message, check, args));
     const isOpen = differences.overdue.some(({ a }) => a !== null && isAbout(a, check, args));
@@ -253,7 +291,7 @@ async function rowsOf(
       notes.map((note) => `note: with ${value ?? 'no change'}, ${note}`),
     );
     rows.push({
-      value: value ?? knob.valueOf(config, check),
+      value: value ?? knob.valueOf(config, check, level),
       isNow: value === null,
       firings: counts.firings,
       delivered: deliveredIn(messages),
@@ -270,6 +308,20 @@ async function rowsOf(
     ]);
   }
   return { known, rows, waiting };
+}
+
+/** One threshold in place of the levels would be another check. */
+function requireLevel(config: Config, { check, level }: TuneArgs): void {
+  const named = allChecks(config).find(({ name }) => name === check);
+  const levels = (named === undefined ? [] : levelsOf(named)).flatMap(
+    ({ severity }) => severity ?? [],
+  );
+  if (level === undefined ? levels.length === 0 : levels.includes(level)) return;
+  throw new ChangeRefused(
+    levels.length === 0
+      ? `${check} has no levels (hint: leave out --level)`
+      : `${check} has the levels ${levels.join(', ')} (hint: name one with --level)`,
+  );
 }
 
 function sharedNote(checks: number, { check, knob }: TuneArgs): string {

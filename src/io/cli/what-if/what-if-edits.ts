@@ -6,6 +6,7 @@ import { bad, good, type Parsed } from '../../lib/parsed.ts';
 import { problemText } from '../../config/problems.ts';
 import { readConfig } from '../../config/read.ts';
 import { withRuleGroupsOf } from '../../config/rule-files/rule-files.ts';
+import { allChecks } from '../../replay/checks/check-of-alert.ts';
 import { ChangeRefused, type Wanted } from '../../replay/what-if/changes.ts';
 
 export interface WantedEdit {
@@ -91,8 +92,11 @@ const WITHOUT: Readonly<Record<string, Without | undefined>> = {
     return { ...config, heartbeats: config.heartbeats.filter((each) => each.name !== name) };
   },
   check: (config, name) => {
-    const checks = config.checks.filter((each) => each.name !== name);
-    return checks.length === config.checks.length ? null : { ...config, checks };
+    if (!allChecks(config).some((each) => each.name === name)) return null;
+    const { checks, expressionChecks = [], ...rest } = config;
+    const others = expressionChecks.filter((each) => each.name !== name);
+    const plain = { ...rest, checks: checks.filter((each) => each.name !== name) };
+    return others.length === 0 ? plain : { ...plain, expressionChecks: others };
   },
 };
 

@@ -1,17 +1,26 @@
 /** How long before its range a what-if begins, so that what waits for its time there has begun in both sides. */
 
 import type { Config, Route } from '../../../commands/config.ts';
+import {
+  expressionCheckSchema,
+  type ExpressionCheck,
+} from '../../../commands/expression-checks.ts';
+import { parseExpression, type Expression } from '../../../projections/conditions/expression.ts';
 import { PageHashes } from '../../snapshots/root.ts';
 import { recordedState, type Recording } from '../recording/recording.ts';
+import { stateAt } from '../recording/state-at.ts';
 import { edited, type Wanted } from './changes.ts';
 
 const WARM_UP_MS_MAX = 4 * 3_600_000;
+/** Enough for the longest window, and a day of `for` or `cooldown` after it. */
+const EXPRESSION_WARM_UP_MS_MAX = 52 * 3_600_000;
 /** Where the configuration is not known: a usual `for` and a group that waits. */
 const WARM_UP_MS = 30 * 60_000;
 
 /**
  * The longest `for`, `missing` and `repeat_interval` of the configurations of both sides, in milliseconds; at most four
- * hours, and 0 for a range that begins with the log.
+ * hours, and 0 for a range that begins with the log. An expression check that B has otherwise begins with empty windows,
+ * and gets the time to fill them beyond that limit.
  */
 export async function warmUpOf(
   recording: Recording,
@@ -29,7 +38,53 @@ export async function warmUpOf(
     recorded === null ? WARM_UP_MS : longestWait(recorded.command.config),
     ...commands.map((command) => longestWait(edited(command, wanted).config)),
   ];
-  return Math.min(WARM_UP_MS_MAX, Math.max(...longest));
+  const inForce =
+    recorded ??
+    (wanted.length === 0
+      ? null
+      : (await stateAt(recording, { kind: 'time', at: from }))?.state.config) ??
+    null;
+  if (recorded === null && inForce !== null) commands.push({ kind: 'config', ...inForce.command });
+  const unchanged = new Set(inForce?.command.config.expressionChecks?.map(textOf));
+  const memoryMs = commands
+    .flatMap((command) => edited(command, wanted).config.expressionChecks ?? [])
+    .filter((check) => !unchanged.has(textOf(check)))
+    .reduce((max, check) => Math.max(max, memoryOf(check)), 0);
+  const waitMs = Math.min(WARM_UP_MS_MAX, Math.max(...longest));
+  return waitMs + Math.min(EXPRESSION_WARM_UP_MS_MAX, memoryMs);
+}
+
+/** A configuration out of a snapshot has its keys in another order. */
+function textOf(check: ExpressionCheck): string {
+  return JSON.stringify(expressionCheckSchema.encode(check, 'check'));
+}
+
+/** For how long a reading can have an effect on the alerts of a check. Counted readings are taken to be fresh. */
+function memoryOf(check: ExpressionCheck): number {
+  const { among, cooldownMs, forMs, keepFiringMs, staleAfterMs, value, when } = check;
+  const spans = [value, when].map((text) => (text === null ? 0 : spanOf(parseExpression(text))));
+  const countedMs = (among?.readings ?? 1) * staleAfterMs;
+  return Math.max(...spans) + countedMs + forMs + keepFiringMs + cooldownMs;
+}
+
+function spanOf(node: Expression): number {
+  switch (node.kind) {
+    case 'input':
+    case 'number':
+      return 0;
+    case 'window':
+      return Math.ceil(node.ms * 1.1);
+    case 'missing':
+    case 'held':
+      return node.ms + spanOf(node.of);
+    case 'binary':
+      return Math.max(spanOf(node.left), spanOf(node.right));
+    case 'not':
+    case 'negate':
+    case 'aggregate':
+    case 'default':
+      return spanOf(node.of);
+  }
 }
 
 function longestWait({ checks, route }: Config): number {
