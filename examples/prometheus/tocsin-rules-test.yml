@@ -108,7 +108,7 @@ tests:
         eval_time: 70m
         exp_samples: []
 
-  - name: a check and a monitor that stay blind, and others that are so only at first
+  - name: a check, a monitor and rules that stay blind, and others that are so only at first
     interval: 1m
     input_series:
       - {series: 'up{job="tocsin", instance="a"}', values: '1x30'}
@@ -118,12 +118,14 @@ tests:
       - {series: 'tocsin_monitor_failing{job="tocsin", instance="a", monitor="graphite"}', values: '1x17 stale'}
       - {series: 'tocsin_monitor_failing{job="tocsin", instance="b", monitor="graphite"}', values: '_x18 1x12'}
       - {series: 'tocsin_monitor_failing{job="tocsin", instance="b", monitor="site"}', values: '_x18 1x12'}
+      - {series: 'tocsin_rules_failing{job="tocsin", instance="a"}', values: '2x30'}
     promql_expr_test:
       - expr: count by (alertname, check, monitor) (ALERTS{alertstate="firing", severity!="none"})
         eval_time: 20m
         exp_samples:
           - {labels: '{alertname="TocsinCheckMatchesNothing", check="Typo"}', value: 1}
           - {labels: '{alertname="TocsinMonitorFailing", monitor="graphite"}', value: 1}
+          - {labels: '{alertname="TocsinRulesFailing"}', value: 1}
 
   - name: everything that can go wrong in a cluster that answers
     interval: 1m

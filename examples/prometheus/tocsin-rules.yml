@@ -233,3 +233,11 @@ groups:
         annotations:
           summary: 'Every poll of the monitor {{ $labels.monitor }} fails'
           description: Checks on its series may see no readings. `tocsin definition ls monitors` shows the last error.
+
+      - alert: TocsinRulesFailing
+        expr: max by (job) (tocsin_rules_failing{job="tocsin"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: 'Tocsin cannot evaluate {{ $value }} of its Prometheus rules'
+          description: Their alerts neither begin nor end. `tocsin status` names them, and /tocsin/v1/rules has the errors.

@@ -12,9 +12,7 @@ import { labelPairs, labelValue, type Labels } from '../commands/labels.ts';
 import { waitingTracks } from './census/waiting.ts';
 import { pendingLevels } from './conditions/views.ts';
 import { heartbeatsOf } from './heartbeats/definitions.ts';
-import { ruleIndexOf } from './prometheus/definitions.ts';
-import { finiteValue } from './prometheus/label-sets.ts';
-import { firesAtOf } from './prometheus/rule-time.ts';
+import { waitingSets } from './prometheus/views.ts';
 import { checksOf } from './match/checks.ts';
 import { logTimeOf } from './client-time.ts';
 import { limitReached } from './series/deferrals.ts';
@@ -177,25 +175,19 @@ function* waitingLevels(
 }
 
 function* waitingRules(state: State, limit: AlertLimit | null): Generator<PendingView | undefined> {
-  const { rules } = ruleIndexOf(state);
-  for (const [, { alerts, labels }] of entries(state.labelSets)) {
-    yield;
-    for (const alert of alerts) {
-      const placed = rules.get(alert.rule);
-      if (placed === undefined || alert.phase === 'firing') continue;
-      const row = existing(state.alertingRules, alert.rule);
-      const isPending = alert.phase === 'pending';
-      yield {
+  for (const each of waitingSets(state)) {
+    yield (
+      each && {
         kind: 'rule',
-        check: placed.rule.name,
+        check: each.rule.name,
         series: '',
-        labels: labelsObject(labels),
-        since: alert.activeAt,
-        firesAt: isPending ? firesAtOf(placed, row, alert) : 0,
-        deferredBy: isPending ? null : limit,
-        value: finiteValue(alert.value) ?? 0,
-      };
-    }
+        labels: labelsObject(each.labels),
+        since: each.since,
+        firesAt: each.isDeferred ? 0 : each.firesAt,
+        deferredBy: each.isDeferred ? limit : null,
+        value: each.value ?? 0,
+      }
+    );
   }
 }
 

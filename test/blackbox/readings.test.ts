@@ -82,6 +82,13 @@ checks:
   expect(saidAbout(daemon, 'not-a-number')).toHaveLength(1);
   expect(saidAbout(daemon, 'not-a-number')[0]).toContain('x.ratio');
   expect(await (await fetch(daemon.url('/status'))).text()).toContain('x.ratio');
+  // Its series is in no breach, so only the log has the value.
+  await daemon.post('/tocsin/v1/observations', [{ series: 'x.quiet', value: 12.5 }]);
+  expect(await daemon.get('/tocsin/v1/instances?check=Hi&search=quiet')).toMatchObject({
+    instances: [{ state: 'ok', value: 12.5, readAt: expect.any(String) }],
+    points: [{ series: 'x.quiet', values: [12.5] }],
+    problem: null,
+  });
 });
 
 it('two series of one name in a Graphite answer: a warning names the target, and the status page shows it', async () => {

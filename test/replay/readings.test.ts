@@ -8,8 +8,12 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { RollupFiles } from '../../src/io/daemon/history/rollup-files.ts';
 import { MINUTE_MS, MinuteColumns } from '../../src/io/replay/readings/columns.ts';
 import { encodeRollup, Rollup } from '../../src/io/replay/readings/rollup.ts';
+import { RecentReader } from '../../src/io/replay/readings/recent.ts';
 import type { SeriesIdentity } from '../../src/io/replay/readings/series-identity.ts';
 import { Steps } from '../../src/io/replay/readings/steps.ts';
+import { limitedTo, openRecording } from '../../src/io/replay/recording/recording.ts';
+import { record, temporaryFolder } from '../cli/recording.ts';
+import { Desk } from '../support/scenario.ts';
 
 type Reading = readonly [id: number, at: number, value: number];
 
@@ -108,5 +112,48 @@ describe('the files of rollups', () => {
     const files = new RollupFiles(folder, 3 * length);
     await files.forgetBefore(51);
     expect(await readdir(folder)).toEqual(['51-60.rollup']);
+  });
+});
+
+describe('recent readings', () => {
+  it('have the last hour and an older last value, over several segments and a second query', async () => {
+    const desk = new Desk()
+      .reading('rare', 7)
+      .reading('earlier', 1)
+      .reading('earlier', 2)
+      .at('1:30:00')
+      .reading('busy', 1);
+    desk.at('1:40:00').reading('busy', 2).reading('busy', 3);
+    const first = { appliedIndex: desk.log.length, now: desk.now };
+    desk.at('2:35:00').reading('busy', 4);
+    const folder = await temporaryFolder();
+    await record(folder, { batches: desk.log, snapshotsAt: [2, 3, 4], segmentBytesMax: 128 });
+    const opened = await openRecording(folder);
+    if (!opened.ok) throw new Error(opened.message);
+    onTestFinished(() => opened.recording.close());
+    expect(opened.recording.segments.length).toBeGreaterThan(1);
+    const wanted = ['rare', 'successor', 'busy'].map((name, id) => ({
+      name,
+      id,
+      isReused: id === 1,
+    }));
+    const recent = new RecentReader();
+    const read = async (present: typeof first) => {
+      const recording = limitedTo(opened.recording, present.appliedIndex);
+      const query = { series: wanted, expiryMs: HOUR_MS };
+      const found = await recent.read(recording, query, present, () => undefined);
+      return found.map(({ last, values }) => [last?.value, values]);
+    };
+    expect(await read(first)).toEqual([
+      [7, []],
+      [undefined, []],
+      [3, [1, 3]],
+    ]);
+    const later = await read({ appliedIndex: desk.log.length, now: desk.now });
+    expect(later).toEqual([
+      [7, []],
+      [undefined, []],
+      [4, [3, 4]],
+    ]);
   });
 });

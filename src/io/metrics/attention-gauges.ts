@@ -1,5 +1,5 @@
 /**
- * Checks that match nothing and monitors that fail: both look healthy, because they raise no alert.
+ * Checks that match nothing, and monitors and rules that fail: all look healthy, because they raise no alert.
  *
  * Promise: each gauge with a name as its label has a bounded number of series; the gauge beside it counts all.
  */
@@ -16,6 +16,13 @@ export function unmatchedGauges(read: () => readonly string[], registers: Regist
   readGauges({ tocsin_checks_unmatched: [help, () => read().length] }, registers);
   const each = `1 for each of the first ${NAMES_MAX} checks with a pattern that matches no series.`;
   nameGauge({ name: 'tocsin_check_unmatched', help: each, label: 'check' }, read, registers);
+}
+
+export function ruleGauges(read: () => readonly string[], registers: Registry[]): void {
+  const help = 'Names of Prometheus rules whose last evaluation failed.';
+  readGauges({ tocsin_rules_failing: [help, () => read().length] }, registers);
+  const each = `1 for each of the first ${NAMES_MAX} Prometheus rules whose last evaluation failed.`;
+  nameGauge({ name: 'tocsin_rule_failing', help: each, label: 'rule' }, read, registers);
 }
 
 export function failingGauges(

@@ -9,13 +9,14 @@
 import { Counter, Gauge, Histogram, Registry } from 'prom-client';
 import { UNREADABLE_STATUS, type Outcome } from '../../commands/delivery.ts';
 import { unmatchedChecks } from '../../projections/census/checks.ts';
+import { failingRuleNames } from '../../projections/census/rules.ts';
 import { deliveriesInSteps } from '../../projections/notifications/deliveries.ts';
 import type { Steps } from '../../projections/store/steps.ts';
 import type { AppliedEntry, NodeHandle, NodeObserver, StateLimitName } from '../ports/node.ts';
 import type { TransferReason, MonitorReport } from '../ports/status.ts';
 import type { SnapshotWritten } from '../ports/snapshots.ts';
 import { alertmanagerNames, type AlertmanagerNames } from './alertmanager-names.ts';
-import { failingGauges, unmatchedGauges } from './attention-gauges.ts';
+import { failingGauges, ruleGauges, unmatchedGauges } from './attention-gauges.ts';
 import {
   connectionCounters,
   type HistoryResult,
@@ -99,6 +100,7 @@ export function createMetrics(options: MetricsOptions, registry = new Registry()
   let watched: NodeHandle | null = null;
   let muted = 0;
   let unmatched: readonly string[] = [];
+  let failingRules: readonly string[] = [];
   const connections = connectionCounters(options.connectionReasons, registers);
   const ticked = eventLoopLag(registers);
   return {
@@ -106,6 +108,7 @@ export function createMetrics(options: MetricsOptions, registry = new Registry()
     *count() {
       if (watched === null) return;
       unmatched = yield* unmatchedChecks(watched.view().state);
+      failingRules = yield* failingRuleNames(watched.view().state);
       yield* countsInSteps(watched.view().state, watched.time().at);
       muted = yield* mutedInSteps(watched.view().state, watched.time().at);
       yield* deliveriesInSteps(watched.view().state);
@@ -116,6 +119,7 @@ export function createMetrics(options: MetricsOptions, registry = new Registry()
       nodeGauges(node, options.integrations, () => muted, registers);
       stateLimitGauges(node, registers);
       unmatchedGauges(() => unmatched, registers);
+      ruleGauges(() => failingRules, registers);
     },
     watchDrops: (read) => void drops.push(read),
     watchMonitors: (read) => {

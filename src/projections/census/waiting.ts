@@ -12,6 +12,7 @@ import { changedDirectories, changesIn } from '../store/table-changes.ts';
 import { pagesOf, type Table } from '../store/table.ts';
 import type { LevelAlert, Track } from '../tables/conditions.ts';
 import type { HeartbeatRow } from '../tables/heartbeats.ts';
+import type { LabelSet } from '../tables/prometheus.ts';
 
 export interface WaitingCounts {
   pending: number;
@@ -57,6 +58,14 @@ function alertsOfRow(row: { readonly alerts: readonly Phased[] } | undefined): r
   return row?.alerts ?? NO_ALERTS;
 }
 
+/** Rules that give the same labels share one alert. */
+function alertsOfSet(row: LabelSet | undefined): readonly Phased[] {
+  const alerts = alertsOfRow(row);
+  if (alerts.length < 2) return alerts;
+  const inPhase = (phase: Phased['phase']) => alerts.find((each) => each.phase === phase);
+  return [inPhase('firing') ?? inPhase('deferred') ?? inPhase('pending') ?? []].flat();
+}
+
 function alertsOfHeartbeat(row: HeartbeatRow | undefined): readonly Phased[] {
   return row?.down?.isDeferred === true ? DEFERRED : NO_ALERTS;
 }
@@ -69,7 +78,7 @@ export function* waitingCounts(state: State): Steps<WaitingCounts> {
   };
   for (const [, page] of pagesIn(state.tracks)) yield add(countsOf(page, alertsOfTracks));
   for (const page of pagesOf(state.instances)) yield add(countsOf(page, alertsOfRow));
-  for (const page of pagesOf(state.labelSets)) yield add(countsOf(page, alertsOfRow));
+  for (const page of pagesOf(state.labelSets)) yield add(countsOf(page, alertsOfSet));
   for (const page of pagesOf(state.heartbeats)) yield add(countsOf(page, alertsOfHeartbeat));
   return sums;
 }
@@ -112,7 +121,7 @@ export function hasWaitingChanged(before: State, after: State, rowsMax: number):
     );
   return (
     differs(before.instances, after.instances, alertsOfRow) ||
-    differs(before.labelSets, after.labelSets, alertsOfRow) ||
+    differs(before.labelSets, after.labelSets, alertsOfSet) ||
     differs(before.heartbeats, after.heartbeats, alertsOfHeartbeat)
   );
 }

@@ -353,6 +353,68 @@ describe('pending alerts', () => {
     expect(stateChanges(before, desk.node.view().state).pending).toBe(true);
   });
 
+  it('of rules are listed once for each label set, and explain names their rule', async () => {
+    const rule = {
+      name: 'Down',
+      expr: 'up == 0',
+      forMs: 30_000,
+      keepFiringMs: 0,
+      labels: [],
+      annotations: [],
+    };
+    const rules = ['a', 'b', 'c'].map((digit) => ({ ...rule, id: digit.repeat(16) }));
+    const id = '1'.repeat(16);
+    const group = {
+      id,
+      name: 'g',
+      file: 'g.yml',
+      intervalMs: 30_000,
+      queryOffsetMs: 0,
+      limit: 0,
+      rules,
+    };
+    const monitor = { name: 'prom', intervalMs: 30_000, timeoutMs: 1_000, settings: '{}' };
+    const desk = await openDesk(
+      {},
+      { monitors: [{ ...monitor, type: 'prometheus', ruleGroups: [group] }] },
+      8,
+    );
+    expect((await explained(desk, 'alertname=Down')).hint).toContain('has not been evaluated yet');
+    const evaluate = (previousAt: number): void => {
+      const appeared = [{ labels: ['alertname', 'Down'], annotations: [], value: '7' }];
+      const results = rules.map((each, i) => ({
+        ...(i === 2 ? { error: 'timeout', appeared: [] } : { error: null, appeared }),
+        rule: each.id,
+        tookMs: 1,
+        generatorUrl: null,
+        updated: [],
+        vanished: [],
+        hasMore: false,
+      }));
+      const at = desk.clock.now();
+      desk.node.fold([
+        { kind: 'evaluation', group: id, at, previousAt, isAnswered: true, results },
+      ]);
+    };
+    const before = desk.node.view().state;
+    evaluate(0);
+    expect(stateChanges(before, desk.node.view().state).pending).toBe(true);
+    expect(await read(desk, '/pending')).toMatchObject({
+      count: 1,
+      pending: [{ kind: 'rule', value: 7, firesAt: new Date(NOON + 30_000).toISOString() }],
+    });
+    const { text } = await desk.get('/metrics');
+    expect(text).toContain('tocsin_alerts{state="pending"} 1');
+    expect(text).toContain('tocsin_rule_failing{rule="Down"} 1');
+    pass(desk, 30);
+    evaluate(NOON);
+    expect((await explained(desk, 'alertname=Down')).alerts[0]?.origin).toMatchObject({
+      kind: 'rule',
+      series: '',
+      text: expect.stringMatching(/^Its value is 7\. The rule Down .*: up == 0$/),
+    });
+  });
+
   it('include deferred levels and heartbeats', async () => {
     const desk = await deskWith(`max_alerts: 1
 heartbeats: [{name: sync, interval: 10s, grace: 1s}]
@@ -367,5 +429,8 @@ checks: [{name: Load, series: '*', above: {warning: 1}}]
       ['sync', '', 'max_alerts'],
     ]);
     expect((await desk.get('/metrics')).text).toContain('tocsin_alerts{state="deferred"} 2');
+    expect((await explained(desk, 'alertname=sync')).pending).toMatchObject([
+      { kind: 'heartbeat' },
+    ]);
   });
 });

@@ -1,8 +1,7 @@
 /** Who polls each monitor and whether that fails, and which checks, monitors and rules need attention. */
 
 import { unmatchedChecks } from '../../../projections/census/checks.ts';
-import { ruleIndexOf } from '../../../projections/prometheus/definitions.ts';
-import { ruleStatus } from '../../../projections/prometheus/views.ts';
+import { failingRuleNames } from '../../../projections/census/rules.ts';
 import type { State } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
 import type { DefinitionItem } from '../../api/definitions.ts';
@@ -34,11 +33,7 @@ export function* attention(
     if (statusOf(name).problem !== null) failing.push(name);
     yield;
   }
-  const rules: string[] = [];
-  for (const [id, { rule }] of ruleIndexOf(state).rules) {
-    if ((ruleStatus(state, id)?.error ?? null) !== null) rules.push(rule.name);
-    yield;
-  }
+  const rules = yield* failingRuleNames(state);
   const first = (all: readonly string[]) => ({ count: all.length, names: all.slice(0, NAMES_MAX) });
   return {
     unmatchedChecks: first(unmatched),

@@ -19,6 +19,8 @@ const SEGMENTS_MAX = 16;
 const KEPT_MAX = 8;
 
 interface Reading {
+  /** The first index of the range that had it. It orders readings, because ranges are read newest first. */
+  readonly range: number;
   readonly at: number;
   readonly value: number;
 }
@@ -56,15 +58,16 @@ export class RecentReader {
       found: query.series.map((): Found => ({ last: null, steps: new Map() })),
     };
     let count = 0;
-    const collect = collector(query, found, now);
-    const take: Take = (at, length, ...columns) => {
-      count += length;
-      collect(at, length, ...columns);
-    };
+    const collectorOf = collectors(query, found, now);
     let lastIndex = appliedIndex;
     for (const first of recording.segments.toReversed().slice(0, SEGMENTS_MAX)) {
       if (lastIndex <= untilIndex || count >= READINGS_MAX) break;
       const range = { firstIndex: Math.max(first, untilIndex + 1), lastIndex };
+      const collect = collectorOf(range.firstIndex);
+      const take: Take = (at, length, ...columns) => {
+        count += length;
+        collect(at, length, ...columns);
+      };
       const { fromAt } = await takeReadings(recording, range, () => take, onProgress);
       lastIndex = first - 1;
       if (fromAt > 0 && fromAt < now - RANGE_MS && found.every(({ last }) => last !== null)) break;
@@ -77,13 +80,17 @@ export class RecentReader {
   }
 }
 
-/** Segments come newest first and may come twice, which changes no result. */
-function collector({ expiryMs, series }: RecentQuery, found: readonly Found[], now: number): Take {
+/** The result gives the collector of a range. A range may come twice, which changes nothing. */
+function collectors(
+  { expiryMs, series }: RecentQuery,
+  found: readonly Found[],
+  now: number,
+): (range: number) => Take {
   const byName = new Map(series.map(({ name }, i) => [name, i]));
   // Positions in `series` from 1, by id: faster than a map for each of millions of readings.
   const byId = new Uint16Array(Math.max(0, ...series.map(({ id }) => id + 1)));
   for (const [i, { id }] of series.entries()) if (id >= 0) byId[id] = i + 1;
-  return (at, count, ids, values, names) => {
+  return (range) => (at, count, ids, values, names) => {
     for (let i = 0; i < count; i++) {
       const id = ids[i] as number;
       if (id >= byId.length) continue;
@@ -93,10 +100,11 @@ function collector({ expiryMs, series }: RecentQuery, found: readonly Found[], n
       // The earlier series of a reused id was forgotten after `series_expiry` without a reading.
       if (id >= 0 && series[position]?.isReused === true && at <= now - expiryMs) continue;
       const own = found[position] as Found;
-      const reading = { at, value: values[i] as number };
-      if (at >= (own.last?.at ?? 0)) own.last = reading;
+      const reading = { range, at, value: values[i] as number };
+      if (range >= (own.last?.range ?? 0)) own.last = reading;
       const step = Math.floor(at / STEP_MS);
-      if (at >= (own.steps.get(step)?.at ?? now - RANGE_MS)) own.steps.set(step, reading);
+      if (at >= now - RANGE_MS && range >= (own.steps.get(step)?.range ?? 0))
+        own.steps.set(step, reading);
     }
   };
 }
@@ -104,5 +112,10 @@ function collector({ expiryMs, series }: RecentQuery, found: readonly Found[], n
 function columnsOf(series: string, { last, steps }: Found, now: number): RecentReadings {
   for (const [step, { at }] of steps) if (at < now - RANGE_MS) steps.delete(step);
   const points = [...steps.values()].sort((a, b) => a.at - b.at);
-  return { series, last, at: points.map(({ at }) => at), values: points.map(({ value }) => value) };
+  return {
+    series,
+    last: last && { at: last.at, value: last.value },
+    at: points.map(({ at }) => at),
+    values: points.map(({ value }) => value),
+  };
 }
