@@ -77,7 +77,7 @@ async function printChanges(
   await session.out.lines(lines);
   if (leftOut > 0) {
     await session.printNotice(
-      `note: ${leftOut} are timers, and alerts that were only confirmed: -o wide shows them`,
+      `note: ${leftOut} are timers, windows, and alerts that were only confirmed: -o wide shows them`,
     );
   }
 }
