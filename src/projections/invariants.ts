@@ -25,12 +25,15 @@
  * 13. Exactly the heartbeats of the configuration have rows. One has a timer unless its alert was raised.
  * 14. Only groups and rules of the configuration have rows. A rule lists exactly its label sets, and has a timer while it
  *     has any. Each firing alert of a rule has a label set.
+ * 15. A series has a track for exactly the inputs that match it. An instance lists exactly the series whose tracks name it,
+ *     has some unless it has no captures, and is listed by its check. A level fires exactly while its alert does.
  */
 
 /* oxlint-disable walks/in-steps -- Tests and the simulator call these, and no node does. */
 
 import { fingerprint } from '../commands/labels.ts';
 import { LIMITS } from '../commands/limits.ts';
+import { faultsOfConditions } from './conditions/invariants.ts';
 import { deferredCount, limitReached } from './series/deferrals.ts';
 import { heartbeatsOf } from './heartbeats/definitions.ts';
 import { heartbeatTimer } from './heartbeats/heartbeats.ts';
@@ -62,6 +65,7 @@ export function checkState(state: State): void {
   checkRequests(state);
   checkDeferred(state);
   checkValues(state);
+  for (const fault of faultsOfConditions(state)) hold(15, false, fault);
   checkHeartbeats(state);
   checkAlertingRules(state);
 }

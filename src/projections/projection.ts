@@ -12,6 +12,7 @@ import type { BeginRequest } from '../commands/membership.ts';
 import { admin } from './cluster/audit.ts';
 import { alertDue, postponeAlerts, pushAlerts } from './alerts/alerts.ts';
 import type { Checks, Watchers } from './match/checks.ts';
+import { expressionChecksOf } from './conditions/compiled-checks.ts';
 import { instanceDue, judgeInstances } from './conditions/named-instances.ts';
 import { trackDue } from './conditions/tracks.ts';
 import { applyConfig } from './config/config.ts';
@@ -81,6 +82,8 @@ export class Projection {
     this.#state = state;
     this.#build = build;
     this.#series = { ids, watchers: new WeakMap(), withoutBreach: new IdSet() };
+    // Before a node serves, because their first use cannot pause.
+    expressionChecksOf(state);
   }
 
   get state(): State {
@@ -282,7 +285,7 @@ function* reduce(
       importNotified(tx, command);
       return;
     case 'forgetSeries':
-      forgetSeries(tx, command);
+      yield* forgetSeries(tx, command);
       return;
     case 'room':
       setAlertCapacity(tx, command);

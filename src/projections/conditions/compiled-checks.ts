@@ -4,18 +4,21 @@
  * Promise: a pure function of the configuration and the ids of its checks; the cache changes no result.
  */
 
+import type { Config } from '../../commands/config.ts';
 import type { ExpressionCheck } from '../../commands/expression-checks.ts';
 import { labelPairs, labelsFrom, labelsText, type Labels } from '../../commands/labels.ts';
 import { GlobIndex } from '../match/glob-index.ts';
-import type { AppliedConfig, State } from '../state.ts';
+import type { AppliedConfig, Facts, State } from '../state.ts';
 import { finished, type Steps } from '../store/steps.ts';
 import { compileFormula, type Formula } from './formula.ts';
+import { quietRangeOf, type QuietRange } from './quiet-series.ts';
 
 export interface CompiledExpressionCheck {
   /** Stays with the check through reloads. */
   readonly id: number;
   readonly check: ExpressionCheck;
   readonly formula: Formula;
+  readonly quiet: QuietRange | null;
 }
 
 /** An input of a check, by its index. */
@@ -28,9 +31,6 @@ export interface ExpressionChecks {
 }
 
 export type Configured = Pick<State, 'config' | 'facts'>;
-
-/** Checks that are compiled between two pauses: some milliseconds. */
-const CHECKS_PER_STEP = 32;
 
 const NONE: ExpressionChecks = { byId: new Map(), feedsOf: () => [] };
 const cache = new WeakMap<AppliedConfig, ExpressionChecks>();
@@ -53,33 +53,54 @@ export function* compileExpressionChecks(
   { config, facts }: Configured,
   before: ExpressionChecks = NONE,
 ): Steps<ExpressionChecks> {
-  const checks = config?.command.config.expressionChecks;
-  if (config === null || checks === undefined) return NONE;
+  if (config === null) return NONE;
+  const all =
+    cache.get(config) ?? (yield* compiledAll(config.command.config, facts.checkIds, before));
+  cache.set(config, all);
+  return all;
+}
+
+function* compiledAll(
+  { expressionChecks: checks }: Config,
+  checkIds: Facts['checkIds'],
+  before: ExpressionChecks,
+): Steps<ExpressionChecks> {
+  if (checks === undefined) return NONE;
   const byId = new Map<number, CompiledExpressionCheck>();
   const index = new GlobIndex();
   const feeds: Feed[] = [];
   for (const check of checks) {
-    const id = facts.checkIds[expressionCheckKey(check)];
-    if (id === undefined) throw new Error(`check ${check.name} has no id`);
+    const id = checkIds[expressionCheckKey(check)] ?? -1 - byId.size;
     const known = before.byId.get(id);
-    const isSame = known !== undefined && JSON.stringify(known.check) === JSON.stringify(check);
-    const compiled = isSame ? known : { id, check, formula: formulaOf(check) };
+    const isSame = known !== undefined && isSameData(known.check, check);
+    const compiled = isSame ? known : compiledCheck(id, check);
     byId.set(id, compiled);
     for (const [input, { glob }] of compiled.formula.inputs.entries()) {
       index.add(glob, feeds.push([compiled, input]) - 1);
     }
-    if (byId.size % CHECKS_PER_STEP === 0) yield;
+    yield;
   }
   const feedsOf = (series: string): readonly Feed[] =>
     index.matching(series).map((position) => feeds[position] as Feed);
-  cache.set(config, { byId, feedsOf });
   return { byId, feedsOf };
 }
 
-function formulaOf(check: ExpressionCheck): Formula {
+function compiledCheck(id: number, check: ExpressionCheck): CompiledExpressionCheck {
   const compiled = compileFormula(check);
-  if (compiled.ok) return compiled.formula;
-  throw new Error(`check ${check.name}: ${compiled.mistake.message}: the reader refuses this`);
+  if (!compiled.ok) {
+    throw new Error(`check ${check.name}: ${compiled.mistake.message}: the reader refuses this`);
+  }
+  return { id, check, formula: compiled.formula, quiet: quietRangeOf(check, compiled.formula) };
+}
+
+/** Not by their JSON: keys have another order in a snapshot than in the log, and members would disagree. */
+export function isSameData(a: unknown, b: unknown): boolean {
+  if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null) return a === b;
+  const pairs = Object.entries(a);
+  return (
+    pairs.length === Object.keys(b).length &&
+    pairs.every(([key, value]) => isSameData(value, (b as Record<string, unknown>)[key]))
+  );
 }
 
 /** The check of a row. Throws when there is none, because a reload removes the rows with their check. */

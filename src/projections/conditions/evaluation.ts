@@ -7,8 +7,8 @@
 
 import type { Steps } from '../store/steps.ts';
 import type { Instance } from '../tables/conditions.ts';
-import type { Operator } from './expression.ts';
-import { TIME_FUNCTIONS_MAX, type Aggregate, type Formula, type Term } from './formula.ts';
+import { TIME_FUNCTIONS_MAX, type Operator } from './expression.ts';
+import type { Aggregate, Formula, Term } from './formula.ts';
 import {
   combined,
   NEVER,
@@ -33,6 +33,8 @@ const NOTHING_HELD: readonly number[] = [];
 
 export class Evaluation implements Horizon {
   changesAt = Infinity;
+  /** Whether a `missing` was true. */
+  hasMissed = false;
   /** The samples that each input stands for; undefined without a series. */
   readonly samples: (Samples | undefined)[];
   readonly #staleAfterMs: number;
@@ -43,6 +45,8 @@ export class Evaluation implements Horizon {
   #heldBefore: Map<number, number> | null = null;
   /** The series that a function over series is at; -1 outside of one. */
   #series = -1;
+  /** Series since the last pause, each by the cost of its formula. */
+  #work = 0;
 
   /** `now` is a listening time. */
   constructor(
@@ -66,12 +70,21 @@ export class Evaluation implements Horizon {
   }
 
   /** Computes the functions over series, which must precede {@link valueOf}. */
-  *aggregate({ aggregates }: Formula, seriesOf: SeriesOfInput, shared: SharedResults): Steps<void> {
+  *aggregate(
+    { aggregates, cost }: Formula,
+    seriesOf: SeriesOfInput,
+    shared: SharedResults,
+  ): Steps<void> {
+    const { held } = this.#instance;
+    for (let from = 0; from < held.length; from += 2 * SERIES_PER_STEP) {
+      if (from > 0) yield;
+      addPairs((this.#heldBefore ??= new Map()), held.slice(from, from + 2 * SERIES_PER_STEP));
+    }
     const results: number[] = (this.#results = []);
     for (const aggregate of aggregates) {
       let known = shared.get(aggregate);
       if (known === undefined) {
-        known = { result: yield* this.#over(aggregate, seriesOf), changesAt: this.changesAt };
+        known = { result: yield* this.#over(aggregate, seriesOf, cost), changesAt: this.changesAt };
         if (aggregate.isShared) shared.set(aggregate, known);
       }
       results.push(known.result);
@@ -79,11 +92,15 @@ export class Evaluation implements Horizon {
     }
   }
 
-  *#over({ input, name, of }: Aggregate, seriesOf: SeriesOfInput): Steps<number> {
+  *#over({ input, name, of }: Aggregate, seriesOf: SeriesOfInput, cost: number): Steps<number> {
     const outside = this.samples[input];
-    let [total, weight, count] = [0, 0, 0];
+    let [total, weight] = [0, 0];
     for (const [id, samples] of seriesOf(input)) {
-      if (++count % SERIES_PER_STEP === 0) yield;
+      this.#work += cost;
+      if (this.#work > SERIES_PER_STEP) {
+        this.#work = 0;
+        yield;
+      }
       this.#series = id;
       this.samples[input] = samples;
       const value = this.valueOf(of);
@@ -117,9 +134,11 @@ export class Evaluation implements Horizon {
       }
       case 'missing': {
         const readAt = this.samples[term.input]?.[READ_AT] ?? NEVER;
-        return Number(
-          this.hasCome((readAt === NEVER ? this.#instance.startedAt : readAt) + term.ms),
+        const isMissing = this.hasCome(
+          (readAt === NEVER ? silentSince(this.#instance) : readAt) + term.ms,
         );
+        this.hasMissed ||= isMissing;
+        return Number(isMissing);
       }
       case 'held':
         return this.#hold(term.slot, this.valueOf(term.of), term.ms);
@@ -142,15 +161,19 @@ export class Evaluation implements Horizon {
   #hold(slot: number, value: number, ms: number): number {
     if (value === 0 || Number.isNaN(value)) return value + 0;
     const key = (this.#series + 1) * TIME_FUNCTIONS_MAX + slot;
-    this.#heldBefore ??= mapOfPairs(this.#instance.held);
+    this.#heldBefore ??= addPairs(new Map(), this.#instance.held);
     const since = this.#heldBefore.get(key) ?? this.#now;
     (this.#held ??= []).push(key, since);
     return Number(this.hasCome(since + ms));
   }
 }
 
-function mapOfPairs(pairs: readonly number[]): Map<number, number> {
-  const map = new Map<number, number>();
+/** From when `missing` counts for an input without a reading. */
+export function silentSince({ missingFrom, startedAt }: Instance): number {
+  return missingFrom ?? startedAt;
+}
+
+function addPairs(map: Map<number, number>, pairs: readonly number[]): Map<number, number> {
   for (let i = 0; i < pairs.length; i += 2) map.set(pairs[i] as number, pairs[i + 1] as number);
   return map;
 }

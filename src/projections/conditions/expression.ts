@@ -63,6 +63,9 @@ export class Mistake extends Error {
   }
 }
 
+/** In all expressions of a check. */
+export const TIME_FUNCTIONS_MAX = 8;
+
 const DEPTH_MAX = 32;
 const DAY_MS = 86_400_000;
 const WINDOW_MS_MAX = DAY_MS;

@@ -9,6 +9,7 @@ import type { ExpressionCheck } from '../../commands/expression-checks.ts';
 import {
   Mistake,
   parseExpression,
+  TIME_FUNCTIONS_MAX,
   type Aggregation,
   type Expression,
   type InputName,
@@ -58,6 +59,13 @@ export interface Formula {
   /** Inner ones come before those that contain them. */
   readonly aggregates: readonly Aggregate[];
   readonly usesMissing: boolean;
+  /** The number of its `held`. */
+  readonly holds: number;
+  /** The durations of its longest window, and of its longest function over time; 0 without one. */
+  readonly windowMs: number;
+  readonly longestMs: number;
+  /** An evaluation takes as long as so many visited rows, for each series. */
+  readonly cost: number;
   /** The names of the inputs that no expression reads. */
   readonly unused: readonly string[];
 }
@@ -71,7 +79,7 @@ export type CompiledFormula =
   | { readonly ok: true; readonly formula: Formula }
   | { readonly ok: false; readonly part: FormulaPart; readonly mistake: Mistake };
 
-export const TIME_FUNCTIONS_MAX = 8;
+const TERMS_PER_ROW = 32;
 
 export function compileFormula(source: FormulaSource): CompiledFormula {
   const compiler = new Compiler(source);
@@ -97,6 +105,9 @@ class Compiler {
   readonly #used = new Set<number>();
   #timeFunctions = 0;
   #usesMissing = false;
+  #holds = 0;
+  #longestMs = 0;
+  #terms = 0;
 
   constructor(source: FormulaSource) {
     this.#source = source;
@@ -122,6 +133,10 @@ class Compiler {
       when,
       aggregates: this.#aggregates,
       usesMissing: this.#usesMissing,
+      holds: this.#holds,
+      windowMs: Math.max(0, ...this.#inputs.flatMap(({ windows }) => windows.map(({ ms }) => ms))),
+      longestMs: this.#longestMs,
+      cost: 1 + Math.floor(this.#terms / TERMS_PER_ROW),
       unused: this.#inputs.filter((_, i) => !this.#used.has(i)).map(({ name }) => name),
     };
   }
@@ -152,6 +167,7 @@ class Compiler {
   }
 
   #term(node: Expression, reads: Reads | null): Term {
+    this.#terms++;
     switch (node.kind) {
       case 'number':
         return { kind: 'number', value: node.value };
@@ -181,6 +197,7 @@ class Compiler {
         return { kind: 'missing', input: this.#input(node.of, reads), ms: node.ms };
       case 'held': {
         const slot = this.#countTimeFunction(node);
+        this.#holds++;
         if (reads !== null) reads.isShared = false;
         return { kind: 'held', slot, of: this.#term(node.of, reads), ms: node.ms };
       }
@@ -236,7 +253,8 @@ class Compiler {
   }
 
   /** Returns how many came before it. */
-  #countTimeFunction({ position }: Expression): number {
+  #countTimeFunction({ ms, position }: Expression & { readonly ms: number }): number {
+    this.#longestMs = Math.max(this.#longestMs, ms);
     if (this.#timeFunctions < TIME_FUNCTIONS_MAX) return this.#timeFunctions++;
     const message = `a check has at most ${TIME_FUNCTIONS_MAX} functions over time`;
     throw new Mistake(message, position, 'split it into two checks');

@@ -18,7 +18,7 @@ import type { AlertLimit } from '../transitions.ts';
 import { labelsOfLevel, type CompiledExpressionCheck } from './compiled-checks.ts';
 import { applied, type Evaluation } from './evaluation.ts';
 
-/** Why an instance is evaluated. After `start` only its timer is set: its series may not have had a reading yet. */
+/** Why an instance is evaluated. After `start` only its timer is set, unless it misses a series: its windows are empty. */
 export type Occasion = 'reading' | 'timer' | 'start';
 
 /** The instance that is judged. */
@@ -53,8 +53,8 @@ export function judged<Row extends Instance>(
   const now = listeningTime(tx.facts, tx.at);
   const value = evaluation.valueOf(formula.value);
   const when = formula.when === null ? 1 : evaluation.valueOf(formula.when);
-  if (occasion === 'start') {
-    evaluation.hasCome(now + check.staleAfterMs);
+  if (occasion === 'start' && !evaluation.hasMissed) {
+    evaluation.hasCome(now + Math.min(check.staleAfterMs, formula.windowMs || Infinity));
     for (const alert of instance.alerts) evaluation.hasCome(Math.max(dueAt(check, alert), now + 1));
     return instance;
   }

@@ -29,6 +29,8 @@ import { endLevel, judged, labelsOf, type Subject } from './levels.ts';
 import { READ_AT, type Samples } from './windows.ts';
 
 const EVALUATION_INTERVAL_MS = 1_000;
+/** About a thousand series. */
+const FEW_CHUNKS = 8;
 
 export function instanceKey(check: number, captures: readonly string[]): string {
   return `${check}:${JSON.stringify(captures)}`;
@@ -122,6 +124,7 @@ export function instanceDue(tx: Transaction, key: string): void {
 export function* judgeInstances(tx: Transaction): Steps<void> {
   const checks = expressionChecksOf(tx);
   const shared: SharedResults = new Map();
+  const rows = rowsIn(tx);
   // A shared row adds its instances, and the iteration reaches them.
   for (const [key, occasion] of tx.instancesToJudge) {
     yield* tx.pauseAmong('foldTimers');
@@ -129,6 +132,7 @@ export function* judgeInstances(tx: Transaction): Steps<void> {
     const before = tx.get('instances', key);
     if (before === undefined) continue;
     const compiled = checkWithId(checks, before.checkId);
+    if (waitsForSharedRow(rows, before)) continue;
     let row = before;
     let dueAt = before.judgedAt === 0 ? tx.at : before.judgedAt + EVALUATION_INTERVAL_MS;
     if (dueAt <= tx.at) {
@@ -136,7 +140,7 @@ export function* judgeInstances(tx: Transaction): Steps<void> {
       if (occasion !== 'start') row = { ...row, judgedAt: tx.at };
       if (row.captures.length === compiled.formula.captures.length) {
         const evaluation = yield* evaluationOf(
-          rowsIn(tx),
+          rows,
           compiled,
           row,
           listeningTime(tx.facts, tx.at),
@@ -155,6 +159,22 @@ export function* judgeInstances(tx: Transaction): Steps<void> {
     if (needsTimer(row, dueAt)) row = withTimer(tx, instanceTimer(key), row, dueAt);
     if (row !== before) tx.put('instances', key, row);
   }
+}
+
+/**
+ * Whether an instance is left to the timer of its shared row, which is due within a second. A function over many shared
+ * series is then computed once a second, and not for each entry.
+ */
+export function waitsForSharedRow(
+  rows: ConditionRows,
+  { captures, checkId }: NamedInstance,
+): boolean {
+  const shared = captures.length === 0 ? undefined : rows.instanceAt(instanceKey(checkId, []));
+  return (
+    shared !== undefined &&
+    shared.wakeAt !== 0 &&
+    shared.series.some((list) => list.length > FEW_CHUNKS)
+  );
 }
 
 /** The tables of a state or of a transaction. */

@@ -13,17 +13,20 @@ import { alertLabels } from '../match/checks.ts';
 import { gapsSince, listeningTime } from '../series/gaps.ts';
 import { seriesName } from '../series/series-ids.ts';
 import { adoptBreach, intern, watchers } from '../series/series.ts';
+import { LargeMap } from '../store/large-map.ts';
 import type { Steps } from '../store/steps.ts';
 import { newInstance, type Instance, type LevelAlert, type Track } from '../tables/conditions.ts';
 import type { Breach } from '../tables/series.ts';
 import type { Transaction } from '../transaction.ts';
 import {
   checkWithId,
+  isSameData,
   requiredSeries,
   type CompiledExpressionCheck,
   type ExpressionChecks,
   type Feed,
 } from './compiled-checks.ts';
+import { silentSince } from './evaluation.ts';
 import { clearTimerOf, instanceTimer, trackTimer } from './instance-timers.ts';
 import { endLevel, labelsOf, lowestBits, QUIET, raiseLevel, type Subject } from './levels.ts';
 import { ensureInstance, subjectOf } from './named-instances.ts';
@@ -35,6 +38,8 @@ interface Orphan {
   readonly check: string;
   readonly labels: Labels;
   readonly alert: LevelAlert;
+  /** From when its `missing` counted, if it was in breach under one. */
+  readonly missingFrom: number | null;
 }
 
 export class ConditionsReload {
@@ -44,9 +49,10 @@ export class ConditionsReload {
   /** The new and the changed checks. */
   readonly #started: readonly CompiledExpressionCheck[];
   readonly #startedNames: ReadonlySet<string>;
+  readonly #keepWindows = new Set<CompiledExpressionCheck>();
   /** By fingerprint. */
-  readonly #orphans = new Map<string, Orphan>();
-  readonly #earlierInstances = new Map<string, Instance>();
+  readonly #orphans = new LargeMap<string, Orphan>();
+  readonly #earlierInstances = new LargeMap<string, Instance>();
 
   constructor(tx: Transaction, before: ExpressionChecks, after: ExpressionChecks) {
     this.#tx = tx;
@@ -57,14 +63,19 @@ export class ConditionsReload {
   }
 
   /** Takes the breach of a removed plain check, if an expression check may continue it. */
-  takesBreach(check: Check, series: number, { firesAt, since, value }: Breach): boolean {
+  takesBreach(check: Check, series: number, breach: Breach): boolean {
     if (!this.#startedNames.has(check.name)) return false;
     const { facts } = this.#tx;
+    const { firesAt, since } = breach;
+    const { kind, missingMs } = check.condition;
+    const value =
+      (kind === 'missing' ? undefined : this.#tx.rowAt('values', series)) ?? breach.value;
     const labels = alertLabels(check, seriesName(this.#tx, series));
     const phase = firesAt === 0 ? 'firing' : 'pending';
     const changedAt = listeningTime(facts, since) + gapsSince(facts, since);
     const alert = { level: 0, ...QUIET, phase, isInBreach: true, changedAt, since, value } as const;
-    this.#orphans.set(fingerprint(labels), { check: check.name, labels, alert });
+    const missingFrom = kind === 'missing' ? changedAt - missingMs : null;
+    this.#orphans.set(fingerprint(labels), { check: check.name, labels, alert, missingFrom });
     return true;
   }
 
@@ -77,6 +88,7 @@ export class ConditionsReload {
     yield* this.#stopTracks();
     for (const compiled of this.#started) {
       yield;
+      if (this.#hasSameFormula(compiled)) this.#keepWindows.add(compiled);
       if (compiled.check.isNamed) ensureInstance(this.#tx, compiled, []);
     }
     yield* this.#startTracks();
@@ -88,17 +100,18 @@ export class ConditionsReload {
     return this.#before.byId.get(id) === this.#after.byId.get(id);
   }
 
-  #keepsWindows({ id, check }: CompiledExpressionCheck): boolean {
+  #hasSameFormula({ id, check }: CompiledExpressionCheck): boolean {
     const before = this.#before.byId.get(id)?.check;
-    const formulaOf = ({ inputs, value, when }: ExpressionCheck): string =>
-      JSON.stringify([inputs, value, when]);
-    return before !== undefined && formulaOf(before) === formulaOf(check);
+    const formulaOf = ({ inputs, value, when }: ExpressionCheck) => [inputs, value, when];
+    return before !== undefined && isSameData(formulaOf(before), formulaOf(check));
   }
 
-  #orphan(subject: Subject, { alerts }: Instance): void {
-    for (const alert of alerts) {
+  #orphan(subject: Subject, instance: Instance): void {
+    const { check, formula } = subject.compiled;
+    for (const alert of instance.alerts) {
       const labels = labelsOf(subject, alert);
-      this.#orphans.set(fingerprint(labels), { check: subject.compiled.check.name, labels, alert });
+      const missingFrom = formula.usesMissing && alert.isInBreach ? silentSince(instance) : null;
+      this.#orphans.set(fingerprint(labels), { check: check.name, labels, alert, missingFrom });
     }
   }
 
@@ -153,7 +166,7 @@ export class ConditionsReload {
   #trackOf(feed: Feed, id: number, before: readonly Track[]): Track {
     const [compiled, input] = feed;
     const own = before.find((each) => each.checkId === compiled.id && each.input === input);
-    const kept = own !== undefined && this.#keepsWindows(compiled) ? own : undefined;
+    const kept = own !== undefined && this.#keepWindows.has(compiled) ? own : undefined;
     const windows = compiled.formula.inputs[input]?.windows ?? [];
     const samples = kept?.samples ?? emptySamples(windows, before[0]?.samples);
     let instance = newInstance(listeningTime(this.#tx.facts, this.#tx.at));
@@ -172,8 +185,8 @@ export class ConditionsReload {
       if (row === undefined || this.#isUnchanged(row.checkId)) continue;
       const compiled = checkWithId(this.#after, row.checkId);
       if (row.captures.length < compiled.formula.captures.length) continue;
-      const earlier = this.#keepsWindows(compiled) ? this.#earlierInstances.get(key) : undefined;
-      tx.put('instances', key, this.#continued(subjectOf(compiled, row), row, earlier));
+      const earlier = this.#keepWindows.has(compiled) ? this.#earlierInstances.get(key) : null;
+      tx.put('instances', key, this.#continued(subjectOf(compiled, row), row, earlier ?? row));
       // Without a series there is no reading to wait for.
       if (row.series.every((list) => list.length === 0)) tx.instancesToJudge.set(key, 'timer');
     }
@@ -184,11 +197,14 @@ export class ConditionsReload {
     const { hadValue, held, startedAt } = earlier;
     const { among, levels } = subject.compiled.check;
     const alerts: LevelAlert[] = [];
+    let { missingFrom } = earlier;
     for (let level = 0; level < levels.length && this.#orphans.size > 0; level++) {
       const key = fingerprint(labelsOf(subject, { level }));
-      const orphan = this.#orphans.get(key)?.alert;
-      if (orphan === undefined) continue;
-      this.#orphans.delete(key);
+      const found = this.#orphans.get(key) ?? null;
+      if (found === null) continue;
+      this.#orphans.set(key, null);
+      missingFrom = found.missingFrom ?? missingFrom;
+      const orphan = found.alert;
       // A firing alert that had no count of readings must not resolve at the next one in breach.
       const isUncounted = orphan.recent === 0 && orphan.isInBreach && orphan.phase === 'firing';
       const recent =
@@ -197,14 +213,17 @@ export class ConditionsReload {
       if (alert.phase === 'firing') raiseLevel(this.#tx, subject, alert);
       alerts.push(alert);
     }
-    return { ...fresh, startedAt, hadValue, held, alerts };
+    const row = { ...fresh, startedAt, hadValue, held, alerts };
+    return missingFrom === undefined ? row : { ...row, missingFrom };
   }
 
   /** Plain checks take what they can continue; the rest ends. */
   *#settleOrphans(): Steps<void> {
     const tx = this.#tx;
-    for (const { alert, check, labels } of this.#orphans.values()) {
+    for (const [, orphan] of this.#orphans) {
       yield* tx.pauseAmong('foldTimers');
+      if (orphan === null) continue;
+      const { alert, check, labels } = orphan;
       const name = labelValue(labels, 'series');
       const id = tx.series.ids.get(name);
       const plain = id === undefined || alert.phase === 'clear' ? [] : watchers(tx, id);

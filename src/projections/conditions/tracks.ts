@@ -8,6 +8,7 @@
 import { listeningTime } from '../series/gaps.ts';
 import { seriesName } from '../series/series-ids.ts';
 import { finished } from '../store/steps.ts';
+import { visitRows } from '../store/visited.ts';
 import { newInstance, type Instance, type Track } from '../tables/conditions.ts';
 import type { Transaction } from '../transaction.ts';
 import {
@@ -27,6 +28,7 @@ import {
 } from './instance-timers.ts';
 import { endLevel, judged, labelsOf, type Occasion, type Subject } from './levels.ts';
 import { joinInstance, leaveInstance } from './named-instances.ts';
+import { quietUntil } from './quiet-series.ts';
 import { emptySamples, withReading, type Samples } from './windows.ts';
 
 export function subjectOfSeries(
@@ -57,6 +59,7 @@ export function startTrack(
   samples: Samples,
   instance: Instance,
 ): Track {
+  visitRows(compiled.formula.cost);
   const own = compiled.check.isNamed
     ? joinInstance(tx, compiled, input, id, seriesName(tx, id))
     : judgedSeries(tx, compiled, id, samples, instance, 'start');
@@ -77,6 +80,7 @@ export function trackReading(
     const compiled = checkWithId(checks, checkId);
     const windows = compiled.formula.inputs[input]?.windows ?? [];
     const samples = withReading(before, windows, value, now, tx.at);
+    visitRows(compiled.formula.cost);
     if (typeof instance === 'string') tx.instancesToJudge.set(instance, 'reading');
     else instance = judgedSeries(tx, compiled, id, samples, instance, 'reading');
     return { checkId, input, samples, instance };
@@ -126,18 +130,37 @@ function judgedSeries(
   before: Instance,
   occasion: Occasion,
 ): Instance {
-  const evaluation = evaluationOfSeries(
-    compiled,
-    id,
-    samples,
-    before,
-    listeningTime(tx.facts, tx.at),
-  );
+  const now = listeningTime(tx.facts, tx.at);
+  if (compiled.quiet !== null && before.alerts.length === 0 && occasion !== 'start') {
+    const until = quietUntil(compiled.quiet, samples, now);
+    if (until > now) {
+      return wakingAt(
+        tx,
+        compiled,
+        id,
+        before.hadValue ? before : { ...before, hadValue: true },
+        until,
+      );
+    }
+  }
+  const evaluation = evaluationOfSeries(compiled, id, samples, before, now);
   const after = judged(tx, subjectOfSeries(tx, compiled, id), before, evaluation, occasion);
-  const dueAt = logTimeOfDeadline(tx, evaluation.changesAt);
-  return needsTimer(after, dueAt)
-    ? withTimer(tx, trackTimer(compiled.id, id), after, dueAt)
-    : after;
+  return wakingAt(tx, compiled, id, after, evaluation.changesAt);
+}
+
+/** The instance with a timer that is not later than a listening time. */
+function wakingAt(
+  tx: Transaction,
+  compiled: CompiledExpressionCheck,
+  id: number,
+  instance: Instance,
+  deadline: number,
+): Instance {
+  if (deadline === Infinity) return instance;
+  const dueAt = logTimeOfDeadline(tx, deadline);
+  return needsTimer(instance, dueAt)
+    ? withTimer(tx, trackTimer(compiled.id, id), instance, dueAt)
+    : instance;
 }
 
 /** Removes the tracks of a series that is forgotten, while it still has its name. */

@@ -26,7 +26,7 @@ export interface InstanceView {
   readonly seriesOf: SeriesOfInput;
 }
 
-function rowsOfState(state: State): ConditionRows {
+export function rowsOfState(state: State): ConditionRows {
   return {
     tracksOf: (id) => rowAt(state.tracks, id),
     instanceAt: (key) => get(state.instances, key),

@@ -1,18 +1,18 @@
 /**
  * The samples of a series for one input: its newest reading, and a window for each function over time.
  *
- * A window is a ring of 11 buckets of a tenth of its duration, so its size does not depend on the rate of readings. All of
+ * A window is 11 buckets of a tenth of its duration, so its size does not depend on the rate of readings. All of
  * it is one list of numbers, because each reading copies it. Times are listening times unless they say otherwise.
  */
 
-import type { WindowFunction } from './expression.ts';
+import { TIME_FUNCTIONS_MAX, type WindowFunction } from './expression.ts';
 
 export type Samples = readonly number[];
 
 export interface Window {
   readonly name: WindowFunction;
   readonly ms: number;
-  /** Its position in the samples: the number of the newest bucket, then a total and a weight for each bucket. */
+  /** Its position in the samples: the number of the newest bucket, then a total and a weight for each, from the newest. */
   readonly offset: number;
 }
 
@@ -33,11 +33,14 @@ export function offsetOfWindow(before: number): number {
   return HEADER + before * WINDOW_LENGTH;
 }
 
+const ZEROS: Samples = Array.from({ length: offsetOfWindow(TIME_FUNCTIONS_MAX) }, () => 0);
+
 /** Empty windows, with the newest reading of `earlier` if there is one. */
 export function emptySamples(windows: readonly Window[], earlier?: Samples): Samples {
   const header = earlier ?? [NEVER, 0, 0];
-  const length = offsetOfWindow(windows.length);
-  return Array.from({ length }, (_, i) => (i < HEADER ? (header[i] as number) : 0));
+  const samples = ZEROS.slice(0, offsetOfWindow(windows.length));
+  for (let i = 0; i < HEADER; i++) samples[i] = header[i] as number;
+  return samples;
 }
 
 export function withReading(
@@ -58,13 +61,14 @@ export function withReading(
 
 function add(samples: number[], window: Window, value: number, now: number, logTime: number): void {
   const { name, offset } = window;
-  const bucket = bucketAt(window, now);
-  const newest = samples[offset] as number;
-  for (let each = Math.max(newest + 1, bucket - BUCKETS + 1); each <= bucket; each++) {
-    samples.fill(0, positionOf(window, each), positionOf(window, each) + 2);
+  const passed = bucketAt(window, now) - (samples[offset] as number);
+  if (passed > 0) {
+    for (let i = WINDOW_LENGTH - 1; i > 0; i--) {
+      samples[offset + i] = i > 2 * passed ? (samples[offset + i - 2 * passed] as number) : 0;
+    }
+    samples[offset] = bucketAt(window, now);
   }
-  samples[offset] = bucket;
-  const position = positionOf(window, bucket);
+  const position = offset + 1;
   const weight = samples[position + 1] as number;
   let amount = name === 'count' ? 0 : value;
   let more = 1;
@@ -114,24 +118,62 @@ export function valueOfWindow(
   now: number,
   horizon: Horizon,
 ): number {
-  const newest = samples[window.offset] as number;
-  let [total, weight] = [0, 0];
-  for (let each = Math.max(0, bucketAt(window, now) - BUCKETS + 1); each <= newest; each++) {
-    const position = positionOf(window, each);
+  const count = bucketsLeft(samples, window, now);
+  let total = 0;
+  let weight = 0;
+  let oldest = -1;
+  for (let age = 0, position = window.offset + 1; age < count; age++, position += 2) {
     const amount = samples[position] as number;
     const more = samples[position + 1] as number;
     if (amount === 0 && more === 0) continue;
-    horizon.changesAt = Math.min(horizon.changesAt, Math.ceil(((each + BUCKETS) * window.ms) / 10));
+    oldest = age;
     total = combined(window.name, total, weight, amount);
     weight += more;
   }
+  if (oldest >= 0)
+    horizon.changesAt = Math.min(horizon.changesAt, leavesAt(samples, window, oldest));
   return resultOf(window.name, total, weight);
+}
+
+export interface Bounds {
+  readonly low: number;
+  readonly high: number;
+  /** Whether no value is out of bounds too. */
+  readonly needsValue: boolean;
+}
+
+/** The time at which the value of a window gets out of bounds as its buckets leave; `now` if it is out or absent. */
+export function withinUntil(samples: Samples, window: Window, now: number, bounds: Bounds): number {
+  const count = bucketsLeft(samples, window, now);
+  const { high, low, needsValue } = bounds;
+  let total = 0;
+  let weight = 0;
+  let value = resultOf(window.name, 0, 0);
+  let decisive = -1;
+  for (let age = 0, position = window.offset + 1; age < count; age++, position += 2) {
+    const amount = samples[position] as number;
+    const more = samples[position + 1] as number;
+    if (amount === 0 && more === 0) continue;
+    // The value so far is that after this bucket has left.
+    if (value < low || value > high || (needsValue && Number.isNaN(value))) decisive = age;
+    total = combined(window.name, total, weight, amount);
+    weight += more;
+    value = resultOf(window.name, total, weight);
+  }
+  if (!(value >= low && value <= high)) return now;
+  return decisive < 0 ? Infinity : leavesAt(samples, window, decisive);
 }
 
 function bucketAt({ ms }: Window, now: number): number {
   return Math.floor((now * 10) / ms);
 }
 
-function positionOf({ offset }: Window, bucket: number): number {
-  return offset + 1 + 2 * (bucket % BUCKETS);
+/** How many of the stored buckets are still in the window. */
+function bucketsLeft(samples: Samples, window: Window, now: number): number {
+  return BUCKETS - Math.max(0, bucketAt(window, now) - (samples[window.offset] as number));
+}
+
+/** `age` is 0 for the newest bucket. */
+function leavesAt(samples: Samples, { ms, offset }: Window, age: number): number {
+  return Math.ceil((((samples[offset] as number) - age + BUCKETS) * ms) / 10);
 }

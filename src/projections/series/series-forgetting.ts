@@ -21,10 +21,11 @@ import { hasRule } from '../rules.ts';
 import { freeSeriesIds } from './series-ids.ts';
 import { endBreach, unwatch, watchers } from './series.ts';
 import type { State } from '../state.ts';
+import type { Steps } from '../store/steps.ts';
 import type { Transaction } from '../transaction.ts';
 
 /** Folds the removal of series without readings. */
-export function forgetSeries(tx: Transaction, { ids, knownUntil }: ForgetSeries): void {
+export function* forgetSeries(tx: Transaction, { ids, knownUntil }: ForgetSeries): Steps<void> {
   if (!hasRule(tx, 'stateLimits')) {
     const subject = `${ids.length} series`;
     const why = 'a member may not forget series';
@@ -33,6 +34,7 @@ export function forgetSeries(tx: Transaction, { ids, knownUntil }: ForgetSeries)
   }
   const freed: number[] = [];
   for (const id of ids) {
+    if (tx.rowAt('tracks', id) !== undefined) yield;
     const name = tx.rowAt('series', id);
     if (name === undefined) continue;
     const watching = watchers(tx, id);

@@ -14,13 +14,11 @@ export function withItem<Item extends number | string>(
   list: SortedList<Item>,
   item: Item,
 ): SortedList<Item> {
-  const position = Math.max(
-    0,
-    list.findLastIndex(([first]) => (first as Item) <= item),
-  );
+  const position = Math.max(0, chunkFor(list, item));
   const before = list[position] ?? [];
-  if (before.includes(item)) return list;
-  const chunk = before.toSpliced(before.findLastIndex((each) => each < item) + 1, 0, item);
+  const last = lastAtMost(before.length, (i) => before[i] as Item, item);
+  if (last >= 0 && before[last] === item) return list;
+  const chunk = before.toSpliced(last + 1, 0, item);
   if (chunk.length <= CHUNK_MAX) return list.toSpliced(position, 1, chunk);
   return list.toSpliced(position, 1, chunk.slice(0, CHUNK_MAX / 2), chunk.slice(CHUNK_MAX / 2));
 }
@@ -29,10 +27,25 @@ export function withoutItem<Item extends number | string>(
   list: SortedList<Item>,
   item: Item,
 ): SortedList<Item> {
-  const position = list.findLastIndex(([first]) => (first as Item) <= item);
+  const position = chunkFor(list, item);
   if (position < 0) return list;
   const chunk = (list[position] ?? []).filter((each) => each !== item);
   return chunk.length === 0 ? list.toSpliced(position, 1) : list.with(position, chunk);
+}
+
+function chunkFor<Item extends number | string>(list: SortedList<Item>, item: Item): number {
+  return lastAtMost(list.length, (i) => list[i]?.[0] as Item, item);
+}
+
+/** The index of the last of some ascending items that is not above `item`, or -1. */
+function lastAtMost<Item>(count: number, itemAt: (index: number) => Item, item: Item): number {
+  let [low, high] = [0, count];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (itemAt(middle) <= item) low = middle + 1;
+    else high = middle;
+  }
+  return low - 1;
 }
 
 export function* itemsOf<Item extends number | string>(list: SortedList<Item>): Generator<Item> {

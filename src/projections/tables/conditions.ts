@@ -22,6 +22,8 @@ export interface Track {
 export interface Instance {
   /** A listening time. */
   readonly startedAt: number;
+  /** An earlier start, for `missing` alone: its breach goes on through a reload that starts the instance again. */
+  readonly missingFrom?: number;
   /** Its time in `foldTimers`, or 0. It may be early. */
   readonly wakeAt: number;
   /** Whether its condition ever had a value. */

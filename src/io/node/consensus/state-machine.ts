@@ -11,6 +11,7 @@ import { ShortTexts } from '../../../commands/short-texts.ts';
 import { decodeBatch } from '../../../log/codec.ts';
 import type { Checks, Watchers } from '../../../projections/match/checks.ts';
 import { INITIAL_STATE } from '../../../projections/initial.ts';
+import { compileExpressionChecks } from '../../../projections/conditions/compiled-checks.ts';
 import { Projection, seriesIdsOf } from '../../../projections/projection.ts';
 import type { Build } from '../../../projections/reducers.ts';
 import { seriesGenerationOf } from '../../../projections/series/series-ids.ts';
@@ -174,6 +175,8 @@ export class StateMachine {
   /** Replaces the state with that of a snapshot from the leader. */
   *install(index: number, term: number, { at }: Manifest, state: State): Steps<void> {
     const ids = yield* seriesIdsOf(state);
+    // Their first use could not pause.
+    yield* compileExpressionChecks(state);
     this.#projection = new Projection(state, this.#build, ids);
     this.#isReleased = false;
     this.#appliedIndex = index;
