@@ -46,6 +46,11 @@ describe('windows', () => {
     expect(valuesOf(desk)).toEqual([20]);
   });
 
+  it('need no timer while no bucket that leaves would begin a breach', () => {
+    const desk = feed(deskWith({ value: 'avg(series, 1m)', above: 50 }), 1, 2, 3, 4, 5, 6, 7, 8);
+    expect(desk.state.foldTimers).toEqual({});
+  });
+
   it('count an empty window as 0', () => {
     const desk = feed(deskWith({ value: 'count(series, 100s)', below: 1 }), 1).at('5:00');
     expect(alertsOf(desk)).toEqual([`1:50 firing ${A}`]);
@@ -89,6 +94,15 @@ describe('named inputs', () => {
     });
     desk.readings({ 'disk.a': 5, 'disk.b': 8 }).at('0:10').reading('limit', 6);
     expect(alertsOf(desk)).toEqual(['0:10 firing HighCpu(b)']);
+  });
+
+  it('are judged together once a second where they share a function over many series', () => {
+    const series = { cpu: '<host>.cpu', all: '*.load' };
+    const desk = deskWith({ series, value: 'cpu / avg(all)', above: 2 });
+    const loads = Array.from({ length: 1_500 }, (_, i) => [`h${i}.load`, 1]);
+    desk.at('0:01').readings(Object.fromEntries(loads)).at('0:01.100').reading('h1.load', 1);
+    desk.at('0:01.200').reading('a.cpu', 3).at('0:01.300').reading('b.cpu', 3).at('0:05');
+    expect(alertsOf(desk)).toEqual(['0:02 firing HighCpu(a)', '0:02 firing HighCpu(b)']);
   });
 
   it('count no series as 0, and leave stale ones out', () => {
@@ -192,6 +206,36 @@ describe('a reload', () => {
     const desk = feed(deskWith({ value: 'sum(series, 5m)', above: 100 }), 4, 4);
     feed(desk.config(configWith({ value: 'sum(series, 5m)', above: 10 })), 4);
     expect(alertsOf(desk)).toEqual([`0:20 firing ${A}`]);
+  });
+
+  it('judges a new check at once if its series is known to be missing', () => {
+    const other = { name: 'Other', value: 'series + 1', above: 5 };
+    const desk = deskWith(other).reading(CPU, 1).at('5:00');
+    desk.config(configWith(other, { when: 'missing(series, 1m)' })).at('20:00');
+    expect(alertsOf(desk)).toEqual([`5:00 firing ${A}`]);
+  });
+
+  it('keeps the alert about an input that never had a series', () => {
+    const desk = deskWith({ series: { a: 'a' }, when: 'missing(a, 1m)' }).at('5:00');
+    desk.config(configWith({ series: { a: 'a' }, when: 'missing(a, 2m)' })).at('20:00');
+    expect(alertsOf(desk)).toEqual(['1:00 firing HighCpu']);
+  });
+
+  it('keeps the alert of a plain `missing` that gets a cooldown', () => {
+    const plain = config({ checks: [check({ series: CPU, missing: '1h' })] });
+    const desk = new Desk({ config: plain, reducers: 8 }).wait('2h');
+    desk
+      .config(configWith({ series: CPU, when: 'missing(series, 1h)', cooldown: '1m' }))
+      .wait('2h');
+    expect(desk.timeline('resolved')).toEqual([]);
+  });
+
+  it('judges the empty window of a silent series when it has lasted', () => {
+    const desk = deskWith({ above: 5, for: [1, 2] })
+      .reading(CPU, 1)
+      .at('1:00');
+    desk.config(configWith({ value: 'count(series, 30s)', below: 1 })).at('20:00');
+    expect(alertsOf(desk)).toEqual([`1:30 firing ${A}`]);
   });
 
   it('removes all rows of a removed check, and resolves its alerts', () => {

@@ -1,0 +1,218 @@
+/** Random expression checks under random histories: the fold against the naive evaluator, and through reloads. */
+
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import type { Command } from '../../../src/commands/command.ts';
+import type { Config } from '../../../src/commands/config.ts';
+import { labelValue, type Labels } from '../../../src/commands/labels.ts';
+import { encodeBatch } from '../../../src/log/codec.ts';
+import { INITIAL_STATE } from '../../../src/projections/initial.ts';
+import { checkState } from '../../../src/projections/invariants.ts';
+import { Projection } from '../../../src/projections/projection.ts';
+import { listeningTime } from '../../../src/projections/series/gaps.ts';
+import { seriesGenerationOf } from '../../../src/projections/series/series-ids.ts';
+import { valueOf } from '../../../src/projections/series/values.ts';
+import { entries } from '../../../src/projections/store/table.ts';
+import { nextTimer } from '../../../src/projections/store/timers.ts';
+import { check, config, expressionCheck } from '../../support/scenario-config.ts';
+import { fold, pageBytes, reloaded } from '../../support/scenario-fold.ts';
+import { thorough } from '../../support/thorough.ts';
+import { sketches, steps, type Step } from './arbitraries.ts';
+import { NaiveCheck, type Sketch } from './naive-check.ts';
+
+const START = Date.parse('2026-01-05T00:00:00Z');
+const TICK_MS = 100;
+const OTHER = expressionCheck({
+  name: 'Other',
+  series: { a: 'a.<k>' },
+  value: 'sum(a, 9s)',
+  above: 99,
+});
+
+/** A log with an entry for each step and each deadline, and no notifications. */
+class History {
+  readonly log: Uint8Array[] = [];
+  /** `+1000 firing x/critical`, of the random check. */
+  readonly events: string[] = [];
+  projection = new Projection(INITIAL_STATE);
+  now = START;
+  #config: Config;
+
+  constructor(first: Config) {
+    this.#config = first;
+    this.append({ kind: 'reducers', version: 8 });
+    this.apply(first);
+  }
+
+  get listened(): number {
+    return listeningTime(this.projection.state.facts, this.now);
+  }
+
+  apply(model: Config): void {
+    this.#config = model;
+    this.append({ kind: 'config', origin: '', source: '', externalUrl: null, config: model });
+  }
+
+  append(command: Command): void {
+    const batch = { at: this.now, commands: [command] };
+    for (const each of this.projection.apply(this.log.push(encodeBatch(batch)), batch)) {
+      if (each.kind !== 'firing' && each.kind !== 'resolved') continue;
+      if (labelValue(each.labels, 'alertname') !== 'Random') continue;
+      this.events.push(`+${this.now - START} ${each.kind} ${nameOf(each.labels)}`);
+    }
+    checkState(this.projection.state);
+  }
+
+  /** Calls `passed` at each tick and each deadline of a silence. */
+  take(step: Step, passed: () => void = () => {}): void {
+    const { projection } = this;
+    switch (step.is) {
+      case 'readings': {
+        const all = step.values.map(([name]) => name);
+        const names = [...new Set(all)].filter((name) => projection.seriesId(name) < 0);
+        const generation = seriesGenerationOf(projection.state.facts);
+        return this.append({
+          kind: 'observe',
+          ...(generation === 0 ? {} : { generation }),
+          source: 'carbon',
+          names,
+          ids: Int32Array.from(all, (name) =>
+            names.includes(name) ? -1 - names.indexOf(name) : projection.seriesId(name),
+          ),
+          values: Float64Array.from(step.values, ([, value]) => value),
+        });
+      }
+      case 'silence':
+        for (const end = this.now + step.ms; this.now < end; passed()) {
+          const dueAt = nextTimer(projection.state.foldTimers);
+          this.now = Math.max(this.now, Math.min(dueAt, this.now - (this.now % TICK_MS) + TICK_MS));
+          if (dueAt <= this.now) this.append({ kind: 'clock' });
+        }
+        return;
+      case 'gap':
+        this.now += step.ms;
+        return this.append({ kind: 'lead', node: 'a', previousAt: this.now - step.ms });
+      case 'forget': {
+        const ids = Int32Array.of(projection.seriesId(step.series)).filter((id) => id >= 0);
+        if (ids.length > 0) this.append({ kind: 'forgetSeries', ids, knownUntil: this.now });
+        return;
+      }
+      case 'snapshot':
+        this.projection = new Projection(reloaded(projection.state));
+        return;
+      case 'other reload': {
+        const before = this.#config.expressionChecks ?? [];
+        const after = before[0] === OTHER ? before.slice(1) : [OTHER, ...before];
+        return this.apply({ ...this.#config, expressionChecks: after });
+      }
+    }
+  }
+
+  /** The values of the firing alerts of the random check, by name. */
+  firing(): ReadonlyMap<string, number | null> {
+    const { state } = this.projection;
+    return new Map(
+      [...entries(state.alerts)]
+        .filter(([, { origin, resolved }]) => origin?.check === 'Random' && !resolved)
+        .map(([, alert]) => [nameOf(alert.labels), valueOf(state, alert)]),
+    );
+  }
+}
+
+function nameOf(labels: Labels): string {
+  const [series, capture, severity] = ['series', 'k', 'severity'].map((name) =>
+    labelValue(labels, name),
+  );
+  return `${series}${capture}/${severity}`;
+}
+
+/** Returns how many alerts began or ended. */
+function compare(sketch: Sketch, all: readonly Step[]): number {
+  const { check: random } = sketch;
+  const history = new History(config({ expressionChecks: [random] }));
+  const nameOfLevel = (key: string, level: number): string =>
+    `${key}/${random.levels[level]?.severity ?? ''}`;
+  const expected: string[] = [];
+  const naive = new NaiveCheck(sketch, START, (event, key, level) =>
+    expected.push(`+${history.now - START} ${event} ${nameOfLevel(key, level)}`),
+  );
+  const judgedAt = new Map<string, number>();
+  // The fold may choose when the second of an instance begins, but not skip a change after it.
+  const mayJudge = (key: string): boolean => {
+    if (!random.isNamed) return true;
+    const [[, row] = []] = [...entries(history.projection.state.instances)].filter(
+      ([, each]) => each.checkId === checkId && each.captures.join() === key,
+    );
+    const [before, after] = [judgedAt.get(key) ?? 0, row?.judgedAt ?? NaN];
+    judgedAt.set(key, after);
+    if (after !== before && after < before + 1_000) throw new Error(`${key} is judged too often`);
+    return after !== before || history.now >= after + 1_000;
+  };
+  const [checkId] = Object.values(history.projection.state.facts.checkIds);
+  const tick = (): void => {
+    for (const key of judgedAt.keys()) if (!naive.instances.has(key)) judgedAt.delete(key);
+    naive.tick(history.listened, mayJudge);
+    const firing = history.firing();
+    for (const { hasValue, key, levels, value } of naive.instances.values()) {
+      for (const level of levels.keys()) {
+        const shown = firing.get(nameOfLevel(key, level));
+        if (hasValue && shown !== undefined && shown !== value) {
+          throw new Error(`at +${history.now - START} ${key} has ${shown} and not ${value}`);
+        }
+      }
+    }
+  };
+  tick();
+  for (const step of [...all, { is: 'silence', ms: 12_000 } as const]) {
+    history.take(step, tick);
+    if (step.is === 'forget') naive.forget(step.series);
+    for (const [name, value] of step.is === 'readings' ? step.values : []) {
+      naive.read(name, history.projection.seriesId(name), value, history.listened, history.now);
+    }
+    tick();
+  }
+  expect(history.events.toSorted()).toEqual(expected.toSorted());
+  if (all.some((step) => step.is === 'snapshot')) {
+    expect(pageBytes(history.projection.state)).toEqual(pageBytes(fold(history.log).state));
+  }
+  return expected.length;
+}
+
+describe('random expression checks', () => {
+  const histories = fc.array(steps, { maxLength: 40, size: 'max' });
+
+  it('fire and resolve when the naive evaluator does, with its values', () => {
+    const numRuns = thorough(5_000, 150);
+    let events = 0;
+    fc.assert(
+      fc.property(sketches, histories, (sketch, all) => void (events += compare(sketch, all))),
+      { numRuns },
+    );
+    expect(events).toBeGreaterThan(numRuns);
+  }, 600_000);
+
+  it('keep their invariants through reloads, and leave no row behind', () => {
+    const plain = fc.constantFrom({ above: 1 }, { above: 1, for: '2s' }, { missing: '2s' });
+    const configs = fc.oneof(
+      { arbitrary: sketches.map((each) => config({ expressionChecks: [each.check] })), weight: 3 },
+      plain.map((each) => config({ checks: [check({ name: 'Random', series: 'a.*', ...each })] })),
+    );
+    const eras = fc.array(fc.tuple(configs, fc.array(steps, { maxLength: 10, size: 'max' })), {
+      minLength: 2,
+      maxLength: 6,
+    });
+    fc.assert(
+      fc.property(eras, (all) => {
+        const history = new History(config());
+        for (const [model, own] of all) {
+          history.apply(model);
+          for (const step of own) history.take(step);
+        }
+        history.apply(config());
+        const { instances, tracks } = history.projection.state;
+        expect([tracks, instances.size, history.firing().size]).toEqual([{}, 0, 0]);
+      }),
+      { numRuns: thorough(2_000, 60) },
+    );
+  }, 600_000);
+});
