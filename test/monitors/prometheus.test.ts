@@ -66,9 +66,17 @@ async function server(reply: (query: string) => Reply) {
 
 class RecordingNode extends InstantNode {
   readonly evaluations: Evaluation[] = [];
+  /** Whether it refuses new label sets, as a node does at `max_series`. */
+  isFull = false;
 
   override propose(commands: readonly Command[]): ReturnType<InstantNode['propose']> {
-    this.evaluations.push(...commands.filter((each) => each.kind === 'evaluation'));
+    const evaluations = commands.filter((each) => each.kind === 'evaluation');
+    const adds = evaluations.some(({ results }) =>
+      results.some(({ appeared }) => appeared.length > 0),
+    );
+    if (adds && this.isFull)
+      return Promise.resolve({ ok: false, code: 'over-limit', message: 'full' });
+    this.evaluations.push(...evaluations);
     return super.propose(commands);
   }
 }
@@ -307,6 +315,21 @@ test('only what changed is recorded, and a large result is spread over several c
       vanished: [expect.any(String)],
     },
   ]);
+});
+
+test('at a limit of the state alerts still end, and new ones are reported as left out', async () => {
+  let reply = vector([{ n: 'old' }, '1']);
+  const { url } = await server(() => reply);
+  const { node, poller, results } = await world({ url }, { rules: rules('a') });
+  const { after } = poller();
+  await after(0);
+  [node.isFull, reply] = [true, vector([{ n: 'new' }, '1'])];
+  const problem = 'group g0: rule A0: new alerts are left out: full';
+  expect(await after(10_000)).toEqual({ problem, 'p.up': 1, 'p.failing_rules': 1 });
+  expect(results()).toMatchObject([{ appeared: [], vanished: [expect.any(String)] }]);
+  node.isFull = false;
+  expect(await after(10_000)).toMatchObject({ problem: null });
+  expect(results()).toMatchObject([{ appeared: [{ value: '1' }] }]);
 });
 
 test('templates query once for each text, up to a limit, and show their errors', async () => {

@@ -11,12 +11,12 @@ import type { RuleGroup } from '../../../commands/rule-groups.ts';
 import { groupStatus, ruleStatus } from '../../../projections/prometheus/views.ts';
 import type { State } from '../../../projections/state.ts';
 import { MINUTE_MS, SECOND_MS } from '../../lib/time/durations.ts';
-import { finishedInTurns } from '../../lib/turns.ts';
 import type { Clock } from '../../ports/system.ts';
 import type { MonitorContext, MonitorType } from '../monitor-type.ts';
 import type { PollResult } from '../polling.ts';
-import { evaluationCommands, type GroupOutcome } from './changes.ts';
+import type { GroupOutcome } from './changes.ts';
 import { evaluateGroup } from './evaluate.ts';
+import { record } from './record.ts';
 import { Replicas } from './replicas.ts';
 import { prometheusSchema, storedSettings } from './schema.ts';
 
@@ -26,15 +26,8 @@ export const prometheusMonitor: MonitorType = { schema: prometheusSchema, run };
 const FIRST_MS_MAX = SECOND_MS;
 /** An evaluation that was missed for longer would judge old data, so the schedule begins anew. */
 const LATE_MS_MAX = MINUTE_MS;
-/** Tries to record one evaluation; the next evaluation makes up for one that is lost. */
-const RECORD_TRIES = 3;
-const RETRY_MS = 100;
 
-type Context = Required<MonitorContext>;
-
-function run(monitor: Monitor, { node, ...rest }: MonitorContext): Observable<PollResult> {
-  if (node === undefined) throw new Error('a prometheus monitor needs a node');
-  const context = { ...rest, node };
+function run(monitor: Monitor, context: MonitorContext): Observable<PollResult> {
   const groups = (monitor.ruleGroups ?? []).map(
     (group) =>
       new Observable<PollResult>((subscriber) => {
@@ -52,7 +45,7 @@ function run(monitor: Monitor, { node, ...rest }: MonitorContext): Observable<Po
 async function runGroup(
   monitor: Monitor,
   group: RuleGroup,
-  context: Context,
+  context: MonitorContext,
   signal: AbortSignal,
   report: (result: PollResult) => void,
 ): Promise<void> {
@@ -84,8 +77,8 @@ async function runGroup(
       clock,
       signal,
     });
-    const refusal = await record(outcome, context, signal);
-    report(resultOf(monitor.name, group, outcome, node.view().state, refusal));
+    const recorded = await record(outcome, context, signal);
+    report(resultOf(monitor.name, group, recorded, node.view().state));
   }
 }
 
@@ -95,38 +88,8 @@ function nextEvaluationAt(lastAt: number, intervalMs: number, now: number): numb
   return now - at > LATE_MS_MAX ? Math.floor(now) : at;
 }
 
-/** Appends the evaluation; gives why it is not in the log, or null. */
-async function record(
-  outcome: GroupOutcome,
-  { clock, node }: Context,
-  signal: AbortSignal,
-): Promise<string | null> {
-  let refusal = 'other evaluations of the group came between';
-  for (let tries = 0; tries < RECORD_TRIES && !signal.aborted; tries++) {
-    if (tries > 0) await sleep(clock, RETRY_MS, signal);
-    const commands = await finishedInTurns(clock, evaluationCommands(node.view().state, outcome));
-    let isCommitted = true;
-    for (const command of commands) {
-      const proposed = await node.propose([command]);
-      if (proposed.ok) continue;
-      [isCommitted, refusal] = [false, proposed.message];
-      break;
-    }
-    // The fold ignores a difference to a state that this member has not seen the end of.
-    const recordedAt = groupStatus(node.view().state, outcome.group)?.evaluatedAt ?? 0;
-    if (isCommitted && recordedAt >= outcome.at) return null;
-  }
-  return refusal;
-}
-
 /** Other groups of the monitor may run on other members, so their results are taken from the state. */
-function resultOf(
-  name: string,
-  group: RuleGroup,
-  outcome: GroupOutcome,
-  state: State,
-  refusal: string | null,
-): PollResult {
+function resultOf(name: string, group: RuleGroup, outcome: GroupOutcome, state: State): PollResult {
   const monitor = state.config?.command.config.monitors.find((each) => each.name === name);
   const others = (monitor?.ruleGroups ?? []).filter(({ id }) => id !== group.id);
   const isUp =
@@ -143,12 +106,11 @@ function resultOf(
   const errors = outcome.rules.flatMap(({ error }, i) =>
     error === null ? [] : [`rule ${group.rules[i]?.name}: ${error}`],
   );
-  const failing = failingElsewhere.length + (refusal === null ? errors : group.rules).length;
-  const problem = refusal === null ? errors[0] : `the evaluation is not recorded: ${refusal}`;
+  const [problem] = errors;
   return {
     readings: [
       [`${name}.up`, Number(isUp)],
-      [`${name}.failing_rules`, failing],
+      [`${name}.failing_rules`, failingElsewhere.length + errors.length],
     ],
     problem: problem === undefined ? null : `group ${group.name}: ${problem}`,
   };

@@ -1,0 +1,76 @@
+/**
+ * Appends an evaluation to the log.
+ *
+ * Promise: at a limit of the state only new label sets are left out, so that alerts still end and free capacity.
+ */
+
+import { activeSets, groupStatus } from '../../../projections/prometheus/views.ts';
+import type { State } from '../../../projections/state.ts';
+import type { Steps } from '../../../projections/store/steps.ts';
+import { finishedInTurns } from '../../lib/turns.ts';
+import type { MonitorContext } from '../monitor-type.ts';
+import {
+  evaluationCommands,
+  type GroupOutcome,
+  type RuleAlert,
+  type RuleOutcome,
+} from './changes.ts';
+
+/** The next evaluation makes up for one that is lost. */
+const TRIES = 3;
+
+/** Gives the outcome with an error for each rule whose result is not in the log, or not all of it. */
+export async function record(
+  outcome: GroupOutcome,
+  { clock, node }: MonitorContext,
+  signal: AbortSignal,
+): Promise<GroupOutcome> {
+  let sent = outcome;
+  let refusal = 'other evaluations of the group came between';
+  for (let tries = 0; tries < TRIES && !signal.aborted; tries++) {
+    const commands = await finishedInTurns(clock, evaluationCommands(node.view().state, sent));
+    let code: string | null = null;
+    for (const command of commands) {
+      const proposed = await node.propose([command]);
+      if (proposed.ok) continue;
+      [code, refusal] = [proposed.code, proposed.message];
+      break;
+    }
+    const { state } = node.view();
+    // The fold ignores a difference to a state that was outdated on this member.
+    if (code === null && (groupStatus(state, outcome.group)?.evaluatedAt ?? 0) >= outcome.at) {
+      const isCut = ({ alerts }: RuleOutcome, i: number): boolean =>
+        alerts.size !== sent.rules[i]?.alerts.size;
+      return withError(outcome, isCut, `new alerts are left out: ${refusal}`);
+    }
+    if (code === 'over-limit' || code === 'memory') {
+      sent = await finishedInTurns(clock, withoutNewSets(state, outcome));
+    }
+  }
+  return withError(outcome, () => true, `the evaluation is not recorded: ${refusal}`);
+}
+
+function* withoutNewSets(state: State, outcome: GroupOutcome): Steps<GroupOutcome> {
+  const rules: RuleOutcome[] = [];
+  for (const rule of outcome.rules) {
+    const alerts = new Map<string, RuleAlert>();
+    for (const { fingerprint } of activeSets(state, rule.rule)) {
+      const alert = rule.alerts.get(fingerprint);
+      if (alert !== undefined) alerts.set(fingerprint, alert);
+      yield;
+    }
+    rules.push({ ...rule, alerts });
+  }
+  return { ...outcome, rules };
+}
+
+function withError(
+  outcome: GroupOutcome,
+  isAffected: (rule: RuleOutcome, position: number) => boolean,
+  error: string,
+): GroupOutcome {
+  const rules = outcome.rules.map((rule, i) =>
+    isAffected(rule, i) ? { ...rule, error: rule.error ?? error } : rule,
+  );
+  return { ...outcome, rules };
+}
