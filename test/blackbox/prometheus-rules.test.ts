@@ -38,7 +38,7 @@ const RULES = `groups:
       empty: ''
       noSample: 'ü {{ query "absent_metric" | first | value }}'
       noNumber: "first line\\n{{ humanize $labels.host }}"
-      noComparison: '{{ if gt $value 1 }}a{{ end }}'
+      noField: '{{ if $labels.host.name }}a{{ end }}'
 - name: others
   interval: 1s
   rules:
@@ -68,7 +68,8 @@ disk_bytes{host="web.example.org:80",env="test"} 1000000
   // It is the exporter, and the Alertmanager that Prometheus sends to.
   const pushed = new Map<string, Alert>();
   const peer = createServer((request, response) => {
-    if (request.method === 'GET') return void response.end(metrics);
+    // A sample with a time of its own does not become stale when a scrape fails.
+    if (request.method === 'GET') return void response.end(metrics.replaceAll('\n', ` ${Date.now()}\n`));
     void json(request).then((alerts) => {
       for (const alert of alerts as Alert[]) {
         const key = JSON.stringify(alert.labels);
@@ -115,13 +116,15 @@ monitors:
   const ours = async () => comparable((await daemon.getWhenReady('/api/v2/alerts')) as Alert[]);
   const theirs = () => comparable([...pushed.values()]);
 
-  await until(async () => pushed.size === 3 && (await ours()).length === 3);
-  expect(await ours()).toEqual(theirs());
+  let expected = theirs();
+  await until(() => (expected = theirs()).length === 3);
+  await until(async () => (await ours()).length === 3);
+  expect(await ours()).toEqual(expected);
   await until(() => receiver.notifications.length === 3);
   const notified = receiver.notifications.flatMap(({ alerts }) => alerts) as unknown as Alert[];
-  expect(comparable(notified)).toEqual(theirs());
+  expect(comparable(notified)).toEqual(expected);
 
   metrics = metrics.replace('1234567890', '5').replace('1000000', '2500.5');
   await until(async () => pushed.size === 2 && isDeepStrictEqual(await ours(), theirs()));
-  expect((await ours())[0]?.annotations['value']).toBe('2500.5 2.5k 2.442ki 2500.50');
+  expect((await ours())[0]?.annotations['value']).toBe('2500.5 2.501k 2.442ki 2500.50');
 });

@@ -203,8 +203,8 @@ class AlertWriter {
     const causes = this.#suppressions.inAllOf(fingerprint, alert.labels, routes);
     const status: AlertStatus = { causes, isRouted: receivers.routes.length > 0 };
     if (!this.#query.wantsStatus(status)) return null;
-    const source =
-      alert.origin === null ? alert.generatorUrl : alertLink(this.#externalUrl, fingerprint);
+    const hasOwnSource = alert.origin === null || alert.origin.kind === 'rule';
+    const source = hasOwnSource ? alert.generatorUrl : alertLink(this.#externalUrl, fingerprint);
     return (
       `{"annotations":${annotationsJson(this.#state, alert)},` +
       `"endsAt":"${alertmanagerTime(alert.endsAt === 0 ? this.#endAhead : alert.endsAt)}",` +
