@@ -69,7 +69,8 @@ disk_bytes{host="web.example.org:80",env="test"} 1000000
   const pushed = new Map<string, Alert>();
   const peer = createServer((request, response) => {
     // A sample with a time of its own does not become stale when a scrape fails.
-    if (request.method === 'GET') return void response.end(metrics.replaceAll('\n', ` ${Date.now()}\n`));
+    if (request.method === 'GET')
+      return void response.end(metrics.replaceAll('\n', ` ${Date.now()}\n`));
     void json(request).then((alerts) => {
       for (const alert of alerts as Alert[]) {
         const key = JSON.stringify(alert.labels);
