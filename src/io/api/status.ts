@@ -159,7 +159,7 @@ export const nodeStatusSchema = z.object({
   upgrade: upgradeSchema,
   members: membersSchema,
   monitors: z.array(monitorSchema).readonly(),
-  attention: attentionSchema.optional(),
+  attention: attentionSchema.optional().describe('Absent while the node is not ready.'),
   deliveries: z
     .array(deliverySchema)
     .readonly()

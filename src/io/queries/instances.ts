@@ -15,6 +15,7 @@ import type { State } from '../../projections/state.ts';
 import { idAt, pagesIn, rowAt } from '../../projections/store/pages.ts';
 import type { First, Steps } from '../../projections/store/steps.ts';
 import { pagesOf } from '../../projections/store/table.ts';
+import type { Instance } from '../../projections/tables/conditions.ts';
 import { breachOf, isDeferred, type Breach } from '../../projections/tables/series.ts';
 import { labelsObject } from '../../projections/views.ts';
 import { INSTANCE_STATES, type EvaluationAnswer, type InstanceState } from '../api/evaluations.ts';
@@ -178,6 +179,11 @@ function plainReason(
     : `${shown} is not ${words}`;
 }
 
+/** An instance before it is evaluated; its view is made only if it is shown. */
+interface Candidate extends Ranked {
+  readonly view: () => InstanceView | null;
+}
+
 function* expressionInstances(
   state: State,
   compiled: CompiledExpressionCheck,
@@ -185,56 +191,75 @@ function* expressionInstances(
   at: number,
 ): Steps<First<EvaluationAnswer>> {
   const evaluator = new Evaluator(state, at);
-  const first = new Leading<Ranked & { readonly view: InstanceView }>(offset + countMax, byRank);
+  const first = new Leading<Candidate>(offset + countMax, byRank);
+  const selector = { glob: null, text };
+  const candidatesOf = compiled.check.isNamed ? namedCandidates : seriesCandidates;
   let count = 0;
-  for (const view of viewsOf(state, compiled, evaluator)) {
-    if (view === undefined) yield;
-    if (view === undefined || view === null) continue;
-    const name = instanceName(view);
-    if (!isSelected({ glob: null, text }, name)) continue;
-    count++;
-    const phases = view.instance.alerts.flatMap(({ phase }) =>
-      phase === 'clear' ? [] : rankOf(phase),
-    );
-    if (quietWith !== undefined) {
-      yield;
-      const isWanted = compiled.check.levels.some((_, level) =>
-        quietWith(labelsOfLevel(compiled, view.values, level)),
-      );
-      if (phases.length > 0 || !isWanted) continue;
+  for (const candidates of candidatesOf(state, compiled, evaluator)) {
+    for (const candidate of candidates ?? []) {
+      if (!isSelected(selector, candidate.name)) continue;
+      count++;
+      if (quietWith !== undefined) {
+        if (!first.mayTake(candidate) || candidate.rank < rankOf('no-data')) continue;
+        yield;
+        const values = candidate.view()?.values ?? [];
+        const labels = compiled.check.levels.map((_, i) => labelsOfLevel(compiled, values, i));
+        if (!labels.some(quietWith)) continue;
+      }
+      first.offer(candidate);
     }
-    const quiet = phases.length > 0 || (yield* hasFreshInputs(view, evaluator)) ? 'ok' : 'no-data';
-    first.offer({ rank: Math.min(rankOf(quiet), ...phases), name, view });
+    yield;
   }
   const items: EvaluationAnswer[] = [];
-  for (const { view } of first.items().slice(offset)) {
-    items.push(yield* evaluator.of(view));
+  for (const candidate of first.items().slice(offset)) {
+    const view = candidate.view();
+    if (view !== null) items.push(yield* evaluator.of(view));
     yield;
   }
   return { count, items };
 }
 
-/** Undefined is a pause. */
-function* viewsOf(
+function rankOfInstance({ alerts }: Instance, isFresh: boolean): number {
+  let rank = rankOf(isFresh ? 'ok' : 'no-data');
+  for (const { phase } of alerts) if (phase !== 'clear') rank = Math.min(rank, rankOf(phase));
+  return rank;
+}
+
+/** A page at a time. */
+function* seriesCandidates(
   state: State,
   compiled: CompiledExpressionCheck,
   evaluator: Evaluator,
-): Generator<InstanceView | null | undefined> {
-  if (compiled.check.isNamed) {
-    const { length } = compiled.formula.captures;
-    for (const { rows } of pagesOf(state.instances)) {
-      for (const { captures, checkId } of rows) {
-        if (checkId === compiled.id && captures.length === length)
-          yield evaluator.namedInstance(compiled, captures);
-      }
-      yield;
-    }
-    return;
-  }
-  const isOwn = ({ checkId }: { readonly checkId: number }): boolean => checkId === compiled.id;
+): Generator<readonly Candidate[]> {
   for (const [position, page] of pagesIn(state.tracks)) {
+    const candidates: Candidate[] = [];
     for (const [row, tracks] of page.rows.entries()) {
-      if (tracks.some(isOwn)) yield evaluator.seriesInstance(compiled, idAt(position, page, row));
+      for (const { checkId, instance, samples } of tracks) {
+        if (checkId !== compiled.id || typeof instance === 'string') continue;
+        const id = idAt(position, page, row);
+        const rank = rankOfInstance(instance, evaluator.isFresh(compiled, samples));
+        const view = () => evaluator.seriesInstance(compiled, id);
+        candidates.push({ rank, name: rowAt(state.series, id) ?? '', view });
+      }
+    }
+    yield candidates;
+  }
+}
+
+/** Undefined is a pause. */
+function* namedCandidates(
+  state: State,
+  compiled: CompiledExpressionCheck,
+  evaluator: Evaluator,
+): Generator<readonly Candidate[] | void> {
+  const { length } = compiled.formula.captures;
+  for (const { rows } of pagesOf(state.instances)) {
+    for (const { captures, checkId } of rows) {
+      const isOwn = checkId === compiled.id && captures.length === length;
+      const view = isOwn ? evaluator.namedInstance(compiled, captures) : null;
+      if (view === null) continue;
+      const rank = rankOfInstance(view.instance, yield* hasFreshInputs(view, evaluator));
+      yield [{ rank, name: instanceName(view), view: () => view }];
     }
     yield;
   }

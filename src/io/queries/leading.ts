@@ -15,8 +15,13 @@ export class Leading<Item> {
   }
 
   /** False if the item is known to be behind the wanted ones. */
+  mayTake(item: Item): boolean {
+    return this.#last === undefined || this.#compare(item, this.#last) < 0;
+  }
+
+  /** Returns what {@link mayTake} has said. */
   offer(item: Item): boolean {
-    if (this.#last !== undefined && this.#compare(item, this.#last) >= 0) return false;
+    if (!this.mayTake(item)) return false;
     this.#items.push(item);
     if (this.#items.length >= this.#countMax + SPARE_MIN) this.#last = this.items().at(-1);
     return true;

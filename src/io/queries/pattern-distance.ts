@@ -52,25 +52,25 @@ export function distanceTo({ parts, tags }: Glob): (series: string) => number {
 
 function pathCost(judges: readonly Judge[], texts: readonly string[]): number {
   const surplus = texts.length - judges.length;
-  if (surplus === 0) return alignedCost(judges, texts, 0);
+  if (surplus === 0) return alignedCost(judges, texts, texts.length);
   if (Math.abs(surplus) > 1) return Infinity;
   let best = Infinity;
   for (let skipped = 0; skipped < Math.max(judges.length, texts.length); skipped++) {
-    const cost =
-      surplus > 0
-        ? alignedCost(judges, texts.toSpliced(skipped, 1), COSTS.absentPart)
-        : alignedCost(judges.toSpliced(skipped, 1), texts, COSTS.absentPart);
-    best = Math.min(best, cost);
+    best = Math.min(best, alignedCost(judges, texts, skipped));
   }
   return best;
 }
 
-/** Infinity also if the two have nothing in common but wildcards. */
-function alignedCost(judges: readonly Judge[], texts: readonly string[], start: number): number {
-  let sum = start;
+/** The longer list loses its item at `skipped`. Infinity also if the two have nothing in common but wildcards. */
+function alignedCost(judges: readonly Judge[], texts: readonly string[], skipped: number): number {
+  const length = Math.min(judges.length, texts.length);
+  let sum = judges.length === texts.length ? 0 : COSTS.absentPart;
   let hasCommonPart = false;
-  for (const [i, { costOf, isSpecific }] of judges.entries()) {
-    const cost = costOf(texts[i] as string);
+  // From the end, where names differ most, so that most comparisons stop at their first part.
+  for (let i = length - 1; i >= 0; i--) {
+    const shifted = i < skipped ? i : i + 1;
+    const { costOf, isSpecific } = judges[judges.length > length ? shifted : i] as Judge;
+    const cost = costOf(texts[texts.length > length ? shifted : i] as string);
     sum += cost;
     if (sum > DISTANCE_MAX) return Infinity;
     hasCommonPart ||= isSpecific && cost <= COSTS.typingError;

@@ -208,6 +208,8 @@ checks:
 `);
     const failing = { name: 'site', type: 'http', polls: 1, failures: 1, problem: 'status 502' };
     desk.monitors = [{ ...failing, dropped: [], shared: null }];
+    const results = [{ monitor: 'site', part: '', problem: failing.problem }];
+    desk.node.fold([{ kind: 'polls', node: 'n1', results }]);
     desk.metrics.watchMonitors(() => desk.monitors);
     await send(desk, 'servers.a.cpu 97');
     expect((await explained(desk, 'alertname=HighCpu')).hint).toBe(
@@ -228,10 +230,12 @@ checks:
     await definitionCommand(io).parseAsync(['ls', '-o', 'wide', ...flags], { from: 'user' });
     expect(io.stdout.lines.join('\n')).toMatch(/HighCpu +file +MATCHES NOTHING .*servers\.a\.cpu/);
     expect(io.stdout.lines.join('\n')).toMatch(/Fine +file +ok +1 series, 0 pending, 0 firing/);
+    expect(io.stdout.lines.join('\n')).toMatch(/site +file +FAILING +status 502/);
     await status({ url: desk.url, timeoutMs: 60_000, format: 'table' }, io);
-    expect(io.stderr.lines).toContain(
+    expect(io.stderr.lines).toEqual([
       'warning: 2 checks match nothing: HighCpu, Half (see tocsin definition ls checks)',
-    );
+      'warning: 1 monitor fails: site (see tocsin definition ls monitors)',
+    ]);
   });
 });
 

@@ -33,7 +33,14 @@ async function busyDesk(): Promise<Desk> {
   ];
   const desk = await openDesk(
     {},
-    { checks, heartbeats: [heartbeat()], receivers: [receiver('team', true, false)] },
+    {
+      checks,
+      heartbeats: [heartbeat()],
+      monitors: [
+        { name: 'graphite', type: 'graphite', intervalMs: 1_000, timeoutMs: 1_000, settings: '{}' },
+      ],
+      receivers: [receiver('team', true, false)],
+    },
     8,
     SOURCE,
   );

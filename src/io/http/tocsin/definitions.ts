@@ -34,17 +34,17 @@ const STATUS_OF: Readonly<
       return check === undefined ? { series: 0, pending: 0, firing: 0 } : yield* statusOf(check);
     };
   },
-  heartbeats: (state) => byName((name) => heartbeatStatus(state, name) ?? {}),
+  heartbeats: (state) => byName((name) => heartbeatStatus(state, name)),
   monitors: (state, modules) => byName(monitorStatuses(state, modules)),
-  receivers: () => byName(() => ({})),
-  time_intervals: () => byName(() => ({})),
+  receivers: () => byName(() => null),
+  time_intervals: () => byName(() => null),
 };
 
-function* byName(statusOf: (name: string) => object): Steps<StatusOf> {
+function* byName(statusOf: (name: string) => object | null): Steps<StatusOf> {
   yield;
   return function* ({ name }) {
     yield;
-    return statusOf(name);
+    return statusOf(name) ?? {};
   };
 }
 

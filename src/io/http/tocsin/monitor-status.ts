@@ -6,18 +6,29 @@ import type { State } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
 import type { DefinitionItem } from '../../api/definitions.ts';
 import type { NodeStatusAnswer } from '../../api/status.ts';
+import { timeOrNull } from '../../lib/time/time-text.ts';
+import { monitorStatus } from '../../queries/monitors.ts';
 import type { HttpModules } from '../modules.ts';
 
+/** The result gives null for a name that the applied configuration lacks. */
 export function monitorStatuses(
-  _: State,
+  state: State,
   { monitors, node }: HttpModules,
-): (name: string) => DefinitionItem<'monitors'>['status'] {
+): (name: string) => DefinitionItem<'monitors'>['status'] | null {
   const { leader } = node.status();
-  const problems = new Map(monitors().map(({ name, problem }) => [name, problem]));
-  return (name) => ({
-    members: leader === null ? [] : [leader],
-    problem: problems.get(name) ?? null,
-  });
+  const reports = new Map(monitors().map((report) => [report.name, report]));
+  const byName = new Map(state.config?.command.config.monitors.map((each) => [each.name, each]));
+  return (name) => {
+    const monitor = byName.get(name);
+    if (monitor === undefined) return null;
+    const status = monitorStatus(state, monitor, { leader, local: reports.get(name) });
+    const [lastPollAt, failingSince] = [status.lastPollAt ?? 0, status.failingSince ?? 0];
+    return {
+      ...status,
+      lastPollAt: timeOrNull(lastPollAt),
+      failingSince: timeOrNull(failingSince),
+    };
+  };
 }
 
 const NAMES_MAX = 10;
@@ -30,7 +41,7 @@ export function* attention(
   const statusOf = monitorStatuses(state, modules);
   const failing: string[] = [];
   for (const { name } of state.config?.command.config.monitors ?? []) {
-    if (statusOf(name).problem !== null) failing.push(name);
+    if (typeof statusOf(name)?.problem === 'string') failing.push(name);
     yield;
   }
   const rules = yield* failingRuleNames(state);

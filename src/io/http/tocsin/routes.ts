@@ -130,7 +130,10 @@ export function tocsinRoutes(
     const reloads = { failedReload: failedReloads[0] ?? null, failedReloads };
     const status = statusJson(modules, views);
     const active = await c.get('work').steps(activeCounts(stateAtTime(modules)));
-    const needs = await c.get('work').steps(attention(modules.node.view().state, modules));
+    // A node that replays its log lacks series that the checks match.
+    const needs = status.ready
+      ? await c.get('work').steps(attention(modules.node.view().state, modules))
+      : undefined;
     const disk = await diskOf(options.dataDirectory);
     return c.json({ ...status, ...reloads, active, attention: needs, disk });
   });
