@@ -82,6 +82,11 @@ carbon:
   enabled: true
   port: 2003
 
+# carbon's pickle protocol, which carbon-relay sends. It has no authentication.
+pickle:
+  enabled: false
+  port: 2004
+
 # A member refuses input before it reaches the memory limit. A CPU limit would delay heartbeats.
 resources:
   requests:

@@ -93,6 +93,7 @@ export interface Addresses {
   readonly http: string;
   readonly peer: string;
   readonly carbon: string;
+  readonly pickle?: string;
 }
 
 export class Daemon {

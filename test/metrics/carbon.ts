@@ -1,4 +1,4 @@
-/** A real carbon-cache (Debian's graphite-carbon) on free ports, and what it has stored. */
+/** A real carbon-cache (Debian's graphite-carbon) on free ports, and what it has stored; and a real carbon-relay. */
 
 import { execFile, spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
@@ -50,23 +50,9 @@ export class Carbon {
       MAX_CREATES_PER_MINUTE: 'inf',
       USER: '',
     };
-    const lines = Object.entries(settings).map(([name, value]) => `${name} = ${value}\n`);
-    const config = path.join(folder, 'carbon.conf');
-    await writeFile(config, `[cache]\n${lines.join('')}`);
     const schemas = '[all]\npattern = .*\nretentions = 10s:1h\n';
     await writeFile(path.join(folder, 'storage-schemas.conf'), schemas);
-    const child = spawn(program, [`--config=${config}`, '--nodaemon', 'start'], {
-      env,
-      stdio: 'ignore',
-    });
-    onTestFinished(async () => {
-      await killed(child);
-      await rm(folder, { recursive: true, force: true });
-    });
-    await until(() => {
-      if (child.exitCode !== null) throw new Error(`carbon-cache ended with ${child.exitCode}`);
-      return isListening(line);
-    });
+    await run('cache', folder, settings);
     return new Carbon(line, folder);
   }
 
@@ -85,6 +71,48 @@ export class Carbon {
     const files = await readdir(path.join(this.#folder, 'whisper/tocsin'), { recursive: true });
     return files.filter((file) => file.endsWith('.wsp'));
   }
+}
+
+/** Starts a relay to a pickle port, with the settings of the manual. Returns its port for lines. */
+export async function startRelay(destination: string): Promise<number> {
+  const folder = await mkdtemp(path.join(tmpdir(), 'tocsin-carbon-'));
+  const line = await freePort();
+  await writeFile(path.join(folder, 'storage-schemas.conf'), '');
+  await run('relay', folder, {
+    STORAGE_DIR: folder,
+    LOG_DIR: path.join(folder, 'log'),
+    PID_DIR: folder,
+    LINE_RECEIVER_INTERFACE: '127.0.0.1',
+    LINE_RECEIVER_PORT: line,
+    PICKLE_RECEIVER_PORT: 0,
+    USER: '',
+    RELAY_METHOD: 'consistent-hashing',
+    DESTINATIONS: destination,
+    REPLICATION_FACTOR: 1,
+    DYNAMIC_ROUTER: 'True',
+  });
+  return line;
+}
+
+/** Resolves when it listens for lines. It is stopped after the test, and its folder is removed. */
+async function run(
+  kind: 'cache' | 'relay',
+  folder: string,
+  settings: Readonly<Record<string, string | number>>,
+): Promise<void> {
+  const lines = Object.entries(settings).map(([name, value]) => `${name} = ${value}\n`);
+  const config = path.join(folder, 'carbon.conf');
+  await writeFile(config, `[${kind}]\n${lines.join('')}`);
+  const flags = [`--config=${config}`, '--nodaemon', 'start'];
+  const child = spawn(path.join(usr, `bin/carbon-${kind}`), flags, { env, stdio: 'ignore' });
+  onTestFinished(async () => {
+    await killed(child);
+    await rm(folder, { recursive: true, force: true });
+  });
+  await until(() => {
+    if (child.exitCode !== null) throw new Error(`carbon-${kind} ended with ${child.exitCode}`);
+    return isListening(Number(settings['LINE_RECEIVER_PORT']));
+  });
 }
 
 async function killed(child: ChildProcess): Promise<void> {

@@ -121,6 +121,7 @@ test('a default of the page, written out, changes nothing', () => {
     "monitors: [{name: a, http: {url: 'http://a'}}]",
     "monitors: [{name: a, graphite: {url: 'http://a', targets: [a]}}]",
     'monitors: [{name: a, host: {}}]',
+    "monitors: [{name: a, tcp: {address: 'a:1'}}]",
     "monitors: [{name: a, prometheus: {url: 'http://a', rule_files: [a]}}]",
     "heartbeats: [{name: a, cron: '0 3 * * *', grace: 1h}]",
     'delivery_failures: {receiver: team}',

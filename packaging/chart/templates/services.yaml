@@ -20,6 +20,9 @@ spec:
     - {name: carbon, port: {{ .Values.carbon.port }}, targetPort: carbon, protocol: TCP}
     - {name: carbon-udp, port: {{ .Values.carbon.port }}, targetPort: carbon-udp, protocol: UDP}
     {{- end }}
+    {{- if .Values.pickle.enabled }}
+    - {name: pickle, port: {{ .Values.pickle.port }}, targetPort: pickle, protocol: TCP}
+    {{- end }}
 ---
 apiVersion: v1
 kind: Service

@@ -81,6 +81,9 @@ spec:
             {{- if .Values.carbon.enabled }}
             - --carbon={{ $host }}:2003
             {{- end }}
+            {{- if .Values.pickle.enabled }}
+            - --pickle={{ $host }}:2004
+            {{- end }}
             - --peer={{ $host }}:9094
             - --advertise=$(POD_IP)
             - --peers={{ include "tocsin.hosts" . | replace "," ":9094," }}:9094
@@ -114,6 +117,9 @@ spec:
             {{- if .Values.carbon.enabled }}
             - {name: carbon, containerPort: 2003, protocol: TCP}
             - {name: carbon-udp, containerPort: 2003, protocol: UDP}
+            {{- end }}
+            {{- if .Values.pickle.enabled }}
+            - {name: pickle, containerPort: 2004, protocol: TCP}
             {{- end }}
           {{- range $key, $path := dict "startupProbe" "/-/healthy" "livenessProbe" "/-/healthy" "readinessProbe" "/-/ready" }}
           {{- with get $.Values $key }}

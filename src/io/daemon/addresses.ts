@@ -4,8 +4,12 @@ import { hostname } from 'node:os';
 import { addressText, parseAddress, reachableAt } from '../net/addresses.ts';
 
 export class NodeAddresses {
-  /** As HOST:PORT; each is empty until it is bound. */
-  readonly bound = { http: '', peer: '', carbon: '' };
+  /** As HOST:PORT; each is empty until it is bound, and `pickle` is absent. */
+  readonly bound: { http: string; peer: string; carbon: string; pickle?: string } = {
+    http: '',
+    peer: '',
+    carbon: '',
+  };
   readonly #hostname = hostname();
   readonly #advertise: string | null;
 

@@ -1,4 +1,4 @@
-/** Binds the carbon port, and closes it with the daemon. */
+/** Binds the carbon ports, and closes them with the daemon. */
 
 import { listenCarbon } from '../monitors/carbon/carbon.ts';
 import type { IngestCounters } from '../monitors/ingest-counters.ts';
@@ -20,13 +20,16 @@ export interface CarbonModules {
   readonly cleanups: Cleanups;
 }
 
-/** Returns the address that is bound. Rejects with a StartupError when it is taken. */
+/** Returns the addresses that are bound. Rejects with a StartupError when one is taken. */
 export async function bindCarbon(
-  options: Pick<DaemonOptions, 'carbon' | 'lateAfterMs' | 'memoryLimitBytes' | 'moreHttp'>,
+  options: Pick<
+    DaemonOptions,
+    'carbon' | 'lateAfterMs' | 'memoryLimitBytes' | 'moreHttp' | 'pickle'
+  >,
   { cleanups, ingestCounters, logger, node }: CarbonModules,
-): Promise<string> {
+): Promise<{ readonly carbon: string; readonly pickle?: string }> {
   const modules = { clock: senderClock(node, realClock), ingest: node, ingestCounters, logger };
-  const { carbon, lateAfterMs } = options;
+  const { carbon, lateAfterMs, pickle } = options;
   const connectionsMax = connectionShares(options).carbon;
   const waitingBytesMax = memoryShares(options.memoryLimitBytes).queueBytes;
   const started = await listenCarbon(
@@ -35,5 +38,8 @@ export async function bindCarbon(
   );
   if (!started.ok) throw new StartupError(addressTaken('--carbon', carbon, started.message));
   cleanups.add('carbon', () => started.listener.stop());
-  return started.listener.address;
+  if (pickle === undefined) return { carbon: started.listener.address };
+  const second = await started.listener.listenPickle(pickle);
+  if (!second.ok) throw new StartupError(addressTaken('--pickle', pickle, second.message));
+  return { carbon: started.listener.address, pickle: second.address };
 }

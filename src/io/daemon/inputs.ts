@@ -28,7 +28,8 @@ export async function startInputs(
   { addresses, cleanups, instruments, logger, node }: InputModules,
 ): Promise<() => readonly MonitorReport[]> {
   const { ingestCounters, metrics } = instruments;
-  addresses.bound.carbon = await bindCarbon(options, { node, ingestCounters, logger, cleanups });
+  const bound = await bindCarbon(options, { node, ingestCounters, logger, cleanups });
+  Object.assign(addresses.bound, bound);
   metrics.watch(node);
   metrics.watchDrops(() => ingestCounters.dropped);
   startGraphite(options, { clock: realClock, logger, metrics, cleanups });

@@ -29,6 +29,8 @@ export interface DaemonOptions {
   readonly moreHttp: readonly HostPort[];
   readonly peer: HostPort;
   readonly carbon: HostPort;
+  /** Where to listen for carbon's pickle protocol, if at all. */
+  readonly pickle?: HostPort | undefined;
   /** Path under which HTTP is served, without a slash at its end; empty for none. */
   readonly httpPrefix: string;
   /**

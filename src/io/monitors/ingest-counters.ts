@@ -24,7 +24,9 @@ export const DROP_REASONS = [
   'cut-off',
   /** Its own time is older than the limit, so it does not describe the present. */
   'late',
-  /** A part of an answer that is not a series, or not a pair of a number and a time. */
+  /** A frame of the pickle protocol that is broken, too long or more than data; it counts as one. */
+  'bad-pickle',
+  /** A part of an answer or a frame that is not a series, or not a pair of a number and a time. */
   'bad-point',
   /** Another series of the same answer has the same name, and another value. */
   'duplicate-name',

@@ -24,6 +24,7 @@ import {
 
 export interface CommonFlags {
   readonly carbon: HostPort;
+  readonly pickle?: HostPort;
   readonly retention: Retention;
   readonly memoryLimit?: number;
   readonly allowedHost: readonly string[];
@@ -47,6 +48,7 @@ type CommonOptions = Pick<
   | 'expandsEnv'
   | 'autoReloads'
   | 'carbon'
+  | 'pickle'
   | 'allowedHosts'
   | 'corsOrigins'
   | 'trustedProxies'
@@ -69,6 +71,14 @@ export function addCommonFlags(command: Command, carbon: string): void {
   command
     .addOption(
       address('--carbon', 'listen address for the Graphite line protocol, TCP and UDP', carbon),
+    )
+    .addOption(
+      env(
+        new Option(
+          '--pickle <host:port>',
+          "listen address for carbon's pickle protocol; off by default",
+        ),
+      ).argParser(parseAddress),
     )
     .addOption(
       env(new Option('--retention <limits>', 'history kept for replay: 14d, 20GB or both'))
@@ -176,6 +186,7 @@ export function commonOptions(flags: CommonFlags): CommonOptions {
     expandsEnv: flags.configExpandEnv,
     autoReloads: flags.configAutoReload,
     carbon: flags.carbon,
+    pickle: flags.pickle,
     allowedHosts: flags.allowedHost,
     corsOrigins: flags.corsOrigin,
     trustedProxies: flags.trustedProxy,

@@ -46,6 +46,7 @@ export function optionsAfterRestart(
     http: same(options.http, bound.http),
     peer: same(options.peer, bound.peer),
     carbon: same(options.carbon, bound.carbon),
+    pickle: options.pickle && same(options.pickle, bound.pickle ?? ''),
     // It has taken effect, and an empty directory would refuse it.
     standalone: false,
   };

@@ -1,5 +1,5 @@
 /**
- * Listens for carbon's plaintext protocol, over TCP and UDP on one address.
+ * Listens for carbon's plaintext protocol, over TCP and UDP on one address, and for its pickle protocol on another.
  *
  * Promise: a sender cannot use more than a few megabytes or keep others out with an unused connection, and
  * gets no answer: readings that the node cannot accept are dropped and counted. {@link CarbonLines}
@@ -20,6 +20,7 @@ import {
 } from './carbon-lines.ts';
 import type { IngestCounters } from '../ingest-counters.ts';
 import { ReadingBatch } from '../reading-batch.ts';
+import { PickleFrames, PickleWork } from './pickle-frames.ts';
 import { CarbonStream, piecesOf, ReadingTurns, type ReadLines } from './reading-turns.ts';
 import { SeriesTable } from './series-table.ts';
 
@@ -27,7 +28,7 @@ export interface CarbonOptions {
   readonly host: string;
   /** 0 chooses a port that is free for both TCP and UDP. */
   readonly port: number;
-  /** The most concurrent senders; each costs a file descriptor, 8 KiB, and 128 KiB more while it is paused. */
+  /** The most concurrent senders of both protocols; each costs a file descriptor, 8 KiB, and 128 KiB more while it is paused. */
   readonly connectionsMax?: number;
   /**
    * After this long without a byte a connection may be closed, but only when no further one would
@@ -50,13 +51,21 @@ export interface CarbonModules {
 export interface CarbonListener {
   /** `HOST:PORT`, with the chosen port. */
   readonly address: string;
-  /** Closes both sockets and every connection, and hands over the readings so far. */
+  /** Also listens for the pickle protocol, with the same limits. Call it once at most. */
+  listenPickle(at: Pick<CarbonOptions, 'host' | 'port'>): Promise<PickleStarted>;
+  /** Closes all sockets and every connection, and hands over the readings so far. */
   stop(): Promise<void>;
 }
 
-export type CarbonStarted =
-  | { readonly ok: true; readonly listener: CarbonListener }
-  | { readonly ok: false; readonly code: string; readonly message: string };
+interface Refusal {
+  readonly ok: false;
+  readonly code: string;
+  readonly message: string;
+}
+
+export type CarbonStarted = { readonly ok: true; readonly listener: CarbonListener } | Refusal;
+
+type PickleStarted = { readonly ok: true; readonly address: string } | Refusal;
 
 /** Starts to listen. An error has the system's code, such as `EADDRINUSE`. */
 export async function listenCarbon(
@@ -73,19 +82,34 @@ export async function listenCarbon(
   const bound = await bindBoth(options);
   if (!bound.ok) return bound;
   const { server, udp } = bound;
-  const connections = acceptSenders(server, options, readers, modules);
+  const { accept, connections } = senders(options, readers, modules);
+  const servers = [server];
+  accept(server, (socket) => linesOf(socket, options, readers));
+  const listenPickle: CarbonListener['listenPickle'] = async ({ host, port }) => {
+    const pickle = net.createServer(SERVER_OPTIONS);
+    try {
+      await listening(pickle, () => pickle.listen({ host, port, exclusive: true }));
+    } catch (error) {
+      return refusalOf(host, port, 'pickle', error);
+    }
+    const work = new PickleWork();
+    servers.push(pickle);
+    accept(pickle, (socket) => framesOf(socket, options, readers, work));
+    return { ok: true, address: addressText(pickle) };
+  };
   readDatagrams(udp, options, readers, modules);
   const stop = async (): Promise<void> => {
-    const closed = Promise.all([once(server, 'close'), once(udp, 'close')]);
-    server.close();
-    udp.close();
+    const closed = Promise.all([...servers, udp].map((each) => once(each, 'close')));
+    for (const each of [...servers, udp]) each.close();
     for (const socket of connections) socket.destroy();
     await closed;
     readers.turns.finish();
     readers.batch.flush();
   };
-  return { ok: true, listener: { address: addressText(server), stop } };
+  return { ok: true, listener: { address: addressText(server), listenPickle, stop } };
 }
+
+const SERVER_OPTIONS = { keepAlive: true, noDelay: true } as const;
 
 /** Some connections for each of a few hundred machines; their unfinished lines take 32 MiB. */
 export const CARBON_CONNECTIONS_MAX = 4_096;
@@ -109,15 +133,13 @@ interface Readers extends CarbonLinesModules {
   readonly turns: ReadingTurns;
 }
 
-type Bound =
-  | { readonly ok: true; readonly server: Server; readonly udp: UdpSocket }
-  | { readonly ok: false; readonly code: string; readonly message: string };
+type Bound = { readonly ok: true; readonly server: Server; readonly udp: UdpSocket } | Refusal;
 
 /** Binds TCP first and UDP to the port that it got. */
 async function bindBoth({ host, port }: CarbonOptions): Promise<Bound> {
   let refusal: Bound = refusalOf(host, port, 'TCP', {});
   for (let tries = 0; tries < (port === 0 ? PORT_TRIES_MAX : 1); tries++) {
-    const server = net.createServer({ keepAlive: true, noDelay: true });
+    const server = net.createServer(SERVER_OPTIONS);
     try {
       await listening(server, () => server.listen({ host, port, exclusive: true }));
     } catch (error) {
@@ -144,7 +166,7 @@ async function listening(socket: Server | UdpSocket, start: () => void): Promise
   await listens;
 }
 
-function refusalOf(host: string, port: number, protocol: string, error: unknown): Bound {
+function refusalOf(host: string, port: number, protocol: string, error: unknown): Refusal {
   const code = (error as NodeJS.ErrnoException).code ?? 'EUNKNOWN';
   const hint =
     code === 'EADDRINUSE' ? 'another process has it; stop it, or give another port' : code;
@@ -152,52 +174,88 @@ function refusalOf(host: string, port: number, protocol: string, error: unknown)
   return { ok: false, code, message };
 }
 
-function acceptSenders(
-  server: Server,
+/** Reads one connection in one of the protocols. */
+interface Sender {
+  readonly stream: CarbonStream;
+  readonly decode: (chunk: Buffer) => Buffer;
+  readonly read: ReadLines;
+  readonly end: (isOrderly: boolean) => void;
+}
+
+function linesOf(socket: Socket, options: CarbonOptions, readers: Readers): Sender {
+  const lines = new CarbonLines({ ...linesOptions(options), host: socket.remoteAddress }, readers);
+  return {
+    stream: new CarbonStream(socket.remoteAddress ?? '', socket),
+    decode: toUtf8Stream(),
+    read: (bytes) => lines.read(bytes),
+    end: (isOrderly) => (isOrderly ? lines.end() : lines.abort()),
+  };
+}
+
+function framesOf(
+  socket: Socket,
   options: CarbonOptions,
   readers: Readers,
+  work: PickleWork,
+): Sender {
+  const host = socket.remoteAddress;
+  const frames = new PickleFrames({
+    work,
+    host,
+    lines: new CarbonLines({ ...linesOptions(options), host }, readers),
+    ingestCounters: readers.ingestCounters,
+    close: () => socket.destroy(),
+  });
+  return {
+    stream: new CarbonStream(host ?? '', socket, frames),
+    decode: (chunk) => chunk,
+    read: (bytes) => frames.read(bytes),
+    end: () => frames.end(),
+  };
+}
+
+interface Senders {
+  readonly connections: ReadonlySet<Socket>;
+  readonly accept: (server: Server, senderOf: (socket: Socket) => Sender) => void;
+}
+
+/** The connections of all servers have one limit. */
+function senders(
+  { connectionsMax = CARBON_CONNECTIONS_MAX, idleMs = IDLE_MS }: CarbonOptions,
+  { turns }: Readers,
   { clock, logger }: CarbonModules,
-): ReadonlySet<Socket> {
+): Senders {
   const connections = new Set<Socket>();
   // The longest idle comes first.
   const idle = new Set<Socket>();
   const keepOneFree = (): void => {
     const [longest] = idle;
-    if (longest === undefined || connections.size < server.maxConnections) return;
+    if (longest === undefined || connections.size < connectionsMax) return;
     idle.delete(longest);
     connections.delete(longest);
     longest.destroy();
   };
   let refused = 0;
-  server.maxConnections = options.connectionsMax ?? CARBON_CONNECTIONS_MAX;
-  server.on('error', ({ message }) => logger.warn('carbon TCP socket failed', { message }));
-  server.on('drop', (from) => {
-    refused++;
-    if (refused > 1) return;
-    const peer = from?.remoteAddress;
+  const refuse = (socket: Socket): void => {
+    const peer = socket.remoteAddress;
+    socket.destroy();
+    if (++refused > 1) return;
     clock.after(SHOW_AFTER_MS, () => {
       logger.warn('carbon connections refused: too many are open', { count: refused, peer });
       refused = 0;
     });
-  });
-  server.on('connection', (socket) => {
+  };
+  const serve = (socket: Socket, { decode, end, read, stream }: Sender): void => {
     connections.add(socket);
     keepOneFree();
-    const lines = new CarbonLines(
-      { ...linesOptions(options), host: socket.remoteAddress },
-      readers,
-    );
-    socket.setTimeout(options.idleMs ?? IDLE_MS);
+    socket.setTimeout(idleMs);
     socket.on('timeout', () => {
       idle.add(socket);
       keepOneFree();
     });
-    const stream = new CarbonStream(socket.remoteAddress ?? '', socket);
-    const read: ReadLines = (bytes) => lines.read(bytes);
-    const toUtf8 = toUtf8Stream();
     socket.on('data', (chunk: Buffer) => {
       idle.delete(socket);
-      readers.turns.add(stream, piecesOf(toUtf8(chunk)), read);
+      turns.add(stream, piecesOf(decode(chunk)), read);
     });
     // A reset that arrives together with data is reported as an end; an empty write fails after it.
     socket.on('end', () => socket.write(''));
@@ -207,10 +265,17 @@ function acceptSenders(
       connections.delete(socket);
       idle.delete(socket);
       const isOrderly = socket.readableEnded && !hadError;
-      readers.turns.end(stream, () => (isOrderly ? lines.end() : lines.abort()));
+      turns.end(stream, () => end(isOrderly));
     });
-  });
-  return connections;
+  };
+  const accept: Senders['accept'] = (server, senderOf) => {
+    server.on('error', ({ message }) => logger.warn('carbon TCP socket failed', { message }));
+    server.on('connection', (socket) => {
+      if (connections.size >= connectionsMax) refuse(socket);
+      else serve(socket, senderOf(socket));
+    });
+  };
+  return { connections, accept };
 }
 
 function linesOptions({ lateAfterMs = 0 }: CarbonOptions): CarbonLinesOptions {

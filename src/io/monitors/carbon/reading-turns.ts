@@ -18,6 +18,8 @@ export type ReadLines = (bytes: Buffer) => number;
 export class CarbonStream {
   readonly host: string;
   readonly socket: { pause(): unknown; resume(): unknown };
+  /** While it is unfinished, it gets the same piece again: the last bytes of a frame can start much work. */
+  readonly reader: { readonly isUnfinished: boolean };
   /** Where its pieces wait, and their bytes. */
   backlog: Backlog | null = null;
   bytes = 0;
@@ -25,8 +27,9 @@ export class CarbonStream {
   isPaused = false;
   onEnd: (() => void) | null = null;
 
-  constructor(host: string, socket: CarbonStream['socket']) {
+  constructor(host: string, socket: CarbonStream['socket'], reader = { isUnfinished: false }) {
     this.host = host;
+    this.reader = reader;
     this.socket = socket;
   }
 }
@@ -168,8 +171,10 @@ export class ReadingTurns {
 
   /** Reads the first piece, and returns its cost. */
   #read(backlog: Backlog): number {
-    const { bytes, read, size, stream } = backlog.pieces.shift() as Piece;
+    const { bytes, read, size, stream } = backlog.pieces[0] as Piece;
     const slow = read(bytes);
+    if (stream.reader.isUnfinished) return PIECE_BYTES_MIN + SLOW_LINE_COST * slow;
+    backlog.pieces.shift();
     this.#bytes -= size;
     stream.bytes -= size;
     if (backlog.pieces.length === 0) this.#remove(backlog);

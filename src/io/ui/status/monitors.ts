@@ -20,7 +20,7 @@ export function monitorsSection({ monitors, now }: PageFacts): Markup {
     items: sorted.slice(0, ROWS_MAX),
     count: sorted.length,
     row: (monitor) => monitorRow(monitor, now),
-    empty: 'No monitor runs here: they run on the leader.',
+    empty: 'No monitor runs here: by default they run on the leader.',
   });
 }
 

@@ -1,0 +1,234 @@
+/**
+ * Reads carbon's pickle protocol from the bytes of one sender: frames of a 4-byte length and a list of
+ * `(name, (time, value))`. Each item becomes a line for {@link CarbonLines}, so both protocols have the same rules.
+ *
+ * Promise: the same bytes give the same readings however they are cut into chunks. A bad frame drops only itself, and so
+ * does a bad item. Each call takes a short time, and the memory of all senders together is bounded.
+ */
+
+import type { DropReason, IngestCounters } from '../ingest-counters.ts';
+import { CARBON, LINE_BYTES_MAX, type CarbonLines } from './carbon-lines.ts';
+import { unpickle, type Pickled } from './pickle.ts';
+
+/** As in carbon. */
+export const FRAME_BYTES_MAX = 1024 * 1024;
+/** The memo lets a frame repeat a long name for two bytes. */
+const FRAME_LINES_BYTES_MAX = 32 * FRAME_BYTES_MAX;
+/** Of all senders; as much as their unfinished lines may take. */
+const UNFINISHED_BYTES_MAX = 32 * FRAME_BYTES_MAX;
+
+const HEAD_BYTES = 4;
+const STEP_BYTES = 8_192;
+/** What a time, a value and the blanks of a line count as. */
+const ITEM_BYTES = 32;
+/** A step costs as much as so many slow lines. */
+const STEP_COST = 6;
+
+/** What all senders share. Only {@link PickleFrames} uses its fields. */
+export class PickleWork {
+  /** One frame is decoded at a time, by whichever sender has its turn: its values take many times its bytes. */
+  job: { readonly owner: PickleFrames; readonly steps: Iterator<number, number> } | null = null;
+  /** The senders with a part of a frame, the oldest first, and the bytes that they hold. */
+  readonly unfinished = new Set<PickleFrames>();
+  bytes = 0;
+}
+
+export interface PickleFramesModules {
+  readonly work: PickleWork;
+  readonly lines: Pick<CarbonLines, 'read'>;
+  readonly ingestCounters: IngestCounters;
+  /** The address of the sender, without its port. */
+  readonly host: string | undefined;
+  readonly close: () => void;
+}
+
+const EMPTY = Buffer.alloc(0);
+
+export class PickleFrames {
+  readonly #modules: PickleFramesModules;
+  /** How much of the present chunk is read. */
+  #at = 0;
+  #isUnfinished = false;
+  #isClosed = false;
+  /** The bytes of the head that are read, and the length that they give. */
+  #headBytes = 0;
+  #length = 0;
+  /** The bytes of the frame that are read; `#body` has them, or is null if the frame is skipped. */
+  #bodyBytes = 0;
+  #body: Buffer | null = EMPTY;
+
+  constructor(modules: PickleFramesModules) {
+    this.#modules = modules;
+  }
+
+  /** Whether {@link read} must be called again with the same chunk. */
+  get isUnfinished(): boolean {
+    return this.#isUnfinished;
+  }
+
+  /** Reads some of the next bytes of the stream. Returns its cost as a number of slow lines. */
+  read(chunk: Buffer): number {
+    const { work } = this.#modules;
+    let cost = 0;
+    while (cost < STEP_COST && this.#hasWork(chunk)) {
+      if (work.job === null) {
+        this.#take(chunk);
+        continue;
+      }
+      const step = work.job.steps.next();
+      if (step.done === true) work.job = null;
+      cost += step.value + (step.done === true ? 0 : STEP_COST);
+    }
+    this.#isUnfinished = this.#hasWork(chunk);
+    if (!this.#isUnfinished) this.#at = 0;
+    return cost;
+  }
+
+  /** The stream has ended. */
+  end(): void {
+    if (this.#headBytes > 0 && this.#body !== null) {
+      this.#drop('bad-pickle', 'the connection ended within a frame');
+    }
+    this.#release();
+  }
+
+  #hasWork(chunk: Buffer): boolean {
+    return this.#modules.work.job?.owner === this || (this.#at < chunk.length && !this.#isClosed);
+  }
+
+  /** Reads up to the end of a frame, which then becomes the job. */
+  #take(chunk: Buffer): void {
+    for (; this.#headBytes < HEAD_BYTES; this.#headBytes++) {
+      if (this.#at === chunk.length) return;
+      this.#length = this.#length * 256 + (chunk[this.#at++] as number);
+    }
+    if (this.#length > FRAME_BYTES_MAX) return this.#refuseLength();
+    const part = chunk.subarray(this.#at, this.#at + this.#length - this.#bodyBytes);
+    this.#at += part.length;
+    const isWhole = part.length === this.#length;
+    if (!isWhole) this.#keep(part);
+    this.#bodyBytes += part.length;
+    if (this.#bodyBytes < this.#length) return;
+    const frame = isWhole ? part : this.#body;
+    if (frame !== null) this.#modules.work.job = { owner: this, steps: this.#readFrame(frame) };
+    this.#release();
+    [this.#headBytes, this.#length, this.#bodyBytes, this.#body] = [0, 0, 0, EMPTY];
+  }
+
+  #refuseLength(): void {
+    const sample = `a frame of ${this.#length} bytes, over ${FRAME_BYTES_MAX}: is the sender set to pickle?`;
+    this.#drop('bad-pickle', sample);
+    this.#isClosed = true;
+    this.#body = null;
+    this.#modules.close();
+  }
+
+  /** The buffer grows with the bytes that arrive, so that a length alone reserves nothing. */
+  #keep(part: Buffer): void {
+    const { work } = this.#modules;
+    if (this.#body === null || part.length === 0) return;
+    const needed = this.#bodyBytes + part.length;
+    if (needed > this.#body.length) {
+      const larger = Buffer.allocUnsafeSlow(Math.min(this.#length, 4 * needed));
+      this.#body.copy(larger);
+      work.bytes += larger.length - this.#body.length;
+      work.unfinished.add(this);
+      this.#body = larger;
+    }
+    part.copy(this.#body, this.#bodyBytes);
+    for (const oldest of work.unfinished) {
+      if (work.bytes <= UNFINISHED_BYTES_MAX) break;
+      oldest.#drop('queue-full', 'a frame, because too many unfinished ones wait');
+      oldest.#release();
+    }
+  }
+
+  #release(): void {
+    const { work } = this.#modules;
+    if (work.unfinished.delete(this)) work.bytes -= this.#body?.length ?? 0;
+    this.#body = null;
+  }
+
+  /** Yields and returns numbers of slow lines. */
+  *#readFrame(frame: Buffer): Generator<number, number> {
+    const parser = unpickle(frame);
+    let parsed = parser.next();
+    for (; parsed.done !== true; parsed = parser.next()) yield 0;
+    if ('problem' in parsed.value) return this.#drop('bad-pickle', parsed.value.problem);
+    const items = parsed.value.value;
+    if (!Array.isArray(items)) return this.#drop('bad-pickle', 'the frame is not a list');
+    if (items.reduce<number>((sum, item) => sum + bytesOf(item), 0) > FRAME_LINES_BYTES_MAX) {
+      return this.#drop('bad-pickle', `its items have over ${FRAME_LINES_BYTES_MAX} bytes`);
+    }
+    let [text, bytes] = ['', 0];
+    for (const item of items) {
+      text += this.#lineOf(item);
+      bytes += bytesOf(item);
+      if (bytes < STEP_BYTES) continue;
+      yield this.#modules.lines.read(Buffer.from(text, 'latin1'));
+      [text, bytes] = ['', 0];
+    }
+    const slow = this.#modules.lines.read(Buffer.from(text, 'latin1'));
+    // A short frame may hold many long lines, too.
+    return slow + Math.floor((STEP_COST * bytes) / STEP_BYTES);
+  }
+
+  /** Empty for an item that is dropped here, because its line would mean something else. */
+  #lineOf(item: Pickled): string {
+    const reading = readingOf(item);
+    if (reading === null) {
+      this.#drop('bad-point', 'an item of a frame is not (name, (time, value))');
+    } else if (bytesOf(item) > LINE_BYTES_MAX + ITEM_BYTES) {
+      this.#drop('too-long', reading.name);
+    } else if (!FIELD.test(reading.name)) {
+      this.#drop('bad-name', reading.name);
+    } else {
+      const [time, value] = [fieldOf(reading.time), fieldOf(reading.value)];
+      if (time !== null && value !== null) return `${reading.name} ${value} ${time}\n`;
+      this.#drop('bad-point', `${reading.name}: its time or value is not a number`);
+    }
+    return '';
+  }
+
+  /** A frame counts as one reading, because its items are not known. Returns its cost. */
+  #drop(reason: DropReason, sample: string): number {
+    const { host, ingestCounters } = this.#modules;
+    ingestCounters.receive(1);
+    ingestCounters.drop(reason, CARBON, 1, () => sample, host);
+    return 1;
+  }
+}
+
+interface Reading {
+  readonly name: string;
+  readonly time: Pickled | undefined;
+  readonly value: Pickled | undefined;
+}
+
+function readingOf(item: Pickled): Reading | null {
+  if (!Array.isArray(item) || item.length !== 2) return null;
+  const [name, point] = item;
+  if (typeof name !== 'string' || !Array.isArray(point) || point.length !== 2) return null;
+  return { name, time: point[0], value: point[1] };
+}
+
+/** About the length of its line. */
+function bytesOf(item: Pickled): number {
+  const reading = readingOf(item);
+  if (reading === null) return ITEM_BYTES;
+  return ITEM_BYTES + reading.name.length + lengthOf(reading.time) + lengthOf(reading.value);
+}
+
+function lengthOf(value: Pickled | undefined): number {
+  return typeof value === 'string' ? value.length : 0;
+}
+
+/** Bytes without a blank or a newline. */
+const FIELD = /^[!-\xff]+$/;
+
+/** Python allows blanks around a number in a text. */
+function fieldOf(value: Pickled | undefined): string | null {
+  if (typeof value === 'number') return String(value);
+  const text = typeof value === 'string' ? value.trim() : '';
+  return FIELD.test(text) ? text : null;
+}
