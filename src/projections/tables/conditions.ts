@@ -4,8 +4,11 @@
  * A *listening time* is log time without the gaps before it, so that a gap counts towards no duration.
  */
 
+import { rowAt, rowsOf, type Pages } from '../store/pages.ts';
 import type { SortedList } from '../store/sorted-list.ts';
-import { keyed, numbered } from './layout.ts';
+import { entries, type Table } from '../store/table.ts';
+import type { Facts } from './facts.ts';
+import { keyed, numbered, section, type Column } from './layout.ts';
 
 /** One series as one input of one check sees it. */
 export interface Track {
@@ -70,12 +73,81 @@ export function newInstance(startedAt: number): Instance {
   return { startedAt, wakeAt: 0, hadValue: false, held: NONE, alerts: NONE };
 }
 
+interface ShownAlert extends LevelAlert {
+  /** Its series, or its captures. */
+  readonly instance: string;
+  readonly severity: string;
+  readonly check: string;
+}
+
+const COLUMNS: readonly Column<ShownAlert>[] = [
+  { title: 'INSTANCE', cell: ({ instance }) => instance },
+  { title: 'LEVEL', cell: ({ severity }) => severity },
+  {
+    title: 'STATE',
+    cell: ({ coolsUntil, phase }) => (phase === 'clear' && coolsUntil > 0 ? 'cooldown' : phase),
+  },
+  { title: 'SINCE', cell: ({ phase, since }, timeText) => timeText(phase === 'clear' ? 0 : since) },
+  { title: 'VALUE', cell: ({ value }) => String(value) },
+  { title: 'CHECK', cell: ({ check }) => check },
+];
+
 /** By series id; a series that no expression check matches has no row. */
-export const TRACKS = { ...numbered<readonly Track[]>(), counted: 'never', section: null } as const;
+export const TRACKS = {
+  ...numbered<readonly Track[]>(),
+  counted: 'never',
+  section: section('EXPRESSION CHECKS OF ONE PATTERN', alertsOfTracks, COLUMNS),
+} as const;
 
 /** By the id of the check and the values of the captures. */
 export const INSTANCES = {
   ...keyed<NamedInstance>(),
   counted: 'with rows',
-  section: null,
+  section: section('EXPRESSION CHECKS OF NAMED INPUTS', alertsOfInstances, COLUMNS),
 } as const;
+
+function* alertsOfTracks(state: {
+  readonly tracks: Pages<readonly Track[]>;
+  readonly series: Pages<string>;
+  readonly facts: Facts;
+}): Generator<ShownAlert> {
+  const shown = alertsShown(state.facts);
+  // oxlint-disable-next-line walks/in-steps -- tools print it
+  for (const [id, tracks] of rowsOf(state.tracks)) {
+    for (const { checkId, instance } of tracks) {
+      if (typeof instance === 'string') continue;
+      yield* shown(checkId, instance, [rowAt(state.series, id) ?? `series ${id}`]);
+    }
+  }
+}
+
+function* alertsOfInstances(state: {
+  readonly instances: Table<NamedInstance>;
+  readonly facts: Facts;
+}): Generator<ShownAlert> {
+  const shown = alertsShown(state.facts);
+  for (const [, row] of entries(state.instances)) yield* shown(row.checkId, row, row.captures);
+}
+
+/** The three parts of `expressionCheckKey`. */
+type CheckKey = readonly [labels: string, captures: string, severities: readonly (string | null)[]];
+
+/** Names come from the keys of the checks, so that a snapshot with a damaged configuration still has them. */
+function alertsShown({
+  checkIds,
+}: Facts): (
+  checkId: number,
+  instance: Instance,
+  values: readonly string[],
+) => readonly ShownAlert[] {
+  const keys = new Map(Object.entries(checkIds).map(([key, id]) => [id, key]));
+  return (checkId, { alerts }, values) =>
+    alerts.map((alert) => {
+      const key = keys.get(checkId);
+      const [check, captures, severities]: CheckKey =
+        key === undefined ? [`check ${checkId}`, '', []] : (JSON.parse(key) as CheckKey);
+      const names = Array.from(captures.matchAll(/<(\w+)>/g), ([, name]) => `${name}=`);
+      const instance = values.map((value, i) => (names[i] ?? '') + value).join(', ');
+      return { ...alert, instance, severity: severities[alert.level] ?? '', check };
+    });
+}
