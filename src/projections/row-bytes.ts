@@ -15,6 +15,16 @@ export const ROW_BYTES = {
   /** The alert of a check, with its breach and its share of a decision and of a notification. */
   checkAlert: 1_500,
 
+  // The rows of expression checks.
+  /** Without its samples, and with its share of the list of its series. */
+  track: 170,
+  instance: 100,
+  /** With its key, and its place in the list of its check. */
+  namedInstance: 500,
+  levelAlert: 170,
+  /** One `held` that is true, also while it is evaluated. */
+  held: 80,
+
   // The rows that a reload creates, at the peak of its fold.
   group: 1_100,
   /** For each character of the text of a group, which is also in its key, stored twice. */

@@ -3,6 +3,7 @@
  */
 
 import type { StateLimits } from '../commands/config.ts';
+import { expressionChecksOf } from './conditions/compiled-checks.ts';
 import { checksOf } from './match/checks.ts';
 import type { State } from './state.ts';
 
@@ -25,6 +26,10 @@ export function seriesExpiryMs(state: Pick<State, 'config' | 'facts'>): number {
   let waitMs = 0;
   for (const { check } of checksOf(state.config, state.facts).all) {
     waitMs = Math.max(waitMs, check.condition.missingMs + check.forMs);
+  }
+  for (const { check, formula } of expressionChecksOf(state).byId.values()) {
+    const staleMs = check.noData === 'fire' ? check.staleAfterMs : 0;
+    waitMs = Math.max(waitMs, formula.longestMs + staleMs + check.forMs);
   }
   return Math.max(stateLimitsOf(state).seriesExpiryMs, 2 * waitMs);
 }

@@ -90,7 +90,7 @@ export function readConfig(source: string, options: ReadConfigOptions): ReadConf
   const canFill = (options.environment ?? null) === null;
   warnOfOddValues(reader, reader.sections, [], canFill);
   const sections = readSections(reader, options.localZone);
-  const limits = readStateLimits(reader, sections?.config.checks ?? []);
+  const limits = readStateLimits(reader, sections?.config);
   const templates = readTemplates(reader);
   const texts = readReceiverTexts(reader);
   if (sections === undefined || reader.problems.length > 0) {

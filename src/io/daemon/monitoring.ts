@@ -6,7 +6,7 @@
  */
 
 import { asyncScheduler } from 'rxjs';
-import { checksOf, checksOfSeries } from '../../projections/match/checks.ts';
+import { readingConditionsOf } from '../../projections/conditions/reading-conditions.ts';
 import { monitorsOf, needsPollers, shareOf } from '../../projections/monitors/placement.ts';
 import type { IngestCounters } from '../monitors/ingest-counters.ts';
 import { Monitors } from '../monitors/monitors.ts';
@@ -43,10 +43,7 @@ export function runMonitors(
     { member, version, carbon: { host: reachable(host), port }, lateAfterMs },
     {
       clock: senderClock(node, realClock),
-      conditionsOf: (series) => {
-        const { config, facts } = node.view().state;
-        return checksOfSeries(checksOf(config, facts), series).map(({ check }) => check.condition);
-      },
+      conditionsOf: (series) => readingConditionsOf(node.view().state, series),
       ingest: node,
       ingestCounters,
       logger,

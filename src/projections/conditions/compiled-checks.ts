@@ -60,6 +60,11 @@ export function* compileExpressionChecks(
   return all;
 }
 
+/** The checks that a reload would apply; new ones get ids that are valid only in the result. */
+export function* plannedChecks(config: Config, state: Configured): Steps<ExpressionChecks> {
+  return yield* compiledAll(config, state.facts.checkIds, yield* compileExpressionChecks(state));
+}
+
 function* compiledAll(
   { expressionChecks: checks }: Config,
   checkIds: Facts['checkIds'],

@@ -61,8 +61,9 @@ export interface Formula {
   readonly usesMissing: boolean;
   /** The number of its `held`. */
   readonly holds: number;
-  /** The durations of its longest window, and of its longest function over time; 0 without one. */
+  /** The durations of its longest window, `missing`, and function over time of any kind; 0 without one. */
   readonly windowMs: number;
+  readonly missingMs: number;
   readonly longestMs: number;
   /** An evaluation takes as long as so many visited rows, for each series. */
   readonly cost: number;
@@ -104,7 +105,7 @@ class Compiler {
   readonly #aggregates: Aggregate[] = [];
   readonly #used = new Set<number>();
   #timeFunctions = 0;
-  #usesMissing = false;
+  #missingMs = 0;
   #holds = 0;
   #longestMs = 0;
   #terms = 0;
@@ -132,7 +133,8 @@ class Compiler {
       value,
       when,
       aggregates: this.#aggregates,
-      usesMissing: this.#usesMissing,
+      usesMissing: this.#missingMs > 0,
+      missingMs: this.#missingMs,
       holds: this.#holds,
       windowMs: Math.max(0, ...this.#inputs.flatMap(({ windows }) => windows.map(({ ms }) => ms))),
       longestMs: this.#longestMs,
@@ -192,7 +194,7 @@ class Compiler {
       }
       case 'missing':
         this.#countTimeFunction(node);
-        this.#usesMissing = true;
+        this.#missingMs = Math.max(this.#missingMs, node.ms);
         if (reads !== null) reads.isShared = false;
         return { kind: 'missing', input: this.#input(node.of, reads), ms: node.ms };
       case 'held': {

@@ -73,7 +73,7 @@ export function judged<Row extends Instance>(
     if (!Number.isNaN(result)) {
       alert = withResult(check, alert, result === 1, hasValue ? occasion : 'no data', now);
     }
-    alert = advanced(tx, subject, alert, Number.isNaN(value) ? alert.value : value, now);
+    alert = advanced(tx, subject, alert, Number.isNaN(value) ? null : value, now);
     if (alert.phase === 'deferred') evaluation.hasCome(now + DEFERRED_RETRY_MS);
     evaluation.hasCome(dueAt(check, alert));
     const isQuiet = alert.phase === 'clear' && alert.recent === 0 && alert.coolsUntil <= now;
@@ -159,12 +159,12 @@ function advanced(
   tx: Transaction,
   subject: Subject,
   before: LevelAlert,
-  value: number,
+  value: number | null,
   now: number,
 ): LevelAlert {
   const { check } = subject.compiled;
   const isDue = dueAt(check, before) <= now;
-  let alert = before.value === value ? before : { ...before, value };
+  let alert = value === null || before.value === value ? before : { ...before, value };
   if (before.phase === 'firing') {
     if (!isDue && alert !== before) raiseLevel(tx, subject, alert);
     if (!isDue) return alert;

@@ -1,13 +1,14 @@
 /**
  * By how much a configuration would enlarge the state: the groups of its routes, the timers of its `missing` checks, and
- * the breaches that its checks can have.
+ * the breaches and tracks that its checks can have.
  *
  * Promise: it writes nothing and holds nothing for each row, so it also runs where memory is short. A configuration
- * that keeps all groups and timers and adds no check has no growth, and no row is read for it.
+ * that keeps all groups and timers and adds or changes no check has no growth, and no row is read for it.
  */
 
 import type { Check, Config, Route } from '../../commands/config.ts';
 import { NO_BREACHES, type WorstBytes } from '../series/breach-bytes.ts';
+import { trackGrowthBy } from '../conditions/track-bytes.ts';
 import { breachBytes } from '../match/checks.ts';
 import { setsMissingTimers } from './config.ts';
 import { GlobIndex } from '../match/glob-index.ts';
@@ -34,6 +35,8 @@ export interface Growth {
   readonly foldBytes: number;
   /** By how much more the breaches of all series can take; 0 or less without further checks. */
   readonly breaches: WorstBytes;
+  /** Whether most of the growth is for expression checks. */
+  readonly isOfTracks: boolean;
 }
 
 /** Groups are counted by so many bits of a hash of their keys, because the keys themselves may not fit. */
@@ -48,12 +51,17 @@ export function* growthBy(config: Config, state: State): Steps<Growth> {
   const { after: timers, before } = setsMissingTimers(state, applied.checks, config.checks)
     ? yield* timersOf(state, missingPatterns(applied), missingPatterns(config))
     : NO_TIMERS;
+  const plain = yield* breachesBy(applied.checks, config.checks, state);
+  const tracks = yield* trackGrowthBy(config, state);
   return {
     groups,
     timers,
     bytes: bytes + (timers - before) * ROW_BYTES.missingTimer,
-    foldBytes: foldBytes + timers * ROW_BYTES.missingTimer,
-    breaches: yield* breachesBy(applied.checks, config.checks, state),
+    foldBytes: foldBytes + timers * ROW_BYTES.missingTimer + tracks.foldBytes,
+    breaches: { worst: plain.worst + tracks.worst, largest: plain.largest + tracks.largest },
+    isOfTracks:
+      Math.max(tracks.worst, tracks.foldBytes) >
+      Math.max(plain.worst, foldBytes, timers * ROW_BYTES.missingTimer),
   };
 }
 
@@ -105,7 +113,10 @@ function groupingOf(route: Route): string {
   return JSON.stringify([matchers, groupBy, groupByAll, route.continue, routes.length]);
 }
 
-function* groupsBy(config: Config, state: State): Steps<Omit<Growth, 'breaches' | 'timers'>> {
+function* groupsBy(
+  config: Config,
+  state: State,
+): Steps<Pick<Growth, 'groups' | 'bytes' | 'foldBytes'>> {
   const routing = yield* routingInSteps(config);
   const counted = new IdSet();
   let [groups, groupBytes, foldBytes, moreMembers] = [0, 0, 0, 0];

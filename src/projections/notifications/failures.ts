@@ -8,6 +8,7 @@
 
 import { integrationKey, type Config } from '../../commands/config.ts';
 import type { Outcome } from '../../commands/delivery.ts';
+import { expressionChecksOf } from '../conditions/compiled-checks.ts';
 import { checksOf, checksOfSeries } from '../match/checks.ts';
 import { hasRule } from '../rules.ts';
 import { integrationsOf, routingOf } from '../match/routing.ts';
@@ -77,8 +78,8 @@ function recovered(tx: Transaction, integration: string, before: Failure): void 
  */
 function read(tx: Transaction, integration: string, count: number): void {
   const name = `${FAILURES_SERIES};integration=${integration}`;
-  if (checksOfSeries(checksOf(tx.config, tx.facts), name).length === 0) return;
-  observeOwn(tx, name, count);
+  const plain = checksOfSeries(checksOf(tx.config, tx.facts), name);
+  if (plain.length + expressionChecksOf(tx).feedsOf(name).length > 0) observeOwn(tx, name, count);
 }
 
 /** Whether a series has the failures of an integration that fails now: its readings are in no command. */

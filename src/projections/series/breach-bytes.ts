@@ -1,10 +1,21 @@
 /**
- * What breaches take of the heap: those that there are, and all that the known series can have at once.
+ * What breaches take of the heap: those that there are, and all that the known series can have at once. The rows of
+ * expression checks count as breaches.
  *
  * Promise: it writes nothing, and reads only pages that it has not read before under the same checks.
  */
 
-import { breachBytes, watchingOf, type Checks, type Watchers } from '../match/checks.ts';
+import {
+  expressionChecksOf,
+  type Configured,
+  type ExpressionChecks,
+} from '../conditions/compiled-checks.ts';
+import {
+  largestTrackBytes,
+  presentTrackBytes,
+  worstTrackBytes,
+} from '../conditions/track-bytes.ts';
+import { breachBytes, checksOf, watchingOf, type Checks, type Watchers } from '../match/checks.ts';
 import { sumOfPages, type PageSums } from '../store/pages.ts';
 import type { State } from '../state.ts';
 import type { Steps } from '../store/steps.ts';
@@ -31,9 +42,29 @@ export type Counted = Pick<State, 'breaches' | 'config' | 'facts' | 'series'>;
 export class BreachCount {
   readonly #present: PageSums = new WeakMap();
   readonly #worst = new WeakMap<Checks, PageSums>();
+  readonly #tracks = new WeakMap<ExpressionChecks, Record<'present' | 'worst', PageSums>>();
 
   /** `watchers` saves the search for series that the fold has seen under these checks. */
   *of(state: Counted, checks: Checks, watchers: Readonly<Watchers>): Steps<BreachBytes> {
+    const plain = yield* this.#ofPlain(state, checks, watchers);
+    const expressions = expressionChecksOf(state);
+    if (expressions.byId.size === 0) return plain;
+    const sums = this.#tracks.get(expressions) ?? { present: new WeakMap(), worst: new WeakMap() };
+    this.#tracks.set(expressions, sums);
+    const present = yield* sumOfPages(state.series, sums.present, (name) =>
+      presentTrackBytes(expressions, name),
+    );
+    const worst = yield* sumOfPages(state.series, sums.worst, (name) =>
+      worstTrackBytes(expressions, name),
+    );
+    return {
+      present: plain.present + present,
+      worst: plain.worst + worst,
+      largest: largestBytesOf(state),
+    };
+  }
+
+  *#ofPlain(state: Counted, checks: Checks, watchers: Readonly<Watchers>): Steps<BreachBytes> {
     if (checks.all.length === 0) return NO_BREACHES;
     const sums = this.#worst.get(checks) ?? new WeakMap();
     this.#worst.set(checks, sums);
@@ -48,11 +79,22 @@ export class BreachCount {
 }
 
 /** What the breaches of new series can take. It cannot pause, so names after one step count like the largest series. */
-export function worstBytesOf(checks: Checks, names: readonly string[]): number {
+export function worstBytesOf(state: Configured, names: readonly string[]): number {
+  const [checks, expressions] = [checksOf(state.config, state.facts), expressionChecksOf(state)];
   const endAt = rowsVisited() + ROWS_PER_STEP;
   let sum = 0;
   for (const name of names) {
-    sum += rowsVisited() < endAt ? watchingOf(checks, name).breachBytes : checks.largestBytes;
+    sum +=
+      rowsVisited() < endAt
+        ? watchingOf(checks, name).breachBytes + worstTrackBytes(expressions, name)
+        : checks.largestBytes + largestTrackBytes(expressions);
   }
   return sum;
+}
+
+/** The most that one series can take, among the names that were looked up so far. */
+export function largestBytesOf(state: Configured): number {
+  return (
+    checksOf(state.config, state.facts).largestBytes + largestTrackBytes(expressionChecksOf(state))
+  );
 }

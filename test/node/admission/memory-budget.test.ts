@@ -8,7 +8,7 @@ import { NAMES_PER_ENTRY_MAX } from '../../../src/io/node/proposals/reading-part
 import type { LostReadings } from '../../../src/io/ports/ingest.ts';
 import { breachBytes } from '../../../src/projections/match/checks.ts';
 import { seriesTotal } from '../../../src/projections/series/series-ids.ts';
-import { check, config } from '../../support/scenario-config.ts';
+import { check, config, expressionCheck } from '../../support/scenario-config.ts';
 import { World } from '../world.ts';
 
 const CHECKS = 20;
@@ -50,6 +50,26 @@ it('watched series are refused with the reason and the remedy, also after a rest
   expect(await fill(world, 'unwatched')).toBe('all were accepted');
   expect((await world.propose(hundred(world, 'web-0', 10))).ok).toBe(true);
 });
+
+it.each([
+  ['one pattern', 'web-*', 'avg(series, 5m)'],
+  ['captures', { load: '<host>' }, 'avg(load, 5m)'],
+])(
+  'series are refused for the windows of checks with %s, whose alerts have a capacity',
+  async (_, series, value) => {
+    const expressionChecks = ['A', 'B', 'C', 'D'].map((name) =>
+      expressionCheck({ name, series, value, above: 9 }),
+    );
+    const world = new World({ config: config({ expressionChecks }), heapBytes: HEAP_BYTES });
+    world.heapPercent = 10;
+    await world.start();
+    await world.wait('1s');
+    expect(await fill(world)).toContain('no room for the breaches');
+    expect(seriesTotal(world.state.facts)).toBeGreaterThan(500);
+    expect(seriesTotal(world.state.facts)).toBeLessThan(1_500);
+    expect(world.state.facts.room).toBeGreaterThan(0);
+  },
+);
 
 it('names that wait for their entry have taken their room', async () => {
   const world = await smallWorld();

@@ -11,7 +11,7 @@ import { DEFAULT_STATE_LIMITS } from '../../../src/projections/state-limits.ts';
 import type { State } from '../../../src/projections/state.ts';
 import { freezeStates } from '../../../src/projections/transaction.ts';
 import { HandClock } from '../../support/hand-clock.ts';
-import { check, config, receiver, route } from '../../support/scenario-config.ts';
+import { check, config, expressionCheck, receiver, route } from '../../support/scenario-config.ts';
 import { configCommand, pushed, START } from '../world.ts';
 import { budgetWith } from './budget.ts';
 
@@ -103,6 +103,20 @@ test('one group for each alert is refused while any member lacks the memory for 
   expect(await reload(fewGroups, file)).toBe('proposed');
   expect(await reload(fewGroups, file, { own: 77 })).toMatch(refusal);
   expect(await reload(fewGroups, file, { others: 77 })).toMatch(refusal);
+});
+
+test('windows on the known series are refused while a member lacks the memory for them', async () => {
+  const windowed = (series: string): ApplyConfig =>
+    fileOf(
+      config({
+        expressionChecks: [expressionCheck({ series, value: 'avg(series, 5m)', above: 1 })],
+      }),
+    );
+  expect(await reload(fewGroups, windowed('web-*'))).toBe('proposed');
+  expect(await reload(fewGroups, windowed('web-*'), { others: 70 })).toMatch(
+    /would start windows and instances .* has 10 MiB free: let them watch fewer series/,
+  );
+  expect(await reload(fewGroups, windowed('web-1'), { others: 95 })).toBe('proposed');
 });
 
 test.each([

@@ -1,13 +1,17 @@
 /** Expression checks in the fold: windows, named inputs, levels, absent data, flapping, gaps and reloads. */
 
 import { describe, expect, it } from 'vitest';
+import { readConfig } from '../../../src/io/config/read.ts';
+import { readingConditionsOf } from '../../../src/projections/conditions/reading-conditions.ts';
 import { valueOf } from '../../../src/projections/series/values.ts';
+import { seriesExpiryMs } from '../../../src/projections/state-limits.ts';
 import { entries } from '../../../src/projections/store/table.ts';
 import {
   check,
   config,
   expressionCheck,
   route,
+  span,
   type ExpressionSketch,
 } from '../../support/scenario-config.ts';
 import { Desk } from '../../support/scenario.ts';
@@ -246,5 +250,46 @@ describe('a reload', () => {
     feed(desk, 9).config(config());
     expect(desk.timeline('resolved')).toHaveLength(2);
     expect([desk.state.tracks, desk.state.instances.size]).toEqual([{}, 0]);
+  });
+});
+
+describe('other parts', () => {
+  it.each([
+    [{ when: 'missing(series, 2d)' }, '4d'],
+    [{ value: 'sum(series, 1d)', above: 1, for: '1d' }, '4d'],
+    [{ above: 1, staleAfter: '3d', noData: 'fire' }, '6d'],
+    [{ above: 1, staleAfter: '3d' }, '1d'],
+  ] as const)('keep the series of %j for %s', (sketch, expiry) => {
+    expect(seriesExpiryMs(deskWith(sketch).state)).toBe(span(expiry));
+  });
+
+  it('get the thresholds that judge single readings', () => {
+    const { state } = deskWith(
+      { above: { warning: 8, critical: 16 } },
+      { name: 'Window', value: 'avg(series, 1m)', above: 1 },
+      { name: 'Counted', above: 2, for: [2, 3] },
+    );
+    expect(readingConditionsOf(state, CPU).map(({ high }) => high)).toEqual([8, 16]);
+  });
+
+  it('give them the failures of integrations', () => {
+    const series = { failures: 'tocsin.delivery_failures;integration=<integration>' };
+    const desk = deskWith({ name: 'Failing', series, above: 0 });
+    desk.answers('team', 500).push({ alertname: 'Down' });
+    expect(alertsOf(desk)).toContain('0:00 firing Failing(team/webhook[0])');
+  });
+
+  it.each([
+    ['series_expiry: 1h', 'when: "missing(a, 2h)"', 'is not longer than "missing: 2h"'],
+    ['delivery_failures: {receiver: team}', 'above: 1', 'the name TocsinDeliveryFailing is taken'],
+  ])('are checked against %s', (section, condition, message) => {
+    const read = readConfig(
+      `route: {receiver: team}\nreceivers: [{name: team}]\n${section}\n` +
+        `checks: [{name: TocsinDeliveryFailing, series: {a: a}, ${condition}}]`,
+      { file: 'tocsin.yml', localZone: 'UTC' },
+    );
+    expect(read).toMatchObject({
+      problems: [{ message: expect.stringContaining(message) as string }],
+    });
   });
 });

@@ -13,6 +13,7 @@ import { LIMITS } from '../../../commands/limits.ts';
 import { FAILURES_SERIES } from '../../../projections/tables/failures.ts';
 import { MINUTE_MS } from '../../lib/time/durations.ts';
 import { duration, fields, maybe, name, text } from '../../schema/fields.ts';
+import { isFields, Scalar } from '../../schema/tree.ts';
 import { missingName } from '../nearest.ts';
 import type { Reader } from '../reader.ts';
 
@@ -41,7 +42,7 @@ export function withDeliveryFailures(reader: Reader, config: Config): Config {
     const { message, hint } = missingName('receiver', receiver, receivers);
     reader.problem([SECTION, 'receiver'], message, hint);
   }
-  const taken = config.checks.findIndex((check) => check.name === ALERT_NAME);
+  const taken = positionOfNamesake(reader);
   if (taken >= 0) {
     const hint = `it is the alert of ${SECTION}: give the check another name`;
     reader.problem(['checks', taken, 'name'], `the name ${ALERT_NAME} is taken`, hint);
@@ -61,6 +62,16 @@ export function withDeliveryFailures(reader: Reader, config: Config): Config {
     checks: [...config.checks, checkFor(after, severity)],
     route: { ...route, routes: [own, ...route.routes] },
   };
+}
+
+/** In the file, because the model has plain checks and expression checks in two lists. */
+function positionOfNamesake({ sections }: Reader): number {
+  const checks = sections['checks'];
+  if (!Array.isArray(checks)) return -1;
+  return checks.findIndex((check) => {
+    const given = isFields(check) ? check['name'] : null;
+    return given instanceof Scalar && given.text === ALERT_NAME;
+  });
 }
 
 function checkFor(forMs: number, severity: string | undefined): Check {

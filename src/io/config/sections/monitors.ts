@@ -114,8 +114,11 @@ function readPollFrom(
 function checkedSeries(reader: Reader): readonly CheckedSeries[] {
   const checks = reader.sections['checks'];
   if (!Array.isArray(checks)) return [];
-  return reader.items(checks, ['checks']).flatMap(([check, path]) => {
+  return reader.items(checks, ['checks']).flatMap(([check, path]): CheckedSeries[] => {
     const series = isFields(check) ? check['series'] : null;
-    return series instanceof Scalar ? [[series.text, [...path, 'series']] as const] : [];
+    if (series instanceof Scalar) return [[series.text, [...path, 'series']] as const];
+    return Object.entries(isFields(series) ? series : {}).flatMap(([input, pattern]) =>
+      pattern instanceof Scalar ? [[pattern.text, [...path, 'series', input]] as const] : [],
+    );
   });
 }

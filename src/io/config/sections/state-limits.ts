@@ -5,8 +5,9 @@
  * Promise: a command of a file without these keys has no limits in it, so that defaults may change.
  */
 
-import type { Check, StateLimits } from '../../../commands/config.ts';
+import type { Config, StateLimits } from '../../../commands/config.ts';
 import { LIMITS } from '../../../commands/limits.ts';
+import { compileFormula } from '../../../projections/conditions/formula.ts';
 import { DEFAULT_STATE_LIMITS } from '../../../projections/state-limits.ts';
 import { durationText, MINUTE_MS } from '../../lib/time/durations.ts';
 import { duration, maybe, whole } from '../../schema/fields.ts';
@@ -22,7 +23,10 @@ export const LIMIT_FIELDS = {
   max_silences: maybe(whole(1, ROWS_MAX)),
 };
 
-export function readStateLimits(reader: Reader, checks: readonly Check[]): StateLimits | undefined {
+export function readStateLimits(
+  reader: Reader,
+  config: Config | undefined,
+): StateLimits | undefined {
   const read = (key: keyof typeof LIMIT_FIELDS): number | undefined =>
     reader.read(LIMIT_FIELDS[key], reader.sections[key], [key]);
   const given = {
@@ -31,22 +35,40 @@ export function readStateLimits(reader: Reader, checks: readonly Check[]): State
     maxAlerts: read('max_alerts'),
     maxSilences: read('max_silences'),
   };
-  checkExpiry(reader, given.seriesExpiryMs, checks);
+  checkExpiry(reader, given.seriesExpiryMs, config);
   const said = Object.entries(given).filter(([, value]) => value !== undefined);
   if (said.length === 0) return undefined;
   return { ...DEFAULT_STATE_LIMITS, ...Object.fromEntries(said) };
 }
 
-function checkExpiry(reader: Reader, expiryMs: number | undefined, checks: readonly Check[]): void {
+function checkExpiry(
+  reader: Reader,
+  expiryMs: number | undefined,
+  config: Config | undefined,
+): void {
   if (expiryMs === undefined) return;
   if (expiryMs < MINUTE_MS) {
     const hint = 'a series is forgotten only between two of its readings: give an hour or more';
     reader.problem(['series_expiry'], 'is under a minute', hint);
   }
-  const patient = checks.find(({ condition }) => condition.missingMs >= expiryMs);
+  const patient = config && missingPeriodsOf(config).find(([, ms]) => ms >= expiryMs);
   if (patient === undefined) return;
-  const { condition, name } = patient;
-  const message = `is not longer than "missing: ${durationText(condition.missingMs)}" of the check ${name}`;
+  const [name, missingMs] = patient;
+  const message = `is not longer than "missing: ${durationText(missingMs)}" of the check ${name}`;
   const hint = 'its series would be forgotten before it can fire: use a longer time';
   reader.problem(['series_expiry'], message, hint);
+}
+
+/** The longest `missing` of each check; 0 without one. */
+function missingPeriodsOf({
+  checks,
+  expressionChecks = [],
+}: Config): (readonly [name: string, ms: number])[] {
+  return [
+    ...checks.map(({ condition, name }) => [name, condition.missingMs] as const),
+    ...expressionChecks.map((check) => {
+      const compiled = compileFormula(check);
+      return [check.name, compiled.ok ? compiled.formula.missingMs : 0] as const;
+    }),
+  ];
 }

@@ -50,9 +50,8 @@ export class AlertCapacity {
     const state = this.#modules.state();
     if (!hasRule(state, 'deferrals')) return;
     this.#log(state);
-    // A capacity that was set outlasts the checks, and also limits the alerts of heartbeats.
-    const isNeeded =
-      (state.config?.command.config.checks.length ?? 0) > 0 || state.facts.room !== undefined;
+    // A capacity that was set outlasts the checks.
+    const isNeeded = raisesAlerts(state) || state.facts.room !== undefined;
     if (this.#isProposing || !isNeeded) return;
     const freeBytes = this.#modules.budget.freeBytes();
     if (freeBytes === null) return;
@@ -79,6 +78,14 @@ export class AlertCapacity {
     if (limit === null || !this.#limiter.isDue(DEFERRED)) return;
     this.#isLogged = this.#limiter.error(DEFERRED, { deferred, limit, hint: HINTS[limit] });
   }
+}
+
+/** Whether the fold can raise alerts itself. */
+function raisesAlerts({ config }: State): boolean {
+  if (config === null) return false;
+  const { checks, expressionChecks, heartbeats, monitors } = config.command.config;
+  const lists = [checks, expressionChecks, heartbeats, ...monitors.map((each) => each.ruleGroups)];
+  return lists.some((list = []) => list.length > 0);
 }
 
 /** The capacity to append; null while the state has between half and twice the free rows that it should. */

@@ -11,9 +11,12 @@
 
 import { LIMITS } from '../../../commands/limits.ts';
 import type { Growth } from '../../../projections/config/reload-growth.ts';
-import { checksOf } from '../../../projections/match/checks.ts';
 import { ROW_BYTES } from '../../../projections/row-bytes.ts';
-import { worstBytesOf, type WorstBytes } from '../../../projections/series/breach-bytes.ts';
+import {
+  largestBytesOf,
+  worstBytesOf,
+  type WorstBytes,
+} from '../../../projections/series/breach-bytes.ts';
 import { seriesTotal } from '../../../projections/series/series-ids.ts';
 import type { State } from '../../../projections/state.ts';
 import type { HeapMoment, Vitals } from '../../ports/status.ts';
@@ -213,14 +216,13 @@ export class MemoryBudget {
   }
 
   #estimate(names: readonly string[], takenBytes: number, limitBytes: number): number {
-    const { config, facts } = this.#modules.state();
-    const checks = checksOf(config, facts);
+    const state = this.#modules.state();
     const sample = names.filter((_, i) => i % SAMPLE.every === 0);
     const guess = Math.ceil(
-      (worstBytesOf(checks, sample) * names.length) / Math.max(1, sample.length),
+      (worstBytesOf(state, sample) * names.length) / Math.max(1, sample.length),
     );
     const isFar = this.#percentWith(takenBytes + guess, limitBytes) < SAMPLE.belowPercent;
-    return isFar ? guess : worstBytesOf(checks, names);
+    return isFar ? guess : worstBytesOf(state, names);
   }
 
   #fits(worst: number, limitBytes: number): boolean {
@@ -232,11 +234,11 @@ export class MemoryBudget {
     this.#readReport();
     const { breachBytes, percent } = this.#report;
     if (worst <= HARMLESS_BYTES) return percent;
-    const { config, facts } = this.#modules.state();
+    const state = this.#modules.state();
     // Far from its limit, a heap can report half of its true use.
-    const floor = seriesTotal(facts) * ROW_BYTES.series;
+    const floor = seriesTotal(state.facts) * ROW_BYTES.series;
     const rest = Math.max(bytesOf(percent, limitBytes) - breachBytes, floor);
-    const largest = checksOf(config, facts).largestBytes;
+    const largest = largestBytesOf(state);
     return (100 * (rest + neededBytes({ worst, largest }, limitBytes))) / limitBytes;
   }
 }

@@ -4,7 +4,7 @@
  *
  * Promise: a configuration is refused only if it enlarges the state beyond `max_alerts` or the memory
  * of a member, and the refusal names the reason and the remedy. One that keeps all groups and timers
- * and adds no check is never refused.
+ * and adds or changes no check is never refused.
  */
 
 import type { ApplyConfig } from '../../../commands/config.ts';
@@ -58,9 +58,15 @@ function tooManyGroups({ limits }: ApplyConfig, state: State, { groups }: Growth
 
 function causeOf(
   state: State,
-  { groups, timers }: Growth,
+  { groups, isOfTracks, timers }: Growth,
   shortfall: Shortfall,
 ): readonly [string, string] {
+  if (isOfTracks) {
+    return [
+      'start windows and instances of checks on the known series',
+      'let them watch fewer series, use fewer windows',
+    ];
+  }
   if (shortfall.isForBreaches === true) {
     return ['let more checks breach on the known series at once', 'let them watch fewer series'];
   }

@@ -1,0 +1,19 @@
+/** The thresholds by which checks judge each reading of a series alone. */
+
+import type { Condition } from '../../commands/config.ts';
+import { checksOf, checksOfSeries } from '../match/checks.ts';
+import { expressionChecksOf, type Configured } from './compiled-checks.ts';
+
+/** Those of plain checks, and of the levels of checks that have no window, expression, named input or `N of M`. */
+export function readingConditionsOf(state: Configured, series: string): readonly Condition[] {
+  const plain = checksOfSeries(checksOf(state.config, state.facts), series);
+  const levels = expressionChecksOf(state)
+    .feedsOf(series)
+    .flatMap(([{ check, quiet }]) =>
+      quiet?.window === null && check.among === null ? check.levels : [],
+    );
+  return [
+    ...plain.map(({ check }) => check.condition),
+    ...levels.flatMap(({ threshold }) => threshold ?? []),
+  ];
+}

@@ -1,0 +1,93 @@
+/**
+ * What the rows of expression checks take of the heap, for the memory budget (docs/adr/0044).
+ *
+ * Promise: it writes nothing, and reads no track: their sizes follow from the names of the series.
+ */
+
+import type { Config } from '../../commands/config.ts';
+import { ROW_BYTES } from '../row-bytes.ts';
+import type { State } from '../state.ts';
+import { rowsOf } from '../store/pages.ts';
+import type { Steps } from '../store/steps.ts';
+import {
+  compileExpressionChecks,
+  plannedChecks,
+  type ExpressionChecks,
+  type Feed,
+} from './compiled-checks.ts';
+import { offsetOfWindow } from './windows.ts';
+
+const largest = new WeakMap<ExpressionChecks, number>();
+
+/** What a series takes as long as it exists. */
+export function presentTrackBytes(checks: ExpressionChecks, series: string): number {
+  return sumOf(checks.feedsOf(series), presentBytes);
+}
+
+/** The most that a series can take. */
+export function worstTrackBytes(checks: ExpressionChecks, series: string): number {
+  if (checks.byId.size === 0) return 0;
+  const bytes = sumOf(checks.feedsOf(series), worstBytes);
+  if (bytes > largestTrackBytes(checks)) largest.set(checks, bytes);
+  return bytes;
+}
+
+/** The largest result of {@link worstTrackBytes} so far. */
+export function largestTrackBytes(checks: ExpressionChecks): number {
+  return largest.get(checks) ?? 0;
+}
+
+export interface TrackGrowth {
+  /** By how much more all series can take, and one series. */
+  readonly worst: number;
+  readonly largest: number;
+  /** The rows of new and changed checks, which the fold creates while it holds the old ones. */
+  readonly foldBytes: number;
+}
+
+/** Reads no series unless an expression check is new or changed. */
+export function* trackGrowthBy(config: Config, state: State): Steps<TrackGrowth> {
+  const before = yield* compileExpressionChecks(state);
+  const after = yield* plannedChecks(config, state);
+  const isStarted = ([compiled]: Feed): boolean => before.byId.get(compiled.id) !== compiled;
+  const growth = { worst: 0, largest: 0, foldBytes: 0 };
+  if (![...after.byId.values()].some((compiled) => isStarted([compiled, 0]))) return growth;
+  for (const [, name] of rowsOf(state.series)) {
+    yield;
+    const feeds = after.feedsOf(name);
+    const more = sumOf(feeds, worstBytes) - sumOf(before.feedsOf(name), worstBytes);
+    growth.worst += more;
+    growth.largest = Math.max(growth.largest, more);
+    growth.foldBytes += sumOf(
+      feeds.filter(isStarted),
+      (feed) => presentBytes(feed) + ROW_BYTES.missingTimer,
+    );
+  }
+  return growth;
+}
+
+function sumOf(feeds: readonly Feed[], bytesOf: (feed: Feed) => number): number {
+  return feeds.reduce((sum, feed) => sum + bytesOf(feed), 0);
+}
+
+function trackBytes([{ formula }, input]: Feed): number {
+  const numbers = offsetOfWindow(formula.inputs[input]?.windows.length ?? 0);
+  return ROW_BYTES.track + Float64Array.BYTES_PER_ELEMENT * numbers;
+}
+
+function presentBytes(feed: Feed): number {
+  return trackBytes(feed) + (feed[0].check.isNamed ? 0 : ROW_BYTES.instance);
+}
+
+/**
+ * With each level in breach, and with a second track, because a snapshot in progress keeps the one that a reading replaces.
+ * Each series with captures may be an instance of its own.
+ */
+function worstBytes(feed: Feed): number {
+  const [{ check, formula }, input] = feed;
+  const bytes = presentBytes(feed) + trackBytes(feed) + formula.holds * ROW_BYTES.held;
+  const alerts = ROW_BYTES.breachTimer + check.levels.length * ROW_BYTES.levelAlert;
+  if (!check.isNamed) return bytes + alerts;
+  if (formula.inputs[input]?.captures.length === 0) return bytes;
+  return bytes + alerts + ROW_BYTES.namedInstance;
+}
