@@ -6,7 +6,6 @@
  * what else the machine does. A piece over 100 ms is a failure.
  */
 
-import { openSync, readSync } from 'node:fs';
 import type { Command } from '../src/commands/command.ts';
 import type { Config } from '../src/commands/config.ts';
 import { localTimeIn } from '../src/io/lib/time/zone.ts';
@@ -26,6 +25,7 @@ import { freezeStates } from '../src/projections/transaction.ts';
 import { configCommand, pushed, silence } from '../test/node/world.ts';
 import { notification } from '../test/notify/notifications.ts';
 import { config, inhibit, route } from '../test/support/scenario-config.ts';
+import { coreMs, longestPiece, PIECE_MS_MAX } from './turns/pieces.ts';
 
 const ALERTS = 100_000;
 const GROUPS = 1_000;
@@ -33,9 +33,6 @@ const ALERTS_PER_PUSH = 64;
 const PUSHES_AT_ONCE = 200;
 const SILENCES = 1_000;
 const RULES = 100;
-/** As long as the shortest turn of a node: the clock is read between two steps, and the core after it. */
-const PIECE_MS = 5;
-const PIECE_MS_MAX = 100;
 
 const START = Date.parse('2026-01-05T00:00:00Z');
 /** Groups are due, and no alert has ended by itself. */
@@ -48,8 +45,6 @@ const ALL: AlertQuery = {
   wantsStatus: () => true,
 };
 
-const file = openSync('/proc/self/schedstat', 'r');
-const bytes = Buffer.alloc(96);
 const projection = new Projection(INITIAL_STATE);
 let index = 0;
 
@@ -118,26 +113,13 @@ function notifiedAlerts(): readonly NotifiedAlert[] {
 /** Drives the work to its end. */
 function measure(name: string, work: Iterator<unknown>): void {
   const began = coreMs();
-  let [pieceBegan, clock, longestMs] = [began, performance.now(), 0];
-  for (let isDone = false; !isDone;) {
-    isDone = work.next().done === true;
-    if (!isDone && performance.now() - clock < PIECE_MS) continue;
-    const now = coreMs();
-    longestMs = Math.max(longestMs, now - pieceBegan);
-    [pieceBegan, clock] = [now, performance.now()];
-  }
+  const longestMs = longestPiece(work);
   const ms = coreMs() - began;
   console.log(`${name.padEnd(57)} ${`${ms.toFixed(0)} ms`.padEnd(9)} ${longestMs.toFixed(0)} ms`);
   console.log(JSON.stringify({ bench: 'turns', name, ms, longestMs }));
   if (longestMs <= PIECE_MS_MAX) return;
   console.log(`  FAILED: a piece took ${longestMs.toFixed(0)} ms`);
   process.exitCode = 1;
-}
-
-/** For how long the main thread has had a core so far. */
-function coreMs(): number {
-  const text = bytes.toString('latin1', 0, readSync(file, bytes, 0, 96, 0));
-  return Number(text.slice(0, text.indexOf(' '))) / 1e6;
 }
 
 function fold(command: Command): void {
