@@ -9,8 +9,8 @@ import { finishedInTurns } from '../../lib/turns.ts';
 import type { Clock } from '../../ports/system.ts';
 import { TEMPLATE_LIMITS } from '../../template/limits.ts';
 import { answerOf, queryLink, type QueryAnswer } from '../../template/prometheus/functions.ts';
-import { RuleAlerts } from './alerts.ts';
-import type { GroupOutcome, RuleOutcome } from './changes.ts';
+import { RuleAlerts } from '../../lib/rule-alerts.ts';
+import type { GroupOutcome, RuleOutcome } from '../../../projections/prometheus/changes.ts';
 import type { Queried, Replicas } from './replicas.ts';
 
 export interface GroupEvaluation {

@@ -14,7 +14,7 @@ import { MINUTE_MS, SECOND_MS } from '../../lib/time/durations.ts';
 import type { Clock } from '../../ports/system.ts';
 import type { MonitorContext, MonitorType } from '../monitor-type.ts';
 import type { PollResult } from '../polling.ts';
-import type { GroupOutcome } from './changes.ts';
+import type { GroupOutcome } from '../../../projections/prometheus/changes.ts';
 import { evaluateGroup } from './evaluate.ts';
 import { record } from './record.ts';
 import { Replicas } from './replicas.ts';

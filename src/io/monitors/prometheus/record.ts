@@ -14,7 +14,7 @@ import {
   type GroupOutcome,
   type RuleAlert,
   type RuleOutcome,
-} from './changes.ts';
+} from '../../../projections/prometheus/changes.ts';
 
 /** The next evaluation makes up for one that is lost. */
 const TRIES = 3;

@@ -4,7 +4,7 @@
  * Promise: it works in short steps, and every alert fits into the log; what is too long is cut as in a pushed alert.
  */
 
-import { RULE_ALERTS_MAX } from '../../../commands/evaluation.ts';
+import { RULE_ALERTS_MAX } from '../../commands/evaluation.ts';
 import {
   fingerprint,
   labelPairs,
@@ -12,19 +12,19 @@ import {
   labelsFromList,
   labelsText,
   type Labels,
-} from '../../../commands/labels.ts';
-import { LIMITS } from '../../../commands/limits.ts';
-import type { AlertingRule } from '../../../commands/rule-groups.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
-import { cutName, cutText, fewerPairs, valueLengthFor } from '../../lib/text/cut-labels.ts';
-import type { Sample } from '../../template/prometheus/functions.ts';
+} from '../../commands/labels.ts';
+import { LIMITS } from '../../commands/limits.ts';
+import type { AlertingRule } from '../../commands/rule-groups.ts';
+import type { Steps } from '../../projections/store/steps.ts';
+import { cutName, cutText, fewerPairs, valueLengthFor } from './text/cut-labels.ts';
+import type { Sample } from '../template/prometheus/functions.ts';
 import {
   ruleText,
   sampleData,
   type Expansion,
   type RuleText,
-} from '../../template/prometheus/rule-texts.ts';
-import type { RuleAlert } from './changes.ts';
+} from '../template/prometheus/rule-texts.ts';
+import type { RuleAlert } from '../../projections/prometheus/changes.ts';
 
 /** Characters of the labels of one alert, and of its annotations. */
 const ALERT_TEXT_MAX = 262_144;

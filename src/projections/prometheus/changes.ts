@@ -4,11 +4,11 @@
  * Promise: pure and in short steps; no command is much larger than {@link COMMAND_LENGTH}, for results of any size.
  */
 
-import type { Evaluation, RuleResult } from '../../../commands/evaluation.ts';
-import { sameLabels, type Labels } from '../../../commands/labels.ts';
-import { groupStatus, presentSets, ruleStatus } from '../../../projections/prometheus/views.ts';
-import type { State } from '../../../projections/state.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
+import type { Evaluation, RuleResult } from '../../commands/evaluation.ts';
+import { sameLabels, type Labels } from '../../commands/labels.ts';
+import { groupStatus, presentSets, ruleStatus } from './views.ts';
+import type { State } from '../state.ts';
+import type { Steps } from '../store/steps.ts';
 
 export type RuleAlert = RuleResult['appeared'][number];
 
