@@ -20,6 +20,7 @@ import { tableOf } from '../../src/projections/store/snapshot-pages.ts';
 import type { State } from '../../src/projections/state.ts';
 import { TABLES } from '../../src/projections/tables.ts';
 import { freezeStates } from '../../src/projections/transaction.ts';
+import { evaluationOf, ruleMonitors } from '../support/rule-groups.ts';
 import {
   check,
   config,
@@ -154,6 +155,13 @@ function eachHour(cluster: Cluster, hour: number): readonly Command[] {
     // Changes of the leader, so many that the gaps reach their limit within ten days.
     ...(hour % 3 === 0 ? [{ kind: 'lead', node: 'node-1', previousAt: at - 2_000 } as const] : []),
     ...(hour % 24 === 0 ? eachDay(hour, at) : []),
+    ...(hour % 24 === 0
+      ? []
+      : evaluationOf(
+          cluster.state,
+          at,
+          Object.fromEntries(podsOf(hour, 2).map((pod) => [pod, 1])),
+        )),
     cluster.readings(series, (name) => (name.endsWith('-0.cpu') ? 99 : 1)),
     cluster.readings(series, (name) => (name.endsWith('-0.cpu') ? 98 : 1)),
     alerts('Crashing', ['lasting', ...podsOf(hour, 2)], at, 1.5 * HOUR),
@@ -164,12 +172,13 @@ function eachHour(cluster: Cluster, hour: number): readonly Command[] {
   ];
 }
 
-/** A reload with a check and a heartbeat of the day, and an import that asks to stay for a thousand years. */
+/** A reload with a check, a rule and a heartbeat of the day, and an import that asks to stay for a thousand years. */
 function eachDay(hour: number, at: number): readonly Command[] {
   const [name = ''] = podsOf(hour, 1);
   const model = {
     ...MODEL,
     checks: [...MODEL.checks, check({ name, series: 'none' })],
+    monitors: ruleMonitors('1h', { name, for: '1h' }),
     heartbeats: [heartbeat({ name, cron: '0 3 * * *' })],
   };
   const notified = [{ integration: 'team/webhook[0]', at, firing: ['0'.repeat(16)], resolved: [] }];

@@ -70,6 +70,7 @@ const READ_SINCE: Partial<Record<CommandKind, number>> = {
   room: 7,
   pollers: 8,
   polls: 8,
+  evaluation: 8,
   ping: 8,
   schedule: 8,
 };

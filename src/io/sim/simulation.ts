@@ -38,6 +38,7 @@ import { Gray } from './gray.ts';
 import { heapFor } from './heap.ts';
 import { Jobs, JOBS_SETTLE_MS } from './jobs.ts';
 import { Listening } from './listening.ts';
+import { RulePollers } from './rule-pollers.ts';
 import { ACTIONS, scheduleOf, type Action, type ActionKind } from './schedule.ts';
 import { SeededRandom } from './seeded-random.ts';
 import { Coverage } from './coverage.ts';
@@ -124,6 +125,7 @@ class Simulation implements Witness {
   readonly #listening: Listening;
   readonly #gray: Gray;
   readonly #jobs: Jobs;
+  readonly #rules: RulePollers;
   /** The newest entry that any node has folded. */
   #foldedIndex = 0;
   #committedIndex = 0;
@@ -162,6 +164,7 @@ class Simulation implements Witness {
       count: this.#coverage.count,
     };
     this.#jobs = new Jobs(config.heartbeats ?? [], seed, world);
+    this.#rules = new RulePollers(config, seed, world);
     const drawn = scheduleOf({
       seed,
       lengthMs: options.faultyMs,
@@ -221,6 +224,7 @@ class Simulation implements Witness {
     this.#keepRunning();
     if (this.#options.clientPauseMsMax < Infinity) this.#work();
     this.#jobs.start(this.#options.faultyMs);
+    this.#rules.start(this.#options.faultyMs);
     await this.#pass(this.#options.faultyMs);
     this.#faults.end();
     this.#note('the faults end');
@@ -320,9 +324,9 @@ class Simulation implements Witness {
     const lost = this.#checker.lost();
     if (lost.length > 0) throw new LawBroken('nothing acknowledged is lost', lost.join(' '));
     expectSwitched(this.#cluster);
-    const isSettled = (): boolean => this.#jobs.unsettled() === null;
+    const isSettled = (): boolean => (this.#jobs.unsettled() ?? this.#rules.unsettled()) === null;
     if (!isSettled()) await this.#pass(JOBS_SETTLE_MS, isSettled);
-    const unsettled = this.#jobs.unsettled(true);
+    const unsettled = this.#jobs.unsettled(true) ?? this.#rules.unsettled();
     if (unsettled !== null) throw unsettled;
     await this.#expectLogTime();
     await this.#compareStates();
@@ -415,6 +419,7 @@ class Simulation implements Witness {
       this.#foldedIndex = index;
       this.#listening.applied(entry, this.#cluster.wallMs());
       this.#jobs.applied(entry);
+      this.#rules.applied(entry, host.process?.node.view().state);
       expectTimely(host, batch, this.#coverage.count);
     }
     this.#watchFold(host);

@@ -15,6 +15,7 @@ import { Admission } from '../../../src/io/node/admission/admission.ts';
 import type { LostReadings } from '../../../src/io/ports/ingest.ts';
 import { rowsOf } from '../../../src/projections/store/pages.ts';
 import { HandClock } from '../../support/hand-clock.ts';
+import { evaluationOf, ruleMonitors, type RuleResultSketch } from '../../support/rule-groups.ts';
 import { config } from '../../support/scenario-config.ts';
 import { Desk } from '../../support/scenario.ts';
 import { silence } from '../world.ts';
@@ -156,6 +157,19 @@ describe('max_alerts', () => {
     expect(answer).toHaveProperty('message', expect.stringContaining('max_alerts'));
     expect(world.proposed).toEqual([alert('Old')]);
   });
+});
+
+it('label sets of rules count against max_series and memory, and known ones always pass', async () => {
+  const world = new World({}, 8);
+  const desk = world.desk.config(config({ monitors: ruleMonitors('1m', {}) }), { maxSeries: 2 });
+  desk.append(...evaluationOf(desk.state, desk.now, { a: 1 })).wait('1m');
+  const admit = (result: RuleResultSketch) =>
+    world.admission.admit(evaluationOf(desk.state, desk.now, result));
+  expect(await admit({ a: 1, b: 1, c: 1 })).toMatchObject({ code: 'over-limit' });
+  expect(await admit({ a: 1, b: 1 })).toMatchObject({ ok: true });
+  world.budget.pressure = 'full';
+  expect(await admit({ a: 1, b: 1 })).toMatchObject({ code: 'memory' });
+  expect(await admit({ a: 2 })).toMatchObject({ ok: true });
 });
 
 describe('memory', () => {

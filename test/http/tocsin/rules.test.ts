@@ -1,0 +1,78 @@
+/** `GET /tocsin/v1/rules` answers as `/api/v1/rules` of Prometheus does. */
+
+import { expect, it } from 'vitest';
+import type { RulesAnswer } from '../../../src/io/api/rules.ts';
+import { evaluationOf, ruleMonitors } from '../../support/rule-groups.ts';
+import { config } from '../../support/scenario-config.ts';
+import { NOON, openDesk } from '../harness.ts';
+
+const time = (ms: number): string => new Date(NOON + ms).toISOString();
+
+it('lists rules with their health and alerts, and has the filters of Prometheus', async () => {
+  const desk = await openDesk({}, {}, 8);
+  const groups = async (query = '') =>
+    ((await (await desk.get(`/tocsin/v1/rules?${query}`)).json()) as RulesAnswer).data.groups;
+  expect(await (await desk.get('/tocsin/v1/rules')).json()).toEqual({
+    status: 'success',
+    data: { groups: [] },
+  });
+  const monitors = ruleMonitors('10s', { keepFiringFor: '1m' }, { name: 'Slow', for: '1m' });
+  desk.node.fold([
+    { kind: 'config', origin: '', source: '', externalUrl: null, config: config({ monitors }) },
+  ]);
+  expect((await groups())[0]?.rules[0]).toMatchObject({
+    health: 'unknown',
+    state: 'inactive',
+    lastEvaluation: '0001-01-01T00:00:00Z',
+  });
+
+  desk.node.fold(evaluationOf(desk.node.view().state, NOON, { a: 97.5 }, { a: '+Inf' }));
+  desk.clock.advance(10_000);
+  desk.node.fold(evaluationOf(desk.node.view().state, NOON + 10_000, {}, 'timeout'));
+  const [group] = await groups();
+  expect(group).toMatchObject({
+    name: 'hosts',
+    file: 'rules.yml',
+    interval: 10,
+    limit: 0,
+    lastEvaluation: time(10_000),
+  });
+  expect(group?.rules).toMatchObject([
+    {
+      type: 'alerting',
+      query: 'up == 0',
+      keepFiringFor: 60,
+      state: 'firing',
+      health: 'ok',
+      alerts: [
+        {
+          labels: { alertname: 'Down', instance: 'a' },
+          state: 'firing',
+          activeAt: time(0),
+          keepFiringSince: time(10_000),
+          value: '9.75e+01',
+        },
+      ],
+    },
+    {
+      duration: 60,
+      state: 'pending',
+      health: 'err',
+      lastError: 'timeout',
+      alerts: [{ value: '+Inf' }],
+    },
+  ]);
+
+  expect(await groups('type=Alert&file[]=rules.yml&rule_group[]=a&rule_group[]=hosts')).toEqual([
+    group,
+  ]);
+  expect(await groups('rule_name%5B%5D=Slow&exclude_alerts=true')).toMatchObject([
+    { rules: [{ name: 'Slow', state: 'pending', alerts: [] }] },
+  ]);
+  for (const query of ['type=record', 'rule_name[]=a', 'rule_group[]=a', 'file[]=a']) {
+    expect(await groups(query)).toEqual([]);
+  }
+  for (const query of ['type=other', 'exclude_alerts=maybe']) {
+    expect((await desk.get(`/tocsin/v1/rules?${query}`)).status).toBe(400);
+  }
+});
