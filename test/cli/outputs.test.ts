@@ -8,6 +8,7 @@ import { replayCommand } from '../../src/io/cli/history/replay.ts';
 import { csvLine, fitted, markdownLine, wrapped } from '../../src/io/cli/shared/render-cells.ts';
 import { tableLines, terminalLines } from '../../src/io/cli/shared/render-table.ts';
 import { EVENT_KINDS } from '../../src/io/replay/timeline/timeline-event.ts';
+import { evaluationOf, ruleMonitors } from '../support/rule-groups.ts';
 import { Desk } from '../support/scenario.ts';
 import { check, config, heartbeat, interval, receiver, route } from '../support/scenario-config.ts';
 import { Captured, record, temporaryFolder } from './recording.ts';
@@ -137,6 +138,8 @@ test('every kind of event has its schema', async () => {
   desk.config({ ...model, monitors: [db] });
   desk.append({ kind: 'pollers', voters: ['n2'], learners: [] });
   desk.append({ kind: 'polls', node: 'n2', results: [{ monitor: 'db', part: '', problem: 'no' }] });
+  desk.config({ ...model, monitors: ruleMonitors('1m', {}) });
+  desk.append(...evaluationOf(desk.state, desk.now, 'no answer'));
   desk.config({ ...model, heartbeats: [heartbeat({ interval: '1m' })] }).ping('backup');
   const { length } = desk.wait('7m').log;
   await record(folder, { batches: desk.log, segmentBytesMax: 1_500, snapshotsAt: [length - 1] });

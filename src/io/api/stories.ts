@@ -45,6 +45,7 @@ export const STORY_EVENTS = [
   'no leader',
   'lost',
   'not known',
+  'rule',
 ] as const;
 
 const storyLineSchema = z.object({

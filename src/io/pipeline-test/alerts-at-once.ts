@@ -33,6 +33,7 @@ export function firstNotifications(
     series: [],
     alerts: alerts.map((labels) => ({ atMs: 0, forMs: null, labels, annotations: [] })),
     pings: [],
+    results: [],
     people: [],
     receivers: [],
     expect: { pages: [], none: [], withheld: [] },

@@ -14,8 +14,8 @@ import { decodeBatch } from '../../log/codec.ts';
 import { INITIAL_STATE } from '../../projections/initial.ts';
 import { rowAt, rowsOf } from '../../projections/store/pages.ts';
 import { silenceStatus } from '../../projections/suppressors/silences.ts';
-import type { State } from '../../projections/state.ts';
-import { entries } from '../../projections/store/table.ts';
+import type { Alert, State } from '../../projections/state.ts';
+import { entries, get } from '../../projections/store/table.ts';
 import type { Transition } from '../../projections/transitions.ts';
 import { bad, good, type Parsed } from '../lib/parsed.ts';
 import { COMMANDS, Fold } from '../replay/recording/fold.ts';
@@ -101,7 +101,7 @@ export async function readIncident(
     if (folded === null) continue;
     if (folded.batch.at > range.to) break;
     config ??= folded.after?.config ?? null;
-    for (const fact of folded.transitions) notes.note(fact, folded.batch.at);
+    for (const fact of folded.transitions) notes.note(fact, folded.batch.at, folded.after);
     if (notes.size > ITEMS_MAX) return bad(`over ${ITEMS_MAX} alerts, series and pings`, SHORTER);
   }
   if (config === null) return bad('no configuration was in force', 'take a later range');
@@ -166,7 +166,7 @@ class IncidentNotes {
     }
     for (const [id] of rowsOf(begin.breaches)) this.names.add(rowAt(begin.series, id) ?? '');
     for (const [fingerprint, { labels, origin, resolved }] of entries(begin.alerts)) {
-      if (!resolved && origin === null) this.#fires(fingerprint, labels, from);
+      if (!resolved && this.#isInput(origin)) this.#fires(fingerprint, labels, from);
       if (!resolved)
         this.#remarks.add('alerts fired before the range began: they are notified anew');
     }
@@ -192,7 +192,7 @@ class IncidentNotes {
     };
   }
 
-  note(fact: Transition, at: number): void {
+  note(fact: Transition, at: number, after: State | null): void {
     switch (fact.kind) {
       case 'breach':
       case 'recovered':
@@ -208,9 +208,12 @@ class IncidentNotes {
       case 'alertPending':
         this.breached.add(labelsText(fact.labels));
         return;
-      case 'firing':
-        if (fact.check === null) this.#fires(fact.fingerprint, fact.labels, at);
+      case 'firing': {
+        const origin = after === null ? undefined : get(after.alerts, fact.fingerprint)?.origin;
+        if (fact.check === null || this.#isInput(origin))
+          this.#fires(fact.fingerprint, fact.labels, at);
         return;
+      }
       case 'resolved': {
         const alert = this.#firing.get(fact.fingerprint);
         if (alert !== undefined) alert.to = at;
@@ -243,6 +246,13 @@ class IncidentNotes {
         return;
       default:
     }
+  }
+
+  /** The log has no samples of rules, from which a test could make their alerts. */
+  #isInput(origin: Alert['origin'] | undefined): boolean {
+    if (origin?.kind !== 'rule') return origin === null;
+    this.#remarks.add('the alerts of Prometheus rules are given as they fired');
+    return true;
   }
 
   #fires(fingerprint: string, labels: Labels, from: number): void {

@@ -6,6 +6,7 @@ import type { NOTIFY_REASONS, WITHHOLD_REASONS } from '../../commands/decisions.
 import type { Ping } from '../../commands/heartbeats.ts';
 import type { Labels } from '../../commands/labels.ts';
 import type { Matcher } from '../../commands/matchers.ts';
+import type { PlacedRule } from '../../projections/prometheus/definitions.ts';
 import type { Span } from './test-times.ts';
 import type { Samples } from './series-notation.ts';
 
@@ -31,6 +32,7 @@ export interface PipelineTest {
   readonly series: readonly TestSeries[];
   readonly alerts: readonly TestAlert[];
   readonly pings: readonly TestPing[];
+  readonly results: readonly TestResult[];
   readonly people: readonly UserAction[];
   readonly receivers: readonly TestReceiver[];
   readonly expect: Expectations;
@@ -53,6 +55,14 @@ export interface TestAlert {
 export interface TestPing {
   readonly atMs: number;
   readonly ping: Ping;
+}
+
+/** A sample that the query of a rule returns during a time, or its error. */
+export interface TestResult extends PlacedRule {
+  readonly at: Span;
+  readonly labels: Labels;
+  readonly value: number;
+  readonly error: string | null;
 }
 
 /** An action of a user during a test. */

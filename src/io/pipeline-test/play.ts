@@ -27,6 +27,7 @@ import { causeText } from '../replay/why-not/blocker.ts';
 import { pendingChangeOf, type StateView } from '../replay/checks/waiting-alerts.ts';
 import { inputsOf } from './inputs.ts';
 import type { PipelineTest } from './pipeline-test.ts';
+import { RuleEvaluations } from './rule-results.ts';
 
 /** The results of a run. All times are in milliseconds since the start of the test. */
 export interface Run {
@@ -109,13 +110,23 @@ export function play(
   ]);
   log.append(startAt, [config]);
   leader.start(startAt);
+  const evaluations = new RuleEvaluations(test, config.config);
+  /** At one time, evaluations come after the other inputs. */
+  const advanceTo = (untilMs: number): void => {
+    while (evaluations.nextMs < untilMs) {
+      const at = startAt + evaluations.nextMs;
+      leader.advanceTo(at);
+      log.append(at, evaluations.take(log.state));
+    }
+    leader.advanceTo(startAt + untilMs);
+  };
   for (const { atMs, commands } of inputsOf(test, (name) => log.seriesId(name))) {
     if (atMs > endMs) break;
-    leader.advanceTo(startAt + atMs);
+    advanceTo(atMs);
     log.append(startAt + atMs, commands);
     log.appendDurations(startAt + atMs, commands);
   }
-  leader.advanceTo(startAt + endMs + 1);
+  advanceTo(endMs + 1);
   return log.run(endMs);
 }
 

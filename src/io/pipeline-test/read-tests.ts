@@ -28,6 +28,7 @@ import type {
 } from './pipeline-test.ts';
 import { alertsCommand } from './inputs.ts';
 import { matchersText } from './matchers-text.ts';
+import { evaluationCount, EVALUATIONS_MAX, ruleNamed } from './rule-results.ts';
 import { DEFAULT_START_AT } from './start-time.ts';
 import { testFileSchema, type WrittenTest } from './test-schema.ts';
 
@@ -121,6 +122,7 @@ class TestReader {
         return alert;
       }),
       pings: this.#pings(written),
+      results: this.#results(written),
       people: this.#people(written),
       receivers: Object.entries(receivers).map(([name, { down = [], latency = 0 }]) => {
         this.#requireReceiver(name, ['receivers', name]);
@@ -132,7 +134,15 @@ class TestReader {
         withheld: this.#withheld(written),
       },
     };
-    return { ...test, endMs: written.end ?? endOf(test, this.#config) };
+    const endMs = written.end ?? endOf(test, this.#config);
+    if (evaluationCount({ ...test, endMs }) > EVALUATIONS_MAX) {
+      this.#problem(
+        ['results'],
+        `a test has over ${EVALUATIONS_MAX} evaluations`,
+        'end it earlier',
+      );
+    }
+    return { ...test, endMs };
   }
 
   #series({ series = {} }: WrittenTest): PipelineTest['series'] {
@@ -168,6 +178,15 @@ class TestReader {
         return Array.from({ length: count }, (_, n) => ({ atMs: at.from + n * every, ping }));
       },
     );
+  }
+
+  #results({ results = [] }: WrittenTest): PipelineTest['results'] {
+    return results.flatMap(({ at, error = null, labels = [], value = 1, ...name }, i) => {
+      const placed = ruleNamed(this.#config, name);
+      if (placed.ok) return [{ ...placed.value, at, labels, value, error }];
+      this.#problem(['results', i, 'rule'], placed.message, placed.hint);
+      return [];
+    });
   }
 
   #people({ people = [] }: WrittenTest): readonly UserAction[] {
@@ -235,12 +254,17 @@ class TestReader {
  * the last alerts are still notified.
  */
 function endOf(test: Omit<PipelineTest, 'endMs'>, config: Config): number {
-  const { alerts, expect, intervalMs, people, pings, receivers, series } = test;
+  const { alerts, expect, intervalMs, people, pings, receivers, results, series } = test;
   const ends = (span: Span): number => (span.to === Infinity ? span.from : span.to);
   const moments = [
     ...series.map(({ samples }) => (samples.length - 1) * intervalMs),
     ...alerts.map(({ atMs, forMs }) => atMs + (forMs ?? 0)),
     ...pings.map(({ atMs }) => atMs),
+    // A result takes effect at an evaluation, and so does its end.
+    ...results.map(({ at, group, rule }) => {
+      const waitMs = at.to === Infinity ? rule.forMs : rule.keepFiringMs;
+      return ends(at) + waitMs + 2 * group.intervalMs;
+    }),
     ...people.map((action) => action.atMs + (action.kind === 'silence' ? (action.forMs ?? 0) : 0)),
     ...receivers.flatMap(({ down }) => down.map(ends)),
     ...[...expect.pages, ...expect.none, ...expect.withheld].map(({ at }) => ends(at)),

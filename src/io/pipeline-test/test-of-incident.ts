@@ -40,6 +40,7 @@ export function testOfIncident(name: string, incident: Incident): PipelineTest {
       return { atMs, forMs, labels, annotations: [] };
     }),
     pings: incident.pings.map(({ at, ping }) => ({ atMs: wholeSeconds(at - startAt), ping })),
+    results: [],
     people: peopleOf(incident, startAt),
     receivers: receiversOf(incident, startAt),
     expect: { pages: [], none: [], withheld: [] },

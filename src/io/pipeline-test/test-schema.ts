@@ -120,6 +120,25 @@ const ping = fields({
   refuse(context, ['at'], 'a range of pings needs an end, and every over 0s', hint);
 });
 
+const result = fields({
+  rule: name(LIMITS.name),
+  group: maybe(name(LIMITS.name)),
+  where: maybe(matchers),
+  at: span,
+  labels: maybe(labels.transform(labelsFrom)),
+  value: maybe(
+    leaf((value) => {
+      const number = Number(value.replace(/Inf$/, 'Infinity'));
+      const isNumber = value.trim() !== '' && (value === 'NaN' || !Number.isNaN(number));
+      return isNumber ? good(number) : bad(`"${value}" is not a number`, 'write for example 0.97');
+    }),
+  ),
+  error: maybe(name(LIMITS.detail)),
+}).superRefine((given, context) => {
+  exclusive(context, given, ['error', 'labels']);
+  exclusive(context, given, ['error', 'value']);
+});
+
 const action = fields({
   at: duration,
   silence: maybe(matchers),
@@ -177,6 +196,7 @@ const test = fields({
   series: maybe(record(leaf(parseSamples))),
   alerts: maybe(list(alert)),
   pings: maybe(list(ping)),
+  results: maybe(list(result)),
   people: maybe(list(action)),
   receivers: maybe(record(fields({ down: maybe(outages), latency: maybe(duration) }))),
   expect: expectations,

@@ -38,6 +38,7 @@ const ABOUT_ALERTS = [
   'breaches',
   'tracks',
   'instances',
+  'labelSets',
   'alerts',
   'groups',
   'silences',
@@ -105,6 +106,7 @@ export class RowFilter {
     breaches: new Set(),
     tracks: new Set(),
     instances: new Set(),
+    labelSets: new Set(),
     alerts: new Set(),
     groups: new Set(),
     silences: new Set(),
@@ -167,6 +169,12 @@ export class RowFilter {
       found.set(fingerprint(labels), labels);
     }
     this.#selectInstances(state, where, found);
+    // oxlint-disable-next-line walks/in-steps -- a tool has nothing else to do
+    for (const [key, { labels }] of entries(state.labelSets)) {
+      if (!isWanted(where, labels, key)) continue;
+      this.#keys.labelSets.add(key);
+      found.set(key, labels);
+    }
     // oxlint-disable-next-line walks/in-steps -- a tool has nothing else to do
     for (const [key, group] of entries(state.groups)) {
       if (group.alerts.some((alert) => found.has(alert))) groups.add(key);

@@ -163,6 +163,8 @@ async function compared(
   const isOpen = isStrict
     ? overdue > 0 || document.deferred.some(lacksMemory)
     : differences.mayLose;
+  // Notifications that differ for lack of results are no answer either.
+  if (isKnown && run.unrecordedRules.size > 0) return EXIT.unknown;
   return exit === EXIT.ok && isOpen ? EXIT.unknown : exit;
 }
 

@@ -29,6 +29,7 @@ import { inRecording } from '../history/recorded-range.ts';
 import { Output } from '../shared/render-output.ts';
 import { listLines, outputOption, type Column, type Format } from '../shared/render-table.ts';
 import { Progress } from '../history/replay-progress.ts';
+import { rulesNamed } from './rule-edits.ts';
 import { settingOf } from './what-if-edits.ts';
 import {
   knowledgeOf,
@@ -68,11 +69,23 @@ const ofLevel = (flag: string, valueOf: (threshold: Condition) => number): Knob 
   isOfLevel: true,
 });
 
+/** For a key that Prometheus rules have too. */
+const orOfRule = (knob: Knob, field: 'forMs' | 'keepFiringMs'): Knob => ({
+  ...knob,
+  valueOf: (config, name) => {
+    const [rule] = rulesNamed(config, name);
+    return knob.valueOf(config, name) || (rule === undefined ? '' : durationText(rule[field]));
+  },
+});
+
 const KNOBS: readonly Knob[] = [
-  ofCheck('for', (check) =>
-    isPlain(check) || check.among === null
-      ? durationText(check.forMs)
-      : `${check.among.count} of ${check.among.readings}`,
+  orOfRule(
+    ofCheck('for', (check) =>
+      isPlain(check) || check.among === null
+        ? durationText(check.forMs)
+        : `${check.among.count} of ${check.among.readings}`,
+    ),
+    'forMs',
   ),
   ofLevel('above', ({ high }) => high),
   ofLevel('below', ({ low }) => low),
@@ -85,7 +98,10 @@ const KNOBS: readonly Knob[] = [
     const ms = /^missing\(series, (\d+)ms\)$/.exec(check.when ?? '')?.[1];
     return ms === undefined ? '' : durationText(Number(ms));
   }),
-  ofCheck('keep-firing-for', (check) => durationText(isPlain(check) ? 0 : check.keepFiringMs)),
+  orOfRule(
+    ofCheck('keep-firing-for', (check) => durationText(isPlain(check) ? 0 : check.keepFiringMs)),
+    'keepFiringMs',
+  ),
   ofCheck('cooldown', (check) => durationText(isPlain(check) ? 0 : check.cooldownMs)),
   ofCheck('stale-after', (check) =>
     durationText(isPlain(check) ? STALE_AFTER_MS : check.staleAfterMs),
@@ -123,7 +139,10 @@ export function tuneCommand(io: CommandIo): Command {
   const command: Command = new Command('tune')
     .description('show what a check would have done with other values')
     .argument('<data-dir>', 'data directory of a node; opened read-only, even while the node runs')
-    .requiredOption('--check <name>', 'the check or heartbeat whose alerts are counted')
+    .requiredOption(
+      '--check <name>',
+      'the check, heartbeat or Prometheus rule whose alerts are counted',
+    )
     .option('--level <name>', 'the level whose threshold is tried, in a check with levels')
     .addOption(outputOption())
     .addHelpText('after', HELP);
@@ -235,7 +254,7 @@ async function rowsOf(
   { stderr }: Terminals,
 ): Promise<Tried | string> {
   const { check, knob, level, values } = args;
-  const path = knob.pathOf(check) + (level === undefined ? '' : `.${level}`);
+  let path = knob.pathOf(check) + (level === undefined ? '' : `.${level}`);
   const rows: Row[] = [];
   const waiting: string[] = [];
   const inForce = new Set<string>();
@@ -278,9 +297,12 @@ async function rowsOf(
       ...(config === undefined ? [] : allChecks(config)),
       ...(config?.heartbeats ?? []),
     ].filter(({ name }) => name === check).length;
-    if (config === undefined || named === 0) {
+    const isRule = config !== undefined && named === 0 && rulesNamed(config, check).length > 0;
+    if (config === undefined || (named === 0 && !isRule)) {
       throw new ChangeRefused(`there is no check ${check} at the end of the range`);
     }
+    // The first run has no change, and shows what has the name.
+    if (isRule && knob.isOfCheck) path = `rules.${check}.${knob.flag.replaceAll('-', '_')}`;
     if (value === null && knob.isOfLevel === true) requireLevel(config, args);
     if (value === null && named > 1) await new Output(stderr).lines([sharedNote(named, args)]);
     const messages = run.messages.b.filter((message) => isAbout(message, check, args));

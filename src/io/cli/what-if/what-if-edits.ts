@@ -8,6 +8,7 @@ import { readConfig } from '../../config/read.ts';
 import { withRuleGroupsOf } from '../../config/rule-files/rule-files.ts';
 import { allChecks } from '../../replay/checks/check-of-alert.ts';
 import { ChangeRefused, type Wanted } from '../../replay/what-if/changes.ts';
+import { ruleSettingOf, withoutRule } from './rule-edits.ts';
 
 export interface WantedEdit {
   readonly wanted: Wanted;
@@ -17,6 +18,10 @@ export interface WantedEdit {
 
 /** Reads `checks.HighCpu.for=30s`. */
 export function settingOf(text: string): Parsed<WantedEdit> {
+  if (text.startsWith('rules.')) {
+    const edit = ruleSettingOf(text);
+    return edit.ok ? good(editingModel(text, edit.value)) : edit;
+  }
   const parsed = parseEdit(text);
   if (!parsed.ok) return parsed;
   return good(
@@ -58,12 +63,14 @@ export function leavingOut(text: string): Parsed<WantedEdit> {
     const kinds = ['silence:ID', 'config:N', ...Object.keys(WITHOUT).map((each) => `${each}:NAME`)];
     return bad(`"${text}" names nothing to leave out`, `write one of ${kinds.join(', ')}`);
   }
-  return good(
-    editing(`no ${text}`, (command) => {
-      const config = without(command.config, name);
-      return config === null ? null : { ...command, config };
-    }),
-  );
+  return good(editingModel(`no ${text}`, (config) => without(config, name)));
+}
+
+function editingModel(text: string, edit: (config: Config) => Config | null): WantedEdit {
+  return editing(text, (command) => {
+    const config = edit(command.config);
+    return config === null ? null : { ...command, config };
+  });
 }
 
 type Without = (config: Config, name: string) => Config | null;
@@ -91,6 +98,7 @@ const WITHOUT: Readonly<Record<string, Without | undefined>> = {
     if (config.heartbeats?.some((each) => each.name === name) !== true) return null;
     return { ...config, heartbeats: config.heartbeats.filter((each) => each.name !== name) };
   },
+  rule: withoutRule,
   check: (config, name) => {
     if (!allChecks(config).some((each) => each.name === name)) return null;
     const { checks, expressionChecks = [], ...rest } = config;

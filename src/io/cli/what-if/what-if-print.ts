@@ -200,7 +200,7 @@ export function undecidedOf({ undecided }: Differences): readonly string[] {
 
 /** What cannot be known from a log, as far as it matters here. */
 export function unknownOf(
-  { carried, deferred, replay, rootOfB, stateOfB }: WhatIf,
+  { carried, deferred, replay, rootOfB, stateOfB, unrecordedRules }: WhatIf,
   receivers: RecordedReceivers,
   { end, start: from }: Span,
 ): readonly string[] {
@@ -239,6 +239,12 @@ export function unknownOf(
   if (others.length > 0) {
     const names = others.map(({ name }) => name).join(', ');
     sentences.push(`what these monitors would have read is not recorded: ${names}`);
+  }
+  if (unrecordedRules.size > 0) {
+    sentences.push(
+      `what these rules would have returned cannot be answered: ${[...unrecordedRules].join(', ')}. With another query, ` +
+        'interval, limit or external labels B takes the recorded results; a new rule, or one with other labels, has none',
+    );
   }
   if ((b?.timeIntervals.length ?? 0) > 0) {
     sentences.push(`time intervals go by the rules of time zones of Node.js ${process.version}`);

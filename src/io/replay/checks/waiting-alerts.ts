@@ -4,13 +4,14 @@
  * Promise: the tools that read the past learn of such alerts only here, so a new source is added once.
  */
 
-import { labelValue, sameLabels, type Labels } from '../../../commands/labels.ts';
+import { fingerprint, labelValue, sameLabels, type Labels } from '../../../commands/labels.ts';
 import { expressionCheckKey } from '../../../projections/conditions/compiled-checks.ts';
 import { firesAtOf } from '../../../projections/conditions/levels.ts';
 import { instanceKey } from '../../../projections/conditions/named-instances.ts';
 import { pendingLevels } from '../../../projections/conditions/views.ts';
 import { heartbeatsOf } from '../../../projections/heartbeats/definitions.ts';
 import { alertLabels, checkKey } from '../../../projections/match/checks.ts';
+import { waitingSet, waitingSets, type WaitingSet } from '../../../projections/prometheus/views.ts';
 import { firesAt, gapsSince } from '../../../projections/series/gaps.ts';
 import type { Breach, State } from '../../../projections/state.ts';
 import { rowAt } from '../../../projections/store/pages.ts';
@@ -81,6 +82,7 @@ export function* waitingAlerts(state: State): Generator<WaitingAlert> {
     const deferred = ofHeartbeat(state, name);
     if (deferred !== undefined) yield deferred;
   }
+  for (const each of waitingSets(state)) if (each !== undefined) yield ofLabelSet(each);
   for (const each of pendingLevels(state)) {
     if (each === undefined) continue;
     const check = checkOfAlert(state.config?.command.config, each.labels)?.check;
@@ -92,6 +94,8 @@ export function* waitingAlerts(state: State): Generator<WaitingAlert> {
 /** One of {@link waitingAlerts}, with a few look-ups. */
 export function waitingAlertOf(view: StateView, labels: Labels): WaitingAlert | undefined {
   const { state } = view;
+  const set = state.labelSets.size === 0 ? undefined : waitingSet(state, fingerprint(labels));
+  if (set !== undefined) return ofLabelSet(set);
   const deferred = ofHeartbeat(state, labelValue(labels, 'alertname'));
   if (deferred !== undefined && sameLabels(deferred.labels, labels)) return deferred;
   const found = checkOfAlert(state.config?.command.config, labels);
@@ -139,6 +143,14 @@ function ofBreach({ facts }: State, of: OfSeries, breach: Breach): WaitingAlert 
     ? { firesAt: null, deferredAt: since + gapsMs + of.check.forMs }
     : { firesAt: firesAt(facts, breach), deferredAt: null };
   return { ...namesOf(of), since, value, gapsMs, ...waits };
+}
+
+function ofLabelSet(set: WaitingSet): WaitingAlert {
+  const { firesAt: at, gapsMs, labels, rule, since, value } = set;
+  const waits = set.isDeferred
+    ? { firesAt: null, deferredAt: at }
+    : { firesAt: at, deferredAt: null };
+  return { check: rule.name, labels, since, value, gapsMs, ...waits };
 }
 
 function ofLevel(

@@ -201,6 +201,13 @@ export class AlertFilter implements SelectedAlerts {
     );
   }
 
+  hasName(name: string): boolean {
+    const matchers = this.#query.kind === 'matchers' ? this.#query.matchers : [];
+    const ofName = matchers.filter((matcher) => matcher.name === 'alertname');
+    if (ofName.length > 0) return matchesAll(ofName, ['alertname', name]);
+    return this.isMatchedBy([{ name: 'alertname', op: '=', value: name }]);
+  }
+
   isMatchedBy(matchers: readonly Matcher[]): boolean {
     const all = [...this.#alerts.values(), ...this.#foreseen.values()];
     return all.some((labels) => matchesAll(matchers, labels));

@@ -3,9 +3,10 @@
  * and not lines of the file.
  */
 
-import type { Condition, Config, Route, StateLimits } from '../../../commands/config.ts';
+import type { Condition, Config, Monitor, Route, StateLimits } from '../../../commands/config.ts';
 import { labelPairs, labelsText, labelValue, type Labels } from '../../../commands/labels.ts';
 import { matcherText } from '../../../commands/matchers.ts';
+import { indexRules, type PlacedRule } from '../../../projections/prometheus/definitions.ts';
 import { DEFAULT_STATE_LIMITS } from '../../../projections/state-limits.ts';
 import type { AppliedConfig } from '../../../projections/state.ts';
 import { STALE_AFTER_MS } from '../../config/checks/expression-checks.ts';
@@ -28,7 +29,10 @@ export function changesBetween(before: Applied, after: Applied): readonly string
     // A reload can turn one kind of check into the other, so both are compared together.
     expressionChecks: [],
     heartbeats: namedChanges('heartbeat', heartbeatsIn(a), heartbeatsIn(b)),
-    monitors: namedChanges('monitor', a.monitors, b.monitors),
+    monitors: [
+      ...namedChanges('monitor', a.monitors.map(withoutRules), b.monitors.map(withoutRules)),
+      ...ruleChanges(a, b),
+    ],
     route: routeChanges('default route', a.route, b.route),
     receivers: namedChanges('receiver', a.receivers, b.receivers),
     timeIntervals: namedChanges('time interval', a.timeIntervals, b.timeIntervals),
@@ -68,6 +72,47 @@ function heartbeatsIn({ heartbeats = [] }: Config): readonly Named[] {
     ...(cron === null ? { intervalMs } : { cron: cron.expression, location: cron.zone }),
     key: keyHash,
   }));
+}
+
+function withoutRules({ ruleGroups: _ruleGroups, ...monitor }: Monitor): Named {
+  return monitor;
+}
+
+function ruleChanges(before: Config, after: Config): readonly string[] {
+  const groupsOf = ({ monitors }: Config): readonly Named[] =>
+    numbered(
+      monitors.flatMap(({ name: monitor, ruleGroups = [] }) =>
+        ruleGroups.map(({ id: _id, rules: _rules, name, ...rest }) => ({
+          ...rest,
+          name: `${name} of ${monitor}`,
+        })),
+      ),
+    );
+  const [a, b] = [[...indexRules(before).rules.values()], [...indexRules(after).rules.values()]];
+  const shared = new Set([a, b].flatMap((all) => [...repeatedNames(all.map(({ rule }) => rule))]));
+  const rulesOf = (all: readonly PlacedRule[]): readonly Named[] =>
+    numbered(
+      all.map(({ group, rule: { id: _id, keepFiringMs, name, ...rest } }) => ({
+        ...rest,
+        name: shared.has(name) ? name + labelsText(rest.labels) : name,
+        keepFiringForMs: keepFiringMs,
+        group: group.name,
+      })),
+    );
+  return [
+    ...namedChanges('rule group', groupsOf(before), groupsOf(after)),
+    ...namedChanges('rule', rulesOf(a), rulesOf(b)),
+  ];
+}
+
+/** The second item with a name is `NAME (2)`. */
+function numbered(items: readonly Named[]): readonly Named[] {
+  const counts = new Map<string, number>();
+  return items.map((item) => {
+    const count = (counts.get(item.name) ?? 0) + 1;
+    counts.set(item.name, count);
+    return count === 1 ? item : { ...item, name: `${item.name} (${count})` };
+  });
 }
 
 function globalOf({ resolveTimeoutMs }: Config): object {

@@ -38,6 +38,8 @@ export interface SelectedAlerts {
   /** Selects an alert if it matches the query. Pass its fingerprint where that is at hand. */
   select(labels: Labels, fingerprint?: string): boolean;
   hasAny(fingerprints: readonly string[]): boolean;
+  /** Whether a selected alert has this `alertname`, or the query asks for it. */
+  hasName(name: string): boolean;
   isMatchedBy(matchers: readonly Matcher[]): boolean;
 }
 

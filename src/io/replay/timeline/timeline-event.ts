@@ -23,6 +23,7 @@ import * as heartbeats from './events/heartbeats.ts';
 import * as monitors from './events/monitors.ts';
 import * as notifications from './events/notifications.ts';
 import * as recording from './events/recording.ts';
+import * as rules from './events/rules.ts';
 import * as silences from './events/silences.ts';
 
 /** The published schema has this order, and so have the events of one transition. */
@@ -42,6 +43,7 @@ const DEFINITIONS = [
   checks.deferred,
   heartbeats.ping,
   heartbeats.overdue,
+  rules.rule,
   alerts.firing,
   alerts.resolved,
   alerts.dropped,

@@ -6,6 +6,7 @@ import {
   type ExpressionCheck,
 } from '../../../commands/expression-checks.ts';
 import { parseExpression, type Expression } from '../../../projections/conditions/expression.ts';
+import { indexRules } from '../../../projections/prometheus/definitions.ts';
 import { PageHashes } from '../../snapshots/root.ts';
 import { recordedState, type Recording } from '../recording/recording.ts';
 import { stateAt } from '../recording/state-at.ts';
@@ -87,10 +88,15 @@ function spanOf(node: Expression): number {
   }
 }
 
-function longestWait({ checks, route }: Config): number {
+function longestWait({ checks, monitors, route }: Config): number {
+  const ofRules = [...indexRules({ monitors }).rules.values()].reduce(
+    (longest, { group, rule }) =>
+      Math.max(longest, rule.forMs + group.intervalMs, rule.keepFiringMs),
+    0,
+  );
   return checks.reduce(
     (longest, { condition, forMs }) => Math.max(longest, forMs, condition.missingMs),
-    longestRepeat(route),
+    Math.max(ofRules, longestRepeat(route)),
   );
 }
 

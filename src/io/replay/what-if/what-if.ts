@@ -34,6 +34,7 @@ import { waitsUntil } from '../why-not/blocker.ts';
 import type { StateView } from '../checks/waiting-alerts.ts';
 import { firstBlocker, type WhyNotQuery } from '../why-not/first-blocker.ts';
 import type { RecordedReceivers } from './receivers.ts';
+import { unrecordedRules } from './second-fold/evaluations.ts';
 import { SecondFold, type FirstDifference, type OwnEntry } from './second-fold/second-fold.ts';
 
 export interface WhatIfOptions {
@@ -111,6 +112,8 @@ export class WhatIf {
   firstDifference: FirstDifference | null = null;
   /** Decisions and tries of A that hold for B. */
   kept = 0;
+  /** The names of Prometheus rules whose results in B are not in the record. */
+  readonly unrecordedRules = new Set<string>();
   readonly #recording: Recording;
   readonly #options: WhatIfOptions;
   readonly #modules: WhatIfModules;
@@ -275,7 +278,11 @@ export class WhatIf {
     }
     const second = this.#second ?? this.#begin({ index: index - 1, at: batch.at, state: before });
     this.#prove(index);
+    const configOfB = second.state.config;
     second.entry(folded);
+    if (second.state.config !== configOfB || after.config !== before.config) {
+      this.#compareRules(after, second.state);
+    }
     this.#unchanged?.entry(folded);
     if (++this.#unchangedEntries > PROOF_ENTRIES_MAX) this.#unchanged = null;
     this.#last = { index, at: batch.at };
@@ -288,6 +295,13 @@ export class WhatIf {
       else message.because ??= firstBlocker(second, message);
     }
     this.#explainB();
+  }
+
+  #compareRules({ config: a }: State, { config: b }: State): void {
+    if (a === null || b === null) return;
+    for (const name of unrecordedRules(a.command.config, b.command.config)) {
+      this.unrecordedRules.add(name);
+    }
   }
 
   #note({ at, commands }: Batch): void {

@@ -5,6 +5,7 @@
 
 import type { Command } from '../../../../commands/command.ts';
 import type { Words, RedactedConfig } from './words.ts';
+import { evaluationIn } from './rules.ts';
 import { actorIn, mutedIn, pollersIn } from './state.ts';
 
 export interface CommandWords extends Words {
@@ -92,6 +93,7 @@ export function redactedCommand(command: Command, words: CommandWords): readonly
     case 'schedule':
       return [{ ...command, heartbeat: names.value('alertname', command.heartbeat) }];
     case 'evaluation':
+      return [evaluationIn(command, names)];
     case 'imported':
     case 'polls':
       return [];

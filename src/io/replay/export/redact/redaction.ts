@@ -8,7 +8,7 @@
 
 import type { Batch } from '../../../../commands/command.ts';
 import type { Config } from '../../../../commands/config.ts';
-import type { Labels } from '../../../../commands/labels.ts';
+import { fingerprint as fingerprintOf, type Labels } from '../../../../commands/labels.ts';
 import { decodeBatch, encodeBatch } from '../../../../log/codec.ts';
 import type { LogEntry } from '../../../../log/entry.ts';
 import type { State } from '../../../../projections/state.ts';
@@ -51,7 +51,7 @@ export class Redaction {
   learnState(state: State): void {
     const { patterns } = this.#words;
     if (state.config !== null) this.#learnInputs(state.config.command.config);
-    for (const [key, { labels }] of entries(state.alerts)) {
+    for (const [key, { labels }] of [...entries(state.alerts), ...entries(state.labelSets)]) {
       patterns.learnLabels(labels);
       this.#alerts.set(key, labels);
     }
@@ -66,6 +66,13 @@ export class Redaction {
     for (const command of batch.commands) {
       if (command.kind === 'config') this.#learnInputs(command.config);
       if (command.kind === 'observe') for (const name of command.names) patterns.learnSeries(name);
+      if (command.kind === 'evaluation') {
+        // Later evaluations name a label set by its fingerprint, also one that never fires.
+        for (const { labels } of command.results.flatMap(({ appeared }) => appeared)) {
+          patterns.learnLabels(labels);
+          this.#alerts.set(fingerprintOf(labels), labels);
+        }
+      }
       if (command.kind === 'alerts') {
         for (const { labels } of command.alerts) patterns.learnLabels(labels);
       }

@@ -24,6 +24,7 @@ import type { Origin } from '../../../../projections/tables/alerts.ts';
 import { allChecks, isPlain } from '../../checks/check-of-alert.ts';
 import { NotExported } from '../not-exported.ts';
 import { instanceNames } from './instances.ts';
+import { labelSetIn, ruleRowIn } from './rules.ts';
 import type { RedactedConfig, Words } from './words.ts';
 
 /** The state with pseudonyms; `redacted` gives the configuration in its new form. */
@@ -75,6 +76,7 @@ export function redactedState(state: State, words: Words, redacted: RedactedConf
             })),
           },
   });
+  const print = (key: string): string => names.fingerprint(key);
   /** By the kind of a timer; null leaves it out. */
   const timerIds: Readonly<Record<string, ((id: string) => string) | null>> = {
     pending: same,
@@ -85,7 +87,7 @@ export function redactedState(state: State, words: Words, redacted: RedactedConf
     instance: instances.key,
     heartbeat,
     alert: (key) => names.fingerprint(key),
-    rule: null,
+    rule: print,
     imported: null,
   };
   // Each table is named, so that a new one does not compile until it is redacted. These have numbers and random ids only.
@@ -121,9 +123,9 @@ export function redactedState(state: State, words: Words, redacted: RedactedConf
     series: mappedPages(state.series, (name) => names.series(name)),
     tracks: mappedPages(state.tracks, instances.tracks),
     instances: mapped(state.instances, instances.key, instances.row),
-    ruleGroups: emptyTable(),
-    alertingRules: emptyTable(),
-    labelSets: emptyTable(),
+    ruleGroups: mapped(state.ruleGroups, print, (row) => row),
+    alertingRules: mapped(state.alertingRules, print, (row) => ruleRowIn(row, names)),
+    labelSets: mapped(state.labelSets, print, (row) => labelSetIn(row, names)),
     alerts: mapped(
       state.alerts,
       (key) => names.fingerprint(key),

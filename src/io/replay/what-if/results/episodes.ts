@@ -6,7 +6,7 @@ import { instancesOf } from '../../../../projections/conditions/views.ts';
 import { checksOf } from '../../../../projections/match/checks.ts';
 import { rowAt } from '../../../../projections/store/pages.ts';
 import type { Alert, Breach, State } from '../../../../projections/state.ts';
-import { get } from '../../../../projections/store/table.ts';
+import { entries, get } from '../../../../projections/store/table.ts';
 import type { Transition } from '../../../../projections/transitions.ts';
 import type { Span } from '../../messages/message.ts';
 import { Breaches } from './breaches.ts';
@@ -27,7 +27,7 @@ export class Episodes {
   readonly #breaches = new Breaches();
   /** The state with which the fold begins: alerts that fired already. */
   #first: State | null = null;
-  /** By fingerprint: since when the alerts of expression checks that fire in that state are in breach. */
+  /** By fingerprint: since when the alerts of expression checks and rules that fire in that state are in breach. */
   readonly #carriedSince = new Map<string, number>();
 
   begin(state: State): void {
@@ -42,6 +42,11 @@ export class Episodes {
           since,
         );
       }
+    }
+    // oxlint-disable-next-line walks/in-steps -- once, by a tool
+    for (const [key, { alerts }] of entries(state.labelSets)) {
+      const firing = alerts.find(({ phase }) => phase === 'firing');
+      if (firing !== undefined) this.#carriedSince.set(key, firing.activeAt);
     }
     this.#breaches.begin(state);
   }

@@ -23,6 +23,7 @@ import type { Outcomes } from '../outcome-models.ts';
 import { VirtualLeader, type Due } from '../virtual-leader.ts';
 import type { Addition, Change, LogPosition } from '../change.ts';
 import { decisionOutcomesOf, SAME_TICK_MS, type DecisionOutcome } from './decision-outcomes.ts';
+import { evaluationInB } from './evaluations.ts';
 import { NotificationIds } from './notification-ids.ts';
 import { sameGroupIn } from './same-group.ts';
 import { SeriesNames } from './series-names.ts';
@@ -69,6 +70,13 @@ export interface FirstDifference extends LogPosition {
   /** The key of the group, as receivers know it; empty where it is about none. */
   readonly group: string;
   readonly why: string;
+}
+
+interface RecordedEntry {
+  readonly index: number;
+  /** The state of A after it. */
+  readonly after: State;
+  readonly outcomes: ReadonlyMap<Flush, DecisionOutcome>;
 }
 
 /** Entries that only B has, between two recorded ones, are counted in parts of an index. */
@@ -146,7 +154,7 @@ export class SecondFold {
     this.#advance(actsUntil);
     if (first?.kind === 'lead') this.#leader.stop();
     const outcomes = this.#decisionOutcomesOf(batch, index);
-    const commands = this.#translated(batch, { outcomes, index });
+    const commands = this.#translated(batch, { outcomes, index, after });
     this.#fold({ index, at: batch.at }, true, () => {
       const own = this.#projection.apply(index, { at: batch.at, commands });
       this.#ids.pairDecisions(keptPairs(outcomes), { a: transitions, b: own });
@@ -259,15 +267,15 @@ export class SecondFold {
   /** The commands of an entry as B has them; the same list where all are the same. */
   #translated(
     { at, commands }: Batch,
-    {
-      outcomes,
-      index,
-    }: { readonly outcomes: ReadonlyMap<Flush, DecisionOutcome>; readonly index: number },
+    { after, index, outcomes }: RecordedEntry,
   ): readonly Command[] {
     const translated: Command[] = [];
     let isSame = true;
     for (const command of commands) {
-      const own = this.#insteadOf(command, { at, index }, outcomes);
+      const own =
+        command.kind === 'evaluation'
+          ? evaluationInB(command, { a: this.#a, after, b: this.state })
+          : this.#insteadOf(command, { at, index }, outcomes);
       if (own !== command) isSame = false;
       if (own !== null) translated.push(own);
     }

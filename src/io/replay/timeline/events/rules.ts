@@ -1,0 +1,31 @@
+/** The event of Prometheus rules: one begins to fail, or has a result again. */
+
+import { z } from 'zod';
+import { defineEvent } from '../event-definition.ts';
+
+const healthText = ({ error }: { readonly error: string | null }): string =>
+  error === null ? 'has a result again' : `fails, and its alerts stay as they are: ${error}`;
+
+export const rule = defineEvent(
+  'rule',
+  {
+    monitor: z.string(),
+    ruleGroup: z.string(),
+    rule: z.string(),
+    /** Null when it has recovered. */
+    error: z.string().nullable(),
+  },
+  {
+    stage: 'input',
+    subject: ({ rule: name }) => name,
+    text: (event) => `${healthText(event)} (group ${event.ruleGroup} of ${event.monitor})`,
+    concerns: ({ rule: name }, alerts) => alerts.hasName(name),
+    storyLine: (event, { check }) =>
+      check === event.rule ? { what: 'rule', text: `its rule ${healthText(event)}` } : null,
+    fromTransition: {
+      ruleHealth: ({ error, group: ruleGroup, monitor, rule: name }, position) => [
+        { ...position, what: 'rule', monitor, ruleGroup, rule: name, error },
+      ],
+    },
+  },
+);

@@ -1,0 +1,75 @@
+/**
+ * Recorded evaluations of Prometheus rules for the second fold. They are differences to the state of A, and B may have
+ * other label sets, such as after an expiry or a reload that only one side has.
+ *
+ * Promise: after it, a rule has the same result in both folds. It is the recorded command where that already holds.
+ */
+
+import type { Config } from '../../../../commands/config.ts';
+import type { Evaluation, RuleResult } from '../../../../commands/evaluation.ts';
+import { fingerprint } from '../../../../commands/labels.ts';
+import { indexRules, type PlacedRule } from '../../../../projections/prometheus/definitions.ts';
+import { groupStatus, presentSets, ruleStatus } from '../../../../projections/prometheus/views.ts';
+import type { State } from '../../../../projections/state.ts';
+
+interface Sides {
+  /** The states of A before and after the entry, and that of B before it. */
+  readonly a: State;
+  readonly after: State;
+  readonly b: State;
+}
+
+export function evaluationInB(command: Evaluation, sides: Sides): Evaluation {
+  const { at, group } = command;
+  const lastIn = (state: State): number => groupStatus(state, group)?.evaluatedAt ?? 0;
+  if (command.previousAt !== lastIn(sides.a)) return command;
+  const previousAt = lastIn(sides.b);
+  const results = command.results.map((result) => {
+    const row = ruleStatus(sides.after, result.rule);
+    const isLast = row?.evaluatedAt === at && !row.hasMore && !result.hasMore;
+    return isLast && result.error === null ? resultInB(result, sides) : result;
+  });
+  const isSame = results.every((each, i) => each === command.results[i]);
+  return isSame && previousAt === command.previousAt
+    ? command
+    : { ...command, previousAt, results };
+}
+
+function resultInB(result: RuleResult, { after, b }: Sides): RuleResult {
+  const left = new Set(Array.from(presentSets(b, result.rule), (set) => set.fingerprint));
+  for (const key of result.vanished) left.delete(key);
+  for (const { labels } of result.appeared) left.add(fingerprint(labels));
+  const lacking = [...presentSets(after, result.rule)]
+    .filter((set) => !left.delete(set.fingerprint))
+    .map(({ annotations, labels, value }) => ({ labels, annotations, value }));
+  if (lacking.length + left.size === 0) return result;
+  return {
+    ...result,
+    appeared: [...result.appeared, ...lacking],
+    vanished: [...result.vanished, ...left],
+  };
+}
+
+/** The names of the rules of B for which the record of A has no results, or those of another query. */
+export function* unrecordedRules(a: Config, b: Config): Generator<string> {
+  const recorded = indexRules(a).rules;
+  const [inA, inB] = [queriesIn(a), queriesIn(b)];
+  for (const [id, placed] of indexRules(b).rules) {
+    const same = recorded.get(id);
+    if (same === undefined || inA(same) !== inB(placed)) yield placed.rule.name;
+  }
+}
+
+/** All that decides the results of a rule besides its id, as a text. */
+function queriesIn({ monitors }: Config): (placed: PlacedRule) => string {
+  const external = new Map(
+    monitors.map(({ name, settings }) => {
+      const { external_labels: labels } = JSON.parse(settings) as { external_labels?: unknown };
+      return [name, labels];
+    }),
+  );
+  return ({ group, monitor, rule }) => {
+    const { intervalMs, limit, queryOffsetMs } = group;
+    return JSON.stringify([rule.expr, intervalMs, queryOffsetMs, limit, external.get(monitor)]);
+  };
+}
