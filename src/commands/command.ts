@@ -6,6 +6,7 @@
  * each kind that is added here.
  */
 
+import { ackSchema, unackSchema, type Acknowledge, type Unacknowledge } from './acks.ts';
 import { adminSchema, type Admin } from './admin.ts';
 import { pushAlertsSchema, type PushAlerts } from './alerts.ts';
 import { applyConfigSchema, type ApplyConfig } from './config.ts';
@@ -58,6 +59,8 @@ export type Command =
   | Imported
   | ForgetSeries
   | Lost
+  | Acknowledge
+  | Unacknowledge
   | Ping
   | Schedule
   | SetRoom
@@ -143,6 +146,8 @@ const FAMILIES: { readonly [K in CommandKind]: Family } = {
   pollers: { tag: 22, version: 1, schema: setPollersSchema, upcasters: [] },
   schedule: { tag: 23, version: 1, schema: scheduleSchema, upcasters: [] },
   polls: { tag: 24, version: 1, schema: reportPollsSchema, upcasters: [] },
+  ack: { tag: 25, version: 1, schema: ackSchema, upcasters: [] },
+  unack: { tag: 26, version: 1, schema: unackSchema, upcasters: [] },
 };
 
 export const COMMAND_KINDS = Object.keys(FAMILIES) as readonly CommandKind[];

@@ -14,6 +14,12 @@ import { expressionCheckSchema } from './expression-checks.ts';
 import { heartbeatSchema, HEARTBEATS_MAX } from './heartbeats.ts';
 import { annotationsSchema, labelsSchema } from './labels.ts';
 import { LIMITS } from './limits.ts';
+import {
+  escalationPolicySchema,
+  ESCALATIONS_MAX,
+  onCallScheduleSchema,
+  SCHEDULES_MAX,
+} from './on-call.ts';
 import { matchersSchema, type Matcher } from './matchers.ts';
 import { RULE_GROUPS_MAX, ruleGroupSchema } from './rule-groups.ts';
 import {
@@ -55,6 +61,8 @@ export interface Route {
   readonly routes: readonly Route[];
   /** A route of a check or a heartbeat, which takes no alert from elsewhere; absent for others. */
   readonly isOfDefinition?: boolean;
+  /** The name of its escalation policy; absent without one. */
+  readonly escalation?: string;
 }
 
 const routeSchema: Schema<Route> = recursive<Route>(LIMITS.routeDepth, (self) =>
@@ -72,26 +80,44 @@ const routeSchema: Schema<Route> = recursive<Route>(LIMITS.routeDepth, (self) =>
       activeIntervals: names,
       routes: list(self, 4_096),
     },
-    { isOfDefinition: flag },
+    { isOfDefinition: flag, escalation: name },
   ),
 );
 
-const integrationSchema = record({
-  /** `webhook`, `email`, `slack` …: the key of the configuration without `_configs`. */
-  type: name,
-  /** The index in its list, from 0. */
-  position: whole(0, 4_096),
-  sendResolved: flag,
-  /** The settings for the sender of this type, as JSON with sorted keys. */
-  settings: text(LIMITS.labelValue),
-});
+const integrationSchema = record(
+  {
+    /** `webhook`, `email`, `slack` …: the key of the configuration without `_configs`. */
+    type: name,
+    /** The index in its list, from 0. */
+    position: whole(0, 4_096),
+    sendResolved: flag,
+    /** The settings for the sender of this type, as JSON with sorted keys. */
+    settings: text(LIMITS.labelValue),
+  },
+  {
+    /** In the ladder of a person: how long after the person was reached it is notified. */
+    afterMs: span,
+  },
+);
 
 export type Integration = TypeOf<typeof integrationSchema>;
 
-const receiverSchema = record({
-  name,
-  integrations: list(integrationSchema, LIMITS.integrationsPerReceiver),
-});
+const receiverSchema = record(
+  {
+    name,
+    integrations: list(integrationSchema, LIMITS.integrationsPerReceiver),
+  },
+  {
+    /** True for an item of `people`, which only steps can name; absent for others. */
+    isPerson: flag,
+    /** True for `resolved_contract: always`; absent otherwise. */
+    resolvesAlways: flag,
+    /** The receiver that is notified when an integration has not delivered in time. */
+    fallback: record({ receiver: name, afterMs: span }),
+    /** At most `limit` notifications in `perMs`, unless a firing alert matches all of `except`, which may be empty. */
+    digest: record({ limit: whole(1, 1_000_000), perMs: span, except: matchersSchema }),
+  },
+);
 
 export type Receiver = TypeOf<typeof receiverSchema>;
 
@@ -173,6 +199,10 @@ export const configSchema = record(
     /** Absent without any, like all that follow. */
     expressionChecks: list(expressionCheckSchema, 65_536),
     heartbeats: list(heartbeatSchema, HEARTBEATS_MAX),
+    schedules: list(onCallScheduleSchema, SCHEDULES_MAX),
+    escalations: list(escalationPolicySchema, ESCALATIONS_MAX),
+    /** For acknowledgements without a duration. */
+    ackTimeoutMs: span,
   },
 );
 

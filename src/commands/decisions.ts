@@ -7,15 +7,19 @@
  */
 
 import { LIMITS } from './limits.ts';
-import { flag, list, oneOf, record, text, time, type TypeOf } from './schema.ts';
+import { flag, list, oneOf, optional, record, text, time, whole, type TypeOf } from './schema.ts';
 
-/** Why an integration is notified. The texts are those that Alertmanager 0.33 puts into a webhook. */
+/** Why an integration is notified. The first five are the texts that Alertmanager 0.33 puts into a webhook. */
 export const NOTIFY_REASONS = [
   'first notification',
   'new alerts added',
   'some alerts resolved',
   'all alerts resolved',
   'repeat interval elapsed',
+  'escalation step',
+  'hand-over',
+  'fallback',
+  'digest',
 ] as const;
 
 /** Why an integration is not notified. */
@@ -26,18 +30,66 @@ export const WITHHOLD_REASONS = [
   'resolved notices are off for this integration',
   'the last notification is still being sent',
   'this build has no such integration',
+  'every alert is acknowledged',
+  'nobody is on call',
+  'held for the digest',
 ] as const;
 
 export type Reason = (typeof NOTIFY_REASONS)[number] | (typeof WITHHOLD_REASONS)[number];
 
 const fingerprints = list(text(16), LIMITS.alertsPerGroup);
 
-const verdictSchema = record({
-  /** `receiver/type[n]`, as {@link integrationKey} writes it. */
+/** The integrations that one escalation remembers; beyond them it forgets the first. */
+export const REACHED_MAX = 4_096;
+export const VERDICTS_MAX = LIMITS.integrationsPerReceiver + 2 * REACHED_MAX;
+
+const name = text(LIMITS.name);
+const ordinal = whole(1, Number.MAX_SAFE_INTEGER);
+
+/** The step that named an integration, and the schedule through which it did. Rounds and steps count from 1. */
+const via = { round: ordinal, step: ordinal, schedule: optional(name) };
+
+const reachSchema = record({
   integration: text(LIMITS.integrationKey),
-  notify: flag,
-  reason: oneOf([...NOTIFY_REASONS, ...WITHHOLD_REASONS]),
+  ...via,
+  /** `waiting`: its turn in the ladder has not come yet. `refused`: for good, since it was last notified. */
+  status: oneOf(['waiting', 'notified', 'refused']),
+  /** When its ladder notifies it next; 0 for never. */
+  dueAt: time,
 });
+
+/** An integration that an escalation has reached. */
+export type Reach = TypeOf<typeof reachSchema>;
+
+const escalationChangeSchema = record({
+  /** The `index` of the escalation that the leader saw; 0 for none. */
+  basedOn: time,
+  /** Whether it begins anew, after the end of the one that ran. */
+  isStart: flag,
+  /** The escalation from here on; null for its end. */
+  next: optional(
+    record({
+      name,
+      round: ordinal,
+      /** The last one taken. */
+      step: ordinal,
+      nextAt: time,
+      reached: list(reachSchema, REACHED_MAX),
+    }),
+  ),
+});
+
+export type EscalationChange = TypeOf<typeof escalationChangeSchema>;
+
+const verdictSchema = record(
+  {
+    /** `receiver/type[n]`, as {@link integrationKey} writes it. */
+    integration: text(LIMITS.integrationKey),
+    notify: flag,
+    reason: oneOf([...NOTIFY_REASONS, ...WITHHOLD_REASONS]),
+  },
+  { via: record(via) },
+);
 
 export type Verdict = TypeOf<typeof verdictSchema>;
 
@@ -49,14 +101,22 @@ const mutedSchema = record({
 
 export type Muted = TypeOf<typeof mutedSchema>;
 
-export const flushSchema = record({
-  /** The key of the group's row, which begins with the position of its route. */
-  group: text(LIMITS.groupKey),
-  tick: time,
-  firing: fingerprints,
-  resolved: fingerprints,
-  muted: list(mutedSchema, LIMITS.alertsPerGroup),
-  verdicts: list(verdictSchema, LIMITS.integrationsPerReceiver),
-});
+export const flushSchema = record(
+  {
+    /** The key of the group's row, which begins with the position of its route. */
+    group: text(LIMITS.groupKey),
+    tick: time,
+    firing: fingerprints,
+    resolved: fingerprints,
+    muted: list(mutedSchema, LIMITS.alertsPerGroup),
+    verdicts: list(verdictSchema, VERDICTS_MAX),
+  },
+  {
+    /** True if `tick` is the time of the group's second timer, which leaves its ticks as they are. */
+    isOffTick: flag,
+    /** Absent if the group has no escalation before and after. */
+    escalation: escalationChangeSchema,
+  },
+);
 
 export type Flush = { readonly kind: 'flush' } & TypeOf<typeof flushSchema>;

@@ -80,6 +80,7 @@ function estimatedBytes(command: Command): number {
         18 * (command.firing.length + command.resolved.length) +
         command.muted.reduce((sum, { by }) => sum + 20 + mostBytes(by), 0) +
         command.verdicts.reduce((sum, { integration }) => sum + 64 + mostBytes([integration]), 0) +
+        reachedBytes(command) +
         mostBytes([command.group]) +
         512
       );
@@ -95,11 +96,23 @@ function estimatedBytes(command: Command): number {
         (sum, { monitor, part, problem }) => sum + mostBytes([monitor, part, problem ?? '']),
         512,
       );
+    case 'ack':
+    case 'unack':
+      return 18 * command.alerts.length + 8_192;
     case 'ping':
       return 256 + mostBytes([command.output]);
     default:
       return 512;
   }
+}
+
+/** Each may also be in a verdict. */
+function reachedBytes({ escalation }: Flush): number {
+  const { name = '', reached = [] } = escalation?.next ?? {};
+  return reached.reduce(
+    (sum, each) => sum + 2 * (48 + mostBytes([each.integration, each.schedule ?? ''])),
+    2 * mostBytes([name]),
+  );
 }
 
 function ruleGroupBytes({ monitors }: Config): number {

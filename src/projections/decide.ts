@@ -17,13 +17,12 @@ import { certainlyNotified } from './notifications/uncertain-deliveries.ts';
 import { gapsSince } from './series/gaps.ts';
 import { isDecidedNext, STILL_SENDING } from './alerts/missed-ticks.ts';
 import type { LocalTimeIn } from './suppressors/muting.ts';
-import {
-  configOf,
-  integrationsOf,
-  routeOfGroup,
-  routingOf,
-  type RouteNode,
-} from './match/routing.ts';
+import { configOf, routeOfGroup, routingOf, type RouteNode } from './match/routing.ts';
+import { selectionFor } from './on-call/announced.ts';
+import { directoryOf } from './on-call/directory.ts';
+import { planEscalation } from './on-call/escalation-plan.ts';
+import { withFurtherVerdicts } from './on-call/further-verdicts.ts';
+import { groupOfTimer, offTickAt } from './on-call/off-ticks.ts';
 import type { Alert, UncertainDelivery, Group, State, LastNotified } from './state.ts';
 import { sorted, type Steps } from './store/steps.ts';
 import { Suppressions } from './suppressors/suppressions.ts';
@@ -54,15 +53,15 @@ export function* decide(
   options: DecideOptions,
 ): Steps<readonly Flush[]> {
   const due = someDue(state.flushTimers, options.dueBy ?? now, options.groupsMax);
-  return yield* decideGroups(
-    state,
-    now,
-    due.map(({ key }) => key),
-    options,
-  );
+  // A tick also takes the steps that are due, so a group is decided once.
+  const timers = new Map(due.map(({ key }) => [groupOfTimer(key), key]));
+  const isTickDue = (key: string): boolean =>
+    (get(state.groups, key)?.nextFlush ?? 0) <= (options.dueBy ?? now);
+  const keys = [...timers].map(([key, timer]) => (key === timer || isTickDue(key) ? key : timer));
+  return yield* decideGroups(state, now, keys, options);
 }
 
-/** The decision about each of these groups as it would be at `now`, whether its tick has come or not. */
+/** The decision about each of these groups as it would be at `now`, whether its tick has come or not. A key may be that of its second timer. */
 export function* decideGroups(
   state: State,
   now: number,
@@ -74,7 +73,7 @@ export function* decideGroups(
   const isEnough = options.startBudget?.();
   const flushes: Flush[] = [];
   for (const key of keys) {
-    const group = get(state.groups, key);
+    const group = get(state.groups, groupOfTimer(key));
     if (group === undefined) continue;
     flushes.push(yield* flushOf(state, now, key, group, suppressions, options));
     if (isEnough?.() === true) break;
@@ -89,12 +88,14 @@ const ALERTS_PER_STEP = 500;
 function* flushOf(
   state: State,
   now: number,
-  key: string,
+  timer: string,
   group: Group,
   suppressions: Suppressions,
-  { onOmitted, senders }: Pick<DecideOptions, 'onOmitted' | 'senders'>,
+  { localTimeIn, onOmitted, senders }: Pick<DecideOptions, 'localTimeIn' | 'onOmitted' | 'senders'>,
 ): Steps<Flush> {
-  const routing = routingOf(configOf(state).command.config);
+  const { config } = configOf(state).command;
+  const key = groupOfTimer(timer);
+  const isTick = key === timer;
   const node = routeOfGroup(state, group);
   const muted: Muted[] = [];
   const mutedEnds: Muted[] = [];
@@ -115,15 +116,54 @@ function* flushOf(
     }
     if (++count % ALERTS_PER_STEP === 0) yield;
   }
-  const verdicts = integrationsOf(routing, group.receiver).flatMap((integration): Verdict[] => {
-    const name = integrationKey(group.receiver, integration);
-    if (!isDecidedNext(group, name)) return [];
-    const reason = senders.has(integration.type)
-      ? reasonFor(state, now, { group, name, node, integration, firing, resolved })
-      : 'this build has no such integration';
-    return [{ integration: name, notify: isNotify(reason), reason }];
-  });
-  const about = { kind: 'flush', group: key, tick: group.nextFlush, firing, resolved } as const;
+  const alerts = { firing, resolved, mutedEnds: mutedEnds.map(({ fingerprint }) => fingerprint) };
+  const receiver = routingOf(config).receivers.get(group.receiver);
+  let verdicts: readonly Verdict[] = (isTick ? (receiver?.integrations ?? []) : []).flatMap(
+    (integration): Verdict[] => {
+      const name = integrationKey(group.receiver, integration);
+      if (receiver === undefined || !isDecidedNext(group, name)) return [];
+      const selection = selectionFor(group, name, receiver, true, alerts);
+      const reason = senders.has(integration.type)
+        ? reasonFor(state, now, {
+            group,
+            name,
+            node,
+            integration,
+            firing,
+            resolved: selection.resolved,
+          })
+        : 'this build has no such integration';
+      return [{ integration: name, notify: isNotify(reason), reason }];
+    },
+  );
+  let about: Omit<Flush, 'muted' | 'verdicts'> = {
+    kind: 'flush',
+    group: key,
+    tick: group.nextFlush,
+    firing,
+    resolved,
+  };
+  if (directoryOf(config).isInUse) {
+    const plan = yield* planEscalation({
+      state,
+      now,
+      localTimeIn,
+      group,
+      route: node.route,
+      firing,
+      isTick,
+    });
+    verdicts = yield* withFurtherVerdicts(verdicts, {
+      state,
+      group,
+      alerts,
+      plan,
+      senders,
+      isTick,
+    });
+    if (plan.change !== undefined) about = { ...about, escalation: plan.change };
+    if (!isTick) about = { ...about, tick: offTickAt(group), isOffTick: true };
+  }
   let flush = fittedFlush({ ...about, muted: named(muted), verdicts });
   if (flush.muted.length < muted.length && mutedEnds.length > 0) {
     // Only alerts that a decision names leave their group, so the resolved ones go first.
@@ -168,13 +208,13 @@ function reasonFor(state: State, now: number, each: Case): Reason {
   if (firing.length === 0 && resolved.length === 0) return 'every alert is muted';
   const told = group.told[name];
   const doubt = group.doubts?.[name];
-  if (firing.length === 0) return allResolved(told, doubt, integration);
+  if (firing.length === 0) return allResolved(told, doubt, integration, resolved);
   if (told === undefined) return 'first notification';
   if (hasNew(firing, certainlyNotified(told, doubt))) return 'new alerts added';
   if (integration.sendResolved && hasEnded(resolved, told, doubt)) return 'some alerts resolved';
-  return repeatsAt(state, node, told.at) <= now
-    ? 'repeat interval elapsed'
-    : 'nothing new, repeat interval not elapsed';
+  if (repeatsAt(state, node, told.at) > now) return 'nothing new, repeat interval not elapsed';
+  const isTaken = firing.every((fingerprint) => get(state.acks, fingerprint) !== undefined);
+  return isTaken ? 'every alert is acknowledged' : 'repeat interval elapsed';
 }
 
 /**
@@ -195,10 +235,13 @@ function allResolved(
   told: LastNotified | undefined,
   doubt: UncertainDelivery | undefined,
   integration: Integration,
+  resolved: readonly string[],
 ): Reason {
   // Usually there is no uncertain delivery, and a new group has no last notification.
   const mayKnow = [...(told?.firing ?? []), ...(doubt?.maybe ?? [])];
-  if (mayKnow.length === 0) return 'resolved before anyone was told';
+  const earlier = new Set(told?.unresolved);
+  if (mayKnow.length === 0 && !resolved.some((each) => earlier.has(each)))
+    return 'resolved before anyone was told';
   return integration.sendResolved
     ? 'all alerts resolved'
     : 'resolved notices are off for this integration';

@@ -40,6 +40,8 @@ import { heartbeatTimer } from './heartbeats/heartbeats.ts';
 import { NOT_OURS } from './notifications/imported.ts';
 import { ruleIndexOf } from './prometheus/definitions.ts';
 import { ruleTimer } from './prometheus/evaluations.ts';
+import { ackTimer } from './on-call/acks.ts';
+import { offTickAt, offTickTimer } from './on-call/off-ticks.ts';
 import { rowAt, rowsOf } from './store/pages.ts';
 import { hasRule } from './rules.ts';
 import type { Group, Notification, State } from './state.ts';
@@ -164,7 +166,13 @@ export function checkTimers(state: State): void {
     if (wakeAt > 0) fold.take(ruleTimer(id), wakeAt);
   }
   const flushes = new TimersLeft('flushTimers', state.flushTimers);
-  for (const [key, { nextFlush }] of entries(state.groups)) flushes.take(key, nextFlush);
+  for (const [key, group] of entries(state.groups)) {
+    flushes.take(key, group.nextFlush);
+    if (offTickAt(group) !== 0) flushes.take(offTickTimer(key), offTickAt(group));
+  }
+  for (const [key, { expiresAt }] of entries(state.acks)) {
+    if (expiresAt > 0) fold.take(ackTimer(key), expiresAt);
+  }
   for (const key of fold.keys('missing:')) {
     const series = Number(key.split(':')[2]);
     const isWatched = rowAt(state.seen, series) !== undefined;

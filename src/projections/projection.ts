@@ -30,6 +30,8 @@ import { forgetMember, setMember } from './cluster/members.ts';
 import { notePoll, reloadPolls, reportPolls, setPollers } from './monitors/polls.ts';
 import { attempt, notificationDue, outcome } from './notifications/notifications.ts';
 import { evaluate, ruleDue } from './prometheus/evaluations.ts';
+import { ackDue, acknowledge, postponeAcks, unacknowledge } from './on-call/acks.ts';
+import { reviewEscalations } from './on-call/escalation-ends.ts';
 import { IdSet } from './store/id-set.ts';
 import { NameIndex } from './store/name-index.ts';
 import { rowsOf } from './store/pages.ts';
@@ -132,6 +134,7 @@ export class Projection {
     yield* fireTimers(tx);
     const commands = yield* reduceFrom(leads ? 1 : 0, tx, batch.commands, this.#build);
     if (tx.instancesToJudge.size > 0) yield* judgeInstances(tx);
+    if (tx.escalationsToReview.size > 0) yield* reviewEscalations(tx);
     const state = yield* tx.finish();
     const took = commands === batch.commands ? batch : { at: batch.at, commands };
     if (deferredCount(state) === 0 || limitReached(state) !== null) {
@@ -208,6 +211,9 @@ function* fireTimers(tx: Transaction): Steps<void> {
       case 'alert':
         alertDue(tx, id);
         break;
+      case 'ack':
+        ackDue(tx, id);
+        break;
       case 'silence':
         silenceDue(tx, id);
         break;
@@ -229,6 +235,7 @@ function* postpone(tx: Transaction, stepMs: number): Steps<void> {
   yield* postponeAlerts(tx, stepMs);
   yield* postponeSilences(tx, stepMs);
   yield* postponeGroups(tx, stepMs);
+  yield* postponeAcks(tx, stepMs);
   yield* postponeHeartbeats(tx, stepMs);
 }
 
@@ -257,6 +264,12 @@ function* reduce(
       return;
     case 'expireSilence':
       expireSilence(tx, command);
+      return;
+    case 'ack':
+      yield* acknowledge(tx, command);
+      return;
+    case 'unack':
+      yield* unacknowledge(tx, command);
       return;
     case 'flush':
       yield* flush(tx, command);

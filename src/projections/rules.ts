@@ -151,6 +151,20 @@ export const RULES = {
     usedBy: ({ config }) =>
       config.route.routes.some(({ isOfDefinition }) => isOfDefinition === true),
   },
+  /** Alerts can be acknowledged. */
+  acks: { since: 8, kind: 'ack' },
+  unacks: { since: 8, kind: 'unack' },
+  /** Groups escalate, and receivers make promises of delivery. */
+  onCall: {
+    since: 8,
+    setting: 'people, schedules, escalations, ack_timeout, fallback, resolved_contract or digest',
+    usedBy: ({ config }) =>
+      (config.escalations ?? config.schedules ?? config.ackTimeoutMs) !== undefined ||
+      config.receivers.some(
+        (each) =>
+          (each.isPerson ?? each.resolvesAlways ?? each.fallback ?? each.digest) !== undefined,
+      ),
+  },
 } as const satisfies Readonly<Record<string, RuleDefinition>>;
 
 function sets({ settings }: { readonly settings: string }, key: string): boolean {

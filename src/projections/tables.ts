@@ -7,6 +7,7 @@
  * that in which tools print.
  */
 
+import { ACKS } from './tables/acks.ts';
 import { ALERTS } from './tables/alerts.ts';
 import { AUDIT } from './tables/audit.ts';
 import { INSTANCES, TRACKS } from './tables/conditions.ts';
@@ -47,6 +48,7 @@ export const TABLES = {
   labelSets: LABEL_SETS,
   polls: POLLS,
   alerts: ALERTS,
+  acks: ACKS,
   groups: GROUPS,
   silences: SILENCES,
   withheld: WITHHELD,

@@ -72,6 +72,8 @@ export class Transaction {
   readonly added = { alerts: 0, groups: 0 };
   /** Keys of `instances` that are evaluated at the end of the entry, each with the reason. */
   readonly instancesToJudge = new Map<string, 'reading' | 'timer' | 'start'>();
+  /** Keys of groups whose escalation may have lost its last open alert; they are reviewed at the end of the entry. */
+  readonly escalationsToReview = new Set<string>();
   /** Rows that the entry writes, by table; null removes a row. */
   readonly #keyed: { readonly [Name in KeyedName]?: LargeMap<string, KeyedRow<Name>> } = {};
   readonly #breaches: LargeMap<number, NumberedRow<'breaches'>> = new LargeMap();

@@ -18,6 +18,8 @@ import type { Lost } from '../commands/losses.ts';
 import type { Labels } from '../commands/labels.ts';
 import type { SetPollers } from '../commands/polls.ts';
 import type { Notification, Silence } from './state.ts';
+import type { Ack } from './tables/acks.ts';
+import type { Escalation } from './tables/groups.ts';
 
 export type Transition =
   | LeaderBegan
@@ -36,6 +38,8 @@ export type Transition =
   | AlertFired
   | AlertResolved
   | AlertDropped
+  | AckChanged
+  | EscalationChanged
   | Decided
   | NotificationChanged
   | CommandIgnored
@@ -209,6 +213,31 @@ interface AlertDropped {
   readonly receiver: string;
 }
 
+type AckChanged = {
+  readonly fingerprint: string;
+  readonly labels: Labels;
+  readonly ack: Ack;
+  readonly actor: Actor | null;
+} & (
+  | { readonly kind: 'acknowledged' }
+  | { readonly kind: 'unacknowledged'; readonly cause: AckEndCause }
+);
+
+export type AckEndCause = 'by hand' | 'expired' | 'resolved';
+
+/** A step was taken, or the escalation of a group has ended. */
+type EscalationChanged = {
+  readonly group: string;
+  readonly groupLabels: Labels;
+  readonly escalation: Escalation;
+} & (
+  | { readonly kind: 'escalated' }
+  | { readonly kind: 'escalationEnded'; readonly cause: EscalationEndCause }
+);
+
+/** What became of its last open alert, or that a reload has taken its policy or its group. */
+export type EscalationEndCause = 'acknowledged' | 'resolved' | 'muted' | 'reload';
+
 /** The decision about one integration of a group. */
 interface Decided {
   readonly kind: 'decision';
@@ -252,7 +281,9 @@ export type GivenUpCause =
   /** An attempt failed, and its group had been removed meanwhile. */
   | 'group gone'
   /** The last alerts of its group were dropped. */
-  | 'alerts dropped';
+  | 'alerts dropped'
+  /** It was owed by an escalation that has ended. */
+  | 'escalation ended';
 
 /** A command had no effect. */
 interface CommandIgnored {

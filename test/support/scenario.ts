@@ -499,6 +499,14 @@ function transitionText(transition: Transition): string {
       return `recovered ${transition.check.name} ${transition.series}`;
     case 'deferred':
       return `deferred ${transition.check.name} ${transition.series}: ${transition.limit}`;
+    case 'acknowledged':
+      return `acknowledged ${nameOf(transition)} by ${transition.ack.author}`;
+    case 'unacknowledged':
+      return `unacknowledged ${nameOf(transition)}: ${transition.cause}`;
+    case 'escalated':
+      return `round ${transition.escalation.round} step ${transition.escalation.step}`;
+    case 'escalationEnded':
+      return `escalation ended: ${transition.cause}`;
     case 'alertPending':
     case 'alertCleared':
     case 'alertDeferred':

@@ -6,7 +6,7 @@
  */
 
 import { integrationKey } from '../../commands/config.ts';
-import { notifiedAlert } from '../../projections/alerts/flushes.ts';
+import { notifiedAlert } from '../../projections/notifications/contents.ts';
 import { receiptFor } from '../../projections/notifications/notifications.ts';
 import { routeLabelsOf } from '../../projections/match/route-labels.ts';
 import type { Notification, NotifiedAlert, State } from '../../projections/state.ts';

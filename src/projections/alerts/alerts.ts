@@ -20,6 +20,8 @@ import {
 import { countCheckAlert, limitReachedIn } from '../series/deferrals.ts';
 import { lostSince } from '../series/gaps.ts';
 import { joinGroups, joinToEnd } from './groups.ts';
+import { endAck } from '../on-call/acks.ts';
+import { directoryOf } from '../on-call/directory.ts';
 import { alertsPerStep } from '../match/routing.ts';
 import { seriesName } from '../series/series-ids.ts';
 import type { Alert } from '../state.ts';
@@ -112,7 +114,8 @@ function merged(before: Alert | undefined, pushed: Alert): Alert {
     wakeAt: before.wakeAt,
     groups: before.groups,
   };
-  return offsetMs === undefined ? row : { ...row, offsetMs };
+  const clocked = offsetMs === undefined ? row : { ...row, offsetMs };
+  return before.firedIndex === undefined ? clocked : { ...clocked, firedIndex: before.firedIndex };
 }
 
 function mergedTimes(
@@ -283,7 +286,12 @@ function fire(tx: Transaction, key: string, alert: Alert, source: Source): void 
   const about = { fingerprint: key, labels, startsAt, annotations, generatorUrl };
   tx.note({ kind: 'firing', ...about, check, value, pushedBy });
   const wakeAt = wakeUpAt(tx, key, alert);
-  tx.put('alerts', key, { ...alert, wakeAt, groups: joinGroups(tx, key, alert) });
+  const row = { ...alert, wakeAt, groups: joinGroups(tx, key, alert) };
+  tx.put('alerts', key, hasFurtherRecipients(tx) ? { ...row, firedIndex: tx.index } : row);
+}
+
+function hasFurtherRecipients({ config }: Transaction): boolean {
+  return config !== null && directoryOf(config.command.config).hasFurtherRecipients;
 }
 
 function resolve(
@@ -295,6 +303,8 @@ function resolve(
 ): void {
   tx.note({ kind: 'resolved', fingerprint: key, labels: alert.labels, cause, pushedBy });
   tx.put('alerts', key, withWakeUp(tx, key, alert));
+  endAck(tx, key, 'resolved');
+  if (hasFurtherRecipients(tx)) for (const group of alert.groups) tx.escalationsToReview.add(group);
 }
 
 function withWakeUp(tx: Transaction, key: string, alert: Alert): Alert {

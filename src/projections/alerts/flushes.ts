@@ -6,23 +6,23 @@
  */
 
 import { integrationKey } from '../../commands/config.ts';
-import type { Flush, Reason } from '../../commands/decisions.ts';
-import { byClientClock } from '../client-time.ts';
+import type { Flush } from '../../commands/decisions.ts';
 import { gapsSince } from '../series/gaps.ts';
 import { MEMBERS_PER_STEP, removeMembers, removeResolved } from './groups.ts';
 import { catchUp, STILL_SENDING } from './missed-ticks.ts';
-import {
-  oweNotification,
-  replaceNotification,
-  type NotificationContent,
-} from '../notifications/notifications.ts';
+import { oweNotification, replaceNotification } from '../notifications/notifications.ts';
+import { Contents } from '../notifications/contents.ts';
+import { withoutAwaited } from '../on-call/announced.ts';
+import { directoryOf, receiverOfKey, recipientOf, type Recipient } from '../on-call/directory.ts';
+import { withoutOwedSteps } from '../on-call/escalation-ends.ts';
+import { ESCALATION_ENDED, isOvertaken, withDecided } from '../on-call/escalations.ts';
+import { offTickAt } from '../on-call/off-ticks.ts';
 import { hasRule } from '../rules.ts';
 import { configOf, integrationsOf, routeOfGroup, routingOf } from '../match/routing.ts';
-import type { Alert, Group, NotifiedAlert, LastNotified } from '../state.ts';
+import type { Group, LastNotified } from '../state.ts';
 import type { Steps } from '../store/steps.ts';
 import type { Transaction } from '../transaction.ts';
 import type { GivenUp } from '../transitions.ts';
-import { valueIn } from '../series/values.ts';
 import { countWithheld } from '../suppressors/withheld.ts';
 
 /** How long a group offers the end of an alert to an integration that does not accept it. */
@@ -33,7 +33,10 @@ const ALERTS_DROPPED: GivenUp = { cause: 'alerts dropped', replacedBy: null };
 export function* flush(tx: Transaction, command: Flush): Steps<void> {
   const key = command.group;
   const group = tx.get('groups', key);
-  if (group === undefined || group.nextFlush !== command.tick) {
+  if (
+    group === undefined ||
+    (command.isOffTick === true ? offTickAt(group) : group.nextFlush) !== command.tick
+  ) {
     // The tick was used up before, or a reload has restarted the ticks: the state does not show
     // which.
     const is = group === undefined ? 'of a group that is gone' : 'not the next one of its group';
@@ -46,6 +49,60 @@ export function* flush(tx: Transaction, command: Flush): Steps<void> {
     tx.note({ kind: 'ignored', command: 'flush', subject: key, why });
     return;
   }
+  if (
+    (command.escalation ?? group.escalation) !== undefined &&
+    (yield* isOvertaken(tx, group, command))
+  ) {
+    const why = `the escalation of its group has changed: ${key}`;
+    tx.note({ kind: 'ignored', command: 'flush', subject: key, why });
+    return;
+  }
+  const escalated = withDecided(tx, group, command);
+  yield* command.isOffTick === true
+    ? offTick(tx, escalated, command)
+    : tick(tx, escalated, command);
+}
+
+/** A decision between ticks changes only what its verdicts notify, and what an escalation that it ends has owed. */
+function* offTick(tx: Transaction, group: Group, command: Flush): Steps<void> {
+  const { group: key, verdicts } = command;
+  const ids = verdicts.map(({ notify }) => (notify ? tx.newNotificationId() : null));
+  const owed = { ...group.owed };
+  for (const [position, { integration }] of verdicts.entries()) {
+    const [before, replacedBy = null] = [owed[integration], ids[position]];
+    if (before === undefined || replacedBy === null) continue;
+    if (replaceNotification(tx, before, { cause: 'newer decision', replacedBy }))
+      delete owed[integration];
+  }
+  yield* oweDecided(tx, group, command, ids, owed);
+  const after = { ...group, owed };
+  tx.put('groups', key, after.escalation === undefined ? withoutOwedSteps(tx, after) : after);
+}
+
+/** Notes each verdict, and adds its notification to `owed` unless an earlier one stays there. */
+function* oweDecided(
+  tx: Transaction,
+  group: Group,
+  command: Flush,
+  ids: readonly (string | null)[],
+  owed: Record<string, string>,
+): Steps<void> {
+  const { route } = routeOfGroup(tx, group);
+  const contents = new Contents(tx, group, command);
+  for (const [position, verdict] of command.verdicts.entries()) {
+    const { integration, notify, reason } = verdict;
+    const id = ids[position] ?? null;
+    const notification = id === null ? null : (owed[integration] ?? id);
+    tx.note({ kind: 'decision', flush: command, integration, notify, reason, notification });
+    if (id === null || owed[integration] !== undefined) continue;
+    owed[integration] = id;
+    const before = { doubt: group.doubts?.[integration], repeatIntervalMs: route.repeatIntervalMs };
+    oweNotification(tx, id, yield* contents.of(verdict), before);
+  }
+}
+
+function* tick(tx: Transaction, group: Group, command: Flush): Steps<void> {
+  const key = command.group;
   const owed: Record<string, string> = {};
   const keeps = new Set(
     command.verdicts
@@ -60,7 +117,7 @@ export function* flush(tx: Transaction, command: Flush): Steps<void> {
     const position = command.verdicts.findIndex((each) => each.integration === integration);
     const givenUp: GivenUp =
       position === -1
-        ? { cause: 'integration gone', replacedBy: null }
+        ? withoutVerdict(tx, integration)
         : { cause: 'newer decision', replacedBy: ids[position] ?? null };
     // A notification with a running attempt stays, also if the attempt was running when the
     // decision was made; one that only waits is replaced or dropped.
@@ -70,8 +127,7 @@ export function* flush(tx: Transaction, command: Flush): Steps<void> {
   const isStillSending =
     Object.keys(owed).length > 0 || (keeps.size > 0 && hasRule(tx, 'overtaking'));
   const told: Record<string, LastNotified> = { ...group.told };
-  const content = yield* contentOf(tx, group, command);
-  const { groupIntervalMs, repeatIntervalMs } = routeOfGroup(tx, group).route;
+  const { groupIntervalMs } = routeOfGroup(tx, group).route;
   if (command.verdicts.length === 0) {
     const reason = 'the receiver has no integrations';
     const integration = group.receiver;
@@ -84,23 +140,11 @@ export function* flush(tx: Transaction, command: Flush): Steps<void> {
       notification: null,
     });
   }
-  for (const [position, { integration, notify, reason }] of command.verdicts.entries()) {
-    const id = ids[position] ?? null;
-    const notification = id === null ? null : (owed[integration] ?? id);
-    tx.note({ kind: 'decision', flush: command, integration, notify, reason, notification });
-    if (id !== null) {
-      if (owed[integration] !== undefined) continue;
-      owed[integration] = id;
-      oweNotification(
-        tx,
-        id,
-        { group: key, integration, reason: reasonSent(reason, command, content), ...content },
-        { doubt: group.doubts?.[integration], repeatIntervalMs },
-      );
-    } else if (reason === 'resolved notices are off for this integration') {
-      const { firing, resolved } = command;
-      told[integration] = { at: tx.at, firing, resolved, notification: '' };
-    }
+  yield* oweDecided(tx, group, command, ids, owed);
+  for (const { integration, reason } of command.verdicts) {
+    if (reason !== 'resolved notices are off for this integration') continue;
+    const { firing, resolved } = command;
+    told[integration] = { at: tx.at, firing, resolved, notification: '' };
   }
   const { regularTick, ...rest } = group;
   const nextFlush =
@@ -118,7 +162,7 @@ export function* flush(tx: Transaction, command: Flush): Steps<void> {
     nextFlush,
     flushed: true,
     // An integration that is still being notified of an alert must be notified of its end later.
-    leaving: isStillSending ? [] : yield* resolvedMembers(tx, command),
+    leaving: isStillSending ? [] : yield* leavingMembers(tx, group, command),
     last: { index: tx.index, at: tx.at, muted, verdicts },
   };
   tx.put('groups', key, flushed);
@@ -136,26 +180,40 @@ function undecidedBy(tx: Transaction, group: Group, { verdicts }: Flush): readon
     .filter((name) => !verdicts.some(({ integration }) => integration === name));
 }
 
-/** Receivers get the reason, so it must not report an end that an alert has undone since the decision. */
-function reasonSent(
-  decided: Reason,
-  command: Flush,
-  { firing }: Pick<NotificationContent, 'firing'>,
-): Reason {
-  const isEnd = decided === 'all alerts resolved' || decided === 'some alerts resolved';
-  return isEnd && firing.length > command.firing.length ? 'new alerts added' : decided;
+function withoutVerdict(tx: Transaction, integration: string): GivenUp {
+  const { config } = configOf(tx).command;
+  const exists = directoryOf(config).isInUse && recipientOf(config, integration) !== undefined;
+  return exists ? ESCALATION_ENDED : { cause: 'integration gone', replacedBy: null };
+}
+
+/** A muted alert that has resolved since the decision stays for those who are promised its end. */
+function* leavingMembers(tx: Transaction, group: Group, command: Flush): Steps<readonly string[]> {
+  const waits = (key: string, { receiver }: Recipient): boolean =>
+    receiver.resolvesAlways === true &&
+    !command.verdicts.some(
+      ({ integration, notify, reason }) =>
+        integration === key && (notify || reason === 'this build has no such integration'),
+    );
+  return withoutAwaited(
+    configOf(tx).command.config,
+    group,
+    yield* resolvedMembers(tx, command),
+    waits,
+  );
 }
 
 /** A reload in the millisecond of a tick restarts the group with the same tick, so the tick does not show that a decision is outdated. */
 function isForOtherIntegrations(tx: Transaction, { receiver }: Group, command: Flush): boolean {
   const { at, command: applied } = configOf(tx);
-  if (at !== command.tick) return false;
+  if (at !== command.tick || command.isOffTick === true) return false;
   const integrations = integrationsOf(routingOf(applied.config), receiver);
+  const { isInUse } = directoryOf(applied.config);
+  const verdicts = command.verdicts.filter(
+    (each) => !isInUse || receiverOfKey(each.integration) === receiver,
+  );
   return (
-    integrations.length !== command.verdicts.length ||
-    integrations.some(
-      (each, i) => integrationKey(receiver, each) !== command.verdicts[i]?.integration,
-    )
+    integrations.length !== verdicts.length ||
+    integrations.some((each, i) => integrationKey(receiver, each) !== verdicts[i]?.integration)
   );
 }
 
@@ -206,54 +264,4 @@ function* resolvedMembers(tx: Transaction, command: Flush): Steps<readonly strin
 function tickAfter(tick: number, intervalMs: number, now: number): number {
   const missed = Math.max(0, Math.floor((now - tick) / intervalMs));
   return tick + (missed + 1) * intervalMs;
-}
-
-function* contentOf(
-  tx: Transaction,
-  group: Group,
-  command: Flush,
-): Steps<Omit<NotificationContent, 'group' | 'integration' | 'reason'>> {
-  const { firing, resolved } = command;
-  // Up to a hundred thousand alerts may be resolved at once.
-  const ended = new Set(resolved);
-  const alerts: NotifiedAlert[] = [];
-  const firingAgain: string[] = [];
-  for (const [i, fingerprint] of [...firing, ...resolved].entries()) {
-    if (i % MEMBERS_PER_STEP === 0) yield;
-    const alert = tx.get('alerts', fingerprint);
-    if (alert === undefined) continue;
-    const isResolved = alert.resolved && ended.has(fingerprint);
-    alerts.push(notifiedAlert(fingerprint, alert, isResolved, valueIn(tx, alert)));
-    // It has fired since the decision. The receiver is notified of that, so it must be notified of the next end.
-    if (!alert.resolved && hasRule(tx, 'overtaking') && ended.delete(fingerprint))
-      firingAgain.push(fingerprint);
-  }
-  return {
-    groupText: group.text,
-    groupLabels: group.labels,
-    receiver: group.receiver,
-    alerts,
-    firing: firingAgain.length === 0 ? firing : [...firing, ...firingAgain],
-    resolved: firingAgain.length === 0 ? resolved : [...ended],
-  };
-}
-
-/** An alert as a notification has it; the notification says whether it counts as resolved. */
-export function notifiedAlert(
-  fingerprint: string,
-  alert: Alert,
-  isResolved: boolean,
-  value: number | null,
-): NotifiedAlert {
-  return {
-    fingerprint,
-    ...byClientClock(alert.offsetMs),
-    labels: alert.labels,
-    annotations: alert.annotations,
-    generatorUrl: alert.generatorUrl,
-    startsAt: alert.startsAt,
-    endsAt: isResolved ? alert.endsAt : 0,
-    resolved: isResolved,
-    value,
-  };
 }

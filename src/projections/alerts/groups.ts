@@ -22,6 +22,9 @@ import {
   routingOf,
   type RouteNode,
 } from '../match/routing.ts';
+import { withoutAwaited, withUnresolved } from '../on-call/announced.ts';
+import { postponed, withoutEscalation } from '../on-call/escalations.ts';
+import { moveOffTick } from '../on-call/off-ticks.ts';
 import type { Alert, UncertainDelivery, Group, Notification, LastNotified } from '../state.ts';
 import type { Steps } from '../store/steps.ts';
 import type { Transaction } from '../transaction.ts';
@@ -34,10 +37,13 @@ export function* postponeGroups(tx: Transaction, stepMs: number): Steps<void> {
     const nextFlush = group.nextFlush + stepMs;
     tx.clearTimer('flushTimers', key, group.nextFlush);
     tx.setTimer('flushTimers', key, nextFlush);
-    tx.update('groups', key, (row) => {
+    const after = tx.update('groups', key, (row) => {
       row.nextFlush = nextFlush;
       if (row.regularTick !== undefined) row.regularTick += stepMs;
+      if (group.escalation !== undefined)
+        row.escalation = castDraft(postponed(group.escalation, stepMs));
     });
+    moveOffTick(tx, key, group, after);
   }
 }
 
@@ -164,7 +170,9 @@ export function* markNotified(
   const isLast = newerOwed(tx, group, integration, told.notification) === undefined;
   yield* settle(tx, key, integration, told.notification, {
     ...(isLast ? withoutUncertain(group, integration) : group),
-    told: withFields(group.told, { [integration]: told }),
+    told: withFields(group.told, {
+      [integration]: withUnresolved(configOf(tx).command.config, group, integration, told),
+    }),
   });
 }
 
@@ -203,9 +211,10 @@ function* settle(
  */
 function* endsNotifiedToAll(
   tx: Transaction,
-  { doubts, receiver, told }: Group,
+  group: Group,
   integration: string,
 ): Steps<readonly string[]> {
+  const { doubts, receiver, told } = group;
   let ends = told[integration]?.resolved ?? [];
   if (ends.length === 0 || doubts !== undefined) return [];
   for (const each of integrationsOf(routingOf(configOf(tx).command.config), receiver)) {
@@ -214,7 +223,7 @@ function* endsNotifiedToAll(
     ends = ends.filter((fingerprint) => known.has(fingerprint));
     yield;
   }
-  return ends;
+  return withoutAwaited(configOf(tx).command.config, group, ends, () => true);
 }
 
 /** Alerts of a group that are read between two pauses: a group may have a quarter of a million. */
@@ -248,6 +257,7 @@ export function* removeMembers(
   const alerts = group.alerts.filter((fingerprint) => !left.has(fingerprint));
   if (alerts.length === 0) {
     tx.clearTimer('flushTimers', key, group.nextFlush);
+    withoutEscalation(tx, key, group, 'resolved');
     tx.remove('groups', key);
     forgetImported(tx, group);
   } else {
@@ -261,7 +271,11 @@ function forgotten(group: Group, left: ReadonlySet<string>): Group {
   if (left.size === 0) return group;
   const told = Object.entries(group.told).map(([integration, each]): [string, LastNotified] => {
     const firing = each.firing.filter((fingerprint) => !left.has(fingerprint));
-    return [integration, { ...each, firing }];
+    const unresolved = each.unresolved?.filter((fingerprint) => !left.has(fingerprint));
+    return [
+      integration,
+      unresolved === undefined ? { ...each, firing } : { ...each, firing, unresolved },
+    ];
   });
   const stays: Group = { ...group, told: Object.fromEntries(told) };
   if (group.doubts === undefined) return stays;

@@ -18,6 +18,7 @@ import {
   type RouteNode,
   type Routing,
 } from '../match/routing.ts';
+import { moveOffTick } from '../on-call/off-ticks.ts';
 import type { Alert, Group } from '../state.ts';
 import type { Steps } from '../store/steps.ts';
 import type { Transaction } from '../transaction.ts';
@@ -37,6 +38,7 @@ export function* regroup(tx: Transaction, routing: Routing): Steps<void> {
     const [key, group] = row;
     previous.add(group);
     tx.clearTimer('flushTimers', key, group.nextFlush);
+    moveOffTick(tx, key, group, undefined);
     tx.remove('groups', key);
     keys.set(key, true);
   }
@@ -66,7 +68,16 @@ export function* regroup(tx: Transaction, routing: Routing): Steps<void> {
   }
   for (const groups of previous.all) {
     yield;
-    for (const { owed } of groups) {
+    for (const { escalation, labels, owed, route, text } of groups) {
+      if (escalation !== undefined) {
+        tx.note({
+          kind: 'escalationEnded',
+          group: `${route} ${text}`,
+          groupLabels: labels,
+          escalation,
+          cause: 'reload',
+        });
+      }
       for (const id of Object.values(owed)) replaceNotification(tx, id, RELOAD);
     }
   }
@@ -112,13 +123,16 @@ function sharedIdentity(node: RouteNode, alert: Alert, previous: PreviousGroups)
 }
 
 function inherit(tx: Transaction, key: string, group: Group, old: Group): void {
-  const { told, doubts, owed, last } = old;
+  const { told, doubts, escalation, owed, last } = old;
+  moveOffTick(tx, key, undefined, old);
+  if (escalation !== undefined) tx.escalationsToReview.add(key);
   tx.put('groups', key, {
     ...group,
     told,
     owed,
     last,
     ...(doubts === undefined ? {} : { doubts }),
+    ...(escalation === undefined ? {} : { escalation }),
   });
   for (const id of Object.values(owed)) {
     // A final notification may have been removed.

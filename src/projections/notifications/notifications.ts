@@ -18,6 +18,7 @@ import { reusableKey, repeatsContent } from './uncertain-deliveries.ts';
 import { markUncertain, markFailed, markNotified } from '../alerts/groups.ts';
 import { noteAttempt } from './failures.ts';
 import { catchUp, hasMissedTick } from '../alerts/missed-ticks.ts';
+import { ESCALATION_ENDED, isOwedByEscalation, noteRefusal } from '../on-call/escalations.ts';
 import { hasRule } from '../rules.ts';
 import { configOf, integrationsOf, routeOfGroup, routingOf } from '../match/routing.ts';
 import type {
@@ -71,6 +72,7 @@ export type NotificationContent = Pick<
   | 'alerts'
   | 'firing'
   | 'resolved'
+  | 'onCall'
 >;
 
 /** The data about earlier notifications that the next one needs. */
@@ -169,7 +171,17 @@ export function* outcome(tx: Transaction, command: Outcome): Steps<void> {
     return;
   }
   yield* endAttempt(tx, id, row, command);
+  if (row.onCall !== undefined) yield* dropIfEscalationEnded(tx, id, row);
   catchUp(tx, row.group);
+}
+
+/** An attempt that ran when its escalation ended is not repeated. */
+function* dropIfEscalationEnded(tx: Transaction, id: string, row: Notification): Steps<void> {
+  const group = tx.get('groups', row.group);
+  if (group?.owed[row.integration] !== id || group.escalation !== undefined) return;
+  if (!isOwedByEscalation(row, group)) return;
+  replaceNotification(tx, id, ESCALATION_ENDED);
+  yield* markFailed(tx, row.group, row.integration, id);
 }
 
 function* endAttempt(
@@ -204,6 +216,8 @@ function* endAttempt(
     }
     case 'rejected':
       finish(tx, id, tried, 'rejected', { outcome: command });
+      if (row.onCall?.step !== undefined && supersededBy(tx, id, row) === null)
+        noteRefusal(tx, row);
       yield* markFailed(tx, row.group, row.integration, id);
       return;
     case 'retry': {
@@ -352,10 +366,21 @@ function finish(
   if ((isStorm || isLarge) && hasRule(tx, 'rowExpiry') && tx.facts.keptBrieflyAt !== tx.at) {
     tx.facts = withFields(tx.facts, { keptBrieflyAt: tx.at });
   }
-  const final: Notification = { ...row, status, alerts: [], wakeAt: tx.at + keepMs };
+  const final: Notification = {
+    ...withoutAuthors(row),
+    status,
+    alerts: [],
+    wakeAt: tx.at + keepMs,
+  };
   tx.put('notifications', id, final);
   tx.setTimer('foldTimers', `notification:${id}`, final.wakeAt);
   note(tx, id, final, row.lastResult, ended);
+}
+
+function withoutAuthors(row: Notification): Notification {
+  if (row.onCall?.acknowledged === undefined) return row;
+  const { acknowledged: _authors, ...onCall } = row.onCall;
+  return { ...row, onCall };
 }
 
 /** The rest of the back-off of a running attempt that has failed. As in Alertmanager, it counts from the start. */

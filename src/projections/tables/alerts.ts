@@ -25,6 +25,8 @@ export interface Alert extends ByClientClock {
   readonly wakeAt: number;
   /** Keys of its groups. */
   readonly groups: readonly string[];
+  /** The log index at which this occurrence began; only where steps and links must tell occurrences apart. */
+  readonly firedIndex?: number;
 }
 
 /** What has raised an alert that nobody pushed. */

@@ -27,6 +27,8 @@ export type AuditAction =
   | 'updateSilence'
   | 'expireSilence'
   | 'applyConfig'
+  | 'acknowledge'
+  | 'unacknowledge'
   | AdminAction;
 
 /** Versions of the fold before 3 keep no event, so a count of 0 is left out. */

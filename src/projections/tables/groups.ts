@@ -1,6 +1,6 @@
 /** Groups by their key: which alerts are notified together, when, and what integrations received last. */
 
-import type { Muted, Reason } from '../../commands/decisions.ts';
+import type { EscalationChange, Muted, Reason } from '../../commands/decisions.ts';
 import type { Receipt } from '../../commands/delivery.ts';
 import type { Labels } from '../../commands/labels.ts';
 import { sorted } from '../store/steps.ts';
@@ -33,12 +33,23 @@ export interface Group {
   readonly leaving: readonly string[];
   /** The last decision, for explanations. */
   readonly last: LastFlush | null;
+  /** Absent while none runs. */
+  readonly escalation?: Escalation;
+}
+
+export interface Escalation extends NonNullable<EscalationChange['next']> {
+  /** The alerts that it has notified. */
+  readonly alerts: readonly string[];
+  /** The log index of its last change. An alert that has fired again since is not one of `alerts`. */
+  readonly index: number;
 }
 
 export interface LastNotified {
   readonly at: number;
   readonly firing: readonly string[];
   readonly resolved: readonly string[];
+  /** Alerts of earlier notifications whose end it is still owed: see `on-call/announced.ts`. Absent without any. */
+  readonly unresolved?: readonly string[];
   /** The id of the notification. */
   readonly notification: string;
   /** The receipt of its receiver, which identifies the message; absent without one. */

@@ -50,6 +50,19 @@ export interface Notification {
   readonly lastAt: number;
   /** The last attempts that ended, the oldest first; absent before the first, and by versions before 5. */
   readonly attempts?: readonly EndedAttempt[];
+  /** Absent for a notification that is as in Alertmanager. */
+  readonly onCall?: OnCallContext;
+}
+
+/** The key `tocsin` of a message; a field that does not apply is absent. */
+export interface OnCallContext {
+  readonly escalation?: string;
+  readonly round?: number;
+  readonly step?: number;
+  readonly schedule?: string;
+  readonly person?: string;
+  /** Removed when the notification is final. */
+  readonly acknowledged?: readonly (readonly [fingerprint: string, author: string])[];
 }
 
 interface EndedAttempt {

@@ -1,0 +1,132 @@
+/** The contents of the notifications of one decision, from the alerts as they are when it is folded. */
+
+import type { Flush, Reason, Verdict } from '../../commands/decisions.ts';
+import { MEMBERS_PER_STEP } from '../alerts/groups.ts';
+import { byClientClock } from '../client-time.ts';
+import { configOf, routeOfGroup } from '../match/routing.ts';
+import { selectionFor, type DecidedAlerts, type Selection } from '../on-call/announced.ts';
+import { directoryOf, recipientOf } from '../on-call/directory.ts';
+import { contextOf } from '../on-call/message-context.ts';
+import { hasRule } from '../rules.ts';
+import { valueIn } from '../series/values.ts';
+import type { Alert, Group, NotifiedAlert } from '../state.ts';
+import type { Steps } from '../store/steps.ts';
+import type { Transaction } from '../transaction.ts';
+import type { NotificationContent } from './notifications.ts';
+
+type Alerts = Pick<NotificationContent, 'alerts' | 'firing' | 'resolved'>;
+
+export class Contents {
+  readonly #tx: Transaction;
+  readonly #group: Group;
+  readonly #command: Flush;
+  #decided: DecidedAlerts | null = null;
+  /** All alerts of the decision, which most integrations share. */
+  #all: Alerts | null = null;
+
+  constructor(tx: Transaction, group: Group, command: Flush) {
+    this.#tx = tx;
+    this.#group = group;
+    this.#command = command;
+  }
+
+  *of(verdict: Verdict): Steps<NotificationContent> {
+    const [tx, group, command] = [this.#tx, this.#group, this.#command];
+    const { integration } = verdict;
+    const { config } = configOf(tx).command;
+    const receiver = directoryOf(config).isInUse
+      ? recipientOf(config, integration)?.receiver
+      : undefined;
+    const selection =
+      receiver === undefined
+        ? command
+        : selectionFor(
+            group,
+            integration,
+            receiver,
+            verdict.via !== undefined,
+            (this.#decided ??= yield* this.#decidedAlerts()),
+          );
+    const isAll =
+      selection.firing === command.firing &&
+      selection.resolved.length + command.resolved.length === 0;
+    const alerts =
+      isAll || selection.resolved === command.resolved
+        ? (this.#all ??= yield* alertsOf(tx, command))
+        : yield* alertsOf(tx, selection);
+    const content = {
+      group: command.group,
+      integration,
+      reason: reasonSent(verdict.reason, selection, alerts),
+      groupText: group.text,
+      groupLabels: group.labels,
+      receiver: receiver?.name ?? group.receiver,
+      ...alerts,
+    };
+    const onCall =
+      receiver && contextOf(tx, routeOfGroup(tx, group).route, receiver, verdict, alerts.firing);
+    return onCall === undefined ? content : { ...content, onCall };
+  }
+
+  *#decidedAlerts(): Steps<DecidedAlerts> {
+    const { firing, muted, resolved } = this.#command;
+    const mutedEnds: string[] = [];
+    for (const [i, { fingerprint }] of muted.entries()) {
+      if (i % MEMBERS_PER_STEP === 0) yield;
+      if (this.#tx.get('alerts', fingerprint)?.resolved === true) mutedEnds.push(fingerprint);
+    }
+    return { firing, resolved, mutedEnds };
+  }
+}
+
+/** Receivers get the reason, so it must not report an end that an alert has undone since the decision. */
+function reasonSent(
+  decided: Reason,
+  selection: Selection,
+  { firing }: Pick<NotificationContent, 'firing'>,
+): Reason {
+  const isEnd = decided === 'all alerts resolved' || decided === 'some alerts resolved';
+  return isEnd && firing.length > selection.firing.length ? 'new alerts added' : decided;
+}
+
+function* alertsOf(tx: Transaction, { firing, resolved }: Selection): Steps<Alerts> {
+  // Up to a hundred thousand alerts may be resolved at once.
+  const ended = new Set(resolved);
+  const alerts: NotifiedAlert[] = [];
+  const firingAgain: string[] = [];
+  for (const [i, fingerprint] of [...firing, ...resolved].entries()) {
+    if (i % MEMBERS_PER_STEP === 0) yield;
+    const alert = tx.get('alerts', fingerprint);
+    if (alert === undefined) continue;
+    const isResolved = alert.resolved && ended.has(fingerprint);
+    alerts.push(notifiedAlert(fingerprint, alert, isResolved, valueIn(tx, alert)));
+    // It has fired since the decision. The receiver is notified of that, so it must be notified of the next end.
+    if (!alert.resolved && hasRule(tx, 'overtaking') && ended.delete(fingerprint))
+      firingAgain.push(fingerprint);
+  }
+  return {
+    alerts,
+    firing: firingAgain.length === 0 ? firing : [...firing, ...firingAgain],
+    resolved: firingAgain.length === 0 ? resolved : [...ended],
+  };
+}
+
+/** An alert as a notification has it; the notification says whether it counts as resolved. */
+export function notifiedAlert(
+  fingerprint: string,
+  alert: Alert,
+  isResolved: boolean,
+  value: number | null,
+): NotifiedAlert {
+  return {
+    fingerprint,
+    ...byClientClock(alert.offsetMs),
+    labels: alert.labels,
+    annotations: alert.annotations,
+    generatorUrl: alert.generatorUrl,
+    startsAt: alert.startsAt,
+    endsAt: isResolved ? alert.endsAt : 0,
+    resolved: isResolved,
+    value,
+  };
+}

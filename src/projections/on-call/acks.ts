@@ -1,0 +1,117 @@
+/**
+ * The projection of acknowledgements.
+ *
+ * Promise: one belongs to one occurrence of one alert. The first author in the log keeps it, and only that author can
+ * change it.
+ */
+
+import type { Acknowledge, Unacknowledge } from '../../commands/acks.ts';
+import { labelsText } from '../../commands/labels.ts';
+import { audit } from '../cluster/audit.ts';
+import type { Alert } from '../state.ts';
+import type { Steps } from '../store/steps.ts';
+import type { Transaction } from '../transaction.ts';
+import type { AckEndCause } from '../transitions.ts';
+
+/** Alerts that are folded between two pauses. */
+const ALERTS_PER_STEP = 256;
+
+export function* acknowledge(tx: Transaction, command: Acknowledge): Steps<void> {
+  const { actor, author, comment } = command;
+  const durationMs = command.durationMs ?? tx.config?.command.config.ackTimeoutMs;
+  const expiresAt = durationMs === undefined ? 0 : tx.at + durationMs;
+  const taken: Alert[] = [];
+  for (const [i, fingerprint] of command.alerts.entries()) {
+    if (i % ALERTS_PER_STEP === 0) yield;
+    const alert = tx.get('alerts', fingerprint);
+    const before = tx.get('acks', fingerprint);
+    if (!isOccurrenceBefore(alert, command.before) || (before?.author ?? author) !== author)
+      continue;
+    if (before !== undefined) clearExpiry(tx, fingerprint, before.expiresAt);
+    const ack = { author, comment, at: before?.at ?? tx.at, expiresAt };
+    tx.put('acks', fingerprint, ack);
+    if (expiresAt !== 0) tx.setTimer('foldTimers', ackTimer(fingerprint), expiresAt);
+    tx.note({ kind: 'acknowledged', fingerprint, labels: alert.labels, ack, actor: actor ?? null });
+    for (const group of alert.groups) tx.escalationsToReview.add(group);
+    taken.push(alert);
+  }
+  if (taken.length > 0)
+    audit(tx, {
+      action: 'acknowledge',
+      subject: subjectOf(taken),
+      detail: comment,
+      actor,
+      createdBy: author,
+    });
+  else
+    ignore(tx, command, 'none of its alerts fires without the acknowledgement of another author');
+}
+
+export function* unacknowledge(tx: Transaction, command: Unacknowledge): Steps<void> {
+  const { actor } = command;
+  const freed: Alert[] = [];
+  for (const [i, fingerprint] of command.alerts.entries()) {
+    if (i % ALERTS_PER_STEP === 0) yield;
+    const alert = tx.get('alerts', fingerprint);
+    if (alert !== undefined && endAck(tx, fingerprint, 'by hand', actor)) freed.push(alert);
+  }
+  if (freed.length > 0) audit(tx, { action: 'unacknowledge', subject: subjectOf(freed), actor });
+  else ignore(tx, command, 'none of its alerts is acknowledged');
+}
+
+/** Whether an alert fires, and began to before a log index. */
+export function isOccurrenceBefore(alert: Alert | undefined, index: number): alert is Alert {
+  return alert !== undefined && !alert.resolved && (alert.firedIndex ?? 0) < index;
+}
+
+/** Returns whether there was an acknowledgement. */
+export function endAck(
+  tx: Transaction,
+  fingerprint: string,
+  cause: AckEndCause,
+  actor?: Unacknowledge['actor'],
+): boolean {
+  const ack = tx.mayHaveRows('acks') ? tx.get('acks', fingerprint) : undefined;
+  if (ack === undefined) return false;
+  if (cause !== 'expired') clearExpiry(tx, fingerprint, ack.expiresAt);
+  tx.remove('acks', fingerprint);
+  const labels = tx.get('alerts', fingerprint)?.labels ?? [];
+  tx.note({ kind: 'unacknowledged', fingerprint, labels, ack, cause, actor: actor ?? null });
+  return true;
+}
+
+/** Called when log time was set forward: an acknowledgement keeps the time that it has left. */
+export function* postponeAcks(tx: Transaction, stepMs: number): Steps<void> {
+  for (const [fingerprint, ack] of tx.entries('acks')) {
+    yield;
+    if (ack.expiresAt === 0) continue;
+    clearExpiry(tx, fingerprint, ack.expiresAt);
+    tx.put('acks', fingerprint, { ...ack, expiresAt: ack.expiresAt + stepMs });
+    tx.setTimer('foldTimers', ackTimer(fingerprint), ack.expiresAt + stepMs);
+  }
+}
+
+/** Its timer, which a step of log time in this entry may have outdated. */
+export function ackDue(tx: Transaction, fingerprint: string): void {
+  const expiresAt = tx.get('acks', fingerprint)?.expiresAt ?? 0;
+  if (expiresAt === 0 || expiresAt > tx.at) return;
+  clearExpiry(tx, fingerprint, expiresAt);
+  endAck(tx, fingerprint, 'expired');
+}
+
+export function ackTimer(fingerprint: string): string {
+  return `ack:${fingerprint}`;
+}
+
+function clearExpiry(tx: Transaction, fingerprint: string, expiresAt: number): void {
+  if (expiresAt !== 0) tx.clearTimer('foldTimers', ackTimer(fingerprint), expiresAt);
+}
+
+function subjectOf([first, ...others]: readonly Alert[]): string {
+  const text = labelsText(first?.labels ?? []);
+  return others.length === 0 ? text : `${others.length + 1} alerts, such as ${text}`;
+}
+
+function ignore(tx: Transaction, { alerts, kind }: Acknowledge | Unacknowledge, why: string): void {
+  tx.note({ kind: 'ignored', command: kind, subject: alerts[0] ?? '', why });
+}

@@ -1,0 +1,93 @@
+/**
+ * Which alerts of a group an integration knows as firing, and so which alerts its next notification has.
+ *
+ * Promise: somebody whom a step has reached learns of the end of what they were told, and of no other end. Decisions and
+ * the fold both use this module, so a decision need not list alerts for each integration.
+ */
+
+import type { Config, Receiver } from '../../commands/config.ts';
+import type { Group, LastNotified } from '../state.ts';
+import { directoryOf, recipientOf, type Recipient } from './directory.ts';
+
+export interface Selection {
+  readonly firing: readonly string[];
+  readonly resolved: readonly string[];
+}
+
+/** The alerts of a decision: those that are not muted, and the muted ones that have resolved. */
+export interface DecidedAlerts extends Selection {
+  readonly mutedEnds: readonly string[];
+}
+
+/** The alerts that an integration may have been told of as firing, and not since as resolved. */
+export function announcedTo({ doubts, told }: Group, key: string): ReadonlySet<string> {
+  return new Set([
+    ...(told[key]?.firing ?? []),
+    ...(told[key]?.unresolved ?? []),
+    ...(doubts?.[key]?.maybe ?? []),
+  ]);
+}
+
+/** Whether a receiver gets the alerts of a decision as they are, as in Alertmanager. */
+export function takesAll(group: Group, { name, resolvesAlways }: Receiver): boolean {
+  return name === group.receiver && resolvesAlways !== true;
+}
+
+/** `isActive`: it is told of new alerts, as the receiver of the route always is. */
+export function selectionFor(
+  group: Group,
+  key: string,
+  receiver: Receiver,
+  isActive: boolean,
+  all: DecidedAlerts,
+): Selection {
+  if (takesAll(group, receiver)) return all;
+  const isOwn = receiver.name === group.receiver;
+  const announced = announcedTo(group, key);
+  const known = (list: readonly string[]): readonly string[] =>
+    list.filter((each) => announced.has(each));
+  return {
+    firing: isOwn || isActive ? all.firing : known(all.firing),
+    resolved: [
+      ...(isOwn ? all.resolved : known(all.resolved)),
+      ...(receiver.resolvesAlways === true ? known(all.mutedEnds) : []),
+    ],
+  };
+}
+
+/** A delivery with the alerts that its integration was told of before, and that it does not name. */
+export function withUnresolved(
+  config: Config,
+  group: Group,
+  key: string,
+  told: LastNotified,
+): LastNotified {
+  const recipient = directoryOf(config).isInUse ? recipientOf(config, key) : undefined;
+  if (recipient === undefined || takesAll(group, recipient.receiver)) return told;
+  const named = new Set([...told.firing, ...told.resolved]);
+  const unresolved = [...announcedTo(group, key)].filter((each) => !named.has(each));
+  return unresolved.length === 0 ? told : { ...told, unresolved };
+}
+
+/** The keys of all integrations of which a group has a record. */
+export function recordedKeys({ doubts = {}, owed, told }: Group): readonly string[] {
+  return [...new Set([...Object.keys(told), ...Object.keys(doubts), ...Object.keys(owed)])].sort();
+}
+
+/** Those of `ends` for which none of the integrations that `waits` selects still waits. */
+export function withoutAwaited(
+  config: Config,
+  group: Group,
+  ends: readonly string[],
+  waits: (key: string, recipient: Recipient) => boolean,
+): readonly string[] {
+  if (ends.length === 0 || !directoryOf(config).isInUse) return ends;
+  return recordedKeys(group).reduce((rest, key) => {
+    const recipient = recipientOf(config, key);
+    if (recipient?.integration.sendResolved !== true || takesAll(group, recipient.receiver))
+      return rest;
+    if (!waits(key, recipient)) return rest;
+    const announced = announcedTo(group, key);
+    return rest.filter((each) => !announced.has(each));
+  }, ends);
+}

@@ -1,0 +1,106 @@
+/**
+ * The verdicts of a decision for integrations beyond the receiver of the route: those that an escalation reaches, and
+ * those that are still owed the end of an alert.
+ */
+
+import {
+  NOTIFY_REASONS,
+  VERDICTS_MAX,
+  type Reach,
+  type Reason,
+  type Verdict,
+} from '../../commands/decisions.ts';
+import { STILL_SENDING } from '../alerts/missed-ticks.ts';
+import { configOf } from '../match/routing.ts';
+import { certainlyNotified } from '../notifications/uncertain-deliveries.ts';
+import type { Group, State } from '../state.ts';
+import type { Steps } from '../store/steps.ts';
+import { get } from '../store/table.ts';
+import { recordedKeys, selectionFor, type DecidedAlerts, type Selection } from './announced.ts';
+import { recipientOf, type Recipient } from './directory.ts';
+import type { EscalationPlan } from './escalation-plan.ts';
+
+export interface FurtherCase {
+  readonly state: State;
+  readonly group: Group;
+  readonly alerts: DecidedAlerts;
+  readonly plan: EscalationPlan;
+  readonly senders: ReadonlySet<string>;
+  readonly isTick: boolean;
+}
+
+/** `own` are the verdicts for the receiver of the route, which a step may name too. */
+export function* withFurtherVerdicts(
+  own: readonly Verdict[],
+  each: FurtherCase,
+): Steps<readonly Verdict[]> {
+  const { group, isTick, plan, senders, state } = each;
+  const { config } = configOf(state).command;
+  const reached = (plan.change?.next?.reached ?? []).filter(({ status }) => status !== 'waiting');
+  const active = new Map(reached.map((reach) => [reach.integration, reach]));
+  const verdicts = new Map(own.map((verdict) => [verdict.integration, verdict]));
+  for (const key of isTick
+    ? new Set([...active.keys(), ...recordedKeys(group)])
+    : plan.reasons.keys()) {
+    yield;
+    const recipient = recipientOf(config, key);
+    const reach = active.get(key);
+    let reason = plan.reasons.get(key) ?? null;
+    if (recipient === undefined || (reason === null && recipient.receiver.name === group.receiver))
+      continue;
+    if (verdicts.get(key)?.notify === true) reason = verdicts.get(key)?.reason ?? reason;
+    else if (get(state.notifications, group.owed[key] ?? '')?.status === 'trying')
+      reason = STILL_SENDING;
+    else reason ??= reasonAtTick(each, key, recipient, reach);
+    if (reason === null) continue;
+    if (!senders.has(recipient.integration.type)) reason = 'this build has no such integration';
+    const verdict = {
+      integration: key,
+      notify: NOTIFY_REASONS.some((one) => one === reason),
+      reason,
+    };
+    verdicts.set(
+      key,
+      reach === undefined
+        ? verdict
+        : { ...verdict, via: { round: reach.round, step: reach.step, schedule: reach.schedule } },
+    );
+  }
+  const all = [...verdicts.values()].slice(0, VERDICTS_MAX - 1);
+  return plan.unstaffed === null
+    ? all
+    : [...all, { integration: plan.unstaffed, notify: false, reason: 'nobody is on call' }];
+}
+
+/** Null for no verdict: `repeat_interval` does not apply to these integrations. */
+function reasonAtTick(
+  each: FurtherCase,
+  key: string,
+  { integration, receiver }: Recipient,
+  reach: Reach | undefined,
+): Reason | null {
+  const { alerts, group, state } = each;
+  const selection = selectionFor(group, key, receiver, reach !== undefined, alerts);
+  if (reach !== undefined) {
+    // A notification that still waits is decided again with the present alerts.
+    const owed = get(state.notifications, group.owed[key] ?? '');
+    if (owed?.reason === 'escalation step' || owed?.reason === 'hand-over') return owed.reason;
+    if (hasNewAlert(group, key, reach, selection)) return 'new alerts added';
+  }
+  if (selection.resolved.length === 0 || !integration.sendResolved) return null;
+  return selection.firing.length === 0 ? 'all alerts resolved' : 'some alerts resolved';
+}
+
+/** An integration that has refused is tried again only for an alert that joins, or by a later step. */
+function hasNewAlert(
+  { doubts, escalation, told }: Group,
+  key: string,
+  reach: Reach,
+  { firing }: Selection,
+): boolean {
+  const last = reach.status === 'refused' ? undefined : told[key];
+  const known = new Set(
+    last === undefined ? escalation?.alerts : certainlyNotified(last, doubts?.[key]),
+  );
+  return firing.some((fingerprint) => !known.has(fingerprint));
+}

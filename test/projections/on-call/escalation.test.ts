@@ -1,0 +1,159 @@
+/** Acknowledgements and escalations in the fold and in decisions. */
+
+import { describe, expect, it } from 'vitest';
+import type { Config, Receiver } from '../../../src/commands/config.ts';
+import { fingerprint, labelsFrom } from '../../../src/commands/labels.ts';
+import { config, receiver, route } from '../../support/scenario-config.ts';
+import { Desk } from '../../support/scenario.ts';
+
+const MINUTE = 60_000;
+const START = Date.parse('2026-01-05T00:00:00Z');
+const [A, B] = [{ alertname: 'A' }, { alertname: 'B' }];
+
+function person(name: string, afterMs?: number): Receiver {
+  const { integrations } = receiver(name);
+  const later =
+    afterMs === undefined ? [] : integrations.map((each) => ({ ...each, position: 1, afterMs }));
+  return { name, integrations: [...integrations, ...later], isPerson: true, resolvesAlways: true };
+}
+
+/** Step 1 is the schedule, which changes from ana to cy after an hour. */
+function onCall(more: Partial<Config> = {}): Config {
+  const rotation = {
+    people: ['ana', 'cy'],
+    start: START,
+    end: null,
+    shiftMs: 60 * MINUTE,
+    muteIntervals: [],
+    activeIntervals: [],
+  };
+  const steps = [
+    { notify: ['primary'], waitMs: 10 * MINUTE },
+    { notify: ['ben'], waitMs: 30 * MINUTE },
+  ];
+  return config({
+    resolveTimeoutMs: 24 * 60 * MINUTE,
+    route: {
+      ...route({ wait: '0s', interval: '3m', repeat: '2h' }),
+      groupBy: [],
+      escalation: 'ops',
+    },
+    receivers: [receiver('team'), person('ana'), person('ben'), person('cy')],
+    schedules: [{ name: 'primary', zone: 'UTC', rotations: [rotation] }],
+    escalations: [{ name: 'ops', steps }],
+    ...more,
+  });
+}
+
+const deskOf = (model = onCall()) => new Desk({ config: model, reducers: 8 });
+
+function ack(desk: Desk, labels: object, author = 'ana', durationMs: number | null = null): Desk {
+  const alerts = [fingerprint(labelsFrom(Object.entries(labels)))];
+  return desk.append({ kind: 'ack', alerts, author, comment: '', durationMs, before: 2 ** 40 });
+}
+
+const end = (desk: Desk, labels: Record<string, string>) =>
+  desk.push(labels, { from: '0:00', until: desk.clock() });
+const toPeople = (desk: Desk) => desk.notified().filter((line) => !line.includes(' team '));
+
+describe('an escalation', () => {
+  it('takes its steps between ticks, round after round, and hands over', () => {
+    expect(toPeople(deskOf().push(A).at('1:01:00'))).toEqual([
+      '0:00 ana | escalation step | firing A',
+      '10:00 ben | escalation step | firing A',
+      '40:00 ana | escalation step | firing A',
+      '50:00 ben | escalation step | firing A',
+      '1:00:00 cy | hand-over | firing A',
+    ]);
+  });
+
+  it('ends with an acknowledgement, and only those who were told learn of the end', () => {
+    const desk = ack(deskOf().push(A).at('5:00'), A).at('2:01:00');
+    expect(desk.withheld().at(-1)).toContain('every alert is acknowledged');
+    expect(toPeople(end(desk, A).at('2:10:00'))).toEqual([
+      '0:00 ana | escalation step | firing A',
+      '2:03:00 ana | all alerts resolved | resolved A',
+    ]);
+    expect([desk.state.acks.size, desk.state.groups.size]).toEqual([0, 0]);
+  });
+
+  it('starts again at step 1 for a new alert, and after an expiry', () => {
+    const desk = ack(deskOf().push(A).at('11:00'), A, 'ana', 20 * MINUTE)
+      .at('13:00')
+      .push(B)
+      .at('16:00');
+    ack(desk, B).at('35:00');
+    expect(desk.timeline('escalated', 'escalationEnded')).toEqual([
+      '0:00 round 1 step 1',
+      '10:00 round 1 step 2',
+      '11:00 escalation ended: acknowledged',
+      '15:00 round 1 step 1',
+      '16:00 escalation ended: acknowledged',
+      '33:00 round 1 step 1',
+    ]);
+  });
+
+  it('tells those reached so far of an alert that joins, without moving its clock', () => {
+    expect(toPeople(deskOf().push(A).at('1:00').push(B).at('11:00'))).toEqual([
+      '0:00 ana | escalation step | firing A',
+      '3:00 ana | new alerts added | firing A B',
+      '10:00 ben | escalation step | firing A B',
+    ]);
+  });
+
+  it('is not covered by the acknowledgement of an earlier occurrence', () => {
+    const desk = end(ack(deskOf().push(A).at('1:00'), A), A)
+      .at('2:00')
+      .push(A)
+      .at('4:00');
+    expect(toPeople(desk)).toEqual([
+      '0:00 ana | escalation step | firing A',
+      '3:00 ana | escalation step | firing A',
+    ]);
+  });
+
+  it('climbs a ladder, whatever later steps do', () => {
+    const receivers = [receiver('team'), person('ana', 14 * MINUTE), person('ben'), person('cy')];
+    const times = toPeople(deskOf(onCall({ receivers })).push(A).at('20:00')).map(
+      (line) => line.split(' ')[0],
+    );
+    expect(times).toEqual(['0:00', '10:00', '14:00']);
+  });
+
+  it('does not wait after a step that was refused for good, or finds nobody', () => {
+    const refused = deskOf().answers('ana/webhook[0]', 400).push(A).at('0:01');
+    const schedules = [{ name: 'primary', zone: 'UTC', rotations: [] }];
+    const nobody = deskOf(onCall({ schedules })).push(A);
+    for (const desk of [refused, nobody])
+      expect(toPeople(desk).at(-1)).toBe('0:00 ben | escalation step | firing A');
+  });
+
+  it('takes one overdue step after an outage, and repeats none after a reload', () => {
+    const desk = deskOf()
+      .push(A)
+      .at('1:00')
+      .config(onCall())
+      .dies()
+      .at('45:00')
+      .leads('node-2')
+      .at('59:00');
+    expect(desk.timeline('escalated')).toEqual(['0:00 round 1 step 1', '45:00 round 1 step 2']);
+  });
+
+  it('takes no step that an acknowledgement has overtaken', () => {
+    const desk = deskOf().push(A).at('9:59');
+    desk.decidesWhile(() => ack(desk, A)).at('20:00');
+    expect(toPeople(desk)).toHaveLength(1);
+  });
+
+  it('uses up no step while muted, and people still learn of the end', () => {
+    const desk = deskOf()
+      .push(A)
+      .at('1:00')
+      .silence('s', ['alertname=A'], { until: '5:00:00' })
+      .at('30:00');
+    expect(end(desk, A).at('40:00').notified().slice(2)).toEqual([
+      '33:00 ana | all alerts resolved | resolved A',
+    ]);
+  });
+});
