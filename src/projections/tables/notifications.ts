@@ -63,6 +63,10 @@ export interface OnCallContext {
   readonly person?: string;
   /** Removed when the notification is final. */
   readonly acknowledged?: readonly (readonly [fingerprint: string, author: string])[];
+  /** The integration that has not delivered in time. */
+  readonly fallbackFor?: string;
+  /** What a digest has. Such a message has no group labels and no link. */
+  readonly digest?: { readonly groups: number; readonly firing: number; readonly resolved: number };
 }
 
 interface EndedAttempt {
