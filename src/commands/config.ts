@@ -102,6 +102,9 @@ const integrationSchema = record(
 
 export type Integration = TypeOf<typeof integrationSchema>;
 
+/** Receivers and people together. */
+export const RECEIVERS_MAX = 16_384;
+
 const receiverSchema = record(
   {
     name,
@@ -189,7 +192,7 @@ export const configSchema = record(
   {
     resolveTimeoutMs: span,
     route: routeSchema,
-    receivers: list(receiverSchema, 16_384),
+    receivers: list(receiverSchema, RECEIVERS_MAX),
     inhibitRules: list(inhibitRuleSchema, 4_096),
     timeIntervals: list(timeIntervalSchema, 4_096),
     checks: list(checkSchema, 65_536),

@@ -1,6 +1,6 @@
 /**
  * The part of a configuration that Alertmanager supports, as a file that amtool loads: it reads
- * `config.original` of `/api/v2/status` with a strict loader, and refuses a section of ours.
+ * `config.original` of `/api/v2/status` with a strict loader, and refuses a section or key of ours.
  *
  * Promise: no secret of the source is in it. The text has no anchors and comments, keeps the order
  * of the source, and gives each field the value of the source. A hidden secret is `<secret>`; where
@@ -10,11 +10,19 @@
 import { isFields, Scalar, type Value } from '../schema/tree.ts';
 import { HiddenTexts } from './hidden-texts.ts';
 import { ALERTMANAGER_SECTIONS } from './sections.ts';
+import { PROMISE_KEYS } from './sections/receivers.ts';
 import { isSecret, SECRET, withoutUrlSecrets } from './redact.ts';
 import { parseYaml } from './files/yaml.ts';
 
 /** Sections that we ignore do not belong to Alertmanager's file, like our own sections. */
 const SECTIONS: ReadonlySet<string> = new Set(Object.keys(ALERTMANAGER_SECTIONS));
+
+/** Whether the key at the end of this path is one that we add to a route or a receiver. */
+function isOwnKey([section, ...keys]: readonly string[]): boolean {
+  if (section === 'receivers') return keys.length === 1 && PROMISE_KEYS.includes(keys[0] ?? '');
+  const isOfRoute = section === 'route' && keys.slice(0, -1).every((key) => key === 'routes');
+  return isOfRoute && keys.at(-1) === 'escalation';
+}
 
 /** Empty when the source is not a configuration. */
 export function alertmanagerConfig(source: string): string {
@@ -53,7 +61,8 @@ class Writer {
     if (value === null) return ' null\n';
     if (value instanceof Scalar) return ` ${this.#scalar(value, keys, hidden)}\n`;
     if (isFields(value)) {
-      const lines = Object.entries(value).map(([key, inner]) => {
+      const theirs = Object.entries(value).filter(([key]) => !isOwnKey([...keys, key]));
+      const lines = theirs.map(([key, inner]) => {
         const path = [...keys, key];
         const text = this.after(inner, path, `${indent}  `, hidden || isSecret(path));
         return `${indent}  ${keyText(key)}:${text}`;

@@ -19,6 +19,8 @@ import { readHeartbeats } from './sections/heartbeats.ts';
 import { readInhibitRules } from './sections/inhibition.ts';
 import { readIntervals } from './sections/intervals.ts';
 import { readMonitors } from './sections/monitors.ts';
+import { Names } from './sections/names.ts';
+import { readOnCall } from './sections/on-call.ts';
 import { withOwnRoutes, type AlertSource } from './sections/own-routes.ts';
 import { readKeyFiles, type KeyFile } from './files/key-files.ts';
 import { readNamedFiles, type NamedFile } from './files/named-files.ts';
@@ -126,12 +128,10 @@ function readSections(
       reader.warning([section], 'this section is ignored');
   }
   const global = readGlobal(reader);
-  const receivers = readReceivers(reader, global);
+  const names = new Names(reader);
+  const receivers = readReceivers(reader, global, names);
   const timeIntervals = readIntervals(reader, localZone);
-  const tree = readRoute(reader, {
-    receivers: namesIn(reader, ['receivers']),
-    intervals: namesIn(reader, ['time_intervals', 'mute_time_intervals']),
-  });
+  const tree = readRoute(reader, names);
   const sources: AlertSource[] = [];
   const checks = readChecks(reader, sources);
   const config = {
@@ -142,9 +142,14 @@ function readSections(
     ...checks,
     ...readHeartbeats(reader, checks, sources, localZone),
     monitors: readMonitors(reader),
+    ...readOnCall(reader, names, localZone),
   };
   if (tree === undefined) return undefined;
-  const whole = withDeliveryFailures(reader, { ...config, route: withOwnRoutes(tree, sources) });
+  const whole = withDeliveryFailures(
+    reader,
+    { ...config, route: withOwnRoutes(tree, sources) },
+    names,
+  );
   if (tree.labels.size === 0) return { config: whole };
   return { config: whole, routeLabels: placedLabels(tree, whole.route) };
 }
@@ -187,19 +192,6 @@ function readTemplates(reader: Reader): readonly TemplatePattern[] {
   });
 }
 
-/** Names as written in the file, so that a broken receiver is not also reported as unknown. */
-function namesIn(reader: Reader, sections: readonly string[]): readonly string[] {
-  return sections.flatMap((section) => {
-    const value = reader.sections[section];
-    return Array.isArray(value) ? (value as readonly Value[]).flatMap(nameOf) : [];
-  });
-}
-
-function nameOf(item: Value): readonly string[] {
-  const given = isFields(item) ? item['name'] : undefined;
-  return given instanceof Scalar ? [given.text] : [];
-}
-
 /** Why the command cannot be appended to the log, or null. The limits of the log decide. */
 export function whyUnfit(command: Omit<ApplyConfig, 'kind'>): string | null {
   try {
@@ -217,8 +209,12 @@ export function refused(file: string, message: string): ReadConfig {
 
 export function summaryOf(config: Config): string {
   const ruleGroups = config.monitors.flatMap((monitor) => monitor.ruleGroups ?? []);
+  const people = config.receivers.filter(({ isPerson }) => isPerson === true).length;
   const parts = [
-    counted(config.receivers.length, 'receiver'),
+    counted(config.receivers.length - people, 'receiver'),
+    people === 1 ? '1 person' : `${people} people`,
+    counted(config.schedules?.length ?? 0, 'schedule'),
+    counted(config.escalations?.length ?? 0, 'escalation'),
     counted(countRoutes(config.route), 'route'),
     counted(config.checks.length + (config.expressionChecks?.length ?? 0), 'check'),
     counted(config.heartbeats?.length ?? 0, 'heartbeat'),

@@ -14,6 +14,7 @@ import { inhibitFields } from './sections/inhibition.ts';
 import { intervalFields } from './sections/intervals.ts';
 import { labelFields } from './label-fields.ts';
 import { monitorFields } from './sections/monitors.ts';
+import { escalationFields, period, scheduleFields } from './sections/on-call-fields.ts';
 import { receiverFields } from './sections/receivers.ts';
 import { routeFields } from './sections/routes.ts';
 import { LIMIT_FIELDS } from './sections/state-limits.ts';
@@ -25,7 +26,7 @@ const intervals = maybe(maps(intervalFields()));
 export const ALERTMANAGER_SECTIONS = {
   global: maybe(globalFields),
   route: routeFields(labels),
-  receivers: maybe(maps(receiverFields(labels))),
+  receivers: maybe(maps(receiverFields(labels, 'receivers'))),
   inhibit_rules: maybe(maps(inhibitFields(labels))),
   time_intervals: intervals,
   mute_time_intervals: intervals,
@@ -40,6 +41,10 @@ export const SECTIONS = {
   monitors: maybe(list(monitorFields)),
   checks: maybe(list(checkFields(labels))),
   heartbeats: maybe(list(heartbeatFields(labels))),
+  people: maybe(maps(receiverFields(labels, 'people'))),
+  schedules: maybe(maps(scheduleFields())),
+  escalations: maybe(maps(escalationFields)),
+  ack_timeout: maybe(period),
   ...LIMIT_FIELDS,
   delivery_failures: deliveryFailuresFields,
   ...IGNORED_SECTIONS,

@@ -34,7 +34,7 @@ export function readNamedFiles(reader: Reader): readonly NamedFile[] {
       for (const [i, inner] of value.entries()) walk(inner, [...path, i], isFile);
     }
   };
-  for (const section of ['global', 'receivers', 'monitors'] as const) {
+  for (const section of ['global', 'receivers', 'people', 'monitors'] as const) {
     walk(reader.sections[section] ?? null, [section], false);
   }
   return files;

@@ -14,8 +14,8 @@ import { FAILURES_SERIES } from '../../../projections/tables/failures.ts';
 import { MINUTE_MS } from '../../lib/time/durations.ts';
 import { duration, fields, maybe, name, text } from '../../schema/fields.ts';
 import { isFields, Scalar } from '../../schema/tree.ts';
-import { missingName } from '../nearest.ts';
 import type { Reader } from '../reader.ts';
+import type { Names } from './names.ts';
 
 const SECTION = 'delivery_failures';
 const ALERT_NAME = 'TocsinDeliveryFailing';
@@ -33,23 +33,21 @@ export const deliveryFailuresFields = maybe(
  * The configuration with the check and the route of the section; the same one when the file does
  * not have it.
  */
-export function withDeliveryFailures(reader: Reader, config: Config): Config {
+export function withDeliveryFailures(reader: Reader, config: Config, names: Names): Config {
   const given = reader.read(deliveryFailuresFields, reader.sections[SECTION], [SECTION]);
   if (given === undefined) return config;
   const { after = AFTER_MS, receiver, severity } = given;
-  const receivers = config.receivers.map((each) => each.name);
-  if (!receivers.includes(receiver)) {
-    const { message, hint } = missingName('receiver', receiver, receivers);
-    reader.problem([SECTION, 'receiver'], message, hint);
-  }
+  names.require(['receiver'], receiver, [SECTION, 'receiver']);
   const taken = positionOfNamesake(reader);
   if (taken >= 0) {
     const hint = `it is the alert of ${SECTION}: give the check another name`;
     reader.problem(['checks', taken, 'name'], `the name ${ALERT_NAME} is taken`, hint);
   }
   const { route } = config;
+  // The section names who is notified, so the policy of the root does not apply.
+  const { escalation: _policy, ...inherited } = route;
   const own = {
-    ...route,
+    ...inherited,
     receiver,
     matchers: [{ name: 'alertname', op: '=', value: ALERT_NAME }] as const,
     groupBy: ['series'],

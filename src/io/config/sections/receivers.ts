@@ -1,21 +1,26 @@
 /**
- * `receivers`: the names of receivers and their integrations.
+ * `receivers` and `people`: their names and integrations. In the model a person is a receiver with `isPerson`.
  *
  * Promise: every key of every type is checked, as Alertmanager 0.34 does.
  */
 
 import { posix } from 'node:path';
-import type { Integration, Receiver } from '../../../commands/config.ts';
+import { z } from 'zod';
+import { RECEIVERS_MAX, type Integration, type Receiver } from '../../../commands/config.ts';
 import { LIMITS } from '../../../commands/limits.ts';
 import type { IntegrationSchema } from '../../notify/integration.ts';
 import { INTEGRATIONS } from '../../notify/registry.ts';
-import { fields, list, maybe, name } from '../../schema/fields.ts';
+import { asObject, fields, list, maybe, name } from '../../schema/fields.ts';
+import { jsonSchemaOf, writtenAs } from '../../schema/json-schema.ts';
 import { isFields, type Fields, type Path, type Value } from '../../schema/tree.ts';
 import type { GlobalConfig } from './global.ts';
 import { withFilesIn } from '../../schema/http-config.ts';
 import { jsonOf } from '../files/json.ts';
-import type { LabelFields } from '../label-fields.ts';
+import { labelFields, type LabelFields } from '../label-fields.ts';
 import type { Reader } from '../reader.ts';
+import { NOTIFIED, type Names } from './names.ts';
+import { period, promiseFields } from './on-call-fields.ts';
+import { refuseFallbackCycles, withPromises, type PromiseContext } from './promises.ts';
 
 const SUFFIX = '_configs';
 
@@ -28,71 +33,120 @@ export const INTEGRATION_TYPES: ReadonlySet<string> = new Set(
 const SCHEMAS = INTEGRATIONS.map(({ schema }) => schema).toSorted((a, b) =>
   a.type < b.type ? -1 : 1,
 );
-const KNOWN_KEYS = ['name', 'labels', ...SCHEMAS.map(({ type }) => type + SUFFIX)];
 
-/** A whole receiver. `readReceivers` reads it key by key, to report the problems of all integrations. */
-export function receiverFields({ labels }: LabelFields) {
-  const integrations = SCHEMAS.map(({ type, item }) => [type + SUFFIX, maybe(list(item))] as const);
+/** The keys of a receiver that Alertmanager does not have. */
+export const PROMISE_KEYS: readonly string[] = Object.keys(promiseFields(labelFields(false)));
+
+const KNOWN_KEYS = ['name', 'labels', ...SCHEMAS.map(({ type }) => type + SUFFIX), ...PROMISE_KEYS];
+
+const afterField = maybe(period);
+
+/** A whole receiver or person. `readReceivers` reads it key by key, to report the problems of all integrations. */
+export function receiverFields(labels: LabelFields, section: 'receivers' | 'people') {
+  const integrations = SCHEMAS.map(({ type, item }) => {
+    const each: z.ZodType = section === 'people' ? withAfter(item) : item;
+    return [type + SUFFIX, maybe(list(each))] as const;
+  });
   return fields({
     name: name(LIMITS.name),
-    labels: maybe(labels),
+    labels: maybe(labels.labels),
     ...Object.fromEntries(integrations),
+    ...promiseFields(labels),
   });
 }
 
-export function readReceivers(reader: Reader, global: GlobalConfig): readonly Receiver[] {
-  const receivers: Receiver[] = [];
-  const placeByName = new Map<string, Path>();
-  for (const [value, path] of reader.presentItems(reader.sections['receivers'], ['receivers'])) {
-    if (!isFields(value)) {
-      reader.problem(path, 'must be a map with a name');
-      continue;
-    }
-    const receiver = readReceiver(reader, value, path, global);
-    const other = placeByName.get(receiver.name);
-    if (other !== undefined) {
-      const message = `a receiver "${receiver.name}" is already on line ${reader.placeOf(other).line}`;
-      reader.problem([...path, 'name'], message, 'names are unique: merge the two or rename one');
-    } else if (receiver.name !== '') {
-      placeByName.set(receiver.name, [...path, 'name']);
-    }
-    receivers.push(receiver);
-  }
-  return receivers;
+function withAfter(item: z.ZodType): z.ZodType {
+  return writtenAs(z.unknown(), () => {
+    const form = jsonSchemaOf(item);
+    return { ...form, properties: { ...form.properties, after: jsonSchemaOf(afterField) } };
+  });
 }
 
-function readReceiver(reader: Reader, value: Fields, path: Path, global: GlobalConfig): Receiver {
+interface Context extends PromiseContext {
+  readonly global: GlobalConfig;
+  readonly isPerson: boolean;
+}
+
+/** The receivers, then the people. */
+export function readReceivers(
+  reader: Reader,
+  global: GlobalConfig,
+  names: Names,
+): readonly Receiver[] {
+  const schemas = promiseFields(reader.labels);
+  const placed = new Map<Receiver, Path>();
+  for (const section of ['receivers', 'people']) {
+    const context = { reader, global, names, schemas, isPerson: section === 'people' };
+    for (const [value, path] of reader.presentItems(reader.sections[section], [section])) {
+      if (isFields(value)) placed.set(readReceiver(value, path, context), path);
+      else reader.problem(path, 'must be a map with a name');
+      if (placed.size !== RECEIVERS_MAX + 1) continue;
+      reader.problem(path, `there are over ${RECEIVERS_MAX} receivers and people`);
+    }
+  }
+  names.requireUnique(NOTIFIED);
+  refuseFallbackCycles(reader, placed);
+  return [...placed.keys()];
+}
+
+function readReceiver(value: Fields, path: Path, context: Context): Receiver {
+  const { isPerson, reader } = context;
   for (const key of Object.keys(value)) {
-    if (!KNOWN_KEYS.includes(key)) reader.unknownKey(path, key, KNOWN_KEYS);
+    if (KNOWN_KEYS.includes(key)) continue;
+    if (key === 'after') refuseAfter(reader, path);
+    else reader.unknownKey(path, key, KNOWN_KEYS);
   }
   const receiverName = reader.read(name(LIMITS.name), value['name'], [...path, 'name']) ?? '';
   if (value['labels'] !== undefined && value['labels'] !== null) {
     reader.read(reader.labels.labels, value['labels'], [...path, 'labels']);
     reader.warning([...path, 'labels'], 'labels of receivers are not used by this build');
   }
-  const integrations = SCHEMAS.flatMap((schema) => {
+  const items = SCHEMAS.flatMap((schema) => {
     const key = schema.type + SUFFIX;
-    return readIntegrations(reader, schema, value[key], [...path, key], global);
+    return reader
+      .items(value[key], [...path, key])
+      .map(([item, at], position): Item => ({ schema, position, value: item, path: at }));
   });
-  return { name: receiverName, integrations };
+  if (isPerson && items.every((item) => afterOf(item) !== null)) {
+    const message = `the person "${receiverName}" has no integration without after`;
+    reader.problem(path, message, 'add one: a step must reach a person at once');
+  }
+  const integrations = items.flatMap((item) => readItem(item, context) ?? []);
+  const receiver = { name: receiverName, integrations, ...(isPerson && { isPerson }) };
+  return withPromises(receiver, value, path, context);
 }
 
-function readIntegrations(
-  reader: Reader,
-  schema: IntegrationSchema<unknown>,
-  value: Value | undefined,
-  path: Path,
-  global: GlobalConfig,
-): Integration[] {
-  return reader.items(value, path).flatMap(([item, at], position) => {
-    const read = readIntegration(reader, schema, item, at, global);
-    if (read === undefined) return [];
-    if (read.settings.length > LIMITS.labelValue) {
-      reader.problem(at, `its settings take over ${LIMITS.labelValue} characters`);
-    }
-    const sendResolved = read.sendResolved ?? schema.sendResolved;
-    return [{ type: schema.type, position, sendResolved, settings: read.settings }];
-  });
+/** An item of `<type>_configs`. */
+interface Item {
+  readonly schema: IntegrationSchema<unknown>;
+  readonly position: number;
+  readonly value: Value;
+  readonly path: Path;
+}
+
+function afterOf({ value }: Item): Value {
+  return isFields(value) ? (value['after'] ?? null) : null;
+}
+
+function refuseAfter(reader: Reader, path: Path): void {
+  const hint = 'to notify a receiver later, name it in a later step of an escalation';
+  reader.problem([...path, 'after'], 'only an integration of a person can have after', hint);
+}
+
+function readItem(item: Item, { global, isPerson, reader }: Context): Integration | undefined {
+  const { path, position, schema, value } = item;
+  const hasAfter = isFields(value) && 'after' in value;
+  if (hasAfter && !isPerson) refuseAfter(reader, path);
+  const afterMs = isPerson ? reader.read(afterField, afterOf(item), [...path, 'after']) : undefined;
+  const own = hasAfter ? asObject(Object.entries(value).filter(([key]) => key !== 'after')) : value;
+  const read = readIntegration(reader, schema, own, path, global);
+  if (read === undefined) return undefined;
+  const { sendResolved = schema.sendResolved, settings } = read;
+  if (settings.length > LIMITS.labelValue) {
+    reader.problem(path, `its settings take over ${LIMITS.labelValue} characters`);
+  }
+  const { type } = schema;
+  return { type, position, sendResolved, settings, ...(afterMs !== undefined && { afterMs }) };
 }
 
 interface StoredIntegration {

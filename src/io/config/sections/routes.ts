@@ -16,15 +16,9 @@ import { isFields, type Path, type Value } from '../../schema/tree.ts';
 import { writtenAs } from '../../schema/json-schema.ts';
 import type { LabelFields } from '../label-fields.ts';
 import { sortedMatchers } from '../matcher-text.ts';
-import { missingName } from '../nearest.ts';
 import { ROUTE_HINT, type Reader } from '../reader.ts';
+import type { Names } from './names.ts';
 import { warnOfRouteLabel } from './templates.ts';
-
-/** The names that routes may refer to. */
-export interface Names {
-  readonly receivers: readonly string[];
-  readonly intervals: readonly string[];
-}
 
 /** Each child is read on its own, so that a problem of its parent does not hide its own. */
 export const childRoutes = maybe(
@@ -34,6 +28,7 @@ export const childRoutes = maybe(
 export function routeFields(labels: LabelFields) {
   return fields({
     receiver: maybe(text(LIMITS.name)),
+    escalation: maybe(text(LIMITS.name)),
     group_by: maybe(labels.groupBy),
     group_wait: maybe(duration),
     group_interval: maybe(duration),
@@ -53,7 +48,13 @@ type Given = z.infer<ReturnType<typeof routeFields>>;
 
 type Inherited = Pick<
   Route,
-  'receiver' | 'groupBy' | 'groupByAll' | 'groupWaitMs' | 'groupIntervalMs' | 'repeatIntervalMs'
+  | 'receiver'
+  | 'escalation'
+  | 'groupBy'
+  | 'groupByAll'
+  | 'groupWaitMs'
+  | 'groupIntervalMs'
+  | 'repeatIntervalMs'
 >;
 
 const DEFAULTS: Inherited = {
@@ -163,20 +164,15 @@ class RouteReader {
   }
 
   #checkNames(given: Given, path: Path): void {
-    if ((given.receiver ?? '') !== '') {
-      this.#known('receiver', given.receiver ?? '', this.#names.receivers, [...path, 'receiver']);
+    for (const key of ['receiver', 'escalation'] as const) {
+      const name = given[key] ?? '';
+      if (name !== '') this.#names.require([key], name, [...path, key]);
     }
     for (const key of ['mute_time_intervals', 'active_time_intervals'] as const) {
       for (const [i, interval] of (given[key] ?? []).entries()) {
-        this.#known('time interval', interval, this.#names.intervals, [...path, key, i]);
+        this.#names.require(['time interval'], interval, [...path, key, i]);
       }
     }
-  }
-
-  #known(kind: string, wanted: string, known: readonly string[], path: Path): void {
-    if (known.includes(wanted)) return;
-    const { message, hint } = missingName(kind, wanted, known);
-    this.#reader.problem(path, message, hint);
   }
 
   #checkGrouping(given: Given, path: Path): void {
@@ -218,7 +214,9 @@ class RouteReader {
 
 function inherit(parent: Inherited, given: Given): Inherited {
   const all = given.group_by?.includes('...') ?? parent.groupByAll;
+  const escalation = given.escalation ?? parent.escalation ?? '';
   return {
+    ...(escalation !== '' && { escalation }),
     receiver:
       given.receiver === undefined || given.receiver === '' ? parent.receiver : given.receiver,
     groupBy: all ? [] : (given.group_by ?? parent.groupBy),

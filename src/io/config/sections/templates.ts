@@ -44,7 +44,8 @@ export function readReceiverTexts(reader: Reader): readonly ReceiverText[] {
       for (const [i, inner] of value.entries()) read(inner, [...path, i]);
     }
   };
-  for (const [receiver, at] of itemsOf(reader.sections['receivers'], ['receivers'])) {
+  const receivers = ['receivers', 'people'].flatMap((key) => itemsOf(reader.sections[key], [key]));
+  for (const [receiver, at] of receivers) {
     for (const { schema } of INTEGRATIONS) {
       const list = `${schema.type}_configs`;
       for (const [item, path] of itemsOf(receiver[list], [...at, list])) {

@@ -1,0 +1,87 @@
+/**
+ * The names that the sections of a file define, and the check of references to them.
+ *
+ * Promise: names are taken as they are written, so that a broken item is not also reported as unknown. Receivers, people
+ * and schedules share one set of names.
+ */
+
+import { isFields, Scalar, type Path, type Value } from '../../schema/tree.ts';
+import { missingName } from '../nearest.ts';
+import type { Reader } from '../reader.ts';
+
+const SECTIONS_OF = {
+  receiver: ['receivers'],
+  person: ['people'],
+  schedule: ['schedules'],
+  escalation: ['escalations'],
+  'time interval': ['time_intervals', 'mute_time_intervals'],
+} as const;
+
+type Kind = keyof typeof SECTIONS_OF;
+
+/** What a step can notify. */
+export const NOTIFIED: readonly Kind[] = ['receiver', 'person', 'schedule'];
+
+export class Names {
+  readonly #reader: Reader;
+  readonly #byKind = new Map<Kind, ReadonlySet<string>>();
+
+  constructor(reader: Reader) {
+    this.#reader = reader;
+  }
+
+  /** Notes a problem unless something of one of these kinds has the name. */
+  require(kinds: readonly Kind[], wanted: string, path: Path): void {
+    if (kinds.some((kind) => this.#of(kind).has(wanted))) return;
+    const what = kinds.join(', ').replace(/, (?!.*, )/, ' or ');
+    const isShared = kinds.some((kind) => NOTIFIED.includes(kind));
+    const other = isShared ? NOTIFIED.find((kind) => this.#of(kind).has(wanted)) : undefined;
+    if (other === undefined) {
+      const known = kinds.flatMap((kind) => [...this.#of(kind)]);
+      const { message, hint } = missingName(what, wanted, known);
+      this.#reader.problem(path, message, hint);
+      return;
+    }
+    const hint = `name a ${what} here; the steps of an escalation can notify a ${other}`;
+    this.#reader.problem(path, `"${wanted}" is a ${other}, not a ${what}`, hint);
+  }
+
+  /** Notes a problem for each name that these kinds have twice. */
+  requireUnique(kinds: readonly Kind[]): void {
+    const first = new Map<string, { readonly kind: Kind; readonly path: Path }>();
+    for (const kind of kinds) {
+      for (const [name, path] of this.#written(kind)) {
+        const other = first.get(name);
+        if (other === undefined) {
+          if (name !== '') first.set(name, { kind, path });
+          continue;
+        }
+        const article = other.kind === 'escalation' ? 'an' : 'a';
+        const { line } = this.#reader.placeOf(other.path);
+        const hint =
+          other.kind === kind
+            ? 'names are unique: merge the two or rename one'
+            : 'receivers, people and schedules share one set of names: rename one';
+        const message = `${article} ${other.kind} "${name}" is already on line ${line}`;
+        this.#reader.problem(path, message, hint);
+      }
+    }
+  }
+
+  #of(kind: Kind): ReadonlySet<string> {
+    const names = this.#byKind.get(kind) ?? new Set(this.#written(kind).map(([name]) => name));
+    this.#byKind.set(kind, names);
+    return names;
+  }
+
+  #written(kind: Kind): readonly (readonly [string, Path])[] {
+    return SECTIONS_OF[kind].flatMap((section: string) => {
+      const items = this.#reader.sections[section];
+      if (!Array.isArray(items)) return [];
+      return (items as readonly Value[]).flatMap((item, i) => {
+        const given = isFields(item) ? item['name'] : undefined;
+        return given instanceof Scalar ? [[given.text, [section, i, 'name']] as const] : [];
+      });
+    });
+  }
+}

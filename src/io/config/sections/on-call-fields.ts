@@ -1,0 +1,112 @@
+/** The schemas of the keys for on-call and for promises of delivery. None of these keys is Alertmanager's. */
+
+import type { z } from 'zod';
+import { LIMITS } from '../../../commands/limits.ts';
+import { NAMES_PER_STEP_MAX, ROTATIONS_MAX, STEPS_MAX } from '../../../commands/on-call.ts';
+import { bad, good, type Parsed } from '../../lib/parsed.ts';
+import { SECOND_MS } from '../../lib/time/durations.ts';
+import { duration, fields, leaf, list, maybe, name, refuse, whole } from '../../schema/fields.ts';
+import { matching, TEXT } from '../../schema/json-schema.ts';
+import type { LabelFields } from '../label-fields.ts';
+import { zoneField } from './intervals.ts';
+
+const NAMES_PER_ROTATION_MAX = 4_096;
+const DIGEST_LIMIT_MAX = 1_000_000;
+const LOCAL_TIME = /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d)(:\d\d)?$/;
+const LOCAL_TIME_HINT = 'write for example 2026-01-05T09:00; the zone is that of location';
+const CONTRACTS = ['always', 'unless_muted'] as const;
+
+const anyName = name(LIMITS.name);
+
+/** A duration of at least a second. */
+export const period: z.ZodType<number> = duration.superRefine((ms, context) => {
+  if (ms < SECOND_MS) refuse(context, [], 'must be at least 1s', 'write for example 30s or 5m');
+});
+
+/** The epoch milliseconds at which a clock in UTC shows this local time. */
+const localTime = leaf(
+  (text): Parsed<number> => {
+    const [, date, time, seconds = ':00'] = LOCAL_TIME.exec(text) ?? [];
+    if (date === undefined) return bad(`"${text}" is not a local date and time`, LOCAL_TIME_HINT);
+    const written = `${date}T${time ?? ''}${seconds}.000Z`;
+    const at = Date.parse(written);
+    // The parser moves 30 February into March.
+    if (Number.isNaN(at) || new Date(at).toISOString() !== written) {
+      return bad(`"${text}" is not in the calendar`, 'check the month, the day and the hour');
+    }
+    return at < 0 ? bad(`"${text}" is before 1970`) : good(at);
+  },
+  undefined,
+  { type: ['string'], ...matching([LOCAL_TIME], 'Write a local time such as 2026-01-05T09:00.') },
+);
+
+function atMost<T>(max: number, item: z.ZodType<T>) {
+  return list(item).superRefine(({ length }, context) => {
+    if (length > max) refuse(context, [], `has ${length} items; the limit is ${max}`);
+  });
+}
+
+function oneTo<T>(max: number, item: z.ZodType<T>) {
+  return atMost(max, item).superRefine(({ length }, context) => {
+    if (length === 0) refuse(context, [], 'is an empty list', 'add at least one item');
+  });
+}
+
+const rotationFields = fields({
+  people: oneTo(NAMES_PER_ROTATION_MAX, anyName),
+  start: localTime,
+  end: maybe(localTime),
+  shift: period,
+  mute_time_intervals: maybe(atMost(NAMES_PER_ROTATION_MAX, anyName)),
+  active_time_intervals: maybe(atMost(NAMES_PER_ROTATION_MAX, anyName)),
+}).superRefine(({ end = Infinity, start }, context) => {
+  if (end <= start) refuse(context, ['end'], 'is not after start');
+});
+
+/** `localZone` is what `location: Local` means. */
+export function scheduleFields(localZone?: string) {
+  return fields({
+    name: anyName,
+    location: maybe(zoneField(localZone)),
+    rotations: oneTo(ROTATIONS_MAX, rotationFields),
+  });
+}
+
+export const escalationFields = fields({
+  name: anyName,
+  steps: oneTo(
+    STEPS_MAX,
+    fields({ notify: oneTo(NAMES_PER_STEP_MAX, anyName), wait: maybe(period) }),
+  ).superRefine((steps, context) => {
+    for (const [i, { wait }] of steps.slice(0, -1).entries()) {
+      if (wait !== undefined) continue;
+      const hint = 'add the time until the next step, such as wait: 10m';
+      refuse(context, [i], 'has no wait; only the last step may be without one', hint);
+    }
+  }),
+});
+
+const contract = leaf(
+  (text) => {
+    const found = CONTRACTS.find((each) => each === text);
+    if (found !== undefined) return good(found);
+    return bad(`"${text}" is not a contract`, `write ${CONTRACTS.join(' or ')}`);
+  },
+  undefined,
+  { ...TEXT, enum: CONTRACTS },
+);
+
+/** The keys that receivers and people have beside those of Alertmanager. */
+export function promiseFields({ matchers }: LabelFields) {
+  const except = matchers.superRefine(({ length }, context) => {
+    if (length === 0) refuse(context, [], 'is an empty list', 'add a matcher, or remove the key');
+  });
+  return {
+    deliver_within: maybe(period),
+    fallback: maybe(anyName),
+    resolved_contract: maybe(contract),
+    digest: maybe(
+      fields({ limit: whole(1, DIGEST_LIMIT_MAX), per: period, except: maybe(except) }),
+    ),
+  };
+}

@@ -1,0 +1,91 @@
+/**
+ * `schedules`, `escalations` and `ack_timeout`.
+ *
+ * Promise: the model of a file without these keys has none of their fields.
+ */
+
+import type { Config } from '../../../commands/config.ts';
+import {
+  ESCALATIONS_MAX,
+  SCHEDULES_MAX,
+  type EscalationPolicy,
+  type OnCallSchedule,
+} from '../../../commands/on-call.ts';
+import { maybe } from '../../schema/fields.ts';
+import type { Path, Value } from '../../schema/tree.ts';
+import type { Reader } from '../reader.ts';
+import { NOTIFIED, type Names } from './names.ts';
+import { escalationFields, period, scheduleFields } from './on-call-fields.ts';
+
+export function readOnCall(
+  reader: Reader,
+  names: Names,
+  localZone: string | undefined,
+): Pick<Config, 'ackTimeoutMs' | 'escalations' | 'schedules'> {
+  const schedules = readSchedules(reader, names, localZone);
+  const escalations = readEscalations(reader, names);
+  const ackTimeoutMs = reader.read(maybe(period), reader.sections['ack_timeout'], ['ack_timeout']);
+  return {
+    ...(schedules.length > 0 && { schedules }),
+    ...(escalations.length > 0 && { escalations }),
+    ...(ackTimeoutMs !== undefined && { ackTimeoutMs }),
+  };
+}
+
+function readSchedules(
+  reader: Reader,
+  names: Names,
+  localZone: string | undefined,
+): readonly OnCallSchedule[] {
+  const schema = scheduleFields(localZone);
+  return itemsOf(reader, 'schedules', SCHEDULES_MAX).flatMap(([value, path]) => {
+    const given = reader.read(schema, value, path);
+    if (given === undefined) return [];
+    const rotations = given.rotations.map((rotation, position) => {
+      const at = [...path, 'rotations', position];
+      for (const [i, person] of rotation.people.entries()) {
+        names.require(['person'], person, [...at, 'people', i]);
+      }
+      for (const key of ['mute_time_intervals', 'active_time_intervals'] as const) {
+        for (const [i, interval] of (rotation[key] ?? []).entries()) {
+          names.require(['time interval'], interval, [...at, key, i]);
+        }
+      }
+      return {
+        people: rotation.people,
+        start: rotation.start,
+        end: rotation.end ?? null,
+        shiftMs: rotation.shift,
+        muteIntervals: rotation.mute_time_intervals ?? [],
+        activeIntervals: rotation.active_time_intervals ?? [],
+      };
+    });
+    return [{ name: given.name, zone: given.location ?? 'UTC', rotations }];
+  });
+}
+
+function readEscalations(reader: Reader, names: Names): readonly EscalationPolicy[] {
+  names.requireUnique(['escalation']);
+  return itemsOf(reader, 'escalations', ESCALATIONS_MAX).flatMap(([value, path]) => {
+    const given = reader.read(escalationFields, value, path);
+    if (given === undefined) return [];
+    const steps = given.steps.map(({ notify, wait = null }, position) => {
+      for (const [i, name] of notify.entries()) {
+        names.require(NOTIFIED, name, [...path, 'steps', position, 'notify', i]);
+      }
+      return { notify, waitMs: wait };
+    });
+    return [{ name: given.name, steps }];
+  });
+}
+
+function itemsOf(
+  reader: Reader,
+  section: string,
+  max: number,
+): readonly (readonly [Value, Path])[] {
+  const items = reader.presentItems(reader.sections[section], [section]);
+  if (items.length <= max) return items;
+  reader.problem([section], `has ${items.length} items; the limit is ${max}`);
+  return [];
+}

@@ -1,0 +1,80 @@
+/** `deliver_within`, `fallback`, `resolved_contract` and `digest` of a receiver or a person. */
+
+import type { Receiver } from '../../../commands/config.ts';
+import { INTEGRATIONS } from '../../notify/registry.ts';
+import type { Fields, Path } from '../../schema/tree.ts';
+import { sortedMatchers } from '../matcher-text.ts';
+import type { Reader } from '../reader.ts';
+import type { Names } from './names.ts';
+import type { promiseFields } from './on-call-fields.ts';
+
+/** These services open and close one incident for each group key, and a digest spans several groups. */
+const INCIDENT_TYPES = INTEGRATIONS.filter(
+  ({ repeatability, schema }) => repeatability === 'freely' || schema.type === 'incidentio',
+).map(({ schema }) => schema.type);
+
+export interface PromiseContext {
+  readonly reader: Reader;
+  readonly names: Names;
+  readonly schemas: ReturnType<typeof promiseFields>;
+}
+
+/** The receiver with the promises that `value` has. */
+export function withPromises(
+  receiver: Receiver,
+  value: Fields,
+  path: Path,
+  { names, reader, schemas }: PromiseContext,
+): Receiver {
+  const at = (key: keyof typeof schemas) => [value[key], [...path, key]] as const;
+  const afterMs = reader.read(schemas.deliver_within, ...at('deliver_within'));
+  const fallback = reader.read(schemas.fallback, ...at('fallback'));
+  const contract = reader.read(schemas.resolved_contract, ...at('resolved_contract'));
+  const digest = reader.read(schemas.digest, ...at('digest'));
+  for (const [key, other, example] of [
+    ['deliver_within', 'fallback', 'RECEIVER'],
+    ['fallback', 'deliver_within', '2m'],
+  ] as const) {
+    if ((value[key] ?? null) === null || (value[other] ?? null) !== null) continue;
+    reader.problem([...path, key], `needs ${other}`, `add ${other}: ${example}`);
+  }
+  if (fallback !== undefined) names.require(['receiver'], fallback, [...path, 'fallback']);
+  const keyed = receiver.integrations.find(({ type }) => INCIDENT_TYPES.includes(type));
+  if (digest !== undefined && keyed !== undefined) {
+    const message = `"${receiver.name}" cannot have a digest: ${keyed.type}_configs identifies incidents by group key`;
+    reader.problem([...path, 'digest'], message, 'move that integration to a receiver without one');
+  }
+  const resolvesAlways = contract === undefined ? receiver.isPerson : contract === 'always';
+  return {
+    ...receiver,
+    ...(resolvesAlways === true && { resolvesAlways }),
+    ...(fallback !== undefined &&
+      afterMs !== undefined && { fallback: { receiver: fallback, afterMs } }),
+    ...(digest !== undefined && {
+      digest: {
+        limit: digest.limit,
+        perMs: digest.per,
+        except: sortedMatchers(digest.except ?? []),
+      },
+    }),
+  };
+}
+
+/** Notes each cycle of fallbacks once, at the first of its receivers that is reached. */
+export function refuseFallbackCycles(reader: Reader, placed: ReadonlyMap<Receiver, Path>): void {
+  const byName = new Map([...placed.keys()].map((each) => [each.name, each]));
+  const seen = new Set<Receiver>();
+  for (const first of placed.keys()) {
+    const chain: Receiver[] = [];
+    let next: Receiver | undefined = first;
+    while (next !== undefined && !seen.has(next)) {
+      seen.add(next);
+      chain.push(next);
+      next = next.fallback && byName.get(next.fallback.receiver);
+    }
+    if (next === undefined || !chain.includes(next)) continue;
+    const cycle = [...chain.slice(chain.indexOf(next)), next].map(({ name }) => `"${name}"`);
+    const path = [...(placed.get(next) ?? []), 'fallback'];
+    reader.problem(path, `the fallbacks form a cycle: ${cycle.join(' to ')}`, 'remove one of them');
+  }
+}

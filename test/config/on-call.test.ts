@@ -1,0 +1,203 @@
+import { describe, expect, it } from 'vitest';
+import type { Config } from '../../src/commands/config.ts';
+import { alertmanagerConfig } from '../../src/io/config/alertmanager-text.ts';
+import { problemText } from '../../src/io/config/problems.ts';
+import { readConfig } from '../../src/io/config/read.ts';
+import { redactSecrets } from '../../src/io/config/redact.ts';
+
+const FILE = `ack_timeout: 8h
+people:
+  - name: kim
+    webhook_configs: [{url: 'http://127.0.0.1:1/push'}, {url: 'http://127.0.0.1:1/call', after: 3m}]
+  - {name: lou, webhook_configs: [{url: 'http://127.0.0.1:1/lou'}], resolved_contract: unless_muted}
+schedules:
+  - name: duty
+    location: Europe/Berlin
+    rotations:
+      - {people: [lou], start: 2026-01-05T09:00, end: 2027-01-04T09:00:30, shift: 1d, active_time_intervals: [night]}
+      - {people: [kim, lou], start: 2026-01-05T10:00, shift: 1w}
+escalations:
+  - name: wake
+    steps:
+      - {notify: [duty], wait: 10m}
+      - {notify: [lou, mail]}
+route:
+  receiver: chat
+  escalation: wake
+  routes:
+    - {matchers: ['a="1"'], routes: [{matchers: ['b="1"']}]}
+    - {matchers: ['a="2"'], escalation: '', routes: [{matchers: ['escalation="1"']}]}
+receivers:
+  - name: chat
+    webhook_configs: [{url: 'http://127.0.0.1:1/chat'}]
+    deliver_within: 2m
+    fallback: mail
+    resolved_contract: always
+    digest: {limit: 5, per: 5m, except: ['severity="critical"']}
+  - {name: mail, webhook_configs: [{url: 'http://127.0.0.1:1/mail'}]}
+time_intervals:
+  - {name: night, time_intervals: [{times: [{start_time: '00:00', end_time: '07:00'}]}]}
+`;
+
+function accepted(source: string, environment: Record<string, string> | null = null) {
+  const read = readConfig(source, { file: 'f.yml', environment });
+  if (!read.ok) throw new Error(read.problems.map(problemText).join('\n'));
+  return read;
+}
+
+const configOf = (source: string): Config => accepted(source).command.config;
+
+describe('the keys of on-call', () => {
+  it('reads people as receivers, with their ladders and promises', () => {
+    const { receivers } = configOf(FILE);
+    expect(receivers.map(({ integrations: _all, ...rest }) => rest)).toEqual([
+      {
+        name: 'chat',
+        resolvesAlways: true,
+        fallback: { receiver: 'mail', afterMs: 120_000 },
+        digest: {
+          limit: 5,
+          perMs: 300_000,
+          except: [{ name: 'severity', op: '=', value: 'critical' }],
+        },
+      },
+      { name: 'mail' },
+      { name: 'kim', isPerson: true, resolvesAlways: true },
+      { name: 'lou', isPerson: true },
+    ]);
+    expect(receivers[2]?.integrations.map(({ afterMs }) => afterMs)).toEqual([undefined, 180_000]);
+    expect(receivers[2]?.integrations[1]?.settings).not.toContain('after');
+  });
+
+  it('reads schedules, policies and the timeout', () => {
+    const { ackTimeoutMs, escalations, schedules } = configOf(FILE);
+    expect(ackTimeoutMs).toBe(28_800_000);
+    expect(escalations?.[0]?.steps).toEqual([
+      { notify: ['duty'], waitMs: 600_000 },
+      { notify: ['lou', 'mail'], waitMs: null },
+    ]);
+    expect(schedules?.[0]).toMatchObject({
+      zone: 'Europe/Berlin',
+      rotations: [
+        { start: Date.UTC(2026, 0, 5, 9), end: Date.UTC(2027, 0, 4, 9, 0, 30) },
+        { people: ['kim', 'lou'], end: null, shiftMs: 604_800_000 },
+      ],
+    });
+    expect(accepted(FILE).summary).toMatch(/^2 receivers, 2 people, 1 schedule, 1 escalation, /);
+  });
+
+  it('passes a policy on to child routes and those of checks, but not to delivery_failures', () => {
+    const { route } = configOf(`${FILE}delivery_failures: {receiver: mail}
+checks: [{name: Hot, series: a.b, above: 1, routes: [{receiver: mail}]}]`);
+    expect(route.routes.map((each) => each.escalation)).toEqual([
+      undefined,
+      'wake',
+      'wake',
+      undefined,
+    ]);
+    expect(route.routes.slice(2).map(({ routes }) => routes[0]?.escalation)).toEqual([
+      'wake',
+      undefined,
+    ]);
+  });
+
+  it('adds nothing to the model of a file that does not use them', () => {
+    const plain = 'route: {receiver: a}\nreceivers: [{name: a}]';
+    const said = `people: []\nschedules: []\nescalations:\nroute: {receiver: a, escalation: ''}
+receivers: [{name: a, resolved_contract: unless_muted}]`;
+    expect(configOf(said)).toStrictEqual(configOf(plain));
+  });
+
+  it('treats the secrets, files and templates of people as those of receivers', () => {
+    const source = FILE.replace(
+      'name: lou, ',
+      `name: lou, pushover_configs: [{user_key: '\${KEY}', token_file: t.txt, title: '{{ template "own" . }}'}],
+      slack_configs: [{api_url: 'http://127.0.0.1:1/hush', after: 1m}], `,
+    );
+    const { command, files, texts } = accepted(source, { KEY: 'filled' });
+    expect(command.config.receivers[3]?.integrations[0]?.settings).toContain('filled');
+    expect(files.map(({ path }) => path)).toEqual(['people[1].pushover_configs[0].token_file']);
+    expect(texts.map(({ path }) => path)).toEqual(['people[1].pushover_configs[0].title']);
+    expect(redactSecrets(source)).not.toMatch(/hush|\/call/);
+  });
+
+  it('leaves them out of the text for amtool', () => {
+    const text = alertmanagerConfig(FILE.replace('\'a="1"\'],', '\'a="1"\'], escalation: wake,'));
+    expect(text).not.toMatch(/wake|kim|escalation:|fallback|deliver_within|contract|digest|ack_/);
+    expect(text).toContain('escalation=');
+  });
+
+  const MAIL = 'name: mail, ';
+  const CHAT = "webhook_configs: [{url: 'http://127.0.0.1:1/chat'}]";
+  it.each([
+    ['8h', '0s', '1:14: ack_timeout: must be at least 1s'],
+    ['after: 3m', 'after: 999ms', 'after: must be at least 1s'],
+    ['shift: 1w', 'shift: 0s', 'rotations[1].shift: must be at least 1s'],
+    ['wait: 10m', 'wait: 0', 'steps[0].wait: must be at least 1s'],
+    ['within: 2m', 'within: 0s', 'deliver_within: must be at least 1s'],
+    ['per: 5m', 'per: 0s', 'digest.per: must be at least 1s'],
+    ['limit: 5', 'limit: 0', 'digest.limit: "0" is not a whole number from 1'],
+    [', wait: 10m', '', '15:9: escalations[0].steps[0]: has no wait'],
+    ['[duty]', '[]', 'notify: is an empty list'],
+    ['[duty]', `[${'lou,'.repeat(65)}]`, 'notify: has 65 items; the limit is 64'],
+    ['[kim, lou]', '[]', 'people: is an empty list'],
+    ['[\'severity="critical"\']', '[]', 'except: is an empty list'],
+    ['schedules:', 'schedules:\n  - {name: b, rotations: []}', 'rotations: is an empty list'],
+    ['escalations:', 'escalations:\n  - {name: b, steps: []}', 'steps: is an empty list'],
+    [
+      '[duty]',
+      '[dutty]',
+      '15:19: escalations[0].steps[0].notify[0]: there is no receiver, person or schedule "dutty"',
+    ],
+    ['[kim, lou]', '[kim, mail]', 'people[1]: "mail" is a receiver, not a person'],
+    ['[kim, lou]', '[max]', 'there is no person "max"'],
+    ['[night]', '[day]', 'there is no time interval "day"'],
+    ['escalation: wake', 'escalation: woke', 'there is no escalation "woke"'],
+    ['receiver: chat', 'receiver: kim', '"kim" is a person, not a receiver'],
+    ['fallback: mail', 'fallback: duty', '"duty" is a schedule, not a receiver'],
+    ['route:', 'delivery_failures: {receiver: kim}\nroute:', '"kim" is a person, not a receiver'],
+    [
+      'receivers:',
+      'receivers:\n  - name: kim',
+      'people[0].name: a receiver "kim" is already on line 24',
+    ],
+    ['receivers:', 'receivers:\n  - name: duty', 'schedules[0].name: a receiver "duty" is already'],
+    [
+      'escalations:',
+      'escalations:\n  - {name: wake, steps: [{notify: [kim]}]}',
+      'an escalation "wake" is already on line 13',
+    ],
+    ['Europe/Berlin', 'Europe/Bern', '"Europe/Bern" is not a time zone'],
+    ['2026-01-05T10:00', '2026-02-30T10:00', 'start: "2026-02-30T10:00" is not in the calendar'],
+    ['2026-01-05T10:00', '2026-01-05T24:00', 'is not in the calendar'],
+    ['2026-01-05T10:00', '2026-01-05T10:00:00Z', 'is not a local date and time'],
+    ['2026-01-05T10:00', '1969-01-05T10:00', 'is before 1970'],
+    ['2027-01-04T09:00:30', '2026-01-05T09:00', 'end: is not after start'],
+    ["/push'", "/push', after: 1m", 'the person "kim" has no integration without after'],
+    ['people:', 'people:\n  - name: max', 'the person "max" has no integration without after'],
+    ["/chat'", "/chat', after: 1m", 'after: only an integration of a person can have after'],
+    ['    fallback: mail\n', '', 'deliver_within: needs fallback'],
+    ['    deliver_within: 2m\n', '', 'fallback: needs deliver_within'],
+    ['fallback: mail', 'fallback: chat', 'the fallbacks form a cycle: "chat" to "chat"'],
+    [MAIL, `${MAIL}fallback: chat, deliver_within: 1m, `, 'cycle: "chat" to "mail" to "chat"'],
+    ['contract: always', 'contract: never', 'resolved_contract: "never" is not a contract'],
+    [CHAT, 'pagerduty_configs: [{routing_key: k}]', 'pagerduty_configs identifies incidents'],
+    [CHAT, 'opsgenie_configs: [{api_key: k}]', 'opsgenie_configs identifies incidents'],
+    [CHAT, 'victorops_configs: [{api_key: k, routing_key: r}]', 'victorops_configs identifies'],
+    [
+      CHAT,
+      "jira_configs: [{api_url: 'http://127.0.0.1:1', project: p, issue_type: t}]",
+      'jira_configs identifies',
+    ],
+    [
+      CHAT,
+      "incidentio_configs: [{url: 'http://127.0.0.1:1', alert_source_token: t}]",
+      'incidentio_configs identifies',
+    ],
+  ])('refuses case %#, with one problem', (from, to, expected) => {
+    const read = readConfig(FILE.replace(from, to), { file: 'f.yml' });
+    expect(read.ok ? [] : read.problems.map(problemText)).toEqual([
+      expect.stringContaining(expected),
+    ]);
+  });
+});
