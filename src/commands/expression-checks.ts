@@ -13,6 +13,8 @@ export const LEVELS_MAX = 8;
 export const EXPRESSION_LENGTH_MAX = 2_048;
 /** The M of `N of M`. */
 export const COUNTED_READINGS_MAX = 32;
+/** The default of `stale_after`. */
+export const STALE_AFTER_MS = 10 * 60_000;
 
 const name = text(LIMITS.name);
 const expression = optional(text(EXPRESSION_LENGTH_MAX));

@@ -5,11 +5,12 @@
 
 import { Command, Option } from 'commander';
 import type { Condition, Config } from '../../../commands/config.ts';
+import { STALE_AFTER_MS } from '../../../commands/expression-checks.ts';
 import type { ListRow } from '../shared/documents.ts';
 import { durationText } from '../../lib/time/durations.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
+import { missingMsOf } from '../../replay/checks/breach-words.ts';
 import { allChecks, isPlain, levelsOf, type AnyCheck } from '../../replay/checks/check-of-alert.ts';
-import { STALE_AFTER_MS } from '../../config/checks/expression-checks.ts';
 import type { Recording } from '../../replay/recording/recording.ts';
 import { ChangeRefused, type Wanted } from '../../replay/what-if/changes.ts';
 import { CheckCounts } from '../../replay/what-if/results/check-counts.ts';
@@ -93,10 +94,8 @@ const KNOBS: readonly Knob[] = [
     kind === 'below' ? recoverLow : recoverHigh,
   ),
   ofCheck('missing', (check) => {
-    if (isPlain(check)) return durationText(check.condition.missingMs);
-    // The reader writes the key as an expression.
-    const ms = /^missing\(series, (\d+)ms\)$/.exec(check.when ?? '')?.[1];
-    return ms === undefined ? '' : durationText(Number(ms));
+    const ms = isPlain(check) ? check.condition.missingMs : missingMsOf(check);
+    return ms === null ? '' : durationText(ms);
   }),
   orOfRule(
     ofCheck('keep-firing-for', (check) => durationText(isPlain(check) ? 0 : check.keepFiringMs)),

@@ -1,16 +1,18 @@
 /** The keys of a check beyond one threshold on each reading: inputs, expressions, levels and policies. */
 
 import type { Check } from '../../../commands/config.ts';
-import { INPUTS_MAX, type ExpressionCheck } from '../../../commands/expression-checks.ts';
+import {
+  INPUTS_MAX,
+  STALE_AFTER_MS,
+  type ExpressionCheck,
+} from '../../../commands/expression-checks.ts';
 import { labelValue } from '../../../commands/labels.ts';
 import { LIMITS } from '../../../commands/limits.ts';
 import { compileFormula, type Formula } from '../../../projections/conditions/formula.ts';
-import { MINUTE_MS, SECOND_MS } from '../../lib/time/durations.ts';
+import { SECOND_MS } from '../../lib/time/durations.ts';
 import type { Path } from '../../schema/tree.ts';
 import type { Reader } from '../reader.ts';
 import type { GivenCheck } from './fields.ts';
-
-export const STALE_AFTER_MS = 10 * MINUTE_MS;
 
 /** Undefined after its problems have been noted. `captures` are the names of the labels that its instances add. */
 export function readExpressionCheck(

@@ -1,6 +1,7 @@
 /** A breach in words, for every kind of check. */
 
 import type { Condition } from '../../../commands/config.ts';
+import type { ExpressionCheck } from '../../../commands/expression-checks.ts';
 import { durationText } from '../../lib/time/durations.ts';
 import { isPlain, type CheckOfAlert } from './check-of-alert.ts';
 
@@ -41,10 +42,19 @@ export function breachWords(
     };
   }
   const threshold = check.levels[level]?.threshold ?? null;
+  const missingMs = missingMsOf(check);
+  if (missingMs !== null)
+    return { value: null, condition: `missing for ${durationText(missingMs)}` };
   if (threshold === null) return { value: null, condition: `${check.when ?? ''} is true` };
   if (value === null) return { value, condition: 'no data' };
   const when = check.when === null ? '' : `, and ${check.when} is true`;
   return { value, condition: conditionText(threshold) + when };
+}
+
+/** The key `missing` of an expression check, which the reader writes as `when`; null without it. */
+export function missingMsOf({ when }: ExpressionCheck): number | null {
+  const ms = /^missing\(series, (\d+)ms\)$/.exec(when ?? '')?.[1];
+  return ms === undefined ? null : Number(ms);
 }
 
 export function readingText({ condition, value }: BreachWords): string {

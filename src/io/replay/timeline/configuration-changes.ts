@@ -4,12 +4,12 @@
  */
 
 import type { Condition, Config, Monitor, Route, StateLimits } from '../../../commands/config.ts';
+import { STALE_AFTER_MS } from '../../../commands/expression-checks.ts';
 import { labelPairs, labelsText, labelValue, type Labels } from '../../../commands/labels.ts';
 import { matcherText } from '../../../commands/matchers.ts';
 import { indexRules, type PlacedRule } from '../../../projections/prometheus/definitions.ts';
 import { DEFAULT_STATE_LIMITS } from '../../../projections/state-limits.ts';
 import type { AppliedConfig } from '../../../projections/state.ts';
-import { STALE_AFTER_MS } from '../../config/checks/expression-checks.ts';
 import { durationText } from '../../lib/time/durations.ts';
 import { counted } from '../../lib/text/counted.ts';
 import { conditionText } from '../checks/breach-words.ts';
