@@ -1,6 +1,8 @@
 /** The history of one alert, as `tocsin explain` and the history API of a node show it. */
 
 import { z } from 'zod';
+import { evaluationSchema } from './evaluations.ts';
+import { explanationSchema } from './notifications.ts';
 import { labels, optionalTime, time } from './words.ts';
 
 const latencySchema = z
@@ -92,6 +94,12 @@ const storySchema = z.object({
     .describe(
       'Its last breach, if that has not fired by the end of the range; null also where that is not known.',
     ),
+  whenFired: evaluationSchema
+    .optional()
+    .describe('Of an expression check: its values when it last fired in the range.'),
+  atEnd: evaluationSchema
+    .optional()
+    .describe('The same at the end of the range, if it did not fire in it or is pending again.'),
   receivers: z.array(z.string()).readonly().describe('To whom its routes lead at the end.'),
   lines: z.array(storyLineSchema).readonly(),
   whyNot: z
@@ -126,6 +134,10 @@ export const storiesSchema = z.object({
     .describe('The first entry that was read.'),
   to: z.object({ index: z.number(), at: optionalTime }),
   stories: z.array(storySchema).readonly(),
+  checks: explanationSchema.shape.checks
+    .optional()
+    .describe('Without a story: the checks of that name at the end of the range.'),
+  hint: z.string().optional().describe('Without a story: what is known of the name.'),
   more: z.number().describe('Alerts that match as well and are left out.'),
   unknown: z.array(z.string()).readonly().describe('Parts of the range that are not known.'),
 });

@@ -13,7 +13,12 @@ import type { Range } from '../../replay/recording/point.ts';
 import type { Recording } from '../../replay/recording/recording.ts';
 import { integrationName } from '../../replay/story/names.ts';
 import { explain } from '../../replay/story/stories.ts';
-import { overviewRows, storyMarkdown, storyText } from '../../replay/story/story-text.ts';
+import {
+  overviewRows,
+  storyMarkdown,
+  storyText,
+  untoldLines,
+} from '../../replay/story/story-text.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { POINT_HELP, rangeOf, rangeOptions, sentenceOf, type RangeFlags } from './range-options.ts';
 import { receiverProblem } from './receiver-names.ts';
@@ -114,7 +119,10 @@ async function explainRecording(
   }
   const exit = exitOf(run);
   if (stories.stories.length > 0 || exit !== EXIT.ok) return exit;
-  await diagnostics.lines([`error: no alert ${args.text} fired or was in breach in this range`]);
+  await diagnostics.lines([
+    `error: no alert ${args.text} fired or was in breach in this range`,
+    ...untoldLines(stories),
+  ]);
   return EXIT.refused;
 }
 

@@ -67,6 +67,7 @@ export class AlertStory {
   /** The last breach, unless it has fired; the state at the end says whether it still waits. */
   #breach: Story['breach'] = null;
   #texts: Pick<Story, 'annotations' | 'generatorUrl'> = { annotations: {}, generatorUrl: '' };
+  #whenFired: Story['whenFired'];
   #receivers: readonly string[] = [];
   /** The receivers at the time when it last ended: a later configuration says nothing about that firing. */
   #receiversAtEnd: readonly string[] | null = null;
@@ -159,7 +160,8 @@ export class AlertStory {
     );
   }
 
-  firing(event: EventOf<'firing'>, state: State | null): void {
+  firing(event: EventOf<'firing'>, state: State | null, values: Story['whenFired']): void {
+    this.#whenFired = values;
     const { annotations, at, check, generatorUrl, labels, pushedBy, startsAt, value } = event;
     if (this.#clock === null || check === null) this.#begin('group', at);
     else this.#clock.move('group', at);
@@ -355,7 +357,11 @@ export class AlertStory {
     // What is missing before a log that was cut has no time: it ends where something is known.
     const knownAt = lines.find(({ at }) => at > 0)?.at ?? 0;
     const about = {
-      isFiring: this.#firings > 0 || this.#state !== 'pending',
+      // A firing that ended before the range does not explain a breach in it.
+      isFiring:
+        this.#firings > 0 ||
+        this.#state === 'firing' ||
+        (this.isOver && (this.#resolvedAt !== null || breach === null)),
       receivers: this.#receiversAtEnd ?? this.#receivers,
       resolvedAt: this.#resolvedAt,
       breach,
@@ -373,6 +379,7 @@ export class AlertStory {
       resolvedAt: timeOrNull(this.#resolvedAt),
       state: this.#state,
       breach,
+      ...(this.#whenFired === undefined ? {} : { whenFired: this.#whenFired }),
       receivers: this.#receivers,
       lines: lines.map(({ blocker: _blocker, key: _key, ...line }) => ({
         ...line,

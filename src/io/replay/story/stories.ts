@@ -3,11 +3,14 @@
  * history over HTTP and reports show.
  */
 
-import { fingerprint, labelsText, type Labels } from '../../../commands/labels.ts';
+import { fingerprint, labelsFrom, labelsText, type Labels } from '../../../commands/labels.ts';
 import { limitReached } from '../../../projections/series/deferrals.ts';
 import type { State } from '../../../projections/state.ts';
+import { finished } from '../../../projections/store/steps.ts';
 import { get } from '../../../projections/store/table.ts';
 import type { Stories, Story } from '../../api/stories.ts';
+import { Evaluator } from '../../queries/evaluations.ts';
+import { explainedChecks } from '../../queries/explained-checks.ts';
 import { waitingAlerts } from '../checks/waiting-alerts.ts';
 import { AlertFilter, type AlertQuery } from '../timeline/alert-filter.ts';
 import type { Folded } from '../recording/fold.ts';
@@ -72,15 +75,38 @@ export async function explain(
   const end = { state: (behind ?? run).state, unknown: run.unknown };
   teller.addFiring(end);
   const { firstAt, firstIndex, lastAt, lastIndex } = run.tally;
+  const endsAt = range.to?.kind === 'time' ? Math.min(range.to.at, lastAt) : lastAt;
+  const { more, stories: told } = teller.told(whyNot, end);
+  const known = run.unknown.length === 0 ? end.state : null;
+  const isUntold = told.length === 0 && known !== null && query.kind === 'matchers';
   const stories: Stories = {
     schema: 'tocsin.explain/1',
     alert: text,
     from: { index: firstIndex, at: firstAt === 0 ? null : timeText(firstAt) },
     to: { index: lastIndex, at: lastAt === 0 ? null : timeText(lastAt) },
-    ...teller.told(whyNot, end),
+    stories: told.map((story) => {
+      const isWaiting = story.breach !== null && story.breach.state !== 'ended';
+      if (story.check === null || (story.firings > 0 && !isWaiting)) return story;
+      const atEnd = valuesOf(labelsFrom(Object.entries(story.labels)), known, endsAt, run);
+      return atEnd === undefined ? story : { ...story, atEnd };
+    }),
+    ...(isUntold ? finished(explainedChecks(known, query.matchers, endsAt)) : {}),
+    more,
     unknown: teller.unknown,
   };
   return { stories, run };
+}
+
+/** The values behind an alert of an expression check; undefined for any other. */
+function valuesOf(
+  labels: Labels,
+  state: State | null,
+  at: number,
+  run: Replay,
+): Story['whenFired'] {
+  if (state?.config?.command.config.expressionChecks === undefined) return undefined;
+  const evaluator = new Evaluator(state, at);
+  return finished(evaluator.ofAlert(labels, (series) => run.seriesId(series))) ?? undefined;
 }
 
 interface Carried {
@@ -125,7 +151,8 @@ export class StoryTeller {
     for (const [key, { labels }] of this.#carried) this.#storyOf(key, labels, state);
   }
 
-  take(event: TimelineEvent, { state }: Replay): void {
+  take(event: TimelineEvent, run: Replay): void {
+    const { state } = run;
     switch (event.what) {
       case 'breach':
       case 'recovered':
@@ -134,7 +161,12 @@ export class StoryTeller {
         // Most breaches are of no interest, so only those that are pay for a fingerprint.
         const key = 'fingerprint' in event ? event.fingerprint : fingerprint(event.labels);
         const story = this.#storyOf(key, event.labels, state);
-        if (event.what === 'firing') story?.firing(event, state);
+        if (event.what === 'firing')
+          story?.firing(
+            event,
+            state,
+            event.check === null ? undefined : valuesOf(event.labels, state, event.at, run),
+          );
         else if (event.what === 'breach') story?.breach(event);
         else if (event.what === 'recovered') story?.recovered(event);
         else story?.resolved(event, state);

@@ -2,6 +2,7 @@
 
 import type { Latency, Stories, Story, StoryLine } from '../../api/stories.ts';
 import { labelsFrom } from '../../../commands/labels.ts';
+import { evaluationLines } from '../../lib/text/evaluation-text.ts';
 import { timeTextIn } from '../../lib/time/time-text.ts';
 import { alertName } from './names.ts';
 import { END_NOT_KNOWN, folded } from './story-lines.ts';
@@ -31,8 +32,27 @@ export function storyText(story: Story, options: TextOptions): readonly string[]
     headingOf(story, options),
     ...(summary === '' ? [] : [`  ${summary}`]),
     ...rows,
+    ...valueLines(story.firings > 1 ? 'when it last fired' : 'when it fired', story.whenFired),
+    ...valueLines('at the end of the range', story.atEnd),
     ...answer,
   ];
+}
+
+function valueLines(when: string, evaluation: Story['whenFired']): readonly string[] {
+  if (evaluation === undefined) return [];
+  return [`  ${when}:`, ...evaluationLines(evaluation).map((line) => `    ${line}`)];
+}
+
+/** Why no alert has a story: what the checks of its name see at the end of the range. */
+export function untoldLines({
+  checks = [],
+  hint = '',
+}: Pick<Stories, 'checks' | 'hint'>): readonly string[] {
+  if (checks.length === 0) return hint === '' ? [] : [hint];
+  return checks.flatMap(({ instances, text }) => [
+    text,
+    ...instances.flatMap((each) => valueLines(each.name || each.check, each)),
+  ]);
 }
 
 /** One story as Markdown: for a post-mortem, or a chat. */
