@@ -22,10 +22,22 @@ export async function startNight(
   flags: readonly string[] = [],
   readingSeconds = 0,
 ): Promise<Night> {
-  const folder = await mkdtemp(path.join(tmpdir(), 'tocsin-night-'));
   const sink = await startSink();
+  const { url, close } = await startNode(root, { 'tocsin.yml': configuration(sink.url) }, flags);
+  await sendReadings(url, readingSeconds);
+  await play(url);
+  return { url, close: () => close().then(sink.close) };
+}
+
+/** Resolves once the node is ready. `files` are texts by name, among them `tocsin.yml`. */
+export async function startNode(
+  root: string,
+  files: Readonly<Record<string, string>>,
+  flags: readonly string[] = [],
+): Promise<Night> {
+  const folder = await mkdtemp(path.join(tmpdir(), 'tocsin-night-'));
+  for (const [name, text] of Object.entries(files)) await writeFile(path.join(folder, name), text);
   const config = path.join(folder, 'tocsin.yml');
-  await writeFile(config, configuration(sink.url));
   const main = path.join(root, 'dist/io/bundle/main.js');
   const free = ['--http', '--peer', '--carbon'].flatMap((flag) => [flag, '127.0.0.1:0']);
   const node = spawn(
@@ -47,14 +59,11 @@ export async function startNight(
   while (!(await fetch(`${url}/-/ready`)).ok) {
     await new Promise((resolve) => setTimeout(resolve, 50));
   }
-  await sendReadings(url, readingSeconds);
-  await play(url);
   return {
     url,
     close: async () => {
       node.kill('SIGKILL');
       await ended;
-      sink.close();
       await rm(folder, { recursive: true, force: true });
     },
   };

@@ -15,6 +15,7 @@ const VIEWS = [
   // CheckoutLatencyHigh, with its decisions and readings.
   { address: '#/alerts/2ce10c860f6ccedb', shows: 'First notification' },
   { address: '#/alerts?by=alertname', shows: 'PaymentErrorsHigh' },
+  { address: '#/checks/CheckoutLatencyHigh', shows: 'Readings of the last hour' },
   { address: '#/silences', shows: 'OPS-1182' },
   { address: '#/silences/new?filter={alertname="PaymentErrorsHigh"}', shows: 'Silence 3 alerts' },
   { address: '#/notifications', shows: 'night-mail' },

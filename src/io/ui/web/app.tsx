@@ -13,6 +13,9 @@ import { SignInAgain, SignInPage } from './components/sign-in.tsx';
 import { Messages } from './components/messages.tsx';
 import { Loading, Problem } from './components/notices.tsx';
 import { isTravelOpen, PastBand, TravelDialog } from './components/time-travel.tsx';
+import { TroubleCount } from './components/trouble-count.tsx';
+import { troubles, useAttention } from './core/attention.ts';
+import { counted } from './core/counted.ts';
 import { credentials } from './core/credentials.ts';
 import { useKeys } from './core/keys.ts';
 import { applied, connection, lastHeard } from './core/live.ts';
@@ -34,8 +37,8 @@ export function App() {
   const name = ALERTMANAGER_VIEWS[path[0] ?? ''] ?? path[0];
   const view = VIEWS.find((each) => each.name === name) ?? VIEWS[0];
   useKeys('Everywhere', [
-    ...VIEWS.map(({ name, title }) => ({
-      keys: `g ${name[0]}`,
+    ...VIEWS.map(({ key, name, title }) => ({
+      keys: `g ${key ?? name[0]}`,
       does: `Go to ${title}`,
       run: () => go(linkTo([name])),
     })),
@@ -69,6 +72,7 @@ function Header({ current }: { readonly current: string }) {
           <a key={name} href={linkTo([name])} aria-current={name === current ? 'page' : undefined}>
             <Icon name={name} />
             {title}
+            {name === 'checks' && <Unwatched />}
             {name === 'notifications' && <Failing />}
           </a>
         ))}
@@ -113,15 +117,14 @@ const NEXT_THEME = { auto: 'dark', dark: 'light', light: 'auto' } as const;
 /** A user who looks at alerts must see that notifications to a receiver fail. */
 function Failing() {
   const count = applied.value?.failing ?? 0;
-  if (count === 0) return null;
-  const words = `${count} ${count === 1 ? 'receiver fails' : 'receivers fail'}`;
-  return (
-    <span class="failing" title={words}>
-      <Icon name="warning" />
-      <span aria-hidden="true">{count}</span>
-      <span class="hidden-text">({words})</span>
-    </span>
-  );
+  return <TroubleCount count={count} words={counted(count, 'receiver fails', 'receivers fail')} />;
+}
+
+/** A check that matches nothing raises no alert, so every view points to it. */
+function Unwatched() {
+  useAttention();
+  const count = troubles.value.reduce((sum, each) => sum + each.count, 0);
+  return <TroubleCount count={count} words={troubles.value.map(({ words }) => words).join(', ')} />;
 }
 
 /** The member that answers, and whether it still does. */

@@ -8,6 +8,8 @@ export interface View {
   /** First part of the address, and the icon. */
   readonly name: IconName;
   readonly title: string;
+  /** The key after `g`, where another view has its first letter. */
+  readonly key?: string;
   /** Its first request without filters; sent while its code is loading. */
   readonly reads?: string;
   readonly load: () => Promise<ComponentType<Route>>;
@@ -19,6 +21,12 @@ export const VIEWS: readonly View[] = [
     title: 'Alerts',
     reads: 'tocsin/v1/alerts?first=30',
     load: async () => (await import('./views/alerts/alerts.tsx')).Alerts,
+  },
+  {
+    name: 'checks',
+    title: 'Checks',
+    key: 'k',
+    load: async () => (await import('./views/checks/checks.tsx')).Checks,
   },
   {
     name: 'silences',

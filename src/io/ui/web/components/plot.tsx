@@ -8,16 +8,11 @@ import UPlot from 'uplot';
 import 'uplot/dist/uPlot.min.css';
 import type { ReadingsAnswer } from '../../../api/history.ts';
 import { theme, zone } from '../core/settings.ts';
+import type { Line } from '../core/thresholds.ts';
 import './plot.css';
 
-export interface Line {
-  readonly value: number;
-  readonly title: string;
-  readonly isLimit: boolean;
-}
-
 interface PlotProps {
-  readonly readings: ReadingsAnswer;
+  readonly readings: Pick<ReadingsAnswer, 'from' | 'to' | 'at' | 'min' | 'max' | 'last'>;
   readonly lines: readonly Line[];
   /** Epoch milliseconds of the breach. */
   readonly markedAt: number;
@@ -119,10 +114,10 @@ function optionsOf(
           ctx.textAlign = 'left';
           ctx.textBaseline = 'bottom';
           ctx.font = `${11 * devicePixelRatio}px ${style.fontFamily}`;
-          for (const { isLimit, title, value } of lines) {
+          for (const { title, tone, value } of lines) {
             const y = Math.round(plot.valToPos(value, 'y', true));
-            ctx.strokeStyle = ctx.fillStyle = colour(isLimit ? '--bad' : '--good');
-            ctx.setLineDash(isLimit ? [] : [4 * devicePixelRatio, 4 * devicePixelRatio]);
+            ctx.strokeStyle = ctx.fillStyle = colour(`--${tone}`);
+            ctx.setLineDash(tone === 'good' ? [4 * devicePixelRatio, 4 * devicePixelRatio] : []);
             line(ctx, bbox.left, y, bbox.left + bbox.width, y);
             ctx.fillText(title, bbox.left + 6 * devicePixelRatio, y - 4 * devicePixelRatio);
           }

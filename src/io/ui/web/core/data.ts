@@ -18,6 +18,8 @@ export interface Data<T> {
   readonly problem: string | null;
   /** Whether `value` is the answer for an earlier path than the current one. */
   readonly isOld: boolean;
+  /** How long the request for `value` took. */
+  readonly tookMs: number;
   /** Reads the data again now, for example after a change. */
   readonly refresh: () => void;
 }
@@ -33,6 +35,7 @@ interface Held<T> {
   readonly path: string | null;
   readonly value: T | null;
   readonly problem: string | null;
+  readonly tookMs: number;
 }
 
 /** A smaller request after some changes, and how its answer updates the data. */
@@ -50,7 +53,7 @@ export function useData<T>(
   topics: readonly Topic[] = [],
   patchFor: (before: T, changed: Changed) => Patch<T> | null = () => null,
 ): Data<T> {
-  const [held, setHeld] = useState<Held<T>>({ path: null, value: null, problem: null });
+  const [held, setHeld] = useState<Held<T>>({ path: null, value: null, problem: null, tookMs: 0 });
   const reader = useRef<Reader | null>(null);
   const about = topics.join();
   useEffect(() => {
@@ -58,6 +61,7 @@ export function useData<T>(
     let value: T | null = null;
     let settling: ReturnType<typeof setTimeout> | undefined;
     const own = new Reader(async (changed, signal) => {
+      const begunAt = performance.now();
       try {
         const patch = changed === null || value === null ? null : patchFor(value, changed);
         const next: T =
@@ -70,7 +74,7 @@ export function useData<T>(
           clearTimeout(settling);
           settling = undefined;
         } else settling ??= setTimeout(() => own.ask(null), SETTLE_MS);
-        setHeld({ path, value, problem: null });
+        setHeld({ path, value, problem: null, tookMs: performance.now() - begunAt });
         return true;
       } catch (error) {
         if (!signal.aborted) setHeld((before) => ({ ...before, problem: messageOf(error) }));
@@ -88,7 +92,8 @@ export function useData<T>(
     };
   }, [path, about]);
   const refresh = (): void => reader.current?.ask(null, true);
-  return { value: held.value, problem: held.problem, isOld: held.path !== path, refresh };
+  const { problem, tookMs, value } = held;
+  return { value, problem, tookMs, isOld: held.path !== path, refresh };
 }
 
 /** Reads data again at intervals, for changes that no event names. A hidden page does not. */

@@ -1,5 +1,5 @@
 /**
- * The firing alerts: filter, groups, columns, and for each alert the reasons for sent and withheld
+ * The firing and pending alerts: filter, groups, columns, and for each alert the reasons for sent and withheld
  * notifications.
  */
 
@@ -7,6 +7,8 @@ import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { Button, ButtonLink } from '../../components/button.tsx';
 import { FilterBar } from '../../components/filter-bar.tsx';
 import { Empty, Loading, Problem, Unread } from '../../components/notices.tsx';
+import { troubles } from '../../core/attention.ts';
+import { counted as countedText } from '../../core/counted.ts';
 import {
   faultOf,
   filtersOf,
@@ -29,6 +31,7 @@ import { Facets, type Facet } from './facets.ts';
 import { Deferred, NotFiring } from './not-firing.tsx';
 import { isWithheld, ordered, prepareSearch, wanted, type Row, type Sorted } from './rows.ts';
 import { silenceLink } from './silence-link.ts';
+import { Unwatched } from './unwatched.tsx';
 
 /** Names of labels with a separate column. */
 const columns = remembered('columns', '');
@@ -48,7 +51,7 @@ export function Alerts({ path, query }: Route) {
   const text = query.get('q') ?? '';
   const sort = query.get('sort') ?? 'urgency';
   const by = query.get('by') ?? '';
-  const { isOld, isWhole, rows, problem, refusal, refresh } = useAlerts(filters);
+  const { isOld, isWhole, rows, problem, refusal, refresh, unlisted } = useAlerts(filters);
   const [selected, setSelected] = useState<ReadonlySet<string>>(new Set());
   const [isChoosing, setChoosing] = useState(false);
 
@@ -117,7 +120,7 @@ export function Alerts({ path, query }: Route) {
   return (
     <>
       <div class="bar">
-        {isWhole ? <Headline rows={shown} total={rows.length} /> : <Counting />}
+        {isWhole ? <Headline rows={shown} total={rows.length} unlisted={unlisted} /> : <Counting />}
         <div class="end bar-tools">
           <label class="by">
             <select
@@ -157,6 +160,7 @@ export function Alerts({ path, query }: Route) {
       />
       <Problem message={problem} onRetry={refresh} />
       <Deferred />
+      <Unwatched />
       {isGone && <NotFiring key={linked} fingerprint={linked} />}
       {chosen.length > 0 && (
         <div class="selection" role="status">
@@ -181,7 +185,7 @@ export function Alerts({ path, query }: Route) {
           (problem ?? refusal) === null && <Loading />
         ) : shown.length === 0 ? (
           <Nothing
-            isFiltered={rows.length > 0 || filters.some(needsServer)}
+            isFiltered={rows.length > 0 || filters.length > 0}
             onClear={() => change({ filter: '', q: '' })}
           />
         ) : (
@@ -216,11 +220,22 @@ export function Alerts({ path, query }: Route) {
   );
 }
 
+interface HeadlineProps {
+  readonly rows: readonly Row[];
+  readonly total: number;
+  /** Pending alerts that have no row. */
+  readonly unlisted: number;
+}
+
 /** The summary that a user reads first. */
-function Headline({ rows, total }: { readonly rows: readonly Row[]; readonly total: number }) {
-  const withheld = rows.filter(isWithheld).length;
-  const active = rows.length - withheld;
-  const critical = rows.filter((row) => row.tone === 'bad' && !isWithheld(row)).length;
+function Headline({ rows, total, unlisted }: HeadlineProps) {
+  const firing = rows.filter(({ pending }) => pending === null);
+  const pending = rows.length - firing.length;
+  const withheld = firing.filter(isWithheld).length;
+  const active = firing.length - withheld;
+  const critical = firing.filter((row) => row.tone === 'bad' && !isWithheld(row)).length;
+  // "No active alert" would mislead above a list from which a filter has taken them.
+  const isOfPending = pending > 0 && firing.length === 0 && rows.length < total;
   // The title, for the tabs of a browser and the list of a phone.
   useEffect(() => {
     document.title = `${active === 0 ? '' : `(${active}) `}Alerts · Tocsin`;
@@ -228,12 +243,18 @@ function Headline({ rows, total }: { readonly rows: readonly Row[]; readonly tot
   const parts = [
     ...(critical > 0 ? [`${critical} critical`] : []),
     ...(withheld > 0 ? [`${withheld} more withheld`] : []),
+    ...(pending > 0 && !isOfPending ? [`${pending} pending`] : []),
+    ...(pending > 0 && unlisted > 0 ? [`${unlisted} more pending are not listed`] : []),
     ...(rows.length < total ? [`${total} in all`] : []),
   ];
   return (
     <div class="headline">
       <h1>
-        {active === 0 ? 'No active alert' : `${active} active alert${active === 1 ? '' : 's'}`}
+        {isOfPending
+          ? countedText(pending, 'pending alert')
+          : active === 0
+            ? 'No active alert'
+            : `${active} active alert${active === 1 ? '' : 's'}`}
       </h1>
       {parts.length > 0 && <p class="soft">{parts.join(' · ')}</p>}
     </div>
@@ -260,8 +281,9 @@ function Nothing({
   readonly onClear: () => void;
 }) {
   if (!isFiltered) {
-    // Without a leader nothing can fire, and a deferred alert would.
-    const isQuiet = past !== null || (applied.value?.leader !== null && !applied.value?.deferred);
+    // Without a leader nothing can fire, a deferred alert would, and a blind check might.
+    const isWell = applied.value?.leader !== null && !applied.value?.deferred;
+    const isQuiet = past !== null || (isWell && troubles.value.length === 0);
     return (
       <Empty title={isQuiet ? 'All quiet' : 'No alert to show'}>
         <p>No alert is firing.</p>

@@ -3,16 +3,19 @@
 import { useMemo, useRef, useState } from 'preact/hooks';
 import type { AlertAnswer } from '../../../../api/alertmanager.ts';
 import type { Changed } from '../../../../api/events.ts';
+import type { PendingListAnswer } from '../../../../api/watched.ts';
 import { withQuery } from '../../core/address.ts';
 import { useData, type Patch } from '../../core/data.ts';
 import { filterText, needsServer, type Filter } from '../../core/filters.ts';
-import { rowOf, type Row } from './rows.ts';
+import { pendingRowOf, rowOf, type Row } from './rows.ts';
 
 export interface AlertsData {
   /** Null before the first answer. */
   readonly rows: readonly Row[] | null;
   /** Whether these are all alerts: of thousands, the most urgent are loaded first. */
   readonly isWhole: boolean;
+  /** Pending alerts beyond {@link PENDING_MAX}, which have no row. */
+  readonly unlisted: number;
   /** Whether the rows are still those of other filters. */
   readonly isOld: boolean;
   /** The error if newer data could not be read. */
@@ -40,16 +43,38 @@ export function useAlerts(filters: readonly Filter[]): AlertsData {
   hasAll.current = value !== null;
   // A short list is complete at once, so a second request is not necessary.
   const known = value ?? (first.value?.length === FIRST ? first.value : null);
-  const rows = useMemo(() => known?.map(knownRow) ?? null, [known]);
+  // The server applies all filters on labels to these, because it lists only the first.
+  const onLabels = filters.filter(({ name }) => !name.startsWith('@')).map(filterText);
+  const waiting = useData<PendingListAnswer>(
+    isBegun ? withQuery('tocsin/v1/pending', { filter: onLabels, limit: PENDING_MAX }) : null,
+    ['pending', 'config'],
+  );
+  const pending = useMemo(() => waiting.value?.pending.map(pendingRowOf) ?? [], [waiting.value]);
+  const rows = useMemo(
+    () => known && withPending(known.map(knownRow), pending),
+    [known, pending.length > 0 && pending],
+  );
   const isRefusal = problem !== null && filter.length > 0 && /matcher|filter/i.test(problem);
   return {
     rows,
     isWhole: value !== null,
-    isOld,
-    problem: isRefusal ? null : problem,
+    unlisted: (waiting.value?.count ?? 0) - pending.length,
+    isOld: isOld || (waiting.isOld && waiting.problem === null),
+    problem: isRefusal ? null : (problem ?? waiting.problem),
     refusal: isRefusal ? problem : null,
     refresh,
   };
+}
+
+/** The most that the server lists. */
+const PENDING_MAX = 1_000;
+
+/** The two lists are read at different times, so an alert that has just fired can be in both. */
+function withPending(firing: readonly Row[], pending: readonly Row[]): readonly Row[] {
+  if (pending.length === 0) return firing;
+  const others = new Map(pending.map((row) => [row.alert.fingerprint, row]));
+  for (const { alert } of firing) others.delete(alert.fingerprint);
+  return [...firing, ...others.values()];
 }
 
 /** Enough to fill a screen, before thousands of others have arrived. */

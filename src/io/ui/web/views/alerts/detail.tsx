@@ -1,6 +1,6 @@
 /** The details of one alert, below its row. */
 
-import type { ExplainedAlert, ExplanationAnswer } from '../../../../api/notifications.ts';
+import type { ExplanationAnswer } from '../../../../api/notifications.ts';
 import { ButtonLink, Button } from '../../components/button.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { Labels } from '../../components/labels.tsx';
@@ -12,7 +12,7 @@ import { asked } from '../../core/past.ts';
 import { linkTo } from '../../core/router.ts';
 import './detail.css';
 import { History } from './history.tsx';
-import { Readings } from './readings.tsx';
+import { OriginFacts, OriginValues, Waiting } from './origin.tsx';
 import type { Row } from './rows.ts';
 import { silenceLink } from './silence-link.ts';
 import { Why } from './why.tsx';
@@ -24,11 +24,12 @@ export function AlertDetail({ row }: { readonly row: Row }) {
   const source = generatorURL.endsWith(`#/alerts/${fingerprint}`) ? null : safeUrl(generatorURL);
   const explanation = useData<ExplanationAnswer>(
     withQuery('tocsin/v1/explain', { alert: fingerprint }),
-    ['alerts', 'notifications', 'silences', 'config'],
+    ['alerts', 'pending', 'notifications', 'silences', 'config'],
   );
   // A decision that notifies nobody changes none of these topics.
   usePolling(explanation.refresh, asked === null);
-  const origin = explanation.value?.alerts[0]?.origin ?? null;
+  const pending = row.pending && (explanation.value?.pending[0] ?? row.pending);
+  const origin = pending ?? explanation.value?.alerts[0]?.origin ?? null;
   return (
     <div class="detail">
       <section class="about">
@@ -55,7 +56,7 @@ export function AlertDetail({ row }: { readonly row: Row }) {
               </dd>
             </div>
           ))}
-          {origin !== null && <Value {...origin} />}
+          {origin !== null && <OriginFacts origin={origin} />}
           <div>
             <dt>since</dt>
             <dd>
@@ -67,8 +68,16 @@ export function AlertDetail({ row }: { readonly row: Row }) {
         </dl>
       </section>
       <div class="reasons">
-        <Why {...explanation} />
-        {origin !== null && <Readings origin={origin} since={since} />}
+        {pending === null ? (
+          <Why {...explanation} />
+        ) : (
+          <section class="waiting" aria-label="Why">
+            <Waiting {...pending} />
+          </section>
+        )}
+        {origin !== null && (
+          <OriginValues origin={origin} fingerprint={fingerprint} since={since} />
+        )}
       </div>
       <section class="more">
         <dl class="facts">
@@ -81,17 +90,6 @@ export function AlertDetail({ row }: { readonly row: Row }) {
         </dl>
         <History fingerprint={fingerprint} />
       </section>
-    </div>
-  );
-}
-
-/** A check for missing readings has no limit, and no value that counts. */
-function Value({ limits, value }: NonNullable<ExplainedAlert['origin']>) {
-  if (limits === null || (limits.low === null && limits.high === null)) return null;
-  return (
-    <div>
-      <dt>value</dt>
-      <dd>{value}</dd>
     </div>
   );
 }

@@ -1,6 +1,7 @@
 /** The rows of the table of alerts: one alert, or the header of a group. */
 
 import { useMemo, useRef } from 'preact/hooks';
+import { Fires, InstanceMark } from '../../components/evaluation.tsx';
 import { Icon, type IconName } from '../../components/icon.tsx';
 import { Labels } from '../../components/labels.tsx';
 import { Mark, type Tone } from '../../components/mark.tsx';
@@ -57,12 +58,13 @@ export function AlertRow(props: AlertRowProps) {
 function Drawn(props: AlertRowProps) {
   const { row, columns, labelOrder, index, isCurrent, isMember, isOpen, isSelected } = props;
   const { onToggle, onSelect, onPick } = props;
-  const { alert, name, severity, tone, state, since } = row;
+  const { alert, name, severity, tone, state, since, pending } = row;
   const { annotations, labels } = alert;
   const summary = annotations['summary'] ?? annotations['message'] ?? annotations['description'];
   const classes = [
     `edge-${tone}`,
     ...(isWithheld(row) ? ['withheld'] : []),
+    ...(pending === null ? [] : ['not-yet']),
     ...(isCurrent ? ['current'] : []),
     ...(isMember ? ['member'] : []),
     ...(isOpen ? ['is-open'] : []),
@@ -93,6 +95,11 @@ function Drawn(props: AlertRowProps) {
           {state !== 'active' && <State state={state} />}
         </button>
         {summary !== undefined && <p title={summary}>{summary}</p>}
+        {pending?.state === 'pending' && (
+          <p>
+            <Fires at={pending.firesAt} />
+          </p>
+        )}
       </td>
       {columns.map((column) => (
         <td key={column} class="value" title={labels[column]}>
@@ -150,6 +157,9 @@ export function State({ state }: Pick<Row, 'state'>) {
           muted
         </Mark>
       );
+    case 'pending':
+    case 'deferred':
+      return <InstanceMark state={state} />;
     case 'unprocessed':
       return (
         <Mark tone="warn" icon="question" title="It belongs to no group yet">
@@ -169,7 +179,8 @@ interface GroupRowProps extends Shared {
 export function GroupRow(props: GroupRowProps) {
   const { value, rows, span, by, index, isCurrent, isOpen, isSelected, onToggle, onSelect } = props;
   const counts = new Map<string, { readonly row: Row; count: number }>();
-  for (const row of rows) {
+  const firing = rows.filter(({ pending }) => pending === null);
+  for (const row of firing) {
     const known = counts.get(row.severity);
     if (known === undefined) counts.set(row.severity, { row, count: 1 });
     else known.count += 1;
@@ -191,6 +202,9 @@ export function GroupRow(props: GroupRowProps) {
             </span>
           ))}
           {withheld > 0 && <span class="soft">{withheld} withheld</span>}
+          {firing.length < rows.length && (
+            <span class="soft">{rows.length - firing.length} pending</span>
+          )}
         </button>
       </td>
     </tr>

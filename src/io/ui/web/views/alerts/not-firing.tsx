@@ -1,6 +1,6 @@
-/** Alerts that have no row in the list: pending, deferred, or ended. */
+/** The alert of a link that has no row in the list, and the warning of deferred alerts. */
 
-import type { ExplanationAnswer, PendingAlert } from '../../../../api/notifications.ts';
+import type { ExplanationAnswer } from '../../../../api/notifications.ts';
 import { Labels } from '../../components/labels.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { Time } from '../../components/time.tsx';
@@ -9,7 +9,9 @@ import { counted } from '../../core/counted.ts';
 import { useData } from '../../core/data.ts';
 import { applied } from '../../core/live.ts';
 import { asked } from '../../core/past.ts';
+import { linkTo } from '../../core/router.ts';
 import { History } from './history.tsx';
+import { Waiting } from './origin.tsx';
 
 /** The alert of a link. */
 export function NotFiring({ fingerprint }: { readonly fingerprint: string }) {
@@ -41,20 +43,7 @@ export function NotFiring({ fingerprint }: { readonly fingerprint: string }) {
   );
 }
 
-function Waiting({ firesAt, limit, state, value }: PendingAlert) {
-  return state === 'pending' ? (
-    <p>
-      <strong>Pending</strong> at {value}: it fires <Time at={firesAt} /> if the breach lasts.
-    </p>
-  ) : (
-    <p>
-      <strong>Deferred</strong> at {value}: {limit} leaves no capacity for its alert, so nobody is
-      notified. <a href="status#pending">Show all that wait</a>
-    </p>
-  );
-}
-
-/** Alerts that would fire and are missing from the list. */
+/** Alerts that would fire if there were capacity. */
 export function Deferred() {
   const count = asked === null ? (applied.value?.deferred ?? 0) : 0;
   if (count === 0) return null;
@@ -62,8 +51,8 @@ export function Deferred() {
     <div class="problem" role="alert">
       <Icon name="warning" />
       <span>
-        {counted(count, 'alert is', 'alerts are')} deferred for lack of room: not in this list, and
-        nobody is notified. <a href="status#pending">Show all that wait</a>
+        {counted(count, 'alert is', 'alerts are')} deferred for lack of room, so nobody is notified.{' '}
+        <a href={linkTo(['alerts'], { filter: '{@state="deferred"}' })}>Show all that wait</a>
       </span>
     </div>
   );

@@ -1,12 +1,19 @@
 /** Alerts as rows: their fields, filters, order and groups. */
 
 import type { AlertAnswer } from '../../../../api/alertmanager.ts';
+import type { PendingAlert } from '../../../../api/notifications.ts';
 import { SEVERITY_RANKS, severityOf, type Severity } from '../../../../api/severity.ts';
 import type { Tone } from '../../components/mark.tsx';
 import { needsServer, selects, type Filter } from '../../core/filters.ts';
 import { difference } from '../../core/lists.ts';
 
-export type AlertState = 'active' | 'silenced' | 'inhibited' | 'muted' | 'unprocessed';
+export type AlertState =
+  | 'active'
+  | 'silenced'
+  | 'inhibited'
+  | 'muted'
+  | 'unprocessed'
+  | PendingAlert['state'];
 
 export interface Row {
   readonly alert: AlertAnswer;
@@ -14,6 +21,8 @@ export interface Row {
   readonly severity: string;
   readonly tone: Tone;
   readonly state: AlertState;
+  /** Null for an alert that fires. */
+  readonly pending: PendingAlert | null;
   /** Epoch milliseconds. */
   readonly since: number;
   /** The searchable text, once it was needed. */
@@ -36,9 +45,28 @@ export function rowOf(alert: AlertAnswer): Row {
     severity,
     tone: TONES[severityOf(severity)],
     state: stateOf(alert),
+    pending: null,
     since: Date.parse(startsAt),
     text: null,
   };
+}
+
+/** A pending alert has only labels: annotations and receivers follow when it fires. */
+export function pendingRowOf(pending: PendingAlert): Row {
+  const { fingerprint, labels, state } = pending;
+  const at = pending.since ?? '';
+  const alert: AlertAnswer = {
+    fingerprint,
+    labels,
+    annotations: {},
+    receivers: [],
+    startsAt: at,
+    updatedAt: at,
+    endsAt: at,
+    generatorURL: '',
+    status: { state: 'unprocessed', silencedBy: [], inhibitedBy: [], mutedBy: [] },
+  };
+  return { ...rowOf(alert), state, pending };
 }
 
 function stateOf({ status }: AlertAnswer): AlertState {
@@ -72,10 +100,12 @@ export function wanted(
 }
 
 /** The values of a name: a label has one, and `@receiver` may have several. */
-export function valuesOf({ alert, state }: Row, name: string): readonly string[] {
+export function valuesOf({ alert, pending, state }: Row, name: string): readonly string[] {
   if (name === '@receiver') return alert.receivers.map((receiver) => receiver.name);
-  if (name === '@state')
-    return state === alert.status.state ? [state] : [state, alert.status.state];
+  if (name === '@state') {
+    const wider = pending === null ? alert.status.state : 'pending';
+    return state === wider ? [state] : [state, wider];
+  }
   return [alert.labels[name] ?? ''];
 }
 
@@ -112,7 +142,7 @@ function textOf(row: Row): string {
 }
 
 /**
- * `urgency`: first alerts with notifications, then by severity, then the newest; `since`; `name`;
+ * `urgency`: first alerts with notifications, then pending and withheld ones; each by severity, then the newest; `since`; `name`;
  * or the name of a label.
  */
 export type Order = string;
@@ -144,6 +174,10 @@ export function ordered(before: Sorted, rows: readonly Row[], sort: string): Sor
   return { given: rows, rows: merged, sort };
 }
 
+function partOf(row: Row): number {
+  return isWithheld(row) ? 2 : row.pending === null ? 0 : 1;
+}
+
 function rankOf({ severity }: Row): number {
   return SEVERITY_RANKS[severityOf(severity)];
 }
@@ -171,8 +205,7 @@ function comparisonBy(sort: string): Comparison {
 function comparison(order: Order): Comparison {
   switch (order) {
     case 'urgency':
-      return (a, b) =>
-        Number(isWithheld(a)) - Number(isWithheld(b)) || rankOf(a) - rankOf(b) || b.since - a.since;
+      return (a, b) => partOf(a) - partOf(b) || rankOf(a) - rankOf(b) || b.since - a.since;
     case 'since':
       return (a, b) => b.since - a.since;
     case 'name':

@@ -133,7 +133,8 @@ function Heading({ alert, group, verdict }: GroupStoryProps & { readonly verdict
     case 'inhibited':
       return (
         <>
-          Inhibited by {inhibitor && <AlertLink {...inhibitor} />}: withheld from {receiver}
+          Inhibited by {inhibitor && <AlertLink {...inhibitor} of={alert} />}: withheld from{' '}
+          {receiver}
         </>
       );
     case 'muted':
@@ -173,10 +174,15 @@ function Heading({ alert, group, verdict }: GroupStoryProps & { readonly verdict
   }
 }
 
-function AlertLink({ fingerprint, labels }: ExplainedAlert['inhibitors'][number]) {
+type Inhibitor = ExplainedAlert['inhibitors'][number];
+
+/** The levels of a check have one name, so a higher one is called by its severity. */
+function AlertLink({ fingerprint, labels, of }: Inhibitor & { readonly of: ExplainedAlert }) {
+  const isLevel = of.origin?.evaluation?.levels.some((level) => level.fingerprint === fingerprint);
   return (
     <a href={linkTo(['alerts', fingerprint])}>
-      <bdi>{labels['alertname'] ?? fingerprint}</bdi>
+      {isLevel && 'its higher level '}
+      <bdi>{labels[isLevel ? 'severity' : 'alertname'] ?? fingerprint}</bdi>
     </a>
   );
 }
@@ -229,7 +235,7 @@ function Withheld({ alert, group }: GroupStoryProps) {
       ))}
       {alert.inhibitors.map((inhibitor) => (
         <Step key={inhibitor.fingerprint} icon="pause">
-          <strong>Inhibited</strong> by <AlertLink {...inhibitor} />{' '}
+          <strong>Inhibited</strong> by <AlertLink {...inhibitor} of={alert} />{' '}
           <Labels labels={inhibitor.labels} without={['alertname']} />
         </Step>
       ))}

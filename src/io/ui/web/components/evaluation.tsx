@@ -1,0 +1,180 @@
+/** One instance of a check: its state, and the values that lead to it. */
+
+import type { ComponentChildren } from 'preact';
+import type { EvaluationAnswer, InstanceState } from '../../../api/evaluations.ts';
+import type { Points } from '../../../api/watched.ts';
+import { counted } from '../core/counted.ts';
+import { numberText } from '../core/numbers.ts';
+import { linkTo } from '../core/router.ts';
+import { now } from '../core/time.ts';
+import './evaluation.css';
+import type { IconName } from './icon.tsx';
+import { Mark, type Tone } from './mark.tsx';
+import { Sparkline } from './sparkline.tsx';
+import { Time } from './time.tsx';
+
+const STATES: Readonly<Record<InstanceState, readonly [Tone, IconName, string]>> = {
+  firing: ['bad', 'firing', 'firing'],
+  deferred: ['bad', 'pause', 'deferred'],
+  pending: ['warn', 'pending', 'pending'],
+  'no-data': ['calm', 'question', 'no data'],
+  ok: ['good', 'check', 'ok'],
+};
+
+export function InstanceMark({ state }: { readonly state: InstanceState }) {
+  const [tone, icon, words] = STATES[state];
+  return (
+    <Mark tone={tone} icon={icon}>
+      {words}
+    </Mark>
+  );
+}
+
+/** When a pending alert fires, counting down. */
+export function Fires({
+  at,
+  due = 'about to fire',
+}: {
+  readonly at: string | null;
+  readonly due?: string;
+}) {
+  if (at === null) return <>fires if the breach lasts</>;
+  if (Date.parse(at) < now.value + 1_000) return <>{due}</>;
+  return (
+    <>
+      fires <Time at={at} />
+    </>
+  );
+}
+
+/** The tooltip has all digits. */
+export function Value({ of }: { readonly of: number | null }) {
+  if (of === null) return <span class="soft">no value</span>;
+  return <strong title={String(of)}>{numberText(of)}</strong>;
+}
+
+interface EvaluationProps {
+  readonly evaluation: EvaluationAnswer;
+  /** By the names of series. */
+  readonly points?: ReadonlyMap<string, Points>;
+  /** The fingerprint of the alert that is shown already, and so needs no link. */
+  readonly shown?: string;
+}
+
+export function Evaluation({ evaluation, points, shown }: EvaluationProps) {
+  const { inputs, levels, terms, when } = evaluation;
+  return (
+    <div class="evaluation">
+      <Part title={levels.length > 1 ? 'Levels' : 'Condition'}>
+        {levels.toReversed().map((level) => (
+          <Level key={level.fingerprint} {...level} isLinked={level.fingerprint !== shown} />
+        ))}
+      </Part>
+      {terms.length > 0 && (
+        <Part title="Expressions">
+          {terms.map(({ text, value }, index) => (
+            <li key={index}>
+              <code>{text}</code>
+              {when !== null && index === terms.length - 1 ? (
+                <strong>{String(when)}</strong>
+              ) : (
+                <Value of={value} />
+              )}
+            </li>
+          ))}
+        </Part>
+      )}
+      <Part title={inputs.length > 1 ? 'Inputs' : 'Input'}>
+        {inputs.map((input) => (
+          <Input key={input.name} {...input} points={points} />
+        ))}
+      </Part>
+    </div>
+  );
+}
+
+function Part({
+  title,
+  children,
+}: {
+  readonly title: string;
+  readonly children: ComponentChildren;
+}) {
+  return (
+    <div>
+      <p class="part">{title}</p>
+      <ul aria-label={title}>{children}</ul>
+    </div>
+  );
+}
+
+/** The mark and the countdown say this part of a reason. */
+const STATE_WORDS = /^(?:firing|does not fire|pending.*?): /;
+
+function Level(level: EvaluationAnswer['levels'][number] & { readonly isLinked: boolean }) {
+  const { fingerprint, firesAt, isLinked, severity, state, text, threshold } = level;
+  const hasAlert = state !== 'ok' && state !== 'no-data';
+  return (
+    <li>
+      <span>
+        {severity !== null && <strong>{severity} </strong>}
+        {threshold}
+        {state === 'pending' && (
+          <>
+            {threshold !== '' && ' · '}
+            <Fires at={firesAt} />
+          </>
+        )}
+        {hasAlert && isLinked && (
+          <>
+            {' · '}
+            <a href={linkTo(['alerts', fingerprint])}>Show the alert</a>
+          </>
+        )}
+        <span class="soft small because">{text.replace(STATE_WORDS, '')}</span>
+      </span>
+      <InstanceMark state={state} />
+    </li>
+  );
+}
+
+function Input(
+  input: EvaluationAnswer['inputs'][number] & { readonly points: EvaluationProps['points'] },
+) {
+  const { name, pattern, points, readings, series } = input;
+  return (
+    <li class="named">
+      <span>
+        <strong>{name}</strong> <code class="soft">{pattern}</code>
+      </span>
+      <span class="soft">
+        {series === 1 ? '' : series === 0 ? 'no series' : counted(series, 'series', 'series')}
+      </span>
+      {readings.map((reading) => {
+        const own = points?.get(reading.series);
+        return (
+          <p key={reading.series} class="member-reading">
+            <code>{reading.series}</code>
+            {series > 1 &&
+              reading.windows.map(({ text, value }) => (
+                <span key={text} class="soft small">
+                  {text}: {value === null ? 'no value' : numberText(value)}
+                </span>
+              ))}
+            {own !== undefined && <Sparkline points={own} to={now.peek()} />}
+            <span class="soft small">
+              {reading.isStale && 'stale, '}
+              {reading.readAt !== null && <Time at={reading.readAt} />}
+            </span>
+            <Value of={reading.value} />
+          </p>
+        );
+      })}
+      {series > readings.length && (
+        <p class="member-reading soft small">
+          and {(series - readings.length).toLocaleString('en')} more
+        </p>
+      )}
+    </li>
+  );
+}

@@ -1,0 +1,122 @@
+/** What raises an alert: a check, a heartbeat or a rule, and the values behind it. */
+
+import type { DefinitionItem } from '../../../../api/definitions.ts';
+import type { ExplainedAlert, PendingAlert } from '../../../../api/notifications.ts';
+import { Evaluation, Fires, Value } from '../../components/evaluation.tsx';
+import { Time } from '../../components/time.tsx';
+import { watchedLink } from '../../core/attention.ts';
+import { useData } from '../../core/data.ts';
+import { asked } from '../../core/past.ts';
+import { linkTo } from '../../core/router.ts';
+import { judgesReadings, linesOf } from '../../core/thresholds.ts';
+import { Readings } from './readings.tsx';
+
+export type Origin = NonNullable<ExplainedAlert['origin']> | PendingAlert;
+
+/** Items of the list of facts. */
+export function OriginFacts({ origin }: { readonly origin: Origin }) {
+  const { check, evaluation, kind = 'check' } = origin;
+  const noun = kind === 'expression' ? 'check' : kind;
+  const name = evaluation?.name ?? origin.series;
+  const instance = name === '' ? {} : { q: name, open: name };
+  return (
+    <>
+      <div>
+        <dt>{noun}</dt>
+        <dd>
+          <a
+            href={
+              noun === 'check'
+                ? linkTo(['checks', check], instance)
+                : watchedLink(`${noun}s`, check)
+            }
+          >
+            <bdi>{check}</bdi>
+          </a>
+        </dd>
+      </div>
+      {kind === 'heartbeat' && asked === null && <LastPing name={check} />}
+      {kind === 'rule' && !('state' in origin) && origin.text !== undefined && (
+        <div>
+          <dt>result</dt>
+          <dd>{origin.text}</dd>
+        </div>
+      )}
+      {hasValue(origin) && (
+        <div>
+          <dt>value</dt>
+          <dd>{evaluation === undefined ? origin.value : <Value of={evaluation.value} />}</dd>
+        </div>
+      )}
+    </>
+  );
+}
+
+/** Missing readings and missing pings have no value that counts. */
+function hasValue(origin: Origin): boolean {
+  if (origin.evaluation !== undefined) return linesOf(origin.evaluation.levels).length > 0;
+  if (origin.kind === 'heartbeat') return false;
+  return 'state' in origin || linesOf([{ severity: null, limits: origin.limits }]).length > 0;
+}
+
+function LastPing({ name }: { readonly name: string }) {
+  const { value } = useData<DefinitionItem<'heartbeats'>>(`tocsin/v1/heartbeats/${name}`, [
+    'alerts',
+  ]);
+  if (value === null) return null;
+  const { lastPingAt } = value.status;
+  return (
+    <div>
+      <dt>last ping</dt>
+      <dd>{lastPingAt === null ? 'never' : <Time at={lastPingAt} />}</dd>
+    </div>
+  );
+}
+
+interface OriginValuesProps {
+  readonly origin: Origin;
+  readonly fingerprint: string;
+  /** Epoch milliseconds. */
+  readonly since: number;
+}
+
+export function OriginValues({ fingerprint, origin, since }: OriginValuesProps) {
+  const { evaluation, series } = origin;
+  const own = 'limits' in origin ? [{ severity: null, limits: origin.limits ?? null }] : [];
+  const levels =
+    evaluation === undefined ? own : judgesReadings(evaluation) ? evaluation.levels : [];
+  return (
+    <>
+      {evaluation !== undefined && (
+        <section class="values" aria-label="Values">
+          <Evaluation evaluation={evaluation} shown={fingerprint} />
+        </section>
+      )}
+      {series !== '' && <Readings series={series} lines={linesOf(levels)} since={since} />}
+    </>
+  );
+}
+
+/** Why nobody is notified of a pending or deferred alert. */
+export function Waiting({ firesAt, kind, limit, state }: PendingAlert) {
+  if (state === 'deferred') {
+    return (
+      <p>
+        <strong>Deferred:</strong> {limit} leaves no capacity for its alert, so nobody is notified.
+      </p>
+    );
+  }
+  return (
+    <p>
+      <strong>Pending:</strong> nobody is notified yet. It{' '}
+      {firesAt === null ? (
+        'fires if further readings are in breach.'
+      ) : (
+        <>
+          <Fires at={firesAt} due="is about to fire" />, if{' '}
+          {kind === 'rule' ? 'its query still returns it' : 'the breach lasts'}.
+        </>
+      )}
+    </p>
+  );
+}

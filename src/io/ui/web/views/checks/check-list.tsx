@@ -1,0 +1,88 @@
+/** All checks with their conditions and counts, problems first. */
+
+import { useMemo } from 'preact/hooks';
+import type { DefinitionItem } from '../../../../api/definitions.ts';
+import { Icon } from '../../components/icon.tsx';
+import { counted } from '../../core/counted.ts';
+import { linkTo } from '../../core/router.ts';
+import { CheckMark, Counts, isBlind, Unmatched } from './check-state.tsx';
+import { useWatched } from './data.ts';
+import { Listing, some, type TabProps } from './listing.tsx';
+import { conditionText, patternsOf } from './words.ts';
+
+interface Check extends DefinitionItem<'checks'> {
+  /** Among the checks with its name. */
+  readonly position: number;
+}
+
+export function CheckList({ query }: TabProps) {
+  const data = useWatched<readonly DefinitionItem<'checks'>[]>('tocsin/v1/checks');
+  const checks = useMemo(() => data.value && positioned(data.value), [data.value]);
+  return (
+    <Listing
+      noun="checks"
+      query={query}
+      data={data}
+      items={checks}
+      rankOf={({ status }) =>
+        isBlind(status) ? 0 : status.firing > 0 ? 1 : status.pending > 0 ? 2 : 3
+      }
+      textOf={({ definition, name }) =>
+        [name, conditionText(definition), ...patternsOf(definition)].join('\n')
+      }
+      summary={(all) => [
+        counted(all.length, 'check'),
+        some(all, 'matching nothing', ({ status }) => isBlind(status)),
+        some(all, 'firing', ({ status }) => status.firing > 0),
+        some(all, 'pending', ({ status }) => status.pending > 0),
+      ]}
+      none={
+        <>
+          A check turns readings into alerts: add one to <code>checks</code> in the configuration.
+          Alerts that are pushed need none.
+        </>
+      }
+    >
+      {(page) => (
+        <ul class="watched">
+          {page.map((check) => (
+            <CheckRow key={`${check.position} ${check.name}`} {...check} />
+          ))}
+        </ul>
+      )}
+    </Listing>
+  );
+}
+
+function positioned(items: readonly DefinitionItem<'checks'>[]): readonly Check[] {
+  const seen = new Map<string, number>();
+  return items.map((item) => {
+    const position = seen.get(item.name) ?? 0;
+    seen.set(item.name, position + 1);
+    return { ...item, position };
+  });
+}
+
+function CheckRow({ definition, name, position, status }: Check) {
+  return (
+    <li class={isBlind(status) ? 'troubled' : undefined}>
+      <a
+        class="opener"
+        href={linkTo(['checks', name], position === 0 ? {} : { position: `${position}` })}
+      >
+        <span class="lead">
+          <CheckMark {...status} />
+        </span>
+        <span class="subject">
+          <span>
+            <bdi class="title">{name}</bdi> {conditionText(definition)}
+          </span>
+          <code class="soft">{patternsOf(definition).join(', ')}</code>
+        </span>
+        <Counts {...status} />
+        <Icon name="right" />
+      </a>
+      <Unmatched {...status} />
+    </li>
+  );
+}

@@ -1,0 +1,165 @@
+/** One check: its status, its instances, and its definition. */
+
+import { useEffect, useMemo } from 'preact/hooks';
+import type { DefinitionItem } from '../../../../api/definitions.ts';
+import type { EvaluationAnswer } from '../../../../api/evaluations.ts';
+import type { InstancesAnswer } from '../../../../api/watched.ts';
+import { ButtonLink } from '../../components/button.tsx';
+import { Loading, Problem } from '../../components/notices.tsx';
+import { withQuery } from '../../core/address.ts';
+import { useData } from '../../core/data.ts';
+import { useKeys } from '../../core/keys.ts';
+import { go, linkTo, setQuery } from '../../core/router.ts';
+import { useCalm } from '../../core/use-calm.ts';
+import { CheckMark, Counts, Unmatched } from './check-state.tsx';
+import { useWatched } from './data.ts';
+import { alertsLink, DefinitionText } from './definition.tsx';
+import { Instance } from './instance.tsx';
+import { NoneFound, offsetOf, Pager, Search, type TabProps } from './listing.tsx';
+import { conditionText, patternsOf } from './words.ts';
+
+interface CheckPageProps extends TabProps {
+  readonly name: string;
+  /** Among the checks with that name. */
+  readonly position: number;
+}
+
+type Item = DefinitionItem<'checks'>;
+
+const NAMESAKES_MAX = 5;
+const PAGE_ROWS = 20;
+/** The most instances that the server skips. */
+const OFFSET_MAX = 10_000;
+
+export function CheckPage({ name, position, query }: CheckPageProps) {
+  const typed = query.get('q') ?? '';
+  const search = useCalm(typed);
+  const offset = Math.min(OFFSET_MAX, offsetOf(query, PAGE_ROWS));
+  const wanted = { check: name, position, search, offset, limit: PAGE_ROWS };
+  // States come from memory at once; readings come from the log, which can take long.
+  const states = useWatched<InstancesAnswer>(
+    withQuery('tocsin/v1/instances', { ...wanted, readings: 'false' }),
+  );
+  const hasAny = (states.value?.instances.length ?? 0) > 0;
+  const readings = useWatched<InstancesAnswer>(
+    hasAny ? withQuery('tocsin/v1/instances', wanted) : null,
+  );
+  const checks = useData<readonly Item[]>('tocsin/v1/checks', ['config']).value;
+  const named = useMemo(() => checks?.filter((each) => each.name === name) ?? [], [checks]);
+  const item = named[position];
+  useLinkedSeries(states.value, query);
+  const points = useMemo(
+    () => new Map(readings.value?.points.map((each) => [each.series, each])),
+    [readings.value],
+  );
+  useKeys('Check', [
+    { keys: 'Escape', does: 'Back to all checks', run: () => go(linkTo(['checks'])) },
+  ]);
+  const answer = states.value;
+  const unread = hasAny ? (readings.problem ?? readings.value?.problem ?? null) : null;
+  return (
+    <div class="page">
+      <a class="way-back" href={linkTo(['checks'])}>
+        ← All checks
+      </a>
+      <div class="bar">
+        <h1>
+          <bdi>{name}</bdi>
+        </h1>
+        {answer !== null && <CheckMark {...answer.status} />}
+        {answer !== null && answer.status.firing + answer.status.pending > 0 && (
+          <span class="end">
+            <ButtonLink icon="alerts" href={alertsLink(name)}>
+              Its alerts
+            </ButtonLink>
+          </span>
+        )}
+      </div>
+      {item !== undefined && (
+        <p class="subject">
+          <span>{conditionText(item.definition)}</span>
+          <code class="soft">{patternsOf(item.definition).join(', ')}</code>
+        </p>
+      )}
+      <Namesakes all={named} position={position} />
+      <Problem message={states.problem} onRetry={states.refresh} />
+      {answer === null && states.problem === null && <Loading />}
+      {answer !== null && (
+        <>
+          <Unmatched {...answer.status} />
+          {(answer.count > 0 || typed !== '' || states.isOld) && (
+            <div class="bar">
+              <Search name="Search its instances" text={typed} />
+              <Counts {...answer.status} />
+            </div>
+          )}
+          {unread !== null && <p class="soft">Readings are missing here: {unread}</p>}
+          {!hasAny && (search !== '' || offset > 0) && !states.isOld && (
+            <NoneFound noun="instances" />
+          )}
+          <ul class="watched instances">
+            {answer.instances.map((instance) => (
+              <Instance
+                key={instance.name}
+                evaluation={withReadings(instance, readings.value)}
+                points={points}
+                isOnly={answer.count === 1}
+                isRead={!readings.isOld}
+              />
+            ))}
+          </ul>
+          {hasAny && (
+            <Pager count={answer.count} offset={offset} size={PAGE_ROWS} offsetMax={OFFSET_MAX} />
+          )}
+        </>
+      )}
+      {item !== undefined && <DefinitionText {...item} />}
+    </div>
+  );
+}
+
+/** The state keeps no value of a plain check's series outside a breach. */
+function withReadings(instance: EvaluationAnswer, read: InstancesAnswer | null): EvaluationAnswer {
+  const isCalm = ({ state }: EvaluationAnswer): boolean => state === 'ok' || state === 'no-data';
+  const other = read?.instances.find(({ name }) => name === instance.name);
+  if (other === undefined || (instance.readAt !== null && instance.value !== null)) return instance;
+  const isSame = other.state === instance.state || (isCalm(other) && isCalm(instance));
+  return isSame && (other.readAt ?? '') >= (instance.readAt ?? '') ? other : instance;
+}
+
+/** Alerts and series name a check only by its name, which several can have. */
+function Namesakes({
+  all,
+  position,
+}: {
+  readonly all: readonly Item[];
+  readonly position: number;
+}) {
+  if (all.length < 2) return null;
+  return (
+    <p class="namesakes">
+      <span class="soft">Other checks with this name:</span>
+      {all.slice(0, NAMESAKES_MAX).map(({ definition, name }, index) =>
+        index === position ? null : (
+          <a key={index} href={linkTo(['checks', name], { position: `${index}` })}>
+            {patternsOf(definition).join(', ')} {conditionText(definition)}
+          </a>
+        ),
+      )}
+      {all.length > NAMESAKES_MAX && (
+        <a href={linkTo(['checks'], { q: all[0]?.name ?? '' })}>show all</a>
+      )}
+    </p>
+  );
+}
+
+/** A link may name a series that is not on the first page. */
+function useLinkedSeries(answer: InstancesAnswer | null, query: URLSearchParams): void {
+  useEffect(() => {
+    const [open, first] = [query.get('open'), answer?.instances[0]];
+    if (open === null || first === undefined || query.has('q') || query.has('page')) return;
+    const isOfSeries = first.name === first.inputs[0]?.readings[0]?.series;
+    const isMissing = answer?.instances.every(({ name }) => name !== open);
+    if (isOfSeries && isMissing && open.trim() !== '') setQuery({ q: open }, { replace: true });
+  }, [answer === null]);
+}

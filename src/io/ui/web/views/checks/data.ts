@@ -1,0 +1,27 @@
+/** Reads what changes without an event: values, new series, pings and polls. */
+
+import { useEffect } from 'preact/hooks';
+import { useData, type Data } from '../../core/data.ts';
+import { asked } from '../../core/past.ts';
+
+const PAUSE_MIN_MS = 2_000;
+const PAUSE_MAX_MS = 30_000;
+/** The pause is this many times as long as the request, so that a long list does not keep the server busy. */
+const PAUSE_FACTOR = 15;
+
+export function useWatched<T>(path: string | null): Data<T> {
+  const data = useData<T>(path, ['config']);
+  const { refresh, tookMs, value } = data;
+  useEffect(() => {
+    if (value === null || asked !== null) return undefined;
+    const dueAt =
+      Date.now() + Math.min(PAUSE_MAX_MS, Math.max(PAUSE_MIN_MS, PAUSE_FACTOR * tookMs));
+    const timer = setInterval(() => {
+      if (document.hidden || Date.now() < dueAt) return;
+      clearInterval(timer);
+      refresh();
+    }, 500);
+    return () => clearInterval(timer);
+  }, [value]);
+  return data;
+}

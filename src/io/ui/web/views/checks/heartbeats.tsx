@@ -1,0 +1,170 @@
+/** The heartbeats: which jobs have pinged, when each is due, and how a job pings. */
+
+import type { DefinitionItem } from '../../../../api/definitions.ts';
+import { Mark } from '../../components/mark.tsx';
+import { Time } from '../../components/time.tsx';
+import { serverUrl } from '../../core/address.ts';
+import { counted } from '../../core/counted.ts';
+import { now } from '../../core/time.ts';
+import { useWatched } from './data.ts';
+import { alertsLink, DefinitionText } from './definition.tsx';
+import { Entry, Fact, Listing, some, type TabProps } from './listing.tsx';
+import { scheduleText } from './words.ts';
+
+type Heartbeat = DefinitionItem<'heartbeats'>;
+
+const REASONS: Readonly<Record<string, string>> = {
+  late: 'no ping in time',
+  failed: 'the job reported a failure',
+  overrun: 'the job started and has not ended in time',
+};
+
+/** Past its due time, and within the grace. */
+function isLate({ status: { dueAt, state } }: Heartbeat, at: number): boolean {
+  return state !== 'down' && dueAt !== null && Date.parse(dueAt) < at;
+}
+
+function rankOf(heartbeat: Heartbeat): number {
+  const { state } = heartbeat.status;
+  return state === 'down' ? 0 : isLate(heartbeat, now.peek()) ? 1 : state === 'new' ? 2 : 3;
+}
+
+export function Heartbeats({ query }: TabProps) {
+  const data = useWatched<readonly Heartbeat[]>('tocsin/v1/heartbeats');
+  return (
+    <Listing
+      noun="heartbeats"
+      query={query}
+      data={data}
+      items={data.value}
+      rankOf={rankOf}
+      textOf={({ definition, name }) => `${name}\n${scheduleText(definition)}`}
+      summary={(all) => [
+        counted(all.length, 'heartbeat'),
+        some(all, 'down', ({ status }) => status.state === 'down'),
+        some(all, 'never pinged', ({ status }) => status.lastPingAt === null),
+      ]}
+      none={
+        <>
+          A heartbeat alerts when a job does not ping in time: add one to <code>heartbeats</code> in
+          the configuration.
+        </>
+      }
+    >
+      {(page) => (
+        <ul class="watched">
+          {page.map((heartbeat) => (
+            <Entry
+              key={heartbeat.name}
+              id={heartbeat.name}
+              isBad={heartbeat.status.state === 'down'}
+              line={<Line {...heartbeat} />}
+            >
+              <Details {...heartbeat} />
+            </Entry>
+          ))}
+        </ul>
+      )}
+    </Listing>
+  );
+}
+
+function Line(heartbeat: Heartbeat) {
+  const { dueAt, firesAt = null, lastPingAt, reason, startedAt = null, state } = heartbeat.status;
+  const late = isLate(heartbeat, now.value);
+  return (
+    <>
+      <span class="lead">
+        {state === 'down' ? (
+          <Mark tone="bad" icon="firing">
+            down
+          </Mark>
+        ) : late ? (
+          <Mark tone="warn" icon="pending">
+            late
+          </Mark>
+        ) : state === 'new' ? (
+          <Mark tone="calm" icon="question">
+            new
+          </Mark>
+        ) : (
+          <Mark tone="good" icon="check">
+            up
+          </Mark>
+        )}
+      </span>
+      <span class="subject">
+        <span>
+          <bdi class="title">{heartbeat.name}</bdi> {scheduleText(heartbeat.definition)}
+        </span>
+        {reason && <span class="bad">{REASONS[reason] ?? reason}</span>}
+        {startedAt !== null && (
+          <span class="soft small">
+            a run started <Time at={startedAt} />
+          </span>
+        )}
+      </span>
+      <span class="numbers">
+        <span>
+          {lastPingAt === null ? (
+            'never pinged'
+          ) : (
+            <>
+              last ping <Time at={lastPingAt} />
+            </>
+          )}
+        </span>
+        <span class="soft small">
+          due <Time at={dueAt} />
+          {late && firesAt !== null && (
+            <>
+              , fires <Time at={firesAt} />
+            </>
+          )}
+        </span>
+      </span>
+    </>
+  );
+}
+
+function Details(heartbeat: Heartbeat) {
+  const { definition, name, status } = heartbeat;
+  const hasKey = 'key' in definition || 'key_file' in definition;
+  const url = serverUrl(`ping/${hasKey ? 'KEY' : name}`);
+  return (
+    <div class="halves">
+      <div>
+        <dl class="facts">
+          <Fact name="last ping">
+            <Time at={status.lastPingAt} as="exact" />
+          </Fact>
+          <Fact name="due">
+            <Time at={status.dueAt} as="exact" />
+          </Fact>
+          <Fact name="alert">
+            {status.state === 'down' ? (
+              <>
+                <a href={alertsLink(name)}>fires</a> until the job reports a success
+              </>
+            ) : (
+              <>
+                fires <Time at={status.firesAt ?? null} /> without a ping
+              </>
+            )}
+          </Fact>
+        </dl>
+        <figure class="definition">
+          <figcaption>How the job pings</figcaption>
+          <pre>{`curl -fsS ${url}/start\nyour-job\ncurl -fsS ${url}/$?`}</pre>
+          <p class="soft small">
+            The first line is optional, and a ping without a suffix is a success.{' '}
+            {hasKey
+              ? `KEY is the key of this heartbeat, which is never shown here. With the scope push, /ping/${name} works too.`
+              : 'If this server asks for credentials, the job needs the scope push.'}
+          </p>
+        </figure>
+      </div>
+      <DefinitionText {...heartbeat} />
+    </div>
+  );
+}

@@ -1,0 +1,117 @@
+/** One series or instance of a check: a line with its value, its age and a small plot, and on request the reasons. */
+
+import { useMemo } from 'preact/hooks';
+import type { EvaluationAnswer } from '../../../../api/evaluations.ts';
+import type { Points } from '../../../../api/watched.ts';
+import { Evaluation, Fires, InstanceMark, Value } from '../../components/evaluation.tsx';
+import { LazyPlot } from '../../components/lazy-plot.tsx';
+import { Gauge, Sparkline } from '../../components/sparkline.tsx';
+import { Time } from '../../components/time.tsx';
+import { numberText } from '../../core/numbers.ts';
+import { judgesReadings, linesOf, type Line } from '../../core/thresholds.ts';
+import { now } from '../../core/time.ts';
+import { Entry } from './listing.tsx';
+
+interface InstanceProps {
+  readonly evaluation: EvaluationAnswer;
+  /** By the names of series. */
+  readonly points: ReadonlyMap<string, Points>;
+  readonly isOnly: boolean;
+  /** Whether the readings have arrived. */
+  readonly isRead: boolean;
+}
+
+export function Instance({ evaluation, isOnly, isRead, points }: InstanceProps) {
+  const { inputs, levels, name, readAt, state, value } = evaluation;
+  const title = name === '' ? 'All series together' : name;
+  const [input] = inputs;
+  const single = inputs.length === 1 && input?.series === 1;
+  const own = single ? points.get(input.readings[0]?.series ?? '') : undefined;
+  const limits = linesOf(levels);
+  const isDrawn = judgesReadings(evaluation);
+  const lines = isDrawn ? limits : [];
+  const line = (
+    <>
+      <span class="lead">
+        <InstanceMark state={state} />
+      </span>
+      <span class="subject">
+        <bdi class="title">{title}</bdi>
+        <Remarks {...evaluation} />
+      </span>
+      <span class="drawing">
+        {own !== undefined && (isDrawn || limits.length === 0) ? (
+          <Sparkline points={own} lines={lines} to={now.peek()} />
+        ) : (
+          value !== null && <Gauge value={value} lines={limits} />
+        )}
+      </span>
+      <span class="numbers">
+        {(isRead || value !== null) && <Value of={value} />}
+        <span class="soft small">{readAt !== null && <Time at={readAt} />}</span>
+      </span>
+    </>
+  );
+  const hasPlot = own !== undefined && own.at.length > 0;
+  return (
+    <Entry id={title} isOnly={isOnly} line={line}>
+      <div class={hasPlot ? 'halves' : 'spread'}>
+        <Evaluation evaluation={evaluation} {...(single ? {} : { points })} />
+        {hasPlot && <LastHour points={own} lines={lines} since={levels[0]?.since ?? null} />}
+      </div>
+    </Entry>
+  );
+}
+
+/** What fires or is about to, and the values of several inputs. */
+function Remarks({ inputs, levels }: EvaluationAnswer) {
+  const firing = levels.findLast(({ state }) => state === 'firing');
+  const pending = levels.findLast(({ state }) => state === 'pending');
+  const values = inputs.map(({ name, readings: [first], series }) => {
+    if (series > 1) return `${name}: ${series.toLocaleString('en')} series`;
+    const value = first === undefined || first.isStale ? null : first.value;
+    return `${name}: ${value === null ? 'no value' : numberText(value)}`;
+  });
+  return (
+    <span class="remarks soft small">
+      {firing !== undefined && (
+        <span>
+          {firing.severity ?? 'in breach'}, began <Time at={firing.since} />
+        </span>
+      )}
+      {pending !== undefined && (
+        <span>
+          {pending.severity} <Fires at={pending.firesAt} />
+        </span>
+      )}
+      {(inputs.length > 1 || inputs[0]?.series !== 1) && <span>{values.join(', ')}</span>}
+    </span>
+  );
+}
+
+interface LastHourProps {
+  readonly points: Points;
+  readonly lines: readonly Line[];
+  /** The start of the breach. */
+  readonly since: string | null;
+}
+
+function LastHour({ lines, points, since }: LastHourProps) {
+  const readings = useMemo(() => {
+    const { at, values } = points;
+    const to = Math.max(now.peek(), at.at(-1) ?? 0);
+    const from = Math.min(at[0] ?? to, to - 10_000);
+    return { from, to, at, min: values, max: values, last: values };
+  }, [points]);
+  const kept = useMemo(() => lines, [JSON.stringify(lines)]);
+  return (
+    <figure class="definition">
+      <figcaption>Readings of the last hour</figcaption>
+      <LazyPlot
+        readings={readings}
+        lines={kept}
+        markedAt={since === null ? 0 : Date.parse(since)}
+      />
+    </figure>
+  );
+}

@@ -1,0 +1,240 @@
+/** What the lists of this view share: search, pages, keys, and rows that open. All of their state is in the address. */
+
+import type { ComponentChildren } from 'preact';
+import { useMemo, useRef } from 'preact/hooks';
+import { Button } from '../../components/button.tsx';
+import { Icon } from '../../components/icon.tsx';
+import { Empty, Loading, Problem } from '../../components/notices.tsx';
+import type { Data } from '../../core/data.ts';
+import { useKeys } from '../../core/keys.ts';
+import { route, setQuery } from '../../core/router.ts';
+
+export interface TabProps {
+  readonly query: URLSearchParams;
+}
+
+const PAGE_ROWS = 50;
+
+interface ListingProps<Item> extends TabProps {
+  /** `checks`. */
+  readonly noun: string;
+  readonly data: Pick<Data<unknown>, 'problem' | 'refresh'>;
+  /** Null before the first answer. */
+  readonly items: readonly Item[] | null;
+  /** Lower ranks come first; equal ones keep their order. */
+  readonly rankOf: (item: Item) => number;
+  readonly textOf: (item: Item) => string;
+  /** Counts for the line beside the search; empty texts are left out. */
+  readonly summary: (items: readonly Item[]) => readonly string[];
+  /** What the list is for, shown while it has no item. */
+  readonly none: ComponentChildren;
+  /** Draws the items of one page. */
+  readonly children: (items: readonly Item[]) => ComponentChildren;
+}
+
+export function Listing<Item>(props: ListingProps<Item>) {
+  const { children, data, items, none, noun, query, rankOf, summary, textOf } = props;
+  const search = query.get('q') ?? '';
+  const sorted = useMemo(
+    () =>
+      (items ?? [])
+        .map((item) => ({ item, rank: rankOf(item), text: '' }))
+        .sort((a, b) => a.rank - b.rank),
+    [items],
+  );
+  const found = useMemo(() => {
+    const words = search.toLowerCase().split(/\s+/).filter(Boolean);
+    return sorted
+      .filter((row) =>
+        words.every((word) => (row.text ||= textOf(row.item).toLowerCase()).includes(word)),
+      )
+      .map(({ item }) => item);
+  }, [sorted, search]);
+  const offset = Math.min(offsetOf(query, PAGE_ROWS), lastOffset(found.length, PAGE_ROWS));
+  const problem = <Problem message={data.problem} onRetry={data.refresh} />;
+  if (items === null) return data.problem === null ? <Loading /> : problem;
+  if (items.length === 0) {
+    return (
+      <>
+        {problem}
+        <Empty title={`No ${noun}`}>
+          <p>{none}</p>
+        </Empty>
+      </>
+    );
+  }
+  return (
+    <>
+      <div class="bar">
+        <Search name={`Search ${noun}`} text={search} />
+        <p class="soft">{summary(found).filter(Boolean).join(' · ')}</p>
+      </div>
+      {problem}
+      {found.length === 0 ? (
+        <NoneFound noun={noun} />
+      ) : (
+        children(found.slice(offset, offset + PAGE_ROWS))
+      )}
+      <Pager count={found.length} offset={offset} size={PAGE_ROWS} />
+    </>
+  );
+}
+
+/** `3 firing`, or empty for none. */
+export function some<Item>(
+  items: readonly Item[],
+  words: string,
+  is: (item: Item) => boolean,
+): string {
+  const count = items.filter(is).length;
+  return count === 0 ? '' : `${count.toLocaleString('en')} ${words}`;
+}
+
+export function NoneFound({ noun }: { readonly noun: string }) {
+  return (
+    <Empty title={`No ${noun} found`}>
+      <Button onClick={() => setQuery({ q: null, page: null })}>Show all</Button>
+    </Empty>
+  );
+}
+
+interface SearchProps {
+  readonly name: string;
+  readonly text: string;
+  readonly placeholder?: string;
+}
+
+/** The field of `q`, and the keys of the list below it. */
+export function Search({ name, placeholder = name, text }: SearchProps) {
+  const field = useRef<HTMLInputElement>(null);
+  useKeys('Checks', [
+    { keys: '/', does: 'Search', run: () => field.current?.focus() },
+    { keys: 'j', does: 'Next', run: () => move(1) },
+    { keys: 'k', does: 'Previous', run: () => move(-1) },
+    {
+      keys: 'o',
+      does: 'Open or close',
+      run: () => document.querySelector<HTMLElement>('.opener:focus')?.click(),
+    },
+  ]);
+  return (
+    <label class="search">
+      <Icon name="search" />
+      <span class="hidden-text">{name}</span>
+      <input
+        ref={field}
+        type="search"
+        placeholder={placeholder}
+        autocapitalize="off"
+        spellcheck={false}
+        value={text}
+        onInput={({ currentTarget }) =>
+          setQuery({ q: currentTarget.value, page: null }, { replace: true })
+        }
+        onKeyDown={(event) => {
+          if (event.key !== 'Escape') return;
+          // A browser would also empty the field.
+          event.preventDefault();
+          event.currentTarget.blur();
+        }}
+      />
+    </label>
+  );
+}
+
+function move(step: number): void {
+  const all = [...document.querySelectorAll<HTMLElement>('.opener')];
+  const at = all.findIndex((each) => each.closest('li')?.contains(document.activeElement));
+  all[at < 0 ? 0 : at + step]?.focus();
+}
+
+export function offsetOf(query: URLSearchParams, size: number): number {
+  const page = Number(query.get('page'));
+  return Number.isSafeInteger(page) && page > 1 ? (page - 1) * size : 0;
+}
+
+function lastOffset(count: number, size: number): number {
+  return Math.max(0, Math.ceil(count / size) - 1) * size;
+}
+
+interface PagerProps {
+  readonly count: number;
+  readonly offset: number;
+  readonly size: number;
+  readonly offsetMax?: number;
+}
+
+export function Pager({ count, offset, offsetMax = Infinity, size }: PagerProps) {
+  if (count <= size) return null;
+  const turn = (to: number): void => {
+    setQuery({ page: to <= 0 ? null : String(to / size + 1) });
+    scrollTo({ top: 0 });
+  };
+  const [from, to, all] = [offset + 1, Math.min(count, offset + size), count].map((each) =>
+    each.toLocaleString('en'),
+  );
+  return (
+    <nav class="pager" aria-label="Pages">
+      <Button disabled={offset === 0} onClick={() => turn(offset - size)}>
+        Previous
+      </Button>
+      <span class="soft" role="status">
+        {from} to {to} of {all}
+      </span>
+      <Button
+        disabled={offset + size >= count || offset >= offsetMax}
+        onClick={() => turn(offset + size)}
+      >
+        Next
+      </Button>
+    </nav>
+  );
+}
+
+interface EntryProps {
+  /** The value of `open` in the address while it is open. */
+  readonly id: string;
+  /** Whether it is open while the address names none. */
+  readonly isOnly?: boolean;
+  readonly isBad?: boolean;
+  /** The cells of its line: state, name, and the rest. */
+  readonly line: ComponentChildren;
+  readonly children: ComponentChildren;
+}
+
+/** A line that opens to its details. */
+export function Entry({ children, id, isBad = false, isOnly = false, line }: EntryProps) {
+  const open = route.value.query.get('open');
+  const isOpen = open === null ? isOnly : open === id;
+  // No row has a space as its id.
+  const closed = isOnly ? ' ' : null;
+  return (
+    <li class={isBad ? 'troubled' : undefined}>
+      <button
+        type="button"
+        class="opener"
+        aria-expanded={isOpen}
+        onClick={() => setQuery({ open: isOpen ? closed : id }, { replace: true })}
+      >
+        {line}
+        <Icon name={isOpen ? 'up' : 'down'} />
+      </button>
+      {isOpen && <div class="opened">{children}</div>}
+    </li>
+  );
+}
+
+export function Fact({
+  name,
+  children,
+}: {
+  readonly name: string;
+  readonly children: ComponentChildren;
+}) {
+  return (
+    <div>
+      <dt>{name}</dt>
+      <dd>{children}</dd>
+    </div>
+  );
+}

@@ -1,0 +1,190 @@
+/** What is watched, in a browser: the Checks view, and what the Alerts view says of checks, heartbeats and rules. */
+
+import path from 'node:path';
+import type { Browser, Locator, Page } from 'playwright-core';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { CHROMIUM, isTooWide, obstacles, openBrowser, openPage, show } from './browser.ts';
+import type { Night } from './night.ts';
+import { MARKUP, PING_KEY, startWatch } from './watch.ts';
+
+describe.skipIf(CHROMIUM === '')('what is watched, in a browser', () => {
+  let node: Night;
+  let browser: Browser;
+  let page: Page;
+  let complaints: readonly string[];
+  beforeAll(async () => {
+    browser = await openBrowser();
+    node = await startWatch(path.resolve(import.meta.dirname, '../..'));
+    ({ page, complaints } = await openPage(browser, `${node.url}/`));
+  });
+  afterAll(async () => {
+    await browser.close();
+    await node.close();
+  });
+
+  const open = (hash: string): Promise<unknown> => page.goto(`${node.url}/${hash}`);
+  const textOf = (part: Locator) =>
+    expect.poll(async () => (await part.innerText()).replace(/\s+/g, ' '));
+  const row = (text: string): Locator => page.locator('.watched > li', { hasText: text }).first();
+  const titles = () => expect.poll(() => page.locator('.watched .title').allInnerTexts());
+  /** The two screens differ in every respect. */
+  const expectUsable = async (): Promise<void> => {
+    for (const screen of [
+      { width: 360, colorScheme: 'dark' },
+      { width: 1280, colorScheme: 'light' },
+    ] as const) {
+      await show(page, screen);
+      const seen = { obstacles: await obstacles(page), isTooWide: await isTooWide(page) };
+      expect({ ...screen, ...seen }).toEqual({ ...screen, obstacles: [], isTooWide: false });
+    }
+  };
+
+  it('names a mistyped pattern, a failing monitor and a failing rule on the first screen', async () => {
+    const banner = page.locator('.unwatched');
+    await textOf(banner).toMatch(
+      /1 check matches nothing: DiskFull .*shop.* 1 rule fails: Mistyped/,
+    );
+    await page.getByRole('link', { name: /^Checks.*1 check matches nothing/ }).waitFor();
+    await banner.getByRole('link', { name: 'DiskFull' }).click();
+    await textOf(row('DiskFull')).toMatch(
+      /No series matches servers\.\*\.dsik.*servers\.web1\.disk/,
+    );
+  });
+
+  it('lists checks with problems first, in pages, and keeps their names as text', async () => {
+    await open('#/checks');
+    await textOf(row('HighLoad')).toContain(
+      'max(series, 5m) above 8 (warning), 16 (critical) servers.*.load 3 firing 24 series',
+    );
+    const names = await page.locator('.watched .title').allInnerTexts();
+    expect([names[0], names[3], names.length]).toEqual(['DiskFull', 'DiskFilling', 50]);
+    expect(names).toContain(MARKUP);
+    expect(await page.locator('main img').count()).toBe(0);
+    await page.getByRole('button', { name: 'Next' }).click();
+    await page.getByText('51 to 62 of 62').waitFor();
+    await open('#/checks?q=e+a+servers');
+    await row(MARKUP).waitFor();
+    await expectUsable();
+  });
+
+  it('shows the series of a check by keys alone, with both levels in its plots', async () => {
+    await open('#/checks');
+    await page.getByText('1 to 50 of 62').waitFor();
+    // The keys of a view work a moment after it is drawn.
+    const fields = (): Promise<number> =>
+      page.keyboard.press('/').then(() => page.locator('input:focus').count());
+    await expect.poll(fields).toBe(1);
+    await page.keyboard.type('highload');
+    await titles().toEqual(['HighLoad']);
+    for (const key of ['Escape', 'j', 'o']) await page.keyboard.press(key);
+    await textOf(row('servers.web1.load')).toMatch(/^firing servers\.web1\.load critical.* 21 /);
+    await row('servers.web1.load').locator('.sparkline .limit.warn').waitFor({ state: 'attached' });
+    for (const key of ['j', 'o']) await page.keyboard.press(key);
+    await textOf(page.getByRole('list', { name: 'Levels' })).toMatch(
+      /critical above 16.*warning above 8/,
+    );
+    await page.locator('.opened canvas').waitFor();
+    expect(page.url()).toContain('#/checks/HighLoad?open=servers.web1.load');
+    await textOf(page.locator('.definition pre')).toContain('above: {warning: 8, critical: 16}');
+    await expectUsable();
+    await page.getByRole('link', { name: 'Show the alert' }).last().click();
+    await textOf(page.getByRole('region', { name: 'Why' }).getByRole('heading')).toBe(
+      'Inhibited by its higher level critical: withheld from team',
+    );
+  });
+
+  it('tells two checks of one name apart, counts down, and follows new readings', async () => {
+    await open('#/checks/DiskFilling?position=1');
+    await textOf(page.locator('.definition pre')).toContain('above: 99');
+    await page
+      .locator('.namesakes')
+      .getByRole('link', { name: /above 80 for 9m/ })
+      .click();
+    await textOf(row('servers.web1.disk')).toMatch(/^pending .* fires in \dm.* 97 /);
+    await textOf(row('servers.web2.disk')).toMatch(/^ok .* 41 /);
+    await fetch(`${node.url}/tocsin/v1/observations`, {
+      method: 'POST',
+      body: 'servers.web2.disk 42\n',
+    });
+    await textOf(row('servers.web2.disk')).toMatch(/^ok .* 42 /);
+  });
+
+  it('lists pending alerts without counting them as firing', async () => {
+    await open('#/alerts');
+    await textOf(page.locator('.headline')).toMatch(/^5 active alerts .*2 pending/);
+    await page.getByRole('combobox', { name: 'Filter' }).fill('@state=pe');
+    await page.getByRole('option', { name: '@state="pending"' }).click();
+    await textOf(page.getByRole('heading', { level: 1 })).toBe('2 pending alerts');
+    await page.locator('button.open', { hasText: 'DiskFilling' }).click();
+    await textOf(page.getByRole('region', { name: 'Why' })).toMatch(
+      /nobody is notified yet\. It fires in \dm/,
+    );
+    await expectUsable();
+  });
+
+  it('explains an alert of named inputs by each value, and those of heartbeats and rules by their source', async () => {
+    const detail = async (name: string): Promise<Locator> => {
+      await open('#/alerts');
+      await page.locator('button.open', { hasText: name }).click();
+      return page.locator('.detail');
+    };
+    await textOf(await detail('ErrorRatio')).toMatch(
+      /errors \/ total 0\.08 .*web\.eu\.errors .*80 .*web\.eu\.requests .*1,000/,
+    );
+    expect(await page.locator('.readings').count()).toBe(0);
+    await textOf(await detail('NodeDown')).toMatch(/node-7 is down rule NodeDown/);
+    await textOf(await detail('backup')).toMatch(
+      /no space left on <b>.*heartbeat backup last ping/,
+    );
+  });
+
+  it('says how a job pings, and never its key', async () => {
+    await page.locator('.detail').getByRole('link', { name: 'backup' }).click();
+    await textOf(row('backup')).toMatch(/^down .*the job reported a failure.*\/ping\/KEY\/start/);
+    expect(await page.content()).not.toContain(PING_KEY);
+    await open('#/checks?show=heartbeats&open=sync');
+    await textOf(row('sync')).toMatch(
+      /^up sync every 10m, grace 2m last ping .* due in .*\/ping\/sync\/\$\?/,
+    );
+    await expectUsable();
+  });
+
+  it('says why a monitor and a rule fail', async () => {
+    await open('#/checks?show=monitors');
+    await textOf(row('shop')).toMatch(/^failing shop http .*502 began to fail/);
+    await open('#/checks?show=rules&open=NodeSlow');
+    await titles().toEqual(['Mistyped', 'NodeDown', 'NodeSlow']);
+    await textOf(row('Mistyped')).toContain('expected type range vector');
+    await textOf(row('NodeSlow')).toMatch(/instance=node-7 .*fires in 5\dm/);
+    await expectUsable();
+  });
+
+  it('searches series, with the checks on each', async () => {
+    await open('#/checks?show=series&q=servers.*.disk');
+    await textOf(page.locator('.watched.series')).toBe(
+      'servers.web1.disk DiskFilling servers.web2.disk DiskFilling',
+    );
+    await page.getByRole('searchbox').fill('app9.');
+    await textOf(page.locator('.watched.series')).toMatch(
+      /^servers\.app9\.load [^.]+\.title=1"> HighLoad$/,
+    );
+    await page.getByRole('link', { name: 'HighLoad' }).click();
+    await titles().toEqual(['servers.app9.load']);
+    await open('#/checks?show=series&q=TEMPER');
+    await textOf(page.locator('.watched.series')).toBe('unwatched.temperature no check');
+    await page.getByRole('searchbox').fill('web.*.erors');
+    await textOf(page.locator('.empty')).toMatch(
+      /No series matches Nearest names: web\.eu\.errors/,
+    );
+    expect(complaints).toEqual([]);
+  });
+
+  it('says what it cannot show of the past, and of a check that does not exist', async () => {
+    await open('#/checks/Gone');
+    await textOf(page.getByRole('alert')).toContain('Gone');
+    await open(`?at=${new Date().toISOString()}#/checks`);
+    await page.getByText('Only known for the present').waitFor();
+    await page.getByRole('link', { name: 'firing and pending alerts' }).click();
+    await textOf(page.locator('.headline')).toContain('2 pending');
+  });
+});
