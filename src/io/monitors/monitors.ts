@@ -77,8 +77,11 @@ interface Running {
   readonly stop: () => void;
 }
 
-/** Some milliseconds of work. */
-const STARTS_PER_TURN = 64;
+/**
+ * Many tasks start in steps, because each then keeps its place in the interval: a thousand TLS handshakes at once would
+ * take seconds. The steps are larger where the tasks poll more often than that, or would not all run in time.
+ */
+const STARTS = { atOnce: 32, perStep: 10, stepMs: 80, withinMs: 10_000 } as const;
 
 /** With so many tasks, readings wait for those of other polls: each log entry costs every member a sync. */
 const GATHER = { fromTasks: 16, ms: 200 } as const;
@@ -132,7 +135,9 @@ export class Monitors {
     }
     for (const name of ended) this.#states.delete(name);
     this.#owners.forget(ended);
-    this.#startSome(tasks.filter(({ key }) => !this.#running.has(key)));
+    const waiting = tasks.filter(({ key }) => !this.#running.has(key));
+    const perStep = Math.max(STARTS.perStep, Math.ceil(STARTS.stepMs * startsPerMs(waiting)));
+    this.#startSome(waiting, STARTS.atOnce, perStep);
   }
 
   /** Stops all monitors and aborts the requests that they wait for. */
@@ -140,10 +145,12 @@ export class Monitors {
     this.apply([]);
   }
 
-  #startSome(tasks: Task[]): void {
-    for (const task of tasks.splice(0, STARTS_PER_TURN)) this.#start(task);
+  #startSome(tasks: Task[], count: number, perStep: number): void {
+    for (const task of tasks.splice(0, count)) this.#start(task);
     if (tasks.length === 0) return;
-    this.#cancelStarts = this.#modules.clock.after(0, () => this.#startSome(tasks));
+    this.#cancelStarts = this.#modules.clock.after(STARTS.stepMs, () =>
+      this.#startSome(tasks, perStep, perStep),
+    );
   }
 
   #start({ key, monitor, part }: Task): void {
@@ -305,6 +312,14 @@ function tasksOf(monitor: Monitor, member: string): readonly Task[] {
   });
   if (ruleGroups === undefined) return [task(pollFrom === 'all' ? member : '', monitor)];
   return ruleGroups.map((group) => task(group.id, { ...monitor, ruleGroups: [group] }));
+}
+
+/** The rate at which each task starts within its interval, and within the time for all. */
+function startsPerMs(tasks: readonly Task[]): number {
+  return tasks.reduce((sum, { monitor }) => {
+    const { intervalMs } = monitor.ruleGroups?.[0] ?? monitor;
+    return sum + 1 / Math.min(intervalMs, STARTS.withinMs);
+  }, 0);
 }
 
 /** A task is restarted when its settings differ. */

@@ -79,12 +79,23 @@ async function probe(target: Target, clock: Clock, signal: AbortSignal): Promise
     if (options === null) {
       return { latencyMs: clock.monotonicMs() - startMs, certDays: null, refusal: null };
     }
+    // Node.js decodes the chain only if it is trusted; a second time would add a tenth to the cost of a poll.
+    let leaf: tls.PeerCertificate | undefined;
+    const checkServerIdentity: typeof tls.checkServerIdentity = (host, certificate) => {
+      leaf = certificate;
+      return tls.checkServerIdentity(host, certificate);
+    };
     // Node.js still verifies, but does not close the socket before the certificates can be read.
-    const secured = tls.connect({ ...options, socket, rejectUnauthorized: false });
+    const secured = tls.connect({
+      ...options,
+      socket,
+      checkServerIdentity,
+      rejectUnauthorized: false,
+    });
     socket = secured;
     await unlessAborted(handshake(secured), signal);
     const latencyMs = clock.monotonicMs() - startMs;
-    const endsAt = earliestEnd(secured.getPeerCertificate(true));
+    const endsAt = earliestEnd(leaf ?? secured.getPeerCertificate(true));
     const isAccepted = secured.authorized || options.rejectUnauthorized === false;
     // Despite its declared type, it is the code as text.
     const code = String(secured.authorizationError);
@@ -108,7 +119,7 @@ function handshake(socket: tls.TLSSocket): Promise<void> {
 }
 
 /** In epoch milliseconds; Infinity without a certificate. A root is its own issuer. */
-function earliestEnd(leaf: tls.DetailedPeerCertificate): number {
+function earliestEnd(leaf: tls.PeerCertificate): number {
   const chain = new Set<Partial<tls.DetailedPeerCertificate>>([leaf]);
   for (const { issuerCertificate } of chain) {
     if (issuerCertificate !== undefined) chain.add(issuerCertificate);
