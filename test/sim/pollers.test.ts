@@ -7,6 +7,11 @@ import { monitorStatus } from '../../src/io/queries/monitors.ts';
 import { NEWEST_BUILD } from '../../src/io/sim/builds.ts';
 import type { SimulatedCluster } from '../../src/io/sim/cluster.ts';
 import type { Host } from '../../src/io/sim/host.ts';
+import { simulate } from '../../src/io/sim/simulation.ts';
+import { nodeDigest } from '../../src/io/disk/digest.ts';
+import { localTimeIn } from '../../src/io/lib/time/zone.ts';
+import { thorough } from '../support/thorough.ts';
+import { CONFIG } from './runs.ts';
 import { config } from '../support/scenario-config.ts';
 import { threeMembers } from './cluster-by-hand.ts';
 
@@ -75,6 +80,36 @@ test.for([
   await cluster.time.run(5_000);
   expect(votersAt(lost)).toEqual(['n1', 'n2', 'n3']);
 });
+
+const SEEDS = thorough(
+  Array.from({ length: 40 }, (_, i) => i + 1),
+  [5],
+);
+
+test.for(SEEDS)(
+  'every monitor has a poller under random faults: seed %i',
+  { timeout: 600_000 },
+  async (seed) => {
+    const monitors = 'a b c d e f g h i'
+      .split(' ')
+      .map((name): Monitor => ({ ...DB, name, pollFrom: 'any' }));
+    const { coverage, problem } = await simulate(
+      {
+        seed,
+        config: { ...CONFIG, monitors },
+        founder: NEWEST_BUILD,
+        members: seed % 4 === 0 ? 5 : 3,
+        faultyMs: 60_000,
+        actionsPerTenSeconds: 1 + (seed % 7),
+        clientPauseMsMax: 3_000,
+      },
+      { digest: nodeDigest, localTimeIn },
+    );
+
+    expect(problem).toBeNull();
+    expect(new Map(coverage.entries()).get('monitor without its poller')).toBeGreaterThan(0);
+  },
+);
 
 test('results reach every member, and only their changes are written', async () => {
   const { cluster, count, hosts } = await three(1, DB);

@@ -39,6 +39,7 @@ import { heapFor } from './heap.ts';
 import { Jobs, JOBS_SETTLE_MS } from './jobs.ts';
 import { Listening } from './listening.ts';
 import { RulePollers } from './rule-pollers.ts';
+import { PollerLaw } from './pollers.ts';
 import { ACTIONS, scheduleOf, type Action, type ActionKind } from './schedule.ts';
 import { SeededRandom } from './seeded-random.ts';
 import { Coverage } from './coverage.ts';
@@ -125,6 +126,7 @@ class Simulation implements Witness {
   readonly #listening: Listening;
   readonly #gray: Gray;
   readonly #jobs: Jobs;
+  readonly #pollers: PollerLaw;
   readonly #rules: RulePollers;
   /** The newest entry that any node has folded. */
   #foldedIndex = 0;
@@ -165,6 +167,7 @@ class Simulation implements Witness {
     };
     this.#jobs = new Jobs(config.heartbeats ?? [], seed, world);
     this.#rules = new RulePollers(config, seed, world);
+    this.#pollers = new PollerLaw(this.#cluster, world.count);
     const drawn = scheduleOf({
       seed,
       lengthMs: options.faultyMs,
@@ -247,6 +250,7 @@ class Simulation implements Witness {
       if (time.nowMs < lookAtMs) return false;
       lookAtMs = time.nowMs + LOOK_EVERY_MS;
       this.#guard(() => this.#gray.look());
+      this.#guard(() => this.#pollers.look());
       return this.#problem !== null || isOver();
     });
     return isDone && this.#problem === null;
@@ -324,6 +328,7 @@ class Simulation implements Witness {
     const lost = this.#checker.lost();
     if (lost.length > 0) throw new LawBroken('nothing acknowledged is lost', lost.join(' '));
     expectSwitched(this.#cluster);
+    this.#pollers.expectAllListed();
     const isSettled = (): boolean => (this.#jobs.unsettled() ?? this.#rules.unsettled()) === null;
     if (!isSettled()) await this.#pass(JOBS_SETTLE_MS, isSettled);
     const unsettled = this.#jobs.unsettled(true) ?? this.#rules.unsettled();
