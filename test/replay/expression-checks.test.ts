@@ -7,13 +7,14 @@ import { testCommand } from '../../src/io/cli/check/test.ts';
 import { explainCommand } from '../../src/io/cli/history/explain.ts';
 import { exportTo } from '../../src/io/cli/history/export.ts';
 import { replayCommand } from '../../src/io/cli/history/replay.ts';
+import { report } from '../../src/io/cli/history/report.ts';
 import { snapshotCommand } from '../../src/io/cli/snapshot/snapshot.ts';
 import { bisectCommand } from '../../src/io/cli/what-if/bisect.ts';
 import { tuneCommand } from '../../src/io/cli/what-if/tune.ts';
 import { readConfig } from '../../src/io/config/read.ts';
 import { Captured, temporaryFolder } from '../cli/recording.ts';
 import type { Desk } from '../support/scenario.ts';
-import { ask, deskWith, recorded } from './incident.ts';
+import { ask, deskWith, incident as plainIncident, recorded } from './incident.ts';
 
 const FILE = `
 route: {receiver: chat, group_by: ['...'], group_wait: 1s, group_interval: 10m, repeat_interval: 10m}
@@ -195,6 +196,34 @@ describe('a what-if', () => {
     expect(lines.slice(1).map((line) => line.split(' | ', 2).join(' | '))).toEqual(firings);
   });
 
+  test('gives a policy to a plain check in the log of an earlier release', async () => {
+    const folder = await recorded(plainIncident(), [3, 9]);
+
+    const { code, lines } = await ask(
+      tuneCommand,
+      folder,
+      '--check',
+      'HighCpu',
+      '--for',
+      '1 of 1,2 of 2',
+    );
+
+    expect(lines.slice(1).map((line) => line.split(' | ', 2).join(' | '))).toEqual([
+      '10s | 2',
+      '1 of 1 | 2',
+      '2 of 2 | ·',
+    ]);
+    expect(code).toBe(0);
+  });
+
+  test('proves itself on snapshots, and begins with the windows of one', async () => {
+    const flags = ['--from', at('01:15'), '--warm-up', '1s', '--set', 'checks.ErrorRatio.for=30s'];
+    const { lines, talk } = await ask(replayCommand, await recorded(DESK, [17, 30]), ...flags);
+
+    expect(lines.join('\n')).toMatch(/later B .*ErrorRatio.*10s later/);
+    expect(talk).toMatch(/proof: .*1 of 1/);
+  });
+
   test('does not tune a threshold without its level', async () => {
     const { code, talk } = await ask(
       tuneCommand,
@@ -220,6 +249,16 @@ describe('a what-if', () => {
       expect.stringContaining('checks.ErrorRatio.value: "sum(failed)'),
     ]);
   });
+});
+
+test('a report has the time that an alert was pending before its range, and the values of its inputs', async () => {
+  const [stdout, stderr] = [new Captured(), new Captured()];
+  const range = { from: { kind: 'time', at: Date.parse(at('01:05')) }, to: null } as const;
+
+  await report({ directory: await recorded(DESK), range, output: 'md' }, { stdout, stderr });
+
+  expect(stdout.text).toContain('| ErrorRatio | shopteam | 21s | for 20s, group 1.0s |');
+  expect(stdout.text).toContain('When it last fired: failed: shop.lisbon.node1.failed = 9');
 });
 
 describe('tocsin snapshot', () => {

@@ -208,8 +208,9 @@ export function evaluationOfAlert(
   state: State,
   labels: Labels,
   now: number,
+  guess?: (series: string) => number,
 ): Steps<EvaluationAnswer | null> {
-  return new Evaluator(state, now).ofAlert(labels);
+  return new Evaluator(state, now).ofAlert(labels, guess);
 }
 
 export function instanceName({

@@ -1,5 +1,6 @@
 /** The content of a report: the results in tables and sentences, the most important first. */
 
+import { evaluationLines } from '../../lib/text/evaluation-text.ts';
 import type { Labels } from '../../../commands/labels.ts';
 import { timeTextIn } from '../../lib/time/time-text.ts';
 import { detailText } from '../timeline/timeline-event.ts';
@@ -276,7 +277,7 @@ function storySection({ names, report, times }: SectionContext): readonly Sectio
     .toSorted((a, b) => notified(b) - notified(a) || b.lines.length - a.lines.length)
     .slice(0, STORIES_SHOWN);
   if (stories.length === 0) return [];
-  const blocks = stories.map(({ fingerprint, lines, resolvedAt }): Block => {
+  const blocks = stories.map(({ fingerprint, lines, resolvedAt, whenFired }): Block => {
     const rows = lines
       .slice(0, STORY_LINES_SHOWN)
       .map((line): readonly Cell[] => [
@@ -289,10 +290,14 @@ function storySection({ names, report, times }: SectionContext): readonly Sectio
         ? 'still firing at the end'
         : `resolved ${times.time(Date.parse(resolvedAt))}`;
     const title = `${names.one(fingerprint)}, ${state}`;
+    const values: readonly Block[] =
+      whenFired === undefined
+        ? []
+        : [{ kind: 'text', text: `When it last fired: ${evaluationLines(whenFired).join('; ')}.` }];
     return {
       kind: 'details',
       title,
-      blocks: [table(['When', 'Receiver', 'What'], rows, lines.length - rows.length)],
+      blocks: [table(['When', 'Receiver', 'What'], rows, lines.length - rows.length), ...values],
     };
   });
   return [{ id: 'alerts', title: 'Alert by alert', blocks }];

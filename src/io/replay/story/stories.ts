@@ -9,7 +9,7 @@ import type { State } from '../../../projections/state.ts';
 import { finished } from '../../../projections/store/steps.ts';
 import { get } from '../../../projections/store/table.ts';
 import type { Stories, Story } from '../../api/stories.ts';
-import { Evaluator } from '../../queries/evaluations.ts';
+import { evaluationOfAlert } from '../../queries/evaluations.ts';
 import { explainedChecks } from '../../queries/explained-checks.ts';
 import { waitingAlerts } from '../checks/waiting-alerts.ts';
 import { AlertFilter, type AlertQuery } from '../timeline/alert-filter.ts';
@@ -105,8 +105,9 @@ function valuesOf(
   run: Replay,
 ): Story['whenFired'] {
   if (state?.config?.command.config.expressionChecks === undefined) return undefined;
-  const evaluator = new Evaluator(state, at);
-  return finished(evaluator.ofAlert(labels, (series) => run.seriesId(series))) ?? undefined;
+  return (
+    finished(evaluationOfAlert(state, labels, at, (series) => run.seriesId(series))) ?? undefined
+  );
 }
 
 interface Carried {
