@@ -89,8 +89,9 @@ describe('a pickle frame', () => {
     ['an append to a tuple', ')K\x01a.'],
     ['a value below its mark', 'K\x01(\x85l.'],
     ['a length beyond its end', '\x8d\xff\xff\xff\xff\xff\xff\xff\xff.'],
+    ['too many items', `]${'Na'.repeat(300_001)}.`],
     ['too many lists', `${']'.repeat(300_001)}.`],
-    ['a long name half a million times', `(${item('n'.repeat(4_000))}${'2'.repeat(500_000)}l.`],
+    ['a long name ten thousand times', `(${item('n'.repeat(4_000))}${'2'.repeat(10_000)}l.`],
   ] as const)('with %s is dropped, and the next one is read', ([, body]) => {
     expect(read(frame(body), GOOD)).toEqual({ readings, 'bad-pickle': 1 });
   });
@@ -125,6 +126,12 @@ describe('a pickle frame', () => {
   });
 
   it('has integers of any size', () => {
+    expect(read(frameOf(item('a', '\x8a\x02\x00\x80'), item('a', '\x8a\0')))).toEqual({
+      readings: [
+        ['a', -32_768],
+        ['a', 0],
+      ],
+    });
     fc.assert(
       fc.property(fc.bigInt({ min: -(2n ** 1_030n), max: 2n ** 1_030n }), (value) => {
         const hex = BigInt.asUintN(1_040, value).toString(16).padStart(260, '0');

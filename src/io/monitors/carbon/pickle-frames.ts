@@ -22,7 +22,7 @@ const STEP_BYTES = 8_192;
 /** What a time, a value and the blanks of a line count as. */
 const ITEM_BYTES = 32;
 /** A step costs as much as so many slow lines. */
-const STEP_COST = 6;
+const STEP_COST = 32;
 
 /** What all senders share. Only {@link PickleFrames} uses its fields. */
 export class PickleWork {

@@ -7,6 +7,7 @@ const ESCAPED_LENGTH_MAX = 10 * LINE_BYTES_MAX;
 
 /** A little-endian integer in two's complement, of any size; beyond the range of a double, an infinity. */
 export function pickledInteger(bytes: Buffer): number {
+  if (bytes.length >= 1 && bytes.length <= 6) return bytes.readIntLE(0, bytes.length);
   const isNegative = (bytes.at(-1) ?? 0) >= 0x80;
   const filler = isNegative ? 0xff : 0;
   const length = bytes.findLastIndex((byte) => byte !== filler) + 1;

@@ -18,8 +18,9 @@ export interface BadPickle {
   readonly problem: string;
 }
 
-/** Sequences, and entries of the memo. A megabyte of the shortest readings has 260,000 of each. */
+/** Sequences, entries of the memo, and items of a list or the stack. A megabyte of the shortest readings has 260,000 of each. */
 const OBJECTS_MAX = 300_000;
+const TOO_MANY = `makes over ${OBJECTS_MAX} values`;
 const STEP_BYTES = 8_192;
 
 const [NONE, DICT, SET, FROZEN_SET] = [Symbol(), Symbol(), Symbol(), Symbol()];
@@ -42,6 +43,8 @@ class Machine {
   #sequences = 0;
   #at = 0;
   #opcodeAt = 0;
+  /** A long value is followed by empty steps, so that steps measure the work. */
+  #stepEnd = 0;
 
   constructor(bytes: Buffer) {
     this.#bytes = bytes;
@@ -49,7 +52,8 @@ class Machine {
 
   /** Returns whether more is left. */
   runSome(): boolean {
-    const end = Math.min(this.#at + STEP_BYTES, this.#bytes.length);
+    this.#stepEnd += STEP_BYTES;
+    const end = Math.min(this.#stepEnd, this.#bytes.length);
     while (this.result === null && this.#at < end) {
       this.#opcodeAt = this.#at;
       const opcode = this.#bytes[this.#at++] as number;
@@ -57,6 +61,7 @@ class Machine {
       if (value === undefined) this.#operate(opcode);
       else this.#stack.push(value);
     }
+    if (this.#stack.length + this.#marks.length > OBJECTS_MAX) this.#fail(TOO_MANY);
     return this.result === null && this.#at < this.#bytes.length;
   }
 
@@ -72,9 +77,8 @@ class Machine {
       case 0x47: // BINFLOAT
         return this.#skip(8) ? this.#bytes.readDoubleBE(this.#at - 8) : NONE;
       case 0x8a: // LONG1
-        return pickledInteger(Buffer.from(this.#counted(1), 'latin1'));
       case 0x8b: // LONG4
-        return pickledInteger(Buffer.from(this.#counted(4), 'latin1'));
+        return pickledInteger(Buffer.from(this.#counted(opcode === 0x8a ? 1 : 4), 'latin1'));
       case 0x49: // INT
       case 0x4c: // LONG
       case 0x46: // FLOAT
@@ -238,7 +242,7 @@ class Machine {
   }
 
   #pushSequence(items: Pickled[], isList: boolean): void {
-    if (++this.#sequences > OBJECTS_MAX) this.#fail(`makes over ${OBJECTS_MAX} sequences`);
+    if (++this.#sequences > OBJECTS_MAX) this.#fail(TOO_MANY);
     if (isList) this.#lists.add(items);
     this.#stack.push(items);
   }
@@ -247,11 +251,12 @@ class Machine {
     const list = this.#top();
     if (!Array.isArray(list) || !this.#lists.has(list)) return void this.#fail('has no list');
     for (const item of items) list.push(item);
+    if (list.length > OBJECTS_MAX) this.#fail(TOO_MANY);
   }
 
   #put(index: number): void {
     this.#memo.set(index, this.#top());
-    if (this.#memo.size > OBJECTS_MAX) this.#fail(`memoizes over ${OBJECTS_MAX} values`);
+    if (this.#memo.size > OBJECTS_MAX) this.#fail(TOO_MANY);
   }
 
   #get(index: number): void {
