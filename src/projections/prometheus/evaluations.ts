@@ -14,7 +14,7 @@ import type { RuleRow } from '../tables/prometheus.ts';
 import type { Transaction } from '../transaction.ts';
 import type { ResolvedCause } from '../transitions.ts';
 import { ruleIndexOf, type PlacedRule, type RuleIndex } from './definitions.ts';
-import { RuleAlerts } from './label-sets.ts';
+import { SetsOfRule } from './label-sets.ts';
 import { clockAt } from './rule-time.ts';
 
 /** An evaluation from further in the future would block all later ones until its time. */
@@ -78,7 +78,7 @@ function* foldResult(
     tx.note({ kind: 'ruleHealth', monitor, group: group.name, rule: rule.name, error });
   }
   if (error !== null) return store(tx, placed, row);
-  const alerts = new RuleAlerts(tx, placed, row);
+  const alerts = new SetsOfRule(tx, placed, row);
   yield* forEach(tx, result.vanished, (key) => alerts.vanish(key));
   yield* forEach(tx, result.updated, (each) =>
     alerts.update(each.fingerprint, each.annotations, each.value),
@@ -139,7 +139,7 @@ function* withoutSets(
   row: RuleRow,
   cause: ResolvedCause,
 ): Steps<RuleRow> {
-  const alerts = new RuleAlerts(tx, placed, row);
+  const alerts = new SetsOfRule(tx, placed, row);
   yield* forEach(tx, itemsOf(row.sets), (key) => alerts.end(key, cause));
   return alerts.row;
 }

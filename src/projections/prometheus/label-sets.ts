@@ -1,8 +1,8 @@
 /**
  * From the label sets of a rule to alerts: `for` and `keep_firing_for`, as in Prometheus.
  *
- * Promise: rules that give the same labels share one alert, which ends with the last of them. An alert that a client or a
- * check keeps firing is left to it, and the rule raises its own at the first evaluation after that has ended.
+ * Promise: rules that give the same labels share one alert, which ends with the last of them, and its transitions. An alert
+ * that a client or a check keeps firing is left to it, and the rule raises its own at the first evaluation after that has ended.
  */
 
 import { fingerprint, type Labels } from '../../commands/labels.ts';
@@ -16,7 +16,7 @@ import type { PlacedRule } from './definitions.ts';
 import { firesAtOf } from './rule-time.ts';
 
 /** Changes the label sets of one rule. The caller stores `row` afterwards. */
-export class RuleAlerts {
+export class SetsOfRule {
   readonly #tx: Transaction;
   readonly #placed: PlacedRule;
   row: RuleRow;
@@ -45,9 +45,13 @@ export class RuleAlerts {
     const alerts = [...(this.#tx.get('labelSets', key)?.alerts ?? []), alert];
     this.#tx.put('labelSets', key, { labels, alerts });
     this.row = { ...this.row, sets: withItem(sets, key) };
-    const firesAt = firesAtOf(this.#placed, this.row, alert);
-    const number = finiteValue(value);
-    this.#tx.note({ kind: 'alertPending', check: rule.name, labels, value: number, firesAt });
+    if (alerts.length === 1)
+      this.#notePending(labels, alert, firesAtOf(this.#placed, this.row, alert));
+  }
+
+  #notePending(labels: Labels, { value }: RuleAlert, firesAt: number | null): void {
+    const check = this.#placed.rule.name;
+    this.#tx.note({ kind: 'alertPending', check, labels, value: finiteValue(value), firesAt });
   }
 
   /** The result has this label set; null keeps its annotations. */
@@ -81,7 +85,8 @@ export class RuleAlerts {
     const limit = this.#raise(key, labels, first ?? alert);
     const phase = limit === null ? 'firing' : 'deferred';
     if (phase === alert.phase) return;
-    if (limit !== null) this.#tx.note({ kind: 'alertDeferred', check: name, labels, limit });
+    const isFirstDeferred = limit !== null && alerts.every((each) => each.phase === 'pending');
+    if (isFirstDeferred) this.#tx.note({ kind: 'alertDeferred', check: name, labels, limit });
     this.#replace(key, { ...alert, phase });
   }
 
@@ -94,10 +99,13 @@ export class RuleAlerts {
     if (others.length === 0) tx.remove('labelSets', key);
     else tx.put('labelSets', key, { labels, alerts: others });
     this.row = { ...this.row, sets: withoutItem(this.row.sets, key) };
+    const [other] = others;
     if (alert.phase !== 'firing') {
-      tx.note({ kind: 'alertCleared', check: this.#placed.rule.name, labels });
+      if (other === undefined)
+        tx.note({ kind: 'alertCleared', check: this.#placed.rule.name, labels });
     } else if (!others.some(({ phase }) => phase === 'firing')) {
       if (tx.get('alerts', key)?.origin?.kind === 'rule') endAlert(tx, labels, cause);
+      if (other !== undefined) this.#notePending(labels, other, null);
     }
   }
 

@@ -226,6 +226,24 @@ describe('the same labels', () => {
     ]);
   });
 
+  it('are pending once, and again if the rule that fired them ends before another', () => {
+    const desk = new RuleDesk([{ for: '10s' }, { id: 'second', for: '1h' }]);
+    desk.evaluates('0:00', { a: 1 }, { a: 1 }).evaluates('0:10', {}, {});
+    desk
+      .evaluates('0:20 0:30', { a: 1 }, { a: 1 })
+      .evaluates('0:40', {}, { a: 1 })
+      .evaluates('0:50', {}, {});
+    expect(desk.timeline('alertPending', 'alertCleared', 'firing', 'resolved')).toEqual([
+      '0:00 alertPending Down(a)',
+      '0:10 alertCleared Down(a)',
+      '0:20 alertPending Down(a)',
+      '0:30 firing Down(a)',
+      '0:40 resolved Down(a): recovered',
+      '0:40 alertPending Down(a)',
+      '0:50 alertCleared Down(a)',
+    ]);
+  });
+
   it('are left to a client that pushes them, and fire again if it ends them early', () => {
     const labels = { alertname: 'Down', instance: 'a' };
     const desk = new RuleDesk([{}]).evaluates('0:00', { a: 1 }).push(labels, { until: '0:15' });
