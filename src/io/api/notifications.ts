@@ -188,6 +188,7 @@ export const pendingSchema = z.object({
   series: z.string().describe('Empty if it is not about one series.'),
   labels,
   evaluation,
+  limits: limitsSchema.nullable().optional().describe('Of a plain check, in an explanation.'),
   state: z.enum(['pending', 'deferred']),
   value: z.number(),
   since: optionalTime,

@@ -33,7 +33,7 @@ import type {
 import type { AlertSelector } from './alert-selector.ts';
 import { Evaluator } from './evaluations.ts';
 import { explainedChecks } from './explained-checks.ts';
-import { originOf } from './origins.ts';
+import { originOf, plainLimits } from './origins.ts';
 import { firstPending, labelsOfPending } from './pending-rows.ts';
 import { retainedHistory } from './retained-history.ts';
 import { byDecision, notificationJson } from './notification-rows.ts';
@@ -75,7 +75,12 @@ export function* explain(
     const evaluation = isEvaluated
       ? yield* evaluator.ofAlert(labelsOfPending(each), seriesId)
       : null;
-    waiting.push(evaluation === null ? each : { ...each, evaluation });
+    const limits = plainLimits(state, each.check, labelsOfPending(each));
+    waiting.push({
+      ...each,
+      ...(evaluation === null ? {} : { evaluation }),
+      ...(limits === null ? {} : { limits }),
+    });
     yield;
   }
   const matchers = 'matchers' in selector ? selector.matchers : [];

@@ -1,6 +1,6 @@
 /** What has raised an alert that nobody pushed: a check, a heartbeat or a rule. */
 
-import { labelValue, sameLabels } from '../../commands/labels.ts';
+import { labelValue, sameLabels, type Labels } from '../../commands/labels.ts';
 import { checksByName } from '../../projections/census/checks.ts';
 import { alertLabels } from '../../projections/match/checks.ts';
 import { ruleIndexOf, type PlacedRule } from '../../projections/prometheus/definitions.ts';
@@ -8,7 +8,7 @@ import { ruleStatus } from '../../projections/prometheus/views.ts';
 import { valueOf } from '../../projections/series/values.ts';
 import type { Alert, State } from '../../projections/state.ts';
 import { get } from '../../projections/store/table.ts';
-import type { EvaluationAnswer } from '../api/evaluations.ts';
+import type { EvaluationAnswer, Limits } from '../api/evaluations.ts';
 import type { ExplainedAlert } from '../api/notifications.ts';
 import { counted } from '../lib/text/counted.ts';
 import { timeText } from '../lib/time/time-text.ts';
@@ -40,12 +40,18 @@ export function originOf(
   }
   if (kind === 'heartbeat') return { ...known, text: heartbeatText(state, check) };
   if (kind === 'rule') return { ...known, text: labelSetText(state, fingerprint) };
-  for (const each of checksByName(state).get(check) ?? []) {
+  return { ...known, limits: plainLimits(state, check, labels) };
+}
+
+/** Those of the plain check of this name that gives these labels; null without one. */
+export function plainLimits(state: State, name: string, labels: Labels): Limits | null {
+  const series = labelValue(labels, 'series');
+  for (const each of checksByName(state).get(name) ?? []) {
     if ('glob' in each && sameLabels(alertLabels(each.check, series), labels)) {
-      return { ...known, limits: limitsOf(each.check.condition) };
+      return limitsOf(each.check.condition);
     }
   }
-  return known;
+  return null;
 }
 
 /** Undefined without such a heartbeat. */

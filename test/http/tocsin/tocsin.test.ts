@@ -273,6 +273,7 @@ describe('GET /tocsin/v1/explain', () => {
       { check: 'HighCpu', state: 'pending', value: 99, since: at(0), firesAt: at(300_000) },
     ]);
     expect(pending[0]?.['text']).toBe(`pending, fires at ${at(300_000)} if the breach lasts`);
+    expect(pending[0]?.['limits']).toMatchObject({ high: 90 });
     expect(await explain(desk, String(pending[0]?.['fingerprint']))).toMatchObject({ pending });
   });
 
