@@ -56,6 +56,7 @@ describe.skipIf(CHROMIUM === '')('what is watched, in a browser', () => {
     await textOf(row('HighLoad')).toContain(
       'max(series, 5m) above 8 (warning), 16 (critical) servers.*.load 3 firing 24 series',
     );
+    await textOf(row('ErrorRatio')).toContain('1 firing');
     const names = await page.locator('.watched .title').allInnerTexts();
     expect([names[0], names[3], names.length]).toEqual(['DiskFull', 'DiskFilling', 50]);
     expect(names).toContain(MARKUP);

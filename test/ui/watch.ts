@@ -63,31 +63,23 @@ function answerOf(request: string): readonly [status: number, body: unknown] {
   return [200, { status: 'success', data: { resultType: 'vector', result } }];
 }
 
-/** The readings of one moment; the loads of `web1` and `web2` climb until `step` is 20. */
-function readings(step: number): string {
-  const wave = Math.sin(step * 1.3);
-  const others = Array.from(
-    { length: 22 },
-    (_, index) => `servers.app${index}.load ${(2 + Math.sin(step + index)).toFixed(2)}`,
-  );
-  return [
-    `servers.web1.load ${step === 20 ? 21 : (step * 0.9 + wave + 1).toFixed(2)}`,
-    `servers.web2.load ${(step * 0.45 + wave / 2 + 1).toFixed(2)}`,
-    `servers.web1.disk ${77 + step}`,
-    `servers.web2.disk ${21 + step}`,
-    `web.eu.errors ${4 * step}`,
-    'web.eu.requests 1000',
-    'web.us.errors 3',
-    'web.us.requests 1000',
-    'workers.count 12',
-    'unwatched.temperature 21',
-    ...others,
-    '',
-  ].join('\n');
-}
+const READINGS = [
+  'servers.web1.load 21',
+  'servers.web2.load 10',
+  // More than a page of them, too.
+  ...Array.from({ length: 22 }, (_, index) => `servers.app${index}.load 2`),
+  'servers.web1.disk 97',
+  'servers.web2.disk 41',
+  'web.eu.errors 80',
+  'web.eu.requests 1000',
+  'web.us.errors 3',
+  'web.us.requests 1000',
+  'workers.count 12',
+  'unwatched.temperature 21',
+];
 
-/** For a picture, `seconds` of readings come first. */
-export async function startWatch(root: string, seconds = 0): Promise<Night> {
+/** `root` is the folder with the built program. */
+export async function startWatch(root: string): Promise<Night> {
   const mock = createServer((request, response) => {
     let text = request.url ?? '';
     request.on('data', (part) => (text += part));
@@ -103,11 +95,7 @@ export async function startWatch(root: string, seconds = 0): Promise<Night> {
     const answer = await fetch(`${node.url}/${path}`, { method: 'POST', body });
     if (!answer.ok) throw new Error(`${path}: ${answer.status} ${await answer.text()}`);
   };
-  for (let step = 20 - seconds; step < 20; step++) {
-    await post('tocsin/v1/observations', readings(step));
-    await new Promise((resolve) => setTimeout(resolve, 1_000));
-  }
-  await post('tocsin/v1/observations', readings(20));
+  await post('tocsin/v1/observations', `${READINGS.join('\n')}\n`);
   await post('ping/sync', '');
   await post('ping/backup/fail', 'no space left on <b>/backup</b>');
   return {

@@ -56,7 +56,8 @@ export function OriginFacts({ origin }: { readonly origin: Origin }) {
 function hasValue(origin: Origin): boolean {
   if (origin.evaluation !== undefined) return linesOf(origin.evaluation.levels).length > 0;
   if (origin.kind === 'heartbeat') return false;
-  return 'state' in origin || linesOf([{ severity: null, limits: origin.limits }]).length > 0;
+  const { limits } = origin;
+  return limits === undefined || linesOf([{ severity: null, limits }]).length > 0;
 }
 
 function LastPing({ name }: { readonly name: string }) {
@@ -82,7 +83,7 @@ interface OriginValuesProps {
 
 export function OriginValues({ fingerprint, origin, since }: OriginValuesProps) {
   const { evaluation, series } = origin;
-  const own = 'limits' in origin ? [{ severity: null, limits: origin.limits ?? null }] : [];
+  const own = [{ severity: null, limits: origin.limits ?? null }];
   const levels =
     evaluation === undefined ? own : judgesReadings(evaluation) ? evaluation.levels : [];
   return (

@@ -178,6 +178,12 @@ function partOf(row: Row): number {
   return isWithheld(row) ? 2 : row.pending === null ? 0 : 1;
 }
 
+/** Of pending alerts, those that fire soonest come first. */
+function firesAtOf({ pending }: Row): number {
+  if (pending?.state !== 'pending') return 0;
+  return pending.firesAt === null ? Number.MAX_SAFE_INTEGER : Date.parse(pending.firesAt);
+}
+
 function rankOf({ severity }: Row): number {
   return SEVERITY_RANKS[severityOf(severity)];
 }
@@ -205,7 +211,11 @@ function comparisonBy(sort: string): Comparison {
 function comparison(order: Order): Comparison {
   switch (order) {
     case 'urgency':
-      return (a, b) => partOf(a) - partOf(b) || rankOf(a) - rankOf(b) || b.since - a.since;
+      return (a, b) =>
+        partOf(a) - partOf(b) ||
+        rankOf(a) - rankOf(b) ||
+        firesAtOf(a) - firesAtOf(b) ||
+        b.since - a.since;
     case 'since':
       return (a, b) => b.since - a.since;
     case 'name':

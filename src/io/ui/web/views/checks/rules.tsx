@@ -179,7 +179,7 @@ function Details({ alerts, annotations, duration, health, labels, lastError, nam
                 <span>
                   <Labels labels={alert.labels} without={['alertname']} />
                   <span class="small">
-                    <Value of={Number(alert.value)} /> · began <Time at={alert.activeAt} />
+                    value <Value of={Number(alert.value)} /> · began <Time at={alert.activeAt} />
                     {alert.state === 'pending' && (
                       <>
                         {' · '}
