@@ -89,6 +89,27 @@ describe('a polling monitor', () => {
     ]);
   });
 
+  it('reports no failure when the process stood still during a poll, and polls again', () => {
+    const scheduler = new VirtualTimeScheduler();
+    let frozenMs = 0;
+    const frozen: SchedulerLike = {
+      now: () => scheduler.now() + frozenMs,
+      schedule: scheduler.schedule.bind(scheduler),
+    };
+    const attempt = (): Observable<PollResult> => {
+      if (frozenMs > 0) return of(GOOD);
+      frozenMs = 90_000;
+      return NEVER;
+    };
+    const results: unknown[] = [];
+    const failed = (): PollResult => ({ readings: [], problem: 'no answer' });
+    polling(hour, { random: chance(0.5), scheduler: frozen }, attempt, failed)
+      .pipe(take(1))
+      .subscribe(({ problem }) => results.push([scheduler.now(), problem]));
+    scheduler.flush();
+    expect(results).toEqual([[5_500, null]]);
+  });
+
   it('continues when the clock of the machine is set back by an hour during a poll', () => {
     const scheduler = new VirtualTimeScheduler();
     let setBackMs = 0;

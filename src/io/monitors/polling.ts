@@ -2,7 +2,7 @@
  * The schedule of a polling monitor, and the result of a poll.
  *
  * Promise: one poll in each interval, never two at a time, each with a result within its interval,
- * including retries; the polls of monitors that start together spread over time. Clock and random
+ * including retries, unless the process stood still; the polls of monitors that start together spread over time. Clock and random
  * numbers are parameters, so that a test can simulate a day quickly. It does not depend on the
  * target.
  */
@@ -11,6 +11,7 @@ import {
   catchError,
   concatMap,
   defer,
+  EMPTY,
   Observable,
   of,
   repeat,
@@ -118,12 +119,21 @@ function tries(
 ): Observable<PollResult> {
   return defer(() => {
     const endMs = scheduler.now() + intervalMs;
-    return defer(attempt).pipe(
+    let triedMs = 0;
+    const tryOnce = (): Observable<PollResult> => {
+      triedMs = scheduler.now();
+      return attempt();
+    };
+    return defer(tryOnce).pipe(
       timeout({
         first: timeoutMs,
         scheduler,
         with: () => throwError(() => new Error(`no answer within ${timeoutMs} ms`)),
       }),
+      // The process stood still, so the failure says nothing about the target.
+      catchError((error: unknown) =>
+        scheduler.now() - triedMs > timeoutMs + STALL_MS ? EMPTY : throwError(() => error),
+      ),
       retry({
         count: RETRIES_MAX,
         delay: (error: unknown, count) => {
@@ -135,6 +145,9 @@ function tries(
     );
   });
 }
+
+/** A try that fails this much after its time limit has no result. */
+const STALL_MS = 2_000;
 
 /** A new monitor polls soon, but a thousand monitors do not poll in the same millisecond. */
 const FIRST_POLL_MS_MAX = 1_000;
