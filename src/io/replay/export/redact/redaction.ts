@@ -149,9 +149,9 @@ export class Redaction {
   }
 }
 
-/** The kinds of the transitions of an entry, without names. */
+/** The kinds of the transitions of an entry, without names. The results of polls are left out, with their monitors. */
 function transitionKinds(folded: Folded | null): string {
-  const kinds = folded?.transitions.map(({ kind }) => kind) ?? [];
+  const kinds = folded?.transitions.map(({ kind }) => kind).filter((kind) => kind !== 'poll') ?? [];
   return kinds.sort().join(' ') || 'nothing';
 }
 
