@@ -105,7 +105,7 @@ module.exports = {
       to: {
         path: '^src/io/',
         pathNot:
-          `^src/io/(replay/|api/|template/|config/matcher-text\\.ts$|${ports}` +
+          `^src/io/(replay/|api/|queries/|template/|config/matcher-text\\.ts$|${ports}` +
           '|disk/(compressor|digest|real-disk)\\.ts$|snapshots/(read-only|root)\\.ts$)',
       },
     },
@@ -131,7 +131,7 @@ module.exports = {
       to: {
         path: '^src/io/',
         pathNot:
-          '^src/io/(pipeline-test|config|lib|replay|schema)/|^src/io/monitors/series-name\\.ts$',
+          '^src/io/(pipeline-test|config|lib|queries|replay|schema)/|^src/io/monitors/series-name\\.ts$',
       },
     },
     {
