@@ -15,6 +15,8 @@ export const changedSchema = z.object({
   silences: changedKeys('Ids of silences'),
   notifications: changedKeys('Ids of notifications'),
   pending: z.boolean().describe('Whether pending or deferred alerts began, ended or changed.'),
+  acks: z.boolean().describe('Whether acknowledgements began, ended or changed.'),
+  escalations: z.boolean().describe('Whether escalations began, ended or took a step.'),
   members: z
     .boolean()
     .describe('Whether members, their roles, their health or the leader changed.'),

@@ -21,7 +21,7 @@ export interface Operation {
   /** Below {@link TOCSIN_API}, with parameters as `{name}`. */
   readonly path: string;
   /** What a credential must allow. */
-  readonly scope: 'read' | 'push' | 'admin';
+  readonly scope: 'read' | 'push' | 'silence' | 'admin';
   readonly summary: string;
   /** Whether `at=POINT` shows the state at that point. */
   readonly hasPast?: boolean;

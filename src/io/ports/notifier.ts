@@ -36,6 +36,8 @@ export interface Delivery {
   /** JSON of the integration's own settings. */
   readonly settings: string;
   readonly externalUrl: string;
+  /** The link that acknowledges its alerts; undefined for a message without one. It is a secret. */
+  readonly ackUrl?: string | undefined;
   /** The template files of the applied configuration; one object for each configuration. */
   readonly templates?: readonly TemplateFile[] | undefined;
   /** The labels of its route, as templates. */

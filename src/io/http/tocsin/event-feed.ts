@@ -30,6 +30,8 @@ const NO_CHANGE: Changed = {
   silences: [],
   notifications: [],
   pending: false,
+  acks: false,
+  escalations: false,
   members: false,
   config: false,
 };

@@ -35,8 +35,19 @@ export function stateChanges(before: State, after: State): ChangedRows {
       before.breaches !== after.breaches ||
       values.pending ||
       hasWaitingChanged(before, after, HTTP_LIMITS.rowsCompared),
+    acks: changedDirectories(before.acks, after.acks).length > 0,
+    escalations: haveEscalationsChanged(before, after),
     config: before.config !== after.config,
   };
+}
+
+function haveEscalationsChanged(before: State, after: State): boolean {
+  // A reload that ends the last policy is a change of the configuration.
+  if (after.config?.command.config.escalations === undefined) return false;
+  const keys = changedKeys(before.groups, after.groups, (change) => {
+    return change.before?.escalation !== change.after?.escalation;
+  });
+  return keys?.length !== 0;
 }
 
 /** What newer readings change: the alerts whose texts show their value, and waiting breaches. */
@@ -110,6 +121,8 @@ export function bothChanges(a: Changed, b: Changed): Changed {
     silences: bothKeys(a.silences, b.silences),
     notifications: bothKeys(a.notifications, b.notifications),
     pending: a.pending || b.pending,
+    acks: a.acks || b.acks,
+    escalations: a.escalations || b.escalations,
     members: a.members || b.members,
     config: a.config || b.config,
   };
