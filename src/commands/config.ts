@@ -310,6 +310,11 @@ export type ApplyConfig = { readonly kind: 'config' } & Since2<
   'actor' | 'templates' | 'limits' | 'routeLabels'
 >;
 
+/** The items of `receivers` in the file: those that are not people. */
+export function withoutPeople(receivers: readonly Receiver[]): readonly Receiver[] {
+  return receivers.filter(({ isPerson }) => isPerson !== true);
+}
+
 /** The key of an integration in decisions, metrics and tables: `team-web/webhook[0]`. */
 export function integrationKey(receiver: string, integration: Integration): string {
   return `${receiver}/${integration.type}[${integration.position}]`;

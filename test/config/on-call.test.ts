@@ -4,6 +4,7 @@ import { alertmanagerConfig } from '../../src/io/config/alertmanager-text.ts';
 import { problemText } from '../../src/io/config/problems.ts';
 import { readConfig } from '../../src/io/config/read.ts';
 import { redactSecrets } from '../../src/io/config/redact.ts';
+import { changesBetween } from '../../src/io/replay/timeline/configuration-changes.ts';
 
 const FILE = `ack_timeout: 8h
 people:
@@ -127,6 +128,21 @@ receivers: [{name: a, resolved_contract: unless_muted}]`;
     expect(text).toContain('escalation=');
   });
 
+  it('names what a reload changes', () => {
+    const after = FILE.replace('8h', '4h')
+      .replace('after: 3m', 'after: 4m')
+      .replace('shift: 1w', 'shift: 2w')
+      .replace('wait: 10m', 'wait: 5m')
+      .replace('within: 2m', 'within: 1m');
+    expect(changesBetween(accepted(FILE).command, accepted(after).command)).toEqual([
+      'receiver chat: deliver_within 2m → 1m',
+      'person kim: other integrations',
+      'schedule duty: other rotations',
+      'escalation wake: steps [duty, wait 10m; lou, mail] → [duty, wait 5m; lou, mail]',
+      'acknowledgements: ack_timeout 8h → 4h',
+    ]);
+  });
+
   const MAIL = 'name: mail, ';
   const CHAT = "webhook_configs: [{url: 'http://127.0.0.1:1/chat'}]";
   it.each([
@@ -180,6 +196,8 @@ receivers: [{name: a, resolved_contract: unless_muted}]`;
     ['    deliver_within: 2m\n', '', 'fallback: needs deliver_within'],
     ['fallback: mail', 'fallback: chat', 'the fallbacks form a cycle: "chat" to "chat"'],
     [MAIL, `${MAIL}fallback: chat, deliver_within: 1m, `, 'cycle: "chat" to "mail" to "chat"'],
+    ['after: 3m', 'afer: 3m', 'unknown key (hint: did you mean "after"?)'],
+    [CHAT, 'slack_configs: [{app_token: t, update_message: true}]', 'with update_message identifies'],
     ['contract: always', 'contract: never', 'resolved_contract: "never" is not a contract'],
     [CHAT, 'pagerduty_configs: [{routing_key: k}]', 'pagerduty_configs identifies incidents'],
     [CHAT, 'opsgenie_configs: [{api_key: k}]', 'opsgenie_configs identifies incidents'],

@@ -1,4 +1,4 @@
-/** docs/configuration.md and the JSON Schemas agree with the readers. */
+/** docs/configuration.md, docs/on-call.md and the JSON Schemas agree with the readers. */
 
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -9,6 +9,7 @@ import type { JsonSchema } from '../../src/io/schema/json-schema.ts';
 import { problemText } from '../../src/io/config/problems.ts';
 import { readConfig } from '../../src/io/config/read.ts';
 import { ALERTMANAGER_SECTIONS } from '../../src/io/config/sections.ts';
+import { PROMISE_KEYS } from '../../src/io/config/sections/receivers.ts';
 import { readWebFile } from '../../src/io/config/web.ts';
 import { DEFAULT_STATE_LIMITS } from '../../src/projections/state-limits.ts';
 import { BASE } from '../config/reading.ts';
@@ -69,7 +70,9 @@ describe.each([
     ...CONFIGURATION,
     read: readMain,
     whole: completed,
-    theirs: Object.keys(ALERTMANAGER_SECTIONS),
+    // A person has the keys of a receiver.
+    theirs: [...Object.keys(ALERTMANAGER_SECTIONS), 'people'],
+    added: ['route.escalation', ...PROMISE_KEYS.map((key) => `receivers[].${key}`)],
   },
   {
     name: 'the web configuration',
@@ -77,15 +80,19 @@ describe.each([
     read: readWeb,
     whole: (text: string) => text,
     theirs: ['tls_server_config', 'http_server_config', 'rate_limit'],
+    added: [],
   },
-])('$name', ({ examples, read, rows, schema, theirs, whole }) => {
+])('$name', ({ added, examples, read, rows, schema, theirs, whole }) => {
   const maps = [...mapsOf(schema)];
   const issuesOf = validatorOf(schema);
 
-  test("the page has each key, except those inside Alertmanager's sections, and no other", () => {
-    const keys = maps
-      .filter(([at]) => !theirs.includes(at.split(/[.[]/)[0] ?? ''))
-      .flatMap(([at, known]) => known.map((key) => joined(at, key)));
+  test("the page has each key, except Alertmanager's inside its sections, and no other", () => {
+    const keys = maps.flatMap(([at, known]) => {
+      const isTheirs = theirs.includes(at.split(/[.[]/)[0] ?? '');
+      return known
+        .map((key) => joined(at, key))
+        .filter((key) => !isTheirs || added.some((own) => `${key}.`.startsWith(`${own}.`)));
+    });
     expect(rows.map(({ key }) => key).toSorted()).toEqual(keys.toSorted());
   });
 
@@ -125,6 +132,8 @@ test('a default of the page, written out, changes nothing', () => {
     "monitors: [{name: a, prometheus: {url: 'http://a', rule_files: [a]}}]",
     "heartbeats: [{name: a, cron: '0 3 * * *', grace: 1h}]",
     'delivery_failures: {receiver: team}',
+    `people: [{name: a, webhook_configs: [{url: 'http://a'}]}]
+schedules: [{name: b, rotations: [{people: [a], start: 2026-01-01T00:00, shift: 1d}]}]`,
   ];
   const effectOf = (text: string): string => {
     const read = readMain(text);

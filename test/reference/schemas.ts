@@ -1,6 +1,6 @@
 /**
  * The JSON Schemas for editors: keys and types from the schemas of the readers, descriptions from
- * the tables of docs/configuration.md and docs/web-configuration.md.
+ * the tables of docs/configuration.md, docs/on-call.md and docs/web-configuration.md.
  */
 
 import { duration, fields, flag, goDuration, maybe } from '../../src/io/schema/fields.ts';
@@ -37,7 +37,7 @@ const DEFINITIONS = {
 export const CONFIGURATION = documented(
   'Tocsin configuration',
   jsonSchemaOf(fields(SECTIONS)),
-  readPage('configuration.md'),
+  readPage('configuration.md') + readPage('on-call.md'),
 );
 export const WEB_CONFIGURATION = documented(
   'Tocsin web configuration',
@@ -61,7 +61,8 @@ function documented(title: string, root: JsonSchema, markdown: string): Document
     const { items, properties, required, ...rest } = form;
     const described = Object.entries(properties ?? {}).map(([key, each]) => {
       const below = path === '' ? key : `${path}.${key}`;
-      const row = rows.find((candidate) => candidate.key === below);
+      const listed = below.replace(/^#route\./, 'route.').replace(/^people\[/, 'receivers[');
+      const row = rows.find((candidate) => candidate.key === listed);
       return [key, { ...(row && { description: descriptionOf(row) }), ...nested(each, below) }];
     });
     return {

@@ -6,7 +6,7 @@
  * text: the files of templates and rules are left to `readConfigFile`.
  */
 
-import type { ApplyConfig, Config } from '../../commands/config.ts';
+import { withoutPeople, type ApplyConfig, type Config } from '../../commands/config.ts';
 import { LIMITS } from '../../commands/limits.ts';
 import { MalformedCommand } from '../../commands/schema.ts';
 import { encodeBatch } from '../../log/codec.ts';
@@ -20,7 +20,7 @@ import { readInhibitRules } from './sections/inhibition.ts';
 import { readIntervals } from './sections/intervals.ts';
 import { readMonitors } from './sections/monitors.ts';
 import { Names } from './sections/names.ts';
-import { readOnCall } from './sections/on-call.ts';
+import { placesOfSchedules, readOnCall } from './sections/on-call.ts';
 import { withOwnRoutes, type AlertSource } from './sections/own-routes.ts';
 import { readKeyFiles, type KeyFile } from './files/key-files.ts';
 import { readNamedFiles, type NamedFile } from './files/named-files.ts';
@@ -28,6 +28,7 @@ import { pathText, type Problem } from './problems.ts';
 import { Reader } from './reader.ts';
 import { readRulePatterns, type RulePattern } from './rule-files/rule-files.ts';
 import { isSecret } from './redact.ts';
+import type { SchedulePlace } from './schedule-gaps.ts';
 import { withSecretsOf, type Environment } from './secrets-of-environment.ts';
 import { readReceiverTexts, type ReceiverText } from './sections/templates.ts';
 import { readReceivers } from './sections/receivers.ts';
@@ -49,6 +50,8 @@ export interface ReadConfigOptions {
   readonly environment?: Environment;
   /** Whether a `key_file` that cannot be used is a problem. Tools that take no pings need none. */
   readonly needsKeys?: boolean;
+  /** With the present time, `readConfigFile` warns of schedules in which nobody is on call soon. */
+  readonly now?: number;
   /** Changes the sections of the file before they are read. */
   readonly prepare?: (sections: Fields) => Fields;
 }
@@ -70,6 +73,7 @@ export type ReadConfig =
       readonly files: readonly NamedFile[];
       readonly keyFiles: readonly KeyFile[];
       readonly rulePatterns: readonly RulePattern[];
+      readonly schedulePlaces: readonly SchedulePlace[];
       /** The texts of receivers that need a template of a file. */
       readonly texts: readonly ReceiverText[];
     }
@@ -114,6 +118,7 @@ export function readConfig(source: string, options: ReadConfigOptions): ReadConf
     files,
     keyFiles: readKeyFiles(reader),
     rulePatterns: readRulePatterns(reader),
+    schedulePlaces: placesOfSchedules(reader),
     texts,
   };
 }
@@ -209,7 +214,7 @@ export function refused(file: string, message: string): ReadConfig {
 
 export function summaryOf(config: Config): string {
   const ruleGroups = config.monitors.flatMap((monitor) => monitor.ruleGroups ?? []);
-  const people = config.receivers.filter(({ isPerson }) => isPerson === true).length;
+  const people = config.receivers.length - withoutPeople(config.receivers).length;
   const parts = [
     counted(config.receivers.length - people, 'receiver'),
     people === 1 ? '1 person' : `${people} people`,

@@ -65,11 +65,14 @@ export class Reader {
     return [...this.#strays(), ...this.#warnings].sort(byPlace);
   }
 
-  /** The value as `schema` reads it, or undefined after its problems have been noted. */
-  read<T>(schema: z.ZodType<T>, value: Value | undefined, path: Path): T | undefined {
+  /**
+   * The value as `schema` reads it, or undefined after its problems have been noted. `otherKeys` of the same map are read
+   * by the caller.
+   */
+  read<T>(schema: z.ZodType<T>, value: Value | undefined, path: Path, otherKeys: readonly string[] = []): T | undefined {
     const result = schema.safeParse(value);
     if (result.success) return result.data;
-    for (const issue of result.error.issues) this.#issue(issue, path);
+    for (const issue of result.error.issues) this.#issue(issue, path, otherKeys);
     return undefined;
   }
 
@@ -116,10 +119,10 @@ export class Reader {
     this.#problems.push({ file: this.file, ...place, path: pathText(at), message, hint });
   }
 
-  #issue(issue: z.core.$ZodIssue, path: Path): void {
+  #issue(issue: z.core.$ZodIssue, path: Path, otherKeys: readonly string[]): void {
     const at = [...path, ...(issue.path as Path)];
     if (issue.code === 'unrecognized_keys') {
-      const known = issue.message.split(' ');
+      const known = [...issue.message.split(' '), ...(issue.path.length === 0 ? otherKeys : [])];
       for (const key of issue.keys) this.unknownKey(at, key, known);
       return;
     }

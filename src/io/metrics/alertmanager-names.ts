@@ -7,7 +7,7 @@
  */
 
 import { Counter, Gauge, Histogram, type Registry } from 'prom-client';
-import type { Route } from '../../commands/config.ts';
+import { withoutPeople, type Route } from '../../commands/config.ts';
 import type { Transition } from '../../projections/transitions.ts';
 import type { NodeHandle } from '../ports/node.ts';
 import { readGauges, type ReadGauges } from './read-gauges.ts';
@@ -170,7 +170,7 @@ export function alertmanagerGauges(
     alertmanager_integrations: [
       'Integrations of the applied configuration.',
       () =>
-        (config()?.command.config.receivers ?? []).reduce(
+        withoutPeople(config()?.command.config.receivers ?? []).reduce(
           (sum, receiver) => sum + receiver.integrations.length,
           0,
         ),

@@ -38,6 +38,8 @@ export const CONFIG = {
 
 function namedValues({ index, at, command }: AppliedConfig): readonly NamedValue[] {
   const { config, externalUrl, origin, templates = [] } = command;
+  const { escalations = [], schedules = [] } = config;
+  const people = config.receivers.filter(({ isPerson }) => isPerson === true);
   const integrations = config.receivers.flatMap((receiver) => receiver.integrations);
   return [
     ['ORIGIN', () => origin],
@@ -45,7 +47,10 @@ function namedValues({ index, at, command }: AppliedConfig): readonly NamedValue
     // Unknown without the flag.
     ['EXTERNAL-URL', () => externalUrl ?? ''],
     ['ROUTES', () => String(routeCount(config.route))],
-    ['RECEIVERS', () => namesOf(config.receivers)],
+    ['RECEIVERS', () => namesOf(config.receivers.filter((each) => each.isPerson !== true))],
+    ...Object.entries({ PEOPLE: people, SCHEDULES: schedules, ESCALATIONS: escalations })
+      .filter(([, all]) => all.length > 0)
+      .map(([title, all]) => [title, () => namesOf(all)] as const),
     ['INTEGRATIONS', () => String(integrations.length)],
     ['INHIBIT-RULES', () => String(config.inhibitRules.length)],
     ['TIME-INTERVALS', () => String(config.timeIntervals.length)],

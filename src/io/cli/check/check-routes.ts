@@ -101,7 +101,7 @@ async function checkRoutes(
     ...rowOf(node),
     group: groupOf(node, alert).text,
   }));
-  await stdout.lines(listLines('routes', TAKEN_COLUMNS, taken, output));
+  await stdout.lines(listLines('routes', takenColumns(taken), taken, output));
   const receivers = taken.map(({ receiver }) => receiver);
   if (expect === undefined || expect.join() === receivers.join()) return EXIT.ok;
   await stderr.lines([
@@ -112,6 +112,7 @@ async function checkRoutes(
 
 interface RouteRow {
   readonly receiver: string;
+  readonly escalation?: string;
   readonly matchers: readonly string[];
   readonly groupWait: string;
   readonly groupInterval: string;
@@ -125,6 +126,7 @@ interface TakenRoute extends RouteRow {
 function rowOf({ route }: RouteNode): RouteRow {
   return {
     receiver: route.receiver,
+    ...(route.escalation !== undefined && { escalation: route.escalation }),
     matchers: route.matchers.map(matcherText),
     groupWait: durationText(route.groupWaitMs),
     groupInterval: durationText(route.groupIntervalMs),
@@ -144,17 +146,23 @@ const ROUTE_COLUMNS: readonly Column<RouteRow>[] = [
   { title: 'MATCHERS', text: ({ matchers }) => matchers.join(' ') },
 ];
 
-const TAKEN_COLUMNS: readonly Column<TakenRoute>[] = [
-  ...TIME_COLUMNS,
-  { title: 'GROUP', text: ({ group }) => group },
-];
+function takenColumns(taken: readonly TakenRoute[]): readonly Column<TakenRoute>[] {
+  const policy: Column<TakenRoute> = { title: 'ESCALATION', text: (row) => row.escalation ?? '' };
+  return [
+    ...TIME_COLUMNS,
+    ...(taken.some(({ escalation }) => escalation !== undefined) ? [policy] : []),
+    { title: 'GROUP', text: ({ group }) => group },
+  ];
+}
 
 function* treeLines(node: RouteNode, depth: number): Generator<string> {
   const { groupInterval, groupWait, matchers, receiver, repeatInterval } = rowOf(node);
   const when = matchers.length === 0 ? (depth === 0 ? 'default' : 'all') : matchers.join(' ');
   const further = node.route.continue ? ', continue' : '';
   const times = `wait ${groupWait}, interval ${groupInterval}, repeat ${repeatInterval}${further}`;
-  yield `${'  '.repeat(depth)}${when} → ${receiver} (${times})`;
+  const { escalation } = node.route;
+  const policy = escalation === undefined ? '' : `, escalation ${escalation}`;
+  yield `${'  '.repeat(depth)}${when} → ${receiver}${policy} (${times})`;
   for (const child of node.children) yield* treeLines(child, depth + 1);
 }
 

@@ -75,6 +75,7 @@ export async function checkConfig(
     file,
     classicNames,
     needsKeys: true,
+    now: Date.now(),
     environment: expandsEnv ? process.env : null,
   });
   if (format === 'json')

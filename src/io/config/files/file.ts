@@ -23,6 +23,7 @@ import {
   type TemplatePattern,
 } from '../read.ts';
 import { readRuleFiles } from '../rule-files/rule-files.ts';
+import { warnOfGaps } from '../schedule-gaps.ts';
 import { checkTemplateFiles } from '../sections/templates.ts';
 
 /** `flag` is the command-line flag that names the file. */
@@ -34,7 +35,7 @@ export async function readConfigFile(
   if (!text.ok) return { ok: false, problems: [text.problem] };
   const read = readConfig(text.value, options);
   if (!read.ok) return read;
-  const { file } = options;
+  const { file, now } = options;
   const folder = dirname(file);
   const found = await readTemplates(file, read.templates);
   const checked = await checkTemplateFiles(found.files, read.texts, file);
@@ -58,6 +59,7 @@ export async function readConfigFile(
     ...found.warnings,
     ...checked.warnings.map(located),
     ...rules.warnings,
+    ...(now === undefined ? [] : await warnOfGaps(command.config, read.schedulePlaces, now)),
   ];
   return { ...read, command, warnings, summary: summaryOf(command.config) };
 }

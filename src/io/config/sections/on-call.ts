@@ -13,7 +13,9 @@ import {
 } from '../../../commands/on-call.ts';
 import { maybe } from '../../schema/fields.ts';
 import type { Path, Value } from '../../schema/tree.ts';
+import { pathText } from '../problems.ts';
 import type { Reader } from '../reader.ts';
+import type { SchedulePlace } from '../schedule-gaps.ts';
 import { NOTIFIED, type Names } from './names.ts';
 import { escalationFields, period, scheduleFields } from './on-call-fields.ts';
 
@@ -30,6 +32,15 @@ export function readOnCall(
     ...(escalations.length > 0 && { escalations }),
     ...(ackTimeoutMs !== undefined && { ackTimeoutMs }),
   };
+}
+
+/** Of an accepted file. */
+export function placesOfSchedules(reader: Reader): readonly SchedulePlace[] {
+  return itemsOf(reader, 'schedules', SCHEDULES_MAX).map(([, path]) => ({
+    file: reader.file,
+    ...reader.placeOf(path),
+    path: pathText(path),
+  }));
 }
 
 function readSchedules(

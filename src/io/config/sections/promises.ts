@@ -1,17 +1,14 @@
 /** `deliver_within`, `fallback`, `resolved_contract` and `digest` of a receiver or a person. */
 
-import type { Receiver } from '../../../commands/config.ts';
-import { INTEGRATIONS } from '../../notify/registry.ts';
+import type { Integration, Receiver } from '../../../commands/config.ts';
 import type { Fields, Path } from '../../schema/tree.ts';
 import { sortedMatchers } from '../matcher-text.ts';
 import type { Reader } from '../reader.ts';
 import type { Names } from './names.ts';
 import type { promiseFields } from './on-call-fields.ts';
 
-/** These services open and close one incident for each group key, and a digest spans several groups. */
-const INCIDENT_TYPES = INTEGRATIONS.filter(
-  ({ repeatability, schema }) => repeatability === 'freely' || schema.type === 'incidentio',
-).map(({ schema }) => schema.type);
+/** These services keep one incident for each group key. */
+const INCIDENT_TYPES = ['incidentio', 'jira', 'opsgenie', 'pagerduty', 'victorops'];
 
 export interface PromiseContext {
   readonly reader: Reader;
@@ -39,9 +36,10 @@ export function withPromises(
     reader.problem([...path, key], `needs ${other}`, `add ${other}: ${example}`);
   }
   if (fallback !== undefined) names.require(['receiver'], fallback, [...path, 'fallback']);
-  const keyed = receiver.integrations.find(({ type }) => INCIDENT_TYPES.includes(type));
+  const keyed = receiver.integrations.find(isKeyedByGroup);
   if (digest !== undefined && keyed !== undefined) {
-    const message = `"${receiver.name}" cannot have a digest: ${keyed.type}_configs identifies incidents by group key`;
+    const what = `${keyed.type}_configs${keyed.type === 'slack' ? ' with update_message' : ''}`;
+    const message = `"${receiver.name}" cannot have a digest: ${what} identifies incidents by group key`;
     reader.problem([...path, 'digest'], message, 'move that integration to a receiver without one');
   }
   const resolvesAlways = contract === undefined ? receiver.isPerson : contract === 'always';
@@ -58,6 +56,12 @@ export function withPromises(
       },
     }),
   };
+}
+
+/** A digest spans several groups, so it could neither close their incidents nor update their messages. */
+function isKeyedByGroup({ settings, type }: Integration): boolean {
+  if (type !== 'slack') return INCIDENT_TYPES.includes(type);
+  return (JSON.parse(settings) as { readonly update_message: boolean }).update_message;
 }
 
 /** Notes each cycle of fallbacks once, at the first of its receivers that is reached. */

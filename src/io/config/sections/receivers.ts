@@ -133,13 +133,14 @@ function refuseAfter(reader: Reader, path: Path): void {
   reader.problem([...path, 'after'], 'only an integration of a person can have after', hint);
 }
 
-function readItem(item: Item, { global, isPerson, reader }: Context): Integration | undefined {
+function readItem(item: Item, context: Context): Integration | undefined {
+  const { isPerson, reader } = context;
   const { path, position, schema, value } = item;
   const hasAfter = isFields(value) && 'after' in value;
   if (hasAfter && !isPerson) refuseAfter(reader, path);
   const afterMs = isPerson ? reader.read(afterField, afterOf(item), [...path, 'after']) : undefined;
   const own = hasAfter ? asObject(Object.entries(value).filter(([key]) => key !== 'after')) : value;
-  const read = readIntegration(reader, schema, own, path, global);
+  const read = readIntegration({ ...item, value: own }, context);
   if (read === undefined) return undefined;
   const { sendResolved = schema.sendResolved, settings } = read;
   if (settings.length > LIMITS.labelValue) {
@@ -155,15 +156,12 @@ interface StoredIntegration {
 }
 
 function readIntegration(
-  reader: Reader,
-  schema: IntegrationSchema<unknown>,
-  value: Value,
-  path: Path,
-  { settings: global }: GlobalConfig,
+  { path, schema, value }: Item,
+  { global, isPerson, reader }: Context,
 ): StoredIntegration | undefined {
-  const read = reader.read(schema.item, value, path);
+  const read = reader.read(schema.item, value, path, isPerson ? ['after'] : []);
   if (read === undefined) return undefined;
-  const settings = read.settings(global);
+  const settings = read.settings(global.settings);
   if (!settings.ok) {
     reader.problem(path, settings.message, settings.hint);
     return undefined;

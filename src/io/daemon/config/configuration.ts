@@ -28,7 +28,7 @@ export type ReadConfiguration<Content = ApplyConfig> =
   | { readonly ok: false; readonly message: string };
 
 export async function readConfiguration(options: ConfigurationOptions): Promise<ReadConfiguration> {
-  const read = await readConfigFile({ ...options, needsKeys: true });
+  const read = await readConfigFile({ ...options, needsKeys: true, now: Date.now() });
   if (!read.ok) return { ok: false, message: read.problems.map(problemText).join('\n') };
   return {
     ok: true,

@@ -6,6 +6,7 @@
  */
 
 import { Hono, type Context } from 'hono';
+import { withoutPeople } from '../../../commands/config.ts';
 import { LIMITS } from '../../../commands/limits.ts';
 import type { Command } from '../../../commands/command.ts';
 import { hasRule } from '../../../projections/rules.ts';
@@ -61,7 +62,7 @@ export function alertmanagerRoutes(
   });
   app.get('/receivers', (c) => {
     const receivers = modules.node.view().state.config?.command.config.receivers ?? [];
-    return c.json(receivers.map(({ name }) => ({ name })));
+    return c.json(withoutPeople(receivers).map(({ name }) => ({ name })));
   });
   const lists = new SharedLists();
   app.get('/alerts', async (c) => {

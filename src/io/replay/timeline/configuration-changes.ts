@@ -34,7 +34,13 @@ export function changesBetween(before: Applied, after: Applied): readonly string
       ...ruleChanges(a, b),
     ],
     route: routeChanges('default route', a.route, b.route),
-    receivers: namedChanges('receiver', a.receivers, b.receivers),
+    receivers: [
+      ...namedChanges('receiver', receiversIn(a, false), receiversIn(b, false)),
+      ...namedChanges('person', receiversIn(a, true), receiversIn(b, true)),
+    ],
+    schedules: namedChanges('schedule', schedulesIn(a), schedulesIn(b)),
+    escalations: namedChanges('escalation', escalationsIn(a), escalationsIn(b)),
+    ackTimeoutMs: fieldChanges('acknowledgements', ackTimeoutOf(a), ackTimeoutOf(b)),
     timeIntervals: namedChanges('time interval', a.timeIntervals, b.timeIntervals),
     inhibitRules: countedChanges('inhibition rule', a.inhibitRules, b.inhibitRules),
     resolveTimeoutMs: fieldChanges('global', globalOf(a), globalOf(b)),
@@ -72,6 +78,37 @@ function heartbeatsIn({ heartbeats = [] }: Config): readonly Named[] {
     ...(cron === null ? { intervalMs } : { cron: cron.expression, location: cron.zone }),
     key: keyHash,
   }));
+}
+
+function receiversIn({ receivers }: Config, arePeople: boolean): readonly Named[] {
+  return receivers
+    .filter(({ isPerson = false }) => isPerson === arePeople)
+    .map(({ digest, fallback, resolvesAlways, ...rest }) => ({
+      ...rest,
+      deliverWithinMs: fallback?.afterMs,
+      fallback: fallback?.receiver,
+      resolvedContract: resolvesAlways === true ? 'always' : 'unless_muted',
+      digest:
+        digest &&
+        [`${digest.limit} per ${durationText(digest.perMs)}`, ...digest.except.map(matcherText)].join(' except '),
+    }));
+}
+
+function schedulesIn({ schedules = [] }: Config): readonly Named[] {
+  return schedules.map(({ zone, ...rest }) => ({ ...rest, location: zone }));
+}
+
+function escalationsIn({ escalations = [] }: Config): readonly Named[] {
+  return escalations.map(({ name, steps }) => {
+    const texts = steps.map(({ notify, waitMs }) =>
+      [...notify, ...(waitMs === null ? [] : [`wait ${durationText(waitMs)}`])].join(', '),
+    );
+    return { name, steps: `[${texts.join('; ')}]` };
+  });
+}
+
+function ackTimeoutOf({ ackTimeoutMs }: Config): object {
+  return { ackTimeoutMs };
 }
 
 function withoutRules({ ruleGroups: _ruleGroups, ...monitor }: Monitor): Named {
@@ -195,12 +232,12 @@ function listChanges(
 ): readonly string[] {
   if (textOf(before) === textOf(after)) return [];
   return [
-    `the same ${what}s, ${before.length === after.length ? 'in another order' : 'with other repetitions'}`,
+    `the same ${what === 'person' ? 'people' : `${what}s`}, ${before.length === after.length ? 'in another order' : 'with other repetitions'}`,
   ];
 }
 
 /** Fields whose values may hold secrets, or too much for a line. */
-const ONLY_NAMED = new Set(['integrations', 'settings', 'parts', 'annotations', 'text', 'key']);
+const ONLY_NAMED = new Set(['integrations', 'settings', 'parts', 'rotations', 'annotations', 'text', 'key']);
 
 function fieldChanges(what: string, before: object, after: object): readonly string[] {
   const values = (each: object): Readonly<Record<string, unknown>> => ({ ...each });

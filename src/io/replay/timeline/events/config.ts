@@ -1,7 +1,7 @@
 /** Events of the configuration: it is applied, and its time intervals begin and end. */
 
 import { z } from 'zod';
-import type { Config, Route } from '../../../../commands/config.ts';
+import { withoutPeople, type Config, type Route } from '../../../../commands/config.ts';
 import { counted } from '../../../lib/text/counted.ts';
 import { allChecks } from '../../checks/check-of-alert.ts';
 import { changesBetween } from '../configuration-changes.ts';
@@ -47,7 +47,7 @@ function countsOf(applied: Config) {
   const { inhibitRules, monitors, receivers, route, timeIntervals } = applied;
   return {
     checks: allChecks(applied).length,
-    receivers: receivers.length,
+    receivers: withoutPeople(receivers).length,
     routes: routesIn(route),
     inhibitRules: inhibitRules.length,
     timeIntervals: timeIntervals.length,
