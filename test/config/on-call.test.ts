@@ -197,7 +197,11 @@ receivers: [{name: a, resolved_contract: unless_muted}]`;
     ['fallback: mail', 'fallback: chat', 'the fallbacks form a cycle: "chat" to "chat"'],
     [MAIL, `${MAIL}fallback: chat, deliver_within: 1m, `, 'cycle: "chat" to "mail" to "chat"'],
     ['after: 3m', 'afer: 3m', 'unknown key (hint: did you mean "after"?)'],
-    [CHAT, 'slack_configs: [{app_token: t, update_message: true}]', 'with update_message identifies'],
+    [
+      CHAT,
+      'slack_configs: [{app_token: t, update_message: true}]',
+      'with update_message identifies',
+    ],
     ['contract: always', 'contract: never', 'resolved_contract: "never" is not a contract'],
     [CHAT, 'pagerduty_configs: [{routing_key: k}]', 'pagerduty_configs identifies incidents'],
     [CHAT, 'opsgenie_configs: [{api_key: k}]', 'opsgenie_configs identifies incidents'],

@@ -35,11 +35,23 @@ describe('the first gap of a schedule', () => {
 
   it.each([
     ['now, before the start', ['start: 2026-03-05T00:00'], '03-01T12:00:00'],
-    ['one second between rotations', [`${ALWAYS}, end: 2026-03-09T09:00`, 'start: 2026-03-09T09:00:01'], '03-09T08:00:00'],
+    [
+      'one second between rotations',
+      [`${ALWAYS}, end: 2026-03-09T09:00`, 'start: 2026-03-09T09:00:01'],
+      '03-09T08:00:00',
+    ],
     ['an end that the clocks skip', [`${ALWAYS}, end: 2026-03-29T02:30`], '03-29T01:00:00'],
-    ['an interval that begins in a skipped hour', [`${ALWAYS}, mute_time_intervals: [three]`], '03-29T01:00:00'],
+    [
+      'an interval that begins in a skipped hour',
+      [`${ALWAYS}, mute_time_intervals: [three]`],
+      '03-29T01:00:00',
+    ],
     ['a month in another zone', [`${ALWAYS}, mute_time_intervals: [april]`], '03-31T15:00:00'],
-    ['intervals that meet only in winter', [`${ALWAYS}, active_time_intervals: [early]`, `${ALWAYS}, active_time_intervals: [late]`], '03-29T05:00:00'],
+    [
+      'intervals that meet only in winter',
+      [`${ALWAYS}, active_time_intervals: [early]`, `${ALWAYS}, active_time_intervals: [late]`],
+      '03-29T05:00:00',
+    ],
   ])('%s', async (_, rotations, expected) => {
     expect(await warningsOf(rotations)).toEqual([expect.stringContaining(`(2026-${expected}Z)`)]);
   });
@@ -53,13 +65,16 @@ describe('the first gap of a schedule', () => {
     [[`${ALWAYS}, end: 2026-04-26T14:00`]],
     [[`${ALWAYS}, end: 2026-03-29T02:10`, 'start: 2026-03-29T02:50']],
     [[`${ALWAYS}, active_time_intervals: [early]`, `${ALWAYS}, mute_time_intervals: [early]`]],
-  ])('is not found within 8 weeks in %j, with few conversions for millions of shifts', async (rotations) => {
-    let conversions = 0;
-    const found = await warningsOf(rotations, MARCH, (at, zone) => {
-      conversions++;
-      return localTimeIn(at, zone);
-    });
-    expect(found).toEqual([]);
-    expect(conversions).toBeLessThan(1_000);
-  });
+  ])(
+    'is not found within 8 weeks in %j, with few conversions for millions of shifts',
+    async (rotations) => {
+      let conversions = 0;
+      const found = await warningsOf(rotations, MARCH, (at, zone) => {
+        conversions++;
+        return localTimeIn(at, zone);
+      });
+      expect(found).toEqual([]);
+      expect(conversions).toBeLessThan(1_000);
+    },
+  );
 });

@@ -69,7 +69,12 @@ export class Reader {
    * The value as `schema` reads it, or undefined after its problems have been noted. `otherKeys` of the same map are read
    * by the caller.
    */
-  read<T>(schema: z.ZodType<T>, value: Value | undefined, path: Path, otherKeys: readonly string[] = []): T | undefined {
+  read<T>(
+    schema: z.ZodType<T>,
+    value: Value | undefined,
+    path: Path,
+    otherKeys: readonly string[] = [],
+  ): T | undefined {
     const result = schema.safeParse(value);
     if (result.success) return result.data;
     for (const issue of result.error.issues) this.#issue(issue, path, otherKeys);

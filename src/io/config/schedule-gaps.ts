@@ -64,7 +64,7 @@ class GapSearch {
     const named = new Set(schedule.rotations.flatMap(intervalsOf));
     const timeIntervals = this.#config.timeIntervals.filter(({ name }) => named.has(name));
     const config = { ...this.#config, timeIntervals };
-    for (let at = from; at < from + AHEAD_MS; ) {
+    for (let at = from; at < from + AHEAD_MS;) {
       if (++this.#examined % INSTANTS_PER_TURN === 0) await setImmediate();
       const covering = schedule.rotations.findLast(
         (each) =>

@@ -90,7 +90,10 @@ function receiversIn({ receivers }: Config, arePeople: boolean): readonly Named[
       resolvedContract: resolvesAlways === true ? 'always' : 'unless_muted',
       digest:
         digest &&
-        [`${digest.limit} per ${durationText(digest.perMs)}`, ...digest.except.map(matcherText)].join(' except '),
+        [
+          `${digest.limit} per ${durationText(digest.perMs)}`,
+          ...digest.except.map(matcherText),
+        ].join(' except '),
     }));
 }
 
@@ -237,7 +240,15 @@ function listChanges(
 }
 
 /** Fields whose values may hold secrets, or too much for a line. */
-const ONLY_NAMED = new Set(['integrations', 'settings', 'parts', 'rotations', 'annotations', 'text', 'key']);
+const ONLY_NAMED = new Set([
+  'integrations',
+  'settings',
+  'parts',
+  'rotations',
+  'annotations',
+  'text',
+  'key',
+]);
 
 function fieldChanges(what: string, before: object, after: object): readonly string[] {
   const values = (each: object): Readonly<Record<string, unknown>> => ({ ...each });
