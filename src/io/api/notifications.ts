@@ -52,6 +52,18 @@ export const notificationSchema = z.object({
     .describe(
       'The last attempts that ended, at most 10, the oldest first. Empty before reducer version 5.',
     ),
+  onCall: z
+    .object({
+      escalation: z.string().optional(),
+      round: z.number().optional(),
+      step: z.number().optional(),
+      schedule: z.string().optional(),
+      person: z.string().optional(),
+      fallbackFor: z.string().optional(),
+      digest: z.object({ groups: z.number(), firing: z.number(), resolved: z.number() }).optional(),
+    })
+    .optional()
+    .describe('Its step, fallback or digest, as in the key `tocsin` of a webhook.'),
 });
 
 export type NotificationAnswer = z.infer<typeof notificationSchema>;
@@ -135,6 +147,36 @@ const groupSchema = z.object({
     .readonly()
     .describe('What each integration was last notified of.'),
   owed: z.array(z.object({ integration: z.string(), notification: z.string() })).readonly(),
+  further: z
+    .array(z.string())
+    .readonly()
+    .optional()
+    .describe(
+      'Keys of the integrations of other people and receivers that steps or fallbacks have reached.',
+    ),
+  policy: z.string().optional().describe('The `escalation` of its route.'),
+  escalation: z
+    .object({
+      name: z.string(),
+      round: z.number(),
+      step: z.number().describe('The last one taken.'),
+      nextAt: optionalTime,
+      reached: z
+        .array(
+          z.object({
+            integration: z.string(),
+            receiver: z.string().describe('The person or receiver.'),
+            round: z.number(),
+            step: z.number(),
+            schedule: z.string().nullable().describe('Through which the step named the person.'),
+            status: z.enum(['waiting', 'notified', 'refused']),
+            dueAt: optionalTime.describe('When its `after` has passed.'),
+          }),
+        )
+        .readonly(),
+    })
+    .optional()
+    .describe('Absent while none runs.'),
 });
 
 export type ExplainedGroup = z.infer<typeof groupSchema>;
@@ -174,6 +216,10 @@ export const explainedAlertSchema = z.object({
     .readonly()
     .describe('The alerts of `inhibitedBy`.'),
   mutedBy: z.array(z.string()).readonly(),
+  ack: z
+    .object({ author: z.string(), comment: z.string(), at: optionalTime, expiresAt: optionalTime })
+    .optional()
+    .describe('Absent unless it is acknowledged.'),
   groups: z.array(groupSchema).readonly(),
   notifications: z.array(notificationSchema).readonly(),
 });

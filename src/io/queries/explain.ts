@@ -17,6 +17,8 @@ import {
   routingOf,
 } from '../../projections/match/routing.ts';
 import { fingerprint as fingerprintOf, type Labels } from '../../commands/labels.ts';
+import { recordedKeys } from '../../projections/on-call/announced.ts';
+import { receiverOfKey } from '../../projections/on-call/directory.ts';
 import type { Alert, Group, Notification, State } from '../../projections/state.ts';
 import { firstOf, type First, type Steps } from '../../projections/store/steps.ts';
 import { Suppressions } from '../../projections/suppressors/suppressions.ts';
@@ -159,6 +161,7 @@ function alertJson(
 ): Omit<ExplainedAlert, 'origin'> {
   const view = alertView(state, fingerprint, alert, suppressions);
   const { inhibitedBy, mutedBy, silencedBy } = causesByField(view.causes);
+  const ack = get(state.acks, fingerprint);
   return {
     fingerprint,
     labels: view.labels,
@@ -175,6 +178,7 @@ function alertJson(
       labels: labelsObject(get(state.alerts, key)?.labels ?? []),
     })),
     mutedBy,
+    ...(ack && { ack: { ...ack, at: timeOrNull(ack.at), expiresAt: timeOrNull(ack.expiresAt) } }),
     groups: alert.groups.flatMap((key) => {
       const group = get(state.groups, key);
       if (group === undefined) return [];
@@ -216,7 +220,25 @@ function groupJson(
       integration,
       notification,
     })),
+    ...(node.route.escalation !== undefined && { policy: node.route.escalation }),
+    ...recipientsJson(group),
   };
+}
+
+/** Those whom a group notifies beside the receiver of its route. */
+function recipientsJson(group: Group): Pick<ExplainedGroup, 'escalation' | 'further'> {
+  const { escalation } = group;
+  const reached = (escalation?.reached ?? []).map((reach) => ({
+    ...reach,
+    receiver: receiverOfKey(reach.integration),
+    dueAt: timeOrNull(reach.dueAt),
+  }));
+  const keys = new Set([...reached.map(({ integration }) => integration), ...recordedKeys(group)]);
+  const further = [...keys].filter((key) => receiverOfKey(key) !== group.receiver);
+  const others = further.length === 0 ? {} : { further };
+  if (escalation === undefined) return others;
+  const { name, nextAt, round, step } = escalation;
+  return { ...others, escalation: { name, round, step, nextAt: timeOrNull(nextAt), reached } };
 }
 
 /** The last decision about the group, and what muted this alert in it. */
@@ -226,6 +248,10 @@ function lastJson(fingerprint: string, { last }: Group): ExplainedGroup['last'] 
     index: last.index,
     at: timeOrNull(last.at),
     mutedBy: last.muted.find((each) => each.fingerprint === fingerprint)?.by ?? [],
-    verdicts: last.verdicts,
+    verdicts: last.verdicts.map(({ integration, notify, reason }) => ({
+      integration,
+      notify,
+      reason,
+    })),
   };
 }

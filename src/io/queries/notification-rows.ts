@@ -63,7 +63,16 @@ export function notificationJson(id: string, row: Notification): NotificationAns
       startedAt: timeOrNull(startedAt),
       ...each,
     })),
+    ...(row.onCall && { onCall: withoutAuthors(row.onCall) }),
   };
+}
+
+/** The authors are removed from a row when it is final, and an answer must not change with that. */
+function withoutAuthors(
+  onCall: NonNullable<Notification['onCall']>,
+): NonNullable<NotificationAnswer['onCall']> {
+  const { acknowledged: _acknowledged, ...context } = onCall;
+  return context;
 }
 
 /** Orders ids `<log index>.<position>`, the oldest decision first. */

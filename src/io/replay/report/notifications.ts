@@ -136,5 +136,6 @@ const GIVEN_UP: Readonly<Record<EventOf<'replaced'>['cause'], string>> = {
   reload: 'the new configuration has no such group for its receiver',
   'group gone': 'its group was gone',
   'alerts dropped': 'all its alerts ended over a day ago',
+  'escalation ended': 'its escalation has ended',
   'integration gone': 'its receiver no longer has this integration',
 };

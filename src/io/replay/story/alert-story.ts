@@ -484,6 +484,7 @@ const GIVEN_UP = {
   reload: 'by the new configuration it has no such group',
   'group gone': 'its group was gone',
   'alerts dropped': 'all alerts of its group ended over a day ago',
+  'escalation ended': 'the escalation has ended',
   'integration gone': 'the receiver no longer has this integration',
 } as const;
 

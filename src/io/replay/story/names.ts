@@ -4,6 +4,7 @@
  */
 
 import { integrationKey } from '../../../commands/config.ts';
+import type { Verdict } from '../../../commands/decisions.ts';
 import { labelPairs, labelsText, labelValue, type Labels } from '../../../commands/labels.ts';
 import { routingOf } from '../../../projections/match/routing.ts';
 import type { State } from '../../../projections/state.ts';
@@ -51,6 +52,22 @@ export function silenceName(id: string, createdBy: string): string {
 /** A duration of a second or more is rounded to seconds. */
 export function roundedSpan(ms: number): string {
   return durationText(ms < 1_000 ? ms : Math.round(ms / 1_000) * 1_000);
+}
+
+/** `step 2`, and after the first round `step 1 of round 2`. */
+export function stepName({
+  round,
+  step,
+}: {
+  readonly round: number;
+  readonly step: number;
+}): string {
+  return round === 1 ? `step ${step}` : `step ${step} of round ${round}`;
+}
+
+/** The step that named an integration, and the schedule through which it did. */
+export function viaText(via: NonNullable<Verdict['via']>): string {
+  return via.schedule === null ? stepName(via) : `${stepName(via)}, on call in ${via.schedule}`;
 }
 
 /** The receiver of an integration `web/webhook[0]`. */

@@ -46,7 +46,7 @@ export function parseEventKinds(text: string): Parsed<ReadonlySet<EventKind>> {
 /** Causes that may name their subject after a colon. */
 const MUTES = ['silence', 'inhibited', 'interval'];
 
-type Cause = EventOf<'resolved' | 'replaced' | 'gap'>['cause'];
+type Cause = EventOf<'resolved' | 'replaced' | 'gap' | 'unack' | 'stopped'>['cause'];
 
 const CAUSES = Object.keys({
   recovered: true,
@@ -59,6 +59,11 @@ const CAUSES = Object.keys({
   'group gone': true,
   'alerts dropped': true,
   'integration gone': true,
+  'escalation ended': true,
+  'by hand': true,
+  acknowledged: true,
+  resolved: true,
+  muted: true,
   'nobody listened': true,
   'before the log': true,
   'entries missing': true,
@@ -91,6 +96,8 @@ export function isShown(event: TimelineEvent, filter: EventFilter, run: Replay):
 
 function concerns(event: TimelineEvent, receiver: string): boolean {
   if (event.what === 'dropped') return event.receiver === receiver;
+  if (event.what === 'step') return event.reached.some(({ name }) => name === receiver);
+  if (event.what === 'ack' || event.what === 'unack') return event.author === receiver;
   if (!('integration' in event)) return false;
   return event.integration === receiver || receiverOf(event.integration) === receiver;
 }
@@ -109,7 +116,7 @@ function isCause(recorded: string, by: string): boolean {
 function hasFailed(event: TimelineEvent): boolean {
   if (event.what === 'outcome') return event.result !== 'delivered';
   if (event.what === 'dropped') return true;
-  return event.what === 'replaced' && event.cause !== 'newer decision';
+  return event.what === 'replaced' && !['newer decision', 'escalation ended'].includes(event.cause);
 }
 
 function mayBeTwice(event: TimelineEvent): boolean {

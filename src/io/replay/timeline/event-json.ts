@@ -19,7 +19,7 @@ export function eventJson(event: TimelineEvent): object {
   if (!('labels' in event)) return json;
   return {
     ...json,
-    fingerprint: fingerprint(event.labels),
+    fingerprint: 'fingerprint' in event ? event.fingerprint : fingerprint(event.labels),
     labels: labelsObject(event.labels),
     ...('annotations' in event ? { annotations: alertTexts(event) } : {}),
   };

@@ -98,6 +98,7 @@ function saysTheSame(a: TimelineEvent, b: TimelineEvent): boolean {
       return (
         a.what === b.what &&
         a.reason === b.reason &&
+        a.via?.step === b.via?.step &&
         isSameList(a.firing, b.firing) &&
         isSameList(a.resolved, b.resolved) &&
         isSameList(a.muted.map(mutedText), b.muted.map(mutedText))

@@ -22,6 +22,7 @@ import * as config from './events/config.ts';
 import * as heartbeats from './events/heartbeats.ts';
 import * as monitors from './events/monitors.ts';
 import * as notifications from './events/notifications.ts';
+import * as onCall from './events/on-call.ts';
 import * as recording from './events/recording.ts';
 import * as rules from './events/rules.ts';
 import * as silences from './events/silences.ts';
@@ -47,6 +48,10 @@ const DEFINITIONS = [
   alerts.firing,
   alerts.resolved,
   alerts.dropped,
+  onCall.ack,
+  onCall.unack,
+  onCall.step,
+  onCall.stopped,
   notifications.decision,
   notifications.attempt,
   notifications.outcome,

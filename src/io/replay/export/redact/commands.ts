@@ -5,6 +5,7 @@
 
 import type { Command } from '../../../../commands/command.ts';
 import type { Words, RedactedConfig } from './words.ts';
+import { ackIn, escalationIn, verdictIn } from './on-call.ts';
 import { evaluationIn } from './rules.ts';
 import { actorIn, mutedIn, pollersIn } from './state.ts';
 
@@ -64,12 +65,21 @@ export function redactedCommand(command: Command, words: CommandWords): readonly
           firing: command.firing.map((each) => names.fingerprint(each)),
           resolved: command.resolved.map((each) => names.fingerprint(each)),
           muted: command.muted.map((muted) => mutedIn(muted, words)),
-          verdicts: command.verdicts.map((verdict) => ({
-            ...verdict,
-            integration: names.integration(verdict.integration),
-          })),
+          verdicts: command.verdicts.map((verdict) => verdictIn(verdict, names)),
+          ...(command.escalation?.next && {
+            escalation: {
+              ...command.escalation,
+              next: escalationIn(command.escalation.next, names),
+            },
+          }),
         },
       ];
+    case 'ack':
+    case 'unack': {
+      const alerts = command.alerts.map((each) => names.fingerprint(each));
+      const own = command.kind === 'ack' ? ackIn(command, names) : command;
+      return [{ ...withoutActor(own, words), alerts }];
+    }
     case 'attempt':
     case 'lead':
     case 'lost':

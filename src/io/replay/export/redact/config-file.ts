@@ -20,6 +20,7 @@ import type { RuleGroup } from '../../../../commands/rule-groups.ts';
 import { durationText } from '../../../lib/time/durations.ts';
 import { allChecks } from '../../checks/check-of-alert.ts';
 import { checkOf } from './checks.ts';
+import { policyOf, promisesOf, scheduleOf } from './on-call.ts';
 import type { Pseudonyms } from './pseudonyms.ts';
 import type { Words } from './words.ts';
 
@@ -53,6 +54,7 @@ const LEAST: Readonly<Record<string, object>> = {
 
 export function configFileOf(config: Config, words: Words): string {
   const { names } = words;
+  const people = config.receivers.filter(({ isPerson }) => isPerson === true);
   const head =
     '# Redacted by tocsin export: names are replaced, integrations have no settings of their own.\n';
   // A new field of the configuration does not compile until it is written, or left out, here.
@@ -64,7 +66,7 @@ export function configFileOf(config: Config, words: Words): string {
       heartbeats: config.heartbeats?.map((heartbeat) => heartbeatOf(heartbeat, words)),
     },
     monitors: { monitors: ruleMonitorsOf(config, names) },
-    route: { route: routeOf(config.route, words, true) },
+    route: { route: routeOf(config.route, words, null) },
     inhibitRules: { inhibit_rules: config.inhibitRules.map((rule) => ruleOf(rule, words)) },
     timeIntervals: {
       time_intervals: config.timeIntervals.map(({ name, parts }) => ({
@@ -72,7 +74,15 @@ export function configFileOf(config: Config, words: Words): string {
         time_intervals: parts.map(partOf),
       })),
     },
-    receivers: { receivers: config.receivers.map((receiver) => receiverOf(receiver, names)) },
+    receivers: {
+      receivers: config.receivers
+        .filter(({ isPerson }) => isPerson !== true)
+        .map((receiver) => receiverOf(receiver, words)),
+      people: people.length === 0 ? undefined : people.map((person) => receiverOf(person, words)),
+    },
+    schedules: { schedules: config.schedules?.map((schedule) => scheduleOf(schedule, names)) },
+    escalations: { escalations: config.escalations?.map((policy) => policyOf(policy, names)) },
+    ackTimeoutMs: { ack_timeout: config.ackTimeoutMs && durationText(config.ackTimeoutMs) },
   };
   const file = Object.fromEntries(Object.values(sections).flatMap((each) => Object.entries(each)));
   return head + stringify(file, { lineWidth: 0, aliasDuplicateObjects: false });
@@ -142,7 +152,7 @@ function heartbeatOf(
   };
 }
 
-function routeOf(route: Route, words: Words, isRoot: boolean): object {
+function routeOf(route: Route, words: Words, parent: Route | null): object {
   const { names, patterns } = words;
   const intervals = (all: readonly string[]): readonly string[] =>
     all.map((name) => names.of('interval', name));
@@ -152,7 +162,10 @@ function routeOf(route: Route, words: Words, isRoot: boolean): object {
     group_wait: durationText(route.groupWaitMs),
     group_interval: durationText(route.groupIntervalMs),
     repeat_interval: durationText(route.repeatIntervalMs),
-    ...(isRoot
+    ...(route.escalation !== parent?.escalation && {
+      escalation: names.of('escalation', route.escalation ?? ''),
+    }),
+    ...(parent === null
       ? {}
       : {
           matchers: route.matchers.map((matcher) => matcherText(patterns.matcher(matcher))),
@@ -160,7 +173,7 @@ function routeOf(route: Route, words: Words, isRoot: boolean): object {
           mute_time_intervals: intervals(route.muteIntervals),
           active_time_intervals: intervals(route.activeIntervals),
         }),
-    routes: route.routes.map((child) => routeOf(child, words, false)),
+    routes: route.routes.map((child) => routeOf(child, words, route)),
   };
 }
 
@@ -173,13 +186,16 @@ function ruleOf(
   return { source_matchers: texts(sourceMatchers), target_matchers: texts(targetMatchers), equal };
 }
 
-function receiverOf({ integrations, name }: Receiver, names: Pseudonyms): object {
+function receiverOf(receiver: Receiver, words: Words): object {
+  const { integrations, isPerson, name } = receiver;
   const lists: Record<string, object[]> = {};
-  for (const { sendResolved, type } of integrations) {
-    const settings = { ...LEAST[type], send_resolved: sendResolved };
+  for (const { afterMs, sendResolved, type } of integrations) {
+    const after = afterMs === undefined ? undefined : durationText(afterMs);
+    const settings = { ...LEAST[type], send_resolved: sendResolved, after };
     (lists[`${type}_configs`] ??= []).push(settings);
   }
-  return { name: names.of('receiver', name), ...lists };
+  const pseudonym = words.names.of(isPerson === true ? 'person' : 'receiver', name);
+  return { name: pseudonym, ...lists, ...promisesOf(receiver, words) };
 }
 
 const WEEKDAYS = ['sunday', 'monday', 'tuesday', 'wednesday', 'thursday', 'friday', 'saturday'];

@@ -9,6 +9,7 @@ import type { Actor } from '../../../../commands/actor.ts';
 import type { Pollers } from '../../../../commands/polls.ts';
 import { expressionCheckKey } from '../../../../projections/conditions/compiled-checks.ts';
 import { checkKey } from '../../../../projections/match/checks.ts';
+import { groupOfTimer, offTickTimer } from '../../../../projections/on-call/off-ticks.ts';
 import type { Pages } from '../../../../projections/store/pages.ts';
 import { groupOf, routingOf, type GroupIdentity } from '../../../../projections/match/routing.ts';
 import type { Alert, Group, Notification, State } from '../../../../projections/state.ts';
@@ -24,6 +25,7 @@ import type { Origin } from '../../../../projections/tables/alerts.ts';
 import { allChecks, isPlain } from '../../checks/check-of-alert.ts';
 import { NotExported } from '../not-exported.ts';
 import { instanceNames } from './instances.ts';
+import { ackIn, contextIn, escalationIn, verdictIn } from './on-call.ts';
 import { labelSetIn, ruleRowIn } from './rules.ts';
 import type { RedactedConfig, Words } from './words.ts';
 
@@ -52,6 +54,7 @@ export function redactedState(state: State, words: Words, redacted: RedactedConf
       ...told,
       firing: prints(told.firing),
       resolved: prints(told.resolved),
+      ...(told.unresolved && { unresolved: prints(told.unresolved) }),
     })),
     ...(row.doubts === undefined
       ? {}
@@ -64,16 +67,16 @@ export function redactedState(state: State, words: Words, redacted: RedactedConf
         }),
     owed: integrations(row.owed, (id) => id),
     leaving: prints(row.leaving),
+    ...(row.escalation && {
+      escalation: { ...escalationIn(row.escalation, names), alerts: prints(row.escalation.alerts) },
+    }),
     last:
       row.last === null
         ? null
         : {
             ...row.last,
             muted: row.last.muted.map((muted) => mutedIn(muted, words)),
-            verdicts: row.last.verdicts.map((verdict) => ({
-              ...verdict,
-              integration: names.integration(verdict.integration),
-            })),
+            verdicts: row.last.verdicts.map((verdict) => verdictIn(verdict, names)),
           },
   });
   const print = (key: string): string => names.fingerprint(key);
@@ -88,6 +91,7 @@ export function redactedState(state: State, words: Words, redacted: RedactedConf
     heartbeat,
     alert: (key) => names.fingerprint(key),
     rule: print,
+    ack: print,
     imported: null,
   };
   // Each table is named, so that a new one does not compile until it is redacted. These have numbers and random ids only.
@@ -131,6 +135,7 @@ export function redactedState(state: State, words: Words, redacted: RedactedConf
       (key) => names.fingerprint(key),
       (row) => alertIn(row, groupKey, words),
     ),
+    acks: mapped(state.acks, print, (row) => ackIn(row, names)),
     groups: mapped(state.groups, groupKey, group),
     silences: mapped(state.silences, same, (row) => ({
       ...row,
@@ -175,7 +180,9 @@ export function redactedState(state: State, words: Words, redacted: RedactedConf
         throw new NotExported(`timers of the kind ${kind} cannot be redacted: report this`);
       return idIn === null ? null : `${kind}:${idIn(key.slice(kind.length + 1))}`;
     }),
-    flushTimers: mappedTimers(state.flushTimers, groupKey),
+    flushTimers: mappedTimers(state.flushTimers, (key) =>
+      groupOfTimer(key) === key ? groupKey(key) : offTickTimer(groupKey(groupOfTimer(key))),
+    ),
   };
 }
 
@@ -254,6 +261,7 @@ function notificationIn(row: Notification, groupOfKey: GroupNames, { names }: Wo
     firing: row.firing.map((each) => names.fingerprint(each)),
     resolved: row.resolved.map((each) => names.fingerprint(each)),
     node: names.of('node', row.node),
+    ...(row.onCall && { onCall: contextIn(row.onCall, names) }),
     lastResult: '',
   };
 }

@@ -1,12 +1,13 @@
 /** Events of notifications: the decision, each attempt and its outcome, and giving up. */
 
 import { z } from 'zod';
-import type { Flush, Reason } from '../../../../commands/decisions.ts';
+import type { Flush, Reason, Verdict } from '../../../../commands/decisions.ts';
 import type { Outcome } from '../../../../commands/delivery.ts';
 import { keyOf } from '../../../../projections/notifications/uncertain-deliveries.ts';
 import type { Notification } from '../../../../projections/state.ts';
 import type { GivenUpCause } from '../../../../projections/transitions.ts';
 import { timeText } from '../../../lib/time/time-text.ts';
+import { viaText } from '../../story/names.ts';
 import { defineEvent, type SelectedAlerts } from '../event-definition.ts';
 import { openEnum, timeField } from '../event-fields.ts';
 
@@ -28,13 +29,18 @@ export const decision = defineEvent(
     muted: z
       .array(z.object({ fingerprint: z.string(), by: z.array(z.string()).readonly() }))
       .readonly(),
+    /** The step that named the integration; absent for any other. */
+    via: z
+      .object({ round: z.number(), step: z.number(), schedule: z.string().nullable() })
+      .optional(),
   },
   {
     stage: 'decision',
     subject: ({ integration }) => integration,
-    text({ firing, group, muted, reason, resolved }, causeText) {
+    text({ firing, group, muted, reason, resolved, via }, causeText) {
       const causes = [...new Set(muted.flatMap(({ by }) => by))].map(causeText).join(', ');
       const counts = [
+        ...(via === undefined ? [] : [viaText(via)]),
         ...(firing.length === 0 ? [] : [`${firing.length} firing`]),
         ...(resolved.length === 0 ? [] : [`${resolved.length} resolved`]),
         ...(muted.length === 0 ? [] : [`${muted.length} muted by ${causes}`]),
@@ -47,7 +53,9 @@ export const decision = defineEvent(
     fromTransition: {
       decision({ flush, integration, notification, notify, reason }, position) {
         const what = notify ? 'notify' : 'withhold';
-        return [{ ...position, ...flushFields(flush), what, integration, reason, notification }];
+        const verdict = flush.verdicts.find((each) => each.integration === integration);
+        const fields = { ...flushFields(flush), what, integration, reason, notification } as const;
+        return [{ ...position, ...fields, ...verdictFields(verdict) }];
       },
     },
     fromCommand: {
@@ -61,10 +69,11 @@ export const decision = defineEvent(
         // ids are known only where there is one decision.
         const isOnly = !commands.some((other) => other.kind === 'flush' && other !== flush);
         let count = 0;
-        return flush.verdicts.map(({ integration, notify, reason }) => {
+        return flush.verdicts.map((verdict) => {
+          const { integration, notify, reason } = verdict;
           const what = notify ? 'notify' : 'withhold';
           const notification = notify && isOnly ? `${position.index}.${count++}` : null;
-          return { ...about, what, integration, reason, notification };
+          return { ...about, what, integration, reason, notification, ...verdictFields(verdict) };
         });
       },
     },
@@ -73,6 +82,10 @@ export const decision = defineEvent(
 
 function flushFields({ firing, group, muted, resolved, tick }: Flush) {
   return { group, tickAt: tick, firing, resolved, muted };
+}
+
+function verdictFields({ via }: Partial<Verdict> = {}) {
+  return { ...(via && { via }) };
 }
 
 /** All but the id are empty where the state is not known. */
@@ -178,6 +191,7 @@ const GIVEN_UP: Readonly<Record<GivenUpCause, string>> = {
   reload: 'the new configuration has no such group for its receiver',
   'group gone': 'its group was gone when the try failed',
   'alerts dropped': 'all its alerts ended over a day ago',
+  'escalation ended': 'its escalation has ended',
 };
 
 /** A notification was given up before it was delivered. */

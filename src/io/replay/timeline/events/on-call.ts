@@ -1,0 +1,214 @@
+/** Events of people: an acknowledgement and its end, a step of an escalation and the end of one. */
+
+import { z } from 'zod';
+import type { EscalationChange } from '../../../../commands/decisions.ts';
+import type { Labels } from '../../../../commands/labels.ts';
+import type { AckEndCause, EscalationEndCause } from '../../../../projections/transitions.ts';
+import { timeText } from '../../../lib/time/time-text.ts';
+import { alertName, receiverOf, stepName } from '../../story/names.ts';
+import { defineEvent, type SelectedAlerts } from '../event-definition.ts';
+import { actorField, actorSuffix, labelsField, openEnum, timeField } from '../event-fields.ts';
+
+/** The labels are empty where the state is not known. */
+const ACK_FIELDS = {
+  fingerprint: z.string(),
+  labels: labelsField,
+  author: z.string(),
+  actor: actorField,
+};
+
+interface Acknowledged {
+  readonly fingerprint: string;
+  readonly labels: Labels;
+}
+
+const ABOUT_ACK = {
+  stage: 'alert',
+  subject: ({ fingerprint, labels }: Acknowledged) =>
+    labels.length === 0 ? fingerprint : alertName(labels),
+  concerns: ({ fingerprint, labels }: Acknowledged, alerts: SelectedAlerts) =>
+    labels.length === 0 ? alerts.hasAny([fingerprint]) : alerts.select(labels, fingerprint),
+} as const;
+
+export const ack = defineEvent(
+  'ack',
+  {
+    ...ACK_FIELDS,
+    comment: z.string(),
+    /** 0 if it lasts until the alert resolves. */
+    expiresAt: timeField,
+  },
+  {
+    ...ABOUT_ACK,
+    text: (event) =>
+      `${ackText(event)}${actorSuffix(event.actor ?? undefined)} [${event.fingerprint}]`,
+    fromTransition: {
+      acknowledged: (
+        { ack: { author, comment, expiresAt }, actor, fingerprint, labels },
+        position,
+      ) => [{ ...position, what: 'ack', fingerprint, labels, author, comment, expiresAt, actor }],
+    },
+    fromCommand: {
+      ack({ actor = null, alerts, author, comment, durationMs }, position) {
+        const expiresAt = durationMs === null ? 0 : position.at + durationMs;
+        const fields = { labels: [], author, comment, expiresAt, actor };
+        return alerts.map((fingerprint) => ({ ...position, what: 'ack', fingerprint, ...fields }));
+      },
+    },
+  },
+);
+
+export function ackText({
+  author,
+  comment,
+  expiresAt,
+}: {
+  readonly author: string;
+  readonly comment: string;
+  readonly expiresAt: number;
+}): string {
+  const until = expiresAt === 0 ? '' : ` until ${timeText(expiresAt)}`;
+  return `acknowledged by ${author}${until}${comment === '' ? '' : ` (${comment})`}`;
+}
+
+const ACK_ENDS: Readonly<Record<AckEndCause, string>> = {
+  'by hand': 'was withdrawn',
+  expired: 'expired',
+  resolved: 'ended with the alert',
+};
+
+export const unack = defineEvent(
+  'unack',
+  { ...ACK_FIELDS, cause: openEnum<AckEndCause>() },
+  {
+    ...ABOUT_ACK,
+    text: (event) =>
+      `${unackText(event)}${actorSuffix(event.actor ?? undefined)} [${event.fingerprint}]`,
+    fromTransition: {
+      unacknowledged: ({ ack: { author }, actor, cause, fingerprint, labels }, position) => [
+        { ...position, what: 'unack', fingerprint, labels, author, cause, actor },
+      ],
+    },
+    fromCommand: {
+      unack({ actor = null, alerts }, position) {
+        const fields = { labels: [], author: '', cause: 'by hand', actor } as const;
+        return alerts.map((fingerprint) => ({
+          ...position,
+          what: 'unack',
+          fingerprint,
+          ...fields,
+        }));
+      },
+    },
+  },
+);
+
+export function unackText({
+  author,
+  cause,
+}: {
+  readonly author: string;
+  readonly cause: AckEndCause;
+}): string {
+  return `the acknowledgement${author === '' ? '' : ` of ${author}`} ${ACK_ENDS[cause]}`;
+}
+
+const ESCALATION_FIELDS = {
+  group: z.string(),
+  /** The name of the policy. */
+  escalation: z.string(),
+  round: z.number(),
+  step: z.number(),
+  /** The fingerprints of the alerts that it has notified. */
+  alerts: z.array(z.string()).readonly(),
+};
+
+const ABOUT_ESCALATION = {
+  stage: 'decision',
+  subject: ({ escalation }: { readonly escalation: string }) => escalation,
+  concerns: (event: { readonly alerts: readonly string[] }, alerts: SelectedAlerts) =>
+    alerts.hasAny(event.alerts),
+} as const;
+
+/** The position of the route only keeps equal keys apart. */
+const groupText = (key: string): string => key.replace(/^\d+ /, '');
+
+interface Reached {
+  readonly name: string;
+  readonly schedule: string | null;
+}
+
+export const step = defineEvent(
+  'step',
+  {
+    ...ESCALATION_FIELDS,
+    /** People and receivers, each with the schedule through which the step named it. */
+    reached: z.array(z.object({ name: z.string(), schedule: z.string().nullable() })).readonly(),
+    nextAt: timeField,
+  },
+  {
+    ...ABOUT_ESCALATION,
+    text: (event) =>
+      `${stepText(event)}; next step at ${timeText(event.nextAt)}; ${groupText(event.group)}`,
+    fromTransition: {
+      escalated({ escalation, group }, position) {
+        const { alerts, name, nextAt, round, step } = escalation;
+        const fields = { group, escalation: name, round, step, alerts, nextAt };
+        return [{ ...position, what: 'step', ...fields, reached: reachedByLastStep(escalation) }];
+      },
+    },
+  },
+);
+
+function reachedByLastStep({
+  reached,
+  round,
+  step,
+}: NonNullable<EscalationChange['next']>): readonly Reached[] {
+  const own = reached.filter((each) => each.round === round && each.step === step);
+  const schedules = new Map(
+    own.map(({ integration, schedule }) => [receiverOf(integration), schedule]),
+  );
+  return [...schedules].map(([name, schedule]) => ({ name, schedule }));
+}
+
+export function stepText(event: {
+  readonly round: number;
+  readonly step: number;
+  readonly reached: readonly Reached[];
+}): string {
+  const names = event.reached.map(({ name, schedule }) =>
+    schedule === null ? name : `${name} (on call in ${schedule})`,
+  );
+  return `${stepName(event)} reaches ${names.join(', ') || 'nobody'}`;
+}
+
+const ESCALATION_ENDS: Readonly<Record<EscalationEndCause, string>> = {
+  acknowledged: 'its alerts are acknowledged',
+  resolved: 'its alerts have resolved',
+  muted: 'its alerts are muted',
+  reload: 'a reload has removed its policy or its group',
+};
+
+/** An escalation has ended; `step` is the last one that it took. */
+export const stopped = defineEvent(
+  'stopped',
+  { ...ESCALATION_FIELDS, cause: openEnum<EscalationEndCause>() },
+  {
+    ...ABOUT_ESCALATION,
+    text: (event) => `${stoppedText(event)}; ${groupText(event.group)}`,
+    fromTransition: {
+      escalationEnded: ({ cause, escalation: { alerts, name, round, step }, group }, position) => [
+        { ...position, what: 'stopped', group, escalation: name, round, step, alerts, cause },
+      ],
+    },
+  },
+);
+
+export function stoppedText(event: {
+  readonly round: number;
+  readonly step: number;
+  readonly cause: EscalationEndCause;
+}): string {
+  return `ended after ${stepName(event)}: ${ESCALATION_ENDS[event.cause]}`;
+}
