@@ -6,6 +6,7 @@ import { request as httpRequest, type IncomingMessage } from 'node:http';
 import { describe, expect, it } from 'vitest';
 import { OPEN } from '../../src/io/http/auth/web-settings.ts';
 import { INITIAL_STATE } from '../../src/projections/initial.ts';
+import { receiver } from '../support/scenario-config.ts';
 import { openDesk, type Desk } from './harness.ts';
 
 describe('probes', () => {
@@ -85,8 +86,10 @@ describe('GET /api/v2/status', () => {
     });
   });
 
-  it('lists receivers', async () => {
-    const desk = await openDesk();
+  it('lists and counts receivers, without people', async () => {
+    const receivers = [receiver('team'), { ...receiver('kim'), isPerson: true }];
+    const desk = await openDesk({}, { receivers }, 8);
+    expect((await desk.get('/metrics')).text).toContain('\nalertmanager_integrations 1\n');
     expect((await desk.get('/api/v2/receivers')).json()).toEqual([{ name: 'team' }]);
   });
 });
