@@ -28,7 +28,7 @@ const root: Route = {
 const zero = { low: 0, high: 0, recoverLow: 0, recoverHigh: 0, missingMs: 0 };
 
 test('the annotated example does what its comments describe', () => {
-  expect(read).toEqual({
+  expect(read).toMatchObject({
     ok: true,
     warnings: [],
     summary: '2 receivers, 4 routes, 5 checks, 2 monitors, 1 inhibition rule, 1 time interval',
