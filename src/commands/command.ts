@@ -10,7 +10,7 @@ import { ackSchema, unackSchema, type Acknowledge, type Unacknowledge } from './
 import { adminSchema, type Admin } from './admin.ts';
 import { pushAlertsSchema, type PushAlerts } from './alerts.ts';
 import { applyConfigSchema, type ApplyConfig } from './config.ts';
-import { flushSchema, type Flush } from './decisions.ts';
+import { digestSchema, flushSchema, type Digest, type Flush } from './decisions.ts';
 import { attemptSchema, outcomeSchema, type Attempt, type Outcome } from './delivery.ts';
 import { evaluationSchema, type Evaluation } from './evaluation.ts';
 import { pingSchema, scheduleSchema, type Ping, type Schedule } from './heartbeats.ts';
@@ -47,6 +47,7 @@ export type Command =
   | SetSilence
   | ExpireSilence
   | Flush
+  | Digest
   | Attempt
   | Outcome
   | Clock
@@ -128,6 +129,7 @@ const FAMILIES: { readonly [K in CommandKind]: Family } = {
   },
   expireSilence: { tag: 5, version: 2, schema: expireSilenceSchema, upcasters: [withNull] },
   flush: { tag: 6, version: 1, schema: flushSchema, upcasters: [] },
+  digest: { tag: 30, version: 1, schema: digestSchema, upcasters: [] },
   attempt: { tag: 7, version: 1, schema: attemptSchema, upcasters: [] },
   outcome: { tag: 8, version: 3, schema: outcomeSchema, upcasters: [withZero, withNull] },
   clock: { tag: 9, version: 1, schema: clockSchema, upcasters: [] },

@@ -37,6 +37,10 @@ export const WITHHOLD_REASONS = [
 
 export type Reason = (typeof NOTIFY_REASONS)[number] | (typeof WITHHOLD_REASONS)[number];
 
+export function isNotifyReason(reason: Reason): boolean {
+  return (NOTIFY_REASONS as readonly Reason[]).includes(reason);
+}
+
 const fingerprints = list(text(16), LIMITS.alertsPerGroup);
 
 /** The integrations that one escalation remembers; beyond them it forgets the first. */
@@ -88,7 +92,13 @@ const verdictSchema = record(
     notify: flag,
     reason: oneOf([...NOTIFY_REASONS, ...WITHHOLD_REASONS]),
   },
-  { via: record(via) },
+  {
+    via: record(via),
+    /** The integration that it stands in for. */
+    fallbackFor: text(LIMITS.integrationKey),
+    /** True if it counts towards the limit of a digest. */
+    isCounted: flag,
+  },
 );
 
 export type Verdict = TypeOf<typeof verdictSchema>;
@@ -116,7 +126,27 @@ export const flushSchema = record(
     isOffTick: flag,
     /** Absent if the group has no escalation before and after. */
     escalation: escalationChangeSchema,
+    /** The integrations whose deadlines pass with it; absent without any. */
+    overdue: list(text(LIMITS.integrationKey), VERDICTS_MAX),
   },
 );
 
 export type Flush = { readonly kind: 'flush' } & TypeOf<typeof flushSchema>;
+
+/** What one digest has at most; the other groups follow in the next one. */
+export const DIGEST_GROUPS_MAX = 32_768;
+export const DIGEST_ALERTS_MAX = 131_072;
+
+export const digestSchema = record({
+  integration: text(LIMITS.integrationKey),
+  /** The end of the window, which it uses up. */
+  tick: time,
+  /** A group without alerts has nothing to tell any more. */
+  groups: list(
+    record({ group: text(LIMITS.groupKey), firing: fingerprints, resolved: fingerprints }),
+    DIGEST_GROUPS_MAX,
+  ),
+});
+
+/** The decision at the end of a digest's window. */
+export type Digest = { readonly kind: 'digest' } & TypeOf<typeof digestSchema>;

@@ -6,7 +6,7 @@
 
 import type { Command } from './command.ts';
 import type { Config } from './config.ts';
-import type { Flush } from './decisions.ts';
+import type { Digest, Flush } from './decisions.ts';
 import type { RuleResult } from './evaluation.ts';
 import { LIMITS } from './limits.ts';
 
@@ -79,10 +79,23 @@ function estimatedBytes(command: Command): number {
       return (
         18 * (command.firing.length + command.resolved.length) +
         command.muted.reduce((sum, { by }) => sum + 20 + mostBytes(by), 0) +
-        command.verdicts.reduce((sum, { integration }) => sum + 64 + mostBytes([integration]), 0) +
+        command.verdicts.reduce(
+          (sum, { fallbackFor, integration }) =>
+            sum +
+            64 +
+            mostBytes([integration]) +
+            (fallbackFor === undefined ? 0 : mostBytes([fallbackFor])),
+          0,
+        ) +
+        mostBytes(command.overdue ?? []) +
         reachedBytes(command) +
         mostBytes([command.group]) +
         512
+      );
+    case 'digest':
+      return command.groups.reduce(
+        (sum, part) => sum + digestPartBytes(part),
+        512 + mostBytes([command.integration]),
       );
     case 'imported':
       return command.notified.reduce(
@@ -104,6 +117,11 @@ function estimatedBytes(command: Command): number {
     default:
       return 512;
   }
+}
+
+/** What one group takes in a digest. */
+export function digestPartBytes({ firing, group, resolved }: Digest['groups'][number]): number {
+  return 18 * (firing.length + resolved.length) + mostBytes([group]) + 16;
 }
 
 /** Each may also be in a verdict. */

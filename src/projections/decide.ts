@@ -8,23 +8,33 @@
  * next call, and no decision is made twice.
  */
 
-import { causeText } from '../commands/causes.ts';
-import type { Flush, Muted, Reason, Verdict } from '../commands/decisions.ts';
+import {
+  isNotifyReason,
+  VERDICTS_MAX,
+  type Flush,
+  type Muted,
+  type Reason,
+  type Verdict,
+} from '../commands/decisions.ts';
 import { integrationKey, type Integration } from '../commands/config.ts';
 import { fittedFlush } from '../commands/entry-size.ts';
 import { LIMITS } from '../commands/limits.ts';
 import { certainlyNotified } from './notifications/uncertain-deliveries.ts';
 import { gapsSince } from './series/gaps.ts';
+import { alertsNow } from './alerts/group-alerts.ts';
 import { isDecidedNext, STILL_SENDING } from './alerts/missed-ticks.ts';
 import type { LocalTimeIn } from './suppressors/muting.ts';
 import { configOf, routeOfGroup, routingOf, type RouteNode } from './match/routing.ts';
 import { selectionFor } from './on-call/announced.ts';
-import { directoryOf } from './on-call/directory.ts';
+import { DigestCounts } from './on-call/digest-verdicts.ts';
+import { HELD, integrationOfTimer } from './on-call/digest-windows.ts';
 import { planEscalation } from './on-call/escalation-plan.ts';
+import { withFallbackVerdicts } from './on-call/fallback-verdicts.ts';
 import { withFurtherVerdicts } from './on-call/further-verdicts.ts';
+import { usesOnCall } from './on-call/group-parts.ts';
 import { groupOfTimer, offTickAt } from './on-call/off-ticks.ts';
-import type { Alert, UncertainDelivery, Group, State, LastNotified } from './state.ts';
-import { sorted, type Steps } from './store/steps.ts';
+import type { UncertainDelivery, Group, State, LastNotified } from './state.ts';
+import type { Steps } from './store/steps.ts';
 import { Suppressions } from './suppressors/suppressions.ts';
 import { get } from './store/table.ts';
 import { someDue } from './store/timers.ts';
@@ -52,7 +62,9 @@ export function* decide(
   now: number,
   options: DecideOptions,
 ): Steps<readonly Flush[]> {
-  const due = someDue(state.flushTimers, options.dueBy ?? now, options.groupsMax);
+  const due = someDue(state.flushTimers, options.dueBy ?? now, options.groupsMax).filter(
+    ({ key }) => integrationOfTimer(key) === null,
+  );
   // A tick also takes the steps that are due, so a group is decided once.
   const timers = new Map(due.map(({ key }) => [groupOfTimer(key), key]));
   const isTickDue = (key: string): boolean =>
@@ -71,52 +83,42 @@ export function* decideGroups(
   if (keys.length === 0) return [];
   const suppressions = yield* Suppressions.at({ state, now, localTimeIn: options.localTimeIn });
   const isEnough = options.startBudget?.();
+  const turn = { suppressions, digests: new DigestCounts(state) };
   const flushes: Flush[] = [];
   for (const key of keys) {
     const group = get(state.groups, groupOfTimer(key));
     if (group === undefined) continue;
-    flushes.push(yield* flushOf(state, now, key, group, suppressions, options));
+    flushes.push(yield* flushOf(state, now, key, group, turn, options));
     if (isEnough?.() === true) break;
     yield;
   }
   return flushes;
 }
 
-/** Alerts of one group that are processed between two pauses. */
-const ALERTS_PER_STEP = 500;
+/** What the decisions of one call share. */
+interface Turn {
+  readonly suppressions: Suppressions;
+  readonly digests: DigestCounts;
+}
 
 function* flushOf(
   state: State,
   now: number,
   timer: string,
   group: Group,
-  suppressions: Suppressions,
+  { digests, suppressions }: Turn,
   { localTimeIn, onOmitted, senders }: Pick<DecideOptions, 'localTimeIn' | 'onOmitted' | 'senders'>,
 ): Steps<Flush> {
   const { config } = configOf(state).command;
   const key = groupOfTimer(timer);
   const isTick = key === timer;
   const node = routeOfGroup(state, group);
-  const muted: Muted[] = [];
-  const mutedEnds: Muted[] = [];
-  const mutedFiring: Muted[] = [];
-  const firing: string[] = [];
-  const resolved: string[] = [];
-  let count = 0;
-  for (const [fingerprint, alert] of yield* alertsOf(state, group)) {
-    yield* suppressions.lookInto(alert.labels);
-    const causes = suppressions.inRoute(fingerprint, alert.labels, group.route);
-    if (causes.length > 0) {
-      const each = { fingerprint, by: causes.slice(0, LIMITS.causesPerAlert).map(causeText) };
-      muted.push(each);
-      (alert.resolved ? mutedEnds : mutedFiring).push(each);
-    } else {
-      const list = alert.resolved ? resolved : firing;
-      if (list.length < LIMITS.alertsPerGroup) list.push(fingerprint);
-    }
-    if (++count % ALERTS_PER_STEP === 0) yield;
-  }
-  const alerts = { firing, resolved, mutedEnds: mutedEnds.map(({ fingerprint }) => fingerprint) };
+  const { alerts, count, muted, mutedEnds, mutedFiring } = yield* alertsNow(
+    state,
+    group,
+    suppressions,
+  );
+  const { firing, resolved } = alerts;
   const receiver = routingOf(config).receivers.get(group.receiver);
   let verdicts: readonly Verdict[] = (isTick ? (receiver?.integrations ?? []) : []).flatMap(
     (integration): Verdict[] => {
@@ -133,7 +135,7 @@ function* flushOf(
             resolved: selection.resolved,
           })
         : 'this build has no such integration';
-      return [{ integration: name, notify: isNotify(reason), reason }];
+      return [{ integration: name, notify: isNotifyReason(reason), reason }];
     },
   );
   let about: Omit<Flush, 'muted' | 'verdicts'> = {
@@ -143,7 +145,7 @@ function* flushOf(
     firing,
     resolved,
   };
-  if (directoryOf(config).isInUse) {
+  if (usesOnCall(config, group)) {
     const plan = yield* planEscalation({
       state,
       now,
@@ -153,14 +155,23 @@ function* flushOf(
       firing,
       isTick,
     });
-    verdicts = yield* withFurtherVerdicts(verdicts, {
-      state,
-      group,
-      alerts,
-      plan,
-      senders,
-      isTick,
-    });
+    const further = { state, group, alerts, plan, senders, isTick };
+    const { overdue, verdicts: all } = yield* withFallbackVerdicts(
+      yield* withFurtherVerdicts(verdicts, further),
+      {
+        ...further,
+        now,
+        asReceiver: (name, { integration }, selection) =>
+          reasonFor(state, now, { ...selection, group, name, node, integration }),
+      },
+    );
+    verdicts = yield* digests.applied(all.slice(0, VERDICTS_MAX), group, firing);
+    // A group that only waits for ends withholds nothing.
+    if (group.alerts.length === 0)
+      verdicts = verdicts.filter(
+        (each) => each.notify || each.reason === HELD || each.reason === STILL_SENDING,
+      );
+    if (overdue.length > 0) about = { ...about, overdue };
     if (plan.change !== undefined) about = { ...about, escalation: plan.change };
     if (!isTick) about = { ...about, tick: offTickAt(group), isOffTick: true };
   }
@@ -263,33 +274,4 @@ function hasEnded(
 function hasNew(now: readonly string[], before: readonly string[]): boolean {
   const known = new Set(before);
   return now.some((fingerprint) => !known.has(fingerprint));
-}
-
-const NOTIFY: ReadonlySet<Reason> = new Set([
-  'first notification',
-  'new alerts added',
-  'some alerts resolved',
-  'all alerts resolved',
-  'repeat interval elapsed',
-]);
-
-function isNotify(reason: Reason): boolean {
-  return NOTIFY.has(reason);
-}
-
-type AlertEntry = readonly [fingerprint: string, alert: Alert];
-
-/** The alerts of a group, the longest-lasting first. */
-function* alertsOf(state: State, group: Group): Steps<readonly AlertEntry[]> {
-  const alerts: AlertEntry[] = [];
-  let count = 0;
-  for (const fingerprint of group.alerts) {
-    const alert = get(state.alerts, fingerprint);
-    if (alert !== undefined) alerts.push([fingerprint, alert]);
-    if (++count % (8 * ALERTS_PER_STEP) === 0) yield;
-  }
-  return yield* sorted(
-    alerts,
-    ([a, left], [b, right]) => left.startsAt - right.startsAt || (a < b ? -1 : 1),
-  );
 }

@@ -27,6 +27,8 @@
  *     has any. Each firing alert of a rule has a label set.
  * 15. A series has a track for exactly the inputs that match it. An instance lists exactly the series whose tracks name it,
  *     has some unless it has no captures, and is listed by its check. A level fires exactly while its alert does.
+ * 16. An alert counts exactly the groups that list it as departed. A held group is listed by the row of its digest, which
+ *     has an open window or a digest that is not final.
  */
 
 /* oxlint-disable walks/in-steps -- Tests and the simulator call these, and no node does. */
@@ -41,6 +43,7 @@ import { NOT_OURS } from './notifications/imported.ts';
 import { ruleIndexOf } from './prometheus/definitions.ts';
 import { ruleTimer } from './prometheus/evaluations.ts';
 import { ackTimer } from './on-call/acks.ts';
+import { digestTimer } from './on-call/digest-windows.ts';
 import { offTickAt, offTickTimer } from './on-call/off-ticks.ts';
 import { rowAt, rowsOf } from './store/pages.ts';
 import { hasRule } from './rules.ts';
@@ -70,6 +73,7 @@ export function checkState(state: State): void {
   for (const fault of faultsOfConditions(state)) hold(15, false, fault);
   checkHeartbeats(state);
   checkAlertingRules(state);
+  checkPromises(state);
 }
 
 /** 1. */
@@ -170,6 +174,9 @@ export function checkTimers(state: State): void {
     flushes.take(key, group.nextFlush);
     if (offTickAt(group) !== 0) flushes.take(offTickTimer(key), offTickAt(group));
   }
+  for (const [key, { endsAt }] of entries(state.digests)) {
+    if (endsAt > 0) flushes.take(digestTimer(key), endsAt);
+  }
   for (const [key, { expiresAt }] of entries(state.acks)) {
     if (expiresAt > 0) fold.take(ackTimer(key), expiresAt);
   }
@@ -244,7 +251,7 @@ const NO_GROUPS: ReadonlySet<string> = new Set();
 /** 5. */
 export function checkGroup(state: Pick<State, 'alerts'>, key: string, group: Group): void {
   const alerts = new Set(group.alerts);
-  hold(5, alerts.size > 0, `group ${key} holds nothing`);
+  hold(5, alerts.size > 0 || group.departed !== undefined, `group ${key} holds nothing`);
   hold(5, alerts.size === group.alerts.length, `group ${key} has an alert twice`);
   for (const each of alerts) hold(5, get(state.alerts, each) !== undefined, `${key}: no ${each}`);
   for (const each of group.leaving) hold(5, alerts.has(each), `${each} leaves ${key} twice`);
@@ -389,6 +396,28 @@ function checkAlertingRules(state: State): void {
     const isHeld = get(state.labelSets, key)?.alerts.some(({ phase }) => phase === 'firing');
     hold(14, isHeld === true, `no rule would end alert ${key}`);
   }
+}
+
+/** 16. */
+function checkPromises({ alerts, digests, groups, notifications }: State): void {
+  const listed = new Map<string, ReadonlySet<string>>();
+  for (const [key, { endsAt, groups: held, owed }] of entries(digests)) {
+    const status = get(notifications, owed ?? '')?.status;
+    const isLive = owed === null ? endsAt > 0 : status === 'owed' || status === 'trying';
+    hold(16, isLive, `the digest of ${key} waits for nothing`);
+    listed.set(key, new Set(held));
+  }
+  const counts = new Map<string, number>();
+  for (const [key, { departed = [], held = {} }] of entries(groups)) {
+    for (const each of departed) counts.set(each, (counts.get(each) ?? 0) + 1);
+    for (const each of Object.keys(held))
+      hold(16, listed.get(each)?.has(key) === true, `no digest of ${each} would have ${key}`);
+  }
+  for (const [key, { awaitedBy }] of entries(alerts)) {
+    hold(16, awaitedBy === counts.get(key), `alert ${key} counts ${awaitedBy} groups that wait`);
+    counts.delete(key);
+  }
+  hold(16, counts.size === 0, `groups wait for ${counts.size} alerts that do not exist`);
 }
 
 function hold(invariant: number, holds: boolean, otherwise: string): void {

@@ -16,6 +16,7 @@ import type { Attempt } from '../commands/delivery.ts';
 import { bytesOf, ENTRY_BYTES, ENTRY_COMMANDS } from '../commands/entry-size.ts';
 import { decide, type DecideOptions } from './decide.ts';
 import { dueSchedules, type NextCronTime } from './heartbeats/schedules.ts';
+import { decideDigests } from './on-call/digest-decisions.ts';
 import { hasPending } from './series/gaps.ts';
 import type { LocalTimeIn } from './suppressors/muting.ts';
 import type { State } from './state.ts';
@@ -84,13 +85,23 @@ export function* nextCommandsInSteps(
   const deadline = nextTimer(state.foldTimers);
   const needsClock = deadline <= now || owesSignOfLife(state, now, appliedAt);
   const dueBy = needsClock ? Math.min(appliedAt, deadline - 1) : now;
-  const flushes =
+  const decisions =
     dueBy < holdUntil
       ? []
-      : yield* decide(state, now, { ...options, dueBy, groupsMax: GROUPS_MAX });
+      : yield* dueDecisions(state, now, { ...options, dueBy, groupsMax: GROUPS_MAX });
   const schedules = yield* dueSchedules(state, now, options.nextCronTime);
-  const commands = [...schedules, ...flushes, ...(yield* dueAttempts(state, dueBy, options))];
+  const commands = [...schedules, ...decisions, ...(yield* dueAttempts(state, dueBy, options))];
   return needsClock ? [{ kind: 'clock' }, ...commands] : commands;
+}
+
+/** The end of a window goes first and alone: it changes what the next decisions hold. */
+function* dueDecisions(
+  state: State,
+  now: number,
+  options: DecideOptions,
+): Steps<readonly Command[]> {
+  const digests = yield* decideDigests(state, now, options);
+  return digests.length > 0 ? digests : yield* decide(state, now, options);
 }
 
 function* dueAttempts(

@@ -31,6 +31,7 @@ import { notePoll, reloadPolls, reportPolls, setPollers } from './monitors/polls
 import { attempt, notificationDue, outcome } from './notifications/notifications.ts';
 import { evaluate, ruleDue } from './prometheus/evaluations.ts';
 import { ackDue, acknowledge, postponeAcks, unacknowledge } from './on-call/acks.ts';
+import { digest } from './on-call/digests.ts';
 import { reviewEscalations } from './on-call/escalation-ends.ts';
 import { IdSet } from './store/id-set.ts';
 import { NameIndex } from './store/name-index.ts';
@@ -273,6 +274,9 @@ function* reduce(
       return;
     case 'flush':
       yield* flush(tx, command);
+      return;
+    case 'digest':
+      yield* digest(tx, command);
       return;
     case 'attempt':
       attempt(tx, command);

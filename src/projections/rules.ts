@@ -154,6 +154,8 @@ export const RULES = {
   /** Alerts can be acknowledged. */
   acks: { since: 8, kind: 'ack' },
   unacks: { since: 8, kind: 'unack' },
+  /** The leader decides the end of a digest's window. */
+  digests: { since: 8, kind: 'digest' },
   /** Groups escalate, and receivers make promises of delivery. */
   onCall: {
     since: 8,

@@ -12,6 +12,7 @@ import { ALERTS } from './tables/alerts.ts';
 import { AUDIT } from './tables/audit.ts';
 import { INSTANCES, TRACKS } from './tables/conditions.ts';
 import { CONFIG } from './tables/config.ts';
+import { DIGESTS } from './tables/digests.ts';
 import { FACTS } from './tables/facts.ts';
 import { GENERATIONS } from './tables/generations.ts';
 import { GROUPS } from './tables/groups.ts';
@@ -53,6 +54,7 @@ export const TABLES = {
   silences: SILENCES,
   withheld: WITHHELD,
   notifications: NOTIFICATIONS,
+  digests: DIGESTS,
   failures: FAILURES,
   imported: IMPORTED,
   members: MEMBERS,

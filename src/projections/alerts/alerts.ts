@@ -114,8 +114,12 @@ function merged(before: Alert | undefined, pushed: Alert): Alert {
     wakeAt: before.wakeAt,
     groups: before.groups,
   };
-  const clocked = offsetMs === undefined ? row : { ...row, offsetMs };
+  const clocked = withAwaited(offsetMs === undefined ? row : { ...row, offsetMs }, before);
   return before.firedIndex === undefined ? clocked : { ...clocked, firedIndex: before.firedIndex };
+}
+
+function withAwaited(row: Alert, before: Alert | undefined): Alert {
+  return before?.awaitedBy === undefined ? row : { ...row, awaitedBy: before.awaitedBy };
 }
 
 function mergedTimes(
@@ -241,7 +245,7 @@ function fireRaised(
     wakeAt: before?.wakeAt ?? 0,
     groups: before?.groups ?? [],
   };
-  fire(tx, key, row, { check: origin.check, value, pushedBy: null });
+  fire(tx, key, withAwaited(row, before), { check: origin.check, value, pushedBy: null });
   return null;
 }
 
@@ -341,7 +345,11 @@ export function alertDue(tx: Transaction, key: string): void {
     const updatedAt = hasRule(tx, 'gaps') ? tx.at : alert.updatedAt;
     const endsAt = clientTimeOf(expiresAt, alert);
     tx.put('alerts', key, withWakeUp(tx, key, { ...alert, endsAt, updatedAt }));
-  } else if (alert.resolved && alert.groups.length === 0 && isOld(alert, tx.at)) {
+  } else if (
+    alert.resolved &&
+    alert.groups.length + (alert.awaitedBy ?? 0) === 0 &&
+    isOld(alert, tx.at)
+  ) {
     tx.remove('alerts', key);
     if (alert.origin !== null) countCheckAlert(tx, -1);
   } else {

@@ -8,18 +8,33 @@
 import { integrationKey } from '../../commands/config.ts';
 import type { Flush } from '../../commands/decisions.ts';
 import { gapsSince } from '../series/gaps.ts';
-import { MEMBERS_PER_STEP, removeMembers, removeResolved } from './groups.ts';
+import {
+  intervalOf,
+  MEMBERS_PER_STEP,
+  removeDeparted,
+  removeMembers,
+  removeResolved,
+} from './groups.ts';
 import { catchUp, STILL_SENDING } from './missed-ticks.ts';
 import { oweNotification, replaceNotification } from '../notifications/notifications.ts';
 import { Contents } from '../notifications/contents.ts';
-import { withoutAwaited } from '../on-call/announced.ts';
+import { isPromisedEnds, withoutAwaited } from '../on-call/announced.ts';
+import { awaitedOf } from '../on-call/departed.ts';
+import { windowMs, withHeld } from '../on-call/digest-windows.ts';
 import { directoryOf, receiverOfKey, recipientOf, type Recipient } from '../on-call/directory.ts';
 import { withoutOwedSteps } from '../on-call/escalation-ends.ts';
 import { ESCALATION_ENDED, isOvertaken, withDecided } from '../on-call/escalations.ts';
+import {
+  isFallbackOvertaken,
+  withDeadline,
+  withFallbacks,
+  withoutIdleDeadlines,
+} from '../on-call/fallbacks.ts';
+import { usesOnCall } from '../on-call/group-parts.ts';
 import { offTickAt } from '../on-call/off-ticks.ts';
 import { hasRule } from '../rules.ts';
 import { configOf, integrationsOf, routeOfGroup, routingOf } from '../match/routing.ts';
-import type { Group, LastNotified } from '../state.ts';
+import type { Alert, Group, LastNotified } from '../state.ts';
 import type { Steps } from '../store/steps.ts';
 import type { Transaction } from '../transaction.ts';
 import type { GivenUp } from '../transitions.ts';
@@ -57,10 +72,20 @@ export function* flush(tx: Transaction, command: Flush): Steps<void> {
     tx.note({ kind: 'ignored', command: 'flush', subject: key, why });
     return;
   }
-  const escalated = withDecided(tx, group, command);
+  if (isFallbackOvertaken(group, command)) {
+    const why = `an integration of its group has delivered in time: ${key}`;
+    tx.note({ kind: 'ignored', command: 'flush', subject: key, why });
+    return;
+  }
+  const escalated = withHeld(
+    tx,
+    withFallbacks(tx, withDecided(tx, group, command), command),
+    command,
+  );
   yield* command.isOffTick === true
     ? offTick(tx, escalated, command)
     : tick(tx, escalated, command);
+  if (group.departed !== undefined) yield* reviewDeparted(tx, key);
 }
 
 /** A decision between ticks changes only what its verdicts notify, and what an escalation that it ends has owed. */
@@ -74,31 +99,39 @@ function* offTick(tx: Transaction, group: Group, command: Flush): Steps<void> {
     if (replaceNotification(tx, before, { cause: 'newer decision', replacedBy }))
       delete owed[integration];
   }
-  yield* oweDecided(tx, group, command, ids, owed);
-  const after = { ...group, owed };
+  const after = { ...(yield* oweDecided(tx, group, command, ids, owed)), owed };
   tx.put('groups', key, after.escalation === undefined ? withoutOwedSteps(tx, after) : after);
 }
 
-/** Notes each verdict, and adds its notification to `owed` unless an earlier one stays there. */
+/** Notes each verdict, and adds its notification to `owed` unless an earlier one stays there. Returns the group with their deadlines. */
 function* oweDecided(
   tx: Transaction,
   group: Group,
   command: Flush,
   ids: readonly (string | null)[],
   owed: Record<string, string>,
-): Steps<void> {
+): Steps<Group> {
   const { route } = routeOfGroup(tx, group);
   const contents = new Contents(tx, group, command);
+  const isInUse = usesOnCall(configOf(tx).command.config, group);
+  let after = group;
   for (const [position, verdict] of command.verdicts.entries()) {
     const { integration, notify, reason } = verdict;
     const id = ids[position] ?? null;
-    const notification = id === null ? null : (owed[integration] ?? id);
+    const content =
+      id === null || owed[integration] !== undefined ? null : yield* contents.of(verdict);
+    // A muted end has been undone since the decision.
+    const isVoid = isInUse && content?.alerts.length === 0;
+    const notification = id === null || isVoid ? null : (owed[integration] ?? id);
     tx.note({ kind: 'decision', flush: command, integration, notify, reason, notification });
-    if (id === null || owed[integration] !== undefined) continue;
+    if (id === null || content === null || isVoid) continue;
     owed[integration] = id;
     const before = { doubt: group.doubts?.[integration], repeatIntervalMs: route.repeatIntervalMs };
-    oweNotification(tx, id, yield* contents.of(verdict), before);
+    oweNotification(tx, id, content, before);
+    if (isInUse && content.firing.length > 0)
+      after = withDeadline(tx, command.group, after, integration);
   }
+  return after;
 }
 
 function* tick(tx: Transaction, group: Group, command: Flush): Steps<void> {
@@ -117,7 +150,7 @@ function* tick(tx: Transaction, group: Group, command: Flush): Steps<void> {
     const position = command.verdicts.findIndex((each) => each.integration === integration);
     const givenUp: GivenUp =
       position === -1
-        ? withoutVerdict(tx, integration)
+        ? withoutVerdict(tx, group, integration)
         : { cause: 'newer decision', replacedBy: ids[position] ?? null };
     // A notification with a running attempt stays, also if the attempt was running when the
     // decision was made; one that only waits is replaced or dropped.
@@ -127,8 +160,7 @@ function* tick(tx: Transaction, group: Group, command: Flush): Steps<void> {
   const isStillSending =
     Object.keys(owed).length > 0 || (keeps.size > 0 && hasRule(tx, 'overtaking'));
   const told: Record<string, LastNotified> = { ...group.told };
-  const { groupIntervalMs } = routeOfGroup(tx, group).route;
-  if (command.verdicts.length === 0) {
+  if (command.verdicts.length === 0 && group.alerts.length > 0) {
     const reason = 'the receiver has no integrations';
     const integration = group.receiver;
     tx.note({
@@ -140,33 +172,35 @@ function* tick(tx: Transaction, group: Group, command: Flush): Steps<void> {
       notification: null,
     });
   }
-  yield* oweDecided(tx, group, command, ids, owed);
+  const decided = yield* oweDecided(tx, group, command, ids, owed);
   for (const { integration, reason } of command.verdicts) {
     if (reason !== 'resolved notices are off for this integration') continue;
     const { firing, resolved } = command;
     told[integration] = { at: tx.at, firing, resolved, notification: '' };
   }
-  const { regularTick, ...rest } = group;
+  const { regularTick, ...rest } = decided;
   const nextFlush =
     regularTick !== undefined && undecided.length > 0
       ? regularTick
-      : tickAfter(group.nextFlush, groupIntervalMs, tx.at);
+      : tickAfter(group.nextFlush, intervalOf(tx, group), tx.at);
   tx.clearTimer('flushTimers', key, group.nextFlush);
   tx.setTimer('flushTimers', key, nextFlush);
   countWithheld(tx, command, group);
   const { muted, verdicts } = command;
-  const flushed: Group = {
+  const flushed = withoutIdleDeadlines(tx, key, {
     ...rest,
     told,
     owed,
     nextFlush,
     flushed: true,
     // An integration that is still being notified of an alert must be notified of its end later.
-    leaving: isStillSending ? [] : yield* leavingMembers(tx, group, command),
+    leaving:
+      isStillSending || group.held !== undefined ? [] : yield* leavingMembers(tx, group, command),
     last: { index: tx.index, at: tx.at, muted, verdicts },
-  };
+  });
   tx.put('groups', key, flushed);
-  if (Object.keys(owed).length === 0) yield* removeResolved(tx, key, flushed);
+  if (Object.keys(owed).length === 0 && group.held === undefined)
+    yield* removeResolved(tx, key, flushed);
   else if (hasRule(tx, 'rowExpiry')) yield* dropOverdue(tx, command, flushed);
   // The attempt may have ended since the decision was made.
   if (keeps.size > 0) catchUp(tx, key);
@@ -180,16 +214,19 @@ function undecidedBy(tx: Transaction, group: Group, { verdicts }: Flush): readon
     .filter((name) => !verdicts.some(({ integration }) => integration === name));
 }
 
-function withoutVerdict(tx: Transaction, integration: string): GivenUp {
+function withoutVerdict(tx: Transaction, group: Group, integration: string): GivenUp {
   const { config } = configOf(tx).command;
   const exists = directoryOf(config).isInUse && recipientOf(config, integration) !== undefined;
-  return exists ? ESCALATION_ENDED : { cause: 'integration gone', replacedBy: null };
+  if (!exists) return { cause: 'integration gone', replacedBy: null };
+  const isOfStep =
+    group.fallbacks?.[integration] === undefined && receiverOfKey(integration) !== group.receiver;
+  return isOfStep ? ESCALATION_ENDED : { cause: 'newer decision', replacedBy: null };
 }
 
 /** A muted alert that has resolved since the decision stays for those who are promised its end. */
 function* leavingMembers(tx: Transaction, group: Group, command: Flush): Steps<readonly string[]> {
   const waits = (key: string, { receiver }: Recipient): boolean =>
-    receiver.resolvesAlways === true &&
+    isPromisedEnds(group, key, receiver) &&
     !command.verdicts.some(
       ({ integration, notify, reason }) =>
         integration === key && (notify || reason === 'this build has no such integration'),
@@ -203,11 +240,12 @@ function* leavingMembers(tx: Transaction, group: Group, command: Flush): Steps<r
 }
 
 /** A reload in the millisecond of a tick restarts the group with the same tick, so the tick does not show that a decision is outdated. */
-function isForOtherIntegrations(tx: Transaction, { receiver }: Group, command: Flush): boolean {
+function isForOtherIntegrations(tx: Transaction, group: Group, command: Flush): boolean {
+  const { receiver } = group;
   const { at, command: applied } = configOf(tx);
-  if (at !== command.tick || command.isOffTick === true) return false;
+  if (at !== command.tick || command.isOffTick === true || group.alerts.length === 0) return false;
   const integrations = integrationsOf(routingOf(applied.config), receiver);
-  const { isInUse } = directoryOf(applied.config);
+  const isInUse = usesOnCall(applied.config, group);
   const verdicts = command.verdicts.filter(
     (each) => !isInUse || receiverOfKey(each.integration) === receiver,
   );
@@ -223,21 +261,54 @@ function isForOtherIntegrations(tx: Transaction, { receiver }: Group, command: F
  */
 function* dropOverdue(tx: Transaction, command: Flush, group: Group): Steps<void> {
   const { group: key } = command;
-  const offeredMs = Math.max(END_OFFERED_MS, 2 * routeOfGroup(tx, group).route.groupIntervalMs);
+  const offeredMs = offeredMsOf(tx, group);
   const overdue: string[] = [];
   for (const [i, fingerprint] of (yield* resolvedMembers(tx, command)).entries()) {
     if (i % MEMBERS_PER_STEP === 0) yield;
     const alert = tx.get('alerts', fingerprint);
     // It may have left since the decision was made.
     if (alert === undefined || !alert.groups.includes(key)) continue;
-    // Gaps do not count, because nothing is sent in a gap.
-    if (tx.at - alert.updatedAt - gapsSince(tx.facts, alert.updatedAt) < offeredMs) continue;
+    if (!isOverdue(tx, alert, offeredMs)) continue;
     overdue.push(fingerprint);
     const { receiver } = group;
     tx.note({ kind: 'dropped', fingerprint, labels: alert.labels, group: key, receiver });
   }
   if (overdue.length === 0) return;
   yield* removeMembers(tx, key, group, overdue);
+  if (tx.get('groups', key) !== undefined) return;
+  for (const id of Object.values(group.owed)) replaceNotification(tx, id, ALERTS_DROPPED);
+}
+
+/** The wait for a digest does not count. */
+function offeredMsOf(tx: Transaction, group: Group): number {
+  const heldMs = Math.max(0, ...Object.keys(group.held ?? {}).map((each) => windowMs(tx, each)));
+  return Math.max(END_OFFERED_MS, 2 * intervalOf(tx, group), 2 * heldMs);
+}
+
+/** Gaps do not count, because nothing is sent in a gap. */
+function isOverdue(tx: Transaction, { updatedAt }: Alert, offeredMs: number): boolean {
+  return tx.at - updatedAt - gapsSince(tx.facts, updatedAt) >= offeredMs;
+}
+
+/** Forgets the departed alerts whose end nobody waits for any more, or was offered for a day. */
+function* reviewDeparted(tx: Transaction, key: string): Steps<void> {
+  const group = tx.get('groups', key);
+  if (group?.departed === undefined) return;
+  const awaited = new Set(yield* awaitedOf(tx, group, group.departed));
+  const offeredMs = offeredMsOf(tx, group);
+  const done: string[] = [];
+  for (const [i, fingerprint] of group.departed.entries()) {
+    if (i % MEMBERS_PER_STEP === 0) yield;
+    const alert = tx.get('alerts', fingerprint);
+    if (alert !== undefined && awaited.has(fingerprint)) {
+      if (!alert.resolved || !isOverdue(tx, alert, offeredMs)) continue;
+      const { receiver } = group;
+      tx.note({ kind: 'dropped', fingerprint, labels: alert.labels, group: key, receiver });
+    }
+    done.push(fingerprint);
+  }
+  if (done.length === 0) return;
+  yield* removeDeparted(tx, key, group, done);
   if (tx.get('groups', key) !== undefined) return;
   for (const id of Object.values(group.owed)) replaceNotification(tx, id, ALERTS_DROPPED);
 }

@@ -18,14 +18,26 @@ import {
   configOf,
   groupOf,
   integrationsOf,
+  routeOfGroup,
   routesOf,
   routingOf,
   type RouteNode,
 } from '../match/routing.ts';
 import { withoutAwaited, withUnresolved } from '../on-call/announced.ts';
+import { countAwaited } from '../on-call/departed.ts';
+import { postponeDigests } from '../on-call/digest-windows.ts';
 import { postponed, withoutEscalation } from '../on-call/escalations.ts';
+import { postponedDeadlines, withDelivery } from '../on-call/fallbacks.ts';
+import { withPart } from '../on-call/group-parts.ts';
 import { moveOffTick } from '../on-call/off-ticks.ts';
-import type { Alert, UncertainDelivery, Group, Notification, LastNotified } from '../state.ts';
+import type {
+  Alert,
+  UncertainDelivery,
+  Group,
+  Notification,
+  LastNotified,
+  State,
+} from '../state.ts';
 import type { Steps } from '../store/steps.ts';
 import type { Transaction } from '../transaction.ts';
 import { withFields } from '../store/with-fields.ts';
@@ -42,9 +54,12 @@ export function* postponeGroups(tx: Transaction, stepMs: number): Steps<void> {
       if (row.regularTick !== undefined) row.regularTick += stepMs;
       if (group.escalation !== undefined)
         row.escalation = castDraft(postponed(group.escalation, stepMs));
+      if (group.deadlines !== undefined)
+        row.deadlines = postponedDeadlines(group.deadlines, stepMs);
     });
     moveOffTick(tx, key, group, after);
   }
+  yield* postponeDigests(tx, stepMs);
 }
 
 /** Adds an alert to the groups of its routes; returns all groups that now have it. */
@@ -87,8 +102,8 @@ export function joinGroup(
 ): string {
   const waitedAt = logTimeOf(alert.startsAt, alert) + node.route.groupWaitMs;
   const group = tx.get('groups', key);
+  const nextFlush = waitedAt <= tx.at ? tx.at : tx.at + node.route.groupWaitMs;
   if (group === undefined) {
-    const nextFlush = waitedAt <= tx.at ? tx.at : tx.at + node.route.groupWaitMs;
     const created: Group = {
       text,
       route: node.index,
@@ -108,15 +123,17 @@ export function joinGroup(
     tx.setTimer('flushTimers', key, nextFlush);
     return key;
   }
+  // A group that only waits for ends begins anew.
+  const isFirst = group.alerts.length === 0;
   const alerts = tx.own(group.alerts);
   if (!alert.groups.includes(key)) alerts.push(fingerprint);
   // An entry that adds many alerts to a group has already created its row.
   const holder = alerts === group.alerts ? group : { ...group, alerts };
   const joined = withImported(tx, holder, [[fingerprint, alert]]);
-  if (!group.flushed && waitedAt <= tx.at && group.nextFlush > tx.at) {
+  if ((isFirst || (!group.flushed && waitedAt <= tx.at)) && group.nextFlush > nextFlush) {
     tx.clearTimer('flushTimers', key, group.nextFlush);
-    tx.setTimer('flushTimers', key, tx.at);
-    tx.put('groups', key, { ...joined, nextFlush: tx.at });
+    tx.setTimer('flushTimers', key, nextFlush);
+    tx.put('groups', key, { ...joined, nextFlush });
   } else {
     tx.put('groups', key, joined);
   }
@@ -124,7 +141,11 @@ export function joinGroup(
 }
 
 /** The outcome of an attempt is unknown: until the next delivery its content is uncertain. */
-export function markUncertain(tx: Transaction, id: string, row: Notification): void {
+export function markUncertain(
+  tx: Transaction,
+  id: string,
+  row: Pick<Notification, 'group' | 'integration' | 'firing'>,
+): void {
   const group = tx.get('groups', row.group);
   if (group === undefined) return;
   const { integration } = row;
@@ -169,7 +190,7 @@ export function* markNotified(
   // This delivery says nothing about the attempts of a newer notification.
   const isLast = newerOwed(tx, group, integration, told.notification) === undefined;
   yield* settle(tx, key, integration, told.notification, {
-    ...(isLast ? withoutUncertain(group, integration) : group),
+    ...withDelivery(tx, key, isLast ? withoutUncertain(group, integration) : group, integration),
     told: withFields(group.told, {
       [integration]: withUnresolved(configOf(tx).command.config, group, integration, told),
     }),
@@ -216,7 +237,7 @@ function* endsNotifiedToAll(
 ): Steps<readonly string[]> {
   const { doubts, receiver, told } = group;
   let ends = told[integration]?.resolved ?? [];
-  if (ends.length === 0 || doubts !== undefined) return [];
+  if (ends.length === 0 || (doubts ?? group.held) !== undefined) return [];
   for (const each of integrationsOf(routingOf(configOf(tx).command.config), receiver)) {
     if (!each.sendResolved) continue;
     const known = new Set(told[integrationKey(receiver, each)]?.resolved);
@@ -255,15 +276,36 @@ export function* removeMembers(
     }
   }
   const alerts = group.alerts.filter((fingerprint) => !left.has(fingerprint));
-  if (alerts.length === 0) {
-    tx.clearTimer('flushTimers', key, group.nextFlush);
-    withoutEscalation(tx, key, group, 'resolved');
-    tx.remove('groups', key);
-    forgetImported(tx, group);
-  } else {
-    const leaving = group.leaving.filter((fingerprint) => !left.has(fingerprint));
-    tx.put('groups', key, { ...forgotten(group, left), alerts, leaving });
-  }
+  if (alerts.length === 0 && group.departed === undefined) return removeGroup(tx, key, group);
+  const rest = alerts.length === 0 ? withoutEscalation(tx, key, group, 'resolved') : group;
+  const leaving = group.leaving.filter((fingerprint) => !left.has(fingerprint));
+  tx.put('groups', key, { ...forgotten(rest, left), alerts, leaving });
+}
+
+/** Stops waiting for the ends of these departed alerts, and removes the group if nothing is left. */
+export function* removeDeparted(
+  tx: Transaction,
+  key: string,
+  group: Group,
+  done: readonly string[],
+): Steps<void> {
+  yield* countAwaited(tx, done, -1);
+  const left = new Set(done);
+  const departed = (group.departed ?? []).filter((fingerprint) => !left.has(fingerprint));
+  if (departed.length + group.alerts.length === 0) removeGroup(tx, key, group);
+  else tx.put('groups', key, withPart(forgotten(group, left), 'departed', departed));
+}
+
+function removeGroup(tx: Transaction, key: string, group: Group): void {
+  tx.clearTimer('flushTimers', key, group.nextFlush);
+  moveOffTick(tx, key, withoutEscalation(tx, key, group, 'resolved'), undefined);
+  tx.remove('groups', key);
+  forgetImported(tx, group);
+}
+
+/** The time between two ticks of a group. */
+export function intervalOf(state: Pick<State, 'config'>, group: Group): number {
+  return group.formerIntervalMs ?? routeOfGroup(state, group).route.groupIntervalMs;
 }
 
 /** A removed alert no longer counts as notified: if it fires again, it is notified again. */

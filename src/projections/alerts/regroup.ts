@@ -3,21 +3,28 @@
  * in Alertmanager.
  *
  * Promise: a group that is the same one for its receiver keeps its last notifications and its owed
- * ones. Owed notifications of a removed group are not sent. The old rows are held until the entry is
+ * ones. Owed notifications of a removed group are not sent; it stays without alerts while somebody waits
+ * for the end of one (`on-call/departed.ts`). The old rows are held until the entry is
  * folded, so the new ones share their texts, and an alert that stays in its groups is not copied: a
  * reload that changes no group fits into the memory that a full node has left.
  */
 
+import { LIMITS } from '../../commands/limits.ts';
 import { joinGroup } from './groups.ts';
 import { LargeMap } from '../store/large-map.ts';
 import { replaceNotification } from '../notifications/notifications.ts';
 import {
+  configOf,
   groupOf,
   routesOf,
+  routingOf,
   type GroupIdentity,
   type RouteNode,
   type Routing,
 } from '../match/routing.ts';
+import { awaitedOf, awaitsEnds, countAwaited } from '../on-call/departed.ts';
+import { listHeld, unlistHeld } from '../on-call/digest-windows.ts';
+import { filtered, usesOnCall, withPart } from '../on-call/group-parts.ts';
 import { moveOffTick } from '../on-call/off-ticks.ts';
 import type { Alert, Group } from '../state.ts';
 import type { Steps } from '../store/steps.ts';
@@ -41,7 +48,9 @@ export function* regroup(tx: Transaction, routing: Routing): Steps<void> {
     moveOffTick(tx, key, group, undefined);
     tx.remove('groups', key);
     keys.set(key, true);
+    if (group.departed !== undefined) yield* countAwaited(tx, group.departed, -1);
   }
+  yield* unlistHeld(tx);
   for (const row of tx.walk('alerts')) {
     yield* tx.pauseAmong('flushTimers');
     if (row === undefined) continue;
@@ -64,11 +73,14 @@ export function* regroup(tx: Transaction, routing: Routing): Steps<void> {
     const group = tx.get('groups', key);
     if (group === undefined) continue;
     const old = previous.of(group.receiver, group.text)?.shift();
-    if (old !== undefined) inherit(tx, key, group, old);
+    if (old !== undefined) inherit(tx, key, group, old, yield* departedFrom(tx, old, group));
   }
+  // Beyond the routes, so that no alert joins such a group.
+  let position = routing.nodes.length;
   for (const groups of previous.all) {
     yield;
-    for (const { escalation, labels, owed, route, text } of groups) {
+    for (const old of groups) {
+      const { escalation, labels, owed, route, text } = old;
       if (escalation !== undefined) {
         tx.note({
           kind: 'escalationEnded',
@@ -78,7 +90,10 @@ export function* regroup(tx: Transaction, routing: Routing): Steps<void> {
           cause: 'reload',
         });
       }
-      for (const id of Object.values(owed)) replaceNotification(tx, id, RELOAD);
+      const running = filtered(owed, (_, id) => !replaceNotification(tx, id, RELOAD));
+      if (!usesOnCall(configOf(tx).command.config, old)) continue;
+      const key = `${position} ${text}`.slice(0, LIMITS.groupKey).toWellFormed();
+      if (yield* keepForEnds(tx, key, { ...old, owed: running })) position++;
     }
   }
 }
@@ -99,6 +114,8 @@ class PreviousGroups {
   add(group: Group): void {
     const { receiver, text } = group;
     const same = this.of(receiver, text);
+    // One that only waits for ends comes last.
+    if (same?.[0]?.alerts.length === 0) return void same.unshift(group);
     if (same !== undefined) return void same.push(group);
     const byText = this.#byReceiver.get(receiver) ?? new LargeMap();
     const list = [group];
@@ -122,17 +139,70 @@ function sharedIdentity(node: RouteNode, alert: Alert, previous: PreviousGroups)
   };
 }
 
-function inherit(tx: Transaction, key: string, group: Group, old: Group): void {
-  const { told, doubts, escalation, owed, last } = old;
+/** The alerts of an old group that its successor does not have, and whose end somebody waits for. */
+function* departedFrom(tx: Transaction, old: Group, successor?: Group): Steps<readonly string[]> {
+  if (!usesOnCall(configOf(tx).command.config, old)) return [];
+  const stay = new Set(successor?.alerts);
+  const gone = old.alerts.concat(old.departed ?? []).filter((each) => !stay.has(each));
+  const departed = gone.length === 0 ? gone : yield* awaitedOf(tx, old, [...new Set(gone)]);
+  yield* countAwaited(tx, departed, 1);
+  return departed;
+}
+
+/** Keeps a removed group under `key` for the integrations that wait for ends; false if none does. */
+function* keepForEnds(tx: Transaction, key: string, old: Group): Steps<boolean> {
+  const departed = yield* departedFrom(tx, old);
+  if (departed.length === 0) return false;
+  const {
+    deadlines: _deadlines,
+    doubts,
+    escalation: _escalation,
+    regularTick: _tick,
+    ...rest
+  } = old;
+  const waits = (each: string): boolean =>
+    awaitsEnds(tx, old, each) || old.held?.[each] !== undefined;
+  const before = routingOf((tx.base.config ?? configOf(tx)).command.config);
+  const formerIntervalMs =
+    old.formerIntervalMs ?? (before.nodes[old.route] ?? before.root).route.groupIntervalMs;
+  const uncertain = filtered(doubts, waits);
+  const kept: Group = {
+    ...rest,
+    route: 0,
+    alerts: [],
+    leaving: [],
+    nextFlush: Math.max(tx.at, old.nextFlush),
+    formerIntervalMs,
+    told: filtered(old.told, waits),
+    owed: filtered(old.owed, waits),
+    ...(Object.keys(uncertain).length === 0 ? {} : { doubts: uncertain }),
+  };
+  tx.setTimer('flushTimers', key, kept.nextFlush);
+  inherit(tx, key, kept, kept, departed);
+  return true;
+}
+
+function inherit(
+  tx: Transaction,
+  key: string,
+  group: Group,
+  old: Group,
+  departed: readonly string[],
+): void {
+  const { told, deadlines, doubts, escalation, fallbacks, held, owed, last } = old;
   moveOffTick(tx, key, undefined, old);
+  for (const integration of Object.keys(held ?? {})) listHeld(tx, integration, key);
   if (escalation !== undefined) tx.escalationsToReview.add(key);
   tx.put('groups', key, {
-    ...group,
+    ...withPart(group, 'departed', departed),
     told,
     owed,
     last,
     ...(doubts === undefined ? {} : { doubts }),
     ...(escalation === undefined ? {} : { escalation }),
+    ...(deadlines === undefined ? {} : { deadlines }),
+    ...(fallbacks === undefined ? {} : { fallbacks }),
+    ...(held === undefined ? {} : { held }),
   });
   for (const id of Object.values(owed)) {
     // A final notification may have been removed.

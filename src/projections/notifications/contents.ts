@@ -3,9 +3,10 @@
 import type { Flush, Reason, Verdict } from '../../commands/decisions.ts';
 import { MEMBERS_PER_STEP } from '../alerts/groups.ts';
 import { byClientClock } from '../client-time.ts';
-import { configOf, routeOfGroup } from '../match/routing.ts';
+import { configOf } from '../match/routing.ts';
 import { selectionFor, type DecidedAlerts, type Selection } from '../on-call/announced.ts';
-import { directoryOf, recipientOf } from '../on-call/directory.ts';
+import { recipientOf } from '../on-call/directory.ts';
+import { usesOnCall } from '../on-call/group-parts.ts';
 import { contextOf } from '../on-call/message-context.ts';
 import { hasRule } from '../rules.ts';
 import { valueIn } from '../series/values.ts';
@@ -34,7 +35,7 @@ export class Contents {
     const [tx, group, command] = [this.#tx, this.#group, this.#command];
     const { integration } = verdict;
     const { config } = configOf(tx).command;
-    const receiver = directoryOf(config).isInUse
+    const receiver = usesOnCall(config, group)
       ? recipientOf(config, integration)?.receiver
       : undefined;
     const selection =
@@ -44,7 +45,7 @@ export class Contents {
             group,
             integration,
             receiver,
-            verdict.via !== undefined,
+            (verdict.via ?? verdict.fallbackFor) !== undefined,
             (this.#decided ??= yield* this.#decidedAlerts()),
           );
     const isAll =
@@ -63,15 +64,15 @@ export class Contents {
       receiver: receiver?.name ?? group.receiver,
       ...alerts,
     };
-    const onCall =
-      receiver && contextOf(tx, routeOfGroup(tx, group).route, receiver, verdict, alerts.firing);
+    const onCall = receiver && contextOf(tx, group, receiver, verdict, alerts.firing);
     return onCall === undefined ? content : { ...content, onCall };
   }
 
   *#decidedAlerts(): Steps<DecidedAlerts> {
     const { firing, muted, resolved } = this.#command;
     const mutedEnds: string[] = [];
-    for (const [i, { fingerprint }] of muted.entries()) {
+    const others = muted.map(({ fingerprint }) => fingerprint).concat(this.#group.departed ?? []);
+    for (const [i, fingerprint] of others.entries()) {
       if (i % MEMBERS_PER_STEP === 0) yield;
       if (this.#tx.get('alerts', fingerprint)?.resolved === true) mutedEnds.push(fingerprint);
     }
@@ -89,7 +90,7 @@ function reasonSent(
   return isEnd && firing.length > selection.firing.length ? 'new alerts added' : decided;
 }
 
-function* alertsOf(tx: Transaction, { firing, resolved }: Selection): Steps<Alerts> {
+export function* alertsOf(tx: Transaction, { firing, resolved }: Selection): Steps<Alerts> {
   // Up to a hundred thousand alerts may be resolved at once.
   const ended = new Set(resolved);
   const alerts: NotifiedAlert[] = [];

@@ -19,6 +19,8 @@ import { markUncertain, markFailed, markNotified } from '../alerts/groups.ts';
 import { noteAttempt } from './failures.ts';
 import { catchUp, hasMissedTick } from '../alerts/missed-ticks.ts';
 import { ESCALATION_ENDED, isOwedByEscalation, noteRefusal } from '../on-call/escalations.ts';
+import { digestOutcome } from '../on-call/digest-outcomes.ts';
+import { hastenDeadline } from '../on-call/fallbacks.ts';
 import { hasRule } from '../rules.ts';
 import { configOf, integrationsOf, routeOfGroup, routingOf } from '../match/routing.ts';
 import type {
@@ -89,7 +91,7 @@ export function oweNotification(
   content: NotificationContent,
   before: Before,
 ): void {
-  const sendResolved = sendsResolved(tx, content);
+  const sendResolved = content.reason === 'digest' || sendsResolved(tx, content);
   const key = inheritedKey(tx, content, before);
   const unreadable = inheritedUnreadable(tx, content, before);
   const row: Notification = {
@@ -171,6 +173,7 @@ export function* outcome(tx: Transaction, command: Outcome): Steps<void> {
     return;
   }
   yield* endAttempt(tx, id, row, command);
+  if (row.reason === 'digest') return yield* digestOutcome(tx, id, row, command.result);
   if (row.onCall !== undefined) yield* dropIfEscalationEnded(tx, id, row);
   catchUp(tx, row.group);
 }
@@ -216,8 +219,10 @@ function* endAttempt(
     }
     case 'rejected':
       finish(tx, id, tried, 'rejected', { outcome: command });
-      if (row.onCall?.step !== undefined && supersededBy(tx, id, row) === null)
-        noteRefusal(tx, row);
+      if (supersededBy(tx, id, row) === null) {
+        if (row.onCall?.step !== undefined) noteRefusal(tx, row);
+        hastenDeadline(tx, row.group, row.integration);
+      }
       yield* markFailed(tx, row.group, row.integration, id);
       return;
     case 'retry': {
@@ -305,12 +310,13 @@ function notUnderstood(tx: Transaction, id: string, row: Notification, command: 
   const copies = (row.unreadable ?? 0) + 1;
   const counted: Notification = { ...row, unreadable: copies };
   const group = tx.get('groups', row.group);
-  if (copies < UNREADABLE_COPIES_MAX || group === undefined) {
+  if (copies < UNREADABLE_COPIES_MAX || (group === undefined && row.reason !== 'digest')) {
     tryAgain(tx, id, counted, command, backoffMs(tx, id, row.tries));
     return;
   }
   const lastResult = `${row.lastResult} (after ${copies} copies the next ones follow by repeat_interval)`;
-  const waitMs = routeOfGroup(tx, group).route.repeatIntervalMs;
+  const { route } = group === undefined ? configOf(tx).command.config : routeOfGroup(tx, group);
+  const waitMs = route.repeatIntervalMs;
   tryAgain(tx, id, { ...counted, lastResult }, command, waitMs);
 }
 
@@ -337,7 +343,10 @@ function tryAgain(
  * may exist again under its key: then it does not owe earlier notifications.
  */
 function supersededBy(tx: Transaction, id: string, row: Notification): GivenUp | null {
-  const owed = tx.get('groups', row.group)?.owed[row.integration];
+  const owed =
+    row.reason === 'digest'
+      ? (tx.get('digests', row.integration)?.owed ?? undefined)
+      : tx.get('groups', row.group)?.owed[row.integration];
   if (owed === id) return null;
   return owed === undefined
     ? { cause: 'group gone', replacedBy: null }

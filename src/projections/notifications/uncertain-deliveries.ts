@@ -14,7 +14,7 @@ import type { UncertainDelivery, Notification, NotificationKey, LastNotified } f
 export function withUncertain(
   before: UncertainDelivery | undefined,
   id: string,
-  row: Notification,
+  row: Pick<Notification, 'firing'>,
 ): UncertainDelivery {
   const { firing } = row;
   if (before === undefined) return { notification: id, surely: firing, maybe: firing };

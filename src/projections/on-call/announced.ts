@@ -7,14 +7,15 @@
 
 import type { Config, Receiver } from '../../commands/config.ts';
 import type { Group, LastNotified } from '../state.ts';
-import { directoryOf, recipientOf, type Recipient } from './directory.ts';
+import { recipientOf, type Recipient } from './directory.ts';
+import { usesOnCall } from './group-parts.ts';
 
 export interface Selection {
   readonly firing: readonly string[];
   readonly resolved: readonly string[];
 }
 
-/** The alerts of a decision: those that are not muted, and the muted ones that have resolved. */
+/** The alerts of a decision: those that are not muted, and the muted or departed ones that have resolved. */
 export interface DecidedAlerts extends Selection {
   readonly mutedEnds: readonly string[];
 }
@@ -28,9 +29,14 @@ export function announcedTo({ doubts, told }: Group, key: string): ReadonlySet<s
   ]);
 }
 
-/** Whether a receiver gets the alerts of a decision as they are, as in Alertmanager. */
-export function takesAll(group: Group, { name, resolvesAlways }: Receiver): boolean {
-  return name === group.receiver && resolvesAlways !== true;
+/** Whether an integration learns of the end of what it was told, even if that is muted or routed elsewhere. */
+export function isPromisedEnds({ fallbacks }: Group, key: string, receiver: Receiver): boolean {
+  return receiver.resolvesAlways === true || fallbacks?.[key] !== undefined;
+}
+
+/** Whether an integration gets the alerts of a decision as they are, as in Alertmanager. */
+function takesAll(group: Group, key: string, receiver: Receiver): boolean {
+  return receiver.name === group.receiver && !isPromisedEnds(group, key, receiver);
 }
 
 /** `isActive`: it is told of new alerts, as the receiver of the route always is. */
@@ -41,7 +47,7 @@ export function selectionFor(
   isActive: boolean,
   all: DecidedAlerts,
 ): Selection {
-  if (takesAll(group, receiver)) return all;
+  if (takesAll(group, key, receiver)) return all;
   const isOwn = receiver.name === group.receiver;
   const announced = announcedTo(group, key);
   const known = (list: readonly string[]): readonly string[] =>
@@ -50,7 +56,7 @@ export function selectionFor(
     firing: isOwn || isActive ? all.firing : known(all.firing),
     resolved: [
       ...(isOwn ? all.resolved : known(all.resolved)),
-      ...(receiver.resolvesAlways === true ? known(all.mutedEnds) : []),
+      ...(isPromisedEnds(group, key, receiver) ? known(all.mutedEnds) : []),
     ],
   };
 }
@@ -62,8 +68,8 @@ export function withUnresolved(
   key: string,
   told: LastNotified,
 ): LastNotified {
-  const recipient = directoryOf(config).isInUse ? recipientOf(config, key) : undefined;
-  if (recipient === undefined || takesAll(group, recipient.receiver)) return told;
+  const recipient = usesOnCall(config, group) ? recipientOf(config, key) : undefined;
+  if (recipient === undefined || takesAll(group, key, recipient.receiver)) return told;
   const named = new Set([...told.firing, ...told.resolved]);
   const unresolved = [...announcedTo(group, key)].filter((each) => !named.has(each));
   return unresolved.length === 0 ? told : { ...told, unresolved };
@@ -81,10 +87,10 @@ export function withoutAwaited(
   ends: readonly string[],
   waits: (key: string, recipient: Recipient) => boolean,
 ): readonly string[] {
-  if (ends.length === 0 || !directoryOf(config).isInUse) return ends;
+  if (ends.length === 0 || !usesOnCall(config, group)) return ends;
   return recordedKeys(group).reduce((rest, key) => {
     const recipient = recipientOf(config, key);
-    if (recipient?.integration.sendResolved !== true || takesAll(group, recipient.receiver))
+    if (recipient?.integration.sendResolved !== true || takesAll(group, key, recipient.receiver))
       return rest;
     if (!waits(key, recipient)) return rest;
     const announced = announcedTo(group, key);

@@ -4,7 +4,7 @@
  */
 
 import {
-  NOTIFY_REASONS,
+  isNotifyReason,
   VERDICTS_MAX,
   type Reach,
   type Reason,
@@ -56,7 +56,7 @@ export function* withFurtherVerdicts(
     if (!senders.has(recipient.integration.type)) reason = 'this build has no such integration';
     const verdict = {
       integration: key,
-      notify: NOTIFY_REASONS.some((one) => one === reason),
+      notify: isNotifyReason(reason),
       reason,
     };
     verdicts.set(

@@ -1,6 +1,6 @@
 /**
- * The second timer of a group, for decisions that do not wait for its tick: steps and ladders. It is in `flushTimers`
- * too, so a leader finds both alike.
+ * The second timer of a group, for decisions that do not wait for its tick: steps, ladders and deadlines. It is in
+ * `flushTimers` too, so a leader finds both alike.
  *
  * Promise: its time is a function of the row, and whoever changes the row calls {@link moveOffTick}.
  */
@@ -22,10 +22,10 @@ export function groupOfTimer(timer: string): string {
 
 /** 0 for none. */
 export function offTickAt(group: Group | undefined): number {
-  if (group?.escalation === undefined) return 0;
-  const { nextAt, reached } = group.escalation;
-  return reached.reduce(
-    (first, { dueAt }) => (dueAt === 0 ? first : Math.min(first, dueAt)),
+  if (group === undefined || (group.escalation ?? group.deadlines) === undefined) return 0;
+  const { nextAt = 0, reached = [] } = group.escalation ?? {};
+  return [...reached.map(({ dueAt }) => dueAt), ...Object.values(group.deadlines ?? {})].reduce(
+    (first, at) => (first === 0 || (at !== 0 && at < first) ? at : first),
     nextAt,
   );
 }

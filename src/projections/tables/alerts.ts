@@ -27,6 +27,8 @@ export interface Alert extends ByClientClock {
   readonly groups: readonly string[];
   /** The log index at which this occurrence began; only where steps and links must tell occurrences apart. */
   readonly firedIndex?: number;
+  /** How many groups list it as departed; absent for none. */
+  readonly awaitedBy?: number;
 }
 
 /** What has raised an alert that nobody pushed. */

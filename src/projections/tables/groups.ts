@@ -35,6 +35,29 @@ export interface Group {
   readonly last: LastFlush | null;
   /** Absent while none runs. */
   readonly escalation?: Escalation;
+  /** By integration key, when it falls back unless it delivers; 0 once it has. Absent without any, like all that follow. */
+  readonly deadlines?: Readonly<Record<string, number>>;
+  /** The integrations that stand in for another one, or once did. */
+  readonly fallbacks?: Readonly<Record<string, StandIn>>;
+  /** What waits for the digest of each integration. No resolved alert leaves meanwhile. */
+  readonly held?: Readonly<Record<string, Held>>;
+  /** Alerts that a reload has routed elsewhere, and whose ends are still owed. With them `alerts` may be empty. */
+  readonly departed?: readonly string[];
+  /** The `group_interval` of a group that a reload has removed, and that only waits for ends. Its `route` is 0. */
+  readonly formerIntervalMs?: number;
+}
+
+interface StandIn {
+  readonly standsFor: string;
+  /** True until it has delivered. */
+  readonly isOwed: boolean;
+}
+
+interface Held {
+  /** The alerts that were firing when a notification was held. */
+  readonly alerts: readonly string[];
+  /** What a digest that is not delivered yet says of the group. */
+  readonly sent?: Pick<LastNotified, 'notification' | 'firing' | 'resolved'>;
 }
 
 export interface Escalation extends NonNullable<EscalationChange['next']> {

@@ -1,0 +1,89 @@
+/**
+ * What a leader decides at the end of a digest's window: the alerts of each held group as they are then.
+ *
+ * Promise: a pure function of the state and the time. A decision fits into an entry; the groups that it leaves out stay
+ * held, and their digest follows as soon as this one is delivered.
+ */
+
+import { DIGEST_ALERTS_MAX, DIGEST_GROUPS_MAX, type Digest } from '../../commands/decisions.ts';
+import { digestPartBytes, ENTRY_BYTES } from '../../commands/entry-size.ts';
+import { alertsNow } from '../alerts/group-alerts.ts';
+import type { DecideOptions } from '../decide.ts';
+import { configOf } from '../match/routing.ts';
+import type { Group, State } from '../state.ts';
+import type { Steps } from '../store/steps.ts';
+import { existing, get } from '../store/table.ts';
+import { someDue } from '../store/timers.ts';
+import { Suppressions } from '../suppressors/suppressions.ts';
+import { announcedTo, selectionFor, type Selection } from './announced.ts';
+import { integrationOfTimer } from './digest-windows.ts';
+import { recipientOf } from './directory.ts';
+import { recipientsOf } from './fallbacks.ts';
+
+const NOTHING: Selection = { firing: [], resolved: [] };
+
+/** The decisions about the windows that have ended, among the first `groupsMax` timers. */
+export function* decideDigests(
+  state: State,
+  now: number,
+  { dueBy = now, groupsMax, localTimeIn, startBudget }: DecideOptions,
+): Steps<readonly Digest[]> {
+  if (state.digests.size === 0) return [];
+  const due = someDue(state.flushTimers, dueBy, groupsMax).flatMap(
+    ({ key }) => integrationOfTimer(key) ?? [],
+  );
+  if (due.length === 0) return [];
+  const suppressions = yield* Suppressions.at({ state, now, localTimeIn });
+  const isEnough = startBudget?.();
+  const digests: Digest[] = [];
+  for (const integration of due) {
+    digests.push(yield* digestOf(state, integration, suppressions));
+    if (isEnough?.() === true) break;
+  }
+  return digests;
+}
+
+function* digestOf(state: State, integration: string, suppressions: Suppressions): Steps<Digest> {
+  const row = existing(state.digests, integration);
+  const isSending = get(state.notifications, row.owed ?? '')?.status === 'trying';
+  const groups: Digest['groups'][number][] = [];
+  let [alerts, bytes] = [0, 0];
+  for (const key of new Set(isSending ? [] : row.groups)) {
+    yield;
+    const group = get(state.groups, key);
+    if (group?.held?.[integration] === undefined) continue;
+    const all = yield* heldAlerts(state, group, integration, suppressions);
+    const firing = all.firing.slice(0, DIGEST_ALERTS_MAX);
+    const resolved = all.resolved.slice(0, DIGEST_ALERTS_MAX - firing.length);
+    const part = { group: key, firing, resolved };
+    alerts += firing.length + resolved.length;
+    bytes += digestPartBytes(part);
+    if (alerts > DIGEST_ALERTS_MAX || bytes > ENTRY_BYTES) break;
+    if (groups.push(part) === DIGEST_GROUPS_MAX) break;
+  }
+  return { kind: 'digest', integration, tick: row.endsAt, groups };
+}
+
+/** None if the group has nothing to tell any more. */
+function* heldAlerts(
+  state: State,
+  group: Group,
+  key: string,
+  suppressions: Suppressions,
+): Steps<Selection> {
+  const { config } = configOf(state).command;
+  const recipient = recipientOf(config, key);
+  if (recipient === undefined) return NOTHING;
+  const { alerts, departedEnds } = yield* alertsNow(state, group, suppressions);
+  const isActive = recipientsOf(config, group).has(key);
+  const { firing, resolved } = selectionFor(group, key, recipient.receiver, isActive, alerts);
+  const [announced, held] = [announcedTo(group, key), new Set(group.held?.[key]?.alerts)];
+  const ofHeld = [...alerts.resolved, ...departedEnds].filter(
+    (each) => held.has(each) || announced.has(each),
+  );
+  const hasNews =
+    firing.length > 0 ||
+    recipient.integration.sendResolved ||
+    ofHeld.some((each) => !announced.has(each));
+  return hasNews ? { firing, resolved: [...new Set([...resolved, ...ofHeld])] } : NOTHING;
+}

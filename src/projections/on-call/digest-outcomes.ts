@@ -1,0 +1,70 @@
+/** What the outcome of a digest means for its groups: it counts as the notification of each. */
+
+import type { Outcome } from '../../commands/delivery.ts';
+import { markNotified, markUncertain } from '../alerts/groups.ts';
+import type { Group, Notification } from '../state.ts';
+import type { Steps } from '../store/steps.ts';
+import type { DigestWindow } from '../tables/digests.ts';
+import type { Transaction } from '../transaction.ts';
+import { announcedTo } from './announced.ts';
+import { opened, windowMs } from './digest-windows.ts';
+import { hastenDeadline } from './fallbacks.ts';
+import { filtered, withPart } from './group-parts.ts';
+
+export function released(group: Group, integration: string): Group {
+  const others = filtered(group.held, (each) => each !== integration);
+  return withPart(group, 'held', others);
+}
+
+export function* digestOutcome(
+  tx: Transaction,
+  id: string,
+  row: Notification,
+  result: Outcome['result'],
+): Steps<void> {
+  const { integration } = row;
+  const window = tx.get('digests', integration);
+  if (window?.owed !== id || result === 'retry') return;
+  for (const key of new Set(window.groups)) {
+    yield* tx.pauseAmong('flushTimers');
+    const group = tx.get('groups', key);
+    const { alerts = [], sent } = group?.held?.[integration] ?? {};
+    if (group === undefined || sent?.notification !== id) continue;
+    if (result === 'unknown') {
+      markUncertain(tx, id, { group: key, integration, firing: sent.firing });
+      continue;
+    }
+    // After a refusal the next ticks decide firing alerts again, but not those that have ended untold.
+    const done = new Set(
+      result === 'delivered'
+        ? [...sent.firing, ...sent.resolved]
+        : [...sent.firing, ...announcedTo(group, integration)],
+    );
+    const rest = alerts.filter((each) => !done.has(each));
+    const held = { ...group.held, [integration]: { alerts: rest } };
+    tx.put('groups', key, rest.length === 0 ? released(group, integration) : { ...group, held });
+    if (result === 'delivered') yield* markNotified(tx, key, integration, { at: tx.at, ...sent });
+    else hastenDeadline(tx, key, integration);
+  }
+  if (result === 'unknown') return;
+  const nextAt = tx.at + (result === 'delivered' ? 1 : windowMs(tx, integration));
+  yield* closeDigest(tx, integration, { ...window, owed: null }, nextAt);
+}
+
+/** Stores a row with the groups that are still held. If nothing else will send them, a window opens until `nextAt`. */
+export function* closeDigest(
+  tx: Transaction,
+  integration: string,
+  row: DigestWindow,
+  nextAt: number,
+): Steps<void> {
+  const groups: string[] = [];
+  for (const key of new Set(row.groups)) {
+    yield;
+    if (tx.get('groups', key)?.held?.[integration] !== undefined) groups.push(key);
+  }
+  const after = { ...row, groups };
+  if (row.owed !== null || row.endsAt !== 0) tx.put('digests', integration, after);
+  else if (groups.length === 0) tx.remove('digests', integration);
+  else tx.put('digests', integration, opened(tx, integration, after, nextAt));
+}

@@ -1,0 +1,78 @@
+/** Which notifications of a leader's turn go out, and which are held for a digest. */
+
+import type { Matcher } from '../../commands/matchers.ts';
+import type { Reason, Verdict } from '../../commands/decisions.ts';
+import { matchesAll } from '../match/matching.ts';
+import { configOf } from '../match/routing.ts';
+import type { Group, State } from '../state.ts';
+import type { Steps } from '../store/steps.ts';
+import { get } from '../store/table.ts';
+import { HELD, NO_WINDOW } from './digest-windows.ts';
+import { recipientOf } from './directory.ts';
+
+/** Alerts that are matched between two pauses. */
+const ALERTS_PER_STEP = 256;
+
+/** These say that an end needs no notification, which is untrue while its beginning is held. */
+const OF_UNTOLD_ENDS: ReadonlySet<Reason> = new Set([
+  'resolved before anyone was told',
+  'resolved notices are off for this integration',
+]);
+
+export class DigestCounts {
+  readonly #state: State;
+  /** By integration, what the decisions so far count: they are not folded yet. */
+  readonly #added = new Map<string, number>();
+
+  constructor(state: State) {
+    this.#state = state;
+  }
+
+  /** `firing` are the alerts of the group that are not muted. */
+  *applied(
+    verdicts: readonly Verdict[],
+    group: Group,
+    firing: readonly string[],
+  ): Steps<readonly Verdict[]> {
+    const { config } = configOf(this.#state).command;
+    const exempt = new Map<readonly Matcher[], boolean>();
+    const applied: Verdict[] = [];
+    for (const verdict of verdicts) {
+      const { integration, notify, reason } = verdict;
+      const digest = notify ? recipientOf(config, integration)?.receiver.digest : undefined;
+      if (digest === undefined) {
+        const isHeld = group.held?.[integration] !== undefined && OF_UNTOLD_ENDS.has(reason);
+        applied.push(isHeld ? { ...verdict, reason: HELD } : verdict);
+        continue;
+      }
+      const { except, limit } = digest;
+      if (!exempt.has(except)) exempt.set(except, yield* this.#hasMatch(except, firing));
+      applied.push(exempt.get(except) === true ? verdict : this.#limited(verdict, group, limit));
+    }
+    return applied;
+  }
+
+  #limited(verdict: Verdict, group: Group, limit: number): Verdict {
+    const { integration, reason } = verdict;
+    const { count, endsAt, openedAt } = get(this.#state.digests, integration) ?? NO_WINDOW;
+    const replaced = get(this.#state.notifications, group.owed[integration] ?? '');
+    // The notification that it replaces has not arrived, and was counted.
+    if (endsAt !== 0 && replaced !== undefined && replaced.decidedAt >= openedAt) return verdict;
+    const added = this.#added.get(integration) ?? 0;
+    const isStep = reason === 'escalation step' || reason === 'hand-over';
+    if (!isStep && (count + added >= limit || group.held?.[integration] !== undefined))
+      return { ...verdict, notify: false, reason: HELD };
+    this.#added.set(integration, added + 1);
+    return { ...verdict, isCounted: true };
+  }
+
+  *#hasMatch(matchers: readonly Matcher[], firing: readonly string[]): Steps<boolean> {
+    if (matchers.length === 0) return false;
+    for (const [i, fingerprint] of firing.entries()) {
+      if (i % ALERTS_PER_STEP === 0) yield;
+      const alert = get(this.#state.alerts, fingerprint);
+      if (alert !== undefined && matchesAll(matchers, alert.labels)) return true;
+    }
+    return false;
+  }
+}

@@ -1,0 +1,104 @@
+/**
+ * The projection of the ends of digest windows: one notification for all groups that are held.
+ *
+ * Promise: a decision takes effect once, because it names the end that it uses up. A group stays held until a digest with
+ * its alerts is delivered, so one that fails is replaced at the end of the next window and loses nothing.
+ */
+
+import type { Digest } from '../../commands/decisions.ts';
+import { configOf } from '../match/routing.ts';
+import { alertsOf } from '../notifications/contents.ts';
+import { oweNotification, replaceNotification } from '../notifications/notifications.ts';
+import type { NotifiedAlert } from '../state.ts';
+import type { Steps } from '../store/steps.ts';
+import type { Transaction } from '../transaction.ts';
+import { announcedTo } from './announced.ts';
+import { closeDigest, released } from './digest-outcomes.ts';
+import { digestTimer } from './digest-windows.ts';
+import { recipientOf, type Recipient } from './directory.ts';
+import { withDeadline } from './fallbacks.ts';
+
+/** What receivers see as the key of its group. */
+const GROUP_TEXT = 'digest:{}';
+
+export function* digest(tx: Transaction, command: Digest): Steps<void> {
+  const { integration, tick } = command;
+  const row = tx.get('digests', integration);
+  if (row?.endsAt !== tick) {
+    const why = `its time is not the end of the window of ${integration}`;
+    tx.note({ kind: 'ignored', command: 'digest', subject: integration, why });
+    return;
+  }
+  tx.clearTimer('flushTimers', digestTimer(integration), tick);
+  const closed = { ...row, endsAt: 0, count: 0 };
+  const before = tx.get('notifications', row.owed ?? '');
+  // Its outcome decides what follows.
+  if (before?.status === 'trying') return tx.put('digests', integration, closed);
+  const id = tx.newNotificationId();
+  const recipient = recipientOf(configOf(tx).command.config, integration);
+  const { alerts, groups } = yield* takeGroups(tx, command, id, recipient);
+  const owed = groups === 0 ? null : id;
+  if (row.owed !== null)
+    replaceNotification(tx, row.owed, { cause: 'newer decision', replacedBy: owed });
+  yield* closeDigest(tx, integration, { ...closed, owed }, Math.max(tx.at, tick + 1));
+  if (recipient === undefined || owed === null) return;
+  const { isPerson, name } = recipient.receiver;
+  const firing = alerts.filter((each) => !each.resolved).map((each) => each.fingerprint);
+  const resolved = alerts.filter((each) => each.resolved).map((each) => each.fingerprint);
+  const onCall = {
+    ...(isPerson === true ? { person: name } : {}),
+    digest: { groups, firing: firing.length, resolved: resolved.length },
+  };
+  const about = { group: '', groupText: GROUP_TEXT, groupLabels: [], receiver: name, integration };
+  const doubt =
+    before?.uncertain === true && row.owed !== null
+      ? { notification: row.owed, surely: [], maybe: [] }
+      : undefined;
+  oweNotification(
+    tx,
+    id,
+    { ...about, reason: 'digest', alerts, firing, resolved, onCall },
+    { doubt, repeatIntervalMs: configOf(tx).command.config.route.repeatIntervalMs },
+  );
+}
+
+/** Records in each group what the digest `id` says of it, or releases it if that is nothing. */
+function* takeGroups(
+  tx: Transaction,
+  { groups: parts, integration }: Digest,
+  id: string,
+  recipient: Recipient | undefined,
+): Steps<{ readonly alerts: readonly NotifiedAlert[]; readonly groups: number }> {
+  const all = new Map<string, NotifiedAlert>();
+  let groups = 0;
+  for (const part of parts) {
+    yield* tx.pauseAmong('flushTimers');
+    const key = part.group;
+    const group = tx.get('groups', key);
+    const held = group?.held?.[integration];
+    if (group === undefined || held === undefined) continue;
+    const { alerts, firing, resolved } = yield* alertsOf(tx, part);
+    const announced = announcedTo(group, integration);
+    // Without `send_resolved` an end is still the only word of an alert that was held.
+    const shown = alerts.filter(
+      (each) =>
+        !each.resolved ||
+        recipient?.integration.sendResolved === true ||
+        !announced.has(each.fingerprint),
+    );
+    if (recipient === undefined || shown.length === 0) {
+      tx.put('groups', key, released(group, integration));
+      continue;
+    }
+    groups++;
+    for (const each of shown) all.set(each.fingerprint, each);
+    const named = new Set([...firing, ...resolved]);
+    const taken = {
+      alerts: held.alerts.filter((each) => named.has(each)),
+      sent: { notification: id, firing, resolved },
+    };
+    const after = { ...group, held: { ...group.held, [integration]: taken } };
+    tx.put('groups', key, firing.length === 0 ? after : withDeadline(tx, key, after, integration));
+  }
+  return { alerts: [...all.values()], groups };
+}

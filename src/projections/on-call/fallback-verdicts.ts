@@ -1,0 +1,72 @@
+/** What a leader decides about the fallbacks of one group: which deadlines pass, and what those who stand in are told. */
+
+import { isNotifyReason, type Reason, type Verdict } from '../../commands/decisions.ts';
+import { STILL_SENDING } from '../alerts/missed-ticks.ts';
+import { configOf } from '../match/routing.ts';
+import type { Steps } from '../store/steps.ts';
+import { get } from '../store/table.ts';
+import { selectionFor, type Selection } from './announced.ts';
+import { recipientOf, type Recipient } from './directory.ts';
+import { FALLEN_BACK, recipientsOf } from './fallbacks.ts';
+import type { FurtherCase } from './further-verdicts.ts';
+
+export interface FallbackCase extends FurtherCase {
+  readonly now: number;
+  /** The reason for an integration that is treated as the receiver of the route is. */
+  readonly asReceiver: (key: string, recipient: Recipient, selection: Selection) => Reason;
+}
+
+export interface FallbackPlan {
+  readonly verdicts: readonly Verdict[];
+  /** The integrations whose deadlines pass with this decision. */
+  readonly overdue: readonly string[];
+}
+
+export function* withFallbackVerdicts(
+  others: readonly Verdict[],
+  each: FallbackCase,
+): Steps<FallbackPlan> {
+  const { alerts, group, isTick, now, plan, state } = each;
+  if (group.deadlines === undefined) return { verdicts: others, overdue: [] };
+  const { config } = configOf(state).command;
+  const due = Object.entries(alerts.firing.length === 0 ? {} : group.deadlines)
+    .filter(([, at]) => at !== FALLEN_BACK && at <= now)
+    .map(([key]) => key)
+    .filter((key) => recipientOf(config, key)?.receiver.fallback !== undefined)
+    .sort();
+  const { has, standIns } = recipientsOf(config, group, plan.change?.next?.reached ?? [], due);
+  const overdue = due.filter(has);
+  const verdicts = new Map(others.map((verdict) => [verdict.integration, verdict]));
+  for (const [key, fallbackFor] of standIns) {
+    yield;
+    const isNew = overdue.includes(fallbackFor);
+    if (!isNew && !isTick) continue;
+    const isOwed = isNew || (group.fallbacks?.[key]?.isOwed === true && alerts.firing.length > 0);
+    const other = verdicts.get(key);
+    const reason = reasonOfStandIn(each, key, other, isOwed);
+    if (reason === null) continue;
+    const notify = isNotifyReason(reason);
+    verdicts.set(key, { ...other, integration: key, notify, reason, fallbackFor });
+  }
+  return { verdicts: [...verdicts.values()], overdue };
+}
+
+/** `other` is its verdict as the receiver of the route or as one whom a step names. Null leaves that as it is. */
+function reasonOfStandIn(
+  { alerts, asReceiver, group, senders, state }: FallbackCase,
+  key: string,
+  other: Verdict | undefined,
+  isOwed: boolean,
+): Reason | null {
+  const recipient = recipientOf(configOf(state).command.config, key);
+  if (recipient === undefined) return null;
+  if (!senders.has(recipient.integration.type)) return 'this build has no such integration';
+  if (get(state.notifications, group.owed[key] ?? '')?.status === 'trying') return STILL_SENDING;
+  if (other?.reason === 'escalation step' || other?.reason === 'hand-over') return other.reason;
+  if (isOwed) return 'fallback';
+  if (recipient.receiver.name === group.receiver) return null;
+  if (other?.notify === true) return other.reason;
+  const selection = selectionFor(group, key, recipient.receiver, true, alerts);
+  const isEmpty = selection.firing.length + selection.resolved.length === 0;
+  return isEmpty ? null : asReceiver(key, recipient, selection);
+}

@@ -1,0 +1,152 @@
+/**
+ * The projection of delivery deadlines, and of the fallbacks that stand in for integrations that have missed one.
+ *
+ * Promise: a deadline counts from the first undelivered decision with a firing alert, whatever replaces that. Once it has
+ * passed, it stays passed until the integration delivers or is no longer a recipient of the group.
+ */
+
+import { integrationKey, type Config } from '../../commands/config.ts';
+import type { Flush, Reach } from '../../commands/decisions.ts';
+import { configOf, integrationsOf, routingOf } from '../match/routing.ts';
+import type { Group } from '../state.ts';
+import type { Transaction } from '../transaction.ts';
+import { receiverOfKey, recipientOf } from './directory.ts';
+import { filtered, withPart } from './group-parts.ts';
+import { moveOffTick } from './off-ticks.ts';
+
+/** In place of a deadline that has passed. */
+export const FALLEN_BACK = 0;
+
+export interface Recipients {
+  /** Whether an integration is told of new alerts: by the route, by a step, or as a fallback. */
+  readonly has: (key: string) => boolean;
+  /** The integrations of fallbacks, each with the one that it stands in for. */
+  readonly standIns: ReadonlyMap<string, string>;
+}
+
+/** Who is told of the new alerts of a group, if the deadlines of `overdue` pass now. */
+export function recipientsOf(
+  config: Config,
+  group: Group,
+  reached: readonly Reach[] = group.escalation?.reached ?? [],
+  overdue: readonly string[] = [],
+): Recipients {
+  const named = new Set(
+    reached.filter(({ status }) => status !== 'waiting').map(({ integration }) => integration),
+  );
+  const standIns = new Map<string, string>();
+  const has = (key: string): boolean =>
+    receiverOfKey(key) === group.receiver || named.has(key) || standIns.has(key);
+  const fallen = Object.keys(filtered(group.deadlines, (_, at) => at === FALLEN_BACK)).sort();
+  const left = new Set([...fallen, ...overdue]);
+  /** A receiver falls back once, however many of its integrations fail. */
+  const replaced = new Set<string>();
+  // Each round follows one more link of a chain of fallbacks.
+  for (let before = Infinity; left.size < before;) {
+    before = left.size;
+    for (const key of left) {
+      if (!has(key)) continue;
+      left.delete(key);
+      const { fallback, name = '' } = recipientOf(config, key)?.receiver ?? {};
+      if (fallback === undefined || replaced.has(name)) continue;
+      replaced.add(name);
+      for (const each of integrationsOf(routingOf(config), fallback.receiver))
+        standIns.set(integrationKey(fallback.receiver, each), key);
+    }
+  }
+  return { has, standIns };
+}
+
+function withDeadlines(
+  tx: Transaction,
+  key: string,
+  group: Group,
+  deadlines: NonNullable<Group['deadlines']>,
+): Group {
+  const after = withPart(group, 'deadlines', deadlines);
+  moveOffTick(tx, key, group, after);
+  return after;
+}
+
+/** Called when an integration is owed a firing alert. */
+export function withDeadline(
+  tx: Transaction,
+  key: string,
+  group: Group,
+  integration: string,
+): Group {
+  const fallback = recipientOf(configOf(tx).command.config, integration)?.receiver.fallback;
+  if (fallback === undefined || group.deadlines?.[integration] !== undefined) return group;
+  const deadlines = { ...group.deadlines, [integration]: tx.at + fallback.afterMs };
+  return withDeadlines(tx, key, group, deadlines);
+}
+
+/** Called when an integration has refused for good: its deadline is now. */
+export function hastenDeadline(tx: Transaction, key: string, integration: string): void {
+  const group = tx.get('groups', key);
+  if (group === undefined || (group.deadlines?.[integration] ?? FALLEN_BACK) <= tx.at) return;
+  const deadlines = { ...group.deadlines, [integration]: tx.at };
+  tx.put('groups', key, withDeadlines(tx, key, group, deadlines));
+}
+
+/** The group after an integration has delivered. */
+export function withDelivery(
+  tx: Transaction,
+  key: string,
+  group: Group,
+  integration: string,
+): Group {
+  if ((group.deadlines ?? group.fallbacks) === undefined) return group;
+  const others = filtered(group.deadlines, (each) => each !== integration);
+  const after = withDeadlines(tx, key, group, others);
+  const fallback = group.fallbacks?.[integration];
+  if (fallback?.isOwed !== true) return after;
+  const fallbacks = { ...group.fallbacks, [integration]: { ...fallback, isOwed: false } };
+  return { ...after, fallbacks };
+}
+
+/** Whether a delivery has overtaken a decision to fall back. */
+export function isFallbackOvertaken({ deadlines }: Group, { overdue = [] }: Flush): boolean {
+  return overdue.some((key) => (deadlines?.[key] ?? FALLEN_BACK) === FALLEN_BACK);
+}
+
+/** The group with the fallbacks of a decision. One between ticks also uses up the deadlines that have nothing to tell. */
+export function withFallbacks(tx: Transaction, group: Group, command: Flush): Group {
+  if (group.deadlines === undefined) return group;
+  const { isOffTick, overdue = [], tick, verdicts } = command;
+  const deadlines = filtered(
+    group.deadlines,
+    (_, at) => isOffTick !== true || at === FALLEN_BACK || at > tick,
+  );
+  for (const key of overdue) deadlines[key] = FALLEN_BACK;
+  const fallbacks = { ...group.fallbacks };
+  for (const { fallbackFor, integration } of verdicts) {
+    if (fallbackFor === undefined) continue;
+    const isOwed = overdue.includes(fallbackFor) || fallbacks[integration]?.isOwed === true;
+    fallbacks[integration] = { standsFor: fallbackFor, isOwed };
+  }
+  return withPart(withDeadlines(tx, command.group, group, deadlines), 'fallbacks', fallbacks);
+}
+
+/** The group without the deadlines of integrations that are owed nothing, or are no longer its recipients. */
+export function withoutIdleDeadlines(tx: Transaction, key: string, group: Group): Group {
+  if (group.deadlines === undefined) return group;
+  const { config } = configOf(tx).command;
+  const recipients = recipientsOf(config, group);
+  const deadlines = filtered(group.deadlines, (each, at) =>
+    at === FALLEN_BACK
+      ? recipients.has(each) && recipientOf(config, each)?.receiver.fallback !== undefined
+      : at <= tx.at || (group.owed[each] ?? group.held?.[each]) !== undefined,
+  );
+  return withDeadlines(tx, key, group, deadlines);
+}
+
+/** Deadlines after log time was set forward. */
+export function postponedDeadlines(
+  deadlines: NonNullable<Group['deadlines']>,
+  stepMs: number,
+): Record<string, number> {
+  return Object.fromEntries(
+    Object.entries(deadlines).map(([key, at]) => [key, at === FALLEN_BACK ? at : at + stepMs]),
+  );
+}

@@ -1,0 +1,37 @@
+/** The parts of a group's row for promises of delivery. Each is absent while it is empty, so other groups stay as they are. */
+
+import type { Config } from '../../commands/config.ts';
+import type { Group } from '../state.ts';
+import { isEmpty } from '../store/pages.ts';
+import { directoryOf } from './directory.ts';
+
+type Part = 'deadlines' | 'fallbacks' | 'held' | 'departed';
+
+export function withPart<Name extends Part>(
+  group: Group,
+  name: Name,
+  part: NonNullable<Group[Name]>,
+): Group {
+  if (!isEmpty(part)) return { ...group, [name]: part };
+  if (group[name] === undefined) return group;
+  const { [name]: _empty, ...rest } = group;
+  return rest as Group;
+}
+
+/** Whether a group needs more than Alertmanager does. A promise that was made outlasts the key that made it. */
+export function usesOnCall(config: Config, group: Group): boolean {
+  return (
+    directoryOf(config).isInUse ||
+    (group.deadlines ?? group.fallbacks ?? group.held ?? group.departed) !== undefined
+  );
+}
+
+/** The entries of a record by integration key that `keeps` selects. */
+export function filtered<Value>(
+  record: Readonly<Record<string, Value>> | undefined,
+  keeps: (key: string, value: Value) => boolean,
+): Record<string, Value> {
+  return Object.fromEntries(
+    Object.entries(record ?? {}).filter(([key, value]) => keeps(key, value)),
+  );
+}
