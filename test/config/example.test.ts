@@ -28,7 +28,7 @@ const root: Route = {
 const zero = { low: 0, high: 0, recoverLow: 0, recoverHigh: 0, missingMs: 0 };
 
 test('the annotated example does what its comments describe', () => {
-  expect(read).toMatchObject({
+  expect(read).toEqual({
     ok: true,
     warnings: [],
     summary: '2 receivers, 4 routes, 5 checks, 2 monitors, 1 inhibition rule, 1 time interval',
@@ -37,6 +37,9 @@ test('the annotated example does what its comments describe', () => {
       expect.objectContaining({ name: '/etc/tocsin/pager-url' }),
       expect.objectContaining({ name: '/etc/tocsin/pager-token' }),
     ],
+    keyFiles: [],
+    rulePatterns: [],
+    schedulePlaces: [],
     texts: [],
     command: {
       origin: file,
