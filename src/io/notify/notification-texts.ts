@@ -18,6 +18,7 @@ import type { GoValue, RenderContext, StepBudget, Zones } from '../template/valu
 import { byPriority } from './alert-priority.ts';
 import { inParts, turnToRender } from '../lib/long-work.ts';
 import {
+  onCallData,
   templateData,
   templateDataInSteps,
   templateValue,
@@ -55,7 +56,10 @@ export interface TextsModules {
   readonly zones: Zones;
 }
 
-type Described = Pick<Delivery, 'externalUrl' | 'notification' | 'routeLabels' | 'templates'>;
+type Described = Pick<
+  Delivery,
+  'ackUrl' | 'externalUrl' | 'notification' | 'routeLabels' | 'templates'
+>;
 
 /** The texts of a notification that may be about thousands of alerts. */
 export async function preparedTexts(
@@ -78,7 +82,9 @@ export function notificationTexts(
   const budget = { used: 0, limit: TEMPLATE_LIMITS.notificationSteps };
   const faults: string[] = [];
   const outside = { nowMs: clock.now(), zones };
-  const data = withRouteLabels(group, delivery, outside, faults);
+  const labelled = withRouteLabels(group, delivery, outside, faults);
+  const Tocsin = onCallData(notification, delivery.ackUrl);
+  const data = Tocsin === undefined ? labelled : { ...labelled, Tocsin };
   const { RouteLabels } = data;
   const context = { ...outside, routeLabel: (name: string): string => RouteLabels[name] ?? '' };
   /** That of the text that is being rendered. */
@@ -117,7 +123,7 @@ export function notificationTexts(
     const chosen = new Set(finished(byPriority(alerts)).slice(0, SHOWN_MAX));
     const shown = alerts.filter((alert) => chosen.has(alert));
     const some = templateValue(
-      { ...templateData(notification, externalUrl, shown), RouteLabels },
+      { ...templateData(notification, externalUrl, shown), RouteLabels, Tocsin },
       shown,
       spend,
     );
@@ -131,7 +137,8 @@ export function notificationTexts(
     }
   };
   const summary = (type: 'text' | 'html', { message }: TemplateError): string => {
-    const text = `${DEFAULTS.text(SUMMARY, dot(), context)} (${message})`;
+    const link = Tocsin?.ackURL === undefined ? '' : ` Acknowledge: ${Tocsin.ackURL}`;
+    const text = `${DEFAULTS.text(SUMMARY, dot(), context)} (${message})${link}`;
     return type === 'html' ? htmlEscaped(text) : text;
   };
   return {
@@ -176,4 +183,4 @@ function withRouteLabels(
   return { ...data, RouteLabels: labelsObject(rendered) };
 }
 
-const SUMMARY = '{{ template "__subject" . }}';
+const SUMMARY = '{{ template "__title" . }}';

@@ -23,6 +23,7 @@ import {
   type TemplateAlert,
   type TemplateData,
 } from '../template/data.ts';
+import type { OnCallData } from '../template/on-call-data.ts';
 import type { GoValue } from '../template/values.ts';
 
 /** What is said about the alerts of a notification together. */
@@ -59,6 +60,30 @@ export function* templateDataInSteps(
     // They are templates, so `notificationTexts` fills them in.
     RouteLabels: {},
     ExternalURL: externalUrl,
+  };
+}
+
+/** Undefined for a notification that is as in Alertmanager. */
+export function onCallData(
+  { onCall }: Notification,
+  ackURL: string | undefined,
+): OnCallData | undefined {
+  if (onCall === undefined) return undefined;
+  const { escalation, round, step, schedule, person, acknowledged = [], fallbackFor } = onCall;
+  return {
+    escalation,
+    round,
+    step,
+    schedule,
+    person,
+    ackURL,
+    acknowledged: acknowledged.length === 0 ? undefined : Object.fromEntries(acknowledged),
+    fallbackFor,
+    digest: onCall.digest && {
+      groups: onCall.digest.groups,
+      firing: onCall.digest.firing,
+      resolved: onCall.digest.resolved,
+    },
   };
 }
 

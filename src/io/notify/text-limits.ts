@@ -2,7 +2,7 @@
  * Texts cut to what a service takes, in the unit that the service counts.
  *
  * Promise: no code point is cut, and the work depends on the limit, not on the length of the text.
- * Each cut is noted in `texts.adjustments`.
+ * Each cut is noted in `texts.adjustments`. The link that acknowledges stays whole wherever it fits.
  */
 
 import { alertList, alertNames } from './alert-list.ts';
@@ -46,7 +46,14 @@ type Texts = Pick<NotificationTexts, 'adjustments' | 'alerts' | 'data'>;
 export function cutText(texts: Texts, field: string, text: string, limit: TextLimit): string {
   if (fits(text, limit)) return text;
   texts.adjustments.add(`${field} cut`);
-  return truncate(text, limit);
+  const cut = truncate(text, limit);
+  const link = texts.data.Tocsin?.ackURL;
+  const at = link === undefined ? -1 : text.indexOf(link);
+  // An ellipsis right behind the link would be read as a part of it.
+  if (link === undefined || at < 0 || at + link.length < cut.length - ELLIPSIS.length) return cut;
+  const { max, size } = limit;
+  const ending = size(` ${link}`) <= max ? ` ${link}` : '';
+  return truncate(text.slice(0, at), { max: max - size(ending), size }) + ending;
 }
 
 /** The share of a cut message that the list of its alerts may take. */
@@ -56,7 +63,12 @@ const LIST_SHARE = 0.75;
 export function cutMessage(texts: Texts, field: string, text: string, limit: TextLimit): string {
   if (fits(text, limit)) return text;
   const { max, size } = limit;
-  const list = alertList(texts, max * LIST_SHARE, size);
+  const link = texts.data.Tocsin?.ackURL;
+  const list = alertList(
+    texts,
+    (max - (link === undefined ? 0 : size(` ${link}`))) * LIST_SHARE,
+    size,
+  );
   return cutText(texts, field, text, { max: max - size(list), size }) + list;
 }
 

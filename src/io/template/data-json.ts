@@ -4,6 +4,7 @@
  */
 
 import { alertValue, exactDataValue, type KeyValues } from './data.ts';
+import type { OnCallData } from './on-call-data.ts';
 import { parseTime } from './time-layout.ts';
 import { ZERO_TIME } from './time.ts';
 import type { GoStruct, GoTime } from './values.ts';
@@ -33,8 +34,32 @@ export function dataFromJson(text: string): GoStruct {
     CommonAnnotations: data.texts('commonAnnotations'),
     RouteLabels: data.texts('routeLabels'),
     ExternalURL: data.text('externalURL'),
+    Tocsin: data.optional('tocsin', (key) => onCallOf(data.object(key))),
   };
   return exactDataValue(fields, alerts);
+}
+
+function onCallOf(data: Fields): OnCallData {
+  const text = (name: string): string | undefined => data.optional(name, (key) => data.text(key));
+  const count = (name: string): number | undefined => data.optional(name, (key) => data.count(key));
+  return {
+    escalation: text('escalation'),
+    round: count('round'),
+    step: count('step'),
+    schedule: text('schedule'),
+    person: text('person'),
+    ackURL: text('ackURL'),
+    acknowledged: data.optional('acknowledged', (key) => data.texts(key)),
+    fallbackFor: text('fallbackFor'),
+    digest: data.optional('digest', (key) => {
+      const digest = data.object(key);
+      return {
+        groups: digest.count('groups'),
+        firing: digest.count('firing'),
+        resolved: digest.count('resolved'),
+      };
+    }),
+  };
 }
 
 /** An object of the file; missing keys are empty. */
@@ -46,6 +71,22 @@ class Fields {
     if (!isObject(value)) throw new Error(`${path || 'the data'} is no JSON object`);
     this.#path = path;
     this.#values = new Map(Object.entries(value));
+  }
+
+  optional<T>(key: string, read: (key: string) => T): T | undefined {
+    return (this.#values.get(key) ?? null) === null ? undefined : read(key);
+  }
+
+  object(key: string): Fields {
+    const value = this.#values.get(key);
+    if (!isObject(value)) throw this.#fault(key, 'an object');
+    return new Fields(value, `${this.#path}${key}.`);
+  }
+
+  count(key: string): number {
+    const value = this.#values.get(key) ?? 0;
+    if (!Number.isSafeInteger(value)) throw this.#fault(key, 'a whole number');
+    return value as number;
   }
 
   text(key: string): string {

@@ -5,6 +5,7 @@
 
 import { byBytes } from './bytes.ts';
 import { joined, mapOf } from './functions/functions.ts';
+import { onCallValue, type OnCallData } from './on-call-data.ts';
 import { ZERO_TIME } from './time.ts';
 import { getter, STRINGS } from './types.ts';
 import {
@@ -50,6 +51,8 @@ export interface TemplateData {
   readonly CommonAnnotations: KeyValues;
   readonly RouteLabels: KeyValues;
   readonly ExternalURL: string;
+  /** Undefined for a notification that is as in Alertmanager. */
+  readonly Tocsin?: OnCallData | undefined;
 }
 
 /** The same with times to the nanosecond, as a file of `amtool template render` has them. */
@@ -84,7 +87,7 @@ export function exactDataValue(
   data: Omit<TemplateData, 'Alerts' | 'Status'> & { readonly Status: string },
   alerts: readonly GoStruct[],
 ): GoStruct {
-  return new GoStruct(DATA, {
+  return new GoStruct(data.Tocsin === undefined ? DATA : DATA_ON_CALL, {
     Receiver: data.Receiver,
     Status: data.Status,
     Alerts: new GoList(ALERTS, alerts),
@@ -94,6 +97,7 @@ export function exactDataValue(
     CommonAnnotations: new GoMap(KV, data.CommonAnnotations),
     RouteLabels: new GoMap(KV, data.RouteLabels),
     ExternalURL: data.ExternalURL,
+    Tocsin: data.Tocsin === undefined ? NOT_ON_CALL : onCallValue(data.Tocsin),
   });
 }
 
@@ -199,8 +203,14 @@ const DATA: GoStructType = {
     CommonAnnotations: 'commonAnnotations',
     RouteLabels: 'routeLabels',
     ExternalURL: 'externalURL',
+    Tocsin: 'tocsin',
   },
+  unlistedFields: ['Tocsin'],
 };
+
+const DATA_ON_CALL: GoStructType = { ...DATA, fields: [...DATA.fields, 'Tocsin'] };
+
+const NOT_ON_CALL = onCallValue({});
 
 /** A method whose work grows with the number of labels. */
 function counted(get: (labels: GoMap) => GoValue): GoFunction {

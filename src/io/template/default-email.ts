@@ -36,6 +36,14 @@ export const DEFAULT_EMAIL = String.raw`
 </td>
 </tr>
 <tr><td style="padding: 24px;">
+{{- if or .Tocsin.Step .Tocsin.FallbackFor .Tocsin.Digest.Groups }}
+<p class="text" style="margin: 0 0 16px; font-size: 14px; line-height: 21px; color: #1d2125; word-break: break-word;">{{ template "__why" . }}</p>
+{{- end }}
+{{- with .Tocsin.AckURL }}
+<table role="presentation" cellpadding="0" cellspacing="0" border="0" style="margin: 0 0 12px;"><tr>
+<td bgcolor="#1a7f37" style="border-radius: 4px;"><a href="{{ . }}" style="display: inline-block; padding: 14px 28px; font-size: 16px; font-weight: bold; color: #ffffff; text-decoration: none;">Acknowledge</a></td>
+</tr></table>
+{{- end }}
 <table role="presentation" cellpadding="0" cellspacing="0" border="0"><tr>
 <td bgcolor="#2f6fd0" style="border-radius: 4px;"><a href="{{ template "__alertmanagerURL" . }}" style="display: inline-block; padding: 10px 18px; font-size: 14px; font-weight: bold; color: #ffffff; text-decoration: none;">View in {{ template "__alertmanager" . }}</a></td>
 </tr></table>

@@ -2,6 +2,8 @@
  * The templates that exist without any file: every name of Alertmanager 0.34, with our own source
  * that renders the same text. A file of the configuration can replace each of them.
  *
+ * Only a message with `.Tocsin` differs: it says why it was sent, and has its link.
+ *
  * Names that begin with `__` are shared parts; users call them in their own templates, too.
  */
 
@@ -70,6 +72,71 @@ Alerts Resolved:
 {{ end }}
 `;
 
+/** What Alertmanager does not have. The link comes before the alerts, because a cut takes the end. */
+const ON_CALL = String.raw`
+{{- define "__kind" }}
+  {{- if eq .NotificationReason "hand-over" }}[HAND-OVER] {{ end }}
+  {{- if .Tocsin.FallbackFor }}[FALLBACK] {{ end }}
+  {{- if .Tocsin.Digest.Groups }}[DIGEST] {{ end }}
+{{- end }}
+{{- define "__title" }}{{ template "__kind" . }}{{ template "__subject" . }}{{ end }}
+
+{{- define "__why" }}
+  {{- if eq .NotificationReason "hand-over" }}Hand-over: you are now on call for this. {{ end }}
+  {{- with .Tocsin }}
+    {{- with .FallbackFor }}Fallback: {{ . }} has not delivered this. {{ end }}
+    {{- with .Digest }}{{ if .Groups }}Digest of {{ .Groups }} group{{ if gt .Groups 1 }}s{{ end }}: {{ .Firing }} firing, {{ .Resolved }} resolved. {{ end }}{{ end }}
+    {{- if .Step }}Escalation {{ .Escalation }}, step {{ .Step }}{{ if gt .Round 1 }}, round {{ .Round }}{{ end }}. {{ end }}
+  {{- end }}
+{{- end }}
+
+{{- define "__on_call" }}{{ template "__why" . }}
+  {{- with .Tocsin }}
+    {{- with .AckURL }}Acknowledge: {{ . }}{{ end }}
+    {{- if or .AckURL .FallbackFor .Digest.Groups .Step }}{{ "\n" }}{{ end }}
+  {{- end }}
+{{- end }}
+{{- define "__on_call_markdown" }}{{ template "__why" . }}
+  {{- with .Tocsin }}
+    {{- with .AckURL }}[Acknowledge]({{ . }}){{ end }}
+    {{- if or .AckURL .FallbackFor .Digest.Groups .Step }}{{ "\n" }}{{ end }}
+  {{- end }}
+{{- end }}
+
+{{- define "slack.default.text" }}{{ template "__why" . }}{{ with .Tocsin.AckURL }}<{{ . }}|Acknowledge>{{ end }}{{ end }}
+
+{{- define "__email_text" }}{{ template "__title" . }}
+{{ template "__on_call" . }}{{ template "__alerts_spaced" . }}{{ end }}
+
+{{- define "__alert_name" }}{{ .Labels.alertname }}{{ with or .Labels.instance .Labels.host .Labels.pod }} on {{ . }}{{ end }}{{ end }}
+{{- define "__brief" }}
+  {{- range $i, $alert := or .Alerts.Firing .Alerts }}
+    {{- if eq $i 3 }} and more{{ break }}{{ end }}
+    {{- if $i }}, {{ end }}{{ template "__alert_name" $alert }}
+  {{- end }}
+  {{- with .CommonAnnotations.summary }}: {{ . }}{{ end }}
+{{- end }}
+
+{{- define "twilio.default.message" }}{{ template "__kind" . }}{{ toUpper .Status }}
+  {{- if gt (len .Alerts.Firing) 1 }} ({{ len .Alerts.Firing }}){{ end }} {{ template "__brief" . }}
+  {{- with .Tocsin.AckURL }}{{ "\n" }}Ack: {{ . }}{{ end }}
+{{- end }}
+{{- define "twilio.default.speech" }}This is Tocsin. {{ template "__why" . }}
+  {{- $count := len (or .Alerts.Firing .Alerts) }}{{ $count }} alert{{ if eq $count 1 }} is{{ else }}s are{{ end }} {{ .Status }}. {{ template "__brief" . }}.
+{{- end }}
+
+{{- define "ntfy.default.message" }}
+  {{- range or .Alerts.Firing .Alerts }}{{ template "__alert_name" . }}
+    {{- with or .Annotations.summary .Annotations.description }}: {{ . }}{{ end }}{{ "\n" }}
+  {{- end }}
+  {{- if .Alerts.Firing }}{{ range .Alerts.Resolved }}Resolved: {{ template "__alert_name" . }}{{ "\n" }}{{ end }}{{ end }}
+  {{- template "__on_call" . }}
+{{- end }}
+{{- define "ntfy.default.priority" }}{{ if ne .Status "firing" }}3{{ else if .Tocsin.Step }}5{{ else }}4{{ end }}{{ end }}
+{{- define "ntfy.default.tags" }}{{ if eq .Status "firing" }}rotating_light{{ else }}white_check_mark{{ end }}{{ end }}
+{{- define "ntfy.default.click" }}{{ with .Tocsin.AckURL }}{{ . }}{{ else }}{{ template "__alertmanagerURL" . }}{{ end }}{{ end }}
+`;
+
 const TEXTS = String.raw`
 {{- define "slack.default.fallback" -}}
   {{ template "slack.default.title" . }} | {{ template "slack.default.titlelink" . }}
@@ -82,8 +149,8 @@ const TEXTS = String.raw`
 
 {{- define "pagerduty.default.instances" }}{{ template "__text_alert_list" . }}{{ end }}
 
-{{- define "wechat.default.message" }}{{ template "__subject" . }}
-{{ template "__alerts" . }}
+{{- define "wechat.default.message" }}{{ template "__title" . }}
+{{ template "__on_call" . }}{{ template "__alerts" . }}
 AlertmanagerUrl:
 {{ template "__alertmanagerURL" . }}
 {{- end }}
@@ -109,9 +176,9 @@ AlertmanagerUrl:
 {{- end }}
 `;
 
-/** Names that render what a shared part renders. */
+/** Names that render what some shared parts render. */
 const SAME_AS: Readonly<Record<string, string>> = {
-  __subject: `slack.default.title rocketchat.default.title mattermost.default.title
+  __title: `ntfy.default.title slack.default.title rocketchat.default.title mattermost.default.title
     pagerduty.default.description opsgenie.default.message victorops.default.entity_display_name
     pushover.default.title discord.default.title msteams.default.title msteams.default.summary
     msteamsv2.default.title sns.default.subject email.default.subject jira.default.summary`,
@@ -121,17 +188,21 @@ const SAME_AS: Readonly<Record<string, string>> = {
   __alertmanager: `slack.default.username mattermost.default.username pagerduty.default.client
     victorops.default.monitoring_tool rocketchat.default.alias`,
   __color: 'slack.default.color mattermost.default.color',
-  __alerts: 'opsgenie.default.description victorops.default.state_message',
-  __alerts_and_annotations: 'pushover.default.message sns.default.message webex.default.message',
-  __alerts_spaced: 'telegram.default.message discord.default.message',
-  __alerts_markdown: `msteams.default.text msteamsv2.default.text jira.default.description
-    mattermost.default.text`,
+  '__on_call __alerts': 'opsgenie.default.description victorops.default.state_message',
+  '__on_call __alerts_and_annotations':
+    'pushover.default.message sns.default.message webex.default.message',
+  '__on_call __alerts_spaced': 'telegram.default.message',
+  '__on_call_markdown __alerts_spaced': 'discord.default.message',
+  '__on_call __alerts_markdown': 'jira.default.description',
+  '__on_call_markdown __alerts_markdown':
+    'msteams.default.text msteamsv2.default.text mattermost.default.text',
+  __on_call_markdown: 'rocketchat.default.text',
 };
 
 const EMPTY = `slack.default.callbackid slack.default.pretext slack.default.iconemoji
-  slack.default.iconurl slack.default.text slack.default.footer wechat.default.to_user
+  slack.default.iconurl slack.default.footer wechat.default.to_user
   wechat.default.to_party wechat.default.to_tag wechat.default.agent_id discord.default.content
-  rocketchat.default.emoji rocketchat.default.iconurl rocketchat.default.text`;
+  rocketchat.default.emoji rocketchat.default.iconurl`;
 
 function definitions(names: string, body: string): string {
   return names
@@ -146,9 +217,10 @@ export const DEFAULT_TEMPLATES: readonly Source[] = [
     name: 'default.tmpl',
     text: [
       PARTS,
+      ON_CALL,
       TEXTS,
-      ...Object.entries(SAME_AS).map(([part, names]) =>
-        definitions(names, `{{ template "${part}" . }}`),
+      ...Object.entries(SAME_AS).map(([parts, names]) =>
+        definitions(names, parts.replace(/(\w+) ?/g, '{{ template "$1" . }}')),
       ),
       definitions(EMPTY, ''),
     ].join(''),

@@ -307,7 +307,8 @@ function methodOf(self: GoValue, name: string): GoFunction | undefined {
 
 function hasField(self: GoValue, name: string): boolean {
   if (self instanceof GoMap) return true;
-  return self instanceof GoStruct && self.type.fields.includes(name);
+  if (!(self instanceof GoStruct)) return false;
+  return self.type.fields.includes(name) || self.type.unlistedFields?.includes(name) === true;
 }
 
 type Constant = Extract<Operand, { kind: 'boolean' | 'string' | 'number' }>;

@@ -117,6 +117,8 @@ export interface GoMapType extends GoType {
 export interface GoStructType extends GoType {
   /** The names of the fields in their order. */
   readonly fields: readonly string[];
+  /** Further fields that a template can read, and that are neither printed nor in JSON. */
+  readonly unlistedFields?: readonly string[];
   /** The names that JSON has for fields, where they differ. */
   readonly jsonNames?: Readonly<Record<string, string>>;
 }

@@ -13,9 +13,10 @@ import type { Delivery, RenderedMessage } from '../../ports/notifier.ts';
 import { UnsendableText } from '../http-settings.ts';
 import { incidentKey } from '../incident.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
-import type { emailSchema } from './schema.ts';
+import { DEFAULT_HTML, type emailSchema } from './schema.ts';
 
 const DEFAULT_SUBJECT = '{{ template "email.default.subject" . }}';
+const DEFAULT_TEXT = '{{ template "__email_text" . }}';
 
 const ADDRESS_HEADERS = ['From', 'Sender', 'To', 'Cc', 'Bcc', 'Reply-To'];
 
@@ -34,8 +35,9 @@ export interface Mail {
 export async function composeMail(
   delivery: Delivery,
   settings: EmailSettings,
-  { exact, html, text }: NotificationTexts,
+  texts: NotificationTexts,
 ): Promise<Mail> {
+  const { exact, text } = texts;
   const { notification } = delivery;
   const fromText = exact(settings.from ?? '');
   const toText = exact(settings.to ?? '');
@@ -61,8 +63,7 @@ export async function composeMail(
   ).filter(([, value]) => value.trim() !== '');
   // The composer would drop what is no address, such as `To: Ops Team`, and every Bcc.
   const asGiven = named.filter(([name, value]) => name === 'Bcc' || addressesIn(value) === null);
-  const textPart = text(settings.text);
-  const htmlPart = html(settings.html);
+  const { htmlPart, textPart } = partsOf(settings, texts);
   const thread = threadOf(delivery, settings);
   const composer = new MailComposer({
     subject: taken('subject') ?? '',
@@ -87,6 +88,18 @@ export async function composeMail(
   return { from, to: addressesOf('to', toText), bytes };
 }
 
+/** The default mail with a link also has it as text, for pagers and watches that show no HTML. */
+function partsOf(
+  settings: EmailSettings,
+  { data, html, text }: NotificationTexts,
+): { readonly htmlPart: string; readonly textPart: string } {
+  const own = text(settings.text);
+  const htmlPart = html(settings.html);
+  const hasLink = data.Tocsin?.ackURL !== undefined && htmlPart.includes('>Acknowledge</a>');
+  const isDefault = settings.text === '' && settings.html === DEFAULT_HTML;
+  return { htmlPart, textPart: hasLink && isDefault ? text(DEFAULT_TEXT) : own };
+}
+
 function headerLine(name: string, value: string): string {
   const oneLine = value.replaceAll(/[\p{Cc}\s]+/gu, ' ').trim();
   return `${foldLines(`${name}: ${encodeWords(oneLine, 'Q', 52)}`)}\r\n`;
@@ -95,8 +108,8 @@ function headerLine(name: string, value: string): string {
 /** The readable content of the mail: its subject, and its text or the text of its HTML. */
 export function readableMail(settings: EmailSettings, texts: NotificationTexts): RenderedMessage {
   const subject = Object.entries(settings.headers ?? {}).find(([name]) => /^subject$/i.test(name));
-  const text = texts.text(settings.text);
-  const body = text === '' ? textOfHtml(texts.html(settings.html)) : text;
+  const { htmlPart, textPart } = partsOf(settings, texts);
+  const body = textPart === '' ? textOfHtml(htmlPart) : textPart;
   const title = texts.text(subject?.[1] ?? DEFAULT_SUBJECT);
   return { to: texts.exact(settings.to ?? ''), text: `Subject: ${title}\n\n${body}` };
 }

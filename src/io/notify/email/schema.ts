@@ -9,6 +9,8 @@ const template = maybe(templated);
 
 const threading = fields({ enabled: maybe(flag), thread_by_date: plainText });
 
+export const DEFAULT_HTML = '{{ template "email.default.html" . }}';
+
 export const emailSchema = integrationSchema({
   type: 'email',
   sendResolved: false,
@@ -33,7 +35,7 @@ export const emailSchema = integrationSchema({
     force_implicit_tls: maybe(flag),
     threading: maybe(threading),
   },
-  defaults: { html: '{{ template "email.default.html" . }}', text: '' },
+  defaults: { html: DEFAULT_HTML, text: '' },
   check: (given, context) => {
     if ((given.to ?? '') === '') {
       refuse(context, [], 'missing to address', 'add to: team@example.com');

@@ -128,6 +128,7 @@ function eventV2(
     href: text(link.href ?? '', ''),
     text: text(link.text ?? '', ''),
   }));
+  const added = ackLinks(texts).filter((link) => !links.some(({ href }) => href === link.href));
   return {
     routing_key: key,
     dedup_key: incidentKey(notification),
@@ -149,7 +150,7 @@ function eventV2(
     client: optional(settings.client),
     client_url: optional(settings.client_url),
     images: unlessEmpty(images.filter(({ src }) => src !== '')),
-    links: unlessEmpty(links.filter(({ href }) => href !== '')),
+    links: unlessEmpty([...links.filter(({ href }) => href !== ''), ...added]),
   };
 }
 
@@ -173,7 +174,14 @@ function eventV1(
     client: isFiring ? unlessEmpty(text(settings.client, '')) : undefined,
     client_url: isFiring ? unlessEmpty(text(settings.client_url, '')) : undefined,
     details,
+    contexts: unlessEmpty(ackLinks(texts).map((link) => ({ type: 'link', ...link }))),
   };
+}
+
+/** An event has no text that could show the link. */
+function ackLinks({ data }: NotificationTexts): readonly { href: string; text: string }[] {
+  const href = data.Tocsin?.ackURL;
+  return href === undefined ? [] : [{ href, text: 'Acknowledge in Tocsin' }];
 }
 
 /** Version 1 answers 403 when it gets too much at once. */

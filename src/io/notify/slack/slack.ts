@@ -126,6 +126,9 @@ function slackBody(
     icon_emoji: optional(settings.icon_emoji),
     icon_url: optional(settings.icon_url),
     link_names: unlessEmpty(settings.link_names),
+    // Slack would fetch the link that acknowledges, and show its page.
+    ...(texts.data.Tocsin?.ackURL !== undefined &&
+      updated === undefined && { unfurl_links: false, unfurl_media: false }),
     text: unlessEmpty(
       cutMessage(texts, 'message_text', optional(settings.message_text) ?? '', limit),
     ),

@@ -55,7 +55,10 @@ export function* limitedPayload(
     // The others are only counted.
     alerts: first.concat(all.slice(first.length)),
   };
-  const shortData = yield* templateDataInSteps(short, data.ExternalURL, first);
+  const shortData = {
+    ...(yield* templateDataInSteps(short, data.ExternalURL, first)),
+    Tocsin: data.Tocsin,
+  };
   let [fitting, tooMany] = [1, first.length + 1];
   while (tooMany - fitting > 1) {
     const count = (fitting + tooMany) >>> 1;

@@ -10,6 +10,7 @@ import type { Steps } from '../../../projections/store/steps.ts';
 import type { BodyReservation } from '../body-memory.ts';
 import { goJsonWithList, goMap, goTime } from '../go-json.ts';
 import type { TemplateAlert } from '../../template/data.ts';
+import type { OnCallData } from '../../template/on-call-data.ts';
 import { alertData, templateDataInSteps, type GroupData } from '../template-data.ts';
 
 /**
@@ -42,10 +43,23 @@ export function* webhookPayload(
       version,
       groupKey: notification.groupText,
       truncatedAlerts: all.length - count,
+      tocsin:
+        whole.Tocsin && onCallBody(whole.Tocsin, count < all.length ? all.slice(0, count) : null),
     };
   };
   const bodies = alertBodies(alerts, data.ExternalURL);
   return yield* goJsonWithList(first, ['alerts', bodies], last, room.mayGrow);
+}
+
+/** A body that has only some alerts has only their acknowledgements, so that it can be made to fit. */
+function onCallBody(data: OnCallData, some: readonly NotifiedAlert[] | null): OnCallData {
+  const { acknowledged } = data;
+  if (some === null || acknowledged === undefined) return data;
+  const kept = some.flatMap(({ fingerprint }) => {
+    const author = acknowledged[fingerprint];
+    return author === undefined ? [] : [[fingerprint, author] as const];
+  });
+  return { ...data, acknowledged: kept.length === 0 ? undefined : Object.fromEntries(kept) };
 }
 
 function* alertBodies(alerts: readonly NotifiedAlert[], externalUrl: string): Generator<object> {

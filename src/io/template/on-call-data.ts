@@ -1,0 +1,68 @@
+/** `.Tocsin` of templates, which is the key `tocsin` of a webhook. Pure. */
+
+import { STRING_MAP } from './types.ts';
+import { GoMap, GoStruct, type GoStructType, type GoValue } from './values.ts';
+
+/** In the order of JSON; a field that does not apply is undefined. */
+export interface OnCallData {
+  readonly escalation?: string | undefined;
+  readonly round?: number | undefined;
+  readonly step?: number | undefined;
+  readonly schedule?: string | undefined;
+  readonly person?: string | undefined;
+  readonly ackURL?: string | undefined;
+  /** Authors by fingerprint. */
+  readonly acknowledged?: Readonly<Record<string, string>> | undefined;
+  readonly fallbackFor?: string | undefined;
+  readonly digest?: Readonly<Record<'groups' | 'firing' | 'resolved', number>> | undefined;
+}
+
+const JSON_NAMES = {
+  Escalation: 'escalation',
+  Round: 'round',
+  Step: 'step',
+  Schedule: 'schedule',
+  Person: 'person',
+  AckURL: 'ackURL',
+  Acknowledged: 'acknowledged',
+  FallbackFor: 'fallbackFor',
+  Digest: 'digest',
+} as const satisfies Record<string, keyof OnCallData>;
+
+type Field = keyof typeof JSON_NAMES;
+
+const FIELDS = Object.keys(JSON_NAMES) as readonly Field[];
+
+const DIGEST: GoStructType = {
+  name: 'template.Digest',
+  methods: new Map(),
+  fields: ['Groups', 'Firing', 'Resolved'],
+  jsonNames: { Groups: 'groups', Firing: 'firing', Resolved: 'resolved' },
+};
+
+/** A field that does not apply has its zero value, and `toJson` leaves it out. */
+export function onCallValue(data: OnCallData): GoStruct {
+  const type: GoStructType = {
+    name: 'template.Tocsin',
+    methods: DIGEST.methods,
+    fields: FIELDS.filter((field) => data[JSON_NAMES[field]] !== undefined),
+    unlistedFields: FIELDS,
+    jsonNames: JSON_NAMES,
+  };
+  const fields: Record<Field, GoValue> = {
+    Escalation: data.escalation ?? '',
+    Round: BigInt(data.round ?? 0),
+    Step: BigInt(data.step ?? 0),
+    Schedule: data.schedule ?? '',
+    Person: data.person ?? '',
+    AckURL: data.ackURL ?? '',
+    Acknowledged: new GoMap(STRING_MAP, data.acknowledged ?? {}),
+    FallbackFor: data.fallbackFor ?? '',
+    Digest: new GoStruct(DIGEST, {
+      Groups: BigInt(data.digest?.groups ?? 0),
+      Firing: BigInt(data.digest?.firing ?? 0),
+      Resolved: BigInt(data.digest?.resolved ?? 0),
+    }),
+  };
+  return new GoStruct(type, fields);
+}
