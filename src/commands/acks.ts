@@ -2,7 +2,7 @@
 
 import { actorField } from './actor.ts';
 import { LIMITS } from './limits.ts';
-import { list, optional, record, span, text, time, type Since2 } from './schema.ts';
+import { list, optional, record, span, text, time, type Since2, type TypeOf } from './schema.ts';
 
 /** Alerts in one command. */
 export const ACKS_PER_COMMAND = 4_096;
@@ -26,3 +26,8 @@ export type Acknowledge = { readonly kind: 'ack' } & Since2<typeof ackSchema, 'a
 export const unackSchema = record({ alerts: fingerprints, actor: actorField });
 
 export type Unacknowledge = { readonly kind: 'unack' } & Since2<typeof unackSchema, 'actor'>;
+
+/** A leader appends the key that signs links, once, before the first message that has one. It is a secret. */
+export const linkKeySchema = record({ key: text(LIMITS.name) });
+
+export type SetLinkKey = { readonly kind: 'linkKey' } & TypeOf<typeof linkKeySchema>;

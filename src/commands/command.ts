@@ -6,7 +6,14 @@
  * each kind that is added here.
  */
 
-import { ackSchema, unackSchema, type Acknowledge, type Unacknowledge } from './acks.ts';
+import {
+  ackSchema,
+  linkKeySchema,
+  unackSchema,
+  type Acknowledge,
+  type SetLinkKey,
+  type Unacknowledge,
+} from './acks.ts';
 import { adminSchema, type Admin } from './admin.ts';
 import { pushAlertsSchema, type PushAlerts } from './alerts.ts';
 import { applyConfigSchema, type ApplyConfig } from './config.ts';
@@ -62,6 +69,7 @@ export type Command =
   | Lost
   | Acknowledge
   | Unacknowledge
+  | SetLinkKey
   | Ping
   | Schedule
   | SetRoom
@@ -150,6 +158,7 @@ const FAMILIES: { readonly [K in CommandKind]: Family } = {
   polls: { tag: 24, version: 1, schema: reportPollsSchema, upcasters: [] },
   ack: { tag: 25, version: 1, schema: ackSchema, upcasters: [] },
   unack: { tag: 26, version: 1, schema: unackSchema, upcasters: [] },
+  linkKey: { tag: 27, version: 1, schema: linkKeySchema, upcasters: [] },
 };
 
 export const COMMAND_KINDS = Object.keys(FAMILIES) as readonly CommandKind[];

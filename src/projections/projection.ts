@@ -30,7 +30,7 @@ import { forgetMember, setMember } from './cluster/members.ts';
 import { notePoll, reloadPolls, reportPolls, setPollers } from './monitors/polls.ts';
 import { attempt, notificationDue, outcome } from './notifications/notifications.ts';
 import { evaluate, ruleDue } from './prometheus/evaluations.ts';
-import { ackDue, acknowledge, postponeAcks, unacknowledge } from './on-call/acks.ts';
+import { ackDue, acknowledge, postponeAcks, setLinkKey, unacknowledge } from './on-call/acks.ts';
 import { digest } from './on-call/digests.ts';
 import { reviewEscalations } from './on-call/escalation-ends.ts';
 import { IdSet } from './store/id-set.ts';
@@ -271,6 +271,9 @@ function* reduce(
       return;
     case 'unack':
       yield* unacknowledge(tx, command);
+      return;
+    case 'linkKey':
+      setLinkKey(tx, command);
       return;
     case 'flush':
       yield* flush(tx, command);

@@ -26,6 +26,7 @@ import { ALERTING_RULES, LABEL_SETS, RULE_GROUPS } from './tables/prometheus.ts'
 import { POLLS } from './tables/polls.ts';
 import { REDUCERS } from './tables/reducers.ts';
 import { REQUESTS } from './tables/requests.ts';
+import { SECRETS } from './tables/secrets.ts';
 import { BREACHES, DEFERRED, SEEN, SERIES, VALUES } from './tables/series.ts';
 import { SILENCES } from './tables/silences.ts';
 import { ATTEMPT_TIMERS, FLUSH_TIMERS, FOLD_TIMERS, SCHEDULE_TIMERS } from './tables/timers.ts';
@@ -60,6 +61,7 @@ export const TABLES = {
   members: MEMBERS,
   requests: REQUESTS,
   audit: AUDIT,
+  secrets: SECRETS,
   foldTimers: FOLD_TIMERS,
   flushTimers: FLUSH_TIMERS,
   scheduleTimers: SCHEDULE_TIMERS,

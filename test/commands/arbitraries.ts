@@ -217,6 +217,15 @@ const FIELDS: {
     after: time,
     dueAt: time,
   }),
+  ack: fc.record({
+    alerts: list(fc.stringMatching(/^[0-9a-f]{16}$/)),
+    author: text,
+    comment: text,
+    durationMs: fc.option(fc.integer({ min: 1, max: 2_000_000_000 })),
+    before: time,
+  }),
+  unack: fc.record({ alerts: list(fc.stringMatching(/^[0-9a-f]{16}$/)) }),
+  linkKey: fc.record({ key: text }),
   pollers: fc.record({ voters: list(text), learners: list(text) }),
   polls: fc.record({
     node: text,

@@ -24,6 +24,10 @@ const SUMMARIES: Readonly<Record<string, string>> = {
     'Reloads the configuration, as SIGHUP does; 400 with the problems if that fails.',
   'GET /metrics': 'The [metrics](metrics.md).',
   'GET /': 'The web interface. Without a credential it asks for one.',
+  'GET /ack/{token}':
+    'The page of the link in a message; it changes nothing. The token is the credential.',
+  'POST /ack/{token}':
+    'Acknowledges the alerts of that message; takes a form with `comment` and `duration`, or no body.',
   'GET /ping/{heartbeat}':
     'A success of a [heartbeat](heartbeats.md), by name. With its key in place of the name it needs no credential.',
   'POST /ping/{heartbeat}': 'The same; the body is ignored.',

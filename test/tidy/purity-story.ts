@@ -161,6 +161,7 @@ const STORY: readonly Batch[] = [
         isAnswered: true,
         results: [],
       },
+      { kind: 'linkKey', key: 'k' },
       { kind: 'pollers', voters: ['a'], learners: [] },
       { kind: 'polls', node: 'a', results: [{ monitor: 'db', part: '', problem: null }] },
       { kind: 'ping', heartbeat: 'backup', signal: 'fail', exitStatus: 3, output: 'voll' },

@@ -6,6 +6,7 @@
  */
 
 import { z } from 'zod';
+import { ACK_OPERATIONS } from './acks.ts';
 import { ADMINISTRATION_OPERATIONS } from './administration.ts';
 import { ALERT_OPERATIONS } from './alertmanager.ts';
 import { DEFINITION_OPERATIONS } from './definitions.ts';
@@ -21,6 +22,7 @@ import { STATUS_OPERATIONS } from './status.ts';
 import { WATCHED_OPERATIONS } from './watched.ts';
 
 export const OPERATIONS: readonly Operation[] = [
+  ...ACK_OPERATIONS,
   ...ADMINISTRATION_OPERATIONS,
   ...ALERT_OPERATIONS,
   ...DEFINITION_OPERATIONS,

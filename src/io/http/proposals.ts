@@ -41,7 +41,7 @@ export async function proposeInTurn<Each extends Command>(
 
 /** What a command is to the client, which knows nothing of commands. */
 function itemsOf(command: Command): readonly [noun: string, count: number] {
-  if (command.kind === 'alerts') return ['alert', command.alerts.length];
+  if (command.kind === 'alerts' || command.kind === 'ack') return ['alert', command.alerts.length];
   if (command.kind === 'observe') return ['reading', command.ids.length];
   return [command.kind === 'imported' ? 'notified group' : command.kind, 1];
 }

@@ -9,6 +9,8 @@
 
 import { Hono } from 'hono';
 import { TOCSIN_API } from '../api/operation.ts';
+import { ACK_PATH } from '../lib/ack-links.ts';
+import { ackLinkRoutes } from './ack-link/routes.ts';
 import { alertmanagerRoutes, removedRoutes } from './alertmanager/routes.ts';
 import { problem } from './body/answers.ts';
 import { Access } from './auth/auth.ts';
@@ -127,7 +129,8 @@ function routesOf(
   const prefix = normalPrefix(options.prefix);
   const apiRoot = `${prefix}/api/v2`;
   const pingRoot = `${prefix}/ping`;
-  const app = new Hono<HttpEnv>({ getPath: pathReader([apiRoot, pingRoot]) });
+  const ackRoot = `${prefix}${ACK_PATH}`;
+  const app = new Hono<HttpEnv>({ getPath: pathReader([apiRoot, pingRoot, ackRoot]) });
   app.use(access.headers);
   app.use(access.rate);
   app.use(`${pingRoot}/*`, pingTargets(pingRoot, modules));
@@ -137,8 +140,9 @@ function routesOf(
   app.use(requestWork(work, connections));
   app.onError((error, c) => {
     const { method } = c.req;
-    // The path of a ping may have a key.
-    const path = c.get('ping') === undefined ? c.req.path : pingRoot;
+    // The path of a ping may have a key, and that of a link has a token.
+    const path =
+      [pingRoot, ackRoot].find((root) => c.req.path.startsWith(`${root}/`)) ?? c.req.path;
     logger.error('request failed', { method, path, error: error.stack ?? error.message });
     return problem(c, 500, 'internal error: see the server log');
   });
@@ -150,6 +154,7 @@ function routesOf(
   app.route(`${prefix}/api/v1`, removedRoutes());
   app.route(`${prefix}${TOCSIN_API}`, tocsinRoutes(options, modules, events, reads));
   app.route(pingRoot, pingRoutes(modules));
+  app.route(ackRoot, ackLinkRoutes(modules));
   app.route(`${prefix}/`, lifecycleRoutes(modules, scrapes));
   app.route(`${prefix}/`, webAppRoutes(modules));
   app.route(`${prefix}/`, pageRoutes(modules, reads));

@@ -26,7 +26,8 @@ import { eventLoopLag } from './event-loop.ts';
 import { memoryGauges, type ProcessMemory } from './memory-gauges.ts';
 import { monitorCounters } from './monitor-counters.ts';
 import { nodeGauges } from './node-gauges.ts';
-import { countsInSteps, mutedInSteps } from './state-counts.ts';
+import { readGauges } from './read-gauges.ts';
+import { countsInSteps, escalationsInSteps, mutedInSteps } from './state-counts.ts';
 import {
   omittedByLimit,
   refusedByLimit,
@@ -99,6 +100,7 @@ export function createMetrics(options: MetricsOptions, registry = new Registry()
   const alertmanager = alertmanagerNames(options.integrations, registers);
   let watched: NodeHandle | null = null;
   let muted = 0;
+  let escalations = 0;
   let unmatched: readonly string[] = [];
   let failingRules: readonly string[] = [];
   const connections = connectionCounters(options.connectionReasons, registers);
@@ -111,6 +113,7 @@ export function createMetrics(options: MetricsOptions, registry = new Registry()
       failingRules = yield* failingRuleNames(watched.view().state);
       yield* countsInSteps(watched.view().state, watched.time().at);
       muted = yield* mutedInSteps(watched.view().state, watched.time().at);
+      escalations = yield* escalationsInSteps(watched.view().state);
       yield* deliveriesInSteps(watched.view().state);
     },
     text: () => registry.metrics(),
@@ -120,6 +123,7 @@ export function createMetrics(options: MetricsOptions, registry = new Registry()
       stateLimitGauges(node, registers);
       unmatchedGauges(() => unmatched, registers);
       ruleGauges(() => failingRules, registers);
+      onCallGauges(node, () => escalations, registers);
     },
     watchDrops: (read) => void drops.push(read),
     watchMonitors: (read) => {
@@ -164,6 +168,19 @@ export function createMetrics(options: MetricsOptions, registry = new Registry()
 }
 
 type Registers = Registry[];
+
+function onCallGauges(node: NodeHandle, escalations: () => number, registers: Registers): void {
+  readGauges(
+    {
+      tocsin_alerts_acknowledged: [
+        'Firing alerts that are acknowledged.',
+        () => node.view().state.acks.size,
+      ],
+      tocsin_escalations_running: ['Groups whose escalation runs.', escalations],
+    },
+    registers,
+  );
+}
 
 function buildInfo({ version, revision }: MetricsOptions, registers: Registers): void {
   new Gauge({

@@ -75,6 +75,17 @@ export function* mutedInSteps({ alerts, groups }: State, now: number): Steps<num
   return count;
 }
 
+/** As of the last decision about each group. */
+export function* escalationsInSteps({ config, groups }: State): Steps<number> {
+  if (config?.command.config.escalations === undefined) return 0;
+  let count = 0;
+  for (const { rows } of pagesOf(groups)) {
+    yield;
+    for (const { escalation } of rows) if (escalation !== undefined) count++;
+  }
+  return count;
+}
+
 /** The counts of a page of rows; the page itself never changes. */
 interface PageCounts<Status extends string> {
   readonly byStatus: ReadonlyMap<Status, number>;

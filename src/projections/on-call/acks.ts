@@ -5,13 +5,17 @@
  * change it.
  */
 
-import type { Acknowledge, Unacknowledge } from '../../commands/acks.ts';
+import type { Acknowledge, SetLinkKey, Unacknowledge } from '../../commands/acks.ts';
 import { labelsText } from '../../commands/labels.ts';
 import { audit } from '../cluster/audit.ts';
-import type { Alert } from '../state.ts';
+import { hasRule } from '../rules.ts';
+import type { Alert, State } from '../state.ts';
 import type { Steps } from '../store/steps.ts';
+import { get } from '../store/table.ts';
+import { LINK_KEY } from '../tables/secrets.ts';
 import type { Transaction } from '../transaction.ts';
 import type { AckEndCause } from '../transitions.ts';
+import { directoryOf } from './directory.ts';
 
 /** Alerts that are folded between two pauses. */
 const ALERTS_PER_STEP = 256;
@@ -57,6 +61,23 @@ export function* unacknowledge(tx: Transaction, command: Unacknowledge): Steps<v
   }
   if (freed.length > 0) audit(tx, { action: 'unacknowledge', subject: subjectOf(freed), actor });
   else ignore(tx, command, 'none of its alerts is acknowledged');
+}
+
+/** The first key stays, because links that were sent depend on it. */
+export function setLinkKey(tx: Transaction, { key }: SetLinkKey): void {
+  if (tx.get('secrets', LINK_KEY) === undefined) tx.put('secrets', LINK_KEY, { value: key });
+}
+
+export function linkKeyOf(state: State): string | undefined {
+  return get(state.secrets, LINK_KEY)?.value;
+}
+
+/** Whether messages would have links, and there is no key to sign them. */
+export function lacksLinkKey(state: State): boolean {
+  if (state.config === null || state.secrets.size > 0) return false;
+  return (
+    directoryOf(state.config.command.config).hasFurtherRecipients && hasRule(state, 'ackLinks')
+  );
 }
 
 /** Whether an alert fires, and began to before a log index. */

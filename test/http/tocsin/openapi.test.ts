@@ -2,6 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
+import { fingerprint } from '../../../src/commands/labels.ts';
 import {
   alertGroupSchema,
   alertSchema,
@@ -16,6 +17,8 @@ import { check, heartbeat, receiver } from '../../support/scenario-config.ts';
 import { NOON, openDesk, type Answer, type Desk } from '../harness.ts';
 
 type Json = Readonly<Record<string, unknown>>;
+
+const LOUD = fingerprint(['alertname', 'Loud']);
 
 const SOURCE = `
 checks: [{name: Slow, series: 'disks.*'}]
@@ -72,6 +75,7 @@ async function busyDesk(): Promise<Desk> {
   desk.node.decide();
   const notification = `${desk.node.view().index}.0`;
   desk.node.fold([{ kind: 'attempt', notification, try: 1, node: 'n1' }]);
+  await desk.post('/tocsin/v1/acks', { alerts: [LOUD], author: 'ann' });
   return desk;
 }
 
@@ -80,6 +84,8 @@ const REQUESTS: Readonly<Record<string, { readonly path: string; readonly body?:
   'POST /observations': { path: '/observations', body: [{ series: 'a.b', value: 1 }] },
   'DELETE /members/{node}': { path: '/members/n1' },
   'POST /receivers/{name}/test': { path: '/receivers/team/test', body: {} },
+  'POST /acks': { path: '/acks', body: { alerts: [LOUD], author: 'ann', duration: '1h' } },
+  'DELETE /acks/{fingerprint}': { path: `/acks/${LOUD}` },
   'POST /import': { path: '/import', body: { silences: [] } },
   'POST /leader': { path: '/leader', body: { to: null } },
   'GET /silences/preview': { path: '/silences/preview?filter=alertname%3D%22Quiet%22' },

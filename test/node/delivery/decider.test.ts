@@ -74,6 +74,7 @@ async function firstProposals(
   const modules = {
     clock: new VirtualClock({ epochMs: START, slowness }, { time }),
     logger: { debug: ignore, info: ignore, warn: ignore, error: ignore },
+    random: { next: () => 0, uuid: () => 'id' },
     state: () => state,
   };
   const sender = new Sender(

@@ -7,6 +7,7 @@
 import { Command, Option } from 'commander';
 import { z } from 'zod';
 import type { Matcher } from '../../../commands/matchers.ts';
+import type { AckAnswer } from '../../api/acks.ts';
 import { alertSchema, type AlertAnswer, type PostedAlert } from '../../api/alertmanager.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { askNode, refusal, type NodeFlags } from '../shared/ask-node.ts';
@@ -22,6 +23,7 @@ import {
 } from '../shared/label-arguments.ts';
 import { Output } from '../shared/render-output.ts';
 import { listLines, outputOption, type Column, type Format } from '../shared/render-table.ts';
+import { ackCommands, askAcks } from './alert-acks.ts';
 
 interface ListFlags extends NodeFlags {
   readonly output: Format;
@@ -29,6 +31,7 @@ interface ListFlags extends NodeFlags {
   readonly silenced?: boolean;
   readonly inhibited?: boolean;
   readonly unprocessed?: boolean;
+  readonly acked?: boolean;
   readonly receiver?: string;
 }
 
@@ -48,6 +51,7 @@ export function alertCommand(io: CommandIo): Command {
     .option('-s, --silenced', 'show silenced alerts')
     .option('-i, --inhibited', 'show inhibited alerts')
     .option('-u, --unprocessed', 'show alerts that are not routed yet')
+    .option('--acked', 'show only acknowledged alerts, muted or not, and who has them')
     .option(
       '-r, --receiver <expression>',
       'show alerts whose receiver matches this regular expression',
@@ -71,9 +75,9 @@ export function alertCommand(io: CommandIo): Command {
       io.finish(await addAlert(labels, flags, io)),
     );
   const command = new Command('alert')
-    .description('show and push alerts')
+    .description('show, push and acknowledge alerts')
     .addHelpText('after', HELP);
-  for (const each of [list, add]) {
+  for (const each of [list, add, ...ackCommands(io)]) {
     for (const option of nodeOptions()) each.addOption(option);
     command.addCommand(each);
   }
@@ -87,7 +91,8 @@ Exit codes: 0 done; 1 rejected; 2 wrong usage; 4 node unreachable or unavailable
 Examples:
   tocsin alert ls severity=critical
   tocsin alert ls --silenced --inhibited -o json
-  tocsin alert add Down host=h1 --annotation summary="h1 is down"`;
+  tocsin alert add Down host=h1 --annotation summary="h1 is down"
+  tocsin alert ack Down host=h1 --duration 2h --comment "rebooting"`;
 
 const COLUMNS: readonly Column<AlertAnswer>[] = [
   { title: 'ALERT', text: ({ labels }) => labels['alertname'] ?? '' },
@@ -100,17 +105,28 @@ const COLUMNS: readonly Column<AlertAnswer>[] = [
   },
 ];
 
+type AckedAlert = AlertAnswer & { readonly ack: AckAnswer };
+
+const ACKED_COLUMNS: readonly Column<AckedAlert>[] = [
+  { title: 'ALERT', text: ({ labels }) => labels['alertname'] ?? '' },
+  { title: 'STATE', text: ({ status }) => status.state },
+  { title: 'BY', text: ({ ack }) => ack.author },
+  { title: 'EXPIRES', text: ({ ack }) => ack.expiresAt ?? '' },
+  { title: 'LABELS', text: ({ labels }) => labelText(labels) },
+  { title: 'COMMENT', text: ({ ack }) => ack.comment },
+];
+
 async function listAlerts(
   matchers: readonly Matcher[],
   flags: ListFlags,
   io: Terminals,
 ): Promise<ExitCode> {
-  const { active, inhibited, output, receiver, silenced, unprocessed } = flags;
+  const { acked = false, active, inhibited, output, receiver, silenced, unprocessed } = flags;
   const states = { active, silenced, inhibited, unprocessed };
   const isAnyGiven = Object.values(states).some((state) => state === true);
   const query = filterQuery(matchers);
   for (const [state, isGiven] of Object.entries(states)) {
-    query.set(state, String(isAnyGiven ? isGiven === true : state === 'active'));
+    query.set(state, String(isAnyGiven ? isGiven === true : acked || state === 'active'));
   }
   if (receiver !== undefined) query.set('receiver', receiver);
   const asked = await askNode(
@@ -119,7 +135,24 @@ async function listAlerts(
     flags,
   );
   if (!asked.ok) return refusal(asked, io);
+  if (acked) return listAcked(asked.value, flags, io);
   await new Output(io.stdout).lines(listLines('alerts', COLUMNS, asked.value, output));
+  return EXIT.ok;
+}
+
+async function listAcked(
+  alerts: readonly AlertAnswer[],
+  flags: ListFlags,
+  io: Terminals,
+): Promise<ExitCode> {
+  const asked = await askAcks(flags);
+  if (!asked.ok) return refusal(asked, io);
+  const acks = new Map(asked.value.map((ack) => [ack.fingerprint, ack]));
+  const rows = alerts.flatMap((alert): readonly AckedAlert[] => {
+    const ack = acks.get(alert.fingerprint);
+    return ack === undefined ? [] : [{ ...alert, ack }];
+  });
+  await new Output(io.stdout).lines(listLines('alerts', ACKED_COLUMNS, rows, flags.output));
   return EXIT.ok;
 }
 

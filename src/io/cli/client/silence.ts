@@ -6,17 +6,16 @@
  */
 
 import { randomUUID } from 'node:crypto';
-import { userInfo } from 'node:os';
-import { Command, InvalidArgumentError, Option } from 'commander';
+import { Command, Option } from 'commander';
 import { z } from 'zod';
 import { matcherText, type Matcher } from '../../../commands/matchers.ts';
 import { silenceIdSchema, silenceSchema, type SilenceAnswer } from '../../api/alertmanager.ts';
 import { importSchema } from '../../api/import.ts';
-import { parseDuration } from '../../lib/time/durations.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { askNode, refusal, type NodeResponse, type NodeFlags } from '../shared/ask-node.ts';
 import { nodeOptions } from '../shared/client.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
+import { durationOf, userName } from './change-flags.ts';
 import { importParts, partsOf } from './import-parts.ts';
 import { readJsonList } from '../shared/json-file.ts';
 import {
@@ -265,18 +264,3 @@ function matchersOf({ matchers }: SilenceAnswer): readonly Matcher[] {
 }
 
 const HOUR_MS = 3_600_000;
-
-function durationOf(text: string): number {
-  const parsed = parseDuration(text);
-  if (parsed.ok && parsed.value > 0) return parsed.value;
-  throw new InvalidArgumentError(parsed.ok ? 'must be longer than 0.' : `${parsed.hint}.`);
-}
-
-/** Containers may run as a user without a name. */
-function userName(): string {
-  try {
-    return userInfo().username;
-  } catch {
-    return process.env['USER'] ?? 'unknown';
-  }
-}

@@ -63,9 +63,9 @@ export function exportCommand(io: CommandIo): Command {
 const HELP = `${POINT_HELP}
 
 The folder has the state before the range and the log of it. tocsin replay, explain, report, config, snapshot and verify
-read it as the directory of a node. It has the secrets of the configuration, unless --redact is given: then each
-label value, name and part of a series name is the same pseudonym everywhere, and texts, addresses and the settings of
-integrations are left out. Label names, times, values and the types of integrations stay.
+read it as the directory of a node. It has the secrets of the configuration and the key that signs links, unless
+--redact is given: then each label value, name and part of a series name is the same pseudonym everywhere, and texts,
+addresses and the settings of integrations are left out. Label names, times, values and the types of integrations stay.
 Exit codes: 0 done; 1 refused; 2 wrong usage; 3 part of the range is not known; 5 the format is newer; 6 the
 folder cannot be written.
 

@@ -16,7 +16,7 @@ import type { Format } from '../shared/render-table.ts';
 import type { RowFilter } from './snapshot-filter.ts';
 import { changeLines, type Change } from './snapshot-diff-text.ts';
 import { atPoints, indexOf, isSnapshot, type FoldedPoint } from './snapshot-points.ts';
-import { redactedConfig, redactedState, type Redact } from './snapshot-redact.ts';
+import { HIDDEN_SECRET, redactedConfig, redactedState, type Redact } from './snapshot-redact.ts';
 import { rowsOfPage, type StateRow } from '../../../projections/store/page-rows.ts';
 import { inSessionOrLog, type Session, type SnapshotIo } from './snapshot-session.ts';
 
@@ -199,11 +199,13 @@ function changesBetween(before: Rows, after: Rows): readonly Change[] {
 }
 
 function redacted(change: Change, redact: Redact): Change {
-  if (change.table !== 'config') return change;
-  const { before, after } = change;
+  const { before, after, table } = change;
+  if (table !== 'config' && table !== 'secrets') return change;
+  const hidden = (row: unknown): object =>
+    table === 'config' ? redactedConfig(row as AppliedConfig, redact) : HIDDEN_SECRET;
   return {
     ...change,
-    ...(before === undefined ? {} : { before: redactedConfig(before as AppliedConfig, redact) }),
-    ...(after === undefined ? {} : { after: redactedConfig(after as AppliedConfig, redact) }),
+    ...(before === undefined ? {} : { before: hidden(before) }),
+    ...(after === undefined ? {} : { after: hidden(after) }),
   };
 }

@@ -1,9 +1,14 @@
 /**
- * The applied configuration as it may be shown: values that only senders and monitors read are
- * redacted.
+ * The state as it may be shown: the cluster's own secrets, and the values of the configuration that
+ * only senders and monitors read, are redacted.
  */
 
 import type { AppliedConfig, State } from '../../../projections/state.ts';
+import type { KeysAndRows } from '../../../projections/store/row-page.ts';
+import { changedTable, get } from '../../../projections/store/table.ts';
+import { LINK_KEY, type Secret } from '../../../projections/tables/secrets.ts';
+
+export const HIDDEN_SECRET: Secret = { value: '<secret>' };
 
 /** The text of a configuration file without its secrets. */
 export type Redact = (source: string) => string;
@@ -57,6 +62,17 @@ function redactedIn(section: string, settings: string, redact: Redact): string {
 }
 
 export function redactedState(state: State, redact: Redact): State {
-  const { config } = state;
-  return { ...state, config: config && redactedConfig(config, redact) };
+  const { config, secrets } = state;
+  const hasKey = get(secrets, LINK_KEY) !== undefined;
+  return {
+    ...state,
+    config: config && redactedConfig(config, redact),
+    secrets: hasKey ? changedTable(secrets, [[LINK_KEY, HIDDEN_SECRET]]) : secrets,
+  };
+}
+
+export function redactedPage(path: string, page: object, redact: Redact): object {
+  if (path === 'config') return redactedConfig(page as AppliedConfig, redact);
+  if (!path.startsWith('secrets/')) return page;
+  return { ...page, rows: (page as KeysAndRows).rows.map(() => HIDDEN_SECRET) };
 }

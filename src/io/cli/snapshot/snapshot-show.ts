@@ -6,7 +6,7 @@ import {
   storedPage,
   type StatePage,
 } from '../../../projections/store/snapshot-pages.ts';
-import type { AppliedConfig, State } from '../../../projections/state.ts';
+import type { State } from '../../../projections/state.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import type { Clock } from '../../replay/recording/point.ts';
 import { exitOf } from '../history/replay-summary.ts';
@@ -15,7 +15,7 @@ import type { Format } from '../shared/render-table.ts';
 import { damageOf, type LostPage } from './snapshot-damage.ts';
 import type { RowFilter } from './snapshot-filter.ts';
 import { atPoints, indexOf, isSnapshot, type FoldedPoint } from './snapshot-points.ts';
-import { redactedConfig, redactedState, type Redact } from './snapshot-redact.ts';
+import { redactedPage, redactedState, type Redact } from './snapshot-redact.ts';
 import { rowsOfPage } from '../../../projections/store/page-rows.ts';
 import { inSessionOrLog, type Session, type SnapshotIo } from './snapshot-session.ts';
 import { pointLines, stateLines, summaryLines, type Summary } from './snapshot-tables.ts';
@@ -165,8 +165,7 @@ async function goodPages(
     }
     bytes += read.size;
     const { path, page } = read;
-    const isConfig = path === 'config';
-    pages.push({ path, page: isConfig ? redactedConfig(page as AppliedConfig, redact) : page });
+    pages.push({ path, page: redactedPage(path, page, redact) });
   }
   return { pages, bytes, lost };
 }

@@ -82,7 +82,10 @@ export async function carryOver(merge: Merge, modules: CarryOverModules): Promis
   const tallies = await carryState(old, from, modules);
   const counts = Object.entries(tallies).map(([rows, { carried }]) => `${rows}: ${carried}`);
   await audit(merge, `carried over ${counts.join(', ')}`, modules);
-  logger.warn('merged into the cluster', { ...about, ...tallies });
+  // Whether this cluster has ended one is not known, and a lost one only pages again.
+  const { size } = old.old.acks;
+  const dropped = size === 0 ? {} : { acknowledgementsNotCarried: size };
+  logger.warn('merged into the cluster', { ...about, ...tallies, ...dropped });
 }
 
 /** The state at the end of the log, with the entries that were not known to be committed. A text is an error. */

@@ -28,6 +28,9 @@ export const ROUTE_SCOPES: Readonly<Record<string, Scope | 'public' | 'page'>> =
   'POST /ping/:heartbeat': 'push',
   'GET /ping/:heartbeat/:signal': 'push',
   'POST /ping/:heartbeat/:signal': 'push',
+  // The token is the credential.
+  'GET /ack/:token': 'public',
+  'POST /ack/:token': 'public',
   'GET /api/v2/status': 'read',
   'GET /api/v2/receivers': 'read',
   'GET /api/v2/alerts': 'read',

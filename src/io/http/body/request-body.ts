@@ -79,6 +79,25 @@ export async function jsonBody(
   return done.ok ? { ok: true, value } : done;
 }
 
+/** The fields of a form, encoded as a URL or in parts; an absent one is empty. */
+export async function formBody(
+  c: Context<HttpEnv>,
+  bytesMax: number,
+): Promise<Body<(name: string) => string>> {
+  const read = await textBody(c, bytesMax);
+  if (!read.ok) return read;
+  const [text, type = ''] = [read.value.bytes.toString(), c.req.header('content-type')];
+  const form = /^multipart\//i.test(type)
+    ? await new Response(text, { headers: { 'content-type': type } }).formData().catch(() => null)
+    : new URLSearchParams(text);
+  if (form === null) return { ok: false, status: 400, message: 'the body is not a form' };
+  const value = (name: string): string => {
+    const field = form.get(name);
+    return typeof field === 'string' ? field : '';
+  };
+  return { ok: true, value };
+}
+
 export interface ListUse {
   readonly itemsMax: number;
   /** The bytes that an item counts in addition to its text. */

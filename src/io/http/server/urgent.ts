@@ -1,5 +1,5 @@
 /**
- * Requests that never wait for others: probes, the leader lookup, pushes and pings. Only these are served
+ * Requests that never wait for others: probes, the leader lookup, pushes, pings and links. Only these are served
  * on connections beyond the limits.
  */
 
@@ -20,7 +20,7 @@ export function urgentUnder(prefix: string): IsUrgent {
     const [path = ''] = url.split('?', 1);
     if (!path.startsWith(`${prefix}/`)) return false;
     const below = path.slice(prefix.length);
-    if (below.startsWith('/ping/')) return true;
+    if (below.startsWith('/ping/') || below.startsWith('/ack/')) return true;
     if (method === 'POST') return PUSHES.has(below);
     return (method === 'GET' || method === 'HEAD') && READS.has(below);
   };

@@ -48,6 +48,7 @@ import { ALERTS_ASKED_MAX } from '../../api/alertmanager.ts';
 import { OPERATIONS, routerPath } from '../../api/operations.ts';
 import type { NodeStatusAnswer } from '../../api/status.ts';
 import { activeCounts } from '../../queries/active-counts.ts';
+import { ackRoutes } from './acks.ts';
 import { getAudit } from './audit.ts';
 import { configurations } from './configurations.ts';
 import { DEFINITION_KINDS } from '../../api/definitions.ts';
@@ -100,6 +101,8 @@ export function tocsinRoutes(
     '/audit',
     '/rules',
     '/pending',
+    '/acks',
+    '/escalations',
     ...watched,
   ])
     app.use(path, reads.limit);
@@ -117,6 +120,8 @@ export function tocsinRoutes(
     '/import',
     '/receivers/*',
     '/pending',
+    '/acks',
+    '/escalations',
     ...watched,
   ])
     app.use(path, requireReady(modules));
@@ -151,6 +156,7 @@ export function tocsinRoutes(
   app.post('/receivers/:name/test', (c) => receiverTests.run(c));
   app.post('/import', (c) => postImport(c, options, modules));
   silenceRoutes(app, modules);
+  ackRoutes(app, modules);
   app.get('/notifications', (c) => getNotifications(c, modules));
   app.get('/notifications/:id/message', messageRoute(modules));
   app.get('/integrations', (c) => jsonList(c, integrationRows(modules.node.view().state)));

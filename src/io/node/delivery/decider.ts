@@ -21,10 +21,11 @@ import {
   type FirstAttempts,
   type NextOptions,
 } from '../../../projections/next-commands.ts';
+import { lacksLinkKey } from '../../../projections/on-call/acks.ts';
 import type { State } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
 import type { Proposed } from '../../ports/ingest.ts';
-import type { Clock, Logger } from '../../ports/system.ts';
+import type { Clock, Logger, Random } from '../../ports/system.ts';
 import type { Sender } from './sender.ts';
 import { budgetAfterPreparing, Turns } from '../../lib/turns.ts';
 
@@ -47,6 +48,7 @@ export interface DeciderOptions extends Pick<NextOptions, 'onOmitted'> {
 export interface DeciderModules {
   readonly clock: Clock;
   readonly logger: Logger;
+  readonly random: Random;
   readonly localTimeIn: LocalTimeIn;
   readonly nextCronTime: NextCronTime;
   readonly state: () => State;
@@ -109,10 +111,13 @@ export class Decider {
 
   /** The decisions of a turn are appended at its end, so that they are not made again. */
   *#decide(): Steps<void> {
-    const { clock, now, state } = this.#modules;
+    const { clock, now, random, state } = this.#modules;
     const options = { ...this.#nextOptions(), startBudget: budgetAfterPreparing(clock) };
     const [seen, seenAt] = [state(), now()];
     this.#wasWoken = false;
+    if (lacksLinkKey(seen)) {
+      return void this.#propose([{ kind: 'linkKey', key: random.uuid() + random.uuid() }], null);
+    }
     const commands = yield* nextCommandsInSteps(seen, seenAt, options);
     if (commands.length > 0) {
       return void this.#propose(commands, firstAttempts(seen, commands, options));

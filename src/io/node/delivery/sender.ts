@@ -24,6 +24,7 @@ import type { Notification, State } from '../../../projections/state.ts';
 import { get } from '../../../projections/store/table.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
 import { openAttemptsInSteps } from '../../../projections/views.ts';
+import { ackUrlOf, withoutToken } from '../../lib/ack-links.ts';
 import { Canceller } from '../../lib/cancellation.ts';
 import type { Confirmation, Delivery, DeliveryResult, Notifier } from '../../ports/notifier.ts';
 import type { Clock, Logger } from '../../ports/system.ts';
@@ -234,6 +235,8 @@ export class Sender {
       };
     }
     let isStale = false;
+    const externalUrl = command.externalUrl ?? this.#options.externalUrl();
+    const ackUrl = ackUrlOf(state(), externalUrl, id, notification);
     const delivery: Delivery = {
       id,
       notification,
@@ -242,7 +245,8 @@ export class Sender {
       receipt: receiptFor(state(), notification),
       uncertainForMs: uncertainForMs(state(), notification),
       settings: integration.settings,
-      externalUrl: command.externalUrl ?? this.#options.externalUrl(),
+      externalUrl,
+      ackUrl,
       templates: command.templates,
       routeLabels: routeLabelsOf(command, notification),
       // A node that lost leadership and regained it may not send for an attempt that another leader
@@ -264,14 +268,15 @@ export class Sender {
       });
     });
     try {
-      const result = await Promise.race([notifier.send(delivery, cancel), isOverdue]);
+      const sent = await Promise.race([notifier.send(delivery, cancel), isOverdue]);
+      const result = { ...sent, detail: withoutToken(sent.detail, ackUrl) };
       // Nothing was sent, so this is not a failure of the receiver.
       const isOurs = isStale && result.result === 'retry' && result.status === 0;
       return isOurs ? { ...result, status: this.#ownFault() } : result;
     } catch (error) {
       // A notifier never rejects; if it does nevertheless, this is a bug and not an answer.
       logger.error('notifier failed', { integration: notification.integration, error });
-      return { result: 'unknown', status: 0, detail: String(error) };
+      return { result: 'unknown', status: 0, detail: withoutToken(String(error), ackUrl) };
     } finally {
       cancelTimer();
     }

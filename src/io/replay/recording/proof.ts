@@ -231,10 +231,10 @@ function addRows(rows: Map<string, unknown>, path: string, page: object): void {
   for (const { table, key, row } of rowsOfPage(path, page)) rows.set(`${table} ${key}`, row);
 }
 
-/** A configuration holds secrets, so of its row only the fact that it differs is shown. */
+/** Of a row with secrets only the fact that it differs is shown. */
 function shown(id: string, recorded: unknown, replayed: unknown): RowDifference {
   const [table = '', ...key] = id.split(' ');
   const hidden = (row: unknown): unknown =>
-    row === undefined ? null : table === 'config' ? '<not shown>' : row;
+    row === undefined ? null : table === 'config' || table === 'secrets' ? '<not shown>' : row;
   return { table, key: key.join(' '), recorded: hidden(recorded), replayed: hidden(replayed) };
 }

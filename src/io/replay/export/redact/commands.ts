@@ -105,6 +105,7 @@ export function redactedCommand(command: Command, words: CommandWords): readonly
     case 'evaluation':
       return [evaluationIn(command, names)];
     case 'imported':
+    case 'linkKey':
     case 'polls':
       return [];
     case 'clock':

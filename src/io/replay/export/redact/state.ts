@@ -159,6 +159,7 @@ export function redactedState(state: State, words: Words, redacted: RedactedConf
     scheduleTimers: mappedTimers(state.scheduleTimers, heartbeat),
     imported: emptyTable(),
     polls: emptyTable(),
+    secrets: emptyTable(),
     members: mapped(state.members, same, (row) => ({
       ...row,
       name: names.of('node', row.name),

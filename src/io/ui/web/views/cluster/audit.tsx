@@ -10,6 +10,8 @@ const WORDS: Readonly<Record<string, string>> = {
   createSilence: 'silenced alerts',
   updateSilence: 'changed a silence',
   expireSilence: 'ended a silence',
+  acknowledge: 'acknowledged',
+  unacknowledge: 'ended the acknowledgement of',
   applyConfig: 'applied a configuration',
   addMember: 'added a member',
   removeMember: 'removed a member',

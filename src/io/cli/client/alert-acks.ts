@@ -1,0 +1,113 @@
+/**
+ * `tocsin alert ack` and `unack`.
+ *
+ * Promise: stdout has the fingerprints of the alerts, one a line; exit 0 means that the change is committed.
+ */
+
+import { Command } from 'commander';
+import { z } from 'zod';
+import { labelsFrom } from '../../../commands/labels.ts';
+import { matcherText, type Matcher } from '../../../commands/matchers.ts';
+import { matchesAll } from '../../../projections/match/matching.ts';
+import { ackSchema, type AckAnswer, type AckRequest } from '../../api/acks.ts';
+import { TOCSIN_API } from '../../api/operation.ts';
+import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
+import { counted } from '../../lib/text/counted.ts';
+import { durationText } from '../../lib/time/durations.ts';
+import { askNode, refusal, type NodeFlags, type NodeResponse } from '../shared/ask-node.ts';
+import type { CommandIo, Terminals } from '../shared/command-io.ts';
+import { collectMatchers } from '../shared/label-arguments.ts';
+import { Output } from '../shared/render-output.ts';
+import { durationOf, userName } from './change-flags.ts';
+
+const PATH = `${TOCSIN_API}/acks`;
+
+interface AckFlags extends NodeFlags {
+  readonly author: string;
+  readonly comment?: string;
+  readonly duration?: number;
+}
+
+export function ackCommands(io: CommandIo): readonly Command[] {
+  const ack = new Command('ack')
+    .description('acknowledge the matching alerts that fire now; prints their fingerprints')
+    .argument('<matchers...>', 'such as alertname=Down host=~"web.*"', collectMatchers)
+    .option('-a, --author <name>', 'who takes the alerts', userName())
+    .option('-c, --comment <text>', 'why')
+    .option(
+      '-d, --duration <duration>',
+      'how long it lasts (default: ack_timeout, or until the alert resolves)',
+      durationOf,
+    )
+    .action(async (matchers: readonly Matcher[], flags: AckFlags) =>
+      io.finish(await acknowledge(matchers, flags, io)),
+    );
+  const unack = new Command('unack')
+    .description('end the acknowledgements of the matching alerts; prints their fingerprints')
+    .argument('<matchers...>', 'such as alertname=Down host=~"web.*"', collectMatchers)
+    .action(async (matchers: readonly Matcher[], flags: NodeFlags) =>
+      io.finish(await unacknowledge(matchers, flags, io)),
+    );
+  return [ack, unack];
+}
+
+export function askAcks(flags: NodeFlags): Promise<NodeResponse<readonly AckAnswer[]>> {
+  return askNode({ method: 'GET', path: PATH }, z.array(ackSchema), flags);
+}
+
+async function acknowledge(
+  matchers: readonly Matcher[],
+  flags: AckFlags,
+  io: Terminals,
+): Promise<ExitCode> {
+  const { author, comment = '', duration } = flags;
+  const body: AckRequest = {
+    filter: filterText(matchers),
+    author,
+    comment,
+    ...(duration === undefined ? {} : { duration: durationText(duration) }),
+  };
+  const asked = await askNode({ method: 'POST', path: PATH, body }, z.array(ackSchema), flags);
+  if (!asked.ok) return refusal(asked, io);
+  const earlier = new Map<string, number>();
+  for (const ack of asked.value) {
+    if (ack.author !== author) earlier.set(ack.author, (earlier.get(ack.author) ?? 0) + 1);
+  }
+  await new Output(io.stderr).lines(
+    Array.from(earlier, ([name, count]) => {
+      return `${counted(count, 'alert')} already acknowledged by ${JSON.stringify(name)}`;
+    }),
+  );
+  await new Output(io.stdout).lines(asked.value.map(({ fingerprint }) => fingerprint));
+  return EXIT.ok;
+}
+
+async function unacknowledge(
+  matchers: readonly Matcher[],
+  flags: NodeFlags,
+  io: Terminals,
+): Promise<ExitCode> {
+  const asked = await askAcks(flags);
+  if (!asked.ok) return refusal(asked, io);
+  const found = asked.value.filter(({ labels }) =>
+    matchesAll(matchers, labelsFrom(Object.entries(labels))),
+  );
+  if (found.length === 0) {
+    const message = `no acknowledged alert matches ${filterText(matchers)}`;
+    return refusal({ exit: EXIT.refused, message }, io);
+  }
+  let exit: ExitCode = EXIT.ok;
+  for (const { fingerprint } of found) {
+    const path = `${PATH}/${fingerprint}`;
+    const ended = await askNode({ method: 'DELETE', path }, z.unknown(), flags);
+    if (ended.ok) await new Output(io.stdout).lines([fingerprint]);
+    else exit = await refusal(ended, io);
+    // Each further request would wait for its time-out, too.
+    if (exit === EXIT.unavailable) break;
+  }
+  return exit;
+}
+
+function filterText(matchers: readonly Matcher[]): string {
+  return `{${matchers.map(matcherText).join(',')}}`;
+}

@@ -1,0 +1,53 @@
+/** What a link covers: the alerts of its group that fired when its message was decided, and still do. */
+
+import type { Group, State } from '../../../projections/state.ts';
+import type { Steps } from '../../../projections/store/steps.ts';
+import { entries, get } from '../../../projections/store/table.ts';
+import { nameHash, type AckLink } from '../../lib/ack-links.ts';
+import { firingAmong } from '../../queries/acks.ts';
+
+export interface Coverage {
+  /** The person or receiver that the message was sent to. */
+  readonly author: string;
+  readonly alerts: readonly string[];
+}
+
+/** The author after a reload has removed the addressee, and the row of the notification is gone. */
+const FORMER_RECIPIENT = 'a former recipient';
+
+export function* coverageOf(state: State, now: number, link: AckLink): Steps<Coverage> {
+  const byId = get(state.notifications, link.notification);
+  // After a restore from a backup, ids are used again.
+  const isSame =
+    byId !== undefined &&
+    nameHash(byId.groupText) === link.group &&
+    nameHash(byId.receiver) === link.addressee;
+  const row = isSame ? byId : undefined;
+  const known = row === undefined ? undefined : get(state.groups, row.group);
+  const groups =
+    known !== undefined && known.text === row?.groupText ? [known] : yield* groupsOf(state, link);
+  // The row still names the alerts after a reload has put them into other groups.
+  const members = [...groups.flatMap(({ alerts }) => alerts), ...(row?.firing ?? [])];
+  return {
+    author: row?.receiver ?? (yield* addresseeOf(state, link)),
+    alerts: yield* firingAmong(state, now, members, link.index),
+  };
+}
+
+/** By text, because a reload changes the keys of groups. */
+function* groupsOf(state: State, link: AckLink): Steps<readonly Group[]> {
+  const found: Group[] = [];
+  for (const [, group] of entries(state.groups)) {
+    if (nameHash(group.text) === link.group) found.push(group);
+    yield;
+  }
+  return found;
+}
+
+function* addresseeOf(state: State, link: AckLink): Steps<string> {
+  for (const { name } of state.config?.command.config.receivers ?? []) {
+    if (nameHash(name) === link.addressee) return name;
+    yield;
+  }
+  return FORMER_RECIPIENT;
+}

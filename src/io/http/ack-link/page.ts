@@ -1,0 +1,169 @@
+/**
+ * The page of a link: one button, the alerts, and who has them.
+ *
+ * Promise: it has no script and loads nothing; all text is escaped; its size does not grow with the group.
+ */
+
+import { createHash } from 'node:crypto';
+import { ACK_COMMENT_MAX } from '../../../commands/acks.ts';
+import type { Alert, State } from '../../../projections/state.ts';
+import type { Steps } from '../../../projections/store/steps.ts';
+import { existing } from '../../../projections/store/table.ts';
+import type { Ack } from '../../../projections/tables/acks.ts';
+import { labelsObject } from '../../../projections/views.ts';
+import { counted } from '../../lib/text/counted.ts';
+import { durationText, MINUTE_MS } from '../../lib/time/durations.ts';
+import { ackInForce } from '../../queries/acks.ts';
+import { html, Markup } from '../../template/markup.ts';
+import type { Coverage } from './coverage.ts';
+
+const ALERTS_SHOWN = 20;
+const AUTHORS_SHOWN = 3;
+/** Characters of a summary, and of the labels of an alert. */
+const TEXT_MAX = 400;
+const DURATIONS = ['30m', '1h', '2h', '4h', '8h', '1d'];
+
+const STYLE = `
+:root{color-scheme:light dark;--page:#fff;--text:#16181d;--dim:#565c68;--line:#c9cdd6;--go:#0b57d0;--on-go:#fff;--good:#146c2e;--bad:#b3261e}
+@media (prefers-color-scheme:dark){:root{--page:#14161a;--text:#e8eaee;--dim:#a6adba;--line:#454b57;--go:#a8c7fa;--on-go:#062e6f;--good:#6dd58c;--bad:#f2b8b5}}
+*{box-sizing:border-box}
+body{margin:0 auto;padding:1rem;max-width:36rem;background:var(--page);color:var(--text);font:1rem/1.4 system-ui,sans-serif;overflow-wrap:anywhere}
+h1{font-size:1.4rem;margin:0 0 .5rem}
+p{margin:.25rem 0}
+ul{list-style:none;margin:1rem 0;padding:0}
+li{padding:.75rem 0;border-top:1px solid var(--line)}
+label{display:block;margin-top:.75rem;color:var(--dim)}
+button,input,select{display:block;width:100%;min-height:3rem;padding:.5rem;font:inherit;color:var(--text);background:var(--page);border:1px solid var(--line);border-radius:.5rem}
+button{margin:1rem 0;min-height:4rem;font-size:1.25rem;font-weight:600}
+.go{color:var(--on-go);background:var(--go);border:0}
+.dim{color:var(--dim)}.good{color:var(--good)}.bad{color:var(--bad)}
+`;
+
+export const POLICY = [
+  "default-src 'none'",
+  `style-src 'sha256-${createHash('sha256').update(STYLE).digest('base64')}'`,
+  "base-uri 'none'",
+  "form-action 'self'",
+  "frame-ancestors 'none'",
+].join('; ');
+
+/** What the request has done. */
+export type Outcome = 'asked' | 'posted' | { readonly problem: string };
+
+interface Shown extends Coverage {
+  readonly state: State;
+  readonly now: number;
+  readonly outcome: Outcome;
+}
+
+export function* ackPage({ alerts, author, now, outcome, state }: Shown): Steps<string> {
+  const open: string[] = [];
+  const taken: string[] = [];
+  const others = new Set<string>();
+  let own: Ack | undefined;
+  for (const fingerprint of alerts) {
+    const ack = ackInForce(state, now, fingerprint);
+    (ack === undefined ? open : taken).push(fingerprint);
+    if (ack?.author === author) own ??= ack;
+    else if (ack !== undefined) others.add(ack.author);
+    yield;
+  }
+  const shown = [...open, ...taken].slice(0, ALERTS_SHOWN);
+  const [first = ''] = shown;
+  const rest = alerts.length - 1;
+  const names = [...others].slice(0, AUTHORS_SHOWN).join(', ');
+  const title =
+    open.length > 0
+      ? `${counted(open.length, 'alert')} to acknowledge`
+      : own === undefined
+        ? `Already acknowledged by ${names}`
+        : `Acknowledged by ${author}`;
+  const items = shown.map((each) =>
+    alertItem(existing(state.alerts, each), ackInForce(state, now, each), now),
+  );
+  const hasForm = open.length > 0 || (own !== undefined && outcome !== 'posted');
+  const lead = `${summaryOf(existing(state.alerts, first))}${rest > 0 ? `, and ${rest} more` : ''}`;
+  const body = html`<h1 class="${open.length > 0 ? '' : 'good'}">${title}</h1>
+    ${typeof outcome === 'string' ? '' : html`<p class="bad" role="alert">${outcome.problem}</p>`}
+    <p>${lead}</p>
+    ${hasForm ? form(state, author, open.length > 0, own) : ''}
+    <ul>
+      ${items}
+    </ul>
+    ${alerts.length > shown.length ? html`<p>and ${alerts.length - shown.length} more</p>` : ''}`;
+  return page(title, body);
+}
+
+/** Without an action it posts to the page's own address, which also holds behind a proxy. */
+function form(state: State, author: string, hasOpen: boolean, own: Ack | undefined): Markup {
+  const timeoutMs = state.config?.command.config.ackTimeoutMs;
+  const usual = timeoutMs === undefined ? 'until it resolves' : durationText(timeoutMs);
+  return html`<form method="post">
+    <button class="${hasOpen ? 'go' : ''}">
+      ${hasOpen ? `Acknowledge as ${author}` : 'Change comment and duration'}
+    </button>
+    <label for="comment">Comment (optional)</label>
+    <input
+      id="comment"
+      name="comment"
+      maxlength="${ACK_COMMENT_MAX}"
+      value="${own?.comment ?? ''}"
+    />
+    <label for="duration">Duration</label>
+    <select id="duration" name="duration">
+      <option value="">${usual}</option>
+      ${DURATIONS.filter((each) => each !== usual).map((each) => html`<option>${each}</option>`)}
+    </select>
+  </form>`;
+}
+
+function alertItem(alert: Alert, ack: Ack | undefined, now: number): Markup {
+  const labels = Object.entries(labelsObject(alert.labels)).map((pair) => pair.join('='));
+  return html`<li>
+    <p><strong>${summaryOf(alert)}</strong></p>
+    <p class="dim">${cut(labels.join(', '))}</p>
+    ${ack === undefined ? '' : html`<p class="good">${ackText(ack, now)}</p>`}
+  </li>`;
+}
+
+/** Durations, because the page does not know the reader's zone. */
+function ackText({ at, author, comment, expiresAt }: Ack, now: number): string {
+  const minutes = (ms: number): string => durationText(Math.ceil(ms / MINUTE_MS) * MINUTE_MS);
+  const when = now - at < MINUTE_MS ? 'just now' : `${minutes(now - at)} ago`;
+  const until = expiresAt === 0 ? 'until it resolves' : `for another ${minutes(expiresAt - now)}`;
+  return `Acknowledged by ${author} ${when}, ${until}${comment === '' ? '' : `: ${comment}`}`;
+}
+
+function summaryOf({ annotations, labels }: Alert): string {
+  const { description, summary } = labelsObject(annotations);
+  return cut(summary || description || labelsObject(labels)['alertname'] || 'Alert');
+}
+
+function cut(text: string): string {
+  return text.length > TEXT_MAX ? `${text.slice(0, TEXT_MAX).toWellFormed()}…` : text;
+}
+
+export function noticePage(title: string, text: string): string {
+  return page(
+    title,
+    html`<h1>${title}</h1>
+      <p>${text}</p>`,
+  );
+}
+
+function page(title: string, body: Markup): string {
+  // The formatter would indent the style in a template, and so change its hash.
+  const style = new Markup(`<style>${STYLE}</style>`);
+  return html`<!doctype html>
+    <html lang="en">
+      <head>
+        <meta charset="utf-8" />
+        <meta name="viewport" content="width=device-width, initial-scale=1" />
+        <title>${title} · Tocsin</title>
+        ${style}
+      </head>
+      <body>
+        <main>${body}</main>
+      </body>
+    </html>`.text;
+}

@@ -1,0 +1,108 @@
+/**
+ * `/ack/TOKEN`: the link in a message.
+ *
+ * Promise: only POST changes anything, because mail scanners fetch links. The token is the credential, so it works from any
+ * origin and under any host name, and is in no answer or log line.
+ */
+
+import { Hono, type Context } from 'hono';
+import type { ContentfulStatusCode } from 'hono/utils/http-status';
+import { lacksLinkKey, linkKeyOf } from '../../../projections/on-call/acks.ts';
+import { LINK_LIFETIME_MS, readToken, type AckLink } from '../../lib/ack-links.ts';
+import { onlyMethods, refused } from '../body/answers.ts';
+import { formBody } from '../body/request-body.ts';
+import type { HttpEnv } from '../env.ts';
+import { readingTime, type HttpModules } from '../modules.ts';
+import { pageHeaders } from '../page.ts';
+import { proposeAcks, readTerms } from '../tocsin/acks.ts';
+import { coverageOf, type Coverage } from './coverage.ts';
+import { ackPage, noticePage, POLICY, type Outcome } from './page.ts';
+
+/** Enough for the longest comment, in any script. */
+const FORM_BYTES_MAX = 16_384;
+
+/** A message can be faster than the commit's way to a follower, which therefore waits for the decision. */
+const CATCH_UP = { everyMs: 20, times: 150 } as const;
+
+export function ackLinkRoutes(modules: HttpModules): Hono<HttpEnv> {
+  const app = new Hono<HttpEnv>();
+  app.use(pageHeaders(POLICY), (c, next) => {
+    c.header('Cache-Control', 'no-store');
+    c.header('X-Robots-Tag', 'noindex');
+    // The web application of ntfy posts from its own origin.
+    c.header('Access-Control-Allow-Origin', '*');
+    return next();
+  });
+  app.on(['GET', 'POST'], '/:token', (c) => answer(c, modules));
+  onlyMethods(app, { '/:token': 'GET, HEAD, POST' });
+  app.all('/*', unknownLink);
+  return app;
+}
+
+async function answer(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {
+  const { node } = modules;
+  const link = await linkOf(c.req.param('token') ?? '', modules);
+  if (link === 'unknown') return unknownLink(c);
+  if (link === 'behind') {
+    c.header('Retry-After', '1');
+    return notice(c, 503, 'Try again', 'This node is catching up, or has no leader.');
+  }
+  if (readingTime(node) - link.decidedAt > LINK_LIFETIME_MS) {
+    return notice(c, 410, 'This link has expired', 'It works for 24 hours. Use a newer message.');
+  }
+  const covered = (): Promise<Coverage> =>
+    c.get('work').steps(coverageOf(node.view().state, readingTime(node), link));
+  const show = async (outcome: Outcome, status: ContentfulStatusCode = 200): Promise<Response> => {
+    const coverage = await covered();
+    if (coverage.alerts.length === 0) {
+      return notice(c, 410, 'Nothing to acknowledge', 'The alerts of this message have resolved.');
+    }
+    const page = ackPage({
+      state: node.view().state,
+      now: readingTime(node),
+      outcome,
+      ...coverage,
+    });
+    return c.html(await c.get('work').steps(page), status);
+  };
+  if (c.req.method !== 'POST') return show('asked');
+  const form = await formBody(c, FORM_BYTES_MAX);
+  if (!form.ok) return show({ problem: form.message }, form.status);
+  const terms = readTerms(form.value('comment'), form.value('duration').trim() || undefined);
+  if (!terms.ok) return show({ problem: terms.message }, 400);
+  const ack = { ...(await covered()), ...terms.value, before: link.index, actor: c.get('actor') };
+  const proposed = await proposeAcks(node, ack);
+  if (proposed?.ok !== false) return show('posted');
+  const { status } = refused(c, proposed);
+  return show({ problem: `${proposed.message}; try again` }, status as ContentfulStatusCode);
+}
+
+async function linkOf(
+  token: string,
+  { clock, node }: HttpModules,
+): Promise<AckLink | 'unknown' | 'behind'> {
+  for (let waits = 0; ; waits++) {
+    const { index, state } = node.view();
+    const key = linkKeyOf(state);
+    if (key === undefined && !node.ready()) return 'behind';
+    if (key === undefined && (node.isServing() || !lacksLinkKey(state))) return 'unknown';
+    const link = key === undefined ? undefined : readToken(key, token);
+    if (link === null) return 'unknown';
+    if (link !== undefined && link.index <= index && node.ready()) return link;
+    if (waits === CATCH_UP.times) return 'behind';
+    await new Promise<void>((resolve) => clock.after(CATCH_UP.everyMs, resolve));
+  }
+}
+
+function unknownLink(c: Context<HttpEnv>): Response {
+  return notice(c, 404, 'This link is not valid', 'Check that it was copied whole.');
+}
+
+function notice(
+  c: Context<HttpEnv>,
+  status: ContentfulStatusCode,
+  title: string,
+  text: string,
+): Response {
+  return c.html(noticePage(title, text), status);
+}

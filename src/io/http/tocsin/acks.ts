@@ -1,0 +1,178 @@
+/**
+ * `acks` and `escalations`: acknowledges alerts, and lists what is acknowledged and what escalates.
+ *
+ * Promise: a change is judged by a state that has everything that any member had confirmed before the request, and its
+ * answer is what is in force after the commit.
+ */
+
+import type { Context, Hono } from 'hono';
+import { ACK_COMMENT_MAX, ACKS_PER_COMMAND, type Acknowledge } from '../../../commands/acks.ts';
+import { LIMITS } from '../../../commands/limits.ts';
+import type { Matcher } from '../../../commands/matchers.ts';
+import { ruleRefusal } from '../../../projections/rules.ts';
+import type { State } from '../../../projections/state.ts';
+import { ackRequestSchema, ACKS_PER_REQUEST, type AckAnswer } from '../../api/acks.ts';
+import { parseDuration, SECOND_MS } from '../../lib/time/durations.ts';
+import type { Proposed } from '../../ports/ingest.ts';
+import type { NodeHandle } from '../../ports/node.ts';
+import { ackRow, ackRows, escalationRows, firingAmong, firingMatches } from '../../queries/acks.ts';
+import { matchersOf, type Query } from '../alertmanager/query.ts';
+import { stateAtTime } from '../alertmanager/routes.ts';
+import { jsonList, problem, refused } from '../body/answers.ts';
+import { jsonBody, refusedBody } from '../body/request-body.ts';
+import type { HttpEnv } from '../env.ts';
+import { readingTime, type HttpModules } from '../modules.ts';
+import { proposeInTurn } from '../proposals.ts';
+import { expressionTurn } from '../server/work-middleware.ts';
+
+/** Fingerprints in the body of one request; a filter selects more. */
+const NAMED_MAX = 10_000;
+
+const FINGERPRINT = /^[0-9a-f]{16}$/;
+
+export type AckTerms = Pick<Acknowledge, 'comment' | 'durationMs'>;
+
+interface Asked extends AckTerms {
+  readonly author: string;
+  readonly selected:
+    | { readonly fingerprints: readonly string[] }
+    | { readonly matchers: readonly Matcher[] };
+}
+
+export function ackRoutes(app: Hono<HttpEnv>, modules: HttpModules): void {
+  const { node } = modules;
+  app.get('/acks', (c) => jsonList(c, ackRows(node.view().state, readingTime(node))));
+  app.post('/acks', (c) => postAcks(c, modules));
+  app.delete('/acks/:fingerprint', (c) => deleteAck(c, modules));
+  app.get('/escalations', (c) => jsonList(c, escalationRows(stateAtTime(modules))));
+}
+
+async function postAcks(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {
+  const { node } = modules;
+  const body = await jsonBody(c);
+  if (!body.ok) return refusedBody(c, body);
+  const asked = await expressionTurn(c, () => readRequest(body.value, modules));
+  if (!asked.ok) return problem(c, 400, asked.message);
+  const refusal = await refusalOfChange(c, node);
+  if (refusal !== null) return refusal;
+  const { selected, ...terms } = asked.value;
+  const [{ index, state }, now] = [node.view(), readingTime(node)];
+  const alerts = await c
+    .get('work')
+    .steps(
+      'matchers' in selected
+        ? firingMatches(state, now, selected.matchers)
+        : firingAmong(state, now, selected.fingerprints),
+    );
+  if (alerts.length > ACKS_PER_REQUEST) {
+    const message = `filter: ${alerts.length} alerts match, and the limit is ${ACKS_PER_REQUEST}: add a matcher`;
+    return problem(c, 400, message);
+  }
+  const actor = c.get('actor');
+  const proposed = await proposeAcks(node, { ...terms, alerts, before: index + 1, actor });
+  if (proposed?.ok === false) return refused(c, proposed);
+  // At the time of the commit, so that a short duration has not ended.
+  const [after, at] = [node.view().state, proposed?.at ?? now];
+  const left = await c.get('work').steps(firingAmong(after, at, alerts, index + 1));
+  if (left.length === 0) return problem(c, 404, 'none of these alerts is firing');
+  return jsonList(c, rowsOf(after, at, left));
+}
+
+function* rowsOf(
+  state: State,
+  now: number,
+  alerts: readonly string[],
+): Generator<AckAnswer | null> {
+  for (const fingerprint of alerts) yield ackRow(state, now, fingerprint);
+}
+
+async function deleteAck(c: Context<HttpEnv>, { node }: HttpModules): Promise<Response> {
+  const fingerprint = c.req.param('fingerprint') ?? '';
+  const refusal = await refusalOfChange(c, node);
+  if (refusal !== null) return refusal;
+  const ack = ackRow(node.view().state, readingTime(node), fingerprint);
+  if (ack === null) return problem(c, 404, `acknowledgement not found: ${fingerprint}`);
+  const actor = c.get('actor');
+  const proposed = await node.propose([{ kind: 'unack', alerts: [fingerprint], actor }]);
+  return proposed.ok ? c.json([ack]) : refused(c, proposed);
+}
+
+/** A follower may lag behind the member that confirmed an alert, so it first waits for an empty entry of its own. */
+async function refusalOfChange(c: Context<HttpEnv>, node: NodeHandle): Promise<Response | null> {
+  const caughtUp = node.isServing() ? null : await node.propose([{ kind: 'clock' }]);
+  if (caughtUp?.ok === false) return refused(c, caughtUp);
+  const tooNew = ruleRefusal(node.view().state, 'acks', 'an acknowledgement');
+  return tooNew === null ? null : problem(c, 409, tooNew);
+}
+
+/** Null if there is no alert. */
+export function proposeAcks(
+  node: NodeHandle,
+  ack: Omit<Acknowledge, 'kind'>,
+): Promise<Proposed | null> {
+  const commands: Acknowledge[] = [];
+  for (let at = 0; at < ack.alerts.length; at += ACKS_PER_COMMAND) {
+    commands.push({ ...ack, kind: 'ack', alerts: ack.alerts.slice(at, at + ACKS_PER_COMMAND) });
+  }
+  return proposeInTurn(node, commands);
+}
+
+const SHAPE = 'write {"alerts": [FINGERPRINT…]} or {"filter": "{a=\\"b\\"}"}, with "author"';
+
+function readRequest(body: unknown, modules: HttpModules): Query<Asked> {
+  if (typeof body !== 'object' || body === null || Array.isArray(body)) {
+    return bad(`the body is not an object: ${SHAPE}`);
+  }
+  // Clients in Go and Python write null for an absent field.
+  const given = Object.fromEntries(Object.entries(body).filter(([, value]) => value !== null));
+  const parsed = ackRequestSchema.safeParse({ author: '', ...given });
+  if (!parsed.success) {
+    const [issue] = parsed.error.issues;
+    return bad(`${issue?.path.join('.') ?? ''}: ${issue?.message ?? ''}`);
+  }
+  const { alerts, author, comment = '', duration, filter } = parsed.data;
+  if (author.trim() === '') return bad('author is required: say who takes the alerts');
+  if (author.length > LIMITS.name) return bad(`author is longer than ${LIMITS.name} characters`);
+  const terms = readTerms(comment, duration);
+  if (!terms.ok) return terms;
+  const selected = readSelection(alerts, filter, modules);
+  if (!selected.ok) return selected;
+  return { ok: true, value: { ...terms.value, author, selected: selected.value } };
+}
+
+function readSelection(
+  alerts: readonly string[] | undefined,
+  filter: string | undefined,
+  modules: HttpModules,
+): Query<Asked['selected']> {
+  if ((alerts === undefined) === (filter === undefined)) {
+    return bad(`give exactly one of alerts and filter: ${SHAPE}`);
+  }
+  if (alerts === undefined) {
+    const matchers = matchersOf(filter ?? '', modules);
+    if (!matchers.ok) return bad(`filter: ${matchers.message}`);
+    if (matchers.value.length === 0) return bad('filter has no matcher: write {a="b"}');
+    return { ok: true, value: { matchers: matchers.value } };
+  }
+  if (alerts.length === 0 || alerts.length > NAMED_MAX) {
+    return bad(`alerts must have 1 to ${NAMED_MAX} fingerprints; a filter selects more`);
+  }
+  const wrong = alerts.findIndex((each) => !FINGERPRINT.test(each));
+  if (wrong >= 0) return bad(`alerts[${wrong}] is not a fingerprint of 16 hexadecimal digits`);
+  return { ok: true, value: { fingerprints: alerts } };
+}
+
+export function readTerms(comment: string, duration: string | undefined): Query<AckTerms> {
+  if (comment.length > ACK_COMMENT_MAX) {
+    return bad(`comment is longer than ${ACK_COMMENT_MAX} characters`);
+  }
+  if (duration === undefined) return { ok: true, value: { comment, durationMs: null } };
+  const parsed = parseDuration(duration);
+  return parsed.ok && parsed.value >= SECOND_MS
+    ? { ok: true, value: { comment, durationMs: parsed.value } }
+    : bad('duration must be 1s or longer, written like 30m, 2h or 1d');
+}
+
+function bad(message: string): Query<never> {
+  return { ok: false, message };
+}

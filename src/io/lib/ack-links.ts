@@ -1,0 +1,114 @@
+/**
+ * The signed links in messages, `EXTERNAL_URL/ack/TOKEN`.
+ *
+ * Promise: a token says what it covers without the row of its notification, and only the holder of the key can make or
+ * alter one. It has letters and digits only, so no markup and no link detection breaks it.
+ */
+
+import { createHash, createHmac, timingSafeEqual } from 'node:crypto';
+import { linkKeyOf } from '../../projections/on-call/acks.ts';
+import type { Notification, State } from '../../projections/state.ts';
+import { notificationId } from '../../projections/transaction.ts';
+
+export const ACK_PATH = '/ack';
+
+export const LINK_LIFETIME_MS = 24 * 3_600_000;
+
+/** What a token says. */
+export interface AckLink {
+  readonly notification: string;
+  /** The log index of the decision. */
+  readonly index: number;
+  /** Rounded up to a second. */
+  readonly decidedAt: number;
+  /** {@link nameHash} of the text of the group, and of the receiver or person. */
+  readonly group: string;
+  readonly addressee: string;
+}
+
+/** Hex digits of each part of a token. The signature has 112 bits. */
+const DIGITS = { signature: 28, index: 12, count: 5, seconds: 9, hash: 13 } as const;
+const HEX_LENGTH = 80;
+const ALPHABET = '0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz';
+const TOKEN_LENGTH = 54;
+const TOKEN = new RegExp(`^[0-9A-Za-z]{${TOKEN_LENGTH}}$`);
+
+export function nameHash(name: string): string {
+  return createHash('sha256').update(name).digest('hex').slice(0, DIGITS.hash);
+}
+
+/** Undefined for a message without a link. */
+export function ackUrlOf(
+  state: State,
+  externalUrl: string,
+  id: string,
+  notification: Notification,
+): string | undefined {
+  const key = hasLink(notification) ? linkKeyOf(state) : undefined;
+  if (key === undefined) return undefined;
+  const [index = 0, count = 0] = id.split('.').map(Number);
+  const hex = (value: number, digits: number): string => value.toString(16).padStart(digits, '0');
+  const claims = [
+    hex(index, DIGITS.index),
+    hex(count, DIGITS.count),
+    hex(Math.ceil(notification.decidedAt / 1_000), DIGITS.seconds),
+    nameHash(notification.groupText),
+    nameHash(notification.receiver),
+  ];
+  return urlOf(externalUrl, signed(key, claims.join('')));
+}
+
+/** What a preview has in the place of the link: reading must not include the right to acknowledge. */
+export function previewAckUrl(externalUrl: string, notification: Notification): string | undefined {
+  return hasLink(notification) ? urlOf(externalUrl, 'TOKEN') : undefined;
+}
+
+/** A text without the token of a link, also if that is cut: receivers quote requests in their errors. */
+export function withoutToken(text: string, ackUrl: string | undefined): string {
+  if (ackUrl === undefined) return text;
+  const start = ackUrl.slice(-TOKEN_LENGTH, 8 - TOKEN_LENGTH);
+  return text.replaceAll(new RegExp(`${start}[0-9A-Za-z]*`, 'g'), '<secret>');
+}
+
+/** Null for a token that was not signed with this key. */
+export function readToken(key: string, token: string): AckLink | null {
+  if (!TOKEN.test(token)) return null;
+  let number = 0n;
+  for (const character of token) number = number * 62n + BigInt(ALPHABET.indexOf(character));
+  let rest = number
+    .toString(16)
+    .padStart(HEX_LENGTH, '0')
+    .slice(DIGITS.signature - HEX_LENGTH);
+  if (!timingSafeEqual(Buffer.from(signed(key, rest)), Buffer.from(token))) return null;
+  const take = (digits: number): string => {
+    const taken = rest.slice(0, digits);
+    rest = rest.slice(digits);
+    return taken;
+  };
+  const index = Number.parseInt(take(DIGITS.index), 16);
+  return {
+    index,
+    notification: notificationId(index, Number.parseInt(take(DIGITS.count), 16)),
+    decidedAt: Number.parseInt(take(DIGITS.seconds), 16) * 1_000,
+    group: take(DIGITS.hash),
+    addressee: take(DIGITS.hash),
+  };
+}
+
+function hasLink({ firing, onCall }: Notification): boolean {
+  return onCall !== undefined && onCall.digest === undefined && firing.length > 0;
+}
+
+function urlOf(externalUrl: string, token: string): string {
+  return `${externalUrl.replace(/\/+$/, '')}${ACK_PATH}/${token}`;
+}
+
+function signed(key: string, claims: string): string {
+  const signature = createHmac('sha256', key).update(claims).digest('hex');
+  let number = BigInt(`0x${signature.slice(0, DIGITS.signature)}${claims}`);
+  let token = '';
+  for (; token.length < TOKEN_LENGTH; number /= 62n) {
+    token = ALPHABET.charAt(Number(number % 62n)) + token;
+  }
+  return token;
+}

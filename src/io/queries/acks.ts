@@ -1,0 +1,129 @@
+/** Queries of acknowledgements and of running escalations. */
+
+import type { Matcher } from '../../commands/matchers.ts';
+import { matchesAll } from '../../projections/match/matching.ts';
+import { isOccurrenceBefore } from '../../projections/on-call/acks.ts';
+import { receiverOfKey } from '../../projections/on-call/directory.ts';
+import type { Group, State } from '../../projections/state.ts';
+import { sorted, type Steps } from '../../projections/store/steps.ts';
+import { entries, get } from '../../projections/store/table.ts';
+import { Suppressions } from '../../projections/suppressors/suppressions.ts';
+import type { StateAtTime } from '../../projections/suppressors/suppressor.ts';
+import type { Ack } from '../../projections/tables/acks.ts';
+import type { Escalation } from '../../projections/tables/groups.ts';
+import { isFiring, labelsObject } from '../../projections/views.ts';
+import type { AckAnswer, EscalationAnswer } from '../api/acks.ts';
+import { timeOrNull } from '../lib/time/time-text.ts';
+
+/** A row stays until the entry after its deadline, but is no longer in force. */
+export function ackInForce(state: State, now: number, fingerprint: string): Ack | undefined {
+  const ack = get(state.acks, fingerprint);
+  if (ack === undefined || (ack.expiresAt !== 0 && ack.expiresAt <= now)) return undefined;
+  return isFiringNow(state, now, fingerprint) ? ack : undefined;
+}
+
+/** Null for an alert without an acknowledgement. */
+export function ackRow(state: State, now: number, fingerprint: string): AckAnswer | null {
+  const ack = ackInForce(state, now, fingerprint);
+  if (ack === undefined) return null;
+  return {
+    fingerprint,
+    labels: labelsObject(get(state.alerts, fingerprint)?.labels ?? []),
+    author: ack.author,
+    comment: ack.comment,
+    at: new Date(ack.at).toISOString(),
+    expiresAt: timeOrNull(ack.expiresAt),
+  };
+}
+
+/** The latest first. */
+export function* ackRows(state: State, now: number): Generator<AckAnswer | null | void> {
+  const all: (readonly [string, Ack])[] = [];
+  for (const entry of entries(state.acks)) {
+    all.push(entry);
+    yield;
+  }
+  const ordered = yield* sorted(all, ([a, x], [b, y]) => y.at - x.at || (a < b ? -1 : 1));
+  for (const [fingerprint] of ordered) yield ackRow(state, now, fingerprint);
+}
+
+/** The fingerprints of the firing alerts that match. */
+export function* firingMatches(
+  state: State,
+  now: number,
+  matchers: readonly Matcher[],
+): Steps<readonly string[]> {
+  const found: string[] = [];
+  for (const [fingerprint, alert] of entries(state.alerts)) {
+    if (isFiring(alert, now) && matchesAll(matchers, alert.labels)) found.push(fingerprint);
+    yield;
+  }
+  return found;
+}
+
+/** Those of these alerts that fire, and began to before a log index; each once. */
+export function* firingAmong(
+  state: State,
+  now: number,
+  fingerprints: readonly string[],
+  before = Infinity,
+): Steps<readonly string[]> {
+  const found = new Set<string>();
+  for (const fingerprint of fingerprints) {
+    const alert = get(state.alerts, fingerprint);
+    if (isOccurrenceBefore(alert, before) && isFiring(alert, now)) found.add(fingerprint);
+    yield;
+  }
+  return [...found];
+}
+
+function isFiringNow(state: State, now: number, fingerprint: string): boolean {
+  const alert = get(state.alerts, fingerprint);
+  return alert !== undefined && isFiring(alert, now);
+}
+
+/** The next step first. One whose alerts were muted keeps its row until the next decision, but runs no more. */
+export function* escalationRows(at: StateAtTime): Generator<EscalationAnswer | void> {
+  const running: (readonly [Group, Escalation])[] = [];
+  let suppressions: Suppressions | undefined;
+  for (const [, group] of entries(at.state.groups)) {
+    yield;
+    const { escalation } = group;
+    if (escalation === undefined) continue;
+    suppressions ??= yield* Suppressions.at(at);
+    if (yield* isOpen(at, suppressions, group.route, escalation)) running.push([group, escalation]);
+  }
+  const ordered = yield* sorted(
+    running,
+    ([a, x], [b, y]) => x.nextAt - y.nextAt || (a.text < b.text ? -1 : 1),
+  );
+  for (const [{ labels, text }, { name, nextAt, reached, round, step }] of ordered) {
+    const notified = reached.filter(({ status }) => status !== 'waiting');
+    yield {
+      group: text,
+      groupLabels: labelsObject(labels),
+      escalation: name,
+      round,
+      step,
+      nextAt: new Date(nextAt).toISOString(),
+      notified: [...new Set(notified.map(({ integration }) => receiverOfKey(integration)))],
+    };
+  }
+}
+
+function* isOpen(
+  { now, state }: StateAtTime,
+  suppressions: Suppressions,
+  route: number,
+  { alerts, index }: Escalation,
+): Steps<boolean> {
+  for (const fingerprint of alerts) {
+    yield;
+    const alert = get(state.alerts, fingerprint);
+    if (!isOccurrenceBefore(alert, index) || !isFiring(alert, now)) continue;
+    if (ackInForce(state, now, fingerprint) !== undefined) continue;
+    yield* suppressions.lookInto(alert.labels);
+    if (suppressions.inRoute(fingerprint, alert.labels, route).length === 0) return true;
+  }
+  return false;
+}

@@ -1,0 +1,233 @@
+/** Acknowledging over HTTP: the API, the list of escalations, and the links in messages. */
+
+import { describe, expect, it } from 'vitest';
+import type { Config } from '../../../src/commands/config.ts';
+import { fingerprint, labelsFrom } from '../../../src/commands/labels.ts';
+import { ackUrlOf, previewAckUrl, withoutToken } from '../../../src/io/lib/ack-links.ts';
+import { stateChanges } from '../../../src/io/http/tocsin/state-changes.ts';
+import { entries } from '../../../src/projections/store/table.ts';
+import { config, receiver, route } from '../../support/scenario-config.ts';
+import { NOON, openDesk, type Desk } from '../harness.ts';
+
+const MINUTE = 60_000;
+const HOUR = 60 * MINUTE;
+const ACKS = '/tocsin/v1/acks';
+const ESCALATIONS = '/tocsin/v1/escalations';
+
+const print = (alertname: string) => fingerprint(labelsFrom([['alertname', alertname]]));
+const time = (afterMs: number) => new Date(NOON + afterMs).toISOString();
+
+const MODEL: Partial<Config> = {
+  resolveTimeoutMs: 100 * HOUR,
+  route: { ...route({ wait: '0s', interval: '3m', repeat: '2h' }), groupBy: [], escalation: 'ops' },
+  receivers: [receiver('team'), { ...receiver('<ana>'), isPerson: true }],
+  escalations: [{ name: 'ops', steps: [{ notify: ['<ana>'], waitMs: 10 * MINUTE }] }],
+};
+
+function push(desk: Desk, alertname: string, more: object = {}) {
+  return desk.post('/api/v2/alerts', [{ labels: { alertname }, ...more }]);
+}
+
+/** A and B fire, and step 1 is taken. */
+async function escalating(options: Parameters<typeof openDesk>[0] = {}): Promise<Desk> {
+  const desk = await openDesk(options, MODEL, 8);
+  desk.node.fold([{ kind: 'linkKey', key: 'the key' }]);
+  const alerts = [
+    { labels: { alertname: 'A' }, annotations: { summary: '<script>disk</script>' } },
+    { labels: { alertname: 'B' } },
+  ];
+  await desk.post(`${options.prefix ?? ''}/api/v2/alerts`, alerts);
+  desk.node.decide();
+  return desk;
+}
+
+/** The path of the link that was sent to ana; `id` is that of a notification whose row is gone. */
+function linkOf({ node }: Desk, id = (sent: string) => sent): string {
+  const { state } = node.view();
+  const found = [...entries(state.notifications)].find(([, row]) => row.receiver === '<ana>');
+  if (found === undefined) throw new Error('ana was not notified');
+  return ackUrlOf(state, '', id(found[0]), found[1]) ?? '';
+}
+
+const rowless = (id: string) => id.replace(/\.\d+$/, '.999');
+
+async function authors(desk: Desk): Promise<Record<string, string>> {
+  const acks = (await desk.get(ACKS)).json() as { labels: { alertname: string }; author: string }[];
+  return Object.fromEntries(acks.map(({ author, labels }) => [labels.alertname, author]));
+}
+
+describe('the API', () => {
+  it('keeps the first author, who may change comment and duration, until it is deleted', async () => {
+    const desk = await escalating();
+    const ack = { fingerprint: print('A'), labels: { alertname: 'A' }, author: 'ben', at: time(0) };
+    const first = await desk.post(ACKS, { alerts: [print('A'), print('C')], author: 'ben' });
+    expect(first.json()).toEqual([{ ...ack, comment: '', expiresAt: null }]);
+    const second = await desk.post(ACKS, { filter: '{alertname="A"}', author: 'cy' });
+    expect(second.json()).toEqual(first.json());
+    const change = { alerts: [print('A')], author: 'ben', comment: 'on it', duration: '2h' };
+    const changed = [{ ...ack, comment: 'on it', expiresAt: time(2 * HOUR) }];
+    expect((await desk.post(ACKS, change)).json()).toEqual(changed);
+    expect((await desk.get(ACKS)).json()).toEqual(changed);
+    expect((await desk.get('/metrics')).text).toContain('\ntocsin_alerts_acknowledged 1\n');
+    const remove = () => desk.request(`${ACKS}/${print('A')}`, { method: 'DELETE' });
+    expect([(await remove()).status, (await remove()).status]).toEqual([200, 404]);
+    expect((await desk.get('/tocsin/v1/audit?limit=2')).json()).toMatchObject({
+      events: [
+        { action: 'unacknowledge', actor: { kind: 'address' } },
+        { action: 'acknowledge', createdBy: 'ben', actor: { kind: 'address' } },
+      ],
+    });
+  });
+
+  it('refuses a bad body with the field at fault, and alerts that do not fire', async () => {
+    const desk = await escalating();
+    const good = { alerts: [print('A')], author: 'ben' };
+    for (const [body, status, text] of [
+      [[], 400, 'not an object'],
+      [{ author: 'ben' }, 400, 'exactly one'],
+      [{ ...good, filter: '{a="b"}' }, 400, 'exactly one'],
+      [{ ...good, author: ' ' }, 400, 'author'],
+      [{ ...good, alerts: [] }, 400, 'alerts'],
+      [{ ...good, alerts: ['A'] }, 400, 'alerts[0]'],
+      [{ ...good, comment: 'x'.repeat(1_025) }, 400, 'comment'],
+      [{ ...good, duration: '0s' }, 400, 'duration'],
+      [{ ...good, duration: 5 }, 400, 'duration'],
+      [{ author: 'ben', filter: '{}' }, 400, 'filter'],
+      [{ author: 'ben', filter: '{a=~"("}' }, 400, 'filter'],
+      [{ author: 'ben', filter: '{alertname="C"}' }, 404, 'firing'],
+    ] as const) {
+      const answer = await desk.post(ACKS, body);
+      expect([answer.status, answer.json()]).toEqual([status, expect.stringContaining(text)]);
+    }
+    expect(await authors(desk)).toEqual({});
+  });
+
+  it('is refused until the upgrade is finalized', async () => {
+    const desk = await openDesk({}, {}, 7);
+    await push(desk, 'A');
+    expect((await desk.post(ACKS, { alerts: [print('A')], author: 'ben' })).status).toBe(409);
+  });
+
+  it('lists an escalation until all its alerts are acknowledged or muted', async () => {
+    const desk = await escalating();
+    expect((await desk.get(ESCALATIONS)).json()).toEqual([
+      {
+        group: '{}:{}',
+        groupLabels: {},
+        escalation: 'ops',
+        round: 1,
+        step: 1,
+        nextAt: time(10 * MINUTE),
+        notified: ['<ana>'],
+      },
+    ]);
+    expect((await desk.get('/metrics')).text).toContain('\ntocsin_escalations_running 1\n');
+    await desk.post(ACKS, { alerts: [print('A')], author: 'ben' });
+    expect((await desk.get(ESCALATIONS)).json()).toHaveLength(1);
+    const matchers = [{ name: 'alertname', value: 'B', isRegex: false }];
+    const times = { startsAt: time(0), endsAt: time(HOUR) };
+    await desk.post('/api/v2/silences', { matchers, ...times, createdBy: 'ben', comment: 'x' });
+    expect((await desk.get(ESCALATIONS)).json()).toEqual([]);
+  });
+
+  it('tells the event stream of both', async () => {
+    const desk = await escalating();
+    const before = desk.node.view().state;
+    await desk.post(ACKS, { filter: '{alertname=~".+"}', author: 'ben' });
+    const after = desk.node.view().state;
+    expect(stateChanges(before, after)).toMatchObject({ acks: true, escalations: true });
+    expect(stateChanges(after, after)).toMatchObject({ acks: false, escalations: false });
+  });
+});
+
+describe('a link', () => {
+  it('changes nothing when it is fetched, and shows all text as text', async () => {
+    const desk = await escalating({ prefix: '/am' });
+    const [link, { index }] = [`/am${linkOf(desk)}`, desk.node.view()];
+    expect(link).toMatch(/^\/am\/ack\/[0-9A-Za-z]{54}$/);
+    const page = await desk.get(link);
+    expect((await desk.request(link, { method: 'HEAD' })).status).toBe(200);
+    expect(desk.node.view().index).toBe(index);
+    expect(page.text).toContain('Acknowledge as &#60;ana&#62;');
+    expect(page.text).toContain('&#60;script&#62;disk');
+    expect(page.text).not.toMatch(/<script|<ana>/);
+    expect(page.text).not.toContain(link.slice(-54));
+    expect(Object.fromEntries(page.headers)).toMatchObject({
+      'cache-control': 'no-store',
+      'referrer-policy': 'no-referrer',
+      'content-security-policy': expect.stringContaining("default-src 'none'") as string,
+    });
+  });
+
+  it.each([
+    ['with', undefined],
+    ['without', rowless],
+  ])('covers what fired at its decision, %s the row of its notification', async (_, id) => {
+    const desk = await escalating();
+    const link = linkOf(desk, id);
+    await push(desk, 'C');
+    await push(desk, 'B', { startsAt: time(-MINUTE), endsAt: time(0) });
+    await push(desk, 'B');
+    const headers = { origin: 'https://ntfy.example.com', 'sec-fetch-site': 'cross-site' };
+    const page = await desk.request(link, { method: 'POST', headers });
+    expect([page.status, await authors(desk)]).toEqual([200, { A: '<ana>' }]);
+    expect(page.text).toContain('Acknowledged by &#60;ana&#62;');
+  });
+
+  it('takes comment and duration from a form, and says who was first', async () => {
+    const desk = await escalating();
+    const post = (body: URLSearchParams | FormData) =>
+      desk.request(linkOf(desk), { method: 'POST', body });
+    expect((await post(new URLSearchParams({ duration: 'soon' }))).status).toBe(400);
+    expect(await authors(desk)).toEqual({});
+    await desk.post(ACKS, { alerts: [print('B')], author: 'ben' });
+    const page = await post(new URLSearchParams({ comment: 'größer', duration: '1h' }));
+    expect(page.text).toContain('Acknowledged by ben');
+    const mine = (more: object) => expect.objectContaining({ author: '<ana>', ...more }) as object;
+    const acks = async () => (await desk.get(ACKS)).json();
+    expect(await acks()).toContainEqual(mine({ comment: 'größer', expiresAt: time(HOUR) }));
+    const parts = new FormData();
+    parts.set('comment', 'in parts');
+    await post(parts);
+    expect(await acks()).toContainEqual(mine({ comment: 'in parts', expiresAt: null }));
+  });
+
+  it('survives a reload that moves its alerts to another route', async () => {
+    const desk = await escalating();
+    const link = linkOf(desk);
+    const moved = config({ ...MODEL, route: { ...route({}), groupBy: ['alertname'] } });
+    desk.node.fold([{ kind: 'config', origin: 'a', source: '', externalUrl: null, config: moved }]);
+    await desk.request(link, { method: 'POST' });
+    expect(await authors(desk)).toEqual({ A: '<ana>', B: '<ana>' });
+  });
+
+  it('is unknown with any character changed, and gone after a day or the end of its alerts', async () => {
+    const desk = await escalating();
+    const link = linkOf(desk);
+    const status = async (path: string) => (await desk.request(path, { method: 'POST' })).status;
+    const altered = Array.from({ length: 54 }, (_, i) => {
+      const at = link.length - 1 - i;
+      return link.slice(0, at) + (link[at] === 'z' ? 'y' : 'z') + link.slice(at + 1);
+    });
+    for (const path of [...altered, link.slice(0, -1), `${link}0`, `${link}/x`]) {
+      expect(await status(path)).toBe(404);
+    }
+    desk.clock.advance(24 * HOUR);
+    expect((await desk.get(link)).status).toBe(200);
+    desk.clock.advance(1);
+    expect([await status(link), await authors(desk)]).toEqual([410, {}]);
+
+    const other = await escalating();
+    for (const name of ['A', 'B']) await push(other, name, { startsAt: time(-1), endsAt: time(0) });
+    expect((await other.get(linkOf(other))).status).toBe(410);
+  });
+
+  it('is in no preview, and in no answer of a receiver that quotes it', async () => {
+    const desk = await escalating();
+    const [[, row] = []] = entries(desk.node.view().state.notifications);
+    expect(row && previewAckUrl('http://am/', row)).toBe('http://am/ack/TOKEN');
+    const link = linkOf(desk);
+    const quoted = `bad: ${encodeURIComponent(link)} in ${link.slice(0, -9)}…`;
+    expect(withoutToken(quoted, link)).toBe('bad: %2Fack%2F<secret> in /ack/<secret>…');
+  });
+});
