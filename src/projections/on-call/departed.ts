@@ -7,7 +7,7 @@
 
 import { configOf } from '../match/routing.ts';
 import type { Group } from '../state.ts';
-import type { Steps } from '../store/steps.ts';
+import { sorted, type Steps } from '../store/steps.ts';
 import type { Transaction } from '../transaction.ts';
 import { announcedTo, isPromisedEnds, recordedKeys } from './announced.ts';
 import { recipientOf } from './directory.ts';
@@ -47,7 +47,7 @@ export function* awaitedOf(
       awaited.push(each);
   }
   // The order of a group's alerts depends on whether it was read from a snapshot.
-  return awaited.sort();
+  return yield* sorted(awaited, (a, b) => (a < b ? -1 : 1));
 }
 
 /** Counts one more or one less group that lists these alerts as departed. */

@@ -81,9 +81,10 @@ function* heldAlerts(
   const ofHeld = [...alerts.resolved, ...departedEnds].filter(
     (each) => held.has(each) || announced.has(each),
   );
+  const ends = [...new Set([...resolved, ...ofHeld])];
   const hasNews =
-    firing.length > 0 ||
-    recipient.integration.sendResolved ||
+    (isActive && firing.length > 0) ||
+    (recipient.integration.sendResolved && ends.length > 0) ||
     ofHeld.some((each) => !announced.has(each));
-  return hasNews ? { firing, resolved: [...new Set([...resolved, ...ofHeld])] } : NOTHING;
+  return hasNews ? { firing, resolved: ends } : NOTHING;
 }

@@ -60,7 +60,8 @@ export function withDecided(tx: Transaction, group: Group, command: Flush): Grou
     change.isStart || change.next === null ? withoutEscalation(tx, key, group, 'muted') : group;
   if (change.next === null) return rest;
   const { name, nextAt, reached, round, step } = change.next;
-  const isSameAlerts = isOffTick === true && !command.verdicts.some(({ notify }) => notify);
+  const isSameAlerts =
+    isOffTick === true && !command.verdicts.some(({ notify, via }) => notify && via !== undefined);
   const alerts = isSameAlerts && before !== undefined ? before.alerts : firing;
   const escalation = { name, round, step, nextAt, reached, alerts, index: tx.index };
   if (change.isStart || before?.round !== round || before.step !== step) {

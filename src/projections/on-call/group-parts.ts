@@ -12,7 +12,7 @@ export function withPart<Name extends Part>(
   name: Name,
   part: NonNullable<Group[Name]>,
 ): Group {
-  if (!isEmpty(part)) return { ...group, [name]: part };
+  if (Array.isArray(part) ? part.length > 0 : !isEmpty(part)) return { ...group, [name]: part };
   if (group[name] === undefined) return group;
   const { [name]: _empty, ...rest } = group;
   return rest as Group;

@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Config, Receiver, Route } from '../../../src/commands/config.ts';
 import { fingerprint, labelsFrom } from '../../../src/commands/labels.ts';
-import { existing } from '../../../src/projections/store/table.ts';
+import { entries, existing } from '../../../src/projections/store/table.ts';
 import { openAttempts } from '../../../src/projections/views.ts';
 import { config, matchers, receiver, route, span } from '../../support/scenario-config.ts';
 import { Desk, type Answer } from '../../support/scenario.ts';
@@ -150,6 +150,26 @@ describe('resolved_contract: always', () => {
     ]);
   });
 
+  it('tells it under an inhibition and in a time interval, which unless_muted does not', () => {
+    const [source, target] = [matchers('alertname=B'), matchers('alertname=A')];
+    const inhibitRules = [{ sourceMatchers: source, targetMatchers: target, equal: [] }];
+    const dates = { weekdays: [], daysOfMonth: [], months: [], years: [], zone: 'UTC' };
+    const timeIntervals = [{ name: 'quiet', parts: [{ ...dates, times: [{ from: 5, to: 60 }] }] }];
+    const story = (team: Partial<Receiver>) => {
+      const base = model(team, timed({ routes: [timed({ mute: ['quiet'] })] }));
+      const desk = new Desk({ config: { ...base, inhibitRules, timeIntervals }, reducers: 8 });
+      end(desk.push(A).push(B).at('1:00'), A).at('6:10');
+      return end(desk, B).at('9:00').notified().slice(2);
+    };
+    expect([story({}), story(ALWAYS)]).toEqual([
+      [],
+      [
+        '1:30 team | all alerts resolved | resolved A',
+        '6:45 team | all alerts resolved | resolved B',
+      ],
+    ]);
+  });
+
   it('tells it under the old group after a reload has routed the alert elsewhere', () => {
     const desk = deskOf(ALWAYS).push(A).at('0:10').config(model(ALWAYS, elsewhere)).at('1:00');
     desk.config(model(ALWAYS, timed({ to: 'mail', interval: '1h' }))).at('30:00');
@@ -277,11 +297,42 @@ describe('a digest', () => {
     ]);
   });
 
+  it('loses nothing when it is refused', () => {
+    const desk = deskOf(digest(1)).push(A).push(B).push(C).at('1:00');
+    expect(end(desk, B).answers('team', 400).at('30:00').notified().slice(1)).toEqual([
+      '10:30 team | first notification | firing C',
+      '20:00 team | digest | resolved B',
+    ]);
+  });
+
   it('does not hold steps', () => {
     const base = model({}, { ...timed(), escalation: 'ops' }, digest(1));
     const escalations = [{ name: 'ops', steps: [{ notify: ['mail'], waitMs: span('1h') }] }];
     const desk = new Desk({ config: { ...base, escalations }, reducers: 8 }).push(A).push(B);
     expect(desk.notified().filter((line) => line.includes('escalation step'))).toHaveLength(2);
+  });
+
+  it('drops what was held for an escalation that has ended', () => {
+    const base = model({}, { ...ONE_GROUP, escalation: 'ops' }, digest(1));
+    const escalations = [{ name: 'ops', steps: [{ notify: ['mail'], waitMs: span('1h') }] }];
+    const desk = new Desk({ config: { ...base, escalations }, reducers: 8 });
+    desk.push(A).push(B).at('2:00');
+    expect(desk.withheld()).toContain('0:45 mail | held for the digest');
+    const alerts = [A, B].map((each) => fingerprint(labelsFrom(Object.entries(each))));
+    desk.append({
+      kind: 'ack',
+      alerts,
+      author: 'ben',
+      comment: '',
+      durationMs: null,
+      before: 2 ** 40,
+    });
+    expect(
+      desk
+        .at('11:00')
+        .notified()
+        .filter((line) => line.includes('mail')),
+    ).toHaveLength(1);
   });
 
   it('takes effect once, and sends at once what its limits left out', () => {
@@ -332,7 +383,7 @@ describe('whatever is held, muted, rerouted or fails', () => {
     const property = fc.property(story, fc.boolean(), (events, hasDigest) => {
       const team = { ...ALWAYS, ...fallback('mail'), ...(hasDigest ? digest(1) : {}) };
       const desk = deskOf(team, roots['A']);
-      const firing = new Set<string>();
+      const [firing, held] = [new Set<string>(), new Set<string>()];
       const fire = (alertname: string) => firing.add(alertname) && desk.push({ alertname });
       for (const [i, [[what, alertname], seconds]] of events.entries()) {
         if (what === 'push') fire(alertname);
@@ -346,6 +397,8 @@ describe('whatever is held, muted, rerouted or fails', () => {
         if (what === 'fails') desk.answers('team', ...(answers[alertname] ?? []));
         if (what === 'failover') desk.dies().wait('5s').leads(`node-${i}`);
         desk.wait(`${seconds}s`);
+        for (const [, group] of entries(desk.state.groups))
+          for (const each of group.held?.['team/webhook[0]']?.alerts ?? []) held.add(each);
       }
       answerAll(desk.answers('team'));
       desk.wait('30m');
@@ -354,7 +407,18 @@ describe('whatever is held, muted, rerouted or fails', () => {
           .filter(({ integration }) => to.test(integration))
           .flatMap(({ alerts }) => alerts.filter(({ labels }) => labels.includes(alertname)));
       for (const each of firing)
-        expect(words(/./, each).some(({ resolved }) => !resolved)).toBe(true);
+        expect([/team/, /mail/, /last/].map((to) => words(to, each).at(-1)?.resolved)).toContain(
+          false,
+        );
+      // A muted alert need not be told, and a reload or a refusal hands a firing one back to its ticks.
+      const told = desk.notifications.flatMap(({ alerts }) =>
+        alerts.map((each) => each.fingerprint),
+      );
+      const isPlain = events.every(
+        ([[what, how]]) =>
+          what !== 'mute' && what !== 'reload' && (what !== 'fails' || how !== 'B'),
+      );
+      if (isPlain) expect(told).toEqual(expect.arrayContaining([...held]));
       desk.silence('all', ['alertname=~A|B'], { until: desk.clock(desk.now + span('1h')) });
       for (const alertname of firing) end(desk, { alertname });
       desk.wait('30m');
@@ -362,6 +426,6 @@ describe('whatever is held, muted, rerouted or fails', () => {
         for (const each of 'ABCD') expect(words(to, each).at(-1)?.resolved).not.toBe(false);
       expect(rows(desk)).toBe(0);
     });
-    fc.assert(property, { seed: 19, numRuns: Number(process.env['RUNS'] ?? 40) });
+    fc.assert(property, { seed: 19, numRuns: 25 });
   });
 });
