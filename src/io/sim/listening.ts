@@ -6,7 +6,7 @@
  * whole `for` of its check, and the first entry whose time differs from that of the world.
  */
 
-import { labelValue } from '../../commands/labels.ts';
+import { fingerprint, labelValue } from '../../commands/labels.ts';
 import type { AppliedEntry } from '../ports/node.ts';
 import { LawBroken } from './checker.ts';
 import { hasRule } from '../../projections/rules.ts';
@@ -62,7 +62,17 @@ export class Listening {
         case 'recovered':
           this.#pending.delete(`${transition.check.name} ${transition.series}`);
           break;
+        case 'alertPending':
+          this.#pending.set(fingerprint(transition.labels), {
+            forMs: (transition.firesAt ?? batch.at) - batch.at,
+            since: batch.at,
+          });
+          break;
+        case 'alertCleared':
+          this.#pending.delete(fingerprint(transition.labels));
+          break;
         case 'firing':
+          this.#fires(transition.fingerprint);
           this.#fires(
             `${labelValue(transition.labels, 'alertname')} ${labelValue(transition.labels, 'series')}`,
           );

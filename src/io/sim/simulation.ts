@@ -414,6 +414,8 @@ class Simulation implements Witness {
   applied(host: Host, entry: AppliedEntry): void {
     const { index, batch, transitions } = entry;
     for (const fact of transitions) {
+      if (fact.kind === 'firing' && fact.check !== null)
+        this.#coverage.count(`${fact.check} fired`);
       // No simulated receiver rejects a notification permanently.
       if (fact.kind !== 'notification' || fact.row.status !== 'rejected') continue;
       this.#break(new LawBroken('no trouble of a receiver ends what it is owed', fact.id));

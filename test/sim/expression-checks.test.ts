@@ -1,0 +1,62 @@
+/** Expression checks in clusters under random faults: members agree on every row, and no alert comes from a gap. */
+
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { nodeDigest } from '../../src/io/disk/digest.ts';
+import { localTimeIn } from '../../src/io/lib/time/zone.ts';
+import { NEWEST_BUILD } from '../../src/io/sim/builds.ts';
+import { simulate } from '../../src/io/sim/simulation.ts';
+import type { LogEntry } from '../../src/log/entry.ts';
+import { freezeStates } from '../../src/projections/transaction.ts';
+import { nullWhatIf } from '../replay/null-what-if.ts';
+import { expressionCheck, type ExpressionSketch } from '../support/scenario-config.ts';
+import { thorough } from '../support/thorough.ts';
+import { CONFIG } from './runs.ts';
+
+const all = 'servers.*.cpu';
+
+const SKETCHES: readonly ExpressionSketch[] = [
+  { name: 'Window', value: 'max(series, 5s)', above: { warning: 50, critical: 90 }, for: '4s' },
+  { name: 'Counted', above: 90, for: [1, 2], keepFiringFor: '3s', cooldown: '5s' },
+  { name: 'Silent', above: 100, staleAfter: '2s', noData: 'fire', for: '4s' },
+  {
+    name: 'Share',
+    series: { cpu: 'servers.<n>.cpu', all },
+    value: 'cpu / avg(all)',
+    above: 1,
+    for: '4s',
+  },
+  { name: 'Any', series: { all }, when: 'max(held(all > 90, 3s))' },
+];
+
+const SEEDS = thorough(
+  Array.from({ length: 40 }, (_, i) => i + 1),
+  [6],
+);
+
+beforeAll(() => freezeStates(false));
+afterAll(() => freezeStates(true));
+
+test.for(SEEDS)(
+  'seed %i, and a what-if without a change over its log',
+  { timeout: 600_000 },
+  async (seed) => {
+    const log: LogEntry[] = [];
+    const { coverage, problem } = await simulate(
+      {
+        seed,
+        config: { ...CONFIG, expressionChecks: SKETCHES.map(expressionCheck) },
+        founder: NEWEST_BUILD,
+        members: 3,
+        faultyMs: 60_000,
+        actionsPerTenSeconds: 1 + (seed % 7),
+        clientPauseMsMax: 3_000,
+      },
+      { digest: nodeDigest, localTimeIn, onCommitted: (entry) => log.push(entry) },
+    );
+
+    expect(problem).toBeNull();
+    const counts = new Map(coverage.entries());
+    expect(SKETCHES.filter(({ name }) => !counts.has(`${name} fired`))).toEqual([]);
+    expect(nullWhatIf(log, new Set(['webhook', 'slack'])).differences).toEqual([]);
+  },
+);
