@@ -24,6 +24,7 @@ import { evaluationOf, ruleMonitors } from '../support/rule-groups.ts';
 import {
   check,
   config,
+  expressionCheck,
   heartbeat,
   matchers,
   receiver,
@@ -48,6 +49,17 @@ const MODEL = config({
   checks: [
     check({ series: 'pods.*.cpu', for: '10m' }),
     check({ name: 'Silent', series: 'pods.*.cpu', missing: '2h' }),
+  ],
+  expressionChecks: [
+    expressionCheck({ name: 'Busy', series: 'pods.*.cpu', value: 'avg(series, 1h)', above: 100 }),
+    expressionCheck({
+      name: 'Busiest',
+      series: { cpu: 'pods.<pod>.cpu', all: 'pods.*.cpu' },
+      when: 'held(cpu >= max(all), 90m)',
+      staleAfter: '2h',
+      noData: 'resolve',
+      cooldown: '1h',
+    }),
   ],
 });
 

@@ -79,6 +79,28 @@ const APPLY: ApplyConfig = {
   config: CONFIG,
 };
 
+const EXPRESSIONS: Config = {
+  ...CONFIG,
+  expressionChecks: [
+    {
+      name: 'Busy',
+      inputs: [{ name: 'cpu', pattern: 'servers.<host>.*' }],
+      isNamed: true,
+      value: 'max(avg(cpu, 5m))',
+      when: 'held(count(cpu) > 0, 1s) || sum(missing(cpu, 1m))',
+      levels: [{ severity: 'page', threshold: null }],
+      forMs: 1_000,
+      among: null,
+      keepFiringMs: 0,
+      cooldownMs: 0,
+      staleAfterMs: MINUTE_MS,
+      noData: 'fire',
+      labels: labelsFrom([['alertname', 'Busy']]),
+      annotations: [],
+    },
+  ],
+};
+
 const STORY: readonly Batch[] = [
   { at: NOON, commands: [{ kind: 'lead', node: 'a', previousAt: 0 }, APPLY] },
   {
@@ -175,6 +197,22 @@ const STORY: readonly Batch[] = [
   },
   // The minute of `for` has passed: the check fires because the log says what time it is.
   { at: NOON + 2 * MINUTE_MS, commands: [{ kind: 'clock' }] },
+  {
+    at: NOON + 3 * MINUTE_MS,
+    commands: [
+      { kind: 'reducers', version: 8 },
+      { ...APPLY, config: EXPRESSIONS },
+      {
+        kind: 'observe',
+        source: 'carbon',
+        names: [],
+        ids: Int32Array.of(0),
+        values: Float64Array.of(97),
+      },
+    ],
+  },
+  { at: NOON + 5 * MINUTE_MS, commands: [{ kind: 'clock' }] },
+  { at: NOON + 6 * MINUTE_MS, commands: [{ kind: 'clock' }] },
 ];
 
 function hex(bytes: Uint8Array): string {
