@@ -22,13 +22,23 @@ import { showCommand } from '../../src/io/cli/snapshot/snapshot-show.ts';
 import { openExistingLevel } from '../../src/io/snapshots/leveldb/open.ts';
 import { rootOf } from '../../src/io/snapshots/root.ts';
 import { SNAPSHOT_FORMAT } from '../../src/io/snapshots/format.ts';
+import type { Config } from '../../src/commands/config.ts';
 import type { SetMember } from '../../src/commands/membership.ts';
 import type { SnapshotMeta } from '../../src/io/ports/snapshots.ts';
 import { labelsFrom } from '../../src/commands/labels.ts';
 import { labelHash } from '../../src/projections/notifications/label-hash.ts';
 import { EMPTY_CONFIG } from '../../src/raft/confchange.ts';
 import { Desk } from '../support/scenario.ts';
-import { check, config, inhibit, receiver, route } from '../support/scenario-config.ts';
+import { evaluationOf, ruleMonitors } from '../support/rule-groups.ts';
+import {
+  check,
+  config,
+  expressionCheck,
+  heartbeat,
+  inhibit,
+  receiver,
+  route,
+} from '../support/scenario-config.ts';
 import { crashImage, metaOf, openStore, removeTemporaryFolders, temporaryFolder } from './store.ts';
 
 const GOLDENS = path.resolve(import.meta.dirname, '../../snapshots/golden');
@@ -184,7 +194,7 @@ function littleRoom(reducers: number, onHalf: (desk: Desk) => void): Desk {
     .at('20:00');
 }
 
-/** What version 8 keeps: newer readings of breaches, and a missed tick that is due. */
+/** What version 8 keeps: newer readings of breaches, a missed tick that is due, and the rows of {@link withMonitors}. */
 function slowReceiver(reducers: number, onHalf: (desk: Desk) => void): Desk {
   const model = config({
     checks: [check({ for: '1m' })],
@@ -193,13 +203,41 @@ function slowReceiver(reducers: number, onHalf: (desk: Desk) => void): Desk {
   const desk = new Desk({ reducers: 7, config: model }).answers('team', 'hangs');
   desk.readings({ 'servers.a.cpu': 92.5, 'servers.b.cpu': 93 }).at('2:00');
   onHalf(desk);
-  return desk
-    .append({ kind: 'reducers', version: reducers })
+  return withMonitors(desk.append({ kind: 'reducers', version: reducers }), model)
     .readings({ 'servers.a.cpu': 100, 'servers.b.cpu': 99 })
     .reading('servers.b.cpu', 1)
     .at('7:00')
     .dies()
     .answersNow('team', 503);
+}
+
+/** Windows, instances, a heartbeat, a rule of Prometheus, and the result of a poll. */
+function withMonitors(desk: Desk, model: Config): Desk {
+  const series = { cpu: 'servers.<host>.cpu', all: 'servers.*.cpu' };
+  const monitors = ruleMonitors('1m', { name: 'Down', for: '1h' });
+  desk.config({
+    ...model,
+    expressionChecks: [
+      expressionCheck({
+        name: 'Busy',
+        value: 'avg(series, 10m)',
+        above: { warning: 60, critical: 99 },
+        for: '1h',
+      }),
+      expressionCheck({ name: 'Busiest', series, when: 'held(cpu >= max(all), 1m)', for: '1h' }),
+    ],
+    heartbeats: [heartbeat({ cron: '0 3 * * *' })],
+    monitors,
+  });
+  const results = monitors.map(({ name }) => ({
+    monitor: name,
+    part: '',
+    problem: 'answered 502',
+  }));
+  return desk
+    .ping('backup')
+    .append(...evaluationOf(desk.state, desk.now, { a: 1 }))
+    .append({ kind: 'polls', node: 'node-1', results });
 }
 
 function actors(desk: Desk): void {
