@@ -193,9 +193,13 @@ function eachDay(hour: number, at: number): readonly Command[] {
     monitors: ruleMonitors('1h', { name, for: '1h' }),
     heartbeats: [heartbeat({ name, cron: '0 3 * * *' })],
   };
+  const results = model.monitors.flatMap(({ name: monitor, ruleGroups = [] }) =>
+    ruleGroups.map(({ id }) => ({ monitor, part: id, problem: name })),
+  );
   const notified = [{ integration: 'team/webhook[0]', at, firing: ['0'.repeat(16)], resolved: [] }];
   return [
     { kind: 'config', origin: 'tocsin.yml', source: '', externalUrl: null, config: model },
+    { kind: 'polls', node: 'node-1', results },
     { kind: 'imported', group: name, receiver: 'team', expiresAt: at + span('365000d'), notified },
   ];
 }
