@@ -229,11 +229,9 @@ function withMonitors(desk: Desk, model: Config): Desk {
     heartbeats: [heartbeat({ cron: '0 3 * * *' })],
     monitors,
   });
-  const results = monitors.map(({ name }) => ({
-    monitor: name,
-    part: '',
-    problem: 'answered 502',
-  }));
+  const results = monitors.flatMap(({ name, ruleGroups = [] }) =>
+    ruleGroups.map(({ id }) => ({ monitor: name, part: id, problem: 'answered 502' })),
+  );
   return desk
     .ping('backup')
     .append(...evaluationOf(desk.state, desk.now, { a: 1 }))
