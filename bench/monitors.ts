@@ -58,14 +58,19 @@ monitors:${items(PROBES, (i) => `name: probe${i}, poll_from: any, ${kinds[i % ki
 
 /** Pings evenly for one interval of the probes; returns how many got 200. */
 async function ping({ members }: Cluster, everySeconds: number): Promise<number> {
-  const agent = new http.Agent({ keepAlive: true });
+  const agent = new http.Agent({ keepAlive: true, maxSockets: 64 });
   const answers: Promise<boolean>[] = [];
   const startMs = performance.now();
   for (let ms = 0; ms < INTERVAL_MS; ms = performance.now() - startMs) {
     for (let i = answers.length; i < (ms / 1_000) * (HEARTBEATS / everySeconds); i++) {
       const url = `${members[i % members.length]?.url}/ping/job${i % HEARTBEATS}`;
       const answer = once(http.get(url, { agent }), 'response') as Promise<[http.IncomingMessage]>;
-      answers.push(answer.then(([response]) => response.resume().statusCode === 200));
+      answers.push(
+        answer.then(
+          ([response]) => response.resume().statusCode === 200,
+          () => false,
+        ),
+      );
     }
     await pause(2);
   }
