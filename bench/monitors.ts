@@ -96,7 +96,7 @@ async function measure(cluster: Cluster, everySeconds: number): Promise<void> {
     entriesPerSecond: Math.round(rate(after.commitIndex - before.commitIndex)),
     corePercents: after.cpu.map((each, i) => Math.round(100 * rate(each - (before.cpu[i] ?? 0)))),
   };
-  const cells = Object.values(figures).map((each) => [each].flat().join(' · ').padStart(12));
+  const cells = Object.values(figures).map((each) => [each].flat().join(' · ').padStart(15));
   console.log(cells.join(''));
   console.log(JSON.stringify({ bench: 'monitors', ...figures }));
 }
@@ -115,7 +115,7 @@ async function withCluster(
   });
 }
 
-console.log(['PINGS/S', 'POLLS/S', 'ENTRIES/S', '% OF CORE'].map((t) => t.padStart(12)).join(''));
+console.log(['PINGS/S', 'POLLS/S', 'ENTRIES/S', '% OF CORE'].map((t) => t.padStart(15)).join(''));
 await withCluster([], async (cluster) => {
   await ping(cluster, 60);
   for (const seconds of PING_SECONDS) await measure(cluster, seconds);
