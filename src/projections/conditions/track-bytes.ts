@@ -37,7 +37,7 @@ export function largestTrackBytes(checks: ExpressionChecks): number {
   return largest.get(checks) ?? 0;
 }
 
-export interface TrackGrowth {
+interface TrackGrowth {
   /** By how much more all series can take, and one series. */
   readonly worst: number;
   readonly largest: number;

@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest';
 import { deferredCount } from '../../../src/projections/series/deferrals.ts';
-import { check, config, heartbeat } from '../../support/scenario-config.ts';
+import { check, config, expressionCheck, heartbeat } from '../../support/scenario-config.ts';
 import { World } from '../world.ts';
 
 /** With a heap that is 10 % full, 500 rows are free. */
@@ -76,4 +76,19 @@ it('the capacity returns for a heartbeat after the last check was removed', asyn
   world.heapPercent = 10;
   await world.wait('15s');
   expect(world.state.alerts.size).toBe(1);
+});
+
+it('alerts of expression checks wait too, with a log line, and fire when there is capacity', async () => {
+  const expressionChecks = [expressionCheck({ series: '*', value: 'avg(series, 5m)', above: 9 })];
+  const world = new World({ config: config({ expressionChecks }), heapBytes: 1_000_000 });
+  world.heapPercent = 79;
+  await world.start();
+  await world.wait('1s');
+  await breach(world, 30);
+  await world.wait('1s');
+  expect(world.state.alerts.size).toBeLessThan(30);
+  expect(world.warnings).toContainEqual(expect.stringContaining('no capacity'));
+  world.heapPercent = 10;
+  await world.wait('12s');
+  expect(world.state.alerts.size).toBe(30);
 });

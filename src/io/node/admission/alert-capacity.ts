@@ -19,6 +19,7 @@ import type { MemoryBudget } from './memory-budget.ts';
 /** One command grants only this share of the free memory, because a heap report can be seconds old. */
 const GRANTED_SHARE = 0.25;
 const DEFERRED = 'alerts of checks are deferred';
+const FULL = 'no capacity: new alerts of checks, heartbeats and rules are deferred';
 
 const HINTS = {
   max_alerts: 'raise max_alerts, or let the checks watch fewer series',
@@ -50,8 +51,9 @@ export class AlertCapacity {
     const state = this.#modules.state();
     if (!hasRule(state, 'deferrals')) return;
     this.#log(state);
+    const hasPlainChecks = (state.config?.command.config.checks.length ?? 0) > 0;
     // A capacity that was set outlasts the checks.
-    const isNeeded = raisesAlerts(state) || state.facts.room !== undefined;
+    const isNeeded = hasPlainChecks || hasOtherSources(state) || state.facts.room !== undefined;
     if (this.#isProposing || !isNeeded) return;
     const freeBytes = this.#modules.budget.freeBytes();
     if (freeBytes === null) return;
@@ -69,22 +71,25 @@ export class AlertCapacity {
   #log(state: State): void {
     const { logger } = this.#modules;
     const deferred = deferredCount(state);
+    const limit = limitReached(state);
     if (deferred === 0) {
+      if (limit !== null && this.#limiter.isDue(FULL) && hasOtherSources(state)) {
+        this.#limiter.error(FULL, { limit, hint: HINTS[limit] });
+      }
       if (this.#isLogged) logger.info('alerts of checks are no longer deferred');
       this.#isLogged = false;
       return;
     }
-    const limit = limitReached(state);
     if (limit === null || !this.#limiter.isDue(DEFERRED)) return;
     this.#isLogged = this.#limiter.error(DEFERRED, { deferred, limit, hint: HINTS[limit] });
   }
 }
 
-/** Whether the fold can raise alerts itself. */
-function raisesAlerts({ config }: State): boolean {
+/** Whether the fold raises alerts for anything but plain checks. The state does not count their deferred ones. */
+function hasOtherSources({ config }: State): boolean {
   if (config === null) return false;
-  const { checks, expressionChecks, heartbeats, monitors } = config.command.config;
-  const lists = [checks, expressionChecks, heartbeats, ...monitors.map((each) => each.ruleGroups)];
+  const { expressionChecks, heartbeats, monitors } = config.command.config;
+  const lists = [expressionChecks, heartbeats, ...monitors.map((each) => each.ruleGroups)];
   return lists.some((list = []) => list.length > 0);
 }
 
