@@ -1,5 +1,5 @@
 /**
- * `npm run bench -- conditions [--series=100000] [--only=speed|pauses]`: what expression checks cost in the fold.
+ * `npm run bench -- conditions [--series=100000] [--only=speed|pauses|reload]`: what expression checks cost in the fold.
  *
  * It measures the processor time of the process for each reading, the heap for each series, and the longest piece of work
  * between two pauses. It fails for a piece over 100 ms. Prints a table and one JSON line a case.
@@ -117,8 +117,13 @@ class History {
 }
 
 freezeStates(false);
-if (flags.only !== 'pauses') measureSpeed();
-if (flags.only !== 'speed') measurePauses();
+for (const [name, measure] of Object.entries({
+  speed: measureSpeed,
+  pauses: measurePauses,
+  reload: measureReload,
+})) {
+  if ((flags.only ?? name) === name) measure();
+}
 
 function measureSpeed(): void {
   console.log(
@@ -178,6 +183,12 @@ function measurePauses(): void {
       history.fold({ kind: 'forgetSeries', ids, knownUntil: history.at }),
     );
   }
+}
+
+function measureReload(): void {
+  const history = new History(null, 10 * SERIES);
+  longestPiece(history.create());
+  pausesOf('reload with a window for ten times the series', history.reload(WINDOW));
 }
 
 function pausesOf(name: string, work: Steps<unknown>): void {
