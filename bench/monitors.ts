@@ -58,14 +58,19 @@ monitors:${items(PROBES, (i) => `name: probe${i}, poll_from: any, ${kinds[i % ki
 
 /** Pings evenly for one interval of the probes; returns how many got 200. */
 async function ping({ members }: Cluster, everySeconds: number): Promise<number> {
-  const agent = new http.Agent({ keepAlive: true });
+  const agent = new http.Agent({ keepAlive: true, maxSockets: 64 });
   const answers: Promise<boolean>[] = [];
   const startMs = performance.now();
   for (let ms = 0; ms < INTERVAL_MS; ms = performance.now() - startMs) {
     for (let i = answers.length; i < (ms / 1_000) * (HEARTBEATS / everySeconds); i++) {
       const url = `${members[i % members.length]?.url}/ping/job${i % HEARTBEATS}`;
       const answer = once(http.get(url, { agent }), 'response') as Promise<[http.IncomingMessage]>;
-      answers.push(answer.then(([response]) => response.resume().statusCode === 200));
+      answers.push(
+        answer.then(
+          ([response]) => response.resume().statusCode === 200,
+          () => false,
+        ),
+      );
     }
     await pause(2);
   }
@@ -91,7 +96,7 @@ async function measure(cluster: Cluster, everySeconds: number): Promise<void> {
     entriesPerSecond: Math.round(rate(after.commitIndex - before.commitIndex)),
     corePercents: after.cpu.map((each, i) => Math.round(100 * rate(each - (before.cpu[i] ?? 0)))),
   };
-  const cells = Object.values(figures).map((each) => [each].flat().join(' · ').padStart(12));
+  const cells = Object.values(figures).map((each) => [each].flat().join(' · ').padStart(15));
   console.log(cells.join(''));
   console.log(JSON.stringify({ bench: 'monitors', ...figures }));
 }
@@ -110,7 +115,7 @@ async function withCluster(
   });
 }
 
-console.log(['PINGS/S', 'POLLS/S', 'ENTRIES/S', '% OF CORE'].map((t) => t.padStart(12)).join(''));
+console.log(['PINGS/S', 'POLLS/S', 'ENTRIES/S', '% OF CORE'].map((t) => t.padStart(15)).join(''));
 await withCluster([], async (cluster) => {
   await ping(cluster, 60);
   for (const seconds of PING_SECONDS) await measure(cluster, seconds);

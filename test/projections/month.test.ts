@@ -24,6 +24,7 @@ import { evaluationOf, ruleMonitors } from '../support/rule-groups.ts';
 import {
   check,
   config,
+  expressionCheck,
   heartbeat,
   matchers,
   receiver,
@@ -48,6 +49,17 @@ const MODEL = config({
   checks: [
     check({ series: 'pods.*.cpu', for: '10m' }),
     check({ name: 'Silent', series: 'pods.*.cpu', missing: '2h' }),
+  ],
+  expressionChecks: [
+    expressionCheck({ name: 'Busy', series: 'pods.*.cpu', value: 'avg(series, 1h)', above: 100 }),
+    expressionCheck({
+      name: 'Busiest',
+      series: { cpu: 'pods.<pod>.cpu', all: 'pods.*.cpu' },
+      when: 'held(cpu >= max(all), 90m)',
+      staleAfter: '2h',
+      noData: 'resolve',
+      cooldown: '1h',
+    }),
   ],
 });
 
@@ -181,9 +193,13 @@ function eachDay(hour: number, at: number): readonly Command[] {
     monitors: ruleMonitors('1h', { name, for: '1h' }),
     heartbeats: [heartbeat({ name, cron: '0 3 * * *' })],
   };
+  const results = model.monitors.flatMap(({ name: monitor, ruleGroups = [] }) =>
+    ruleGroups.map(({ id }) => ({ monitor, part: id, problem: name })),
+  );
   const notified = [{ integration: 'team/webhook[0]', at, firing: ['0'.repeat(16)], resolved: [] }];
   return [
     { kind: 'config', origin: 'tocsin.yml', source: '', externalUrl: null, config: model },
+    { kind: 'polls', node: 'node-1', results },
     { kind: 'imported', group: name, receiver: 'team', expiresAt: at + span('365000d'), notified },
   ];
 }
