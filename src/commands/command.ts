@@ -36,6 +36,12 @@ import {
   type SetReducers,
 } from './membership.ts';
 import { observeSchema, type Observe } from './observe.ts';
+import {
+  cancelOverrideSchema,
+  overrideSchema,
+  type CancelOverride,
+  type SetOverride,
+} from './overrides.ts';
 import { reportPollsSchema, setPollersSchema, type ReportPolls, type SetPollers } from './polls.ts';
 import { setRoomSchema, type SetRoom } from './room.ts';
 import { failedWithin, MalformedCommand, time, type Schema, type Wire } from './schema.ts';
@@ -70,6 +76,8 @@ export type Command =
   | Acknowledge
   | Unacknowledge
   | SetLinkKey
+  | SetOverride
+  | CancelOverride
   | Ping
   | Schedule
   | SetRoom
@@ -159,6 +167,8 @@ const FAMILIES: { readonly [K in CommandKind]: Family } = {
   ack: { tag: 25, version: 1, schema: ackSchema, upcasters: [] },
   unack: { tag: 26, version: 1, schema: unackSchema, upcasters: [] },
   linkKey: { tag: 27, version: 1, schema: linkKeySchema, upcasters: [] },
+  override: { tag: 28, version: 1, schema: overrideSchema, upcasters: [] },
+  cancelOverride: { tag: 29, version: 1, schema: cancelOverrideSchema, upcasters: [] },
 };
 
 export const COMMAND_KINDS = Object.keys(FAMILIES) as readonly CommandKind[];

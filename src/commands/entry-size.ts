@@ -112,6 +112,8 @@ function estimatedBytes(command: Command): number {
     case 'ack':
     case 'unack':
       return 18 * command.alerts.length + 8_192;
+    case 'override':
+      return 512 + mostBytes([command.schedule, command.person, command.author, command.comment]);
     case 'ping':
       return 256 + mostBytes([command.output]);
     default:

@@ -45,6 +45,7 @@ import { ruleTimer } from './prometheus/evaluations.ts';
 import { ackTimer } from './on-call/acks.ts';
 import { digestTimer } from './on-call/digest-windows.ts';
 import { offTickAt, offTickTimer } from './on-call/off-ticks.ts';
+import { firstForgetAt, overridesTimer } from './on-call/overrides.ts';
 import { rowAt, rowsOf } from './store/pages.ts';
 import { hasRule } from './rules.ts';
 import type { Group, Notification, State } from './state.ts';
@@ -179,6 +180,9 @@ export function checkTimers(state: State): void {
   }
   for (const [key, { expiresAt }] of entries(state.acks)) {
     if (expiresAt > 0) fold.take(ackTimer(key), expiresAt);
+  }
+  for (const [schedule, { list }] of entries(state.overrides)) {
+    fold.take(overridesTimer(schedule), firstForgetAt(list));
   }
   for (const key of fold.keys('missing:')) {
     const series = Number(key.split(':')[2]);

@@ -33,6 +33,12 @@ import { evaluate, ruleDue } from './prometheus/evaluations.ts';
 import { ackDue, acknowledge, postponeAcks, setLinkKey, unacknowledge } from './on-call/acks.ts';
 import { digest } from './on-call/digests.ts';
 import { reviewEscalations } from './on-call/escalation-ends.ts';
+import {
+  cancelOverride,
+  overridesDue,
+  postponeOverrides,
+  setOverride,
+} from './on-call/overrides.ts';
 import { IdSet } from './store/id-set.ts';
 import { NameIndex } from './store/name-index.ts';
 import { rowsOf } from './store/pages.ts';
@@ -215,6 +221,9 @@ function* fireTimers(tx: Transaction): Steps<void> {
       case 'ack':
         ackDue(tx, id);
         break;
+      case 'overrides':
+        overridesDue(tx, id);
+        break;
       case 'silence':
         silenceDue(tx, id);
         break;
@@ -237,6 +246,7 @@ function* postpone(tx: Transaction, stepMs: number): Steps<void> {
   yield* postponeSilences(tx, stepMs);
   yield* postponeGroups(tx, stepMs);
   yield* postponeAcks(tx, stepMs);
+  yield* postponeOverrides(tx, stepMs);
   yield* postponeHeartbeats(tx, stepMs);
 }
 
@@ -274,6 +284,12 @@ function* reduce(
       return;
     case 'linkKey':
       setLinkKey(tx, command);
+      return;
+    case 'override':
+      setOverride(tx, command);
+      return;
+    case 'cancelOverride':
+      cancelOverride(tx, command);
       return;
     case 'flush':
       yield* flush(tx, command);

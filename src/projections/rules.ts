@@ -154,6 +154,8 @@ export const RULES = {
   /** Alerts can be acknowledged. */
   acks: { since: 8, kind: 'ack' },
   unacks: { since: 8, kind: 'unack' },
+  overrides: { since: 8, kind: 'override' },
+  cancelledOverrides: { since: 8, kind: 'cancelOverride' },
   /** The state has a key that signs the links in messages, in the table `secrets`. */
   ackLinks: { since: 8, kind: 'linkKey' },
   /** The leader decides the end of a digest's window. */

@@ -23,6 +23,7 @@ import type { Layout, StoredForm, TableDefinition } from './tables/layout.ts';
 import { MEMBERS } from './tables/members.ts';
 import { NOTIFICATIONS } from './tables/notifications.ts';
 import { ALERTING_RULES, LABEL_SETS, RULE_GROUPS } from './tables/prometheus.ts';
+import { OVERRIDES } from './tables/overrides.ts';
 import { POLLS } from './tables/polls.ts';
 import { REDUCERS } from './tables/reducers.ts';
 import { REQUESTS } from './tables/requests.ts';
@@ -51,6 +52,7 @@ export const TABLES = {
   polls: POLLS,
   alerts: ALERTS,
   acks: ACKS,
+  overrides: OVERRIDES,
   groups: GROUPS,
   silences: SILENCES,
   withheld: WITHHELD,

@@ -20,6 +20,7 @@ import type { SetPollers } from '../commands/polls.ts';
 import type { Notification, Silence } from './state.ts';
 import type { Ack } from './tables/acks.ts';
 import type { Escalation } from './tables/groups.ts';
+import type { Override } from './tables/overrides.ts';
 
 export type Transition =
   | LeaderBegan
@@ -39,6 +40,7 @@ export type Transition =
   | AlertResolved
   | AlertDropped
   | AckChanged
+  | OverrideChanged
   | EscalationChanged
   | Decided
   | NotificationChanged
@@ -224,6 +226,12 @@ type AckChanged = {
 );
 
 export type AckEndCause = 'by hand' | 'expired' | 'resolved';
+
+type OverrideChanged = {
+  readonly schedule: string;
+  readonly override: Override;
+  readonly actor: Actor | null;
+} & ({ readonly kind: 'overridden' } | { readonly kind: 'overrideCancelled' });
 
 /** A step was taken, or the escalation of a group has ended. */
 type EscalationChanged = {

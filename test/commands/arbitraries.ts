@@ -205,6 +205,18 @@ const FIELDS: {
       }),
     ),
   }),
+  override: fc.record({
+    schedule: text,
+    id,
+    person: text,
+    startsAt: time,
+    endsAt: time,
+    forgetAt: time,
+    author: text,
+    comment: text,
+    actor,
+  }),
+  cancelOverride: fc.record({ schedule: text, id, actor }),
   ping: fc.record({
     heartbeat: text,
     signal: fc.constantFrom('success', 'fail', 'start', 'log'),

@@ -32,6 +32,7 @@ import {
   span,
 } from '../support/scenario-config.ts';
 import { pageBytes } from '../support/scenario-fold.ts';
+import { override } from '../support/schedules.ts';
 
 const HOUR = span('1h');
 const START = Date.parse('2026-01-01T00:00:00Z');
@@ -200,6 +201,8 @@ function eachDay(hour: number, at: number): readonly Command[] {
   return [
     { kind: 'config', origin: 'tocsin.yml', source: '', externalUrl: null, config: model },
     { kind: 'polls', node: 'node-1', results },
+    // The usual 30 days would outlast the test.
+    { ...override(name, 'ana', at, at + HOUR), schedule: name, forgetAt: at + span('3d') },
     { kind: 'imported', group: name, receiver: 'team', expiresAt: at + span('365000d'), notified },
   ];
 }

@@ -503,6 +503,9 @@ function transitionText(transition: Transition): string {
       return `acknowledged ${nameOf(transition)} by ${transition.ack.author}`;
     case 'unacknowledged':
       return `unacknowledged ${nameOf(transition)}: ${transition.cause}`;
+    case 'overridden':
+    case 'overrideCancelled':
+      return `${transition.kind} ${transition.schedule} ${transition.override.person}`;
     case 'escalated':
       return `round ${transition.escalation.round} step ${transition.escalation.step}`;
     case 'escalationEnded':

@@ -186,6 +186,18 @@ const STORY: readonly Batch[] = [
       { kind: 'linkKey', key: 'k' },
       { kind: 'pollers', voters: ['a'], learners: [] },
       { kind: 'polls', node: 'a', results: [{ monitor: 'db', part: '', problem: null }] },
+      {
+        kind: 'override',
+        schedule: 'primary',
+        id: 'o1',
+        person: 'ana',
+        startsAt: NOON,
+        endsAt: NOON + 9 * MINUTE_MS,
+        forgetAt: NOON + 99 * MINUTE_MS,
+        author: 'ben',
+        comment: 'krank',
+      },
+      { kind: 'cancelOverride', schedule: 'primary', id: 'o0' },
       { kind: 'ping', heartbeat: 'backup', signal: 'fail', exitStatus: 3, output: 'voll' },
       {
         kind: 'schedule',

@@ -17,6 +17,7 @@ export const changedSchema = z.object({
   pending: z.boolean().describe('Whether pending or deferred alerts began, ended or changed.'),
   acks: z.boolean().describe('Whether acknowledgements began, ended or changed.'),
   escalations: z.boolean().describe('Whether escalations began, ended or took a step.'),
+  overrides: z.boolean().describe('Whether overrides of schedules were added or removed.'),
   members: z
     .boolean()
     .describe('Whether members, their roles, their health or the leader changed.'),

@@ -17,6 +17,7 @@ import { NOTIFICATION_OPERATIONS } from './notifications.ts';
 import type { Operation, Parameter } from './operation.ts';
 import { RECEIVER_OPERATIONS } from './receivers.ts';
 import { RULE_OPERATIONS } from './rules.ts';
+import { SCHEDULE_OPERATIONS } from './schedules.ts';
 import { SILENCE_OPERATIONS } from './silences.ts';
 import { STATUS_OPERATIONS } from './status.ts';
 import { WATCHED_OPERATIONS } from './watched.ts';
@@ -32,6 +33,7 @@ export const OPERATIONS: readonly Operation[] = [
   ...NOTIFICATION_OPERATIONS,
   ...RECEIVER_OPERATIONS,
   ...RULE_OPERATIONS,
+  ...SCHEDULE_OPERATIONS,
   ...SILENCE_OPERATIONS,
   ...STATUS_OPERATIONS,
   ...WATCHED_OPERATIONS,

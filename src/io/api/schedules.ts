@@ -1,6 +1,7 @@
 /** Who is on call: schedules with their shifts, calendars and overrides. */
 
 import { z } from 'zod';
+import { inPath, inQuery, json, type Operation } from './operation.ts';
 import { optionalTime, time } from './words.ts';
 
 const person = z.string().nullable().describe('Null for nobody.');
@@ -24,10 +25,10 @@ export type ListedShift = z.infer<typeof shiftSchema>;
 
 export const postedOverrideSchema = z.object({
   person: z.string().describe('A name in `people`.'),
-  startsAt: time.optional().describe('Default: now.'),
+  startsAt: time.nullish().describe('Default: now.'),
   endsAt: time,
   author: z.string(),
-  comment: z.string().optional(),
+  comment: z.string().nullish(),
 });
 
 export type PostedOverride = z.infer<typeof postedOverrideSchema>;
@@ -70,3 +71,61 @@ export const onCallSchema = z.object({
 });
 
 export type OnCallAnswer = z.infer<typeof onCallSchema>;
+
+const NAME = inPath('name', 'A schedule; percent-encoded.');
+
+const RANGE = [
+  inQuery('from', 'RFC 3339. Default: now.'),
+  inQuery('to', 'Default: 4 weeks after `from`. At most 400 days and 10,000 shifts.'),
+];
+
+export const SCHEDULE_OPERATIONS: readonly Operation[] = [
+  {
+    method: 'GET',
+    path: '/schedules',
+    scope: 'read',
+    summary: 'Who is on call in each schedule, and until when.',
+    answer: json(z.array(onCallNowSchema)),
+  },
+  {
+    method: 'GET',
+    path: '/on-call',
+    scope: 'read',
+    summary: 'People, and schedules with their zones, who is next, and their overrides.',
+    parameters: [inQuery('schedule', 'Only the one with this name.')],
+    answer: json(onCallSchema),
+  },
+  {
+    method: 'GET',
+    path: '/schedules/{name}/shifts',
+    scope: 'read',
+    summary: 'The shifts of a schedule: cut to the range, without holes, equal neighbours merged.',
+    parameters: [NAME, ...RANGE],
+    answer: json(z.array(shiftSchema)),
+  },
+  {
+    method: 'GET',
+    path: '/schedules/{name}/calendar.ics',
+    scope: 'read',
+    summary: 'The shifts that have a person, as iCalendar.',
+    parameters: [NAME, ...RANGE, inQuery('person', 'Only the shifts of this person.')],
+    answer: { 'text/calendar': null },
+  },
+  {
+    method: 'POST',
+    path: '/schedules/{name}/overrides',
+    scope: 'silence',
+    summary: 'Puts a person on call for a time, before all rotations and older overrides.',
+    parameters: [NAME],
+    body: json(postedOverrideSchema),
+    answer: json(overrideIdSchema),
+  },
+  {
+    method: 'DELETE',
+    path: '/schedules/{name}/overrides/{id}',
+    scope: 'silence',
+    summary: 'Cancels an override.',
+    parameters: [NAME, inPath('id', 'The id of an override.')],
+    answer: json(overrideIdSchema),
+  },
+];

@@ -20,6 +20,7 @@ export function commandList(
     members: async () => (await import('./client/members.ts')).membersCommand(io),
     alert: async () => (await import('./client/alert.ts')).alertCommand(io),
     silence: async () => (await import('./client/silence.ts')).silenceCommand(io),
+    oncall: async () => (await import('./client/oncall.ts')).oncallCommand(io),
     definition: async () => (await import('./client/definition.ts')).definitionCommand(io),
     check: async () => (await import('./check/check.ts')).checkCommand(io),
     test: async () => (await import('./check/test.ts')).testCommand(io),

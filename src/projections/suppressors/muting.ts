@@ -10,6 +10,8 @@ import type { RouteNode } from '../match/routing.ts';
 
 /** An instant as local time of a time zone. */
 export interface LocalTime {
+  /** The instant by the clock. It differs from a log time that was asked for by the offset of that clock. */
+  readonly epochMs: number;
   /** From 0 to 1439. */
   readonly minuteOfDay: number;
   /** Sunday is 0. */

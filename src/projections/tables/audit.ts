@@ -29,6 +29,8 @@ export type AuditAction =
   | 'applyConfig'
   | 'acknowledge'
   | 'unacknowledge'
+  | 'createOverride'
+  | 'cancelOverride'
   | AdminAction;
 
 /** Versions of the fold before 3 keep no event, so a count of 0 is left out. */

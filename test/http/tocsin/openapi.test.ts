@@ -14,6 +14,7 @@ import { HISTORY_PATHS } from '../../../src/io/api/history.ts';
 import { TOCSIN_API, type Operation } from '../../../src/io/api/operation.ts';
 import { OPERATIONS } from '../../../src/io/api/operations.ts';
 import { check, heartbeat, receiver } from '../../support/scenario-config.ts';
+import { override, PEOPLE, rotation } from '../../support/schedules.ts';
 import { NOON, openDesk, type Answer, type Desk } from '../harness.ts';
 
 type Json = Readonly<Record<string, unknown>>;
@@ -42,7 +43,8 @@ async function busyDesk(): Promise<Desk> {
       monitors: [
         { name: 'graphite', type: 'graphite', intervalMs: 1_000, timeoutMs: 1_000, settings: '{}' },
       ],
-      receivers: [receiver('team', true, false)],
+      receivers: [receiver('team', true, false), ...PEOPLE.slice(1)],
+      schedules: [{ name: 'primary', zone: 'UTC', rotations: [rotation()] }],
     },
     8,
     SOURCE,
@@ -76,6 +78,7 @@ async function busyDesk(): Promise<Desk> {
   const notification = `${desk.node.view().index}.0`;
   desk.node.fold([{ kind: 'attempt', notification, try: 1, node: 'n1' }]);
   await desk.post('/tocsin/v1/acks', { alerts: [LOUD], author: 'ann' });
+  desk.node.fold([override('o1', 'cy', NOON, NOON + 600_000)]);
   return desk;
 }
 
@@ -97,6 +100,12 @@ const REQUESTS: Readonly<Record<string, { readonly path: string; readonly body?:
   'GET /monitors/{name}': { path: '/monitors/graphite' },
   'GET /receivers/{name}': { path: '/receivers/team' },
   'GET /time_intervals/{name}': { path: '/time_intervals/night' },
+  'GET /schedules/{name}/shifts': { path: '/schedules/primary/shifts' },
+  'POST /schedules/{name}/overrides': {
+    path: '/schedules/primary/overrides',
+    body: { person: 'ben', endsAt: new Date(NOON + 600_000).toISOString(), author: 'ann' },
+  },
+  'DELETE /schedules/{name}/overrides/{id}': { path: '/schedules/primary/overrides/o1' },
   'GET /instances': { path: '/instances?check=Slow' },
   'GET /explain': { path: `/explain?alert=${encodeURIComponent('{alertname=~".+"}')}` },
 };

@@ -13,6 +13,7 @@ import { receiverTestedSchema } from '../../api/receivers.ts';
 import { noiseRow } from '../../api/noise.ts';
 import { reportSchema } from '../../api/report.ts';
 import { messageSchema } from '../../api/notifications.ts';
+import { onCallNowSchema, shiftSchema } from '../../api/schedules.ts';
 import { memberSchema } from '../../api/status.ts';
 import { storiesSchema } from '../../api/stories.ts';
 import { againstSchema, replaySchema } from '../history/replay-documents.ts';
@@ -31,6 +32,8 @@ const snapshotState = z.enum(['good', 'damaged', 'unreadable', 'newer', 'lost'])
 const ROWS = {
   alerts: alertSchema,
   silences: silenceSchema,
+  schedules: onCallNowSchema,
+  shifts: shiftSchema,
   definitions: listedDefinitionSchema,
   members: memberSchema.omit({ fitness: true }),
   deliveries: receiverTestedSchema.shape.sent.unwrap().element,

@@ -85,7 +85,10 @@ export async function carryOver(merge: Merge, modules: CarryOverModules): Promis
   // Whether this cluster has ended one is not known, and a lost one only pages again.
   const { size } = old.old.acks;
   const dropped = size === 0 ? {} : { acknowledgementsNotCarried: size };
-  logger.warn('merged into the cluster', { ...about, ...tallies, ...dropped });
+  // The same is not known of an override; `tocsin snapshot show` lists them.
+  const schedules = old.old.overrides.size;
+  const overrides = schedules === 0 ? {} : { schedulesWithOverridesNotCarried: schedules };
+  logger.warn('merged into the cluster', { ...about, ...tallies, ...dropped, ...overrides });
 }
 
 /** The state at the end of the log, with the entries that were not known to be committed. A text is an error. */

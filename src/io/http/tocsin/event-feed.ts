@@ -32,6 +32,7 @@ const NO_CHANGE: Changed = {
   pending: false,
   acks: false,
   escalations: false,
+  overrides: false,
   members: false,
   config: false,
 };

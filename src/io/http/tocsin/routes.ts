@@ -68,6 +68,7 @@ import { isStatus, notificationRows, STATUS_WORDS } from '../../queries/notifica
 import { observeCommands, Readings } from './observations.ts';
 import { ReceiverTests } from './receivers.ts';
 import { getRules } from './rules.ts';
+import { scheduleRoutes } from './schedules.ts';
 import { silenceRoutes } from './silences.ts';
 import { SCOPES } from '../auth/web-settings.ts';
 import { timeOrNull } from '../../lib/time/time-text.ts';
@@ -89,6 +90,8 @@ export function tocsinRoutes(
     '/instances',
     '/series',
     '/attention',
+    '/on-call',
+    '/schedules/*',
   ];
   // The routes that name the leader do not wait for long reads.
   for (const path of [
@@ -156,6 +159,7 @@ export function tocsinRoutes(
   app.post('/receivers/:name/test', (c) => receiverTests.run(c));
   app.post('/import', (c) => postImport(c, options, modules));
   silenceRoutes(app, modules);
+  scheduleRoutes(app, modules);
   ackRoutes(app, modules);
   app.get('/notifications', (c) => getNotifications(c, modules));
   app.get('/notifications/:id/message', messageRoute(modules));

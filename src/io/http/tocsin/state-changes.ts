@@ -37,6 +37,7 @@ export function stateChanges(before: State, after: State): ChangedRows {
       hasWaitingChanged(before, after, HTTP_LIMITS.rowsCompared),
     acks: changedDirectories(before.acks, after.acks).length > 0,
     escalations: haveEscalationsChanged(before, after),
+    overrides: changedDirectories(before.overrides, after.overrides).length > 0,
     config: before.config !== after.config,
   };
 }
@@ -123,6 +124,7 @@ export function bothChanges(a: Changed, b: Changed): Changed {
     pending: a.pending || b.pending,
     acks: a.acks || b.acks,
     escalations: a.escalations || b.escalations,
+    overrides: a.overrides || b.overrides,
     members: a.members || b.members,
     config: a.config || b.config,
   };

@@ -21,6 +21,43 @@ export function zoneNamed(name: string): string | null {
 
 /** By how many milliseconds the clocks of a zone are ahead of UTC at an instant. */
 export function offsetAt(epochMs: number, zone: string): number {
+  if (zone === 'UTC') return 0;
+  const day = Math.floor(epochMs / DAY_MS);
+  const key = `${day} ${zone}`;
+  let offsets = days.get(key);
+  if (offsets === undefined) {
+    if (days.size >= DAYS_KNOWN_MAX) days.clear();
+    days.set(key, (offsets = offsetsOfDay(day * DAY_MS, zone)));
+  }
+  return epochMs < offsets.changesAt ? offsets.before : offsets.after;
+}
+
+/** Clocks change at most once in a day. */
+interface DayOffsets {
+  readonly before: number;
+  readonly changesAt: number;
+  readonly after: number;
+}
+
+/** Asking `Intl` takes a hundred times as long, and each escalating group asks for its schedules. */
+const days = new Map<string, DayOffsets>();
+const DAYS_KNOWN_MAX = 16_384;
+
+function offsetsOfDay(start: number, zone: string): DayOffsets {
+  let [low, high] = [start, Math.min(start + DAY_MS, DATE_MAX)];
+  const [before, after] = [formattedOffset(low, zone), formattedOffset(high, zone)];
+  if (before === after) return { before, changesAt: high, after };
+  while (high - low > 1) {
+    const middle = Math.floor((low + high) / 2);
+    if (formattedOffset(middle, zone) === before) low = middle;
+    else high = middle;
+  }
+  return { before, changesAt: high, after };
+}
+
+const DATE_MAX = 8.64e15;
+
+function formattedOffset(epochMs: number, zone: string): number {
   const fields = new Map(
     formatFor(zone)
       .formatToParts(epochMs)
@@ -43,6 +80,7 @@ export const localTimeIn: LocalTimeIn = (epochMs, zone): LocalTime => {
   const local = new Date(epochMs + offsetAt(epochMs, zone === '' ? 'UTC' : zone));
   const [year, month] = [local.getUTCFullYear(), local.getUTCMonth() + 1];
   return {
+    epochMs,
     minuteOfDay: local.getUTCHours() * 60 + local.getUTCMinutes(),
     weekday: local.getUTCDay(),
     day: local.getUTCDate(),

@@ -5,7 +5,7 @@
 
 import type { Command } from '../../../../commands/command.ts';
 import type { Words, RedactedConfig } from './words.ts';
-import { ackIn, escalationIn, verdictIn } from './on-call.ts';
+import { ackIn, escalationIn, verdictIn, overrideIn } from './on-call.ts';
 import { evaluationIn } from './rules.ts';
 import { actorIn, mutedIn, pollersIn } from './state.ts';
 
@@ -79,6 +79,11 @@ export function redactedCommand(command: Command, words: CommandWords): readonly
       const alerts = command.alerts.map((each) => names.fingerprint(each));
       const own = command.kind === 'ack' ? ackIn(command, names) : command;
       return [{ ...withoutActor(own, words), alerts }];
+    }
+    case 'override':
+    case 'cancelOverride': {
+      const own = command.kind === 'override' ? overrideIn(command, names) : command;
+      return [{ ...withoutActor(own, words), schedule: names.of('schedule', command.schedule) }];
     }
     case 'attempt':
     case 'lead':

@@ -4,6 +4,7 @@ import type { Receiver } from '../../../../commands/config.ts';
 import type { EscalationChange, Verdict } from '../../../../commands/decisions.ts';
 import { matcherText } from '../../../../commands/matchers.ts';
 import type { EscalationPolicy, OnCallSchedule } from '../../../../commands/on-call.ts';
+import type { SetOverride } from '../../../../commands/overrides.ts';
 import type { OnCallContext } from '../../../../projections/tables/notifications.ts';
 import { durationText } from '../../../lib/time/durations.ts';
 import type { Pseudonyms } from './pseudonyms.ts';
@@ -63,6 +64,13 @@ export function ackIn<Ack extends { readonly author: string; readonly comment: s
     author: names.of('person', ack.author),
     comment: names.of('comment', ack.comment),
   };
+}
+
+export function overrideIn<Override extends Pick<SetOverride, 'author' | 'comment' | 'person'>>(
+  override: Override,
+  names: Pseudonyms,
+): Override {
+  return { ...ackIn(override, names), person: names.of('person', override.person) };
 }
 
 function viaIn<Via extends { readonly schedule: string | null }>(via: Via, names: Pseudonyms): Via {

@@ -25,7 +25,7 @@ import type { Origin } from '../../../../projections/tables/alerts.ts';
 import { allChecks, isPlain } from '../../checks/check-of-alert.ts';
 import { NotExported } from '../not-exported.ts';
 import { instanceNames } from './instances.ts';
-import { ackIn, contextIn, escalationIn, verdictIn } from './on-call.ts';
+import { ackIn, contextIn, escalationIn, verdictIn, overrideIn } from './on-call.ts';
 import { labelSetIn, ruleRowIn } from './rules.ts';
 import type { RedactedConfig, Words } from './words.ts';
 
@@ -92,6 +92,7 @@ export function redactedState(state: State, words: Words, redacted: RedactedConf
     alert: (key) => names.fingerprint(key),
     rule: print,
     ack: print,
+    overrides: (name) => names.of('schedule', name),
     imported: null,
   };
   // Each table is named, so that a new one does not compile until it is redacted. These have numbers and random ids only.
@@ -136,6 +137,11 @@ export function redactedState(state: State, words: Words, redacted: RedactedConf
       (row) => alertIn(row, groupKey, words),
     ),
     acks: mapped(state.acks, print, (row) => ackIn(row, names)),
+    overrides: mapped(
+      state.overrides,
+      (name) => names.of('schedule', name),
+      ({ list }) => ({ list: list.map((each) => overrideIn(each, names)) }),
+    ),
     groups: mapped(state.groups, groupKey, group),
     silences: mapped(state.silences, same, (row) => ({
       ...row,

@@ -12,6 +12,8 @@ const WORDS: Readonly<Record<string, string>> = {
   expireSilence: 'ended a silence',
   acknowledge: 'acknowledged',
   unacknowledge: 'ended the acknowledgement of',
+  createOverride: 'overrode a schedule',
+  cancelOverride: 'cancelled an override',
   applyConfig: 'applied a configuration',
   addMember: 'added a member',
   removeMember: 'removed a member',

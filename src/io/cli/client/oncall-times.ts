@@ -1,0 +1,42 @@
+/** The times of `tocsin oncall`. One without a zone is a local time of the schedule, read as its `start` is. */
+
+import { InvalidArgumentError } from 'commander';
+import { firstShowing } from '../../../projections/on-call/schedules.ts';
+import { DAY_MS } from '../../lib/time/durations.ts';
+import { localTimeIn, offsetAt } from '../../lib/time/zone.ts';
+import { durationFlag } from '../shared/flag-values.ts';
+import { parseInstant } from '../shared/label-arguments.ts';
+
+/** The instant in the zone of a schedule. A time of day is its next one after `after`. */
+export type WrittenTime = (zone: string, after: number) => number;
+
+const LOCAL =
+  /^(?:(?<day>\d{4}-\d\d-\d\d)(?:[T ]|$))?(?<clock>\d\d:\d\d(?::\d\d(?:\.\d+)?)?)?(?<zone>Z|[+-]\d\d:?\d\d)?$/;
+
+const HINT =
+  'write 2027-01-05T09:00:00+01:00; 2027-01-05T09:00, 2027-01-05 or 09:00 in the zone of the schedule; now, +2h or -1d.';
+
+export function parseTime(text: string): WrittenTime {
+  const now = Date.now();
+  if (text === 'now') return () => now;
+  const [, sign, span] = /^(?:now)?([+-])(.+)$/.exec(text) ?? [];
+  if (span !== undefined) return fixed(now + (sign === '-' ? -1 : 1) * durationFlag(span));
+  const { clock, day, zone } = LOCAL.exec(text.toUpperCase())?.groups ?? {};
+  const date = day ?? '1970-01-01';
+  const local = Date.parse(`${date}T${clock ?? '00:00'}Z`);
+  // `Date.parse` takes 30 February for a day in March.
+  const isDay = !Number.isNaN(local) && new Date(`${date}T00:00Z`).toISOString().startsWith(date);
+  if (!isDay || local < 0 || (day ?? clock) === undefined) throw new InvalidArgumentError(HINT);
+  if (zone !== undefined) return fixed(Date.parse(parseInstant(text)));
+  if (day !== undefined) return (name) => firstShowing(local, name, localTimeIn);
+  return (name, after) => {
+    const today = Math.floor((after + offsetAt(after, name)) / DAY_MS) * DAY_MS + local;
+    const at = firstShowing(today, name, localTimeIn);
+    return at > after ? at : firstShowing(today + DAY_MS, name, localTimeIn);
+  };
+}
+
+function fixed(at: number): WrittenTime {
+  if (at < 0) throw new InvalidArgumentError('write a time after 1970.');
+  return () => at;
+}

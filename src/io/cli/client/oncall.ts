@@ -1,0 +1,260 @@
+/** `tocsin oncall`: who is on call, by a running cluster or by a file, and overrides. */
+
+import { Command, Option } from 'commander';
+import { z } from 'zod';
+import type { Roster } from '../../../projections/on-call/shifts.ts';
+import { finished } from '../../../projections/store/steps.ts';
+import {
+  onCallNowSchema,
+  onCallSchema,
+  overrideIdSchema,
+  shiftSchema,
+  type ListedShift,
+  type OnCallNow,
+  type PostedOverride,
+} from '../../api/schedules.ts';
+import { TOCSIN_API } from '../../api/operation.ts';
+import { problemText } from '../../config/problems.ts';
+import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
+import { timeTextIn } from '../../lib/time/time-text.ts';
+import { localTimeIn } from '../../lib/time/zone.ts';
+import { onCallNow, shiftJson, shiftsBetween, unknownName } from '../../queries/schedules.ts';
+import { askNode, refusal, type NodeFlags, type NodeResponse } from '../shared/ask-node.ts';
+import { nodeOptions } from '../shared/client.ts';
+import type { CommandIo } from '../shared/command-io.ts';
+import { Output } from '../shared/render-output.ts';
+import { listLines, outputOption, type Column, type Format } from '../shared/render-table.ts';
+import { durationOf, userName } from './change-flags.ts';
+import { parseTime, type WrittenTime } from './oncall-times.ts';
+
+interface ListFlags extends NodeFlags {
+  readonly output: Format;
+  readonly config?: string;
+  readonly from?: WrittenTime;
+  readonly to?: WrittenTime;
+}
+
+interface OverrideFlags extends NodeFlags {
+  readonly start?: WrittenTime;
+  readonly end?: WrittenTime;
+  readonly duration?: number;
+  readonly author: string;
+  readonly comment?: string;
+}
+
+type Lines = NodeResponse<readonly string[]>;
+
+export function oncallCommand(io: CommandIo): Command {
+  const command = new Command('oncall')
+    .description('show who is on call, and override schedules')
+    .addHelpText('after', HELP);
+  listing('who', 'show who is on call now, and until when')
+    .argument('[schedule]', 'show only this schedule')
+    .action((name: string | undefined, flags: ListFlags) => print(who(name, flags)));
+  listing('shifts', 'list the shifts of a schedule')
+    .argument('<schedule>', 'name of the schedule')
+    .option('--from <time>', 'start of the range (default: now)', parseTime)
+    .option('--to <time>', 'end of the range (default: 4 weeks later)', parseTime)
+    .action((name: string, flags: ListFlags) => print(shifts(name, flags)));
+  sub('override', 'put a person on call for a time; prints the id')
+    .argument('<schedule>', 'name of the schedule')
+    .argument('<person>', 'name of the person')
+    .option('--start <time>', 'start time (default: now)', parseTime)
+    .option('--end <time>', 'end time', parseTime)
+    .addOption(
+      new Option('-d, --duration <duration>', 'duration, instead of an end time')
+        .argParser(durationOf)
+        .conflicts('end'),
+    )
+    .option('-a, --author <name>', 'author of the override', userName())
+    .option('-c, --comment <text>', 'why')
+    .action((name: string, person: string, flags: OverrideFlags, self: Command) => {
+      if ((flags.end ?? flags.duration) === undefined) {
+        self.error('error: give --end TIME or --duration DURATION');
+      }
+      return print(override(name, person, flags));
+    });
+  sub('cancel', 'cancel an override')
+    .argument('<schedule>', 'name of the schedule')
+    .argument('<id>', 'id of the override')
+    .action((name: string, id: string, flags: NodeFlags) => {
+      const path = pathOf(name, `overrides/${encodeURIComponent(id)}`);
+      return print(idOf(askNode({ method: 'DELETE', path }, overrideIdSchema, flags)));
+    });
+  return command;
+
+  function sub(name: string, description: string): Command {
+    const created = command.command(name).description(description);
+    return nodeOptions().reduce((made, option) => made.addOption(option), created);
+  }
+
+  function listing(name: string, description: string): Command {
+    return sub(name, description)
+      .option('--config <file>', 'read this configuration instead of a node; it has no overrides')
+      .addOption(outputOption());
+  }
+
+  async function print(asked: Promise<Lines>): Promise<void> {
+    const lines = await asked;
+    if (lines.ok) await new Output(io.stdout).lines(lines.value);
+    io.finish(lines.ok ? EXIT.ok : await refusal(lines, io));
+  }
+}
+
+const HELP = `
+A time is 2027-01-05T09:00:00+01:00, now, +2h or -1d. Without a zone (2027-01-05T09:00, 2027-01-05, or the next 09:00)
+it is a local time of the schedule.
+Exit codes: 0 done; 1 rejected; 2 wrong usage; 4 node unreachable or unavailable: retry later.
+
+Examples:
+  tocsin oncall who
+  tocsin oncall shifts primary --from 2027-03-22 --to 2027-04-05 --config tocsin.yml
+  tocsin oncall override primary ben --start 18:00 --end 09:00 --comment "ana is ill"`;
+
+const WHO_COLUMNS: readonly Column<OnCallNow>[] = [
+  { title: 'SCHEDULE', text: ({ name }) => name },
+  { title: 'PERSON', text: ({ person }) => person ?? '' },
+  { title: 'UNTIL', text: ({ until }) => until ?? '' },
+];
+
+async function who(name: string | undefined, flags: ListFlags): Promise<Lines> {
+  const asked = await everybodyOnCall(flags);
+  if (!asked.ok) return asked;
+  const rows = asked.value.filter((each) => each.name === (name ?? each.name));
+  if (name !== undefined && rows.length === 0) return noSchedule(name, asked.value);
+  return { ok: true, value: listLines('schedules', WHO_COLUMNS, rows, flags.output) };
+}
+
+async function everybodyOnCall(flags: ListFlags): Promise<NodeResponse<readonly OnCallNow[]>> {
+  const path = `${TOCSIN_API}/schedules`;
+  if (flags.config === undefined)
+    return askNode({ method: 'GET', path }, z.array(onCallNowSchema), flags);
+  const rosters = await rostersIn(flags.config);
+  if (!rosters.ok) return rosters;
+  return { ok: true, value: rosters.value.map((each) => finished(onCallNow(each, Date.now()))) };
+}
+
+interface ZonedShifts {
+  readonly zone: string;
+  readonly rows: readonly ListedShift[];
+}
+
+async function shifts(name: string, flags: ListFlags): Promise<Lines> {
+  const { config, output } = flags;
+  const asked = await (config === undefined
+    ? nodeShifts(name, flags)
+    : fileShifts(name, config, flags));
+  if (!asked.ok) return asked;
+  const { rows, zone } = asked.value;
+  const local = (time: string): string => timeTextIn(Date.parse(time), zone).replace('.000', '');
+  const columns: readonly Column<ListedShift>[] = [
+    { title: 'STARTS', text: ({ startsAt }) => local(startsAt) },
+    { title: 'ENDS', text: ({ endsAt }) => local(endsAt) },
+    { title: 'PERSON', text: ({ person }) => person ?? '' },
+    { title: 'OVERRIDE', text: (shift) => shift.override ?? '' },
+  ];
+  return { ok: true, value: listLines('shifts', columns, rows, output) };
+}
+
+async function nodeShifts(name: string, flags: ListFlags): Promise<NodeResponse<ZonedShifts>> {
+  const clock = await clockOf(name, flags);
+  if (!clock.ok) return clock;
+  const { now, zone } = clock.value;
+  const from = flags.from?.(zone, now) ?? now;
+  const query = new URLSearchParams({ from: iso(from) });
+  if (flags.to !== undefined) query.set('to', iso(flags.to(zone, from)));
+  const path = pathOf(name, 'shifts');
+  const asked = await askNode({ method: 'GET', path, query }, z.array(shiftSchema), flags);
+  return asked.ok ? { ok: true, value: { zone, rows: asked.value } } : asked;
+}
+
+async function fileShifts(
+  name: string,
+  file: string,
+  flags: ListFlags,
+): Promise<NodeResponse<ZonedShifts>> {
+  const rosters = await rostersIn(file);
+  if (!rosters.ok) return rosters;
+  const roster = rosters.value.find(({ schedule }) => schedule.name === name);
+  if (roster === undefined)
+    return noSchedule(
+      name,
+      rosters.value.map(({ schedule }) => schedule),
+    );
+  const [now, { zone }] = [Date.now(), roster.schedule];
+  const from = flags.from?.(zone, now) ?? now;
+  const listed = finished(shiftsBetween(roster, from, flags.to?.(zone, from)));
+  if (!listed.ok) return rejected(`${listed.message}; ${listed.hint}`);
+  return { ok: true, value: { zone, rows: listed.value.map(shiftJson) } };
+}
+
+async function rostersIn(file: string): Promise<NodeResponse<readonly Roster[]>> {
+  // Loading the reader takes longer than a request to a node.
+  const { readConfigFile } = await import('../../config/files/file.ts');
+  const read = await readConfigFile({ file, classicNames: false });
+  if (!read.ok) return rejected(read.problems.map(problemText).join('\nerror: '));
+  const { config } = read.command;
+  const { schedules = [] } = config;
+  return {
+    ok: true,
+    value: schedules.map((schedule) => ({ config, schedule, overrides: [], localTimeIn })),
+  };
+}
+
+async function override(name: string, person: string, flags: OverrideFlags): Promise<Lines> {
+  const clock = await clockOf(name, flags);
+  if (!clock.ok) return clock;
+  const { now, zone } = clock.value;
+  const { author, comment, duration = 0, end, start } = flags;
+  const from = start?.(zone, now) ?? now;
+  const to = end?.(zone, from) ?? from + duration;
+  const body: PostedOverride = { person, startsAt: iso(from), endsAt: iso(to), author, comment };
+  const path = pathOf(name, 'overrides');
+  return idOf(askNode({ method: 'POST', path, body }, overrideIdSchema, flags));
+}
+
+/** The time is that of the node, so that an override from now on is in force even if this machine's clock is ahead. */
+async function clockOf(
+  schedule: string,
+  flags: NodeFlags,
+): Promise<NodeResponse<{ readonly now: number; readonly zone: string }>> {
+  const [path, query] = [`${TOCSIN_API}/on-call`, new URLSearchParams({ schedule })];
+  const asked = await askNode({ method: 'GET', path, query }, onCallSchema, flags);
+  if (!asked.ok) return asked;
+  const { now, schedules } = asked.value;
+  return { ok: true, value: { now: Date.parse(now), zone: schedules[0]?.location ?? 'UTC' } };
+}
+
+async function idOf(asked: Promise<NodeResponse<{ readonly id: string }>>): Promise<Lines> {
+  const answer = await asked;
+  return answer.ok ? { ok: true, value: [answer.value.id] } : answer;
+}
+
+function pathOf(schedule: string, rest: string): string {
+  return `${TOCSIN_API}/schedules/${encodeURIComponent(schedule)}/${rest}`;
+}
+
+function noSchedule(
+  name: string,
+  known: readonly { readonly name: string }[],
+): NodeResponse<never> {
+  return rejected(
+    unknownName(
+      'schedule',
+      name,
+      known.map((each) => each.name),
+    ),
+  );
+}
+
+function rejected(message: string): {
+  readonly ok: false;
+  readonly exit: ExitCode;
+  readonly message: string;
+} {
+  return { ok: false, exit: EXIT.refused, message };
+}
+
+function iso(epochMs: number): string {
+  return new Date(epochMs).toISOString();
+}

@@ -1,0 +1,73 @@
+/** Reads the body of `POST /schedules/{name}/overrides`, and the times of the routes of schedules. */
+
+import { LIMITS } from '../../../commands/limits.ts';
+import {
+  OVERRIDE_COMMENT_MAX,
+  OVERRIDE_KEEP_MS,
+  type SetOverride,
+} from '../../../commands/overrides.ts';
+import { postedOverrideSchema } from '../../api/schedules.ts';
+import { bad, good, type Parsed } from '../../lib/parsed.ts';
+import { timeText } from '../../lib/time/time-text.ts';
+import { readTime } from '../alertmanager/times.ts';
+
+type Content = Pick<SetOverride, 'author' | 'comment' | 'endsAt' | 'person' | 'startsAt'>;
+
+const FORM =
+  'write {"person": NAME, "startsAt"?: TIME, "endsAt": TIME, "author": TEXT, "comment"?: TEXT}';
+/** A range of shifts that begins before it still ends in a year of four digits. */
+const TIME_MAX = Date.UTC(9999, 11, 1);
+
+export function readPostedOverride(body: unknown, now: number): Parsed<Content> {
+  // With a misspelt `startsAt`, the override would begin at once.
+  const parsed = postedOverrideSchema.strict().safeParse(body);
+  if (!parsed.success) {
+    const [issue] = parsed.error.issues;
+    if (issue?.code === 'unrecognized_keys')
+      return bad(`unknown key "${issue.keys[0]?.slice(0, 64)}"`, FORM);
+    const [key] = issue?.path ?? [];
+    return bad(
+      key === undefined ? 'the body is not an object' : `${String(key)} must be a text`,
+      FORM,
+    );
+  }
+  const { author, person } = parsed.data;
+  const comment = parsed.data.comment ?? '';
+  if (author.trim() === '') return bad('author is empty', 'say who makes the override');
+  if (author.length > LIMITS.name)
+    return bad('author is too long', `use at most ${LIMITS.name} characters`);
+  if (comment.length > OVERRIDE_COMMENT_MAX) {
+    return bad('comment is too long', `use at most ${OVERRIDE_COMMENT_MAX} characters`);
+  }
+  const start = readInstant('startsAt', parsed.data.startsAt ?? timeText(now));
+  if (!start.ok) return start;
+  const end = readInstant('endsAt', parsed.data.endsAt);
+  if (!end.ok) return end;
+  const [startsAt, endsAt] = [start.value, end.value];
+  if (endsAt <= startsAt) {
+    return bad(
+      `the override ends at ${timeText(endsAt)}`,
+      `give an endsAt after its start, ${timeText(startsAt)}`,
+    );
+  }
+  if (endsAt + OVERRIDE_KEEP_MS <= now) {
+    return bad('the override ended over 30 days ago and would not be kept', 'check endsAt');
+  }
+  return good({
+    person,
+    startsAt,
+    endsAt,
+    author: author.toWellFormed(),
+    comment: comment.toWellFormed(),
+  });
+}
+
+/** A time without a zone is refused: it could be meant in UTC or in the zone of the schedule. */
+export function readInstant(key: string, text: string): Parsed<number> {
+  // An unencoded plus in a query arrives as a space.
+  const written = text.toUpperCase().replace(/ (?=\d\d:\d\d$)/, '+');
+  const at = /(?:Z|[+-]\d\d:\d\d)$/.test(written) ? readTime(written) : null;
+  if (at !== null && at > 0 && at < TIME_MAX) return good(at);
+  const hint = 'write one after 1970 with its zone, such as 2027-01-05T09:00:00+01:00';
+  return bad(`${key} is not an RFC 3339 time`, hint);
+}

@@ -1,0 +1,178 @@
+/**
+ * The routes of schedules: who is on call, shifts, their calendar, and overrides.
+ *
+ * Promise: an answer shows one state, and is computed from its configuration; who was notified is in the log.
+ */
+
+import type { Context, Hono } from 'hono';
+import { OVERRIDE_KEEP_MS, OVERRIDES_PER_SCHEDULE_MAX } from '../../../commands/overrides.ts';
+import { overridesOf } from '../../../projections/on-call/overrides.ts';
+import type { Roster, Shift } from '../../../projections/on-call/shifts.ts';
+import { ruleRefusal } from '../../../projections/rules.ts';
+import type { State } from '../../../projections/state.ts';
+import type { Steps } from '../../../projections/store/steps.ts';
+import type { Parsed } from '../../lib/parsed.ts';
+import { timeText } from '../../lib/time/time-text.ts';
+import {
+  onCallNow,
+  scheduleDetails,
+  shiftJson,
+  shiftsBetween,
+  unknownName,
+} from '../../queries/schedules.ts';
+import { chunksOf, jsonList, jsonText, problem, refused } from '../body/answers.ts';
+import { jsonBody, refusedBody } from '../body/request-body.ts';
+import type { HttpEnv } from '../env.ts';
+import { clientTime, type HttpModules } from '../modules.ts';
+import { calendarText } from './calendar.ts';
+import { readInstant, readPostedOverride } from './posted-override.ts';
+
+export function scheduleRoutes(app: Hono<HttpEnv>, modules: HttpModules): void {
+  app.get('/schedules', (c) => {
+    const now = clientTime(modules.node);
+    const rows = listText(rostersOf(modules), (roster) => onCallNow(roster, now));
+    return jsonText(c, rows);
+  });
+  app.get('/on-call', (c) => getOnCall(c, modules));
+  app.get('/schedules/:name/shifts', (c) =>
+    withShifts(c, modules, (_, shifts) => jsonList(c, shifts.map(shiftJson))),
+  );
+  app.get('/schedules/:name/calendar.ics', (c) => getCalendar(c, modules));
+  app.post('/schedules/:name/overrides', (c) => postOverride(c, modules));
+  app.delete('/schedules/:name/overrides/:id', (c) => deleteOverride(c, modules));
+}
+
+/** All schedules, or the one with a name. */
+function rostersOf({ localTimeIn, node }: HttpModules, name?: string): readonly Roster[] {
+  const { state } = node.view();
+  const config = state.config?.command.config;
+  if (config?.schedules === undefined) return [];
+  return config.schedules
+    .filter((schedule) => schedule.name === (name ?? schedule.name))
+    .map((schedule) => ({
+      config,
+      schedule,
+      overrides: overridesOf(state, schedule.name),
+      localTimeIn,
+    }));
+}
+
+function peopleOf({ config }: State): readonly string[] {
+  const receivers = config?.command.config.receivers ?? [];
+  return receivers.filter(({ isPerson }) => isPerson === true).map(({ name }) => name);
+}
+
+function* listText(
+  rosters: readonly Roster[],
+  rowOf: (roster: Roster) => Steps<object>,
+): Generator<string | void> {
+  yield '[';
+  for (const [i, roster] of rosters.entries()) {
+    const row = yield* rowOf(roster);
+    yield (i === 0 ? '' : ',') + JSON.stringify(row);
+  }
+  yield ']';
+}
+
+async function getOnCall(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {
+  const name = c.req.query('schedule');
+  const rosters = rostersOf(modules, name);
+  if (name !== undefined && rosters.length === 0) return noSchedule(c, modules, name);
+  const now = clientTime(modules.node);
+  const head = JSON.stringify({ now: timeText(now), people: peopleOf(modules.node.view().state) });
+  function* text(): Generator<string | void> {
+    yield `${head.slice(0, -1)},"schedules":`;
+    yield* listText(rosters, (roster) => scheduleDetails(roster, now));
+    yield '}';
+  }
+  return jsonText(c, text());
+}
+
+async function withShifts(
+  c: Context<HttpEnv>,
+  modules: HttpModules,
+  answer: (roster: Roster, shifts: readonly Shift[]) => Response | Promise<Response>,
+): Promise<Response> {
+  const name = c.req.param('name') ?? '';
+  const [roster] = rostersOf(modules, name);
+  if (roster === undefined) return noSchedule(c, modules, name);
+  const from = readInstant('from', c.req.query('from') || timeText(clientTime(modules.node)));
+  if (!from.ok) return badRequest(c, from);
+  const end = c.req.query('to') ?? '';
+  const to = end === '' ? undefined : readInstant('to', end);
+  if (to?.ok === false) return badRequest(c, to);
+  const shifts = await c.get('work').steps(shiftsBetween(roster, from.value, to?.value));
+  return shifts.ok ? answer(roster, shifts.value) : badRequest(c, shifts);
+}
+
+function getCalendar(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {
+  const person = c.req.query('person') || undefined;
+  const people = peopleOf(modules.node.view().state);
+  return withShifts(c, modules, (roster, shifts) => {
+    if (person !== undefined && !people.includes(person)) {
+      return problem(c, 400, unknownName('person', person, people));
+    }
+    const text = calendarText(roster, shifts, { now: clientTime(modules.node), person });
+    c.header('Content-Type', 'text/calendar; charset=utf-8');
+    return c.body(ReadableStream.from(chunksOf(c.get('work'), text)) as globalThis.ReadableStream);
+  });
+}
+
+async function postOverride(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {
+  const { node, random } = modules;
+  const body = await jsonBody(c);
+  if (!body.ok) return refusedBody(c, body);
+  const { state } = node.view();
+  const tooEarly = ruleRefusal(state, 'overrides', 'an override');
+  if (tooEarly !== null) return problem(c, 409, tooEarly);
+  const schedule = c.req.param('name') ?? '';
+  if (rostersOf(modules, schedule).length === 0) return noSchedule(c, modules, schedule);
+  const { at, offsetMs } = node.time();
+  const posted = readPostedOverride(body.value, at + offsetMs);
+  if (!posted.ok) return badRequest(c, posted);
+  const { endsAt, person } = posted.value;
+  const people = peopleOf(state);
+  if (!people.includes(person)) return problem(c, 400, unknownName('person', person, people));
+  if (overridesOf(state, schedule).length >= OVERRIDES_PER_SCHEDULE_MAX) return tooMany(c);
+  const [id, actor] = [random.uuid(), c.get('actor')];
+  const forgetAt = endsAt - offsetMs + OVERRIDE_KEEP_MS;
+  const proposed = await node.propose([
+    { kind: 'override', schedule, id, ...posted.value, forgetAt, actor },
+  ]);
+  if (!proposed.ok) return refused(c, proposed);
+  // Another request may have taken the last place.
+  return hasOverride(modules, schedule, id) ? c.json({ id }) : tooMany(c);
+}
+
+/** Also cancels one of a schedule that has left the configuration. */
+async function deleteOverride(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {
+  const [schedule, id] = [c.req.param('name') ?? '', c.req.param('id') ?? ''];
+  if (!hasOverride(modules, schedule, id)) {
+    if (rostersOf(modules, schedule).length === 0) return noSchedule(c, modules, schedule);
+    return problem(c, 404, `the schedule "${schedule}" has no override ${JSON.stringify(id)}`);
+  }
+  const actor = c.get('actor');
+  const proposed = await modules.node.propose([{ kind: 'cancelOverride', schedule, id, actor }]);
+  return proposed.ok ? c.json({ id }) : refused(c, proposed);
+}
+
+function hasOverride({ node }: HttpModules, schedule: string, id: string): boolean {
+  return overridesOf(node.view().state, schedule).some((each) => each.id === id);
+}
+
+function noSchedule(c: Context<HttpEnv>, modules: HttpModules, name: string): Response {
+  const known = rostersOf(modules).map(({ schedule }) => schedule.name);
+  return problem(c, 404, unknownName('schedule', name, known));
+}
+
+function tooMany(c: Context<HttpEnv>): Response {
+  const counted = `${OVERRIDES_PER_SCHEDULE_MAX} overrides, including those that ended within 30 days`;
+  return problem(c, 429, `not accepted: the schedule has ${counted}; cancel some`);
+}
+
+function badRequest(
+  c: Context<HttpEnv>,
+  { hint, message }: Extract<Parsed<never>, { ok: false }>,
+): Response {
+  return problem(c, 400, `${message}; ${hint}`);
+}

@@ -1,0 +1,111 @@
+/** Schedules as the API and the command line show them. All times are by the clock of clients. */
+
+import { isHonoured } from '../../projections/on-call/schedules.ts';
+import {
+  listShifts,
+  RANGE_DAYS_MAX,
+  SHIFTS_MAX,
+  partsOf,
+  type Roster,
+  type Shift,
+} from '../../projections/on-call/shifts.ts';
+import type { Steps } from '../../projections/store/steps.ts';
+import type { ListedShift, OnCallNow, ScheduleDetails } from '../api/schedules.ts';
+import { bad, good, type Parsed } from '../lib/parsed.ts';
+import { DAY_MS } from '../lib/time/durations.ts';
+
+const RANGE_MS_MAX = RANGE_DAYS_MAX * DAY_MS;
+const RANGE_MS_DEFAULT = 28 * DAY_MS;
+/** Names that an error lists. */
+const NAMES_MAX = 20;
+
+export function* shiftsBetween(
+  roster: Roster,
+  from: number,
+  to: number = from + RANGE_MS_DEFAULT,
+): Steps<Parsed<readonly Shift[]>> {
+  if (to <= from) return bad(`the range ends at ${iso(to)}`, `give an end after ${iso(from)}`);
+  const hint = 'ask for a shorter one';
+  if (to - from > RANGE_MS_MAX) return bad(`the range has over ${RANGE_DAYS_MAX} days`, hint);
+  const shifts = yield* listShifts(roster, from, to);
+  return shifts === null ? bad(`the range has over ${SHIFTS_MAX} shifts`, hint) : good(shifts);
+}
+
+export function shiftJson(shift: Shift): ListedShift {
+  return { ...shift, startsAt: iso(shift.startsAt), endsAt: iso(shift.endsAt) };
+}
+
+export function* onCallNow(roster: Roster, now: number): Steps<OnCallNow> {
+  const { person, until } = yield* dutyFrom(roster, now, now + RANGE_MS_MAX);
+  return { name: roster.schedule.name, person, until: until === null ? null : iso(until) };
+}
+
+export function* scheduleDetails(roster: Roster, now: number): Steps<ScheduleDetails> {
+  const { config, overrides, schedule } = roster;
+  const horizon = now + RANGE_MS_MAX;
+  const { override, person, until } = yield* dutyFrom(roster, now, horizon);
+  let next: ScheduleDetails['next'] = null;
+  for (let at = until; at !== null && next === null;) {
+    const duty: Duty = yield* dutyFrom(roster, at, horizon);
+    const endsAt = duty.until === null ? null : iso(duty.until);
+    if (duty.person !== null) next = { person: duty.person, startsAt: iso(at), endsAt };
+    at = duty.until;
+  }
+  return {
+    name: schedule.name,
+    person,
+    until: until === null ? null : iso(until),
+    location: schedule.zone,
+    override,
+    next,
+    people: [...new Set(schedule.rotations.flatMap(({ people }) => people))],
+    overrides: overrides.toReversed().map((each) => ({
+      id: each.id,
+      person: each.person,
+      startsAt: iso(each.startsAt),
+      endsAt: iso(each.endsAt),
+      author: each.author,
+      comment: each.comment,
+      createdAt: iso(each.at),
+      ignored: !isHonoured(config, each),
+    })),
+  };
+}
+
+interface Duty {
+  readonly person: string | null;
+  /** Of its first shift. */
+  readonly override: string | null;
+  readonly until: number | null;
+}
+
+/** Adjacent shifts of one person are one duty, whether they come from a rotation or an override. */
+function* dutyFrom(roster: Roster, from: number, to: number): Steps<Duty> {
+  let first: Shift | undefined;
+  let until: number | null = null;
+  for (const part of partsOf(roster, from, to)) {
+    first ??= part;
+    if (part.person !== first.person) {
+      until = part.startsAt;
+      break;
+    }
+    yield;
+  }
+  return { person: first?.person ?? null, override: first?.override ?? null, until };
+}
+
+/** The sentence for a schedule or a person that the configuration lacks. */
+export function unknownName(
+  kind: 'schedule' | 'person',
+  name: string,
+  known: readonly string[],
+): string {
+  const plural = kind === 'person' ? 'people' : 'schedules';
+  const more = known.length > NAMES_MAX ? ', …' : '';
+  const names = known.length === 0 ? `the configuration has no ${plural}` : `${plural}: `;
+  return `unknown ${kind} ${JSON.stringify(name)}; ${names}${known.slice(0, NAMES_MAX).join(', ')}${more}`;
+}
+
+function iso(epochMs: number): string {
+  return new Date(epochMs).toISOString();
+}

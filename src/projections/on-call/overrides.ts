@@ -1,0 +1,94 @@
+/**
+ * The projection of overrides.
+ *
+ * Promise: the fold does not compare one with the configuration, so it outlasts a reload that drops its schedule or its
+ * person for a while.
+ */
+
+import {
+  OVERRIDES_PER_SCHEDULE_MAX,
+  type CancelOverride,
+  type SetOverride,
+} from '../../commands/overrides.ts';
+import { audit } from '../cluster/audit.ts';
+import type { State } from '../state.ts';
+import type { Steps } from '../store/steps.ts';
+import { get } from '../store/table.ts';
+import type { Override } from '../tables/overrides.ts';
+import type { Transaction } from '../transaction.ts';
+
+/** The oldest first. */
+export function overridesOf(
+  state: Pick<State, 'overrides'>,
+  schedule: string,
+): readonly Override[] {
+  return get(state.overrides, schedule)?.list ?? [];
+}
+
+export function setOverride(tx: Transaction, command: SetOverride): void {
+  const { actor, author, comment, endsAt, forgetAt, id, person, schedule, startsAt } = command;
+  const list = listOf(tx, schedule);
+  if (list.some((each) => each.id === id)) return ignore(tx, command, 'its id is in use');
+  if (list.length >= OVERRIDES_PER_SCHEDULE_MAX) {
+    return ignore(tx, command, `the schedule has ${OVERRIDES_PER_SCHEDULE_MAX} overrides`);
+  }
+  if (endsAt <= startsAt || forgetAt <= tx.at) return ignore(tx, command, 'it covers no time');
+  const override = { id, person, startsAt, endsAt, author, comment, at: tx.at, forgetAt };
+  store(tx, schedule, [...list, override]);
+  tx.note({ kind: 'overridden', schedule, override, actor: actor ?? null });
+  const detail = detailOf(schedule, override);
+  audit(tx, { action: 'createOverride', subject: id, detail, actor, createdBy: author });
+}
+
+export function cancelOverride(tx: Transaction, command: CancelOverride): void {
+  const { actor, id, schedule } = command;
+  const list = listOf(tx, schedule);
+  const override = list.find((each) => each.id === id);
+  if (override === undefined) return ignore(tx, command, 'there is no such override');
+  const others = list.filter((each) => each !== override);
+  store(tx, schedule, others);
+  tx.note({ kind: 'overrideCancelled', schedule, override, actor: actor ?? null });
+  audit(tx, { action: 'cancelOverride', subject: id, detail: detailOf(schedule, override), actor });
+}
+
+export function overridesDue(tx: Transaction, schedule: string): void {
+  const kept = listOf(tx, schedule).filter(({ forgetAt }) => forgetAt > tx.at);
+  store(tx, schedule, kept);
+}
+
+/** Called when log time was set forward: a wrong clock must not make the fold forget overrides. */
+export function* postponeOverrides(tx: Transaction, stepMs: number): Steps<void> {
+  for (const [schedule, { list }] of tx.entries('overrides')) {
+    yield;
+    const moved = list.map((each) => ({ ...each, forgetAt: each.forgetAt + stepMs }));
+    store(tx, schedule, moved);
+  }
+}
+
+export function overridesTimer(schedule: string): string {
+  return `overrides:${schedule}`;
+}
+
+export function firstForgetAt(list: readonly Override[]): number {
+  return Math.min(...list.map(({ forgetAt }) => forgetAt));
+}
+
+function listOf(tx: Transaction, schedule: string): readonly Override[] {
+  return tx.get('overrides', schedule)?.list ?? [];
+}
+
+function store(tx: Transaction, schedule: string, list: readonly Override[]): void {
+  const [before, timer] = [listOf(tx, schedule), overridesTimer(schedule)];
+  if (before.length > 0) tx.clearTimer('foldTimers', timer, firstForgetAt(before));
+  if (list.length === 0) return tx.remove('overrides', schedule);
+  tx.put('overrides', schedule, { list });
+  tx.setTimer('foldTimers', timer, firstForgetAt(list));
+}
+
+function detailOf(schedule: string, { comment, person }: Override): string {
+  return `${person} on ${schedule}${comment === '' ? '' : `: ${comment}`}`;
+}
+
+function ignore(tx: Transaction, { id, kind }: SetOverride | CancelOverride, why: string): void {
+  tx.note({ kind: 'ignored', command: kind, subject: id, why });
+}

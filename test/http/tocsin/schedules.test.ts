@@ -1,0 +1,233 @@
+/** The routes of schedules, and `tocsin oncall` as their client. */
+
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { Writable } from 'node:stream';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import type { ListedShift, OnCallAnswer } from '../../../src/io/api/schedules.ts';
+import { oncallCommand } from '../../../src/io/cli/client/oncall.ts';
+import { span } from '../../support/scenario-config.ts';
+import { override, PEOPLE, rotation } from '../../support/schedules.ts';
+import { NOON, openDesk, type Desk } from '../harness.ts';
+
+const BASE = '/tocsin/v1/schedules';
+const HOUR = span('1h');
+const hours = (count: number): string => new Date(NOON + count * HOUR).toISOString();
+const ODD = `a;b,c\\d/${'ü😀'.repeat(30)}`;
+const SCHEDULES = [
+  {
+    name: 'primary',
+    zone: 'UTC',
+    rotations: [rotation({ start: NOON - HOUR, shiftMs: 24 * HOUR })],
+  },
+  { name: 'later', zone: 'UTC', rotations: [rotation({ people: ['cy'], start: NOON + HOUR })] },
+  { name: 'berlin', zone: 'Europe/Berlin', rotations: [rotation()] },
+  { name: 'fast', zone: 'UTC', rotations: [rotation({ start: 1_000, shiftMs: 1_000 })] },
+  { name: ODD, zone: 'UTC', rotations: [rotation({ people: ['cy'], start: 1_000 })] },
+];
+
+const open = (): Promise<Desk> => openDesk({}, { receivers: PEOPLE, schedules: SCHEDULES }, 8);
+const read = async <Answer>(desk: Desk, path: string) => (await desk.get(path)).json() as Answer;
+const BODY = { person: 'cy', endsAt: hours(2), author: 'ana' };
+
+describe('the routes of schedules', () => {
+  it('say who is on call, until when, and who is next', async () => {
+    const desk = await open();
+    expect((await read<unknown[]>(desk, BASE)).filter((_, i) => [0, 1, 4].includes(i))).toEqual([
+      { name: 'primary', person: 'ana', until: hours(23) },
+      { name: 'later', person: null, until: hours(1) },
+      { name: ODD, person: 'cy', until: null },
+    ]);
+    await desk.post(`${BASE}/primary/overrides`, { ...BODY, person: 'ana', comment: 'swap' });
+    const { people, schedules } = await read<OnCallAnswer>(desk, '/tocsin/v1/on-call');
+    expect(people).toEqual(['ana', 'ben', 'cy']);
+    expect(schedules.slice(0, 2)).toMatchObject([
+      {
+        until: hours(23),
+        override: 'fresh-1',
+        next: { person: 'ben', startsAt: hours(23), endsAt: hours(47) },
+        overrides: [{ id: 'fresh-1', author: 'ana', comment: 'swap', ignored: false }],
+      },
+      { location: 'UTC', next: { person: 'cy', startsAt: hours(1), endsAt: null } },
+    ]);
+    expect(await read(await openDesk(), BASE)).toEqual([]);
+  });
+
+  it('list four weeks, with overrides until they are cancelled', async () => {
+    const desk = await open();
+    const posted = await desk.post(`${BASE}/primary/overrides`, { ...BODY, startsAt: hours(1) });
+    expect(posted.json()).toEqual({ id: 'fresh-1' });
+    const shifts = await read<ListedShift[]>(desk, `${BASE}/primary/shifts`);
+    expect(shifts.slice(0, 3)).toEqual([
+      { person: 'ana', startsAt: hours(0), endsAt: hours(1) },
+      { person: 'cy', startsAt: hours(1), endsAt: hours(2), override: 'fresh-1' },
+      { person: 'ana', startsAt: hours(2), endsAt: hours(23) },
+    ]);
+    expect(shifts.at(-1)?.endsAt).toBe(hours(28 * 24));
+    const cancel = async (name: string) =>
+      (await desk.request(`${BASE}/${name}/overrides/fresh-1`, { method: 'DELETE' })).status;
+    expect([await cancel('later'), await cancel('primary'), await cancel('primary')]).toEqual([
+      404, 200, 404,
+    ]);
+    expect(await read(desk, `${BASE}/primary/shifts?to=${hours(3)}`)).toHaveLength(1);
+  });
+
+  it('refuse a wrong range, name or body, and say why', async () => {
+    const desk = await open();
+    const gets = [
+      ['none/shifts', 404, 'schedules: primary, later'],
+      ['none/calendar.ics', 404, 'unknown schedule'],
+      ['primary/calendar.ics?person=team', 400, 'unknown person'],
+      [`primary/shifts?to=${hours(9_600)}`, 200, 'ana'],
+      [`primary/shifts?to=${hours(9_601)}`, 400, 'over 400 days'],
+      ['fast/calendar.ics', 400, 'over 10000 shifts'],
+      [`primary/shifts?to=${hours(0)}`, 400, 'give an end after'],
+      ['primary/shifts?from=2027-02-30T00:00:00Z', 400, 'from is not'],
+      ['primary/shifts?from=2027-02-01T00:00:00', 400, 'with its zone'],
+      ['primary/shifts?from=2027-02-01T00:00:00+01:00', 200, '2027-01-31T23:00:00.000Z'],
+    ] as const;
+    for (const [path, status, text] of gets) {
+      expect(await desk.get(`${BASE}/${path}`)).toMatchObject({
+        status,
+        text: expect.stringContaining(text) as string,
+      });
+    }
+    const posts = [
+      [[], 'not an object'],
+      [{ ...BODY, person: 'team' }, 'people: ana, ben, cy'],
+      [{ ...BODY, author: undefined }, 'author must be a text'],
+      [{ ...BODY, author: ' ' }, 'author is empty'],
+      [{ ...BODY, start: hours(1) }, 'unknown key'],
+      [{ ...BODY, endsAt: 'soon' }, 'endsAt is not'],
+      [{ ...BODY, startsAt: hours(2) }, 'after its start'],
+      [{ ...BODY, startsAt: hours(-800), endsAt: hours(-720) }, '30 days ago'],
+      [{ ...BODY, comment: 'x'.repeat(1_025) }, 'comment is too long'],
+    ] as const;
+    for (const [body, text] of posts) {
+      expect(await desk.post(`${BASE}/primary/overrides`, body)).toMatchObject({
+        status: 400,
+        text: expect.stringContaining(text) as string,
+      });
+    }
+    expect((await desk.post(`${BASE}/none/overrides`, BODY)).status).toBe(404);
+    expect(desk.node.view().state.overrides.size).toBe(0);
+    desk.node.fold(
+      Array.from({ length: 1_000 }, (_, i) => override(`o${i}`, 'cy', NOON, NOON + 1)),
+    );
+    expect((await desk.post(`${BASE}/primary/overrides`, BODY)).status).toBe(429);
+    const earlier = await openDesk({}, {}, 7);
+    expect((await earlier.post(`${BASE}/primary/overrides`, BODY)).status).toBe(409);
+  });
+});
+
+describe('a calendar', () => {
+  const values = (text: string, key: string) =>
+    text
+      .replaceAll('\r\n ', '')
+      .split('\r\n')
+      .filter((line) => line.startsWith(`${key}:`))
+      .map((line) => line.slice(key.length + 1));
+
+  it('has the shifts of a person in UTC, with the same UID in every range', async () => {
+    const desk = await open();
+    const range = (from: string) =>
+      desk.get(`${BASE}/berlin/calendar.ics?from=${from}&to=2027-04-06T00:00:00Z&person=ben`);
+    const { headers, text } = await range('2027-03-20T00:00:00Z');
+    expect(headers.get('content-type')).toBe('text/calendar; charset=utf-8');
+    expect(values(text, 'DTSTART')).toEqual(['20270322T080000Z', '20270405T070000Z']);
+    expect(values(text, 'DTEND')).toEqual(['20270329T070000Z', '20270406T000000Z']);
+    expect(values(text, 'SUMMARY')).toEqual(['ben on call (berlin)', 'ben on call (berlin)']);
+    expect(new Set(values(text, 'UID')).size).toBe(2);
+    expect(values((await range('2027-03-28T12:34:56.789Z')).text, 'UID')).toEqual(
+      values(text, 'UID'),
+    );
+  });
+
+  it('keeps names and comments as text, in lines of at most 75 bytes', async () => {
+    const desk = await open();
+    const path = `${BASE}/${encodeURIComponent(ODD)}`;
+    await desk.post(`${path}/overrides`, { ...BODY, comment: 'x\r\nEND:VEVENT\u0000' });
+    const { text } = await desk.get(`${path}/calendar.ics?to=${hours(1)}`);
+    expect(
+      text
+        .split('\r\n')
+        .filter((line) => Buffer.byteLength(line) > 75 || /[\r\n\uFFFD]/.test(line)),
+    ).toEqual([]);
+    expect(values(text, 'SUMMARY')).toEqual([`cy on call (a\\;b\\,c\\\\d/${'ü😀'.repeat(30)})`]);
+    expect(values(text, 'DESCRIPTION')).toEqual(['Override by ana: x\\nEND:VEVENT ']);
+    expect(values(text, 'END')).toEqual(['VEVENT', 'VCALENDAR']);
+  });
+});
+
+async function oncall(...args: readonly string[]) {
+  const result = { exit: -1, stdout: '', stderr: '' };
+  const into = (name: 'stderr' | 'stdout') =>
+    new Writable({
+      write(chunk: Buffer, _, done) {
+        result[name] += chunk.toString();
+        done();
+      },
+    });
+  const finish = (exit: number): void => void (result.exit = exit);
+  await oncallCommand({ stdout: into('stdout'), stderr: into('stderr'), finish }).parseAsync(args, {
+    from: 'user',
+  });
+  return result;
+}
+
+describe('tocsin oncall', () => {
+  it('overrides, lists and cancels on a node, with times in the zone of the schedule', async () => {
+    const { url } = await open();
+    const run = (line: string) => oncall(...line.split(' '), '--url', url, '--timeout', '1m');
+    expect(await run('override primary cy -d 2h')).toEqual({
+      exit: 0,
+      stdout: 'fresh-1\n',
+      stderr: '',
+    });
+    expect(JSON.parse((await run('who primary -o json')).stdout)).toEqual({
+      schema: 'tocsin.schedules/1',
+      schedules: [{ name: 'primary', person: 'cy', until: hours(2) }],
+    });
+    await run('override berlin cy --start 2027-03-27T18:00 --end 09:00');
+    expect(
+      (await run('shifts berlin --from 2027-03-27 --to 2027-03-29T00:00Z -o csv')).stdout,
+    ).toContain('2027-03-27T18:00:00+01:00,2027-03-28T09:00:00+02:00,cy,fresh-2');
+    expect((await run('cancel primary fresh-1')).exit).toBe(0);
+    for (const line of [
+      'cancel primary fresh-1',
+      'who none',
+      'shifts none',
+      'override primary dee -d 1h',
+    ]) {
+      expect(await run(line)).toMatchObject({ exit: 1, stdout: '' });
+    }
+  });
+
+  it('lists the shifts of a file', async () => {
+    const directory = await mkdtemp(join(tmpdir(), 'tocsin-oncall-'));
+    onTestFinished(() => rm(directory, { recursive: true }));
+    const file = join(directory, 'tocsin.yml');
+    await writeFile(
+      file,
+      `route: {receiver: team}
+receivers: [{name: team}]
+people: [{name: ana, webhook_configs: [{url: 'http://127.0.0.1:1/'}]}]
+schedules: [{name: s, location: Europe/Berlin, rotations: [{people: [ana], start: 2027-03-28T02:30, shift: 1d}]}]
+`,
+    );
+    const run = (to: string) =>
+      oncall('shifts', 's', '--config', file, '--from', '2027-03-28', '--to', to, '-o', 'json');
+    expect(JSON.parse((await run('2027-04-01')).stdout)).toEqual({
+      schema: 'tocsin.shifts/1',
+      shifts: [
+        { person: null, startsAt: '2027-03-27T23:00:00.000Z', endsAt: '2027-03-28T01:00:00.000Z' },
+        { person: 'ana', startsAt: '2027-03-28T01:00:00.000Z', endsAt: '2027-03-31T22:00:00.000Z' },
+      ],
+    });
+    expect(await run('2029-01-01')).toMatchObject({
+      exit: 1,
+      stderr: expect.stringContaining('400 days') as string,
+    });
+  });
+});

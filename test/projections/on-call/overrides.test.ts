@@ -1,0 +1,87 @@
+/** Overrides in the fold and in decisions. */
+
+import { describe, expect, it } from 'vitest';
+import { OVERRIDES_PER_SCHEDULE_MAX } from '../../../src/commands/overrides.ts';
+import { localTimeIn } from '../../../src/io/lib/time/zone.ts';
+import { auditEvents } from '../../../src/projections/cluster/audit.ts';
+import { overridesOf } from '../../../src/projections/on-call/overrides.ts';
+import { personOnCall } from '../../../src/projections/on-call/schedules.ts';
+import { config, route, span } from '../../support/scenario-config.ts';
+import { Desk } from '../../support/scenario.ts';
+import { override, PEOPLE, rotation } from '../../support/schedules.ts';
+
+const START = Date.parse('2026-01-05T00:00:00Z');
+const hours = (count: number): number => START + count * span('1h');
+const SCHEDULE = { name: 'primary', zone: 'UTC', rotations: [rotation({ start: START })] };
+const MODEL = config({
+  resolveTimeoutMs: span('1d'),
+  route: { ...route({ wait: '0s', interval: '5m' }), escalation: 'ops' },
+  receivers: PEOPLE,
+  schedules: [SCHEDULE],
+  escalations: [{ name: 'ops', steps: [{ notify: ['primary'], waitMs: span('4h') }] }],
+});
+
+const open = () => new Desk({ config: MODEL, reducers: 8 });
+const people = ({ state }: Desk, ...at: readonly number[]) =>
+  at.map((hour) => personOnCall(state, SCHEDULE, hours(hour), localTimeIn));
+const ids = ({ state }: Desk) => overridesOf(state, 'primary').map(({ id }) => id);
+
+describe('an override', () => {
+  it('beats the rotation and older ones, which resume after it or when it is cancelled', () => {
+    const desk = open().append(
+      override('a', 'ben', hours(1), hours(5)),
+      override('b', 'cy', hours(2), hours(3)),
+    );
+    expect(people(desk, 0, 1, 2, 3, 5)).toEqual(['ana', 'ben', 'cy', 'ben', 'ana']);
+    const cancel = { kind: 'cancelOverride', schedule: 'primary', id: 'b' } as const;
+    desk.append({ ...cancel, actor: { kind: 'user', name: 'ben' } }, cancel);
+    expect(people(desk, 2)).toEqual(['ben']);
+    expect(desk.timeline('ignored')).toEqual([
+      expect.stringContaining('there is no such override'),
+    ]);
+    expect(auditEvents(desk.state, { before: Infinity, limit: 2 })).toMatchObject([
+      { action: 'cancelOverride', subject: 'b', actor: { name: 'ben' } },
+      { action: 'createOverride', subject: 'b', detail: 'cy on primary', createdBy: 'ana' },
+    ]);
+  });
+
+  it('is ignored while its person is not in the file, also if a receiver has the name', () => {
+    const desk = open().append(
+      override('a', 'ben', hours(0), hours(5)),
+      override('b', 'cy', hours(0), hours(5)),
+    );
+    const receivers = PEOPLE.map((each) =>
+      each.name === 'cy' ? { name: 'cy', integrations: [] } : each,
+    );
+    expect(people(desk.config({ ...MODEL, receivers }), 1)).toEqual(['ben']);
+    expect(people(desk.config(MODEL), 1)).toEqual(['cy']);
+  });
+
+  it('hands a running escalation over at the next tick', () => {
+    const desk = open().push({ alertname: 'A' }).at('7:00');
+    desk.append(override('a', 'cy', desk.now, hours(1))).at('20:00');
+    expect(desk.notified().filter((line) => !line.includes(' team '))).toEqual([
+      expect.stringMatching(/^0:00 ana /),
+      expect.stringMatching(/^10:00 cy .*hand-over/),
+    ]);
+  });
+
+  it('is forgotten 30 days after its end', () => {
+    const desk = open().append(
+      override('a', 'ben', hours(0), hours(2)),
+      override('b', 'cy', hours(0), hours(1)),
+    );
+    expect(ids(desk.until(hours(721) - 1))).toEqual(['a', 'b']);
+    expect(ids(desk.until(hours(721)))).toEqual(['a']);
+    expect(desk.until(hours(722)).state.overrides.size).toBe(0);
+  });
+
+  it('is refused by the fold beyond the limit of its schedule', () => {
+    const many = Array.from({ length: OVERRIDES_PER_SCHEDULE_MAX + 1 }, (_, i) =>
+      override(`o${i}`, 'cy', hours(i), hours(i + 1)),
+    );
+    const desk = open().append(...many);
+    expect(ids(desk)).toHaveLength(OVERRIDES_PER_SCHEDULE_MAX);
+    expect(desk.timeline('ignored')).toEqual([expect.stringContaining('has 1000 overrides')]);
+  });
+});

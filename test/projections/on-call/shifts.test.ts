@@ -1,0 +1,202 @@
+/** The listing of shifts: against fixed values, and against the person whom a decision finds. */
+
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import type { Config } from '../../../src/commands/config.ts';
+import type { Rotation } from '../../../src/commands/on-call.ts';
+import { localTimeIn, offsetAt } from '../../../src/io/lib/time/zone.ts';
+import { overridesOf } from '../../../src/projections/on-call/overrides.ts';
+import { personOnCall } from '../../../src/projections/on-call/schedules.ts';
+import {
+  listShifts,
+  partsOf,
+  uncutStart,
+  type Roster,
+} from '../../../src/projections/on-call/shifts.ts';
+import { finished } from '../../../src/projections/store/steps.ts';
+import type { LocalTimeIn } from '../../../src/projections/suppressors/muting.ts';
+import { config, interval, span } from '../../support/scenario-config.ts';
+import { Desk } from '../../support/scenario.ts';
+import { override, PEOPLE, rotation } from '../../support/schedules.ts';
+
+const [MINUTE, HOUR, DAY] = [span('1m'), span('1h'), span('1d')];
+const utc = (text: string): number => Date.parse(`${text}Z`);
+
+function rosterOf(
+  zone: string,
+  rotations: readonly Rotation[],
+  more: Partial<Config> = {},
+): Roster {
+  const schedule = { name: 'primary', zone, rotations };
+  const model = config({ receivers: PEOPLE, schedules: [schedule], ...more });
+  return { config: model, schedule, overrides: [], localTimeIn };
+}
+
+const shiftsOf = (roster: Roster, from: number, to: number) =>
+  finished(listShifts(roster, from, to)) ?? [];
+
+/** The beginnings in UTC were found with Python's zoneinfo, by reading the local clock minute by minute. */
+const BEGINNINGS = [
+  ['Europe/Berlin', '2027-03-27T02:30', '24h', '03-27T01:30 03-28T01:00 03-29T00:30'],
+  ['Europe/Berlin', '2027-10-30T02:30', '24h', '10-30T00:30 10-31T00:30 11-01T01:30'],
+  ['Europe/Berlin', '2027-03-27T09:00', '12h', '03-27T08:00 03-27T20:00 03-28T07:00 03-28T19:00'],
+  ['Australia/Lord_Howe', '2027-10-02T02:15', '24h', '10-01T15:45 10-02T15:30 10-03T15:15'],
+  ['Australia/Lord_Howe', '2027-04-03T01:45', '24h', '04-02T14:45 04-03T14:45 04-04T15:15'],
+  ['America/Santiago', '2027-09-04T00:00', '24h', '09-04T04:00 09-05T04:00 09-06T03:00'],
+  ['America/Santiago', '2027-04-02T23:30', '24h', '04-03T02:30 04-04T02:30 04-05T03:30'],
+  ['America/Havana', '2027-11-06T00:00', '24h', '11-06T04:00 11-07T04:00 11-08T05:00'],
+  ['Pacific/Apia', '2011-12-29T09:00', '24h', '12-29T19:00 12-30T10:00 12-30T19:00 12-31T19:00'],
+] as const;
+
+describe('shifts', () => {
+  it.each(BEGINNINGS)(
+    'in %s from %s, each %s, begin as another library says',
+    (zone, start, shift, expected) => {
+      const people = ['ana', 'ben', 'cy'];
+      const roster = rosterOf(zone, [
+        rotation({ people, start: utc(start), shiftMs: span(shift) }),
+      ]);
+      const [before, ...shifts] = shiftsOf(roster, utc(start) - DAY, utc(start) + 5 * DAY);
+      const beginnings = expected.split(' ');
+      expect(before?.person).toBeNull();
+      expect(
+        shifts
+          .slice(0, beginnings.length)
+          .map((each) => [each.person, new Date(each.startsAt).toISOString().slice(5, 16)]),
+      ).toEqual(beginnings.map((at, k) => [people[k % 3], at]));
+    },
+  );
+
+  it('leave out one that the clocks skip, and do not return in a repeated hour', () => {
+    const people = ['ana', 'ben', 'cy'];
+    const roster = rosterOf('Europe/Berlin', [
+      rotation({ people, start: utc('2027-03-28T00:00'), shiftMs: HOUR }),
+    ]);
+    const around = (time: string) =>
+      shiftsOf(roster, utc(time), utc(time) + 3 * HOUR).map(
+        (each) => `${each.person} ${(each.endsAt - each.startsAt) / HOUR}h`,
+      );
+    expect(around('2027-03-28T00:00')).toEqual(['ben 1h', 'ana 1h', 'ben 1h']);
+    expect(around('2027-10-31T00:00')).toEqual(['cy 2h', 'ana 1h']);
+  });
+
+  it('take work by their number, not by the length of the range', () => {
+    const [from, to] = [utc('2027-01-01T00:00'), utc('2027-01-01T00:00') + 400 * DAY];
+    const alone = rosterOf('Europe/Berlin', [rotation({ people: ['ana', 'ana'], shiftMs: 1_000 })]);
+    expect([...partsOf(alone, from, to)]).toEqual([{ person: 'ana', startsAt: from, endsAt: to }]);
+    const timeIntervals = [interval('night', { times: [[0, 420]] }, 'Asia/Kolkata')];
+    const nights = rosterOf('UTC', [rotation({ people: ['ana'], activeIntervals: ['night'] })], {
+      timeIntervals,
+    });
+    expect([...partsOf(nights, from, to)]).toHaveLength(801);
+    const fast = rosterOf('Europe/Berlin', [rotation({ shiftMs: 1_000 })]);
+    expect(shiftsOf(fast, from, from + 10_000_000)).toHaveLength(10_000);
+    expect(finished(listShifts(fast, from, from + 10_000_001))).toBeNull();
+  });
+
+  it('end in a zone that was not a whole number of minutes from UTC', () => {
+    const roster = rosterOf('Africa/Monrovia', [rotation({ start: DAY, shiftMs: DAY })]);
+    expect(
+      [...partsOf(roster, utc('1972-01-01T00:00'), utc('1972-01-11T00:00'))].length,
+    ).toBeLessThan(100);
+  });
+});
+
+/** Zones, each with an instant at which its clocks change. */
+const CHANGES = [
+  ['Europe/Berlin', '2027-03-28T01:00'],
+  ['Europe/Berlin', '2027-10-31T01:00'],
+  ['Australia/Lord_Howe', '2027-04-03T15:00'],
+  ['Australia/Lord_Howe', '2027-10-02T15:30'],
+  ['America/Santiago', '2027-04-04T03:00'],
+  ['America/Santiago', '2027-09-05T04:00'],
+  ['America/Havana', '2027-11-07T05:00'],
+  ['Pacific/Apia', '2011-12-30T10:00'],
+] as const;
+
+/** Times are in steps from the change: of a second, or of fifteen minutes, so that 48 are `12h`. */
+const steps = fc.oneof(fc.integer({ min: -8, max: 8 }), fc.integer({ min: -200, max: 200 }));
+const intervalNames = fc.subarray(['own', 'other'], { maxLength: 1 });
+const times = fc
+  .tuple(fc.nat(47), fc.nat(24))
+  .map(([from, length]) => [30 * from, Math.min(1_440, 30 * (from + length + 1))] as const);
+const sketches = fc.record({
+  change: fc.constantFrom(...CHANGES),
+  stepMs: fc.constantFrom(1_000, 15 * MINUTE, 15 * MINUTE),
+  rotations: fc.array(
+    fc.record({
+      people: fc.array(fc.constantFrom('ana', 'ben', 'cy'), { minLength: 1, maxLength: 4 }),
+      start: fc.oneof(steps, fc.constant(-10_000)),
+      end: fc.option(steps, { freq: 2 }),
+      shift: fc.constantFrom(1, 2, 4, 7, 48, 96),
+      activeIntervals: intervalNames,
+      muteIntervals: intervalNames,
+    }),
+    { minLength: 1, maxLength: 3 },
+  ),
+  own: fc.array(times, { maxLength: 2 }),
+  other: times,
+  overrides: fc.array(
+    fc.tuple(fc.constantFrom('ana', 'cy', 'gone'), steps, fc.integer({ min: 1, max: 60 })),
+    { maxLength: 3 },
+  ),
+  clockAheadMs: fc.constantFrom(0, 17_345, -3 * HOUR - 1),
+});
+
+it('the listing has no hole, and names the person whom a decision finds at each instant', () => {
+  const property = fc.property(sketches, (sketch) => {
+    const {
+      change: [zone, time],
+      clockAheadMs,
+      stepMs,
+    } = sketch;
+    const instant = (step: number): number => utc(time) + step * stepMs;
+    const local = (step: number): number => instant(step) + offsetAt(utc(time) - 1, zone);
+    const rotations = sketch.rotations.map(({ end, shift, start, ...rest }) =>
+      rotation({
+        ...rest,
+        start: local(start),
+        end: end === null ? null : local(end),
+        shiftMs: shift * stepMs,
+      }),
+    );
+    const timeIntervals = [
+      interval('own', { times: sketch.own, weekdays: [[0, 5]] }, zone),
+      interval('other', { times: [sketch.other] }, 'Asia/Kathmandu'),
+    ];
+    const plain = rosterOf(zone, rotations, { timeIntervals });
+    const desk = new Desk({ config: plain.config, reducers: 8, startsAt: '2011-01-01T00:00:00Z' });
+    for (const [i, [person, start, length]] of sketch.overrides.entries()) {
+      desk.append(override(`o${i}`, person, instant(start), instant(start + length)));
+    }
+    const roster = { ...plain, overrides: overridesOf(desk.state, 'primary') };
+    const corrected: LocalTimeIn = (at, name) => localTimeIn(at + clockAheadMs, name);
+    const decided = (at: number) =>
+      personOnCall(desk.state, roster.schedule, at - clockAheadMs, corrected);
+
+    const shifts = shiftsOf(roster, instant(-210), instant(210));
+    expect([instant(-210), ...shifts.map(({ endsAt }) => endsAt)]).toEqual([
+      ...shifts.map(({ startsAt }) => startsAt),
+      instant(210),
+    ]);
+    const wrong = shifts.filter(({ endsAt, override: id, person, startsAt }, i) => {
+      const inside = Array.from(
+        { length: (endsAt - startsAt) / stepMs },
+        (_, k) => startsAt + k * stepMs,
+      );
+      const isUnmerged = shifts[i - 1]?.person === person && shifts[i - 1]?.override === id;
+      return (
+        endsAt <= startsAt ||
+        isUnmerged ||
+        [...inside, endsAt - 1].some((at) => decided(at) !== person)
+      );
+    });
+    expect(wrong).toEqual([]);
+    const last = shifts.at(-1);
+    if (last === undefined || shifts.length === 1) return;
+    expect(finished(uncutStart(roster, { ...last, startsAt: last.endsAt - 1 }))).toBe(
+      last.startsAt,
+    );
+  });
+  fc.assert(property, { seed: 31, numRuns: 150 });
+});

@@ -1,0 +1,36 @@
+/** People, rotations and overrides for tests of schedules. */
+
+import type { Receiver } from '../../src/commands/config.ts';
+import type { Rotation } from '../../src/commands/on-call.ts';
+import { OVERRIDE_KEEP_MS, type SetOverride } from '../../src/commands/overrides.ts';
+import { receiver, span } from './scenario-config.ts';
+
+/** The receiver `team`, and three people. */
+export const PEOPLE: readonly Receiver[] = [
+  receiver('team'),
+  ...['ana', 'ben', 'cy'].map((name) => ({ ...receiver(name), isPerson: true as const })),
+];
+
+/** Weeks of ana and ben from Monday 5 January 2026 at 09:00, unless the argument says otherwise. */
+export function rotation(more: Partial<Rotation> = {}): Rotation {
+  return {
+    people: ['ana', 'ben'],
+    start: Date.parse('2026-01-05T09:00Z'),
+    end: null,
+    shiftMs: span('7d'),
+    muteIntervals: [],
+    activeIntervals: [],
+    ...more,
+  };
+}
+
+/** Of the schedule `primary`. */
+export function override(
+  id: string,
+  person: string,
+  startsAt: number,
+  endsAt: number,
+): SetOverride {
+  const rest = { forgetAt: endsAt + OVERRIDE_KEEP_MS, author: 'ana', comment: '' };
+  return { kind: 'override', schedule: 'primary', id, person, startsAt, endsAt, ...rest };
+}
