@@ -6,6 +6,7 @@
 import type { ComponentType } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import type { AppliedEvent } from '../../api/events.ts';
+import { AuthorDialog } from './components/author.tsx';
 import { Button } from './components/button.tsx';
 import { Icon } from './components/icon.tsx';
 import { isSheetOpen, KeysSheet } from './components/keys-sheet.tsx';
@@ -54,6 +55,7 @@ export function App() {
       <Stale />
       <ViewOf key={view.name} view={view} path={path.slice(1)} query={query} />
       <Messages />
+      <AuthorDialog />
       <KeysSheet />
       <TravelDialog />
     </>

@@ -6,30 +6,47 @@ import { Icon } from './icon.tsx';
 interface Message {
   readonly id: number;
   readonly text: string;
-  readonly isProblem: boolean;
+  readonly isProblem?: boolean;
+  /** Takes the action back. */
+  readonly undo?: (() => unknown) | undefined;
 }
 
 const SHOWN_MS = 6_000;
+const UNDO_MS = 12_000;
 const SHOWN_MAX = 4;
 const messages = signal<readonly Message[]>([]);
 let lastId = 0;
 
 /** Shows a sentence for some seconds; screen readers read it aloud. */
-export function say(text: string, { isProblem = false } = {}): void {
-  const message = { id: ++lastId, text, isProblem };
+export function say(text: string, options: Pick<Message, 'isProblem' | 'undo'> = {}): void {
+  const message = { id: ++lastId, text, ...options };
   messages.value = [...messages.peek(), message].slice(-SHOWN_MAX);
-  setTimeout(() => {
-    messages.value = messages.peek().filter((each) => each !== message);
-  }, SHOWN_MS);
+  setTimeout(() => remove(message.id), options.undo ? UNDO_MS : SHOWN_MS);
+}
+
+function remove(id: number): void {
+  messages.value = messages.peek().filter((each) => each.id !== id);
 }
 
 export function Messages() {
   return (
     <div class="messages" role="status">
-      {messages.value.map(({ id, text, isProblem }) => (
+      {messages.value.map(({ id, text, isProblem, undo }) => (
         <p key={id}>
           <Icon name={isProblem ? 'warning' : 'check'} />
           {text}
+          {undo && (
+            <button
+              type="button"
+              class="button plain"
+              onClick={() => {
+                remove(id);
+                undo();
+              }}
+            >
+              Undo
+            </button>
+          )}
         </p>
       ))}
     </div>

@@ -1,10 +1,10 @@
 /**
- * The filters of a list: Alertmanager's matchers on labels, and `@state` and `@receiver`, which no label
- * can be called.
+ * The filters of a list: Alertmanager's matchers on labels, and `@state`, `@receiver` and `@acked`, which
+ * no label can be called.
  *
  * Promise: the meaning of a filter is defined in one place. The browser evaluates `=` and `!=`,
  * which compare texts; the server evaluates regular expressions on labels, so that they have the
- * same meaning as in a silence. The browser also evaluates those on `@state` and `@receiver`,
+ * same meaning as in a silence. The browser also evaluates those on the three others,
  * because these have only a few short names.
  */
 
@@ -29,6 +29,9 @@ const PARTS: readonly (readonly [part: RegExp, missing: string])[] = [
   [/(,\s*|$)/y, 'A comma'],
 ];
 
+/** Short for `@acked="true"`. */
+const ACKED = /@acked\s*(?:,\s*|$)/y;
+
 /** Reads `{a="b", c=~"d"}`, with or without braces. */
 export function parseFilters(text: string): ParsedFilters {
   const list = text
@@ -37,6 +40,12 @@ export function parseFilters(text: string): ParsedFilters {
     .trim();
   const filters: Filter[] = [];
   for (let at = 0; at < list.length;) {
+    ACKED.lastIndex = at;
+    if (ACKED.test(list)) {
+      filters.push({ name: '@acked', operator: '=', value: 'true' });
+      at = ACKED.lastIndex;
+      continue;
+    }
     const found: string[] = [];
     for (const [part, missing] of PARTS) {
       part.lastIndex = at;
@@ -137,4 +146,4 @@ export function faultOf({ name, operator, value }: Filter): string | null {
   return isBad ? `This is not a regular expression: ${value}` : null;
 }
 
-const SPECIAL: readonly string[] = ['@state', '@receiver'];
+const SPECIAL: readonly string[] = ['@state', '@receiver', '@acked'];

@@ -1,0 +1,52 @@
+/** The name under which the user changes something. It is asked for once, unless the server knows it. */
+
+import { signal } from '@preact/signals';
+import { access } from '../core/access.ts';
+import { author } from '../core/settings.ts';
+import { Button } from './button.tsx';
+import { Dialog } from './dialog.tsx';
+
+type Action = (author: string) => unknown;
+
+const waiting = signal<Action | null>(null);
+
+/** The remembered name, or that of the logged-in user; empty without either. */
+export function knownAuthor(): string {
+  const actor = access.value?.actor;
+  return author.value.trim() || (actor?.kind === 'user' ? actor.name : '');
+}
+
+/** Runs `action` at once, or after the user has given a name. */
+export function withAuthor(action: Action): void {
+  const name = knownAuthor();
+  if (name === '') waiting.value = action;
+  else action(name);
+}
+
+export function AuthorDialog() {
+  const action = waiting.value;
+  if (action === null) return null;
+  return (
+    <Dialog title="Who are you?" onClose={() => (waiting.value = null)}>
+      <form
+        onSubmit={(event) => {
+          event.preventDefault();
+          author.value = (new FormData(event.currentTarget).get('author') as string).trim();
+          waiting.value = null;
+          withAuthor(action);
+        }}
+      >
+        <label class="field">
+          <span>Your name</span>
+          <input class="input" name="author" required pattern=".*\S.*" autofocus />
+        </label>
+        <p class="soft small">Others see it beside what you do. This browser remembers it.</p>
+        <div class="actions">
+          <Button kind="primary" type="submit">
+            Continue
+          </Button>
+        </div>
+      </form>
+    </Dialog>
+  );
+}
