@@ -30,7 +30,13 @@ export async function buildProgram() {
   const ssr = { noExternal: true, external: UNBUNDLED };
   // Source maps have the comments; those with a licence stay.
   const comments = { legal: true, annotation: false, jsdoc: false };
-  await bundle(programs, path.join(dist, 'io/bundle'), ssr, { comments });
+  // Short local names keep the package under 5 MB. Functions keep their names and lines, for stack traces.
+  const minify = {
+    mangle: { toplevel: false, keepNames: { function: true, class: true } },
+    compress: false,
+    codegen: { removeWhitespace: false },
+  };
+  await bundle(programs, path.join(dist, 'io/bundle'), ssr, { comments, minify });
   await bundle(modules(), dist, { external: true }, { preserveModules: true });
 }
 
