@@ -277,6 +277,13 @@ const FIELDS: {
       }),
     ),
   }),
+  digest: fc.record({
+    integration: text,
+    tick: time,
+    groups: list(
+      fc.record({ group: text, firing: list(fingerprint), resolved: list(fingerprint) }),
+    ),
+  }),
   attempt: fc.record({
     notification: text,
     try: fc.integer({ min: 1, max: 1_000_000 }),

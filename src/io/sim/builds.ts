@@ -73,6 +73,7 @@ const READ_SINCE: Partial<Record<CommandKind, number>> = {
   evaluation: 8,
   ping: 8,
   schedule: 8,
+  digest: 8,
 };
 
 /**
