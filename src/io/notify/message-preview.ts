@@ -14,6 +14,7 @@ import type { Steps } from '../../projections/store/steps.ts';
 import { get } from '../../projections/store/table.ts';
 import { valueOf } from '../../projections/series/values.ts';
 import type { Delivery, Notifier, RenderedMessage } from '../ports/notifier.ts';
+import { previewAckUrl } from '../lib/ack-links.ts';
 import { inParts } from '../lib/long-work.ts';
 
 export interface PreviewOptions {
@@ -65,6 +66,7 @@ export async function previewMessage(
     receipt: receiptFor(state, row),
     settings: integration.settings,
     externalUrl: command?.externalUrl ?? externalUrl,
+    ackUrl: previewAckUrl(command?.externalUrl ?? externalUrl, row),
     templates: command?.templates,
     routeLabels: routeLabelsOf(command, row),
     confirm: () => Promise.reject(new Error('a preview is never sent')),
