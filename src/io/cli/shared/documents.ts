@@ -6,6 +6,7 @@
  */
 
 import { z } from 'zod';
+import { ackSchema } from '../../api/acks.ts';
 import { finalizedSchema } from '../../api/administration.ts';
 import { alertSchema, silenceSchema } from '../../api/alertmanager.ts';
 import { listedDefinitionSchema } from '../../api/definitions.ts';
@@ -30,7 +31,7 @@ const snapshotState = z.enum(['good', 'damaged', 'unreadable', 'newer', 'lost'])
 
 /** The rows of each list. The document has them under the name of the list. */
 const ROWS = {
-  alerts: alertSchema,
+  alerts: alertSchema.extend({ ack: ackSchema.optional().describe('With --acked.') }),
   silences: silenceSchema,
   schedules: onCallNowSchema,
   shifts: shiftSchema,
