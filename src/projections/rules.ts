@@ -151,6 +151,15 @@ export const RULES = {
     usedBy: ({ config }) =>
       config.route.routes.some(({ isOfDefinition }) => isOfDefinition === true),
   },
+  /** Receivers can use Twilio and ntfy. An earlier leader would withhold their notifications. */
+  phoneChannels: {
+    since: 8,
+    setting: 'twilio_configs or ntfy_configs',
+    usedBy: ({ config }) =>
+      config.receivers.some(({ integrations }) =>
+        integrations.some(({ type }) => type === 'twilio' || type === 'ntfy'),
+      ),
+  },
   /** Alerts can be acknowledged. */
   acks: { since: 8, kind: 'ack' },
   unacks: { since: 8, kind: 'unack' },

@@ -16,7 +16,7 @@ function sent(integration: string, ...answers: readonly number[]) {
 route: {receiver: team, group_wait: 0s}
 receivers: [{name: team, ${integration}}]
 `;
-  const senders = ['webhook', 'slack', 'email', 'jira'];
+  const senders = [...notifiers.keys()];
   const desk = new Desk({ config: configOf(source), senders, reducers: 5 }).answers(
     'team',
     ...answers,
@@ -53,6 +53,42 @@ describe('the message of a notification', () => {
     );
     expect(message?.messages[0]?.text.slice(0, 12)).toBe('{"text":"   ');
     expect(message?.messages[0]?.text).toHaveLength(64 * 1024);
+  });
+
+  const HOOK = "webhook_url: 'http://127.0.0.1:9/hook'";
+  const API = "api_url: 'http://127.0.0.1:9/'";
+
+  it.each(
+    Object.entries({
+      discord: HOOK,
+      email: "to: a@example.com, from: t@example.com, smarthost: '127.0.0.1:9'",
+      incidentio: "url: 'http://127.0.0.1:9/', alert_source_token: S3CR3T",
+      jira: "api_url: 'http://127.0.0.1:9/rest/api/3', project: P, issue_type: T",
+      mattermost: HOOK,
+      msteams: HOOK,
+      msteamsv2: HOOK,
+      ntfy: `${API}, topic: S3CR3T`,
+      opsgenie: `${API}, api_key: S3CR3T`,
+      pagerduty: 'routing_key: S3CR3T',
+      pushover: 'user_key: S3CR3T, token: S3CR3T',
+      rocketchat: `${API}, token: S3CR3T, token_id: S3CR3T`,
+      slack: "api_url: 'http://127.0.0.1:9/S3CR3T'",
+      sns: `${API}, topic_arn: arn`,
+      telegram: `${API}, bot_token: '1:S3CR3T', chat_id: 1`,
+      twilio: `${API}, account_sid: AC${'0'.repeat(32)}, auth_token: S3CR3T, from: Ops, to: +15550100`,
+      victorops: `${API}, api_key: S3CR3T, routing_key: r`,
+      webex: `${API}, room_id: r, http_config: {authorization: {credentials: S3CR3T}}`,
+      webhook: "url: 'http://127.0.0.1:9/'",
+      wechat: `${API}, api_secret: S3CR3T, corp_id: c`,
+    }),
+  )('to %s has a title or a text for people', async (type, keys) => {
+    const message = await sent(`${type}_configs: [{${keys}}]`);
+    const { text = '', title = '' } = message?.messages[0]?.readable ?? {};
+    expect(title + text).toContain('Down');
+    expect(title + text).not.toMatch(/[{}]|\\n|%20/);
+    // Their default text is empty.
+    expect(text === '').toBe(type === 'slack' || type === 'rocketchat');
+    expect(JSON.stringify(message)).not.toContain('S3CR3T');
   });
 
   it('is the text of a mail', async () => {

@@ -46,6 +46,8 @@ describe.skipIf(CHROMIUM === '')('the first night of a new user', () => {
       });
       await sent.click();
       await page.getByText('first notification').first().waitFor();
+      await page.locator('.readable').getByText(`alertname = ${alert}`).waitFor();
+      await page.locator('summary', { hasText: 'Request' }).click();
       await page.locator('pre').getByText(`"alertname": "${alert}"`).waitFor();
       await expectUsable(page);
       await page.getByRole('link', { name: 'All alerts at that time' }).click();

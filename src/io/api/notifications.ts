@@ -74,6 +74,11 @@ export const messageSchema = z.object({
       z.object({
         to: z.string().describe('The host, or the addresses.'),
         text: z.string().describe('The body without secrets, cut where it is long.'),
+        readable: z
+          .object({ title: z.string(), text: z.string() })
+          .describe(
+            'What its reader sees; for a body of data, its alerts in words. Either may be empty.',
+          ),
       }),
     )
     .readonly(),

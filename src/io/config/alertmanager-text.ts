@@ -11,15 +11,17 @@ import { isFields, Scalar, type Value } from '../schema/tree.ts';
 import { HiddenTexts } from './hidden-texts.ts';
 import { ALERTMANAGER_SECTIONS } from './sections.ts';
 import { PROMISE_KEYS } from './sections/receivers.ts';
-import { isSecret, SECRET, withoutUrlSecrets } from './redact.ts';
+import { isPlainTopic, isSecret, SECRET, withoutUrlSecrets } from './redact.ts';
 import { parseYaml } from './files/yaml.ts';
 
 /** Sections that we ignore do not belong to Alertmanager's file, like our own sections. */
 const SECTIONS: ReadonlySet<string> = new Set(Object.keys(ALERTMANAGER_SECTIONS));
 
+const RECEIVER_KEYS = [...PROMISE_KEYS, 'ntfy_configs', 'twilio_configs'];
+
 /** Whether the key at the end of this path is one that we add to a route or a receiver. */
 function isOwnKey([section, ...keys]: readonly string[]): boolean {
-  if (section === 'receivers') return keys.length === 1 && PROMISE_KEYS.includes(keys[0] ?? '');
+  if (section === 'receivers') return keys.length === 1 && RECEIVER_KEYS.includes(keys[0] ?? '');
   const isOfRoute = section === 'route' && keys.slice(0, -1).every((key) => key === 'routes');
   return isOfRoute && keys.at(-1) === 'escalation';
 }
@@ -38,7 +40,8 @@ export function alertmanagerConfig(source: string): string {
 /** Collects each text in the place of a secret. */
 function collect(value: Value, keys: readonly string[], hidden: boolean, secrets: string[]): void {
   if (value instanceof Scalar) {
-    if (hidden && value.text !== SECRET) secrets.push(value.text);
+    if (hidden && value.text !== SECRET && !isPlainTopic(keys, value.text))
+      secrets.push(value.text);
   } else if (isFields(value)) {
     for (const [key, inner] of Object.entries(value)) {
       const path = [...keys, key];

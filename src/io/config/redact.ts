@@ -45,6 +45,7 @@ const FREE_MAPS = /^((external_)?labels|annotations|match|match_re|(source|targe
 
 class SecretFinder {
   readonly scalars = new Set<Scalar>();
+  readonly #words = new Set<unknown>();
   readonly #anchors = new Map<string, unknown>();
 
   noteAnchor(node: unknown): void {
@@ -53,7 +54,7 @@ class SecretFinder {
   }
 
   texts(): readonly string[] {
-    return [...this.scalars].map(scalarText);
+    return [...this.scalars].filter((scalar) => !this.#words.has(scalar)).map(scalarText);
   }
 
   walk(node: unknown, keys: readonly string[]): void {
@@ -61,6 +62,7 @@ class SecretFinder {
     if (!isMap(node)) return;
     for (const { key, value } of node.items) {
       const path = [...keys, isScalar(key) ? scalarText(key) : ''];
+      if (isScalar(value) && isPlainTopic(path, scalarText(value))) this.#words.add(value);
       if (isSecret(path)) this.#mark(value, new Set());
       else this.walk(value, path);
     }
@@ -85,6 +87,11 @@ export function isSecret(keys: readonly string[]): boolean {
   if (keys.at(-2) === 'http_headers') return SECRET_HEADER.test(key);
   if (key === 'slack_api_url') return true;
   return keys.some((above) => SECRET_KEYS_OF.get(above)?.includes(key));
+}
+
+/** A topic such as `alerts` is hidden only in its place: elsewhere it is a name, a label or a part of a key. */
+export function isPlainTopic(keys: readonly string[], text: string): boolean {
+  return keys.at(-1) === 'topic' && /^[a-z_-]+$/.test(text);
 }
 
 function withoutRanges(source: string, scalars: ReadonlySet<Scalar>): string {

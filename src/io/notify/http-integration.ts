@@ -18,7 +18,7 @@ import { problemOf } from '../http-client/errors.ts';
 import type { Headers } from '../http-client/head.ts';
 import { logIn } from '../http-client/oauth2.ts';
 import { namesFile, readHttpSettings, type HttpSettings } from '../http-client/settings.ts';
-import type { Delivery, DeliveryResult, RenderedMessage } from '../ports/notifier.ts';
+import type { Delivery, DeliveryResult, ReadableMessage } from '../ports/notifier.ts';
 import { TemplateError } from '../template/errors.ts';
 import { AttemptLimit } from './attempt-limit.ts';
 import type { BodyReservation } from './body-memory.ts';
@@ -33,7 +33,8 @@ import type {
 } from './integration.ts';
 import { turnToRender } from '../lib/long-work.ts';
 import type { NotificationTexts } from './notification-texts.ts';
-import { blankOut, blankOutCut, secretsOfUrl } from './redaction.ts';
+import { alertsInWords, renderedMessage, type Reading } from './readable-message.ts';
+import { secretsOfUrl } from './redaction.ts';
 
 /** What the settings of each of them have. */
 export interface HttpIntegrationSettings {
@@ -55,6 +56,8 @@ export interface HttpMessage {
   readonly secrets?: readonly string[];
   /** Whether it is only a query: it notifies nobody, so it may always be repeated. */
   readonly isQuestion?: boolean;
+  /** What its reader sees, where `reading` cannot find that in the body. */
+  readonly readable?: ReadableMessage;
   /** What to send in its place, in the same attempt, after this answer; null if nothing else can help. */
   readonly instead?: (answer: HttpAnswer) => HttpMessage | null | Promise<HttpMessage | null>;
 }
@@ -88,6 +91,8 @@ interface HttpReceiver<Settings extends HttpIntegrationSettings> {
    * {@link UnusableSetting}, {@link UnsendableText}, `TemplateError` and {@link KnownWhenSent}.
    */
   readonly url: (settings: Settings, texts?: NotificationTexts) => Promise<URL>;
+  /** For previews; unless given, they describe the alerts. */
+  readonly reading?: Reading;
 }
 
 export interface HttpIntegration<
@@ -124,6 +129,8 @@ export interface HttpDialogue<
     settings: Settings,
     context: AttemptContext,
   ) => Promise<Judgement>;
+  /** The request that has the message, without asking the receiver. */
+  readonly preview: HttpIntegration<Settings>['message'];
 }
 
 const UNAUTHORIZED = 401;
@@ -132,8 +139,9 @@ export function httpIntegration<Settings extends HttpIntegrationSettings>(
   definition: HttpIntegration<Settings>,
 ): Integration<Settings> {
   const { message, judge, ...receiver } = definition;
-  const dialogue = httpDialogue({
+  return httpDialogue({
     ...receiver,
+    preview: message,
     converse: async (ask, delivery, settings, { room, texts }) => {
       const messages = listOf(await message(delivery, settings, texts, room));
       let judgement: Judgement = { result: 'delivered', detail: 'nothing to send' };
@@ -146,14 +154,6 @@ export function httpIntegration<Settings extends HttpIntegrationSettings>(
       return judgement;
     },
   });
-  return {
-    ...dialogue,
-    render: async (delivery, settings, { room, texts }) => {
-      const home = await receiver.url(settings, texts);
-      const messages = listOf(await message(delivery, settings, texts, room));
-      return messages.map((each) => renderedMessage(each, home));
-    },
-  };
 }
 
 async function lastAnswer(message: HttpMessage, ask: Ask): Promise<HttpAnswer> {
@@ -164,31 +164,6 @@ async function lastAnswer(message: HttpMessage, ask: Ask): Promise<HttpAnswer> {
 
 function listOf(made: HttpMessage | readonly HttpMessage[]): readonly HttpMessage[] {
   return 'headers' in made ? [made] : made;
-}
-
-/** Characters of a message that people are shown. */
-const SHOWN_MAX = 64 * 1024;
-
-function renderedMessage(message: HttpMessage, home: URL): RenderedMessage {
-  const { body, secrets = [], url = home } = message;
-  const text = body === null ? '' : readableBody(body);
-  const hidden = [...secretsOfUrl(home), ...secretsOfUrl(url), ...secrets];
-  const isCut = text.length > SHOWN_MAX;
-  const shown = isCut ? blankOutCut(text.slice(0, SHOWN_MAX), hidden) : blankOut(text, hidden);
-  return { to: url.host, text: shown.toWellFormed() };
-}
-
-/** Bytes of a body that are read for people: more than {@link SHOWN_MAX} characters take. */
-const READ_BYTES_MAX = 4 * SHOWN_MAX;
-
-/** JSON over several lines; everything else, and the start of a large body, as it is. */
-function readableBody(body: Uint8Array): string {
-  const text = Buffer.from(body.subarray(0, READ_BYTES_MAX)).toString();
-  try {
-    return JSON.stringify(JSON.parse(text), null, 2);
-  } catch {
-    return text;
-  }
 }
 
 export function httpDialogue<Settings extends HttpIntegrationSettings>(
@@ -242,6 +217,18 @@ export function httpDialogue<Settings extends HttpIntegrationSettings>(
         limit.stop();
         ends.release();
       }
+    },
+    render: async (delivery, settings, { room, texts }) => {
+      const home = await definition.url(settings, texts);
+      const messages = listOf(await definition.preview(delivery, settings, texts, room));
+      return messages.map(({ body, readable, secrets = [], url = home }) =>
+        renderedMessage(
+          { body, url },
+          // Not those of its own URL, which for Pushover has the whole message.
+          [...secretsOfUrl(home), ...secrets],
+          (at) => readable ?? definition.reading?.(at, texts) ?? alertsInWords(texts),
+        ),
+      );
     },
     probe: async (settings, context, signal) => {
       try {

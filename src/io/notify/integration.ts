@@ -96,7 +96,7 @@ export interface Integration<Settings> {
   ): Promise<DeliveryResult>;
   /** Whether a connection to the receiver can be made, without a request. Never rejects. */
   probe(settings: Settings, context: IntegrationContext, signal: Cancellation): Promise<boolean>;
-  /** What `send` would send, without secrets; left out where that depends on answers of the receiver. */
+  /** What `send` would send, without secrets. */
   render?(
     delivery: Delivery,
     settings: Settings,

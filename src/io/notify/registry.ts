@@ -11,6 +11,7 @@ import { jira } from './jira/jira.ts';
 import { mattermost } from './mattermost/mattermost.ts';
 import { msteams } from './msteams/msteams.ts';
 import { msteamsv2 } from './msteamsv2/msteamsv2.ts';
+import { ntfy } from './ntfy/ntfy.ts';
 import { opsgenie } from './opsgenie/opsgenie.ts';
 import { pagerduty } from './pagerduty/pagerduty.ts';
 import { pushover } from './pushover/pushover.ts';
@@ -18,6 +19,7 @@ import { rocketchat } from './rocketchat/rocketchat.ts';
 import { slack } from './slack/slack.ts';
 import { sns } from './sns/sns.ts';
 import { telegram } from './telegram/telegram.ts';
+import { twilio } from './twilio/twilio.ts';
 import { victorops } from './victorops/victorops.ts';
 import { webex } from './webex/webex.ts';
 import { webhook } from './webhook/webhook.ts';
@@ -31,6 +33,7 @@ export const INTEGRATIONS: readonly Integration<unknown>[] = [
   mattermost,
   msteams,
   msteamsv2,
+  ntfy,
   opsgenie,
   pagerduty,
   pushover,
@@ -38,6 +41,7 @@ export const INTEGRATIONS: readonly Integration<unknown>[] = [
   slack,
   sns,
   telegram,
+  twilio,
   victorops,
   webex,
   webhook,

@@ -89,6 +89,14 @@ export interface Notifier {
 export interface RenderedMessage {
   /** The host, or the addresses. */
   readonly to: string;
-  /** A long text is cut. */
+  /** The body of the request; a long one is cut. */
+  readonly text: string;
+  readonly readable: ReadableMessage;
+}
+
+/** What the reader of a message sees. */
+export interface ReadableMessage {
+  /** Empty where the service has none. */
+  readonly title: string;
   readonly text: string;
 }

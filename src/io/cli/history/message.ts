@@ -10,6 +10,7 @@ import { entries, get } from '../../../projections/store/table.ts';
 import type { State } from '../../../projections/state.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { recordedMessage } from '../../daemon/history/recorded-message.ts';
+import type { RenderedMessage } from '../../ports/notifier.ts';
 import { entryUpTo } from '../../replay/recording/range.ts';
 import { recordedState, type Recording } from '../../replay/recording/recording.ts';
 import { Replay } from '../../replay/recording/run.ts';
@@ -137,12 +138,20 @@ async function printMessage(
     const document = { schema: 'tocsin.message/1', notification: id, at: timeText(found.at) };
     await out.lines([JSON.stringify({ ...document, ...message }, null, 2)]);
   } else {
-    await out.lines(messages.flatMap(({ text, to }) => [`${id} to ${to}`, text]));
+    await out.lines(messages.flatMap((each) => messageLines(id, each)));
   }
   await diagnostics.lines((found.replay?.damages ?? []).map((damage) => `damaged: ${damage}`));
   if (problem !== null) await diagnostics.lines([`error: ${id} has no text: ${problem}`]);
   if (problem !== null) return EXIT.refused;
   return found.replay === undefined ? EXIT.ok : exitOf(found.replay);
+}
+
+/** What the reader sees, then the body, which for a mail is readable itself. */
+function messageLines(id: string, { readable, text, to }: RenderedMessage): readonly string[] {
+  const head = `${id} to ${to}`;
+  if (text.startsWith('Subject: ')) return [head, text];
+  const parts = [readable.title, readable.text].filter((part) => part !== '');
+  return [head, ...parts.flatMap((part) => [part, '']), 'Request:', text];
 }
 
 /**

@@ -8,6 +8,7 @@ import { httpIntegration, judgeByStatus, readUrl, type HttpMessage } from '../ht
 import { markedText } from '../incident.ts';
 import { cutTitle, unlessBlank } from '../fitted-fields.ts';
 import { cutAsAlertmanager, cutText, inRunes } from '../text-limits.ts';
+import { readingOf } from '../readable-message.ts';
 import { discordSchema } from './schema.ts';
 
 const LIMITS = {
@@ -22,6 +23,7 @@ const COLORS = { firing: 10_038_562, resolved: 3_066_993 };
 export const discord = httpIntegration({
   schema: discordSchema,
   repeatability: 'marked',
+  reading: readingOf('embeds.0.title', 'content', 'embeds.0.description'),
   url: async (settings) => {
     const url = await readUrl('webhook_url', settings.webhook_url, settings.webhook_url_file);
     // Without it Discord answers 204 also for a message that it does not save.

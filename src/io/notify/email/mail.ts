@@ -111,7 +111,11 @@ export function readableMail(settings: EmailSettings, texts: NotificationTexts):
   const { htmlPart, textPart } = partsOf(settings, texts);
   const body = textPart === '' ? textOfHtml(htmlPart) : textPart;
   const title = texts.text(subject?.[1] ?? DEFAULT_SUBJECT);
-  return { to: texts.exact(settings.to ?? ''), text: `Subject: ${title}\n\n${body}` };
+  return {
+    to: texts.exact(settings.to ?? ''),
+    text: `Subject: ${title}\n\n${body}`,
+    readable: { title: title.trim(), text: body.trim() },
+  };
 }
 
 /** The HTML as plain text. */

@@ -7,8 +7,10 @@
  */
 
 import type { Delivery } from '../../ports/notifier.ts';
+import { goJson } from '../go-json.ts';
 import { httpDialogue, readUrl, type Judgement } from '../http-integration.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
+import { readingOf } from '../readable-message.ts';
 import { JiraClient, Refused, type Issue } from './client.ts';
 import { incidentLabel, issueFields, type JiraSettings } from './issue.ts';
 import { jiraSchema } from './schema.ts';
@@ -22,7 +24,17 @@ const SEARCH_PAUSE_MS = 3_000;
 export const jira = httpDialogue({
   schema: jiraSchema,
   repeatability: 'freely',
+  reading: readingOf(
+    'fields.summary',
+    'fields.description',
+    'fields.description.content.*.content.*.text',
+  ),
   url: (settings) => readUrl('api_url', settings.api_url, undefined),
+  // Whether the issue is created or updated depends on a search.
+  preview: (delivery, settings, texts) => ({
+    headers: {},
+    body: Buffer.from(goJson({ fields: issueFields(delivery, settings, texts, true) })),
+  }),
   converse: async (ask, delivery, settings, { texts }) => {
     const home = await readUrl('api_url', settings.api_url, undefined);
     const client = new JiraClient(ask, home, settings.api_type, texts.adjustments);

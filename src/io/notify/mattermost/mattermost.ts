@@ -11,6 +11,7 @@ import type { NotificationTexts } from '../notification-texts.ts';
 import { optionalText, type OptionalText } from '../optional-text.ts';
 import { smallerIfRefused } from '../smaller-message.ts';
 import { cutAsAlertmanager, cutMessage, cutText, inRunes } from '../text-limits.ts';
+import { readingOf } from '../readable-message.ts';
 import { mattermostSchema } from './schema.ts';
 
 type MattermostSettings = ReturnType<typeof mattermostSchema.stored.parse>;
@@ -24,6 +25,14 @@ const SIZES = [Infinity, 4_000] as const;
 export const mattermost = httpIntegration({
   schema: mattermostSchema,
   repeatability: 'marked',
+  reading: readingOf(
+    'attachments.0.title',
+    'text',
+    'attachments.*.pretext',
+    'attachments.*.text',
+    'attachments.*.fields.*.*',
+    'attachments.*.footer',
+  ),
   url: (settings) => readUrl('webhook_url', settings.webhook_url, settings.webhook_url_file),
   message: ({ notification }, settings, texts) => {
     const whole = messageBody(notification, settings, texts);

@@ -6,6 +6,7 @@
 import { httpIntegration, readUrl } from '../http-integration.ts';
 import { markedText } from '../incident.ts';
 import { judgeTeams, teamsMessage, type CardTexts } from '../teams.ts';
+import { readingOf } from '../readable-message.ts';
 import { msteamsv2Schema } from './schema.ts';
 
 const COLORS = { firing: 'Attention', resolved: 'Good' };
@@ -13,6 +14,7 @@ const COLORS = { firing: 'Attention', resolved: 'Good' };
 export const msteamsv2 = httpIntegration({
   schema: msteamsv2Schema,
   repeatability: 'marked',
+  reading: readingOf('attachments.0.content.body.0.text', 'attachments.0.content.body.1.text'),
   url: (settings) => readUrl('webhook_url', settings.webhook_url, settings.webhook_url_file),
   message: ({ notification }, settings, texts) => {
     const title = markedText(notification, texts.text(settings.title));

@@ -16,6 +16,7 @@ import { incidentKey } from '../incident.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
 import { optionalText } from '../optional-text.ts';
 import { cutMessage, cutText, inRunes, inUnits } from '../text-limits.ts';
+import { readingOf } from '../readable-message.ts';
 import { opsgenieSchema } from './schema.ts';
 
 type OpsgenieSettings = ReturnType<typeof opsgenieSchema.stored.parse>;
@@ -42,6 +43,7 @@ const RESPONDER_TYPES = ['team', 'user', 'escalation', 'schedule'];
 export const opsgenie = httpIntegration({
   schema: opsgenieSchema,
   repeatability: 'freely',
+  reading: readingOf('message', 'description'),
   url: (settings) => readUrl('api_url', settings.api_url, undefined),
   message: async (delivery, settings, texts) => {
     const { exact, data } = texts;

@@ -21,6 +21,7 @@ import type { NotificationTexts } from '../notification-texts.ts';
 import { optionalText } from '../optional-text.ts';
 import { renderedTrees } from '../template-tree.ts';
 import { inJsonBytes, inRunes } from '../text-limits.ts';
+import { alertsInWords } from '../readable-message.ts';
 import { pagerdutySchema } from './schema.ts';
 
 type PagerdutySettings = ReturnType<typeof pagerdutySchema.stored.parse>;
@@ -46,6 +47,10 @@ const DETAILS_REMOVED =
 export const pagerduty = httpIntegration({
   schema: pagerdutySchema,
   repeatability: 'freely',
+  reading: (at, texts) => {
+    const words = alertsInWords(texts);
+    return { ...words, title: at('payload.summary', 'description') || words.title };
+  },
   url: (settings) =>
     isVersion1(settings)
       ? Promise.resolve(new URL(V1_URL))

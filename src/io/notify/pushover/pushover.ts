@@ -16,6 +16,7 @@ import type { NotificationTexts } from '../notification-texts.ts';
 import { cutTitle } from '../fitted-fields.ts';
 import { cutAsAlertmanager, cutText, inRunes } from '../text-limits.ts';
 import { paced } from './pace.ts';
+import { readingOf } from '../readable-message.ts';
 import { pushoverSchema } from './schema.ts';
 
 type PushoverSettings = ReturnType<typeof pushoverSchema.stored.parse>;
@@ -36,6 +37,7 @@ export const pushover = paced(
   httpIntegration({
     schema: pushoverSchema,
     repeatability: 'marked',
+    reading: readingOf('title', 'message'),
     url: () => Promise.resolve(new URL(API_URL)),
     message: async ({ notification }, settings, texts) => {
       const { exact, text, html } = texts;

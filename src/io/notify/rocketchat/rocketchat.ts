@@ -21,6 +21,7 @@ import { optionalText } from '../optional-text.ts';
 import { smallerIfRefused } from '../smaller-message.ts';
 import { cutTitle } from '../fitted-fields.ts';
 import { cutMessage, inRunes, inUnits } from '../text-limits.ts';
+import { readingOf } from '../readable-message.ts';
 import { rocketchatSchema } from './schema.ts';
 
 type RocketchatSettings = ReturnType<typeof rocketchatSchema.stored.parse>;
@@ -33,6 +34,7 @@ const SIZES = [Infinity, 5_000, 1_000] as const;
 export const rocketchat = httpIntegration({
   schema: rocketchatSchema,
   repeatability: 'marked',
+  reading: readingOf('attachments.0.title', 'attachments.0.text', 'attachments.0.fields.*.*'),
   url: async (settings) => {
     const url = await readUrl('api_url', settings.api_url, undefined);
     url.pathname = `${url.pathname.replace(/\/+$/, '')}/api/v1/chat.postMessage`;

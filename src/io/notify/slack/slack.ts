@@ -25,6 +25,7 @@ import type { NotificationTexts } from '../notification-texts.ts';
 import { optionalText, type OptionalText } from '../optional-text.ts';
 import { cutTitle } from '../fitted-fields.ts';
 import { cutMessage, inRunes, type TextLimit } from '../text-limits.ts';
+import { readingOf } from '../readable-message.ts';
 import { slackSchema } from './schema.ts';
 
 type SlackSettings = ReturnType<typeof slackSchema.stored.parse>;
@@ -67,6 +68,14 @@ const TRANSIENT = new Map<unknown, Verdict>([
 export const slack = httpIntegration({
   schema: slackSchema,
   repeatability: 'marked',
+  reading: readingOf(
+    'attachments.0.title',
+    'text',
+    'attachments.*.pretext',
+    'attachments.*.text',
+    'attachments.*.fields.*.*',
+    'attachments.*.footer',
+  ),
   url: urlOf,
   message: async (delivery, settings, texts) => {
     const { channel, ts } = (settings.update_message ? delivery.receipt : undefined) ?? {};

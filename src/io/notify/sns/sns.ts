@@ -13,6 +13,7 @@ import type { NotificationTexts } from '../notification-texts.ts';
 import { withAwsDefaults } from './aws-defaults.ts';
 import { awsLogin, type AwsLogin } from './credentials.ts';
 import { publication } from './publication.ts';
+import { readingOf } from '../readable-message.ts';
 import { snsSchema, type SnsSettings } from './schema.ts';
 import { awsEncoded, signed } from './sigv4.ts';
 
@@ -25,7 +26,12 @@ const STALE = /^(?:ExpiredToken|InvalidClientTokenId)/;
 const dialogue = httpDialogue<SnsSettings & { readonly login?: AwsLogin }>({
   schema: snsSchema,
   repeatability: 'marked',
+  reading: readingOf('Subject', 'Message'),
   url: (settings, texts) => Promise.resolve(endpointOf(settings, texts)),
+  preview: (delivery, settings, texts) => ({
+    headers: {},
+    body: Buffer.from(formOf(publication(delivery, settings, texts))),
+  }),
   converse: async (ask, delivery, settings, { texts, clock }): Promise<Judgement> => {
     const { credentials, forget } = settings.login as AwsLogin;
     const { region = '', service_name: service = 'sns' } = settings.sigv4 ?? {};

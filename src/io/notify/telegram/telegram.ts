@@ -49,6 +49,10 @@ const REVISIONS_MAX = 3;
 export const telegram = httpIntegration({
   schema: telegramSchema,
   repeatability: 'marked',
+  reading: (at) => ({
+    title: '',
+    text: at('parse_mode') === '' ? at('text') : plainText(at('text'), at('parse_mode')),
+  }),
   url: (settings) => readUrl('api_url', settings.api_url, undefined),
   message: async ({ notification }, settings, texts) => {
     const token = await readSecret('bot_token', settings.bot_token, settings.bot_token_file);

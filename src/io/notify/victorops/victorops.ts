@@ -17,6 +17,7 @@ import { readSecret } from '../http-settings.ts';
 import { incidentKey } from '../incident.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
 import { cutAsAlertmanager, cutText, inRunes, inUnits } from '../text-limits.ts';
+import { readingOf } from '../readable-message.ts';
 import { victoropsSchema } from './schema.ts';
 
 const MESSAGE = inRunes(20_480);
@@ -27,6 +28,7 @@ const FIELD = inUnits(1_024);
 export const victorops = httpIntegration({
   schema: victoropsSchema,
   repeatability: 'freely',
+  reading: readingOf('entity_display_name', 'state_message'),
   url: (settings) => readUrl('api_url', settings.api_url, undefined),
   message: async ({ notification }, settings, texts) => {
     const { exact, text } = texts;

@@ -9,6 +9,7 @@ import { markedText } from '../incident.ts';
 import { smallerIfRefused } from '../smaller-message.ts';
 import { unlessBlank } from '../fitted-fields.ts';
 import { cutAsAlertmanager, cutMessage, inBytes } from '../text-limits.ts';
+import { readingOf } from '../readable-message.ts';
 import { webexSchema } from './schema.ts';
 
 /** Bytes that Webex takes. */
@@ -23,6 +24,7 @@ const LOCKED = 423;
 export const webex = httpIntegration({
   schema: webexSchema,
   repeatability: 'marked',
+  reading: readingOf('', 'markdown'),
   url: (settings) => readUrl('api_url', settings.api_url, undefined),
   message: ({ notification }, settings, texts) => {
     const whole = markedText(

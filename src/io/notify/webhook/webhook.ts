@@ -19,6 +19,7 @@ import { inParts } from '../../lib/long-work.ts';
 import { renderedTree } from '../template-tree.ts';
 import { limitedPayload } from './limited-payload.ts';
 import { webhookPayload } from './payload.ts';
+import { alertsInWords } from '../readable-message.ts';
 import { webhookSchema } from './schema.ts';
 
 const TOO_LARGE = 413;
@@ -29,6 +30,11 @@ const SMALLER_BYTES_MAX = 1_000_000;
 export const webhook = httpIntegration({
   schema: webhookSchema,
   repeatability: 'same-id',
+  reading: (at, texts) => {
+    // A `payload` usually is a message for a chat.
+    const text = at('text', 'message', 'content', 'body');
+    return text === '' ? alertsInWords(texts) : { title: at('title'), text };
+  },
   url: async ({ url, url_file: file }, texts) => {
     const template = url ?? (await readSecretFile('url_file', file ?? ''));
     if (!template.includes('{{')) return readUrl('url', url, file);

@@ -23,6 +23,7 @@ import { optionalText } from '../optional-text.ts';
 import { TemporaryValues } from '../../lib/temporary-values.ts';
 import { unlessBlank } from '../fitted-fields.ts';
 import { cutMessage, inBytes } from '../text-limits.ts';
+import { readingOf } from '../readable-message.ts';
 import { wechatSchema } from './schema.ts';
 
 type WechatSettings = ReturnType<typeof wechatSchema.stored.parse>;
@@ -45,7 +46,12 @@ const tokens = new TemporaryValues<string>();
 export const wechat = httpDialogue({
   schema: wechatSchema,
   repeatability: 'marked',
+  reading: readingOf('', 'text.content', 'markdown.content'),
   url: (settings) => readUrl('api_url', settings.api_url, undefined),
+  preview: (delivery, settings, texts) => ({
+    headers: {},
+    body: Buffer.from(goJson(messageBody(delivery, settings, texts))),
+  }),
   converse: async (ask, delivery, settings, { texts, clock }) => {
     const secret = await readSecret('api_secret', settings.api_secret, settings.api_secret_file);
     const source = await wechatUrl(settings, 'gettoken', {

@@ -186,14 +186,21 @@ function Message({ id, index, status }: NotificationAnswer) {
       <h2>Message</h2>
       {value === null && (problem === null ? <Loading /> : <Problem message={problem} />)}
       {value?.problem && <p class="soft">It cannot be shown: {value.problem}.</p>}
-      {value?.messages.map(({ text, to }, place) => (
+      {value?.messages.map(({ readable, text, to }, place) => (
         <figure key={place}>
           <figcaption class="soft small">
             to <bdi>{to}</bdi>
             {!value.isExact && ', made of the alerts as they are now'}
             {value.missing > 0 && `, without ${value.missing} that are forgotten`}
           </figcaption>
-          <pre tabIndex={0}>{text}</pre>
+          <div class="readable" tabIndex={0} dir="auto">
+            {readable.title !== '' && <strong>{readable.title}</strong>}
+            {readable.text}
+          </div>
+          <details>
+            <summary class="soft small">Request</summary>
+            <pre tabIndex={0}>{text}</pre>
+          </details>
         </figure>
       ))}
     </section>

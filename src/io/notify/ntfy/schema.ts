@@ -1,0 +1,64 @@
+/** The settings of `ntfy_configs`, which Alertmanager does not have. */
+
+import { exclusive, maybe, refuse, templated, url } from '../../schema/fields.ts';
+import { integrationSchema, isGiven, plainText } from '../integration-schema.ts';
+
+export const TOPIC = /^[\w-]{1,64}$/;
+export const TOPIC_RULE = 'must be 1 to 64 letters, digits, - and _';
+
+const PRIORITIES = ['min', 'low', 'default', 'high', 'max'];
+
+/** 1 to 5, from a number or one of ntfy's names; null for any other text. */
+export function priorityOf(text: string): number | null {
+  const word = text.trim().toLowerCase();
+  if (/^[1-5]$/.test(word)) return Number(word);
+  return PRIORITIES.indexOf(word === 'urgent' ? 'max' : word) + 1 || null;
+}
+
+const template = maybe(templated);
+
+export const ntfySchema = integrationSchema({
+  type: 'ntfy',
+  sendResolved: true,
+  // Without access control, whoever knows the topic can read its messages and use their links.
+  secretKeys: ['token', 'topic'],
+  keys: {
+    api_url: maybe(url),
+    topic: template,
+    topic_file: plainText,
+    token: plainText,
+    token_file: plainText,
+    title: template,
+    message: template,
+    priority: template,
+    tags: template,
+    click: template,
+  },
+  defaults: {
+    api_url: 'https://ntfy.sh/',
+    title: '{{ template "ntfy.default.title" . }}',
+    message: '{{ template "ntfy.default.message" . }}',
+    priority: '{{ template "ntfy.default.priority" . }}',
+    tags: '{{ template "ntfy.default.tags" . }}',
+    click: '{{ template "ntfy.default.click" . }}',
+  },
+  check: (given, context) => {
+    const { http_config: http, priority = '', topic = '' } = given;
+    const isFixed = (text: string): boolean => text !== '' && !text.includes('{{');
+    exclusive(context, given, ['topic', 'topic_file']);
+    exclusive(context, given, ['token', 'token_file']);
+    if (!isGiven(topic, given.topic_file)) {
+      refuse(context, [], 'one of topic or topic_file must be configured', 'add topic: NAME');
+    }
+    if (isFixed(topic) && !TOPIC.test(topic)) {
+      refuse(context, ['topic'], TOPIC_RULE, 'the server belongs in api_url');
+    }
+    if (isFixed(priority) && priorityOf(priority) === null) {
+      refuse(context, ['priority'], 'is not a priority', `use 1 to 5, or ${PRIORITIES.join(', ')}`);
+    }
+    const login = http?.basic_auth ?? http?.authorization;
+    if (login !== undefined && isGiven(given.token, given.token_file)) {
+      refuse(context, ['http_config'], 'has a login, and there is a token', 'keep one of them');
+    }
+  },
+});

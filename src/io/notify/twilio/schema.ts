@@ -1,0 +1,91 @@
+/** The settings of `twilio_configs`, which Alertmanager does not have. */
+
+import { exclusive, leaf, maybe, refuse, templated, url } from '../../schema/fields.ts';
+import { bad, good } from '../../lib/parsed.ts';
+import { integrationSchema, isGiven, plainText } from '../integration-schema.ts';
+
+const E_164 = /^\+[1-9]\d{1,14}$/;
+
+/** The number in E.164, without the signs that people write between its digits; null for no number. */
+export function phoneNumber(text: string): string | null {
+  const number = text.replace(/[\s().-]/g, '');
+  return E_164.test(number) ? number : null;
+}
+
+const NUMBER_HINT = "write it with its country code, such as '+4915112345678'";
+
+function matching(pattern: RegExp, message: string, hint: string) {
+  return maybe(leaf((value) => (pattern.test(value) ? good(value) : bad(message, hint))));
+}
+
+function sid(prefix: string) {
+  const pattern = new RegExp(`^${prefix}[0-9A-Za-z]{32}$`);
+  return matching(pattern, `must be ${prefix} and 32 characters`, "copy it from Twilio's console");
+}
+
+export const twilioSchema = integrationSchema({
+  type: 'twilio',
+  // Each message costs money, and a call wakes somebody.
+  sendResolved: false,
+  secretKeys: ['auth_token', 'api_key_secret'],
+  keys: {
+    api_url: maybe(url),
+    account_sid: sid('AC'),
+    auth_token: plainText,
+    auth_token_file: plainText,
+    api_key_sid: sid('SK'),
+    api_key_secret: plainText,
+    api_key_secret_file: plainText,
+    type: matching(/^(?:sms|call)$/, 'must be sms or call', 'the default is sms'),
+    from: plainText,
+    messaging_service_sid: sid('MG'),
+    to: maybe(templated),
+    message: maybe(templated),
+    voice: matching(/^[\w.-]{1,100}$/, 'is not the name of a voice', 'such as Polly.Amy'),
+    language: matching(/^[A-Za-z-]{2,20}$/, 'is not a language', 'such as en-GB'),
+  },
+  defaults: { api_url: 'https://api.twilio.com/', type: 'sms' },
+  check: (given, context) => {
+    const missing = (keys: string, example: string): void =>
+      refuse(context, [], `missing ${keys}`, `add ${example}`);
+    const { from = '', to = '' } = given;
+    const isCall = given.type === 'call';
+    if (given.account_sid === undefined) missing('account_sid', 'account_sid: AC…');
+    exclusive(context, given, [
+      'auth_token',
+      'auth_token_file',
+      'api_key_secret',
+      'api_key_secret_file',
+    ]);
+    if (isGiven(given.api_key_sid) !== isGiven(given.api_key_secret, given.api_key_secret_file)) {
+      refuse(context, [], 'api_key_sid and api_key_secret come together', 'add the other one');
+    } else if (!isGiven(given.api_key_sid, given.auth_token, given.auth_token_file)) {
+      missing('auth_token or auth_token_file', 'one of them, or api_key_sid with api_key_secret');
+    }
+    if (to === '') missing('to', "to: '+4915112345678'");
+    else if (!to.includes('{{') && phoneNumber(to) === null) {
+      refuse(context, ['to'], 'is not a phone number', NUMBER_HINT);
+    }
+    if (from === '' && (isCall || given.messaging_service_sid === undefined)) {
+      missing(
+        isCall ? 'from' : 'from or messaging_service_sid',
+        'from: with your number at Twilio',
+      );
+    }
+    // An SMS can also come from a short code or a name.
+    if (from !== '' && phoneNumber(from) === null && (isCall || !/^[\w &+-]{1,11}$/.test(from))) {
+      refuse(context, ['from'], 'is not a phone number', NUMBER_HINT);
+    }
+    for (const key of isCall
+      ? (['messaging_service_sid'] as const)
+      : (['voice', 'language'] as const)) {
+      if (given[key] === undefined) continue;
+      refuse(
+        context,
+        [key],
+        `needs type: ${isCall ? 'sms' : 'call'}`,
+        'remove it, or change the type',
+      );
+    }
+  },
+});
