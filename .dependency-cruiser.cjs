@@ -216,7 +216,7 @@ module.exports = {
       from: { path: '^src/io/cli/' },
       to: {
         path: '^src/io/',
-        pathNot: `^src/io/(api|cli|daemon|sim|config|disk|pipeline-test|replay|schema|snapshots|template)/|^src/io/${ports}`,
+        pathNot: `^src/io/(api|cli|daemon|sim|config|disk|pipeline-test|replay|schema|snapshots|template)/|^src/io/queries/schedules\\.ts$|^src/io/${ports}`,
       },
     },
     {
