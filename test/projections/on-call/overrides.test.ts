@@ -76,6 +76,14 @@ describe('an override', () => {
     expect(desk.until(hours(722)).state.overrides.size).toBe(0);
   });
 
+  it('is kept for as long when log time is set forward', () => {
+    const desk = open()
+      .append(override('a', 'ben', hours(0), hours(1)))
+      .dies();
+    const lead = { kind: 'lead', node: 'node-1', previousAt: START, stepMs: span('100d') } as const;
+    expect(ids(desk.wait('100d').append(lead))).toEqual(['a']);
+  });
+
   it('is refused by the fold beyond the limit of its schedule', () => {
     const many = Array.from({ length: OVERRIDES_PER_SCHEDULE_MAX + 1 }, (_, i) =>
       override(`o${i}`, 'cy', hours(i), hours(i + 1)),

@@ -51,7 +51,7 @@ export function oncallCommand(io: CommandIo): Command {
   listing('who', 'show who is on call now, and until when')
     .argument('[schedule]', 'show only this schedule')
     .action((name: string | undefined, flags: ListFlags) => print(who(name, flags)));
-  listing('shifts', 'list the shifts of a schedule')
+  listing('shifts', 'show the shifts of a schedule')
     .argument('<schedule>', 'name of the schedule')
     .option('--from <time>', 'start of the range (default: now)', parseTime)
     .option('--to <time>', 'end of the range (default: 4 weeks later)', parseTime)

@@ -68,6 +68,6 @@ export function readInstant(key: string, text: string): Parsed<number> {
   const written = text.toUpperCase().replace(/ (?=\d\d:\d\d$)/, '+');
   const at = /(?:Z|[+-]\d\d:\d\d)$/.test(written) ? readTime(written) : null;
   if (at !== null && at > 0 && at < TIME_MAX) return good(at);
-  const hint = 'write one after 1970 with its zone, such as 2027-01-05T09:00:00+01:00';
+  const hint = 'write one between 1970 and 9999 with its zone, such as 2027-01-05T09:00:00+01:00';
   return bad(`${key} is not an RFC 3339 time`, hint);
 }
