@@ -6,7 +6,7 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { PushedAlert } from '../../src/commands/alerts.ts';
 import type { Command } from '../../src/commands/command.ts';
-import { labelsFrom } from '../../src/commands/labels.ts';
+import { fingerprint, labelsFrom } from '../../src/commands/labels.ts';
 import { localTimeIn } from '../../src/io/lib/time/zone.ts';
 import { SeriesExpiry } from '../../src/io/node/admission/series-expiry.ts';
 import type { Outcomes } from '../../src/io/replay/what-if/outcome-models.ts';
@@ -46,7 +46,11 @@ const MODEL = config({
       route({ when: ['alertname="JobFailed"'], by: ['pod'], interval: '12h' }),
     ],
   }),
-  receivers: [receiver('team', true, true), receiver('down', true, true), receiver('sound')],
+  receivers: [
+    receiver('team', true, true),
+    { ...receiver('down', true, true), digest: { limit: 1_000, perMs: span('7d'), except: [] } },
+    receiver('sound'),
+  ],
   checks: [
     check({ series: 'pods.*.cpu', for: '10m' }),
     check({ name: 'Silent', series: 'pods.*.cpu', missing: '2h' }),
@@ -160,6 +164,18 @@ function silences(hour: number, at: number): readonly Command[] {
   }));
 }
 
+function ack(labels: Readonly<Record<string, string>>): Command {
+  const taken = [fingerprint(labelsFrom(Object.entries(labels)))];
+  return {
+    kind: 'ack',
+    alerts: taken,
+    author: 'ana',
+    comment: '',
+    durationMs: null,
+    before: 2 ** 40,
+  };
+}
+
 /** Pods live for two hours. */
 function eachHour(cluster: Cluster, hour: number): readonly Command[] {
   const at = cluster.now;
@@ -180,6 +196,7 @@ function eachHour(cluster: Cluster, hour: number): readonly Command[] {
     alerts('Crashing', ['lasting', ...podsOf(hour, 2)], at, 1.5 * HOUR),
     alerts('JobFailed', podsOf(hour + 1, 2).slice(1), at, 0.5 * HOUR),
     ...silences(hour, at),
+    ack({ alertname: 'Crashing', pod: podsOf(hour, 2)[1] ?? '' }),
     // So many that the audit events reach their limit within ten days.
     ...Array<Command>(18).fill({ kind: 'admin', action: 'backup', subject: 'node-1', detail: '' }),
   ];
@@ -201,6 +218,7 @@ function eachDay(hour: number, at: number): readonly Command[] {
   return [
     { kind: 'config', origin: 'tocsin.yml', source: '', externalUrl: null, config: model },
     { kind: 'polls', node: 'node-1', results },
+    { kind: 'linkKey', key: name },
     // The usual 30 days would outlast the test.
     { ...override(name, 'ana', at, at + HOUR), schedule: name, forgetAt: at + span('3d') },
     { kind: 'imported', group: name, receiver: 'team', expiresAt: at + span('365000d'), notified },
