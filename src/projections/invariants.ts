@@ -29,6 +29,8 @@
  *     has some unless it has no captures, and is listed by its check. A level fires exactly while its alert does.
  * 16. An alert counts exactly the groups that list it as departed. A held group is listed by the row of its digest, which
  *     has an open window or a digest that is not final.
+ * 17. Only a firing alert has an acknowledgement. An escalation belongs to a route with a policy, has a next step, lists
+ *     an integration once, and has notified an alert that still fires without an acknowledgement.
  */
 
 /* oxlint-disable walks/in-steps -- Tests and the simulator call these, and no node does. */
@@ -42,7 +44,8 @@ import { heartbeatTimer } from './heartbeats/heartbeats.ts';
 import { NOT_OURS } from './notifications/imported.ts';
 import { ruleIndexOf } from './prometheus/definitions.ts';
 import { ruleTimer } from './prometheus/evaluations.ts';
-import { ackTimer } from './on-call/acks.ts';
+import { routeOfGroup } from './match/routing.ts';
+import { ackTimer, isOccurrenceBefore } from './on-call/acks.ts';
 import { digestTimer } from './on-call/digest-windows.ts';
 import { offTickAt, offTickTimer } from './on-call/off-ticks.ts';
 import { firstForgetAt, overridesTimer } from './on-call/overrides.ts';
@@ -75,6 +78,7 @@ export function checkState(state: State): void {
   checkHeartbeats(state);
   checkAlertingRules(state);
   checkPromises(state);
+  checkEscalations(state);
 }
 
 /** 1. */
@@ -422,6 +426,28 @@ function checkPromises({ alerts, digests, groups, notifications }: State): void 
     counts.delete(key);
   }
   hold(16, counts.size === 0, `groups wait for ${counts.size} alerts that do not exist`);
+}
+
+/** 17. */
+function checkEscalations(state: State): void {
+  for (const [key] of entries(state.acks)) {
+    hold(
+      17,
+      get(state.alerts, key)?.resolved === false,
+      `${key} is acknowledged and does not fire`,
+    );
+  }
+  for (const [key, group] of entries(state.groups)) {
+    if (group.escalation === undefined) continue;
+    const { alerts, index, nextAt, reached } = group.escalation;
+    const hasPolicy = routeOfGroup(state, group).route.escalation !== undefined;
+    hold(17, hasPolicy && nextAt > 0, `the escalation of ${key} has no next step`);
+    const integrations = new Set(reached.map(({ integration }) => integration));
+    hold(17, integrations.size === reached.length, `${key} has reached an integration twice`);
+    const isOpen = (each: string): boolean =>
+      isOccurrenceBefore(get(state.alerts, each), index) && get(state.acks, each) === undefined;
+    hold(17, alerts.some(isOpen), `${key} escalates without an open alert`);
+  }
 }
 
 function hold(invariant: number, holds: boolean, otherwise: string): void {

@@ -47,6 +47,8 @@ const NO_PLAN: EscalationPlan = { change: undefined, reasons: new Map(), unstaff
 
 /** Alerts that are read between two pauses. */
 const ALERTS_PER_STEP = 1_024;
+/** An integration has one attempt at a time for a group; a step that meets one looks again after this time. */
+const BUSY_PAUSE_MS = 1_000;
 
 export function* planEscalation(each: EscalationCase): Steps<EscalationPlan> {
   const { firing, group, isTick, route, state } = each;
@@ -124,14 +126,36 @@ class Planner {
   #climbLadders(): void {
     for (const [key, reach] of this.#reached) {
       if (reach.dueAt === 0) continue;
-      if (reach.schedule !== null && this.#onCall(reach.schedule) !== receiverOfKey(key)) {
+      if (!this.#stillHolds(reach) && !this.#isReachedOtherwise(receiverOfKey(key))) {
         if (reach.status === 'waiting') this.#reached.delete(key);
         else this.#reached.set(key, { ...reach, dueAt: 0 });
       } else if (reach.dueAt <= this.#case.now) {
-        this.#reached.set(key, { ...reach, dueAt: 0, status: 'notified' });
-        this.reasons.set(key, 'escalation step');
+        this.#notify(reach, 'escalation step');
       }
     }
+  }
+
+  /** False after the end of the shift by which its person was reached. */
+  #stillHolds({ integration, schedule }: Reach): boolean {
+    return schedule === null || this.#onCall(schedule) === receiverOfKey(integration);
+  }
+
+  #isReachedOtherwise(name: string): boolean {
+    return [...this.#reached.values()].some(
+      (each) => receiverOfKey(each.integration) === name && this.#stillHolds(each),
+    );
+  }
+
+  #notify(reach: Omit<Reach, 'dueAt' | 'status'>, reason: Reason): void {
+    const { group, now, state } = this.#case;
+    const { integration } = reach;
+    if (get(state.notifications, group.owed[integration] ?? '')?.status === 'trying') {
+      const status = this.#reached.get(integration)?.status ?? 'waiting';
+      this.#reached.set(integration, { ...reach, status, dueAt: now + BUSY_PAUSE_MS });
+      return;
+    }
+    this.#reached.set(integration, { ...reach, status: 'notified', dueAt: 0 });
+    this.reasons.set(integration, reason);
   }
 
   /** A step that finds nobody does not wait, except the last one. */
@@ -147,7 +171,8 @@ class Planner {
   }
 
   #handOver(): void {
-    const known = new Set([...this.#reached.keys()].map(receiverOfKey));
+    const ofRound = [...this.#reached.values()].filter(({ round }) => round === this.#round);
+    const known = new Set(ofRound.map(({ integration }) => receiverOfKey(integration)));
     for (let step = 1; step <= this.#step; step++) {
       for (const each of this.#namedBy(step)) {
         const [{ name }, schedule] = each;
@@ -164,8 +189,7 @@ class Planner {
       const before = this.#reached.get(integration);
       const reach = { integration, round: this.#round, step, schedule };
       if (each.afterMs === undefined) {
-        this.#reached.set(integration, { ...reach, status: 'notified', dueAt: 0 });
-        this.reasons.set(integration, reason);
+        this.#notify(reach, reason);
       } else if (before === undefined || before.dueAt === 0) {
         const status = before === undefined ? 'waiting' : 'notified';
         this.#reached.set(integration, { ...reach, status, dueAt: this.#case.now + each.afterMs });

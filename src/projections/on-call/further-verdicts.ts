@@ -45,7 +45,7 @@ export function* withFurtherVerdicts(
     yield;
     const recipient = recipientOf(config, key);
     const reach = active.get(key);
-    let reason = plan.reasons.get(key) ?? null;
+    let reason = plan.reasons.get(key) ?? (reach === undefined ? null : owedStep(each, key));
     if (recipient === undefined || (reason === null && recipient.receiver.name === group.receiver))
       continue;
     if (verdicts.get(key)?.notify === true) reason = verdicts.get(key)?.reason ?? reason;
@@ -72,6 +72,12 @@ export function* withFurtherVerdicts(
     : [...all, { integration: plan.unstaffed, notify: false, reason: 'nobody is on call' }];
 }
 
+/** A step that is not delivered yet is decided again with the present alerts. */
+function owedStep({ group, state }: FurtherCase, key: string): Reason | null {
+  const reason = get(state.notifications, group.owed[key] ?? '')?.reason;
+  return reason === 'escalation step' || reason === 'hand-over' ? reason : null;
+}
+
 /** Null for no verdict: `repeat_interval` does not apply to these integrations. */
 function reasonAtTick(
   each: FurtherCase,
@@ -79,14 +85,9 @@ function reasonAtTick(
   { integration, receiver }: Recipient,
   reach: Reach | undefined,
 ): Reason | null {
-  const { alerts, group, state } = each;
+  const { alerts, group } = each;
   const selection = selectionFor(group, key, receiver, reach !== undefined, alerts);
-  if (reach !== undefined) {
-    // A notification that still waits is decided again with the present alerts.
-    const owed = get(state.notifications, group.owed[key] ?? '');
-    if (owed?.reason === 'escalation step' || owed?.reason === 'hand-over') return owed.reason;
-    if (hasNewAlert(group, key, reach, selection)) return 'new alerts added';
-  }
+  if (reach !== undefined && hasNewAlert(group, key, reach, selection)) return 'new alerts added';
   if (selection.resolved.length === 0 || !integration.sendResolved) return null;
   return selection.firing.length === 0 ? 'all alerts resolved' : 'some alerts resolved';
 }

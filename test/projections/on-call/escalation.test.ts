@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Config, Receiver } from '../../../src/commands/config.ts';
 import { fingerprint, labelsFrom } from '../../../src/commands/labels.ts';
-import { config, receiver, route } from '../../support/scenario-config.ts';
+import { config, inhibit, receiver, route } from '../../support/scenario-config.ts';
 import { Desk } from '../../support/scenario.ts';
 
 const MINUTE = 60_000;
@@ -155,5 +155,81 @@ describe('an escalation', () => {
     expect(end(desk, A).at('40:00').notified().slice(2)).toEqual([
       '33:00 ana | all alerts resolved | resolved A',
     ]);
+  });
+});
+
+describe('a step', () => {
+  const policy = (...steps: readonly (readonly string[])[]): Partial<Config> => ({
+    escalations: [{ name: 'ops', steps: steps.map((notify) => ({ notify, waitMs: 10 * MINUTE })) }],
+  });
+  const ladder = [receiver('team'), person('ana', 14 * MINUTE), person('ben'), person('cy')];
+
+  it('notifies an integration with a running attempt when that has ended', () => {
+    const desk = deskOf(onCall(policy(['ana']))).answers('ana', 'ok', 'hangs');
+    desk.push(A).at('8:00').push(B).at('10:05').answersNow('ana', 'ok').at('19:00');
+    expect(toPeople(desk).slice(1)).toEqual([
+      '10:05 ana | new alerts added | firing A B',
+      '10:06 ana | escalation step | firing A B',
+    ]);
+  });
+
+  it('notifies the receiver of the route once, and is tried across ticks', () => {
+    const desk = deskOf(onCall(policy(['team'])))
+      .push(A)
+      .at('9:00');
+    desk.answers('team', ...Array.from({ length: 22 }, () => 503)).at('19:00');
+    expect(desk.notifications.map(({ reason }) => reason)).toEqual([
+      'first notification',
+      'escalation step',
+    ]);
+    expect(desk.notifications[1]?.at).toBeGreaterThan(START + 12 * MINUTE);
+  });
+
+  it('hands over to somebody whom only an earlier round has reached', () => {
+    const desk = deskOf(onCall(policy(['primary'], ['cy'])));
+    expect(toPeople(desk.at('35:00').push(A).at('1:04:00')).slice(2)).toEqual([
+      '55:00 ana | escalation step | firing A',
+      '1:02:00 cy | hand-over | firing A',
+    ]);
+  });
+
+  it('has a ladder that ends with the shift, unless a later step names the person', () => {
+    const calls = (second: string) =>
+      toPeople(
+        deskOf(onCall({ ...policy(['primary'], [second]), receivers: ladder }))
+          .at('48:00')
+          .push(A)
+          .at('1:07:00'),
+      ).filter((line) => line.includes('webhook[1]'));
+    expect(calls('ben')).toEqual([]);
+    expect(calls('ana')).toEqual(['1:02:00 ana/webhook[1] | escalation step | firing A']);
+  });
+
+  it('comes from the new file at the old time, and not at all without the policy', () => {
+    const running = () => deskOf().push(A).at('1:00');
+    const changed = running().config(onCall(policy(['ben'], ['cy'])));
+    expect(toPeople(changed.at('11:00')).slice(1)).toEqual([
+      '10:00 cy | escalation step | firing A',
+    ]);
+    const { escalation: _policy, ...plain } = onCall().route;
+    const removed = running().config(onCall({ route: plain }));
+    expect(removed.timeline('escalationEnded')).toEqual(['1:00 escalation ended: reload']);
+    expect(toPeople(end(removed.at('11:00'), A).at('20:00')).slice(1)).toEqual([
+      '13:00 ana | all alerts resolved | resolved A',
+    ]);
+  });
+
+  it('is the first again after a silence or an inhibition', () => {
+    const silenced = deskOf().push(A).at('9:30').silence('s', ['alertname=A'], { until: '14:00' });
+    const inhibitRules = [inhibit('alertname=B', 'alertname=A')];
+    const inhibited = deskOf(onCall({ inhibitRules })).push(A).at('9:30');
+    ack(inhibited.push(B, { until: '14:00' }), B);
+    for (const desk of [silenced, inhibited]) {
+      expect(desk.at('20:00').timeline('escalated', 'escalationEnded')).toEqual([
+        '0:00 round 1 step 1',
+        '10:00 escalation ended: muted',
+        '15:00 round 1 step 1',
+      ]);
+    }
   });
 });
