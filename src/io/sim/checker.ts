@@ -23,6 +23,9 @@ export class LawBroken extends Error {
   }
 }
 
+/** Marks the alerts that are pushed more than once. */
+export const RECURRING_LABEL = 'recurring';
+
 /** The result of one command of a client. */
 interface Acknowledged {
   readonly index: number;
@@ -223,5 +226,7 @@ export class Checker {
 /** Each alert of a client has its own name, so that they can be distinguished. */
 function namesIn(command: Command): readonly string[] {
   if (command.kind !== 'alerts') return [];
-  return command.alerts.map(({ labels }) => labelValue(labels, 'alertname'));
+  return command.alerts
+    .filter(({ labels }) => labelValue(labels, RECURRING_LABEL) === '')
+    .map(({ labels }) => labelValue(labels, 'alertname'));
 }

@@ -34,10 +34,12 @@ import {
   rootOf,
   wrongLogTime,
 } from './end-state.ts';
+import { EscalationLaws } from './escalation-laws.ts';
 import { Gray } from './gray.ts';
 import { heapFor } from './heap.ts';
 import { Jobs, JOBS_SETTLE_MS } from './jobs.ts';
 import { Listening } from './listening.ts';
+import { Responders } from './responders.ts';
 import { RulePollers } from './rule-pollers.ts';
 import { PollerLaw } from './pollers.ts';
 import { ACTIONS, scheduleOf, type Action, type ActionKind } from './schedule.ts';
@@ -128,6 +130,7 @@ class Simulation implements Witness {
   readonly #jobs: Jobs;
   readonly #pollers: PollerLaw;
   readonly #rules: RulePollers;
+  readonly #escalations: EscalationLaws;
   /** The newest entry that any node has folded. */
   #foldedIndex = 0;
   #committedIndex = 0;
@@ -167,6 +170,7 @@ class Simulation implements Witness {
     };
     this.#jobs = new Jobs(config.heartbeats ?? [], seed, world);
     this.#rules = new RulePollers(config, seed, world);
+    this.#escalations = new EscalationLaws(config, world.count);
     this.#pollers = new PollerLaw(this.#cluster, world.count);
     const drawn = scheduleOf({
       seed,
@@ -226,9 +230,11 @@ class Simulation implements Witness {
     for (const action of this.#actions) time.after(action.atMs, () => this.#faults.strike(action));
     this.#keepRunning();
     if (this.#options.clientPauseMsMax < Infinity) this.#work();
-    this.#jobs.start(this.#options.faultyMs);
-    this.#rules.start(this.#options.faultyMs);
-    await this.#pass(this.#options.faultyMs);
+    const { config, faultyMs, seed } = this.#options;
+    this.#jobs.start(faultyMs);
+    this.#rules.start(faultyMs);
+    new Responders(config, seed, this.#cluster).act(faultyMs);
+    await this.#pass(faultyMs);
     this.#faults.end();
     this.#note('the faults end');
     await this.#becomeWhole();
@@ -334,6 +340,7 @@ class Simulation implements Witness {
     const unsettled = this.#jobs.unsettled(true) ?? this.#rules.unsettled();
     if (unsettled !== null) throw unsettled;
     await this.#expectLogTime();
+    this.#escalations.expectOnTime(this.#cluster.living()[0]?.process?.node.view().state);
     await this.#compareStates();
   }
 
@@ -427,6 +434,7 @@ class Simulation implements Witness {
       this.#listening.applied(entry, this.#cluster.wallMs());
       this.#jobs.applied(entry);
       this.#rules.applied(entry, host.process?.node.view().state);
+      this.#escalations.applied(entry, host.process?.node.view());
       expectTimely(host, batch, this.#coverage.count);
     }
     this.#watchFold(host);

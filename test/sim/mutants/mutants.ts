@@ -7,12 +7,13 @@ import type { Edit } from '../../support/broken-copy.ts';
 
 export interface Mutant {
   readonly name: string;
-  /** What shows it: faults of machines and networks, unless hostile frames or aimed stops do. */
-  readonly attack?: 'frames' | 'stops';
+  /** What shows it: faults of machines and networks, unless hostile frames, aimed stops or escalations do. */
+  readonly attack?: 'frames' | 'stops' | 'on-call';
   readonly edits: readonly (Edit & { readonly file: string })[];
 }
 
 import { FRAME_MUTANTS } from './frame-mutants.ts';
+import { ON_CALL_MUTANTS } from './on-call-mutants.ts';
 
 const ANNOUNCEMENT = 'src/io/node/cluster/announcement.ts';
 const DRIVER = 'src/io/node/consensus/raft-driver.ts';
@@ -23,6 +24,7 @@ const SENDER = 'src/io/node/delivery/sender.ts';
 
 export const MUTANTS: readonly Mutant[] = [
   ...FRAME_MUTANTS,
+  ...ON_CALL_MUTANTS,
   {
     name: 'a follower is ready at its own commit index',
     edits: [

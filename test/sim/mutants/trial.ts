@@ -1,13 +1,14 @@
 /**
  * Runs inside a copy of the sources, with or without a mutant: `trial.js FIRST LAST ATTACK` runs one seed
  * after the other until one fails, prints a line for each, and then the problem as JSON, or null. The attack
- * is `faults` (of machines and networks), `frames` (hostile ones) or `stops` (of a leader that sends). A program
- * of its own, because a mutant may hang.
+ * is `faults` (of machines and networks), `frames` (hostile ones), `stops` (of a leader that sends) or `on-call`
+ * (faults during escalations). A program of its own, because a mutant may hang.
  */
 
 import { writeSync } from 'node:fs';
 import { freezeStates } from '../../../src/projections/transaction.ts';
 import { problemOfSeed } from '../frame-attack.ts';
+import { runOnCall } from '../on-call.ts';
 import { runCluster } from '../runs.ts';
 import { problemOfStop } from '../stopped-leader.ts';
 
@@ -34,5 +35,6 @@ async function firstDetection(): Promise<Detection | null> {
 
 async function problemOf(seed: number): Promise<string | null> {
   if (attack === 'frames') return problemOfSeed(seed);
+  if (attack === 'on-call') return (await runOnCall(seed)).problem;
   return attack === 'stops' ? problemOfStop(seed) : (await runCluster({ seed })).problem;
 }

@@ -1,0 +1,163 @@
+/**
+ * The laws of acknowledgements and escalations, for a configuration whose routes all have its first policy.
+ *
+ * Promise: reports an open alert without a next step, a step that is lost, early or taken twice, and an acknowledgement
+ * that covers a later occurrence. It keeps its own account of the transitions, and trusts no index in a row.
+ */
+
+import { integrationKey, type Config } from '../../commands/config.ts';
+import type { Flush } from '../../commands/decisions.ts';
+import { offTickAt } from '../../projections/on-call/off-ticks.ts';
+import type { State } from '../../projections/state.ts';
+import { entries, get } from '../../projections/store/table.ts';
+import type { Transition } from '../../projections/transitions.ts';
+import type { AppliedEntry, View } from '../ports/node.ts';
+import { LawBroken } from './checker.ts';
+
+const NEXT_STEP = 'an open alert has a next step';
+const NOT_LOST = 'no step is lost';
+const ONCE = 'no step is taken twice';
+const ONE_OCCURRENCE = 'an acknowledgement covers one occurrence';
+
+/** In a cluster without faults. */
+const LATE_MS_MAX = 2_000;
+/** Simulated receivers are slow, and fail at times. */
+const DELIVERED_WITHIN_MS = 25_000;
+
+type Fact<Kind> = Extract<Transition, { readonly kind: Kind }>;
+
+interface Running {
+  readonly startedAt: number;
+  readonly round: number;
+  readonly step: number;
+  readonly nextAt: number;
+  /** By integration, the time of the first step that it has not got. */
+  readonly undelivered: Map<string, number>;
+}
+
+export class EscalationLaws {
+  readonly #config: Config;
+  readonly #count: (condition: string) => void;
+  readonly #running = new Map<string, Running>();
+  /** Log indexes: by alert when it began to fire and when it last became open, by group its last tick. */
+  readonly #fired = new Map<string, number>();
+  readonly #opened = new Map<string, number>();
+  readonly #ticked = new Map<string, number>();
+  readonly #acknowledged = new Set<string>();
+  /** The time of the last entry. */
+  #at = 0;
+
+  constructor(config: Config, count: (condition: string) => void) {
+    this.#config = config;
+    this.#count = count;
+  }
+
+  /** Called when the first node folds an entry. */
+  applied({ batch, index, transitions }: AppliedEntry, view: View | undefined): void {
+    if (this.#config.escalations === undefined) return;
+    this.#at = batch.at;
+    const ticks = new Set<Flush>();
+    for (const fact of transitions) {
+      this.#follow(fact, index, batch.at);
+      if (fact.kind === 'decision' && fact.flush.isOffTick !== true) ticks.add(fact.flush);
+    }
+    if (view?.index !== index) return;
+    for (const tick of ticks) this.#expectNextStep(view.state, tick, index);
+    for (const [alert] of entries(view.state.acks)) {
+      if (!this.#acknowledged.has(alert)) throw new LawBroken(ONE_OCCURRENCE, alert);
+    }
+  }
+
+  /** Called when the faults have been over for some time. */
+  expectOnTime(state: State | undefined): void {
+    const now = this.#at;
+    for (const [key, { undelivered }] of this.#running) {
+      if (offTickAt(state && get(state.groups, key)) < now - LATE_MS_MAX)
+        throw new LawBroken(NEXT_STEP, `${key} is overdue`);
+      for (const [integration, since] of undelivered) {
+        if (since < now - DELIVERED_WITHIN_MS)
+          throw new LawBroken(NOT_LOST, `${key} has not reached ${integration}`);
+      }
+    }
+  }
+
+  #follow(fact: Transition, index: number, at: number): void {
+    if (fact.kind === 'firing') {
+      this.#fired.set(fact.fingerprint, index);
+      this.#opened.set(fact.fingerprint, index);
+    } else if (fact.kind === 'resolved') {
+      this.#acknowledged.delete(fact.fingerprint);
+    } else if (fact.kind === 'acknowledged') {
+      if ((this.#fired.get(fact.fingerprint) ?? 0) > Number(fact.ack.comment))
+        throw new LawBroken(ONE_OCCURRENCE, `${fact.fingerprint} at ${index}`);
+      this.#acknowledged.add(fact.fingerprint);
+    } else if (fact.kind === 'unacknowledged') {
+      this.#count(`acknowledgement ended: ${fact.cause}`);
+      this.#opened.set(fact.fingerprint, index);
+    } else if (fact.kind === 'escalationEnded') {
+      this.#count(`escalation ended: ${fact.cause}`);
+      this.#running.delete(fact.group);
+    } else if (fact.kind === 'escalated') this.#onStep(fact, at);
+    else if (fact.kind === 'notification') this.#onNotification(fact);
+  }
+
+  #onStep({ escalation, group }: Fact<'escalated' | 'escalationEnded'>, at: number): void {
+    const { nextAt, round, step } = escalation;
+    const steps = this.#config.escalations?.[0]?.steps ?? [];
+    const before = this.#running.get(group);
+    const position = (each: { readonly round: number; readonly step: number }): number =>
+      (each.round - 1) * steps.length + each.step;
+    const [from, to] = [before === undefined ? 0 : position(before), position(escalation)];
+    const facts = `${group} takes step ${step} of round ${round}`;
+    if (to <= from || at < (before?.nextAt ?? 0)) throw new LawBroken(ONCE, facts);
+    // Only a schedule can have nobody.
+    for (let skipped = from; skipped < to - 1; skipped++) {
+      if (this.#integrationsOf(steps[skipped % steps.length]?.notify).length > 0)
+        throw new LawBroken(NOT_LOST, facts);
+      this.#count('step skipped');
+    }
+    const { startedAt = at, undelivered = new Map<string, number>() } = before ?? {};
+    for (const each of this.#integrationsOf(steps[step - 1]?.notify))
+      if (!undelivered.has(each)) undelivered.set(each, at);
+    this.#running.set(group, { startedAt, round, step, nextAt, undelivered });
+    this.#count('step taken');
+  }
+
+  #onNotification({ givenUp, id, row }: Fact<'notification'>): void {
+    const running = this.#running.get(row.group);
+    if (row.status === 'delivered') {
+      this.#count(`delivered: ${row.reason}`);
+      if (row.decidedAt >= (running?.undelivered.get(row.integration) ?? Infinity))
+        running?.undelivered.delete(row.integration);
+    }
+    const isDropped = row.reason === 'escalation step' && givenUp?.replacedBy === null;
+    if (isDropped && row.decidedAt >= (running?.startedAt ?? Infinity))
+      throw new LawBroken(NOT_LOST, `${id} to ${row.integration}: ${givenUp.cause}`);
+  }
+
+  /** What changed since the last tick may have been folded after this one was decided. */
+  #expectNextStep(state: State, { firing, group, verdicts }: Flush, index: number): void {
+    const since = this.#ticked.get(group) ?? 0;
+    this.#ticked.set(group, index);
+    if (verdicts.some(({ reason }) => reason === 'nobody is on call')) return;
+    const open = firing.find(
+      (alert) =>
+        (this.#opened.get(alert) ?? 0) < since &&
+        get(state.alerts, alert)?.resolved === false &&
+        get(state.acks, alert) === undefined,
+    );
+    if (open !== undefined && get(state.groups, group)?.escalation === undefined)
+      throw new LawBroken(NEXT_STEP, `${open} in ${group} at ${index}`);
+  }
+
+  /** Those of receivers and people that are notified at once. */
+  #integrationsOf(names: readonly string[] = []): readonly string[] {
+    return this.#config.receivers
+      .filter(({ name }) => names.includes(name))
+      .flatMap(({ integrations, name }) =>
+        integrations
+          .filter(({ afterMs }) => afterMs === undefined)
+          .map((each) => integrationKey(name, each)),
+      );
+  }
+}

@@ -1,0 +1,105 @@
+/** What people do in a simulated cluster with escalations: their alerts end and fire again; they acknowledge, silence and reload. */
+
+import type { Command } from '../../commands/command.ts';
+import type { Config } from '../../commands/config.ts';
+import { fingerprint, labelsFrom, type Labels } from '../../commands/labels.ts';
+import { RECURRING_LABEL } from './checker.ts';
+import type { SimulatedCluster } from './cluster.ts';
+import { SeededRandom } from './seeded-random.ts';
+
+const PAUSE_MS_MAX = 1_500;
+const FIRES_MS = 3_600_000;
+const ALERTS = ['a1', 'a2', 'b1', 'c1'].map((name) =>
+  labelsFrom([
+    ['alertname', name],
+    ['group', name.slice(0, 1)],
+    [RECURRING_LABEL, name],
+  ]),
+);
+
+export class Responders {
+  readonly #config: Config;
+  readonly #cluster: SimulatedCluster;
+  readonly #random: SeededRandom;
+  #silences = 0;
+
+  constructor(config: Config, seed: number, cluster: SimulatedCluster) {
+    this.#config = config;
+    this.#cluster = cluster;
+    this.#random = new SeededRandom(seed ^ 0xac5);
+  }
+
+  /** They act through any member, also through one that lags. */
+  act(untilMs: number): void {
+    const { time } = this.#cluster;
+    if (this.#config.escalations === undefined || time.nowMs > untilMs) return;
+    const node = this.#pick(this.#cluster.living())?.process?.node;
+    const labels = this.#pick(ALERTS) ?? [];
+    if (node !== undefined) {
+      for (const command of this.#commands(labels, node.time().at, node.view().index))
+        void node.propose([command]);
+    }
+    time.after(1 + this.#random.next() * PAUSE_MS_MAX, () => this.act(untilMs));
+  }
+
+  #commands(labels: Labels, now: number, seenIndex: number): readonly Command[] {
+    const alerts = [fingerprint(labels)];
+    const spanMs = 1_000 + Math.floor(this.#random.next() * 8_000);
+    const [fire, end] = [push(labels, now, now + FIRES_MS), push(labels, now - 1, now - 1)];
+    const ack: Command = {
+      kind: 'ack',
+      alerts,
+      author: this.#pick(['ana', 'ben']) ?? '',
+      // The law of occurrences reads from it what its author saw.
+      comment: String(seenIndex),
+      durationMs: this.#random.next() < 0.7 ? spanMs : null,
+      before: seenIndex + 1,
+    };
+    const choices: readonly (readonly Command[])[] = [
+      [fire],
+      [fire],
+      [fire],
+      [end],
+      [ack],
+      [ack],
+      [end, fire, ack],
+      [{ kind: 'unack', alerts }],
+      [this.#silence(labels, now, spanMs)],
+      [this.#reload(spanMs)],
+    ];
+    return this.#pick(choices) ?? [];
+  }
+
+  #silence([, value = '']: Labels, now: number, spanMs: number): Command {
+    return {
+      kind: 'silence',
+      id: '',
+      freshId: `silence-${++this.#silences}`,
+      matchers: [{ name: 'alertname', op: '=', value }],
+      startsAt: now,
+      endsAt: now + spanMs,
+      createdBy: 'ana',
+      comment: '',
+      annotations: [],
+    };
+  }
+
+  /** Only the waits change, so the laws know the steps. */
+  #reload(waitMs: number): Command {
+    const escalations = (this.#config.escalations ?? []).map(({ name, steps }) => ({
+      name,
+      steps: steps.map(({ notify }) => ({ notify, waitMs })),
+    }));
+    const config = { ...this.#config, escalations };
+    return { kind: 'config', origin: 'tocsin.yml', source: '', externalUrl: null, config };
+  }
+
+  #pick<Item>(items: readonly Item[]): Item | undefined {
+    return items[Math.floor(this.#random.next() * items.length)];
+  }
+}
+
+function push(labels: Labels, startsAt: number, endsAt: number): Command {
+  const alert = { labels, annotations: [], startsAt, endsAt, generatorUrl: '' };
+  return { kind: 'alerts', source: 'client', alerts: [alert] };
+}

@@ -1,0 +1,35 @@
+/** Bugs of acknowledgements and escalations: one for each of their laws. */
+
+import type { Mutant } from './mutants.ts';
+
+function mutant(name: string, file: string, was: string, becomes: string): Mutant {
+  const edit = { file: `src/projections/on-call/${file}.ts`, was, becomes };
+  return { name, attack: 'on-call', edits: [edit] };
+}
+
+export const ON_CALL_MUTANTS: readonly Mutant[] = [
+  mutant(
+    'only the first tick of a group starts an escalation',
+    'escalation-plan',
+    '!(continues || isTick)',
+    '!(continues || (isTick && group.last === null))',
+  ),
+  mutant(
+    'a tick drops a step that is not delivered yet',
+    'further-verdicts',
+    'owedStep(each, key)',
+    'null',
+  ),
+  mutant(
+    'each decision takes a step',
+    'escalation-plan',
+    'if (this.#nextAt <= this.#case.now) this.#takeStep();',
+    'this.#takeStep();',
+  ),
+  mutant(
+    'an acknowledgement takes whichever occurrence fires',
+    'acks',
+    'isOccurrenceBefore(alert, command.before)',
+    'isOccurrenceBefore(alert, Infinity)',
+  ),
+];

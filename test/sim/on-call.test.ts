@@ -1,0 +1,23 @@
+/** Acknowledgements, escalations, a fallback and a digest in clusters under random faults. */
+
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { freezeStates } from '../../src/projections/transaction.ts';
+import { thorough } from '../support/thorough.ts';
+import { runOnCall } from './on-call.ts';
+
+const SEEDS = thorough(
+  Array.from({ length: 40 }, (_, i) => i + 1),
+  [2],
+);
+
+beforeAll(() => freezeStates(false));
+afterAll(() => freezeStates(true));
+
+test.for(SEEDS)('seed %i', { timeout: 600_000 }, async (seed) => {
+  const { coverage, problem } = await runOnCall(seed);
+  const counts = new Map(coverage.entries());
+
+  expect(problem).toBeNull();
+  expect(counts.get('step taken')).toBeGreaterThan(5);
+  expect(counts.get('delivered: escalation step')).toBeGreaterThan(5);
+});

@@ -1,0 +1,61 @@
+/** The simulated cluster with people, a rotating and an empty schedule, ladders, a fallback and a digest. */
+
+import type { Config, Receiver } from '../../src/commands/config.ts';
+import { nodeDigest } from '../../src/io/disk/digest.ts';
+import { localTimeIn } from '../../src/io/lib/time/zone.ts';
+import { NEWEST_BUILD } from '../../src/io/sim/builds.ts';
+import { ACTIONS, RECEIVER_ACTIONS } from '../../src/io/sim/schedule.ts';
+import { simulate, type SimulationResult } from '../../src/io/sim/simulation.ts';
+import { receiver } from '../support/scenario-config.ts';
+import { rotation } from '../support/schedules.ts';
+import { CONFIG } from './runs.ts';
+
+function person(name: string): Receiver {
+  const { integrations } = receiver(name);
+  const later = integrations.map((each) => ({ ...each, position: 1, afterMs: 4_000 }));
+  return { name, integrations: [...integrations, ...later], isPerson: true, resolvesAlways: true };
+}
+
+const ON_CALL: Config = {
+  ...CONFIG,
+  route: { ...CONFIG.route, escalation: 'ops' },
+  receivers: [
+    { ...receiver('team'), fallback: { receiver: 'mail', afterMs: 2_000 } },
+    { ...receiver('mail'), digest: { limit: 1, perMs: 8_000, except: [] } },
+    ...['ana', 'ben', 'cy'].map(person),
+  ],
+  schedules: [
+    {
+      name: 'primary',
+      zone: 'Europe/Berlin',
+      rotations: [rotation({ start: 0, shiftMs: 11_000 })],
+    },
+    { name: 'empty', zone: 'UTC', rotations: [rotation({ start: 0, end: 1 })] },
+  ],
+  escalations: [
+    {
+      name: 'ops',
+      steps: [['primary'], ['empty'], ['cy', 'team'], ['mail', 'ana']].map((notify) => ({
+        notify,
+        waitMs: 6_000,
+      })),
+    },
+  ],
+};
+
+/** Every fourth seed has the faults of receivers in place of the others. */
+export function runOnCall(seed: number): Promise<SimulationResult> {
+  return simulate(
+    {
+      seed,
+      config: ON_CALL,
+      founder: NEWEST_BUILD,
+      members: 3,
+      faultyMs: 60_000,
+      actionsPerTenSeconds: 1 + (seed % 7),
+      clientPauseMsMax: 20_000,
+      kinds: seed % 4 === 0 ? RECEIVER_ACTIONS : ACTIONS,
+    },
+    { digest: nodeDigest, localTimeIn },
+  );
+}
