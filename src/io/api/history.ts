@@ -113,6 +113,17 @@ export const HISTORY_OPERATIONS: readonly Operation[] = [
       point('to', 'End of the range (default: now).'),
       inQuery('alert', ALERT_QUERY),
       inQuery('what', 'Only these kinds of events, such as firing,notify.'),
+      inQuery('without', 'Leaves out these kinds of events, such as withhold,attempt.'),
+      inQuery(
+        'newest',
+        'If true, the newest events come first, and `limit` leaves out the oldest.',
+        z.boolean(),
+      ),
+      inQuery(
+        'texts',
+        'If true, each event has `subject` and `text`, as in the table of `tocsin replay`.',
+        z.boolean(),
+      ),
       limitParameter('Maximum number of events (default: 1,000).'),
     ],
     answer: { 'application/x-ndjson': timelineLineSchema },

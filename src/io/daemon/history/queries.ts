@@ -26,7 +26,7 @@ import { identityOf } from '../../replay/readings/series-identity.ts';
 import { limitedTo, openRecording, type Recording } from '../../replay/recording/recording.ts';
 import { Replay } from '../../replay/recording/run.ts';
 import { explain } from '../../replay/story/stories.ts';
-import { detailText } from '../../replay/timeline/timeline-event.ts';
+import { detailText, whoText, type TimelineEvent } from '../../replay/timeline/timeline-event.ts';
 import { parseRange, rangeIn } from '../../replay/recording/written-range.ts';
 import { refused, type Asked } from './past.ts';
 import type { HistorySettings } from './protocol.ts';
@@ -164,13 +164,27 @@ async function timeline(recording: Recording, { asked, query, range }: Work): Pr
   const kinds = asksFor === null ? null : parseEventKinds(asksFor);
   if (kinds?.ok === false)
     return refused(400, `what=${asksFor}: ${kinds.message} (hint: ${kinds.hint})`);
+  const without = query.get('without');
+  const hidden = without === null ? null : parseEventKinds(without);
+  if (hidden?.ok === false)
+    return refused(400, `without=${without}: ${hidden.message} (hint: ${hidden.hint})`);
+  const wrong = ['newest', 'texts'].find(
+    (name) => !/^(true|false)$/.test(query.get(name) ?? 'true'),
+  );
+  if (wrong !== undefined) return refused(400, `${wrong} must be true or false`);
   const limit = Number(query.get('limit') ?? LIMITS.eventsDefault);
   if (!Number.isInteger(limit) || limit < 1 || limit > LIMITS.eventsMax) {
     return refused(400, `limit must be a number from 1 to ${LIMITS.eventsMax}`);
   }
   const alertFilter = alert === null ? null : new AlertFilter(alert.value);
   const run = new Replay(recording, { range, alertFilter, onProgress: asked.onProgress });
-  const body = ReadableStream.from(pieces(lines(run, limit, kinds?.value ?? null)));
+  const listing: Listing = {
+    limit,
+    isWanted: ({ what }) => kinds?.value.has(what) !== false && hidden?.value.has(what) !== true,
+    isNewestFirst: query.get('newest') === 'true',
+    hasTexts: query.get('texts') === 'true',
+  };
+  const body = ReadableStream.from(pieces(lines(run, listing)));
   return new Response(body, { headers: { 'Content-Type': 'application/x-ndjson' } });
 }
 
@@ -180,22 +194,35 @@ interface Work {
   readonly range: Range;
 }
 
-async function* lines(
-  run: Replay,
-  limit: number,
-  kinds: ReadonlySet<string> | null,
-): AsyncGenerator<string> {
+interface Listing {
+  readonly limit: number;
+  readonly isWanted: (event: TimelineEvent) => boolean;
+  readonly isNewestFirst: boolean;
+  readonly hasTexts: boolean;
+}
+
+async function* lines(run: Replay, listing: Listing): AsyncGenerator<string> {
+  const { hasTexts, isNewestFirst, isWanted, limit } = listing;
+  const lineOf = (event: TimelineEvent): string => {
+    const texts = hasTexts ? { subject: whoText(event), text: detailText(event) } : {};
+    return `${JSON.stringify({ ...eventJson(event), ...texts })}\n`;
+  };
+  /** A ring: the log is read forwards, so the newest events are known only at its end. */
+  const newest: TimelineEvent[] = [];
   const unknown: string[] = [];
   let count = 0;
   let more = false;
   for await (const event of run.events()) {
     if (event.what === 'gap' && event.cause !== 'nobody listened') unknown.push(detailText(event));
-    if (kinds?.has(event.what) === false) continue;
-    more = count === limit;
-    if (more) break;
+    if (!isWanted(event)) continue;
+    more = count >= limit;
+    if (isNewestFirst) newest[count % limit] = event;
+    else if (more) break;
+    else yield lineOf(event);
     count++;
-    yield `${JSON.stringify(eventJson(event))}\n`;
   }
+  const inOrder = [...newest.slice(count % limit), ...newest.slice(0, count % limit)];
+  for (const event of inOrder.toReversed()) yield lineOf(event);
   const { lastIndex: index } = run.tally;
   yield `${JSON.stringify({ what: 'end', index, unknown, more })}\n`;
 }
