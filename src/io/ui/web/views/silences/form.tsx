@@ -3,6 +3,7 @@
 import { useState } from 'preact/hooks';
 import type { SilenceAnswer } from '../../../../api/alertmanager.ts';
 import type { SilencePreview } from '../../../../api/silences.ts';
+import { knownAuthor } from '../../components/author.tsx';
 import { Button, ButtonLink } from '../../components/button.tsx';
 import { say } from '../../components/messages.tsx';
 import { Loading, Problem } from '../../components/notices.tsx';
@@ -37,7 +38,7 @@ export function NewSilence({ query }: { readonly query: URLSearchParams }) {
   const draft: Draft = {
     filters,
     span: { startsAt: null, ms: 2 * HOUR_MS },
-    createdBy: query.get('createdBy') ?? author.peek(),
+    createdBy: query.get('createdBy') ?? knownAuthor(),
     comment: query.get('comment') ?? '',
   };
   return (

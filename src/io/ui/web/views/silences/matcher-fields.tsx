@@ -1,9 +1,11 @@
 /** The matchers of a silence, one row each. All of them must match an alert. */
 
-import { useId } from 'preact/hooks';
+import { useEffect, useId, useRef, useState } from 'preact/hooks';
 import type { SilencePreview } from '../../../../api/silences.ts';
 import { Button } from '../../components/button.tsx';
 import { filterText, type Filter, type Operator } from '../../core/filters.ts';
+import { matcherOf } from './actions.ts';
+import { Matchers } from './parts.tsx';
 
 const OPERATORS: readonly (readonly [Operator, string])[] = [
   ['=', 'is'],
@@ -21,14 +23,26 @@ interface MatcherFieldsProps {
 export function MatcherFields({ filters, onChange, preview }: MatcherFieldsProps) {
   const list = useId();
   const known = valuesOf(preview);
+  // Given matchers are seldom changed, and their fields would fill the screen of a phone.
+  const [isEdited, setEdited] = useState(false);
+  const isCompact = !isEdited && filters.every(({ name }) => name !== '');
+  const fields = useRef<HTMLFieldSetElement>(null);
+  useEffect(() => {
+    // The button that had the focus is gone.
+    if (isEdited && document.activeElement === document.body) {
+      fields.current?.querySelector('input')?.focus();
+    }
+  }, [isEdited]);
   const change = (index: number, changes: Partial<Filter>): void => {
+    setEdited(true);
     onChange(filters.map((each, at) => (at === index ? { ...each, ...changes } : each)));
   };
   return (
-    <fieldset class="matchers">
+    <fieldset ref={fields} class="matchers">
       <legend>Silence alerts for which all of this is true</legend>
+      {isCompact && <Matchers matchers={filters.map(matcherOf)} />}
       {filters.map((filter, index) => (
-        <div key={index} class="matcher">
+        <div key={index} class="matcher" hidden={isCompact}>
           <input
             class="input"
             aria-label={`Label ${index + 1}`}
@@ -73,7 +87,10 @@ export function MatcherFields({ filters, onChange, preview }: MatcherFieldsProps
             kind="quiet"
             icon="cross"
             name={`Remove ${filterText(filter)}`}
-            onClick={() => onChange(filters.filter((_, at) => at !== index))}
+            onClick={() => {
+              setEdited(true);
+              onChange(filters.filter((_, at) => at !== index));
+            }}
           />
         </div>
       ))}
@@ -83,6 +100,11 @@ export function MatcherFields({ filters, onChange, preview }: MatcherFieldsProps
         ))}
       </datalist>
       <div class="more">
+        {isCompact && (
+          <Button kind="quiet" icon="edit" onClick={() => setEdited(true)}>
+            Edit the conditions
+          </Button>
+        )}
         <Button
           kind="quiet"
           icon="plus"
