@@ -43,5 +43,8 @@ const PRESENT = /^tocsin\/v1\/(?:access|status|members|openapi\.json|readings)\b
 /** A path with the time of this page. */
 export function atInstant(path: string): string {
   if (asked === null || PRESENT.test(path) || /[?&]at=/.test(path)) return path;
-  return `${path}${path.includes('?') ? '&' : '?'}at=${encodeURIComponent(asked)}`;
+  // A query of the log has a range and no instant.
+  const name = path.startsWith('tocsin/v1/history/') ? 'to' : 'at';
+  if (name === 'to' && /[?&]to=/.test(path)) return path;
+  return `${path}${path.includes('?') ? '&' : '?'}${name}=${encodeURIComponent(asked)}`;
 }

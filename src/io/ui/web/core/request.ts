@@ -59,7 +59,7 @@ export function askEarly(path: string): void {
 
 function ask(path: string, signal?: AbortSignal): Promise<Response> {
   const headers = { Accept: 'application/json' };
-  return answered(atInstant(path), { headers }, patient(signal));
+  return answered(atInstant(path), { headers }, patient(signal, path.includes('/history/')));
 }
 
 /**
@@ -83,8 +83,8 @@ export async function send<T = unknown>(
   return text === '' ? null : (JSON.parse(text) as T);
 }
 
-function patient(signal?: AbortSignal): AbortSignal {
-  const timeout = AbortSignal.timeout(asked === null ? TIMEOUT_MS : PAST_TIMEOUT_MS);
+function patient(signal?: AbortSignal, readsLog = false): AbortSignal {
+  const timeout = AbortSignal.timeout(asked === null && !readsLog ? TIMEOUT_MS : PAST_TIMEOUT_MS);
   return signal === undefined ? timeout : AbortSignal.any([signal, timeout]);
 }
 
