@@ -8,7 +8,7 @@
 
 import type { Batch } from '../../src/commands/command.ts';
 import type { ApplyConfig, Config } from '../../src/commands/config.ts';
-import { labelsFrom } from '../../src/commands/labels.ts';
+import { fingerprint, labelsFrom } from '../../src/commands/labels.ts';
 import { decodeBatch, encodeBatch, encodeCanonical } from '../../src/log/codec.ts';
 import { INITIAL_STATE } from '../../src/projections/initial.ts';
 import { Projection } from '../../src/projections/projection.ts';
@@ -101,6 +101,11 @@ const EXPRESSIONS: Config = {
   ],
 };
 
+const DISK_FULL = labelsFrom([
+  ['alertname', 'DiskFull'],
+  ['severity', 'page'],
+]);
+
 const STORY: readonly Batch[] = [
   { at: NOON, commands: [{ kind: 'lead', node: 'a', previousAt: 0 }, APPLY] },
   {
@@ -118,10 +123,7 @@ const STORY: readonly Batch[] = [
         source: 'Prometheus',
         alerts: [
           {
-            labels: labelsFrom([
-              ['alertname', 'DiskFull'],
-              ['severity', 'page'],
-            ]),
+            labels: DISK_FULL,
             annotations: [],
             startsAt: 0,
             endsAt: 0,
@@ -222,6 +224,16 @@ const STORY: readonly Batch[] = [
         ids: Int32Array.of(0),
         values: Float64Array.of(97),
       },
+      {
+        kind: 'ack',
+        alerts: [fingerprint(DISK_FULL)],
+        author: 'ana',
+        comment: '',
+        durationMs: MINUTE_MS,
+        before: 7,
+      },
+      { kind: 'unack', alerts: ['0'.repeat(16)] },
+      { kind: 'digest', integration: 'web/webhook[0]', tick: NOON, groups: [] },
     ],
   },
   { at: NOON + 5 * MINUTE_MS, commands: [{ kind: 'clock' }] },

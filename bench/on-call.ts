@@ -1,0 +1,157 @@
+/**
+ * `npm run bench -- on-call [--groups=10000] [--wait=25]`: groups that escalate at once on three members, with 1,000 people
+ * and 200 schedules.
+ *
+ * It measures the second step of each group: how late it is decided, and how late its message arrives. It fails for a step
+ * that is lost, repeated or decided over 1 s late, for a stall over 100 ms and for an election.
+ */
+
+import { once } from 'node:events';
+import { mkdir } from 'node:fs/promises';
+import http from 'node:http';
+import type { AddressInfo } from 'node:net';
+import path from 'node:path';
+import { json } from 'node:stream/consumers';
+import { pathToFileURL } from 'node:url';
+import { parseArgs } from 'node:util';
+import { Cluster } from './cluster/members.ts';
+import { cpuSeconds, inScratch, percentile, until } from './cluster/process.ts';
+import { stallsSince } from './storm/stalls.ts';
+
+const { values: flags } = parseArgs({
+  options: {
+    groups: { type: 'string', default: '10000' },
+    wait: { type: 'string', default: '25' },
+  },
+  strict: false,
+});
+const GROUPS = Number(flags.groups);
+const WAIT_MS = 1_000 * Number(flags.wait);
+const LAST_WAIT_MS = 3_600_000;
+const PEOPLE = 1_000;
+const SCHEDULES = 200;
+const ZONES = ['Europe/Berlin', 'America/New_York', 'Asia/Kolkata', 'Australia/Sydney'];
+const ALERTS_PER_PUSH = 500;
+const LATE_MS_MAX = 1_000;
+const STALL_MS_MAX = 100;
+
+interface About {
+  readonly groupLabels: { readonly alertname: string };
+}
+
+/** By step, when the message of each group arrived. */
+const arrivals = [new Map<string, number>(), new Map<string, number>()] as const;
+let repeated = 0;
+
+async function listen(): Promise<string> {
+  const server = http.createServer((request, response) => {
+    void json(request).then((body) => {
+      const { groupLabels, tocsin } = body as About & { tocsin: { step: number } };
+      const ofStep = arrivals[tocsin.step - 1];
+      if (ofStep?.has(groupLabels.alertname) === false)
+        ofStep.set(groupLabels.alertname, Date.now());
+      else repeated++;
+      response.end();
+    });
+  });
+  await once(server.listen({ host: '127.0.0.1', port: 0, backlog: 4_096 }).unref(), 'listening');
+  return `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
+}
+
+function configuration(url: string): string {
+  const items = (count: number, item: (i: number) => string): string =>
+    Array.from({ length: count }, (_, i) => `\n  - {${item(i)}}`).join('');
+  const size = PEOPLE / SCHEDULES;
+  const team = (i: number): string =>
+    Array.from({ length: size }, (_, k) => `p${i * size + k}`).join(', ');
+  const rotation = (i: number): string =>
+    `{people: [${team(i)}], start: 2020-01-06T09:00, shift: 1w}`;
+  const steps = (i: number): string =>
+    `{notify: [s${i}], wait: ${WAIT_MS}ms}, {notify: [s${(i + 1) % SCHEDULES}], wait: ${LAST_WAIT_MS}ms}`;
+  return `receivers: [{name: nobody}]
+people:${items(PEOPLE, (i) => `name: p${i}, webhook_configs: [{url: '${url}'}]`)}
+schedules:${items(SCHEDULES, (i) => `name: s${i}, location: ${ZONES[i % ZONES.length]}, rotations: [${rotation(i)}]`)}
+escalations:${items(SCHEDULES, (i) => `name: e${i}, steps: [${steps(i)}]`)}
+route:
+  receiver: nobody
+  group_by: [alertname]
+  group_wait: 1s
+  routes:${items(SCHEDULES, (i) => `matchers: ['team="t${i}"'], escalation: e${i}`)}
+`;
+}
+
+async function push(url: string): Promise<void> {
+  for (let first = 0; first < GROUPS; first += ALERTS_PER_PUSH) {
+    const alerts = Array.from({ length: Math.min(ALERTS_PER_PUSH, GROUPS - first) }, (_, i) => ({
+      labels: { alertname: `a${first + i}`, team: `t${(first + i) % SCHEDULES}` },
+    }));
+    const answer = await fetch(`${url}/api/v2/alerts`, {
+      method: 'POST',
+      headers: { 'content-type': 'application/json' },
+      body: JSON.stringify(alerts),
+    });
+    if (!answer.ok) throw new Error(`a push got ${answer.status}: ${await answer.text()}`);
+  }
+}
+
+/** Waits until all groups have sent a step; returns by group when the next one is due. */
+async function afterStep(url: string, step: 1 | 2): Promise<ReadonlyMap<string, number>> {
+  const giveUpAt = Date.now() + WAIT_MS + 15_000;
+  await until(() => arrivals[step - 1]?.size === GROUPS || Date.now() > giveUpAt);
+  const answer = await fetch(`${url}/tocsin/v1/escalations`);
+  const running = (await answer.json()) as readonly (About & { step: number; nextAt: string })[];
+  return new Map(
+    running
+      .filter((each) => each.step === step)
+      .map(({ groupLabels, nextAt }) => [groupLabels.alertname, Date.parse(nextAt)]),
+  );
+}
+
+async function measure(cluster: Cluster, notes: string): Promise<void> {
+  const { child, url } = await cluster.leader();
+  const term = async (): Promise<number> =>
+    Math.max(...(await cluster.metrics('tocsin_raft_term')));
+  const [termBefore, startedAt] = [await term(), Date.now()];
+  await push(url);
+  const due = await afterStep(url, 1);
+  const cpuBefore = cpuSeconds(child);
+  const next = await afterStep(url, 2);
+  const lateness = (at: (group: string) => number | undefined): readonly number[] =>
+    [...due].map(([group, dueAt]) => (at(group) ?? Infinity) - dueAt);
+  // The last wait counts from the decision.
+  const decided = lateness((group) => (next.get(group) ?? Infinity) - LAST_WAIT_MS);
+  const arrived = lateness((group) => arrivals[1].get(group));
+  const { longestMs, stack } = stallsSince(notes, startedAt);
+  const figures = {
+    groups: due.size,
+    dueWithinMs: Math.max(...due.values()) - Math.min(...due.values()),
+    decidedP50Ms: percentile(decided, 0.5),
+    decidedMaxMs: Math.max(...decided),
+    arrivedP50Ms: percentile(arrived, 0.5),
+    arrivedMaxMs: Math.max(...arrived),
+    leaderCpuMs: Math.round(1_000 * (cpuSeconds(child) - cpuBefore)),
+    lost: GROUPS - arrivals[1].size,
+    repeated,
+    stallMs: Math.round(longestMs),
+    elections: (await term()) - termBefore,
+  };
+  for (const [name, value] of Object.entries(figures)) console.log(name.padEnd(14), value);
+  console.log(JSON.stringify({ bench: 'on-call', ...figures }));
+  if (longestMs > STALL_MS_MAX) console.log('in the longest stall:', ...stack);
+  const faults = GROUPS - due.size + figures.lost + repeated + figures.elections;
+  if (faults > 0 || figures.decidedMaxMs > LATE_MS_MAX || longestMs > STALL_MS_MAX)
+    process.exitCode = 1;
+}
+
+await inScratch(async (folder) => {
+  const notes = path.join(folder, 'stalls');
+  await mkdir(notes);
+  process.env['TOCSIN_BENCH_WATCH'] = notes;
+  const watch = pathToFileURL(path.resolve('dist-bench/bench/storm/watch.js')).href;
+  const cluster = await Cluster.start(folder, configuration(await listen()), [`--import=${watch}`]);
+  try {
+    await measure(cluster, notes);
+  } finally {
+    await cluster.stop();
+  }
+});
