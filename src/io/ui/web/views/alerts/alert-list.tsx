@@ -5,9 +5,12 @@
 
 import type { RefObject } from 'preact';
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { acknowledge, mayAcknowledge, unacknowledge } from '../../components/acknowledge.ts';
+import { say } from '../../components/messages.tsx';
 import { useKeys } from '../../core/keys.ts';
 import { go } from '../../core/router.ts';
 import { rowAt, useSight, type Sight } from '../../core/windowed.ts';
+import { acksOf, unacked } from './acks.tsx';
 import { AlertDetail } from './detail.tsx';
 import { AlertRow, GroupRow } from './list-rows.tsx';
 import { grouped, type Row } from './rows.ts';
@@ -126,6 +129,10 @@ export function AlertList(props: AlertListProps) {
     setCursorKey(items.at(next)?.key ?? null);
     reveal(body.current, next * rowHeight + (openIndex >= 0 && next > openIndex ? openHeight : 0));
   };
+  const targets = (): readonly Row[] => {
+    const chosen = rows.filter(({ alert }) => selected.has(alert.fingerprint));
+    return chosen.length > 0 ? chosen : alertsAt(current ?? items.at(openIndex));
+  };
   useKeys('Alerts', [
     { keys: 'j', does: 'Next', run: () => move(1) },
     { keys: 'k', does: 'Previous', run: () => move(-1) },
@@ -139,9 +146,26 @@ export function AlertList(props: AlertListProps) {
       keys: 's',
       does: 'Silence what is selected, or this one',
       run: () => {
-        const chosen = rows.filter(({ alert }) => selected.has(alert.fingerprint));
-        const target = chosen.length > 0 ? chosen : alertsAt(current);
+        const target = targets();
         if (target.length > 0) go(silenceLink(target.map(({ alert }) => alert)));
+      },
+    },
+    {
+      keys: 'a',
+      does: 'Acknowledge what is selected, or this one',
+      run: () => {
+        const alerts = unacked(targets());
+        if (!mayAcknowledge()) return;
+        if (alerts.length > 0) acknowledge(alerts);
+        else say('Choose a firing alert that nobody has acknowledged.', { isProblem: true });
+      },
+    },
+    {
+      keys: 'u',
+      does: 'Unacknowledge what is selected, or this one',
+      run: () => {
+        const acks = acksOf(targets());
+        if (acks.length > 0 && mayAcknowledge()) void unacknowledge(acks);
       },
     },
     { keys: 'Escape', does: 'Close', run: () => onOpen(null) },
@@ -187,6 +211,7 @@ export function AlertList(props: AlertListProps) {
               )}
             </th>
           ))}
+          <td class="take" />
         </tr>
       </thead>
       <tbody ref={body}>
@@ -201,7 +226,7 @@ export function AlertList(props: AlertListProps) {
                 {...shared}
                 {...item}
                 key={item.key}
-                span={heads.length + 1}
+                span={heads.length + 2}
                 by={by}
                 isSelected={item.rows.every(({ alert }) => selected.has(alert.fingerprint))}
                 onSelect={() => select(item.rows.map(({ alert }) => alert.fingerprint))}
@@ -226,7 +251,7 @@ export function AlertList(props: AlertListProps) {
           if (index !== openIndex) return [row];
           return [
             row,
-            <OpenPart key="open" span={heads.length + 1} row={item.row} onHeight={setOpenHeight} />,
+            <OpenPart key="open" span={heads.length + 2} row={item.row} onHeight={setOpenHeight} />,
           ];
         })}
         <Space height={below} />

@@ -22,6 +22,7 @@ import { applied } from '../../core/live.ts';
 import { asked as past } from '../../core/past.ts';
 import { go, linkTo, type Route } from '../../core/router.ts';
 import { remembered } from '../../core/settings.ts';
+import { AckButtons, acksOf } from './acks.tsx';
 import { AlertList } from './alert-list.tsx';
 import './alerts.css';
 import { Breakdown } from './breakdown.tsx';
@@ -165,6 +166,7 @@ export function Alerts({ path, query }: Route) {
       {chosen.length > 0 && (
         <div class="selection" role="status">
           <strong>{chosen.length} selected</strong>
+          <AckButtons rows={chosen} />
           <ButtonLink
             icon="silences"
             needs="silence"
@@ -232,6 +234,7 @@ function Headline({ rows, total, unlisted }: HeadlineProps) {
   const firing = rows.filter(({ pending }) => pending === null);
   const pending = rows.length - firing.length;
   const withheld = firing.filter(isWithheld).length;
+  const acked = acksOf(firing).length;
   const active = firing.length - withheld;
   const critical = firing.filter((row) => row.tone === 'bad' && !isWithheld(row)).length;
   // "No active alert" would mislead above a list from which a filter has taken them.
@@ -242,6 +245,7 @@ function Headline({ rows, total, unlisted }: HeadlineProps) {
   }, [active]);
   const parts = [
     ...(critical > 0 ? [`${critical} critical`] : []),
+    ...(acked > 0 ? [`${acked} acknowledged`] : []),
     ...(withheld > 0 ? [`${withheld} more withheld`] : []),
     ...(pending > 0 && !isOfPending ? [`${pending} pending`] : []),
     ...(pending > 0 && unlisted > 0 ? [`${unlisted} more pending are not listed`] : []),

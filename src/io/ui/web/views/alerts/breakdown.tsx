@@ -18,7 +18,7 @@ export function Breakdown({ facets, filters, total, onPick }: BreakdownProps) {
   // Counts of a label that differs for each alert are useless.
   const telling = facets.filter(
     ({ first, name, values }) =>
-      name.startsWith('@') ||
+      (name.startsWith('@') && (name !== '@acked' || values.has('true'))) ||
       name === 'severity' ||
       first.some(([value, count]) => isChosen(name, value) || (count > 1 && values.size > 1)),
   );

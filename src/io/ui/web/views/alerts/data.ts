@@ -1,6 +1,7 @@
 /** The alerts of the server as rows, kept up to date. */
 
 import { useMemo, useRef, useState } from 'preact/hooks';
+import type { AckAnswer } from '../../../../api/acks.ts';
 import type { AlertAnswer } from '../../../../api/alertmanager.ts';
 import type { Changed } from '../../../../api/events.ts';
 import type { PendingListAnswer } from '../../../../api/watched.ts';
@@ -50,17 +51,22 @@ export function useAlerts(filters: readonly Filter[]): AlertsData {
     ['pending', 'config'],
   );
   const pending = useMemo(() => waiting.value?.pending.map(pendingRowOf) ?? [], [waiting.value]);
-  const rows = useMemo(
-    () => known && withPending(known.map(knownRow), pending),
-    [known, pending.length > 0 && pending],
+  const acked = useData<readonly AckAnswer[]>(isBegun ? 'tocsin/v1/acks' : null, ['acks']);
+  const acks = useMemo(
+    () => new Map(acked.value?.map((ack) => [ack.fingerprint, ack])),
+    [acked.value],
   );
+  const rows = useMemo(() => {
+    const firing = known?.map((alert) => knownRow(alert, acks.get(alert.fingerprint) ?? null));
+    return firing === undefined ? null : withPending(firing, pending);
+  }, [known, pending.length > 0 && pending, acks.size > 0 && acks]);
   const isRefusal = problem !== null && filter.length > 0 && /matcher|filter/i.test(problem);
   return {
     rows,
     isWhole: value !== null,
     unlisted: (waiting.value?.count ?? 0) - pending.length,
-    isOld: isOld || (waiting.isOld && waiting.problem === null),
-    problem: isRefusal ? null : (problem ?? waiting.problem),
+    isOld: isOld || (waiting.isOld && waiting.problem === null) || (acked.isOld && acked.problem === null),
+    problem: isRefusal ? null : (problem ?? waiting.problem ?? acked.problem),
     refusal: isRefusal ? problem : null,
     refresh,
   };
@@ -100,15 +106,17 @@ function patchFor(changed: Changed, filter: readonly string[]): Patch<AlertAnswe
   };
 }
 
+const ACK_FIELDS = ['at', 'author', 'comment', 'expiresAt'] as const;
+
 const rows = new WeakMap<AlertAnswer, Row>();
 
 /**
  * Unchanged alerts remain the same objects, so that they are neither computed nor rendered again.
  */
-function knownRow(alert: AlertAnswer): Row {
+function knownRow(alert: AlertAnswer, ack: AckAnswer | null): Row {
   const known = rows.get(alert);
-  if (known !== undefined) return known;
-  const row = rowOf(alert);
+  if (known !== undefined && ACK_FIELDS.every((key) => known.ack?.[key] === ack?.[key])) return known;
+  const row = rowOf(alert, ack);
   rows.set(alert, row);
   return row;
 }

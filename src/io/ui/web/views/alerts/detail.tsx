@@ -10,6 +10,7 @@ import { safeUrl, withQuery } from '../../core/address.ts';
 import { useData, usePolling } from '../../core/data.ts';
 import { asked } from '../../core/past.ts';
 import { linkTo } from '../../core/router.ts';
+import { AckButtons, AckTerms } from './acks.tsx';
 import './detail.css';
 import { History } from './history.tsx';
 import { OriginFacts, OriginValues, Waiting } from './origin.tsx';
@@ -18,13 +19,13 @@ import { silenceLink } from './silence-link.ts';
 import { Why } from './why.tsx';
 
 export function AlertDetail({ row }: { readonly row: Row }) {
-  const { alert, since } = row;
+  const { ack, alert, since } = row;
   const { annotations, fingerprint, generatorURL, labels } = alert;
   // The source of an alert of a check is this view.
   const source = generatorURL.endsWith(`#/alerts/${fingerprint}`) ? null : safeUrl(generatorURL);
   const explanation = useData<ExplanationAnswer>(
     withQuery('tocsin/v1/explain', { alert: fingerprint }),
-    ['alerts', 'pending', 'notifications', 'silences', 'config'],
+    ['alerts', 'pending', 'notifications', 'silences', 'config', 'acks', 'escalations'],
   );
   // A decision that notifies nobody changes none of these topics.
   usePolling(explanation.refresh, asked === null);
@@ -34,7 +35,8 @@ export function AlertDetail({ row }: { readonly row: Row }) {
     <div class="detail">
       <section class="about">
         <div class="bar">
-          <ButtonLink kind="primary" icon="silences" needs="silence" href={silenceLink([alert])}>
+          <AckButtons rows={[row]} />
+          <ButtonLink icon="silences" needs="silence" href={silenceLink([alert])}>
             Silence
           </ButtonLink>
           {source !== null && (
@@ -48,6 +50,14 @@ export function AlertDetail({ row }: { readonly row: Row }) {
           </Button>
         </div>
         <dl class="facts">
+          {ack !== null && (
+            <div>
+              <dt>acknowledged</dt>
+              <dd>
+                by <bdi>{ack.author}</bdi> <Time at={ack.at} />, <AckTerms {...ack} />
+              </dd>
+            </div>
+          )}
           {inOrder(annotations).map(([name, text]) => (
             <div key={name}>
               <dt>{name}</dt>

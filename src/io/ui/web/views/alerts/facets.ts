@@ -19,7 +19,7 @@ const FIRST_MAX = 5;
 
 /** These are listed first. */
 function noCounts(): Map<string, Map<string, number>> {
-  return new Map(['@state', 'severity', '@receiver'].map((name) => [name, new Map()]));
+  return new Map(['@state', '@acked', 'severity', '@receiver'].map((name) => [name, new Map()]));
 }
 
 /** Counts one list after another. */
@@ -39,8 +39,9 @@ export class Facets {
       .map(([name, values]) => ({ name, values, first: mostFrequent(values, FIRST_MAX) }));
   }
 
-  #count({ alert, state }: Row, by: 1 | -1): void {
+  #count({ ack, alert, state }: Row, by: 1 | -1): void {
     this.#add('@state', state, by);
+    this.#add('@acked', String(ack !== null), by);
     for (const { name } of alert.receivers) this.#add('@receiver', name, by);
     for (const name in alert.labels) this.#add(name, alert.labels[name] ?? '', by);
   }

@@ -6,6 +6,7 @@ import { Icon, type IconName } from '../../components/icon.tsx';
 import { Labels } from '../../components/labels.tsx';
 import { Mark, type Tone } from '../../components/mark.tsx';
 import { Time } from '../../components/time.tsx';
+import { AckCell, acksOf, AckTerms } from './acks.tsx';
 import { isWithheld, type Row } from './rows.ts';
 
 const SEVERITY_ICONS: Readonly<Record<Tone, IconName>> = {
@@ -58,7 +59,7 @@ export function AlertRow(props: AlertRowProps) {
 function Drawn(props: AlertRowProps) {
   const { row, columns, labelOrder, index, isCurrent, isMember, isOpen, isSelected } = props;
   const { onToggle, onSelect, onPick } = props;
-  const { alert, name, severity, tone, state, since, pending } = row;
+  const { ack, alert, name, severity, tone, state, since, pending } = row;
   const { annotations, labels } = alert;
   const summary = annotations['summary'] ?? annotations['message'] ?? annotations['description'];
   const classes = [
@@ -94,7 +95,16 @@ function Drawn(props: AlertRowProps) {
           <span class="name">{name}</span>
           {state !== 'active' && <State state={state} />}
         </button>
-        {summary !== undefined && <p title={summary}>{summary}</p>}
+        {ack === null ? (
+          summary !== undefined && <p title={summary}>{summary}</p>
+        ) : (
+          <p class="acked" title={ack.comment}>
+            <Mark tone="good" icon="check" title="Acknowledged">
+              {`${ack.author} has it`}
+            </Mark>{' '}
+            <AckTerms {...ack} />
+          </p>
+        )}
         {pending?.state === 'pending' && (
           <p>
             <Fires at={pending.firesAt} />
@@ -117,6 +127,7 @@ function Drawn(props: AlertRowProps) {
       <td class="since">
         <Time at={since} />
       </td>
+      <AckCell rows={[row]} />
     </tr>
   );
 }
@@ -186,11 +197,12 @@ export function GroupRow(props: GroupRowProps) {
     else known.count += 1;
   }
   const withheld = rows.filter(isWithheld).length;
+  const acked = acksOf(rows).length;
   const name = value === '' ? `without ${by}` : value;
   return (
     <tr class={isCurrent ? 'group current' : 'group'} aria-rowindex={index + 2}>
       <Select name={name} isOn={isSelected} onChange={onSelect} />
-      <td colSpan={span - 1}>
+      <td colSpan={span - 2}>
         <button type="button" class="open" aria-expanded={isOpen} onClick={onToggle}>
           <Icon name={isOpen ? 'down' : 'right'} />
           <bdi class="name">{name}</bdi>
@@ -201,12 +213,14 @@ export function GroupRow(props: GroupRowProps) {
               {count} {row.severity}
             </span>
           ))}
+          {acked > 0 && <span class="soft">{acked} acknowledged</span>}
           {withheld > 0 && <span class="soft">{withheld} withheld</span>}
           {firing.length < rows.length && (
             <span class="soft">{rows.length - firing.length} pending</span>
           )}
         </button>
       </td>
+      <AckCell rows={rows} />
     </tr>
   );
 }

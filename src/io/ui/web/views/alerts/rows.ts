@@ -1,5 +1,6 @@
 /** Alerts as rows: their fields, filters, order and groups. */
 
+import type { AckAnswer } from '../../../../api/acks.ts';
 import type { AlertAnswer } from '../../../../api/alertmanager.ts';
 import type { PendingAlert } from '../../../../api/notifications.ts';
 import { SEVERITY_RANKS, severityOf, type Severity } from '../../../../api/severity.ts';
@@ -23,6 +24,7 @@ export interface Row {
   readonly state: AlertState;
   /** Null for an alert that fires. */
   readonly pending: PendingAlert | null;
+  readonly ack: AckAnswer | null;
   /** Epoch milliseconds. */
   readonly since: number;
   /** The searchable text, once it was needed. */
@@ -36,7 +38,7 @@ const TONES: Readonly<Record<Severity, Tone>> = {
   other: 'calm',
 };
 
-export function rowOf(alert: AlertAnswer): Row {
+export function rowOf(alert: AlertAnswer, ack: AckAnswer | null = null): Row {
   const { labels, startsAt } = alert;
   const severity = labels['severity'] ?? '';
   return {
@@ -46,6 +48,7 @@ export function rowOf(alert: AlertAnswer): Row {
     tone: TONES[severityOf(severity)],
     state: stateOf(alert),
     pending: null,
+    ack,
     since: Date.parse(startsAt),
     text: null,
   };
@@ -99,8 +102,9 @@ export function wanted(
   return found.length === rows.length ? rows : found;
 }
 
-/** The values of a name: a label has one, and `@receiver` may have several. */
-export function valuesOf({ alert, pending, state }: Row, name: string): readonly string[] {
+/** The values of a name: a label has one, `@receiver` may have several, and `@acked` has the author, too. */
+export function valuesOf({ ack, alert, pending, state }: Row, name: string): readonly string[] {
+  if (name === '@acked') return ack === null ? ['false'] : ['true', ack.author];
   if (name === '@receiver') return alert.receivers.map((receiver) => receiver.name);
   if (name === '@state') {
     const wider = pending === null ? alert.status.state : 'pending';
@@ -137,6 +141,7 @@ function textOf(row: Row): string {
   const { annotations, labels, receivers } = row.alert;
   const names = receivers.map(({ name }) => name);
   const all = [...Object.values(labels), ...Object.values(annotations), ...names];
+  if (row.ack !== null) all.push(row.ack.author, row.ack.comment);
   row.text = all.join('\n').toLowerCase();
   return row.text;
 }
@@ -238,7 +243,7 @@ export interface Group {
 export function grouped(rows: readonly Row[], name: string): readonly Group[] {
   const groups = new Map<string, Row[]>();
   for (const row of rows) {
-    for (const value of valuesOf(row, name).slice(0, name === '@state' ? 1 : undefined)) {
+    for (const value of valuesOf(row, name).slice(0, name === '@receiver' ? undefined : 1)) {
       const group = groups.get(value);
       if (group === undefined) groups.set(value, [row]);
       else group.push(row);

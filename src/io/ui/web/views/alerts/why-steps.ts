@@ -15,11 +15,17 @@ export type Verdict =
   | 'notified in part'
   | 'not delivered'
   | 'refused'
+  | 'held'
   | 'waiting';
 
 /** Routes with the same matchers give their groups the same text. */
-export function isOfGroup({ group, receiver }: NotificationAnswer, of: ExplainedGroup): boolean {
-  return group === of.group && receiver === of.receiver;
+export function isOfGroup(notification: NotificationAnswer, of: ExplainedGroup): boolean {
+  const { group, integration, onCall, receiver } = notification;
+  const isOwn = receiver === of.receiver || of.further?.includes(integration) === true;
+  // A digest is about several groups.
+  if (onCall?.digest !== undefined) return isOwn;
+  const isByStep = of.policy !== undefined && onCall?.escalation === of.policy;
+  return group === of.group && (isOwn || isByStep || onCall?.fallbackFor !== undefined);
 }
 
 /** What holds for this alert now; the group may owe notifications that are about others. */
@@ -46,7 +52,9 @@ export function verdictOf(alert: ExplainedAlert, group: ExplainedGroup): Verdict
   if (states.every((state) => state === 'delivered')) return 'notified';
   if (states.includes('delivered')) return 'notified in part';
   if (states.includes('owed') || states.includes('trying')) return 'not delivered';
-  return states.includes('rejected') ? 'refused' : 'waiting';
+  if (states.includes('rejected')) return 'refused';
+  const isHeld = group.last?.verdicts.some(({ reason }) => reason === 'held for the digest');
+  return isHeld ? 'held' : 'waiting';
 }
 
 /** Notifications to one integration that follow each other and fared alike. */
@@ -85,6 +93,6 @@ export function runsOf(notifications: readonly NotificationAnswer[]): readonly R
   return runs;
 }
 
-function kindOf({ reason, status }: NotificationAnswer): string {
-  return status === 'delivered' ? reason : 'undelivered';
+function kindOf({ onCall, reason, status }: NotificationAnswer): string {
+  return status === 'delivered' ? `${reason} ${onCall?.step}` : 'undelivered';
 }

@@ -16,8 +16,10 @@ import { Labels } from '../../components/labels.tsx';
 import type { Tone } from '../../components/mark.tsx';
 import { Problem } from '../../components/notices.tsx';
 import { Time } from '../../components/time.tsx';
+import { counted } from '../../core/counted.ts';
 import { useData, type Data } from '../../core/data.ts';
 import { linkTo } from '../../core/router.ts';
+import { AckTerms } from './acks.tsx';
 import { isOfGroup, runsOf, verdictOf, type Run, type Verdict } from './why-steps.ts';
 
 export function Why({ value, problem }: Data<ExplanationAnswer>) {
@@ -52,7 +54,7 @@ function GroupStory({ alert, group }: GroupStoryProps) {
   const steps = (isBefore: boolean) =>
     runs
       .filter(({ first }) => (first.decidedAt ?? '') < startsAt === isBefore)
-      .map((run) => <RunStep key={run.first.id} {...run} />);
+      .map((run) => <RunStep key={run.first.id} {...run} namesReceiver={run.first.receiver !== group.receiver} />);
   const verdict = verdictOf(alert, group);
   // A decision before the start of the alert says nothing about it.
   const isLastNew =
@@ -77,7 +79,8 @@ function GroupStory({ alert, group }: GroupStoryProps) {
           </Step>
         )}
         <Withheld alert={alert} group={group} />
-        <Next group={group} isRepeated={verdict.startsWith('notified')} />
+        <Escalation alert={alert} group={group} />
+        <Next group={group} isRepeated={verdict.startsWith('notified') && !alert.ack} />
       </ol>
     </div>
   );
@@ -169,6 +172,8 @@ function Heading({ alert, group, verdict }: GroupStoryProps & { readonly verdict
           {deliveries('Refused')} by {receiver}
         </>
       );
+    case 'held':
+      return <>Held for the next digest to {receiver}</>;
     case 'waiting':
       return <>Not notified yet: {receiver}</>;
   }
@@ -202,7 +207,8 @@ function RunStep(run: Run & { readonly namesReceiver?: boolean }) {
   const [icon, tone, words] = OUTCOMES[status];
   return (
     <Step icon={icon} tone={tone} at={first.decidedAt} index={first.index}>
-      <strong>{capital(first.reason)}</strong> by{' '}
+      <strong>{capital(first.reason)}</strong>
+      <OnCall {...run} /> {namesReceiver && first.onCall ? 'to' : 'by'}{' '}
       <bdi>{namesReceiver ? integration : integration.replace(/^.*\//, '')}</bdi>: {words}
       {tries > count && ` after ${tries} tries`}
       {count > 1 && (
@@ -223,6 +229,68 @@ function RunStep(run: Run & { readonly namesReceiver?: boolean }) {
         </p>
       )}
     </Step>
+  );
+}
+
+/** The step, the failed integration or the digest that a run is about. */
+function OnCall({ first, last }: Run) {
+  const { digest, fallbackFor, round = 1, schedule, step } = first.onCall ?? {};
+  const lastRound = last.onCall?.round ?? round;
+  const notes = [
+    ...(lastRound > round ? [`rounds ${round} to ${lastRound}`] : round > 1 ? [`round ${round}`] : []),
+    ...(schedule === undefined ? [] : [`on call in ${schedule}`]),
+  ];
+  return (
+    <>
+      {step !== undefined &&
+        (first.reason === 'escalation step' ? <strong> {step}</strong> : ` in step ${step}`)}
+      {notes.length > 0 && ` (${notes.join(', ')})`}
+      {fallbackFor !== undefined && ` for ${fallbackFor}`}
+      {digest !== undefined && ` of ${counted(digest.groups, 'group')}`}
+    </>
+  );
+}
+
+/** Who has the alert, and whom the escalation of its group reaches next. */
+function Escalation({ alert: { ack }, group: { escalation, last, policy } }: GroupStoryProps) {
+  const { name, nextAt = null, reached = [], round, step } = escalation ?? {};
+  const notified = reached.filter(({ status }) => status === 'notified');
+  const names = [...new Set(notified.map(({ receiver }) => receiver))];
+  const waiting = reached.filter(({ status }) => status === 'waiting');
+  const isEmpty = last?.verdicts.some(({ reason }) => reason === 'nobody is on call');
+  const link = (
+    <a href={linkTo(['on-call'])}>
+      <bdi>{name ?? policy}</bdi>
+    </a>
+  );
+  const next = [
+    ...waiting.map(({ dueAt, integration }) => ({ at: dueAt, what: `Notifies ${integration}` })),
+    ...(nextAt === null ? [] : [{ at: nextAt, what: 'Next step' }]),
+  ].toSorted((a, b) => (a.at ?? '').localeCompare(b.at ?? ''));
+  return (
+    <>
+      {ack && (
+        <Step icon="person" tone="good" at={ack.at}>
+          <strong>Acknowledged</strong> by <bdi>{ack.author}</bdi>, <AckTerms {...ack} />
+        </Step>
+      )}
+      {escalation === undefined && policy !== undefined && isEmpty && (
+        <Step icon="warning" tone="bad">
+          <strong>Nobody is on call</strong> in any step of {link}
+        </Step>
+      )}
+      {escalation !== undefined && (
+        <Step icon="up" tone="warn">
+          <strong>{ack ? 'Other alerts of the group escalate' : 'Escalating'}</strong> by {link}: step{' '}
+          {step} of round {round}, <bdi>{names.join(', ') || 'nobody'}</bdi> reached
+        </Step>
+      )}
+      {next.map(({ at, what }) => (
+        <Step key={what} icon="pending" isNext>
+          {what} <Time at={at} />, unless somebody acknowledges
+        </Step>
+      ))}
+    </>
   );
 }
 

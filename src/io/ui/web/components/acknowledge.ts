@@ -1,0 +1,85 @@
+/** Acknowledges alerts and ends acknowledgements, and tells the user what came of it. */
+
+import type { AckAnswer, AckRequest } from '../../../api/acks.ts';
+import { refusalOf } from '../core/access.ts';
+import { counted } from '../core/counted.ts';
+import { messageOf } from '../core/data.ts';
+import { asked } from '../core/past.ts';
+import { RequestError, send } from '../core/request.ts';
+import { withAuthor } from './author.tsx';
+import { say } from './messages.tsx';
+
+/** The most fingerprints that the server takes in one request. */
+const NAMED_MAX = 10_000;
+/** Requests at a time; a browser has six connections for each host. */
+const PARALLEL = 4;
+
+export type Terms = Omit<AckRequest, 'alerts' | 'filter'>;
+
+/** Whether the user may change acknowledgements; says why not, for keys, which no button guards. */
+export function mayAcknowledge(): boolean {
+  const why = asked === null ? refusalOf('silence') : 'Nothing can be changed in the past.';
+  if (why !== null) say(why, { isProblem: true });
+  return why === null;
+}
+
+/** Acknowledges in the name of the user, for as long as the server's default says. */
+export function acknowledge(alerts: readonly string[]): void {
+  withAuthor((author) =>
+    postAcks(alerts, { author }).catch((error) => say(messageOf(error), { isProblem: true })),
+  );
+}
+
+/** Rejects with a `RequestError`. `isChange`: the author has these alerts already. */
+export async function postAcks(
+  alerts: readonly string[],
+  terms: Terms,
+  isChange = false,
+): Promise<void> {
+  const acks: AckAnswer[] = [];
+  for (let at = 0; at < alerts.length; at += NAMED_MAX) {
+    const body = { ...terms, alerts: alerts.slice(at, at + NAMED_MAX) };
+    const answer = await send<AckAnswer[]>('POST', 'tocsin/v1/acks', body).catch(unlessGone);
+    acks.push(...(answer ?? []));
+  }
+  const own = acks.filter(({ author }) => author === terms.author);
+  const others = acks.filter(({ author }) => author !== terms.author);
+  if (acks.length === 0) {
+    say(`Nothing to acknowledge: ${alerts.length === 1 ? 'it has' : 'they have'} resolved.`);
+  }
+  if (others.length > 0) {
+    const names = [...new Set(others.map(({ author }) => author))];
+    const who = names.length > 3 ? `${names.length} others` : names.join(' and ');
+    const has = names.length === 1 ? 'has' : 'have';
+    say(`Somebody else was first: ${who} ${has} ${named(others)}.`, { isProblem: true });
+  }
+  if (own.length === 0) return;
+  if (isChange) say('The acknowledgement is changed.');
+  else say(`Acknowledged ${named(own)} as ${terms.author}.`, { undo: () => unacknowledge(own) });
+}
+
+export async function unacknowledge(acks: readonly AckAnswer[]): Promise<void> {
+  const left = acks.map(({ fingerprint }) => fingerprint);
+  const work = async (): Promise<void> => {
+    while (left.length > 0) await send('DELETE', `tocsin/v1/acks/${left.pop()}`).catch(unlessGone);
+  };
+  try {
+    await Promise.all(Array.from({ length: PARALLEL }, work));
+    say(`No longer acknowledged: ${named(acks)}.`);
+  } catch (error) {
+    left.length = 0;
+    say(messageOf(error), { isProblem: true });
+  }
+}
+
+/** An alert may resolve while the user looks at it. */
+function unlessGone(error: unknown): null {
+  const isGone = error instanceof RequestError && error.status === 404;
+  // A member of an earlier release answers 404 as well, for the route.
+  if (isGone && /is firing|^acknowledgement not found/i.test(error.message)) return null;
+  throw error;
+}
+
+function named(acks: readonly AckAnswer[]): string {
+  return (acks.length === 1 && acks[0]?.labels['alertname']) || counted(acks.length, 'alert');
+}

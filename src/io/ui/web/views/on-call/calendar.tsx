@@ -1,0 +1,164 @@
+/** Four weeks of one schedule: a grid of days, which a phone shows as a list of shifts. */
+
+import { computed } from '@preact/signals';
+import { useEffect, useRef, useState } from 'preact/hooks';
+import type { ListedShift, ScheduleDetails } from '../../../../api/schedules.ts';
+import { Button } from '../../components/button.tsx';
+import { Icon } from '../../components/icon.tsx';
+import { say } from '../../components/messages.tsx';
+import { Problem } from '../../components/notices.tsx';
+import { refusalOf } from '../../core/access.ts';
+import { serverUrl, withQuery } from '../../core/address.ts';
+import { authorization } from '../../core/credentials.ts';
+import { messageOf, useData } from '../../core/data.ts';
+import { useKeys } from '../../core/keys.ts';
+import { asked } from '../../core/past.ts';
+import { answered } from '../../core/request.ts';
+import { now, zoneName } from '../../core/time.ts';
+import { dayOf, daysAfter, dayText, hourText, momentText, mondayOf, startOf } from './days.ts';
+import { OverrideDialog, Overrides, pathOf, type Draft } from './overrides.tsx';
+
+const DAYS = 28;
+/** Days read before and after those shown, so that the shifts at the edges are whole. */
+const MARGIN_DAYS = 14;
+const SHIFTS_PER_DAY_MAX = 25;
+const TONES = ['info', 'good', 'warn', 'calm'] as const;
+const MINUTE_MS = 60_000;
+
+const minute = computed(() => Math.floor(now.value / MINUTE_MS) * MINUTE_MS);
+
+interface CalendarProps {
+  readonly schedule: ScheduleDetails;
+  readonly people: readonly string[];
+  /** Whether the address names it. */
+  readonly isAsked: boolean;
+}
+
+export function Calendar({ schedule, people, isAsked }: CalendarProps) {
+  const [page, setPage] = useState(0);
+  const [draft, setDraft] = useState<Draft | null>(null);
+  const heading = useRef<HTMLHeadingElement>(null);
+  const present = minute.value;
+  const today = dayOf(present);
+  const first = daysAfter(mondayOf(today), page * DAYS);
+  const from = Math.max(startOf(today), startOf(daysAfter(first, -MARGIN_DAYS)));
+  const to = startOf(daysAfter(first, DAYS + MARGIN_DAYS));
+  const range = { from: new Date(from).toISOString(), to: new Date(to).toISOString() };
+  const { value, isOld, problem } = useData<readonly ListedShift[]>(
+    withQuery(`${pathOf(schedule)}/shifts`, range),
+    ['config', 'overrides'],
+  );
+  useEffect(() => {
+    const top = heading.current?.getBoundingClientRect().top ?? 0;
+    if (isAsked && top > innerHeight * 0.7) heading.current?.scrollIntoView();
+  }, [isAsked, value === null]);
+  const edit = (next: Draft): void => {
+    const why = asked === null ? refusalOf('silence') : 'Nothing can be changed in the past.';
+    if (why === null) setDraft(next);
+    else say(why, { isProblem: true });
+  };
+  const editFreely = (): void => edit({ span: [present, startOf(daysAfter(today, 1))] });
+  useKeys('Calendar', [
+    { keys: 'j', does: 'Later weeks', run: () => setPage(page + 1) },
+    { keys: 'k', does: 'Earlier weeks', run: () => setPage(Math.max(0, page - 1)) },
+    { keys: 'n', does: 'New override', run: editFreely },
+  ]);
+  const shifts = (isOld ? [] : (value ?? []))
+    .map((shift) => ({ shift, start: Date.parse(shift.startsAt), end: Date.parse(shift.endsAt) }))
+    .filter(({ end }) => end > present);
+  const names = [...new Set([...schedule.people, ...shifts.map(({ shift }) => shift.person)])];
+  const dayItem = (day: string) => {
+    const [dawn, dusk] = [startOf(day), startOf(daysAfter(day, 1))];
+    const own = day < today ? [] : shifts.filter(({ start, end }) => start < dusk && end > dawn);
+    return (
+      <li key={day} aria-current={day === today ? 'date' : undefined}>
+        <h3>{dayText(day)}</h3>
+        {own.slice(0, SHIFTS_PER_DAY_MAX).map(({ shift, start, end }) => {
+          const { override, person } = shift;
+          const begins = start >= dawn && start > from;
+          const isListed = start >= dawn || day === first;
+          const tone = person === null ? 'bad gap' : TONES[names.indexOf(person) % TONES.length];
+          const part = [Math.max(start, dawn, present), Math.min(end, dusk)] as const;
+          // Nobody wants to take over a shift without a known end by one click.
+          const isWhole = end < to && (start > from || from <= present);
+          const span = isWhole ? ([Math.max(start, present), end] as const) : part;
+          return (
+            <button
+              key={start}
+              type="button"
+              class={`shift tone-${tone}${isListed ? ' listed' : ''}`}
+              onClick={() => edit({ shift, span, part })}
+            >
+              {person === null && <Icon name="warning" />}
+              {begins && <span>{hourText(start)}</span>}
+              <bdi>{person ?? 'nobody'}</bdi>
+              {override !== undefined && (
+                <span title="Override">
+                  <Icon name="edit" />
+                  <span class="hidden-text">override</span>
+                </span>
+              )}
+              <span class="until">{end < to ? `until ${momentText(end)}` : 'from then on'}</span>
+            </button>
+          );
+        })}
+        {own.length > SHIFTS_PER_DAY_MAX && (
+          <p class="soft small">and {own.length - SHIFTS_PER_DAY_MAX} more</p>
+        )}
+      </li>
+    );
+  };
+  const feed = `${pathOf(schedule)}/calendar.ics`;
+  return (
+    <section class="card">
+      <div class="bar">
+        <h2 ref={heading}>
+          <bdi>{schedule.name}</bdi>
+        </h2>
+        <span class="soft small">
+          Times in {zoneName()}.<span class="changes"> Choose a shift to give it to somebody else.</span>
+        </span>
+        <span class="end weeks">
+          <Button icon="up" name="Earlier weeks" disabled={page === 0} onClick={() => setPage(page - 1)} />
+          <Button icon="down" name="Later weeks" onClick={() => setPage(page + 1)} />
+          <a
+            class="button plain"
+            href={serverUrl(feed)}
+            download={`${schedule.name}.ics`}
+            title="Download it, or copy this link into a calendar"
+            onClick={(event) => void downloadWithToken(event, feed, `${schedule.name}.ics`)}
+          >
+            iCalendar
+          </a>
+          <span class="changes">
+            <Button icon="plus" needs="silence" onClick={editFreely}>
+              Override
+            </Button>
+          </span>
+        </span>
+      </div>
+      <Problem message={problem} />
+      <ol class="calendar">
+        {Array.from({ length: DAYS }, (_, offset) => dayItem(daysAfter(first, offset)))}
+      </ol>
+      <Overrides schedule={schedule} present={present} />
+      {draft && (
+        <OverrideDialog {...draft} schedule={schedule} people={people} onClose={() => setDraft(null)} />
+      )}
+    </section>
+  );
+}
+
+/** A browser sends a password with a link, but not the token of this page. */
+async function downloadWithToken(event: Event, path: string, download: string): Promise<void> {
+  if (Object.keys(authorization()).length === 0) return;
+  event.preventDefault();
+  try {
+    const answer = await answered(path, { headers: {} }, AbortSignal.timeout(MINUTE_MS));
+    const href = URL.createObjectURL(await answer.blob());
+    Object.assign(document.createElement('a'), { href, download }).click();
+    setTimeout(() => URL.revokeObjectURL(href), MINUTE_MS);
+  } catch (error) {
+    say(messageOf(error), { isProblem: true });
+  }
+}

@@ -1,0 +1,81 @@
+/** The escalations that run, the one with the earliest next step first. */
+
+import type { EscalationAnswer } from '../../../../api/acks.ts';
+import { acknowledge } from '../../components/acknowledge.ts';
+import { Button } from '../../components/button.tsx';
+import { Labels } from '../../components/labels.tsx';
+import { say } from '../../components/messages.tsx';
+import { Time } from '../../components/time.tsx';
+import { withQuery } from '../../core/address.ts';
+import { counted } from '../../core/counted.ts';
+import { messageOf } from '../../core/data.ts';
+import { filtersText } from '../../core/filters.ts';
+import { read } from '../../core/request.ts';
+import { linkTo } from '../../core/router.ts';
+import { useSome } from './some.tsx';
+
+interface EscalationsProps {
+  /** Those that match the search. */
+  readonly rows: readonly EscalationAnswer[];
+  readonly total: number;
+}
+
+export function Escalations({ rows, total }: EscalationsProps) {
+  const [shown, more] = useSome(rows, 5, 'escalation');
+  if (total === 0) return <p class="soft">No escalation is running.</p>;
+  return (
+    <section class="card escalations">
+      <h2>
+        {rows.length < total && `${rows.length} of `}
+        {counted(total, 'running escalation')}
+      </h2>
+      <ul>
+        {shown.map((row) => (
+          <Running key={`${row.escalation} ${row.group}`} {...row} />
+        ))}
+      </ul>
+      {more}
+    </section>
+  );
+}
+
+function Running(row: EscalationAnswer) {
+  const { escalation, groupLabels, nextAt, notified, round, step } = row;
+  const filter = filtersText(
+    Object.entries(groupLabels).map(([name, value]) => ({ name, operator: '=', value })),
+  );
+  return (
+    <li>
+      <div class="subject">
+        <a href={linkTo(['alerts'], { filter })}>
+          <bdi>{groupLabels['alertname'] ?? 'Alerts'}</bdi>
+        </a>
+        <Labels labels={groupLabels} without={['alertname']} />
+      </div>
+      <p class="soft">
+        <bdi>{escalation}</bdi>, step {step}
+        {round > 1 && ` of round ${round}`}: <bdi>{notified.join(', ') || 'nobody'}</bdi> reached
+      </p>
+      <p>
+        next step <Time at={nextAt} />
+      </p>
+      <span class="changes">
+        <Button icon="check" needs="silence" onClick={() => void take(row)}>
+          Acknowledge
+        </Button>
+      </span>
+    </li>
+  );
+}
+
+/** The labels of a group may match alerts of other routes, so the server names its alerts. */
+async function take({ escalation, group }: EscalationAnswer): Promise<void> {
+  try {
+    const rows = await read<EscalationAnswer[]>(withQuery('tocsin/v1/escalations', { group }));
+    const alerts = rows.flatMap((row) => (row.escalation === escalation && row.alerts) || []);
+    if (alerts.length > 0) acknowledge(alerts);
+    else say('It has ended: somebody else was first, or its alerts are resolved or muted.');
+  } catch (error) {
+    say(messageOf(error), { isProblem: true });
+  }
+}

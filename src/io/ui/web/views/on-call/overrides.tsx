@@ -1,0 +1,212 @@
+/** Overrides of a schedule: the dialog that makes one, and the list of those that have not ended. */
+
+import { useState } from 'preact/hooks';
+import type {
+  ListedOverride,
+  ListedShift,
+  PostedOverride,
+  ScheduleDetails,
+} from '../../../../api/schedules.ts';
+import { withAuthor } from '../../components/author.tsx';
+import { Button } from '../../components/button.tsx';
+import { Dialog } from '../../components/dialog.tsx';
+import { say } from '../../components/messages.tsx';
+import { Problem } from '../../components/notices.tsx';
+import { TimeField } from '../../components/time-field.tsx';
+import { messageOf } from '../../core/data.ts';
+import { send } from '../../core/request.ts';
+import { zoneName } from '../../core/time.ts';
+import { momentText } from './days.ts';
+import { useSome } from './some.tsx';
+
+type Span = readonly [startsAt: number, endsAt: number];
+
+export interface Draft {
+  readonly span: Span;
+  /** The chosen shift, and its part on the chosen day. */
+  readonly shift?: ListedShift;
+  readonly part?: Span;
+}
+
+/** A search field finds the others. */
+const PEOPLE_MAX = 12;
+
+export function pathOf({ name }: ScheduleDetails): string {
+  return `tocsin/v1/schedules/${encodeURIComponent(name)}`;
+}
+
+function complain(error: unknown): void {
+  say(messageOf(error), { isProblem: true });
+}
+
+async function post(schedule: ScheduleDetails, override: PostedOverride): Promise<void> {
+  const answer = await send<{ id: string }>('POST', `${pathOf(schedule)}/overrides`, override);
+  const { endsAt, person, startsAt = Date.now() } = override;
+  say(`${person} is on call from ${momentText(startsAt)} until ${momentText(endsAt)}.`, {
+    undo: () => cancel(schedule, answer?.id ?? ''),
+  });
+}
+
+function cancel(schedule: ScheduleDetails, id: string, undo?: () => unknown): void {
+  send('DELETE', `${pathOf(schedule)}/overrides/${id}`).then(
+    () => say('The override is cancelled.', { undo }),
+    complain,
+  );
+}
+
+interface ItemProps {
+  readonly schedule: ScheduleDetails;
+  readonly override: ListedOverride;
+  readonly onCancel?: () => void;
+}
+
+function Item({ schedule, override, onCancel }: ItemProps) {
+  const { author, comment, endsAt, id, ignored, person, startsAt } = override;
+  const restore = () => post(schedule, { author, comment, endsAt, person, startsAt }).catch(complain);
+  return (
+    <li>
+      <p>
+        <strong>
+          <bdi>{person}</bdi>
+        </strong>{' '}
+        {momentText(startsAt)} to {momentText(endsAt)}
+        <span class="soft">
+          , by <bdi>{author}</bdi>
+          {comment !== '' && ': '}
+          <bdi>{comment}</bdi>
+        </span>
+        {ignored && <strong> (ignored: the person has left the configuration)</strong>}
+      </p>
+      <span class="changes">
+        <Button
+          needs="silence"
+          onClick={() => {
+            cancel(schedule, id, restore);
+            onCancel?.();
+          }}
+        >
+          Cancel override
+        </Button>
+      </span>
+    </li>
+  );
+}
+
+interface OverridesProps {
+  readonly schedule: ScheduleDetails;
+  readonly present: number;
+}
+
+export function Overrides({ schedule, present }: OverridesProps) {
+  const coming = schedule.overrides
+    .filter(({ endsAt }) => Date.parse(endsAt) > present)
+    .toSorted((a, b) => a.startsAt.localeCompare(b.startsAt));
+  const [shown, more] = useSome(coming, 10, 'override');
+  if (coming.length === 0) return null;
+  return (
+    <div class="overrides">
+      <h3>Overrides</h3>
+      <ul>
+        {shown.map((override) => (
+          <Item key={override.id} schedule={schedule} override={override} />
+        ))}
+      </ul>
+      {more}
+    </div>
+  );
+}
+
+interface DialogProps extends Draft {
+  readonly schedule: ScheduleDetails;
+  readonly people: readonly string[];
+  readonly onClose: () => void;
+}
+
+/** A click on a person makes the override. */
+export function OverrideDialog({ schedule, people, shift, part, onClose, ...first }: DialogProps) {
+  const [span, setSpan] = useState(first.span);
+  const [comment, setComment] = useState('');
+  const [text, setText] = useState('');
+  const [isBusy, setBusy] = useState(false);
+  const [problem, setProblem] = useState<string | null>(null);
+  const [start, end] = span;
+  const current = schedule.overrides.find(({ id }) => id === shift?.override);
+  const found = [...new Set([...schedule.people, ...people])].filter(
+    (name) => name !== shift?.person && name.toLowerCase().includes(text.trim().toLowerCase()),
+  );
+  const give = (person: string): void => {
+    if (end <= start) return setProblem('The end must be after the start.');
+    const times = { startsAt: new Date(start).toISOString(), endsAt: new Date(end).toISOString() };
+    return withAuthor((author) => {
+      setBusy(true);
+      post(schedule, { person, ...times, author, comment }).then(onClose, (error) => {
+        setProblem(messageOf(error));
+        setBusy(false);
+      });
+    });
+  };
+  const choice = (title: string, each: Span) => (
+    <button type="button" aria-pressed={each.join() === span.join()} onClick={() => setSpan(each)}>
+      {title}
+    </button>
+  );
+  return (
+    <Dialog title={`Override in ${schedule.name}`} onClose={onClose}>
+      <div class="travel">
+        <p>
+          <strong>
+            {momentText(start)} to {momentText(end)}
+          </strong>
+          {shift && <bdi class="soft">, instead of {shift.person ?? 'nobody'}</bdi>}
+        </p>
+        {part && part.join() !== first.span.join() && (
+          <div class="choice" role="group" aria-label="Time">
+            {choice('Whole shift', first.span)}
+            {choice('This day only', part)}
+          </div>
+        )}
+        <details open={shift === undefined}>
+          <summary>Other times, or a comment</summary>
+          <div class="times">
+            <label class="field">
+              <span>Start ({zoneName()})</span>
+              <TimeField at={start} onChange={(at) => setSpan([at, end])} />
+            </label>
+            <label class="field">
+              <span>End</span>
+              <TimeField at={end} onChange={(at) => setSpan([start, at])} />
+            </label>
+            <label class="field">
+              <span>Comment</span>
+              <input class="input" value={comment} onInput={(event) => setComment(event.currentTarget.value)} />
+            </label>
+          </div>
+        </details>
+        <h3>Who takes it?</h3>
+        {people.length > PEOPLE_MAX && (
+          <input
+            class="input"
+            aria-label="Find a person"
+            placeholder={`Find one of ${people.length} people`}
+            value={text}
+            onInput={(event) => setText(event.currentTarget.value)}
+          />
+        )}
+        <div class="bar">
+          {found.slice(0, PEOPLE_MAX).map((name) => (
+            <Button key={name} icon="person" disabled={isBusy} onClick={() => give(name)}>
+              <bdi>{name}</bdi>
+            </Button>
+          ))}
+          {found.length === 0 && <p class="soft">The configuration has no such other person.</p>}
+        </div>
+        <Problem message={problem} />
+        {current && (
+          <ul class="overrides">
+            <Item schedule={schedule} override={current} onCancel={onClose} />
+          </ul>
+        )}
+      </div>
+    </Dialog>
+  );
+}

@@ -1,0 +1,23 @@
+/** The beginning of a long list, and a button that shows more of it. */
+
+import type { ComponentChildren } from 'preact';
+import { useState } from 'preact/hooks';
+import { Button } from '../../components/button.tsx';
+import { counted } from '../../core/counted.ts';
+
+const MORE = 50;
+
+export function useSome<Item>(
+  items: readonly Item[],
+  first: number,
+  noun: string,
+): readonly [shown: readonly Item[], more: ComponentChildren] {
+  const [count, setCount] = useState(first);
+  const left = items.length - count;
+  const more = left > 0 && (
+    <Button kind="quiet" icon="down" onClick={() => setCount(count + MORE)}>
+      {counted(left, `more ${noun}`)}
+    </Button>
+  );
+  return [items.slice(0, count), more];
+}
