@@ -34,6 +34,11 @@ export const VIEWS: readonly View[] = [
     load: async () => (await import('./views/silences/silences.tsx')).Silences,
   },
   {
+    name: 'on-call',
+    title: 'On call',
+    load: async () => (await import('./views/on-call/on-call.tsx')).OnCall,
+  },
+  {
     name: 'notifications',
     title: 'Notifications',
     load: async () => (await import('./views/notifications/notifications.tsx')).Notifications,

@@ -129,6 +129,9 @@ function joined(a: Changed | null, b: Changed | null): Changed | null {
     silences: keys(a.silences, b.silences),
     notifications: keys(a.notifications, b.notifications),
     pending: a.pending || b.pending,
+    acks: a.acks || b.acks,
+    escalations: a.escalations || b.escalations,
+    overrides: a.overrides || b.overrides,
     members: a.members || b.members,
     config: a.config || b.config,
   };

@@ -5,7 +5,7 @@ import type { EscalationAnswer } from '../../../../api/acks.ts';
 import type { OnCallAnswer, ScheduleDetails } from '../../../../api/schedules.ts';
 import { Icon } from '../../components/icon.tsx';
 import { Mark } from '../../components/mark.tsx';
-import { Empty, Problem, Unread } from '../../components/notices.tsx';
+import { Empty, Loading, Problem } from '../../components/notices.tsx';
 import { counted } from '../../core/counted.ts';
 import { useData, usePolling } from '../../core/data.ts';
 import { useKeys } from '../../core/keys.ts';
@@ -58,7 +58,7 @@ export function OnCall({ path, query }: Route) {
     .filter(({ name, people, person }) => has(name, person ?? '', ...people))
     .toSorted((a, b) => Number(a.person !== null) - Number(b.person !== null));
   const [cards, more] = useSome(found, 8, 'schedule');
-  if (value === null) return <Unread title="On call" problem={problem} />;
+  if (value === null && problem === null) return <Loading />;
   const chosen = all.find(({ name }) => name === path[0]) ?? all.find((each) => found.includes(each));
   const gaps = all.filter(({ person }) => person === null).length;
   const escalations = running.value ?? [];
@@ -111,11 +111,11 @@ export function OnCall({ path, query }: Route) {
         <Calendar
           key={chosen.name}
           schedule={chosen}
-          people={value.people}
+          people={value?.people ?? []}
           isAsked={chosen.name === path[0]}
         />
       )}
-      {all.length === 0 && (
+      {value?.schedules.length === 0 && (
         <Empty title="No schedule yet">
           <p>
             A schedule says who is on call, and an escalation notifies that person until somebody
