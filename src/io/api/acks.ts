@@ -1,7 +1,7 @@
 /** Acknowledgements of alerts, and the escalations that run. */
 
 import { z } from 'zod';
-import { inPath, json, type Operation } from './operation.ts';
+import { inPath, inQuery, json, type Operation } from './operation.ts';
 import { labels, optionalTime, time } from './words.ts';
 
 /** Alerts that one request may acknowledge. */
@@ -36,6 +36,11 @@ export const escalationSchema = z.object({
   step: z.number().describe('The last step that was taken, from 1.'),
   nextAt: time.describe('When the next step is due.'),
   notified: z.array(z.string()).readonly().describe('The people and receivers reached so far.'),
+  alerts: z
+    .array(z.string())
+    .readonly()
+    .optional()
+    .describe('Fingerprints of its open alerts; only with `group`.'),
 });
 
 export type EscalationAnswer = z.infer<typeof escalationSchema>;
@@ -72,6 +77,7 @@ export const ACK_OPERATIONS: readonly Operation[] = [
     scope: 'read',
     hasPast: true,
     summary: 'The escalations that run, by the time of their next step.',
+    parameters: [inQuery('group', 'Only those with this group key, each with its `alerts`.')],
     answer: json(z.array(escalationSchema)),
   },
 ];

@@ -82,22 +82,27 @@ function isFiringNow(state: State, now: number, fingerprint: string): boolean {
   return alert !== undefined && isFiring(alert, now);
 }
 
-/** The next step first. One whose alerts were muted keeps its row until the next decision, but runs no more. */
-export function* escalationRows(at: StateAtTime): Generator<EscalationAnswer | void> {
-  const running: (readonly [Group, Escalation])[] = [];
+/**
+ * The next step first. One whose alerts were muted keeps its row until the next decision, but runs no more.
+ * With a group `key`, only its escalations are listed, each with its open alerts.
+ */
+export function* escalationRows(at: StateAtTime, key?: string): Generator<EscalationAnswer | void> {
+  const running: (readonly [Group, Escalation, readonly string[]])[] = [];
   let suppressions: Suppressions | undefined;
   for (const [, group] of entries(at.state.groups)) {
     yield;
     const { escalation } = group;
-    if (escalation === undefined) continue;
+    if (escalation === undefined || group.text !== (key ?? group.text)) continue;
     suppressions ??= yield* Suppressions.at(at);
-    if (yield* isOpen(at, suppressions, group.route, escalation)) running.push([group, escalation]);
+    const countMax = key === undefined ? 1 : Infinity;
+    const open = yield* openAlerts(at, suppressions, group.route, escalation, countMax);
+    if (open.length > 0) running.push([group, escalation, open]);
   }
   const ordered = yield* sorted(
     running,
     ([a, x], [b, y]) => x.nextAt - y.nextAt || (a.text < b.text ? -1 : 1),
   );
-  for (const [{ labels, text }, { name, nextAt, reached, round, step }] of ordered) {
+  for (const [{ labels, text }, { name, nextAt, reached, round, step }, alerts] of ordered) {
     const notified = reached.filter(({ status }) => status !== 'waiting');
     yield {
       group: text,
@@ -107,23 +112,27 @@ export function* escalationRows(at: StateAtTime): Generator<EscalationAnswer | v
       step,
       nextAt: new Date(nextAt).toISOString(),
       notified: [...new Set(notified.map(({ integration }) => receiverOfKey(integration)))],
+      ...(key === undefined ? {} : { alerts }),
     };
   }
 }
 
-function* isOpen(
+function* openAlerts(
   { now, state }: StateAtTime,
   suppressions: Suppressions,
   route: number,
   { alerts, index }: Escalation,
-): Steps<boolean> {
+  countMax: number,
+): Steps<readonly string[]> {
+  const open: string[] = [];
   for (const fingerprint of alerts) {
     yield;
     const alert = get(state.alerts, fingerprint);
     if (!isOccurrenceBefore(alert, index) || !isFiring(alert, now)) continue;
     if (ackInForce(state, now, fingerprint) !== undefined) continue;
     yield* suppressions.lookInto(alert.labels);
-    if (suppressions.inRoute(fingerprint, alert.labels, route).length === 0) return true;
+    if (suppressions.inRoute(fingerprint, alert.labels, route).length > 0) continue;
+    if (open.push(fingerprint) === countMax) break;
   }
-  return false;
+  return open;
 }

@@ -44,7 +44,9 @@ export function ackRoutes(app: Hono<HttpEnv>, modules: HttpModules): void {
   app.get('/acks', (c) => jsonList(c, ackRows(node.view().state, readingTime(node))));
   app.post('/acks', (c) => postAcks(c, modules));
   app.delete('/acks/:fingerprint', (c) => deleteAck(c, modules));
-  app.get('/escalations', (c) => jsonList(c, escalationRows(stateAtTime(modules))));
+  app.get('/escalations', (c) =>
+    jsonList(c, escalationRows(stateAtTime(modules), c.req.query('group'))),
+  );
 }
 
 async function postAcks(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {

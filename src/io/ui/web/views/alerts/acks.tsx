@@ -35,11 +35,12 @@ export function AckCell({ rows }: RowsProps) {
     <td class="take">
       {asked === null && open.length > 0 && (
         <Button
-          icon="check"
           name={rows.length === 1 ? 'Acknowledge' : `Acknowledge ${counted(open.length, 'alert')}`}
           needs="silence"
           onClick={() => acknowledge(open)}
-        />
+        >
+          Ack
+        </Button>
       )}
     </td>
   );

@@ -65,7 +65,10 @@ export function useAlerts(filters: readonly Filter[]): AlertsData {
     rows,
     isWhole: value !== null,
     unlisted: (waiting.value?.count ?? 0) - pending.length,
-    isOld: isOld || (waiting.isOld && waiting.problem === null) || (acked.isOld && acked.problem === null),
+    isOld:
+      isOld ||
+      (waiting.isOld && waiting.problem === null) ||
+      (acked.isOld && acked.problem === null),
     problem: isRefusal ? null : (problem ?? waiting.problem ?? acked.problem),
     refusal: isRefusal ? problem : null,
     refresh,
@@ -115,7 +118,8 @@ const rows = new WeakMap<AlertAnswer, Row>();
  */
 function knownRow(alert: AlertAnswer, ack: AckAnswer | null): Row {
   const known = rows.get(alert);
-  if (known !== undefined && ACK_FIELDS.every((key) => known.ack?.[key] === ack?.[key])) return known;
+  if (known !== undefined && ACK_FIELDS.every((key) => known.ack?.[key] === ack?.[key]))
+    return known;
   const row = rowOf(alert, ack);
   rows.set(alert, row);
   return row;

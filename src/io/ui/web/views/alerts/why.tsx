@@ -26,6 +26,7 @@ export function Why({ value, problem }: Data<ExplanationAnswer>) {
   const alert = value?.alerts[0];
   return (
     <section class="why" aria-label="Why">
+      <h2 class="hidden-text">Why</h2>
       <Problem message={problem} />
       {value === null && problem === null && <p class="soft">Asking the log…</p>}
       {value !== null && alert === undefined && (
@@ -54,7 +55,13 @@ function GroupStory({ alert, group }: GroupStoryProps) {
   const steps = (isBefore: boolean) =>
     runs
       .filter(({ first }) => (first.decidedAt ?? '') < startsAt === isBefore)
-      .map((run) => <RunStep key={run.first.id} {...run} namesReceiver={run.first.receiver !== group.receiver} />);
+      .map((run) => (
+        <RunStep
+          key={run.first.id}
+          {...run}
+          namesReceiver={run.first.receiver !== group.receiver}
+        />
+      ));
   const verdict = verdictOf(alert, group);
   // A decision before the start of the alert says nothing about it.
   const isLastNew =
@@ -237,7 +244,11 @@ function OnCall({ first, last }: Run) {
   const { digest, fallbackFor, round = 1, schedule, step } = first.onCall ?? {};
   const lastRound = last.onCall?.round ?? round;
   const notes = [
-    ...(lastRound > round ? [`rounds ${round} to ${lastRound}`] : round > 1 ? [`round ${round}`] : []),
+    ...(lastRound > round
+      ? [`rounds ${round} to ${lastRound}`]
+      : round > 1
+        ? [`round ${round}`]
+        : []),
     ...(schedule === undefined ? [] : [`on call in ${schedule}`]),
   ];
   return (
@@ -281,8 +292,8 @@ function Escalation({ alert: { ack }, group: { escalation, last, policy } }: Gro
       )}
       {escalation !== undefined && (
         <Step icon="up" tone="warn">
-          <strong>{ack ? 'Other alerts of the group escalate' : 'Escalating'}</strong> by {link}: step{' '}
-          {step} of round {round}, <bdi>{names.join(', ') || 'nobody'}</bdi> reached
+          <strong>{ack ? 'Other alerts of the group escalate' : 'Escalating'}</strong> by {link}:
+          step {step} of round {round}, <bdi>{names.join(', ') || 'nobody'}</bdi> reached
         </Step>
       )}
       {next.map(({ at, what }) => (

@@ -28,7 +28,13 @@ const WORDS: Readonly<Record<string, string>> = {
 /** Empty for users without the permission. */
 export function Audit() {
   const path = access.value?.scopes.includes('admin') ? 'tocsin/v1/audit?limit=20' : null;
-  const { value } = useData<AuditAnswer>(path, ['silences', 'acks', 'overrides', 'members', 'config']);
+  const { value } = useData<AuditAnswer>(path, [
+    'silences',
+    'acks',
+    'overrides',
+    'members',
+    'config',
+  ]);
   if (value === null || value.events.length === 0) return null;
   return (
     <section class="card">

@@ -1,4 +1,4 @@
-/** Four weeks of one schedule: a grid of days, which a phone shows as a list of shifts. */
+/** Five weeks of one schedule: a grid of days, which a phone shows as a list of shifts. */
 
 import { computed } from '@preact/signals';
 import { useEffect, useRef, useState } from 'preact/hooks';
@@ -18,7 +18,7 @@ import { now, zoneName } from '../../core/time.ts';
 import { dayOf, daysAfter, dayText, hourText, momentText, mondayOf, startOf } from './days.ts';
 import { OverrideDialog, Overrides, pathOf, type Draft } from './overrides.tsx';
 
-const DAYS = 28;
+const DAYS = 35;
 /** Days read before and after those shown, so that the shifts at the edges are whole. */
 const MARGIN_DAYS = 14;
 const SHIFTS_PER_DAY_MAX = 25;
@@ -116,10 +116,16 @@ export function Calendar({ schedule, people, isAsked }: CalendarProps) {
           <bdi>{schedule.name}</bdi>
         </h2>
         <span class="soft small">
-          Times in {zoneName()}.<span class="changes"> Choose a shift to give it to somebody else.</span>
+          Times in {zoneName()}.
+          <span class="changes"> Choose a shift to give it to somebody else.</span>
         </span>
         <span class="end weeks">
-          <Button icon="up" name="Earlier weeks" disabled={page === 0} onClick={() => setPage(page - 1)} />
+          <Button
+            icon="up"
+            name="Earlier weeks"
+            disabled={page === 0}
+            onClick={() => setPage(page - 1)}
+          />
           <Button icon="down" name="Later weeks" onClick={() => setPage(page + 1)} />
           <a
             class="button plain"
@@ -131,7 +137,7 @@ export function Calendar({ schedule, people, isAsked }: CalendarProps) {
             iCalendar
           </a>
           <span class="changes">
-            <Button icon="plus" needs="silence" onClick={editFreely}>
+            <Button needs="silence" onClick={editFreely}>
               Override
             </Button>
           </span>
@@ -143,7 +149,12 @@ export function Calendar({ schedule, people, isAsked }: CalendarProps) {
       </ol>
       <Overrides schedule={schedule} present={present} />
       {draft && (
-        <OverrideDialog {...draft} schedule={schedule} people={people} onClose={() => setDraft(null)} />
+        <OverrideDialog
+          {...draft}
+          schedule={schedule}
+          people={people}
+          onClose={() => setDraft(null)}
+        />
       )}
     </section>
   );

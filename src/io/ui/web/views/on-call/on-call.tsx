@@ -38,7 +38,10 @@ const SEARCHED_FROM = 6;
 const DELAY_MAX_MS = 86_400_000;
 
 export function OnCall({ path, query }: Route) {
-  const { value, problem, refresh } = useData<OnCallAnswer>('tocsin/v1/on-call', ['config', 'overrides']);
+  const { value, problem, refresh } = useData<OnCallAnswer>('tocsin/v1/on-call', [
+    'config',
+    'overrides',
+  ]);
   const running = useData<readonly EscalationAnswer[]>('tocsin/v1/escalations', [
     'escalations',
     'acks',
@@ -59,7 +62,8 @@ export function OnCall({ path, query }: Route) {
     .toSorted((a, b) => Number(a.person !== null) - Number(b.person !== null));
   const [cards, more] = useSome(found, 8, 'schedule');
   if (value === null && problem === null) return <Loading />;
-  const chosen = all.find(({ name }) => name === path[0]) ?? all.find((each) => found.includes(each));
+  const chosen =
+    all.find(({ name }) => name === path[0]) ?? all.find((each) => found.includes(each));
   const gaps = all.filter(({ person }) => person === null).length;
   const escalations = running.value ?? [];
   return (

@@ -41,10 +41,13 @@ function complain(error: unknown): void {
 
 async function post(schedule: ScheduleDetails, override: PostedOverride): Promise<void> {
   const answer = await send<{ id: string }>('POST', `${pathOf(schedule)}/overrides`, override);
-  const { endsAt, person, startsAt = Date.now() } = override;
-  say(`${person} is on call from ${momentText(startsAt)} until ${momentText(endsAt)}.`, {
-    undo: () => cancel(schedule, answer?.id ?? ''),
-  });
+  const { endsAt, person, startsAt } = override;
+  say(
+    `${person} is on call from ${momentText(startsAt ?? Date.now())} until ${momentText(endsAt)}.`,
+    {
+      undo: () => cancel(schedule, answer?.id ?? ''),
+    },
+  );
 }
 
 function cancel(schedule: ScheduleDetails, id: string, undo?: () => unknown): void {
@@ -62,7 +65,8 @@ interface ItemProps {
 
 function Item({ schedule, override, onCancel }: ItemProps) {
   const { author, comment, endsAt, id, ignored, person, startsAt } = override;
-  const restore = () => post(schedule, { author, comment, endsAt, person, startsAt }).catch(complain);
+  const restore = () =>
+    post(schedule, { author, comment, endsAt, person, startsAt }).catch(complain);
   return (
     <li>
       <p>
@@ -178,7 +182,11 @@ export function OverrideDialog({ schedule, people, shift, part, onClose, ...firs
             </label>
             <label class="field">
               <span>Comment</span>
-              <input class="input" value={comment} onInput={(event) => setComment(event.currentTarget.value)} />
+              <input
+                class="input"
+                value={comment}
+                onInput={(event) => setComment(event.currentTarget.value)}
+              />
             </label>
           </div>
         </details>
