@@ -17,6 +17,8 @@ function sent(status: NotificationAnswer['status'], more: Partial<NotificationAn
   return { ...about, ...course, status, decidedAt: at(11), ...more } as NotificationAnswer;
 }
 
+const digest = { groups: 2, firing: 2, resolved: 0 };
+
 type Case = readonly [string, Partial<ExplainedAlert>, Partial<ExplainedGroup>];
 
 it.each<Case>([
@@ -28,6 +30,8 @@ it.each<Case>([
   ['not delivered', { notifications: [sent('replaced'), sent('owed')] }, {}],
   ['refused', { notifications: [sent('rejected')] }, {}],
   ['notified in part', { notifications: [sent('delivered')] }, { integrations: [HOOK, MAIL] }],
+  ['held', {}, { last: { verdicts: [{ reason: 'held for the digest' }] } as never }],
+  ['notified', { notifications: [sent('delivered', { group: '', onCall: { digest } })] }, {}],
   // An earlier firing, and another receiver, were notified.
   ['waiting', { notifications: [sent('delivered', { decidedAt: at(5) })] }, {}],
   ['waiting', { notifications: [sent('delivered', { receiver: 'former' })] }, {}],

@@ -20,7 +20,9 @@ let lastId = 0;
 /** Shows a sentence for some seconds; screen readers read it aloud. */
 export function say(text: string, options: Pick<Message, 'isProblem' | 'undo'> = {}): void {
   const message = { id: ++lastId, text, ...options };
-  messages.value = [...messages.peek(), message].slice(-SHOWN_MAX);
+  // Only the last action can be undone, so that messages do not pile up over the rows of a phone.
+  const kept = messages.peek().filter((each) => each.undo === undefined);
+  messages.value = [...kept, message].slice(-SHOWN_MAX);
   setTimeout(() => remove(message.id), options.undo ? UNDO_MS : SHOWN_MS);
 }
 

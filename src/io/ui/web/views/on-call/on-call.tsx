@@ -38,7 +38,7 @@ const SEARCHED_FROM = 6;
 const DELAY_MAX_MS = 86_400_000;
 
 export function OnCall({ path, query }: Route) {
-  const { value, problem, refresh } = useData<OnCallAnswer>('tocsin/v1/on-call', [
+  const { value, problem, refresh } = useData<OnCallAnswer>(asked === null ? 'tocsin/v1/on-call' : null, [
     'config',
     'overrides',
   ]);
@@ -61,7 +61,7 @@ export function OnCall({ path, query }: Route) {
     .filter(({ name, people, person }) => has(name, person ?? '', ...people))
     .toSorted((a, b) => Number(a.person !== null) - Number(b.person !== null));
   const [cards, more] = useSome(found, 8, 'schedule');
-  if (value === null && problem === null) return <Loading />;
+  if (value === null && problem === null && asked === null) return <Loading />;
   const chosen =
     all.find(({ name }) => name === path[0]) ?? all.find((each) => found.includes(each));
   const gaps = all.filter(({ person }) => person === null).length;
@@ -89,7 +89,8 @@ export function OnCall({ path, query }: Route) {
         )}
       </div>
       <Problem message={problem ?? running.problem} />
-      {path[0] !== undefined && chosen?.name !== path[0] && (
+      {asked !== null && <p class="soft">Schedules are shown only for the present.</p>}
+      {value !== null && path[0] !== undefined && chosen?.name !== path[0] && (
         <Problem message={`There is no schedule ${path[0]}.`} />
       )}
       {all.length > 0 && found.length === 0 && <p class="soft">No schedule matches.</p>}
@@ -101,7 +102,7 @@ export function OnCall({ path, query }: Route) {
         </ul>
       )}
       {more}
-      {running.value !== null && all.length + escalations.length > 0 && (
+      {running.value !== null && (value?.schedules.length !== 0 || escalations.length > 0) && (
         <Escalations
           total={escalations.length}
           rows={

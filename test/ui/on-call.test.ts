@@ -1,0 +1,190 @@
+/** Acknowledgements, escalations and schedules in a real browser in front of a real node. */
+
+import path from 'node:path';
+import type { Browser, Page } from 'playwright-core';
+import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import type { AckAnswer, EscalationAnswer } from '../../src/io/api/acks.ts';
+import { CHROMIUM, isTooWide, obstacles, openBrowser, openPage, show } from './browser.ts';
+import { startNode, type Night } from './night.ts';
+import { startSink } from './scenario.ts';
+
+const PATIENT = { timeout: 30_000 };
+const MARKUP = '<img src=x> on it';
+
+const configuration = (sink: string): string => `
+people:
+  - {name: ana, webhook_configs: [{url: '${sink}/ana'}, {url: '${sink}/call', after: 30m}]}
+  - {name: ben, webhook_configs: [{url: '${sink}/ben'}]}
+  - {name: cleo, webhook_configs: [{url: '${sink}/cleo'}]}
+schedules:
+  - {name: primary, rotations: [{people: [ana], start: 2020-01-06T09:00, shift: 1w}]}
+  - {name: second, rotations: [{people: [ben, ana], start: 2020-01-06T09:00, shift: 3d}]}
+  - {name: retired, rotations: [{people: [ben], start: 2020-01-06T09:00, end: 2021-01-04T09:00, shift: 1w}]}
+escalations:
+  - {name: ops, steps: [{notify: [primary], wait: 1s}, {notify: [ben], wait: 1h}]}
+route:
+  receiver: chat
+  group_by: [alertname]
+  group_wait: 0s
+  routes: [{matchers: ['severity="critical"'], escalation: ops}]
+receivers: [{name: chat, webhook_configs: [{url: '${sink}/chat'}]}]
+`;
+
+const ALERTS = [
+  ['DatabaseDown', 'critical', 'db-1'],
+  // The same group labels in another route.
+  ['DatabaseDown', 'warning', 'db-2'],
+  ['DiskFull', 'warning', 'web-1'],
+  ['QueueGrows', 'info', 'mq-1'],
+  ['QueueGrows', 'info', 'mq-2'],
+].map(([alertname, severity, instance]) => ({ labels: { alertname, severity, instance } }));
+
+describe.skipIf(CHROMIUM === '')('on call in a browser', () => {
+  let sink: Awaited<ReturnType<typeof startSink>>;
+  let node: Night;
+  let browser: Browser;
+  let page: Page;
+  let complaints: readonly string[];
+
+  const get = async <T>(route: string): Promise<T> =>
+    (await (await fetch(`${node.url}/tocsin/v1/${route}`)).json()) as T;
+  const post = async (route: string, body: unknown): Promise<void> => {
+    const headers = { 'Content-Type': 'application/json' };
+    const init = { method: 'POST', headers, body: JSON.stringify(body) };
+    expect((await fetch(`${node.url}/${route}`, init)).status).toBe(200);
+  };
+  const acked = async (): Promise<readonly string[]> =>
+    (await get<AckAnswer[]>('acks')).map((ack) => `${ack.labels['instance']} ${ack.author}`).sort();
+  const button = (name: string | RegExp) => page.getByRole('button', { name, exact: true });
+  const row = (text: string) => page.locator('tbody tr', { hasText: text }).first();
+  const open = async (address: string, width: number): Promise<void> => {
+    await show(page, { width, colorScheme: width === 360 ? 'dark' : 'light' });
+    await page.goto(`${node.url}/${address}`);
+  };
+  const expectUsable = async (): Promise<void> => {
+    await page.screenshot({ path: `/tmp/oncallui-shots/${++shot}.png` }); // SHOT
+    expect([await obstacles(page), await isTooWide(page)]).toEqual([[], false]);
+  };
+  let shot = 0; // SHOT
+
+  beforeAll(async () => {
+    sink = await startSink();
+    const files = { 'tocsin.yml': configuration(sink.url) };
+    [browser, node] = await Promise.all([
+      openBrowser(),
+      startNode(path.resolve(import.meta.dirname, '../..'), files),
+    ]);
+    await post('api/v2/alerts', ALERTS);
+    ({ page, complaints } = await openPage(browser, `${node.url}/`));
+  });
+  afterEach(() => expect(complaints).toEqual([]));
+  afterAll(async () => {
+    await browser.close();
+    await node.close();
+    sink.close();
+  });
+
+  it('asks for the name once, acknowledges from a row of a phone, and undoes it', async () => {
+    await open('#/alerts', 360);
+    await row('web-1').getByRole('button', { name: 'Acknowledge' }).click();
+    await page.getByLabel('Your name').fill('nina');
+    await button('Continue').click();
+    await row('web-1').getByText('nina has it').waitFor();
+    await expectUsable();
+    await button('Undo').click();
+    await expect.poll(acked, PATIENT).toEqual([]);
+  });
+
+  it('says who was first, and keeps a comment as text', async () => {
+    await open('#/alerts', 1280);
+    await row('web-1').getByText('DiskFull').click();
+    await button('With a comment or a duration').click();
+    const ack = { filter: '{instance="web-1"}', author: 'omar', comment: MARKUP, duration: '2h' };
+    await post('tocsin/v1/acks', ack);
+    await page.getByRole('dialog').getByRole('button', { name: 'Acknowledge' }).click();
+    await page.getByText('Somebody else was first: omar has DiskFull.').waitFor();
+    await row('web-1').getByText(MARKUP).waitFor();
+    await page.locator('.why').getByText('Acknowledged by omar').waitFor();
+    await expectUsable();
+  });
+
+  it('acknowledges a group by keyboard, and filters by @acked', async () => {
+    await open('#/alerts?by=alertname&q=QueueGrows', 1280);
+    await button('Acknowledge 2 alerts').waitFor();
+    await page.keyboard.press('j');
+    await page.locator('tr.group.current').waitFor();
+    await page.keyboard.press('a');
+    await page.locator('tr.group').getByText('2 acknowledged').waitFor();
+    await open('#/alerts?by=alertname', 360);
+    await expectUsable(); // SHOT
+    await open('#/alerts?filter=@acked', 1280);
+    await page.getByRole('heading', { name: '3 active alerts' }).waitFor();
+    await open('#/alerts?filter=@acked="nina"', 1280);
+    await page.getByRole('heading', { name: '2 active alerts' }).waitFor();
+    for (const name of ['mq-1', 'mq-2']) await page.getByLabel(`Select QueueGrows ${name}`).check();
+    await button('Unacknowledge 2').click();
+    await expect.poll(acked, PATIENT).toEqual(['web-1 omar']);
+  });
+
+  it('explains each step, and acknowledges only the alerts of an escalation', async () => {
+    await open('#/alerts', 1280);
+    await row('db-1').getByText('DatabaseDown').click();
+    const why = page.locator('.why');
+    await why.getByText('Escalation step 1 (on call in primary) to ana/webhook[0]').waitFor();
+    await why.getByText('Escalation step 2 to ben/webhook[0]').waitFor();
+    await why.getByText(/Notifies ana\/webhook\[1\] in/).waitFor();
+    expect(await why.getByText('earlier configuration').count()).toBe(0);
+    await expectUsable(); // SHOT
+    await open('#/on-call', 360);
+    await page.getByText('ana, ben reached').waitFor();
+    await page.getByText('1 schedule has nobody').waitFor();
+    await page.locator('.shift').first().waitFor();
+    await expectUsable();
+    await open('#/on-call/second', 1280);
+    await page.waitForTimeout(800);
+    await expectUsable(); // SHOT
+    await button('Acknowledge').click();
+    await page.getByText('No escalation is running.').waitFor();
+    expect(await acked()).toEqual(['db-1 nina', 'web-1 omar']);
+    expect(await get<EscalationAnswer[]>('escalations')).toEqual([]);
+  });
+
+  it('overrides a whole shift in two clicks, and cancels that', async () => {
+    await open('#/on-call/second', 1280);
+    await page.locator('.calendar > li').nth(14).locator('.shift').first().click();
+    await expectUsable(); // SHOT
+    await button('cleo').click();
+    await page.locator('.shift', { hasText: 'cleo' }).first().waitFor();
+    const shifts = await get<Record<string, string>[]>('schedules/second/shifts');
+    const hours = shifts
+      .filter(({ person }) => person === 'cleo')
+      .map(({ startsAt = '', endsAt = '' }) => (Date.parse(endsAt) - Date.parse(startsAt)) / 3.6e6);
+    expect(hours).toEqual([72]);
+    await expectUsable();
+    await open('#/on-call/second', 360);
+    await expectUsable();
+    await button('Override').click();
+    await expectUsable();
+    await button('Close').click(); // SHOT
+    const feed = await page.getByRole('link', { name: 'iCalendar' }).getAttribute('href');
+    expect(await (await fetch(feed ?? '')).text()).toMatch(/SUMMARY:.*cleo/);
+    await button('Cancel override').click();
+    await expect.poll(() => page.getByText('cleo', { exact: true }).count(), PATIENT).toBe(0);
+  });
+
+  it('big', async () => { // SHOT
+    const one = await get<any>('on-call'); // SHOT
+    const schedules = Array.from({ length: 200 }, (_, i) => ({ ...one.schedules[1], name: i ? `team-${i}` : 'second' })); // SHOT
+    let body = { ...one, schedules, people: Array.from({ length: 1000 }, (_, i) => `person-${i}`) }; // SHOT
+    let rows = Array.from({ length: 10000 }, (_, i) => ({ group: `{}:{host="h${i}"}`, groupLabels: { alertname: 'Down', host: `h${i}` }, escalation: 'ops', round: 2, step: 1, nextAt: new Date(Date.now() + 90000).toISOString(), notified: ['ana'] })); // SHOT
+    await page.route('**/v1/on-call', (r) => r.fulfill({ json: body })); await page.route('**/v1/escalations', (r) => r.fulfill({ json: rows })); // SHOT
+    await open('?x#/on-call', 1280); await page.getByText('10,000 running').waitFor(); await expectUsable(); // SHOT
+    const t = Date.now(); await page.getByLabel('Search').fill('h9999'); await page.getByText('1 of 10,000').waitFor(); console.log('search', Date.now() - t); // SHOT
+    body = { ...body, schedules: [] }; rows = []; await open('?y#/on-call', 360); await page.getByText('No schedule yet').waitFor(); await expectUsable(); await page.unrouteAll(); // SHOT
+  }); // SHOT
+  it('shows who had an alert in the past, without a control', async () => {
+    await open(`?at=${new Date().toISOString()}#/alerts`, 1280);
+    await page.getByText('omar has it').waitFor();
+    expect(await button(/cknowledge/).count()).toBe(0);
+  });
+});
