@@ -62,10 +62,8 @@ describe.skipIf(CHROMIUM === '')('on call in a browser', () => {
     await page.goto(`${node.url}/${address}`);
   };
   const expectUsable = async (): Promise<void> => {
-    await page.screenshot({ path: `/tmp/oncallui-shots/${++shot}.png` }); // SHOT
     expect([await obstacles(page), await isTooWide(page)]).toEqual([[], false]);
   };
-  let shot = 0; // SHOT
 
   beforeAll(async () => {
     sink = await startSink();
@@ -91,12 +89,17 @@ describe.skipIf(CHROMIUM === '')('on call in a browser', () => {
     await button('Continue').click();
     await row('web-1').getByText('nina has it').waitFor();
     await expectUsable();
+    await row('web-1').getByText('DiskFull').click();
+    await button('Unacknowledge').click();
+    await expect.poll(acked, PATIENT).toEqual([]);
+    await button('Acknowledge').click();
     await button('Undo').click();
     await expect.poll(acked, PATIENT).toEqual([]);
   });
 
   it('says who was first, and keeps a comment as text', async () => {
     await open('#/alerts', 1280);
+    await page.locator('.detail').waitFor({ state: 'detached' });
     await row('web-1').getByText('DiskFull').click();
     await button('With a comment or a duration').click();
     const ack = { filter: '{instance="web-1"}', author: 'omar', comment: MARKUP, duration: '2h' };
@@ -110,13 +113,11 @@ describe.skipIf(CHROMIUM === '')('on call in a browser', () => {
 
   it('acknowledges a group by keyboard, and filters by @acked', async () => {
     await open('#/alerts?by=alertname&q=QueueGrows', 1280);
-    await button('Acknowledge 2 alerts').waitFor();
+    await button('Ack: acknowledge 2 alerts').waitFor();
     await page.keyboard.press('j');
     await page.locator('tr.group.current').waitFor();
     await page.keyboard.press('a');
     await page.locator('tr.group').getByText('2 acknowledged').waitFor();
-    await open('#/alerts?by=alertname', 360);
-    await expectUsable(); // SHOT
     await open('#/alerts?filter=@acked', 1280);
     await page.getByRole('heading', { name: '3 active alerts' }).waitFor();
     await open('#/alerts?filter=@acked="nina"', 1280);
@@ -134,15 +135,11 @@ describe.skipIf(CHROMIUM === '')('on call in a browser', () => {
     await why.getByText('Escalation step 2 to ben/webhook[0]').waitFor();
     await why.getByText(/Notifies ana\/webhook\[1\] in/).waitFor();
     expect(await why.getByText('earlier configuration').count()).toBe(0);
-    await expectUsable(); // SHOT
     await open('#/on-call', 360);
     await page.getByText('ana, ben reached').waitFor();
     await page.getByText('1 schedule has nobody').waitFor();
     await page.locator('.shift').first().waitFor();
     await expectUsable();
-    await open('#/on-call/second', 1280);
-    await page.waitForTimeout(800);
-    await expectUsable(); // SHOT
     await button('Acknowledge').click();
     await page.getByText('No escalation is running.').waitFor();
     expect(await acked()).toEqual(['db-1 nina', 'web-1 omar']);
@@ -152,7 +149,6 @@ describe.skipIf(CHROMIUM === '')('on call in a browser', () => {
   it('overrides a whole shift in two clicks, and cancels that', async () => {
     await open('#/on-call/second', 1280);
     await page.locator('.calendar > li').nth(14).locator('.shift').first().click();
-    await expectUsable(); // SHOT
     await button('cleo').click();
     await page.locator('.shift', { hasText: 'cleo' }).first().waitFor();
     const shifts = await get<Record<string, string>[]>('schedules/second/shifts');
@@ -161,30 +157,18 @@ describe.skipIf(CHROMIUM === '')('on call in a browser', () => {
       .map(({ startsAt = '', endsAt = '' }) => (Date.parse(endsAt) - Date.parse(startsAt)) / 3.6e6);
     expect(hours).toEqual([72]);
     await expectUsable();
-    await open('#/on-call/second', 360);
-    await expectUsable();
-    await button('Override').click();
-    await expectUsable();
-    await button('Close').click(); // SHOT
     const feed = await page.getByRole('link', { name: 'iCalendar' }).getAttribute('href');
     expect(await (await fetch(feed ?? '')).text()).toMatch(/SUMMARY:.*cleo/);
     await button('Cancel override').click();
     await expect.poll(() => page.getByText('cleo', { exact: true }).count(), PATIENT).toBe(0);
   });
 
-  it('big', async () => { // SHOT
-    const one = await get<any>('on-call'); // SHOT
-    const schedules = Array.from({ length: 200 }, (_, i) => ({ ...one.schedules[1], name: i ? `team-${i}` : 'second' })); // SHOT
-    let body = { ...one, schedules, people: Array.from({ length: 1000 }, (_, i) => `person-${i}`) }; // SHOT
-    let rows = Array.from({ length: 10000 }, (_, i) => ({ group: `{}:{host="h${i}"}`, groupLabels: { alertname: 'Down', host: `h${i}` }, escalation: 'ops', round: 2, step: 1, nextAt: new Date(Date.now() + 90000).toISOString(), notified: ['ana'] })); // SHOT
-    await page.route('**/v1/on-call', (r) => r.fulfill({ json: body })); await page.route('**/v1/escalations', (r) => r.fulfill({ json: rows })); // SHOT
-    await open('?x#/on-call', 1280); await page.getByText('10,000 running').waitFor(); await expectUsable(); // SHOT
-    const t = Date.now(); await page.getByLabel('Search').fill('h9999'); await page.getByText('1 of 10,000').waitFor(); console.log('search', Date.now() - t); // SHOT
-    body = { ...body, schedules: [] }; rows = []; await open('?y#/on-call', 360); await page.getByText('No schedule yet').waitFor(); await expectUsable(); await page.unrouteAll(); // SHOT
-  }); // SHOT
   it('shows who had an alert in the past, without a control', async () => {
     await open(`?at=${new Date().toISOString()}#/alerts`, 1280);
     await page.getByText('omar has it').waitFor();
     expect(await button(/cknowledge/).count()).toBe(0);
+    await page.getByRole('link', { name: 'On call' }).click();
+    await page.locator('.shift').first().click();
+    await page.getByText('Nothing can be changed in the past.').waitFor();
   });
 });

@@ -1,17 +1,11 @@
-/** Acknowledgements in the list: who has an alert, the buttons, and the form for a comment and a duration. */
+/** Acknowledgements in the list: who has an alert, and the button of a row. */
 
-import { useState } from 'preact/hooks';
 import type { AckAnswer } from '../../../../api/acks.ts';
-import { acknowledge, postAcks, unacknowledge } from '../../components/acknowledge.ts';
-import { knownAuthor } from '../../components/author.tsx';
+import { acknowledge } from '../../components/acknowledge.ts';
 import { Button } from '../../components/button.tsx';
-import { Dialog } from '../../components/dialog.tsx';
-import { Problem } from '../../components/notices.tsx';
 import { Time } from '../../components/time.tsx';
 import { counted } from '../../core/counted.ts';
-import { messageOf } from '../../core/data.ts';
 import { asked } from '../../core/past.ts';
-import { author } from '../../core/settings.ts';
 import './acks.css';
 import type { Row } from './rows.ts';
 
@@ -24,18 +18,14 @@ export function acksOf(rows: readonly Row[]): readonly AckAnswer[] {
   return rows.flatMap(({ ack }) => ack ?? []);
 }
 
-interface RowsProps {
-  readonly rows: readonly Row[];
-}
-
 /** The last cell of the row of an alert or a group. */
-export function AckCell({ rows }: RowsProps) {
+export function AckCell({ rows }: { readonly rows: readonly Row[] }) {
   const open = unacked(rows);
   return (
     <td class="take">
       {asked === null && open.length > 0 && (
         <Button
-          name={rows.length === 1 ? 'Acknowledge' : `Acknowledge ${counted(open.length, 'alert')}`}
+          name={`Ack: acknowledge ${rows.length === 1 ? 'this alert' : counted(open.length, 'alert')}`}
           needs="silence"
           onClick={() => acknowledge(open)}
         >
@@ -63,123 +53,5 @@ export function AckTerms({ comment, expiresAt }: Pick<AckAnswer, 'comment' | 'ex
         </>
       )}
     </>
-  );
-}
-
-/** For the open alert, and for a selection. */
-export function AckButtons({ rows }: RowsProps) {
-  const [isAsking, setAsking] = useState(false);
-  if (asked !== null) return null;
-  const [open, acks] = [unacked(rows), acksOf(rows)];
-  const own = rows.length === 1 && acks[0]?.author === knownAuthor() ? acks[0] : undefined;
-  return (
-    <>
-      {open.length > 0 && (
-        <span class="joined">
-          <Button kind="primary" icon="check" needs="silence" onClick={() => acknowledge(open)}>
-            {rows.length === 1 ? 'Acknowledge' : `Acknowledge ${open.length}`}
-          </Button>
-          <Button
-            kind="primary"
-            icon="edit"
-            name="With a comment or a duration"
-            needs="silence"
-            onClick={() => setAsking(true)}
-          />
-        </span>
-      )}
-      {acks.length > 0 && (
-        <span class="joined">
-          <Button icon="cross" needs="silence" onClick={() => void unacknowledge(acks)}>
-            {rows.length === 1 ? 'Unacknowledge' : `Unacknowledge ${acks.length}`}
-          </Button>
-          {own && (
-            <Button
-              icon="edit"
-              name="Change comment or duration"
-              needs="silence"
-              onClick={() => setAsking(true)}
-            />
-          )}
-        </span>
-      )}
-      {isAsking && (
-        <AckForm
-          alerts={own ? [own.fingerprint] : open}
-          own={own}
-          onClose={() => setAsking(false)}
-        />
-      )}
-    </>
-  );
-}
-
-interface AckFormProps {
-  readonly alerts: readonly string[];
-  /** The acknowledgement to change. */
-  readonly own: AckAnswer | undefined;
-  readonly onClose: () => void;
-}
-
-function AckForm(props: AckFormProps) {
-  // What the user saw when the form opened, whatever others do meanwhile.
-  const [{ alerts, own }] = useState(props);
-  const [problem, setProblem] = useState<string | null>(null);
-  const [terms, setTerms] = useState({
-    author: knownAuthor(),
-    comment: own?.comment ?? '',
-    duration: own?.expiresAt
-      ? `${Math.max(1, Math.round((Date.parse(own.expiresAt) - Date.now()) / 60_000))}m`
-      : '',
-  });
-  const bound = (key: keyof typeof terms) => ({
-    class: 'input',
-    value: terms[key],
-    onInput: ({ currentTarget }: { currentTarget: HTMLInputElement }) =>
-      setTerms((before) => ({ ...before, [key]: currentTarget.value })),
-  });
-  const submit = async (): Promise<void> => {
-    const [name, duration] = [terms.author.trim(), terms.duration.replaceAll(' ', '')];
-    try {
-      const given = { author: name, comment: terms.comment, ...(duration && { duration }) };
-      await postAcks(alerts, given, own !== undefined);
-      if (name !== knownAuthor()) author.value = name;
-      props.onClose();
-    } catch (error) {
-      setProblem(messageOf(error));
-    }
-  };
-  return (
-    <Dialog
-      title={own ? 'Your acknowledgement' : `Acknowledge ${counted(alerts.length, 'alert')}`}
-      onClose={props.onClose}
-    >
-      <form
-        class="travel"
-        onSubmit={(event) => {
-          event.preventDefault();
-          void submit();
-        }}
-      >
-        <label class="field">
-          <span>Comment</span>
-          <input {...bound('comment')} autofocus />
-        </label>
-        <label class="field">
-          <span>Duration, such as 30m or 2h</span>
-          <input {...bound('duration')} placeholder="until it resolves, or ack_timeout" />
-        </label>
-        <label class="field">
-          <span>Author</span>
-          <input {...bound('author')} required readOnly={own !== undefined} />
-        </label>
-        <Problem message={problem} />
-        <div class="actions">
-          <Button kind="primary" type="submit">
-            {own ? 'Save' : 'Acknowledge'}
-          </Button>
-        </div>
-      </form>
-    </Dialog>
   );
 }

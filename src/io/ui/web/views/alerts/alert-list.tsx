@@ -11,7 +11,7 @@ import { useKeys } from '../../core/keys.ts';
 import { go } from '../../core/router.ts';
 import { rowAt, useSight, type Sight } from '../../core/windowed.ts';
 import { acksOf, unacked } from './acks.tsx';
-import { AlertDetail } from './detail.tsx';
+import { LazyDetail } from './lazy.tsx';
 import { AlertRow, GroupRow } from './list-rows.tsx';
 import { grouped, type Row } from './rows.ts';
 import { silenceLink } from './silence-link.ts';
@@ -351,7 +351,7 @@ function OpenPart({ row, span, onHeight }: OpenPartProps) {
   return (
     <tr ref={part} class="open-part" id="open-alert">
       <td colSpan={span}>
-        <AlertDetail key={row.alert.fingerprint} row={row} />
+        <LazyDetail key={row.alert.fingerprint} row={row} />
       </td>
     </tr>
   );

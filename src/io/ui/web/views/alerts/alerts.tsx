@@ -22,14 +22,15 @@ import { applied } from '../../core/live.ts';
 import { asked as past } from '../../core/past.ts';
 import { go, linkTo, type Route } from '../../core/router.ts';
 import { remembered } from '../../core/settings.ts';
-import { AckButtons, acksOf } from './acks.tsx';
+import { acksOf } from './acks.tsx';
 import { AlertList } from './alert-list.tsx';
 import './alerts.css';
 import { Breakdown } from './breakdown.tsx';
 import { Columns } from './columns.tsx';
 import { useAlerts } from './data.ts';
+import { Deferred } from './deferred.tsx';
 import { Facets, type Facet } from './facets.ts';
-import { Deferred, NotFiring } from './not-firing.tsx';
+import { LazyAckButtons, LazyNotFiring } from './lazy.tsx';
 import { isWithheld, ordered, prepareSearch, wanted, type Row, type Sorted } from './rows.ts';
 import { silenceLink } from './silence-link.ts';
 import { Unwatched } from './unwatched.tsx';
@@ -162,11 +163,11 @@ export function Alerts({ path, query }: Route) {
       <Problem message={problem} onRetry={refresh} />
       <Deferred />
       <Unwatched />
-      {isGone && <NotFiring key={linked} fingerprint={linked} />}
+      {isGone && <LazyNotFiring key={linked} fingerprint={linked} />}
       {chosen.length > 0 && (
         <div class="selection" role="status">
           <strong>{chosen.length} selected</strong>
-          <AckButtons rows={chosen} />
+          <LazyAckButtons rows={chosen} />
           <ButtonLink
             icon="silences"
             needs="silence"

@@ -10,7 +10,8 @@ import { safeUrl, withQuery } from '../../core/address.ts';
 import { useData, usePolling } from '../../core/data.ts';
 import { asked } from '../../core/past.ts';
 import { linkTo } from '../../core/router.ts';
-import { AckButtons, AckTerms } from './acks.tsx';
+import { AckButtons } from './ack-buttons.tsx';
+import { AckTerms } from './acks.tsx';
 import './detail.css';
 import { History } from './history.tsx';
 import { OriginFacts, OriginValues, Waiting } from './origin.tsx';
@@ -33,6 +34,7 @@ export function AlertDetail({ row }: { readonly row: Row }) {
   const origin = pending ?? explanation.value?.alerts[0]?.origin ?? null;
   return (
     <div class="detail">
+      <h2 class="hidden-text">Details</h2>
       <section class="about">
         <div class="bar">
           <AckButtons rows={[row]} />

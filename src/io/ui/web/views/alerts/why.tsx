@@ -26,7 +26,6 @@ export function Why({ value, problem }: Data<ExplanationAnswer>) {
   const alert = value?.alerts[0];
   return (
     <section class="why" aria-label="Why">
-      <h2 class="hidden-text">Why</h2>
       <Problem message={problem} />
       {value === null && problem === null && <p class="soft">Asking the log…</p>}
       {value !== null && alert === undefined && (
@@ -293,7 +292,7 @@ function Escalation({ alert: { ack }, group: { escalation, last, policy } }: Gro
       {escalation !== undefined && (
         <Step icon="up" tone="warn">
           <strong>{ack ? 'Other alerts of the group escalate' : 'Escalating'}</strong> by {link}:
-          step {step} of round {round}, <bdi>{names.join(', ') || 'nobody'}</bdi> reached
+          step {step} of round {round}; <bdi>{names.join(', ') || 'nobody'}</bdi> reached
         </Step>
       )}
       {next.map(({ at, what }) => (

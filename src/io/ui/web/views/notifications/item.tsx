@@ -8,6 +8,7 @@ import { Mark } from '../../components/mark.tsx';
 import { Loading, Problem } from '../../components/notices.tsx';
 import { Time } from '../../components/time.tsx';
 import { withQuery } from '../../core/address.ts';
+import { counted } from '../../core/counted.ts';
 import { useData } from '../../core/data.ts';
 import { filtersText } from '../../core/filters.ts';
 import { go, linkTo, route } from '../../core/router.ts';
@@ -49,7 +50,8 @@ export function Item({ isOpen, notification }: ItemProps) {
             <span class="soft small">{integration.slice(receiver.length + 1)}</span>
           </span>
           <span class="soft small">
-            {reason} · {countText(firing.length, resolved.length)}
+            {reason}
+            {onCallText(notification)} · {countText(firing.length, resolved.length)}
           </span>
         </span>
         <Labels labels={groupLabels} />
@@ -104,6 +106,14 @@ function Status({ status, uncertain }: NotificationAnswer) {
         </Mark>
       );
   }
+}
+
+function onCallText({ onCall = {}, reason }: NotificationAnswer): string {
+  const { digest, escalation, fallbackFor, step } = onCall;
+  if (digest !== undefined) return ` of ${counted(digest.groups, 'group')}`;
+  if (fallbackFor !== undefined) return ` for ${fallbackFor}`;
+  if (step === undefined) return '';
+  return `${reason === 'escalation step' ? '' : ', step'} ${step} of ${escalation}`;
 }
 
 function countText(firing: number, resolved: number): string {

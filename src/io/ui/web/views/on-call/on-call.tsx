@@ -19,7 +19,8 @@ import { useSome } from './some.tsx';
 
 const EXAMPLE = `people:
   - name: ana
-    email_configs: [{to: ana@example.com}]
+    email_configs:
+      - to: ana@example.com
 schedules:
   - name: primary
     rotations:
@@ -38,7 +39,7 @@ const SEARCHED_FROM = 6;
 const DELAY_MAX_MS = 86_400_000;
 
 export function OnCall({ path, query }: Route) {
-  const { value, problem, refresh } = useData<OnCallAnswer>(asked === null ? 'tocsin/v1/on-call' : null, [
+  const { value, problem, refresh } = useData<OnCallAnswer>('tocsin/v1/on-call', [
     'config',
     'overrides',
   ]);
@@ -61,7 +62,7 @@ export function OnCall({ path, query }: Route) {
     .filter(({ name, people, person }) => has(name, person ?? '', ...people))
     .toSorted((a, b) => Number(a.person !== null) - Number(b.person !== null));
   const [cards, more] = useSome(found, 8, 'schedule');
-  if (value === null && problem === null && asked === null) return <Loading />;
+  if (value === null && problem === null) return <Loading />;
   const chosen =
     all.find(({ name }) => name === path[0]) ?? all.find((each) => found.includes(each));
   const gaps = all.filter(({ person }) => person === null).length;
@@ -89,7 +90,6 @@ export function OnCall({ path, query }: Route) {
         )}
       </div>
       <Problem message={problem ?? running.problem} />
-      {asked !== null && <p class="soft">Schedules are shown only for the present.</p>}
       {value !== null && path[0] !== undefined && chosen?.name !== path[0] && (
         <Problem message={`There is no schedule ${path[0]}.`} />
       )}

@@ -1,0 +1,32 @@
+/** The parts about chosen alerts. Their code is loaded when one is first shown, so that the list comes sooner. */
+
+import type { ComponentType } from 'preact';
+import { useEffect, useState } from 'preact/hooks';
+import { Problem } from '../../components/notices.tsx';
+
+function lazy<Props extends object>(
+  load: () => Promise<ComponentType<Props>>,
+): ComponentType<Props> {
+  let Loaded: ComponentType<Props> | null = null;
+  return function Lazy(props) {
+    const [state, setState] = useState<'loading' | 'loaded' | 'failed'>('loading');
+    useEffect(() => {
+      load().then(
+        (component) => {
+          Loaded = component;
+          setState('loaded');
+        },
+        () => setState('failed'),
+      );
+    }, []);
+    if (Loaded !== null) return <Loaded {...props} />;
+    if (state === 'loading') return null;
+    return <Problem message="This part of the page could not be loaded: reload the page." />;
+  };
+}
+
+export const LazyAckButtons = lazy(async () => (await import('./ack-buttons.tsx')).AckButtons);
+
+export const LazyDetail = lazy(async () => (await import('./detail.tsx')).AlertDetail);
+
+export const LazyNotFiring = lazy(async () => (await import('./not-firing.tsx')).NotFiring);
