@@ -99,7 +99,7 @@ describe.skipIf(CHROMIUM === '')('on call in a browser', () => {
 
   it('says who was first, and keeps a comment as text', async () => {
     await open('#/alerts', 1280);
-    await page.locator('.detail').waitFor({ state: 'detached' });
+    await page.reload();
     await row('web-1').getByText('DiskFull').click();
     await button('With a comment or a duration').click();
     const ack = { filter: '{instance="web-1"}', author: 'omar', comment: MARKUP, duration: '2h' };
