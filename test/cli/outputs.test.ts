@@ -140,6 +140,32 @@ test('every kind of event has its schema', async () => {
   desk.append({ kind: 'polls', node: 'n2', results: [{ monitor: 'db', part: '', problem: 'no' }] });
   desk.config({ ...model, monitors: ruleMonitors('1m', {}) });
   desk.append(...evaluationOf(desk.state, desk.now, 'no answer'));
+  const escalations = [{ name: 'ops', steps: [{ notify: ['team'], waitMs: null }] }];
+  desk.config({ ...model, route: { ...quick, escalation: 'ops' }, escalations });
+  const alerts = desk
+    .push({ alertname: 'Paged' })
+    .wait('2s')
+    .firing()
+    .map((each) => each.fingerprint);
+  desk.append({
+    kind: 'ack',
+    alerts,
+    author: 'ana',
+    comment: '',
+    durationMs: 1_000,
+    before: 2 ** 40,
+  });
+  const times = { startsAt: desk.now, endsAt: desk.now + 9, forgetAt: desk.now + 99 };
+  const override = { schedule: 'primary', id: 'o1' };
+  desk.append({
+    kind: 'override',
+    ...override,
+    ...times,
+    person: 'ana',
+    author: 'ana',
+    comment: '',
+  });
+  desk.append({ kind: 'cancelOverride', ...override });
   desk.config({ ...model, heartbeats: [heartbeat({ interval: '1m' })] }).ping('backup');
   const { length } = desk.wait('7m').log;
   await record(folder, { batches: desk.log, segmentBytesMax: 1_500, snapshotsAt: [length - 1] });

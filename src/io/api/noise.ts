@@ -16,4 +16,17 @@ export const noiseRow = z.object({
   uncertain: z.number(),
   needless: z.number(),
   asleep: z.number(),
+  pages: z
+    .number()
+    .optional()
+    .describe(
+      'Decisions that told a person of a firing alert. This and the next three are absent in a range without people and acknowledgements.',
+    ),
+  nightPages: z.number().optional(),
+  acks: z.number().optional().describe('Firings that were acknowledged.'),
+  ackMedianMs: z
+    .number()
+    .nullable()
+    .optional()
+    .describe('The median time from firing to the acknowledgement.'),
 });

@@ -86,6 +86,22 @@ export const reportSchema = z.object({
       }),
     )
     .describe('One for each message that a person got, or was to get.'),
+  onCall: z
+    .array(
+      z.object({
+        at: time,
+        index: z.number(),
+        what: z.enum(['ack', 'unack', 'step', 'stopped']),
+        people: z
+          .array(z.string())
+          .readonly()
+          .describe('The author, or those whom a step has reached.'),
+        alerts: fingerprints.describe('At most 100.'),
+        text: z.string(),
+      }),
+    )
+    .optional()
+    .describe('Acknowledgements and steps of escalations; absent without any.'),
   withheld: z.array(
     z.object({
       integration: z.string(),

@@ -48,6 +48,8 @@ export const STORY_EVENTS = [
   'lost',
   'not known',
   'rule',
+  'acknowledged',
+  'escalation',
 ] as const;
 
 const storyLineSchema = z.object({
@@ -116,6 +118,7 @@ const storySchema = z.object({
           'no leader',
           'waiting',
           'not known',
+          'escalation',
         ])
         .describe('The first stage that stopped it; `notified` where nothing did.'),
       text: z.string(),

@@ -41,6 +41,7 @@ const notification = z
     ),
     tries: z.number(),
     reason: z.string(),
+    through: z.string().optional().describe('Its step, fallback or digest, in words.'),
     uncertain: z.boolean().describe('It may have been delivered before.'),
     modelled: z.boolean().describe('Its decision or its delivery was not recorded.'),
     text: labels.describe(
@@ -96,6 +97,20 @@ export const whatIfSchema = z.object({
       laterB: z.number(),
     }),
   ),
+  people: z
+    .array(
+      z.object({
+        name: z.string(),
+        a: z.number(),
+        b: z.number(),
+        nightA: z.number(),
+        nightB: z.number(),
+      }),
+    )
+    .optional()
+    .describe(
+      'The pages of each person on each side, and those between 22:00 and 7:00; absent without any.',
+    ),
   pages: z.array(
     z.object({
       what: z.enum([

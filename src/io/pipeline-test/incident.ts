@@ -16,6 +16,7 @@ import { rowAt, rowsOf } from '../../projections/store/pages.ts';
 import { silenceStatus } from '../../projections/suppressors/silences.ts';
 import type { Alert, State } from '../../projections/state.ts';
 import { entries, get } from '../../projections/store/table.ts';
+import type { Ack } from '../../projections/tables/acks.ts';
 import type { Transition } from '../../projections/transitions.ts';
 import { bad, good, type Parsed } from '../lib/parsed.ts';
 import { COMMANDS, Fold } from '../replay/recording/fold.ts';
@@ -35,6 +36,7 @@ export interface Incident {
   readonly alerts: readonly RecordedAlert[];
   readonly pings: readonly { readonly at: number; readonly ping: Ping }[];
   readonly silences: readonly RecordedSilence[];
+  readonly acks: readonly RecordedAck[];
   readonly tries: readonly RecordedAttempt[];
   /** Inputs that a test cannot reproduce, as sentences. */
   readonly remarks: readonly string[];
@@ -63,6 +65,13 @@ export interface RecordedSilence {
   expiredAt: number | null;
 }
 
+export interface RecordedAck {
+  readonly at: number;
+  readonly labels: Labels;
+  /** Null where a user withdrew it. */
+  readonly ack: Ack | null;
+}
+
 export interface RecordedAttempt {
   readonly at: number;
   readonly receiver: string;
@@ -77,6 +86,7 @@ const ITEMS_MAX = 2_000;
 const READINGS_MAX = 2_000_000;
 /** How far before the range the last reading of a series is looked for. */
 const LOOK_BACK_MS = 10 * 60_000;
+const NO_OVERRIDES = 'a test has no overrides: rotations alone say who is on call';
 const SHORTER = 'take a shorter range';
 
 export async function readIncident(
@@ -147,6 +157,7 @@ class IncidentNotes {
   readonly #firing = new Map<string, RecordedAlert>();
   readonly #silences = new Map<string, RecordedSilence>();
   readonly #pings: Incident['pings'][number][] = [];
+  readonly #acks: RecordedAck[] = [];
   readonly #tries: RecordedAttempt[] = [];
   /** By notification: its alerts are forgotten when it is final. */
   readonly #sent = new Map<string, readonly Labels[]>();
@@ -161,6 +172,7 @@ class IncidentNotes {
         'windows, counts of readings and cooldowns are empty at the start of the test',
       );
     }
+    if (begin.overrides.size > 0) this.#remarks.add(NO_OVERRIDES);
     if (begin.heartbeats.size > 0) {
       this.#remarks.add('heartbeats count from the start of the test, not from an earlier ping');
     }
@@ -169,6 +181,9 @@ class IncidentNotes {
       if (!resolved && this.#isInput(origin)) this.#fires(fingerprint, labels, from);
       if (!resolved)
         this.#remarks.add('alerts fired before the range began: they are notified anew');
+    }
+    for (const [fingerprint, ack] of entries(begin.acks)) {
+      this.#acks.push({ at: from, labels: get(begin.alerts, fingerprint)?.labels ?? [], ack });
     }
     for (const [id, silence] of entries(begin.silences)) {
       if (silenceStatus(silence, from) === 'expired') continue;
@@ -179,12 +194,13 @@ class IncidentNotes {
   }
 
   get size(): number {
-    return this.names.size + this.#alerts.length + this.#pings.length;
+    return this.names.size + this.#alerts.length + this.#pings.length + this.#acks.length;
   }
 
-  inputs(): Pick<Incident, 'alerts' | 'pings' | 'silences' | 'tries' | 'remarks'> {
+  inputs(): Pick<Incident, 'acks' | 'alerts' | 'pings' | 'silences' | 'tries' | 'remarks'> {
     return {
       alerts: this.#alerts,
+      acks: this.#acks,
       pings: this.#pings,
       silences: [...this.#silences.values()],
       tries: this.#tries,
@@ -231,6 +247,12 @@ class IncidentNotes {
       case 'expired':
         this.#expires(fact.id, at);
         return;
+      case 'acknowledged':
+        this.#acks.push({ at, labels: fact.labels, ack: fact.ack });
+        return;
+      case 'unacknowledged':
+        if (fact.cause === 'by hand') this.#acks.push({ at, labels: fact.labels, ack: null });
+        return;
       case 'notification':
         this.#noteTry(fact, at);
         return;
@@ -240,6 +262,9 @@ class IncidentNotes {
         }
         // In a range from the beginning of the log, the first one changes nothing.
         this.#hasConfig = true;
+        return;
+      case 'overridden':
+        this.#remarks.add(NO_OVERRIDES);
         return;
       case 'gap':
         this.#remarks.add('for a while nobody listened');

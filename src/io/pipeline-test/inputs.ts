@@ -1,9 +1,13 @@
 /** The inputs of the pipeline during a test, as the commands that a node would append. */
 
+import { ACKS_PER_COMMAND } from '../../commands/acks.ts';
 import type { PushAlerts } from '../../commands/alerts.ts';
 import type { Command } from '../../commands/command.ts';
 import { LIMITS } from '../../commands/limits.ts';
 import type { Observe } from '../../commands/observe.ts';
+import { matchesAll } from '../../projections/match/matching.ts';
+import type { State } from '../../projections/state.ts';
+import { entries } from '../../projections/store/table.ts';
 import { matchersText } from './matchers-text.ts';
 import type { UserAction, PipelineTest, TestAlert } from './pipeline-test.ts';
 
@@ -12,6 +16,8 @@ export interface Input {
   /** Milliseconds since the start of the test. */
   readonly atMs: number;
   readonly commands: readonly Command[];
+  /** They select alerts once the commands have taken effect: see {@link ackCommands}. */
+  readonly acks?: readonly UserAction[];
 }
 
 /** All inputs of a test in their order; `seriesId` is that of a known series, or -1. */
@@ -38,6 +44,8 @@ function eventsOf(test: PipelineTest): readonly Input[] {
     return { atMs: alert.atMs, commands: [alertsCommand(alert, startAt, endAt)] };
   });
   const done = people.map((action, i): Input => {
+    if (action.kind === 'ack' || action.kind === 'unack')
+      return { atMs: action.atMs, commands: [], acks: [action] };
     return { atMs: action.atMs, commands: actionCommands(people, action, i, startAt, endAt) };
   });
   const pinged = test.pings.map(({ atMs, ping }): Input => ({ atMs, commands: [ping] }));
@@ -47,11 +55,19 @@ function eventsOf(test: PipelineTest): readonly Input[] {
 
 /** All inputs at one time are one entry, because thousands of alerts may start together. */
 function together(inputs: readonly Input[]): readonly Input[] {
-  const all: { readonly atMs: number; readonly commands: Command[] }[] = [];
-  for (const { atMs, commands } of inputs) {
+  const all: {
+    readonly atMs: number;
+    readonly commands: Command[];
+    readonly acks: UserAction[];
+  }[] = [];
+  for (const { acks = [], atMs, commands } of inputs) {
     const last = all.at(-1);
-    if (last?.atMs === atMs) last.commands.push(...commands);
-    else all.push({ atMs, commands: [...commands] });
+    if (last?.atMs === atMs) {
+      last.commands.push(...commands);
+      last.acks.push(...acks);
+    } else {
+      all.push({ atMs, commands: [...commands], acks: [...acks] });
+    }
   }
   return all;
 }
@@ -74,7 +90,7 @@ function actionCommands(
   startAt: number,
   endAt: number,
 ): readonly Command[] {
-  if (action.kind === 'expire') {
+  if (!('by' in action)) {
     const text = matchersText(action.matchers);
     return people.slice(0, position).flatMap((each, i): readonly Command[] => {
       const isMeant = each.kind === 'silence' && matchersText(each.matchers) === text;
@@ -87,6 +103,26 @@ function actionCommands(
   const freshId = silenceId(position);
   const content = { matchers, startsAt, endsAt, createdBy, comment: '', annotations: [] };
   return [{ kind: 'silence', id: '', freshId, ...content }];
+}
+
+/** The commands of an `ack` or `unack` for the alerts that fire in a state; none if no alert matches. */
+export function ackCommands(action: UserAction, state: State): readonly Command[] {
+  const firing = [...entries(state.alerts)]
+    .filter(([, { labels, resolved }]) => !resolved && matchesAll(action.matchers, labels))
+    .map(([fingerprint]) => fingerprint);
+  return Array.from({ length: Math.ceil(firing.length / ACKS_PER_COMMAND) }, (_, i): Command => {
+    const alerts = firing.slice(i * ACKS_PER_COMMAND, (i + 1) * ACKS_PER_COMMAND);
+    if (!('by' in action)) return { kind: 'unack', alerts };
+    const { by: author, forMs: durationMs } = action;
+    return {
+      kind: 'ack',
+      alerts,
+      author,
+      comment: '',
+      durationMs,
+      before: Number.MAX_SAFE_INTEGER,
+    };
+  });
 }
 
 /** By the index in the list of user actions. */

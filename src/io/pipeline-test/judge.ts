@@ -210,7 +210,8 @@ function isWithheldBy(decision: Decision, { alerts, by }: ExpectedWithholding): 
       muted.map(({ labels }) => labels),
     );
   if (muted.length > 0 && isNamed) return true;
-  return !decision.notify && alerts === null && decision.reason === by;
+  const isAbout = alerts === null || nameSome(alerts, decision.firing);
+  return !decision.notify && isAbout && decision.reason === by;
 }
 
 /** `1m12s..1m15s db-pager first notification: DiskLow` */

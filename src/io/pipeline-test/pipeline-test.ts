@@ -68,15 +68,20 @@ export interface TestResult extends PlacedRule {
 /** An action of a user during a test. */
 export type UserAction =
   | {
-      readonly kind: 'silence';
+      /** `ack` takes the matching alerts that fire at its time. */
+      readonly kind: 'silence' | 'ack';
       readonly atMs: number;
-      /** To the end of the test when null. */
+      /** When null, a silence lasts to the end of the test, and an acknowledgement as one without a duration. */
       readonly forMs: number | null;
       readonly matchers: readonly Matcher[];
       readonly by: string;
     }
-  /** Ends the silences of these matchers. */
-  | { readonly kind: 'expire'; readonly atMs: number; readonly matchers: readonly Matcher[] };
+  /** Ends the silences of these matchers, or the acknowledgements of the matching alerts. */
+  | {
+      readonly kind: 'expire' | 'unack';
+      readonly atMs: number;
+      readonly matchers: readonly Matcher[];
+    };
 
 /** How a receiver behaves; one that a test does not name accepts every notification at once. */
 export interface TestReceiver {
@@ -97,7 +102,7 @@ export interface Expectations {
 
 /** Fields that are null are not compared. */
 export interface ExpectedNotification {
-  /** A receiver, or the key of one of its integrations. */
+  /** A receiver or a person, or the key of one of its integrations. */
   readonly to: string | null;
   readonly at: Span;
   readonly reason: (typeof NOTIFY_REASONS)[number] | null;

@@ -23,9 +23,10 @@ import {
   type Outcomes,
 } from '../replay/what-if/outcome-models.ts';
 import { VirtualLeader, type VirtualLog } from '../replay/what-if/virtual-leader.ts';
+import { receiverOf } from '../replay/story/names.ts';
 import { causeText } from '../replay/why-not/blocker.ts';
 import { pendingChangeOf, type StateView } from '../replay/checks/waiting-alerts.ts';
-import { inputsOf } from './inputs.ts';
+import { ackCommands, inputsOf } from './inputs.ts';
 import type { PipelineTest } from './pipeline-test.ts';
 import { RuleEvaluations } from './rule-results.ts';
 
@@ -120,11 +121,12 @@ export function play(
     }
     leader.advanceTo(startAt + untilMs);
   };
-  for (const { atMs, commands } of inputsOf(test, (name) => log.seriesId(name))) {
+  for (const { acks = [], atMs, commands } of inputsOf(test, (name) => log.seriesId(name))) {
     if (atMs > endMs) break;
     advanceTo(atMs);
     log.append(startAt + atMs, commands);
     log.appendDurations(startAt + atMs, commands);
+    for (const action of acks) log.append(startAt + atMs, ackCommands(action, log.state));
   }
   advanceTo(endMs + 1);
   return log.run(endMs);
@@ -271,7 +273,11 @@ function decisionOf(
     atMs,
     group: flush.group,
     integration,
-    receiver: get(groups, flush.group)?.receiver ?? integration,
+    // Two reasons name no integration.
+    receiver:
+      reason === 'nobody is on call' || reason === 'the receiver has no integrations'
+        ? (get(groups, flush.group)?.receiver ?? integration)
+        : receiverOf(integration),
     notify,
     reason,
     firing: flush.firing.map(labelsOf),

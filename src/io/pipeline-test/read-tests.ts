@@ -191,7 +191,10 @@ class TestReader {
 
   #people({ people = [] }: WrittenTest): readonly UserAction[] {
     const silenced = new Set<string>();
-    return people.map(({ at: atMs, by = 'test', expire, for: forMs = null, silence = [] }, i) => {
+    return people.map((action, i) => {
+      const { ack, at: atMs, by = 'test', expire, for: forMs = null, silence = [], unack } = action;
+      if (ack !== undefined) return { kind: 'ack', atMs, forMs, matchers: ack, by };
+      if (unack !== undefined) return { kind: 'unack', atMs, matchers: unack };
       if (expire === undefined) {
         silenced.add(matchersText(silence));
         return { kind: 'silence', atMs, forMs, matchers: silence, by };
@@ -265,7 +268,7 @@ function endOf(test: Omit<PipelineTest, 'endMs'>, config: Config): number {
       const waitMs = at.to === Infinity ? rule.forMs : rule.keepFiringMs;
       return ends(at) + waitMs + 2 * group.intervalMs;
     }),
-    ...people.map((action) => action.atMs + (action.kind === 'silence' ? (action.forMs ?? 0) : 0)),
+    ...people.map((action) => action.atMs + ('forMs' in action ? (action.forMs ?? 0) : 0)),
     ...receivers.flatMap(({ down }) => down.map(ends)),
     ...[...expect.pages, ...expect.none, ...expect.withheld].map(({ at }) => ends(at)),
   ];

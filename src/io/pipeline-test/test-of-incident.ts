@@ -5,6 +5,7 @@
  * Promise: pure; the result can be written to a file and read back.
  */
 
+import { labelPairs } from '../../commands/labels.ts';
 import { MINUTE_MS, SECOND_MS } from '../lib/time/durations.ts';
 import type { Incident, Reading, RecordedAttempt } from './incident.ts';
 import type { UserAction, PipelineTest, TestReceiver } from './pipeline-test.ts';
@@ -41,7 +42,9 @@ export function testOfIncident(name: string, incident: Incident): PipelineTest {
     }),
     pings: incident.pings.map(({ at, ping }) => ({ atMs: wholeSeconds(at - startAt), ping })),
     results: [],
-    people: peopleOf(incident, startAt),
+    people: [...silencesOf(incident, startAt), ...acksOf(incident, startAt)].sort(
+      (a, b) => a.atMs - b.atMs,
+    ),
     receivers: receiversOf(incident, startAt),
     expect: { pages: [], none: [], withheld: [] },
   };
@@ -76,17 +79,29 @@ function samplesOf(
   return samples.slice(0, samples.findLastIndex((value) => value !== null) + 1);
 }
 
-function peopleOf({ silences }: Incident, startAt: number): readonly UserAction[] {
-  return silences
-    .flatMap(({ by, expiredAt, from, matchers, to }): readonly UserAction[] => {
-      const atMs = wholeSeconds(from - startAt);
-      const forMs = Math.max(SECOND_MS, wholeSeconds(to - startAt) - atMs);
-      const silence: UserAction = { kind: 'silence', atMs, forMs, matchers, by: by || 'somebody' };
-      if (expiredAt === null) return [silence];
-      const endsMs = Math.max(atMs, wholeSeconds(expiredAt - startAt));
-      return [silence, { kind: 'expire', atMs: endsMs, matchers }];
-    })
-    .sort((a, b) => a.atMs - b.atMs);
+function acksOf({ acks }: Incident, startAt: number): readonly UserAction[] {
+  return acks.map(({ ack, at, labels }) => {
+    // It is rounded up, so that it follows the notification that it answers.
+    const atMs = Math.ceil((at - startAt) / SECOND_MS) * SECOND_MS;
+    const matchers = [...labelPairs(labels)].map(
+      ([name, value]) => ({ name, op: '=', value }) as const,
+    );
+    if (ack === null) return { kind: 'unack', atMs, matchers };
+    const forMs =
+      ack.expiresAt === 0 ? null : Math.max(SECOND_MS, wholeSeconds(ack.expiresAt - at));
+    return { kind: 'ack', atMs, forMs, matchers, by: ack.author || 'somebody' };
+  });
+}
+
+function silencesOf({ silences }: Incident, startAt: number): readonly UserAction[] {
+  return silences.flatMap(({ by, expiredAt, from, matchers, to }): readonly UserAction[] => {
+    const atMs = wholeSeconds(from - startAt);
+    const forMs = Math.max(SECOND_MS, wholeSeconds(to - startAt) - atMs);
+    const silence: UserAction = { kind: 'silence', atMs, forMs, matchers, by: by || 'somebody' };
+    if (expiredAt === null) return [silence];
+    const endsMs = Math.max(atMs, wholeSeconds(expiredAt - startAt));
+    return [silence, { kind: 'expire', atMs: endsMs, matchers }];
+  });
 }
 
 function receiversOf({ tries }: Incident, startAt: number): readonly TestReceiver[] {

@@ -139,19 +139,32 @@ const result = fields({
   exclusive(context, given, ['error', 'value']);
 });
 
+const ACTIONS = ['silence', 'expire', 'ack', 'unack'] as const;
+
 const action = fields({
   at: duration,
   silence: maybe(matchers),
   expire: maybe(matchers),
+  ack: maybe(matchers),
+  unack: maybe(matchers),
   for: maybe(duration),
   by: maybe(name(LIMITS.name)),
 }).superRefine((given, context) => {
-  exclusive(context, given, ['silence', 'expire']);
-  if (given.expire !== undefined && given.for !== undefined) {
-    refuse(context, ['for'], 'has no effect with expire', 'leave it out');
+  const [kind, other] = ACTIONS.filter((key) => given[key] !== undefined);
+  if (kind !== undefined && other !== undefined) exclusive(context, given, [kind, other]);
+  if ((kind === 'expire' || kind === 'unack') && given.for !== undefined) {
+    refuse(context, ['for'], `has no effect with ${kind}`, 'leave it out');
   }
-  if (given.silence === undefined && given.expire === undefined) {
-    const hint = `write for example {at: 2m, silence: 'team="ops"', for: 10m}`;
+  if (kind === 'ack' && (given.for ?? SECOND_MS) < SECOND_MS) {
+    refuse(
+      context,
+      ['for'],
+      'must be at least 1s',
+      'leave it out to acknowledge until the alert resolves',
+    );
+  }
+  if (kind === undefined) {
+    const hint = `write for example {at: 2m, silence: 'team="ops"', for: 10m}, or ack in place of silence`;
     refuse(context, [], 'says nothing that somebody does', hint);
   }
 });

@@ -76,10 +76,11 @@ function objectOf(labels: Labels): object {
 
 function actionOf(action: UserAction): object {
   const at = durationText(action.atMs);
-  if (action.kind === 'expire') return { at, expire: matcherLine(action.matchers) };
-  const { by, forMs, matchers } = action;
+  const done = { at, [action.kind]: matcherLine(action.matchers) };
+  if (!('by' in action)) return done;
+  const { by, forMs } = action;
   const span = forMs === null ? {} : { for: durationText(forMs) };
-  return { at, silence: matcherLine(matchers), ...span, by };
+  return { ...done, ...span, by };
 }
 
 function receiverOf({ down, latencyMs, name }: TestReceiver): readonly [string, object] {

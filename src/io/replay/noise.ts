@@ -12,15 +12,27 @@ import type { State } from '../../projections/state.ts';
 import { entries, get } from '../../projections/store/table.ts';
 import { labelsInKey } from './recording/recorded-lookup.ts';
 import { checkOfAlert, isPlain } from './checks/check-of-alert.ts';
+import { isNight, zoneOfPerson } from './messages/nights.ts';
 import type { Replay } from './recording/run.ts';
 import { receiverOf } from './story/names.ts';
 import type { TimelineEvent } from './timeline/timeline-event.ts';
 import { offsetAt } from '../lib/time/zone.ts';
 
-/** What rows are made by: `check`, `receiver`, `hour`, or any label. */
+/** What rows are made by: `check`, `receiver`, `person`, `hour`, or any label. */
 export type Dimension = string;
 
-export interface NoiseRow {
+/** Only a range with people or acknowledgements has these. */
+interface PeopleCounts {
+  /** Decisions that told a person of a firing alert, however many integrations delivered them. */
+  pages: number;
+  nightPages: number;
+  /** Firings that were acknowledged. */
+  acks: number;
+  /** Half of them were acknowledged so many milliseconds after they began; null without any. */
+  ackMedianMs: number | null;
+}
+
+export interface NoiseRow extends Partial<PeopleCounts> {
   /** The value of each dimension; empty for a label that an alert does not have. */
   readonly by: Readonly<Record<Dimension, string>>;
   firings: number;
@@ -46,8 +58,9 @@ export interface NoiseRow {
 const ROWS_MAX = 10_000;
 /** Alerts of a notification whose labels count. */
 const ALERTS_MAX = 1_000;
+/** The integrations of one decision deliver close together, so older pages are forgotten. */
+const PAGED_MAX = 100_000;
 const FLAP_LIVES = 3;
-const NIGHT = { from: 22, to: 7 } as const;
 const HOUR_MS = 3_600_000;
 
 type EventOf<What extends TimelineEvent['what']> = Extract<TimelineEvent, { readonly what: What }>;
@@ -60,42 +73,55 @@ interface Episode {
   readonly isFlap: boolean;
   /** Whether it began before the range. */
   readonly isCarried: boolean;
+  isAcknowledged?: boolean;
 }
 
 interface Kept {
   readonly row: NoiseRow;
   readonly lives: Sample;
+  readonly people: Pick<PeopleCounts, 'acks' | 'nightPages' | 'pages'>;
+  readonly untilAck: Sample;
 }
 
 export class Noise {
   readonly #dimensions: readonly Dimension[];
-  readonly #zone: string;
+  readonly #zone: string | null;
   readonly #rows = new Map<string, Kept>();
   /** The last life of each alert that may still flap. */
   readonly #lives = new Map<string, Episode>();
   /** The content of the message that an integration of a group has not taken yet. */
   readonly #failing = new Map<string, string>();
 
-  /** `zone` is that of hours and nights. */
-  constructor(dimensions: readonly Dimension[], zone: string) {
+  /** The decisions of the last pages, each with its person and group. */
+  readonly #paged = new Set<string>();
+  #hasPeople = false;
+
+  /** `zone` is that of hours and nights. Without it a person has the nights of their schedule, and all else is UTC. */
+  constructor(dimensions: readonly Dimension[], zone: string | null) {
     this.#dimensions = dimensions;
     this.#zone = zone;
   }
 
   /** The busiest first. */
   get rows(): readonly NoiseRow[] {
-    const rows = [...this.#rows.values()].map(({ lives, row }) => ({
+    const rows = [...this.#rows.values()].map(({ lives, people, row, untilAck }) => ({
       ...row,
       medianMs: lives.median,
+      ...(this.#hasPeople && { ...people, ackMedianMs: untilAck.median }),
     }));
-    return rows.sort((a, b) => b.firings - a.firings || b.notified - a.notified || byText(a, b));
+    // Only what a person got or did counts for them.
+    const isOfPeople = this.#hasPeople && this.#dimensions.includes('person');
+    return rows
+      .filter(({ by }) => !isOfPeople || by['person'] !== '')
+      .sort((a, b) => b.firings - a.firings || b.notified - a.notified || byText(a, b));
   }
 
   /** Takes the alerts of the state with which the range begins: they may end in it, and fire again. */
   begin(state: State): void {
     for (const [key, { endsAt, resolved, startsAt }] of entries(state.alerts)) {
       const life = { firedAt: startsAt, endedAt: resolved ? endsAt : 0 };
-      this.#lives.set(key, { ...life, isFlap: false, isCarried: true });
+      const isAcknowledged = get(state.acks, key) !== undefined;
+      this.#lives.set(key, { ...life, isFlap: false, isCarried: true, isAcknowledged });
     }
   }
 
@@ -107,6 +133,9 @@ export class Noise {
         return;
       case 'resolved':
         this.#ended(event, state);
+        return;
+      case 'ack':
+        this.#acknowledged(event, state);
         return;
       case 'outcome':
         if (event.integration !== '') this.#answered(event, run);
@@ -150,6 +179,31 @@ export class Noise {
     if (this.#lives.size > ROWS_MAX) this.#forget(at);
   }
 
+  #acknowledged({ at, author, fingerprint, labels }: EventOf<'ack'>, state: State | null): void {
+    const life = this.#lives.get(fingerprint);
+    if (state === null || life === undefined || life.isAcknowledged === true) return;
+    life.isAcknowledged = true;
+    this.#hasPeople = true;
+    for (const { people, untilAck } of this.#rowsOf(
+      [labels],
+      receiversOf(labels, state),
+      at,
+      author,
+    )) {
+      people.acks++;
+      untilAck.add(Math.max(0, at - life.firedAt));
+    }
+  }
+
+  /** Whether no other integration of the person has delivered the same decision. */
+  #isNewPage({ group, notification }: EventOf<'outcome'>, person: string): boolean {
+    const key = JSON.stringify([person, group, Number.parseInt(notification, 10)]);
+    if (this.#paged.has(key)) return false;
+    if (this.#paged.size >= PAGED_MAX) this.#paged.clear();
+    this.#paged.add(key);
+    return true;
+  }
+
   /** What ended over an hour ago hardly flaps. */
   #forget(at: number): void {
     for (const [fingerprint, { endedAt }] of this.#lives) {
@@ -172,25 +226,45 @@ export class Noise {
     if (labels.length === 0) labels.push(labelsInKey(group));
     const isNeedless =
       firing.length > 0 && firing.every((each) => (this.#lives.get(each)?.endedAt ?? 0) !== 0);
-    const hour = new Date(at + offsetAt(at, this.#zone)).getUTCHours();
-    const isNight = hour >= NIGHT.from || hour < NIGHT.to;
-    for (const { row } of this.#rowsOf(labels, [receiverOf(integration)], at)) {
+    const { state } = run;
+    const { person, schedule } =
+      (state && get(state.notifications, event.notification)?.onCall) ?? {};
+    const config = state?.config?.command.config;
+    const zone =
+      this.#zone ?? (person === undefined ? 'UTC' : zoneOfPerson(config, person, schedule));
+    const isAsleep = isNight(at, zone);
+    const isPage =
+      person !== undefined &&
+      result === 'delivered' &&
+      firing.length > 0 &&
+      this.#isNewPage(event, person);
+    this.#hasPeople ||= person !== undefined;
+    for (const { people, row } of this.#rowsOf(labels, [receiverOf(integration)], at, person)) {
       if (isFirstFailure) row.failed++;
       if (result === 'unknown') row.uncertain++;
       if (result !== 'delivered') continue;
       row.notified++;
       if (isNeedless) row.needless++;
-      if (isNight) row.asleep++;
+      if (isAsleep) row.asleep++;
+      if (isPage) people.pages++;
+      if (isPage && isAsleep) people.nightPages++;
     }
   }
 
   /** The rows to which something belongs: one for each combination of values. */
-  #rowsOf(all: readonly Labels[], receivers: readonly string[], at: number): readonly Kept[] {
+  #rowsOf(
+    all: readonly Labels[],
+    receivers: readonly string[],
+    at: number,
+    person?: string,
+  ): readonly Kept[] {
     const found = new Map<string, Kept>();
     for (const labels of all) {
       for (const receiver of this.#dimensions.includes('receiver') ? receivers : ['']) {
-        const values = this.#dimensions.map((dimension) =>
-          this.#valueOf(dimension, labels, receiver, at),
+        const values = this.#dimensions.map(
+          (dimension) =>
+            (dimension === 'person' ? person : undefined) ??
+            this.#valueOf(dimension, labels, receiver, at),
         );
         const key = JSON.stringify(values);
         if (!found.has(key)) found.set(key, this.#rowOf(key, values));
@@ -206,7 +280,7 @@ export class Noise {
       case 'receiver':
         return receiver;
       case 'hour':
-        return `${new Date(at + offsetAt(at, this.#zone)).toISOString().slice(0, 13)}:00`;
+        return `${new Date(at + offsetAt(at, this.#zone ?? 'UTC')).toISOString().slice(0, 13)}:00`;
       case 'host':
         return labelValue(labels, 'host') || labelValue(labels, 'instance');
       default:
@@ -231,7 +305,12 @@ export class Noise {
       needless: 0,
       asleep: 0,
     };
-    const kept = { row: { by, ...counts, medianMs: null, quietForMs: null }, lives: new Sample() };
+    const kept = {
+      row: { by, ...counts, medianMs: null, quietForMs: null },
+      lives: new Sample(),
+      people: { pages: 0, nightPages: 0, acks: 0 },
+      untilAck: new Sample(),
+    };
     this.#rows.set(key, kept);
     return kept;
   }

@@ -7,7 +7,7 @@
 
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { entries, get } from '../../../projections/store/table.ts';
-import type { State } from '../../../projections/state.ts';
+import type { Notification, State } from '../../../projections/state.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { recordedMessage } from '../../daemon/history/recorded-message.ts';
 import type { RenderedMessage } from '../../ports/notifier.ts';
@@ -15,6 +15,7 @@ import { entryUpTo } from '../../replay/recording/range.ts';
 import { recordedState, type Recording } from '../../replay/recording/recording.ts';
 import { Replay } from '../../replay/recording/run.ts';
 import { stateAt, whyUnknown, type StateAt } from '../../replay/recording/state-at.ts';
+import { contextText } from '../../replay/story/names.ts';
 import { timeText } from '../../lib/time/time-text.ts';
 import { PageHashes } from '../../snapshots/root.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
@@ -134,11 +135,15 @@ async function printMessage(
     return EXIT.refused;
   }
   const { messages, problem } = message;
+  const onCall = onCallText(get(found.state.notifications, id));
   if (format === 'json') {
     const document = { schema: 'tocsin.message/1', notification: id, at: timeText(found.at) };
-    await out.lines([JSON.stringify({ ...document, ...message }, null, 2)]);
+    await out.lines([
+      JSON.stringify({ ...document, ...message, ...(onCall !== '' && { onCall }) }, null, 2),
+    ]);
   } else {
-    await out.lines(messages.flatMap((each) => messageLines(id, each)));
+    const about = onCall === '' ? '' : ` (${onCall})`;
+    await out.lines(messages.flatMap((each) => messageLines(`${id} to ${each.to}${about}`, each)));
   }
   await diagnostics.lines((found.replay?.damages ?? []).map((damage) => `damaged: ${damage}`));
   if (problem !== null) await diagnostics.lines([`error: ${id} has no text: ${problem}`]);
@@ -147,11 +152,25 @@ async function printMessage(
 }
 
 /** What the reader sees, then the body, which for a mail is readable itself. */
-function messageLines(id: string, { readable, text, to }: RenderedMessage): readonly string[] {
-  const head = `${id} to ${to}`;
+function messageLines(head: string, { readable, text }: RenderedMessage): readonly string[] {
   if (text.startsWith('Subject: ')) return [head, text];
   const parts = [readable.title, readable.text].filter((part) => part !== '');
   return [head, ...parts.flatMap((part) => [part, '']), 'Request:', text];
+}
+
+/** To whom a step, a fallback or a digest went, and who had acknowledged by then; empty for any other notification. */
+function onCallText(row: Notification | undefined): string {
+  if (row?.onCall === undefined) return '';
+  const { acknowledged = [], escalation } = row.onCall;
+  const authors = [...new Set(acknowledged.map(([, author]) => author))].join(', ');
+  return [
+    row.receiver,
+    escalation === undefined ? '' : `escalation ${escalation}`,
+    contextText(row.onCall),
+    authors === '' ? '' : `acknowledged by ${authors}`,
+  ]
+    .filter((part) => part !== '')
+    .join('; ');
 }
 
 /**

@@ -33,7 +33,7 @@ export function noiseCommand(io: CommandIo): Command {
     .addOption(
       new Option(
         '--by <what>',
-        'group by check, receiver, hour, host, team or any other label; separate several with commas',
+        'group by check, receiver, person, hour, host, team or any other label; separate several with commas',
       )
         .default(['check'], 'check')
         .argParser(parseDimensions),
@@ -55,11 +55,14 @@ const HELP = `${POINT_HELP}
 FLAPS are firings soon after the previous one; QUIET-FOR is the \`for\` that would have prevented them.
 STALE notifications were delivered after all their firing alerts had resolved; AT-NIGHT ones between 22:00
 and 7:00 in --tz. An event that concerns several receivers, hosts or teams counts for each.
+PAGES told a person of a firing alert; TO-ACK is the median time from firing to the acknowledgement. Without --tz, the
+night of a person is that of their schedule.
 Exit codes: 0 done; 1 the replay differs from a snapshot; 2 wrong usage; 3 part of the range is not known;
 5 stored data is damaged.
 
 Examples:
   tocsin noise /var/lib/tocsin --from -7d
+  tocsin noise /var/lib/tocsin --from -30d --by person
   tocsin noise /var/lib/tocsin --by receiver,hour --tz Europe/Berlin -o csv`;
 
 const DIMENSIONS_MAX = 5;
@@ -69,7 +72,7 @@ function parseDimensions(text: string): readonly string[] {
   const areGood = words.every((word) => /^[\p{L}_][\p{L}\p{N}_.-]*$/u.test(word));
   if (areGood && words.length <= DIMENSIONS_MAX) return [...new Set(words)];
   throw new InvalidArgumentError(
-    `write up to ${DIMENSIONS_MAX} of check, receiver, hour, host or labels.`,
+    `write up to ${DIMENSIONS_MAX} of check, receiver, person, hour, host or labels.`,
   );
 }
 
@@ -82,7 +85,7 @@ async function printNoise(
   const began = performance.now();
   const progress = new Progress(stderr, recording.segments);
   const onProgress = (index: number): void => progress.at(index);
-  const noise = new Noise(by, tz ?? 'UTC');
+  const noise = new Noise(by, tz ?? null);
   const run = new Replay(recording, {
     range,
     alertFilter: null,
@@ -95,28 +98,48 @@ async function printNoise(
   if (unknown !== undefined && noise.rows.length > 0) {
     await new Output(stderr).lines([`note: no alert of the range has a label ${unknown}`]);
   }
-  await new Output(stdout).lines(listLines('noise', columnsFor(by), noise.rows, output));
+  const hasPeople = noise.rows.some(({ pages }) => pages !== undefined);
+  await new Output(stdout).lines(listLines('noise', columnsFor(by, hasPeople), noise.rows, output));
   await new Output(stderr).lines(closingLines(run, performance.now() - began));
   return exitOf(run);
 }
 
-function columnsFor(by: readonly string[]): readonly Column<NoiseRow>[] {
-  return [
-    ...by.map((name): Column<NoiseRow> => ({
-      title: name.toUpperCase(),
-      text: (row) => row.by[name] ?? '',
-    })),
-    { title: 'FIRINGS', text: ({ firings }) => String(firings) },
-    { title: 'MEDIAN', text: ({ medianMs }) => (medianMs === null ? '' : spanText(medianMs)) },
-    { title: 'FLAPS', text: ({ flaps }) => String(flaps) },
-    {
-      title: 'QUIET-FOR',
-      text: ({ quietForMs }) => (quietForMs === null ? '' : durationText(quietForMs)),
-    },
-    { title: 'NOTIFIED', text: ({ notified }) => String(notified) },
-    { title: 'FAILED', text: ({ failed }) => String(failed) },
-    { title: 'UNCERTAIN', text: ({ uncertain }) => String(uncertain) },
-    { title: 'STALE', csvTitle: 'needless', text: ({ needless }) => String(needless) },
-    { title: 'AT-NIGHT', csvTitle: 'asleep', text: ({ asleep }) => String(asleep) },
-  ];
+function columnsFor(by: readonly string[], hasPeople: boolean): readonly Column<NoiseRow>[] {
+  const names = by.map((name): Column<NoiseRow> => ({
+    title: name.toUpperCase(),
+    text: (row) => row.by[name] ?? '',
+  }));
+  if (!hasPeople) return [...names, ...OF_ALERTS, ...OF_DELIVERIES];
+  // A person has no firings.
+  return by.includes('person')
+    ? [...names, ...OF_PEOPLE, ...OF_DELIVERIES]
+    : [...names, ...OF_ALERTS, ...OF_DELIVERIES, ...OF_PEOPLE];
 }
+
+const OF_PEOPLE: readonly Column<NoiseRow>[] = [
+  { title: 'PAGES', text: ({ pages = 0 }) => String(pages) },
+  { title: 'NIGHT-PAGES', text: ({ nightPages = 0 }) => String(nightPages) },
+  { title: 'ACKS', text: ({ acks = 0 }) => String(acks) },
+  {
+    title: 'TO-ACK',
+    text: ({ ackMedianMs = null }) => (ackMedianMs === null ? '' : spanText(ackMedianMs)),
+  },
+];
+
+const OF_ALERTS: readonly Column<NoiseRow>[] = [
+  { title: 'FIRINGS', text: ({ firings }) => String(firings) },
+  { title: 'MEDIAN', text: ({ medianMs }) => (medianMs === null ? '' : spanText(medianMs)) },
+  { title: 'FLAPS', text: ({ flaps }) => String(flaps) },
+  {
+    title: 'QUIET-FOR',
+    text: ({ quietForMs }) => (quietForMs === null ? '' : durationText(quietForMs)),
+  },
+];
+
+const OF_DELIVERIES: readonly Column<NoiseRow>[] = [
+  { title: 'NOTIFIED', text: ({ notified }) => String(notified) },
+  { title: 'FAILED', text: ({ failed }) => String(failed) },
+  { title: 'UNCERTAIN', text: ({ uncertain }) => String(uncertain) },
+  { title: 'STALE', csvTitle: 'needless', text: ({ needless }) => String(needless) },
+  { title: 'AT-NIGHT', csvTitle: 'asleep', text: ({ asleep }) => String(asleep) },
+];

@@ -170,6 +170,10 @@ export const DOCUMENTS: Readonly<Record<string, z.ZodType>> = {
     schema: z.literal('tocsin.message/1'),
     notification: z.string(),
     at: time.describe('When it was decided.'),
+    onCall: z
+      .string()
+      .optional()
+      .describe('Its recipient, step, fallback or digest, and who had acknowledged, in words.'),
   }),
   check: z.object({
     schema: z.literal('tocsin.check/1'),

@@ -123,7 +123,7 @@ async function compared(
   const whole = documentOf(run, differences, {
     build: VERSION,
     node: process.version,
-    tz: args.clock.zone ?? 'UTC',
+    tz: args.clock.zone,
     directory: args.directory,
     clusterId: recording.clusterId,
     from: start,

@@ -31,7 +31,7 @@ import { Output } from '../shared/render-output.ts';
 import { listLines, outputOption, type Column, type Format } from '../shared/render-table.ts';
 import { Progress } from '../history/replay-progress.ts';
 import { rulesNamed } from './rule-edits.ts';
-import { settingOf } from './what-if-edits.ts';
+import { settingsOf } from './what-if-edits.ts';
 import {
   knowledgeOf,
   NOT_WHOLE,
@@ -260,9 +260,9 @@ async function rowsOf(
   let known: ExitCode = EXIT.ok;
   for (const value of [null, ...values]) {
     const progress = new Progress(stderr, recording.segments);
-    const setting = value === null ? null : settingOf(`${path}=${value}`);
-    if (setting !== null && !setting.ok) throw new ChangeRefused(sentenceOf(setting));
-    const wanted: readonly Wanted[] = setting === null ? [] : [setting.value.wanted];
+    const setting = settingsOf(value === null ? [] : [`${path}=${value}`]);
+    if (!setting.ok) throw new ChangeRefused(sentenceOf(setting));
+    const wanted: readonly Wanted[] = setting.value.map((each) => each.wanted);
     const { start, end } = args;
     const counts = new CheckCounts(check, start);
     const { differences, run } = await whatIfOver(recording, {

@@ -1,7 +1,7 @@
 /** Changes of every configuration of a what-if: one value of the file, or one thing that is left out. */
 
 import type { ApplyConfig, Config, Route } from '../../../commands/config.ts';
-import { parseEdit, withEdit } from '../../config/edits.ts';
+import { parseEdit, withEdit, type Edit } from '../../config/edits.ts';
 import { bad, good, type Parsed } from '../../lib/parsed.ts';
 import { problemText } from '../../config/problems.ts';
 import { readConfig } from '../../config/read.ts';
@@ -16,43 +16,58 @@ export interface WantedEdit {
   readonly hasApplied: () => boolean;
 }
 
-/** Reads `checks.HighCpu.for=30s`. */
-export function settingOf(text: string): Parsed<WantedEdit> {
-  if (text.startsWith('rules.')) {
-    const edit = ruleSettingOf(text);
-    return edit.ok ? good(editingModel(text, edit.value)) : edit;
+/**
+ * Reads settings such as `checks.HighCpu.for=30s`. Those of the file's text come first and are applied together,
+ * because one may name what another adds, and reading the text anew would undo other edits.
+ */
+export function settingsOf(texts: readonly string[]): Parsed<readonly WantedEdit[]> {
+  const [edits, ofRules]: [Edit[], WantedEdit[]] = [[], []];
+  for (const text of texts) {
+    const edit = text.startsWith('rules.') ? ruleSettingOf(text) : parseEdit(text);
+    if (!edit.ok) return edit;
+    if (typeof edit.value === 'function') ofRules.push(editingModel(text, edit.value));
+    else edits.push(edit.value);
   }
-  const parsed = parseEdit(text);
-  if (!parsed.ok) return parsed;
-  return good(
-    editing(text, (command) => {
-      if (command.source === '') {
-        const message = 'a configuration of this log has no text, so --set has nothing to change';
-        throw new ChangeRefused(`${message} (hint: --what-if FILE takes a whole one)`);
-      }
-      let isThere = false;
-      const { externalUrl, origin, source, templates } = command;
-      const read = readConfig(source, {
-        file: origin,
-        externalUrl,
-        prepare: (sections) => {
-          const edited = withEdit(sections, parsed.value);
-          isThere = edited !== null;
-          return edited ?? sections;
-        },
-      });
-      if (!isThere) return null;
-      if (!read.ok)
-        throw new ChangeRefused(`with ${text}: ${read.problems.map(problemText).join('; ')}`);
-      const config = withRuleGroupsOf(read.command.config, command.config);
-      return {
-        kind: 'config',
-        ...read.command,
-        config,
-        ...(templates === undefined ? {} : { templates }),
-      };
-    }),
-  );
+  const applied = new Set<Edit>();
+  const ofText = edits.map((each, i): WantedEdit => {
+    const edit = (command: ApplyConfig): ApplyConfig =>
+      i === 0 ? withEdits(command, edits, applied) : command;
+    return { wanted: { kind: 'edit', text: each.text, edit }, hasApplied: () => applied.has(each) };
+  });
+  return good([...ofText, ...ofRules]);
+}
+
+/** Adds to `applied` the edits whose paths the configuration has. */
+function withEdits(command: ApplyConfig, edits: readonly Edit[], applied: Set<Edit>): ApplyConfig {
+  if (command.source === '') {
+    const message = 'a configuration of this log has no text, so --set has nothing to change';
+    throw new ChangeRefused(`${message} (hint: --what-if FILE takes a whole one)`);
+  }
+  const found: Edit[] = [];
+  const { externalUrl, origin, source, templates } = command;
+  const read = readConfig(source, {
+    file: origin,
+    externalUrl,
+    prepare: (given) =>
+      edits.reduce((sections, edit) => {
+        const edited = withEdit(sections, edit);
+        if (edited !== null) found.push(edit);
+        return edited ?? sections;
+      }, given),
+  });
+  if (found.length === 0) return command;
+  if (!read.ok) {
+    const texts = found.map(({ text }) => text).join(', ');
+    throw new ChangeRefused(`with ${texts}: ${read.problems.map(problemText).join('; ')}`);
+  }
+  for (const edit of found) applied.add(edit);
+  const config = withRuleGroupsOf(read.command.config, command.config);
+  return {
+    kind: 'config',
+    ...read.command,
+    config,
+    ...(templates === undefined ? {} : { templates }),
+  };
 }
 
 /** Reads `inhibition:2`, `interval:nights`, `receiver:team` and `check:HighCpu`. */
@@ -66,11 +81,20 @@ export function leavingOut(text: string): Parsed<WantedEdit> {
   return good(editingModel(`no ${text}`, (config) => without(config, name)));
 }
 
+/** Applies `edit` once to each configuration; one that it answers null for stays as it is. */
 function editingModel(text: string, edit: (config: Config) => Config | null): WantedEdit {
-  return editing(text, (command) => {
-    const config = edit(command.config);
-    return config === null ? null : { ...command, config };
-  });
+  let hasApplied = false;
+  const wanted: Wanted = {
+    kind: 'edit',
+    text,
+    edit: (command) => {
+      const config = edit(command.config);
+      if (config === null) return command;
+      hasApplied = true;
+      return { ...command, config };
+    },
+  };
+  return { wanted, hasApplied: () => hasApplied };
 }
 
 type Without = (config: Config, name: string) => Config | null;
@@ -84,7 +108,19 @@ const WITHOUT: Readonly<Record<string, Without | undefined>> = {
   },
   interval: (config, name) => {
     if (!config.timeIntervals.some((each) => each.name === name)) return null;
-    return { ...config, route: withoutInterval(config.route, name) };
+    const schedules = config.schedules?.map((schedule) => ({
+      ...schedule,
+      rotations: schedule.rotations.map((rotation) => withoutInterval(rotation, name)),
+    }));
+    const route = eachRoute(config.route, (each) => withoutInterval(each, name));
+    return { ...config, route, ...(schedules && { schedules }) };
+  },
+  escalation: (config, name) => {
+    if (config.escalations?.some((each) => each.name === name) !== true) return null;
+    const route = eachRoute(config.route, ({ escalation, ...rest }) =>
+      escalation === undefined || escalation === name ? rest : { ...rest, escalation },
+    );
+    return { ...config, route };
   },
   // Its routes remain, but send no notifications.
   receiver: (config, name) => {
@@ -108,26 +144,17 @@ const WITHOUT: Readonly<Record<string, Without | undefined>> = {
   },
 };
 
-function withoutInterval(route: Route, name: string): Route {
+function withoutInterval<Timed extends Pick<Route, 'activeIntervals' | 'muteIntervals'>>(
+  timed: Timed,
+  name: string,
+): Timed {
   return {
-    ...route,
-    muteIntervals: route.muteIntervals.filter((each) => each !== name),
-    activeIntervals: route.activeIntervals.filter((each) => each !== name),
-    routes: route.routes.map((each) => withoutInterval(each, name)),
+    ...timed,
+    muteIntervals: timed.muteIntervals.filter((each) => each !== name),
+    activeIntervals: timed.activeIntervals.filter((each) => each !== name),
   };
 }
 
-/** Applies `edit` once to each configuration; one that it answers null for stays as it is. */
-function editing(text: string, edit: (command: ApplyConfig) => ApplyConfig | null): WantedEdit {
-  let hasApplied = false;
-  const wanted: Wanted = {
-    kind: 'edit',
-    text,
-    edit: (command) => {
-      const edited = edit(command);
-      if (edited !== null) hasApplied = true;
-      return edited ?? command;
-    },
-  };
-  return { wanted, hasApplied: () => hasApplied };
+function eachRoute(route: Route, edit: (route: Route) => Route): Route {
+  return { ...edit(route), routes: route.routes.map((each) => eachRoute(each, edit)) };
 }

@@ -102,9 +102,11 @@ export async function queryOf(
   clock: Clock,
 ): Promise<Parsed<WhatIfQuery>> {
   // What reads configurations is loaded where one is asked for: every replay has these flags.
-  const { leavingOut, settingOf } = await import('./what-if-edits.ts');
+  const { leavingOut, settingsOf } = await import('./what-if-edits.ts');
   const wanted: Wanted[] = [];
-  const edits: WantedEdit[] = [];
+  const settings = settingsOf(flags.set ?? []);
+  if (!settings.ok) return settings;
+  const edits = [...settings.value];
   if (flags.whatIf !== undefined) {
     const file = await fileOf(recording, flags.whatIf, clock);
     if (!file.ok) return file;
@@ -116,11 +118,6 @@ export async function queryOf(
     if (!left.ok) return left;
     if ('wanted' in left.value) edits.push(left.value);
     else wanted.push(left.value);
-  }
-  for (const text of flags.set ?? []) {
-    const setting = settingOf(text);
-    if (!setting.ok) return setting;
-    edits.push(setting.value);
   }
   for (const text of flags.withSilence ?? []) {
     const silence = await silenceOf(recording, text, clock);

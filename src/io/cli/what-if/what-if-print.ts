@@ -78,6 +78,7 @@ export function reportLines(document: WhatIfDocument, shown: Shown): readonly st
         ...(document.receivers.length === 0
           ? []
           : [...tableLines(RECEIVERS, document.receivers), '']),
+        ...(document.people === undefined ? [] : [...tableLines(PEOPLE, document.people), '']),
         ...(document.pages.length === 0 ? [] : [...table, '']),
         verdict(document, shown),
       ];
@@ -102,6 +103,14 @@ const RECEIVERS: readonly Column<ReceiverLine>[] = [
   { title: 'ONLY-B', text: ({ onlyB }) => count(onlyB) },
   { title: 'EARLIER-B', text: ({ earlierB }) => count(earlierB) },
   { title: 'LATER-B', text: ({ laterB }) => count(laterB) },
+];
+
+const PEOPLE: readonly Column<NonNullable<WhatIfDocument['people']>[number]>[] = [
+  { title: 'PERSON', text: ({ name }) => name },
+  { title: 'PAGES-A', text: ({ a }) => String(a) },
+  { title: 'PAGES-B', text: ({ b }) => String(b) },
+  { title: 'AT-NIGHT-A', text: ({ nightA }) => count(nightA) },
+  { title: 'AT-NIGHT-B', text: ({ nightB }) => count(nightB) },
 ];
 
 const differenceColumns = (zone: string | null): readonly Column<Row>[] => [
@@ -158,9 +167,13 @@ function becauseText(row: Row): string {
       from === null ? '' : `, or as early as ${from}: nobody knows when the receiver was back`;
     sentences.unshift(`${distance} ${deltaMs < 0 ? 'sooner' : 'later'}${known}`);
   }
-  if (a !== null && b === null) sentences.unshift(`A: ${a.reason}`);
-  if (b !== null && a === null) sentences.unshift(`B: ${b.reason}`);
+  if (a !== null && b === null) sentences.unshift(`A: ${reasonText(a)}`);
+  if (b !== null && a === null) sentences.unshift(`B: ${reasonText(b)}`);
   return sentences.join('; ');
+}
+
+function reasonText({ reason, through }: NonNullable<Row['a']>): string {
+  return through === undefined ? reason : `${reason} (${through})`;
 }
 
 function verdict(
@@ -248,6 +261,11 @@ export function unknownOf(
   }
   if ((b?.timeIntervals.length ?? 0) > 0) {
     sentences.push(`time intervals go by the rules of time zones of Node.js ${process.version}`);
+  }
+  if (b?.escalations !== undefined) {
+    sentences.push(
+      'B has the recorded acknowledgements at their recorded times: nobody knows what others would have done',
+    );
   }
   if (receivers.assumed > 0) {
     const isWhole = replay.tally.firstIndex === 1 && parts.length === 0 && end === Infinity;

@@ -18,6 +18,7 @@ import type { TimelineEvent } from '../timeline/timeline-event.ts';
 import { ReportedAlerts, type Span } from './alerts.ts';
 import { Deferrals } from './deferred.ts';
 import { Notifications } from './notifications.ts';
+import { OnCallRows } from './on-call.ts';
 import { WithheldNotifications } from './withheld.ts';
 
 export interface ReportedSilence extends Span {
@@ -58,6 +59,7 @@ export class Facts {
   readonly alerts = new ReportedAlerts();
   readonly notifications = new Notifications();
   readonly withheld = new WithheldNotifications();
+  readonly onCall = new OnCallRows();
   readonly deferrals = new Deferrals();
   readonly silences = new Map<string, ReportedSilence>();
   readonly configurations: AppliedConfiguration[] = [];
@@ -126,6 +128,12 @@ export class Facts {
         return;
       case 'replaced':
         this.notifications.givenUp(event, state);
+        return;
+      case 'ack':
+      case 'unack':
+      case 'step':
+      case 'stopped':
+        this.onCall.take(event);
         return;
       case 'leader':
         this.#led(event);

@@ -27,6 +27,7 @@ export function jsonOf(report: Report): string {
     alerts: alerts.all.map(({ labels, ...alert }) => ({ ...alert, labels: labelsObject(labels) })),
     notifications: facts.notifications.all,
     withheld: facts.withheld.all,
+    ...(facts.onCall.all.length > 0 && { onCall: facts.onCall.all }),
     deferred: facts.deferrals.all.map((row) => ({ ...row, labels: labelsObject(row.labels) })),
     moreDeferred: facts.deferrals.more,
     stories: report.stories,

@@ -80,7 +80,7 @@ export async function reportOf(
   const facts = new Facts();
   const every = new AlertFilter({ kind: 'matchers', matchers: [] });
   const teller = new StoryTeller(every);
-  const noise = new Noise(['alertname'], zone ?? 'UTC');
+  const noise = new Noise(['alertname'], zone);
   let last: { readonly state: State | null; readonly chain: string } = { state: null, chain: '' };
   /** Who led before the range, if the replay has passed the beginning of that. */
   let leader = null as string | null;

@@ -1,5 +1,6 @@
 /** The content of a report: the results in tables and sentences, the most important first. */
 
+import { causeFrom } from '../../../commands/causes.ts';
 import { evaluationLines } from '../../lib/text/evaluation-text.ts';
 import type { Labels } from '../../../commands/labels.ts';
 import { timeTextIn } from '../../lib/time/time-text.ts';
@@ -41,6 +42,7 @@ export function sheetOf(report: Report): Sheet {
       ...notesSection(report),
       notifiedSection(context),
       notNotifiedSection(context),
+      ...onCallSection(context),
       ...latencySection(context),
       ...noiseSection(context),
       ...storySection(context),
@@ -72,7 +74,8 @@ function figuresOf({ report }: SectionContext): readonly Figure[] {
   const slowest = longestMs(report.stories);
   const withoutMs = leaderless.reduce((sum, { from, to }) => sum + to - from, 0);
   const deferred = deferrals.all.map(({ fingerprint }) => fingerprint);
-  const held = new Set([...withheld.all.flatMap((row) => row.alerts), ...deferred]).size;
+  const muted = withheld.all.filter(({ cause }) => causeFrom(cause) !== null);
+  const held = new Set([...muted.flatMap((row) => row.alerts), ...deferred]).size;
   return [
     {
       name: 'alerts fired',
@@ -261,6 +264,16 @@ function notNotifiedSection({ names, report, times }: SectionContext): Section {
       ...(deferrals.more === 0 ? [] : [{ kind: 'text', text: more, tone: 'warn' } as const]),
     ],
   };
+}
+
+function onCallSection({ names, report, times }: SectionContext): readonly Section[] {
+  const { all, more } = report.facts.onCall;
+  if (all.length === 0) return [];
+  const rows = all
+    .slice(0, ROWS_MAX)
+    .map(({ alerts, at, text }) => [times.time(at), names.all(alerts), text]);
+  const blocks = [table(['Time', 'Of', 'What'], rows, all.length - rows.length + more)];
+  return [{ id: 'on-call', title: 'Who was reached, and who acknowledged', blocks }];
 }
 
 const STORIES_SHOWN = 30;

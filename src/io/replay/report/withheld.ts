@@ -8,13 +8,14 @@ import type { State } from '../../../projections/state.ts';
 import { get } from '../../../projections/store/table.ts';
 import { causeName, integrationName } from '../story/names.ts';
 import type { TimelineEvent } from '../timeline/timeline-event.ts';
+import { ON_CALL_REASONS } from '../why-not/blocker.ts';
 
 type Decision = Extract<TimelineEvent, { readonly what: 'notify' | 'withhold' }>;
 
 export interface Withheld {
   readonly integration: string;
   readonly receiver: string;
-  /** As it is recorded: `silence:ID`. */
+  /** As it is recorded: `silence:ID`, or the reason of the decision. */
   readonly cause: string;
   /** In words, with names for ids. */
   readonly why: string;
@@ -59,6 +60,8 @@ export class WithheldNotifications {
         else same.push(fingerprint);
       }
     }
+    if (ON_CALL_REASONS.includes(event.reason))
+      causes.set(event.reason, [...event.firing, ...event.resolved]);
     for (const [cause, alerts] of causes) this.#add(event, { cause, alerts }, state);
   }
 

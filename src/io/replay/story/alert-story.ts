@@ -27,8 +27,9 @@ import {
 import { timeText } from '../../lib/time/time-text.ts';
 import { counted } from '../../lib/text/counted.ts';
 import { BLOCKING_REASONS, mutedBlocker } from '../why-not/blocker.ts';
-import { causeName, integrationName, receiverOf, roundedSpan } from './names.ts';
-import type { Progress } from './progress.ts';
+import { EscalationTrail, type OnCallEvent } from './escalation-trail.ts';
+import { causeName, integrationName, reasonText, receiverOf, roundedSpan } from './names.ts';
+import { GIVEN_UP, newProgress, type Progress } from './progress.ts';
 import { StageClock } from './stage-clock.ts';
 import { END_NOT_KNOWN, StoryLines, type Line, type LineContent } from './story-lines.ts';
 import { deferredText } from './waiting.ts';
@@ -53,6 +54,7 @@ export class AlertStory {
   readonly fingerprint: string;
   readonly #labels: Labels;
   readonly #lines = new StoryLines();
+  readonly #trail = new EscalationTrail();
   /** By integration. */
   readonly #progress = new Map<string, Progress>();
   /** Null while the alert is resolved, or was not seen to begin. */
@@ -83,9 +85,10 @@ export class AlertStory {
     for (const group of row.groups.flatMap((key) => get(state.groups, key) ?? [])) {
       for (const [integration, { at, firing }] of Object.entries(group.told)) {
         if (at < row.startsAt || !firing.includes(fingerprint)) continue;
-        this.#notifiedBefore.set(integration, at).set(group.receiver, at);
+        this.#notifiedBefore.set(integration, at).set(receiverOf(integration), at);
       }
     }
+    this.#trail.begin(state, fingerprint);
     this.#state = row.resolved ? 'resolved' : 'firing';
     this.#check = row.origin?.check ?? null;
     this.#readTexts(state);
@@ -165,6 +168,7 @@ export class AlertStory {
     const { annotations, at, check, generatorUrl, labels, pushedBy, startsAt, value } = event;
     if (this.#clock === null || check === null) this.#begin('group', at);
     else this.#clock.move('group', at);
+    if (state !== null) this.#trail.begin(state, this.fingerprint);
     this.#firings++;
     this.#breach = null;
     this.#firedAt ??= at;
@@ -204,6 +208,11 @@ export class AlertStory {
     this.#lines.add(event, { what: 'given up', text: droppedText(event) });
   }
 
+  onCall(event: OnCallEvent): void {
+    const line = this.#trail.take(event);
+    if (line !== null) this.#lines.add(event, line);
+  }
+
   decided(event: Decision, state: State | null): void {
     const { at, firing, integration, muted, reason, resolved, what } = event;
     const progress = this.#progressOf(integration, state);
@@ -216,7 +225,9 @@ export class AlertStory {
     } else if (what === 'notify') {
       const isAboutThis = firing.includes(this.fingerprint) && progress.clock?.stage !== 'receiver';
       if (isAboutThis) progress.clock?.move('queue', at);
-      progress.owed = { at, index: event.index, reason };
+      const text = reasonText(event);
+      if (!progress.isNotified) progress.hasWaited = text !== reason || reason === 'digest';
+      progress.owed = { at, index: event.index, reason: text };
     } else if (
       BLOCKING_REASONS.has(reason) &&
       [...firing, ...resolved].includes(this.fingerprint)
@@ -365,6 +376,7 @@ export class AlertStory {
       receivers: this.#receiversAtEnd ?? this.#receivers,
       resolvedAt: this.#resolvedAt,
       breach,
+      trail: this.#trail,
       // A firing that begins in the range needs a notification of its own.
       notifiedAt: why === null || this.#firings > 0 ? undefined : this.#notifiedBefore.get(why),
     };
@@ -424,16 +436,7 @@ export class AlertStory {
       if (!known.isNotified) known.clock ??= this.#clockFor(integration);
       return known;
     }
-    const clock = this.#clockFor(integration);
-    const receiver = integrationName(integration, state);
-    const progress: Progress = {
-      receiver,
-      clock,
-      isNotified: false,
-      open: null,
-      owed: null,
-      failed: new Set(),
-    };
+    const progress = newProgress(integrationName(integration, state), this.#clockFor(integration));
     this.#progress.set(integration, progress);
     return progress;
   }
@@ -441,7 +444,8 @@ export class AlertStory {
   #delivered(progress: Progress, event: EventOf<'outcome'>): void {
     const { at, firing } = event;
     const isFirst = firing.includes(this.fingerprint) && !progress.isNotified;
-    const latency = isFirst ? (progress.clock?.latencyAt(at) ?? null) : null;
+    const latency =
+      isFirst && progress.hasWaited !== true ? (progress.clock?.latencyAt(at) ?? null) : null;
     const reason = progress.owed?.reason ?? 'notified';
     const ended = firing.includes(this.fingerprint) ? '' : ', resolved';
     progress.isNotified ||= isFirst;
@@ -476,17 +480,11 @@ export class AlertStory {
     if (state === null || config === undefined) return this.#receivers;
     const origin = get(state.alerts, this.fingerprint)?.origin;
     const nodes = routesOf(routingOf(config), this.#labels, origin);
-    return [...new Set(nodes.map(({ route }) => route.receiver))];
+    const routes = nodes.map(({ route }) => route);
+    if (!this.isOver) this.#trail.routed(config, routes);
+    return [...new Set(routes.map(({ receiver }) => receiver))];
   }
 }
-
-const GIVEN_UP = {
-  reload: 'by the new configuration it has no such group',
-  'group gone': 'its group was gone',
-  'alerts dropped': 'all alerts of its group ended over a day ago',
-  'escalation ended': 'the escalation has ended',
-  'integration gone': 'the receiver no longer has this integration',
-} as const;
 
 function timeOrNull(at: number | null): string | null {
   return at === null ? null : timeText(at);

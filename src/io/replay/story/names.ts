@@ -9,6 +9,8 @@ import { labelPairs, labelsText, labelValue, type Labels } from '../../../comman
 import { routingOf } from '../../../projections/match/routing.ts';
 import type { State } from '../../../projections/state.ts';
 import { get } from '../../../projections/store/table.ts';
+import type { OnCallContext } from '../../../projections/tables/notifications.ts';
+import { counted } from '../../lib/text/counted.ts';
 import { durationText } from '../../lib/time/durations.ts';
 
 /** `HighCpu{series="servers.a.cpu"}`: the name in front, as PromQL writes it. */
@@ -68,6 +70,35 @@ export function stepName({
 /** The step that named an integration, and the schedule through which it did. */
 export function viaText(via: NonNullable<Verdict['via']>): string {
   return via.schedule === null ? stepName(via) : `${stepName(via)}, on call in ${via.schedule}`;
+}
+
+/** The reason of a decision, with the step or the missed deadline that has led to its integration. */
+export function reasonText({
+  fallbackFor,
+  reason,
+  via,
+}: {
+  readonly reason: string;
+  readonly fallbackFor?: string | undefined;
+  readonly via?: Verdict['via'];
+}): string {
+  if (via !== undefined) return `${reason} (${viaText(via)})`;
+  return fallbackFor === undefined ? reason : `${reason} (${contextText({ fallbackFor })})`;
+}
+
+/** Why a notification goes beyond the receiver of its route; empty if it does not. */
+export function contextText({
+  digest,
+  fallbackFor,
+  round = 1,
+  schedule,
+  step,
+}: OnCallContext = {}): string {
+  return [
+    ...(step === undefined ? [] : [viaText({ round, step, schedule: schedule ?? null })]),
+    ...(fallbackFor === undefined ? [] : [`in place of ${fallbackFor}`]),
+    ...(digest === undefined ? [] : [counted(digest.groups, 'group')]),
+  ].join(', ');
 }
 
 /** The receiver of an integration `web/webhook[0]`. */

@@ -8,6 +8,8 @@ export interface Progress {
   /** Null where it is not known when the episode began, and once it was notified. */
   clock: StageClock | null;
   isNotified: boolean;
+  /** Whether it waited for a step, a deadline or a digest, which are no stages of a latency. */
+  hasWaited?: boolean;
   /** The last line about it. */
   open: Line | null;
   /** The notification that is to be delivered. */
@@ -15,3 +17,16 @@ export interface Progress {
   /** Notifications that failed since the last delivery. */
   readonly failed: Set<string>;
 }
+
+export function newProgress(receiver: string, clock: StageClock | null): Progress {
+  return { receiver, clock, isNotified: false, open: null, owed: null, failed: new Set() };
+}
+
+/** Why what was owed to an integration is not sent any more. */
+export const GIVEN_UP = {
+  reload: 'by the new configuration it has no such group',
+  'group gone': 'its group was gone',
+  'alerts dropped': 'all alerts of its group ended over a day ago',
+  'escalation ended': 'the escalation has ended',
+  'integration gone': 'the receiver no longer has this integration',
+} as const;

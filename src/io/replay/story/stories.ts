@@ -184,6 +184,17 @@ export class StoryTeller {
       case 'dropped':
         this.#storyOf(event.fingerprint, event.labels, state)?.dropped(event);
         return;
+      case 'ack':
+      case 'unack':
+      case 'step':
+      case 'stopped':
+        if (event.effectUnknown === true) return;
+        for (const story of this.#named(
+          'alerts' in event ? event.alerts : [event.fingerprint],
+          state,
+        ))
+          story.onCall(event);
+        return;
       case 'notify':
       case 'withhold': {
         const muted = event.muted.map((each) => each.fingerprint);

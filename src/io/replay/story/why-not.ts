@@ -2,6 +2,7 @@
 
 import type { Story } from '../../api/stories.ts';
 import { blockerText, STAGES, type Blocker } from '../why-not/blocker.ts';
+import type { EscalationTrail } from './escalation-trail.ts';
 import type { Line } from './story-lines.ts';
 import { breachText } from './waiting.ts';
 
@@ -9,6 +10,7 @@ interface AlertHistory {
   readonly isFiring: boolean;
   readonly breach: Story['breach'];
   readonly receivers: readonly string[];
+  readonly trail: EscalationTrail;
   readonly resolvedAt: number | null;
   /** When the receiver was notified before the range. */
   readonly notifiedAt: number | undefined;
@@ -26,7 +28,7 @@ export function whyNot(
 function blockerIn(
   receiver: string,
   lines: readonly Line[],
-  { breach, isFiring, notifiedAt, receivers, resolvedAt }: AlertHistory,
+  { breach, isFiring, notifiedAt, receivers, resolvedAt, trail }: AlertHistory,
 ): Blocker {
   const own = lines.filter(
     (line) => line.receiver === receiver || line.receiver.startsWith(`${receiver}/`),
@@ -40,15 +42,28 @@ function blockerIn(
     return { kind: 'notified', at: notifiedAt, detail: 'before the range' };
   if (!isFiring) return breachBlocker(breach);
   const isRouted = receivers.some((name) => receiver === name || receiver.startsWith(`${name}/`));
+  const unreached = isRouted ? null : trail.blocker(receiver, resolvedAt !== null);
   for (const { at, blocker } of own) {
     // A reload also routes an alert that has ended; the missing route stopped it before that.
     if (blocker !== undefined && (isRouted || at <= (resolvedAt ?? Infinity))) return blocker;
   }
-  if (!isRouted) return { kind: 'no route', receivers };
+  if (!isRouted && unreached === null) return { kind: 'no route', receivers };
+  // What mutes an alert, or leaves its policy without people, is recorded for its group and not for each person.
+  const held =
+    unreached !== null && trail.isIdle ? lines.findLast(stopsEscalation)?.blocker : undefined;
+  if (held !== undefined) return held;
+  if (unreached !== null && unreached.kind !== 'group wait') return unreached;
   const leaderless = lines.findLast(({ what }) => what === 'no leader');
   return leaderless === undefined
     ? { kind: 'group wait' }
     : { kind: 'no leader', text: leaderless.text };
+}
+
+function stopsEscalation({ blocker }: Line): boolean {
+  return (
+    blocker?.kind === 'muted' ||
+    (blocker?.kind === 'withheld' && blocker.reason === 'nobody is on call')
+  );
 }
 
 function breachBlocker(breach: Story['breach']): Blocker {

@@ -98,6 +98,7 @@ function concerns(event: TimelineEvent, receiver: string): boolean {
   if (event.what === 'dropped') return event.receiver === receiver;
   if (event.what === 'step') return event.reached.some(({ name }) => name === receiver);
   if (event.what === 'ack' || event.what === 'unack') return event.author === receiver;
+  if (event.what === 'override' || event.what === 'cancel') return event.person === receiver;
   if (!('integration' in event)) return false;
   return event.integration === receiver || receiverOf(event.integration) === receiver;
 }

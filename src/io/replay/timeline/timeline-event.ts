@@ -39,6 +39,7 @@ const DEFINITIONS = [
   monitors.poll,
   silences.silence,
   silences.expired,
+  onCall.override,
   checks.breach,
   checks.recovered,
   checks.deferred,

@@ -4,11 +4,12 @@ import { labelPairs, type Labels } from '../../../commands/labels.ts';
 import type { WhatIfDocument } from '../../api/what-if.ts';
 import { alertsOnlyIn } from '../messages/message.ts';
 import type { Outage } from './outcome-models.ts';
-import { alertName } from '../story/names.ts';
+import { alertName, contextText } from '../story/names.ts';
 import { timeText } from '../../lib/time/time-text.ts';
 import { textOfWanted, type Wanted } from './changes.ts';
 import type { Differences, MessageDifference } from './results/differences.ts';
 import { isCarried, nameOf, type WhatIfMessage } from './results/messages.ts';
+import { peopleOf } from './results/people.ts';
 import type { OutcomeModel } from './receivers.ts';
 import type { WhatIf } from './what-if.ts';
 
@@ -16,7 +17,8 @@ import type { WhatIf } from './what-if.ts';
 export interface About {
   readonly build: string;
   readonly node: string;
-  readonly tz: string;
+  /** Null unless it was given. */
+  readonly tz: string | null;
   readonly directory: string;
   readonly clusterId: string | null;
   readonly from: number;
@@ -32,18 +34,23 @@ export interface About {
 
 export function documentOf(
   run: WhatIf,
-  { differences, lost, receivers }: Differences,
+  { differences, lost, paged, receivers }: Differences,
   about: About,
 ): WhatIfDocument {
   const { assumed, build, clusterId, directory, model, modelled, node, tz, unknown, wanted } =
     about;
   const { firstIndex, lastIndex } = run.replay.tally;
   const { firstDifference: first } = run;
+  const configs = {
+    a: run.replay.state?.config?.command.config,
+    b: run.stateOfB?.config?.command.config,
+  };
+  const people = peopleOf(paged, configs, tz);
   return {
     schema: 'tocsin.whatif/1',
     build,
     node,
-    tz,
+    tz: tz ?? 'UTC',
     a: {
       directory,
       clusterId,
@@ -68,6 +75,7 @@ export function documentOf(
     },
     outcomes: { model, kept: run.kept, modelled, assumed },
     receivers: receivers.map((each) => ({ ...each })),
+    ...(people.length > 0 && { people }),
     pages: differences.map((difference) => differenceOf(run, difference)),
     lost: lost.map((message) => ({
       at: timeText(message.endedAt),
@@ -152,6 +160,7 @@ function sideOf(run: WhatIf, message: WhatIfMessage, other: WhatIfMessage | null
   const { alerts, decidedAt, index, deliveredFrom, result, endedAt, isModelled, reason, tries } =
     message;
   const isDelivered = result === 'delivered';
+  const through = contextText(message.onCall);
   return {
     group: message.group,
     firing: namesIn(message, 'firing'),
@@ -163,6 +172,7 @@ function sideOf(run: WhatIf, message: WhatIfMessage, other: WhatIfMessage | null
     deliveredFrom: deliveredFrom === 0 ? null : timeText(deliveredFrom),
     tries,
     reason,
+    ...(through !== '' && { through }),
     uncertain: message.isUncertain,
     modelled: isModelled,
     text: textsOf(alerts[0]?.annotations ?? []),

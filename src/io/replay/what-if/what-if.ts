@@ -309,7 +309,7 @@ export class WhatIf {
       if (command.kind === 'lead' && command.previousAt > 0) {
         this.#leaderless.push({ from: command.previousAt, to: at });
       }
-      const isRequest = command.kind === 'silence' || command.kind === 'expireSilence';
+      const isRequest = ['silence', 'expireSilence', 'ack', 'unack'].includes(command.kind);
       if (isRequest && this.#requestedAt.length < REQUESTS_MAX) this.#requestedAt.push(at);
     }
   }

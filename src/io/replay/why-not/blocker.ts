@@ -37,6 +37,13 @@ export type Blocker =
   | { readonly kind: 'no integrations'; readonly receiver: string }
   | { readonly kind: 'muted'; readonly causes: Names }
   | { readonly kind: 'withheld'; readonly reason: string; readonly decidesAt?: number }
+  /** Only a step or a deadline leads to the receiver. `why` ends with what is due at `decidesAt`. */
+  | {
+      readonly kind: 'not reached';
+      readonly receiver: string;
+      readonly why: string;
+      readonly decidesAt?: number;
+    }
   | { readonly kind: 'notified'; readonly at: number; readonly detail?: string }
   | { readonly kind: 'group wait'; readonly decidesAt?: number }
   | { readonly kind: 'queued'; readonly decidedAt: number }
@@ -67,6 +74,7 @@ export const STAGES = {
   'no integrations': { explain: 'muted', whatIf: 'route' },
   muted: { explain: 'muted', whatIf: 'mute' },
   withheld: { explain: 'muted', whatIf: 'group' },
+  'not reached': { explain: 'escalation', whatIf: 'group' },
   notified: { explain: 'notified', whatIf: 'group' },
   'group wait': { explain: 'waiting', whatIf: 'group' },
   'no leader': { explain: 'no leader', whatIf: 'group' },
@@ -110,6 +118,10 @@ export function blockerText(blocker: Blocker, { alert, time = timeText }: Wordin
       return `withheld: ${blocker.causes.join(', ')}`;
     case 'withheld':
       return `withheld: ${blocker.reason}`;
+    case 'not reached': {
+      const { decidesAt, receiver, why } = blocker;
+      return `${receiver} was not reached: ${why}${decidesAt === undefined ? '' : ` at ${time(decidesAt)}`}`;
+    }
     case 'notified':
       return `it was notified at ${time(blocker.at)}${blocker.detail === undefined ? '' : `, ${blocker.detail}`}`;
     case 'group wait':
@@ -139,11 +151,19 @@ export function waitsUntil(blocker: Blocker | undefined): number | undefined {
 
 type DecisionReason = Reason | 'the receiver has no integrations';
 
+/** Reasons to withhold that come from people and promises. */
+export const ON_CALL_REASONS: readonly DecisionReason[] = [
+  'every alert is acknowledged',
+  'nobody is on call',
+  'held for the digest',
+];
+
 /** Reasons to withhold that say more than that nothing is new. */
 export const BLOCKING_REASONS: ReadonlySet<DecisionReason> = new Set<DecisionReason>([
   'resolved before anyone was told',
   'this build has no such integration',
   'the receiver has no integrations',
+  ...ON_CALL_REASONS,
 ]);
 
 /** For an alert that a decision has muted; `causes` as it records them, such as `silence:ID`. */

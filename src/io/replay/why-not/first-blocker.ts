@@ -12,13 +12,14 @@ import {
   type Labels,
 } from '../../../commands/labels.ts';
 import { integrationKey } from '../../../commands/config.ts';
-import { integrationsOf, routingOf } from '../../../projections/match/routing.ts';
+import { integrationsOf, routeOfGroup, routingOf } from '../../../projections/match/routing.ts';
 import { limitReached } from '../../../projections/series/deferrals.ts';
 import type { Alert, Group, NotifiedAlert, State } from '../../../projections/state.ts';
 import { get } from '../../../projections/store/table.ts';
 import { namesakesOf } from '../checks/check-of-alert.ts';
 import { waitingAlertOf, type StateView } from '../checks/waiting-alerts.ts';
 import { BLOCKING_REASONS, deliveryBlocker, mutedBlocker, type Blocker } from './blocker.ts';
+import { reachedOf, unnamedBlocker, unreachedBlocker } from './unreached.ts';
 
 /** The notification that is missing. */
 export interface WhyNotQuery {
@@ -91,7 +92,11 @@ function routeBlocker(
 ): Blocker {
   const groups = groupsOf(state, alert);
   const group = groups.find(({ receiver }) => receiver === (query.receiver ?? receiver));
-  if (group === undefined) return { kind: 'no route', receivers: receiversOf(groups) };
+  if (group === undefined) {
+    const [further] = groups.flatMap((each) => furtherBlocker(state, each, queried, query) ?? []);
+    const [unnamed] = groups.flatMap((each) => personBlocker(state, each, query.receiver) ?? []);
+    return further ?? unnamed ?? { kind: 'no route', receivers: receiversOf(groups) };
+  }
   const { receiver } = group;
   const config = state.config?.command.config;
   const [first] = config === undefined ? [] : integrationsOf(routingOf(config), receiver);
@@ -99,25 +104,83 @@ function routeBlocker(
   return groupBlocker(state, group, queried, query.integration ?? integrationKey(receiver, first));
 }
 
+function personBlocker(state: State, group: Group, name: string | null): Blocker | null {
+  const config = state.config?.command.config;
+  if (config === undefined || name === null) return null;
+  return unnamedBlocker(
+    config,
+    routeOfGroup(state, group).route,
+    name,
+    reachedOf(group.escalation),
+  );
+}
+
+/** For somebody beyond the receiver of the route; null if nothing of the group leads there. */
+function furtherBlocker(
+  state: State,
+  group: Group,
+  queried: QueriedAlert,
+  query: WhyNotQuery,
+): Blocker | null {
+  const config = state.config?.command.config;
+  const { receiver: name } = query;
+  if (config === undefined || name === null) return null;
+  const keys = integrationsOf(routingOf(config), name).map((each) => integrationKey(name, each));
+  const integration = query.integration ?? keys[0] ?? name;
+  const { escalation } = group;
+  const course = {
+    last: escalation ?? null,
+    reached: reachedOf(escalation),
+    author: get(state.acks, queried.fingerprint)?.author,
+    hasResolved: queried.resolved,
+  };
+  const asked = keys.length > 1 ? (query.integration ?? name) : name;
+  const unreached = unreachedBlocker(
+    config,
+    routeOfGroup(state, group).route,
+    { asked, name },
+    course,
+  );
+  const own = groupBlocker(state, group, queried, integration);
+  if (unreached === null)
+    return (group.told[integration] ?? group.owed[integration]) === undefined ? null : own;
+  const isStopped = course.author !== undefined || escalation !== undefined;
+  if (own.kind !== 'group wait' && !(own.kind === 'notified' && isStopped)) return own;
+  if (queried.resolved && group.told[integration] !== undefined) return own;
+  if (unreached.kind !== 'group wait') return unreached;
+  const reason = 'nobody is on call';
+  return group.last?.verdicts.some((each) => each.reason === reason) === true
+    ? { kind: 'withheld', reason }
+    : own;
+}
+
 function groupBlocker(
   state: State,
-  { last, nextFlush: decidesAt, owed, told }: Group,
+  { held, last, nextFlush: decidesAt, owed, told }: Group,
   { fingerprint: key, resolved }: QueriedAlert,
   integration: string,
 ): Blocker {
   const muted = last?.muted.find((each) => each.fingerprint === key);
   if (muted !== undefined) return mutedBlocker(muted.by, state);
+  const reason = last?.verdicts.find((each) => each.integration === integration)?.reason;
+  if (!resolved && reason === 'every alert is acknowledged' && get(state.acks, key) !== undefined)
+    return { kind: 'withheld', reason };
   const notified = told[integration];
   if (!resolved && notified?.firing.includes(key) === true) {
     return { kind: 'notified', at: notified.at };
   }
-  const id = owed[integration];
+  const digest = held?.[integration] === undefined ? undefined : get(state.digests, integration);
+  const id = owed[integration] ?? digest?.owed ?? undefined;
   const row = id === undefined ? undefined : get(state.notifications, id);
   if (row !== undefined) return deliveryBlocker(row);
-  const reason = last?.verdicts.find((each) => each.integration === integration)?.reason;
+  if (digest !== undefined)
+    return { kind: 'withheld', reason: 'held for the digest', decidesAt: digest.endsAt };
   // That reason is about the alerts of the last tick, which have left the group.
-  const isCurrent = reason !== undefined && reason !== 'resolved before anyone was told';
-  return isCurrent && BLOCKING_REASONS.has(reason)
+  const isCurrent =
+    reason !== undefined &&
+    reason !== 'resolved before anyone was told' &&
+    reason !== 'every alert is acknowledged';
+  return isCurrent && reason !== 'held for the digest' && BLOCKING_REASONS.has(reason)
     ? { kind: 'withheld', reason, decidesAt }
     : { kind: 'group wait', decidesAt };
 }

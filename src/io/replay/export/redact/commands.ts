@@ -5,7 +5,7 @@
 
 import type { Command } from '../../../../commands/command.ts';
 import type { Words, RedactedConfig } from './words.ts';
-import { ackIn, escalationIn, verdictIn, overrideIn } from './on-call.ts';
+import { ackIn, contentIn, escalationIn, verdictIn, overrideIn } from './on-call.ts';
 import { evaluationIn } from './rules.ts';
 import { actorIn, mutedIn, pollersIn } from './state.ts';
 
@@ -60,10 +60,9 @@ export function redactedCommand(command: Command, words: CommandWords): readonly
     case 'flush':
       return [
         {
-          ...command,
+          ...contentIn(command, names),
           group: groupKey(command.group),
-          firing: command.firing.map((each) => names.fingerprint(each)),
-          resolved: command.resolved.map((each) => names.fingerprint(each)),
+          ...(command.overdue && { overdue: command.overdue.map((key) => names.integration(key)) }),
           muted: command.muted.map((muted) => mutedIn(muted, words)),
           verdicts: command.verdicts.map((verdict) => verdictIn(verdict, names)),
           ...(command.escalation?.next && {
@@ -74,6 +73,13 @@ export function redactedCommand(command: Command, words: CommandWords): readonly
           }),
         },
       ];
+    case 'digest': {
+      const groups = command.groups.map((part) => ({
+        ...contentIn(part, names),
+        group: groupKey(part.group),
+      }));
+      return [{ ...command, integration: names.integration(command.integration), groups }];
+    }
     case 'ack':
     case 'unack': {
       const alerts = command.alerts.map((each) => names.fingerprint(each));

@@ -1,10 +1,11 @@
 /** People, schedules, policies, acknowledgements and escalations with pseudonyms: in the file, in commands and in rows. */
 
 import type { Receiver } from '../../../../commands/config.ts';
-import type { EscalationChange, Verdict } from '../../../../commands/decisions.ts';
+import type { EscalationChange, Flush, Verdict } from '../../../../commands/decisions.ts';
 import { matcherText } from '../../../../commands/matchers.ts';
 import type { EscalationPolicy, OnCallSchedule } from '../../../../commands/on-call.ts';
 import type { SetOverride } from '../../../../commands/overrides.ts';
+import type { Group } from '../../../../projections/state.ts';
 import type { OnCallContext } from '../../../../projections/tables/notifications.ts';
 import { durationText } from '../../../lib/time/durations.ts';
 import type { Pseudonyms } from './pseudonyms.ts';
@@ -78,7 +79,7 @@ function viaIn<Via extends { readonly schedule: string | null }>(via: Via, names
 }
 
 export function verdictIn(verdict: Verdict, names: Pseudonyms): Verdict {
-  const { integration, reason, via } = verdict;
+  const { fallbackFor, integration, reason, via } = verdict;
   return {
     ...verdict,
     // That verdict names a policy.
@@ -87,6 +88,7 @@ export function verdictIn(verdict: Verdict, names: Pseudonyms): Verdict {
         ? names.of('escalation', integration)
         : names.integration(integration),
     ...(via && { via: viaIn(via, names) }),
+    ...(fallbackFor !== undefined && { fallbackFor: names.integration(fallbackFor) }),
   };
 }
 
@@ -101,6 +103,47 @@ export function escalationIn<Running extends NonNullable<EscalationChange['next'
       ...viaIn(reach, names),
       integration: names.integration(reach.integration),
     })),
+  };
+}
+
+/** The alerts of a decision, a digest or a delivery. */
+export function contentIn<Content extends Pick<Flush, 'firing' | 'resolved'>>(
+  content: Content,
+  names: Pseudonyms,
+): Content {
+  const print = (key: string): string => names.fingerprint(key);
+  return { ...content, firing: content.firing.map(print), resolved: content.resolved.map(print) };
+}
+
+/** The parts that escalations and promises add to a group. */
+export function groupPartsIn(
+  { deadlines, departed, escalation, fallbacks, held }: Group,
+  names: Pseudonyms,
+): Partial<Group> {
+  const prints = (all: readonly string[]): readonly string[] =>
+    all.map((key) => names.fingerprint(key));
+  const byKey = <Row>(record: Readonly<Record<string, Row>>, rowIn: (row: Row) => Row) =>
+    Object.fromEntries(
+      Object.entries(record).map(([key, row]) => [names.integration(key), rowIn(row)]),
+    );
+  return {
+    ...(escalation && {
+      escalation: { ...escalationIn(escalation, names), alerts: prints(escalation.alerts) },
+    }),
+    ...(deadlines && { deadlines: byKey(deadlines, (at) => at) }),
+    ...(fallbacks && {
+      fallbacks: byKey(fallbacks, (row) => ({
+        ...row,
+        standsFor: names.integration(row.standsFor),
+      })),
+    }),
+    ...(held && {
+      held: byKey(held, ({ alerts, sent }) => ({
+        alerts: prints(alerts),
+        ...(sent && { sent: contentIn(sent, names) }),
+      })),
+    }),
+    ...(departed && { departed: prints(departed) }),
   };
 }
 

@@ -11,8 +11,8 @@ import type { Config } from '../../../../commands/config.ts';
 import { fingerprint as fingerprintOf, type Labels } from '../../../../commands/labels.ts';
 import { decodeBatch, encodeBatch } from '../../../../log/codec.ts';
 import type { LogEntry } from '../../../../log/entry.ts';
-import type { State } from '../../../../projections/state.ts';
-import { entries } from '../../../../projections/store/table.ts';
+import type { Group, State } from '../../../../projections/state.ts';
+import { entries, get } from '../../../../projections/store/table.ts';
 import { rowsOf } from '../../../../projections/store/pages.ts';
 import { INITIAL_STATE } from '../../../../projections/initial.ts';
 import { Fold, type Folded } from '../../recording/fold.ts';
@@ -113,7 +113,8 @@ export class Redaction {
     const state = this.#before.state ?? INITIAL_STATE;
     const config = this.#after.state?.config?.command.config ?? null;
     const groups = groupNames(state, config, this.#words);
-    const groupKey = (key: string): string => groups(key).key;
+    const groupKey = (key: string): string =>
+      this.#formerKey(get(state.groups, key)) ?? groups(key).key;
     const redacted = (command: ConfigCommand): ConfigCommand => this.#config(command);
     const words = { ...this.#words, redacted, groupKey };
     const batch: Batch = { at, commands: commands.flatMap((each) => redactedCommand(each, words)) };
@@ -124,6 +125,24 @@ export class Redaction {
       `with other names entry ${entry.index} does something else (${transitionKinds(was)}; now ${transitionKinds(is)}): ` +
         'export without --redact, or report this',
     );
+  }
+
+  /** A reload numbers the groups that only wait for ends in an order that depends on names, so they are looked up. */
+  #formerKey(group: Group | undefined): string | undefined {
+    const { state } = this.#after;
+    if (group?.formerIntervalMs === undefined || state === null) return undefined;
+    const { names } = this.#words;
+    const receiver = names.of('receiver', group.receiver);
+    const departed = (group.departed ?? [])
+      .map((key) => names.fingerprint(key))
+      .sort()
+      .join();
+    const isSame = ([, row]: readonly [string, Group]): boolean =>
+      row.formerIntervalMs !== undefined &&
+      row.receiver === receiver &&
+      row.nextFlush === group.nextFlush &&
+      (row.departed ?? []).toSorted().join() === departed;
+    return [...entries(state.groups)].find(isSame)?.[0];
   }
 
   /** The state after the last entry, with pseudonyms. */

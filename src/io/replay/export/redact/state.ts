@@ -9,6 +9,7 @@ import type { Actor } from '../../../../commands/actor.ts';
 import type { Pollers } from '../../../../commands/polls.ts';
 import { expressionCheckKey } from '../../../../projections/conditions/compiled-checks.ts';
 import { checkKey } from '../../../../projections/match/checks.ts';
+import { digestTimer, integrationOfTimer } from '../../../../projections/on-call/digest-windows.ts';
 import { groupOfTimer, offTickTimer } from '../../../../projections/on-call/off-ticks.ts';
 import type { Pages } from '../../../../projections/store/pages.ts';
 import { groupOf, routingOf, type GroupIdentity } from '../../../../projections/match/routing.ts';
@@ -25,7 +26,7 @@ import type { Origin } from '../../../../projections/tables/alerts.ts';
 import { allChecks, isPlain } from '../../checks/check-of-alert.ts';
 import { NotExported } from '../not-exported.ts';
 import { instanceNames } from './instances.ts';
-import { ackIn, contextIn, escalationIn, verdictIn, overrideIn } from './on-call.ts';
+import { ackIn, contextIn, groupPartsIn, verdictIn, overrideIn } from './on-call.ts';
 import { labelSetIn, ruleRowIn } from './rules.ts';
 import type { RedactedConfig, Words } from './words.ts';
 
@@ -67,9 +68,7 @@ export function redactedState(state: State, words: Words, redacted: RedactedConf
         }),
     owed: integrations(row.owed, (id) => id),
     leaving: prints(row.leaving),
-    ...(row.escalation && {
-      escalation: { ...escalationIn(row.escalation, names), alerts: prints(row.escalation.alerts) },
-    }),
+    ...groupPartsIn(row, names),
     last:
       row.last === null
         ? null
@@ -142,6 +141,11 @@ export function redactedState(state: State, words: Words, redacted: RedactedConf
       (name) => names.of('schedule', name),
       ({ list }) => ({ list: list.map((each) => overrideIn(each, names)) }),
     ),
+    digests: mapped(
+      state.digests,
+      (key) => names.integration(key),
+      (row) => ({ ...row, groups: row.groups.map(groupKey) }),
+    ),
     groups: mapped(state.groups, groupKey, group),
     silences: mapped(state.silences, same, (row) => ({
       ...row,
@@ -187,9 +191,11 @@ export function redactedState(state: State, words: Words, redacted: RedactedConf
         throw new NotExported(`timers of the kind ${kind} cannot be redacted: report this`);
       return idIn === null ? null : `${kind}:${idIn(key.slice(kind.length + 1))}`;
     }),
-    flushTimers: mappedTimers(state.flushTimers, (key) =>
-      groupOfTimer(key) === key ? groupKey(key) : offTickTimer(groupKey(groupOfTimer(key))),
-    ),
+    flushTimers: mappedTimers(state.flushTimers, (key) => {
+      const integration = integrationOfTimer(key);
+      if (integration !== null) return digestTimer(names.integration(integration));
+      return groupOfTimer(key) === key ? groupKey(key) : offTickTimer(groupKey(groupOfTimer(key)));
+    }),
   };
 }
 
@@ -202,6 +208,11 @@ export type GroupNames = (key: string) => Pick<GroupIdentity, 'key' | 'text'>;
 export function groupNames(state: State, config: Config | null, { names }: Words): GroupNames {
   return (key) => {
     const row = get(state.groups, key);
+    if (row?.formerIntervalMs !== undefined) {
+      // Its route is gone, and its key begins with a position beyond the tree.
+      const text = names.of('group', row.text);
+      return { key: `${Number.parseInt(key, 10)} ${text}`, text };
+    }
     const node =
       config === null || row === undefined ? undefined : routingOf(config).nodes[row.route];
     if (row !== undefined && node !== undefined) return groupOf(node, names.labels(row.labels));
@@ -254,7 +265,7 @@ function notificationIn(row: Notification, groupOfKey: GroupNames, { names }: Wo
   return {
     ...row,
     group: groupOfKey(row.group).key,
-    groupText: groupOfKey(row.group).text,
+    groupText: row.reason === 'digest' ? row.groupText : groupOfKey(row.group).text,
     groupLabels: names.labels(row.groupLabels),
     receiver: names.of('receiver', row.receiver),
     integration: names.integration(row.integration),

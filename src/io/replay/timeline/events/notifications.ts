@@ -4,10 +4,12 @@ import { z } from 'zod';
 import type { Flush, Reason, Verdict } from '../../../../commands/decisions.ts';
 import type { Outcome } from '../../../../commands/delivery.ts';
 import { keyOf } from '../../../../projections/notifications/uncertain-deliveries.ts';
-import type { Notification } from '../../../../projections/state.ts';
+import { directoryOf } from '../../../../projections/on-call/directory.ts';
+import type { Notification, State } from '../../../../projections/state.ts';
+import { get } from '../../../../projections/store/table.ts';
 import type { GivenUpCause } from '../../../../projections/transitions.ts';
 import { timeText } from '../../../lib/time/time-text.ts';
-import { viaText } from '../../story/names.ts';
+import { contextText, viaText } from '../../story/names.ts';
 import { defineEvent, type SelectedAlerts } from '../event-definition.ts';
 import { openEnum, timeField } from '../event-fields.ts';
 
@@ -21,7 +23,7 @@ export const decision = defineEvent(
     reason: openEnum<Reason | 'the receiver has no integrations'>(),
     /** The notification that is owed from here on; null when it is withheld, or its id is not known. */
     notification: z.string().nullable(),
-    /** The key of the group, which begins with the position of its route. */
+    /** The key of the group, which begins with the position of its route; empty for a digest. */
     group: z.string(),
     tickAt: timeField,
     firing: fingerprints,
@@ -33,32 +35,69 @@ export const decision = defineEvent(
     via: z
       .object({ round: z.number(), step: z.number(), schedule: z.string().nullable() })
       .optional(),
+    /** The integration that has missed its deadline; absent unless this one stands in for it. */
+    fallbackFor: z.string().optional(),
   },
   {
     stage: 'decision',
     subject: ({ integration }) => integration,
-    text({ firing, group, muted, reason, resolved, via }, causeText) {
+    text({ fallbackFor, firing, group, muted, reason, resolved, via }, causeText) {
       const causes = [...new Set(muted.flatMap(({ by }) => by))].map(causeText).join(', ');
       const counts = [
         ...(via === undefined ? [] : [viaText(via)]),
+        ...(fallbackFor === undefined ? [] : [contextText({ fallbackFor })]),
         ...(firing.length === 0 ? [] : [`${firing.length} firing`]),
         ...(resolved.length === 0 ? [] : [`${resolved.length} resolved`]),
         ...(muted.length === 0 ? [] : [`${muted.length} muted by ${causes}`]),
       ];
       // The position of the route only keeps equal keys apart.
-      return [reason, ...counts, group.replace(/^\d+ /, '')].join('; ');
+      return [reason, ...counts, ...(group === '' ? [] : [group.replace(/^\d+ /, '')])].join('; ');
     },
     concerns: ({ firing, muted, resolved }, alerts) =>
       alerts.hasAny([...firing, ...resolved, ...muted.map(({ fingerprint }) => fingerprint)]),
     fromTransition: {
-      decision({ flush, integration, notification, notify, reason }, position) {
+      // A digest belongs to no group, so its notification stands for its decision.
+      notification(
+        { id, row: { firing, integration, reason, resolved, status, tries } },
+        position,
+      ) {
+        if (reason !== 'digest' || status !== 'owed' || tries > 0) return [];
+        const about = { group: '', tickAt: position.at, firing, resolved, muted: [] };
+        return [{ ...position, what: 'notify', integration, reason, notification: id, ...about }];
+      },
+      decision({ flush, integration, notification, notify, reason }, position, { after }) {
         const what = notify ? 'notify' : 'withhold';
         const verdict = flush.verdicts.find((each) => each.integration === integration);
         const fields = { ...flushFields(flush), what, integration, reason, notification } as const;
-        return [{ ...position, ...fields, ...verdictFields(verdict) }];
+        return [
+          {
+            ...position,
+            ...fields,
+            ...verdictFields(verdict),
+            ...ownAlerts(flush, notification, position.at, after),
+          },
+        ];
       },
     },
     fromCommand: {
+      digest({ groups, integration, tick }, position) {
+        const [firing, resolved] = [
+          groups.flatMap((each) => each.firing),
+          groups.flatMap((each) => each.resolved),
+        ];
+        if (firing.length + resolved.length === 0) return [];
+        const about = { group: '', tickAt: tick, firing, resolved, muted: [] };
+        return [
+          {
+            ...position,
+            what: 'notify',
+            integration,
+            reason: 'digest',
+            notification: null,
+            ...about,
+          },
+        ];
+      },
       flush(flush, position, commands) {
         const about = { ...position, ...flushFields(flush) };
         if (flush.verdicts.length === 0) {
@@ -84,8 +123,20 @@ function flushFields({ firing, group, muted, resolved, tick }: Flush) {
   return { group, tickAt: tick, firing, resolved, muted };
 }
 
-function verdictFields({ via }: Partial<Verdict> = {}) {
-  return { ...(via && { via }) };
+/** A person or a fallback gets only some alerts of a decision, and may get the end of a muted one. */
+function ownAlerts({ muted }: Flush, id: string | null, at: number, state: State | null) {
+  const config = state?.config?.command.config;
+  if (state === null || id === null || config === undefined || !directoryOf(config).isInUse)
+    return {};
+  const row = get(state.notifications, id);
+  if (row?.decidedAt !== at) return {};
+  const { firing, resolved } = row;
+  const ends = new Set(muted.length === 0 ? [] : resolved);
+  return { firing, resolved, muted: muted.filter(({ fingerprint }) => !ends.has(fingerprint)) };
+}
+
+function verdictFields({ fallbackFor, via }: Partial<Verdict> = {}) {
+  return { ...(via && { via }), ...(fallbackFor !== undefined && { fallbackFor }) };
 }
 
 /** All but the id are empty where the state is not known. */

@@ -1,12 +1,13 @@
-/** Events of people: an acknowledgement and its end, a step of an escalation and the end of one. */
+/** Events of people: an acknowledgement and its end, a step of an escalation and the end of one, and overrides. */
 
 import { z } from 'zod';
 import type { EscalationChange } from '../../../../commands/decisions.ts';
 import type { Labels } from '../../../../commands/labels.ts';
+import type { Override } from '../../../../projections/tables/overrides.ts';
 import type { AckEndCause, EscalationEndCause } from '../../../../projections/transitions.ts';
 import { timeText } from '../../../lib/time/time-text.ts';
 import { alertName, receiverOf, stepName } from '../../story/names.ts';
-import { defineEvent, type SelectedAlerts } from '../event-definition.ts';
+import { anySelected, defineEvent, type SelectedAlerts } from '../event-definition.ts';
 import { actorField, actorSuffix, labelsField, openEnum, timeField } from '../event-fields.ts';
 
 /** The labels are empty where the state is not known. */
@@ -211,4 +212,53 @@ export function stoppedText(event: {
   readonly cause: EscalationEndCause;
 }): string {
   return `ended after ${stepName(event)}: ${ESCALATION_ENDS[event.cause]}`;
+}
+
+/** An override of a schedule was created, or cancelled. */
+export const override = defineEvent(
+  ['override', 'cancel'],
+  {
+    schedule: z.string(),
+    id: z.string(),
+    /** This and the fields up to `comment` are empty in a cancellation where the state is not known. */
+    person: z.string(),
+    startsAt: timeField,
+    endsAt: timeField,
+    author: z.string(),
+    comment: z.string(),
+    actor: actorField,
+  },
+  {
+    stage: 'input',
+    subject: ({ schedule }) => schedule,
+    text({ actor, author, comment, endsAt, id, person, startsAt, what }) {
+      const by = actorSuffix(actor ?? undefined);
+      if (what === 'cancel')
+        return `override ${id}${person === '' ? '' : ` for ${person}`} is cancelled${by}`;
+      const why = comment === '' ? '' : `: ${comment}`;
+      return `${person} from ${timeText(startsAt)} until ${timeText(endsAt)}, override ${id} of ${author}${by}${why}`;
+    },
+    concerns: anySelected,
+    fromTransition: {
+      overridden: ({ actor, override: row, schedule }, position) => [
+        { ...position, what: 'override', schedule, ...overrideFields(row), actor },
+      ],
+      overrideCancelled: ({ actor, override: row, schedule }, position) => [
+        { ...position, what: 'cancel', schedule, ...overrideFields(row), actor },
+      ],
+    },
+    fromCommand: {
+      override({ actor = null, schedule, ...row }, position) {
+        return [{ ...position, what: 'override', schedule, ...overrideFields(row), actor }];
+      },
+      cancelOverride({ actor = null, id, schedule }, position) {
+        const unknown = { person: '', startsAt: 0, endsAt: 0, author: '', comment: '' };
+        return [{ ...position, what: 'cancel', schedule, id, ...unknown, actor }];
+      },
+    },
+  },
+);
+
+function overrideFields({ author, comment, endsAt, id, person, startsAt }: Omit<Override, 'at'>) {
+  return { id, person, startsAt, endsAt, author, comment };
 }

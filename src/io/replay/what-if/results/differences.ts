@@ -19,6 +19,7 @@ import {
 import { blockerText, STAGES, waitsUntil, type Blocker } from '../../why-not/blocker.ts';
 import type { Episode } from './episodes.ts';
 import { isTo, nameOf, type WhatIfMessage } from './messages.ts';
+import { isPage, type Sides } from './people.ts';
 import { counted } from '../../../lib/text/counted.ts';
 
 export type DifferenceKind =
@@ -64,6 +65,8 @@ export interface ReceiverCounts {
 
 export interface Differences {
   readonly receivers: readonly ReceiverCounts[];
+  /** The messages that paged a person. */
+  readonly paged: Sides<readonly WhatIfMessage[]>;
   readonly same: number;
   /** Messages near the end of the log of which one side has not decided yet. */
   readonly undecided: number;
@@ -119,6 +122,7 @@ export function differencesOf(
   const rules = pairingRules(scope.toleranceMs);
   const differences: MessageDifference[] = [];
   const overdue: MessageDifference[] = [];
+  const paged: Sides<WhatIfMessage[]> = { a: [], b: [] };
   let [same, undecided] = [0, 0];
   for (const name of [...new Set([...inA.keys(), ...inB.keys()])].sort()) {
     const count = { name, a: 0, b: 0, onlyA: 0, onlyB: 0, earlierB: 0, laterB: 0 };
@@ -127,6 +131,8 @@ export function differencesOf(
         continue;
       if (pair.a?.result === 'delivered') count.a++;
       if (pair.b?.result === 'delivered') count.b++;
+      if (isPage(pair.a)) paged.a.push(pair.a);
+      if (isPage(pair.b)) paged.b.push(pair.b);
       const difference = differenceOf(pair, scope.toleranceMs);
       if (difference === null) {
         if (pair.a?.result === 'delivered') same++;
@@ -144,6 +150,7 @@ export function differencesOf(
   }
   return {
     receivers: [...counts.values()],
+    paged,
     same,
     undecided,
     overdue,

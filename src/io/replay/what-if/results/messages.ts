@@ -17,6 +17,8 @@ export interface WhatIfMessage extends Delivery {
   readonly receiver: string;
   /** Why it was decided first. */
   readonly reason: Notification['reason'];
+  /** Its step, fallback or digest, as it was first decided. */
+  readonly onCall?: Notification['onCall'];
   /** The key of the group as receivers know it. */
   readonly group: string;
   /** Its alerts, as it was last decided. */
@@ -147,7 +149,9 @@ export class Messages {
 
   #decided(id: string, row: Notification, index: number): WhatIfMessage {
     const name = `${row.integration} ${row.groupText}`;
-    const before = this.#deliveries.waiting(id) ?? this.#refused.get(name);
+    // A later step is a message of its own.
+    const refused = row.reason === 'escalation step' ? undefined : this.#refused.get(name);
+    const before = this.#deliveries.waiting(id) ?? refused;
     this.#refused.delete(name);
     const { alerts, decidedAt, firing, resolved } = row;
     const firingEpisodes = firing.map((fingerprint) => this.#episodes.of(fingerprint, decidedAt));
@@ -162,6 +166,7 @@ export class Messages {
       receiver: row.receiver,
       group: row.groupText,
       reason: row.reason,
+      onCall: row.onCall,
       decidedAt,
       index,
       ...content,

@@ -5,7 +5,7 @@
 
 import type { Flush } from '../../../../commands/decisions.ts';
 import type { State } from '../../../../projections/state.ts';
-import { entries } from '../../../../projections/store/table.ts';
+import { entries, get } from '../../../../projections/store/table.ts';
 import type { Transition } from '../../../../projections/transitions.ts';
 
 export class NotificationIds {
@@ -42,6 +42,17 @@ export class NotificationIds {
         const other = ids?.get(integration);
         if (other !== undefined) this.#pair(id, other);
       }
+    }
+  }
+
+  /** Pairs the digests that these integrations are owed after an entry. */
+  pairDigests(
+    integrations: readonly string[],
+    { a, b }: { readonly a: State; readonly b: State },
+  ): void {
+    for (const integration of integrations) {
+      const [recorded, own] = [a, b].map(({ digests }) => get(digests, integration)?.owed);
+      if (typeof recorded === 'string' && typeof own === 'string') this.#pair(recorded, own);
     }
   }
 

@@ -8,7 +8,7 @@
  */
 
 import type { Batch, Command } from '../../../../commands/command.ts';
-import type { Flush } from '../../../../commands/decisions.ts';
+import type { Digest, Flush } from '../../../../commands/decisions.ts';
 import type { Attempt, Outcome } from '../../../../commands/delivery.ts';
 import { isSameCron } from '../../../../commands/heartbeats.ts';
 import { heartbeatsOf } from '../../../../projections/heartbeats/definitions.ts';
@@ -22,10 +22,11 @@ import type { Folded } from '../../recording/fold.ts';
 import type { Outcomes } from '../outcome-models.ts';
 import { VirtualLeader, type Due } from '../virtual-leader.ts';
 import type { Addition, Change, LogPosition } from '../change.ts';
-import { decisionOutcomesOf, SAME_TICK_MS, type DecisionOutcome } from './decision-outcomes.ts';
+import { ackInB } from './acks.ts';
+import { decisionOutcomesOf, sameTimerIn, type DecisionOutcome } from './decision-outcomes.ts';
+import { digestOutcomeOf } from './digests.ts';
 import { evaluationInB } from './evaluations.ts';
 import { NotificationIds } from './notification-ids.ts';
-import { sameGroupIn } from './same-group.ts';
 import { SeriesNames } from './series-names.ts';
 import { withTicksOf } from './ticks.ts';
 
@@ -77,6 +78,8 @@ interface RecordedEntry {
   /** The state of A after it. */
   readonly after: State;
   readonly outcomes: ReadonlyMap<Flush, DecisionOutcome>;
+  /** Collects the integrations whose digests stand in both folds. */
+  readonly keptDigests: string[];
 }
 
 /** Entries that only B has, between two recorded ones, are counted in parts of an index. */
@@ -154,10 +157,12 @@ export class SecondFold {
     this.#advance(actsUntil);
     if (first?.kind === 'lead') this.#leader.stop();
     const outcomes = this.#decisionOutcomesOf(batch, index);
-    const commands = this.#translated(batch, { outcomes, index, after });
+    const keptDigests: string[] = [];
+    const commands = this.#translated(batch, { outcomes, index, after, keptDigests });
     this.#fold({ index, at: batch.at }, true, () => {
       const own = this.#projection.apply(index, { at: batch.at, commands });
       this.#ids.pairDecisions(keptPairs(outcomes), { a: transitions, b: own });
+      this.#ids.pairDigests(keptDigests, { a: after, b: this.state });
       // An entry may end with attempts for its own decisions, whose ids in B are known only now.
       const attempts = this.#firstAttempts(batch, after, index);
       if (attempts.length === 0) return own;
@@ -265,17 +270,15 @@ export class SecondFold {
   }
 
   /** The commands of an entry as B has them; the same list where all are the same. */
-  #translated(
-    { at, commands }: Batch,
-    { after, index, outcomes }: RecordedEntry,
-  ): readonly Command[] {
+  #translated({ at, commands }: Batch, entry: RecordedEntry): readonly Command[] {
+    const { after, index } = entry;
     const translated: Command[] = [];
     let isSame = true;
     for (const command of commands) {
       const own =
         command.kind === 'evaluation'
           ? evaluationInB(command, { a: this.#a, after, b: this.state })
-          : this.#insteadOf(command, { at, index }, outcomes);
+          : this.#insteadOf(command, { at, index }, entry);
       if (own !== command) isSame = false;
       if (own !== null) translated.push(own);
     }
@@ -285,7 +288,7 @@ export class SecondFold {
   #insteadOf(
     command: Command,
     position: LogPosition,
-    outcomes: ReadonlyMap<Flush, DecisionOutcome>,
+    { after, keptDigests, outcomes }: RecordedEntry,
   ): Command | null {
     const sides = { a: this.#a, b: this.#projection };
     switch (command.kind) {
@@ -295,6 +298,10 @@ export class SecondFold {
         return this.#series.forget(command, sides);
       case 'flush':
         return outcomes.get(command)?.flush ?? null;
+      case 'digest':
+        return this.#digestOf(command, position, keptDigests);
+      case 'ack':
+        return ackInB(command, { after, b: this.state });
       case 'attempt':
       case 'outcome':
         // The second leader that says so has no effect in either fold.
@@ -307,6 +314,19 @@ export class SecondFold {
         return own;
       }
     }
+  }
+
+  #digestOf(recorded: Digest, position: LogPosition, kept: string[]): Digest | null {
+    const options = { localTimeIn: this.#modules.localTimeIn, senders: this.#options.senders };
+    const { digest, what } = digestOutcomeOf(
+      recorded,
+      position.at,
+      { a: this.#a, b: this.state },
+      options,
+    );
+    if (what === 'kept') kept.push(recorded.integration);
+    else if (what !== 'without effect') this.#differs(position, recorded, 'B decides otherwise');
+    return digest;
   }
 
   /** The attempts that took effect in the entry of their decisions, as B has them. */
@@ -366,10 +386,7 @@ export class SecondFold {
 
   #isRecordedTick(key: string, tick: number): boolean {
     if (nextTimer(this.#a.flushTimers) < tick - HELD_MS) return true;
-    const group = get(this.state.groups, key);
-    if (group === undefined) return false;
-    const recorded = sameGroupIn(this.#a, this.state, { key, group });
-    return recorded !== null && Math.abs(recorded.group.nextFlush - tick) <= SAME_TICK_MS;
+    return sameTimerIn(this.#a, this.state, key) !== null;
   }
 
   #isRecordedTry(id: string, status: 'owed' | 'trying'): boolean {

@@ -1,0 +1,25 @@
+/** Whether a notification came at night, for `noise` and what-if. */
+
+import type { Config } from '../../../commands/config.ts';
+import { offsetAt } from '../../lib/time/zone.ts';
+
+const NIGHT = { from: 22, to: 7 } as const;
+
+export function isNight(at: number, zone: string): boolean {
+  const hour = new Date(at + offsetAt(at, zone)).getUTCHours();
+  return hour >= NIGHT.from || hour < NIGHT.to;
+}
+
+/** The zone of the schedule that reached a person, or else of the first one that lists them, or of the first of all, or UTC. */
+export function zoneOfPerson(
+  config: Config | undefined,
+  person: string,
+  schedule: string | undefined,
+): string {
+  const all = config?.schedules ?? [];
+  const own =
+    all.find(({ name }) => name === schedule) ??
+    all.find(({ rotations }) => rotations.some(({ people }) => people.includes(person))) ??
+    all[0];
+  return own?.zone ?? 'UTC';
+}

@@ -1,0 +1,53 @@
+/** What becomes of a recorded digest in the second fold. While the states are equal it is kept as it was recorded. */
+
+import type { Digest } from '../../../../commands/decisions.ts';
+import { decideDigests } from '../../../../projections/on-call/digest-decisions.ts';
+import { digestTimer } from '../../../../projections/on-call/digest-windows.ts';
+import type { State } from '../../../../projections/state.ts';
+import { finished } from '../../../../projections/store/steps.ts';
+import { get } from '../../../../projections/store/table.ts';
+import { changedTimers } from '../../../../projections/store/timers.ts';
+import { contentKey } from '../../messages/message.ts';
+import { sameTimerIn, type DecisionOutcome, type Options } from './decision-outcomes.ts';
+
+export interface DigestOutcome extends Pick<DecisionOutcome, 'what'> {
+  /** The command of the second fold; null when it has none. */
+  readonly digest: Digest | null;
+}
+
+export function digestOutcomeOf(
+  recorded: Digest,
+  at: number,
+  { a, b }: { readonly a: State; readonly b: State },
+  options: Options,
+): DigestOutcome {
+  const { integration, tick } = recorded;
+  if (get(a.digests, integration)?.endsAt !== tick) return { what: 'without effect', digest: null };
+  const own =
+    sameTimerIn(b, a, digestTimer(integration)) === null
+      ? undefined
+      : decidedIn(b, integration, at, options);
+  if (own === undefined) return { what: 'dropped', digest: null };
+  const decided = decidedIn(a, integration, at, options);
+  if (decided === undefined || textOf(decided, contentKey) !== textOf(own, contentKey))
+    return { what: 'replaced', digest: own };
+  const isAsRecorded =
+    own.tick === tick &&
+    textOf(decided, ({ group }) => group) === textOf(own, ({ group }) => group);
+  return { what: 'kept', digest: isAsRecorded ? recorded : own };
+}
+
+function textOf({ groups }: Digest, text: (part: Digest['groups'][number]) => string): string {
+  return JSON.stringify(groups.map(text));
+}
+
+/** The digest of one integration as it would be at `at`, whether its window has ended or not. */
+function decidedIn(
+  state: State,
+  integration: string,
+  at: number,
+  options: Options,
+): Digest | undefined {
+  const flushTimers = changedTimers({}, [{ key: digestTimer(integration), at, set: true }]);
+  return finished(decideDigests({ ...state, flushTimers }, at, { ...options, groupsMax: 1 }))[0];
+}

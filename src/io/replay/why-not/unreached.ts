@@ -1,0 +1,104 @@
+/** Why a person or receiver that only a step or a deadline leads to was not notified: for a state and for a history. */
+
+import type { Config, Route } from '../../../commands/config.ts';
+import { routingOf } from '../../../projections/match/routing.ts';
+import { directoryOf, receiverOfKey } from '../../../projections/on-call/directory.ts';
+import type { Escalation } from '../../../projections/tables/groups.ts';
+import type { Blocker } from './blocker.ts';
+
+/** How far the escalation of an alert has come. */
+export interface Course {
+  /** Null before its first step. */
+  readonly last: Pick<Escalation, 'round' | 'step' | 'nextAt'> | null;
+  readonly reached: readonly Reached[];
+  /** Who has acknowledged the alert. */
+  readonly author: string | undefined;
+  readonly hasResolved: boolean;
+}
+
+export interface Reached {
+  readonly name: string;
+  readonly schedule: string | null;
+}
+
+export function reachedOf(escalation: Escalation | undefined): readonly Reached[] {
+  return (escalation?.reached ?? []).map(({ integration, schedule }) => ({
+    name: receiverOfKey(integration),
+    schedule,
+  }));
+}
+
+/** The numbers of the steps of a route that may name a receiver, each with its schedule unless it names them itself. */
+function stepsNaming(config: Config, { escalation }: Route, name: string) {
+  const { policies, schedules } = directoryOf(config);
+  const lists = (schedule: string): boolean =>
+    schedules.get(schedule)?.rotations.some(({ people }) => people.includes(name)) === true;
+  return (policies.get(escalation ?? '')?.steps ?? []).flatMap(({ notify }, i) => {
+    const schedule = notify.includes(name) ? null : notify.find(lists);
+    return schedule === undefined ? [] : [{ step: i + 1, schedule }];
+  });
+}
+
+/** The one of these receivers, or of their fallbacks, whose fallback has this name. */
+function fallingBackTo(config: Config, first: readonly string[], name: string): string | undefined {
+  const names = new Set(first);
+  for (const each of names) {
+    const fallback = routingOf(config).receivers.get(each)?.fallback?.receiver;
+    if (fallback === name) return each;
+    if (fallback !== undefined) names.add(fallback);
+  }
+  return undefined;
+}
+
+/** Null if neither a step nor a fallback of the route leads to `name`. `asked` is that name, or one of its integrations. */
+export function unreachedBlocker(
+  config: Config,
+  route: Route,
+  { asked, name }: { readonly asked: string; readonly name: string },
+  { author, hasResolved, last, reached }: Course,
+): Blocker | null {
+  const isReached = reached.some((each) => each.name === name);
+  const because = (why: string) =>
+    ({ kind: 'not reached', receiver: isReached ? asked : name, why }) as const;
+  const steps = stepsNaming(config, route, name);
+  if (steps.length === 0 && !isReached) {
+    const failing = fallingBackTo(
+      config,
+      [route.receiver, ...reached.map((each) => each.name)],
+      name,
+    );
+    return failing === undefined
+      ? null
+      : because(`it is the fallback of ${failing}, which has missed no deadline`);
+  }
+  const taken = last === null ? 0 : last.round > 1 ? Infinity : last.step;
+  const next = steps.find(({ step }) => step > taken);
+  const schedule = steps.find((each) => each.schedule !== null)?.schedule ?? null;
+  if (next === undefined && !isReached && schedule !== null) {
+    const person = reached.findLast((each) => each.schedule === schedule)?.name ?? 'nobody';
+    return because(`${person} was on call in ${schedule}`);
+  }
+  if (author !== undefined) return because(`${author} acknowledged first`);
+  if (hasResolved) return because('the alert resolved first');
+  if (last === null) return { kind: 'group wait' };
+  if (isReached && asked !== name) return because('its `after` has not passed');
+  const turn = next === undefined ? 'the next round' : `step ${next.step}`;
+  return { ...because(`${turn} has not come; the next step is`), decidesAt: last.nextAt };
+}
+
+/** For a person to whom no step of any route leads; null for a receiver, and for a route without a policy. */
+export function unnamedBlocker(
+  config: Config,
+  { escalation }: Route,
+  name: string,
+  reached: readonly Reached[],
+): Blocker | null {
+  if (escalation === undefined || routingOf(config).receivers.get(name)?.isPerson !== true)
+    return null;
+  const other = reached.findLast(({ schedule }) => schedule !== null);
+  const why =
+    other === undefined
+      ? `no step of ${escalation} names them, directly or through a rotation`
+      : `${other.name} was on call in ${other.schedule ?? ''}`;
+  return { kind: 'not reached', receiver: name, why };
+}

@@ -1,0 +1,406 @@
+/** People in the tools that read a log, and in `tocsin test`. */
+
+import { readFile, writeFile } from 'node:fs/promises';
+import path from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { fingerprint, labelsFrom } from '../../src/commands/labels.ts';
+import { explanationSchema } from '../../src/io/api/notifications.ts';
+import { reportSchema } from '../../src/io/api/report.ts';
+import { storiesSchema } from '../../src/io/api/stories.ts';
+import { whatIfSchema } from '../../src/io/api/what-if.ts';
+import { testCommand } from '../../src/io/cli/check/test.ts';
+import { explainCommand } from '../../src/io/cli/history/explain.ts';
+import { exportCommand } from '../../src/io/cli/history/export.ts';
+import { messageCommand } from '../../src/io/cli/history/message.ts';
+import { noiseCommand } from '../../src/io/cli/history/noise.ts';
+import { replaySchema } from '../../src/io/cli/history/replay-documents.ts';
+import { replayCommand } from '../../src/io/cli/history/replay.ts';
+import { reportCommand } from '../../src/io/cli/history/report.ts';
+import { localTimeIn } from '../../src/io/lib/time/zone.ts';
+import { explain } from '../../src/io/queries/explain.ts';
+import { openRecording } from '../../src/io/replay/recording/recording.ts';
+import { stateAt } from '../../src/io/replay/recording/state-at.ts';
+import { finished } from '../../src/projections/store/steps.ts';
+import { temporaryFolder } from '../cli/recording.ts';
+import type { Desk } from '../support/scenario.ts';
+import { ask, deskWith, recorded } from './incident.ts';
+
+const hook = (more = ''): string => `{url: 'http://127.0.0.1:1/'${more}}`;
+const PLAIN = `
+global: {resolve_timeout: 1d}
+route: {receiver: chatroom, group_by: [alertname], group_wait: 0s, group_interval: 3m, repeat_interval: 15m}
+receivers:
+  - {name: chatroom, webhook_configs: [${hook()}]}
+  - {name: mailbox, webhook_configs: [${hook()}]}
+`;
+/** Midnight UTC is 9:00 in Tokyo. */
+const FILE = `${PLAIN.replace('route: {', 'route: {escalation: operations, ')}
+ack_timeout: 8h
+people:
+  - {name: anabel, webhook_configs: [${hook()}, ${hook(', after: 2m')}]}
+  - {name: benedict, webhook_configs: [${hook()}, ${hook()}]}
+  - {name: cyrus, webhook_configs: [${hook()}]}
+schedules:
+  - {name: frontline, location: Asia/Tokyo, rotations: [{people: [anabel, cyrus], start: 2026-01-05T09:00, shift: 1d}]}
+escalations:
+  - {name: operations, steps: [{notify: [frontline], wait: 10m}, {notify: [benedict], wait: 30m}]}
+`;
+const PROMISING = FILE.replace(
+  '{name: chatroom,',
+  '{name: chatroom, deliver_within: 1m, fallback: mailbox, resolved_contract: always, digest: {limit: 1, per: 5m},',
+);
+
+const keyOf = (alertname: string): string => fingerprint(labelsFrom([['alertname', alertname]]));
+
+function ack(desk: Desk, alertname: string, author: string): Desk {
+  const about = { alerts: [keyOf(alertname)], author, comment: 'classified', durationMs: null };
+  return desk.append({ kind: 'ack', ...about, before: desk.log.length + 1 });
+}
+
+/** Disk is acknowledged in step 1, and Load in step 2. */
+function night(source = FILE, reducers = 8): Desk {
+  const desk = deskWith(source, reducers).push({ alertname: 'Disk' });
+  desk.at('1:00').push({ alertname: 'Load' }).at('4:00');
+  if (reducers === 8) ack(ack(desk, 'Disk', 'anabel').at('13:00'), 'Load', 'benedict');
+  return desk.at('20:00').push({ alertname: 'Disk' }, { from: '0:00', until: '20:00' }).at('30:00');
+}
+
+/** The receiver is down at first, a storm follows, and a reload leaves an end to be owed. */
+function storm(): Desk {
+  const desk = deskWith(PROMISING, 8).answers('chatroom', ...Array<number>(14).fill(503));
+  desk
+    .push({ alertname: 'Disk' })
+    .at('2:00')
+    .push({ alertname: 'Load' })
+    .push({ alertname: 'Swap' });
+  ack(desk.at('3:00'), 'Disk', 'anabel').at('14:00');
+  const moved = deskWith(PROMISING.replace('receiver: chatroom', 'receiver: mailbox'), 8).state
+    .config;
+  if (moved !== null) desk.append({ kind: 'config', ...moved.command });
+  desk.at('16:00').append({ kind: 'unack', alerts: [keyOf('Disk')] });
+  return desk.push({ alertname: 'Load' }, { from: '2:00', until: '16:00' }).at('25:00');
+}
+
+async function fileWith(text: string, name = 'tocsin.yml'): Promise<string> {
+  const file = path.join(await temporaryFolder(), name);
+  await writeFile(file, text);
+  return file;
+}
+
+const [NIGHT, STORM] = [night(), storm()];
+
+describe('the record', () => {
+  test('has each step, who was reached and who acknowledged', async () => {
+    const folder = await recorded(NIGHT, [8]);
+    const flags = ['--alert', 'Load', '--what', 'step,ack,stopped'];
+    const { lines } = await ask(replayCommand, folder, ...flags, '-o', 'wide');
+    expect(
+      lines.slice(1).map(
+        (line) =>
+          line
+            .split(' | ')
+            .at(-1)
+            ?.split(/;| until/)[0],
+      ),
+    ).toEqual([
+      'step 1 reaches anabel (on call in frontline)',
+      'step 2 reaches benedict',
+      'acknowledged by benedict',
+      'ended after step 2: its alerts are acknowledged',
+    ]);
+    const told = (await ask(explainCommand, folder, 'Disk')).text;
+    expect(told).toMatch(
+      /step 1 reaches anabel[^]*02:00.*anabel\/webhook\[1\] notified: escalation step \(step 1, on call in frontline\)\n.*acknowledged by anabel[^]*every alert is acknowledged/,
+    );
+    const report = reportSchema.parse(
+      JSON.parse((await ask(reportCommand, folder, '-o', 'json')).text),
+    );
+    expect(
+      report.onCall?.flatMap(({ people, what }) => people.map((name) => `${what} ${name}`)),
+    ).toEqual(['step anabel', 'step anabel', 'ack anabel', 'step benedict', 'ack benedict']);
+    expect((await ask(reportCommand, folder, '-o', 'md')).text).toContain('Who was reached');
+    const { text } = await ask(replayCommand, folder, '--receiver', 'benedict', '-o', 'json');
+    const [id] = replaySchema
+      .parse(JSON.parse(text))
+      .moments.flatMap((each) => ('notification' in each ? [String(each.notification)] : []));
+    expect((await ask(messageCommand, folder, id ?? '')).lines[0]).toContain(
+      '(benedict; escalation operations; step 2)',
+    );
+  });
+
+  test.each([
+    ['benedict', [], 'benedict was not reached: anabel acknowledged first'],
+    [
+      'benedict',
+      ['--from', '2026-01-05T00:05:00Z'],
+      'benedict was not reached: anabel acknowledged first',
+    ],
+    [
+      'benedict',
+      ['--to', '2026-01-05T00:03:00Z'],
+      'step 2 has not come; the next step is at 2026-01-05T00:10',
+    ],
+    ['cyrus', [], 'cyrus was not reached: anabel was on call in frontline'],
+    ['anabel', [], 'it was notified at'],
+    ['mailbox', [], 'no route leads there'],
+  ])('says why not %s %j', async (name, range, why) => {
+    const folder = await recorded(NIGHT, [8]);
+    const { text } = await ask(
+      explainCommand,
+      folder,
+      'Disk',
+      '--why-not',
+      name,
+      ...range,
+      '-o',
+      'json',
+    );
+    expect(storiesSchema.parse(JSON.parse(text)).stories[0]?.whyNot?.text).toContain(why);
+  });
+
+  test('says that nobody is on call', async () => {
+    const empty = FILE.replace('2026-01-05T09', '2027-01-05T09').replace(
+      '[benedict]',
+      '[frontline]',
+    );
+    const { text } = await ask(
+      explainCommand,
+      await recorded(night(empty)),
+      'Disk',
+      '--why-not',
+      'anabel',
+      '--to',
+      '2026-01-05T00:03:30Z',
+    );
+    expect(text).toContain('why not anabel: muted; withheld: nobody is on call');
+  });
+
+  test('has fallbacks and digests', async () => {
+    const own = await recorded(STORM);
+    expect((await ask(explainCommand, own, 'Disk', '--full')).text).toContain(
+      'mailbox notified: fallback (in place of chatroom/webhook[0])',
+    );
+    const { text } = await ask(explainCommand, own, 'Swap', '--full');
+    expect(text).toMatch(/chatroom not notified: held for the digest[^]*chatroom notified: digest/);
+    expect(text).not.toContain('has not been yet');
+  });
+
+  test('counts the pages of each person, in the nights of their schedule', async () => {
+    const folder = await recorded(NIGHT, [8]);
+    const rows = async (...flags: readonly string[]) =>
+      (await ask(noiseCommand, folder, '--by', 'person', ...flags)).lines.map((line) =>
+        line.split(' | ').slice(0, 5).join(' '),
+      );
+    expect(await rows()).toEqual([
+      'PERSON PAGES NIGHT-PAGES ACKS TO-ACK',
+      'anabel 4 0 1 4m',
+      'benedict 1 0 1 12m',
+    ]);
+    expect((await rows('--tz', 'UTC'))[1]).toBe('anabel 4 4 1 4m');
+  });
+});
+
+test('a live explanation has the escalation and the acknowledgement', () => {
+  const desk = deskWith(FILE, 8).push({ alertname: 'Disk' }).at('1:00');
+  const explained = () => {
+    const view = { state: desk.state, now: desk.now, localTimeIn };
+    const answer = finished(explain(view, { fingerprint: keyOf('Disk') }, ''));
+    return explanationSchema.parse({ index: 1, term: 1, now: null, ...answer }).alerts[0];
+  };
+  expect(explained()?.groups[0]).toMatchObject({
+    further: ['anabel/webhook[0]', 'anabel/webhook[1]'],
+    escalation: { step: 1, reached: [{ schedule: 'frontline' }, { status: 'waiting' }] },
+  });
+  ack(desk, 'Disk', 'anabel');
+  expect(explained()).toMatchObject({
+    ack: { author: 'anabel' },
+    groups: [{ policy: 'operations' }],
+  });
+});
+
+describe('a what-if', () => {
+  const whatIf = async (directory: string, ...flags: readonly string[]) => {
+    const { talk, text } = await ask(replayCommand, directory, ...flags, '-o', 'json');
+    expect(talk).not.toContain('error');
+    const document = whatIfSchema.parse(JSON.parse(text));
+    return { ...document, paged: document.people?.map(({ a, b, name }) => `${name} ${a} ${b}`) };
+  };
+
+  test.each([NIGHT, STORM])('without a change reproduces record %#', async (desk) => {
+    const own = await recorded(desk, [8, desk.log.length - 1]);
+    const { outcomes, pages, proof } = await whatIf(own, '--outcomes', 'recorded');
+    expect(proof).toMatchObject({ firstDifference: null, nullRoots: { compared: 2, matched: 2 } });
+    expect([pages, outcomes.modelled]).toEqual([[], 0]);
+  });
+
+  test('says who another schedule would have woken', async () => {
+    const folder = await recorded(NIGHT, [8]);
+    const { paged, pages } = await whatIf(
+      folder,
+      '--set',
+      'schedules.frontline.rotations.0.people=[cyrus]',
+    );
+    expect(paged).toEqual(['anabel 4 0', 'benedict 1 1', 'cyrus 0 2']);
+    expect(pages.flatMap(({ because }) => because.map(({ b }) => b))).toContain(
+      'anabel was not reached: cyrus was on call in frontline',
+    );
+  });
+
+  test('keeps the acknowledgements under another policy', async () => {
+    const folder = await recorded(NIGHT, [8]);
+    const steps = 'escalations.operations.steps.0.wait';
+    expect((await whatIf(folder, '--set', `${steps}=15m`)).paged).toEqual([
+      'anabel 4 4',
+      'benedict 1 0',
+    ]);
+    expect((await whatIf(folder, '--set', `${steps}=1m`)).paged).toEqual([
+      'anabel 4 4',
+      'benedict 1 2',
+    ]);
+    expect((await whatIf(folder, '--without', 'escalation:operations')).paged).toEqual([
+      'anabel 4 0',
+      'benedict 1 0',
+    ]);
+  });
+
+  test('applies the acknowledgement of a link to an alert that fires later in B', async () => {
+    const source = `${FILE}checks: [{name: Disk, series: disk, above: 90}]`;
+    const desk = deskWith(source, 8).reading('disk', 99);
+    const alerts = desk.firing().map((each) => each.fingerprint);
+    const link = {
+      alerts,
+      author: 'anabel',
+      comment: '',
+      durationMs: null,
+      before: desk.log.length,
+    };
+    desk
+      .at('4:00')
+      .append({ kind: 'ack', ...link })
+      .at('30:00');
+    const { paged } = await whatIf(await recorded(desk), '--set', 'checks.Disk.for=1m');
+    expect(paged).toEqual(['anabel 2 2']);
+  });
+
+  test('takes people on a log that has none, from a file or from several settings', async () => {
+    const old = await recorded(night(PLAIN, 4), [8]);
+    expect((await whatIf(old, '--what-if', await fileWith(FILE))).paged).toEqual([
+      'anabel 0 4',
+      'benedict 0 2',
+    ]);
+    const settings = [
+      'route.escalation=late',
+      'escalations=[{name: late, steps: [{notify: [dora], wait: 1h}]}]',
+      `people=[{name: dora, webhook_configs: [${hook()}]}]`,
+    ];
+    expect((await whatIf(old, ...settings.flatMap((each) => ['--set', each]))).paged).toEqual([
+      'dora 0 2',
+    ]);
+  });
+});
+
+test.each(['00:01:00', '00:03:00', '00:15:00'])(
+  'a redacted export from %s names nobody, and has the same decisions',
+  async (clock) => {
+    const [own, out] = [await recorded(STORM), path.join(await temporaryFolder(), 'export')];
+    const from = ['--from', `2026-01-05T${clock}Z`];
+    const made = await ask(exportCommand, own, ...from, '--redact', '--out', out);
+    expect(made.talk).not.toContain('error');
+    const events = async (...flags: readonly string[]) => {
+      const { text } = await ask(replayCommand, ...flags, '-o', 'json');
+      const { moments } = replaySchema.parse(JSON.parse(text));
+      return {
+        text,
+        all: moments.map((each) => `${each.what} ${'reason' in each ? String(each.reason) : ''}`),
+      };
+    };
+    const [before, after] = [await events(own, ...from), await events(out, ...from)];
+    expect(after.all.toSorted()).toEqual(before.all.toSorted());
+    const secret =
+      /anabel|benedict|cyrus|frontline|operations|chatroom|mailbox|classified|Disk|Load/;
+    expect(after.text).not.toMatch(secret);
+    const opened = await openRecording(out);
+    if (!opened.ok) throw new Error(opened.message);
+    const last = await stateAt(opened.recording, {
+      kind: 'time',
+      at: Date.parse(`2026-01-05T${clock}Z`),
+    });
+    expect(JSON.stringify(last?.state ?? null)).not.toMatch(secret);
+    expect(last).not.toBeNull();
+  },
+);
+
+describe('tocsin test', () => {
+  const run = async (tests: string, source = FILE) =>
+    ask(
+      testCommand,
+      await fileWith(`config: ${await fileWith(source)}\ntests:\n${tests}`, 'tests.yml'),
+    );
+  const DISK = 'alerts: [{at: 0s, labels: {alertname: Disk}}]';
+
+  test('runs steps, ladders and acknowledgements in virtual time', async () => {
+    const { code, text } = await run(`
+- name: an acknowledgement expires
+  ${DISK}
+  people: [{at: 5m, ack: 'alertname="Disk"', by: anabel, for: 11m}, {at: 1m, ack: 'alertname="Other"'}]
+  end: 29m
+  expect:
+    pages:
+      - {to: anabel, at: 0s, reason: escalation step}
+      - {to: anabel, at: 2m}
+      - {to: anabel, at: 18m}
+      - {to: anabel, at: 20m}
+      - {to: benedict, at: 28m, firing: [Disk]}
+    withheld: [{to: chatroom, by: every alert is acknowledged, alerts: [Disk]}]`);
+    expect(code === 0 ? 'passed' : text).toBe('passed');
+  });
+
+  test('runs fallbacks and digests', async () => {
+    const { code, text } = await run(
+      `
+- name: fallback
+  ${DISK}
+  receivers: {chatroom: {down: [0s, 9m]}}
+  expect: {pages: [{to: mailbox, at: 1m, reason: fallback}]}
+- name: digest
+  alerts: [{at: 0s, labels: {alertname: Disk}}, {at: 1m, labels: {alertname: Load}}]
+  expect:
+    pages: [{to: chatroom, at: 0s}, {to: chatroom, at: 5m, reason: digest, firing: [Load]}]
+    withheld: [{to: chatroom, by: held for the digest}]`,
+      PROMISING,
+    );
+    expect(code === 0 ? 'passed' : text).toBe('passed');
+  });
+
+  test('says why somebody was not reached', async () => {
+    const { code, text } = await run(
+      `
+- name: wrong
+  ${DISK}
+  people: [{at: 5m, ack: 'alertname="Disk"', by: anabel}]
+  expect: {pages: [{to: benedict, at: 10m}, {to: mailbox}]}`,
+      PROMISING,
+    );
+    expect(text).toContain('benedict was not reached: anabel acknowledged first');
+    expect(text).toContain('it is the fallback of chatroom, which has missed no deadline');
+    expect(code).toBe(1);
+  });
+
+  test('refuses two actions in one item', async () => {
+    const { code, talk } = await run(
+      `- {name: a, people: [{at: 1m, ack: 'a="b"', silence: 'a="b"'}], expect: {none: [{}]}}`,
+    );
+    expect(talk).toMatch(/silence.*ack|ack.*silence/);
+    expect(code).toBe(2);
+  });
+
+  test('--record keeps acknowledgements', async () => {
+    const folder = await recorded(NIGHT, [8]);
+    const file = path.join(await temporaryFolder(), 'night.yml');
+    await ask(testCommand, '--record', folder, '--from', '2026-01-05T00:00:00Z', file);
+    const text = await readFile(file, 'utf8');
+    expect(text).toContain(`{at: 4m, ack: alertname="Disk", for: 8h, by: anabel}`);
+    expect(text.match(/to: benedict, at: \w+.*reason: escalation step/g)).toHaveLength(1);
+    expect((await ask(testCommand, file)).code).toBe(0);
+  });
+});
