@@ -1,5 +1,6 @@
 /** Acknowledgements in the list: who has an alert, and the button of a row. */
 
+import type { RenderableProps } from 'preact';
 import type { AckAnswer } from '../../../../api/acks.ts';
 import { acknowledge } from '../../components/acknowledge.ts';
 import { Button } from '../../components/button.tsx';
@@ -19,10 +20,11 @@ export function acksOf(rows: readonly Row[]): readonly AckAnswer[] {
 }
 
 /** The last cell of the row of an alert or a group. */
-export function AckCell({ rows }: { readonly rows: readonly Row[] }) {
+export function AckCell({ rows, children }: RenderableProps<{ readonly rows: readonly Row[] }>) {
   const open = unacked(rows);
   return (
     <td class="take">
+      {children}
       {asked === null && open.length > 0 && (
         <Button
           name={`Ack: acknowledge ${rows.length === 1 ? 'this alert' : counted(open.length, 'alert')}`}

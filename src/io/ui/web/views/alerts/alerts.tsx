@@ -30,7 +30,7 @@ import { Columns } from './columns.tsx';
 import { useAlerts } from './data.ts';
 import { Deferred } from './deferred.tsx';
 import { Facets, type Facet } from './facets.ts';
-import { LazyAckButtons, LazyNotFiring } from './lazy.tsx';
+import { LazyAckButtons, LazyNotFiring, QuickSilence } from './lazy.tsx';
 import { isWithheld, ordered, prepareSearch, wanted, type Row, type Sorted } from './rows.ts';
 import { silenceLink } from './silence-link.ts';
 import { Unwatched } from './unwatched.tsx';
@@ -212,6 +212,7 @@ export function Alerts({ path, query }: Route) {
           />
         )}
       </div>
+      <QuickSilence />
       {isChoosing && (
         <Columns
           names={[...known.keys()].filter((name) => !name.startsWith('@'))}

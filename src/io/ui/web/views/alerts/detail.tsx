@@ -1,7 +1,7 @@
 /** The details of one alert, below its row. */
 
 import type { ExplanationAnswer } from '../../../../api/notifications.ts';
-import { ButtonLink, Button } from '../../components/button.tsx';
+import { Button } from '../../components/button.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { Labels } from '../../components/labels.tsx';
 import { say } from '../../components/messages.tsx';
@@ -16,7 +16,7 @@ import './detail.css';
 import { History } from './history.tsx';
 import { OriginFacts, OriginValues, Waiting } from './origin.tsx';
 import type { Row } from './rows.ts';
-import { silenceLink } from './silence-link.ts';
+import { SilenceButton } from './silence-button.tsx';
 import { Why } from './why.tsx';
 
 export function AlertDetail({ row }: { readonly row: Row }) {
@@ -38,9 +38,7 @@ export function AlertDetail({ row }: { readonly row: Row }) {
       <section class="about">
         <div class="bar">
           <AckButtons rows={[row]} />
-          <ButtonLink icon="silences" needs="silence" href={silenceLink([alert])}>
-            Silence
-          </ButtonLink>
+          <SilenceButton labels={labels} />
           {source !== null && (
             <a class="button plain" href={source} target="_blank" rel="noreferrer">
               <Icon name="link" />

@@ -3,6 +3,7 @@
 import type { ComponentType } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { Problem } from '../../components/notices.tsx';
+import { useSilenced } from './silence-button.tsx';
 
 function lazy<Props extends object>(
   load: () => Promise<ComponentType<Props>>,
@@ -30,3 +31,10 @@ export const LazyAckButtons = lazy(async () => (await import('./ack-buttons.tsx'
 export const LazyDetail = lazy(async () => (await import('./detail.tsx')).AlertDetail);
 
 export const LazyNotFiring = lazy(async () => (await import('./not-firing.tsx')).NotFiring);
+
+const LazyDurations = lazy(async () => (await import('./quick-silence.tsx')).Durations);
+
+export function QuickSilence() {
+  const props = useSilenced();
+  return props && <LazyDurations {...props} />;
+}

@@ -8,6 +8,7 @@ import { Mark, type Tone } from '../../components/mark.tsx';
 import { Time } from '../../components/time.tsx';
 import { AckCell, acksOf, AckTerms } from './acks.tsx';
 import { isWithheld, type Row } from './rows.ts';
+import { SilenceButton } from './silence-button.tsx';
 
 const SEVERITY_ICONS: Readonly<Record<Tone, IconName>> = {
   bad: 'critical',
@@ -127,7 +128,9 @@ function Drawn(props: AlertRowProps) {
       <td class="since">
         <Time at={since} />
       </td>
-      <AckCell rows={[row]} />
+      <AckCell rows={[row]}>
+        {state !== 'silenced' && <SilenceButton labels={labels} isSmall />}
+      </AckCell>
     </tr>
   );
 }
