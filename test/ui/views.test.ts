@@ -19,6 +19,7 @@ const VIEWS = [
   { address: '#/silences', shows: 'OPS-1182' },
   { address: '#/silences/new?filter={alertname="PaymentErrorsHigh"}', shows: 'Silence 3 alerts' },
   { address: '#/notifications', shows: 'night-mail' },
+  { address: '#/history', shows: 'OPS-1182' },
   { address: '#/cluster', shows: 'works alone' },
 ] as const;
 

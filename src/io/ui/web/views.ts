@@ -44,6 +44,11 @@ export const VIEWS: readonly View[] = [
     load: async () => (await import('./views/notifications/notifications.tsx')).Notifications,
   },
   {
+    name: 'history',
+    title: 'History',
+    load: async () => (await import('./views/history/history.tsx')).History,
+  },
+  {
     name: 'cluster',
     title: 'Cluster',
     load: async () => (await import('./views/cluster/cluster.tsx')).Cluster,

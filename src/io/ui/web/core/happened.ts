@@ -24,7 +24,11 @@ export interface HappenedAnswer {
 
 interface TimelineQuery {
   /** Kinds of events, such as `firing,notify`. */
-  readonly what: string;
+  readonly what?: string;
+  readonly without?: string;
+  readonly newest?: 'true';
+  readonly texts?: 'true';
+  readonly to?: string;
   /** `-24h`, or a time. */
   readonly from: string;
   readonly alert?: string;

@@ -1,0 +1,90 @@
+/** One entry of the history: an event, or its repeats, which can be opened. */
+
+import { useState } from 'preact/hooks';
+import { Button } from '../../components/button.tsx';
+import type { IconName } from '../../components/icon.tsx';
+import { Labels } from '../../components/labels.tsx';
+import { Mark, type Tone } from '../../components/mark.tsx';
+import { Time } from '../../components/time.tsx';
+import { linkTo } from '../../core/router.ts';
+import { alertsOf, textOf, timesText, wordOf, type Repeats, type Told } from './repeats.ts';
+
+const LOOKS: Readonly<Record<string, readonly [Tone, IconName]>> = {
+  fired: ['bad', 'firing'],
+  resolved: ['good', 'check'],
+  sent: ['info', 'notifications'],
+  failed: ['warn', 'warning'],
+  unanswered: ['warn', 'question'],
+  refused: ['bad', 'warning'],
+  escalated: ['warn', 'up'],
+  silenced: ['calm', 'silences'],
+};
+
+const REPEATS_STEP = 50;
+
+export function Entry({ repeats }: { readonly repeats: Repeats }) {
+  const [event] = repeats;
+  const [shown, setShown] = useState(0);
+  const { labels, subject } = event;
+  const link = linkOf(event);
+  const name = <bdi>{labels?.['alertname'] ?? subject}</bdi>;
+  return (
+    <li>
+      <Instant event={event} />
+      <div>
+        <p>
+          <Word event={event} /> {event.what === 'silence' && 'by '}
+          <strong>{link === null || subject === '' ? name : <a href={link}>{name}</a>}</strong>{' '}
+          <bdi class="soft">{textOf(event)}</bdi>
+        </p>
+        {labels && <Labels labels={labels} without={['alertname']} />}
+        {repeats.length > 1 && (
+          <details
+            onToggle={({ currentTarget }) => setShown(currentTarget.open ? REPEATS_STEP : 0)}
+          >
+            <summary>{timesText(repeats)}</summary>
+            <ol>
+              {repeats.slice(0, shown).map((each, place) => (
+                <li key={place}>
+                  <Instant event={each} /> <Word event={each} />{' '}
+                  <bdi class="soft">{textOf(each)}</bdi>
+                </li>
+              ))}
+            </ol>
+            {shown < repeats.length && (
+              <Button onClick={() => setShown(shown + REPEATS_STEP)}>Show earlier ones</Button>
+            )}
+          </details>
+        )}
+      </div>
+    </li>
+  );
+}
+
+function Word({ event }: { readonly event: Told }) {
+  const word = wordOf(event);
+  const [tone, icon] = LOOKS[word] ?? ['calm', 'dot'];
+  return (
+    <Mark tone={tone} icon={icon}>
+      {word}
+    </Mark>
+  );
+}
+
+/** The time of an event, as a link to the state at that time. */
+function Instant({ event }: { readonly event: Told }) {
+  if (event.at === null) return <Time at={null} />;
+  return (
+    <a class="instant" href={`?at=${event.at}${linkOf(event) ?? linkTo(['alerts'])}`}>
+      <Time at={event.at} as="exact" />
+    </a>
+  );
+}
+
+function linkOf(event: Told): string | null {
+  const { id = '', what } = event;
+  if (what === 'silence' || what === 'expired') return linkTo(['silences', id]);
+  if (what === 'config') return linkTo(['cluster']);
+  const [first] = alertsOf(event);
+  return first === undefined ? null : linkTo(['alerts', first]);
+}

@@ -1,0 +1,248 @@
+/** What fired, resolved, was sent and was changed in a range, newest first. */
+
+import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { Button } from '../../components/button.tsx';
+import { Icon } from '../../components/icon.tsx';
+import { Empty, Loading, Problem } from '../../components/notices.tsx';
+import { TimeField } from '../../components/time-field.tsx';
+import { counted } from '../../core/counted.ts';
+import { messageOf } from '../../core/data.ts';
+import { readHappened, type HappenedAnswer } from '../../core/happened.ts';
+import { useKeys } from '../../core/keys.ts';
+import { asked } from '../../core/past.ts';
+import { setQuery, type Route } from '../../core/router.ts';
+import { dateTimeText, now } from '../../core/time.ts';
+import { Entry } from './entry.tsx';
+import './history.css';
+import { folded, type Told } from './repeats.ts';
+
+const EVENTS_MAX = 5_000;
+const ENTRIES_STEP = 100;
+const HOUR_MS = 3_600_000;
+const RANGES = new Map([
+  ['1h', 1],
+  ['6h', 6],
+  ['24h', 24],
+  ['7d', 168],
+]);
+
+/** The steps between a reading and its alert, and between a decision and its outcome. */
+const ROUTINE =
+  'breach,recovered,deferred,ping,overdue,rule,poll,pollers,interval,notify,withhold,attempt,leader,ignored,snapshot';
+const ALERTS = 'firing,resolved';
+const SENT = 'outcome,replaced,dropped';
+
+/** `All` and `Changes` name what they leave out, so that they show kinds that this page does not know. */
+const KINDS = [
+  { name: '', title: 'All', asks: { without: ROUTINE } },
+  { name: 'alerts', title: 'Alerts', asks: { what: ALERTS } },
+  { name: 'sent', title: 'Sent', asks: { what: SENT } },
+  { name: 'changes', title: 'Changes', asks: { without: `${ROUTINE},${ALERTS},${SENT},gap` } },
+] as const;
+
+export function History({ query }: Route) {
+  const kind = KINDS.find(({ name }) => name === query.get('show')) ?? KINDS[0];
+  const filter = query.get('filter') ?? '';
+  const [answer, setAnswer] = useState<HappenedAnswer | null>(null);
+  const [problem, setProblem] = useState<string | null>(null);
+  const [reads, setReads] = useState(0);
+  const search = useRef<HTMLInputElement>(null);
+  const again = (): void => setReads((count) => count + 1);
+  useKeys('History', [
+    { keys: '/', does: 'Filter', run: () => search.current?.focus() },
+    { keys: 'r', does: 'Read the log again', run: again },
+  ]);
+  // The server replays the range for each answer, so changes do not cause a request.
+  useEffect(() => {
+    const abort = new AbortController();
+    setAnswer(null);
+    setProblem(null);
+    const asks = { ...kind.asks, ...rangeOf(query), alert: filter, limit: EVENTS_MAX };
+    readHappened({ ...asks, newest: 'true', texts: 'true' }, abort.signal).then(
+      (read) => abort.signal.aborted || setAnswer(read),
+      (error: unknown) => abort.signal.aborted || setProblem(messageOf(error)),
+    );
+    return () => abort.abort();
+  }, [query.toString(), reads]);
+  return (
+    <div class="page chronicle">
+      <div class="bar">
+        <h1>History</h1>
+        <span class="end">
+          <Button icon="refresh" onClick={again}>
+            Refresh
+          </Button>
+        </span>
+      </div>
+      <div class="bar">
+        <Range query={query} />
+        <div class="choice" role="group" aria-label="Kind">
+          {KINDS.map(({ name, title }) => (
+            <button
+              key={name}
+              type="button"
+              aria-pressed={name === kind.name}
+              onClick={() => setQuery({ show: name })}
+            >
+              {title}
+            </button>
+          ))}
+        </div>
+        <form
+          class="search"
+          onSubmit={(event) => {
+            event.preventDefault();
+            setQuery({ filter: search.current?.value.trim() ?? '' });
+          }}
+        >
+          <Icon name="search" />
+          <FilterField field={search} filter={filter} />
+        </form>
+      </div>
+      {query.has('from') && (
+        <OwnTimes key={`${query.get('from')} ${query.get('to')}`} query={query} />
+      )}
+      <Problem message={problem} onRetry={again} />
+      {answer === null ? problem === null && <Loading /> : <Entries {...answer} />}
+    </div>
+  );
+}
+
+interface FilterFieldProps {
+  readonly field: { current: HTMLInputElement | null };
+  readonly filter: string;
+}
+
+function FilterField({ field, filter }: FilterFieldProps) {
+  const [typed, setTyped] = useState(filter);
+  useEffect(() => setTyped(filter), [filter]);
+  return (
+    <input
+      ref={field}
+      aria-label="Alert name or matchers"
+      placeholder='Alert name or team="db", then Enter'
+      enterkeyhint="search"
+      autocapitalize="off"
+      spellcheck={false}
+      value={typed}
+      onInput={({ currentTarget }) => setTyped(currentTarget.value)}
+    />
+  );
+}
+
+type Query = Pick<Route, 'query'>;
+
+const iso = (at: number): string => new Date(at).toISOString();
+
+function presetOf(query: URLSearchParams): string {
+  const range = query.get('range') ?? '';
+  return RANGES.has(range) ? range : '24h';
+}
+
+function presetStart(query: URLSearchParams): number {
+  return now.peek() - (RANGES.get(presetOf(query)) ?? 0) * HOUR_MS;
+}
+
+/** A preset ends now by the clock of the server, or at the time of a page of the past. */
+function rangeOf(query: URLSearchParams): { readonly from: string; readonly to: string } {
+  const start = asked === null ? `-${presetOf(query)}` : iso(presetStart(query));
+  return { from: query.get('from') ?? start, to: query.get('to') ?? '' };
+}
+
+function Range({ query }: Query) {
+  const isOwn = query.has('from');
+  return (
+    <div class="choice" role="group" aria-label="Range">
+      {[...RANGES.keys()].map((range) => (
+        <button
+          key={range}
+          type="button"
+          aria-pressed={!isOwn && range === presetOf(query)}
+          onClick={() => setQuery({ range, from: null, to: null })}
+        >
+          {range}
+        </button>
+      ))}
+      <button
+        type="button"
+        aria-pressed={isOwn}
+        onClick={() => isOwn || setQuery({ range: null, from: iso(presetStart(query)) })}
+      >
+        Other times
+      </button>
+    </div>
+  );
+}
+
+function OwnTimes({ query }: Query) {
+  const timeIn = (name: string): number => Date.parse(query.get(name) ?? '') || now.peek();
+  const [from, setFrom] = useState(timeIn('from'));
+  const [to, setTo] = useState(timeIn('to'));
+  return (
+    <form
+      class="bar own-times"
+      onSubmit={(event) => {
+        event.preventDefault();
+        setQuery({ from: iso(from), to: iso(to) });
+      }}
+    >
+      <label class="field">
+        <span>From</span>
+        <TimeField at={from} onChange={setFrom} />
+      </label>
+      <label class="field">
+        <span>Until</span>
+        <TimeField at={to} onChange={setTo} aria-invalid={to < from} />
+      </label>
+      <Button type="submit">Show</Button>
+    </form>
+  );
+}
+
+function Entries({ events, more, unknown }: HappenedAnswer) {
+  const [shown, setShown] = useState(ENTRIES_STEP);
+  const folds = useMemo(() => {
+    // Parts without a record are notes above the list.
+    const told = (events as readonly unknown[] as readonly Told[]).filter(
+      ({ text }) => !unknown.includes(text),
+    );
+    return [...folded(told)];
+  }, [events]);
+  const oldest = Date.parse(events.at(-1)?.at ?? '');
+  return (
+    <>
+      {unknown.map((text) => (
+        <p key={text} class="caveat tone-calm">
+          Not in the log: {text}
+        </p>
+      ))}
+      {more && oldest > 0 && (
+        <p class="caveat tone-warn">
+          Only the newest {counted(events.length, 'event')} are listed and counted, back to{' '}
+          {dateTimeText(oldest)}.{' '}
+          <Button
+            onClick={() =>
+              setQuery({ range: null, from: iso(oldest - 24 * HOUR_MS), to: iso(oldest) })
+            }
+          >
+            Show the day before
+          </Button>
+        </p>
+      )}
+      {folds.length === 0 ? (
+        <Empty title="No events">The log has none for this range and filter.</Empty>
+      ) : (
+        <ol class="card entries" aria-label="Events">
+          {folds.slice(0, shown).map(([key, repeats]) => (
+            <Entry key={key} repeats={repeats} />
+          ))}
+        </ol>
+      )}
+      {shown < folds.length && (
+        <Button onClick={() => setShown(shown + ENTRIES_STEP)}>
+          Show more ({folds.length - shown} left)
+        </Button>
+      )}
+    </>
+  );
+}
