@@ -14,7 +14,7 @@ const NAMED_MAX = 10_000;
 /** Requests at a time; a browser has six connections for each host. */
 const PARALLEL = 4;
 
-export type Terms = Omit<AckRequest, 'alerts' | 'filter'>;
+type Terms = Omit<AckRequest, 'alerts' | 'filter'>;
 
 /** Whether the user may change acknowledgements; says why not, for keys, which no button guards. */
 export function mayAcknowledge(): boolean {
