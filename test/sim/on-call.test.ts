@@ -18,6 +18,7 @@ test.for(SEEDS)('seed %i', { timeout: 600_000 }, async (seed) => {
   const counts = new Map(coverage.entries());
 
   expect(problem).toBeNull();
+  expect(counts.get('tick with an open alert')).toBeGreaterThan(5);
   expect(counts.get('step taken')).toBeGreaterThan(5);
   expect(counts.get('delivered: escalation step')).toBeGreaterThan(5);
 });

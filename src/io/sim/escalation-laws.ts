@@ -11,7 +11,7 @@ import { offTickAt } from '../../projections/on-call/off-ticks.ts';
 import type { State } from '../../projections/state.ts';
 import { entries, get } from '../../projections/store/table.ts';
 import type { Transition } from '../../projections/transitions.ts';
-import type { AppliedEntry, View } from '../ports/node.ts';
+import type { AppliedEntry } from '../ports/node.ts';
 import { LawBroken } from './checker.ts';
 
 const NEXT_STEP = 'an open alert has a next step';
@@ -53,7 +53,7 @@ export class EscalationLaws {
   }
 
   /** Called when the first node folds an entry. */
-  applied({ batch, index, transitions }: AppliedEntry, view: View | undefined): void {
+  applied({ batch, index, transitions }: AppliedEntry, state: State | undefined): void {
     if (this.#config.escalations === undefined) return;
     this.#at = batch.at;
     const ticks = new Set<Flush>();
@@ -61,9 +61,9 @@ export class EscalationLaws {
       this.#follow(fact, index, batch.at);
       if (fact.kind === 'decision' && fact.flush.isOffTick !== true) ticks.add(fact.flush);
     }
-    if (view?.index !== index) return;
-    for (const tick of ticks) this.#expectNextStep(view.state, tick, index);
-    for (const [alert] of entries(view.state.acks)) {
+    if (state === undefined) return;
+    for (const tick of ticks) this.#expectNextStep(state, tick, index);
+    for (const [alert] of entries(state.acks)) {
       if (!this.#acknowledged.has(alert)) throw new LawBroken(ONE_OCCURRENCE, alert);
     }
   }
@@ -146,7 +146,9 @@ export class EscalationLaws {
         get(state.alerts, alert)?.resolved === false &&
         get(state.acks, alert) === undefined,
     );
-    if (open !== undefined && get(state.groups, group)?.escalation === undefined)
+    if (open === undefined) return;
+    this.#count('tick with an open alert');
+    if (get(state.groups, group)?.escalation === undefined)
       throw new LawBroken(NEXT_STEP, `${open} in ${group} at ${index}`);
   }
 

@@ -434,7 +434,7 @@ class Simulation implements Witness {
       this.#listening.applied(entry, this.#cluster.wallMs());
       this.#jobs.applied(entry);
       this.#rules.applied(entry, host.process?.node.view().state);
-      this.#escalations.applied(entry, host.process?.node.view());
+      this.#escalations.applied(entry, host.process?.node.view().state);
       expectTimely(host, batch, this.#coverage.count);
     }
     this.#watchFold(host);
