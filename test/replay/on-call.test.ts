@@ -21,9 +21,9 @@ import { explain } from '../../src/io/queries/explain.ts';
 import { openRecording } from '../../src/io/replay/recording/recording.ts';
 import { stateAt } from '../../src/io/replay/recording/state-at.ts';
 import { finished } from '../../src/projections/store/steps.ts';
-import { temporaryFolder } from '../cli/recording.ts';
+import { record, temporaryFolder } from '../cli/recording.ts';
 import type { Desk } from '../support/scenario.ts';
-import { ask, deskWith, recorded } from './incident.ts';
+import { ask, deskWith } from './incident.ts';
 
 const hook = (more = ''): string => `{url: 'http://127.0.0.1:1/'${more}}`;
 const PLAIN = `
@@ -79,6 +79,13 @@ function storm(): Desk {
   if (moved !== null) desk.append({ kind: 'config', ...moved.command });
   desk.at('16:00').append({ kind: 'unack', alerts: [keyOf('Disk')] });
   return desk.push({ alertname: 'Load' }, { from: '2:00', until: '16:00' }).at('25:00');
+}
+
+/** In one segment, because each further one costs a flush of the disk. */
+async function recorded({ log }: Desk, snapshotsAt: readonly number[] = []): Promise<string> {
+  const folder = await temporaryFolder();
+  await record(folder, { batches: log, snapshotsAt, segmentBytesMax: 1_000_000 });
+  return folder;
 }
 
 async function fileWith(text: string, name = 'tocsin.yml'): Promise<string> {
