@@ -3,7 +3,8 @@
 import { describe, expect, it } from 'vitest';
 import type { Config, Receiver } from '../../../src/commands/config.ts';
 import { fingerprint, labelsFrom } from '../../../src/commands/labels.ts';
-import { config, inhibit, receiver, route } from '../../support/scenario-config.ts';
+import { config, inhibit, interval, receiver, route } from '../../support/scenario-config.ts';
+import { fold, pageBytes, reloaded } from '../../support/scenario-fold.ts';
 import { Desk } from '../../support/scenario.ts';
 
 const MINUTE = 60_000;
@@ -44,6 +45,10 @@ function onCall(more: Partial<Config> = {}): Config {
     ...more,
   });
 }
+
+const policy = (...steps: readonly (readonly string[])[]): Partial<Config> => ({
+  escalations: [{ name: 'ops', steps: steps.map((notify) => ({ notify, waitMs: 10 * MINUTE })) }],
+});
 
 const deskOf = (model = onCall()) => new Desk({ config: model, reducers: 8 });
 
@@ -159,9 +164,6 @@ describe('an escalation', () => {
 });
 
 describe('a step', () => {
-  const policy = (...steps: readonly (readonly string[])[]): Partial<Config> => ({
-    escalations: [{ name: 'ops', steps: steps.map((notify) => ({ notify, waitMs: 10 * MINUTE })) }],
-  });
   const ladder = [receiver('team'), person('ana', 14 * MINUTE), person('ben'), person('cy')];
 
   it('notifies an integration with a running attempt when that has ended', () => {
@@ -219,12 +221,16 @@ describe('a step', () => {
     ]);
   });
 
-  it('is the first again after a silence or an inhibition', () => {
+  it('is the first again after a silence, an inhibition or a time interval', () => {
     const silenced = deskOf().push(A).at('9:30').silence('s', ['alertname=A'], { until: '14:00' });
     const inhibitRules = [inhibit('alertname=B', 'alertname=A')];
     const inhibited = deskOf(onCall({ inhibitRules })).push(A).at('9:30');
     ack(inhibited.push(B, { until: '14:00' }), B);
-    for (const desk of [silenced, inhibited]) {
+    const timeIntervals = [interval('pause', { times: [[10, 14]] })];
+    const paused = deskOf(
+      onCall({ timeIntervals, route: { ...onCall().route, muteIntervals: ['pause'] } }),
+    ).push(A);
+    for (const desk of [silenced, inhibited, paused]) {
       expect(desk.at('20:00').timeline('escalated', 'escalationEnded')).toEqual([
         '0:00 round 1 step 1',
         '10:00 escalation ended: muted',
@@ -232,4 +238,20 @@ describe('a step', () => {
       ]);
     }
   });
+});
+
+it('a state that is restored at any entry of an escalation folds as the running one', () => {
+  const receivers = [receiver('team'), person('ana', 4 * MINUTE), person('ben'), person('cy')];
+  const model = onCall({ ...policy(['cy', 'ben', 'ana'], ['team', 'primary']), receivers });
+  const desk = deskOf(model).answers('cy', 503, 503).answers('ben', 503, 503).push(B).push(A);
+  ack(ack(desk, B, 'ana', 2 * MINUTE), A)
+    .at('4:00')
+    .config(model)
+    .answers('ben', 400);
+  end(desk.at('14:00'), B).config(onCall({ route: route(), escalations: [] }));
+  const { log, state } = end(desk, A).at('20:00');
+  for (let from = 1; from < log.length; from++) {
+    const restored = reloaded(fold(log.slice(0, from)).state);
+    expect(pageBytes(fold(log, from, restored).state)).toEqual(pageBytes(state));
+  }
 });
