@@ -46,7 +46,11 @@ it('from-graphite.md fires alerts from carbon, from HTTP and from a poll', async
   });
   await page.follow('Write checks');
   await page.follow('Send the carbon stream');
-  await page.lists('root.free_percent is down to 4 %', 'data.free_percent is down to 7 %', '8% of requests fail in eu');
+  await page.lists(
+    'root.free_percent is down to 4 %',
+    'data.free_percent is down to 7 %',
+    '8% of requests fail in eu',
+  );
   expect(await page.follow('Poll Graphite')).not.toContain('warning');
   await page.lists('TrafficLow');
 });

@@ -62,6 +62,7 @@ describe('aliases', () => {
       'members list',
       'alert ls',
       'silence ls',
+      'definition ls',
       'config log',
       'snapshot ls',
     ]);

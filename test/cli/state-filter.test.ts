@@ -94,7 +94,7 @@ describe('tocsin snapshot show', () => {
   });
 
   it.each([
-    [['--table', 'alert'], /there is no table "alert"\. Write some of config, .*alerts, groups/],
+    [['--table', 'alert'], /there is no table "alert"\. Write some of config, .*alerts, .*groups/],
     [['--table', ''], /there is no table ""/],
     [['--table', 'alerts,series', '--where', 'Disk'], /series has none; these have: breaches, /],
     [['--where', '{'], /this brace is not closed/],

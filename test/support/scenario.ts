@@ -536,6 +536,8 @@ function transitionText(transition: Transition): string {
     case 'leader':
     case 'lost':
       return `${transition.kind} ${transition.node}`;
+    case 'poll':
+    case 'pollers':
     case 'gap':
     case 'config':
     case 'admin':

@@ -187,6 +187,11 @@ describe('while members of an earlier build may be in the cluster', () => {
     );
   });
 
+  const KINDS_OF_8 = [
+    ...['evaluation', 'ping', 'schedule', 'pollers', 'polls'],
+    ...['ack', 'unack', 'override', 'cancelOverride', 'linkKey', 'digest'],
+  ];
+
   it('with version 3 nothing is written that needs version 4', () => {
     fc.assert(
       fc.property(batches, ({ commands }: Batch) => {
@@ -200,7 +205,7 @@ describe('while members of an earlier build may be in the cluster', () => {
           routeLabels: undefined,
           updatedAt: undefined,
         };
-        const news = new Set(['imported', 'forgetSeries', 'lost', 'room']);
+        const news = new Set(['imported', 'forgetSeries', 'lost', 'room', ...KINDS_OF_8]);
         const known = commands.filter(({ kind }) => !news.has(kind));
         expect(readable.map((each) => ({ ...each, ...later }))).toEqual(
           known.map((each) => ({ ...each, ...later })),
@@ -211,7 +216,9 @@ describe('while members of an earlier build may be in the cluster', () => {
   });
 
   const before8 = (commands: readonly Command[]): readonly Command[] =>
-    commands.map((each) => without(each, ['routeLabels', 'updatedAt']));
+    commands
+      .filter(({ kind }) => !KINDS_OF_8.includes(kind))
+      .map((each) => without(each, ['routeLabels', 'updatedAt']));
 
   it('with version 4 nothing is written that needs version 5', () => {
     fc.assert(

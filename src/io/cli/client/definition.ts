@@ -28,7 +28,7 @@ interface ListFlags extends NodeFlags {
 
 export function definitionCommand(io: CommandIo): Command {
   const command = new Command('definition')
-    .description('list the checks, heartbeats, monitors, receivers and time intervals')
+    .description('show the checks, heartbeats, monitors, receivers and time intervals')
     .addHelpText('after', HELP);
   const list = command
     .command('ls')
