@@ -24,6 +24,7 @@ const COMMAND: ApplyConfig = {
   config: config({
     route: { ...route({}), routes: many(300, branch) },
     checks: many(1_000, (name) => check({ name, series: `${name}.*` })),
+    ackTimeoutMs: 60_000,
   }),
 };
 

@@ -16,8 +16,6 @@ const ITEMS_PER_PART = 256;
 /** A list, of which each part is serialized. */
 type Parts = readonly Uint8Array[];
 
-type Lists = Omit<Config, 'resolveTimeoutMs' | 'route'>;
-
 /** Without its children. They follow it in the list, and name its place there. */
 interface ListedRoute {
   readonly route: Route;
@@ -27,32 +25,36 @@ interface ListedRoute {
 export interface ConfigInParts {
   readonly command: Omit<ApplyConfig, 'config'>;
   readonly fields: EncodedConfig['fields'];
-  readonly resolveTimeoutMs: number;
+  /** The fields that are no lists, such as durations. */
+  readonly values: Readonly<Record<string, unknown>>;
   readonly routes: Parts;
   readonly lists: readonly (readonly [name: string, items: Parts])[];
 }
 
 export function inParts({ config: given, ...command }: ApplyConfig): ConfigInParts {
   const { config, fields } = encodeConfig(given);
-  const { resolveTimeoutMs, route, ...lists } = config;
+  const { route, ...rest } = config;
+  const others = Object.entries<unknown>(rest);
   return {
     command,
     fields,
-    resolveTimeoutMs,
+    values: Object.fromEntries(others.filter(([, value]) => !Array.isArray(value))),
     routes: partsOf(listed(route, -1, [])),
-    lists: Object.entries<readonly unknown[]>(lists).map(([name, items]) => [name, partsOf(items)]),
+    lists: others.flatMap(([name, value]) =>
+      Array.isArray(value) ? [[name, partsOf(value)] as const] : [],
+    ),
   };
 }
 
 export function* fromParts(parts: ConfigInParts): Steps<ApplyConfig> {
-  const { command, fields, resolveTimeoutMs } = parts;
+  const { command, fields, values } = parts;
   const routes = (yield* itemsOf(parts.routes)) as readonly ListedRoute[];
   for (const { route, parent } of routes)
     (routes[parent]?.route.routes as Route[] | undefined)?.push(route);
   const lists: Record<string, readonly unknown[]> = {};
   for (const [name, items] of parts.lists) lists[name] = yield* itemsOf(items);
   const { route } = routes[0] as ListedRoute;
-  const config = { resolveTimeoutMs, route, ...(lists as Lists) };
+  const config = { ...values, route, ...lists } as Config;
   return { ...command, config: keepEncoded({ config, fields }) };
 }
 
