@@ -15,7 +15,7 @@ import { countsInSteps } from '../src/io/metrics/state-counts.ts';
 import { templateDataInSteps } from '../src/io/notify/template-data.ts';
 import { webhookPayload } from '../src/io/notify/webhook/payload.ts';
 import { decide } from '../src/projections/decide.ts';
-import { notifiedAlert } from '../src/projections/alerts/flushes.ts';
+import { notifiedAlert } from '../src/projections/notifications/contents.ts';
 import { INITIAL_STATE } from '../src/projections/initial.ts';
 import { Projection } from '../src/projections/projection.ts';
 import type { NotifiedAlert } from '../src/projections/state.ts';

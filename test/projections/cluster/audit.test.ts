@@ -188,8 +188,17 @@ describe('while members of an earlier build may be in the cluster', () => {
   });
 
   const KINDS_OF_8 = [
-    ...['evaluation', 'ping', 'schedule', 'pollers', 'polls'],
-    ...['ack', 'unack', 'override', 'cancelOverride', 'linkKey', 'digest'],
+    'evaluation',
+    'ping',
+    'schedule',
+    'pollers',
+    'polls',
+    'ack',
+    'unack',
+    'override',
+    'cancelOverride',
+    'linkKey',
+    'digest',
   ];
 
   it('with version 3 nothing is written that needs version 4', () => {
