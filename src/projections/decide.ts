@@ -37,7 +37,7 @@ import type { UncertainDelivery, Group, State, LastNotified } from './state.ts';
 import type { Steps } from './store/steps.ts';
 import { Suppressions } from './suppressors/suppressions.ts';
 import { get } from './store/table.ts';
-import { someDue } from './store/timers.ts';
+import { oldestDue, someDue } from './store/timers.ts';
 
 export interface DecideOptions {
   readonly localTimeIn: LocalTimeIn;
@@ -62,9 +62,13 @@ export function* decide(
   now: number,
   options: DecideOptions,
 ): Steps<readonly Flush[]> {
-  const due = someDue(state.flushTimers, options.dueBy ?? now, options.groupsMax).filter(
-    ({ key }) => integrationOfTimer(key) === null,
-  );
+  // Steps have a time to keep, so none may wait for the whole of a backlog.
+  const escalates = state.config?.command.config.escalations !== undefined;
+  const due = (escalates ? oldestDue : someDue)(
+    state.flushTimers,
+    options.dueBy ?? now,
+    options.groupsMax,
+  ).filter(({ key }) => integrationOfTimer(key) === null);
   // A tick also takes the steps that are due, so a group is decided once.
   const timers = new Map(due.map(({ key }) => [groupOfTimer(key), key]));
   const isTickDue = (key: string): boolean =>

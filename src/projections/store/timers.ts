@@ -151,6 +151,21 @@ export function someDue(timers: Timers, now: number, countMax: number): readonly
   return due.sort(byTimeThenKey).slice(0, countMax);
 }
 
+/** The first span after the earliest timer that {@link oldestDue} searches. */
+const FIRST_SPAN_MS = 64;
+
+/**
+ * As {@link someDue}, but from a span after the earliest timer that is little longer than it must be. So a backlog delays all
+ * timers alike, at the cost of several searches.
+ */
+export function oldestDue(timers: Timers, now: number, countMax: number): readonly Timer[] {
+  for (let spanMs = FIRST_SPAN_MS; ; spanMs *= 4) {
+    const until = Math.min(now, nextTimer(timers) + spanMs);
+    const due = someDue(timers, until, countMax);
+    if (due.length >= countMax || until === now) return due;
+  }
+}
+
 /** Whether a timer has `at <= now`. Reads no page while all timers are of later minutes. */
 export function hasDue(timers: Timers, now: number): boolean {
   if (!earliest.has(timers) && firstMinute(timers) * MINUTE_MS > now) return false;

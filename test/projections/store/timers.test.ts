@@ -9,6 +9,7 @@ import {
   dueTimers,
   hasDue,
   nextTimer,
+  oldestDue,
   type Timer,
   type Timers,
 } from '../../../src/projections/store/timers.ts';
@@ -90,3 +91,11 @@ function withoutTimer(list: readonly Timer[], name: string, time: number): reado
 function sorted(list: readonly Timer[]): readonly Timer[] {
   return list.toSorted((a, b) => a.at - b.at || (a.key < b.key ? -1 : 1));
 }
+
+it('a backlog within one minute is taken from its beginning', () => {
+  const changes = Array.from({ length: 5_000 }, (_, i) => ({ key: `k${i}`, at: 1 + i, set: true }));
+  const timers = changedTimers({}, changes);
+  expect(Math.max(...oldestDue(timers, 6_000, 200).map(({ at }) => at))).toBeLessThan(300);
+  expect(oldestDue(timers, 100, 200)).toHaveLength(100);
+  expect(oldestDue({}, 100, 200)).toEqual([]);
+});
