@@ -58,7 +58,7 @@ monitors:${items(PROBES, (i) => `name: probe${i}, poll_from: any, ${kinds[i % ki
 
 /** Pings evenly for one interval of the probes; returns how many got 200. */
 async function ping({ members }: Cluster, everySeconds: number): Promise<number> {
-  const agent = new http.Agent({ keepAlive: true, maxSockets: 64 });
+  const agent = new http.Agent({ keepAlive: true, maxSockets: 256 });
   const answers: Promise<boolean>[] = [];
   const startMs = performance.now();
   for (let ms = 0; ms < INTERVAL_MS; ms = performance.now() - startMs) {

@@ -2,7 +2,7 @@
 
 import { request } from 'node:http';
 import { gzipSync } from 'node:zlib';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { labelValue } from '../../src/commands/labels.ts';
 import { OPEN } from '../../src/io/http/auth/web-settings.ts';
 import type { HttpOptions } from '../../src/io/http/modules.ts';
@@ -49,6 +49,18 @@ describe('a ping', () => {
       expect(answer.headers.get('cache-control')).toBe('no-store');
     }
     expect((await desk.get('/ops/ping/backup')).text).toBe('OK');
+  });
+
+  it('waits for an instant that it shares with others where there are many heartbeats', async () => {
+    const heartbeats = Array.from({ length: 1_000 }, (_, i) => heartbeat({ name: `job${i}` }));
+    const desk = await openDesk({}, { heartbeats }, 8);
+    const after = vi.spyOn(desk.clock, 'after');
+    const answer = desk.get('/ping/job7');
+    await vi.waitUntil(() => after.mock.calls.some(([ms]) => ms <= 500), 60_000);
+    expect(heartbeatStatus(desk.node.view().state, 'job7')?.state).toBe('new');
+    desk.clock.advance(500);
+    expect((await answer).text).toBe('OK');
+    expect(heartbeatStatus(desk.node.view().state, 'job7')?.state).toBe('up');
   });
 
   it('gives a reading for a success after a start, and none for a failure', async () => {

@@ -29,6 +29,9 @@ import { observeCommands } from './tocsin/observations.ts';
 /** Enough for the characters that are kept, in any encoding. */
 const HEAD_BYTES = 8_192;
 
+/** An entry costs far more than a ping, so the pings of many heartbeats wait for a common instant and share one. */
+const GATHER = { fromHeartbeats: 1_000, ms: 500 } as const;
+
 const PATHS = ['/:heartbeat', '/:heartbeat/:signal'];
 
 /**
@@ -59,21 +62,38 @@ function decoded(text: string): string {
 
 export function pingRoutes(modules: HttpModules): Hono<HttpEnv> {
   const app = new Hono<HttpEnv>();
+  const gathered = gathering(modules);
   app.use((c, next) => {
     c.header('Cache-Control', 'no-store');
     if (c.get('ping')?.isKey !== true) return ownPages(c, next);
     c.header('Access-Control-Allow-Origin', '*');
     return next();
   });
-  app.on(['GET', 'POST'], PATHS, (c) => ping(c, modules));
+  app.on(['GET', 'POST'], PATHS, (c) => ping(c, modules, gathered));
   onlyMethods(app, Object.fromEntries(PATHS.map((path) => [path, 'GET, HEAD, POST'])));
   app.all('/*', (c) => problem(c, 404, UNKNOWN_SIGNAL));
   return app;
 }
 
+/** The result waits for the next such instant of log time, which is the same on all members. */
+function gathering({ clock, node }: HttpModules): () => Promise<void> {
+  let next: Promise<void> | null = null;
+  return () =>
+    (next ??= new Promise((resolve) => {
+      clock.after(GATHER.ms - (node.time().at % GATHER.ms), () => {
+        next = null;
+        resolve();
+      });
+    }));
+}
+
 const UNKNOWN_SIGNAL = `write /ping/NAME-OR-KEY, alone or with /start, /fail, /log or an exit status from 0 to ${EXIT_STATUS_MAX}`;
 
-async function ping(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {
+async function ping(
+  c: Context<HttpEnv>,
+  modules: HttpModules,
+  gathered: () => Promise<void>,
+): Promise<Response> {
   const { counters, node } = modules;
   const heartbeat = c.get('ping')?.heartbeat ?? null;
   if (heartbeat === null) return unknownHeartbeat(c, modules);
@@ -83,6 +103,7 @@ async function ping(c: Context<HttpEnv>, modules: HttpModules): Promise<Response
   const head = await headOfBody(c);
   const output = signal.signal === 'fail' ? outputOf(textOf(c, head)) : '';
   const command: Ping = { kind: 'ping', heartbeat, ...signal, output };
+  if (heartbeatsOf(node.view().state).size >= GATHER.fromHeartbeats) await gathered();
   const result = await node.propose([command]);
   if (!result.ok) return refused(c, result);
   const { state } = node.view();
