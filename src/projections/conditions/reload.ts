@@ -227,10 +227,10 @@ export class ConditionsReload {
       const name = labelValue(labels, 'series');
       const id = tx.series.ids.get(name);
       const plain = id === undefined || alert.phase === 'clear' ? [] : watchers(tx, id);
-      const heir = plain.find((each) => sameLabels(alertLabels(each.check, name), labels));
+      const next = plain.find((each) => sameLabels(alertLabels(each.check, name), labels));
       const isFiring = alert.phase === 'firing';
-      if (id !== undefined && heir !== undefined && (isFiring || alert.isInBreach)) {
-        adoptBreach(tx, id, heir, { isFiring, since: alert.since, value: alert.value });
+      if (id !== undefined && next !== undefined && (isFiring || alert.isInBreach)) {
+        adoptBreach(tx, id, next, { isFiring, since: alert.since, value: alert.value });
       } else {
         endLevel(tx, check, labels, alert, 'check changed');
       }
