@@ -18,6 +18,7 @@ import { adminSchema, type Admin } from './admin.ts';
 import { pushAlertsSchema, type PushAlerts } from './alerts.ts';
 import { applyConfigSchema, type ApplyConfig } from './config.ts';
 import { digestSchema, flushSchema, type Digest, type Flush } from './decisions.ts';
+import { defineSchema, type Define } from './definitions.ts';
 import { attemptSchema, outcomeSchema, type Attempt, type Outcome } from './delivery.ts';
 import { evaluationSchema, type Evaluation } from './evaluation.ts';
 import { pingSchema, scheduleSchema, type Ping, type Schedule } from './heartbeats.ts';
@@ -57,6 +58,7 @@ export type Command =
   | Observe
   | PushAlerts
   | ApplyConfig
+  | Define
   | SetSilence
   | ExpireSilence
   | Flush
@@ -169,6 +171,7 @@ const FAMILIES: { readonly [K in CommandKind]: Family } = {
   linkKey: { tag: 27, version: 1, schema: linkKeySchema, upcasters: [] },
   override: { tag: 28, version: 1, schema: overrideSchema, upcasters: [] },
   cancelOverride: { tag: 29, version: 1, schema: cancelOverrideSchema, upcasters: [] },
+  define: { tag: 31, version: 1, schema: defineSchema, upcasters: [] },
 };
 
 export const COMMAND_KINDS = Object.keys(FAMILIES) as readonly CommandKind[];

@@ -105,7 +105,7 @@ export type Integration = TypeOf<typeof integrationSchema>;
 /** Receivers and people together. */
 export const RECEIVERS_MAX = 16_384;
 
-const receiverSchema = record(
+export const receiverSchema = record(
   {
     name,
     integrations: list(integrationSchema, LIMITS.integrationsPerReceiver),
@@ -149,14 +149,14 @@ const intervalPartSchema = record({
   zone: name,
 });
 
-const timeIntervalSchema = record({ name, parts: list(intervalPartSchema, 1_024) });
+export const timeIntervalSchema = record({ name, parts: list(intervalPartSchema, 1_024) });
 
 export type IntervalPart = TypeOf<typeof intervalPartSchema>;
 export type TimeInterval = TypeOf<typeof timeIntervalSchema>;
 
 export type Condition = TypeOf<typeof conditionSchema>;
 
-const checkSchema = record({
+export const checkSchema = record({
   name,
   /** A Graphite glob, with `name;tag=value` for tagged series. */
   series: text(LIMITS.seriesName),
@@ -169,7 +169,7 @@ const checkSchema = record({
 
 export type Check = TypeOf<typeof checkSchema>;
 
-const monitorSchema = record(
+export const monitorSchema = record(
   {
     name,
     type: oneOf(['http', 'graphite', 'host', 'prometheus', 'tcp']),

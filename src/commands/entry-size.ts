@@ -75,6 +75,17 @@ function estimatedBytes(command: Command): number {
         ruleGroupBytes(command.config) +
         (command.templates ?? []).reduce((sum, { text }) => sum + text.length, 4_096)
       );
+    case 'define':
+      // The model repeats the text, and a receiver has the defaults of each integration.
+      return command.changes.reduce(
+        (sum, { definition, name }) =>
+          sum +
+          512 +
+          mostBytes([name, definition?.attachment ?? '']) +
+          2 * mostBytes([definition?.text ?? '']) +
+          mostBytes(definition?.model.receivers?.integrations.map((each) => each.settings) ?? []),
+        512,
+      );
     case 'flush':
       return (
         18 * (command.firing.length + command.resolved.length) +

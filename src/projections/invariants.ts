@@ -192,7 +192,8 @@ export function checkTimers(state: State): void {
     const series = Number(key.split(':')[2]);
     const isWatched = rowAt(state.seen, series) !== undefined;
     const wasForgotten = rowAt(state.generations, series) !== undefined;
-    if (isWatched || wasForgotten) fold.takeAny(key);
+    const mayBeOfDefinition = state.facts.defineRequests !== undefined;
+    if (isWatched || wasForgotten || mayBeOfDefinition) fold.takeAny(key);
   }
   for (const left of [fold, attempts, schedules, flushes]) left.expectNone();
 }

@@ -16,6 +16,7 @@ import { expressionChecksOf } from './conditions/compiled-checks.ts';
 import { instanceDue, judgeInstances } from './conditions/named-instances.ts';
 import { trackDue } from './conditions/tracks.ts';
 import { applyConfig } from './config/config.ts';
+import { define } from './definitions/define.ts';
 import {
   countCheckAlerts,
   deferredCount,
@@ -266,6 +267,9 @@ function* reduce(
     case 'config':
       yield* applyConfig(tx, command);
       yield* reloadPolls(tx);
+      return;
+    case 'define':
+      yield* define(tx, command);
       return;
     case 'lead':
       yield* postpone(tx, resumeListening(tx, command));

@@ -169,6 +169,8 @@ export const RULES = {
   ackLinks: { since: 8, kind: 'linkKey' },
   /** The leader decides the end of a digest's window. */
   digests: { since: 8, kind: 'digest' },
+  /** The API defines checks, heartbeats, monitors, receivers and time intervals, in the table `definitions`. */
+  definitions: { since: 8, kind: 'define' },
   /** Groups escalate, and receivers make promises of delivery. */
   onCall: {
     since: 8,

@@ -12,6 +12,7 @@ import { ALERTS } from './tables/alerts.ts';
 import { AUDIT } from './tables/audit.ts';
 import { INSTANCES, TRACKS } from './tables/conditions.ts';
 import { CONFIG } from './tables/config.ts';
+import { DEFINITIONS } from './tables/definitions.ts';
 import { DIGESTS } from './tables/digests.ts';
 import { FACTS } from './tables/facts.ts';
 import { GENERATIONS } from './tables/generations.ts';
@@ -35,6 +36,7 @@ import { WITHHELD } from './tables/withheld.ts';
 
 export const TABLES = {
   config: CONFIG,
+  definitions: DEFINITIONS,
   facts: FACTS,
   reducers: REDUCERS,
   series: SERIES,

@@ -216,6 +216,25 @@ export class Transaction {
     return this.#writtenIn(pages).over(rowsOf(this.base[pages] as Pages<NumberedRow<Name>>));
   }
 
+  /** As {@link rows}, but only those with these ids; all for null. */
+  *rowsAmong<Name extends NumberedName>(
+    pages: Name,
+    ids: readonly number[] | null,
+  ): Generator<readonly [id: number, row: NumberedRow<Name>] | undefined> {
+    if (ids === null) return yield* this.rows(pages);
+    for (const id of ids) {
+      const row = this.rowAt(pages, id);
+      yield row === undefined ? undefined : [id, row];
+    }
+  }
+
+  /** The rows that this entry has written; null for a removed one. */
+  writtenRows<Name extends NumberedName>(
+    pages: Name,
+  ): Iterable<readonly [id: number, row: NumberedRow<Name> | null]> {
+    return this.#writtenIn(pages);
+  }
+
   setTimer(timers: TimersName, key: string, at: number): void {
     this.#changesOf(timers).push({ key, at, set: true });
   }

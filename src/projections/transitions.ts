@@ -12,6 +12,7 @@ import type { Admin } from '../commands/admin.ts';
 import type { Command } from '../commands/command.ts';
 import type { Check, Config } from '../commands/config.ts';
 import type { Flush, Reason } from '../commands/decisions.ts';
+import type { DefinitionKind } from '../commands/definitions.ts';
 import type { Outcome } from '../commands/delivery.ts';
 import type { Ping } from '../commands/heartbeats.ts';
 import type { Lost } from '../commands/losses.ts';
@@ -26,6 +27,7 @@ export type Transition =
   | LeaderBegan
   | ListeningGap
   | ConfigApplied
+  | DefinitionChanged
   | Admin
   | SilenceSet
   | SilenceEnded
@@ -78,6 +80,15 @@ interface ConfigApplied {
   readonly kind: 'config';
   readonly origin: string;
   readonly config: Config;
+  readonly actor: Actor | null;
+}
+
+interface DefinitionChanged {
+  readonly kind: 'definition';
+  readonly of: DefinitionKind;
+  readonly name: string;
+  /** `taken over`: a reload has made it the file's. */
+  readonly change: 'created' | 'changed' | 'deleted' | 'taken over';
   readonly actor: Actor | null;
 }
 

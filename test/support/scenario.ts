@@ -493,6 +493,8 @@ function nameOf({ labels }: { readonly labels: readonly string[] }): string {
 
 function transitionText(transition: Transition): string {
   switch (transition.kind) {
+    case 'definition':
+      return `${transition.of}/${transition.name} ${transition.change}`;
     case 'breach':
       return `breach ${transition.check.name} ${transition.series}=${transition.value}`;
     case 'recovered':

@@ -243,6 +243,13 @@ function* leavingMembers(tx: Transaction, group: Group, command: Flush): Steps<r
 function isForOtherIntegrations(tx: Transaction, group: Group, command: Flush): boolean {
   const { receiver } = group;
   const { at, command: applied } = configOf(tx);
+  // A definition restarts no tick at all.
+  if ((applied.config.defined?.at ?? 0) >= command.tick) {
+    const isGone = ({ integration }: Flush['verdicts'][number]): boolean =>
+      receiverOfKey(integration) === receiver &&
+      recipientOf(applied.config, integration) === undefined;
+    if (command.verdicts.some(isGone)) return true;
+  }
   if (at !== command.tick || command.isOffTick === true || group.alerts.length === 0) return false;
   const integrations = integrationsOf(routingOf(applied.config), receiver);
   const isInUse = usesOnCall(applied.config, group);

@@ -296,7 +296,21 @@ export function* removeDeparted(
   else tx.put('groups', key, withPart(forgotten(group, left), 'departed', departed));
 }
 
-function removeGroup(tx: Transaction, key: string, group: Group): void {
+/** The group without these alerts. What was notified of them is forgotten, except for `awaited`. */
+export function withoutMembers(
+  group: Group,
+  members: readonly string[],
+  awaited: readonly string[],
+): Group {
+  const [left, kept] = [new Set(members), new Set(awaited)];
+  return {
+    ...forgotten(group, new Set(members.filter((each) => !kept.has(each)))),
+    alerts: group.alerts.filter((each) => !left.has(each)),
+    leaving: group.leaving.filter((each) => !left.has(each)),
+  };
+}
+
+export function removeGroup(tx: Transaction, key: string, group: Group): void {
   tx.clearTimer('flushTimers', key, group.nextFlush);
   moveOffTick(tx, key, withoutEscalation(tx, key, group, 'resolved'), undefined);
   tx.remove('groups', key);

@@ -16,6 +16,7 @@ import { replaceNotification } from '../notifications/notifications.ts';
 import {
   configOf,
   groupOf,
+  routeAt,
   routesOf,
   routingOf,
   type GroupIdentity,
@@ -32,7 +33,7 @@ import type { Transaction } from '../transaction.ts';
 import type { GivenUp } from '../transitions.ts';
 
 /** Why the owed notifications of a removed group are not sent. */
-const RELOAD: GivenUp = { cause: 'reload', replacedBy: null };
+export const RELOAD: GivenUp = { cause: 'reload', replacedBy: null };
 
 /** Routes every alert that fires, or whose end is not notified yet, by the new tree. */
 export function* regroup(tx: Transaction, routing: Routing): Steps<void> {
@@ -164,7 +165,7 @@ function* keepForEnds(tx: Transaction, key: string, old: Group): Steps<boolean> 
     awaitsEnds(tx, old, each) || old.held?.[each] !== undefined;
   const before = routingOf((tx.base.config ?? configOf(tx)).command.config);
   const formerIntervalMs =
-    old.formerIntervalMs ?? (before.nodes[old.route] ?? before.root).route.groupIntervalMs;
+    old.formerIntervalMs ?? (routeAt(before, old.route) ?? before.root).route.groupIntervalMs;
   const uncertain = filtered(doubts, waits);
   const kept: Group = {
     ...rest,

@@ -25,6 +25,7 @@ export interface CompiledExpressionCheck {
 export type Feed = readonly [compiled: CompiledExpressionCheck, input: number];
 
 export interface ExpressionChecks {
+  readonly checks: readonly ExpressionCheck[];
   /** In the order of the configuration. */
   readonly byId: ReadonlyMap<number, CompiledExpressionCheck>;
   readonly feedsOf: (series: string) => readonly Feed[];
@@ -32,7 +33,7 @@ export interface ExpressionChecks {
 
 export type Configured = Pick<State, 'config' | 'facts'>;
 
-const NONE: ExpressionChecks = { byId: new Map(), feedsOf: () => [] };
+const NONE: ExpressionChecks = { checks: [], byId: new Map(), feedsOf: () => [] };
 const cache = new WeakMap<AppliedConfig, ExpressionChecks>();
 
 /** What makes a check the same one after a reload: all that decides the labels of its alerts. */
@@ -71,11 +72,13 @@ function* compiledAll(
   before: ExpressionChecks,
 ): Steps<ExpressionChecks> {
   if (checks === undefined) return NONE;
+  if (checks === before.checks) return before;
   const byId = new Map<number, CompiledExpressionCheck>();
   const index = new GlobIndex();
   const feeds: Feed[] = [];
+  const idsBefore = new Map([...before.byId.values()].map(({ check, id }) => [check, id]));
   for (const check of checks) {
-    const id = checkIds[expressionCheckKey(check)] ?? -1 - byId.size;
+    const id = idsBefore.get(check) ?? checkIds[expressionCheckKey(check)] ?? -1 - byId.size;
     const known = before.byId.get(id);
     const isSame = known !== undefined && isSameData(known.check, check);
     const compiled = isSame ? known : compiledCheck(id, check);
@@ -87,7 +90,7 @@ function* compiledAll(
   }
   const feedsOf = (series: string): readonly Feed[] =>
     index.matching(series).map((position) => feeds[position] as Feed);
-  return { byId, feedsOf };
+  return { checks, byId, feedsOf };
 }
 
 function compiledCheck(id: number, check: ExpressionCheck): CompiledExpressionCheck {
@@ -100,6 +103,7 @@ function compiledCheck(id: number, check: ExpressionCheck): CompiledExpressionCh
 
 /** Not by their JSON: keys have another order in a snapshot than in the log, and members would disagree. */
 export function isSameData(a: unknown, b: unknown): boolean {
+  if (a === b) return true;
   if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null) return a === b;
   const pairs = Object.entries(a);
   return (

@@ -14,8 +14,15 @@ import { gapsSince, listeningTime } from '../series/gaps.ts';
 import { seriesName } from '../series/series-ids.ts';
 import { adoptBreach, intern, watchers } from '../series/series.ts';
 import { LargeMap } from '../store/large-map.ts';
+import { EMPTY_LIST, itemsOf } from '../store/sorted-list.ts';
 import type { Steps } from '../store/steps.ts';
-import { newInstance, type Instance, type LevelAlert, type Track } from '../tables/conditions.ts';
+import {
+  newInstance,
+  type Instance,
+  type LevelAlert,
+  type NamedInstance,
+  type Track,
+} from '../tables/conditions.ts';
 import type { Breach } from '../tables/series.ts';
 import type { Transaction } from '../transaction.ts';
 import {
@@ -29,7 +36,7 @@ import {
 import { silentSince } from './evaluation.ts';
 import { clearTimerOf, instanceTimer, trackTimer } from './instance-timers.ts';
 import { endLevel, labelsOf, lowestBits, QUIET, raiseLevel, type Subject } from './levels.ts';
-import { ensureInstance, subjectOf } from './named-instances.ts';
+import { ensureInstance, instanceKey, subjectOf } from './named-instances.ts';
 import { startTrack, subjectOfSeries } from './tracks.ts';
 import { emptySamples } from './windows.ts';
 
@@ -46,6 +53,8 @@ export class ConditionsReload {
   readonly #tx: Transaction;
   readonly #before: ExpressionChecks;
   readonly #after: ExpressionChecks;
+  /** The series of the checks that differ; null where all are read. */
+  readonly #series: readonly number[] | null;
   /** The new and the changed checks. */
   readonly #started: readonly CompiledExpressionCheck[];
   readonly #startedNames: ReadonlySet<string>;
@@ -54,8 +63,14 @@ export class ConditionsReload {
   readonly #orphans = new LargeMap<string, Orphan>();
   readonly #earlierInstances = new LargeMap<string, Instance>();
 
-  constructor(tx: Transaction, before: ExpressionChecks, after: ExpressionChecks) {
+  constructor(
+    tx: Transaction,
+    before: ExpressionChecks,
+    after: ExpressionChecks,
+    series: readonly number[] | null = null,
+  ) {
     this.#tx = tx;
+    this.#series = series;
     this.#before = before;
     this.#after = after;
     this.#started = [...after.byId.values()].filter(({ id }) => !this.#isUnchanged(id));
@@ -117,7 +132,7 @@ export class ConditionsReload {
 
   *#stopInstances(): Steps<void> {
     const tx = this.#tx;
-    for (const entry of tx.walk('instances')) {
+    for (const entry of this.#series === null ? tx.walk('instances') : this.#changedInstances()) {
       yield* tx.pauseAmong('foldTimers');
       if (entry === undefined || this.#isUnchanged(entry[1].checkId)) continue;
       const [key, row] = entry;
@@ -128,9 +143,21 @@ export class ConditionsReload {
     }
   }
 
+  *#changedInstances(): Generator<readonly [string, NamedInstance] | undefined> {
+    for (const { check, id } of this.#before.byId.values()) {
+      if (!check.isNamed || this.#isUnchanged(id)) continue;
+      const shared = instanceKey(id, []);
+      const listed = this.#tx.get('instances', shared)?.instances ?? EMPTY_LIST;
+      for (const key of [shared, ...itemsOf(listed)]) {
+        const row = this.#tx.get('instances', key);
+        yield row === undefined ? undefined : [key, row];
+      }
+    }
+  }
+
   *#stopTracks(): Steps<void> {
     const tx = this.#tx;
-    for (const row of tx.rows('tracks')) {
+    for (const row of tx.rowsAmong('tracks', this.#series)) {
       yield* tx.pauseAmong('foldTimers');
       if (row === undefined) continue;
       const [id, tracks] = row;
@@ -144,7 +171,7 @@ export class ConditionsReload {
 
   *#startTracks(): Steps<void> {
     const tx = this.#tx;
-    for (const row of tx.rows('series')) {
+    for (const row of tx.rowsAmong('series', this.#series)) {
       yield* tx.pauseAmong('foldTimers');
       if (row === undefined) continue;
       const [id, name] = row;

@@ -15,6 +15,9 @@ import {
   expressionChecksOf,
 } from '../conditions/compiled-checks.ts';
 import { ConditionsReload } from '../conditions/reload.ts';
+import { fileConfigOf } from '../definitions/lists.ts';
+import { refusalOfFile } from '../definitions/refusals.ts';
+import { definitionsOf, withDefinitions } from '../definitions/take-over.ts';
 import { heartbeatsOf } from '../heartbeats/definitions.ts';
 import { endHeartbeats, reloadHeartbeats } from '../heartbeats/heartbeats.ts';
 import { checkKey, checksOf, recompileChecks, type Checks } from '../match/checks.ts';
@@ -31,18 +34,18 @@ import type { Transaction } from '../transaction.ts';
 
 /** Folds a configuration that was applied, in steps: it may concern every series and every alert. */
 export function* applyConfig(tx: Transaction, command: ApplyConfig): Steps<void> {
+  const { actor, origin, source, externalUrl, limits, routeLabels, templates } = command;
+  const file = fileConfigOf(command.config);
+  const why = yield* refusalOfFile(definitionsOf(tx), file);
+  if (why !== null) return tx.note({ kind: 'ignored', command: 'config', subject: origin, why });
   const before = checksOf(tx.config, tx.facts);
   const expressionsBefore = expressionChecksOf(tx);
   const heartbeatsBefore = heartbeatsOf(tx);
   const rulesBefore = ruleIndexOf(tx);
-  tx.facts = yield* withCheckIds(
-    tx.facts,
-    keysOfChecks(command.config),
-    hasRule(tx, 'stateLimits'),
-  );
-  const { actor, origin, source, externalUrl, config, limits, routeLabels, templates } = command;
   audit(tx, { action: 'applyConfig', subject: origin, actor });
-  tx.note({ kind: 'config', origin, config, actor: actor ?? null });
+  tx.note({ kind: 'config', origin, config: file, actor: actor ?? null });
+  const config = yield* withDefinitions(tx, file);
+  tx.facts = yield* withCheckIds(tx.facts, keysOfChecks(config), hasRule(tx, 'stateLimits'));
   const last = tx.config;
   const applied = {
     origin,
@@ -95,12 +98,14 @@ function* withCheckIds(facts: Facts, keys: Iterable<string>, forgetsGone: boolea
   return { ...facts, checkIds, nextCheckId };
 }
 
-function* dropUnwatched(
+/** Ends the breaches of checks that no longer watch their series, among `ids` or in all series. */
+export function* dropUnwatched(
   tx: Transaction,
   before: Checks,
   conditions: ConditionsReload,
+  ids: readonly number[] | null = null,
 ): Steps<void> {
-  for (const row of tx.rows('breaches')) {
+  for (const row of tx.rowsAmong('breaches', ids)) {
     yield* tx.pauseAmong('foldTimers');
     if (row === undefined) continue;
     const [series, breaches] = row;

@@ -88,8 +88,8 @@ export function heartbeatDue(tx: Transaction, name: string, timerAt: number): vo
 export function* reloadHeartbeats(
   tx: Transaction,
   before: ReadonlyMap<string, Heartbeat>,
+  all = heartbeatsOf(tx),
 ): Steps<void> {
-  const all = heartbeatsOf(tx);
   for (const [name, heartbeat] of all) {
     yield* tx.pauseAmong('foldTimers');
     const [last, row] = [before.get(name), tx.get('heartbeats', name)];

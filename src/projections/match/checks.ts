@@ -90,6 +90,7 @@ export function* recompileChecks(
 function* areCompiledIn({ all }: Checks, checks: readonly Check[]): Steps<boolean> {
   if (all.length !== checks.length) return false;
   for (const [i, { check }] of all.entries()) {
+    if (check === checks[i]) continue;
     if (JSON.stringify(check) !== JSON.stringify(checks[i])) return false;
     if (i % CHECKS_PER_STEP === CHECKS_PER_STEP - 1) yield;
   }
@@ -99,8 +100,14 @@ function* areCompiledIn({ all }: Checks, checks: readonly Check[]): Steps<boolea
 /** Reuses the parsed patterns of `known`, which are most of the work. */
 function* compileAll(config: AppliedConfig, facts: Facts, known: Checks): Steps<Checks> {
   const globs = new Map(known.all.map(({ glob }) => [glob.text, glob]));
+  const unchanged = new Map(known.all.map((each) => [each.check, each]));
   const all: CompiledCheck[] = [];
   for (const check of config.command.config.checks) {
+    const same = unchanged.get(check);
+    if (same !== undefined) {
+      all.push(same);
+      continue;
+    }
     const id = facts.checkIds[checkKey(check)];
     if (id === undefined)
       throw new Error(`check ${check.name} has no id: the fold gives one first`);

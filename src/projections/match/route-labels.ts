@@ -2,8 +2,9 @@
 
 import type { ApplyConfig } from '../../commands/config.ts';
 import { annotationsFromList, type Labels } from '../../commands/labels.ts';
-import { routingOf, type RouteNode } from './routing.ts';
+import { allRoutes, routeAt, routingOf, type RouteNode } from './routing.ts';
 import type { Notification } from '../state.ts';
+import type { DefinedRoute } from '../tables/config.ts';
 
 /**
  * The labels of the route and of those above it, as templates. A test has no group, and a reload
@@ -13,22 +14,24 @@ export function routeLabelsOf(
   command: Pick<ApplyConfig, 'config' | 'routeLabels'> | undefined,
   { group, groupText, receiver }: Pick<Notification, 'group' | 'groupText' | 'receiver'>,
 ): Labels {
-  if (command?.routeLabels === undefined) return [];
-  const { nodes, root } = routingOf(command.config);
+  if (command === undefined) return [];
+  const routing = routingOf(command.config);
+  const { routeLabels = [] } = command;
+  if (routeLabels.length + routing.defined.byIndex.size === 0) return [];
   const isOwn = (node: RouteNode | undefined): boolean =>
     node?.route.receiver === receiver && groupText.startsWith(`${node.key}:`);
   // The key of a group begins with the index of its route.
-  const named = nodes[Number.parseInt(group, 10)];
-  const { index } =
-    (isOwn(named) ? named : nodes.find(isOwn)) ??
-    nodes.find(({ route }) => route.receiver === receiver) ??
-    root;
-  const path = new Set<number>();
-  for (let node: RouteNode | undefined = root; node !== undefined;) {
-    path.add(node.index);
-    node = node.children.findLast((child) => child.index <= index);
-  }
+  const named = routeAt(routing, Number.parseInt(group, 10));
+  const found =
+    (isOwn(named) ? named : allRoutes(routing).find(isOwn)) ??
+    allRoutes(routing).find(({ route }) => route.receiver === receiver) ??
+    routing.root;
   // Parents come before their children, whose labels replace theirs.
-  const inherited = command.routeLabels.filter(({ route }) => path.has(route));
-  return annotationsFromList(inherited.flatMap(({ labels }) => labels));
+  const labelsOf = ({ index, parent, route }: RouteNode): readonly string[] => [
+    ...(parent === null ? [] : labelsOf(parent)),
+    ...((route as Partial<DefinedRoute>).labels ??
+      routeLabels.find((each) => each.route === index)?.labels ??
+      []),
+  ];
+  return annotationsFromList(labelsOf(found));
 }

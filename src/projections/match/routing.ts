@@ -6,6 +6,7 @@
  */
 
 import type { Config, Integration, Receiver, Route } from '../../commands/config.ts';
+import { definitionKey } from '../../commands/definitions.ts';
 import {
   fingerprint,
   labelPairs,
@@ -21,23 +22,38 @@ import { NeedCounts, needsOf, type Needs } from './demands.ts';
 import { matchesAll } from './matching.ts';
 import type { Alert, AppliedConfig, Group } from '../state.ts';
 import { finished, type Steps } from '../store/steps.ts';
+import type { DefinedRoute, MergedConfig, OwnRoutes } from '../tables/config.ts';
 
 export interface RouteNode {
-  /** Its position in the tree, depth first; the root is 0. */
+  /** Its position in the tree of the file, depth first, where the root is 0; or that of a definition's route. */
   readonly index: number;
   /** The matchers from the root down to here: `{}/{team="x"}`. */
   readonly key: string;
   readonly route: Route;
+  readonly parent: RouteNode | null;
   readonly children: readonly RouteNode[];
 }
 
-export interface Routing {
+/** The routes of a file. */
+interface Tree {
   readonly root: RouteNode;
-  /** All nodes; the position of each is its index. */
+  /** The position of each is its index. */
   readonly nodes: readonly RouteNode[];
-  readonly receivers: ReadonlyMap<string, Receiver>;
   /** The indexes of the nodes with many children. */
   readonly indexes: ReadonlyMap<RouteNode, ChildIndex>;
+}
+
+/** The routes of the API's definitions, which are children of the root that it does not list. */
+interface DefinedNodes {
+  /** By the key of each check and heartbeat. */
+  readonly byOwner: ReadonlyMap<string, readonly RouteNode[]>;
+  /** With the removed ones that may still have groups. */
+  readonly byIndex: ReadonlyMap<number, RouteNode>;
+}
+
+export interface Routing extends Tree {
+  readonly defined: DefinedNodes;
+  readonly receivers: ReadonlyMap<string, Receiver>;
 }
 
 /** Gives the children that may match these labels, in their order. */
@@ -52,6 +68,13 @@ const ROUTES_PER_STEP = 4_096;
 const PREPARED_PER_STEP = 128;
 
 const routings = new WeakMap<Config, Routing>();
+// A definition changes one part of a configuration, and the others stay the same objects.
+const trees = new WeakMap<Route, Tree>();
+const receiversByList = new WeakMap<Config['receivers'], Routing['receivers']>();
+const definedByList = new WeakMap<readonly OwnRoutes[], DefinedNodes>();
+const nodesOfOwners = new WeakMap<OwnRoutes, OwnNodes>();
+
+const NO_OWN_ROUTES: readonly OwnRoutes[] = [];
 
 /**
  * The configuration to which groups and notifications belong. Throws without one, because then
@@ -70,9 +93,18 @@ export function routeOfGroup(
   state: { readonly config: AppliedConfig | null },
   { route, text }: Pick<Group, 'route' | 'text'>,
 ): RouteNode {
-  const node = routingOf(configOf(state).command.config).nodes[route];
+  const node = routeAt(routingOf(configOf(state).command.config), route);
   if (node === undefined) throw new Error(`group ${text} names route ${route}, which is not there`);
   return node;
+}
+
+export function routeAt({ defined, nodes }: Routing, index: number): RouteNode | undefined {
+  return index < nodes.length ? nodes[index] : defined.byIndex.get(index);
+}
+
+/** The routes of the file, then those of definitions. */
+export function allRoutes({ defined, nodes }: Routing): readonly RouteNode[] {
+  return [...nodes, ...defined.byIndex.values()];
 }
 
 /** The routing of a configuration, made once for each configuration object. */
@@ -81,29 +113,74 @@ export function routingOf(config: Config): Routing {
 }
 
 /** The same in steps, for a configuration that may be new. */
-export function* routingInSteps(config: Config): Steps<Routing> {
+export function* routingInSteps(config: MergedConfig): Steps<Routing> {
   const known = routings.get(config);
   if (known !== undefined) return known;
-  const nodes: RouteNode[] = [];
-  const root = yield* nodeOf(config.route, '', nodes);
-  const receivers = new Map(config.receivers.map((receiver) => [receiver.name, receiver]));
-  const wide = nodes.filter(({ children }) => children.length >= INDEXED_MIN);
-  const indexes = new Map<RouteNode, ChildIndex>();
-  for (const node of wide) indexes.set(node, yield* indexOf(node.children));
+  const tree = trees.get(config.route) ?? (yield* treeOf(config.route));
+  const own = config.defined?.routes ?? NO_OWN_ROUTES;
+  const defined = definedByList.get(own) ?? (yield* definedNodesOf(own, tree.root));
+  const receivers =
+    receiversByList.get(config.receivers) ??
+    new Map(config.receivers.map((receiver) => [receiver.name, receiver]));
+  receiversByList.set(config.receivers, receivers);
   // Another caller may have made it during a pause.
-  const routing = routings.get(config) ?? { root, nodes, receivers, indexes };
+  const routing = routings.get(config) ?? { ...tree, defined, receivers };
   routings.set(config, routing);
   return routing;
 }
 
-function* nodeOf(route: Route, parentKey: string, nodes: RouteNode[]): Steps<RouteNode> {
+function* treeOf(route: Route): Steps<Tree> {
+  const nodes: RouteNode[] = [];
+  const root = yield* nodeOf(route, null, nodes);
+  const wide = nodes.filter(({ children }) => children.length >= INDEXED_MIN);
+  const indexes = new Map<RouteNode, ChildIndex>();
+  for (const node of wide) indexes.set(node, yield* indexOf(node.children));
+  const tree = trees.get(route) ?? { root, nodes, indexes };
+  trees.set(route, tree);
+  return tree;
+}
+
+interface OwnNodes {
+  readonly key: string;
+  readonly children: readonly RouteNode[];
+  /** A route that is also among the removed ones comes after them. */
+  readonly all: readonly RouteNode[];
+}
+
+function* definedNodesOf(list: readonly OwnRoutes[], root: RouteNode): Steps<DefinedNodes> {
+  const byOwner = new Map<string, readonly RouteNode[]>();
+  const byIndex = new Map<number, RouteNode>();
+  for (const own of list) {
+    const { all, children, key } = nodesOfOwners.get(own) ?? (yield* ownNodesOf(own, root));
+    if (own.routes !== null) byOwner.set(key, children);
+    for (const node of all) byIndex.set(node.index, node);
+  }
+  definedByList.set(list, { byOwner, byIndex });
+  return { byOwner, byIndex };
+}
+
+function* ownNodesOf(own: OwnRoutes, root: RouteNode): Steps<OwnNodes> {
+  yield;
+  const [all, children]: [RouteNode[], RouteNode[]] = [[], []];
+  for (const route of own.removed.toReversed()) yield* nodeOf(route, root, all);
+  for (const route of own.routes ?? []) children.push(yield* nodeOf(route, root, all));
+  const nodes = { key: definitionKey(own.kind, own.name), children, all };
+  nodesOfOwners.set(own, nodes);
+  return nodes;
+}
+
+function* nodeOf(
+  route: Route | DefinedRoute,
+  parent: RouteNode | null,
+  nodes: RouteNode[],
+): Steps<RouteNode> {
   const own = `{${route.matchers.map(matcherText).sort().join(',')}}`;
-  const key = parentKey === '' ? own : `${parentKey}/${own}`;
-  const index = nodes.length;
+  const key = parent === null ? own : `${parent.key}/${own}`;
+  const index = 'position' in route ? route.position : nodes.length;
   const children: RouteNode[] = [];
-  const node: RouteNode = { index, key, route, children };
+  const node: RouteNode = { index, key, route, parent, children };
   if (nodes.push(node) % PREPARED_PER_STEP === 0) yield;
-  for (const child of route.routes) children.push(yield* nodeOf(child, key, nodes));
+  for (const child of route.routes) children.push(yield* nodeOf(child, node, nodes));
   return node;
 }
 
@@ -142,8 +219,35 @@ export function routesOf(
   origin?: Alert['origin'],
 ): readonly RouteNode[] {
   const found: RouteNode[] = [];
-  collect(routing, routing.root, labels, origin === null || origin?.kind === 'rule', found);
+  const isExternal = origin === null || origin?.kind === 'rule';
+  const own = isExternal ? undefined : ownNodesFor(routing, labels, origin);
+  for (const child of own ?? []) {
+    if (collect(routing, child, labels, false, found) && !child.route.continue) return found;
+  }
+  const before = found.length;
+  collect(routing, routing.root, labels, isExternal || own !== undefined, found);
+  if (before > 0 && found.at(-1) === routing.root) found.pop();
   return found;
+}
+
+/** Undefined unless the API owns what raises the alert. */
+function ownNodesFor(
+  { defined: { byOwner } }: Routing,
+  labels: Labels,
+  origin: NonNullable<Alert['origin']> | undefined,
+): readonly RouteNode[] | undefined {
+  if (byOwner.size === 0) return undefined;
+  if (origin !== undefined) return byOwner.get(ownerOf(origin));
+  const name = labelValue(labels, 'alertname');
+  return (
+    byOwner.get(definitionKey('checks', name)) ?? byOwner.get(definitionKey('heartbeats', name))
+  );
+}
+
+/** The key of the check or heartbeat that raises an alert; empty for a rule. */
+export function ownerOf({ check, kind }: NonNullable<Alert['origin']>): string {
+  if (kind === 'rule') return '';
+  return definitionKey(kind === 'heartbeat' ? 'heartbeats' : 'checks', check);
 }
 
 /** Adds the routes of a subtree; answers whether its top matched. */

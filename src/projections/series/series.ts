@@ -207,10 +207,15 @@ export function unwatch(tx: Transaction, id: number): void {
   watchersOf(tx, checksOf(tx.config, tx.facts))[id] = undefined;
 }
 
-/** Starts the timers of `missing` checks for a series, or continues them after a reload. */
-export function watch(tx: Transaction, id: number, watching: readonly CompiledCheck[]): void {
+/** Starts the timers of `missing` checks for a series, or continues them after a reload. `only` has ids of checks. */
+export function watch(
+  tx: Transaction,
+  id: number,
+  watching: readonly CompiledCheck[],
+  only?: ReadonlySet<number>,
+): void {
   for (const compiled of watching) {
-    if (compiled.check.condition.kind !== 'missing') continue;
+    if (compiled.check.condition.kind !== 'missing' || only?.has(compiled.id) === false) continue;
     if (tx.rowAt('seen', id) === undefined) tx.setRow('seen', id, tx.at);
     watchFrom(tx, id, compiled, watching);
   }
@@ -391,7 +396,10 @@ export function missingDue(tx: Transaction, check: number, id: number): void {
   const seen = tx.rowAt('seen', id);
   if (compiled === undefined || seen === undefined) return;
   if (compiled.check.condition.kind !== 'missing') return;
-  const step = seenStepMs(watchers(tx, id));
+  const watching = watchers(tx, id);
+  // A definition may have got another pattern since the timer was set.
+  if (hasRule(tx, 'definitions') && !watching.some((each) => each.id === check)) return;
+  const step = seenStepMs(watching);
   const silentSince = Math.max(seen + gapsSince(tx.facts, seen), tx.facts.listeningSince);
   const dueAt = silentSince + compiled.check.condition.missingMs + step;
   if (dueAt > tx.at) {

@@ -1,7 +1,7 @@
 /** Time intervals mute the alerts of a route, inside mute intervals and outside active ones. */
 
 import { mutingIntervalsOf } from './muting.ts';
-import { routingOf } from '../match/routing.ts';
+import { routeAt, routingOf } from '../match/routing.ts';
 import type { Suppressor } from './suppressor.ts';
 
 /** The subjects are the names of the intervals. */
@@ -16,7 +16,7 @@ export const intervalSuppressor: Suppressor = {
     return (route) => {
       const known = byRoute.get(route);
       if (known !== undefined) return known;
-      const node = config === undefined ? undefined : routingOf(config).nodes[route];
+      const node = config === undefined ? undefined : routeAt(routingOf(config), route);
       const names =
         config === undefined || node === undefined
           ? []

@@ -10,7 +10,7 @@ export interface AuditEvent {
   readonly index: number;
   readonly at: number;
   readonly action: AuditAction;
-  /** The id of the silence, the node or the cluster, or the path of the configuration file. */
+  /** The id of the silence, the node or the cluster, the path of the configuration file, or `KIND/NAME` of a definition. */
   readonly subject: string;
   readonly detail: string;
   /** The authenticated actor; null if unknown. */
@@ -27,6 +27,9 @@ export type AuditAction =
   | 'updateSilence'
   | 'expireSilence'
   | 'applyConfig'
+  | 'createDefinition'
+  | 'updateDefinition'
+  | 'deleteDefinition'
   | 'acknowledge'
   | 'unacknowledge'
   | 'createOverride'

@@ -1,13 +1,48 @@
-/** The applied configuration. */
+/** The applied configuration: that of the file, with the definitions of the API. */
 
-import type { ApplyConfig, Route } from '../../commands/config.ts';
+import type { ApplyConfig, Config, Route } from '../../commands/config.ts';
+import type { ListName } from '../../commands/definitions.ts';
+import type { Labels } from '../../commands/labels.ts';
 import { section, type TimeText, type WholeLayout } from './layout.ts';
 
 export interface AppliedConfig {
-  /** The log index of its command. */
+  /** The log index of the file's command. */
   readonly index: number;
   readonly at: number;
-  readonly command: Omit<ApplyConfig, 'kind' | 'actor'>;
+  /** As it was applied, except for `config`; `fileCommandOf` gives the original. */
+  readonly command: Omit<ApplyConfig, 'kind' | 'actor'> & { readonly config: MergedConfig };
+}
+
+/** In its lists the items of the API follow those of the file. `defined` is absent while the API has changed nothing. */
+export type MergedConfig = Config & { readonly defined?: Defined };
+
+export interface Defined {
+  /** How many items at the start of each list are the file's. */
+  readonly ofFile: Readonly<Record<ListName, number>>;
+  /** One item for each check and heartbeat of the API. */
+  readonly routes: readonly OwnRoutes[];
+  /** The lowest position that no route has had. */
+  readonly nextRoute: number;
+  /** The entry of the last change. */
+  readonly index: number;
+  readonly at: number;
+}
+
+export interface OwnRoutes {
+  readonly kind: 'checks' | 'heartbeats';
+  readonly name: string;
+  /** Children of the root for its alerts; null if it is deleted. */
+  readonly routes: readonly DefinedRoute[] | null;
+  /** Earlier ones that take no alert, but had a group at the last change. */
+  readonly removed: readonly DefinedRoute[];
+}
+
+export interface DefinedRoute extends Route {
+  /** Groups name their route by it. */
+  readonly position: number;
+  /** Those that it sets itself. */
+  readonly labels: Labels;
+  readonly routes: readonly DefinedRoute[];
 }
 
 const LAYOUT: WholeLayout<AppliedConfig | null> = {

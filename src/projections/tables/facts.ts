@@ -27,6 +27,8 @@ export interface Facts {
   readonly deferred?: number;
   /** The members that the leader hears; absent while no monitor has `poll_from`. */
   readonly pollers?: Pollers;
+  /** The ids of the last `define` commands that took effect; absent without any. */
+  readonly defineRequests?: readonly string[];
 }
 
 export interface ForgottenSeries {

@@ -8,6 +8,7 @@ import { createHash } from 'node:crypto';
 import type { ApplyConfig } from '../../../commands/config.ts';
 import { labelPairs, labelsFrom } from '../../../commands/labels.ts';
 import { encodeBatch } from '../../../log/codec.ts';
+import { fileCommandOf } from '../../../projections/definitions/lists.ts';
 import { without } from '../../../projections/readable-commands.ts';
 import { hasRule } from '../../../projections/rules.ts';
 import type { State } from '../../../projections/state.ts';
@@ -70,14 +71,14 @@ export function commandFor(
   // another member may have replaced it: then it is not applied again.
   const form = earlierForms(file, state).find(({ command }) => hashOf(command) === announced);
   if (form === undefined) return said;
-  const applied = without(state.config.command, form.fields);
-  const hash = hashOf({ kind: 'config', ...applied });
+  const applied = without(fileCommandOf(state.config), form.fields);
+  const hash = hashOf(applied);
   return hash === announced || hash === hashOf(withoutEmptyAnnotations(form.command)) ? said : null;
 }
 
 /** Whether a configuration is byte for byte the one that the log has applied. */
 function isApplied(command: ApplyConfig, { config }: State): boolean {
-  return config !== null && hashOf({ kind: 'config', ...config.command }) === hashOf(command);
+  return config !== null && hashOf(fileCommandOf(config)) === hashOf(command);
 }
 
 /**

@@ -3,6 +3,7 @@
  * notifications.
  */
 
+import { NotExported } from '../not-exported.ts';
 import type { Command } from '../../../../commands/command.ts';
 import type { Words, RedactedConfig } from './words.ts';
 import { ackIn, contentIn, escalationIn, verdictIn, overrideIn } from './on-call.ts';
@@ -115,6 +116,8 @@ export function redactedCommand(command: Command, words: CommandWords): readonly
       return [{ ...command, heartbeat: names.value('alertname', command.heartbeat) }];
     case 'evaluation':
       return [evaluationIn(command, names)];
+    case 'define':
+      throw new NotExported('definitions of the API cannot be redacted');
     case 'imported':
     case 'linkKey':
     case 'polls':

@@ -12,7 +12,13 @@ import { checkKey } from '../../../../projections/match/checks.ts';
 import { digestTimer, integrationOfTimer } from '../../../../projections/on-call/digest-windows.ts';
 import { groupOfTimer, offTickTimer } from '../../../../projections/on-call/off-ticks.ts';
 import type { Pages } from '../../../../projections/store/pages.ts';
-import { groupOf, routingOf, type GroupIdentity } from '../../../../projections/match/routing.ts';
+import { INITIAL_STATE } from '../../../../projections/initial.ts';
+import {
+  groupOf,
+  routeAt,
+  routingOf,
+  type GroupIdentity,
+} from '../../../../projections/match/routing.ts';
 import type { Alert, Group, Notification, State } from '../../../../projections/state.ts';
 import {
   changedTable,
@@ -117,6 +123,7 @@ export function redactedState(state: State, words: Words, redacted: RedactedConf
     values,
     withheld,
     config,
+    definitions: INITIAL_STATE.definitions,
     facts: {
       ...state.facts,
       ...(state.facts.pollers === undefined
@@ -214,7 +221,7 @@ export function groupNames(state: State, config: Config | null, { names }: Words
       return { key: `${Number.parseInt(key, 10)} ${text}`, text };
     }
     const node =
-      config === null || row === undefined ? undefined : routingOf(config).nodes[row.route];
+      config === null || row === undefined ? undefined : routeAt(routingOf(config), row.route);
     if (row !== undefined && node !== undefined) return groupOf(node, names.labels(row.labels));
     // A group that is gone: only what was sent about it names it.
     const name = names.of('group', key);

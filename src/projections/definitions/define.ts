@@ -1,0 +1,156 @@
+/**
+ * The projection of definitions that the API changes.
+ *
+ * Promise: all changes of a command take effect, or none. They alter the applied configuration as a reload would, but
+ * restart no timer of anything else. A changed check keeps its alerts; a deleted one resolves them, and its receivers
+ * learn of that.
+ */
+
+import {
+  definitionKey,
+  type Define,
+  type DefinitionChange,
+  type DefinitionKind,
+} from '../../commands/definitions.ts';
+import { audit } from '../cluster/audit.ts';
+import { heartbeatsOf } from '../heartbeats/definitions.ts';
+import { endHeartbeats, reloadHeartbeats } from '../heartbeats/heartbeats.ts';
+import { configOf } from '../match/routing.ts';
+import { reloadPolls } from '../monitors/polls.ts';
+import { forgetFailures } from '../notifications/failures.ts';
+import type { State } from '../state.ts';
+import type { Steps } from '../store/steps.ts';
+import type { Defined, MergedConfig, OwnRoutes } from '../tables/config.ts';
+import type { Transaction } from '../transaction.ts';
+import { changeChecks } from './changed-checks.ts';
+import { changedLists, countsOf, withLists } from './lists.ts';
+import { FIRST_DEFINED_ROUTE, groupAlike, RoutePlacer, withoutUnused } from './own-routes.ts';
+import { refusalOfDefine, usesOf } from './refusals.ts';
+import { reroute } from './reroute.ts';
+import { definitionsOf } from './take-over.ts';
+
+/** Ids of commands that took effect. A member must have far fewer open at once. */
+export const DEFINE_REQUESTS_KEPT = 256;
+
+const AUDITED = {
+  created: 'createDefinition',
+  changed: 'updateDefinition',
+  deleted: 'deleteDefinition',
+} as const;
+
+/** Whether a command that was just committed took effect. */
+export function wasDefined({ facts }: Pick<State, 'facts'>, { request }: Define): boolean {
+  return facts.defineRequests?.includes(request) === true;
+}
+
+export function* define(tx: Transaction, command: Define): Steps<void> {
+  const { changes, request } = command;
+  const refusal = yield* refusalOfDefine(definitionsOf(tx), command);
+  if (refusal !== null) {
+    const subject = changes.map(({ kind, name }) => definitionKey(kind, name))[0] ?? '';
+    return tx.note({ kind: 'ignored', command: 'define', subject, why: refusal.message });
+  }
+  const defineRequests = [...(tx.facts.defineRequests ?? []), request].slice(-DEFINE_REQUESTS_KEPT);
+  tx.facts = { ...tx.facts, defineRequests };
+  for (const change of changes) yield store(tx, change, command);
+  const namesOf = (wanted: DefinitionKind): ReadonlySet<string> =>
+    new Set(changes.filter(({ kind }) => kind === wanted).map(({ name }) => name));
+  const heartbeats = namesOf('heartbeats');
+  const changedHeartbeats = (): ReturnType<typeof heartbeatsOf> =>
+    new Map(
+      [...heartbeats].flatMap((name) => {
+        const heartbeat = heartbeatsOf(tx).get(name);
+        return heartbeat === undefined ? [] : [[name, heartbeat] as const];
+      }),
+    );
+  const heartbeatsBefore = changedHeartbeats();
+  const last = configOf(tx);
+  const { config, rerouted } = yield* changedConfig(tx, last.command.config, changes);
+  yield* changeChecks(tx, { ...last, command: { ...last.command, config } }, namesOf('checks'));
+  yield* endHeartbeats(tx, heartbeatsBefore);
+  if (namesOf('receivers').size > 0) yield* forgetFailures(tx, config);
+  if (rerouted.size > 0) yield* reroute(tx, rerouted);
+  yield* reloadHeartbeats(tx, heartbeatsBefore, changedHeartbeats());
+  if (namesOf('monitors').size > 0) yield* reloadPolls(tx);
+}
+
+function store(
+  tx: Transaction,
+  { definition, kind, name }: DefinitionChange,
+  { actor }: Define,
+): void {
+  const key = definitionKey(kind, name);
+  const isNew = tx.get('definitions', key) === undefined;
+  const change = definition === null ? 'deleted' : isNew ? 'created' : 'changed';
+  audit(tx, { action: AUDITED[change], subject: key, actor });
+  tx.note({ kind: 'definition', of: kind, name, change, actor: actor ?? null });
+  if (definition === null) return tx.remove('definitions', key);
+  const { attachment, routes, text } = definition;
+  const uses = usesOf(definition);
+  tx.put('definitions', key, {
+    kind,
+    name,
+    version: tx.index,
+    at: tx.at,
+    text,
+    attachment,
+    routes,
+    uses,
+  });
+}
+
+/** The configuration after the changes, and the keys of the definitions whose alerts take other routes. */
+function* changedConfig(
+  tx: Transaction,
+  config: MergedConfig,
+  changes: readonly DefinitionChange[],
+): Steps<{ readonly config: MergedConfig; readonly rerouted: ReadonlySet<string> }> {
+  const before: Pick<Defined, 'nextRoute' | 'ofFile' | 'routes'> = config.defined ?? {
+    ofFile: countsOf(config),
+    routes: [],
+    nextRoute: FIRST_DEFINED_ROUTE,
+  };
+  const placer = new RoutePlacer(config.route, before.nextRoute);
+  const rerouted = new Set<string>();
+  const all = [...before.routes];
+  for (const { definition, kind, name } of changes) {
+    if (kind !== 'checks' && kind !== 'heartbeats') continue;
+    yield;
+    const place = all.findIndex((each) => each.name === name && each.kind === kind);
+    const old = all[place];
+    const had = [...(old?.routes ?? []), ...(old?.removed ?? [])];
+    const routes = definition === null ? null : placer.place(name, definition.routes, had);
+    const isAlike = routes !== null && groupAlike(old?.routes ?? [], routes);
+    if (!isAlike && routes !== null && (old?.routes ?? null) !== null)
+      rerouted.add(definitionKey(kind, name));
+    const own = { kind, name, routes, removed: isAlike ? (old?.removed ?? []) : had };
+    all[place < 0 ? all.length : place] = own;
+  }
+  const isSame = all.length === before.routes.length && all.every((x, i) => x === before.routes[i]);
+  const defined = {
+    ofFile: before.ofFile,
+    routes: isSame ? before.routes : yield* withoutUnusedRoutes(tx, all),
+    nextRoute: placer.next,
+    index: tx.index,
+    at: tx.at,
+  };
+  return { config: { ...withLists(config, changedLists(config, changes)), defined }, rerouted };
+}
+
+function* withoutUnusedRoutes(
+  tx: Transaction,
+  all: readonly OwnRoutes[],
+): Steps<readonly OwnRoutes[]> {
+  const used = new Set<number>();
+  if (all.some(({ removed }) => removed.length > 0)) {
+    for (const row of tx.walk('groups')) {
+      yield;
+      if (row !== undefined && row[1].route >= FIRST_DEFINED_ROUTE) used.add(row[1].route);
+    }
+  }
+  return all.flatMap((own) =>
+    own.routes !== null && own.removed.length === 0
+      ? own
+      : (withoutUnused(own, (position) => used.has(position)) ?? []),
+  );
+}

@@ -1,0 +1,108 @@
+/**
+ * The lists of the applied configuration, in which the items of the API follow those of the file.
+ *
+ * Promise: a list that does not change stays the same object, and so does each item, so what is compiled of it is kept.
+ */
+
+import type { ApplyConfig, Config } from '../../commands/config.ts';
+import {
+  LISTS_OF,
+  type DefinitionChange,
+  type DefinitionKind,
+  type ListName,
+} from '../../commands/definitions.ts';
+import type { AppliedConfig, Defined, MergedConfig } from '../tables/config.ts';
+
+interface Named {
+  readonly name: string;
+}
+
+type Lists = Readonly<Record<ListName, readonly Named[]>>;
+
+export const LIST_NAMES: readonly ListName[] = Object.values(LISTS_OF).flat();
+/** A configuration without any has no such field. */
+const OPTIONAL_LISTS: readonly ListName[] = ['expressionChecks', 'heartbeats'];
+
+const NONE: readonly never[] = [];
+const filesByCounts = new WeakMap<Defined['ofFile'], Config>();
+
+export function itemsIn(config: Config, list: ListName): readonly Named[] {
+  return config[list] ?? NONE;
+}
+
+/** The items of a list that the API owns. */
+export function definedIn(config: MergedConfig, list: ListName): readonly Named[] {
+  return config.defined === undefined
+    ? NONE
+    : itemsIn(config, list).slice(config.defined.ofFile[list]);
+}
+
+/** How many items each list of a file has. */
+export function countsOf(file: Config): Defined['ofFile'] {
+  const pairs = LIST_NAMES.map((list) => [list, itemsIn(file, list).length]);
+  const counts = Object.fromEntries(pairs) as Defined['ofFile'];
+  filesByCounts.set(counts, file);
+  return counts;
+}
+
+export function withLists(config: Config, lists: Partial<Lists>): Config {
+  const pairs = Object.entries<unknown>({ ...config, ...lists }).filter(
+    ([key, value]) => !OPTIONAL_LISTS.includes(key as ListName) || (value as unknown[]).length > 0,
+  );
+  return Object.fromEntries(pairs) as Config;
+}
+
+/** The configuration of the file, without what the API owns. */
+export function fileConfigOf(config: MergedConfig): Config {
+  const { defined, ...rest } = config;
+  if (defined === undefined) return config;
+  const known = filesByCounts.get(defined.ofFile);
+  if (known?.route === config.route && known.inhibitRules === config.inhibitRules) return known;
+  const pairs = LIST_NAMES.map((list) => [
+    list,
+    itemsIn(config, list).slice(0, defined.ofFile[list]),
+  ]);
+  const file = withLists(rest, Object.fromEntries(pairs) as Lists);
+  filesByCounts.set(defined.ofFile, file);
+  return file;
+}
+
+/** The command that applies the file again. */
+export function fileCommandOf({ command }: Pick<AppliedConfig, 'command'>): ApplyConfig {
+  return { kind: 'config', ...command, config: fileConfigOf(command.config) };
+}
+
+const namesByList = new WeakMap<readonly Named[], ReadonlySet<string>>();
+
+/** Whether a file has this name. The names of people count as those of receivers. */
+export function isInFile(file: Config, kind: DefinitionKind, name: string): boolean {
+  return LISTS_OF[kind].some((list) => {
+    const items = itemsIn(file, list);
+    const names = namesByList.get(items) ?? new Set(items.map((each) => each.name));
+    namesByList.set(items, names);
+    return names.has(name);
+  });
+}
+
+/** The lists that these changes alter. A changed item keeps its place, and a new one comes last. */
+export function changedLists(config: Config, changes: readonly DefinitionChange[]): Partial<Lists> {
+  const lists: Partial<Record<ListName, readonly Named[]>> = {};
+  for (const list of LIST_NAMES) {
+    const wanted = new Map<string, Named | undefined>();
+    for (const { definition, kind, name } of changes) {
+      if (LISTS_OF[kind].includes(list)) wanted.set(name, definition?.model[list]);
+    }
+    if (wanted.size === 0) continue;
+    const before = itemsIn(config, list);
+    const after: Named[] = [];
+    for (const item of before) {
+      const next = wanted.has(item.name) ? wanted.get(item.name) : item;
+      wanted.delete(item.name);
+      if (next !== undefined) after.push(next);
+    }
+    for (const item of wanted.values()) if (item !== undefined) after.push(item);
+    const isSame = after.length === before.length && after.every((item, i) => item === before[i]);
+    if (!isSame) lists[list] = after;
+  }
+  return lists;
+}

@@ -1,0 +1,138 @@
+/**
+ * The routes of the API's checks and heartbeats: what they inherit, and their positions.
+ *
+ * Promise: a route with the same matchers, receiver and escalation keeps its position, and so its groups and their
+ * timers. A route that was removed stays while it has a group, so that its receiver learns of the ends.
+ */
+
+import type { Route } from '../../commands/config.ts';
+import type { WrittenRoute } from '../../commands/definitions.ts';
+import { matcherText } from '../../commands/matchers.ts';
+import type { DefinedRoute, OwnRoutes } from '../tables/config.ts';
+
+/** Beyond every position in a file, so that no route of the file moves. */
+export const FIRST_DEFINED_ROUTE = 1_000_000_000;
+
+type Inherited = Pick<
+  Route,
+  | 'receiver'
+  | 'escalation'
+  | 'groupBy'
+  | 'groupByAll'
+  | 'groupWaitMs'
+  | 'groupIntervalMs'
+  | 'repeatIntervalMs'
+>;
+
+/** Gives routes their positions. */
+export class RoutePlacer {
+  readonly #root: Route;
+  #next: number;
+
+  constructor(root: Route, next: number) {
+    this.#root = root;
+    this.#next = next;
+  }
+
+  /** The lowest position that was never given. */
+  get next(): number {
+    return this.#next;
+  }
+
+  /** The routes of the definition `name`; `before` are those that it had. */
+  place(
+    name: string,
+    written: readonly WrittenRoute[],
+    before: readonly DefinedRoute[],
+  ): readonly DefinedRoute[] {
+    const free = new Map<string, number[]>();
+    const seen = new Set<number>();
+    for (const [identity, { position }] of withIdentities(before, '')) {
+      if (!seen.has(position)) free.set(identity, [...(free.get(identity) ?? []), position]);
+      seen.add(position);
+    }
+    const selector = { name: 'alertname', op: '=', value: name } as const;
+    const resolved = (route: WrittenRoute, parent: Inherited, path: string): DefinedRoute => {
+      const own = {
+        ...inherited(parent, route),
+        matchers: path === '' ? [selector, ...route.matchers] : route.matchers,
+        continue: route.continue,
+        muteIntervals: route.muteIntervals,
+        activeIntervals: route.activeIntervals,
+        labels: route.labels,
+      };
+      const ownPath = pathOf(own, path);
+      const position = free.get(identityOf(own, ownPath))?.shift() ?? this.#next++;
+      return { ...own, position, routes: route.routes.map((each) => resolved(each, own, ownPath)) };
+    };
+    return written.map((route) => resolved(route, this.#root, ''));
+  }
+}
+
+function inherited(parent: Inherited, route: WrittenRoute): Inherited {
+  const groupByAll = route.groupBy?.includes('...') ?? parent.groupByAll;
+  const escalation = route.escalation ?? parent.escalation ?? '';
+  return {
+    ...(escalation !== '' && { escalation }),
+    receiver: route.receiver ?? parent.receiver,
+    groupBy: groupByAll ? [] : (route.groupBy ?? parent.groupBy),
+    groupByAll,
+    groupWaitMs: route.groupWaitMs ?? parent.groupWaitMs,
+    groupIntervalMs: route.groupIntervalMs ?? parent.groupIntervalMs,
+    repeatIntervalMs: route.repeatIntervalMs ?? parent.repeatIntervalMs,
+  };
+}
+
+function pathOf({ matchers }: Pick<Route, 'matchers'>, parentPath: string): string {
+  return `${parentPath}/{${matchers.map(matcherText).sort().join(',')}}`;
+}
+
+function identityOf({ escalation = '', receiver }: Inherited, path: string): string {
+  return JSON.stringify([path, receiver, escalation]);
+}
+
+function* withIdentities(
+  routes: readonly DefinedRoute[],
+  parentPath: string,
+): Generator<readonly [identity: string, route: DefinedRoute]> {
+  for (const route of routes) {
+    const path = pathOf(route, parentPath);
+    yield [identityOf(route, path), route];
+    yield* withIdentities(route.routes, path);
+  }
+}
+
+export function positionsOf(routes: readonly DefinedRoute[]): readonly number[] {
+  return routes.flatMap((route) => [route.position, ...positionsOf(route.routes)]);
+}
+
+/** Whether two lists of routes put all alerts into the same groups. */
+export function groupAlike(a: readonly DefinedRoute[], b: readonly DefinedRoute[]): boolean {
+  return (
+    a.length === b.length &&
+    a.every((route, i) => {
+      const other = b[i] as DefinedRoute;
+      return groupingOf(route) === groupingOf(other) && groupAlike(route.routes, other.routes);
+    })
+  );
+}
+
+function groupingOf(route: DefinedRoute): string {
+  return JSON.stringify([route.position, route.groupBy, route.groupByAll, route.continue]);
+}
+
+/** Without the removed routes that have no group; null if nothing is left of a deleted definition. */
+export function withoutUnused(
+  own: OwnRoutes,
+  hasGroup: (position: number) => boolean,
+): OwnRoutes | null {
+  const kept = new Set(positionsOf(own.routes ?? []));
+  const removed = own.removed.filter((route) => {
+    const positions = positionsOf([route]);
+    if (!positions.some((each) => !kept.has(each) && hasGroup(each))) return false;
+    for (const each of positions) kept.add(each);
+    return true;
+  });
+  if (own.routes === null && removed.length === 0) return null;
+  return removed.length === own.removed.length ? own : { ...own, removed };
+}

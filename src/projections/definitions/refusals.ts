@@ -1,0 +1,242 @@
+/**
+ * Why a change of definitions, or a reload, cannot take effect. The member that gets a request asks first, to give the
+ * answer; the fold asks again, because another change may have come between.
+ *
+ * Promise: a name has one owner, nothing refers to what does not exist, and each refusal names the other side.
+ */
+
+import type { Config } from '../../commands/config.ts';
+import {
+  definitionKey,
+  DEFINITIONS_MAX,
+  LISTS_OF,
+  singular,
+  type Define,
+  type Definition,
+  type DefinitionChange,
+  type DefinitionKind,
+  type WrittenRoute,
+} from '../../commands/definitions.ts';
+import type { Steps } from '../store/steps.ts';
+import { entries, get } from '../store/table.ts';
+import type { State } from '../state.ts';
+import type { AppliedConfig, MergedConfig } from '../tables/config.ts';
+import type { DefinitionRow } from '../tables/definitions.ts';
+import { changedLists, definedIn, fileConfigOf, isInFile, withLists } from './lists.ts';
+
+export interface DefinitionRefusal {
+  readonly code:
+    /** The cluster has no configuration yet. */
+    | 'not-ready'
+    /** The file has that name. */
+    | 'file'
+    /** It has another version than the expected one, or a reload came between. */
+    | 'changed'
+    | 'not-found'
+    /** It refers to something that does not exist. */
+    | 'unknown'
+    | 'in-use'
+    /** Another definition has its key, or would raise the same alert. */
+    | 'taken'
+    | 'limit';
+  readonly message: string;
+}
+
+/** The definitions of a state, or of an entry that is being folded. */
+export interface DefinitionsView {
+  readonly config: AppliedConfig | null;
+  readonly get: (key: string) => DefinitionRow | undefined;
+  readonly all: () => Iterable<readonly [key: string, row: DefinitionRow]>;
+}
+
+export function definitionsIn(state: Pick<State, 'config' | 'definitions'>): DefinitionsView {
+  return {
+    config: state.config,
+    get: (key) => get(state.definitions, key),
+    // oxlint-disable-next-line walks/in-steps -- who walks pauses
+    all: () => entries(state.definitions),
+  };
+}
+
+/** What a definition refers to, as `DefinitionRow` has it. */
+export function usesOf({ model, routes }: Pick<Definition, 'model' | 'routes'>): readonly string[] {
+  const ofRoute = (route: WrittenRoute): readonly string[] => [
+    ...(route.receiver === undefined ? [] : [`receivers/${route.receiver}`]),
+    ...((route.escalation ?? '') === '' ? [] : [`escalations/${route.escalation}`]),
+    ...[...route.muteIntervals, ...route.activeIntervals].map((each) => `time_intervals/${each}`),
+    ...route.routes.flatMap(ofRoute),
+  ];
+  const fallback = model.receivers?.fallback?.receiver;
+  const ofReceiver = fallback === undefined ? [] : [`receivers/${fallback}`];
+  return [...new Set([...routes.flatMap(ofRoute), ...ofReceiver])];
+}
+
+export function* refusalOfDefine(
+  view: DefinitionsView,
+  { changes, readWith }: Pick<Define, 'changes' | 'readWith'>,
+): Steps<DefinitionRefusal | null> {
+  if (view.config === null) {
+    return { code: 'not-ready', message: 'the cluster has no configuration yet; try again' };
+  }
+  const { config } = view.config.command;
+  for (const change of changes) {
+    const refusal = refusalOfChange(view, config, change);
+    if (refusal !== null) return refusal;
+    yield;
+  }
+  if (readWith !== null && readWith !== view.config.index) {
+    return { code: 'changed', message: 'the configuration was reloaded meanwhile; try again' };
+  }
+  const after = withLists(config, changedLists(config, changes));
+  const isKnown = referable(after);
+  for (const { definition, kind, name } of changes) {
+    const unknown = definition === null ? undefined : usesOf(definition).find((u) => !isKnown(u));
+    if (unknown === undefined) continue;
+    const message = `${titleOf(kind, name)} names ${titleOfUse(unknown)}, which does not exist`;
+    return { code: 'unknown', message };
+  }
+  const hasHeartbeats = changes.some(({ kind }) => kind === 'checks' || kind === 'heartbeats');
+  const clash = hasHeartbeats ? clashIn(after) : null;
+  if (clash !== null) return { code: 'taken', message: clash };
+  return tooMany(fileConfigOf(config), after, changes) ?? (yield* inUse(view, changes));
+}
+
+function refusalOfChange(
+  view: DefinitionsView,
+  config: MergedConfig,
+  { definition, expected, kind, name }: DefinitionChange,
+): DefinitionRefusal | null {
+  const title = titleOf(kind, name);
+  if (isInFile(fileConfigOf(config), kind, name)) {
+    const message = `${title} is owned by the configuration file: change it there and reload`;
+    return { code: 'file', message };
+  }
+  const version = view.get(definitionKey(kind, name))?.version ?? 0;
+  if (expected !== null && expected !== version) {
+    const now = version === 0 ? 'has been deleted' : `has version ${version} now`;
+    return { code: 'changed', message: `${title} ${expected === 0 ? 'exists already' : now}` };
+  }
+  if (definition !== null || version !== 0) return null;
+  return { code: 'not-found', message: `${singular(kind)} not found: ${name}` };
+}
+
+function tooMany(
+  file: Config,
+  after: Config,
+  changes: readonly DefinitionChange[],
+): DefinitionRefusal | null {
+  const countIn = (config: Config, kind: DefinitionKind): number =>
+    LISTS_OF[kind].reduce((sum, list) => sum + (config[list]?.length ?? 0), 0);
+  const full = changes.find(
+    ({ kind }) => countIn(after, kind) - countIn(file, kind) > DEFINITIONS_MAX,
+  );
+  if (full === undefined) return null;
+  const message = `the API owns at most ${DEFINITIONS_MAX} ${singular(full.kind)}s: delete some, or move them into the file with tocsin definition export`;
+  return { code: 'limit', message };
+}
+
+function* inUse(
+  view: DefinitionsView,
+  changes: readonly DefinitionChange[],
+): Steps<DefinitionRefusal | null> {
+  const deleted = new Set(
+    changes
+      .filter((each) => each.definition === null)
+      .filter(({ kind }) => kind === 'receivers' || kind === 'time_intervals')
+      .map(({ kind, name }) => definitionKey(kind, name)),
+  );
+  if (deleted.size === 0) return null;
+  const changed = new Set(changes.map(({ kind, name }) => definitionKey(kind, name)));
+  const use = yield* firstUse(view, (key, used) => !changed.has(key) && deleted.has(used));
+  if (use === null) return null;
+  const message = `${use.used} is used by ${use.user}: change or delete that first`;
+  return { code: 'in-use', message };
+}
+
+/** The first by key, because the order of a table differs between members. */
+function* firstUse(
+  view: DefinitionsView,
+  selects: (key: string, used: string) => boolean,
+): Steps<{ readonly user: string; readonly used: string } | null> {
+  let first: readonly [key: string, row: DefinitionRow, used: string] | null = null;
+  let count = 0;
+  for (const [key, row] of view.all()) {
+    yield;
+    const used = row.uses.find((each) => selects(key, each));
+    if (used === undefined) continue;
+    count++;
+    if (first === null || key < first[0]) first = [key, row, used];
+  }
+  if (first === null) return null;
+  const more = count === 1 ? '' : ` (and ${count - 1} more)`;
+  return { user: titleOf(first[1].kind, first[1].name) + more, used: titleOfUse(first[2]) };
+}
+
+/** Why a file cannot be applied beside the definitions that it does not take over; null if it can. */
+export function* refusalOfFile(view: DefinitionsView, file: Config): Steps<string | null> {
+  const config = view.config?.command.config;
+  if (config?.defined === undefined) return null;
+  const merged = withRemaining(file, config);
+  const isKnown = referable(merged);
+  const use = yield* firstUse(view, (key, used) => {
+    const row = view.get(key);
+    return !isKnown(used) && row !== undefined && !isInFile(file, row.kind, row.name);
+  });
+  if (use === null) return clashIn(merged);
+  return `this configuration removes ${use.used}, which ${use.user} of the API uses: keep it, or first change or delete that definition`;
+}
+
+/** The lists of a file, each followed by the items of the API that it does not take over. */
+export function withRemaining(file: Config, applied: MergedConfig): Config {
+  const pairs = Object.entries(LISTS_OF).flatMap(([kind, lists]) =>
+    lists.map((list) => {
+      const own = definedIn(applied, list).filter(
+        ({ name }) => !isInFile(file, kind as DefinitionKind, name),
+      );
+      const ofFile = file[list] ?? [];
+      return [list, own.length === 0 ? ofFile : [...ofFile, ...own]] as const;
+    }),
+  );
+  return withLists(file, Object.fromEntries(pairs));
+}
+
+function referable({ escalations = [], receivers, timeIntervals }: Config) {
+  let known: ReadonlySet<string> | null = null;
+  return (use: string): boolean => {
+    known ??= new Set([
+      ...receivers.flatMap(({ isPerson, name }) => (isPerson === true ? [] : `receivers/${name}`)),
+      ...timeIntervals.map(({ name }) => `time_intervals/${name}`),
+      ...escalations.map(({ name }) => `escalations/${name}`),
+    ]);
+    return known.has(use);
+  };
+}
+
+/** What the reader refuses within one file. */
+function clashIn({ expressionChecks = [], heartbeats }: Config): string | null {
+  if (heartbeats === undefined) return null;
+  const [names, byKey] = [new Set<string>(), new Map<string, string>()];
+  for (const { keyHash, name } of heartbeats) {
+    const other = byKey.get(keyHash);
+    if (other !== undefined) {
+      return `the heartbeats ${JSON.stringify(other)} and ${JSON.stringify(name)} have the same key: give each its own`;
+    }
+    if (keyHash !== '') byKey.set(keyHash, name);
+    names.add(name);
+  }
+  const namesake = expressionChecks.find(
+    ({ inputs, isNamed, name }) =>
+      isNamed && names.has(name) && !inputs.some(({ pattern }) => pattern.includes('<')),
+  );
+  if (namesake === undefined) return null;
+  return `the check and the heartbeat ${JSON.stringify(namesake.name)} would raise the same alert: rename one`;
+}
+
+function titleOf(kind: DefinitionKind, name: string): string {
+  return `the ${singular(kind)} ${JSON.stringify(name)}`;
+}
+
+function titleOfUse(use: string): string {
+  const slash = use.indexOf('/');
+  return titleOf(use.slice(0, slash) as DefinitionKind, use.slice(slash + 1));
+}

@@ -1,0 +1,30 @@
+/** The definitions that the API owns, by `KIND/NAME`. Their models are in the applied configuration. */
+
+import type { Definition, DefinitionKind } from '../../commands/definitions.ts';
+import { entries, type Table } from '../store/table.ts';
+import { keyed, section } from './layout.ts';
+
+export interface DefinitionRow extends Omit<Definition, 'model'> {
+  readonly kind: DefinitionKind;
+  readonly name: string;
+  /** The log index of its last change. */
+  readonly version: number;
+  readonly at: number;
+  /** What it refers to, each once: `receivers/NAME`, `time_intervals/NAME` or `escalations/NAME`. */
+  readonly uses: readonly string[];
+}
+
+export const DEFINITIONS = {
+  ...keyed<DefinitionRow>(),
+  counted: 'with rows',
+  section: section(
+    'DEFINITIONS',
+    ({ definitions }: { readonly definitions: Table<DefinitionRow> }) => entries(definitions),
+    [
+      { title: 'KIND', cell: ([, { kind }]) => kind },
+      { title: 'NAME', cell: ([, { name }]) => name },
+      { title: 'VERSION', cell: ([, { version }]) => String(version) },
+      { title: 'CHANGED', cell: ([, { at }], timeText) => timeText(at) },
+    ],
+  ),
+} as const;

@@ -1,0 +1,115 @@
+/** Definitions of the API in the fold: what they change, and what they leave alone. */
+
+import { expect, it } from 'vitest';
+import { fileConfigOf } from '../../../src/projections/definitions/lists.ts';
+import { entries, get } from '../../../src/projections/store/table.ts';
+import {
+  check,
+  config,
+  expressionCheck,
+  heartbeat,
+  receiver,
+  route,
+} from '../../support/scenario-config.ts';
+import { define, ownRoute, put, remove } from '../../support/scenario-definitions.ts';
+import { Desk } from '../../support/scenario.ts';
+
+const FILE = config({
+  receivers: [receiver('team'), receiver('web'), receiver('db')],
+  checks: [check({ name: 'Disk', series: 'servers.*.disk' })],
+});
+const LOAD = check({ name: 'Load', series: 'servers.*.load' });
+const WEB = ownRoute({ receiver: 'web', groupWaitMs: 0 });
+
+const desk = () => new Desk({ config: FILE, reducers: 8 });
+
+it('a deleted check resolves its alerts at the receiver of its own route', () => {
+  const at = desk()
+    .append(define(put(LOAD, WEB)))
+    .reading('servers.a.load', 95)
+    .at('1:00');
+  at.append(define(remove('checks', 'Load'))).at('20:00');
+  expect(at.notified()).toEqual([
+    '0:00 web | first notification | firing Load(servers.a.load)',
+    '5:00 web | all alerts resolved | resolved Load(servers.a.load)',
+  ]);
+  at.append(define(put(heartbeat({ name: 'other' }))));
+  expect(at.state.config?.command.config.defined?.routes.map(({ name }) => name)).toEqual([
+    'other',
+  ]);
+});
+
+it('a changed check keeps its alerts, and no group restarts', () => {
+  const at = desk().append(define(put(LOAD, WEB)));
+  at.readings({ 'servers.a.load': 95, 'servers.a.disk': 95 }).at('1:00');
+  const groups = [...entries(at.state.groups)];
+  at.append(define(put({ ...LOAD, forMs: 1_000 }, { ...WEB, repeatIntervalMs: 3_600_000 })));
+  expect([...entries(at.state.groups)]).toEqual(groups);
+  at.append(
+    define(
+      put(expressionCheck({ name: 'Load', series: LOAD.series, value: 'max(series, 1m)' }), WEB),
+    ),
+  );
+  expect(at.at('30:00').notified()).toHaveLength(2);
+  expect(at.firing()).toHaveLength(2);
+});
+
+it('a firing alert follows the new routes of its check', () => {
+  const at = desk()
+    .append(define(put(LOAD)))
+    .reading('servers.a.load', 95)
+    .at('1:00');
+  at.append(define(put(LOAD, WEB))).at('2:00');
+  at.append(define(put(LOAD, { ...WEB, continue: true }, ownRoute({ receiver: 'db' })))).at('9:00');
+  expect(at.notified().map((line) => line.split(' | ')[0])).toEqual([
+    '0:30 team',
+    '1:00 web',
+    '2:00 db',
+  ]);
+  expect(at.state.groups.size).toBe(2);
+});
+
+it('a missing check watches the series that exist, and only while its pattern matches', () => {
+  const at = desk().readings({ 'servers.a.load': 1, 'servers.b.load': 1 });
+  const quiet = (series: string) => check({ name: 'Quiet', series, missing: '1m' });
+  at.append(define(put(quiet('servers.*.load')))).at('0:30');
+  at.append(define(put(quiet('servers.b.load')))).at('5:00');
+  expect(at.timeline('firing')).toEqual(['1:06 firing Quiet(servers.b.load)']);
+});
+
+it('a reload keeps the definitions, whose routes inherit from the new root', () => {
+  const at = desk().append(define(put(LOAD, ownRoute({ groupWaitMs: 0 }))));
+  const next = { ...FILE, route: route({ to: 'db' }) };
+  at.config(next).reading('servers.a.load', 95).at('1:00');
+  expect(at.notified()).toEqual(['0:00 db | first notification | firing Load(servers.a.load)']);
+  expect(fileConfigOf(at.state.config!.command.config)).toEqual(next);
+});
+
+it('a reload takes a name over without a notification', () => {
+  const at = desk()
+    .append(define(put(LOAD)))
+    .reading('servers.a.load', 95)
+    .at('1:00');
+  at.config({ ...FILE, checks: [...FILE.checks, LOAD] }).at('30:00');
+  expect(at.notified()).toHaveLength(1);
+  expect(at.state.definitions.size).toBe(0);
+  expect(at.timeline('definition').at(-1)).toBe('1:00 checks/Load taken over');
+});
+
+it('a refused command changes nothing, and names the other side', () => {
+  const at = desk().append(
+    define(put(receiver('pager')), put(LOAD, ownRoute({ receiver: 'pager' }), WEB)),
+  );
+  const { config: before, definitions } = at.state;
+  const { version } = get(definitions, 'checks/Load')!;
+  at.append(define(put(receiver('spare')), put(check({ name: 'Disk' }))));
+  at.append(define({ ...put(LOAD), expected: version - 1 }));
+  at.append(define(put(LOAD, ownRoute({ muteIntervals: ['nights'] }))));
+  at.append(define(remove('receivers', 'pager')));
+  at.config({ ...FILE, receivers: [receiver('team')] });
+  expect(at.timeline('ignored').join('\n')).toMatch(
+    /"Disk" is owned by the configuration file.*has version.*names the time interval "nights".*"pager" is used by the check "Load".*removes the receiver "web", which the check "Load"/s,
+  );
+  expect(at.state.config).toBe(before);
+  expect(at.state.definitions).toBe(definitions);
+});
