@@ -17,7 +17,7 @@ import type { Instruments } from './instruments.ts';
 import type { DaemonOptions } from './options.ts';
 import { connectionShares } from './process/connection-shares.ts';
 import { memoryShares } from './process/memory-shares.ts';
-import { StartupError } from './process/startup-error.ts';
+import { storageError } from './process/failure.ts';
 import { realClock, realRandom } from './process/system-ports.ts';
 import { VERSION } from './version.ts';
 
@@ -65,7 +65,7 @@ export async function createNode(
   // A segment is read whole, at a start and for a follower that lags.
   const segmentBytesMax = Math.min(segmentBytesMaxFor(options.retentionBytes), memory.queueBytes);
   const opened = await storage.openData(clusterId, segmentBytesMax);
-  if (!opened.ok) throw new StartupError(opened.message, opened.exit);
+  if (!opened.ok) throw storageError(opened);
   const { log, snapshot, start } = opened.data;
   logger.info('data opened', {
     ...log.identity,

@@ -41,7 +41,7 @@ import { NodeProxy } from './node-proxy.ts';
 import type { DaemonOptions, DaemonSignals } from './options.ts';
 import { Cleanups } from './process/cleanups.ts';
 import { EXIT, type ExitCode } from './process/exit.ts';
-import { diskStartupError, exitOf, logFailure } from './process/failure.ts';
+import { diskStartupError, exitOf, logFailure, storageError } from './process/failure.ts';
 import { withFlagNames } from './process/flag-names.ts';
 import { memoryShares } from './process/memory-shares.ts';
 import { StartupError } from './process/startup-error.ts';
@@ -294,7 +294,7 @@ class Daemon {
   async #openStorage(): Promise<Storage> {
     const { dataDirectory } = this.#options;
     const opened = await openStorage(dataDirectory, { ...SYSTEM_PORTS, logger: this.#logger });
-    if (!opened.ok) throw new StartupError(opened.message, opened.exit);
+    if (!opened.ok) throw storageError(opened);
     const { storage } = opened;
     this.#cleanups.add('storage', () => storage.close());
     this.#instruments.metrics.merged(storage.merges.at(-1)?.at ?? 0);

@@ -15,6 +15,7 @@ import { recordOf } from '../../node/proposals/admin-records.ts';
 import type { Clock, Logger } from '../../ports/system.ts';
 import type { ClusterJoiner } from '../cluster/cluster-joiner.ts';
 import { EXIT } from '../process/exit.ts';
+import { storageError } from '../process/failure.ts';
 import { StartupError } from '../process/startup-error.ts';
 import type { NodeFacts } from './node-file.ts';
 import type { Storage } from './storage.ts';
@@ -87,7 +88,7 @@ async function recover(
   }
   const because = file.facts.recovery?.reason || '--standalone';
   const result = await storage.forkAsSingleNode(clusterId);
-  if (!result.ok) throw new StartupError(result.message, result.exit);
+  if (!result.ok) throw storageError(result);
   const { clusterId: recovered, lastAt, lastIndex } = result.recovered;
   const last = lastAt === null ? 'an unknown time' : new Date(lastAt).toISOString();
   const minutes = lastAt === null ? '?' : Math.round((clock.now() - lastAt) / 60_000);

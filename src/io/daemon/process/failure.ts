@@ -26,24 +26,32 @@ export function logFailure(error: Error, logger: Logger): void {
 }
 
 export function exitOf(error: Error): ExitCode {
-  if (error instanceof StartupError) return isDiskFault(error) ? EXIT.disk : error.exit;
+  if (error instanceof StartupError) return error.exit;
   if (error instanceof UnsupportedReducerVersion || error instanceof StateDiffers)
     return EXIT.corrupt;
   if (error instanceof CommittedConflict) return EXIT.conflict;
   return isDiskFault(error) ? EXIT.disk : EXIT.fault;
 }
 
-/** The error codes of the system, and the texts of LevelDB, for a disk that cannot be written. */
-const DISK_ERROR =
-  /ENOSPC|EDQUOT|EIO|EROFS|No space left on device|quota exceeded|Read-only file system|Input\/output error/;
+const DISK_CODES: readonly unknown[] = ['ENOSPC', 'EDQUOT', 'EIO', 'EROFS'];
+/** How Node.js, LevelDB and the log describe them. A bare code is not enough, because a path may contain it. */
+const DISK_TEXT =
+  /no space left on device|quota exceeded|read-only file system|input\/output error|EIO: i\/o error|\(EIO\)/i;
 
-/** The same refusal with the exit code of the disk, or a sentence; null for what no file is the reason of. */
+/** The refusal of a data directory, which has only the text of the system's error. */
+export function storageError(refusal: {
+  readonly message: string;
+  readonly exit: ExitCode;
+}): StartupError {
+  const { exit, message } = refusal;
+  return new StartupError(message, DISK_TEXT.test(message) ? EXIT.disk : exit);
+}
+
+/** The refusal for an error of the start; null for what no file is the reason of. */
 export function diskStartupError(error: unknown, directory: string): StartupError | null {
   if (!(error instanceof Error)) return null;
-  if (!isDiskFault(error)) {
-    return error instanceof StartupError ? error : strangeFileError(error, directory);
-  }
-  if (error instanceof StartupError) return new StartupError(error.message, EXIT.disk);
+  if (error instanceof StartupError) return error;
+  if (!isDiskFault(error)) return strangeFileError(error, directory);
   const reason = `${directory} cannot be written: ${error.message}.`;
   return new StartupError(`${reason} Free disk space or repair the disk, then restart.`, EXIT.disk);
 }
@@ -58,13 +66,11 @@ function strangeFileError(error: NodeJS.ErrnoException, directory: string): Star
   return new StartupError(`${place} cannot be used: ${message}. ${hint}`, EXIT.corrupt);
 }
 
-function isDiskFault(error: Error): boolean {
-  const isFailedWrite = error instanceof LogFailed || error instanceof SnapshotWriteFailed;
-  return isFailedWrite || DISK_ERROR.test(`${error.message} ${causesOf(error)}`);
-}
-
-function causesOf({ cause }: Error): string {
-  return cause instanceof Error ? `${cause.message} ${causesOf(cause)}` : '';
+function isDiskFault(error: NodeJS.ErrnoException): boolean {
+  if (error instanceof LogFailed || error instanceof SnapshotWriteFailed) return true;
+  const { cause, code, message } = error;
+  if (DISK_CODES.includes(code) || DISK_TEXT.test(message)) return true;
+  return cause instanceof Error && isDiskFault(cause);
 }
 
 export function listenError(flag: string, address: HostPort): (error: unknown) => never {
