@@ -19,6 +19,7 @@ import { nodeOptions } from '../shared/client.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { Output } from '../shared/render-output.ts';
 import { listLines, outputOption, type Column, type Format } from '../shared/render-table.ts';
+import { applyDefinitions, removeDefinition } from './definition-changes.ts';
 
 type Row = z.infer<typeof listedDefinitionSchema>;
 
@@ -28,27 +29,54 @@ interface ListFlags extends NodeFlags {
 
 export function definitionCommand(io: CommandIo): Command {
   const command = new Command('definition')
-    .description('show the checks, heartbeats, monitors, receivers and time intervals')
+    .description('list and change checks, heartbeats, monitors, receivers and time intervals')
     .addHelpText('after', HELP);
-  const list = command
-    .command('ls')
-    .description('list definitions with their status')
-    .addArgument(new Argument('[kind]', 'show only this kind').choices(DEFINITION_KINDS));
-  for (const option of [...nodeOptions(), outputOption()]) list.addOption(option);
-  list.action(async (kind: DefinitionKind | undefined, flags: ListFlags) =>
-    io.finish(await listDefinitions(kind === undefined ? DEFINITION_KINDS : [kind], flags, io)),
+  sub('ls', 'list definitions with their owner, version and status')
+    .addArgument(new Argument('[kind]', 'show only this kind').choices(DEFINITION_KINDS))
+    .addOption(outputOption())
+    .action(async (kind: DefinitionKind | undefined, flags: ListFlags) =>
+      io.finish(await listDefinitions(kind === undefined ? DEFINITION_KINDS : [kind], flags, io)),
+    );
+  sub('apply', 'create or change the definitions of a file; deletes nothing')
+    .argument('<file>', 'YAML with sections of the configuration; - for stdin')
+    .action(async (file: string, flags: NodeFlags) =>
+      io.finish(await applyDefinitions(file, flags, io)),
+    );
+  sub('rm', 'delete a definition that the API owns')
+    .addArgument(new Argument('<kind>', 'its section').choices(DEFINITION_KINDS))
+    .argument('<name>')
+    .action(async (kind: DefinitionKind, name: string, flags: NodeFlags) =>
+      io.finish(await removeDefinition(kind, name, flags, io)),
+    );
+  sub('export', 'print all that the API owns as YAML, without secrets').action(
+    async (flags: NodeFlags) => io.finish(await exportDefinitions(flags, io)),
   );
   return command;
+
+  function sub(name: string, description: string): Command {
+    const created = command.command(name).description(description);
+    return nodeOptions().reduce((made, option) => made.addOption(option), created);
+  }
 }
 
 const HELP = `
 A state in capitals needs attention: a check that MATCHES NOTHING, a monitor that is FAILING,
-a heartbeat that is DOWN.
+a heartbeat that is DOWN. What the configuration file owns is changed only there.
 Exit codes: 0 done; 1 rejected; 2 wrong usage; 4 node unreachable or unavailable: retry later.
 
 Examples:
-  tocsin definition ls
-  tocsin definition ls checks -o json`;
+  tocsin definition ls checks -o json
+  tocsin definition apply checks.yml
+  tocsin definition rm checks HighLoad
+  tocsin definition export > definitions.yml`;
+
+async function exportDefinitions(flags: NodeFlags, io: Terminals): Promise<ExitCode> {
+  const request = { method: 'GET', path: `${TOCSIN_API}/definitions`, textType: /yaml/ } as const;
+  const asked = await askNode(request, z.string(), flags);
+  if (!asked.ok) return refusal(asked, io);
+  await new Output(io.stdout).text(asked.value);
+  return EXIT.ok;
+}
 
 async function listDefinitions(
   kinds: readonly DefinitionKind[],
@@ -70,6 +98,7 @@ const COLUMNS: readonly Column<Row>[] = [
   { title: 'KIND', text: ({ kind }) => kind },
   { title: 'NAME', text: ({ name }) => name },
   { title: 'OWNER', text: ({ owner }) => owner },
+  { title: 'VERSION', text: ({ version }) => String(version) },
   { title: 'STATE', text: (row) => wordsOf(row)[0] },
   { title: 'DETAIL', text: (row) => wordsOf(row)[1] },
 ];

@@ -10,7 +10,7 @@ import { env } from './environment.ts';
 import { connectOptions, readWebClient, type WebClient } from './web-client.ts';
 
 export interface Call {
-  readonly method: 'GET' | 'POST' | 'DELETE';
+  readonly method: 'GET' | 'POST' | 'PUT' | 'DELETE';
   readonly url: string;
   readonly body?: unknown;
   readonly timeoutMs: number;
@@ -21,6 +21,8 @@ export interface Call {
   readonly web: WebClient | undefined;
   /** Longer answers are refused; 4 MiB when left out. */
   readonly answerBytesMax?: number;
+  /** The media type of a successful answer that is returned as its text. */
+  readonly textType?: RegExp;
 }
 
 export type CallAnswer =
@@ -35,6 +37,7 @@ export async function call({
   answerBytesMax = ANSWER_BYTES_MAX,
   body,
   method,
+  textType,
   timeoutMs,
   url,
   web,
@@ -59,7 +62,9 @@ export async function call({
       return { ok: false, message: `${url} requires credentials: ${CREDENTIALS_HINT}` };
     }
     const text = await answer.body.text();
-    return { ok: true, status: answer.statusCode, json: jsonOf(text, answer.statusCode) };
+    const status = answer.statusCode;
+    const isText = status < 300 && textType?.test(String(answer.headers['content-type'])) === true;
+    return { ok: true, status, json: isText ? text : jsonOf(text, status) };
   } catch (error) {
     return { ok: false, message: `${url} did not respond: ${causeOf(error as Error, timeoutMs)}` };
   } finally {

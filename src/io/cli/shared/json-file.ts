@@ -1,4 +1,4 @@
-/** A list in a JSON file, or on standard input, that a command is given. */
+/** A file, or standard input, that a command is given: its text, or a list in JSON. */
 
 import { readFile } from 'node:fs/promises';
 import { buffer } from 'node:stream/consumers';
@@ -17,16 +17,9 @@ export async function readJsonList<Item>(
   schema: z.ZodType<Item>,
 ): Promise<Item[] | string> {
   const name = file ?? 'stdin';
-  let bytes: Uint8Array;
-  try {
-    // A socket, which many programs give their children as input, cannot be opened by a path.
-    const isStdin = file === undefined || file === '/dev/stdin' || file === '-';
-    bytes = await (isStdin ? buffer(process.stdin) : readFile(file));
-  } catch (error) {
-    return `${name}: ${(error as Error).message}`;
-  }
-  const text = decodeText(bytes);
-  const json = text.ok ? parseJson(text.value) : text;
+  const text = await readInput(file ?? '-', name);
+  if (!text.ok) return text.message;
+  const json = parseJson(text.value);
   if (!json.ok) return textProblemLine(name, json);
   const items: Item[] = [];
   for (const given of Array.isArray(json.value) ? (json.value as unknown[]) : [json.value]) {
@@ -39,4 +32,23 @@ export async function readJsonList<Item>(
     items.push(item.data);
   }
   return items;
+}
+
+/** The text of a file, or with `-` of standard input; `name` is what a message calls it. */
+export async function readInput(
+  file: string,
+  name: string,
+): Promise<
+  { readonly ok: true; readonly value: string } | { readonly ok: false; readonly message: string }
+> {
+  let bytes: Uint8Array;
+  try {
+    // A socket, which many programs give their children as input, cannot be opened by a path.
+    const isStdin = file === '/dev/stdin' || file === '-';
+    bytes = await (isStdin ? buffer(process.stdin) : readFile(file));
+  } catch (error) {
+    return { ok: false, message: `${name}: ${(error as Error).message}` };
+  }
+  const text = decodeText(bytes);
+  return text.ok ? text : { ok: false, message: textProblemLine(name, text) };
 }

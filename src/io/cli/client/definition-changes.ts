@@ -1,0 +1,201 @@
+/**
+ * `tocsin definition apply` and `rm`.
+ *
+ * Promise: nothing is sent if the file has a mistake of form or a name that the configuration file owns. Otherwise each
+ * item is one request, after those that it names, and the output says of each item whether it was applied.
+ */
+
+import { z } from 'zod';
+import { definitionKey, singular } from '../../../commands/definitions.ts';
+import type { DefinitionKind } from '../../api/definitions.ts';
+import { TOCSIN_API } from '../../api/operation.ts';
+import { jsonOf } from '../../config/files/json.ts';
+import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
+import { printable } from '../../lib/text/characters.ts';
+import { counted } from '../../lib/text/counted.ts';
+import { askNode, refusal, type NodeFlags, type NodeResponse } from '../shared/ask-node.ts';
+import type { Terminals } from '../shared/command-io.ts';
+import { Output } from '../shared/render-output.ts';
+import { readDefinitionFile, type FileItem } from './definition-file.ts';
+
+/** Each kind names only earlier ones, except for the fallback of a receiver. */
+const KINDS_IN_ORDER: readonly DefinitionKind[] = [
+  'time_intervals',
+  'receivers',
+  'monitors',
+  'checks',
+  'heartbeats',
+];
+
+const storedSchema = z.object({
+  name: z.string(),
+  owner: z.string(),
+  version: z.number(),
+  definition: z.unknown(),
+});
+
+/** By `KIND/NAME`. */
+type Stored = ReadonlyMap<string, z.infer<typeof storedSchema>>;
+
+export async function applyDefinitions(
+  file: string,
+  flags: NodeFlags,
+  io: Terminals,
+): Promise<ExitCode> {
+  const read = await readDefinitionFile(file);
+  if (!read.ok) return refuseFile(read.problems, io);
+  const problems = [...read.otherSections, ...problemsOfNames(read.items)];
+  if (problems.length > 0) return refuseFile(problems, io);
+  const stored = await askStored(read.items, flags);
+  if (!stored.ok) return refusal(stored, io);
+  const ofFile = read.items
+    .filter((item) => stored.value.get(keyOf(item))?.owner === 'file')
+    .map((item) => {
+      const owned = 'is owned by the configuration file: change it there and reload';
+      return item.located(`name: ${titleOf(item)} ${owned}`);
+    });
+  if (ofFile.length > 0) return refuseFile(ofFile, io);
+  if (read.items.length === 0) await new Output(io.stderr).lines(['the file has no definitions']);
+  return applyEach(inOrder(read.items), stored.value, flags, io);
+}
+
+export async function removeDefinition(
+  kind: DefinitionKind,
+  name: string,
+  flags: NodeFlags,
+  io: Terminals,
+): Promise<ExitCode> {
+  if (!isAddressable(name)) {
+    return refusal({ exit: EXIT.refused, message: printable(unaddressable(name)) }, io);
+  }
+  const asked = await askNode({ method: 'DELETE', path: pathOf(kind, name) }, z.unknown(), flags);
+  if (!asked.ok) return refusal({ ...asked, message: printable(asked.message) }, io);
+  await new Output(io.stdout).lines([printable(`${definitionKey(kind, name)} deleted`)]);
+  return EXIT.ok;
+}
+
+async function refuseFile(problems: readonly string[], { stderr }: Terminals): Promise<ExitCode> {
+  await new Output(stderr).lines([...problems, 'error: nothing was applied']);
+  return EXIT.refused;
+}
+
+function problemsOfNames(items: readonly FileItem[]): readonly string[] {
+  const seen = new Set<string>();
+  return items.flatMap((item) => {
+    if (!isAddressable(item.name)) return item.located(`name: ${unaddressable(item.name)}`);
+    const isRepeated = seen.has(keyOf(item));
+    seen.add(keyOf(item));
+    const hint = 'the API keeps one definition for each name: rename one';
+    return isRepeated ? item.located(`name: ${titleOf(item)} is repeated (hint: ${hint})`) : [];
+  });
+}
+
+async function askStored(
+  items: readonly FileItem[],
+  flags: NodeFlags,
+): Promise<NodeResponse<Stored>> {
+  const stored = new Map<string, z.infer<typeof storedSchema>>();
+  for (const kind of new Set(items.map((item) => item.kind))) {
+    const path = `${TOCSIN_API}/${kind}`;
+    const asked = await askNode({ method: 'GET', path }, z.array(storedSchema), flags);
+    // A token may have the scope to define without that to read.
+    if (!asked.ok && asked.status === 403) continue;
+    if (!asked.ok) return asked;
+    for (const each of asked.value) stored.set(definitionKey(kind, each.name), each);
+  }
+  return { ok: true, value: stored };
+}
+
+function inOrder(items: readonly FileItem[]): readonly FileItem[] {
+  const receivers = new Map(
+    items.filter(({ kind }) => kind === 'receivers').map((item) => [item.name, item]),
+  );
+  const ordered = new Set<FileItem>();
+  for (const item of KINDS_IN_ORDER.flatMap((each) => items.filter(({ kind }) => kind === each))) {
+    const chain = new Set<FileItem>();
+    let next: FileItem | undefined = item;
+    for (; next !== undefined && !chain.has(next); next = receivers.get(fallbackOf(next))) {
+      chain.add(next);
+    }
+    for (const each of [...chain].reverse()) ordered.add(each);
+  }
+  return [...ordered];
+}
+
+/** Empty for none. */
+function fallbackOf({ definition: { fallback } }: FileItem): string {
+  const isScalar = ['string', 'number', 'boolean'].includes(typeof fallback);
+  return isScalar ? String(fallback) : '';
+}
+
+/** A refusal does not prevent the other items; a node that is unavailable does. */
+async function applyEach(
+  items: readonly FileItem[],
+  stored: Stored,
+  flags: NodeFlags,
+  io: Terminals,
+): Promise<ExitCode> {
+  const [stdout, stderr] = [new Output(io.stdout), new Output(io.stderr)];
+  const left: string[] = [];
+  let exit: ExitCode = EXIT.ok;
+  for (const item of items) {
+    if (exit === EXIT.unavailable) {
+      left.push(`${keyOf(item)} not sent`);
+      continue;
+    }
+    const applied = await apply(item, stored, flags);
+    if (applied.ok) {
+      await stdout.lines([printable(`${keyOf(item)} ${applied.value}`)]);
+      continue;
+    }
+    exit = applied.exit;
+    const isRefused = exit === EXIT.refused;
+    await stderr.lines([item.located(isRefused ? (applied.reason ?? '') : applied.message)]);
+    left.push(`${keyOf(item)} ${isRefused ? 'refused' : 'not confirmed'}`);
+  }
+  if (left.length === 0) return exit;
+  const applied = `${items.length - left.length} of ${counted(items.length, 'definition')}`;
+  const lines = left.map((line) => `  ${printable(line)}`);
+  await stderr.lines([`error: applied ${applied}; apply the file again for the rest:`, ...lines]);
+  return exit;
+}
+
+async function apply(
+  item: FileItem,
+  stored: Stored,
+  flags: NodeFlags,
+): Promise<NodeResponse<'created' | 'changed' | 'unchanged'>> {
+  const { definition: body, kind, name } = item;
+  const before = stored.get(keyOf(item));
+  if (jsonOf(before?.definition) === jsonOf(body)) return { ok: true, value: 'unchanged' };
+  const asked = await askNode(
+    { method: 'PUT', path: pathOf(kind, name), body },
+    storedSchema,
+    flags,
+  );
+  if (!asked.ok) return asked;
+  if (asked.status === 201) return { ok: true, value: 'created' };
+  // Only the node can compare secrets.
+  return { ok: true, value: asked.value.version === before?.version ? 'unchanged' : 'changed' };
+}
+
+function pathOf(kind: DefinitionKind, name: string): string {
+  return `${TOCSIN_API}/${kind}/${encodeURIComponent(name)}`;
+}
+
+/** A URL resolves `.` and `..` however they are encoded, and cannot hold half of a surrogate pair. */
+function isAddressable(name: string): boolean {
+  return !/^\.{0,2}$|\p{Cs}/u.test(name);
+}
+
+function unaddressable(name: string): string {
+  return `${JSON.stringify(name)} cannot be the name of a definition of the API`;
+}
+
+function keyOf({ kind, name }: FileItem): string {
+  return definitionKey(kind, name);
+}
+
+function titleOf({ kind, name }: FileItem): string {
+  return `the ${singular(kind)} ${JSON.stringify(name)}`;
+}

@@ -1,0 +1,104 @@
+/**
+ * A file with sections of the configuration, as the definitions that the API takes.
+ *
+ * Promise: each item means in JSON what it means in the configuration file, with anchors and merge keys resolved. Its
+ * keys are left for the node to validate.
+ */
+
+import { DEFINITION_KINDS, type DefinitionKind } from '../../api/definitions.ts';
+import { parseYaml } from '../../config/files/yaml.ts';
+import { didYouMean } from '../../config/nearest.ts';
+import { byPlace, pathText, problemText, type Problem } from '../../config/problems.ts';
+import { SECTIONS } from '../../config/sections.ts';
+import { isFields, Scalar, type Path, type Value } from '../../schema/tree.ts';
+import { readInput } from '../shared/json-file.ts';
+import { typedItem } from './definition-values.ts';
+
+export interface FileItem {
+  readonly kind: DefinitionKind;
+  readonly name: string;
+  /** The body of its PUT. */
+  readonly definition: Readonly<Record<string, unknown>>;
+  /** A sentence about the item, after `FILE:LINE:COLUMN: ` of the key that it names, or else of the item. */
+  readonly located: (message: string) => string;
+}
+
+export type DefinitionFile =
+  | {
+      readonly ok: true;
+      /** In the order of the file. */
+      readonly items: readonly FileItem[];
+      /** A line for each section of the configuration that has no definitions, such as `route`. */
+      readonly otherSections: readonly string[];
+    }
+  | { readonly ok: false; readonly problems: readonly string[] };
+
+const KINDS = DEFINITION_KINDS.join(', ');
+
+/** `-` is standard input. Never rejects. */
+export async function readDefinitionFile(file: string): Promise<DefinitionFile> {
+  const name = file === '-' ? 'stdin' : file;
+  const text = await readInput(file, name);
+  return text.ok ? definitionsIn(text.value, name) : { ok: false, problems: [text.message] };
+}
+
+function definitionsIn(source: string, file: string): DefinitionFile {
+  const yaml = parseYaml(source);
+  const at = (path: Path, message: string, hint = ''): Problem => {
+    return { file, ...yaml.locateKey(path), path: pathText(path), message, hint };
+  };
+  const problems: Problem[] = yaml.faults.map(({ at: offset, hint, message }) => {
+    return { file, ...yaml.placeOf(offset), path: '', message, hint };
+  });
+  if (yaml.root !== null && !isFields(yaml.root)) {
+    problems.push(at([], 'the file must be a map of sections', `begin with one of ${KINDS}`));
+  }
+  const items: FileItem[] = [];
+  const others: Problem[] = [];
+  const addItem = (kind: DefinitionKind, item: Value, path: Path): void => {
+    if (!isFields(item)) return void problems.push(at(path, 'must be a map (key: value)'));
+    const { name } = item;
+    if (!(name instanceof Scalar) || name.text === '') {
+      return void problems.push(at([...path, 'name'], 'is missing', 'give each item a name'));
+    }
+    const located = (message: string): string =>
+      problemText({ ...at([...path, ...pathNamedIn(message, item)], message), path: '' });
+    const definition = { ...typedItem(kind, item), name: name.text };
+    items.push({ kind, name: name.text, definition, located });
+  };
+  for (const [section, list] of Object.entries(isFields(yaml.root) ? yaml.root : {})) {
+    const kind = DEFINITION_KINDS.find((each) => each === section.replace(/^mute_(?=time)/, ''));
+    if (!Object.hasOwn(SECTIONS, section)) {
+      const hint = didYouMean(section, DEFINITION_KINDS) || `known keys: ${KINDS}`;
+      problems.push(at([section], 'unknown key', hint));
+    } else if (kind === undefined) {
+      const hint = `remove it here; the API takes ${KINDS}`;
+      others.push(at([section], 'only the configuration file can have this section', hint));
+    } else if (Array.isArray(list)) {
+      for (const [i, item] of (list as readonly Value[]).entries()) {
+        if (item !== null) addItem(kind, item, [section, i]);
+      }
+    } else if (list !== null) {
+      problems.push(at([section], 'must be a list', 'write one "- item" a line'));
+    }
+  }
+  if (problems.length > 0) return { ok: false, problems: problems.sort(byPlace).map(problemText) };
+  return { ok: true, items, otherSections: others.map(problemText) };
+}
+
+/** The key with which a problem of the node begins, or its nearest parent that the item has. */
+function pathNamedIn(message: string, item: Value): Path {
+  const positionOf = (path: Path): number => {
+    const text = pathText(path).replace(/[.[\]\\^$*+?(){}|]/g, '\\$&');
+    return message.search(new RegExp(`(?<=^|: |\\]\\.)${text}(?=: |\\.\\w|\\[)`));
+  };
+  const below = (value: Value, path: Path): Path => {
+    if (value === null || value instanceof Scalar) return path;
+    const [first] = Object.entries<Value>(value as Record<string, Value>)
+      .map(([key, inner]) => ({ inner, own: [...path, isFields(value) ? key : Number(key)] }))
+      .filter(({ own }) => positionOf(own) >= 0)
+      .sort((a, b) => positionOf(a.own) - positionOf(b.own));
+    return first === undefined ? path : below(first.inner, first.own);
+  };
+  return below(item, []);
+}
