@@ -1,4 +1,4 @@
-/** The generated parts of docs/cli.md, from the definitions of the commands. */
+/** The generated parts of docs/cli.md and docs/cli-alertmanager.md, from the definitions of the commands. */
 
 import { PassThrough } from 'node:stream';
 import type { Argument, Command, Option } from 'commander';
@@ -38,9 +38,23 @@ interface Entry {
   readonly meaning: string;
 }
 
-export async function cliPage(): Promise<string> {
+function loadGroups(): Promise<readonly Command[]> {
   const io = { stdout: new PassThrough(), stderr: new PassThrough(), finish: () => undefined };
-  const groups = await Promise.all(Object.values(commandList(io, io.finish)).map((load) => load()));
+  return Promise.all(Object.values(commandList(io, io.finish)).map((load) => load()));
+}
+
+function isAlertmanager(command: Command): boolean {
+  return command.name() === 'alertmanager';
+}
+
+export async function alertmanagerFlagsPage(): Promise<string> {
+  const entries = (await loadGroups()).filter(isAlertmanager).flatMap(entriesOf);
+  const lines = merged(entries).map((entry) => `- ${textOf(entry)}`);
+  return filledPage('cli-alertmanager.md', { flags: lines.join('\n') });
+}
+
+export async function cliPage(): Promise<string> {
+  const groups = await loadGroups();
   const shared = sharedEntries(groups.flatMap(runnable).flatMap(entriesOf));
   const sections = groups.map((group) => {
     const lines = runnable(group).flatMap((command) => linesOf(command, shared));
@@ -86,6 +100,9 @@ function linesOf(command: Command, shared: ReadonlyMap<string, Entry>): readonly
     common.length > 0 && `Shared flags: ${codes(common.map(({ name }) => name))}`,
     output !== undefined && `${code(output.flags)}: ${factsOf(output).join('; ')}`,
   ].filter((sentence) => sentence !== false);
+  if (isAlertmanager(command)) {
+    return [`- ${sentences[0]}. [Its flags](cli-alertmanager.md) have their own page.`];
+  }
   const own = merged(entries.filter((entry) => !isShared(entry)));
   return [`- ${sentences.join('. ')}.`, ...own.map((entry) => `  - ${textOf(entry)}`)];
 }

@@ -228,9 +228,13 @@ checks:
     const io = { stdout: new Captured(), stderr: new Captured(), finish: () => undefined };
     const flags = ['--url', desk.url, '--timeout', '1m'];
     await definitionCommand(io).parseAsync(['ls', '-o', 'wide', ...flags], { from: 'user' });
-    expect(io.stdout.lines.join('\n')).toMatch(/HighCpu +file +MATCHES NOTHING .*servers\.a\.cpu/);
-    expect(io.stdout.lines.join('\n')).toMatch(/Fine +file +ok +1 series, 0 pending, 0 firing/);
-    expect(io.stdout.lines.join('\n')).toMatch(/site +file +FAILING +status 502/);
+    expect(io.stdout.lines.join('\n')).toMatch(
+      /HighCpu +file +\d+ +MATCHES NOTHING .*servers\.a\.cpu/,
+    );
+    expect(io.stdout.lines.join('\n')).toMatch(
+      /Fine +file +\d+ +ok +1 series, 0 pending, 0 firing/,
+    );
+    expect(io.stdout.lines.join('\n')).toMatch(/site +file +\d+ +FAILING +status 502/);
     await status({ url: desk.url, timeoutMs: 60_000, format: 'table' }, io);
     expect(io.stderr.lines).toEqual([
       'warning: 2 checks match nothing: HighCpu, Half (see tocsin definition ls checks)',

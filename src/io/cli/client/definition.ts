@@ -29,7 +29,7 @@ interface ListFlags extends NodeFlags {
 
 export function definitionCommand(io: CommandIo): Command {
   const command = new Command('definition')
-    .description('list and change checks, heartbeats, monitors, receivers and time intervals')
+    .description('show and change checks, heartbeats, monitors, receivers and time intervals')
     .addHelpText('after', HELP);
   sub('ls', 'list definitions with their owner, version and status')
     .addArgument(new Argument('[kind]', 'show only this kind').choices(DEFINITION_KINDS))
