@@ -27,6 +27,7 @@ import {
 import { timeText } from '../../lib/time/time-text.ts';
 import { counted } from '../../lib/text/counted.ts';
 import { BLOCKING_REASONS, mutedBlocker } from '../why-not/blocker.ts';
+import { definitionLine } from './definitions.ts';
 import { EscalationTrail, type OnCallEvent } from './escalation-trail.ts';
 import { causeName, integrationName, reasonText, receiverOf, roundedSpan } from './names.ts';
 import { GIVEN_UP, newProgress, type Progress } from './progress.ts';
@@ -284,7 +285,7 @@ export class AlertStory {
   }
 
   /** A configuration was applied: it matters where it leads the alert elsewhere. */
-  configured(event: EventOf<'config'>, state: State | null): void {
+  configured(event: EventOf<'config' | 'definition'>, state: State | null): void {
     const before = this.#receivers;
     const after = this.#receiversIn(state);
     this.#receivers = after;
@@ -292,8 +293,14 @@ export class AlertStory {
     for (const receiver of after) {
       if (!before.includes(receiver)) this.#routedSince.set(receiver, event.at);
     }
-    const text = `new configuration: goes to ${after.join(', ')} instead of ${before.join(', ')}`;
+    const text = `new ${event.what === 'config' ? 'configuration' : 'routes'}: goes to ${after.join(', ')} instead of ${before.join(', ')}`;
     this.#lines.add(event, { what: 'config', text });
+  }
+
+  defined(event: EventOf<'definition'>, state: State | null): void {
+    const line = definitionLine(event, this.#labels, this.#check, state);
+    if (line !== null && !this.#isIdle) this.#lines.add(event, line);
+    if (line !== null && event.change !== 'deleted') this.configured(event, state);
   }
 
   /** Since when receivers get the alert that did not get it when it fired. */

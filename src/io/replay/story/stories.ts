@@ -219,6 +219,9 @@ export class StoryTeller {
       case 'config':
         for (const story of this.#stories.values()) story.configured(event, state);
         return;
+      case 'definition':
+        for (const story of this.#stories.values()) story.defined(event, state);
+        return;
       case 'leader':
         for (const story of this.#stories.values()) story.led(event);
         if (this.#carried.size > 0 && this.#leaders.length < LEADERS_MAX) this.#leaders.push(event);

@@ -4,9 +4,11 @@
  */
 
 import type { Condition, Config, Monitor, Route, StateLimits } from '../../../commands/config.ts';
+import { singular, type Definition, type DefinitionChange, type WrittenRoute } from '../../../commands/definitions.ts';
 import { STALE_AFTER_MS } from '../../../commands/expression-checks.ts';
 import { labelPairs, labelsText, labelValue, type Labels } from '../../../commands/labels.ts';
 import { matcherText } from '../../../commands/matchers.ts';
+import { fileConfigOf } from '../../../projections/definitions/lists.ts';
 import { indexRules, type PlacedRule } from '../../../projections/prometheus/definitions.ts';
 import { DEFAULT_STATE_LIMITS } from '../../../projections/state-limits.ts';
 import type { AppliedConfig } from '../../../projections/state.ts';
@@ -21,9 +23,9 @@ export type Applied = AppliedConfig['command'];
 /** Each field of a configuration has an entry, so that a new field does not compile until it is compared. */
 type ByField = Record<Exclude<keyof Applied, 'config'> | keyof Config, readonly string[]>;
 
-/** One sentence for each thing that is new, gone or different. No secrets: settings are only named. */
+/** One sentence for each thing of the file that is new, gone or different. No secrets: settings are only named. */
 export function changesBetween(before: Applied, after: Applied): readonly string[] {
-  const [a, b] = [before.config, after.config];
+  const [a, b] = [fileConfigOf(before.config), fileConfigOf(after.config)];
   const changes: ByField = {
     checks: checkChanges(allChecks(a), allChecks(b)),
     // A reload can turn one kind of check into the other, so both are compared together.
@@ -57,6 +59,30 @@ export function changesBetween(before: Applied, after: Applied): readonly string
   return Object.values(changes).flat();
 }
 
+/** The same for two versions of one definition of the API. */
+export function definitionChanges(
+  { kind, name }: Pick<DefinitionChange, 'kind' | 'name'>,
+  before: Definition,
+  after: Definition,
+): readonly string[] {
+  const what = `${singular(kind)} ${name}`;
+  return [
+    ...fieldChanges(what, fieldsOf(before), fieldsOf(after)),
+    ...childChanges(`${what}: route `, before.routes, after.routes),
+  ];
+}
+
+function fieldsOf({ model }: Definition): object {
+  const { checks, expressionChecks, heartbeats, monitors, receivers, timeIntervals } = model;
+  const check = checks ?? expressionChecks;
+  if (check !== undefined) return keysOf(check);
+  const [keys] = [
+    ...heartbeatsIn({ heartbeats: heartbeats === undefined ? [] : [heartbeats] }),
+    ...receiversIn({ receivers: receivers === undefined ? [] : [receivers] }, false),
+  ];
+  return keys ?? monitors ?? timeIntervals ?? {};
+}
+
 /** Equal for two configurations if they differ at most in the path of their file. */
 export function contentOf(applied: Applied): string {
   const { config, externalUrl, routeLabels = [], source, templates = [] } = applied;
@@ -72,7 +98,7 @@ export function contentOf(applied: Applied): string {
 }
 
 /** With the keys of the file. */
-function heartbeatsIn({ heartbeats = [] }: Config): readonly Named[] {
+function heartbeatsIn({ heartbeats = [] }: Pick<Config, 'heartbeats'>): readonly Named[] {
   return heartbeats.map(({ cron, intervalMs, keyHash, ...rest }) => ({
     ...rest,
     ...(cron === null ? { intervalMs } : { cron: cron.expression, location: cron.zone }),
@@ -80,7 +106,7 @@ function heartbeatsIn({ heartbeats = [] }: Config): readonly Named[] {
   }));
 }
 
-function receiversIn({ receivers }: Config, arePeople: boolean): readonly Named[] {
+function receiversIn({ receivers }: Pick<Config, 'receivers'>, arePeople: boolean): readonly Named[] {
   return receivers
     .filter(({ isPerson = false }) => isPerson === arePeople)
     .map(({ digest, fallback, resolvesAlways, ...rest }) => ({
@@ -308,16 +334,25 @@ function wholeText(condition: Condition): string {
   return conditionText(condition) + recovers;
 }
 
+type AnyRoute = Route | WrittenRoute;
+
 /** Routes have no names: the position in the tree and the matchers say which is meant. */
-function routeChanges(route: string, before: Route, after: Route): readonly string[] {
-  const readable = ({ matchers, ...route }: Route): object => ({
+function routeChanges(route: string, before: AnyRoute, after: AnyRoute): readonly string[] {
+  const readable = ({ matchers, ...route }: AnyRoute): object => ({
     ...route,
     matchers: matchers.map(matcherText).join(' '),
   });
-  const changes = [...fieldChanges(route, readable(before), readable(after))];
   const parent = route === 'default route' ? 'route ' : `${route}.`;
-  for (let i = 0; i < Math.max(before.routes.length, after.routes.length); i++) {
-    const [old, now] = [before.routes[i], after.routes[i]];
+  return [
+    ...fieldChanges(route, readable(before), readable(after)),
+    ...childChanges(parent, before.routes, after.routes),
+  ];
+}
+
+function childChanges(parent: string, before: readonly AnyRoute[], after: readonly AnyRoute[]): readonly string[] {
+  const changes: string[] = [];
+  for (let i = 0; i < Math.max(before.length, after.length); i++) {
+    const [old, now] = [before[i], after[i]];
     const child = `${parent}${i + 1}`;
     if (old === undefined) changes.push(`${child} is new`);
     else if (now === undefined) changes.push(`${child} is gone`);

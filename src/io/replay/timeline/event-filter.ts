@@ -96,6 +96,7 @@ export function isShown(event: TimelineEvent, filter: EventFilter, run: Replay):
 
 function concerns(event: TimelineEvent, receiver: string): boolean {
   if (event.what === 'dropped') return event.receiver === receiver;
+  if (event.what === 'definition') return event.kind === 'receivers' && event.name === receiver;
   if (event.what === 'step') return event.reached.some(({ name }) => name === receiver);
   if (event.what === 'ack' || event.what === 'unack') return event.author === receiver;
   if (event.what === 'override' || event.what === 'cancel') return event.person === receiver;

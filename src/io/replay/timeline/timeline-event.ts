@@ -34,6 +34,7 @@ const DEFINITIONS = [
   config.interval,
   cluster.lost,
   config.config,
+  config.definition,
   cluster.admin,
   monitors.pollers,
   monitors.poll,

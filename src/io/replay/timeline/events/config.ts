@@ -1,10 +1,12 @@
-/** Events of the configuration: it is applied, and its time intervals begin and end. */
+/** Events of the configuration: it is applied, the API changes a definition, and its time intervals begin and end. */
 
 import { z } from 'zod';
 import { withoutPeople, type Config, type Route } from '../../../../commands/config.ts';
+import { DEFINITION_KINDS, definitionKey, singular } from '../../../../commands/definitions.ts';
 import { counted } from '../../../lib/text/counted.ts';
 import { allChecks } from '../../checks/check-of-alert.ts';
-import { changesBetween } from '../configuration-changes.ts';
+import { definitionIn } from '../../recording/definitions.ts';
+import { changesBetween, definitionChanges } from '../configuration-changes.ts';
 import { anySelected, defineEvent, type EntryContext } from '../event-definition.ts';
 import { actorField, actorSuffix } from '../event-fields.ts';
 
@@ -84,6 +86,50 @@ function changesText(changes: readonly string[]): string {
   const shown = changes.slice(0, CHANGES_SHOWN).join('; ');
   return more > 0 ? `${shown}; and ${more} more` : shown;
 }
+
+export const definition = defineEvent(
+  'definition',
+  {
+    kind: z.enum(DEFINITION_KINDS),
+    name: z.string(),
+    change: z
+      .enum(['created', 'changed', 'deleted', 'taken over', 'saved'])
+      .describe('taken over: by the file. saved: created or changed, where the state is not known.'),
+    /** The differences from its previous version, as sentences; null unless it is `changed`. */
+    changes: z.array(z.string()).readonly().nullable(),
+    actor: actorField,
+  },
+  {
+    stage: 'input',
+    subject: ({ kind, name }) => definitionKey(kind, name),
+    text({ actor, change, changes, kind, name }) {
+      if (change === 'taken over') return 'taken over by the configuration file';
+      const title = `${singular(kind)} ${name}: `;
+      const own = changes?.map((each) => (each.startsWith(title) ? each.slice(title.length) : each));
+      return change + (own === undefined ? '' : `: ${changesText(own)}`) + actorSuffix(actor);
+    },
+    concerns: ({ kind, name }, alerts) =>
+      kind === 'checks' || kind === 'heartbeats'
+        ? alerts.hasName(name)
+        : kind !== 'monitors' && alerts.size > 0,
+    fromTransition: {
+      definition({ actor, change, name, of: kind }, position, entry) {
+        const [before, after] = [entry.before, entry.after].map((state) =>
+          state === null || change !== 'changed' ? null : definitionIn(state, { kind, name }),
+        );
+        const changes = before && after ? definitionChanges({ kind, name }, before, after) : null;
+        return [{ ...position, what: 'definition', kind, name, change, changes, actor }];
+      },
+    },
+    fromCommand: {
+      define: ({ actor = null, changes }, position) =>
+        changes.map(({ definition: saved, kind, name }) => {
+          const change = saved === null ? 'deleted' : 'saved';
+          return { ...position, what: 'definition', kind, name, change, changes: null, actor };
+        }),
+    },
+  },
+);
 
 /** A time interval begins or ends. The log has no entry for that; see `interval-events.ts`. */
 export const interval = defineEvent(

@@ -1,0 +1,55 @@
+/** The definitions of the API in a state, in the form that a `define` command gives them. */
+
+import {
+  DEFINITION_KINDS,
+  definitionKey,
+  LISTS_OF,
+  type Definition,
+  type DefinitionChange,
+  type Model,
+} from '../../../commands/definitions.ts';
+import { definedIn, itemsIn } from '../../../projections/definitions/lists.ts';
+import type { State } from '../../../projections/state.ts';
+import { get } from '../../../projections/store/table.ts';
+
+export type WithDefinitions = Pick<State, 'config' | 'definitions'>;
+
+interface Named {
+  readonly name: string;
+}
+
+const byName = new WeakMap<readonly Named[], ReadonlyMap<string, Named>>();
+
+/** Null where the API does not own the name. */
+export function definitionIn(
+  { config, definitions }: WithDefinitions,
+  { kind, name }: Pick<DefinitionChange, 'kind' | 'name'>,
+): Definition | null {
+  const row = get(definitions, definitionKey(kind, name));
+  if (row === undefined || config === null) return null;
+  const pairs = LISTS_OF[kind].flatMap((list) => {
+    const items = itemsIn(config.command.config, list);
+    const known = byName.get(items) ?? new Map(items.map((each) => [each.name, each]));
+    byName.set(items, known);
+    return known.has(name) ? [[list, known.get(name)]] : [];
+  });
+  const { attachment, routes, text } = row;
+  return { text, attachment, routes, model: Object.fromEntries(pairs) as Model };
+}
+
+/** A change that creates or replaces a definition. */
+export type Put = DefinitionChange & { readonly definition: Definition };
+
+/** All of them, in the order of the configuration. */
+export function definitionsIn(state: WithDefinitions): readonly Put[] {
+  const config = state.config?.command.config;
+  if (config === undefined) return [];
+  return DEFINITION_KINDS.flatMap((kind) =>
+    LISTS_OF[kind]
+      .flatMap((list) => definedIn(config, list))
+      .flatMap(({ name }) => {
+        const definition = definitionIn(state, { kind, name });
+        return definition === null ? [] : [{ kind, name, expected: null, definition }];
+      }),
+  );
+}

@@ -1,0 +1,32 @@
+/** The changes of the API that belong to the history of an alert. */
+
+import { singular } from '../../../commands/definitions.ts';
+import { fingerprint, type Labels } from '../../../commands/labels.ts';
+import { routesOf, routingOf } from '../../../projections/match/routing.ts';
+import type { State } from '../../../projections/state.ts';
+import { get } from '../../../projections/store/table.ts';
+import { detailText, type EventOf } from '../timeline/timeline-event.ts';
+import type { LineContent } from './story-lines.ts';
+
+/** Null unless the event is about the alert's check or heartbeat, or a receiver or time interval of its routes. */
+export function definitionLine(
+  event: EventOf<'definition'>,
+  labels: Labels,
+  check: string | null,
+  state: State | null,
+): LineContent | null {
+  const { kind, name } = event;
+  const isOwn = (kind === 'checks' || kind === 'heartbeats') && name === check;
+  if (!isOwn && (state === null || !isOnRoutes(event, labels, state))) return null;
+  return { what: 'config', text: `its ${singular(kind)} ${name} was ${detailText(event)}` };
+}
+
+function isOnRoutes({ kind, name }: EventOf<'definition'>, labels: Labels, state: State): boolean {
+  if (state.config === null || (kind !== 'receivers' && kind !== 'time_intervals')) return false;
+  const origin = get(state.alerts, fingerprint(labels))?.origin;
+  return routesOf(routingOf(state.config.command.config), labels, origin).some(({ route }) =>
+    kind === 'receivers'
+      ? route.receiver === name
+      : [...route.muteIntervals, ...route.activeIntervals].includes(name),
+  );
+}
