@@ -4,7 +4,12 @@
  */
 
 import type { Condition, Config, Monitor, Route, StateLimits } from '../../../commands/config.ts';
-import { singular, type Definition, type DefinitionChange, type WrittenRoute } from '../../../commands/definitions.ts';
+import {
+  singular,
+  type Definition,
+  type DefinitionChange,
+  type WrittenRoute,
+} from '../../../commands/definitions.ts';
 import { STALE_AFTER_MS } from '../../../commands/expression-checks.ts';
 import { labelPairs, labelsText, labelValue, type Labels } from '../../../commands/labels.ts';
 import { matcherText } from '../../../commands/matchers.ts';
@@ -106,7 +111,10 @@ function heartbeatsIn({ heartbeats = [] }: Pick<Config, 'heartbeats'>): readonly
   }));
 }
 
-function receiversIn({ receivers }: Pick<Config, 'receivers'>, arePeople: boolean): readonly Named[] {
+function receiversIn(
+  { receivers }: Pick<Config, 'receivers'>,
+  arePeople: boolean,
+): readonly Named[] {
   return receivers
     .filter(({ isPerson = false }) => isPerson === arePeople)
     .map(({ digest, fallback, resolvesAlways, ...rest }) => ({
@@ -349,7 +357,11 @@ function routeChanges(route: string, before: AnyRoute, after: AnyRoute): readonl
   ];
 }
 
-function childChanges(parent: string, before: readonly AnyRoute[], after: readonly AnyRoute[]): readonly string[] {
+function childChanges(
+  parent: string,
+  before: readonly AnyRoute[],
+  after: readonly AnyRoute[],
+): readonly string[] {
   const changes: string[] = [];
   for (let i = 0; i < Math.max(before.length, after.length); i++) {
     const [old, now] = [before[i], after[i]];

@@ -94,7 +94,9 @@ export const definition = defineEvent(
     name: z.string(),
     change: z
       .enum(['created', 'changed', 'deleted', 'taken over', 'saved'])
-      .describe('taken over: by the file. saved: created or changed, where the state is not known.'),
+      .describe(
+        'taken over: by the file. saved: created or changed, where the state is not known.',
+      ),
     /** The differences from its previous version, as sentences; null unless it is `changed`. */
     changes: z.array(z.string()).readonly().nullable(),
     actor: actorField,
@@ -105,7 +107,9 @@ export const definition = defineEvent(
     text({ actor, change, changes, kind, name }) {
       if (change === 'taken over') return 'taken over by the configuration file';
       const title = `${singular(kind)} ${name}: `;
-      const own = changes?.map((each) => (each.startsWith(title) ? each.slice(title.length) : each));
+      const own = changes?.map((each) =>
+        each.startsWith(title) ? each.slice(title.length) : each,
+      );
       return change + (own === undefined ? '' : `: ${changesText(own)}`) + actorSuffix(actor);
     },
     concerns: ({ kind, name }, alerts) =>
