@@ -11,6 +11,7 @@ import { EVENT_KINDS } from '../../src/io/replay/timeline/timeline-event.ts';
 import { evaluationOf, ruleMonitors } from '../support/rule-groups.ts';
 import { Desk } from '../support/scenario.ts';
 import { check, config, heartbeat, interval, receiver, route } from '../support/scenario-config.ts';
+import { define, put } from '../support/scenario-definitions.ts';
 import { Captured, record, temporaryFolder } from './recording.ts';
 
 /** One receiver is down, another one is notified, and a silence mutes a third alert for an hour. */
@@ -167,6 +168,7 @@ test('every kind of event has its schema', async () => {
   });
   desk.append({ kind: 'cancelOverride', ...override });
   desk.config({ ...model, heartbeats: [heartbeat({ interval: '1m' })] }).ping('backup');
+  desk.append(define(put(receiver('pager'))));
   const { length } = desk.wait('7m').log;
   await record(folder, { batches: desk.log, segmentBytesMax: 1_500, snapshotsAt: [length - 1] });
   const seen = new Set<string>();

@@ -6,6 +6,7 @@ import { ADMIN_ACTIONS } from '../../src/commands/admin.ts';
 import type { Batch, Command, CommandKind } from '../../src/commands/command.ts';
 import type { Check, Config, Route } from '../../src/commands/config.ts';
 import { NOTIFY_REASONS, WITHHOLD_REASONS } from '../../src/commands/decisions.ts';
+import { DEFINITION_KINDS, type WrittenRoute } from '../../src/commands/definitions.ts';
 import { annotationsFrom, labelsFrom, type Labels } from '../../src/commands/labels.ts';
 import { LIMITS } from '../../src/commands/limits.ts';
 import type { Matcher } from '../../src/commands/matchers.ts';
@@ -117,6 +118,45 @@ const config: fc.Arbitrary<Config> = fc.record({
       settings: text,
     }),
   ),
+});
+
+function writtenRoutes(depth: number): fc.Arbitrary<WrittenRoute> {
+  return fc.record(
+    {
+      matchers,
+      continue: fc.boolean(),
+      muteIntervals: list(text),
+      activeIntervals: list(text),
+      labels: annotations,
+      routes: depth === 0 ? fc.constant([]) : fc.array(writtenRoutes(depth - 1), { maxLength: 2 }),
+      receiver: text,
+      escalation: text,
+      groupBy: list(text),
+      groupWaitMs: time,
+      groupIntervalMs: time,
+      repeatIntervalMs: time,
+    },
+    {
+      requiredKeys: [
+        'matchers',
+        'continue',
+        'muteIntervals',
+        'activeIntervals',
+        'labels',
+        'routes',
+      ],
+    },
+  );
+}
+
+const definition = fc.record({
+  text,
+  attachment: text,
+  model: fc.oneof(
+    fc.record({ checks }),
+    fc.record({ timeIntervals: fc.record({ name: text, parts: fc.constant([]) }) }),
+  ),
+  routes: fc.array(writtenRoutes(1), { maxLength: 2 }),
 });
 
 const observe = fc
@@ -237,6 +277,19 @@ const FIELDS: {
     before: time,
   }),
   unack: fc.record({ alerts: list(fc.stringMatching(/^[0-9a-f]{16}$/)) }),
+  define: fc.record({
+    request: id,
+    readWith: fc.option(counter),
+    changes: list(
+      fc.record({
+        kind: fc.constantFrom(...DEFINITION_KINDS),
+        name: text,
+        expected: fc.option(counter),
+        definition: fc.option(definition),
+      }),
+    ),
+    actor,
+  }),
   linkKey: fc.record({ key: text }),
   pollers: fc.record({ voters: list(text), learners: list(text) }),
   polls: fc.record({

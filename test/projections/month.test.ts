@@ -31,6 +31,7 @@ import {
   route,
   span,
 } from '../support/scenario-config.ts';
+import { define, ownRoute, put, remove } from '../support/scenario-definitions.ts';
 import { pageBytes } from '../support/scenario-fold.ts';
 import { override } from '../support/schedules.ts';
 
@@ -176,6 +177,20 @@ function ack(labels: Readonly<Record<string, string>>): Command {
   };
 }
 
+/** A check and a receiver that live for six hours, and a check that stays and gets another period and route. */
+function definitions(hour: number): readonly Command[] {
+  const [pod = '', old = ''] = [hour, hour - 6].flatMap((each) => podsOf(each, 1));
+  const own = ownRoute({ receiver: `of-${pod}`, groupIntervalMs: HOUR });
+  return [
+    define(
+      put(receiver(`of-${pod}`)),
+      put(check({ name: `of-${pod}`, series: `pods.${pod}.cpu` }), own),
+      put(check({ name: 'Gone', series: `pods.${pod}.*`, missing: `${1 + (hour % 4)}h` }), own),
+    ),
+    define(remove('checks', `of-${old}`), remove('receivers', `of-${old}`)),
+  ];
+}
+
 /** Pods live for two hours. */
 function eachHour(cluster: Cluster, hour: number): readonly Command[] {
   const at = cluster.now;
@@ -184,6 +199,7 @@ function eachHour(cluster: Cluster, hour: number): readonly Command[] {
     // Changes of the leader, so many that the gaps reach their limit within ten days.
     ...(hour % 3 === 0 ? [{ kind: 'lead', node: 'node-1', previousAt: at - 2_000 } as const] : []),
     ...(hour % 24 === 0 ? eachDay(hour, at) : []),
+    ...(hour % 6 === 0 ? definitions(hour) : []),
     ...(hour % 24 === 0
       ? []
       : evaluationOf(

@@ -8,6 +8,7 @@
 
 import type { Batch } from '../../src/commands/command.ts';
 import type { ApplyConfig, Config } from '../../src/commands/config.ts';
+import type { Define } from '../../src/commands/definitions.ts';
 import { fingerprint, labelsFrom } from '../../src/commands/labels.ts';
 import { decodeBatch, encodeBatch, encodeCanonical } from '../../src/log/codec.ts';
 import { INITIAL_STATE } from '../../src/projections/initial.ts';
@@ -99,6 +100,33 @@ const EXPRESSIONS: Config = {
       annotations: [],
     },
   ],
+};
+
+const DEFINE: Define = {
+  kind: 'define',
+  request: 'd1',
+  readWith: null,
+  changes: CONFIG.checks.map((check) => ({
+    kind: 'checks',
+    name: 'Hot',
+    expected: 0,
+    definition: {
+      text: '{"name":"Hot"}',
+      attachment: '',
+      model: { checks: { ...check, name: 'Hot', labels: labelsFrom([['alertname', 'Hot']]) } },
+      routes: [
+        {
+          matchers: [],
+          continue: false,
+          muteIntervals: [],
+          activeIntervals: [],
+          labels: [],
+          routes: [],
+          groupBy: ['...'],
+        },
+      ],
+    },
+  })),
 };
 
 const DISK_FULL = labelsFrom([
@@ -217,6 +245,7 @@ const STORY: readonly Batch[] = [
     commands: [
       { kind: 'reducers', version: 8 },
       { ...APPLY, config: EXPRESSIONS },
+      DEFINE,
       {
         kind: 'observe',
         source: 'carbon',

@@ -74,6 +74,7 @@ const READ_SINCE: Partial<Record<CommandKind, number>> = {
   ping: 8,
   schedule: 8,
   digest: 8,
+  define: 8,
 };
 
 /**

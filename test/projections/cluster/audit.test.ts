@@ -199,6 +199,7 @@ describe('while members of an earlier build may be in the cluster', () => {
     'cancelOverride',
     'linkKey',
     'digest',
+    'define',
   ];
 
   it('with version 3 nothing is written that needs version 4', () => {
