@@ -3,6 +3,8 @@
  */
 
 import { Counter, Gauge, type Registry } from 'prom-client';
+import { DEFINITION_KINDS, DEFINITIONS_MAX, LISTS_OF } from '../../commands/definitions.ts';
+import { definedIn } from '../../projections/definitions/lists.ts';
 import { stateLimitsOf } from '../../projections/state-limits.ts';
 import type { NodeHandle, StateLimitName } from '../ports/node.ts';
 
@@ -53,6 +55,19 @@ export function stateLimitGauges(node: NodeHandle, registers: Registry[]): void 
       this.set({ limit: 'max_alerts' }, maxAlerts);
       this.set({ limit: 'max_silences' }, maxSilences);
       if (state.facts.room !== undefined) this.set({ limit: 'memory' }, state.facts.room);
+    },
+  });
+  new Gauge({
+    name: 'tocsin_definitions',
+    help: `Definitions that the API owns, by kind; each kind may have ${DEFINITIONS_MAX}.`,
+    labelNames: ['kind'],
+    registers,
+    collect() {
+      const config = node.view().state.config?.command.config;
+      for (const kind of DEFINITION_KINDS) {
+        const owned = config ? LISTS_OF[kind].flatMap((list) => definedIn(config, list)) : [];
+        this.set({ kind }, owned.length);
+      }
     },
   });
 }
