@@ -1,15 +1,18 @@
 /** What a node carries over when it merges: no page is lost or repeated, and nothing that has ended returns. */
 
 import { describe, expect, test } from 'vitest';
+import type { Command } from '../../src/commands/command.ts';
 import { carryState } from '../../src/io/daemon/merge/carry-over.ts';
 import { realClock } from '../../src/io/daemon/process/system-ports.ts';
 import type { Proposed } from '../../src/io/ports/ingest.ts';
 import { decodeBatch } from '../../src/log/codec.ts';
+import { overridesOf } from '../../src/projections/on-call/overrides.ts';
 import { readableCommands } from '../../src/projections/readable-commands.ts';
 import { entries } from '../../src/projections/store/table.ts';
 import { silenceStatus } from '../../src/projections/suppressors/silences.ts';
 import { InstantNode } from '../support/instant-node.ts';
-import { check, config, route } from '../support/scenario-config.ts';
+import { check, config, heartbeat, receiver, route } from '../support/scenario-config.ts';
+import { define, ownRoute, put, remove } from '../support/scenario-definitions.ts';
 import { Desk } from '../support/scenario.ts';
 
 const DOWN = { alertname: 'Down' };
@@ -171,4 +174,131 @@ describe('alerts and notifications', () => {
     expect(present.reading('servers.a.cpu', 99).at('30:00').firing()).toHaveLength(1);
     expect(present.notified()).toEqual([]);
   });
+});
+
+describe('definitions', () => {
+  const LOAD = put(
+    check({ name: 'Load', series: 'servers.*.load' }),
+    ownRoute({ receiver: 'web' }),
+  );
+  const WEB = put(receiver('web'));
+  const defined = ({ state }: Desk) => [...entries(state.definitions)].map(([key]) => key).sort();
+
+  test('come with their routes, and a notified alert is not notified again', async () => {
+    const old = desk().append(define(LOAD, WEB, put(heartbeat({ name: 'sync' }))));
+    old.reading('servers.a.load', 99).at('2:00');
+    expect(old.notified()).toHaveLength(1);
+    const present = desk().at('2:00');
+    expect(await merge(old, present)).toMatchObject({ definitions: { carried: 3 }, errors: [] });
+    expect(await merge(old, present)).toMatchObject({ definitions: { carried: 0 }, errors: [] });
+    expect(defined(present)).toEqual(defined(old));
+    expect(present.reading('servers.a.load', 99).at('4:00').notified()).toEqual([]);
+    expect(present.reading('servers.a.load', 1).at('9:00').notified()).toEqual([
+      expect.stringContaining('web | all alerts resolved'),
+    ]);
+  });
+
+  test('one whose name is taken, or whose receiver is missing, is named; the others come', async () => {
+    const old = new Desk({
+      reducers: 8,
+      config: config({ receivers: ['team', 'db'].map((name) => receiver(name)) }),
+    });
+    const orphan = put(check({ name: 'Orphan' }), ownRoute({ receiver: 'db' }));
+    const taken = put(heartbeat({ name: 'sync' }));
+    old.append(define(LOAD, WEB, orphan, put(check()), taken));
+    const other = { ...taken, definition: taken.definition && { ...taken.definition, text: '{}' } };
+    const present = desk().append(define(other));
+    const { definitions, errors } = await merge(old, present);
+    expect(definitions).toEqual({ carried: 2, stale: 0, refused: 3 });
+    expect(errors).toEqual([
+      {
+        definition: 'checks/Orphan',
+        problem: expect.stringContaining('"db", which does not exist'),
+      },
+      {
+        definition: `checks/${check().name}`,
+        problem: expect.stringContaining('configuration file'),
+      },
+      { definition: 'heartbeats/sync', problem: 'the heartbeat "sync" exists already' },
+    ]);
+    expect(defined(present)).toEqual(['checks/Load', 'heartbeats/sync', 'receivers/web']);
+  });
+
+  test('none is lost when another member carries one of them at the same time', async () => {
+    const present = desk();
+    const race = [define(WEB)];
+    const refuses = () => (present.append(...race.splice(0)), null);
+    expect(await merge(desk().append(define(LOAD, WEB)), present, { refuses })).toMatchObject({
+      errors: [],
+    });
+    expect(defined(present)).toEqual(['checks/Load', 'receivers/web']);
+  });
+
+  test('one that was deleted here does not return', async () => {
+    const history = () => desk().append(define(LOAD, WEB)).at('1:00');
+    const present = history().append(define(remove('checks', 'Load')));
+    const report = await merge(history(), present, { from: EPOCH });
+    expect(report).toMatchObject({
+      definitions: { stale: 1 },
+      errors: [{ definition: 'checks/Load' }],
+    });
+    expect(defined(present)).toEqual(['receivers/web']);
+  });
+
+  test('a cluster that is not finalized reports them', async () => {
+    const { errors } = await merge(desk().append(define(WEB)), desk(7));
+    expect(errors).toEqual([
+      { definition: 'receivers/web', problem: expect.stringContaining('not finalized') },
+    ]);
+  });
+});
+
+describe('acknowledgements', () => {
+  const alertsOf = ({ state }: Desk) =>
+    [...entries(state.alerts)].map(([fingerprint]) => fingerprint);
+  const acks = ({ state }: Desk) => [...entries(state.acks)].map(([, ack]) => ack);
+
+  function acknowledged(): Desk {
+    const at = desk().push(DOWN, LONG).at('1:00');
+    const ack = { author: 'ann', comment: 'on it', durationMs: 600_000, before: 1_000 };
+    return at.append({ kind: 'ack', alerts: alertsOf(at), ...ack }).at('2:00');
+  }
+
+  test('one comes with its alert, and keeps its end', async () => {
+    const [old, present] = [acknowledged(), desk().at('2:00')];
+    expect(await merge(old, present)).toMatchObject({ acknowledgements: { carried: 1 } });
+    expect(acks(present)).toEqual([{ ...acks(old)[0], at: present.now }]);
+  });
+
+  test('one does not return after it was given back, nor cover a later firing', async () => {
+    const givenBack = acknowledged();
+    givenBack.append({ kind: 'unack', alerts: alertsOf(givenBack) });
+    for (const present of [givenBack, desk().at('2:00').push(DOWN, LONG)]) {
+      expect(await merge(acknowledged(), present)).toMatchObject({
+        acknowledgements: { stale: 1 },
+      });
+      expect(acks(present)).toEqual([]);
+    }
+  });
+});
+
+test('overrides come in their order, unless they were cancelled or replaced here', async () => {
+  const { now } = desk();
+  const override = (id: string, hour: number): Command => {
+    const [startsAt, endsAt] = [now + hour * 3_600_000, now + (hour + 1) * 3_600_000];
+    const content = { person: 'ann', author: 'ann', comment: '', forgetAt: endsAt + 1 };
+    return { kind: 'override', schedule: 'ops', id, startsAt, endsAt, ...content };
+  };
+  const history = () => desk().append(override('cancelled', 1));
+  const old = history().append(override('replaced', 2), override('b', 3), override('a', 3));
+  const present = history().at('1:00');
+  present.append(
+    { kind: 'cancelOverride', schedule: 'ops', id: 'cancelled' },
+    override('later', 2),
+  );
+  expect(await merge(old, present)).toMatchObject({
+    overrides: { carried: 2, stale: 2 },
+    errors: [{ override: 'cancelled' }, { override: 'replaced' }],
+  });
+  expect(overridesOf(present.state, 'ops').map(({ id }) => id)).toEqual(['later', 'b', 'a']);
 });

@@ -1,20 +1,27 @@
 /**
- * Imports the state from before a merge into the present cluster: silences, sent notifications, and
- * then the pushed alerts to which both apply.
+ * Imports the state from before a merge into the present cluster: silences, sent notifications and
+ * overrides, then the definitions and pushed alerts to which they apply, and last acknowledgements.
  *
  * Promise: the old data is only read. A carry-over that is interrupted may be repeated. What cannot be
  * read or stored is logged, and does not prevent the start.
  */
 
+import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { actorOf, type Actor } from '../../../commands/actor.ts';
 import { auditText } from '../../../commands/admin.ts';
 import type { Command } from '../../../commands/command.ts';
 import { bytesOf, ENTRY_BYTES, ENTRY_COMMANDS } from '../../../commands/entry-size.ts';
 import { LIMITS } from '../../../commands/limits.ts';
+import { OVERRIDES_PER_SCHEDULE_MAX } from '../../../commands/overrides.ts';
 import { epochOf } from '../../../log/epoch.ts';
 import { auditEvents } from '../../../projections/cluster/audit.ts';
+import { wasDefined } from '../../../projections/definitions/define.ts';
+import { definitionsIn, refusalOfDefine } from '../../../projections/definitions/refusals.ts';
+import { overridesOf } from '../../../projections/on-call/overrides.ts';
 import { hasRule } from '../../../projections/rules.ts';
+import { readableCommands } from '../../../projections/readable-commands.ts';
+import type { State } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
 import { entries } from '../../../projections/store/table.ts';
 import { clientTime } from '../../http/modules.ts';
@@ -22,6 +29,12 @@ import { finishedInTurns } from '../../lib/turns.ts';
 import type { Proposed } from '../../ports/ingest.ts';
 import type { NodeHandle } from '../../ports/node.ts';
 import type { Clock, Logger } from '../../ports/system.ts';
+import {
+  carriedAck,
+  carriedDefinition,
+  carriedOverride,
+  definitionsToCarry,
+} from './carried-changes.ts';
 import {
   carriedAlert,
   carriedNotifications,
@@ -49,11 +62,19 @@ interface Tally {
   refused: number;
 }
 
+type TableName =
+  | 'silences'
+  | 'notifiedGroups'
+  | 'overrides'
+  | 'definitions'
+  | 'alerts'
+  | 'acknowledgements';
+
 /** The pause before the node is asked again whether it is ready, or a proposal is repeated. */
 const RETRY_MS = 50;
 /** Rows that are judged by one state, so that a change of the present cluster cannot overtake many. */
 const ROWS_AT_ONCE = ENTRY_COMMANDS / 4;
-/** Silences that the log names for each reason; the others are only counted. */
+/** Rows of a table that the log names for each reason; the others are only counted. */
 const NAMED_MAX = 100;
 
 const TEMPORARY: ReadonlySet<string> = new Set([
@@ -82,13 +103,7 @@ export async function carryOver(merge: Merge, modules: CarryOverModules): Promis
   const tallies = await carryState(old, from, modules);
   const counts = Object.entries(tallies).map(([rows, { carried }]) => `${rows}: ${carried}`);
   await audit(merge, `carried over ${counts.join(', ')}`, modules);
-  // Whether this cluster has ended one is not known, and a lost one only pages again.
-  const { size } = old.old.acks;
-  const dropped = size === 0 ? {} : { acknowledgementsNotCarried: size };
-  // The same is not known of an override; `tocsin snapshot show` lists them.
-  const schedules = old.old.overrides.size;
-  const overrides = schedules === 0 ? {} : { schedulesWithOverridesNotCarried: schedules };
-  logger.warn('merged into the cluster', { ...about, ...tallies, ...dropped, ...overrides });
+  logger.warn('merged into the cluster', { ...about, ...tallies });
 }
 
 /** The state at the end of the log, with the entries that were not known to be committed. A text is an error. */
@@ -113,14 +128,13 @@ export async function carryState(
   { old, oldAt }: OldState,
   from: string,
   modules: CarryOverModules,
-): Promise<Readonly<Record<'silences' | 'notifiedGroups' | 'alerts', Tally>>> {
+): Promise<Readonly<Record<TableName, Tally>>> {
   const { logger, node } = modules;
   const isRelated = epochOf(from).origin === epochOf(node.status().clusterId).origin;
   const sides = (): Sides => {
     return { old, oldAt, isRelated, present: node.view().state, now: clientTime(node) };
   };
   const actor = actorFor(node);
-  const named = { stale: 0, refused: 0 };
   const now = clientTime(node);
   // Expired silences come last, so that they do not take the capacity of the others.
   const all = [...entries(old.silences)];
@@ -133,10 +147,10 @@ export async function carryState(
       return carriedSilence(entry, sides(), actor);
     },
     commands: (items) => items,
-    onLeftOut: ([silence], cause, problem) => {
-      if (named[cause]++ < NAMED_MAX)
-        logger.error('silence not carried over', { silence, problem });
-    },
+    onLeftOut: (
+      [silence],
+      problem = 'it is so old that it may have been expired in this cluster',
+    ) => logger.error('silence not carried over', { silence, problem }),
   });
   const notifiedGroups = await carryRows(entries(old.groups), modules, {
     *judge(entry) {
@@ -145,6 +159,29 @@ export async function carryState(
     },
     commands: (items) => items,
   });
+  const ofSchedules = [...entries(old.overrides)].flatMap(([schedule, { list }]) =>
+    list.map((override) => [schedule, override] as const),
+  );
+  const overrides = await carryRows(ofSchedules, modules, {
+    *judge(entry) {
+      yield;
+      return carriedOverride(entry, sides(), actor);
+    },
+    commands: (items) => items,
+    onLeftOut: ([schedule, { id }], problem = 'this cluster may have cancelled or replaced it') =>
+      logger.error('override not carried over', { schedule, override: id, problem }),
+  });
+  const definitions = await carryRows(definitionsToCarry(old), modules, {
+    *judge(entry) {
+      yield;
+      return carriedDefinition(entry, sides());
+    },
+    commands: (changes) => [
+      { kind: 'define', request: randomUUID(), readWith: null, changes, actor },
+    ],
+    onLeftOut: ([definition], problem = 'this cluster may have deleted it') =>
+      logger.error('definition not carried over', { definition, problem }),
+  });
   const alerts = await carryRows(entries(old.alerts), modules, {
     *judge(entry) {
       yield;
@@ -152,13 +189,21 @@ export async function carryState(
     },
     commands: (items) => [{ kind: 'alerts', source: 'merge', alerts: items }],
   });
-  return { silences, notifiedGroups, alerts };
+  const acknowledgements = await carryRows(entries(old.acks), modules, {
+    *judge(entry) {
+      yield;
+      return carriedAck(entry, sides(), actor);
+    },
+    commands: (items) => items,
+  });
+  return { silences, notifiedGroups, overrides, definitions, alerts, acknowledgements };
 }
 
 interface Table<Row, Item> {
   readonly judge: (row: Row) => Steps<Carried<Item>>;
   readonly commands: (items: readonly Item[]) => readonly Command[];
-  readonly onLeftOut?: (row: Row, cause: 'stale' | 'refused', problem: string) => void;
+  /** Without a refusal the row is stale. */
+  readonly onLeftOut?: (row: Row, refusal?: string) => void;
 }
 
 async function carryRows<Row, Item extends object>(
@@ -188,10 +233,8 @@ async function carryRows<Row, Item extends object>(
     }
     tally[refusal === null ? 'carried' : 'refused'] += wasProposed ? 1 : items.length;
     for (const [i, row] of batch.entries()) {
-      if (refusal !== null) onLeftOut?.(row, 'refused', refusal);
-      if (results[i] !== 'stale') continue;
-      tally.stale++;
-      onLeftOut?.(row, 'stale', 'it is so old that it may have been expired in this cluster');
+      if (refusal !== null && tally.refused <= NAMED_MAX) onLeftOut?.(row, refusal);
+      if (results[i] === 'stale' && tally.stale++ < NAMED_MAX) onLeftOut?.(row);
     }
   };
   let batch: Row[] = [];
@@ -209,7 +252,7 @@ async function carryRows<Row, Item extends object>(
  * null for commands that are too large. Returns the message of a lasting refusal, or null.
  */
 async function commit(
-  { node, signal }: CarryOverModules,
+  { clock, node, signal }: CarryOverModules,
   plan: () => Promise<readonly Command[] | null> | readonly Command[],
 ): Promise<string | null> {
   for (;;) {
@@ -219,12 +262,36 @@ async function commit(
       const commands = await plan();
       if (commands === null) return 'too large for one entry';
       if (commands.length === 0) return null;
+      const refusal = await finishedInTurns(clock, refusalOfFold(node.view().state, commands));
+      if (refusal !== null) return refusal;
       const result: Proposed = await node.propose(commands);
-      if (result.ok) return null;
-      if (!TEMPORARY.has(result.code)) return result.message;
+      if (!result.ok && !TEMPORARY.has(result.code)) return result.message;
+      // Another member that merges may have taken one of the names meanwhile.
+      const { state } = node.view();
+      const tookEffect = commands.every(
+        (each) => each.kind !== 'define' || wasDefined(state, each),
+      );
+      if (result.ok && tookEffect) return null;
     }
     await sleep(RETRY_MS, undefined, { signal });
   }
+}
+
+/** Why commands would be dropped or ignored, which the result of their proposal does not show. */
+function* refusalOfFold(state: State, commands: readonly Command[]): Steps<string | null> {
+  if (readableCommands(state, commands).length < commands.length) {
+    return 'the upgrade of this cluster is not finalized';
+  }
+  for (const command of commands) {
+    if (command.kind === 'define') {
+      return (yield* refusalOfDefine(definitionsIn(state), command))?.message ?? null;
+    }
+    const othersMax = OVERRIDES_PER_SCHEDULE_MAX - commands.length;
+    if (command.kind === 'override' && overridesOf(state, command.schedule).length > othersMax) {
+      return `the schedule has ${OVERRIDES_PER_SCHEDULE_MAX} overrides`;
+    }
+  }
+  return null;
 }
 
 /** Once for each merge, also when the carry-over is repeated. */

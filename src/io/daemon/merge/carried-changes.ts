@@ -1,0 +1,144 @@
+/**
+ * Which definitions, overrides and acknowledgements from before a merge are carried over.
+ *
+ * Promise: pure. What the present cluster has stays as it is, and what it has removed does not return. These rows
+ * leave nothing behind when they are removed, so the audit is the evidence of that.
+ */
+
+import type { Acknowledge } from '../../../commands/acks.ts';
+import type { Actor } from '../../../commands/actor.ts';
+import { auditText } from '../../../commands/admin.ts';
+import {
+  definitionKey,
+  LISTS_OF,
+  type DefinitionChange,
+  type DefinitionKind,
+  type Model,
+} from '../../../commands/definitions.ts';
+import { labelsText } from '../../../commands/labels.ts';
+import { LIMITS } from '../../../commands/limits.ts';
+import type { SetOverride } from '../../../commands/overrides.ts';
+import { logTimeOf } from '../../../projections/client-time.ts';
+import { auditEvents, oldestAudited } from '../../../projections/cluster/audit.ts';
+import { definedIn } from '../../../projections/definitions/lists.ts';
+import { overridesOf } from '../../../projections/on-call/overrides.ts';
+import type { State } from '../../../projections/state.ts';
+import { get } from '../../../projections/store/table.ts';
+import type { Ack } from '../../../projections/tables/acks.ts';
+import type { DefinitionRow } from '../../../projections/tables/definitions.ts';
+import type { Override } from '../../../projections/tables/overrides.ts';
+import type { Carried, Sides } from './carried-rows.ts';
+
+/** Each kind names only earlier ones, except for the fallback of a receiver. */
+const KINDS_IN_ORDER: readonly DefinitionKind[] = [
+  'time_intervals',
+  'receivers',
+  'monitors',
+  'checks',
+  'heartbeats',
+];
+
+type OldDefinition = readonly [key: string, row: DefinitionRow, model: Model];
+
+/** Each after those that it names. */
+export function definitionsToCarry({ config, definitions }: State): readonly OldDefinition[] {
+  const all = new Map<string, OldDefinition>();
+  for (const kind of KINDS_IN_ORDER) {
+    for (const list of LISTS_OF[kind]) {
+      for (const item of config === null ? [] : definedIn(config.command.config, list)) {
+        const key = definitionKey(kind, item.name);
+        const row = get(definitions, key);
+        if (row !== undefined) all.set(key, [key, row, { [list]: item }]);
+      }
+    }
+  }
+  const ordered: OldDefinition[] = [];
+  const add = (key: string): void => {
+    const each = all.get(key);
+    if (each === undefined) return;
+    all.delete(key);
+    each[1].uses.forEach(add);
+    ordered.push(each);
+  };
+  for (const key of all.keys()) add(key);
+  return ordered;
+}
+
+/** The change expects a free name, so one that is taken by something else is refused. */
+export function carriedDefinition(
+  [key, row, model]: OldDefinition,
+  sides: Sides,
+): Carried<DefinitionChange> {
+  const { at, attachment, kind, name, routes, text } = row;
+  const known = get(sides.present.definitions, key);
+  if (known?.text === text) return 'known';
+  if (known === undefined && mayBeRemoved([key], at, sides)) return 'stale';
+  return { kind, name, expected: 0, definition: { text, attachment, model, routes } };
+}
+
+export function carriedOverride(
+  [schedule, override]: readonly [string, Override],
+  sides: Sides,
+  actor: Actor,
+): Carried<SetOverride> {
+  const { at, ...content } = override;
+  const { endsAt, id, startsAt } = override;
+  const known = overridesOf(sides.present, schedule);
+  if (endsAt <= sides.now || known.some((each) => each.id === id)) return 'known';
+  // The last one in the log wins, which must not turn a later decision of this cluster around.
+  const carried = new Set(overridesOf(sides.old, schedule).map((each) => each.id));
+  const isOvertaken = known.some(
+    (each) =>
+      each.at > at && each.startsAt < endsAt && each.endsAt > startsAt && !carried.has(each.id),
+  );
+  if (isOvertaken || mayBeRemoved([id], at, sides)) return 'stale';
+  return { kind: 'override', schedule, ...content, actor };
+}
+
+/** Only for an alert that has fired here since before it was acknowledged. */
+export function carriedAck(
+  [fingerprint, { at, author, comment, expiresAt }]: readonly [string, Ack],
+  sides: Sides,
+  actor: Actor,
+): Carried<Acknowledge> {
+  const { now, present } = sides;
+  const alert = get(present.alerts, fingerprint);
+  const hasExpired = expiresAt !== 0 && expiresAt <= now;
+  if (hasExpired || get(present.acks, fingerprint) !== undefined) return 'known';
+  if (alert === undefined || alert.resolved || logTimeOf(alert.startsAt, alert) > at)
+    return 'stale';
+  if (mayBeRemoved([labelsText(alert.labels), SEVERAL_ALERTS], at, sides)) return 'stale';
+  const durationMs = expiresAt === 0 ? null : expiresAt - now;
+  const before = (alert.firedIndex ?? 0) + 1;
+  return { kind: 'ack', alerts: [fingerprint], author, comment, durationMs, before, actor };
+}
+
+/** Stands for every subject of a request that gave back several alerts, of which the audit names only one. */
+const SEVERAL_ALERTS = 'several alerts';
+
+const lastEventsByAudit = new WeakMap<State['audit'], ReadonlyMap<string, number>>();
+
+/** Whether the present cluster, which lacks a row of `changedAt`, may have had it since then. */
+function mayBeRemoved(subjects: readonly string[], changedAt: number, sides: Sides): boolean {
+  const { isRelated, present } = sides;
+  const last = lastEventsOf(present);
+  if (subjects.some((subject) => (last.get(auditText(subject)) ?? -1) >= changedAt)) return true;
+  const oldest = oldestAudited(present);
+  const [first] = auditEvents(present, { before: oldest + 1, limit: 1 });
+  return isRelated && oldest > 1 && (first?.at ?? 0) > changedAt;
+}
+
+/** The time of the last event of each subject. */
+function lastEventsOf(state: State): ReadonlyMap<string, number> {
+  const known = lastEventsByAudit.get(state.audit);
+  if (known !== undefined) return known;
+  const events = auditEvents(state, { before: Infinity, limit: LIMITS.auditEvents }).toReversed();
+  const last = new Map(
+    events.map(({ action, at, subject }) => {
+      const isSeveral = action === 'unacknowledge' && /^\d+ alerts/.test(subject);
+      return [isSeveral ? SEVERAL_ALERTS : subject, at];
+    }),
+  );
+  lastEventsByAudit.set(state.audit, last);
+  return last;
+}
