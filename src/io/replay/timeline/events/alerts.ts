@@ -2,6 +2,7 @@
 
 import { z } from 'zod';
 import type { Labels } from '../../../../commands/labels.ts';
+import { get } from '../../../../projections/store/table.ts';
 import type { ResolvedCause } from '../../../../projections/transitions.ts';
 import { alertName } from '../../story/names.ts';
 import { defineEvent, type SelectedAlerts } from '../event-definition.ts';
@@ -65,13 +66,19 @@ export const resolved = defineEvent(
     cause: openEnum<ResolvedCause>(),
     /** Who pushed its end; null for every other cause. */
     pushedBy: z.string().nullable(),
+    /** Its last `$value`; only for a check with an expression or a policy. */
+    value: z.number().optional(),
   },
   {
     ...ABOUT_ALERT,
     stage: 'alert',
     text: ({ cause, fingerprint }) => `${CAUSES[cause]} [${fingerprint}]`,
     fromTransition: {
-      resolved: ({ kind, ...alert }, position) => [{ ...position, what: kind, ...alert }],
+      resolved({ kind, ...alert }, position, { after }) {
+        const event = { ...position, what: kind, ...alert };
+        const origin = after === null ? null : get(after.alerts, alert.fingerprint)?.origin;
+        return [origin?.kind === 'expression' ? { ...event, value: origin.value } : event];
+      },
     },
   },
 );
