@@ -26,7 +26,8 @@ export function namedPattern(text: string): InputPattern {
   let hasWildcards = false;
   const starred = ({ text: part }: Part, from: number | string): string => {
     const name = CAPTURE.exec(part)?.[1];
-    if (name === undefined && /[<>]/.test(part)) {
+    // In a class, as in `[<]`, they are characters.
+    if (name === undefined && /[<>]/.test(part.replaceAll(/\[[^[\]]*\]/g, ''))) {
       const hint = 'a capture is a label name in <> and a whole part or tag value: web.<dc>.cpu';
       throw new Mistake(`${part} is not a capture`, text.indexOf(part), hint);
     }
