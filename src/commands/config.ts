@@ -188,6 +188,11 @@ export const monitorSchema = record(
 
 export type Monitor = TypeOf<typeof monitorSchema>;
 
+/** The prefix itself is a secret. */
+const metricPrefixSchema = record({ hash: text(LIMITS.hash), length: whole(1, LIMITS.name) });
+
+export type MetricPrefix = TypeOf<typeof metricPrefixSchema>;
+
 export const configSchema = record(
   {
     resolveTimeoutMs: span,
@@ -206,6 +211,10 @@ export const configSchema = record(
     escalations: list(escalationPolicySchema, ESCALATIONS_MAX),
     /** For acknowledgements without a duration. */
     ackTimeoutMs: span,
+    hostedGraphite: record(
+      {},
+      { prefix: metricPrefixSchema, graphiteUrl: text(LIMITS.labelValue) },
+    ),
   },
 );
 

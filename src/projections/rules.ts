@@ -171,6 +171,14 @@ export const RULES = {
   digests: { since: 8, kind: 'digest' },
   /** The API defines checks, heartbeats, monitors, receivers and time intervals, in the table `definitions`. */
   definitions: { since: 8, kind: 'define' },
+  /** Members cut a prefix from names, and monitors add one. Earlier members would name these series otherwise. */
+  hostedGraphite: {
+    since: 8,
+    setting: 'hosted_graphite, or series_prefix of a monitor',
+    usedBy: ({ config }) =>
+      config.hostedGraphite !== undefined ||
+      config.monitors.some((each) => sets(each, 'series_prefix')),
+  },
   /** Groups escalate, and receivers make promises of delivery. */
   onCall: {
     since: 8,

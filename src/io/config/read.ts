@@ -16,6 +16,7 @@ import { withDeliveryFailures } from './sections/delivery-failures.ts';
 import { isFields, Scalar, type Fields, type Path, type Value } from '../schema/tree.ts';
 import { readGlobal } from './sections/global.ts';
 import { readHeartbeats } from './sections/heartbeats.ts';
+import { readHostedGraphite, readPrefixFile } from './sections/hosted-graphite.ts';
 import { readInhibitRules } from './sections/inhibition.ts';
 import { readIntervals } from './sections/intervals.ts';
 import { readMonitors } from './sections/monitors.ts';
@@ -48,7 +49,7 @@ export interface ReadConfigOptions {
   readonly localZone?: string;
   /** Replaces `${NAME}` in secrets; without it the text remains. */
   readonly environment?: Environment;
-  /** Whether a `key_file` that cannot be used is a problem. Tools that take no pings need none. */
+  /** Whether a `key_file` or `metric_prefix_file` that cannot be used is a problem. Tools without input need none. */
   readonly needsKeys?: boolean;
   /** With the present time, `readConfigFile` warns of schedules in which nobody is on call soon. */
   readonly now?: number;
@@ -72,6 +73,7 @@ export type ReadConfig =
       readonly templates: readonly TemplatePattern[];
       readonly files: readonly NamedFile[];
       readonly keyFiles: readonly KeyFile[];
+      readonly prefixFile: NamedFile | null;
       readonly rulePatterns: readonly RulePattern[];
       readonly schedulePlaces: readonly SchedulePlace[];
       /** The texts of receivers that need a template of a file. */
@@ -117,6 +119,7 @@ export function readConfig(source: string, options: ReadConfigOptions): ReadConf
     templates,
     files,
     keyFiles: readKeyFiles(reader),
+    prefixFile: readPrefixFile(reader),
     rulePatterns: readRulePatterns(reader),
     schedulePlaces: placesOfSchedules(reader),
     texts,
@@ -148,6 +151,7 @@ function readSections(
     ...readHeartbeats(reader, checks, sources, localZone),
     monitors: readMonitors(reader),
     ...readOnCall(reader, names, localZone),
+    ...readHostedGraphite(reader),
   };
   if (tree === undefined) return undefined;
   const whole = withDeliveryFailures(

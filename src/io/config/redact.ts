@@ -34,6 +34,7 @@ const SECRET_KEY =
 /** Further keys whose value is a secret, by a key above them. */
 const SECRET_KEYS_OF: ReadonlyMap<string, readonly string[]> = new Map([
   ['slack_configs', ['api_url']],
+  ['hosted_graphite', ['metric_prefix']],
   ...INTEGRATIONS.map(({ schema }) => [`${schema.type}_configs`, schema.secretKeys] as const),
 ]);
 

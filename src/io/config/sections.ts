@@ -10,6 +10,7 @@ import { deliveryFailuresFields } from './sections/delivery-failures.ts';
 import { list, maps, maybe, text } from '../schema/fields.ts';
 import { globalFields } from '../schema/global.ts';
 import { heartbeatFields } from './sections/heartbeats.ts';
+import { hostedGraphiteFields } from './sections/hosted-graphite.ts';
 import { inhibitFields } from './sections/inhibition.ts';
 import { intervalFields } from './sections/intervals.ts';
 import { labelFields } from './label-fields.ts';
@@ -47,5 +48,6 @@ export const SECTIONS = {
   ack_timeout: maybe(period),
   ...LIMIT_FIELDS,
   delivery_failures: deliveryFailuresFields,
+  hosted_graphite: hostedGraphiteFields,
   ...IGNORED_SECTIONS,
 };

@@ -34,7 +34,10 @@ export async function bindCarbon(
   const waitingBytesMax = memoryShares(options.memoryLimitBytes).queueBytes;
   const started = await listenCarbon(
     { ...carbon, lateAfterMs, connectionsMax, waitingBytesMax },
-    modules,
+    {
+      ...modules,
+      metricPrefix: () => node.view().state.config?.command.config.hostedGraphite?.prefix,
+    },
   );
   if (!started.ok) throw new StartupError(addressTaken('--carbon', carbon, started.message));
   cleanups.add('carbon', () => started.listener.stop());

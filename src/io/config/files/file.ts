@@ -24,6 +24,7 @@ import {
 } from '../read.ts';
 import { readRuleFiles } from '../rule-files/rule-files.ts';
 import { warnOfGaps } from '../schedule-gaps.ts';
+import { withPrefixFile } from '../sections/hosted-graphite.ts';
 import { checkTemplateFiles } from '../sections/templates.ts';
 
 /** `flag` is the command-line flag that names the file. */
@@ -45,9 +46,10 @@ export async function readConfigFile(
   const located = (each: Problem): Problem =>
     names.has(each.file) ? { ...each, file: resolved(each.file, folder) } : each;
   const keyed = await withKeyFiles(read.command.config, read.keyFiles, file);
-  const rules = await readRuleFiles(keyed.config, read.rulePatterns, options, readConfigText);
+  const prefixed = await withPrefixFile(keyed.config, read.prefixFile, file);
+  const rules = await readRuleFiles(prefixed.config, read.rulePatterns, options, readConfigText);
   const problems = [...found.problems, ...checked.problems.map(located), ...rules.problems];
-  if (options.needsKeys === true) problems.push(...keyed.problems);
+  if (options.needsKeys === true) problems.push(...keyed.problems, ...prefixed.problems);
   if (problems.length > 0) return { ok: false, problems };
   const whole = { ...read.command, config: rules.config };
   const command = found.files.length === 0 ? whole : { ...whole, templates: found.files };

@@ -14,6 +14,7 @@ import type { DropReason, IngestCounters } from '../ingest-counters.ts';
 import type { ReadingBatch } from '../reading-batch.ts';
 import { lateBeforeSeconds, NOW_SECONDS, pointSeconds } from '../point-time.ts';
 import { normalSeriesName } from '../series-name.ts';
+import type { PrefixCutter } from './metric-prefix.ts';
 import { bytesOf, type Bytes, type SeriesTable } from './series-table.ts';
 
 /** Bytes of a line without its newline: twice the longest name, far above what collectors send. */
@@ -24,6 +25,7 @@ export interface CarbonLinesModules {
   readonly batch: ReadingBatch;
   readonly ingestCounters: IngestCounters;
   readonly clock: Clock;
+  readonly prefix?: PrefixCutter;
 }
 
 export interface CarbonLinesOptions {
@@ -39,6 +41,7 @@ export class CarbonLines {
   readonly #table: SeriesTable;
   readonly #batch: ReadingBatch;
   readonly #ingestCounters: IngestCounters;
+  readonly #prefix: PrefixCutter | undefined;
   readonly #cursor: Cursor = { at: 0 };
   /** The start of an incomplete line, with space for the newline. */
   readonly #pending = bytesOf(Buffer.alloc(LINE_BYTES_MAX + 1));
@@ -57,6 +60,7 @@ export class CarbonLines {
     this.#lateAfterMs = lateAfterMs;
     this.#clock = modules.clock;
     this.#table = modules.table;
+    this.#prefix = modules.prefix;
     this.#batch = modules.batch;
     this.#ingestCounters = modules.ingestCounters;
   }
@@ -69,6 +73,7 @@ export class CarbonLines {
     this.#slow = 0;
     this.#lateBefore = lateBeforeSeconds(this.#clock.now(), this.#lateAfterMs);
     this.#table.renew(this.#batch.renew());
+    if (this.#prefix?.renew() === true) this.#table.clear();
     const first = this.#pendingLength > 0 || this.#skipping ? this.#finishLine(chunk) : 0;
     const afterLast = chunk.lastIndexOf(NEWLINE) + 1;
     if (first < afterLast) this.#readLines(bytesOf(chunk), first, afterLast);
@@ -108,6 +113,11 @@ export class CarbonLines {
   abort(): void {
     if (this.#pendingLength > 0) this.#drop('cut-off', this.#pending.bytes, 0, this.#pendingLength);
     this.#pendingLength = 0;
+  }
+
+  /** Dropped input as the log may show it. */
+  shown(sample: string): string {
+    return this.#prefix?.hidden(sample) ?? sample;
   }
 
   /** Completes the pending line from a chunk; returns the offset after it. */
@@ -179,7 +189,8 @@ export class CarbonLines {
   #takeUnknown(bytes: Buffer, start: number, end: number, value: number | null): void {
     this.#slow++;
     const spelling = bytes.subarray(start, end);
-    const name = normalSeriesName(decoded(spelling));
+    const text = decoded(spelling);
+    const name = normalSeriesName(this.#prefix?.cut(text) ?? text);
     if (name === null) {
       if (value !== null) this.#drop('bad-name', bytes, start, end);
       return;
@@ -211,7 +222,7 @@ export class CarbonLines {
       reason,
       CARBON,
       1,
-      () => bytes.toString('latin1', start, end),
+      () => this.shown(bytes.toString('latin1', start, end)),
       this.#host,
     );
   }

@@ -9,6 +9,7 @@
 import dgram, { type Socket as UdpSocket } from 'node:dgram';
 import { once } from 'node:events';
 import net, { type Server, type Socket } from 'node:net';
+import type { MetricPrefix } from '../../../commands/config.ts';
 import { toUtf8Stream } from '../../lib/text/text.ts';
 import type { Ingest } from '../../ports/ingest.ts';
 import type { Clock, Logger } from '../../ports/system.ts';
@@ -20,6 +21,7 @@ import {
 } from './carbon-lines.ts';
 import type { IngestCounters } from '../ingest-counters.ts';
 import { ReadingBatch } from '../reading-batch.ts';
+import { PrefixCutter } from './metric-prefix.ts';
 import { PickleFrames, PickleWork } from './pickle-frames.ts';
 import { CarbonStream, piecesOf, ReadingTurns, type ReadLines } from './reading-turns.ts';
 import { SeriesTable } from './series-table.ts';
@@ -46,6 +48,8 @@ export interface CarbonModules {
   readonly ingest: Ingest;
   readonly ingestCounters: IngestCounters;
   readonly logger: Logger;
+  /** The prefix that is cut from names now. */
+  readonly metricPrefix?: () => MetricPrefix | undefined;
 }
 
 export interface CarbonListener {
@@ -78,6 +82,7 @@ export async function listenCarbon(
     batch: new ReadingBatch({ source: CARBON }, modules),
     ingestCounters: modules.ingestCounters,
     clock: modules.clock,
+    ...(modules.metricPrefix && { prefix: new PrefixCutter(modules.metricPrefix) }),
   };
   const bound = await bindBoth(options);
   if (!bound.ok) return bound;

@@ -35,7 +35,7 @@ export class PickleWork {
 
 export interface PickleFramesModules {
   readonly work: PickleWork;
-  readonly lines: Pick<CarbonLines, 'read'>;
+  readonly lines: Pick<CarbonLines, 'read' | 'shown'>;
   readonly ingestCounters: IngestCounters;
   /** The address of the sender, without its port. */
   readonly host: string | undefined;
@@ -192,9 +192,9 @@ export class PickleFrames {
 
   /** A frame counts as one reading, because its items are not known. Returns its cost. */
   #drop(reason: DropReason, sample: string): number {
-    const { host, ingestCounters } = this.#modules;
+    const { host, ingestCounters, lines } = this.#modules;
     ingestCounters.receive(1);
-    ingestCounters.drop(reason, CARBON, 1, () => sample, host);
+    ingestCounters.drop(reason, CARBON, 1, () => lines.shown(sample), host);
     return 1;
   }
 }

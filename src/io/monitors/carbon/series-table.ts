@@ -62,6 +62,10 @@ export class SeriesTable {
   renew(generation: number): void {
     if (generation === this.#generation) return;
     this.#generation = generation;
+    this.clear();
+  }
+
+  clear(): void {
     this.#recordsEnd = 0;
     this.#guess = 0;
     this.#size = 0;

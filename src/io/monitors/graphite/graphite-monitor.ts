@@ -11,6 +11,7 @@
 import { map, type Observable } from 'rxjs';
 import type { z } from 'zod';
 import type { Monitor } from '../../../commands/config.ts';
+import { asOnePart } from '../../lib/text/one-part.ts';
 import { sendPoll, type HttpAnswer, type HttpPoll } from '../http-poll.ts';
 import type { MonitorContext, MonitorType } from '../monitor-type.ts';
 import { abortable, polling, type PollResult } from '../polling.ts';
@@ -27,7 +28,13 @@ const LATE_AFTER_MS = 30 * 60_000;
 function run(monitor: Monitor, context: MonitorContext): Observable<PollResult> {
   const { clock, conditionsOf, lateAfterMs, userAgent } = context;
   const settings = storedSettings.parse(JSON.parse(monitor.settings));
-  const poll = renderPoll(settings, userAgent);
+  const send = async (signal: AbortSignal): Promise<HttpAnswer> => {
+    // A reload may change it.
+    const url =
+      settings.url || context.node.view().state.config?.command.config.hostedGraphite?.graphiteUrl;
+    if (url === undefined) throw new Error('has no url, and hosted_graphite has no graphite_url');
+    return sendPoll(renderPoll({ ...settings, url }, userAgent), context, signal);
+  };
   const up = `${monitor.name}.up`;
   const newest = new NewestPoints({
     ownName: monitorSeriesName(up) ?? up,
@@ -38,9 +45,10 @@ function run(monitor: Monitor, context: MonitorContext): Observable<PollResult> 
     conditionsOf,
   });
   const attempt = (): Observable<PollResult> =>
-    abortable((signal) => sendPoll(poll, context, signal)).pipe(
+    abortable(send).pipe(
       map((answer) => {
-        const { isEmpty, readings, ...rest } = newest.take(renderedOf(answer), clock.now());
+        const rendered = renamed(renderedOf(answer), settings.series_prefix);
+        const { isEmpty, readings, ...rest } = newest.take(rendered, clock.now());
         const result = { ...rest, readings: [...readings, [up, 1] as const], problem: null };
         return isEmpty ? { ...result, warning: NO_POINTS } : result;
       }),
@@ -49,6 +57,15 @@ function run(monitor: Monitor, context: MonitorContext): Observable<PollResult> 
     readings: [[up, 0]],
     problem: error instanceof Error ? error.message : 'failed',
   }));
+}
+
+function renamed(rendered: Rendered, prefix: string | undefined): Rendered {
+  if (prefix === undefined) return rendered;
+  const series = rendered.series.map(({ points, target }) => {
+    const name = monitorSeriesName(target);
+    return { points, target: name === null ? target : `${prefix}.${asOnePart(name)}` };
+  });
+  return { ...rendered, series };
 }
 
 const NO_POINTS =

@@ -11,22 +11,25 @@ import { warnOfExpressions, warnOfQuery } from './warnings.ts';
 const TARGETS_MAX = 1_024;
 
 const graphiteFields = fields({
-  url,
+  url: maybe(url),
   targets: list(name(LIMITS.seriesName)),
   interval: maybe(duration),
   timeout: maybe(duration),
   from: maybe(name(LIMITS.name)),
   skip_open_step: maybe(flag),
+  series_prefix: maybe(name(LIMITS.name)),
   http_config: maybe(httpConfig),
 });
 
 export const storedSettings = z.object({
-  /** The URL of Graphite-web, without `/render`. */
+  /** The URL of Graphite-web, without `/render`; empty for `graphite_url` of `hosted_graphite`. */
   url: z.string(),
   targets: z.array(z.string()).readonly(),
   /** Start of the window, in Graphite's syntax. */
   from: z.string(),
   skip_open_step: z.boolean().default(false),
+  /** Each series becomes one part below this name. */
+  series_prefix: z.string().optional(),
   http_config: storedHttpConfig,
 });
 
@@ -35,16 +38,22 @@ export const graphiteSchema: MonitorSchema<z.infer<typeof graphiteFields>> = {
   example: '{url: …, targets: […]}',
   defaultIntervalMs: 30 * SECOND_MS,
   settingsOf(given, report): z.input<typeof storedSettings> {
-    const { targets, skip_open_step, http_config } = given;
+    const { targets, skip_open_step, series_prefix, http_config } = given;
+    if (given.url === undefined && series_prefix === undefined) {
+      report.problem([], 'has no url', "add url: 'http://graphite:8080'");
+    }
+    if (series_prefix !== undefined && !/^[\w-]+(?:\.[\w-]+)*$/.test(series_prefix)) {
+      report.problem(['series_prefix'], 'is not a plain name', 'write for example graphite.web');
+    }
     if (targets.length === 0) {
       report.problem(['targets'], 'is empty', "write for example ['servers.*.load']");
     }
     if (targets.length > TARGETS_MAX)
       report.problem(['targets'], `has over ${TARGETS_MAX} targets`);
-    const query = new URL(given.url).searchParams;
+    const query = new URLSearchParams(given.url === undefined ? '' : new URL(given.url).search);
     const from = given.from ?? (query.get('from') || '-5min');
     warnOfQuery(query, from, report);
-    return { url: given.url, targets, from, skip_open_step, http_config };
+    return { url: given.url ?? '', targets, from, skip_open_step, series_prefix, http_config };
   },
   warnOfChecks: (all, checks, report) =>
     warnOfExpressions(

@@ -55,6 +55,10 @@ export function changesBetween(before: Applied, after: Applied): readonly string
     templates: namedChanges('template file', before.templates ?? [], after.templates ?? []),
     routeLabels:
       textOf(before.routeLabels) === textOf(after.routeLabels) ? [] : ['other labels of routes'],
+    hostedGraphite:
+      textOf(a.hostedGraphite) === textOf(b.hostedGraphite)
+        ? []
+        : ['other settings of hosted_graphite'],
     // A URL may hold a password.
     externalUrl: before.externalUrl === after.externalUrl ? [] : ['other external URL'],
     // The path and the text of the file take effect only through the other fields.

@@ -90,6 +90,8 @@ export function configFileOf(config: Config, words: Words): string {
     },
     schedules: { schedules: config.schedules?.map((schedule) => scheduleOf(schedule, names)) },
     escalations: { escalations: config.escalations?.map((policy) => policyOf(policy, names)) },
+    // The fold does not read it.
+    hostedGraphite: {},
     ackTimeoutMs: { ack_timeout: config.ackTimeoutMs && durationText(config.ackTimeoutMs) },
   };
   const file = Object.fromEntries(Object.values(sections).flatMap((each) => Object.entries(each)));

@@ -1,0 +1,81 @@
+/**
+ * `hosted_graphite`: the API key that senders put in front of their series, and the Graphite that evaluates functions.
+ *
+ * Promise: the model has only the hash and the length of the prefix, and no problem quotes it. Its file is read with the
+ * configuration, so that every member cuts the same prefix.
+ */
+
+import { dirname } from 'node:path';
+import type { Config, MetricPrefix } from '../../../commands/config.ts';
+import { LIMITS } from '../../../commands/limits.ts';
+import { keyHashOf } from '../../lib/key-hash.ts';
+import { bad, good, type Parsed } from '../../lib/parsed.ts';
+import { readSecretFile, UnusableSetting } from '../../lib/secret-files.ts';
+import { exclusive, fields, leaf, maybe, name, url } from '../../schema/fields.ts';
+import { isFields, Scalar } from '../../schema/tree.ts';
+import { resolved } from '../files/file-glob.ts';
+import type { NamedFile } from '../files/named-files.ts';
+import { pathText, type Problem } from '../problems.ts';
+import type { Reader } from '../reader.ts';
+
+const SECTION = 'hosted_graphite';
+
+function parsePrefix(written: string): Parsed<MetricPrefix> {
+  const prefix = written.replace(/\.$/, '');
+  if (/^[!-:<-~]+$/.test(prefix) && prefix.length <= LIMITS.name) {
+    return good({ hash: keyHashOf(prefix), length: prefix.length });
+  }
+  const hint = `write the API key: 1 to ${LIMITS.name} characters of ASCII, without spaces and semicolons`;
+  return bad('is not the start of a series name', hint);
+}
+
+export const hostedGraphiteFields = maybe(
+  fields({
+    metric_prefix: maybe(leaf(parsePrefix)),
+    metric_prefix_file: maybe(name(LIMITS.seriesName)),
+    graphite_url: maybe(url),
+  }).superRefine((given, context) => {
+    exclusive(context, given, ['metric_prefix', 'metric_prefix_file']);
+  }),
+);
+
+export function readHostedGraphite(reader: Reader): Pick<Config, 'hostedGraphite'> {
+  const given = reader.read(hostedGraphiteFields, reader.sections[SECTION], [SECTION]);
+  if (given === undefined) return {};
+  const { graphite_url: graphiteUrl, metric_prefix: prefix } = given;
+  return { hostedGraphite: { ...(prefix && { prefix }), ...(graphiteUrl && { graphiteUrl }) } };
+}
+
+export function readPrefixFile(reader: Reader): NamedFile | null {
+  const section = reader.sections[SECTION];
+  const given = isFields(section) ? section['metric_prefix_file'] : null;
+  if (!(given instanceof Scalar)) return null;
+  const path = [SECTION, 'metric_prefix_file'];
+  return { name: given.text, path: pathText(path), ...reader.placeOf(path) };
+}
+
+/** The configuration with the prefix of the file; without one if the file has a problem. */
+export async function withPrefixFile(
+  config: Config,
+  prefixFile: NamedFile | null,
+  file: string,
+): Promise<{ readonly config: Config; readonly problems: readonly Problem[] }> {
+  if (prefixFile === null) return { config, problems: [] };
+  const { name: path, ...place } = prefixFile;
+  const prefix = await prefixIn(resolved(path, dirname(file)));
+  if (!prefix.ok) {
+    return { config, problems: [{ file, ...place, message: prefix.message, hint: prefix.hint }] };
+  }
+  const hostedGraphite = { prefix: prefix.value, ...config.hostedGraphite };
+  return { config: { ...config, hostedGraphite }, problems: [] };
+}
+
+async function prefixIn(path: string): Promise<Parsed<MetricPrefix>> {
+  try {
+    return parsePrefix(await readSecretFile('', path));
+  } catch (error) {
+    if (!(error instanceof UnusableSetting)) throw error;
+    const hint = 'the path is relative to the directory of the configuration file';
+    return bad(error.message.replace(/^: /, ''), hint);
+  }
+}

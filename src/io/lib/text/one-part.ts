@@ -1,0 +1,16 @@
+/** A series name as one part of another name, so that one `*` matches it. Different names stay different. */
+
+/** In the order in which they are decoded. */
+export const PART_ESCAPES = [
+  ['.', '%2E'],
+  [';', '%3B'],
+  ['%', '%25'],
+] as const;
+
+export function asOnePart(name: string): string {
+  return PART_ESCAPES.reduceRight((text, [char, code]) => text.replaceAll(char, code), name);
+}
+
+export function nameInPart(part: string): string {
+  return PART_ESCAPES.reduce((text, [char, code]) => text.replaceAll(code, char), part);
+}
