@@ -8,7 +8,11 @@ import type { Actor } from '../../src/commands/actor.ts';
 import { backupOf } from '../../src/io/disk/backup-format.ts';
 import { afterEach } from 'vitest';
 import { alertmanagerConfig } from '../../src/io/config/alertmanager-text.ts';
-import { writtenDefinitions } from '../../src/io/config/definitions.ts';
+import { shownDefinition, writtenDefinitions } from '../../src/io/config/definitions.ts';
+import { yamlItem } from '../../src/io/config/definitions/yaml-text.ts';
+import { globalIn } from '../../src/io/config/read.ts';
+import { DefinitionChanges } from '../../src/io/daemon/config/definitions.ts';
+import { realClock, realRandom } from '../../src/io/daemon/process/system-ports.ts';
 import { redactSecrets } from '../../src/io/config/redact.ts';
 import { parseMatcher, parseMatchers } from '../../src/io/config/matcher-text.ts';
 import { BACKUP_KEY_HEADER } from '../../src/io/api/backup-key.ts';
@@ -186,6 +190,16 @@ function modulesOf(classicNames: boolean, parts: Parts): HttpModules {
     redactConfig: redactSecrets,
     alertmanagerConfig,
     writtenDefinitions,
+    shownDefinition,
+    definitionYaml: yamlItem,
+    definitions: new DefinitionChanges({
+      node,
+      // Work in turns goes on by a timer.
+      clock: realClock,
+      random: realRandom,
+      classicNames,
+      globalOf: (source) => Promise.resolve(globalIn(source, null)),
+    }),
     reload: (actor) => Promise.resolve(parts.reload(actor)),
     failedReloads: parts.failedReloads,
     history: { ask: () => Promise.resolve(NO_HISTORY) },

@@ -25,7 +25,7 @@ const readingSchema = z.object({
 export const accessSchema = z.object({
   actor: actorSchema.describe('The authenticated identity of the client.'),
   scopes: z
-    .array(z.enum(['read', 'push', 'silence', 'admin']))
+    .array(z.enum(['read', 'push', 'silence', 'define', 'admin']))
     .readonly()
     .describe('The scopes of the client.'),
 });

@@ -1,7 +1,7 @@
-/** The definitions of the configuration, each with its status: `GET /tocsin/v1/KIND` and `GET /tocsin/v1/KIND/NAME`. */
+/** The definitions of the configuration, each with its status, and the changes of those that the API owns. */
 
 import { z } from 'zod';
-import { inPath, json, type Operation } from './operation.ts';
+import { inHeader, inPath, inQuery, json, type Operation } from './operation.ts';
 import { optionalTime } from './words.ts';
 
 export const DEFINITION_KINDS = [
@@ -63,6 +63,7 @@ const itemOf = <Status extends z.ZodType>(status: Status) =>
       .record(z.string(), z.unknown())
       .describe('The item of the configuration as it was written; secrets are `<secret>`.'),
     status,
+    warnings: z.array(z.string()).optional().describe('Only from `PUT`; absent without any.'),
   });
 
 export const ITEM_SCHEMAS = {
@@ -82,7 +83,17 @@ export type DefinitionItem<Kind extends DefinitionKind = DefinitionKind> = z.inf
   (typeof ITEM_SCHEMAS)[Kind]
 >;
 
-export const DEFINITION_OPERATIONS: readonly Operation[] = DEFINITION_KINDS.flatMap((kind) => [
+const NAME = inPath('name', 'Percent-encoded.');
+const IF_MATCH = inHeader(
+  'If-Match',
+  'The version that it must have, as its `ETag` gives it; else 412.',
+);
+
+/** Receivers and monitors make members call an address. */
+const scopeOf = (kind: DefinitionKind): Operation['scope'] =>
+  kind === 'receivers' || kind === 'monitors' ? 'admin' : 'define';
+
+const operationsOf = (kind: DefinitionKind): readonly Operation[] => [
   {
     method: 'GET',
     path: `/${kind}`,
@@ -96,7 +107,42 @@ export const DEFINITION_OPERATIONS: readonly Operation[] = DEFINITION_KINDS.flat
     scope: 'read',
     summary:
       kind === 'checks' ? 'One of them; the first, if several have the name.' : 'One of them.',
-    parameters: [inPath('name', 'Percent-encoded.')],
+    parameters: [NAME],
     answer: json(ITEM_SCHEMAS[kind]),
   },
-]);
+  {
+    method: 'PUT',
+    path: `/${kind}/{name}`,
+    scope: scopeOf(kind),
+    summary: 'Creates or replaces one that the API owns.',
+    parameters: [
+      NAME,
+      IF_MATCH,
+      inHeader('If-None-Match', '`*`: the name must be free; else 412.'),
+      inQuery('onlyIfChanged', 'Keeps the version if nothing differs.', z.boolean()),
+    ],
+    body: json(z.record(z.string(), z.unknown())),
+    answer: json(ITEM_SCHEMAS[kind]),
+    creates: true,
+  },
+  {
+    method: 'DELETE',
+    path: `/${kind}/{name}`,
+    scope: scopeOf(kind),
+    summary: 'Deletes one that the API owns.',
+    parameters: [NAME, IF_MATCH],
+    answer: json(z.object({ ok: z.literal(true) })),
+  },
+];
+
+export const DEFINITION_OPERATIONS: readonly Operation[] = [
+  ...DEFINITION_KINDS.flatMap(operationsOf),
+  {
+    method: 'GET',
+    path: '/definitions',
+    scope: 'read',
+    summary:
+      'All that the API owns, as sections of the configuration file; secrets are `<secret>`.',
+    answer: { 'application/yaml': null },
+  },
+];

@@ -17,11 +17,11 @@ export interface Parameter {
 export type Bodies = Readonly<Record<string, z.ZodType | null>>;
 
 export interface Operation {
-  readonly method: 'GET' | 'POST' | 'DELETE';
+  readonly method: 'GET' | 'POST' | 'PUT' | 'DELETE';
   /** Below {@link TOCSIN_API}, with parameters as `{name}`. */
   readonly path: string;
   /** What a credential must allow. */
-  readonly scope: 'read' | 'push' | 'silence' | 'admin';
+  readonly scope: 'read' | 'push' | 'silence' | 'define' | 'admin';
   readonly summary: string;
   /** Whether `at=POINT` shows the state at that point. */
   readonly hasPast?: boolean;
@@ -29,6 +29,8 @@ export interface Operation {
   readonly body?: Bodies;
   /** The bodies of a response with status 200. */
   readonly answer: Bodies;
+  /** Whether it answers with the same body and status 201 if the resource is new. */
+  readonly creates?: boolean;
 }
 
 export const json = (schema: z.ZodType): Bodies => ({ 'application/json': schema });

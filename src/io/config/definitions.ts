@@ -6,29 +6,27 @@
  */
 
 import type { z } from 'zod';
+import type { DefinitionKind } from '../../commands/definitions.ts';
 import { labelsFrom, labelsText } from '../../commands/labels.ts';
 import type { WrittenDefinition, WrittenDefinitions } from '../ports/definitions.ts';
 import { asObject, flag, integer, number } from '../schema/fields.ts';
-import { jsonSchemaOf, type JsonSchema } from '../schema/json-schema.ts';
-import { isFields, Scalar, type Fields, type Value } from '../schema/tree.ts';
+import type { JsonSchema } from '../schema/json-schema.ts';
+import { isFields, Scalar, type Fields, type Path, type Value } from '../schema/tree.ts';
+import { below, formsOf, isObject, treeOf } from './definitions/tree.ts';
 import { plainOf } from './files/json.ts';
 import { parseYaml } from './files/yaml.ts';
 import { HiddenTexts } from './hidden-texts.ts';
 import { isSecret, SECRET, withoutUrlSecrets } from './redact.ts';
-import { SECTIONS } from './sections.ts';
-
-const ROUTE = jsonSchemaOf(SECTIONS.route);
 
 /** `source` has been accepted by the reader. */
 export function writtenDefinitions(source: string): WrittenDefinitions {
   const { root } = parseYaml(source);
   const sections: Fields = isFields(root) ? root : {};
   const hidden = new HiddenTexts(secretsIn(sections, [], false));
-  const schemas: Readonly<Record<string, z.ZodType>> = SECTIONS;
   const of = (section: string): readonly WrittenDefinition[] => {
-    const [items, schema] = [sections[section], schemas[section]];
-    if (!Array.isArray(items) || schema === undefined) return [];
-    const forms = below([jsonSchemaOf(schema)], null);
+    const items = sections[section];
+    if (!Array.isArray(items)) return [];
+    const forms = formsOf(section);
     return items.filter(isFields).map((item) => {
       const name = textOf(item['name']);
       const shown = shownValue(item, { keys: [section], forms, hidden, isHidden: false }) as object;
@@ -43,6 +41,50 @@ export function writtenDefinitions(source: string): WrittenDefinitions {
     receivers: of('receivers'),
     time_intervals: [...of('mute_time_intervals'), ...of('time_intervals')],
   };
+}
+
+/** The JSON of a definition of the API without its secrets. */
+export function shownDefinition(kind: DefinitionKind, text: string): string {
+  return hasSecrets(kind) ? JSON.stringify(hiddenValue(kind, JSON.parse(text))) : text;
+}
+
+/** All texts of the other kinds appear in alerts, and one that is changed would not move into the file. */
+function hasSecrets(kind: DefinitionKind): boolean {
+  return kind !== 'checks' && kind !== 'time_intervals';
+}
+
+/** Keys whose texts other definitions or alerts repeat. */
+const PUBLIC_KEYS: readonly unknown[] = ['name', 'fallback', 'routes', 'labels', 'severity'];
+
+/** A definition of the API with the same structure, and `<secret>` for each secret. */
+export function hiddenValue(kind: DefinitionKind, json: unknown): unknown {
+  if (!hasSecrets(kind)) return json;
+  const hidden = new HiddenTexts(secretsIn(treeOf(json), [kind], false));
+  const shown = (value: unknown, keys: readonly string[], isHidden: boolean): unknown => {
+    if (value === null || value === '' || PUBLIC_KEYS.includes(keys[1])) return value;
+    if (Array.isArray(value)) return value.map((item) => shown(item, keys, isHidden));
+    if (isObject(value)) {
+      return asObject(
+        Object.entries(value).map(([key, each]) => {
+          const inner = [...keys, key];
+          return [key, shown(each, inner, isHidden || isSecretAt(inner))];
+        }),
+      );
+    }
+    if (isHidden) return SECRET;
+    if (typeof value !== 'string') return value;
+    return hidden.replace(withoutUrlSecrets(value, SECRET), SECRET);
+  };
+  return shown(json, [kind], false);
+}
+
+/** Whether `<secret>` in a text at this path of an item stands for a secret, and is not just text. */
+export function isMasked(section: string, path: Path, text: string): boolean {
+  if (!text.includes(SECRET) || section === 'checks') return false;
+  const keys = [section, ...path.filter((step) => typeof step === 'string')];
+  if (PUBLIC_KEYS.includes(keys[1])) return false;
+  if (keys.some((_, i) => isSecretAt(keys.slice(0, i + 1)))) return true;
+  return withoutUrlSecrets(text, '').split(SECRET).length < text.split(SECRET).length;
 }
 
 /** A check has no secret, and its inputs and levels may have any name, such as `tokens`. */
@@ -100,22 +142,6 @@ function readerOf(types: readonly string[]): z.ZodType | null {
   if (types.includes('integer')) return integer;
   if (types.includes('number')) return types.includes('boolean') ? null : number;
   return types.includes('boolean') ? flag : null;
-}
-
-/** The forms of the value of a key, or with null of an item. */
-function below(forms: readonly JsonSchema[], key: string | null): readonly JsonSchema[] {
-  return forms.flatMap(alternatives).flatMap(({ additionalProperties, items, properties = {} }) => {
-    const ofKey =
-      key !== null && Object.hasOwn(properties, key) ? properties[key] : additionalProperties;
-    const form = key === null ? items : ofKey;
-    return form === undefined || form === false ? [] : alternatives(form);
-  });
-}
-
-function alternatives(form: JsonSchema): readonly JsonSchema[] {
-  // Only child routes refer to another schema.
-  if ('$ref' in form) return [ROUTE];
-  return form.anyOf?.flatMap(alternatives) ?? [form];
 }
 
 function plainKeyOf(check: Fields): string | null {

@@ -14,7 +14,7 @@ import { counted } from '../lib/text/counted.ts';
 import { readChecks } from './sections/checks.ts';
 import { withDeliveryFailures } from './sections/delivery-failures.ts';
 import { isFields, Scalar, type Fields, type Path, type Value } from '../schema/tree.ts';
-import { readGlobal } from './sections/global.ts';
+import { readGlobal, type GlobalConfig } from './sections/global.ts';
 import { readHeartbeats } from './sections/heartbeats.ts';
 import { readHostedGraphite, readPrefixFile } from './sections/hosted-graphite.ts';
 import { readInhibitRules } from './sections/inhibition.ts';
@@ -70,6 +70,7 @@ export type ReadConfig =
       readonly warnings: readonly Problem[];
       /** `3 receivers, 12 routes, 4 checks, 2 monitors, 1 inhibition rule` */
       readonly summary: string;
+      readonly global: GlobalConfig['settings'];
       readonly templates: readonly TemplatePattern[];
       readonly files: readonly NamedFile[];
       readonly keyFiles: readonly KeyFile[];
@@ -97,7 +98,8 @@ export function readConfig(source: string, options: ReadConfigOptions): ReadConf
   if (reader.problems.length > 0) return { ok: false, problems: reader.problems };
   const canFill = (options.environment ?? null) === null;
   warnOfOddValues(reader, reader.sections, [], canFill);
-  const sections = readSections(reader, options.localZone);
+  const global = readGlobal(reader);
+  const sections = readSections(reader, global, options.localZone);
   const limits = readStateLimits(reader, sections?.config);
   const templates = readTemplates(reader);
   const texts = readReceiverTexts(reader);
@@ -116,6 +118,7 @@ export function readConfig(source: string, options: ReadConfigOptions): ReadConf
     command,
     warnings,
     summary: summaryOf(config),
+    global: global.settings,
     templates,
     files,
     keyFiles: readKeyFiles(reader),
@@ -128,6 +131,7 @@ export function readConfig(source: string, options: ReadConfigOptions): ReadConf
 
 function readSections(
   reader: Reader,
+  global: GlobalConfig,
   localZone: string | undefined,
 ): Pick<ApplyConfig, 'config' | 'routeLabels'> | undefined {
   for (const section of Object.keys(reader.sections)) {
@@ -135,7 +139,6 @@ function readSections(
     if (Object.hasOwn(IGNORED_SECTIONS, section))
       reader.warning([section], 'this section is ignored');
   }
-  const global = readGlobal(reader);
   const names = new Names(reader);
   const receivers = readReceivers(reader, global, names);
   const timeIntervals = readIntervals(reader, localZone);
@@ -168,7 +171,7 @@ function readSections(
  * variables in URLs and secrets, which are not replaced. `canFill`: whether a flag would replace
  * those in secrets.
  */
-function warnOfOddValues(reader: Reader, value: Value, path: Path, canFill: boolean): void {
+export function warnOfOddValues(reader: Reader, value: Value, path: Path, canFill: boolean): void {
   if (value === null) {
     if (typeof path.at(-1) !== 'number') return;
     reader.warning(path, 'an item without a value', 'remove it, or write the value');
@@ -233,4 +236,19 @@ export function summaryOf(config: Config): string {
     counted(config.timeIntervals.length, 'time interval'),
   ];
   return parts.filter((part) => !part.startsWith('0 ')).join(', ');
+}
+
+/** `global` of a file that a member has accepted. Throws if this process lacks a variable that it names. */
+export function globalIn(source: string, environment: Environment): GlobalConfig['settings'] {
+  const reader = new Reader(source, {
+    file: '',
+    classicNames: false,
+    prepare: ({ global = null }, found) => withSecretsOf(environment, { global }, found),
+  });
+  const { settings } = readGlobal(reader);
+  const [problem] = reader.problems;
+  if (problem === undefined) return settings;
+  throw new Error(
+    `this member cannot read ${problem.path} of the configuration: ${problem.message}`,
+  );
 }

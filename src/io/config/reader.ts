@@ -25,8 +25,9 @@ export class Reader {
   readonly #problems: Problem[] = [];
   readonly #warnings: Problem[] = [];
 
+  /** `source` is the text of a file, or sections that have no places. */
   constructor(
-    source: string,
+    source: string | Fields,
     options: {
       file: string;
       classicNames: boolean;
@@ -39,7 +40,8 @@ export class Reader {
   ) {
     this.file = options.file;
     this.labels = labelFields(options.classicNames);
-    this.#yaml = parseYaml(source, options.isRuleFile);
+    this.#yaml =
+      typeof source === 'string' ? parseYaml(source, options.isRuleFile) : unplaced(source);
     for (const fault of this.#yaml.faults) this.#problems.push(this.#ofFault(fault));
     for (const oddity of this.#yaml.oddities) this.#warnings.push(this.#ofFault(oddity));
     const { root } = this.#yaml;
@@ -143,6 +145,12 @@ export class Reader {
     const { message, hint } = fault;
     return { file: this.file, ...this.#yaml.placeOf(fault.at), path: '', message, hint };
   }
+}
+
+function unplaced(root: Fields): ParsedYaml {
+  const place = (): TextPosition => ({ line: 1, column: 1 });
+  const places = { placeOf: place, locate: place, locateWithin: place, locateKey: place };
+  return { root, faults: [], oddities: [], strays: [], ...places };
 }
 
 /** The smallest configuration that notifies somebody. */

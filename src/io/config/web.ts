@@ -34,7 +34,7 @@ import { Reader } from './reader.ts';
 import { parseYaml } from './files/yaml.ts';
 
 /** What a caller may do; scopes are independent, except that `admin` includes all others. */
-const SCOPES = ['read', 'push', 'silence', 'admin'] as const;
+const SCOPES = ['read', 'push', 'silence', 'define', 'admin'] as const;
 export type WebScope = (typeof SCOPES)[number];
 
 /** The most users or tokens; each costs a row in memory and an occasional comparison. */

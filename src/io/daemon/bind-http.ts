@@ -13,6 +13,7 @@ import { lateness } from '../monitors/point-time.ts';
 import type { Notifiers } from '../notify/notifiers.ts';
 import { previewMessage } from '../notify/message-preview.ts';
 import { sendTest } from '../notify/test-notification.ts';
+import type { Definitions } from '../ports/definitions.ts';
 import type { NodeHandle } from '../ports/node.ts';
 import type { MonitorReport } from '../ports/status.ts';
 import type { Logger } from '../ports/system.ts';
@@ -43,6 +44,7 @@ export interface HttpPortModules {
   readonly metrics: Metrics;
   readonly cleanups: Cleanups;
   readonly configThread: Pick<ConfigThread, 'ask'>;
+  readonly definitions: Definitions;
   readonly monitors: () => readonly MonitorReport[];
   readonly reload: (actor: Actor) => Promise<Reloaded>;
   readonly failedReloads: () => readonly FailedReload[];
@@ -113,6 +115,7 @@ async function listen(
       writtenDefinitions: (source) => configThread.ask('definitions', source),
       alertmanagerConfig: (source) => configThread.ask('alertmanager', source),
       node,
+      definitions: modules.definitions,
       history: modules.history,
       clock: realClock,
       random: realRandom,

@@ -29,6 +29,7 @@ import { checkShadow } from './cluster/shadow.ts';
 import { filesStamp, fileStamp, startAutoReload } from './config/auto-reload.ts';
 import { ConfigFile } from './config/config-file.ts';
 import { ConfigThread } from './config/config-thread.ts';
+import { startDefinitions } from './config/follow-global.ts';
 import { WebAccess } from './config/web-access.ts';
 import { createNode } from './create-node.ts';
 import { forceNewCluster, lastRecovery, recordRecovery, recoverByList } from './data/standalone.ts';
@@ -45,7 +46,7 @@ import { diskStartupError, exitOf, logFailure, storageError } from './process/fa
 import { withFlagNames } from './process/flag-names.ts';
 import { memoryShares } from './process/memory-shares.ts';
 import { StartupError } from './process/startup-error.ts';
-import { realClock, stderrLogger, SYSTEM_PORTS } from './process/system-ports.ts';
+import { realClock, realRandom, stderrLogger, SYSTEM_PORTS } from './process/system-ports.ts';
 import { VERSION } from './version.ts';
 
 /** How a daemon ends: with an exit code, or with the options of the next one. */
@@ -391,6 +392,9 @@ class Daemon {
   }
 
   async #bindHttp(node: NodeHandle, config: ConfigFile): Promise<void> {
+    const modules = { node, clock: realClock, random: realRandom, logger: this.#logger };
+    const { definitions, stop } = startDefinitions(config, this.#options.classicNames, modules);
+    this.#cleanups.add('definitions', stop);
     await bindHttp(this.#options, {
       node,
       web: this.#web,
@@ -398,6 +402,7 @@ class Daemon {
       metrics: this.#instruments.metrics,
       cleanups: this.#cleanups,
       configThread: this.#configThread,
+      definitions,
       monitors: () => this.#monitorReports(),
       reload: (actor) => this.#reload(node, config, actor),
       failedReloads: () =>

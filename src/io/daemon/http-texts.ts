@@ -3,7 +3,8 @@
  */
 
 import { alertmanagerConfig } from '../config/alertmanager-text.ts';
-import { writtenDefinitions } from '../config/definitions.ts';
+import { shownDefinition, writtenDefinitions } from '../config/definitions.ts';
+import { yamlItem } from '../config/definitions/yaml-text.ts';
 import { parseMatcher, parseMatchers } from '../config/matcher-text.ts';
 import { redactSecrets } from '../config/redact.ts';
 import { backupOf } from '../disk/backup-format.ts';
@@ -23,6 +24,8 @@ export function httpTexts(classicNames: boolean) {
     redactConfig: redactSecrets,
     alertmanagerConfig,
     writtenDefinitions,
+    shownDefinition,
+    definitionYaml: yamlItem,
     page: createStatusPage({ version: VERSION, localTimeIn }),
   } satisfies Partial<HttpModules>;
 }

@@ -6,6 +6,7 @@
 import type { MessageAnswer } from '../api/notifications.ts';
 import type { ReceiverTestAnswer } from '../api/receivers.ts';
 import type { Actor } from '../../commands/actor.ts';
+import type { DefinitionKind } from '../../commands/definitions.ts';
 import type { Matcher } from '../../commands/matchers.ts';
 import type { LocalTimeIn } from '../../projections/suppressors/muting.ts';
 import type { State } from '../../projections/state.ts';
@@ -14,7 +15,7 @@ import type { Network } from './server/client-address.ts';
 import type { History } from './history-port.ts';
 import type { HttpCounters } from './counters.ts';
 import type { ConnectionLimits } from './limits.ts';
-import type { WrittenDefinitions } from '../ports/definitions.ts';
+import type { Definitions, WrittenDefinitions } from '../ports/definitions.ts';
 import type { NodeHandle, View } from '../ports/node.ts';
 import type { MonitorReport } from '../ports/status.ts';
 import type { Clock, Logger, Random } from '../ports/system.ts';
@@ -81,6 +82,11 @@ export interface HttpModules {
   readonly alertmanagerConfig: (source: string) => string | Promise<string>;
   /** The items of its sections, without secrets. */
   readonly writtenDefinitions: (source: string) => WrittenDefinitions | Promise<WrittenDefinitions>;
+  /** The stored JSON of a definition of the API without its secrets. */
+  readonly shownDefinition: (kind: DefinitionKind, text: string) => string;
+  /** The JSON of a definition as an item of its section in YAML. */
+  readonly definitionYaml: (json: string) => string;
+  readonly definitions: Definitions;
   /** Reads the configuration file again and applies it for `actor`; the message has every problem. */
   readonly reload: (actor: Actor) => Promise<Reloaded>;
   /** One for each file whose last reload on this node failed; the configuration first. */

@@ -17,21 +17,24 @@ const SECTIONS_OF = {
   'time interval': ['time_intervals', 'mute_time_intervals'],
 } as const;
 
-type Kind = keyof typeof SECTIONS_OF;
+export type NameKind = keyof typeof SECTIONS_OF;
 
 /** What a step can notify. */
-export const NOTIFIED: readonly Kind[] = ['receiver', 'person', 'schedule'];
+export const NOTIFIED: readonly NameKind[] = ['receiver', 'person', 'schedule'];
 
 export class Names {
   readonly #reader: Reader;
-  readonly #byKind = new Map<Kind, ReadonlySet<string>>();
+  readonly #outside: (kind: NameKind) => readonly string[];
+  readonly #byKind = new Map<NameKind, ReadonlySet<string>>();
 
-  constructor(reader: Reader) {
+  /** `outside` gives the names that exist beside those of the text. */
+  constructor(reader: Reader, outside: (kind: NameKind) => readonly string[] = () => []) {
     this.#reader = reader;
+    this.#outside = outside;
   }
 
   /** Notes a problem unless something of one of these kinds has the name. */
-  require(kinds: readonly Kind[], wanted: string, path: Path): void {
+  require(kinds: readonly NameKind[], wanted: string, path: Path): void {
     if (kinds.some((kind) => this.#of(kind).has(wanted))) return;
     const what = kinds.join(', ').replace(/, (?!.*, )/, ' or ');
     const isShared = kinds.some((kind) => NOTIFIED.includes(kind));
@@ -47,8 +50,8 @@ export class Names {
   }
 
   /** Notes a problem for each name that these kinds have twice. */
-  requireUnique(kinds: readonly Kind[]): void {
-    const first = new Map<string, { readonly kind: Kind; readonly path: Path }>();
+  requireUnique(kinds: readonly NameKind[]): void {
+    const first = new Map<string, { readonly kind: NameKind; readonly path: Path }>();
     for (const kind of kinds) {
       for (const [name, path] of this.#written(kind)) {
         const other = first.get(name);
@@ -68,13 +71,15 @@ export class Names {
     }
   }
 
-  #of(kind: Kind): ReadonlySet<string> {
-    const names = this.#byKind.get(kind) ?? new Set(this.#written(kind).map(([name]) => name));
+  #of(kind: NameKind): ReadonlySet<string> {
+    const names =
+      this.#byKind.get(kind) ??
+      new Set([...this.#written(kind).map(([name]) => name), ...this.#outside(kind)]);
     this.#byKind.set(kind, names);
     return names;
   }
 
-  #written(kind: Kind): readonly (readonly [string, Path])[] {
+  #written(kind: NameKind): readonly (readonly [string, Path])[] {
     return SECTIONS_OF[kind].flatMap((section: string) => {
       const items = this.#reader.sections[section];
       if (!Array.isArray(items)) return [];

@@ -63,14 +63,14 @@ function withAfter(item: z.ZodType): z.ZodType {
 }
 
 interface Context extends PromiseContext {
-  readonly global: GlobalConfig;
+  readonly global: Pick<GlobalConfig, 'settings'>;
   readonly isPerson: boolean;
 }
 
 /** The receivers, then the people. */
 export function readReceivers(
   reader: Reader,
-  global: GlobalConfig,
+  global: Context['global'],
   names: Names,
 ): readonly Receiver[] {
   const schemas = promiseFields(reader.labels);

@@ -8,6 +8,7 @@
 import { z } from 'zod';
 import type { Matcher } from '../../../commands/matchers.ts';
 import type { Route, RouteLabels } from '../../../commands/config.ts';
+import type { WrittenRoute } from '../../../commands/definitions.ts';
 import { annotationsFrom, type Labels } from '../../../commands/labels.ts';
 import { LIMITS } from '../../../commands/limits.ts';
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from '../../lib/time/durations.ts';
@@ -103,6 +104,37 @@ export function readRoute(reader: Reader, names: Names): RouteTree | undefined {
   return { root: read, labels: routes.labels, readChildren };
 }
 
+/** Children of the root that inherit nothing yet. */
+export function readWrittenRoutes(
+  reader: Reader,
+  names: Names,
+  value: Value | undefined,
+  path: Path,
+): readonly WrittenRoute[] {
+  if (value === undefined) return [];
+  const givenOf = new Map<Route, Given>();
+  const routes = new RouteReader(reader, names, givenOf);
+  const written = (route: Route): WrittenRoute => {
+    const given = givenOf.get(route) as Given;
+    const { escalation, group_by: groupBy, receiver = '' } = given;
+    return {
+      matchers: route.matchers,
+      continue: route.continue,
+      muteIntervals: route.muteIntervals,
+      activeIntervals: route.activeIntervals,
+      labels: annotationsFrom(given.labels ?? []),
+      routes: route.routes.map(written),
+      ...(receiver !== '' && { receiver }),
+      ...(escalation !== undefined && { escalation }),
+      ...(groupBy !== undefined && { groupBy }),
+      ...(given.group_wait !== undefined && { groupWaitMs: given.group_wait }),
+      ...(given.group_interval !== undefined && { groupIntervalMs: given.group_interval }),
+      ...(given.repeat_interval !== undefined && { repeatIntervalMs: given.repeat_interval }),
+    };
+  };
+  return routes.children(value, path, DEFAULTS, 0).map(written);
+}
+
 /** The labels of `tree` by the positions of their routes under `root`, which may have more children. */
 export function placedLabels(tree: RouteTree, root: Route): readonly RouteLabels[] {
   const below = ({ routes }: Route): readonly Route[] =>
@@ -123,8 +155,11 @@ class RouteReader {
   readonly #reader: Reader;
   readonly #names: Names;
   readonly #fields: ReturnType<typeof routeFields>;
+  readonly #givenOf: Map<Route, Given> | undefined;
 
-  constructor(reader: Reader, names: Names) {
+  /** `givenOf` gets the keys that each route sets itself. */
+  constructor(reader: Reader, names: Names, givenOf?: Map<Route, Given>) {
+    this.#givenOf = givenOf;
     this.#reader = reader;
     this.#names = names;
     this.#fields = routeFields(reader.labels);
@@ -147,6 +182,7 @@ class RouteReader {
       activeIntervals: given.active_time_intervals ?? [],
       routes,
     };
+    this.#givenOf?.set(route, given);
     const { labels = [] } = given;
     for (const [name, value] of labels)
       warnOfRouteLabel(this.#reader, value, [...path, 'labels', name]);

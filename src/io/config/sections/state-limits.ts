@@ -60,10 +60,10 @@ function checkExpiry(
 }
 
 /** The longest `missing` of each check; 0 without one. */
-function missingPeriodsOf({
+export function missingPeriodsOf({
   checks,
   expressionChecks = [],
-}: Config): (readonly [name: string, ms: number])[] {
+}: Pick<Config, 'checks' | 'expressionChecks'>): (readonly [name: string, ms: number])[] {
   return [
     ...checks.map(({ condition, name }) => [name, condition.missingMs] as const),
     ...expressionChecks.map((check) => {

@@ -95,6 +95,9 @@ export interface FoundInFiles {
   readonly warnings: readonly Problem[];
 }
 
+/** Each receiver of the API is checked against the same files. */
+const surveyByFile = new WeakMap<TemplateFile, Survey>();
+
 /** Parses the files of templates. `file` is the configuration that has `texts`. */
 export async function checkTemplateFiles(
   files: readonly TemplateFile[],
@@ -104,11 +107,18 @@ export async function checkTemplateFiles(
   const problems: Problem[] = [];
   const surveys: Survey[] = [];
   for (const source of [...DEFAULT_TEMPLATES, ...files]) {
+    const known = surveyByFile.get(source);
+    if (known !== undefined) {
+      surveys.push(known);
+      continue;
+    }
     // A large set takes as long as many heartbeat intervals, so the event loop gets turns in
     // between.
     await setImmediate();
     try {
-      surveys.push(surveyOf(source));
+      const survey = surveyOf(source);
+      surveyByFile.set(source, survey);
+      surveys.push(survey);
     } catch (error) {
       if (!(error instanceof TemplateError)) throw error;
       problems.push({ ...error.place, path: '', message: error.reason, hint: '' });

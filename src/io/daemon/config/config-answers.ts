@@ -2,8 +2,11 @@
 
 import { alertmanagerConfig } from '../../config/alertmanager-text.ts';
 import { writtenDefinitions } from '../../config/definitions.ts';
+import { globalIn } from '../../config/read.ts';
 import { redactSecrets } from '../../config/redact.ts';
+import type { Environment } from '../../config/secrets-of-environment.ts';
 import type { WrittenDefinitions } from '../../ports/definitions.ts';
+import type { GlobalSettings } from '../../schema/global.ts';
 import { inParts, type ConfigInParts } from './config-parts.ts';
 import {
   readConfiguration,
@@ -20,6 +23,7 @@ export interface Answers {
   /** The part that Alertmanager supports, without secrets. */
   readonly alertmanager: string;
   readonly definitions: WrittenDefinitions;
+  readonly global: GlobalSettings;
 }
 
 export interface Subjects {
@@ -27,6 +31,7 @@ export interface Subjects {
   readonly redact: string;
   readonly alertmanager: string;
   readonly definitions: string;
+  readonly global: { readonly source: string; readonly environment: Environment };
 }
 
 export type ConfigRequest = {
@@ -46,6 +51,8 @@ export async function answerTo({ about, kind }: ConfigRequest): Promise<ConfigAn
         return { value: redactSecrets(about) };
       case 'definitions':
         return { value: writtenDefinitions(about) };
+      case 'global':
+        return { value: globalIn(about.source, about.environment) };
       case 'alertmanager':
         return { value: alertmanagerConfig(about) };
     }

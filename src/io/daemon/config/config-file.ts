@@ -16,6 +16,7 @@ import type { NodeConfiguration } from '../../node/options.ts';
 import { finishedInTurns } from '../../lib/turns.ts';
 import type { NodeHandle } from '../../ports/node.ts';
 import type { Clock, Logger } from '../../ports/system.ts';
+import { GLOBAL_DEFAULTS, type GlobalSettings } from '../../schema/global.ts';
 import { fromParts } from './config-parts.ts';
 import type { ConfigThread } from './config-thread.ts';
 import {
@@ -55,6 +56,8 @@ export class ConfigFile implements NodeConfiguration {
   #failedReload: FailedReload | null = null;
   /** All reloads wait for the same promise, so that they keep their order. */
   #waiting: Promise<void> | null = null;
+  /** The newest first. */
+  #globals: readonly (readonly [source: string, global: Promise<GlobalSettings>])[] = [];
 
   private constructor(
     command: ApplyConfig,
@@ -78,7 +81,9 @@ export class ConfigFile implements NodeConfiguration {
     modules.metrics.configReloaded(true, null);
     // Now, while nothing waits for the event loop.
     const encoded = keepEncoded(encodeConfig(config.command.config));
-    return new ConfigFile({ ...config.command, config: encoded }, options, modules);
+    const file = new ConfigFile({ ...config.command, config: encoded }, options, modules);
+    file.#keepGlobal(config.command.source, Promise.resolve(config.global));
+    return file;
   }
 
   /** Null once a later one has succeeded. */
@@ -89,6 +94,24 @@ export class ConfigFile implements NodeConfiguration {
   /** The files that the `rule_files` of the content that was last applied match now. */
   ruleFiles(): Promise<readonly string[]> {
     return ruleFilePaths(this.#command.config, this.#options.file);
+  }
+
+  /** `global` of a file. One that another member has applied is parsed once, in the thread. */
+  globalOf(source: string): Promise<GlobalSettings> {
+    const known = this.#globals.find(([text]) => text === source);
+    if (known !== undefined) return known[1];
+    if (!source.includes('global')) return Promise.resolve(GLOBAL_DEFAULTS);
+    const { environment } = this.#options;
+    const global = this.#modules.thread.ask('global', { source, environment });
+    this.#keepGlobal(source, global);
+    global.catch(() => (this.#globals = this.#globals.filter((each) => each[1] !== global)));
+    return global;
+  }
+
+  /** Of the file that is applied, and of one that is about to be. */
+  #keepGlobal(source: string, global: Promise<GlobalSettings>): void {
+    const others = this.#globals.filter(([text]) => text !== source);
+    this.#globals = [[source, global], ...others.slice(0, 1)];
   }
 
   hash(state: State): string {
@@ -137,6 +160,7 @@ export class ConfigFile implements NodeConfiguration {
       this.#isStartOpen = heldBackBy(this.#command, state).length > 0;
       return this.#refuse(tooNew);
     }
+    this.#keepGlobal(config.command.source, Promise.resolve(config.global));
     const result = await node.propose([{ ...asReadBy(config.command, state), actor }]);
     if (!result.ok) return this.#refuse(result.message, result.code === 'indeterminate');
     this.#accept();

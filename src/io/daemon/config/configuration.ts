@@ -15,6 +15,7 @@ import type { State } from '../../../projections/state.ts';
 import { readConfigFile } from '../../config/files/file.ts';
 import type { Environment } from '../../config/secrets-of-environment.ts';
 import { problemText } from '../../config/problems.ts';
+import type { GlobalSettings } from '../../schema/global.ts';
 import { earlierForms, heldBackBy, withoutIgnored } from './versioned-settings.ts';
 
 export interface ConfigurationOptions {
@@ -25,7 +26,12 @@ export interface ConfigurationOptions {
 }
 
 export type ReadConfiguration<Content = ApplyConfig> =
-  | { readonly ok: true; readonly command: Content; readonly warnings: readonly string[] }
+  | {
+      readonly ok: true;
+      readonly command: Content;
+      readonly global: GlobalSettings;
+      readonly warnings: readonly string[];
+    }
   | { readonly ok: false; readonly message: string };
 
 export async function readConfiguration(options: ConfigurationOptions): Promise<ReadConfiguration> {
@@ -34,6 +40,7 @@ export async function readConfiguration(options: ConfigurationOptions): Promise<
   return {
     ok: true,
     command: { kind: 'config', ...read.command },
+    global: read.global,
     warnings: read.warnings.map(problemText),
   };
 }

@@ -28,6 +28,7 @@ export function pastRoutesOf(
     monitors: () => [],
     backupKey: { file: '', value: '' },
     reload: () => Promise.resolve(refused),
+    definitions: { change: () => Promise.resolve({ ...refused, code: 'failed' }) },
     failedReloads: () => [],
     testReceiver: () => Promise.resolve(null),
     externalUrl,

@@ -5,7 +5,7 @@
 
 import type { SecureContextOptions } from 'node:tls';
 
-export const SCOPES = ['read', 'push', 'silence', 'admin'] as const;
+export const SCOPES = ['read', 'push', 'silence', 'define', 'admin'] as const;
 
 /** The scopes of a client; `admin` includes all others. */
 export type Scope = (typeof SCOPES)[number];

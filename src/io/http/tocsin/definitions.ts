@@ -5,11 +5,20 @@
  */
 
 import type { Hono } from 'hono';
+import {
+  DEFINITION_KINDS,
+  definitionKey,
+  LISTS_OF,
+  singular,
+  type DefinitionKind,
+} from '../../../commands/definitions.ts';
 import { checksByName, type AnyCheck } from '../../../projections/census/checks.ts';
+import { definedIn } from '../../../projections/definitions/lists.ts';
 import { checkKey } from '../../../projections/match/checks.ts';
 import type { State } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
-import { DEFINITION_KINDS, type DefinitionKind } from '../../api/definitions.ts';
+import { get } from '../../../projections/store/table.ts';
+import type { DefinitionRow } from '../../../projections/tables/definitions.ts';
 import type { WrittenDefinition, WrittenDefinitions } from '../../ports/definitions.ts';
 import { checkStatuses } from '../../queries/check-status.ts';
 import { heartbeatStatus } from '../../queries/heartbeats.ts';
@@ -20,8 +29,13 @@ import { monitorStatuses } from './monitor-status.ts';
 
 export type DefinitionsOf = (state: State) => Promise<WrittenDefinitions>;
 
+interface Item extends WrittenDefinition {
+  readonly owner: 'file' | 'api';
+  readonly version: number;
+}
+
 /** Gives the status of each item of one answer. It must be called in the order of the file. */
-type StatusOf = (item: WrittenDefinition) => Steps<object>;
+type StatusOf = (item: Item) => Steps<object>;
 
 const STATUS_OF: Readonly<
   Record<DefinitionKind, (state: State, modules: HttpModules) => Steps<StatusOf>>
@@ -56,41 +70,96 @@ export function definitionRoutes(
   for (const kind of DEFINITION_KINDS) {
     app.get(`/${kind}`, async (c) => {
       const { state } = modules.node.view();
-      const items = (await definitionsOf(state))[kind];
-      return jsonText(c, listText(state, items, STATUS_OF[kind](state, modules)));
+      const ofFile = (await definitionsOf(state))[kind];
+      function* items(): Generator<Item> {
+        for (const written of ofFile) yield fileItem(state, written);
+        for (const row of definedRows(state, kind)) yield definedItem(row, modules);
+      }
+      return jsonText(c, listText(items(), STATUS_OF[kind](state, modules)));
     });
     app.get(`/${kind}/:name`, async (c) => {
       const { state } = modules.node.view();
       const name = c.req.param('name');
-      const item = (await definitionsOf(state))[kind].find((each) => each.name === name);
+      const [item] = await itemsNamed(state, kind, name, modules, definitionsOf);
       if (item === undefined) return problem(c, 404, notFoundText(kind, name));
-      const work = c.get('work');
-      const statusOf = await work.steps(STATUS_OF[kind](state, modules));
-      return jsonText(c, [itemText(state, item, await work.steps(statusOf(item)))]);
+      const text = await c.get('work').steps(oneItemText(state, kind, item, modules));
+      c.header('ETag', entityTag(item.version));
+      return jsonText(c, [text]);
     });
   }
 }
 
-export function notFoundText(kind: DefinitionKind, name: string): string {
-  return `${kind.slice(0, -1).replace('_', ' ')} not found: ${name}`;
+export function entityTag(version: number): string {
+  return `"${version}"`;
 }
 
-function* listText(
+export function notFoundText(kind: DefinitionKind, name: string): string {
+  return `${singular(kind)} not found: ${name}`;
+}
+
+const indexes = new WeakMap<readonly WrittenDefinition[], Map<string, WrittenDefinition[]>>();
+
+/** Only checks of the file can share a name. */
+export async function itemsNamed(
   state: State,
-  items: readonly WrittenDefinition[],
-  statuses: Steps<StatusOf>,
-): Generator<string | void> {
+  kind: DefinitionKind,
+  name: string,
+  modules: HttpModules,
+  definitionsOf: DefinitionsOf,
+): Promise<readonly Item[]> {
+  const row = get(state.definitions, definitionKey(kind, name));
+  if (row !== undefined) return [definedItem(row, modules)];
+  const all = (await definitionsOf(state))[kind];
+  let index = indexes.get(all);
+  if (index === undefined) {
+    indexes.set(all, (index = new Map<string, WrittenDefinition[]>()));
+    for (const each of all) index.set(each.name, [...(index.get(each.name) ?? []), each]);
+  }
+  return (index.get(name) ?? []).map((written) => fileItem(state, written));
+}
+
+function fileItem({ config }: State, written: WrittenDefinition): Item {
+  return { ...written, owner: 'file', version: config?.index ?? 0 };
+}
+
+export function definedItem(
+  { kind, name, text, version }: Pick<DefinitionRow, 'kind' | 'name' | 'text' | 'version'>,
+  { shownDefinition }: HttpModules,
+): Item {
+  return { name, json: shownDefinition(kind, text), plainKey: null, owner: 'api', version };
+}
+
+/** By name, so that two exports can be compared. */
+export function definedRows(state: State, kind: DefinitionKind): readonly DefinitionRow[] {
+  const config = state.config?.command.config;
+  if (config === undefined) return [];
+  const names = LISTS_OF[kind].flatMap((list) => definedIn(config, list).map(({ name }) => name));
+  return names.sort().flatMap((name) => get(state.definitions, definitionKey(kind, name)) ?? []);
+}
+
+function* listText(items: Iterable<Item>, statuses: Steps<StatusOf>): Generator<string | void> {
   const statusOf = yield* statuses;
+  let before = '';
   yield '[';
-  for (const [i, item] of items.entries()) {
-    const status = yield* statusOf(item);
-    yield (i === 0 ? '' : ',') + itemText(state, item, status);
+  for (const item of items) {
+    yield before + itemText(item, yield* statusOf(item));
+    before = ',';
   }
   yield ']';
 }
 
-function itemText({ config }: State, { json, name }: WrittenDefinition, status: object): string {
-  const head = JSON.stringify({ name, owner: 'file', version: config?.index ?? 0 });
+export function* oneItemText(
+  state: State,
+  kind: DefinitionKind,
+  item: Item,
+  modules: HttpModules,
+): Steps<string> {
+  const statusOf = yield* STATUS_OF[kind](state, modules);
+  return itemText(item, yield* statusOf(item));
+}
+
+function itemText({ json, name, owner, version }: Item, status: object): string {
+  const head = JSON.stringify({ name, owner, version });
   return `${head.slice(0, -1)},"definition":${json},"status":${JSON.stringify(status)}}`;
 }
 
@@ -98,11 +167,12 @@ function itemText({ config }: State, { json, name }: WrittenDefinition, status: 
  * Finds the check of each item, if it is called in the order of the file. Several may have one name, and the
  * configuration keeps plain checks and expression checks in two lists.
  */
-export function checkFinder(state: State): (item: WrittenDefinition) => AnyCheck | undefined {
+export function checkFinder(state: State): (item: Item) => AnyCheck | undefined {
   const all = checksByName(state);
   const cursors = new Map<string, { plain: number; other: number }>();
-  return ({ name, plainKey }) => {
+  return ({ name, owner, plainKey }) => {
     const checks = all.get(name) ?? [];
+    if (owner === 'api') return checks[0];
     const next = cursors.get(name) ?? {
       plain: 0,
       other: checks.findIndex((each) => 'formula' in each),

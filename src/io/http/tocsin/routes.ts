@@ -52,6 +52,7 @@ import { ackRoutes } from './acks.ts';
 import { getAudit } from './audit.ts';
 import { configurations } from './configurations.ts';
 import { DEFINITION_KINDS } from '../../api/definitions.ts';
+import { definitionChangeRoutes } from './definition-changes.ts';
 import { definitionRoutes } from './definitions.ts';
 import { attention } from './monitor-status.ts';
 import { watchedRoutes } from './watched.ts';
@@ -87,6 +88,7 @@ export function tocsinRoutes(
   });
   const watched = [
     ...DEFINITION_KINDS.map((kind) => `/${kind}/*`),
+    '/definitions',
     '/instances',
     '/series',
     '/attention',
@@ -149,6 +151,7 @@ export function tocsinRoutes(
   app.get('/config', async (c) => c.json(await configJson(modules, config)));
   const definitionsOf = fromSource(modules.writtenDefinitions);
   definitionRoutes(app, modules, definitionsOf);
+  definitionChangeRoutes(app, modules);
   watchedRoutes(app, modules, definitionsOf);
   app.get('/configurations', (c) => c.json(configurations(modules.node.view().state)));
   app.get('/members', (c) => c.json(modules.node.status().members));

@@ -24,7 +24,7 @@ import { problem } from '../body/answers.ts';
 import type { HttpEnv } from '../env.ts';
 import { readingTime, type HttpModules } from '../modules.ts';
 import { expressionTurn } from '../server/work-middleware.ts';
-import { checkFinder, notFoundText, type DefinitionsOf } from './definitions.ts';
+import { checkFinder, itemsNamed, notFoundText, type DefinitionsOf } from './definitions.ts';
 import { attention } from './monitor-status.ts';
 
 export function watchedRoutes(
@@ -74,7 +74,7 @@ async function getInstances(
   if (typeof numbers === 'string') return problem(c, 400, numbers);
   const { state } = modules.node.view();
   const now = readingTime(modules.node);
-  const items = (await definitionsOf(state)).checks.filter((each) => each.name === name);
+  const items = await itemsNamed(state, 'checks', name, modules, definitionsOf);
   const check = items.map(checkFinder(state))[numbers.position];
   if (check === undefined) return problem(c, 404, notFoundText('checks', name));
   const work = c.get('work');

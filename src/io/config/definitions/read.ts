@@ -1,0 +1,294 @@
+/**
+ * Reads one definition of the API with the section readers of the file.
+ *
+ * Promise: what it accepts is accepted in the applied file too, and gives the same model there. It reads no file and no
+ * variable, and parses nothing but the definition.
+ */
+
+import type { ApplyConfig, Config, Receiver } from '../../../commands/config.ts';
+import {
+  DEFINITION_TEXT_MAX,
+  defineSchema,
+  OWN_ROUTES_MAX,
+  singular,
+  type Definition,
+  type DefinitionKind,
+  type Model,
+  type WrittenRoute,
+} from '../../../commands/definitions.ts';
+import { MalformedCommand } from '../../../commands/schema.ts';
+import { DEFAULT_STATE_LIMITS } from '../../../projections/state-limits.ts';
+import { keyHashOf } from '../../lib/key-hash.ts';
+import { durationText } from '../../lib/time/durations.ts';
+import { GLOBAL_DEFAULTS, type GlobalSettings } from '../../schema/global.ts';
+import type { JsonSchema } from '../../schema/json-schema.ts';
+import { isFields, Scalar, type Fields, type Path, type Value } from '../../schema/tree.ts';
+import { pathText, type Problem } from '../problems.ts';
+import { warnOfOddValues } from '../read.ts';
+import { Reader } from '../reader.ts';
+import { readChecks } from '../sections/checks.ts';
+import { Keys, readHeartbeats } from '../sections/heartbeats.ts';
+import { readIntervals } from '../sections/intervals.ts';
+import { readMonitors } from '../sections/monitors.ts';
+import { Names, type NameKind } from '../sections/names.ts';
+import { readReceivers } from '../sections/receivers.ts';
+import { readWrittenRoutes } from '../sections/routes.ts';
+import { missingPeriodsOf } from '../sections/state-limits.ts';
+import { readReceiverTexts, type ReceiverText } from '../sections/templates.ts';
+import { below, faultOfJson, formsOf, isObject, treeOf } from './tree.ts';
+
+export interface DefinitionContext {
+  /** `state.config.command`, or the command of a file. */
+  readonly applied: Pick<ApplyConfig, 'config' | 'limits' | 'origin'>;
+  readonly classicNames: boolean;
+  /** What `location: Local` means; the zone of this machine unless given. */
+  readonly localZone?: string;
+  /** `global` of the applied file. Only receivers need it. */
+  readonly global?: GlobalSettings;
+  /** Names that are defined in the same command. */
+  readonly coming?: Partial<Record<DefinitionKind, readonly string[]>>;
+}
+
+/** `path` is relative to the item, and empty for the whole of it. */
+export type DefinitionProblem = Pick<Problem, 'path' | 'message' | 'hint'>;
+
+export type ReadDefinition =
+  | {
+      readonly ok: true;
+      readonly definition: Definition;
+      readonly warnings: readonly DefinitionProblem[];
+      /** The texts of a receiver that are templates. */
+      readonly texts: readonly ReceiverText[];
+    }
+  | RefusedDefinition;
+
+interface RefusedDefinition {
+  readonly ok: false;
+  readonly problems: readonly DefinitionProblem[];
+  /** All problems in one sentence. */
+  readonly message: string;
+}
+
+const PROBLEMS_NAMED = 20;
+
+/** `text` is the item in JSON; its `name` may be left out. */
+export function readDefinition(
+  kind: DefinitionKind,
+  name: string,
+  text: string,
+  context: DefinitionContext,
+): ReadDefinition {
+  const refuse = (path: Path, message: string, hint = ''): ReadDefinition =>
+    refusedDefinition(kind, [{ path: pathText(path), message, hint }]);
+  const json = parsed(text);
+  if (!isObject(json)) return refuse([], 'must be a JSON object');
+  const { name: given = null, ...rest } = json;
+  if (given !== null && given !== name && JSON.stringify(given) !== name) {
+    const hint = 'leave it out; to rename, create the new name and delete the old one';
+    return refuse(['name'], `is not ${JSON.stringify(name)}, the name in the request`, hint);
+  }
+  if (name === '.' || name === '..') return refuse(['name'], 'cannot be part of a URL');
+  const fault = faultOfJson({ name, ...rest });
+  if (fault !== null) return refuse(fault.path, fault.message);
+  const stored = JSON.stringify({ name, ...rest });
+  if (stored.length > DEFINITION_TEXT_MAX) {
+    return refuse([], `has ${stored.length} characters; the limit is ${DEFINITION_TEXT_MAX}`);
+  }
+  const item = treeOf({ name, ...rest }) as Fields;
+  const { applied, classicNames } = context;
+  const reader = new Reader({ [kind]: [item] }, { file: applied.origin, classicNames });
+  refuseFiles(reader, item, [kind, 0], formsOf(kind));
+  if (reader.problems.length > 0) return refusedDefinition(kind, reader.problems);
+  warnOfOddValues(reader, reader.sections, [], false);
+  const names = new Names(reader, (wanted) => namesOutside(wanted, context));
+  const model = MODEL_READERS[kind]({ reader, names, item, context });
+  const hasRoutes = kind === 'checks' || kind === 'heartbeats';
+  const routes = hasRoutes ? readRoutes(reader, names, item, [kind, 0, 'routes']) : [];
+  const texts = readReceiverTexts(reader);
+  if (reader.problems.length > 0) return refusedDefinition(kind, reader.problems);
+  const definition = { text: stored, attachment: '', model, routes };
+  const unfit = whyUnfit(kind, name, definition);
+  if (unfit !== null) return refuse([], unfit);
+  return { ok: true, definition, warnings: reader.warnings.map(withinItem), texts };
+}
+
+export function refusedDefinition(
+  kind: DefinitionKind,
+  found: readonly DefinitionProblem[],
+): RefusedDefinition {
+  const problems = found.map(withinItem);
+  const named = problems.slice(0, PROBLEMS_NAMED).map((each) => sentenceOf(kind, each));
+  const more = problems.length - named.length;
+  return {
+    ok: false,
+    problems,
+    message: named.join('; ') + (more > 0 ? `; and ${more} more` : ''),
+  };
+}
+
+/** `routes[0].receiver: there is no receiver "x" (hint: did you mean "y"?)` */
+export function sentenceOf(kind: DefinitionKind, problem: DefinitionProblem): string {
+  const { hint, message, path } = withinItem(problem);
+  const place = path === '' ? `the ${singular(kind)}` : path;
+  return `${place}: ${message}${hint === '' ? '' : ` (hint: ${hint})`}`.toWellFormed();
+}
+
+function withinItem(problem: DefinitionProblem): DefinitionProblem {
+  const { hint, message, path } = problem;
+  // Only a problem of the reader has a line, and a path that begins with its section.
+  return { path: 'line' in problem ? path.replace(/^\w+\[0\]\.?/, '') : path, message, hint };
+}
+
+function parsed(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return null;
+  }
+}
+
+interface Reading {
+  readonly reader: Reader;
+  readonly names: Names;
+  readonly item: Fields;
+  readonly context: DefinitionContext;
+}
+
+const MODEL_READERS: Readonly<Record<DefinitionKind, (reading: Reading) => Model>> = {
+  checks: ({ context, reader }) => {
+    const read = readChecks(reader, []);
+    const [[checks], [expressionChecks] = []] = [read.checks, read.expressionChecks];
+    const { seriesExpiryMs } = context.applied.limits ?? DEFAULT_STATE_LIMITS;
+    const isSet = seriesExpiryMs !== DEFAULT_STATE_LIMITS.seriesExpiryMs;
+    if (isSet && missingPeriodsOf(read).some(([, ms]) => ms >= seriesExpiryMs)) {
+      const message = `is not shorter than series_expiry, ${durationText(seriesExpiryMs)}`;
+      const hint = 'its series would be forgotten before it can fire';
+      reader.problem(['checks', 0, 'missing'], message, hint);
+    }
+    return { ...(checks && { checks }), ...(expressionChecks && { expressionChecks }) };
+  },
+  heartbeats: ({ context, item, reader }) => {
+    const [heartbeats] = readHeartbeats(reader, {}, [], context.localZone).heartbeats ?? [];
+    if (heartbeats === undefined || reader.problems.length > 0) return {};
+    checkKey(reader, heartbeats.name, item['key'], context.applied.config);
+    return { heartbeats };
+  },
+  monitors: ({ reader }) => {
+    const [monitors] = readMonitors(reader);
+    return { ...(monitors && { monitors }) };
+  },
+  receivers: ({ context, names, reader }) => {
+    const global = { settings: context.global ?? GLOBAL_DEFAULTS };
+    const [receivers] = readReceivers(reader, global, names);
+    if (receivers !== undefined) checkAmongReceivers(reader, receivers, context.applied.config);
+    return { ...(receivers && { receivers }) };
+  },
+  time_intervals: ({ context, reader }) => {
+    const [timeIntervals] = readIntervals(reader, context.localZone);
+    return { ...(timeIntervals && { timeIntervals }) };
+  },
+};
+
+function checkKey(reader: Reader, name: string, key: Value | undefined, config: Config): void {
+  const others = (config.heartbeats ?? []).filter((each) => each.name !== name);
+  const hashOfName = keyHashOf(name);
+  if (others.some(({ keyHash }) => keyHash === hashOfName)) {
+    reader.problem(['heartbeats', 0, 'name'], 'is the key of a heartbeat', 'use another name');
+  }
+  if (!(key instanceof Scalar)) return;
+  const at = ['heartbeats', 0, 'key'];
+  const hash = new Keys(others).add(name, key.text);
+  if (/\$\{\w+\}/.test(key.text)) reader.problem(at, 'variables are not expanded', 'write the key');
+  else if (!hash.ok) reader.problem(at, hash.message, hash.hint);
+}
+
+function checkAmongReceivers(reader: Reader, own: Receiver, config: Config): void {
+  if (config.schedules?.some(({ name }) => name === own.name) === true) {
+    const hint = 'receivers, people and schedules share one set of names';
+    reader.problem(['receivers', 0, 'name'], `a schedule "${own.name}" is in the file`, hint);
+  }
+  if (own.fallback === undefined || own.fallback.receiver === own.name) return;
+  const fallbacks = new Map(config.receivers.map((each) => [each.name, each.fallback?.receiver]));
+  const chain = new Set([own.name]);
+  let next: string | undefined = own.fallback.receiver;
+  for (; next !== undefined && !chain.has(next); next = fallbacks.get(next)) chain.add(next);
+  if (next !== own.name) return;
+  const cycle = [...chain, next].map((name) => `"${name}"`).join(' to ');
+  const message = `the fallbacks form a cycle: ${cycle}`;
+  reader.problem(['receivers', 0, 'fallback'], message, 'remove one of them');
+}
+
+function readRoutes(
+  reader: Reader,
+  names: Names,
+  item: Fields,
+  path: Path,
+): readonly WrittenRoute[] {
+  const countIn = (route: Value): number => {
+    const routes = isFields(route) ? route['routes'] : null;
+    if (!Array.isArray(routes)) return 0;
+    return (routes as readonly Value[]).reduce((sum, each) => sum + 1 + countIn(each), 0);
+  };
+  const count = countIn(item);
+  if (count <= OWN_ROUTES_MAX) return readWrittenRoutes(reader, names, item['routes'], path);
+  reader.problem(path, `has ${count} routes; the limit is ${OWN_ROUTES_MAX}`);
+  return [];
+}
+
+function namesOutside(kind: NameKind, { applied, coming = {} }: DefinitionContext): string[] {
+  const { escalations = [], receivers, schedules = [], timeIntervals } = applied.config;
+  const namesOf = (items: readonly { readonly name: string }[]): string[] =>
+    items.map(({ name }) => name);
+  switch (kind) {
+    case 'receiver':
+      return namesOf(receivers.filter((each) => !each.isPerson)).concat(coming.receivers ?? []);
+    case 'person':
+      return namesOf(receivers.filter((each) => each.isPerson));
+    case 'schedule':
+      return namesOf(schedules);
+    case 'escalation':
+      return namesOf(escalations);
+    case 'time interval':
+      return namesOf(timeIntervals).concat(coming.time_intervals ?? []);
+  }
+}
+
+/** `profile` of `sigv4` selects a part of the AWS files, which may name a program to run. */
+const NAMES_FILE = /_file$|(^|_)files$|^profile$/;
+
+/** Only a key of a schema is a setting: a label or a header may have any name. */
+function refuseFiles(reader: Reader, value: Value, path: Path, forms: readonly JsonSchema[]): void {
+  if (value === null || value instanceof Scalar) return;
+  if (!isFields(value)) {
+    const inner = below(forms, null);
+    for (const [i, each] of value.entries()) refuseFiles(reader, each, [...path, i], inner);
+    return;
+  }
+  for (const [key, each] of Object.entries(value)) {
+    const at = [...path, key];
+    if (
+      NAMES_FILE.test(key) &&
+      forms.some(({ properties = {} }) => Object.hasOwn(properties, key))
+    ) {
+      const hint = key.endsWith('_file') ? `write the value as ${key.slice(0, -5)}, or ` : '';
+      const message = 'a definition of the API cannot name a file';
+      reader.problem(at, message, `${hint}put this item into the configuration file`);
+    } else {
+      refuseFiles(reader, each, at, below(forms, key));
+    }
+  }
+}
+
+const ANY_REQUEST = '00000000-0000-4000-8000-000000000000';
+
+/** The limits of the log decide, as for a file. */
+function whyUnfit(kind: DefinitionKind, name: string, definition: Definition): string | null {
+  const changes = [{ kind, name, expected: null, definition }];
+  try {
+    defineSchema.encode({ request: ANY_REQUEST, readWith: null, changes, actor: undefined }, '');
+    return null;
+  } catch (error) {
+    if (error instanceof MalformedCommand) return error.message;
+    throw error;
+  }
+}

@@ -1,0 +1,55 @@
+/**
+ * A definition as an item of a list in YAML.
+ *
+ * Promise: the reader of the file gets the same tree from it as the API got from the JSON. The library takes a second
+ * for thousands of items, and leaves words such as `on` without quotes.
+ */
+
+import { isObject } from './tree.ts';
+
+/** The lines of an item below its section. */
+export function yamlItem(json: string): string {
+  return `${linesOf([JSON.parse(json)])
+    .map((line) => `  ${line}`)
+    .join('\n')}\n`;
+}
+
+/** YAML needs `?` before a longer key. */
+const KEY_LENGTH_MAX = 1_000;
+
+function linesOf(value: unknown): readonly string[] {
+  const inline = inlineOf(value);
+  if (inline !== null) return [inline];
+  if (Array.isArray(value)) {
+    return value.flatMap((item) => linesOf(item).map((line, i) => (i === 0 ? '- ' : '  ') + line));
+  }
+  return Object.entries(value as object).flatMap(([name, each]) => {
+    const key = scalarOf(name);
+    const [before, head] = key.length > KEY_LENGTH_MAX ? [[`? ${key}`], ':'] : [[], `${key}:`];
+    const short = inlineOf(each);
+    if (short !== null) return [...before, `${head} ${short}`];
+    return [...before, head, ...linesOf(each).map((line) => `  ${line}`)];
+  });
+}
+
+function inlineOf(value: unknown): string | null {
+  if (typeof value === 'string') return scalarOf(value);
+  if (isObject(value)) return Object.keys(value).length === 0 ? '{}' : null;
+  if (!Array.isArray(value)) return JSON.stringify(value);
+  const isFlat = value.every((item) => typeof item !== 'object' || item === null);
+  return isFlat ? `[${value.map(inlineOf).join(', ')}]` : null;
+}
+
+const PLAIN = /^(?:[A-Za-z_][\w./*-]*|(?:\d+(?:ms|[smhdwy]))+)$/;
+const OTHER_TYPE = /^(?:null|true|false|yes|no|on|off|y|n)$/i;
+/** Control characters, and those that look like a space or like nothing. */
+const UNSEEN = /[^\S ]|[\p{Cc}\p{Cf}\ufffe\uffff]/gu;
+
+function scalarOf(text: string): string {
+  if (PLAIN.test(text) && !OTHER_TYPE.test(text)) return text;
+  if (text.search(UNSEEN) < 0) return `'${text.replaceAll("'", "''")}'`;
+  return JSON.stringify(text).replace(UNSEEN, (char) => {
+    const code = (char.codePointAt(0) ?? 0).toString(16);
+    return code.length > 4 ? `\\U${code.padStart(8, '0')}` : `\\u${code.padStart(4, '0')}`;
+  });
+}

@@ -1,0 +1,277 @@
+/**
+ * Changes of the definitions that the API owns: from a plan to a committed command.
+ *
+ * Promise: a command names the versions that it was planned with, so it never overwrites a change that its plan did not
+ * see. A refusal holds in a state that has every change which was answered before.
+ */
+
+import type { Actor } from '../../../commands/actor.ts';
+import {
+  definitionKey,
+  singular,
+  type Define,
+  type DefinitionChange,
+  type DefinitionKind,
+} from '../../../commands/definitions.ts';
+import { wasDefined } from '../../../projections/definitions/define.ts';
+import { definedIn, fileConfigOf, isInFile } from '../../../projections/definitions/lists.ts';
+import { definitionsIn, refusalOfDefine } from '../../../projections/definitions/refusals.ts';
+import { ruleRefusal } from '../../../projections/rules.ts';
+import type { State } from '../../../projections/state.ts';
+import { finished, type Steps } from '../../../projections/store/steps.ts';
+import { get } from '../../../projections/store/table.ts';
+import { jsonOf } from '../../config/files/json.ts';
+import {
+  readDefinition,
+  refusedDefinition,
+  sentenceOf,
+  type DefinitionContext,
+  type ReadDefinition,
+} from '../../config/definitions/read.ts';
+import { withStoredSecrets } from '../../config/definitions/secrets.ts';
+import { faultOfJson } from '../../config/definitions/tree.ts';
+import { pathText } from '../../config/problems.ts';
+import { checkTemplateFiles, type ReceiverText } from '../../config/sections/templates.ts';
+import { finishedInTurns } from '../../lib/turns.ts';
+import type {
+  Declined,
+  Definitions,
+  DefinitionsChanged,
+  WantedChange,
+} from '../../ports/definitions.ts';
+import type { NodeHandle } from '../../ports/node.ts';
+import type { Clock, Random } from '../../ports/system.ts';
+import type { GlobalSettings } from '../../schema/global.ts';
+
+/** Far below the requests whose outcome the fold remembers for all members. */
+const OPEN_MAX = 16;
+const WAITING_MAX = 1_024;
+/** Each further attempt means that another member has changed the same name. */
+const ATTEMPTS_MAX = 32;
+
+export interface DefinitionsModules {
+  readonly node: Pick<NodeHandle, 'isServing' | 'propose' | 'status' | 'view'>;
+  readonly clock: Clock;
+  readonly random: Pick<Random, 'uuid'>;
+  readonly classicNames: boolean;
+  /** `global` of the file with this text. Rejects if this member cannot read it. */
+  readonly globalOf: (source: string) => Promise<GlobalSettings>;
+}
+
+type Refused = Extract<DefinitionsChanged, { readonly ok: false }>;
+type Plan<Own> = (state: State) => readonly WantedChange[] | Declined<Own>;
+
+interface Prepared {
+  readonly ok: true;
+  readonly changes: readonly DefinitionChange[];
+  readonly warnings: readonly string[];
+}
+
+export class DefinitionChanges implements Definitions {
+  readonly #modules: DefinitionsModules;
+  readonly #waiting: (() => void)[] = [];
+  #open = 0;
+  /** The end of the attempt that changes each key: a second one would be refused by the fold. */
+  readonly #busy = new Map<string, Promise<unknown>>();
+
+  constructor(modules: DefinitionsModules) {
+    this.#modules = modules;
+  }
+
+  async change<Own = never>(
+    plan: Plan<Own>,
+    actor: Actor,
+  ): Promise<DefinitionsChanged | Declined<Own>> {
+    if (this.#waiting.length >= WAITING_MAX) {
+      return { ok: false, code: 'busy', message: `${WAITING_MAX} changes of definitions wait` };
+    }
+    if (this.#open < OPEN_MAX) this.#open++;
+    else await new Promise<void>((resolve) => this.#waiting.push(resolve));
+    try {
+      return await this.#untilDecided(plan, actor);
+    } finally {
+      const next = this.#waiting.shift();
+      if (next === undefined) this.#open--;
+      else next();
+    }
+  }
+
+  async #untilDecided<Own>(
+    plan: Plan<Own>,
+    actor: Actor,
+  ): Promise<DefinitionsChanged | Declined<Own>> {
+    const { node } = this.#modules;
+    let isCurrent = false;
+    for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+      isCurrent ||= this.#isCurrent();
+      const { isFinal, result } = await this.#attempt(plan, actor);
+      if (result !== null && (isFinal || isCurrent)) return result;
+      if (result !== null) {
+        // Once an entry of its own is folded, this member has all that was committed before.
+        const caughtUp = await node.propose([{ kind: 'clock' }]);
+        if (!caughtUp.ok) return { ok: false, code: 'not-ready', message: caughtUp.message };
+      }
+      isCurrent = true;
+    }
+    return { ok: false, code: 'busy', message: 'other changes keep coming between' };
+  }
+
+  #isCurrent(): boolean {
+    const { node } = this.#modules;
+    return node.isServing() && node.view().index >= node.status().commitIndex;
+  }
+
+  /** The result is null if the fold ignored the command, and final if a newer state would not change it. */
+  async #attempt<Own>(
+    plan: Plan<Own>,
+    actor: Actor,
+  ): Promise<{ result: DefinitionsChanged | Declined<Own> | null; isFinal: boolean }> {
+    for (;;) {
+      const { state } = this.#modules.node.view();
+      const wanted = state.config === null ? [] : plan(state);
+      if ('declined' in wanted) return { result: wanted, isFinal: false };
+      const keys = wanted.map(({ kind, name }) => definitionKey(kind, name));
+      const other = keys.find((key) => this.#busy.has(key));
+      if (other !== undefined) {
+        await this.#busy.get(other);
+        continue;
+      }
+      const outcome = this.#commit(state, wanted, actor).finally(() => {
+        for (const key of keys) this.#busy.delete(key);
+      });
+      const ended = outcome.catch(() => undefined);
+      for (const key of keys) this.#busy.set(key, ended);
+      return outcome;
+    }
+  }
+
+  async #commit(
+    before: State,
+    wanted: readonly WantedChange[],
+    actor: Actor,
+  ): Promise<{ result: DefinitionsChanged | null; isFinal: boolean }> {
+    const { clock, node, random } = this.#modules;
+    const prepared = await this.#prepare(before, wanted);
+    if (!prepared.ok) return { result: prepared, isFinal: false };
+    const { changes, warnings } = prepared;
+    const [first] = wanted;
+    const done = {
+      ok: true,
+      before,
+      warnings,
+      definitions: changes.map((c) => c.definition),
+    } as const;
+    if (changes.length === 0) {
+      const version = first === undefined ? 0 : versionOf(before, first);
+      return { result: { ...done, version, state: before }, isFinal: false };
+    }
+    const readWith = wanted.some(needsGlobal) ? (before.config?.index ?? null) : null;
+    const command: Define = { kind: 'define', request: random.uuid(), readWith, changes, actor };
+    const refusal = await finishedInTurns(clock, refusalOfDefine(definitionsIn(before), command));
+    if (refusal !== null) return { result: { ok: false, ...refusal }, isFinal: false };
+    const proposed = await node.propose([command]);
+    if (!proposed.ok) return { result: proposed, isFinal: true };
+    const { state } = node.view();
+    if (!wasDefined(state, command)) return { result: null, isFinal: false };
+    return { result: { ...done, version: proposed.index, state }, isFinal: true };
+  }
+
+  async #prepare(state: State, wanted: readonly WantedChange[]): Promise<Prepared | Refused> {
+    const { classicNames, clock, globalOf } = this.#modules;
+    if (state.config === null) {
+      return { ok: false, code: 'not-ready', message: 'the cluster has no configuration yet' };
+    }
+    // An owner or a version that does not fit is reported before a mistake in the body.
+    const file = fileConfigOf(state.config.command.config);
+    for (const each of wanted) {
+      const { expected = versionOf(state, each), kind, name } = each;
+      if (!isInFile(file, kind, name) && expected === versionOf(state, each)) continue;
+      const removal = { changes: [{ kind, name, expected, definition: null }], readWith: null };
+      const refusal = finished(refusalOfDefine(definitionsIn(state), removal));
+      if (refusal !== null) return { ok: false, ...refusal };
+    }
+    const tooEarly = ruleRefusal(state, 'definitions', 'a definition of the API');
+    if (tooEarly !== null) return { ok: false, code: 'too-early', message: tooEarly };
+    const applied = state.config.command;
+    const namesOf = (of: DefinitionKind): readonly string[] =>
+      wanted.filter(({ kind, value }) => kind === of && value !== null).map(({ name }) => name);
+    const coming = { receivers: namesOf('receivers'), time_intervals: namesOf('time_intervals') };
+    const global = wanted.some(needsGlobal)
+      ? await globalOf(applied.source).catch((error: Error) => error)
+      : undefined;
+    if (global instanceof Error) return { ok: false, code: 'failed', message: global.message };
+    const context = { applied, classicNames, coming, ...(global && { global }) };
+    const read = await finishedInTurns(clock, readChanges(state, wanted, context));
+    if (!read.ok || read.texts.length === 0) return read;
+    const found = await checkTemplateFiles(applied.templates ?? [], read.texts, applied.origin);
+    if (found.problems.length > 0) {
+      const { message } = refusedDefinition('receivers', found.problems);
+      return { ok: false, code: 'invalid', message };
+    }
+    const own = found.warnings.filter(({ path }) => path !== '');
+    const warnings = [...read.warnings, ...own.map((each) => sentenceOf('receivers', each))];
+    return { ...read, warnings };
+  }
+}
+
+function needsGlobal({ kind, value }: WantedChange): boolean {
+  return kind === 'receivers' && value !== null;
+}
+
+function versionOf(state: State, { kind, name }: WantedChange): number {
+  return get(state.definitions, definitionKey(kind, name))?.version ?? 0;
+}
+
+function* readChanges(
+  state: State,
+  wanted: readonly WantedChange[],
+  context: DefinitionContext,
+): Steps<(Prepared & { readonly texts: readonly ReceiverText[] }) | Refused> {
+  const changes: DefinitionChange[] = [];
+  const [warnings, texts]: [string[], ReceiverText[]] = [[], []];
+  for (const each of wanted) {
+    yield;
+    const { kind, name, value } = each;
+    const row = get(state.definitions, definitionKey(kind, name));
+    const expected = row?.version ?? 0;
+    if (value === null) {
+      changes.push({ kind, name, expected, definition: null });
+      continue;
+    }
+    const read = readValue(each, row?.text, context);
+    if (!read.ok) {
+      const which = wanted.length === 1 ? '' : `${singular(kind)} ${JSON.stringify(name)}: `;
+      return { ok: false, code: 'invalid', message: which + read.message };
+    }
+    const definition = { ...read.definition, attachment: each.attachment ?? row?.attachment ?? '' };
+    warnings.push(...read.warnings.map((warning) => sentenceOf(kind, warning)));
+    texts.push(...read.texts);
+    const isSame =
+      each.onlyIfChanged === true &&
+      row?.attachment === definition.attachment &&
+      jsonOf(JSON.parse(row.text)) === jsonOf(JSON.parse(definition.text)) &&
+      (kind !== 'receivers' || isApplied(state, definition.model.receivers));
+    if (!isSame) changes.push({ kind, name, expected, definition });
+  }
+  return { ok: true, changes, warnings, texts };
+}
+
+/** The model of a receiver also depends on `global`. */
+function isApplied({ config }: State, receiver: { readonly name: string } | undefined): boolean {
+  const all = config === null ? [] : definedIn(config.command.config, 'receivers');
+  return jsonOf(all.find(({ name }) => name === receiver?.name) ?? null) === jsonOf(receiver);
+}
+
+function readValue(
+  { kind, name, value }: WantedChange,
+  storedText: string | undefined,
+  context: DefinitionContext,
+): ReadDefinition {
+  const fault = faultOfJson(value);
+  if (fault !== null) {
+    return refusedDefinition(kind, [{ ...fault, path: pathText(fault.path), hint: '' }]);
+  }
+  const kept = withStoredSecrets(kind, value, storedText);
+  if (kept.problems.length > 0) return refusedDefinition(kind, kept.problems);
+  return readDefinition(kind, name, JSON.stringify(kept.value), context);
+}

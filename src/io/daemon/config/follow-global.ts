@@ -1,0 +1,94 @@
+/**
+ * Keeps the receivers of the API in step with `global` of the applied file.
+ *
+ * Promise: soon after a reload or an election, the leader appends each receiver that the new `global` changes.
+ */
+
+import { actorOf } from '../../../commands/actor.ts';
+import { definitionKey } from '../../../commands/definitions.ts';
+import { definedIn } from '../../../projections/definitions/lists.ts';
+import type { State } from '../../../projections/state.ts';
+import { get } from '../../../projections/store/table.ts';
+import type { Definitions, WantedChange } from '../../ports/definitions.ts';
+import type { NodeHandle } from '../../ports/node.ts';
+import type { Logger } from '../../ports/system.ts';
+import type { ConfigFile } from './config-file.ts';
+import { DefinitionChanges, type DefinitionsModules } from './definitions.ts';
+
+interface Modules extends Pick<DefinitionsModules, 'clock' | 'random'> {
+  readonly node: NodeHandle;
+  readonly logger: Logger;
+}
+
+/** Few enough for an entry, even if each has the longest text. */
+const RECEIVERS_PER_COMMAND = 16;
+const RETRY_MS = 1_000;
+
+export function startDefinitions(
+  file: Pick<ConfigFile, 'globalOf'>,
+  classicNames: boolean,
+  modules: Modules,
+): { readonly definitions: Definitions; readonly stop: () => void } {
+  const { clock, node } = modules;
+  const globalOf = (source: string) => file.globalOf(source);
+  const definitions = new DefinitionChanges({ ...modules, classicNames, globalOf });
+  const seen = { parsed: 0, followed: 0, isBusy: false, isStopped: false };
+  const look = (): void => {
+    const { config } = node.view().state;
+    if (config === null || seen.isBusy || seen.isStopped) return;
+    const { command, index } = config;
+    if (seen.parsed !== index && node.ready()) {
+      seen.parsed = index;
+      // Now, so that no request waits for it.
+      globalOf(command.source).catch(() => undefined);
+    }
+    if (seen.followed === index || !node.isServing()) return;
+    seen.isBusy = true;
+    void follow(definitions, modules).then((isDone) => {
+      if (isDone) seen.followed = index;
+      const again = (): void => {
+        seen.isBusy = false;
+        look();
+      };
+      if (isDone || seen.isStopped) again();
+      else clock.after(RETRY_MS, again);
+    });
+  };
+  const stopListening = node.onApplied(look);
+  const stop = (): void => {
+    seen.isStopped = true;
+    stopListening();
+  };
+  return { definitions, stop };
+}
+
+/** False if it must be tried again. */
+async function follow(definitions: Definitions, { logger, node }: Modules): Promise<boolean> {
+  const config = node.view().state.config?.command.config;
+  const names = config === undefined ? [] : definedIn(config, 'receivers').map(({ name }) => name);
+  const actor = actorOf('node', node.status().name);
+  const readAgain = async (some: readonly string[]): Promise<boolean> => {
+    const result = await definitions.change((state) => unchanged(state, some), actor);
+    if ('declined' in result || result.ok) return true;
+    if (result.code === 'invalid' && some.length > 1) {
+      for (const name of some) if (!(await readAgain([name]))) return false;
+      return true;
+    }
+    if (!['invalid', 'failed', 'limit', 'malformed'].includes(result.code)) return false;
+    const facts = { receivers: some.join(', '), problem: result.message };
+    logger.warn('receivers of the API keep the earlier global settings', facts);
+    return true;
+  };
+  for (let first = 0; first < names.length; first += RECEIVERS_PER_COMMAND) {
+    if (!(await readAgain(names.slice(first, first + RECEIVERS_PER_COMMAND)))) return false;
+  }
+  return true;
+}
+
+function unchanged(state: State, names: readonly string[]): readonly WantedChange[] {
+  return names.flatMap((name) => {
+    const row = get(state.definitions, definitionKey('receivers', name));
+    if (row === undefined) return [];
+    return { kind: 'receivers', name, value: JSON.parse(row.text) as unknown, onlyIfChanged: true };
+  });
+}

@@ -1,0 +1,148 @@
+/** `PUT` and `DELETE /KIND/NAME`, with their preconditions, and the export of all that the API owns. */
+
+import { ReadableStream } from 'node:stream/web';
+import type { Context, Hono } from 'hono';
+import {
+  DEFINITION_KINDS,
+  DEFINITION_TEXT_MAX,
+  definitionKey,
+  singular,
+  type DefinitionKind,
+} from '../../../commands/definitions.ts';
+import { fileConfigOf, isInFile } from '../../../projections/definitions/lists.ts';
+import type { State } from '../../../projections/state.ts';
+import { get } from '../../../projections/store/table.ts';
+import type { DefinitionsChanged, WantedChange } from '../../ports/definitions.ts';
+import { chunksOf, jsonText, problem, refused } from '../body/answers.ts';
+import { jsonBody, refusedBody } from '../body/request-body.ts';
+import type { HttpEnv } from '../env.ts';
+import type { HttpModules } from '../modules.ts';
+import { definedItem, definedRows, entityTag, notFoundText, oneItemText } from './definitions.ts';
+
+export function definitionChangeRoutes(app: Hono<HttpEnv>, modules: HttpModules): void {
+  for (const kind of DEFINITION_KINDS) {
+    app.put(`/${kind}/:name`, (c) => put(c, modules, kind));
+    app.delete(`/${kind}/:name`, async (c) => {
+      const changed = await change(c, modules, { kind, name: c.req.param('name'), value: null });
+      return changed instanceof Response ? changed : c.json({ ok: true });
+    });
+  }
+  app.get('/definitions', (c) => {
+    const text = exportText(modules.node.view().state, modules);
+    c.header('Content-Type', 'application/yaml; charset=utf-8');
+    return c.body(ReadableStream.from(chunksOf(c.get('work'), text)) as globalThis.ReadableStream);
+  });
+}
+
+function* exportText(state: State, modules: HttpModules): Generator<string> {
+  for (const kind of DEFINITION_KINDS) {
+    let heading = `${kind}:\n`;
+    for (const row of definedRows(state, kind)) {
+      yield heading + modules.definitionYaml(definedItem(row, modules).json);
+      heading = '';
+    }
+  }
+}
+
+async function put(
+  c: Context<HttpEnv>,
+  modules: HttpModules,
+  kind: DefinitionKind,
+): Promise<Response> {
+  const name = c.req.param('name') ?? '';
+  const body = await jsonBody(c);
+  if (!body.ok) return refusedBody(c, body);
+  const { value } = body;
+  if (typeof value !== 'object' || value === null || Array.isArray(value)) {
+    return problem(c, 400, `the body must be a JSON object: one item of ${kind}`);
+  }
+  if (lengthOf(value) > DEFINITION_TEXT_MAX) {
+    return problem(c, 400, `the ${singular(kind)}: has over ${DEFINITION_TEXT_MAX} characters`);
+  }
+  const onlyIfChanged = c.req.query('onlyIfChanged') === 'true';
+  const changed = await change(c, modules, { kind, name, value, onlyIfChanged });
+  if (changed instanceof Response) return changed;
+  const { before, state, version, warnings } = changed;
+  const key = definitionKey(kind, name);
+  const row = get(state.definitions, key);
+  // The answer shows this change, even if the same turn of the fold had a later one.
+  const { text } = changed.definitions[0] ?? row ?? { text: '{}' };
+  const item = definedItem({ kind, name, text, version }, modules);
+  const itemText = await c.get('work').steps(oneItemText(state, kind, item, modules));
+  c.header('ETag', entityTag(version));
+  c.status(get(before.definitions, key) === undefined ? 201 : 200);
+  const more = warnings.length === 0 ? '' : `,"warnings":${JSON.stringify(warnings)}`;
+  return jsonText(c, [`${itemText.slice(0, -1)}${more}}`]);
+}
+
+/** Infinite for a value that is nested too deep to be written. */
+function lengthOf(value: object): number {
+  try {
+    return JSON.stringify(value).length;
+  } catch {
+    return Infinity;
+  }
+}
+
+async function change(
+  c: Context<HttpEnv>,
+  { definitions }: HttpModules,
+  wanted: WantedChange,
+): Promise<Extract<DefinitionsChanged, { readonly ok: true }> | Response> {
+  const { kind, name } = wanted;
+  const changed = await definitions.change<string>((state) => {
+    const config = state.config?.command.config;
+    const isOfFile = config !== undefined && isInFile(fileConfigOf(config), kind, name);
+    const version = get(state.definitions, definitionKey(kind, name))?.version;
+    // RFC 9110, 13.2.1: an answer that does not depend on the precondition comes first.
+    const isMoot = isOfFile || (wanted.value === null && version === undefined);
+    const failure = isMoot ? null : failedPrecondition(c, wanted, version);
+    return failure === null ? [wanted] : { declined: failure };
+  }, c.get('actor'));
+  if ('declined' in changed) return problem(c, 412, changed.declined);
+  return changed.ok ? changed : refusedChange(c, changed);
+}
+
+function failedPrecondition(
+  c: Context<HttpEnv>,
+  { kind, name }: WantedChange,
+  version: number | undefined,
+): string | null {
+  // A proxy that compresses makes a tag weak, and people leave out the quotes.
+  const matches = (header: string): boolean =>
+    version !== undefined &&
+    header.split(',').some((tag) => ['*', `${version}`].includes(tag.replace(/W\/|["\s]/g, '')));
+  const [wanted, unwanted] = [c.req.header('If-Match'), c.req.header('If-None-Match')];
+  const title = `the ${singular(kind)} ${JSON.stringify(name)}`;
+  if (wanted !== undefined && !matches(wanted)) {
+    if (version === undefined) return `If-Match failed, ${notFoundText(kind, name)}`;
+    return `${title} has version ${version} now, which If-Match does not name: read it again`;
+  }
+  if (unwanted === undefined || !matches(unwanted)) return null;
+  return `${title} exists already, with version ${version}`;
+}
+
+function refusedChange(
+  c: Context<HttpEnv>,
+  { code, message }: Extract<DefinitionsChanged, { readonly ok: false }>,
+): Response {
+  switch (code) {
+    case 'invalid':
+    case 'unknown':
+    case 'taken':
+      return problem(c, 400, message);
+    case 'not-found':
+      return problem(c, 404, message);
+    case 'file':
+    case 'in-use':
+    case 'too-early':
+    case 'changed':
+      return problem(c, 409, message);
+    case 'limit':
+      return refused(c, { ok: false, code: 'over-limit', message });
+    case 'not-ready':
+      return refused(c, { ok: false, code: 'busy', message });
+    default:
+      return refused(c, { ok: false, code, message });
+  }
+}
