@@ -1,10 +1,14 @@
 /** The status of checks: their counts, and the patterns that match nothing with the names that they may mean. */
 
 import {
+  alertCountOf,
   alertCounts,
+  seriesCountOf,
   seriesCounts,
   unmatchedInputs,
+  type AlertTally,
   type AnyCheck,
+  type SeriesCounts,
 } from '../../projections/census/checks.ts';
 import { seriesTotal } from '../../projections/series/series-ids.ts';
 import type { State } from '../../projections/state.ts';
@@ -16,13 +20,32 @@ import { nearestSeries } from './series-search.ts';
 const SEARCHES_MAX = 20;
 const COMPARED_NAMES_MAX = 1_000_000;
 
-/** The result gives the status of each check of one answer. */
-export function* checkStatuses(state: State): Steps<(check: AnyCheck) => Steps<CheckStatus>> {
-  const series = yield* seriesCounts(state);
-  const alerts = yield* alertCounts(state);
-  let searchesLeft = Math.min(SEARCHES_MAX, COMPARED_NAMES_MAX / seriesTotal(state.facts));
+/** With more series, the alerts of a check are taken from the count of all, which is kept by page. */
+const OWN_SERIES_MAX = 16_384;
+
+/**
+ * The result gives the status of each check of one answer. The first costs what its own series cost, and the second a
+ * count of all checks. Similar names are searched only if there are at most `searchedMax` series.
+ */
+export function* checkStatuses(
+  state: State,
+  searchedMax = Infinity,
+): Steps<(check: AnyCheck) => Steps<CheckStatus>> {
+  yield;
+  const total = seriesTotal(state.facts);
+  let searchesLeft = total > searchedMax ? 0 : Math.min(SEARCHES_MAX, COMPARED_NAMES_MAX / total);
+  let isFirst = true;
+  let allSeries: SeriesCounts | undefined;
+  let allAlerts: AlertTally | undefined;
   return function* (check) {
-    const { firing = 0, pending = 0 } = alerts.get(check.id) ?? {};
+    const own = isFirst ? yield* seriesCountOf(check, state.series) : null;
+    isFirst = false;
+    const series = own === null ? (allSeries ??= yield* seriesCounts(state)) : () => own;
+    const alerts =
+      own !== null && own.all <= OWN_SERIES_MAX
+        ? yield* alertCountOf(check, state)
+        : (allAlerts ??= yield* alertCounts(state)).get(check.id);
+    const { firing = 0, pending = 0 } = alerts ?? {};
     const counts = { series: series(check.id).all, pending, firing };
     const unmatched: UnmatchedInput[] = [];
     for (const { glob, name, pattern } of unmatchedInputs(check, series)) {

@@ -1,8 +1,8 @@
 /**
  * The checks of both kinds, and how many series and alerts each has.
  *
- * Promise: a name is matched once for each list of checks; later counts read only the names that have changed. The
- * caches change no result.
+ * Promise: a name is matched once for each file; later counts read only the names that have changed, and the series of
+ * the definitions that have. The caches change no result.
  */
 
 import {
@@ -21,11 +21,16 @@ import {
 } from '../match/checks.ts';
 import type { Glob } from '../match/glob.ts';
 import type { AppliedConfig, State } from '../state.ts';
+import { instanceKey } from '../conditions/named-instances.ts';
+import { forCandidates, SEARCHED_MAX } from '../series/matching-series.ts';
+import { listChanges } from '../store/list-changes.ts';
+import { EMPTY_LIST, itemsOf } from '../store/sorted-list.ts';
 import { comparedRows, pagesIn, rowAt } from '../store/pages.ts';
 import type { Steps } from '../store/steps.ts';
-import { pagesOf } from '../store/table.ts';
+import { get, pagesOf } from '../store/table.ts';
 import { rowsVisited } from '../store/visited.ts';
-import type { Instance } from '../tables/conditions.ts';
+import type { Instance, Track } from '../tables/conditions.ts';
+import type { SeriesBreaches } from '../tables/series.ts';
 import { FAILURES_SERIES } from '../tables/failures.ts';
 
 export type AnyCheck = CompiledCheck | CompiledExpressionCheck;
@@ -64,6 +69,13 @@ export function checksByName(state: Configured): ReadonlyMap<string, readonly An
   return byName;
 }
 
+/** One item of {@link checksByName}, without the cost of all after each change of a definition. */
+export function checksNamed(state: Configured, name: string): readonly AnyCheck[] {
+  const isNamed = ({ check }: AnyCheck): boolean => check.name === name;
+  const plain = checksOf(state.config, state.facts).all.filter(isNamed);
+  return [...plain, ...expressionChecksOf(state).all.filter(isNamed)];
+}
+
 /** The checks with a pattern that matches a series; one with several such inputs is repeated. */
 export function checksWatching(state: Configured, series: string): readonly AnyCheck[] {
   const others = expressionChecksOf(state).feedsOf(series);
@@ -83,12 +95,14 @@ interface Matches {
 export type SeriesCounts = (id: number) => Matches;
 
 interface Counted {
+  readonly all: readonly AnyCheck[];
   readonly series: State['series'];
   readonly byCheck: ReadonlyMap<number, Matches>;
 }
 
 const NO_MATCHES: Matches = { all: 0, byInput: [] };
-const counted = new WeakMap<Checks | ExpressionChecks, Counted>();
+/** The last count by the lineage of its checks. */
+const counted = new WeakMap<object, Counted>();
 
 /** Work between two pauses, in names and visited rows: about a millisecond. */
 const WORK_PER_STEP = 1_024;
@@ -99,8 +113,38 @@ export function* seriesCounts(state: State): Steps<SeriesCounts> {
   return (id) => plain.get(id) ?? others.get(id) ?? NO_MATCHES;
 }
 
+/** The series of one check, without a count of the others. */
+export function* seriesCountOf(compiled: AnyCheck, series: State['series']): Steps<Matches> {
+  const countOf = function* (globs: readonly Glob[]): Steps<number> {
+    let count = 0;
+    yield* forCandidates(series, globs, () => count++);
+    return count;
+  };
+  const globs = inputsOf(compiled).map(({ glob }) => glob);
+  const byInput: number[] = [];
+  for (const glob of globs) byInput.push(yield* countOf([glob]));
+  return { all: globs.length > 1 ? yield* countOf(globs) : (byInput[0] ?? 0), byInput };
+}
+
+/** The counts of these checks among the series of the last count, or among none. */
+function* lastCounts(
+  { all, index }: Checks | ExpressionChecks,
+  series: State['series'],
+): Steps<Counted> {
+  const last = counted.get(index.lineage) ?? { all: [], series, byCheck: new Map() };
+  if (last.all === all) return last;
+  const { added, removed } = listChanges<AnyCheck>(last.all, all);
+  if (added.length > SEARCHED_MAX) return { all, series: {}, byCheck: new Map() };
+  const byCheck = new Map(last.byCheck);
+  for (const { id } of removed) byCheck.delete(id);
+  for (const each of added) byCheck.set(each.id, yield* seriesCountOf(each, last.series));
+  const carried = { all, series: last.series, byCheck };
+  if (all.length > 0) counted.set(index.lineage, carried);
+  return carried;
+}
+
 function* plainCounts(checks: Checks, series: State['series']): Steps<Counted['byCheck']> {
-  const before = counted.get(checks) ?? { series: {}, byCheck: new Map<number, Matches>() };
+  const before = yield* lastCounts(checks, series);
   if (before.series === series || checks.all.length === 0) return before.byCheck;
   // Series with the same checks share a list, so a thousand checks on one pattern cost no more than one.
   const changes = new Map<Watching, number>();
@@ -116,7 +160,7 @@ function* plainCounts(checks: Checks, series: State['series']): Steps<Counted['b
     }
     yield;
   }
-  counted.set(checks, { series, byCheck });
+  counted.set(checks.index.lineage, { all: checks.all, series, byCheck });
   return byCheck;
 }
 
@@ -124,7 +168,7 @@ function* expressionCounts(
   checks: ExpressionChecks,
   series: State['series'],
 ): Steps<Counted['byCheck']> {
-  const before = counted.get(checks) ?? { series: {}, byCheck: new Map<number, Matches>() };
+  const before = yield* lastCounts(checks, series);
   if (before.series === series || checks.byId.size === 0) return before.byCheck;
   const changed = new Map<number, { all: number; readonly byInput: number[] }>();
   yield* forChangedNames(before.series, series, (name, change) => {
@@ -142,7 +186,7 @@ function* expressionCounts(
     }
   });
   const byCheck = new Map([...before.byCheck, ...changed]);
-  counted.set(checks, { series, byCheck });
+  counted.set(checks.index.lineage, { all: checks.all, series, byCheck });
   return byCheck;
 }
 
@@ -192,14 +236,14 @@ export interface AlertCounts {
   firing: number;
 }
 
-type Tally = ReadonlyMap<number, Readonly<AlertCounts>>;
+export type AlertTally = ReadonlyMap<number, Readonly<AlertCounts>>;
 type Add = (checkId: number, isFiring: boolean) => void;
 
-const NO_TALLY: Tally = new Map();
-const tallies = new WeakMap<object, Tally>();
+const NO_TALLY: AlertTally = new Map();
+const tallies = new WeakMap<object, AlertTally>();
 
 /** By the id of the check; a check without alerts is absent. */
-export function* alertCounts(state: State): Steps<Tally> {
+export function* alertCounts(state: State): Steps<AlertTally> {
   const sums = new Map<number, AlertCounts>();
   const addPage = <Row>(
     page: { readonly rows: readonly Row[] },
@@ -211,22 +255,46 @@ export function* alertCounts(state: State): Steps<Tally> {
       sum.pending += pending;
     }
   };
-  for (const [, page] of pagesIn(state.breaches)) {
-    yield addPage(page, (breaches, add) => {
-      for (const { checkId, firesAt } of breaches) add(checkId, firesAt === 0);
-    });
-  }
-  for (const [, page] of pagesIn(state.tracks)) {
-    yield addPage(page, (tracks, add) => {
-      for (const { checkId, instance } of tracks) {
-        if (typeof instance !== 'string') addLevels(checkId, instance, add);
-      }
-    });
-  }
+  for (const [, page] of pagesIn(state.breaches)) yield addPage(page, addBreaches);
+  for (const [, page] of pagesIn(state.tracks)) yield addPage(page, addTracks);
   for (const page of pagesOf(state.instances)) {
     yield addPage(page, (instance, add) => addLevels(instance.checkId, instance, add));
   }
   return sums;
+}
+
+/** The alerts of one check, from the rows of its own series and instances. */
+export function* alertCountOf(compiled: AnyCheck, state: State): Steps<Readonly<AlertCounts>> {
+  const counts = { pending: 0, firing: 0 };
+  const add: Add = (id, isFiring) => {
+    if (id === compiled.id) counts[isFiring ? 'firing' : 'pending']++;
+  };
+  if ('formula' in compiled && compiled.check.isNamed) {
+    const shared = instanceKey(compiled.id, []);
+    const listed = get(state.instances, shared)?.instances ?? EMPTY_LIST;
+    for (const key of [shared, ...itemsOf(listed)]) {
+      const instance = get(state.instances, key);
+      if (instance !== undefined) addLevels(compiled.id, instance, add);
+      yield;
+    }
+    return counts;
+  }
+  const globs = inputsOf(compiled).map(({ glob }) => glob);
+  yield* forCandidates(state.series, globs, (_, id) => {
+    addBreaches(rowAt(state.breaches, id) ?? [], add);
+    addTracks(rowAt(state.tracks, id) ?? [], add);
+  });
+  return counts;
+}
+
+function addBreaches(breaches: SeriesBreaches, add: Add): void {
+  for (const { checkId, firesAt } of breaches) add(checkId, firesAt === 0);
+}
+
+function addTracks(tracks: readonly Track[], add: Add): void {
+  for (const { checkId, instance } of tracks) {
+    if (typeof instance !== 'string') addLevels(checkId, instance, add);
+  }
 }
 
 function addLevels(checkId: number, { alerts }: Instance, add: Add): void {
@@ -236,7 +304,7 @@ function addLevels(checkId: number, { alerts }: Instance, add: Add): void {
 function tallyOf<Row>(
   page: { readonly rows: readonly Row[] },
   read: (row: Row, add: Add) => void,
-): Tally {
+): AlertTally {
   const known = tallies.get(page);
   if (known !== undefined) return known;
   const tally = new Map<number, AlertCounts>();

@@ -7,8 +7,11 @@
 import type { Config } from '../../commands/config.ts';
 import type { ExpressionCheck } from '../../commands/expression-checks.ts';
 import { labelPairs, labelsFrom, labelsText, type Labels } from '../../commands/labels.ts';
-import { GlobIndex } from '../match/glob-index.ts';
+import { byIdOf } from '../match/checks.ts';
+import { GlobList } from '../match/glob-list.ts';
+import type { Glob } from '../match/glob.ts';
 import type { AppliedConfig, Facts, State } from '../state.ts';
+import { positionsIn } from '../store/list-changes.ts';
 import { finished, type Steps } from '../store/steps.ts';
 import { compileFormula, type Formula } from './formula.ts';
 import { quietRangeOf, type QuietRange } from './quiet-series.ts';
@@ -26,14 +29,17 @@ export type Feed = readonly [compiled: CompiledExpressionCheck, input: number];
 
 export interface ExpressionChecks {
   readonly checks: readonly ExpressionCheck[];
-  /** In the order of the configuration. */
+  /** Both in the order of the configuration. */
+  readonly all: readonly CompiledExpressionCheck[];
   readonly byId: ReadonlyMap<number, CompiledExpressionCheck>;
+  /** Of all inputs. */
+  readonly index: GlobList;
   readonly feedsOf: (series: string) => readonly Feed[];
 }
 
 export type Configured = Pick<State, 'config' | 'facts'>;
 
-const NONE: ExpressionChecks = { checks: [], byId: new Map(), feedsOf: () => [] };
+const NONE: ExpressionChecks = { ...finished(indexed([], [], null)), feedsOf: () => [] };
 const cache = new WeakMap<AppliedConfig, ExpressionChecks>();
 
 /** What makes a check the same one after a reload: all that decides the labels of its alerts. */
@@ -49,48 +55,84 @@ export function expressionChecksOf(state: Configured): ExpressionChecks {
   return cache.get(config) ?? finished(compileExpressionChecks(state));
 }
 
+/** What has changed since the checks before: a definition leaves most of them the same objects, and their index is extended. */
+export type ChangedBy = 'reload' | 'definition';
+
 /** The same in steps. A check that is unchanged since `before` is the same object. */
 export function* compileExpressionChecks(
   { config, facts }: Configured,
   before: ExpressionChecks = NONE,
+  by: ChangedBy = 'reload',
 ): Steps<ExpressionChecks> {
   if (config === null) return NONE;
   const all =
-    cache.get(config) ?? (yield* compiledAll(config.command.config, facts.checkIds, before));
+    cache.get(config) ?? (yield* compiledAll(config.command.config, facts.checkIds, before, by));
   cache.set(config, all);
   return all;
 }
 
-/** The checks that a reload would apply; new ones get ids that are valid only in the result. */
-export function* plannedChecks(config: Config, state: Configured): Steps<ExpressionChecks> {
-  return yield* compiledAll(config, state.facts.checkIds, yield* compileExpressionChecks(state));
+/** The checks that a change would apply; new ones get ids that are valid only in the result. */
+export function* plannedChecks(
+  config: Config,
+  state: Configured,
+  by: ChangedBy,
+): Steps<ExpressionChecks> {
+  const before = yield* compileExpressionChecks(state);
+  return yield* compiledAll(config, state.facts.checkIds, before, by);
 }
 
 function* compiledAll(
   { expressionChecks: checks }: Config,
   checkIds: Facts['checkIds'],
   before: ExpressionChecks,
+  by: ChangedBy,
 ): Steps<ExpressionChecks> {
   if (checks === undefined) return NONE;
   if (checks === before.checks) return before;
-  const byId = new Map<number, CompiledExpressionCheck>();
-  const index = new GlobIndex();
-  const feeds: Feed[] = [];
-  const idsBefore = new Map([...before.byId.values()].map(({ check, id }) => [check, id]));
-  for (const check of checks) {
-    const id = idsBefore.get(check) ?? checkIds[expressionCheckKey(check)] ?? -1 - byId.size;
+  const positions = positionsIn(before.checks, checks);
+  const all: CompiledExpressionCheck[] = [];
+  for (let i = 0; i < checks.length; i++) {
+    const position = positions?.[i] ?? -1;
+    if (position >= 0) {
+      all.push(before.all[position] as CompiledExpressionCheck);
+      continue;
+    }
+    const check = checks[i] as ExpressionCheck;
+    const id = checkIds[expressionCheckKey(check)] ?? -1 - i;
     const known = before.byId.get(id);
     const isSame = known !== undefined && isSameData(known.check, check);
-    const compiled = isSame ? known : compiledCheck(id, check);
-    byId.set(id, compiled);
-    for (const [input, { glob }] of compiled.formula.inputs.entries()) {
-      index.add(glob, feeds.push([compiled, input]) - 1);
-    }
+    all.push(isSame ? known : compiledCheck(id, check));
     yield;
   }
+  return yield* indexed(checks, all, by === 'definition' ? before.index : null);
+}
+
+function* indexed(
+  checks: readonly ExpressionCheck[],
+  all: readonly CompiledExpressionCheck[],
+  similar: GlobList | null,
+): Steps<ExpressionChecks> {
+  const [feeds, globs] = inputsIn(all);
+  const index = yield* GlobList.of(globs, similar);
   const feedsOf = (series: string): readonly Feed[] =>
     index.matching(series).map((position) => feeds[position] as Feed);
-  return { checks, byId, feedsOf };
+  return { checks, all, byId: byIdOf(all), index, feedsOf };
+}
+
+function inputsIn(all: readonly CompiledExpressionCheck[]): readonly [Feed[], Glob[]] {
+  const [feeds, globs]: [Feed[], Glob[]] = [[], []];
+  for (const compiled of all) {
+    let input = 0;
+    for (const { glob } of compiled.formula.inputs) {
+      feeds.push([compiled, input++]);
+      globs.push(glob);
+    }
+  }
+  return [feeds, globs];
+}
+
+export function globsOf({ formula }: CompiledExpressionCheck): readonly Glob[] {
+  return formula.inputs.map(({ glob }) => glob);
 }
 
 function compiledCheck(id: number, check: ExpressionCheck): CompiledExpressionCheck {

@@ -14,6 +14,7 @@ import { gapsSince, listeningTime } from '../series/gaps.ts';
 import { seriesName } from '../series/series-ids.ts';
 import { adoptBreach, intern, watchers } from '../series/series.ts';
 import { LargeMap } from '../store/large-map.ts';
+import { listChanges } from '../store/list-changes.ts';
 import { EMPTY_LIST, itemsOf } from '../store/sorted-list.ts';
 import type { Steps } from '../store/steps.ts';
 import {
@@ -57,6 +58,8 @@ export class ConditionsReload {
   readonly #series: readonly number[] | null;
   /** The new and the changed checks. */
   readonly #started: readonly CompiledExpressionCheck[];
+  /** The removed ones, and the changed ones as they were. */
+  readonly #stopped: readonly CompiledExpressionCheck[];
   readonly #startedNames: ReadonlySet<string>;
   readonly #keepWindows = new Set<CompiledExpressionCheck>();
   /** By fingerprint. */
@@ -73,7 +76,9 @@ export class ConditionsReload {
     this.#series = series;
     this.#before = before;
     this.#after = after;
-    this.#started = [...after.byId.values()].filter(({ id }) => !this.#isUnchanged(id));
+    const { added, removed } = listChanges(before.all, after.all);
+    this.#started = added.filter(({ id }) => !this.#isUnchanged(id));
+    this.#stopped = removed.filter(({ id }) => !this.#isUnchanged(id));
     this.#startedNames = new Set(this.#started.map(({ check }) => check.name));
   }
 
@@ -144,8 +149,8 @@ export class ConditionsReload {
   }
 
   *#changedInstances(): Generator<readonly [string, NamedInstance] | undefined> {
-    for (const { check, id } of this.#before.byId.values()) {
-      if (!check.isNamed || this.#isUnchanged(id)) continue;
+    for (const { check, id } of this.#stopped) {
+      if (!check.isNamed) continue;
       const shared = instanceKey(id, []);
       const listed = this.#tx.get('instances', shared)?.instances ?? EMPTY_LIST;
       for (const key of [shared, ...itemsOf(listed)]) {

@@ -6,18 +6,22 @@
 
 import type { Config } from '../../commands/config.ts';
 import { ROW_BYTES } from '../row-bytes.ts';
+import { forCandidates } from '../series/matching-series.ts';
 import type { State } from '../state.ts';
-import { rowsOf } from '../store/pages.ts';
+import { listChanges } from '../store/list-changes.ts';
 import type { Steps } from '../store/steps.ts';
 import {
   compileExpressionChecks,
+  globsOf,
   plannedChecks,
+  type ChangedBy,
   type ExpressionChecks,
   type Feed,
 } from './compiled-checks.ts';
 import { offsetOfWindow } from './windows.ts';
 
-const largest = new WeakMap<ExpressionChecks, number>();
+/** By the lineage of the checks. */
+const largest = new WeakMap<object, number>();
 
 /** What a series takes as long as it exists. */
 export function presentTrackBytes(checks: ExpressionChecks, series: string): number {
@@ -28,13 +32,13 @@ export function presentTrackBytes(checks: ExpressionChecks, series: string): num
 export function worstTrackBytes(checks: ExpressionChecks, series: string): number {
   if (checks.byId.size === 0) return 0;
   const bytes = sumOf(checks.feedsOf(series), worstBytes);
-  if (bytes > largestTrackBytes(checks)) largest.set(checks, bytes);
+  if (bytes > largestTrackBytes(checks)) largest.set(checks.index.lineage, bytes);
   return bytes;
 }
 
 /** The largest result of {@link worstTrackBytes} so far. */
 export function largestTrackBytes(checks: ExpressionChecks): number {
-  return largest.get(checks) ?? 0;
+  return largest.get(checks.index.lineage) ?? 0;
 }
 
 interface TrackGrowth {
@@ -45,15 +49,15 @@ interface TrackGrowth {
   readonly foldBytes: number;
 }
 
-/** Reads no series unless an expression check is new or changed. */
-export function* trackGrowthBy(config: Config, state: State): Steps<TrackGrowth> {
+/** Reads no series unless an expression check is new or changed, and then only those of the checks that differ. */
+export function* trackGrowthBy(config: Config, state: State, by: ChangedBy): Steps<TrackGrowth> {
   const before = yield* compileExpressionChecks(state);
-  const after = yield* plannedChecks(config, state);
+  const after = yield* plannedChecks(config, state, by);
   const isStarted = ([compiled]: Feed): boolean => before.byId.get(compiled.id) !== compiled;
   const growth = { worst: 0, largest: 0, foldBytes: 0 };
-  if (![...after.byId.values()].some((compiled) => isStarted([compiled, 0]))) return growth;
-  for (const [, name] of rowsOf(state.series)) {
-    yield;
+  const { added, removed } = listChanges(before.all, after.all);
+  if (!added.some((compiled) => isStarted([compiled, 0]))) return growth;
+  yield* forCandidates(state.series, [...added, ...removed].flatMap(globsOf), (name) => {
     const feeds = after.feedsOf(name);
     const more = sumOf(feeds, worstBytes) - sumOf(before.feedsOf(name), worstBytes);
     growth.worst += more;
@@ -62,7 +66,7 @@ export function* trackGrowthBy(config: Config, state: State): Steps<TrackGrowth>
       feeds.filter(isStarted),
       (feed) => presentBytes(feed) + ROW_BYTES.missingTimer,
     );
-  }
+  });
   return growth;
 }
 

@@ -1,5 +1,5 @@
 /**
- * By how much a configuration would enlarge the state: the groups of its routes, the timers of its `missing` checks, and
+ * By how much a configuration or a change of definitions would enlarge the state: the groups of its routes, the timers of its `missing` checks, and
  * the breaches and tracks that its checks can have.
  *
  * Promise: it writes nothing and holds nothing for each row, so it also runs where memory is short. A configuration
@@ -7,16 +7,20 @@
  */
 
 import type { Check, Config, Route } from '../../commands/config.ts';
+import type { DefinitionChange } from '../../commands/definitions.ts';
+import { changedLists, withLists } from '../definitions/lists.ts';
+import { forCandidates } from '../series/matching-series.ts';
+import { listChanges } from '../store/list-changes.ts';
+import type { ChangedBy } from '../conditions/compiled-checks.ts';
 import { NO_BREACHES, type WorstBytes } from '../series/breach-bytes.ts';
 import { trackGrowthBy } from '../conditions/track-bytes.ts';
 import { breachBytes } from '../match/checks.ts';
 import { setsMissingTimers } from './config.ts';
 import { GlobIndex } from '../match/glob-index.ts';
-import { parseGlob } from '../match/glob.ts';
+import { parseGlob, type Glob } from '../match/glob.ts';
 import { IdSet } from '../store/id-set.ts';
-import { rowsOf } from '../store/pages.ts';
 import { isGrouped } from '../alerts/regroup.ts';
-import { groupOf, integrationsOf, routesOf, routingInSteps } from '../match/routing.ts';
+import { configOf, groupOf, integrationsOf, routesOf, routingInSteps } from '../match/routing.ts';
 import { ROW_BYTES } from '../row-bytes.ts';
 import { seriesTotal } from '../series/series-ids.ts';
 import type { State } from '../state.ts';
@@ -42,17 +46,41 @@ export interface Growth {
 /** Groups are counted by so many bits of a hash of their keys, because the keys themselves may not fit. */
 const HASH_BITS = 26;
 
+type GroupGrowth = Pick<Growth, 'groups' | 'bytes' | 'foldBytes'>;
+
 export function* growthBy(config: Config, state: State): Steps<Growth> {
   const applied = state.config?.command.config ?? config;
   const isRoutedAlike = yield* groupsAlike(applied.route, config.route);
-  const { groups, bytes, foldBytes } = isRoutedAlike
-    ? { groups: state.groups.size, bytes: 0, foldBytes: 0 }
-    : yield* groupsBy(config, state);
-  const { after: timers, before } = setsMissingTimers(state, applied.checks, config.checks)
-    ? yield* timersOf(state, missingPatterns(applied), missingPatterns(config))
+  const groups = isRoutedAlike ? sameGroups(state) : yield* groupsBy(config, state);
+  return yield* growthWith(groups, applied.checks, config.checks, config, state, 'reload');
+}
+
+/** Reads only the series of the checks that change. The groups of their own routes are not counted. */
+export function* growthByDefine(changes: readonly DefinitionChange[], state: State): Steps<Growth> {
+  const applied = configOf(state).command.config;
+  const config = withLists(applied, changedLists(applied, changes));
+  const { added, removed } = listChanges(applied.checks, config.checks);
+  return yield* growthWith(sameGroups(state), removed, added, config, state, 'definition');
+}
+
+function sameGroups({ groups }: State): GroupGrowth {
+  return { groups: groups.size, bytes: 0, foldBytes: 0 };
+}
+
+/** `old` are the plain checks that `next` replace. */
+function* growthWith(
+  { bytes, foldBytes, groups }: GroupGrowth,
+  old: readonly Check[],
+  next: readonly Check[],
+  config: Config,
+  state: State,
+  by: ChangedBy,
+): Steps<Growth> {
+  const { after: timers, before } = setsMissingTimers(state, old, next)
+    ? yield* timersOf(state, missingPatterns(old), missingPatterns(next))
     : NO_TIMERS;
-  const plain = yield* breachesBy(applied.checks, config.checks, state);
-  const tracks = yield* trackGrowthBy(config, state);
+  const plain = yield* breachesBy(old, next, state);
+  const tracks = yield* trackGrowthBy(config, state, by);
   return {
     groups,
     timers,
@@ -84,16 +112,15 @@ function* breachesBy(
   }
   const changed = [...byPattern].filter(([, bytes]) => bytes !== 0);
   if (changed.every(([, bytes]) => bytes < 0)) return NO_BREACHES;
-  const index = yield* indexOf(changed.map(([pattern]) => pattern));
+  const { globs, index } = yield* indexOf(changed.map(([pattern]) => pattern));
   let [worst, largest] = [0, 0];
-  for (const [, name] of rowsOf(state.series)) {
-    yield;
+  yield* forCandidates(state.series, globs, (name) => {
     const bytes = index
       .matching(name)
       .reduce((sum, position) => sum + (changed[position]?.[1] ?? 0), 0);
     worst += bytes;
     largest = Math.max(largest, bytes);
-  }
+  });
   return { worst, largest };
 }
 
@@ -113,10 +140,7 @@ function groupingOf(route: Route): string {
   return JSON.stringify([matchers, groupBy, groupByAll, route.continue, routes.length]);
 }
 
-function* groupsBy(
-  config: Config,
-  state: State,
-): Steps<Pick<Growth, 'groups' | 'bytes' | 'foldBytes'>> {
+function* groupsBy(config: Config, state: State): Steps<GroupGrowth> {
   const routing = yield* routingInSteps(config);
   const counted = new IdSet();
   let [groups, groupBytes, foldBytes, moreMembers] = [0, 0, 0, 0];
@@ -143,7 +167,7 @@ function* groupsBy(
   return { groups, bytes, foldBytes };
 }
 
-function missingPatterns({ checks }: Config): readonly string[] {
+function missingPatterns(checks: readonly Check[]): readonly string[] {
   return checks.filter(({ condition }) => condition.kind === 'missing').map(({ series }) => series);
 }
 
@@ -158,20 +182,23 @@ function* timersOf(
   if (after.length === 0) return NO_TIMERS;
   const [old, next] = [yield* indexOf(before), yield* indexOf(after)];
   const timers = { ...NO_TIMERS };
-  for (const [, name] of rowsOf(state.series)) {
-    yield;
-    timers.before += old.matching(name).length;
-    timers.after += next.matching(name).length;
-  }
+  yield* forCandidates(state.series, [...old.globs, ...next.globs], (name) => {
+    timers.before += old.index.matching(name).length;
+    timers.after += next.index.matching(name).length;
+  });
   return timers;
 }
 
-function* indexOf(patterns: readonly string[]): Steps<GlobIndex> {
-  const index = new GlobIndex();
+function* indexOf(
+  patterns: readonly string[],
+): Steps<{ readonly globs: readonly Glob[]; readonly index: GlobIndex }> {
+  const [globs, index] = [[] as Glob[], new GlobIndex()];
   for (const [position, pattern] of patterns.entries()) {
     yield;
     const parsed = parseGlob(pattern);
-    if (parsed.ok) index.add(parsed.glob, position);
+    if (!parsed.ok) continue;
+    globs.push(parsed.glob);
+    index.add(parsed.glob, position);
   }
-  return index;
+  return { globs, index };
 }

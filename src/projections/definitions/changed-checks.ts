@@ -5,21 +5,22 @@
  * no timer of another check is set.
  */
 
-import type { Config } from '../../commands/config.ts';
+import type { Check } from '../../commands/config.ts';
+import type { ExpressionCheck } from '../../commands/expression-checks.ts';
 import {
   compileExpressionChecks,
   expressionCheckKey,
   expressionChecksOf,
-  type ExpressionChecks,
+  globsOf,
 } from '../conditions/compiled-checks.ts';
 import { ConditionsReload } from '../conditions/reload.ts';
 import { dropUnwatched } from '../config/config.ts';
-import { checkKey, checksOf, recompileChecks, type Checks } from '../match/checks.ts';
+import { checkKey, checksOf, compileChangedChecks, type Checks } from '../match/checks.ts';
 import type { CompiledCheck } from '../match/checks.ts';
-import type { Glob } from '../match/glob.ts';
 import { seriesMatching } from '../series/matching-series.ts';
 import { intern, watch, watchers } from '../series/series.ts';
 import type { AppliedConfig, Facts } from '../state.ts';
+import { listChanges } from '../store/list-changes.ts';
 import type { Steps } from '../store/steps.ts';
 import type { Transaction } from '../transaction.ts';
 
@@ -31,17 +32,26 @@ export function* changeChecks(
 ): Steps<void> {
   const last = tx.config as AppliedConfig;
   const [before, expressionsBefore] = [checksOf(last, tx.facts), expressionChecksOf(tx)];
-  const [old, now] = [last, next].map(({ command }) => keysOf(command.config, names));
-  tx.facts = withIds(tx.facts, old ?? [], now ?? []);
+  const [old, now] = [last.command.config, next.command.config];
+  const plain = listChanges(old.checks, now.checks);
+  const others = listChanges(old.expressionChecks ?? [], now.expressionChecks ?? []);
+  tx.facts = withIds(
+    tx.facts,
+    keysOf(plain.removed, others.removed, names),
+    keysOf(plain.added, others.added, names),
+  );
   tx.config = next;
-  const after = yield* recompileChecks(last, next, tx.facts);
-  const expressions = yield* compileExpressionChecks(tx, expressionsBefore);
+  const after = yield* compileChangedChecks(last, next, tx.facts);
+  const expressions = yield* compileExpressionChecks(tx, expressionsBefore, 'definition');
   if (names.size === 0) return;
-  const [gone, come] = [onlyIn(before, after, names), onlyIn(after, before, names)];
+  const isNamed = ({ check }: CompiledCheck): boolean => names.has(check.name);
+  const compiled = listChanges(before.all, after.all);
+  const [gone, come] = [compiled.removed.filter(isNamed), compiled.added.filter(isNamed)];
+  const { added, removed } = listChanges(expressionsBefore.all, expressions.all);
   const ids = yield* seriesMatching(tx, [
     ...[...gone, ...come].map(({ glob }) => glob),
-    ...globsOnlyIn(expressionsBefore, expressions),
-    ...globsOnlyIn(expressions, expressionsBefore),
+    ...removed.filter((each) => expressions.byId.get(each.id) !== each).flatMap(globsOf),
+    ...added.filter((each) => expressionsBefore.byId.get(each.id) !== each).flatMap(globsOf),
   ]);
   keepWatchers(tx, before, after, ids);
   const conditions = new ConditionsReload(tx, expressionsBefore, expressions, ids);
@@ -50,8 +60,11 @@ export function* changeChecks(
   yield* watchMissing(tx, ids, gone.filter(isMissing), come.filter(isMissing));
 }
 
-function keysOf(config: Config, names: ReadonlySet<string>): readonly string[] {
-  const { checks, expressionChecks = [] } = config;
+function keysOf(
+  checks: readonly Check[],
+  expressionChecks: readonly ExpressionCheck[],
+  names: ReadonlySet<string>,
+): readonly string[] {
   return [
     ...checks.filter(({ name }) => names.has(name)).map(checkKey),
     ...expressionChecks.filter(({ name }) => names.has(name)).map(expressionCheckKey),
@@ -68,17 +81,6 @@ function withIds(facts: Facts, before: readonly string[], after: readonly string
   for (const key of gone) delete checkIds[key];
   for (const key of added) checkIds[key] = nextCheckId++;
   return { ...facts, checkIds, nextCheckId };
-}
-
-function onlyIn(own: Checks, other: Checks, names: ReadonlySet<string>): readonly CompiledCheck[] {
-  return own === other ? [] : own.all.filter(({ check }) => names.has(check.name));
-}
-
-function globsOnlyIn(own: ExpressionChecks, other: ExpressionChecks): readonly Glob[] {
-  if (own === other) return [];
-  return [...own.byId.values()]
-    .filter((compiled) => other.byId.get(compiled.id) !== compiled)
-    .flatMap(({ formula }) => formula.inputs.map(({ glob }) => glob));
 }
 
 /** The checks of all other series are the same, and to find them again would delay their next readings. */

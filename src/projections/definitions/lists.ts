@@ -94,15 +94,29 @@ export function changedLists(config: Config, changes: readonly DefinitionChange[
     }
     if (wanted.size === 0) continue;
     const before = itemsIn(config, list);
-    const after: Named[] = [];
-    for (const item of before) {
-      const next = wanted.has(item.name) ? wanted.get(item.name) : item;
-      wanted.delete(item.name);
-      if (next !== undefined) after.push(next);
-    }
-    for (const item of wanted.values()) if (item !== undefined) after.push(item);
-    const isSame = after.length === before.length && after.every((item, i) => item === before[i]);
-    if (!isSame) lists[list] = after;
+    const after = changedList(before, wanted);
+    if (after !== before) lists[list] = after;
   }
   return lists;
+}
+
+/** The same list if nothing changes. Undefined deletes a name. */
+function changedList(
+  before: readonly Named[],
+  wanted: Map<string, Named | undefined>,
+): readonly Named[] {
+  const after: Named[] = [];
+  let isSame = true;
+  for (const item of before) {
+    if (!wanted.has(item.name)) {
+      after.push(item);
+      continue;
+    }
+    const next = wanted.get(item.name);
+    wanted.delete(item.name);
+    isSame &&= next === item;
+    if (next !== undefined) after.push(next);
+  }
+  for (const item of wanted.values()) if (item !== undefined) after.push(item);
+  return isSame && after.length === before.length ? before : after;
 }

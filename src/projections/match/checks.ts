@@ -9,10 +9,11 @@
 
 import type { Check, Condition } from '../../commands/config.ts';
 import { labelPairs, labelsFrom, labelsText, type Labels } from '../../commands/labels.ts';
-import { GlobIndex } from './glob-index.ts';
+import { GlobList } from './glob-list.ts';
 import { parseGlob, type Glob } from './glob.ts';
 import { ROW_BYTES } from '../row-bytes.ts';
 import type { AppliedConfig, Facts } from '../state.ts';
+import { positionsIn } from '../store/list-changes.ts';
 import { finished, type Steps } from '../store/steps.ts';
 
 export interface CompiledCheck {
@@ -26,7 +27,7 @@ export interface Checks {
   readonly all: readonly CompiledCheck[];
   readonly byId: ReadonlyMap<number, CompiledCheck>;
   /** Finds them by series; its positions are those of `all`. */
-  readonly index: GlobIndex;
+  readonly index: GlobList;
   /**
    * The checks for each answer of the index, so that series with the same answer share one list.
    */
@@ -62,7 +63,7 @@ export function checkKey(check: Check): string {
   return labelsText(check.labels);
 }
 
-const NO_CHECKS = finished(checksWith([]));
+const NO_CHECKS = finished(checksWith([], null));
 const compiled = new WeakMap<AppliedConfig, Checks>();
 
 export function checksOf(config: AppliedConfig | null, facts: Facts): Checks {
@@ -87,6 +88,29 @@ export function* recompileChecks(
   return known;
 }
 
+/** The same for a configuration that has kept the objects of most checks: only the others are compiled and indexed. */
+export function* compileChangedChecks(
+  before: AppliedConfig,
+  config: AppliedConfig,
+  facts: Facts,
+): Steps<Checks> {
+  const known = checksOf(before, facts);
+  const [last, { checks }] = [before.command.config.checks, config.command.config];
+  if (checks === last) {
+    compiled.set(config, known);
+    return known;
+  }
+  const positions = positionsIn(last, checks);
+  if (positions === null) return yield* recompileChecks(before, config, facts);
+  const all = checks.map((check, i) => {
+    const position = positions[i] as number;
+    return position < 0 ? compiledCheck(check, facts) : (known.all[position] as CompiledCheck);
+  });
+  const after = yield* checksWith(all, known);
+  compiled.set(config, after);
+  return after;
+}
+
 function* areCompiledIn({ all }: Checks, checks: readonly Check[]): Steps<boolean> {
   if (all.length !== checks.length) return false;
   for (const [i, { check }] of all.entries()) {
@@ -108,30 +132,37 @@ function* compileAll(config: AppliedConfig, facts: Facts, known: Checks): Steps<
       all.push(same);
       continue;
     }
-    const id = facts.checkIds[checkKey(check)];
-    if (id === undefined)
-      throw new Error(`check ${check.name} has no id: the fold gives one first`);
-    all.push({ id, check, glob: globs.get(check.series) ?? globOf(check) });
+    all.push(compiledCheck(check, facts, globs.get(check.series)));
     if (all.length % CHECKS_PER_STEP === 0) yield;
   }
-  const checks = yield* checksWith(all);
+  const checks = yield* checksWith(all, null);
   compiled.set(config, checks);
   return checks;
 }
 
-function* checksWith(all: readonly CompiledCheck[]): Steps<Checks> {
-  const index = new GlobIndex();
-  for (const [position, { glob }] of all.entries()) {
-    index.add(glob, position);
-    if (position % CHECKS_PER_STEP === CHECKS_PER_STEP - 1) yield;
-  }
+function compiledCheck(check: Check, { checkIds }: Facts, glob = globOf(check)): CompiledCheck {
+  const id = checkIds[checkKey(check)];
+  if (id === undefined) throw new Error(`check ${check.name} has no id: the fold gives one first`);
+  return { id, check, glob };
+}
+
+function* checksWith(all: readonly CompiledCheck[], similar: Checks | null): Steps<Checks> {
+  const globs = all.map(({ glob }) => glob);
   return {
     all,
-    byId: new Map(all.map((each) => [each.id, each])),
-    index,
+    byId: byIdOf(all),
+    index: yield* GlobList.of(globs, similar?.index),
     lists: new WeakMap(),
-    largestBytes: 0,
+    largestBytes: similar?.largestBytes ?? 0,
   };
+}
+
+export function byIdOf<Item extends { readonly id: number }>(
+  all: readonly Item[],
+): ReadonlyMap<number, Item> {
+  const byId = new Map<number, Item>();
+  for (const each of all) byId.set(each.id, each);
+  return byId;
 }
 
 function globOf({ name, series }: Check): Glob {

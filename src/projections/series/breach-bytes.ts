@@ -2,20 +2,25 @@
  * What breaches take of the heap: those that there are, and all that the known series can have at once. The rows of
  * expression checks count as breaches.
  *
- * Promise: it writes nothing, and reads only pages that it has not read before under the same checks.
+ * Promise: it writes nothing, and reads only pages that it has not read before. After a change of a few checks it reads
+ * their series again.
  */
 
-import {
-  expressionChecksOf,
-  type Configured,
-  type ExpressionChecks,
-} from '../conditions/compiled-checks.ts';
+import { expressionChecksOf, globsOf, type Configured } from '../conditions/compiled-checks.ts';
 import {
   largestTrackBytes,
   presentTrackBytes,
   worstTrackBytes,
 } from '../conditions/track-bytes.ts';
-import { breachBytes, checksOf, watchingOf, type Checks, type Watchers } from '../match/checks.ts';
+import {
+  breachBytes,
+  checksOf,
+  watchingOf,
+  type Checks,
+  type CompiledCheck,
+  type Watchers,
+} from '../match/checks.ts';
+import { NameSums } from './name-sums.ts';
 import { sumOfPages, type PageSums } from '../store/pages.ts';
 import type { State } from '../state.ts';
 import type { Steps } from '../store/steps.ts';
@@ -41,21 +46,27 @@ export type Counted = Pick<State, 'breaches' | 'config' | 'facts' | 'series'>;
 
 export class BreachCount {
   readonly #present: PageSums = new WeakMap();
-  readonly #worst = new WeakMap<Checks, PageSums>();
-  readonly #tracks = new WeakMap<ExpressionChecks, Record<'present' | 'worst', PageSums>>();
+  readonly #worst = new NameSums(({ glob }: CompiledCheck) => [glob]);
+  readonly #presentTracks = new NameSums(globsOf);
+  readonly #worstTracks = new NameSums(globsOf);
 
-  /** `watchers` saves the search for series that the fold has seen under these checks. */
-  *of(state: Counted, checks: Checks, watchers: Readonly<Watchers>): Steps<BreachBytes> {
+  /**
+   * `watchers` saves the search for series that the fold has seen under these checks. It is asked for each, because the
+   * fold hands its list on to the next checks.
+   */
+  *of(state: Counted, checks: Checks, watchers: () => Readonly<Watchers>): Steps<BreachBytes> {
     const plain = yield* this.#ofPlain(state, checks, watchers);
     const expressions = expressionChecksOf(state);
     if (expressions.byId.size === 0) return plain;
-    const sums = this.#tracks.get(expressions) ?? { present: new WeakMap(), worst: new WeakMap() };
-    this.#tracks.set(expressions, sums);
-    const present = yield* sumOfPages(state.series, sums.present, (name) =>
-      presentTrackBytes(expressions, name),
+    const present = yield* this.#presentTracks.of(
+      state.series,
+      expressions,
+      presentTrackBytes.bind(null, expressions),
     );
-    const worst = yield* sumOfPages(state.series, sums.worst, (name) =>
-      worstTrackBytes(expressions, name),
+    const worst = yield* this.#worstTracks.of(
+      state.series,
+      expressions,
+      worstTrackBytes.bind(null, expressions),
     );
     return {
       present: plain.present + present,
@@ -64,12 +75,14 @@ export class BreachCount {
     };
   }
 
-  *#ofPlain(state: Counted, checks: Checks, watchers: Readonly<Watchers>): Steps<BreachBytes> {
+  *#ofPlain(
+    state: Counted,
+    checks: Checks,
+    watchers: () => Readonly<Watchers>,
+  ): Steps<BreachBytes> {
     if (checks.all.length === 0) return NO_BREACHES;
-    const sums = this.#worst.get(checks) ?? new WeakMap();
-    this.#worst.set(checks, sums);
-    const worst = yield* sumOfPages(state.series, sums, (name, id) => {
-      return (watchers[id] ?? watchingOf(checks, name)).breachBytes;
+    const worst = yield* this.#worst.of(state.series, checks, (name, id) => {
+      return (watchers()[id] ?? watchingOf(checks, name)).breachBytes;
     });
     const present = yield* sumOfPages(state.breaches, this.#present, (breaches) => {
       return breaches.reduce((sum, { firesAt }) => sum + breachBytes(firesAt > 0), 0);

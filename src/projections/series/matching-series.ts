@@ -1,51 +1,159 @@
-/** The series that some patterns match, without an index of names: a comparison of text rejects nearly all at once. */
+/**
+ * The series that some patterns match, without an index of names. The summary of a page rejects most pages, and a
+ * comparison of text nearly all names of the others.
+ *
+ * Promise: the caches change no result, and keep no page alive.
+ */
 
 import { GlobIndex } from '../match/glob-index.ts';
-import { literalSteps, type Glob } from '../match/glob.ts';
-import { idAt, pagesIn } from '../store/pages.ts';
+import { globMatches, literalSteps, type Glob } from '../match/glob.ts';
+import { idAt, pagesIn, type Page, type Pages } from '../store/pages.ts';
 import type { Steps } from '../store/steps.ts';
+import { rowsVisited, visitNodes, visitRow } from '../store/visited.ts';
 import type { Transaction } from '../transaction.ts';
+import { bitsOf, mayHave, summarize } from './name-summaries.ts';
 
-/** With more patterns, each name goes through their index at once. */
-const COMPARED_MAX = 16;
+/** With more patterns, it is faster to put each name through their index. */
+export const SEARCHED_MAX = 16;
+/** Pages that one search summarizes: some milliseconds, so that the first one is not much slower. */
+const SUMMARIES_PER_SEARCH = 64;
+const ROWS_PER_STEP = 1_024;
+
+type Take = (name: string, id: number, page: Page<string>) => void;
 
 /** Their ids in ascending order, as of now in the entry. */
 export function* seriesMatching(tx: Transaction, globs: readonly Glob[]): Steps<readonly number[]> {
   const ids = new Set<number>();
   const patterns: Glob[] = [];
-  for (const glob of new Map(globs.map((each) => [each.text, each])).values()) {
+  for (const glob of distinct(globs)) {
     // A pattern with tags also matches series that have further ones.
     const isOne = glob.literal !== null && glob.tags.length === 0;
     const id = isOne ? tx.series.ids.get(glob.literal) : undefined;
     if (id !== undefined) ids.add(id);
     if (!isOne) patterns.push(glob);
   }
-  if (patterns.length > 0) {
-    const named = new Set(ids);
-    const matches = matcherOf(patterns);
-    for (const [position, page] of pagesIn(tx.base.series)) {
-      yield;
-      const { rows } = page;
-      for (let i = 0; i < rows.length; i++) {
-        if (matches(rows[i] as string)) ids.add(idAt(position, page, i));
-      }
-    }
-    for (const [id, name] of tx.writtenRows('series')) {
-      yield;
-      if (name !== null && matches(name)) ids.add(id);
-      else if (!named.has(id)) ids.delete(id);
-    }
+  if (patterns.length === 0) return [...Int32Array.from(ids).sort()];
+  const index = new GlobIndex();
+  for (const [position, glob] of patterns.entries()) yield index.add(glob, position);
+  const written = new Set<number>();
+  for (const [id, name] of tx.writtenRows('series')) {
+    yield;
+    written.add(id);
+    if (name !== null && index.matching(name).length > 0) ids.add(id);
   }
-  return [...Int32Array.from(ids).sort()];
+  const isExact = patterns.length <= SEARCHED_MAX;
+  const stored: number[] = [];
+  yield* forCandidates(tx.base.series, patterns, (name, id) => {
+    if (written.has(id) || ids.has(id)) return;
+    if (isExact || index.matching(name).length > 0) stored.push(id);
+  });
+  return ids.size === 0 ? stored : [...Int32Array.from(stored.concat([...ids])).sort()];
 }
 
-function matcherOf(globs: readonly Glob[]): (name: string) => boolean {
-  const index = new GlobIndex(globs);
-  const matches = (name: string): boolean => index.matching(name).length > 0;
-  if (globs.length > COMPARED_MAX) return matches;
-  const needed = globs.map(literalTextsOf);
-  return (name) =>
-    needed.some((texts) => texts.every((text) => name.includes(text))) && matches(name);
+/**
+ * Calls `take` once for each series that a glob matches, in the order of ids. With more than {@link SEARCHED_MAX} globs
+ * it gets all series.
+ */
+export function* forCandidates(
+  series: Pages<string>,
+  globs: readonly Glob[],
+  take: Take,
+): Steps<void> {
+  if (globs.length === 0) return;
+  const searches = globs.length > SEARCHED_MAX ? null : distinct(globs).map(searchOf);
+  let summariesLeft = SUMMARIES_PER_SEARCH;
+  let pauseAt = rowsVisited() + ROWS_PER_STEP;
+  for (const [position, page] of pagesIn(series)) {
+    let rows: ArrayLike<number> | null = searches === null ? null : NO_ROWS;
+    for (const search of searches ?? []) {
+      const isPossible = mayHave(page, search.bits);
+      if (isPossible === false) continue;
+      if (isPossible === null && summariesLeft-- > 0) summarize(page);
+      rows = united(rows ?? NO_ROWS, search.found.get(page) ?? (yield* searched(page, search)));
+    }
+    for (let i = 0; i < (rows ?? page.rows).length; i++) {
+      const row = rows?.[i] ?? i;
+      visitRow();
+      take(page.rows[row] as string, idAt(position, page, row), page);
+      if (rowsVisited() < pauseAt) continue;
+      yield;
+      pauseAt = rowsVisited() + ROWS_PER_STEP;
+    }
+  }
+}
+
+function distinct(globs: readonly Glob[]): readonly Glob[] {
+  return [...new Map(globs.map((each) => [each.text, each])).values()];
+}
+
+function united(a: ArrayLike<number>, b: ArrayLike<number>): ArrayLike<number> {
+  if (a.length === 0 || b.length === 0) return a.length === 0 ? b : a;
+  return Uint16Array.from(new Set([...Array.from(a), ...Array.from(b)])).sort();
+}
+
+interface Search {
+  readonly glob: Glob;
+  readonly bits: readonly number[];
+  readonly texts: readonly string[];
+  /** What one match may cost, in nodes of an index. */
+  readonly cost: number;
+  /** The indexes of the rows that match: at most 2 MB for a million series. */
+  readonly found: WeakMap<Page<string>, Uint16Array>;
+}
+
+const NO_ROWS = new Uint16Array(0);
+/** The last ones by pattern: admission, the fold, the answer and the memory budget all ask for those of one change. */
+const lastSearches = new Map<string, Search>();
+
+function searchOf(glob: Glob): Search {
+  const parts = [...glob.parts, ...glob.tags.map(({ value }) => value)];
+  const search = lastSearches.get(glob.text) ?? {
+    glob,
+    bits: bitsOf(glob),
+    texts: literalTextsOf(glob),
+    cost: parts.reduce((sum, { alternatives }) => sum + alternatives.length, 0),
+    found: new WeakMap(),
+  };
+  lastSearches.delete(glob.text);
+  lastSearches.set(glob.text, search);
+  const [oldest = ''] = lastSearches.keys();
+  if (lastSearches.size > SEARCHED_MAX) lastSearches.delete(oldest);
+  return search;
+}
+
+function* searched(page: Page<string>, search: Search): Steps<Uint16Array> {
+  const found: number[] = [];
+  for (let next = 0; next < page.rows.length; yield) {
+    next = searchFrom(next, page.rows, search, found);
+  }
+  const rows = found.length === 0 ? NO_ROWS : Uint16Array.from(found);
+  search.found.set(page, rows);
+  return rows;
+}
+
+/** Searches until a pause is due, and returns the next row. V8 compiles the loop less well in a generator. */
+function searchFrom(
+  first: number,
+  names: readonly string[],
+  { cost, glob, texts }: Search,
+  found: number[],
+): number {
+  const pauseAt = rowsVisited() + ROWS_PER_STEP;
+  let row = first;
+  for (let isOver = false; row < names.length && !isOver; row++) {
+    const name = names[row] as string;
+    if (!hasAll(name, texts)) continue;
+    if (globMatches(glob, name)) found.push(row);
+    visitNodes(cost);
+    isOver = rowsVisited() >= pauseAt;
+  }
+  visitNodes(row - first);
+  return row;
+}
+
+function hasAll(name: string, texts: readonly string[]): boolean {
+  for (const text of texts) if (!name.includes(text)) return false;
+  return true;
 }
 
 /** Texts that each matching name has, the longest first. */

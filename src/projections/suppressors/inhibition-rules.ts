@@ -28,10 +28,10 @@ export interface InhibitionRules {
   readonly targets: MatcherIndex<NumberedRule>;
 }
 
-const known = new WeakMap<Config, InhibitionRules>();
+const known = new WeakMap<Config['inhibitRules'], InhibitionRules>();
 
 export function* inhibitionRulesOf(config: Config): Generator<void, InhibitionRules> {
-  const before = known.get(config);
+  const before = known.get(config.inhibitRules);
   if (before !== undefined) return before;
   const kinds = new Map<string, SourceKind>();
   const all = config.inhibitRules.map((rule, position) => {
@@ -45,7 +45,7 @@ export function* inhibitionRulesOf(config: Config): Generator<void, InhibitionRu
     sources: yield* indexOf([...kinds.values()], ({ rule }) => rule.sourceMatchers),
     targets: yield* indexOf(all, ({ rule }) => rule.targetMatchers),
   };
-  known.set(config, rules);
+  known.set(config.inhibitRules, rules);
   return rules;
 }
 

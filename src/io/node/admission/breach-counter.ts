@@ -81,6 +81,6 @@ export class BreachCounter {
 
   #bytesOf(tables: Counted): Steps<BreachBytes> {
     const checks = checksOf(tables.config, tables.facts);
-    return this.#count.of(tables, checks, this.#modules.watchers(checks));
+    return this.#count.of(tables, checks, this.#modules.watchers.bind(null, checks));
   }
 }

@@ -1,0 +1,44 @@
+/** How a list differs from an earlier one that has mostly the same objects in the same order. */
+
+/** Each new item costs a search of the earlier list. */
+const NEW_ITEMS_MAX = 256;
+
+/** For each item its position in `before`, or -1 for a new or moved one. Null if there are many of those. */
+export function positionsIn<Item>(
+  before: readonly Item[],
+  after: readonly Item[],
+): Int32Array | null {
+  const positions = new Int32Array(after.length);
+  let [next, added] = [0, 0];
+  for (let i = 0; i < after.length; i++) {
+    const item = after[i] as Item;
+    const position = before[next] === item ? next : before.indexOf(item, next);
+    positions[i] = position;
+    if (position >= 0) next = position + 1;
+    else if (++added > NEW_ITEMS_MAX) return null;
+  }
+  return positions;
+}
+
+export interface ListChanges<Item> {
+  readonly removed: readonly Item[];
+  readonly added: readonly Item[];
+}
+
+/** A moved item is in both results, and so is every item if many are new. */
+export function listChanges<Item>(
+  before: readonly Item[],
+  after: readonly Item[],
+): ListChanges<Item> {
+  if (before === after) return { removed: [], added: [] };
+  const positions = positionsIn(before, after);
+  if (positions === null) return { removed: before, added: after };
+  const [removed, added]: [Item[], Item[]] = [[], []];
+  let next = 0;
+  for (let i = 0; i < after.length; i++) {
+    const position = positions[i] as number;
+    if (position < 0) added.push(after[i] as Item);
+    for (; next <= position; next++) if (next < position) removed.push(before[next] as Item);
+  }
+  return { removed: removed.concat(before.slice(next)), added };
+}
