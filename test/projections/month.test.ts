@@ -26,6 +26,7 @@ import {
   config,
   expressionCheck,
   heartbeat,
+  interval,
   matchers,
   receiver,
   route,
@@ -188,6 +189,8 @@ function definitions(hour: number): readonly Command[] {
       put(check({ name: 'Gone', series: `pods.${pod}.*`, missing: `${1 + (hour % 4)}h` }), own),
     ),
     define(remove('checks', `of-${old}`), remove('receivers', `of-${old}`)),
+    // So many that the ids of requests reach their limit within ten days.
+    ...Array<Command>(5).fill(define(put(interval('nights', {})))),
   ];
 }
 
