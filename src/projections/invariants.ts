@@ -6,7 +6,7 @@
  * 2. Ids of series are below the count. Those without a name are counted as free, are found as free, and
  *    remember when they were freed.
  * 3. Each deadline of a row has its timer, and each timer belongs to a row. Only a timer that looks for
- *    missing readings may be left behind, by a series that was forgotten.
+ *    missing readings may be left behind, by a series that was forgotten or a definition that was changed.
  * 4. An alert is stored under its fingerprint and names exactly the groups that hold it; a resolved one has
  *    a time at which it is looked at again, so it can be forgotten.
  * 5. A group holds alerts that exist, and those that leave are among them. A missed tick is before the regular one.
@@ -31,6 +31,8 @@
  *     has an open window or a digest that is not final.
  * 17. Only a firing alert has an acknowledgement. An escalation belongs to a route with a policy, has a next step, lists
  *     an integration once, and has notified an alert that still fires without an acknowledgement.
+ * 18. The rows of definitions, the ends of the configuration's lists and the own routes name the same definitions. A name has
+ *     one owner, what a definition uses exists, each check has an id, and each group has a route.
  */
 
 /* oxlint-disable walks/in-steps -- Tests and the simulator call these, and no node does. */
@@ -38,6 +40,7 @@
 import { fingerprint } from '../commands/labels.ts';
 import { LIMITS } from '../commands/limits.ts';
 import { faultsOfConditions } from './conditions/invariants.ts';
+import { faultsOfDefinitions } from './definitions/invariants.ts';
 import { deferredCount, limitReached } from './series/deferrals.ts';
 import { heartbeatsOf } from './heartbeats/definitions.ts';
 import { heartbeatTimer } from './heartbeats/heartbeats.ts';
@@ -79,6 +82,7 @@ export function checkState(state: State): void {
   checkAlertingRules(state);
   checkPromises(state);
   checkEscalations(state);
+  for (const fault of faultsOfDefinitions(state)) hold(18, false, fault);
 }
 
 /** 1. */

@@ -17,6 +17,7 @@ import { instanceDue, judgeInstances } from './conditions/named-instances.ts';
 import { trackDue } from './conditions/tracks.ts';
 import { applyConfig } from './config/config.ts';
 import { define } from './definitions/define.ts';
+import { moveAlerts } from './definitions/reroute.ts';
 import {
   countCheckAlerts,
   deferredCount,
@@ -142,7 +143,7 @@ export class Projection {
     yield* fireTimers(tx);
     const commands = yield* reduceFrom(leads ? 1 : 0, tx, batch.commands, this.#build);
     if (tx.instancesToJudge.size > 0) yield* judgeInstances(tx);
-    if (tx.escalationsToReview.size > 0) yield* reviewEscalations(tx);
+    yield* reviewGroups(tx);
     const state = yield* tx.finish();
     const took = commands === batch.commands ? batch : { at: batch.at, commands };
     if (deferredCount(state) === 0 || limitReached(state) !== null) {
@@ -152,9 +153,15 @@ export class Projection {
     // A second transaction, because only finished tables know their sizes.
     const rest = new Transaction(state, this.#series, { index, at: batch.at });
     yield* fireDeferred(rest);
+    yield* reviewGroups(rest);
     this.#state = yield* rest.finish();
     return { batch: took, transitions: tx.transitions.concat(rest.transitions) };
   }
+}
+
+function* reviewGroups(tx: Transaction): Steps<void> {
+  if (tx.alertsToMove.size > 0) yield* moveAlerts(tx, tx.alertsToMove);
+  if (tx.escalationsToReview.size > 0) yield* reviewEscalations(tx);
 }
 
 /**

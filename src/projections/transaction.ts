@@ -74,6 +74,8 @@ export class Transaction {
   readonly instancesToJudge = new Map<string, 'reading' | 'timer' | 'start'>();
   /** Keys of groups whose escalation may have lost its last open alert; they are reviewed at the end of the entry. */
   readonly escalationsToReview = new Set<string>();
+  /** Alerts that have fired again, perhaps in groups of routes that they no longer take; they leave those at the end of the entry. */
+  readonly alertsToMove = new Set<string>();
   /** Rows that the entry writes, by table; null removes a row. */
   readonly #keyed: { readonly [Name in KeyedName]?: LargeMap<string, KeyedRow<Name>> } = {};
   readonly #breaches: LargeMap<number, NumberedRow<'breaches'>> = new LargeMap();

@@ -64,6 +64,11 @@ export function* flush(tx: Transaction, command: Flush): Steps<void> {
     tx.note({ kind: 'ignored', command: 'flush', subject: key, why });
     return;
   }
+  if (yield* isOvertakenByDefinition(tx, group, command)) {
+    const why = `a definition has changed the alerts or the integrations of its group: ${key}`;
+    tx.note({ kind: 'ignored', command: 'flush', subject: key, why });
+    return;
+  }
   if (
     (command.escalation ?? group.escalation) !== undefined &&
     (yield* isOvertaken(tx, group, command))
@@ -243,13 +248,6 @@ function* leavingMembers(tx: Transaction, group: Group, command: Flush): Steps<r
 function isForOtherIntegrations(tx: Transaction, group: Group, command: Flush): boolean {
   const { receiver } = group;
   const { at, command: applied } = configOf(tx);
-  // A definition restarts no tick at all.
-  if ((applied.config.defined?.at ?? 0) >= command.tick) {
-    const isGone = ({ integration }: Flush['verdicts'][number]): boolean =>
-      receiverOfKey(integration) === receiver &&
-      recipientOf(applied.config, integration) === undefined;
-    if (command.verdicts.some(isGone)) return true;
-  }
   if (at !== command.tick || command.isOffTick === true || group.alerts.length === 0) return false;
   const integrations = integrationsOf(routingOf(applied.config), receiver);
   const isInUse = usesOnCall(applied.config, group);
@@ -260,6 +258,20 @@ function isForOtherIntegrations(tx: Transaction, group: Group, command: Flush): 
     integrations.length !== verdicts.length ||
     integrations.some((each, i) => integrationKey(receiver, each) !== verdicts[i]?.integration)
   );
+}
+
+/** A definition restarts no tick, so only the content of a decision shows that it is outdated. */
+function* isOvertakenByDefinition(tx: Transaction, group: Group, command: Flush): Steps<boolean> {
+  const { config } = configOf(tx).command;
+  if (config.defined === undefined) return false;
+  const isGone = ({ integration }: Flush['verdicts'][number]): boolean =>
+    receiverOfKey(integration) === group.receiver && recipientOf(config, integration) === undefined;
+  if (command.verdicts.some(isGone)) return true;
+  for (const [i, fingerprint] of command.firing.entries()) {
+    if (i % MEMBERS_PER_STEP === 0) yield;
+    if (tx.get('alerts', fingerprint)?.groups.includes(command.group) !== true) return true;
+  }
+  return false;
 }
 
 /**

@@ -69,6 +69,10 @@ export function joinGroups(tx: Transaction, fingerprint: string, alert: Alert): 
   const joined = routesOf(routing, alert.labels, alert.origin).map((node) =>
     joinGroup(tx, node, fingerprint, alert),
   );
+  // A definition may have got other routes since the alert resolved.
+  const hasPast =
+    alert.awaitedBy !== undefined || alert.groups.some((key) => !joined.includes(key));
+  if (hasPast && tx.config.command.config.defined !== undefined) tx.alertsToMove.add(fingerprint);
   // The usual case: a new alert with one route.
   if (alert.groups.length === 0 && joined.length === 1) return joined;
   return [...new Set([...alert.groups, ...joined])];

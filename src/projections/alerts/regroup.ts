@@ -11,6 +11,7 @@
 
 import { LIMITS } from '../../commands/limits.ts';
 import { joinGroup } from './groups.ts';
+import { FIRST_DEFINED_ROUTE } from '../definitions/own-routes.ts';
 import { LargeMap } from '../store/large-map.ts';
 import { replaceNotification } from '../notifications/notifications.ts';
 import {
@@ -44,7 +45,7 @@ export function* regroup(tx: Transaction, routing: Routing): Steps<void> {
     yield* tx.pauseAmong('flushTimers');
     if (row === undefined) continue;
     const [key, group] = row;
-    previous.add(group);
+    previous.add(key, group);
     tx.clearTimer('flushTimers', key, group.nextFlush);
     moveOffTick(tx, key, group, undefined);
     tx.remove('groups', key);
@@ -58,8 +59,7 @@ export function* regroup(tx: Transaction, routing: Routing): Steps<void> {
     const [fingerprint, alert] = row;
     if (!isGrouped(alert)) continue;
     const ungrouped = { ...alert, groups: [] };
-    const joined = routesOf(routing, alert.labels, alert.origin).map((node) => {
-      const identity = sharedIdentity(node, alert, previous);
+    const joined = placesOf(routing, alert, previous).map(([node, identity]) => {
       keys.set(identity.key, true);
       return joinGroup(tx, node, fingerprint, ungrouped, identity);
     });
@@ -112,7 +112,11 @@ class PreviousGroups {
   readonly all: Group[][] = [];
   readonly #byReceiver = new Map<string, LargeMap<string, Group[]>>();
 
-  add(group: Group): void {
+  /** Those of the routes of the API's definitions, by key. */
+  readonly defined = new LargeMap<string, Group>();
+
+  add(key: string, group: Group): void {
+    if (group.route >= FIRST_DEFINED_ROUTE) this.defined.set(key, group);
     const { receiver, text } = group;
     const same = this.of(receiver, text);
     // One that only waits for ends comes last.
@@ -128,6 +132,24 @@ class PreviousGroups {
   of(receiver: string, text: string): Group[] | undefined {
     return this.#byReceiver.get(receiver)?.get(text) ?? undefined;
   }
+}
+
+type Place = readonly [node: RouteNode, identity: GroupIdentity];
+
+/** The groups of an alert. The routes of the API are no part of the file, so the ends that they owe stay with them. */
+function placesOf(routing: Routing, alert: Alert, previous: PreviousGroups): readonly Place[] {
+  const places: Place[] = [];
+  for (const key of alert.resolved ? alert.groups : []) {
+    const old = previous.defined.get(key) ?? null;
+    const node = old === null ? undefined : routeAt(routing, old.route);
+    if (old !== null && node !== undefined)
+      places.push([node, { key, text: old.text, labels: old.labels }]);
+  }
+  if (places.length > 0 && places.length === alert.groups.length) return places;
+  const others = routesOf(routing, alert.labels, alert.origin)
+    .filter((node) => !places.some(([kept]) => kept === node))
+    .map((node): Place => [node, sharedIdentity(node, alert, previous)]);
+  return places.concat(others);
 }
 
 /** The group of an alert on a route, with the strings that the state has already in place of equal new ones. */

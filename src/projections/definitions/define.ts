@@ -20,11 +20,11 @@ import { reloadPolls } from '../monitors/polls.ts';
 import { forgetFailures } from '../notifications/failures.ts';
 import type { State } from '../state.ts';
 import type { Steps } from '../store/steps.ts';
-import type { Defined, MergedConfig, OwnRoutes } from '../tables/config.ts';
+import type { Defined, MergedConfig } from '../tables/config.ts';
 import type { Transaction } from '../transaction.ts';
 import { changeChecks } from './changed-checks.ts';
 import { changedLists, countsOf, withLists } from './lists.ts';
-import { FIRST_DEFINED_ROUTE, groupAlike, RoutePlacer, withoutUnused } from './own-routes.ts';
+import { FIRST_DEFINED_ROUTE, groupAlike, RoutePlacer, withoutUnusedRoutes } from './own-routes.ts';
 import { refusalOfDefine, usesOf } from './refusals.ts';
 import { reroute } from './reroute.ts';
 import { definitionsOf } from './take-over.ts';
@@ -99,7 +99,7 @@ function store(
   });
 }
 
-/** The configuration after the changes, and the keys of the definitions whose alerts take other routes. */
+/** The configuration after the changes, and the names of the definitions whose alerts take other routes. */
 function* changedConfig(
   tx: Transaction,
   config: MergedConfig,
@@ -121,8 +121,7 @@ function* changedConfig(
     const had = [...(old?.routes ?? []), ...(old?.removed ?? [])];
     const routes = definition === null ? null : placer.place(name, definition.routes, had);
     const isAlike = routes !== null && groupAlike(old?.routes ?? [], routes);
-    if (!isAlike && routes !== null && (old?.routes ?? null) !== null)
-      rerouted.add(definitionKey(kind, name));
+    if (!isAlike && routes !== null && (old?.routes ?? null) !== null) rerouted.add(name);
     const own = { kind, name, routes, removed: isAlike ? (old?.removed ?? []) : had };
     all[place < 0 ? all.length : place] = own;
   }
@@ -135,22 +134,4 @@ function* changedConfig(
     at: tx.at,
   };
   return { config: { ...withLists(config, changedLists(config, changes)), defined }, rerouted };
-}
-
-function* withoutUnusedRoutes(
-  tx: Transaction,
-  all: readonly OwnRoutes[],
-): Steps<readonly OwnRoutes[]> {
-  const used = new Set<number>();
-  if (all.some(({ removed }) => removed.length > 0)) {
-    for (const row of tx.walk('groups')) {
-      yield;
-      if (row !== undefined && row[1].route >= FIRST_DEFINED_ROUTE) used.add(row[1].route);
-    }
-  }
-  return all.flatMap((own) =>
-    own.routes !== null && own.removed.length === 0
-      ? own
-      : (withoutUnused(own, (position) => used.has(position)) ?? []),
-  );
 }

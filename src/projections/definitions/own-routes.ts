@@ -1,14 +1,16 @@
 /**
  * The routes of the API's checks and heartbeats: what they inherit, and their positions.
  *
- * Promise: a route with the same matchers, receiver and escalation keeps its position, and so its groups and their
+ * Promise: a route with the same matchers and receiver keeps its position, and so its groups and their
  * timers. A route that was removed stays while it has a group, so that its receiver learns of the ends.
  */
 
 import type { Route } from '../../commands/config.ts';
 import type { WrittenRoute } from '../../commands/definitions.ts';
 import { matcherText } from '../../commands/matchers.ts';
+import type { Steps } from '../store/steps.ts';
 import type { DefinedRoute, OwnRoutes } from '../tables/config.ts';
+import type { Transaction } from '../transaction.ts';
 
 /** Beyond every position in a file, so that no route of the file moves. */
 export const FIRST_DEFINED_ROUTE = 1_000_000_000;
@@ -87,8 +89,8 @@ function pathOf({ matchers }: Pick<Route, 'matchers'>, parentPath: string): stri
   return `${parentPath}/{${matchers.map(matcherText).sort().join(',')}}`;
 }
 
-function identityOf({ escalation = '', receiver }: Inherited, path: string): string {
-  return JSON.stringify([path, receiver, escalation]);
+function identityOf({ receiver }: Inherited, path: string): string {
+  return JSON.stringify([path, receiver]);
 }
 
 function* withIdentities(
@@ -106,7 +108,7 @@ export function positionsOf(routes: readonly DefinedRoute[]): readonly number[] 
   return routes.flatMap((route) => [route.position, ...positionsOf(route.routes)]);
 }
 
-/** Whether two lists of routes put all alerts into the same groups. */
+/** Whether two lists of routes put all alerts into the same groups, with the same ticks and escalations. */
 export function groupAlike(a: readonly DefinedRoute[], b: readonly DefinedRoute[]): boolean {
   return (
     a.length === b.length &&
@@ -118,14 +120,32 @@ export function groupAlike(a: readonly DefinedRoute[], b: readonly DefinedRoute[
 }
 
 function groupingOf(route: DefinedRoute): string {
-  return JSON.stringify([route.position, route.groupBy, route.groupByAll, route.continue]);
+  const { escalation, groupBy, groupByAll, groupIntervalMs, groupWaitMs, position } = route;
+  const timing = [groupWaitMs, groupIntervalMs, escalation];
+  return JSON.stringify([position, groupBy, groupByAll, route.continue, timing]);
 }
 
-/** Without the removed routes that have no group; null if nothing is left of a deleted definition. */
-export function withoutUnused(
-  own: OwnRoutes,
-  hasGroup: (position: number) => boolean,
-): OwnRoutes | null {
+/** Without the removed routes that have no group. */
+export function* withoutUnusedRoutes(
+  tx: Transaction,
+  all: readonly OwnRoutes[],
+): Steps<readonly OwnRoutes[]> {
+  const used = new Set<number>();
+  if (all.some(({ removed }) => removed.length > 0)) {
+    for (const row of tx.walk('groups')) {
+      yield;
+      if (row !== undefined && row[1].route >= FIRST_DEFINED_ROUTE) used.add(row[1].route);
+    }
+  }
+  return all.flatMap((own) =>
+    own.routes !== null && own.removed.length === 0
+      ? own
+      : (withoutUnused(own, (position) => used.has(position)) ?? []),
+  );
+}
+
+/** Null if nothing is left of a deleted definition. */
+function withoutUnused(own: OwnRoutes, hasGroup: (position: number) => boolean): OwnRoutes | null {
   const kept = new Set(positionsOf(own.routes ?? []));
   const removed = own.removed.filter((route) => {
     const positions = positionsOf([route]);

@@ -33,7 +33,7 @@ export interface DefinitionRefusal {
     /** It has another version than the expected one, or a reload came between. */
     | 'changed'
     | 'not-found'
-    /** It refers to something that does not exist. */
+    /** It refers to something that does not exist, or by fallbacks to itself. */
     | 'unknown'
     | 'in-use'
     /** Another definition has its key, or would raise the same alert. */
@@ -95,6 +95,8 @@ export function* refusalOfDefine(
     const message = `${titleOf(kind, name)} names ${titleOfUse(unknown)}, which does not exist`;
     return { code: 'unknown', message };
   }
+  const cycle = fallbackCycle(after, changes);
+  if (cycle !== null) return { code: 'unknown', message: cycle };
   const hasHeartbeats = changes.some(({ kind }) => kind === 'checks' || kind === 'heartbeats');
   const clash = hasHeartbeats ? clashIn(after) : null;
   if (clash !== null) return { code: 'taken', message: clash };
@@ -118,6 +120,26 @@ function refusalOfChange(
   }
   if (definition !== null || version !== 0) return null;
   return { code: 'not-found', message: `${singular(kind)} not found: ${name}` };
+}
+
+/** There was none before, so a new one has a changed receiver. Each receiver is visited once. */
+function fallbackCycle({ receivers }: Config, changes: readonly DefinitionChange[]): string | null {
+  const starts = changes.filter((each) => each.definition?.model.receivers?.fallback !== undefined);
+  if (starts.length === 0) return null;
+  const next = new Map(receivers.map(({ fallback, name }) => [name, fallback?.receiver]));
+  const seen = new Set<string>();
+  for (const start of starts) {
+    const chain: string[] = [];
+    let name: string | undefined = start.name;
+    for (; name !== undefined && !seen.has(name); name = next.get(name)) {
+      seen.add(name);
+      chain.push(name);
+    }
+    if (name === undefined || !chain.includes(name)) continue;
+    const cycle = [...chain.slice(chain.indexOf(name)), name].map((each) => JSON.stringify(each));
+    return `fallback: the fallbacks form a cycle: ${cycle.join(' to ')}; remove one of them`;
+  }
+  return null;
 }
 
 function tooMany(
@@ -200,7 +222,12 @@ export function withRemaining(file: Config, applied: MergedConfig): Config {
   return withLists(file, Object.fromEntries(pairs));
 }
 
-function referable({ escalations = [], receivers, timeIntervals }: Config) {
+/** Whether a configuration has what an item of `uses` names. */
+export function referable({
+  escalations = [],
+  receivers,
+  timeIntervals,
+}: Config): (use: string) => boolean {
   let known: ReadonlySet<string> | null = null;
   return (use: string): boolean => {
     known ??= new Set([

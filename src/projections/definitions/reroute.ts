@@ -1,31 +1,50 @@
 /**
- * Moves the firing alerts of some definitions to the groups of their new routes.
+ * Moves firing alerts to the groups of their routes, after a definition has got other routes.
  *
- * Promise: no other alert moves, and a group that stays keeps its timers. A resolved alert stays where its end is owed.
+ * Promise: no other alert moves, and a group that stays keeps its timers unless its route now waits less. A resolved alert
+ * stays where its end is owed, until it fires again.
  */
 
+import { labelValue } from '../../commands/labels.ts';
 import { joinGroup, removeGroup, withoutMembers } from '../alerts/groups.ts';
 import { RELOAD } from '../alerts/regroup.ts';
-import { configOf, groupOf, ownerOf, routesOf, routingOf } from '../match/routing.ts';
+import { configOf, groupOf, routeOfGroup, routesOf, routingOf } from '../match/routing.ts';
 import { replaceNotification } from '../notifications/notifications.ts';
 import { awaitedOf, countAwaited } from '../on-call/departed.ts';
+import { withoutOwedSteps } from '../on-call/escalation-ends.ts';
+import { withoutEscalation } from '../on-call/escalations.ts';
 import { usesOnCall, withPart } from '../on-call/group-parts.ts';
-import type { Alert } from '../state.ts';
-import type { Steps } from '../store/steps.ts';
+import { sorted, type Steps } from '../store/steps.ts';
 import type { Transaction } from '../transaction.ts';
+import { FIRST_DEFINED_ROUTE } from './own-routes.ts';
 
-/** `owners` are keys of definitions. */
-export function* reroute(tx: Transaction, owners: ReadonlySet<string>): Steps<void> {
-  const own: (readonly [fingerprint: string, alert: Alert])[] = [];
+/** `names` are those of checks and heartbeats. */
+export function* reroute(tx: Transaction, names: ReadonlySet<string>): Steps<void> {
+  const [alerts, groups] = [new Set<string>(), new Set<string>()];
   for (const row of tx.walk('alerts')) {
     yield;
-    if (row === undefined || row[1].resolved || row[1].origin === null) continue;
-    if (owners.has(ownerOf(row[1].origin))) own.push(row);
+    if (row !== undefined && names.has(labelValue(row[1].labels, 'alertname'))) alerts.add(row[0]);
   }
+  yield* moveAlerts(tx, alerts);
+  for (const fingerprint of alerts) {
+    yield;
+    for (const key of tx.get('alerts', fingerprint)?.groups ?? []) groups.add(key);
+  }
+  for (const key of yield* inOrder(groups)) {
+    yield* tx.pauseAmong('flushTimers');
+    followRoute(tx, key);
+  }
+}
+
+/** Puts those of these alerts that fire into the groups of their routes, and into no other. */
+export function* moveAlerts(tx: Transaction, alerts: ReadonlySet<string>): Steps<void> {
   const routing = routingOf(configOf(tx).command.config);
   const leaving = new Map<string, string[]>();
-  for (const [fingerprint, alert] of own.sort(([a], [b]) => (a < b ? -1 : 1))) {
+  for (const fingerprint of yield* inOrder(alerts)) {
     yield* tx.pauseAmong('flushTimers');
+    yield* endDepartures(tx, fingerprint);
+    const alert = tx.get('alerts', fingerprint);
+    if (alert === undefined || alert.resolved) continue;
     const groups = routesOf(routing, alert.labels, alert.origin).map((node) => {
       const identity = groupOf(node, alert.labels);
       if (alert.groups.includes(identity.key)) return identity.key;
@@ -37,18 +56,27 @@ export function* reroute(tx: Transaction, owners: ReadonlySet<string>): Steps<vo
       leaving.set(key, list);
     }
     tx.put('alerts', fingerprint, { ...alert, groups });
-    for (const key of groups) yield* endDeparture(tx, key, fingerprint);
+    yield* endDepartures(tx, fingerprint);
   }
-  for (const [key, alerts] of leaving) yield* leave(tx, key, alerts);
+  for (const [key, members] of leaving) yield* leave(tx, key, members);
 }
 
-/** An alert may return to a group that still waits for its end. */
-function* endDeparture(tx: Transaction, key: string, fingerprint: string): Steps<void> {
-  const group = tx.get('groups', key);
-  if (group?.departed?.includes(fingerprint) !== true) return;
-  const departed = group.departed.filter((each) => each !== fingerprint);
-  tx.put('groups', key, withPart(group, 'departed', departed));
-  yield* countAwaited(tx, [fingerprint], -1);
+/** The order of a table differs between members. */
+function inOrder(keys: ReadonlySet<string>): Steps<readonly string[]> {
+  return sorted([...keys], (a, b) => (a < b ? -1 : 1));
+}
+
+/** An alert may have returned to a group that still waited for its end. */
+function* endDepartures(tx: Transaction, fingerprint: string): Steps<void> {
+  const alert = tx.get('alerts', fingerprint);
+  if (alert?.awaitedBy === undefined) return;
+  for (const key of alert.groups) {
+    const group = tx.get('groups', key);
+    if (group?.departed?.includes(fingerprint) !== true) continue;
+    const departed = group.departed.filter((each) => each !== fingerprint);
+    tx.put('groups', key, withPart(group, 'departed', departed));
+    yield* countAwaited(tx, [fingerprint], -1);
+  }
 }
 
 function* leave(tx: Transaction, key: string, alerts: readonly string[]): Steps<void> {
@@ -59,12 +87,30 @@ function* leave(tx: Transaction, key: string, alerts: readonly string[]): Steps<
   const awaited = isInUse ? yield* awaitedOf(tx, group, alerts) : [];
   yield* countAwaited(tx, awaited, 1);
   const departed = [...(group.departed ?? []), ...awaited].sort();
-  const rest = withPart(withoutMembers(group, alerts, awaited), 'departed', departed);
-  if (rest.alerts.length + departed.length > 0) {
-    tx.put('groups', key, rest);
-    if (rest.escalation !== undefined) tx.escalationsToReview.add(key);
-    return;
+  let rest = withPart(withoutMembers(group, alerts, awaited), 'departed', departed);
+  if (rest.escalation !== undefined) {
+    const left = new Set(alerts);
+    const escalated = rest.escalation.alerts.filter((each) => !left.has(each));
+    rest =
+      escalated.length === 0 || rest.alerts.length === 0
+        ? withoutOwedSteps(tx, withoutEscalation(tx, key, rest, 'reload'))
+        : { ...rest, escalation: { ...rest.escalation, alerts: escalated } };
+    tx.escalationsToReview.add(key);
   }
-  removeGroup(tx, key, group);
-  for (const id of Object.values(group.owed)) replaceNotification(tx, id, RELOAD);
+  if (rest.alerts.length + departed.length > 0) return tx.put('groups', key, rest);
+  removeGroup(tx, key, rest);
+  for (const id of Object.values(rest.owed)) replaceNotification(tx, id, RELOAD);
+}
+
+/** Applies to a group what its route may have changed: the escalation, and a shorter wait for the next tick. */
+function followRoute(tx: Transaction, key: string): void {
+  const group = tx.get('groups', key);
+  if (group === undefined || group.route < FIRST_DEFINED_ROUTE) return;
+  if (group.escalation !== undefined) tx.escalationsToReview.add(key);
+  const { groupIntervalMs, groupWaitMs } = routeOfGroup(tx, group).route;
+  const nextFlush = tx.at + (group.flushed ? groupIntervalMs : groupWaitMs);
+  if (nextFlush >= group.nextFlush) return;
+  tx.clearTimer('flushTimers', key, group.nextFlush);
+  tx.setTimer('flushTimers', key, nextFlush);
+  tx.put('groups', key, { ...group, nextFlush });
 }

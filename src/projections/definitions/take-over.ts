@@ -11,7 +11,7 @@ import type { Steps } from '../store/steps.ts';
 import type { MergedConfig, OwnRoutes } from '../tables/config.ts';
 import type { Transaction } from '../transaction.ts';
 import { countsOf, isInFile } from './lists.ts';
-import { RoutePlacer } from './own-routes.ts';
+import { RoutePlacer, withoutUnusedRoutes } from './own-routes.ts';
 import { withRemaining, type DefinitionsView } from './refusals.ts';
 
 export function definitionsOf(tx: Transaction): DefinitionsView {
@@ -38,19 +38,18 @@ export function* withDefinitions(tx: Transaction, file: Config): Steps<MergedCon
     tx.remove('definitions', key);
     tx.note({ kind: 'definition', of: kind, name, change: 'taken over', actor: null });
   }
-  if (remaining === 0) return file;
   const placer = new RoutePlacer(file.route, applied.defined.nextRoute);
-  const routes: OwnRoutes[] = [];
+  const all: OwnRoutes[] = [];
   for (const own of applied.defined.routes) {
     yield;
     const row = tx.get('definitions', definitionKey(own.kind, own.name));
-    if (row === undefined) continue;
-    routes.push({
-      ...own,
-      routes: placer.place(row.name, row.routes, own.routes ?? []),
-      removed: [],
-    });
+    if (row !== undefined)
+      all.push({ ...own, routes: placer.place(row.name, row.routes, own.routes ?? []) });
+    // A deleted one may still owe ends. The copy gets nodes under the new root.
+    else if (own.routes === null) all.push({ ...own });
   }
+  const routes = yield* withoutUnusedRoutes(tx, all);
+  if (remaining + routes.length === 0) return file;
   const defined = { ...applied.defined, ofFile: countsOf(file), routes, nextRoute: placer.next };
   return { ...withRemaining(file, applied), defined };
 }

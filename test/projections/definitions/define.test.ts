@@ -1,6 +1,7 @@
 /** Definitions of the API in the fold: what they change, and what they leave alone. */
 
 import { expect, it } from 'vitest';
+import type { WrittenRoute } from '../../../src/commands/definitions.ts';
 import { fileConfigOf } from '../../../src/projections/definitions/lists.ts';
 import { entries, get } from '../../../src/projections/store/table.ts';
 import {
@@ -8,6 +9,7 @@ import {
   config,
   expressionCheck,
   heartbeat,
+  matchers,
   receiver,
   route,
 } from '../../support/scenario-config.ts';
@@ -112,4 +114,75 @@ it('a refused command changes nothing, and names the other side', () => {
   );
   expect(at.state.config).toBe(before);
   expect(at.state.definitions).toBe(definitions);
+});
+
+const told = (at: Desk) => at.notified().map((line) => line.split(' | ').slice(0, 2).join(' '));
+const firingAt = (...routes: readonly WrittenRoute[]) =>
+  desk()
+    .append(define(put(LOAD, ...routes)))
+    .reading('servers.a.load', 95)
+    .at('1:00');
+
+it('the end that a deleted check owes outlasts a reload', () => {
+  const at = firingAt(WEB).append(define(remove('checks', 'Load')));
+  at.config(FILE).at('20:00');
+  expect(told(at)).toEqual(['0:00 web first notification', '1:00 web all alerts resolved']);
+  expect(at.config(FILE).state.config?.command.config).toEqual(FILE);
+});
+
+it('an alert that fires again leaves the group of a removed route', () => {
+  const at = firingAt(WEB).reading('servers.a.load', 1);
+  at.append(define(put(LOAD, { ...WEB, receiver: 'db' }))).reading('servers.a.load', 95);
+  expect(told(at.at('5:00:00'))).toEqual([
+    '0:00 web first notification',
+    '1:00 db first notification',
+    '4:01:00 db repeat interval elapsed',
+  ]);
+});
+
+it('a decision that a change of routes has overtaken tells nobody of an alert that has left', () => {
+  const at = desk().append(define(put(LOAD, ownRoute({ receiver: 'web' }))));
+  at.readings({ 'servers.a.load': 95, 'servers.b.load': 95 });
+  const ofB = ownRoute({ receiver: 'db', matchers: matchers('series=servers.b.load') });
+  at.decidesWhile(() => at.commit(define(put(LOAD, ofB, ownRoute({ receiver: 'web' })))));
+  expect(at.at('2:00').notified().toSorted()).toEqual([
+    '0:30 db | first notification | firing Load(servers.b.load)',
+    '0:30 web | first notification | firing Load(servers.a.load)',
+  ]);
+});
+
+it('a route that loses its escalation keeps its group, and takes no further step', () => {
+  const escalations = [{ name: 'ops', steps: [{ notify: ['db'], waitMs: 120_000 }] }];
+  const at = desk()
+    .config({ ...FILE, escalations })
+    .append(define(put(LOAD, { ...WEB, escalation: 'ops' })));
+  const before = at.reading('servers.a.load', 95).at('1:00').notified();
+  expect(before).toHaveLength(2);
+  expect(
+    at
+      .append(define(put(LOAD, WEB)))
+      .at('30:00')
+      .notified(),
+  ).toEqual(before);
+  expect(at.timeline('escalationEnded')).toEqual(['1:00 escalation ended: reload']);
+});
+
+it('a shorter wait or interval applies to the groups that exist', () => {
+  const at = firingAt({ ...WEB, groupWaitMs: 3_600_000, groupIntervalMs: 3_600_000 });
+  at.append(define(put(LOAD, { ...WEB, groupIntervalMs: 3_600_000 }))).at('2:00');
+  at.append(define(put(LOAD, WEB))).reading('servers.a.load', 1);
+  expect(told(at.at('30:00'))).toEqual([
+    '1:00 web first notification',
+    '7:00 web all alerts resolved',
+  ]);
+});
+
+it('two changes that race make no cycle of fallbacks', () => {
+  const falling = (name: string, to: string) =>
+    define(put({ ...receiver(name), fallback: { receiver: to, afterMs: 1_000 } }));
+  const at = desk().append(define(put(receiver('x')), put(receiver('y'))));
+  at.append(falling('x', 'y'), falling('y', 'x'));
+  expect(at.timeline('ignored')).toEqual([
+    '0:00 ignored define: fallback: the fallbacks form a cycle: "y" to "x" to "y"; remove one of them',
+  ]);
 });
