@@ -63,6 +63,10 @@ test(
     const receiver = await Receiver.listen();
     const config = await configFile(folder, configFor(receiver.url));
     const daemon = await start({ config, dataDir: path.join(folder, 'a') });
+    await daemon.define('receivers/web', { webhook_configs: [{ url: receiver.url }] });
+    const check = { series: 'servers.*.load', above: 8, routes: [{ receiver: 'web' }] };
+    const version = await daemon.define('checks/Defined', check);
+    const defined = { owner: 'api', version, definition: check };
     const before = names('before', 20);
     for (const name of before) expect(await push(daemon, name)).toBe(200);
     await until(() => before.every((name) => notifiedAlerts(receiver).includes(name)));
@@ -103,11 +107,24 @@ test(
       .flatMap((notification) => namesIn(notification));
     expect(again.filter((name) => before.includes(name))).toEqual([]);
 
+    // The state comes from a snapshot alone, with the secret of the defined receiver.
+    expect(await second.get('/tocsin/v1/checks/Defined')).toMatchObject(defined);
+    await second.carbon('servers.a.load 9\n');
+    await until(() => notifiedAlerts(receiver).includes('Defined'));
+    await second.define('heartbeats/later', { interval: '1h' });
+
     // It is a directory like any other.
     expect(await second.kill('SIGKILL')).toBeNull();
     const third = await start({ config, dataDir, name: 'n2' });
     expect(await alertNames(third)).toContain('after');
     expect((await tocsin('replay', dataDir)).code).toBeLessThanOrEqual(3);
+
+    // A stop writes a snapshot, and another file is a reload.
+    expect(await third.kill('SIGTERM')).toBe(0);
+    await configFile(folder, `${configFor(receiver.url)}# edited\n`);
+    const fourth = await start({ config, dataDir, name: 'n2' });
+    expect(await fourth.getWhenReady('/tocsin/v1/checks')).toMatchObject([{ ...defined, status: { firing: 1 } }]);
+    expect(await fourth.get('/tocsin/v1/heartbeats')).toMatchObject([{ name: 'later', owner: 'api' }]);
   },
 );
 

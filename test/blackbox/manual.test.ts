@@ -55,6 +55,29 @@ it('from-graphite.md fires alerts from carbon, from HTTP and from a poll', async
   await page.lists('TrafficLow');
 });
 
+it('definitions.md defines a check in the node of `tocsin init`, and moves it into the file', async () => {
+  const inbox = await Receiver.listen();
+  const page = await Page.open('definitions.md', { 9095: new URL(inbox.url).port });
+  const [, web = ''] = /^```yaml\n(# web\.yml\n.*?)```/ms.exec(page.text) ?? [];
+  await writeFile(path.join(page.folder, 'web.yml'), web);
+  await page.run('tocsin init');
+  await page.run('tocsin start --config tocsin.yml');
+  const output = await page.follow('From the command line');
+  page.showsHeaderOf(output.slice(output.indexOf('KIND')));
+  await until(() => inbox.notifications.length > 0);
+  expect(await page.follow('Over HTTP')).toMatch(/"owner":"api".*"ok":true/s);
+  await page.follow('Move definitions into the file');
+  expect(await page.run('tocsin definition apply - < definitions.yml')).toBe(
+    'receivers/web-team unchanged\nchecks/HighLoad unchanged\n',
+  );
+
+  const exported = await readFile(path.join(page.folder, 'definitions.yml'), 'utf8');
+  const file = { route: { receiver: 'web-team' }, ...parse(exported.replace('<secret>', inbox.url)) };
+  await writeFile(path.join(page.folder, 'tocsin.yml'), JSON.stringify(file));
+  await page.run('curl -fsS -X POST $TOCSIN_URL/-/reload');
+  expect(await page.run('tocsin definition ls checks')).toMatch(/HighLoad +file +\d+ +firing/);
+});
+
 it('cluster.md makes a cluster of three that `tocsin status` shows', async () => {
   const page = await Page.open('cluster.md');
   // The example's receiver is a fixed port, which may be another program's.

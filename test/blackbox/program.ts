@@ -132,6 +132,15 @@ export class Daemon {
     return fetch(this.url(path), { method: 'POST', body: JSON.stringify(body) });
   }
 
+  /** Creates the definition `KIND/NAME`, and returns its version. */
+  async define(key: string, definition: object): Promise<number> {
+    const init = { method: 'PUT', body: JSON.stringify(definition) };
+    const answer = await fetch(this.url(`/tocsin/v1/${key}`), init);
+    const text = await answer.text();
+    if (answer.status !== 201) throw new Error(`${key} answered ${answer.status}: ${text}`);
+    return (JSON.parse(text) as { readonly version: number }).version;
+  }
+
   /** Sends carbon lines as `nc` does: connects, writes, closes. */
   async carbon(lines: string): Promise<void> {
     const { host, port } = hostPort(this.addresses.carbon);

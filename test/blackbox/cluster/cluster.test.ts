@@ -442,6 +442,7 @@ describe('--standalone', () => {
     async () => {
       const site = await Site.open();
       const [n1, n2, n3] = await site.three();
+      const version = await n2.define('checks/Defined', { series: 'defined', above: 1 });
       await push([n2], 'Before');
       // n1 and n2 are a quorum without it.
       await until(async () => (await alertNames(n3)).includes('Before'));
@@ -476,6 +477,8 @@ describe('--standalone', () => {
       const back = await site.start('n1', '--join', again.addresses.peer);
       await together([again, back]);
       expect(await alertNames(back)).toEqual(['Before']);
+      const defined = await back.getWhenReady('/tocsin/v1/checks/Defined');
+      expect(defined).toMatchObject({ owner: 'api', version });
     },
     PATIENCE_MS,
   );
