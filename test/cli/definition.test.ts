@@ -109,12 +109,14 @@ describe('apply', () => {
     series: a
     above: 5
     routes: [{receiver: nobody}]
+    for: soon
 `,
     );
     expect([code, out]).toEqual([1, ['checks/Fine created']]);
     expect(err).toEqual([
       expect.stringMatching(/^f\.yml:4:5: .*above: "5" is text/),
       expect.stringMatching(/^f\.yml:11:9: .*recever: unknown key/),
+      expect.stringMatching(/^f\.yml:16:5: for: /),
       expect.stringMatching(/^f\.yml:15:15: .*"nobody"/),
       'error: applied 1 of 4 definitions; apply the file again for the rest:',
       '  checks/Text refused',

@@ -34,6 +34,8 @@ const storedSchema = z.object({
   definition: z.unknown(),
 });
 
+const putSchema = z.object({ version: z.number(), warnings: z.array(z.string()).default([]) });
+
 /** By `KIND/NAME`. */
 type Stored = ReadonlyMap<string, z.infer<typeof storedSchema>>;
 
@@ -145,12 +147,15 @@ async function applyEach(
     }
     const applied = await apply(item, stored, flags);
     if (applied.ok) {
-      await stdout.lines([printable(`${keyOf(item)} ${applied.value}`)]);
+      const { change, warnings } = applied.value;
+      await stderr.lines(warnings.map((warning) => item.located(`warning: ${warning}`)));
+      await stdout.lines([printable(`${keyOf(item)} ${change}`)]);
       continue;
     }
     exit = applied.exit;
     const isRefused = exit === EXIT.refused;
-    await stderr.lines([item.located(isRefused ? (applied.reason ?? '') : applied.message)]);
+    const problems = isRefused ? (applied.reason ?? '').split(NEXT_PROBLEM) : [applied.message];
+    await stderr.lines(problems.map(item.located));
     left.push(`${keyOf(item)} ${isRefused ? 'refused' : 'not confirmed'}`);
   }
   if (left.length === 0) return exit;
@@ -160,24 +165,28 @@ async function applyEach(
   return exit;
 }
 
-async function apply(
-  item: FileItem,
-  stored: Stored,
-  flags: NodeFlags,
-): Promise<NodeResponse<'created' | 'changed' | 'unchanged'>> {
+interface Applied {
+  readonly change: 'created' | 'changed' | 'unchanged';
+  readonly warnings: readonly string[];
+}
+
+async function apply(item: FileItem, stored: Stored, flags: NodeFlags): Promise<NodeResponse<Applied>> {
   const { definition: body, kind, name } = item;
   const before = stored.get(keyOf(item));
-  if (jsonOf(before?.definition) === jsonOf(body)) return { ok: true, value: 'unchanged' };
-  const asked = await askNode(
-    { method: 'PUT', path: pathOf(kind, name), body },
-    storedSchema,
-    flags,
-  );
-  if (!asked.ok) return asked;
-  if (asked.status === 201) return { ok: true, value: 'created' };
+  if (jsonOf(before?.definition) === jsonOf(body)) {
+    return { ok: true, value: { change: 'unchanged', warnings: [] } };
+  }
   // Only the node can compare secrets.
-  return { ok: true, value: asked.value.version === before?.version ? 'unchanged' : 'changed' };
+  const query = new URLSearchParams({ onlyIfChanged: 'true' });
+  const asked = await askNode({ method: 'PUT', path: pathOf(kind, name), query, body }, putSchema, flags);
+  if (!asked.ok) return asked;
+  const { version, warnings } = asked.value;
+  const change = version === before?.version ? 'unchanged' : 'changed';
+  return { ok: true, value: { change: asked.status === 201 ? 'created' : change, warnings } };
 }
+
+/** The node joins the problems of an item into one sentence; each begins with its key. */
+const NEXT_PROBLEM = /; (?=[\w-]+(?:\.[\w-]+|\[[^\]]*\])*: )/;
 
 function pathOf(kind: DefinitionKind, name: string): string {
   return `${TOCSIN_API}/${kind}/${encodeURIComponent(name)}`;

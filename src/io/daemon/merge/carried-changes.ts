@@ -9,10 +9,10 @@ import type { Acknowledge } from '../../../commands/acks.ts';
 import type { Actor } from '../../../commands/actor.ts';
 import { auditText } from '../../../commands/admin.ts';
 import {
+  DEFINITION_KINDS,
   definitionKey,
   LISTS_OF,
   type DefinitionChange,
-  type DefinitionKind,
   type Model,
 } from '../../../commands/definitions.ts';
 import { labelsText } from '../../../commands/labels.ts';
@@ -29,21 +29,12 @@ import type { DefinitionRow } from '../../../projections/tables/definitions.ts';
 import type { Override } from '../../../projections/tables/overrides.ts';
 import type { Carried, Sides } from './carried-rows.ts';
 
-/** Each kind names only earlier ones, except for the fallback of a receiver. */
-const KINDS_IN_ORDER: readonly DefinitionKind[] = [
-  'time_intervals',
-  'receivers',
-  'monitors',
-  'checks',
-  'heartbeats',
-];
-
 type OldDefinition = readonly [key: string, row: DefinitionRow, model: Model];
 
 /** Each after those that it names. */
 export function definitionsToCarry({ config, definitions }: State): readonly OldDefinition[] {
   const all = new Map<string, OldDefinition>();
-  for (const kind of KINDS_IN_ORDER) {
+  for (const kind of DEFINITION_KINDS) {
     for (const list of LISTS_OF[kind]) {
       for (const item of config === null ? [] : definedIn(config.command.config, list)) {
         const key = definitionKey(kind, item.name);
