@@ -111,7 +111,7 @@ test(
     expect(await second.get('/tocsin/v1/checks/Defined')).toMatchObject(defined);
     await second.carbon('servers.a.load 9\n');
     await until(() => notifiedAlerts(receiver).includes('Defined'));
-    await second.define('heartbeats/later', { interval: '1h' });
+    await second.define('heartbeats/later', { interval: '1h', grace: '1m' });
 
     // It is a directory like any other.
     expect(await second.kill('SIGKILL')).toBeNull();
@@ -123,8 +123,12 @@ test(
     expect(await third.kill('SIGTERM')).toBe(0);
     await configFile(folder, `${configFor(receiver.url)}# edited\n`);
     const fourth = await start({ config, dataDir, name: 'n2' });
-    expect(await fourth.getWhenReady('/tocsin/v1/checks')).toMatchObject([{ ...defined, status: { firing: 1 } }]);
-    expect(await fourth.get('/tocsin/v1/heartbeats')).toMatchObject([{ name: 'later', owner: 'api' }]);
+    expect(await fourth.getWhenReady('/tocsin/v1/checks')).toMatchObject([
+      { ...defined, status: { firing: 1 } },
+    ]);
+    expect(await fourth.get('/tocsin/v1/heartbeats')).toMatchObject([
+      { name: 'later', owner: 'api' },
+    ]);
   },
 );
 

@@ -72,7 +72,10 @@ it('definitions.md defines a check in the node of `tocsin init`, and moves it in
   );
 
   const exported = await readFile(path.join(page.folder, 'definitions.yml'), 'utf8');
-  const file = { route: { receiver: 'web-team' }, ...parse(exported.replace('<secret>', inbox.url)) };
+  const file = {
+    route: { receiver: 'web-team' },
+    ...parse(exported.replace('<secret>', inbox.url)),
+  };
   await writeFile(path.join(page.folder, 'tocsin.yml'), JSON.stringify(file));
   await page.run('curl -fsS -X POST $TOCSIN_URL/-/reload');
   expect(await page.run('tocsin definition ls checks')).toMatch(/HighLoad +file +\d+ +firing/);
@@ -118,7 +121,7 @@ class Page {
     const text = await readFile(path.join(ROOT, 'docs', name), 'utf8');
     const prelude = `set -e; cd '${folder}'
       export TOCSIN_HTTP=127.0.0.1:9093 TOCSIN_PEER=127.0.0.1:9094 TOCSIN_CARBON=127.0.0.1:2003
-      export TOCSIN_URL=http://$TOCSIN_HTTP\n`;
+      export TOCSIN_URL=http://$TOCSIN_HTTP TOCSIN_TIMEOUT=1m\n`;
     const address = /(?<=127\.0\.0\.1[:/])\d+/g;
     const ports = { ...servers };
     for (const [port] of (prelude + text).matchAll(address)) ports[port] ??= `${await freePort()}`;

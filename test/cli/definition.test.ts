@@ -41,6 +41,7 @@ async function apply(desk: Desk, source: string) {
 
 const SECTIONS = `  - name: web
     fallback: spare
+    deliver_within: 2m
     webhook_configs: [{url: 'http://127.0.0.1:1/hook', send_resolved: no, max_alerts: 0x10}]
   - name: spare
 checks:
@@ -53,18 +54,23 @@ checks:
     name: Levels
     above: {warning: +.5, critical: 1.50}
 heartbeats:
-  - {name: sync, interval: 10m, key: 01234567890123456789}
+  - {name: sync, interval: 10m, grace: 1m, key: 01234567890123456789}
 mute_time_intervals:
   - {name: night, time_intervals: [{years: [2030], times: [{start_time: 01:00, end_time: 06:00}]}]}
 `;
-const KEYS = 'time_intervals/night receivers/spare receivers/web checks/007 checks/Levels heartbeats/sync'.split(' ');
+const KEYS =
+  'time_intervals/night receivers/spare receivers/web checks/007 checks/Levels heartbeats/sync'.split(
+    ' ',
+  );
 
 describe('apply', () => {
   it('gives each value the meaning that it has in the configuration file', async () => {
     const desk = await open();
     const applied = await apply(desk, `receivers:\n${SECTIONS}`);
     expect(applied).toEqual({ code: 0, out: KEYS.map((key) => `${key} created`), err: [] });
-    const { receivers, checks, expressionChecks, heartbeats, timeIntervals } = commandOf(BASE + SECTIONS).config;
+    const { receivers, checks, expressionChecks, heartbeats, timeIntervals } = commandOf(
+      BASE + SECTIONS,
+    ).config;
     expect(desk.node.view().state.config?.command.config).toMatchObject({
       receivers: [receivers[0], receivers[2], receivers[1]],
       checks,
@@ -85,7 +91,9 @@ describe('apply', () => {
       expect((await apply(desk, same)).out).toEqual(KEYS.map((key) => `${key} unchanged`));
     }
     expect(desk.node.view().index).toBe(index);
-    expect((await apply(desk, exported.replace('10m', '5m'))).out).toContain('heartbeats/sync changed');
+    expect((await apply(desk, exported.replace('10m', '5m'))).out).toContain(
+      'heartbeats/sync changed',
+    );
     expect(desk.node.view().index).toBe(index + 1);
     const otherKey = file.replace('10m', '5m').replace('key: 0', 'key: 9');
     expect((await apply(desk, otherKey)).out).toContain('heartbeats/sync changed');
@@ -136,7 +144,7 @@ describe('apply', () => {
     ['receivers: [{name: team}]', /^f\.yml:2:14: name: .* is owned by the configuration file/],
   ])('sends nothing of a file with %s', async (line, problem) => {
     const desk = await open();
-    const refused = await apply(desk, `heartbeats: [{name: sync, interval: 1m}]\n${line}\n`);
+    const refused = await apply(desk, `heartbeats: [{name: sync, interval: 1m, grace: 1m}]\n${line}\n`);
     const err = [expect.stringMatching(problem), 'error: nothing was applied'];
     expect(refused).toEqual({ code: 1, out: [], err });
     expect(desk.node.view().state.definitions.size).toBe(0);
@@ -146,7 +154,11 @@ describe('apply', () => {
     const desk = await open();
     desk.node.refusal = { ok: false, code: 'not-leader', message: 'no leader' };
     const { code, err } = await apply(desk, 'receivers: [{name: a}, {name: b}]');
-    expect([code, ...err.slice(-2)]).toEqual([4, '  receivers/a not confirmed', '  receivers/b not sent']);
+    expect([code, ...err.slice(-2)]).toEqual([
+      4,
+      '  receivers/a not confirmed',
+      '  receivers/b not sent',
+    ]);
   });
 
   it('takes the export of a cluster without definitions', async () => {
@@ -160,7 +172,11 @@ it('a name stays text in the URL and on the terminal', async () => {
   const desk = await open();
   const name = '../a b?c#d%2F\u001b[2J';
   const file = JSON.stringify({ checks: [{ name, series: 'a', above: 1 }] });
-  const outputs = [await apply(desk, file), await run(desk, 'ls', 'checks'), await run(desk, 'export')];
+  const outputs = [
+    await apply(desk, file),
+    await run(desk, 'ls', 'checks'),
+    await run(desk, 'export'),
+  ];
   expect(outputs[1]?.out[1]).toMatch(/^checks +\.\.\/a b\?c#d%2F\\u001b\[2J +api +3 /);
   outputs.push(await run(desk, 'rm', 'checks', name), await run(desk, 'rm', 'checks', name));
   expect(outputs.map(({ code }) => code)).toEqual([0, 0, 0, 0, 1]);
@@ -170,9 +186,16 @@ it('a name stays text in the URL and on the terminal', async () => {
 it('rm refuses what is in use or in the file, and the gauge follows', async () => {
   const desk = await open();
   await apply(desk, `receivers:\n${SECTIONS}`);
-  expect(await run(desk, 'rm', 'receivers', 'spare')).toMatchObject({ code: 1, err: [expect.stringContaining('"web"')] });
+  expect(await run(desk, 'rm', 'receivers', 'spare')).toMatchObject({
+    code: 1,
+    err: [expect.stringContaining('"web"')],
+  });
   expect(await run(desk, 'rm', 'receivers', 'team')).toMatchObject({ code: 1 });
-  expect(await run(desk, 'rm', 'receivers', 'web')).toEqual({ code: 0, out: ['receivers/web deleted'], err: [] });
+  expect(await run(desk, 'rm', 'receivers', 'web')).toEqual({
+    code: 0,
+    out: ['receivers/web deleted'],
+    err: [],
+  });
   expect((await desk.get('/metrics')).text.match(/(?<=^tocsin_definitions).*/gm)).toEqual([
     '{kind="checks"} 2',
     '{kind="heartbeats"} 1',

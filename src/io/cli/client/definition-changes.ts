@@ -170,7 +170,11 @@ interface Applied {
   readonly warnings: readonly string[];
 }
 
-async function apply(item: FileItem, stored: Stored, flags: NodeFlags): Promise<NodeResponse<Applied>> {
+async function apply(
+  item: FileItem,
+  stored: Stored,
+  flags: NodeFlags,
+): Promise<NodeResponse<Applied>> {
   const { definition: body, kind, name } = item;
   const before = stored.get(keyOf(item));
   if (jsonOf(before?.definition) === jsonOf(body)) {
@@ -178,7 +182,11 @@ async function apply(item: FileItem, stored: Stored, flags: NodeFlags): Promise<
   }
   // Only the node can compare secrets.
   const query = new URLSearchParams({ onlyIfChanged: 'true' });
-  const asked = await askNode({ method: 'PUT', path: pathOf(kind, name), query, body }, putSchema, flags);
+  const asked = await askNode(
+    { method: 'PUT', path: pathOf(kind, name), query, body },
+    putSchema,
+    flags,
+  );
   if (!asked.ok) return asked;
   const { version, warnings } = asked.value;
   const change = version === before?.version ? 'unchanged' : 'changed';

@@ -2,14 +2,14 @@
 
 import type { z } from 'zod';
 import type { DefinitionKind } from '../../api/definitions.ts';
+import { below, formsOf } from '../../config/definitions/tree.ts';
 import { plainOf } from '../../config/files/json.ts';
-import { SECTIONS } from '../../config/sections.ts';
 import { asObject, flag, integer, number } from '../../schema/fields.ts';
-import { jsonSchemaOf, type JsonSchema } from '../../schema/json-schema.ts';
+import type { JsonSchema } from '../../schema/json-schema.ts';
 import { isFields, Scalar, type Fields, type Value } from '../../schema/tree.ts';
 
 export function typedItem(kind: DefinitionKind, item: Fields): Record<string, unknown> {
-  return typed(item, below([jsonSchemaOf(SECTIONS[kind])], null)) as Record<string, unknown>;
+  return typed(item, formsOf(kind)) as Record<string, unknown>;
 }
 
 function typed(value: Value, forms: readonly JsonSchema[]): unknown {
@@ -31,18 +31,4 @@ function readerOf(types: readonly string[]): z.ZodType | null {
   if (types.includes('integer')) return integer;
   if (types.includes('number')) return types.includes('boolean') ? null : number;
   return types.includes('boolean') ? flag : null;
-}
-
-function below(forms: readonly JsonSchema[], key: string | null): readonly JsonSchema[] {
-  return forms.flatMap(alternatives).flatMap(({ additionalProperties, items, properties = {} }) => {
-    const ofKey =
-      key !== null && Object.hasOwn(properties, key) ? properties[key] : additionalProperties;
-    const form = key === null ? items : ofKey;
-    return form === undefined || form === false ? [] : alternatives(form);
-  });
-}
-
-function alternatives(form: JsonSchema): readonly JsonSchema[] {
-  if ('$ref' in form) return [jsonSchemaOf(SECTIONS.route)];
-  return form.anyOf?.flatMap(alternatives) ?? [form];
 }
