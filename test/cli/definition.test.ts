@@ -144,7 +144,10 @@ describe('apply', () => {
     ['receivers: [{name: team}]', /^f\.yml:2:14: name: .* is owned by the configuration file/],
   ])('sends nothing of a file with %s', async (line, problem) => {
     const desk = await open();
-    const refused = await apply(desk, `heartbeats: [{name: sync, interval: 1m, grace: 1m}]\n${line}\n`);
+    const refused = await apply(
+      desk,
+      `heartbeats: [{name: sync, interval: 1m, grace: 1m}]\n${line}\n`,
+    );
     const err = [expect.stringMatching(problem), 'error: nothing was applied'];
     expect(refused).toEqual({ code: 1, out: [], err });
     expect(desk.node.view().state.definitions.size).toBe(0);

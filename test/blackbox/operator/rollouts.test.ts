@@ -21,11 +21,13 @@ it('with volumes, 1 to 3 replicas merge, 3 to 1 recover, and both are reported',
   const deployment = await Deployment.of(1, { storage: 'volumes' });
   const { set } = deployment;
 
+  await set.pod(0).define('checks/Defined', { series: 'defined', above: 1 });
   await set.scale(3);
   const merged = await deployment.expectNothingLost();
   const line = set.pod(0).log.find((each) => each.includes('"msg":"merged into the cluster"'));
   const report = JSON.parse(line ?? '{}') as { oldData: string };
   expect(report).toMatchObject({ silences: { carried: 1 }, alerts: { carried: 1 } });
+  expect(report).toMatchObject({ definitions: { carried: 1 } });
   expect((await tocsin('replay', report.oldData)).stdout).toContain('maintenance');
   expect(await audited(set.pod(1))).toContain('mergeCluster');
   const mergedAt = await metric(set.pod(0), 'tocsin_cluster_last_merge_timestamp_seconds');
@@ -33,6 +35,7 @@ it('with volumes, 1 to 3 replicas merge, 3 to 1 recover, and both are reported',
 
   await set.scale(1);
   expect(await deployment.expectNothingLost()).toBe(`${merged}~1`);
+  expect(await set.pod(0).getWhenReady('/tocsin/v1/checks')).toMatchObject([{ name: 'Defined' }]);
   await until(async () => (await audited(set.pod(0))).includes('forceNewCluster'));
   expect(
     await metric(set.pod(0), 'tocsin_cluster_last_recovery_timestamp_seconds'),
