@@ -22,6 +22,7 @@ import { parseYaml } from '../../config/files/yaml.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { parseStrictly } from '../../replay/timeline/alert-filter.ts';
 import type { Recording } from '../../replay/recording/recording.ts';
+import { ChangeRefused } from '../../replay/what-if/changes.ts';
 import { TooManyMessages } from '../../replay/what-if/results/messages.ts';
 import { findCausingEdits, type Expected } from '../../replay/what-if/bisect/search.ts';
 import type { WhatIf } from '../../replay/what-if/what-if.ts';
@@ -138,7 +139,8 @@ function bisect(args: BisectArgs, terminals: Terminals): Promise<ExitCode> {
       if (isOpen) await stderr.lines([`unknown: with one file, ${STILL_WAITS}`]);
       return worstOf([...known, isOpen ? EXIT.unknown : EXIT.ok]);
     } catch (error) {
-      if (!(error instanceof Refused) && !(error instanceof TooManyMessages)) throw error;
+      const isUsage = error instanceof ChangeRefused || error instanceof TooManyMessages;
+      if (!(error instanceof Refused) && !isUsage) throw error;
       await stderr.lines([`error: ${error.message}`]);
       return error instanceof Refused ? error.code : EXIT.usage;
     }

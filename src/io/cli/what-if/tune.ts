@@ -5,7 +5,10 @@
 
 import { Command, Option } from 'commander';
 import type { Condition, Config } from '../../../commands/config.ts';
+import { definitionKey } from '../../../commands/definitions.ts';
 import { STALE_AFTER_MS } from '../../../commands/expression-checks.ts';
+import type { State } from '../../../projections/state.ts';
+import { get } from '../../../projections/store/table.ts';
 import type { ListRow } from '../shared/documents.ts';
 import { durationText } from '../../lib/time/durations.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
@@ -258,6 +261,12 @@ async function rowsOf(
   const waiting: string[] = [];
   const inForce = new Set<string>();
   let known: ExitCode = EXIT.ok;
+  // The API may have deleted the check since: then its last version counts.
+  let lastOfApi: Config | undefined;
+  const note = ({ config, definitions }: State): void => {
+    const keys = [definitionKey('checks', check), definitionKey('heartbeats', check)];
+    if (keys.some((key) => get(definitions, key) !== undefined)) lastOfApi = config?.command.config;
+  };
   for (const value of [null, ...values]) {
     const progress = new Progress(stderr, recording.segments);
     const setting = settingsOf(value === null ? [] : [`${path}=${value}`]);
@@ -273,29 +282,28 @@ async function rowsOf(
       onProgress: (index) => progress.at(index),
       onBegin: (state) => {
         counts.begin(state);
+        if (value === null) note(state);
         const first = state.config?.command.config;
         if (value === null && first !== undefined) inForce.add(knob.valueOf(first, check, level));
       },
-      onFacts: (at, facts) => {
+      onFacts: (at, facts, after) => {
         if (at > end) return;
         counts.take(at, facts);
-        for (const fact of facts) {
-          if (value !== null || fact.kind !== 'config') continue;
-          // Of those before the range only the last one was in force in it.
-          if (at < start) inForce.clear();
-          inForce.add(knob.valueOf(fact.config, check, level));
-        }
+        if (value !== null || after.config === null) return;
+        if (!facts.some(({ kind }) => kind === 'config' || kind === 'definition')) return;
+        note(after);
+        // Of those before the range only the last one was in force in it.
+        if (at < start) inForce.clear();
+        inForce.add(knob.valueOf(after.config.command.config, check, level));
       },
     });
     progress.clear();
     if (run.fault !== null) return `the proof failed, so there is no answer: ${run.fault}`;
     known = knowledgeOf(run, args);
     if (run.stateOfB === null) return { known, rows: [], waiting };
-    const config = run.stateOfB.config?.command.config;
-    const named = [
-      ...(config === undefined ? [] : allChecks(config)),
-      ...(config?.heartbeats ?? []),
-    ].filter(({ name }) => name === check).length;
+    const atEnd = run.stateOfB.config?.command.config;
+    const config = namesakesIn(atEnd, check) > 0 ? atEnd : (lastOfApi ?? atEnd);
+    const named = namesakesIn(config, check);
     const isRule = config !== undefined && named === 0 && rulesNamed(config, check).length > 0;
     if (config === undefined || (named === 0 && !isRule)) {
       throw new ChangeRefused(`there is no check ${check} at the end of the range`);
@@ -322,6 +330,8 @@ async function rowsOf(
       delayMs: delayOf(messages),
     });
   }
+  // A check has no value while it does not exist.
+  inForce.delete('');
   if (inForce.size > 1) {
     const all = [...inForce].join(' and ');
     await new Output(stderr).lines([
@@ -329,6 +339,12 @@ async function rowsOf(
     ]);
   }
   return { known, rows, waiting };
+}
+
+function namesakesIn(config: Config | undefined, check: string): number {
+  if (config === undefined) return 0;
+  return [...allChecks(config), ...(config.heartbeats ?? [])].filter(({ name }) => name === check)
+    .length;
 }
 
 /** One threshold in place of the levels would be another check. */

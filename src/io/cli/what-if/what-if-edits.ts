@@ -8,6 +8,8 @@ import { readConfig } from '../../config/read.ts';
 import { withRuleGroupsOf } from '../../config/rule-files/rule-files.ts';
 import { allChecks } from '../../replay/checks/check-of-alert.ts';
 import { ChangeRefused, type Wanted } from '../../replay/what-if/changes.ts';
+import type { DefinitionEdit } from '../../replay/what-if/definitions.ts';
+import { withEditsInDefinition, withoutInDefinitions } from './definition-edits.ts';
 import { ruleSettingOf, withoutRule } from './rule-edits.ts';
 
 export interface WantedEdit {
@@ -32,7 +34,10 @@ export function settingsOf(texts: readonly string[]): Parsed<readonly WantedEdit
   const ofText = edits.map((each, i): WantedEdit => {
     const edit = (command: ApplyConfig): ApplyConfig =>
       i === 0 ? withEdits(command, edits, applied) : command;
-    return { wanted: { kind: 'edit', text: each.text, edit }, hasApplied: () => applied.has(each) };
+    const editDefinition: DefinitionEdit = (put, inForce) =>
+      i === 0 ? withEditsInDefinition(put, inForce, edits, applied) : put;
+    const wanted = { kind: 'edit', text: each.text, edit, editDefinition } as const;
+    return { wanted, hasApplied: () => applied.has(each) };
   });
   return good([...ofText, ...ofRules]);
 }
@@ -78,11 +83,17 @@ export function leavingOut(text: string): Parsed<WantedEdit> {
     const kinds = ['silence:ID', 'config:N', ...Object.keys(WITHOUT).map((each) => `${each}:NAME`)];
     return bad(`"${text}" names nothing to leave out`, `write one of ${kinds.join(', ')}`);
   }
-  return good(editingModel(`no ${text}`, (config) => without(config, name)));
+  return good(
+    editingModel(`no ${text}`, (config) => without(config, name), withoutInDefinitions(kind, name)),
+  );
 }
 
 /** Applies `edit` once to each configuration; one that it answers null for stays as it is. */
-function editingModel(text: string, edit: (config: Config) => Config | null): WantedEdit {
+function editingModel(
+  text: string,
+  edit: (config: Config) => Config | null,
+  ofDefinition: DefinitionEdit | null = null,
+): WantedEdit {
   let hasApplied = false;
   const wanted: Wanted = {
     kind: 'edit',
@@ -92,6 +103,11 @@ function editingModel(text: string, edit: (config: Config) => Config | null): Wa
       if (config === null) return command;
       hasApplied = true;
       return { ...command, config };
+    },
+    editDefinition: (put, applied) => {
+      const own = ofDefinition?.(put, applied) ?? put;
+      hasApplied ||= own !== put;
+      return own;
     },
   };
   return { wanted, hasApplied: () => hasApplied };

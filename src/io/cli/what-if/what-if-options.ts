@@ -13,6 +13,7 @@ import { parsePoint, type Clock, type Point } from '../../replay/recording/point
 import { entryUpTo } from '../../replay/recording/range.ts';
 import { recordedState, type Recording } from '../../replay/recording/recording.ts';
 import { PageHashes } from '../../snapshots/root.ts';
+import { fileCommandOf } from '../../../projections/definitions/lists.ts';
 import { entries } from '../../../projections/store/table.ts';
 import { pointIn } from '../../replay/recording/written-range.ts';
 import type { Wanted } from '../../replay/what-if/changes.ts';
@@ -185,7 +186,7 @@ async function configurationOf(recording: Recording, text: string): Promise<Pars
         : good({ kind: 'without config', index, before });
     if (number === wanted) return found;
     if (index === wanted) byIndex = found;
-    before = { kind: 'config', ...command };
+    before = fileCommandOf({ command });
     count = number;
   }
   if (byIndex !== null) return byIndex;

@@ -53,3 +53,12 @@ export function definitionsIn(state: WithDefinitions): readonly Put[] {
       }),
   );
 }
+
+/** As they were written, with their secrets, in the sections of a file. */
+export function sectionsOf(puts: readonly Put[]): Readonly<Record<string, readonly object[]>> {
+  const sections: Record<string, object[]> = {};
+  for (const { definition, kind, name } of puts) {
+    (sections[kind] ??= []).push({ name, ...(JSON.parse(definition.text) as object) });
+  }
+  return sections;
+}

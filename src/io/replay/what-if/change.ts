@@ -1,6 +1,8 @@
 /** What the second fold has differently: commands in place of recorded ones, and commands that only it has. */
 
 import type { Command } from '../../../commands/command.ts';
+import type { State } from '../../../projections/state.ts';
+import type { Transition } from '../../../projections/transitions.ts';
 
 /** Where a command is recorded. */
 export interface LogPosition {
@@ -19,11 +21,20 @@ export interface Addition {
   readonly isSetup?: boolean;
 }
 
+/** The recorded states around an entry, and that of the second fold before it. */
+export interface Sides {
+  readonly before: State;
+  readonly after: State;
+  readonly b: State;
+}
+
 export interface Change {
   /** In the order of their times. */
   readonly additions: readonly Addition[];
   /** The replacement of a recorded command: itself, another one, or null for none. */
-  readonly instead: (command: Command, position: LogPosition) => Command | null;
+  readonly instead: (command: Command, position: LogPosition, sides: Sides) => Command | null;
+  /** Called with what an entry did in each fold; throws where the second could not apply the change. */
+  readonly verify?: (b: readonly Transition[], a: readonly Transition[], at: number) => void;
 }
 
 export const NO_CHANGE: Change = { additions: [], instead: (command) => command };

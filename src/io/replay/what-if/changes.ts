@@ -9,11 +9,14 @@ import type { Command } from '../../../commands/command.ts';
 import type { ApplyConfig } from '../../../commands/config.ts';
 import type { Matcher } from '../../../commands/matchers.ts';
 import { matcherText } from '../../../commands/matchers.ts';
+import { fileCommandOf } from '../../../projections/definitions/lists.ts';
 import type { State } from '../../../projections/state.ts';
 import { silenceStatus } from '../../../projections/suppressors/silences.ts';
 import { entries } from '../../../projections/store/table.ts';
+import type { Transition } from '../../../projections/transitions.ts';
 import { timeText } from '../../lib/time/time-text.ts';
 import type { Addition, Change, LogPosition } from './change.ts';
+import { defineInB, defineOf, editedDefinitions, type DefinitionEdit } from './definitions.ts';
 
 /** The kinds of `change` in the JSON document. */
 export type Wanted =
@@ -24,10 +27,11 @@ export type Wanted =
       readonly from: number | null;
       readonly text: string;
     }
-  /** Every configuration is changed; throws {@link ChangeRefused}. */
+  /** Every configuration is changed, and every definition of the API; throws {@link ChangeRefused}. */
   | {
       readonly kind: 'edit';
       readonly edit: (command: ApplyConfig) => ApplyConfig;
+      readonly editDefinition?: DefinitionEdit;
       readonly text: string;
     }
   /** The configuration that was applied at `index` is left out; `before` is the one that it replaced. */
@@ -78,13 +82,33 @@ export function changeOf(
     ...configurations.later(begins.at),
     ...silences.later(begins.at),
   ];
+  const isConfigured = wanted.some(({ kind }) =>
+    ['config', 'edit', 'without config'].includes(kind),
+  );
+  const edits = definitionEdits(wanted);
   return {
+    ...(isConfigured && { verify: requireApplied }),
     additions: additions.sort((one, other) => one.at - other.at),
-    instead: (command, position) => {
+    instead: (command, position, sides) => {
+      if (command.kind === 'define' && isConfigured) return defineInB(command, sides, edits);
       if (command.kind === 'config') return configurations.instead(command, position);
       return silences.isLeftOut(command) ? null : command;
     },
   };
+}
+
+export function definitionEdits(wanted: readonly Wanted[]): readonly DefinitionEdit[] {
+  return wanted.flatMap((each) => (each.kind === 'edit' ? (each.editDefinition ?? []) : []));
+}
+
+function requireApplied(b: readonly Transition[], a: readonly Transition[], at: number): void {
+  for (const fact of b) {
+    if (fact.kind !== 'ignored' || !['config', 'define'].includes(fact.command)) continue;
+    if (a.some((each) => each.kind === 'ignored' && each.why === fact.why)) continue;
+    throw new ChangeRefused(
+      `the change does not fit the definitions of the API at ${timeText(at)}: ${fact.why}`,
+    );
+  }
 }
 
 class Configurations {
@@ -99,11 +123,20 @@ class Configurations {
   /** In place of the configuration that is in force when B begins. */
   atBeginning({ at, state }: LogPosition & { readonly state: State }): readonly Addition[] {
     if (state.config === null) return [];
-    const { command, index } = state.config;
-    const recorded: ApplyConfig = { kind: 'config', ...command };
+    const { index } = state.config;
+    const recorded = fileCommandOf(state.config);
     const own = this.instead(recorded, { at, index }) ?? this.#before(index) ?? recorded;
-    if (own === recorded) return [];
-    return [{ at, commands: [own], keepsTicks: true, isSetup: true }];
+    const changes = editedDefinitions(state, own, definitionEdits(this.#wanted));
+    // A definition that is left out does not stand in the way of the file.
+    const [gone, kept] = [true, false].map((isGone) =>
+      changes.filter(({ definition }) => (definition === null) === isGone),
+    );
+    const commands = [
+      ...(gone?.length ? [defineOf(gone)] : []),
+      ...(own === recorded ? [] : [own]),
+      ...(kept?.length ? [defineOf(kept)] : []),
+    ];
+    return commands.length === 0 ? [] : [{ at, commands, keepsTicks: true, isSetup: true }];
   }
 
   /** Configurations that hold from a point on. */

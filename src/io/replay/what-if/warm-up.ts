@@ -6,11 +6,15 @@ import {
   type ExpressionCheck,
 } from '../../../commands/expression-checks.ts';
 import { parseExpression, type Expression } from '../../../projections/conditions/expression.ts';
+import { changedLists, fileCommandOf, withLists } from '../../../projections/definitions/lists.ts';
+import type { State } from '../../../projections/state.ts';
+import type { MergedConfig } from '../../../projections/tables/config.ts';
 import { indexRules } from '../../../projections/prometheus/definitions.ts';
 import { PageHashes } from '../../snapshots/root.ts';
 import { recordedState, type Recording } from '../recording/recording.ts';
 import { stateAt } from '../recording/state-at.ts';
-import { edited, type Wanted } from './changes.ts';
+import { definitionEdits, edited, type Wanted } from './changes.ts';
+import { editedDefinitions } from './definitions.ts';
 
 const WARM_UP_MS_MAX = 4 * 3_600_000;
 /** Enough for the longest window, and a day of `for` or `cooldown` after it. */
@@ -32,27 +36,35 @@ export async function warmUpOf(
   const manifest = recording.manifests.findLast(({ at }) => at <= from);
   const state =
     manifest === undefined ? null : await recordedState(recording, manifest, new PageHashes());
-  const recorded = state === null || typeof state === 'string' ? null : state.config;
-  const commands = wanted.flatMap((each) => (each.kind === 'config' ? [each.command] : []));
-  if (recorded !== null) commands.push({ kind: 'config', ...recorded.command });
-  const longest = [
-    recorded === null ? WARM_UP_MS : longestWait(recorded.command.config),
-    ...commands.map((command) => longestWait(edited(command, wanted).config)),
-  ];
+  const recorded =
+    state === null || typeof state === 'string' || state.config === null ? null : state;
   const inForce =
     recorded ??
-    (wanted.length === 0
-      ? null
-      : (await stateAt(recording, { kind: 'time', at: from }))?.state.config) ??
+    (wanted.length === 0 ? null : (await stateAt(recording, { kind: 'time', at: from }))?.state) ??
     null;
-  if (recorded === null && inForce !== null) commands.push({ kind: 'config', ...inForce.command });
-  const unchanged = new Set(inForce?.command.config.expressionChecks?.map(textOf));
-  const memoryMs = commands
-    .flatMap((command) => edited(command, wanted).config.expressionChecks ?? [])
+  const applied = inForce?.config?.command.config;
+  const files = wanted.flatMap((each) => (each.kind === 'config' ? [each.command] : []));
+  const ofFiles = files.map((command) => edited(command, wanted).config);
+  const ofRecord = inForce === null ? [] : editedConfig(inForce, wanted);
+  const longest = [
+    recorded === null || applied === undefined ? WARM_UP_MS : longestWait(applied),
+    ...[...ofFiles, ...(recorded === null ? [] : ofRecord)].map(longestWait),
+  ];
+  const unchanged = new Set(applied?.expressionChecks?.map(textOf));
+  const memoryMs = [...ofFiles, ...ofRecord]
+    .flatMap((config) => config.expressionChecks ?? [])
     .filter((check) => !unchanged.has(textOf(check)))
     .reduce((max, check) => Math.max(max, memoryOf(check)), 0);
   const waitMs = Math.min(WARM_UP_MS_MAX, Math.max(...longest));
   return waitMs + Math.min(EXPRESSION_WARM_UP_MS_MAX, memoryMs);
+}
+
+/** The edited file of a state, with the items of those definitions that are edited. */
+function editedConfig(state: State, wanted: readonly Wanted[]): readonly Config[] {
+  if (state.config === null) return [];
+  const file = edited(fileCommandOf(state.config), wanted);
+  const changes = editedDefinitions(state, file, definitionEdits(wanted));
+  return [withLists(file.config, changedLists(file.config, changes))];
 }
 
 /** A configuration out of a snapshot has its keys in another order. */
@@ -88,7 +100,8 @@ function spanOf(node: Expression): number {
   }
 }
 
-function longestWait({ checks, monitors, route }: Config): number {
+function longestWait({ checks, defined, monitors, route }: MergedConfig): number {
+  const routes = [route, ...(defined?.routes.flatMap((own) => own.routes ?? []) ?? [])];
   const ofRules = [...indexRules({ monitors }).rules.values()].reduce(
     (longest, { group, rule }) =>
       Math.max(longest, rule.forMs + group.intervalMs, rule.keepFiringMs),
@@ -96,7 +109,7 @@ function longestWait({ checks, monitors, route }: Config): number {
   );
   return checks.reduce(
     (longest, { condition, forMs }) => Math.max(longest, forMs, condition.missingMs),
-    Math.max(ofRules, longestRepeat(route)),
+    routes.reduce((longest, each) => Math.max(longest, longestRepeat(each)), ofRules),
   );
 }
 

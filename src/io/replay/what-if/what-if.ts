@@ -59,8 +59,8 @@ export interface WhatIfModules {
   readonly receivers: RecordedReceivers;
   /** Called with the state with which B begins, and again after a part that is not known. */
   readonly onBegin?: ((state: State) => void) | undefined;
-  /** Called with what each entry of B did. */
-  readonly onFacts?: ((at: number, facts: readonly Transition[]) => void) | undefined;
+  /** Called with what each entry of B did, and its state after that. */
+  readonly onFacts?: ((at: number, facts: readonly Transition[], after: State) => void) | undefined;
 }
 
 export interface NullProof {
@@ -314,9 +314,9 @@ export class WhatIf {
     }
   }
 
-  #ownEntry({ at, index, isRecorded, transitions }: OwnEntry): void {
+  #ownEntry({ after, at, index, isRecorded, transitions }: OwnEntry): void {
     this.#options.alertFilter?.take(transitions);
-    this.#modules.onFacts?.(at, transitions);
+    this.#modules.onFacts?.(at, transitions, after);
     const entry = { at, index: Math.floor(index), transitions, isModelled: !isRecorded };
     this.#owedByB.push(...this.#b.take(entry));
   }

@@ -6,7 +6,13 @@
  */
 
 import type { Config } from '../../../../commands/config.ts';
-import { groupOf, routingOf, type Routing } from '../../../../projections/match/routing.ts';
+import {
+  allRoutes,
+  groupOf,
+  routeAt,
+  routingOf,
+  type Routing,
+} from '../../../../projections/match/routing.ts';
 import type { Group, State } from '../../../../projections/state.ts';
 import { get } from '../../../../projections/store/table.ts';
 
@@ -22,24 +28,28 @@ export function sameGroupIn(
   { key, group }: KeyedGroup,
 ): KeyedGroup | null {
   if (other.config === null || own.config === null) return null;
-  const position = positionsIn(other.config.command.config, own.config.command.config)[group.route];
+  const position = positionsIn(other.config.command.config, own.config.command.config).get(
+    group.route,
+  );
   if (position === undefined || position < 0) return null;
   if (position === group.route) {
     const found = get(other.groups, key);
     return found?.text === group.text ? { key, group: found } : null;
   }
-  const node = routingOf(other.config.command.config).nodes[position];
+  const node = routeAt(routingOf(other.config.command.config), position);
   if (node === undefined) return null;
   const same = groupOf(node, group.labels);
   const found = same.text === group.text ? get(other.groups, same.key) : undefined;
   return found === undefined ? null : { key: same.key, group: found };
 }
 
-const known = new WeakMap<Config, WeakMap<Config, readonly number[]>>();
+type Positions = ReadonlyMap<number, number>;
+
+const known = new WeakMap<Config, WeakMap<Config, Positions>>();
 
 /** For each route of `own` the position of the same one in `other`, or -1. */
-function positionsIn(other: Config, own: Config): readonly number[] {
-  const ofOwn = known.get(own) ?? new WeakMap<Config, readonly number[]>();
+function positionsIn(other: Config, own: Config): Positions {
+  const ofOwn = known.get(own) ?? new WeakMap<Config, Positions>();
   known.set(own, ofOwn);
   const before = ofOwn.get(other);
   if (before !== undefined) return before;
@@ -49,15 +59,17 @@ function positionsIn(other: Config, own: Config): readonly number[] {
 }
 
 /** Routes with equal matchers and receivers are the same ones in their order. */
-function matched(other: Routing, own: Routing): readonly number[] {
+function matched(other: Routing, own: Routing): Positions {
   const positions = new Map<string, number[]>();
-  for (const { index, key, route } of other.nodes) {
+  for (const { index, key, route } of allRoutes(other)) {
     const name = JSON.stringify([route.receiver, key]);
     const same = positions.get(name);
     if (same === undefined) positions.set(name, [index]);
     else same.push(index);
   }
-  return own.nodes.map(({ key, route }) => {
-    return positions.get(JSON.stringify([route.receiver, key]))?.shift() ?? -1;
-  });
+  return new Map(
+    allRoutes(own).map(({ index, key, route }) => {
+      return [index, positions.get(JSON.stringify([route.receiver, key]))?.shift() ?? -1];
+    }),
+  );
 }

@@ -161,6 +161,7 @@ export class SecondFold {
     const commands = this.#translated(batch, { outcomes, index, after, keptDigests });
     this.#fold({ index, at: batch.at }, true, () => {
       const own = this.#projection.apply(index, { at: batch.at, commands });
+      this.#options.change.verify?.(own, transitions, batch.at);
       this.#ids.pairDecisions(keptPairs(outcomes), { a: transitions, b: own });
       this.#ids.pairDigests(keptDigests, { a: after, b: this.state });
       // An entry may end with attempts for its own decisions, whose ids in B are known only now.
@@ -235,7 +236,11 @@ export class SecondFold {
     const [first] = commands;
     if (first !== undefined && !isSetup)
       this.#differs({ index: this.#index, at }, first, 'only B has it');
-    this.#fold({ index, at }, false, () => this.#projection.apply(index, { at, commands }));
+    this.#fold({ index, at }, false, () => {
+      const own = this.#projection.apply(index, { at, commands });
+      this.#options.change.verify?.(own, [], at);
+      return own;
+    });
   }
 
   /** Makes one entry of all that `apply` folds. */
@@ -309,7 +314,11 @@ export class SecondFold {
           ? this.#tryOf(command, position)
           : null;
       default: {
-        const own = this.#options.change.instead(command, position);
+        const own = this.#options.change.instead(command, position, {
+          before: this.#a,
+          after,
+          b: this.state,
+        });
         if (own !== command) this.#modules.onChange();
         return own;
       }

@@ -1,0 +1,110 @@
+/** What `--set` and `--without` do to the definitions of the API. */
+
+import type { Definition, DefinitionKind, WrittenRoute } from '../../../commands/definitions.ts';
+import { isSameData } from '../../../projections/conditions/compiled-checks.ts';
+import { usesOf } from '../../../projections/definitions/refusals.ts';
+import type { AppliedConfig } from '../../../projections/state.ts';
+import { readDefinition } from '../../config/definitions/read.ts';
+import { withEdit, type Edit } from '../../config/edits.ts';
+import { parseYaml } from '../../config/files/yaml.ts';
+import { readConfig } from '../../config/read.ts';
+import { isFields, Scalar, type Value } from '../../schema/tree.ts';
+import { ChangeRefused } from '../../replay/what-if/changes.ts';
+import { sectionsOf, type Put } from '../../replay/recording/definitions.ts';
+import type { DefinitionEdit } from '../../replay/what-if/definitions.ts';
+
+/** Adds to `used` the edits that name the definition. A position means an item of the file. */
+export function withEditsInDefinition(
+  put: Put,
+  applied: AppliedConfig['command'],
+  edits: readonly Edit[],
+  used: Set<Edit>,
+): Put {
+  const { definition, kind, name } = put;
+  const own = edits.filter(({ path }) => `${path.join('.')}.`.startsWith(`${kind}.${name}.`));
+  if (own.length === 0) return put;
+  let sections = parseYaml(JSON.stringify(sectionsOf([put]))).root;
+  const found: Edit[] = [];
+  for (const edit of own) {
+    const edited = isFields(sections) ? withEdit(sections, edit) : null;
+    if (edited !== null) found.push(edit);
+    sections = edited ?? sections;
+  }
+  if (found.length === 0) return put;
+  const [item] = (jsonOf(sections) as Record<string, unknown[]>)[kind] ?? [];
+  // What it names already may come with the same command.
+  const named = (section: DefinitionKind): readonly string[] =>
+    usesOf(definition).flatMap((use) =>
+      use.startsWith(`${section}/`) ? use.slice(section.length + 1) : [],
+    );
+  const coming = { receivers: named('receivers'), time_intervals: named('time_intervals') };
+  const file = kind === 'receivers' ? readConfig(applied.source, { file: applied.origin }) : null;
+  const context = {
+    applied,
+    classicNames: false,
+    coming,
+    ...(file?.ok && { global: file.global }),
+  };
+  const read = readDefinition(kind, name, JSON.stringify(item), context);
+  if (!read.ok) {
+    throw new ChangeRefused(`with ${found.map(({ text }) => text).join(', ')}: ${read.message}`);
+  }
+  for (const edit of found) used.add(edit);
+  return { ...put, definition: { ...read.definition, attachment: definition.attachment } };
+}
+
+function jsonOf(value: Value): unknown {
+  if (value instanceof Scalar) {
+    const isTyped =
+      value.plain && /^(true|false|-?(0|[1-9]\d*)(\.\d+)?(e[+-]?\d+)?)$/i.test(value.text);
+    return isTyped ? JSON.parse(value.text.toLowerCase()) : value.text;
+  }
+  if (!isFields(value)) return value?.map(jsonOf) ?? null;
+  return Object.fromEntries(Object.entries(value).map(([key, each]) => [key, jsonOf(each)]));
+}
+
+/** Null for a kind of thing that no definition has or names. */
+export function withoutInDefinitions(thing: string, name: string): DefinitionEdit | null {
+  const is = (put: Put, kind: DefinitionKind): boolean => put.kind === kind && put.name === name;
+  const others = (names: readonly string[]): readonly string[] =>
+    names.filter((each) => each !== name);
+  switch (thing) {
+    case 'check':
+    case 'heartbeat':
+      return (put) => (is(put, `${thing}s`) ? { ...put, definition: null } : put);
+    case 'receiver':
+      return (put) => {
+        const { receivers } = put.definition.model;
+        if (receivers === undefined || put.name !== name) return put;
+        return withParts(put, { model: { receivers: { ...receivers, integrations: [] } } });
+      };
+    case 'interval':
+      return (put) =>
+        // The interval itself stays, as in a file. Its copy shows that the name exists.
+        is(put, 'time_intervals')
+          ? { ...put }
+          : withRoutes(put, (route) => ({
+              ...route,
+              muteIntervals: others(route.muteIntervals),
+              activeIntervals: others(route.activeIntervals),
+            }));
+    case 'escalation':
+      return (put) =>
+        withRoutes(put, (route) =>
+          route.escalation === name ? { ...route, escalation: '' } : route,
+        );
+    default:
+      return null;
+  }
+}
+
+function withParts(put: Put, parts: Partial<Definition>): Put {
+  return { ...put, definition: { ...put.definition, ...parts } };
+}
+
+function withRoutes(put: Put, edit: (route: WrittenRoute) => WrittenRoute): Put {
+  const all = (routes: readonly WrittenRoute[]): readonly WrittenRoute[] =>
+    routes.map((route) => ({ ...edit(route), routes: all(route.routes) }));
+  const routes = all(put.definition.routes);
+  return isSameData(routes, put.definition.routes) ? put : withParts(put, { routes });
+}

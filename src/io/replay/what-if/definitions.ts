@@ -1,0 +1,79 @@
+/**
+ * The definitions of the API in the second fold, where its configuration is another one.
+ *
+ * Promise: B has every change that took effect in the record, with the requested edits, unless B's file owns the name.
+ * What B cannot apply ends the what-if, because a result without it would mislead.
+ */
+
+import type { Command } from '../../../commands/command.ts';
+import type { ApplyConfig } from '../../../commands/config.ts';
+import {
+  definitionKey,
+  type Define,
+  type DefinitionChange,
+} from '../../../commands/definitions.ts';
+import { wasDefined } from '../../../projections/definitions/define.ts';
+import { fileConfigOf, isInFile } from '../../../projections/definitions/lists.ts';
+import { withRemaining } from '../../../projections/definitions/refusals.ts';
+import type { AppliedConfig, State } from '../../../projections/state.ts';
+import { get } from '../../../projections/store/table.ts';
+import { definitionsIn, type Put, type WithDefinitions } from '../recording/definitions.ts';
+import type { Sides } from './change.ts';
+
+type Applied = AppliedConfig['command'];
+
+/** Gives the same change where it does not apply, and one without a definition to leave it out. `applied` is B's. */
+export type DefinitionEdit = (put: Put, applied: Applied) => DefinitionChange;
+
+/** The changes that edits make to the definitions of a state, when `file` is applied beside them. */
+export function editedDefinitions(
+  state: WithDefinitions,
+  file: ApplyConfig,
+  edits: readonly DefinitionEdit[],
+): readonly DefinitionChange[] {
+  if (edits.length === 0 || state.config === null) return [];
+  const applied = { ...file, config: withRemaining(file.config, state.config.command.config) };
+  return definitionsIn(state).flatMap((put) => {
+    const own = isInFile(file.config, put.kind, put.name) ? put : edited(put, applied, edits);
+    return own === put ? [] : [own];
+  });
+}
+
+export function defineOf(changes: readonly DefinitionChange[]): Command {
+  return { kind: 'define', request: 'what-if', readWith: null, changes };
+}
+
+/** Versions and the index of the configuration differ in B, so the record alone says whether it took effect. */
+export function defineInB(
+  recorded: Define,
+  { after, b, before }: Sides,
+  edits: readonly DefinitionEdit[],
+): Define | null {
+  if (!wasDefined(after, recorded)) return null;
+  // Without a configuration the fold refuses it, and says so.
+  if (b.config === null) return recorded;
+  const { command: applied } = b.config;
+  const changes = recorded.changes.flatMap((change) => {
+    if (isInFile(fileConfigOf(applied.config), change.kind, change.name)) return [];
+    const own = edited(change, applied, edits);
+    if (own.definition !== null) return [{ ...own, expected: null }];
+    const has = ({ definitions }: State): boolean =>
+      get(definitions, definitionKey(own.kind, own.name)) !== undefined;
+    // What the record deletes and did not have before was created in this entry.
+    const exists = has(b) || (change.definition === null && !has(before));
+    return exists ? [{ ...own, expected: null }] : [];
+  });
+  return { ...recorded, readWith: null, changes };
+}
+
+function edited(
+  change: DefinitionChange,
+  applied: Applied,
+  edits: readonly DefinitionEdit[],
+): DefinitionChange {
+  return edits.reduce((each, edit) => (isPut(each) ? edit(each, applied) : each), change);
+}
+
+function isPut(change: DefinitionChange): change is Put {
+  return change.definition !== null;
+}
