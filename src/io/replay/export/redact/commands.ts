@@ -3,14 +3,16 @@
  * notifications.
  */
 
-import { NotExported } from '../not-exported.ts';
 import type { Command } from '../../../../commands/command.ts';
+import type { Define } from '../../../../commands/definitions.ts';
 import type { Words, RedactedConfig } from './words.ts';
+import { defineIn, type DefinitionWords } from './definitions.ts';
 import { ackIn, contentIn, escalationIn, verdictIn, overrideIn } from './on-call.ts';
 import { evaluationIn } from './rules.ts';
 import { actorIn, mutedIn, pollersIn } from './state.ts';
 
-export interface CommandWords extends Words {
+export interface CommandWords extends DefinitionWords {
+  readonly tookEffect: (command: Define) => boolean;
   readonly redacted: RedactedConfig;
   /** The new key of a group, by the state before the entry. */
   readonly groupKey: (key: string) => string;
@@ -117,7 +119,7 @@ export function redactedCommand(command: Command, words: CommandWords): readonly
     case 'evaluation':
       return [evaluationIn(command, names)];
     case 'define':
-      throw new NotExported('definitions of the API cannot be redacted');
+      return [withoutActor(defineIn(command, words.tookEffect(command), words), words)];
     case 'imported':
     case 'linkKey':
     case 'polls':

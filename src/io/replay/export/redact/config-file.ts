@@ -12,6 +12,7 @@ import type {
   IntervalPart,
   Receiver,
   Route,
+  TimeInterval,
 } from '../../../../commands/config.ts';
 import type { Heartbeat } from '../../../../commands/heartbeats.ts';
 import { labelPairs } from '../../../../commands/labels.ts';
@@ -77,10 +78,7 @@ export function configFileOf(config: Config, words: Words): string {
     route: { route: routeOf(config.route, words, null) },
     inhibitRules: { inhibit_rules: config.inhibitRules.map((rule) => ruleOf(rule, words)) },
     timeIntervals: {
-      time_intervals: config.timeIntervals.map(({ name, parts }) => ({
-        name: names.of('interval', name),
-        time_intervals: parts.map(partOf),
-      })),
+      time_intervals: config.timeIntervals.map((interval) => intervalOf(interval, words)),
     },
     receivers: {
       receivers: config.receivers
@@ -147,7 +145,7 @@ export function withRedactedRules(read: Config, original: Config, names: Pseudon
   return { ...read, monitors };
 }
 
-function heartbeatOf(
+export function heartbeatOf(
   { cron, graceMs, intervalMs, labels, name }: Heartbeat,
   { names }: Words,
 ): object {
@@ -196,7 +194,7 @@ function ruleOf(
   return { source_matchers: texts(sourceMatchers), target_matchers: texts(targetMatchers), equal };
 }
 
-function receiverOf(receiver: Receiver, words: Words): object {
+export function receiverOf(receiver: Receiver, words: Words): object {
   const { integrations, isPerson, name } = receiver;
   const lists: Record<string, object[]> = {};
   for (const { afterMs, sendResolved, type } of integrations) {
@@ -206,6 +204,10 @@ function receiverOf(receiver: Receiver, words: Words): object {
   }
   const pseudonym = words.names.of(isPerson === true ? 'person' : 'receiver', name);
   return { name: pseudonym, ...lists, ...promisesOf(receiver, words) };
+}
+
+export function intervalOf({ name, parts }: TimeInterval, { names }: Words): object {
+  return { name: names.of('interval', name), time_intervals: parts.map(partOf) };
 }
 
 const WEEKDAYS = ['sunday', 'monday', 'tuesday', 'wednesday', 'thursday', 'friday', 'saturday'];

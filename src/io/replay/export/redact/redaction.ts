@@ -8,9 +8,11 @@
 
 import type { Batch } from '../../../../commands/command.ts';
 import type { Config } from '../../../../commands/config.ts';
+import type { Define } from '../../../../commands/definitions.ts';
 import { fingerprint as fingerprintOf, type Labels } from '../../../../commands/labels.ts';
 import { decodeBatch, encodeBatch } from '../../../../log/codec.ts';
 import type { LogEntry } from '../../../../log/entry.ts';
+import { wasDefined } from '../../../../projections/definitions/define.ts';
 import type { Group, State } from '../../../../projections/state.ts';
 import { entries, get } from '../../../../projections/store/table.ts';
 import { rowsOf } from '../../../../projections/store/pages.ts';
@@ -21,17 +23,14 @@ import { allChecks, isPlain, levelsOf } from '../../checks/check-of-alert.ts';
 import { NotExported } from '../not-exported.ts';
 import { redactedCommand } from './commands.ts';
 import { configFileOf, withOwnRoutesOf, withRedactedRules } from './config-file.ts';
+import type { DefinitionWords } from './definitions.ts';
 import { Patterns } from './patterns.ts';
 import { Pseudonyms } from './pseudonyms.ts';
 import { groupNames, redactedState } from './state.ts';
-import type { ConfigCommand, Words } from './words.ts';
-
-/** Reads a configuration file that this made; throws with its problems. */
-export type ReadFile = (source: string) => ConfigCommand;
+import type { ConfigCommand, ReadFile } from './words.ts';
 
 export class Redaction {
-  readonly #words: Words;
-  readonly #readFile: ReadFile;
+  readonly #words: DefinitionWords;
   readonly #configs = new Map<string, ConfigCommand>();
   /** By fingerprint. Their pseudonyms are given when it is known which texts stay. */
   readonly #alerts = new Map<string, Labels>();
@@ -43,8 +42,7 @@ export class Redaction {
 
   constructor(keptLabels: ReadonlySet<string>, readFile: ReadFile) {
     const names = new Pseudonyms(keptLabels);
-    this.#words = { names, patterns: new Patterns(names) };
-    this.#readFile = readFile;
+    this.#words = { names, patterns: new Patterns(names), readFile };
   }
 
   /** The first pass: the state before the range, then each of its entries. */
@@ -65,6 +63,12 @@ export class Redaction {
     const { patterns } = this.#words;
     for (const command of batch.commands) {
       if (command.kind === 'config') this.#learnInputs(command.config);
+      if (command.kind === 'define') {
+        const models = command.changes.flatMap(({ definition }) => definition?.model ?? []);
+        this.#learnInputs({
+          expressionChecks: models.flatMap((each) => each.expressionChecks ?? []),
+        });
+      }
       if (command.kind === 'observe') for (const name of command.names) patterns.learnSeries(name);
       if (command.kind === 'evaluation') {
         // Later evaluations name a label set by its fingerprint, also one that never fires.
@@ -84,7 +88,7 @@ export class Redaction {
     }
   }
 
-  #learnInputs({ expressionChecks = [] }: Config): void {
+  #learnInputs({ expressionChecks = [] }: Pick<Config, 'expressionChecks'>): void {
     for (const { inputs, isNamed } of expressionChecks) {
       if (isNamed) for (const { pattern } of inputs) this.#inputs.add(pattern);
     }
@@ -116,10 +120,12 @@ export class Redaction {
     const groupKey = (key: string): string =>
       this.#formerKey(get(state.groups, key)) ?? groups(key).key;
     const redacted = (command: ConfigCommand): ConfigCommand => this.#config(command);
-    const words = { ...this.#words, redacted, groupKey };
+    const was = this.#before.entry(entry);
+    const tookEffect = (command: Define): boolean => wasDefined(was?.after ?? state, command);
+    const words = { ...this.#words, redacted, groupKey, tookEffect };
     const batch: Batch = { at, commands: commands.flatMap((each) => redactedCommand(each, words)) };
     const made = { ...entry, data: encodeBatch(batch) };
-    const [was, is] = [this.#before.entry(entry), this.#after.entry(made)];
+    const is = this.#after.entry(made);
     if (transitionKinds(was) === transitionKinds(is)) return made;
     throw new NotExported(
       `with other names entry ${entry.index} does something else (${transitionKinds(was)}; now ${transitionKinds(is)}): ` +
@@ -154,7 +160,7 @@ export class Redaction {
     const file = configFileOf(command.config, this.#words);
     let read = this.#configs.get(file);
     if (read === undefined) {
-      read = this.#readFile(file);
+      read = this.#words.readFile(file);
       checkShape(command.config, read.config);
       this.#configs.set(file, read);
     }
@@ -168,9 +174,13 @@ export class Redaction {
   }
 }
 
-/** The kinds of the transitions of an entry, without names. The results of polls are left out, with their monitors. */
+/** The kinds of the transitions of an entry, without names. Monitors are left out, with the results of their polls. */
 function transitionKinds(folded: Folded | null): string {
-  const kinds = folded?.transitions.map(({ kind }) => kind).filter((kind) => kind !== 'poll') ?? [];
+  const kinds = (folded?.transitions ?? [])
+    .filter(
+      (each) => each.kind !== 'poll' && (each.kind !== 'definition' || each.of !== 'monitors'),
+    )
+    .map(({ kind }) => kind);
   return kinds.sort().join(' ') || 'nothing';
 }
 

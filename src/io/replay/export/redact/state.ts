@@ -12,7 +12,7 @@ import { checkKey } from '../../../../projections/match/checks.ts';
 import { digestTimer, integrationOfTimer } from '../../../../projections/on-call/digest-windows.ts';
 import { groupOfTimer, offTickTimer } from '../../../../projections/on-call/off-ticks.ts';
 import type { Pages } from '../../../../projections/store/pages.ts';
-import { INITIAL_STATE } from '../../../../projections/initial.ts';
+import { fileConfigOf } from '../../../../projections/definitions/lists.ts';
 import {
   groupOf,
   routeAt,
@@ -31,16 +31,20 @@ import { changedTimers, dueTimers, type Timers } from '../../../../projections/s
 import type { Origin } from '../../../../projections/tables/alerts.ts';
 import { allChecks, isPlain } from '../../checks/check-of-alert.ts';
 import { NotExported } from '../not-exported.ts';
+import { definitionsWith, type DefinitionWords } from './definitions.ts';
 import { instanceNames } from './instances.ts';
 import { ackIn, contextIn, groupPartsIn, verdictIn, overrideIn } from './on-call.ts';
 import { labelSetIn, ruleRowIn } from './rules.ts';
 import type { RedactedConfig, Words } from './words.ts';
 
 /** The state with pseudonyms; `redacted` gives the configuration in its new form. */
-export function redactedState(state: State, words: Words, redacted: RedactedConfig): State {
+export function redactedState(
+  state: State,
+  words: DefinitionWords,
+  redacted: RedactedConfig,
+): State {
   const { names } = words;
-  const { config: applied } = state;
-  const config = applied === null ? null : { ...applied, command: redacted(applied.command) };
+  const { config, definitions } = configuredIn(state, words, redacted);
   const groupOfKey = groupNames(state, config?.command.config ?? null, words);
   const groupKey = (key: string): string => groupOfKey(key).key;
   const integrations = <Row>(record: Readonly<Record<string, Row>>, row: (row: Row) => Row) =>
@@ -123,7 +127,7 @@ export function redactedState(state: State, words: Words, redacted: RedactedConf
     values,
     withheld,
     config,
-    definitions: INITIAL_STATE.definitions,
+    definitions,
     facts: {
       ...state.facts,
       ...(state.facts.pollers === undefined
@@ -204,6 +208,18 @@ export function redactedState(state: State, words: Words, redacted: RedactedConf
       return groupOfTimer(key) === key ? groupKey(key) : offTickTimer(groupKey(groupOfTimer(key)));
     }),
   };
+}
+
+function configuredIn(
+  state: State,
+  words: DefinitionWords,
+  redacted: RedactedConfig,
+): Pick<State, 'config' | 'definitions'> {
+  const { config: applied } = state;
+  if (applied === null) return { config: null, definitions: emptyTable() };
+  const file = redacted({ ...applied.command, config: fileConfigOf(applied.command.config) });
+  const { config, definitions } = definitionsWith(state, file.config, words);
+  return { config: { ...applied, command: { ...file, config } }, definitions };
 }
 
 const same = (key: string): string => key;

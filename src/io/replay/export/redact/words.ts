@@ -11,5 +11,8 @@ export interface Words {
 
 export type ConfigCommand = Omit<ApplyConfig, 'kind' | 'actor'>;
 
-/** Gives a configuration in its new form. */
+/** Reads a configuration file with pseudonyms; throws with its problems. */
+export type ReadFile = (source: string) => ConfigCommand;
+
+/** Gives the configuration of a file in its new form. */
 export type RedactedConfig = (command: ConfigCommand) => ConfigCommand;
