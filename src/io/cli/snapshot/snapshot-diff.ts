@@ -16,7 +16,14 @@ import type { Format } from '../shared/render-table.ts';
 import type { RowFilter } from './snapshot-filter.ts';
 import { changeLines, type Change } from './snapshot-diff-text.ts';
 import { atPoints, indexOf, isSnapshot, type FoldedPoint } from './snapshot-points.ts';
-import { HIDDEN_SECRET, redactedConfig, redactedState, type Redact } from './snapshot-redact.ts';
+import type { DefinitionRow } from '../../../projections/tables/definitions.ts';
+import {
+  HIDDEN_SECRET,
+  redactedConfig,
+  redactedDefinition,
+  redactedState,
+  type Redact,
+} from './snapshot-redact.ts';
 import { rowsOfPage, type StateRow } from '../../../projections/store/page-rows.ts';
 import { inSessionOrLog, type Session, type SnapshotIo } from './snapshot-session.ts';
 
@@ -200,9 +207,11 @@ function changesBetween(before: Rows, after: Rows): readonly Change[] {
 
 function redacted(change: Change, redact: Redact): Change {
   const { before, after, table } = change;
-  if (table !== 'config' && table !== 'secrets') return change;
-  const hidden = (row: unknown): object =>
-    table === 'config' ? redactedConfig(row as AppliedConfig, redact) : HIDDEN_SECRET;
+  if (table !== 'config' && table !== 'definitions' && table !== 'secrets') return change;
+  const hidden = (row: unknown): object => {
+    if (table === 'definitions') return redactedDefinition(row as DefinitionRow, redact);
+    return table === 'config' ? redactedConfig(row as AppliedConfig, redact) : HIDDEN_SECRET;
+  };
   return {
     ...change,
     ...(before === undefined ? {} : { before: hidden(before) }),

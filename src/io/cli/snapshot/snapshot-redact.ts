@@ -5,7 +5,8 @@
 
 import type { AppliedConfig, State } from '../../../projections/state.ts';
 import type { KeysAndRows } from '../../../projections/store/row-page.ts';
-import { changedTable, get } from '../../../projections/store/table.ts';
+import { changedTable, entries, get } from '../../../projections/store/table.ts';
+import type { DefinitionRow } from '../../../projections/tables/definitions.ts';
 import { LINK_KEY, type Secret } from '../../../projections/tables/secrets.ts';
 
 export const HIDDEN_SECRET: Secret = { value: '<secret>' };
@@ -45,6 +46,16 @@ export function redactedConfig(applied: AppliedConfig, redact: Redact): AppliedC
   };
 }
 
+export function redactedDefinition(row: DefinitionRow, redact: Redact): DefinitionRow {
+  const { attachment, kind, text } = row;
+  // An attachment has the keys of another API, which do not show where its secrets are.
+  return {
+    ...row,
+    text: redactedIn(kind, text, redact),
+    attachment: attachment && lengthOf(attachment),
+  };
+}
+
 function lengthOf(text: string): string {
   return `<${text.length} characters>`;
 }
@@ -62,17 +73,26 @@ function redactedIn(section: string, settings: string, redact: Redact): string {
 }
 
 export function redactedState(state: State, redact: Redact): State {
-  const { config, secrets } = state;
+  const { config, definitions, secrets } = state;
+  const rows = Array.from(
+    entries(definitions),
+    ([key, row]) => [key, redactedDefinition(row, redact)] as const,
+  );
   const hasKey = get(secrets, LINK_KEY) !== undefined;
   return {
     ...state,
     config: config && redactedConfig(config, redact),
+    definitions: changedTable(definitions, rows),
     secrets: hasKey ? changedTable(secrets, [[LINK_KEY, HIDDEN_SECRET]]) : secrets,
   };
 }
 
 export function redactedPage(path: string, page: object, redact: Redact): object {
   if (path === 'config') return redactedConfig(page as AppliedConfig, redact);
+  if (path.startsWith('definitions/')) {
+    const rows = (page as KeysAndRows).rows as readonly DefinitionRow[];
+    return { ...page, rows: rows.map((row) => redactedDefinition(row, redact)) };
+  }
   if (!path.startsWith('secrets/')) return page;
   return { ...page, rows: (page as KeysAndRows).rows.map(() => HIDDEN_SECRET) };
 }

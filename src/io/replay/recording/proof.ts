@@ -235,6 +235,10 @@ function addRows(rows: Map<string, unknown>, path: string, page: object): void {
 function shown(id: string, recorded: unknown, replayed: unknown): RowDifference {
   const [table = '', ...key] = id.split(' ');
   const hidden = (row: unknown): unknown =>
-    row === undefined ? null : table === 'config' || table === 'secrets' ? '<not shown>' : row;
+    row === undefined
+      ? null
+      : ['config', 'definitions', 'secrets'].includes(table)
+        ? '<not shown>'
+        : row;
   return { table, key: key.join(' '), recorded: hidden(recorded), replayed: hidden(replayed) };
 }
