@@ -61,6 +61,19 @@ export const configurationsSchema = z
       at: optionalTime,
       origin: z.string().describe('The file that it was read from.'),
       actor: actorSchema.nullable().describe('Who applied it; null where that is not known.'),
+      definitions: z
+        .array(
+          z.object({
+            index: z.number(),
+            at: optionalTime,
+            kind: z.string(),
+            name: z.string(),
+            change: z.enum(['created', 'changed', 'deleted']),
+            actor: actorSchema.nullable(),
+          }),
+        )
+        .optional()
+        .describe('What the API changed while it was in force, newest first; absent without any.'),
     }),
   )
   .readonly();

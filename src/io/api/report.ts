@@ -50,6 +50,21 @@ export const reportSchema = z.object({
       diff: z.array(z.string()).readonly().describe('Of the texts, without secrets.'),
     }),
   ),
+  definitions: z
+    .array(
+      z.object({
+        index: z.number(),
+        at: time,
+        by: z.string(),
+        kind: z.string(),
+        name: z.string(),
+        change: z.string().describe('As in the event `definition` of the timeline.'),
+        changes: z.array(z.string()).readonly(),
+      }),
+    )
+    .optional()
+    .describe('Changes of the definitions of the API; absent without any.'),
+  moreDefinitions: z.number().optional().describe('Changes beyond the limit of that list.'),
   silences: z.array(
     span.extend({
       id: z.string(),

@@ -8,9 +8,11 @@
 
 import type { ApplyConfig } from '../../commands/config.ts';
 import type { Ping } from '../../commands/heartbeats.ts';
+import { definitionKey } from '../../commands/definitions.ts';
 import { labelsText, type Labels } from '../../commands/labels.ts';
 import type { Matcher } from '../../commands/matchers.ts';
 import { decodeBatch } from '../../log/codec.ts';
+import { fileCommandOf } from '../../projections/definitions/lists.ts';
 import { INITIAL_STATE } from '../../projections/initial.ts';
 import { rowAt, rowsOf } from '../../projections/store/pages.ts';
 import { silenceStatus } from '../../projections/suppressors/silences.ts';
@@ -19,6 +21,7 @@ import { entries, get } from '../../projections/store/table.ts';
 import type { Ack } from '../../projections/tables/acks.ts';
 import type { Transition } from '../../projections/transitions.ts';
 import { bad, good, type Parsed } from '../lib/parsed.ts';
+import { definitionIn, definitionsIn, type Put } from '../replay/recording/definitions.ts';
 import { COMMANDS, Fold } from '../replay/recording/fold.ts';
 import { entryUpTo } from '../replay/recording/range.ts';
 import type { Recording } from '../replay/recording/recording.ts';
@@ -31,6 +34,8 @@ export interface Incident {
   readonly to: number;
   /** The configuration that was active at its beginning. */
   readonly config: Omit<ApplyConfig, 'kind'>;
+  /** Those of the API at its beginning, and the first version of each later one. */
+  readonly definitions: readonly Put[];
   /** The readings of each series, the last one before the range first. */
   readonly series: ReadonlyMap<string, readonly Reading[]>;
   readonly alerts: readonly RecordedAlert[];
@@ -126,7 +131,7 @@ export async function readIncident(
   const names = idsOf(notes.names, [begin.state, fold.state]);
   const series = await readingsOf(recording, names, { from, to });
   return series.ok
-    ? good({ from, to, config: config.command, series: series.value, ...notes.inputs() })
+    ? good({ from, to, config: fileCommandOf(config), series: series.value, ...notes.inputs() })
     : series;
 }
 
@@ -162,11 +167,14 @@ class IncidentNotes {
   /** By notification: its alerts are forgotten when it is final. */
   readonly #sent = new Map<string, readonly Labels[]>();
   readonly #remarks = new Set<string>();
+  readonly #definitions = new Map<string, Put>();
   #hasConfig: boolean;
 
   constructor(begin: State, from: number) {
     this.#hasConfig = begin.config !== null;
     this.#from = from;
+    for (const put of definitionsIn(begin))
+      this.#definitions.set(definitionKey(put.kind, put.name), put);
     if (begin.config?.command.config.expressionChecks !== undefined) {
       this.#remarks.add(
         'windows, counts of readings and cooldowns are empty at the start of the test',
@@ -197,9 +205,13 @@ class IncidentNotes {
     return this.names.size + this.#alerts.length + this.#pings.length + this.#acks.length;
   }
 
-  inputs(): Pick<Incident, 'acks' | 'alerts' | 'pings' | 'silences' | 'tries' | 'remarks'> {
+  inputs(): Pick<
+    Incident,
+    'acks' | 'alerts' | 'definitions' | 'pings' | 'silences' | 'tries' | 'remarks'
+  > {
     return {
       alerts: this.#alerts,
+      definitions: [...this.#definitions.values()],
       acks: this.#acks,
       pings: this.#pings,
       silences: [...this.#silences.values()],
@@ -263,6 +275,9 @@ class IncidentNotes {
         // In a range from the beginning of the log, the first one changes nothing.
         this.#hasConfig = true;
         return;
+      case 'definition':
+        this.#defined(fact, after);
+        return;
       case 'overridden':
         this.#remarks.add(NO_OVERRIDES);
         return;
@@ -271,6 +286,23 @@ class IncidentNotes {
         return;
       default:
     }
+  }
+
+  #defined(
+    { change, name, of: kind }: Extract<Transition, { readonly kind: 'definition' }>,
+    after: State | null,
+  ): void {
+    if (kind === 'monitors' || change === 'taken over') return;
+    const key = definitionKey(kind, name);
+    const definition = after === null ? null : definitionIn(after, { kind, name });
+    if (definition === null || this.#definitions.has(key)) {
+      this.#remarks.add(
+        'the API changed or deleted definitions: the test uses their first versions',
+      );
+      return;
+    }
+    this.#definitions.set(key, { kind, name, expected: null, definition });
+    this.#remarks.add('the API created definitions: the test has them from its start');
   }
 
   /** The log has no samples of rules, from which a test could make their alerts. */

@@ -3,8 +3,10 @@
  * templates and rules are in separate files.
  */
 
-import { isMap, isSeq, parseDocument } from 'yaml';
+import { isAlias, isMap, isSeq, parseDocument } from 'yaml';
 import type { ApplyConfig } from '../../commands/config.ts';
+import { isInFile } from '../../projections/definitions/lists.ts';
+import { sectionsOf, type Put } from '../replay/recording/definitions.ts';
 import { redactSecrets, SECRET } from '../config/redact.ts';
 import { shareableRules } from './shareable-rules.ts';
 
@@ -26,12 +28,36 @@ function withoutKeys(text: string): string {
   return document.toString({ lineWidth: 0 });
 }
 
-/** The configuration first, under this name, and then its templates and rule files. */
+/** Monitors read nothing in a test. */
+function withDefinitions(
+  { config, source }: Omit<ApplyConfig, 'kind'>,
+  all: readonly Put[],
+): string {
+  const puts = all.filter(({ kind, name }) => kind !== 'monitors' && !isInFile(config, kind, name));
+  if (puts.length === 0) return source;
+  const document = parseDocument(source);
+  for (const [kind, items] of Object.entries(sectionsOf(puts))) {
+    const own = document.get(kind);
+    const list = isAlias(own) ? own.resolve(document) : own;
+    const added = items.map((item) => document.createNode(item));
+    if (isSeq(own)) own.items.push(...added);
+    else
+      document.set(
+        kind,
+        document.createNode([...(isSeq(list) ? (list.toJS(document) as unknown[]) : []), ...items]),
+      );
+  }
+  return document.toString({ lineWidth: 0 });
+}
+
+/** The configuration with the definitions of the API first, under this name, and then its templates and rule files. */
 export function shareableConfig(
-  { config, source, templates = [] }: Omit<ApplyConfig, 'kind'>,
+  command: Omit<ApplyConfig, 'kind'>,
   name: string,
+  definitions: readonly Put[] = [],
 ): readonly SharedFile[] {
-  const text = withoutKeys(redactSecrets(source))
+  const { config, templates = [] } = command;
+  const text = withoutKeys(redactSecrets(withDefinitions(command, definitions)))
     .replace(SECRET_URL, `$1http://${STAND_IN}.example/`)
     .replaceAll(SECRET, STAND_IN);
   const document = parseDocument(text);

@@ -97,7 +97,11 @@ async function writeTest(
   const configName = named === undefined ? `${stem}-config.yml` : path.relative(folder, named);
   const writeAll = async (): Promise<Parsed<readonly string[]>> => {
     if (named === undefined) {
-      for (const { name, text } of shareableConfig(incident.config, configName)) {
+      for (const { name, text } of shareableConfig(
+        incident.config,
+        configName,
+        incident.definitions,
+      )) {
         await write(path.join(folder, name), text);
       }
     }

@@ -1,6 +1,6 @@
 /**
- * `tocsin config`: which configuration was in force at which time, who applied it, and what it
- * changed.
+ * `tocsin config`: which configuration and which definitions of the API were in force at which time, who
+ * applied them, and what they changed.
  *
  * Promise: the directory is only read, also while a node runs on it; secrets are redacted; exit 0 only when
  * the whole log could be read.
@@ -22,11 +22,17 @@ import {
   contentOf,
   type Applied,
 } from '../../replay/timeline/configuration-changes.ts';
+import type { ConfigurationsRead } from '../../replay/recording/configurations.ts';
+import { revisionsOf, type Revision } from '../../replay/recording/definition-history.ts';
+import { definitionsIn } from '../../replay/recording/definitions.ts';
+import { actorSuffix } from '../../replay/timeline/event-fields.ts';
+import { detailText, whoText } from '../../replay/timeline/timeline-event.ts';
+import type { ListRow } from '../shared/documents.ts';
 import {
-  configurationsOf,
-  type ConfigurationsRead,
-  type RecordedConfiguration,
-} from '../../replay/recording/configurations.ts';
+  DEFINITIONS_UNKNOWN,
+  definitionsDifference,
+  definitionsText,
+} from './config-definitions.ts';
 import { parsePoint, type Clock, type Point } from '../../replay/recording/point.ts';
 import type { Recording } from '../../replay/recording/recording.ts';
 import { stateAt } from '../../replay/recording/state-at.ts';
@@ -51,7 +57,7 @@ export function configCommand(io: CommandIo): Command {
   command
     .command('log')
     .alias('ls')
-    .description('list the configurations, with what each changed')
+    .description('list the configurations and the changes of definitions, with what each changed')
     .argument('<data-dir>', DATA_DIR)
     .addOption(outputOption())
     .action(async (directory: string, { output }: Flags) =>
@@ -83,7 +89,8 @@ const DATA_DIR = 'data directory of a node; opened read-only, even while the nod
 const POINT = 'config:N, any other point, latest or previous';
 
 const HELP = `${POINT_HELP}
-A point in time stands for the configuration that was active then. Secrets are redacted.
+A point in time stands for the configuration that was active then, with the definitions of the API. latest and
+previous count reloads and changes of definitions alike. Secrets are redacted.
 Exit codes: 0 done; 1 there is no such configuration; 2 wrong usage; 3 log: the beginning is no longer in the log;
 5 part of the log is damaged.
 
@@ -118,19 +125,10 @@ function inSession(
   });
 }
 
-interface LogRow {
-  readonly number: number;
-  readonly index: number;
-  readonly at: string;
-  readonly by: string;
-  readonly origin: string;
-  readonly changes: readonly string[];
-  /** The number of an earlier one with the same text and settings: a roll-back, or a reload that changed nothing. */
-  readonly sameAs: number | null;
-}
+type LogRow = ListRow<'configurations'>;
 
 const COLUMNS: readonly Column<LogRow>[] = [
-  { title: '#', text: ({ number }) => String(number) },
+  { title: '#', text: ({ number }) => (number === 0 ? '' : String(number)) },
   { title: 'INDEX', text: ({ index }) => String(index) },
   { title: 'TIME', text: ({ at }) => at },
   { title: 'BY', text: ({ by }) => by },
@@ -145,13 +143,31 @@ async function log(
   /** The number of the first configuration with a content, by the hash of that content. */
   const first = new Map<string, number>();
   let before: Applied | null = null;
-  for await (const { at, by, command, index, number } of configurationsOf(recording, read)) {
-    const changes = before === null ? ['first'] : changesBetween(before, command);
-    const hash = createHash('sha256').update(contentOf(command)).digest('hex');
-    const sameAs = first.get(hash) ?? null;
-    if (sameAs === null) first.set(hash, number);
-    rows.push({ number, index, at: timeText(at), by, origin: command.origin, changes, sameAs });
-    before = command;
+  const isJson = format === 'json' || format === 'jsonl';
+  for await (const { by, events, file, index, isReload, ...rest } of revisionsOf(recording, read)) {
+    const at = timeText(rest.at);
+    const { command, number } = file;
+    if (isReload) {
+      const changes = before === null ? ['first'] : changesBetween(before, command);
+      const hash = createHash('sha256').update(contentOf(command)).digest('hex');
+      // An earlier one with the same text and settings: a roll-back, or a reload that changed nothing.
+      const sameAs = first.get(hash) ?? null;
+      if (sameAs === null) first.set(hash, number);
+      rows.push({ number, index, at, by, origin: command.origin, changes, sameAs });
+      before = command;
+    }
+    for (const event of events) {
+      const { change, changes, effectUnknown, kind, name } = event;
+      const last = rows.at(-1);
+      if (isJson && last !== undefined) {
+        const own = { index, at, by, kind, name, change, changes: changes ?? [] };
+        (last.definitions ??= []).push({ ...own, ...(effectUnknown && { effectUnknown }) });
+      } else {
+        // In a table each change is a row without a number, and its actor has a column.
+        const text = `${whoText(event)} ${detailText(event).replace(actorSuffix(event.actor), '')}`;
+        rows.push({ number: 0, index, at, by, origin: '', changes: [text], sameAs: null });
+      }
+    }
   }
   await out.lines(listLines('configurations', COLUMNS, rows, format));
   const [logFrom = 1] = recording.segments;
@@ -180,8 +196,15 @@ async function show(session: Session, name: string): Promise<ExitCode> {
   if (typeof found === 'number') return found;
   const [configuration] = found;
   if (configuration === undefined) return EXIT.refused;
-  await session.diagnostics.lines([headOf(configuration)]);
-  await session.out.lines([redactSecrets(configuration.command.source).trimEnd()]);
+  const { file, state } = configuration;
+  const notes = state === null ? [`note: ${DEFINITIONS_UNKNOWN}`] : [];
+  await session.diagnostics.lines([headOf(configuration), ...notes]);
+  await session.out.lines([redactSecrets(file.command.source).trimEnd()]);
+  const defined = state === null ? '' : definitionsText(definitionsIn(state)).trimEnd();
+  if (defined === '') return EXIT.ok;
+  // As comments, so that the output is still the file.
+  const lines = ['Definitions of the API:', ...defined.split('\n')];
+  await session.out.lines(['', ...lines.map((line) => `# ${line}`)]);
   return EXIT.ok;
 }
 
@@ -190,20 +213,21 @@ async function diff(session: Session, from: string, to: string): Promise<ExitCod
   if (typeof found === 'number') return found;
   const [a, b] = found;
   if (a === undefined || b === undefined) return EXIT.refused;
-  const texts = [a, b].map(({ command }) => redactSecrets(command.source));
-  const patch = createTwoFilesPatch(headOf(a), headOf(b), texts[0] ?? '', texts[1] ?? '', '', '', {
-    context: 3,
-    timeout: DIFF_MS_MAX,
-  });
-  const text = patch?.trimEnd().split('\n').slice(1) ?? [
-    'the files differ too much to be compared',
+  const [old, now] = [a.file.command, b.file.command];
+  const texts = [redactSecrets(old.source), redactSecrets(now.source)] as const;
+  const defined = a.state && b.state && definitionsDifference(a.state, b.state);
+  const ofApi = defined?.texts.some((text) => text !== '') === true ? defined.texts : null;
+  const heads = [a, b].map(({ index }) => `definitions of the API at ${index}`);
+  const text = [
+    ...patchLines([headOf(a), headOf(b)], texts),
+    ...(ofApi === null ? [] : patchLines(heads, ofApi)),
   ];
-  if (a.command.source === b.command.source) {
+  if (old.source === now.source) {
     await session.diagnostics.lines(['note: the files are identical']);
   } else if (texts[0] === texts[1]) {
     await session.diagnostics.lines(['note: the texts differ only in what is redacted']);
   }
-  const changes = changesBetween(a.command, b.command);
+  const changes = [...changesBetween(old, now), ...(defined?.sentences ?? [DEFINITIONS_UNKNOWN])];
   const moved = await movedAlerts(session.recording, a, b);
   await session.out.lines([
     ...text,
@@ -216,9 +240,19 @@ async function diff(session: Session, from: string, to: string): Promise<ExitCod
 /** Two files of 4 MB without a common line would take minutes. */
 const DIFF_MS_MAX = 5_000;
 
-function headOf({ at, by, command, index, number }: RecordedConfiguration): string {
+function patchLines(
+  [oldName = '', newName = '']: readonly string[],
+  [old, now]: readonly [string, string],
+): readonly string[] {
+  const options = { context: 3, timeout: DIFF_MS_MAX };
+  const patch = createTwoFilesPatch(oldName, newName, old, now, '', '', options);
+  return patch?.trimEnd().split('\n').slice(1) ?? ['the files differ too much to be compared'];
+}
+
+function headOf({ at, by, file, index, isReload }: Revision): string {
   const who = by === '' ? '' : ` by ${by}`;
-  return `config:${number} ${command.origin}, applied at ${index} (${timeText(at)})${who}`;
+  const what = isReload ? 'applied' : 'definitions changed';
+  return `config:${file.number} ${file.command.origin}, ${what} at ${index} (${timeText(at)})${who}`;
 }
 
 /**
@@ -228,7 +262,7 @@ function headOf({ at, by, command, index, number }: RecordedConfiguration): stri
 async function choose(
   session: Session,
   names: readonly string[],
-): Promise<readonly RecordedConfiguration[] | ExitCode> {
+): Promise<readonly Revision[] | ExitCode> {
   const { read, recording, diagnostics } = session;
   const wanted: Wanted[] = [];
   for (const name of names) {
@@ -239,9 +273,9 @@ async function choose(
     }
     wanted.push(point.value);
   }
-  const found = new Map<number, RecordedConfiguration>();
-  let [previous, latest]: (RecordedConfiguration | undefined)[] = [];
-  for await (const configuration of configurationsOf(recording, read)) {
+  const found = new Map<number, Revision>();
+  let [previous, latest]: (Revision | undefined)[] = [];
+  for await (const configuration of revisionsOf(recording, read)) {
     [previous, latest] = [latest, configuration];
     for (const [i, want] of wanted.entries()) {
       if (isInForce(want, configuration)) found.set(i, configuration);
@@ -252,7 +286,7 @@ async function choose(
   );
   const missing = names.find((_, i) => chosen[i] === undefined);
   if (missing === undefined) return chosen.filter((each) => each !== undefined);
-  const last = latest === undefined ? 'none' : `config:1 to config:${latest.number}`;
+  const last = latest === undefined ? 'none' : `config:1 to config:${latest.file.number}`;
   await diagnostics.lines([`error: no configuration is known for ${missing}; there are ${last}`]);
   return EXIT.refused;
 }
@@ -271,8 +305,8 @@ async function wantedBy(name: string, { clock, recording }: Session): Promise<Pa
 }
 
 /** Called in the order of the log: the last configuration for which it returns true is chosen. */
-function isInForce(want: Wanted, { at, index, number }: RecordedConfiguration): boolean {
-  if (want.kind === 'number') return want.number === number;
+function isInForce(want: Wanted, { at, file, index, isReload }: Revision): boolean {
+  if (want.kind === 'number') return isReload && want.number === file.number;
   return want.kind === 'index' ? index <= want.index : at <= want.at;
 }
 
@@ -282,20 +316,21 @@ function isInForce(want: Wanted, { at, index, number }: RecordedConfiguration): 
  */
 async function movedAlerts(
   recording: Recording,
-  a: RecordedConfiguration,
-  b: RecordedConfiguration,
+  a: Revision,
+  b: Revision,
 ): Promise<readonly string[]> {
   const later = a.index > b.index ? a : b;
   if (later.index <= 1) return [];
   const found = await stateAt(recording, { kind: 'index', index: later.index - 1 });
   if (found === null) return ['which alerts fired then is not known: entries are missing'];
+  const configs = [a, b].map(({ file, state }) => (state?.config ?? file).command.config);
   const lost = new Map<string, number>();
   const gained = new Map<string, number>();
   const count = (counts: Map<string, number>, key: string): void =>
     void counts.set(key, (counts.get(key) ?? 0) + 1);
   for (const [, alert] of entries(found.state.alerts)) {
     if (!isFiring(alert, found.at)) continue;
-    const [old, now] = [a, b].map(({ command }) => new Set(integrationsFor(command.config, alert)));
+    const [old, now] = configs.map((config) => new Set(integrationsFor(config, alert)));
     for (const key of old ?? []) if (now?.has(key) !== true) count(lost, key);
     for (const key of now ?? []) if (old?.has(key) !== true) count(gained, key);
   }

@@ -6,6 +6,7 @@
  */
 
 import { Command, InvalidArgumentError, Option } from 'commander';
+import { definitionKey } from '../../../commands/definitions.ts';
 import { entries, get } from '../../../projections/store/table.ts';
 import type { Notification, State } from '../../../projections/state.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
@@ -185,7 +186,9 @@ async function stateThatOwes(recording: Recording, id: string): Promise<Found | 
   const row = get(state.notifications, id);
   const isOwed = row?.status === 'owed' || row?.status === 'trying';
   const isSameConfig = state.config !== null && state.config.index <= decidedIndex;
-  return isOwed && isSameConfig ? { state, at: row.decidedAt } : null;
+  if (!isOwed || !isSameConfig) return null;
+  const version = get(state.definitions, definitionKey('receivers', row.receiver))?.version ?? 0;
+  return version <= decidedIndex ? { state, at: row.decidedAt } : null;
 }
 
 type Found = Pick<StateAt, 'state' | 'at'> & Partial<Pick<StateAt, 'replay'>>;

@@ -46,6 +46,21 @@ const ROWS = {
     origin: z.string(),
     changes: z.array(z.string()).readonly(),
     sameAs: z.number().nullable().describe('The number of the first one with the same text.'),
+    definitions: z
+      .array(
+        z.object({
+          index: z.number(),
+          at: time,
+          by: z.string(),
+          kind: z.string(),
+          name: z.string(),
+          change: z.string().describe('As in the event `definition` of the timeline.'),
+          changes: z.array(z.string()).readonly(),
+          effectUnknown: z.literal(true).optional(),
+        }),
+      )
+      .optional()
+      .describe('What it took over from the API, and what the API changed while it was in force.'),
   }),
   routes: z.object({
     receiver: z.string(),

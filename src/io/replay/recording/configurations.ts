@@ -7,8 +7,10 @@
 
 import { actorText, type Actor } from '../../../commands/actor.ts';
 import type { ApplyConfig } from '../../../commands/config.ts';
+import type { Define } from '../../../commands/definitions.ts';
 import { decodeBatch } from '../../../log/codec.ts';
-import type { AppliedConfig } from '../../../projections/state.ts';
+import { fileCommandOf } from '../../../projections/definitions/lists.ts';
+import type { State } from '../../../projections/state.ts';
 import { PageHashes } from '../../snapshots/root.ts';
 import { COMMANDS } from './fold.ts';
 import { recordedState, type Recording } from './recording.ts';
@@ -32,8 +34,48 @@ export async function* configurationsOf(
   recording: Recording,
   read: ConfigurationsRead,
 ): AsyncGenerator<RecordedConfiguration, void, undefined> {
+  for await (const item of configuringIn(recording, read)) {
+    const configuration = item.kind === 'gap' ? item.lost : item.configuration;
+    if (configuration !== null) yield configuration;
+  }
+}
+
+/** A command that configures, or entries that are missing and may have done so. */
+export type Configuring =
+  | {
+      readonly kind: 'command';
+      readonly index: number;
+      readonly at: number;
+      readonly command: ApplyConfig | Define;
+      readonly configuration: RecordedConfiguration | null;
+    }
+  | (Gap & {
+      readonly kind: 'gap';
+      /** That of the snapshot behind them. */
+      readonly state: State | null;
+      /** The last configuration that they applied, if that snapshot still has it. */
+      readonly lost: RecordedConfiguration | null;
+    });
+
+interface Gap {
+  readonly from: number;
+  readonly to: number;
+}
+
+export async function* configuringIn(
+  recording: Recording,
+  read: ConfigurationsRead,
+): AsyncGenerator<Configuring, void, undefined> {
   let number = 0;
   let next = 1;
+  const gapOf = (gap: Gap, state: State | null): Configuring => {
+    const config = state?.config ?? null;
+    const isLost = config !== null && config.index >= gap.from && config.index <= gap.to;
+    const lost = isLost
+      ? { number: ++number, by: '', ...config, command: fileCommandOf(config) }
+      : null;
+    return { kind: 'gap', ...gap, state, lost };
+  };
   for await (const item of recording.read({})) {
     if (item.kind === 'damage') {
       const { file, offset, what } = item.damage;
@@ -41,39 +83,41 @@ export async function* configurationsOf(
     }
     if (item.kind !== 'entry') continue;
     const { data, index, type } = item.entry;
-    const lost =
-      index > next ? await configIn(recording, { from: next, to: index - 1 }, read) : null;
-    if (lost !== null) yield { number: ++number, by: '', ...lost };
+    if (index > next) {
+      const gap = { from: next, to: index - 1 };
+      yield gapOf(gap, await stateBehind(recording, gap, read));
+    }
     next = index + 1;
     if (type !== COMMANDS) continue;
     const { at, commands } = decodeBatch(data);
     for (const command of commands) {
-      if (command.kind !== 'config') continue;
-      yield { number: ++number, index, at, by: byOf(command.actor), command };
+      if (command.kind !== 'config' && command.kind !== 'define') continue;
+      const configuration =
+        command.kind === 'config'
+          ? { number: ++number, index, at, by: byOf(command.actor), command }
+          : null;
+      yield { kind: 'command', index, at, command, configuration };
     }
   }
-  const lost = await configIn(recording, { from: next, to: Infinity }, read);
-  if (lost !== null) yield { number: ++number, by: '', ...lost };
+  const rest = { from: next, to: Infinity };
+  const state = await stateBehind(recording, rest, read);
+  if (state !== null) yield gapOf(rest, state);
 }
 
-/** The last configuration that was applied by entries that are not there, if a snapshot behind them still has it. */
-async function configIn(
+async function stateBehind(
   recording: Recording,
-  { from, to }: { readonly from: number; readonly to: number },
+  { from, to }: Gap,
   { damages }: ConfigurationsRead,
-): Promise<AppliedConfig | null> {
+): Promise<State | null> {
   const { manifests } = recording;
   const behind = manifests.find(({ index }) => index >= to) ?? manifests.at(-1);
   if (behind === undefined || behind.index < from) return null;
   const state = await recordedState(recording, behind, new PageHashes());
-  if (typeof state === 'string') {
-    damages.push(state);
-    return null;
-  }
-  const { config } = state;
-  return config !== null && config.index >= from && config.index <= to ? config : null;
+  if (typeof state !== 'string') return state;
+  damages.push(state);
+  return null;
 }
 
-function byOf(actor: Actor | null | undefined): string {
+export function byOf(actor: Actor | null | undefined): string {
   return actor === null || actor === undefined ? '' : actorText(actor);
 }

@@ -37,7 +37,7 @@ export class Deferrals {
     this.#state = after;
     this.#at = at;
     if (after === null) return;
-    const isReload = transitions.some(({ kind }) => kind === 'config');
+    const isReload = transitions.some(({ kind }) => kind === 'config' || kind === 'definition');
     for (const fact of transitions) {
       const change = pendingChangeOf(fact);
       if (change?.kind === 'alertDeferred') {

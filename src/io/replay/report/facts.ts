@@ -5,7 +5,7 @@
  * give the same; every list has a limit.
  */
 
-import type { ApplyConfig } from '../../../commands/config.ts';
+import type { ApplyConfig, TimeInterval } from '../../../commands/config.ts';
 import { actorText } from '../../../commands/actor.ts';
 import { matcherText } from '../../../commands/matchers.ts';
 import { logTimeOf } from '../../../projections/client-time.ts';
@@ -14,7 +14,7 @@ import { silenceStatus } from '../../../projections/suppressors/silences.ts';
 import type { AppliedConfig, State } from '../../../projections/state.ts';
 import { entries } from '../../../projections/store/table.ts';
 import type { Folded } from '../recording/fold.ts';
-import type { TimelineEvent } from '../timeline/timeline-event.ts';
+import type { EventOf, TimelineEvent } from '../timeline/timeline-event.ts';
 import { ReportedAlerts, type Span } from './alerts.ts';
 import { Deferrals } from './deferred.ts';
 import { Notifications } from './notifications.ts';
@@ -51,6 +51,7 @@ export interface AppliedConfiguration {
 
 /** Further ones are counted only. */
 const CONFIGURATIONS_MAX = 50;
+const DEFINITIONS_MAX = 1_000;
 const SILENCES_MAX = 1_000;
 const LEADERS_MAX = 1_000;
 const LOST_MAX = 1_000;
@@ -65,6 +66,9 @@ export class Facts {
   readonly configurations: AppliedConfiguration[] = [];
   /** Configurations beyond the limit. */
   moreConfigurations = 0;
+  readonly definitions: EventOf<'definition'>[] = [];
+  /** Changes of definitions beyond the limit. */
+  moreDefinitions = 0;
   readonly leaders: ReportedLeader[] = [];
   readonly leaderless: Span[] = [];
   /** Gaps, in which no node listened. */
@@ -83,10 +87,12 @@ export class Facts {
   lacksFirstLeader = false;
   /** The configuration that was in force when the range began, then each that was applied. */
   #command: AppliedConfiguration['command'] | null = null;
+  /** The time intervals, from each change on. */
+  readonly #intervals: { readonly at: number; readonly all: readonly TimeInterval[] }[] = [];
 
   /** Called with each entry of the range, before its events. */
   entry(folded: Folded): void {
-    const { after, batch, index } = folded;
+    const { after, batch, before, index } = folded;
     this.deferrals.entry(folded);
     if (this.firstIndex === 0) {
       this.firstIndex = index;
@@ -95,10 +101,11 @@ export class Facts {
     }
     this.lastIndex = index;
     this.endedAt = batch.at;
-    const applied = batch.commands.find(({ kind }) => kind === 'config');
-    if (applied?.kind !== 'config') return;
+    const applied = batch.commands.find((each) => each.kind === 'config');
     const command = after === null ? applied : after.config?.command;
-    if (command === undefined || command === this.#command) return;
+    if (command === undefined || (after !== null && after.config === before?.config)) return;
+    this.#noteIntervals(batch.at, command.config.timeIntervals);
+    if (applied === undefined) return;
     if (this.configurations.length < CONFIGURATIONS_MAX) {
       const by = actorText(applied.actor ?? null);
       this.configurations.push({ index, at: batch.at, by, command, before: this.#command });
@@ -108,8 +115,18 @@ export class Facts {
     this.#command = command;
   }
 
+  #noteIntervals(at: number, all: readonly TimeInterval[]): void {
+    if (all === this.#intervals.at(-1)?.all) return;
+    if (this.#intervals.length <= CONFIGURATIONS_MAX + DEFINITIONS_MAX)
+      this.#intervals.push({ at, all });
+  }
+
   event(event: TimelineEvent, state: State | null): void {
     switch (event.what) {
+      case 'definition':
+        if (this.definitions.length < DEFINITIONS_MAX) this.definitions.push(event);
+        else this.moreDefinitions++;
+        return;
       case 'breach':
       case 'recovered':
       case 'firing':
@@ -171,6 +188,10 @@ export class Facts {
   begin(before: State, at: number): void {
     if (this.#command === null) this.inForce = before.config;
     this.#command = before.config?.command ?? null;
+    this.#noteIntervals(
+      this.#intervals.length === 0 ? 0 : at,
+      this.#command?.config.timeIntervals ?? [],
+    );
     this.alerts.begin(before, at);
     this.notifications.begin(before);
     for (const [id, silence] of entries(before.silences)) {
@@ -225,15 +246,17 @@ export class Facts {
   /** When the time intervals that mute routes held, by name; `localTimeIn` knows the time zones. */
   intervals(localTimeIn: LocalTimeIn): ReadonlyMap<string, readonly Span[]> {
     const spans = new Map<string, Span[]>();
-    const [first] = this.configurations;
-    const began = first === undefined ? this.#command : first.before;
-    const inForce = [{ at: this.beganAt, command: began }, ...this.configurations];
+    const inForce = this.#intervals;
     const stepMs = Math.max(MINUTE_MS, (this.endedAt - this.beganAt) / STEPS_MAX);
-    for (const [i, { at, command }] of inForce.entries()) {
+    for (const [i, { all, at }] of inForce.entries()) {
       const until = inForce[i + 1]?.at ?? this.endedAt;
-      for (const interval of command?.config.timeIntervals ?? []) {
+      for (const interval of all) {
         const held = spans.get(interval.name) ?? [];
-        for (let now = at; now < until; now = (Math.floor(now / stepMs) + 1) * stepMs) {
+        for (
+          let now = Math.max(at, this.beganAt);
+          now < until;
+          now = (Math.floor(now / stepMs) + 1) * stepMs
+        ) {
           if (!intervalHolds(interval, now, localTimeIn)) continue;
           const to = Math.min(until, (Math.floor(now / stepMs) + 1) * stepMs);
           const last = held.at(-1);

@@ -1,5 +1,6 @@
 /** A report as one JSON document of the schema `tocsin.report/1`, with all rows. */
 
+import { actorText } from '../../../commands/actor.ts';
 import { labelsObject } from '../../../projections/views.ts';
 import { timeText } from '../../lib/time/time-text.ts';
 import type { Report } from './report.ts';
@@ -23,6 +24,12 @@ export function jsonOf(report: Report): string {
         ? null
         : { index: inForce.index, at: inForce.at, origin: inForce.command.origin },
     configurations,
+    ...(facts.definitions.length > 0 && {
+      definitions: facts.definitions.map(({ actor, at, change, changes, index, kind, name }) => {
+        return { index, at, by: actorText(actor), kind, name, change, changes: changes ?? [] };
+      }),
+      moreDefinitions: facts.moreDefinitions,
+    }),
     silences: [...facts.silences.values()],
     alerts: alerts.all.map(({ labels, ...alert }) => ({ ...alert, labels: labelsObject(labels) })),
     notifications: facts.notifications.all,

@@ -158,7 +158,7 @@ class Scale {
 }
 
 function clusterLanes(
-  { configurations, gaps, leaderless, leaders, lost }: Facts,
+  { configurations, definitions, gaps, leaderless, leaders, lost }: Facts,
   scale: Scale,
 ): Lane[] {
   const nodes = [...new Set(leaders.map(({ node }) => node))];
@@ -170,7 +170,7 @@ function clusterLanes(
     ...leaderless.slice(0, STEPS).map((span) => scale.bar(span, 'none', 'nobody led', '')),
     ...gaps.slice(0, STEPS).map((span) => scale.bar(span, 'none', 'nobody listened', '')),
   ];
-  const applied = configurations.map(({ at }) => at);
+  const applied = [...configurations, ...definitions].map(({ at }) => at).sort((a, b) => a - b);
   const lanes: Lane[] = [];
   if (leads.length > 0 || without.length > 0) {
     lanes.push({

@@ -4,7 +4,7 @@ import { causeFrom } from '../../../commands/causes.ts';
 import { evaluationLines } from '../../lib/text/evaluation-text.ts';
 import type { Labels } from '../../../commands/labels.ts';
 import { timeTextIn } from '../../lib/time/time-text.ts';
-import { detailText } from '../timeline/timeline-event.ts';
+import { detailText, whoText } from '../timeline/timeline-event.ts';
 import { AlertNames } from './alert-names.ts';
 import type { Block, Cell, Figure, Section, Sheet } from './blocks.ts';
 import type { Deferral } from './deferred.ts';
@@ -367,8 +367,18 @@ function changeSection({ report, times }: SectionContext): readonly Section[] {
             text: `${counted(facts.moreConfigurations, 'more configuration')}.`,
           } as const,
         ]),
+    ...definitionBlocks(report, times),
   ];
   return blocks.length === 0 ? [] : [{ id: 'changes', title: 'What people changed', blocks }];
+}
+
+function definitionBlocks({ facts }: Report, times: ReportTimes): readonly Block[] {
+  if (facts.definitions.length === 0) return [];
+  const rows = facts.definitions
+    .slice(0, ROWS_MAX)
+    .map((event) => [whoText(event), times.time(event.at), String(event.index), detailText(event)]);
+  const more = facts.definitions.length + facts.moreDefinitions - rows.length;
+  return [table(['Definition', 'When', 'Entry', 'What'], rows, more)];
 }
 
 function inForceBlocks({ facts: { inForce }, zone }: Report): readonly Block[] {

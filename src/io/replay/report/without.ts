@@ -6,6 +6,7 @@
  * same, so the answer does not depend on where a store begins.
  */
 
+import { fileCommandOf } from '../../../projections/definitions/lists.ts';
 import type { LocalTimeIn } from '../../../projections/suppressors/muting.ts';
 import type { Recording } from '../recording/recording.ts';
 import { ChangeRefused, type Wanted } from '../what-if/changes.ts';
@@ -74,7 +75,7 @@ function queriesIn({ beganAt, configurations, silences }: Facts): readonly Query
     const wanted = {
       kind: 'without config',
       index,
-      before: { kind: 'config', ...before },
+      before: fileCommandOf({ command: before }),
     } as const;
     queries.push({ kind: 'config', target: String(index), at, wanted });
   }
