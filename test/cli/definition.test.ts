@@ -1,11 +1,13 @@
 /** `tocsin definition apply`, `rm` and `export`, against the real server. */
 
+import { createHash } from 'node:crypto';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { definitionCommand } from '../../src/io/cli/client/definition.ts';
 import { readConfig } from '../../src/io/config/read.ts';
+import { OPEN } from '../../src/io/http/auth/web-settings.ts';
 import { openDesk, type Desk } from '../http/harness.ts';
 import { Captured } from './recording.ts';
 
@@ -31,12 +33,17 @@ async function run(desk: Desk, ...args: readonly string[]) {
   return { code, out: stdout.lines, err: stderr.lines };
 }
 
-async function apply(desk: Desk, source: string) {
+async function saved(text: string): Promise<string> {
   const folder = await mkdtemp(path.join(tmpdir(), 'tocsin-'));
   onTestFinished(() => rm(folder, { recursive: true }));
-  await writeFile(path.join(folder, 'f.yml'), source);
-  const { err, ...rest } = await run(desk, 'apply', path.join(folder, 'f.yml'));
-  return { ...rest, err: err.map((line) => line.replace(folder + path.sep, '')) };
+  await writeFile(path.join(folder, 'f.yml'), text);
+  return path.join(folder, 'f.yml');
+}
+
+async function apply(desk: Desk, source: string, ...flags: readonly string[]) {
+  const file = await saved(source);
+  const { err, ...rest } = await run(desk, 'apply', file, ...flags);
+  return { ...rest, err: err.map((line) => line.replace(file, 'f.yml')) };
 }
 
 const SECTIONS = `  - name: web
@@ -162,6 +169,17 @@ describe('apply', () => {
       '  receivers/a not confirmed',
       '  receivers/b not sent',
     ]);
+  });
+
+  it('needs only the scope define for a check, and more for a receiver', async () => {
+    const [desk, token] = [await open(), 'token-of-the-pipeline'];
+    const hash = createHash('sha256').update(token).digest('hex');
+    desk.use({ ...OPEN, tokens: new Map([[hash, { name: 'ci', scopes: ['define'] }]]) });
+    const source = 'receivers: [{name: web}]\nchecks: [{name: A, series: a, above: 1}]';
+    const flags = ['--web-client-config', await saved(`bearer_token: ${token}`)];
+    const { code, err, out } = await apply(desk, source, ...flags);
+    expect([code, out]).toEqual([1, ['checks/A created']]);
+    expect(err[0]).toMatch(/^f\.yml:1:13: .*admin/);
   });
 
   it('takes the export of a cluster without definitions', async () => {
