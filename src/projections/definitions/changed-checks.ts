@@ -76,7 +76,9 @@ function withIds(facts: Facts, before: readonly string[], after: readonly string
   const gone = before.filter((key) => !wanted.has(key));
   const added = after.filter((key) => !Object.hasOwn(facts.checkIds, key));
   if (gone.length + added.length === 0) return facts;
-  const checkIds = { ...facts.checkIds };
+  // V8 takes twice as long to spread an object with thousands of keys.
+  const checkIds: Record<string, number> = {};
+  for (const key in facts.checkIds) checkIds[key] = facts.checkIds[key] as number;
   let { nextCheckId } = facts;
   for (const key of gone) delete checkIds[key];
   for (const key of added) checkIds[key] = nextCheckId++;

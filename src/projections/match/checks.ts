@@ -23,17 +23,26 @@ export interface CompiledCheck {
   readonly glob: Glob;
 }
 
-export interface Checks {
+export class Checks {
   readonly all: readonly CompiledCheck[];
-  readonly byId: ReadonlyMap<number, CompiledCheck>;
   /** Finds them by series; its positions are those of `all`. */
   readonly index: GlobList;
-  /**
-   * The checks for each answer of the index, so that series with the same answer share one list.
-   */
-  readonly lists: WeakMap<readonly number[], Watching>;
+  /** The checks for each answer of the index, so that series with the same answer share one list. */
+  readonly lists = new WeakMap<readonly number[], Watching>();
   /** The most that the breaches of one series can take, among the names that were looked up so far. */
   largestBytes: number;
+  #byId: ReadonlyMap<number, CompiledCheck> | null = null;
+
+  constructor(all: readonly CompiledCheck[], index: GlobList, largestBytes: number) {
+    this.all = all;
+    this.index = index;
+    this.largestBytes = largestBytes;
+  }
+
+  /** Made on first use, which a list between two changes seldom has. */
+  get byId(): ReadonlyMap<number, CompiledCheck> {
+    return (this.#byId ??= byIdOf(this.all));
+  }
 }
 
 /** The checks of a series. */
@@ -148,13 +157,7 @@ function compiledCheck(check: Check, { checkIds }: Facts, glob = globOf(check)):
 
 function* checksWith(all: readonly CompiledCheck[], similar: Checks | null): Steps<Checks> {
   const globs = all.map(({ glob }) => glob);
-  return {
-    all,
-    byId: byIdOf(all),
-    index: yield* GlobList.of(globs, similar?.index),
-    lists: new WeakMap(),
-    largestBytes: similar?.largestBytes ?? 0,
-  };
+  return new Checks(all, yield* GlobList.of(globs, similar?.index), similar?.largestBytes ?? 0);
 }
 
 export function byIdOf<Item extends { readonly id: number }>(

@@ -5,6 +5,7 @@
  * the patterns that it lacks, so an earlier list stays valid. It refers to no list and no state.
  */
 
+import { positionsIn } from '../store/list-changes.ts';
 import type { Steps } from '../store/steps.ts';
 import { GlobIndex } from './glob-index.ts';
 import type { Glob } from './glob.ts';
@@ -22,13 +23,17 @@ const UNUSED_MAX = 256;
 
 export class GlobList {
   readonly #patterns: Patterns;
+  readonly #globs: readonly Glob[];
+  readonly #slots: Int32Array;
   /** By slot the first position with that pattern, and by position the next one; -1 for none. */
   readonly #first: Int32Array;
   readonly #next: Int32Array;
   readonly #answers = new WeakMap<readonly number[], readonly number[]>();
 
-  private constructor(patterns: Patterns, slots: Int32Array) {
+  private constructor(patterns: Patterns, globs: readonly Glob[], slots: Int32Array) {
     this.#patterns = patterns;
+    this.#globs = globs;
+    this.#slots = slots;
     this.#first = new Int32Array(patterns.slots.size).fill(-1);
     this.#next = new Int32Array(slots.length);
     for (let position = slots.length - 1; position >= 0; position--) {
@@ -41,15 +46,23 @@ export class GlobList {
   /** With `similar`, only the patterns that it lacks are indexed. */
   static *of(globs: readonly Glob[], similar: GlobList | null = null): Steps<GlobList> {
     // An empty list may be a constant, which must not collect the patterns of all histories.
-    const shared = similar === null || similar.#next.length === 0 ? null : similar.#patterns;
-    const patterns =
-      shared !== null && shared.slots.size <= 2 * globs.length + UNUSED_MAX
-        ? shared
-        : { index: new GlobIndex(), slots: new Map<string, number>() };
-    const slots = new Int32Array(globs.length);
+    const isShared =
+      similar !== null &&
+      similar.#globs.length > 0 &&
+      similar.#patterns.slots.size <= 2 * globs.length + UNUSED_MAX;
+    const patterns = isShared
+      ? similar.#patterns
+      : { index: new GlobIndex(), slots: new Map<string, number>() };
+    const known = isShared ? similar.#slotsOf(globs) : undefined;
+    const slots = known ?? new Int32Array(globs.length).fill(-1);
     let next = 0;
     while ((next = placeFrom(next, globs, patterns, slots)) < globs.length) yield;
-    return new GlobList(patterns, slots);
+    return new GlobList(patterns, globs, slots);
+  }
+
+  /** The slots of those globs that are objects of this list, else -1. Their texts take longer to look up. */
+  #slotsOf(globs: readonly Glob[]): Int32Array | undefined {
+    return positionsIn(this.#globs, globs)?.map((position) => this.#slots[position] ?? -1);
   }
 
   /** The same object for all lists that share an index: a key for what is carried from one to the next. */
@@ -83,6 +96,7 @@ function placeFrom(
 ): number {
   let added = 0;
   for (let position = first; position < globs.length; position++) {
+    if (slots[position] !== -1) continue;
     const glob = globs[position] as Glob;
     let slot = patterns.slots.get(glob.text);
     if (slot === undefined) {

@@ -1,6 +1,6 @@
 /**
- * The series that some patterns match, without an index of names. The summary of a page rejects most pages, and a
- * comparison of text nearly all names of the others.
+ * The series that some patterns match, without an index of names. Summaries reject most pages and names, and a
+ * comparison of text nearly all others.
  *
  * Promise: the caches change no result, and keep no page alive.
  */
@@ -11,7 +11,7 @@ import { idAt, pagesIn, type Page, type Pages } from '../store/pages.ts';
 import type { Steps } from '../store/steps.ts';
 import { rowsVisited, visitNodes, visitRow } from '../store/visited.ts';
 import type { Transaction } from '../transaction.ts';
-import { bitsOf, mayHave, summarize } from './name-summaries.ts';
+import { mayHave, neededBitsOf, summarize, summaryOf, type NeededBits } from './name-summaries.ts';
 
 /** With more patterns, it is faster to put each name through their index. */
 export const SEARCHED_MAX = 16;
@@ -65,10 +65,10 @@ export function* forCandidates(
   let pauseAt = rowsVisited() + ROWS_PER_STEP;
   for (const [position, page] of pagesIn(series)) {
     let rows: ArrayLike<number> | null = searches === null ? null : NO_ROWS;
+    const summary =
+      summaryOf(page) ?? (searches !== null && summariesLeft-- > 0 ? summarize(page) : null);
     for (const search of searches ?? []) {
-      const isPossible = mayHave(page, search.bits);
-      if (isPossible === false) continue;
-      if (isPossible === null && summariesLeft-- > 0) summarize(page);
+      if (summary !== null && !mayHave(summary, search.bits)) continue;
       rows = united(rows ?? NO_ROWS, search.found.get(page) ?? (yield* searched(page, search)));
     }
     for (let i = 0; i < (rows ?? page.rows).length; i++) {
@@ -93,7 +93,7 @@ function united(a: ArrayLike<number>, b: ArrayLike<number>): ArrayLike<number> {
 
 interface Search {
   readonly glob: Glob;
-  readonly bits: readonly number[];
+  readonly bits: NeededBits;
   readonly texts: readonly string[];
   /** What one match may cost, in nodes of an index. */
   readonly cost: number;
@@ -109,7 +109,7 @@ function searchOf(glob: Glob): Search {
   const parts = [...glob.parts, ...glob.tags.map(({ value }) => value)];
   const search = lastSearches.get(glob.text) ?? {
     glob,
-    bits: bitsOf(glob),
+    bits: neededBitsOf(glob),
     texts: literalTextsOf(glob),
     cost: parts.reduce((sum, { alternatives }) => sum + alternatives.length, 0),
     found: new WeakMap(),
@@ -124,7 +124,7 @@ function searchOf(glob: Glob): Search {
 function* searched(page: Page<string>, search: Search): Steps<Uint16Array> {
   const found: number[] = [];
   for (let next = 0; next < page.rows.length; yield) {
-    next = searchFrom(next, page.rows, search, found);
+    next = searchFrom(next, page, search, found);
   }
   const rows = found.length === 0 ? NO_ROWS : Uint16Array.from(found);
   search.found.set(page, rows);
@@ -134,13 +134,15 @@ function* searched(page: Page<string>, search: Search): Steps<Uint16Array> {
 /** Searches until a pause is due, and returns the next row. V8 compiles the loop less well in a generator. */
 function searchFrom(
   first: number,
-  names: readonly string[],
-  { cost, glob, texts }: Search,
+  page: Page<string>,
+  { bits: { ofName }, cost, glob, texts }: Search,
   found: number[],
 ): number {
   const pauseAt = rowsVisited() + ROWS_PER_STEP;
+  const [names, ofNames] = [page.rows, summaryOf(page)?.ofNames];
   let row = first;
   for (let isOver = false; row < names.length && !isOver; row++) {
+    if (ofNames !== undefined && ((ofNames[row] as number) & ofName) !== ofName) continue;
     const name = names[row] as string;
     if (!hasAll(name, texts)) continue;
     if (globMatches(glob, name)) found.push(row);
