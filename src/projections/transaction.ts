@@ -14,7 +14,7 @@ import type { NameIndex } from './store/name-index.ts';
 import { changedPagesInSteps, rowAt, rowsOf, type Pages } from './store/pages.ts';
 import type { AppliedConfig, Facts } from './state.ts';
 import type { Steps } from './store/steps.ts';
-import { changedTableInSteps, entries, get, type Table } from './store/table.ts';
+import { changedTableInSteps, entries, get, pagesOf, type Table } from './store/table.ts';
 import { namesOf, type NameOf, type State } from './tables.ts';
 import { changedTimersInSteps, type TimerChange, type Timers } from './store/timers.ts';
 import type { Transition } from './transitions.ts';
@@ -177,6 +177,23 @@ export class Transaction {
   ): Generator<readonly [key: string, row: KeyedRow<Name>] | undefined> {
     // oxlint-disable-next-line walks/in-steps -- who walks pauses
     return this.#writtenTo(table).over(entries(this.base[table] as Table<KeyedRow<Name>>));
+  }
+
+  /** The rows that `selects` takes as of now, in no fixed order. Where they are few it is much faster than a walk. */
+  *selected<Name extends KeyedName>(
+    table: Name,
+    selects: (row: KeyedRow<Name>) => boolean,
+  ): Steps<ReadonlyMap<string, KeyedRow<Name>>> {
+    const found = new Map<string, KeyedRow<Name>>();
+    for (const { keys, rows } of pagesOf(this.base[table] as Table<KeyedRow<Name>>)) {
+      yield rows.forEach((row, i) => selects(row) && found.set(keys[i] as string, row));
+    }
+    for (const [key, row] of this.#writtenTo(table)) {
+      yield;
+      if (row !== null && selects(row)) found.set(key, row);
+      else found.delete(key);
+    }
+    return found;
   }
 
   rowAt<Name extends NumberedName>(pages: Name, id: number): NumberedRow<Name> | undefined {

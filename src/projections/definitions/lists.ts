@@ -105,6 +105,14 @@ function changedList(
   before: readonly Named[],
   wanted: Map<string, Named | undefined>,
 ): readonly Named[] {
+  const [first] = wanted;
+  if (wanted.size === 1 && first !== undefined) {
+    const [name, item] = first;
+    const position = before.findIndex((each) => each.name === name);
+    if (before[position] === item) return before;
+    const items = item === undefined ? [] : [item];
+    return before.toSpliced(position < 0 ? before.length : position, 1, ...items);
+  }
   const after: Named[] = [];
   let isSame = true;
   for (const item of before) {

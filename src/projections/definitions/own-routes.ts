@@ -130,18 +130,22 @@ export function* withoutUnusedRoutes(
   tx: Transaction,
   all: readonly OwnRoutes[],
 ): Steps<readonly OwnRoutes[]> {
+  const unsettled = all.filter((own) => !isSettled(own));
+  if (unsettled.length === 0) return all;
+  const asked = new Set(unsettled.flatMap(({ removed }) => positionsOf(removed)));
   const used = new Set<number>();
-  if (all.some(({ removed }) => removed.length > 0)) {
-    for (const row of tx.walk('groups')) {
-      yield;
-      if (row !== undefined && row[1].route >= FIRST_DEFINED_ROUTE) used.add(row[1].route);
-    }
+  if (asked.size > 0) {
+    const groups = yield* tx.selected('groups', ({ route }) => asked.has(route));
+    for (const { route } of groups.values()) used.add(route);
   }
-  return all.flatMap((own) =>
-    own.routes !== null && own.removed.length === 0
-      ? own
-      : (withoutUnused(own, (position) => used.has(position)) ?? []),
-  );
+  const hasGroup = (position: number): boolean => used.has(position);
+  return all
+    .map((own) => (isSettled(own) ? own : withoutUnused(own, hasGroup)))
+    .filter((own) => own !== null);
+}
+
+function isSettled({ removed, routes }: OwnRoutes): boolean {
+  return routes !== null && removed.length === 0;
 }
 
 /** Null if nothing is left of a deleted definition. */

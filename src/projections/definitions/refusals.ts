@@ -97,8 +97,7 @@ export function* refusalOfDefine(
   }
   const cycle = fallbackCycle(after, changes);
   if (cycle !== null) return { code: 'unknown', message: cycle };
-  const hasHeartbeats = changes.some(({ kind }) => kind === 'checks' || kind === 'heartbeats');
-  const clash = hasHeartbeats ? clashIn(after) : null;
+  const clash = clashIn(mayClash(after, changes));
   if (clash !== null) return { code: 'taken', message: clash };
   return tooMany(fileConfigOf(config), after, changes) ?? (yield* inUse(view, changes));
 }
@@ -223,24 +222,47 @@ export function withRemaining(file: Config, applied: MergedConfig): Config {
 }
 
 /** Whether a configuration has what an item of `uses` names. */
+interface Named {
+  readonly name: string;
+  readonly isPerson?: boolean;
+}
+
+const referableByList = new WeakMap<readonly Named[], ReadonlySet<string>>();
+
 export function referable({
   escalations = [],
   receivers,
   timeIntervals,
 }: Config): (use: string) => boolean {
-  let known: ReadonlySet<string> | null = null;
+  const lists: Readonly<Record<string, readonly Named[]>> = {
+    receivers,
+    time_intervals: timeIntervals,
+    escalations,
+  };
   return (use: string): boolean => {
-    known ??= new Set([
-      ...receivers.flatMap(({ isPerson, name }) => (isPerson === true ? [] : `receivers/${name}`)),
-      ...timeIntervals.map(({ name }) => `time_intervals/${name}`),
-      ...escalations.map(({ name }) => `escalations/${name}`),
-    ]);
-    return known.has(use);
+    const slash = use.indexOf('/');
+    const list = lists[use.slice(0, slash)] ?? [];
+    const names =
+      referableByList.get(list) ??
+      new Set(list.filter(({ isPerson }) => isPerson !== true).map(({ name }) => name));
+    referableByList.set(list, names);
+    return names.has(use.slice(slash + 1));
   };
 }
 
+type Clashing = Pick<Config, 'expressionChecks' | 'heartbeats'>;
+
+/** The configuration had no clash before, so changed checks can only clash with heartbeats of their names. */
+function mayClash(config: Clashing, changes: readonly DefinitionChange[]): Clashing {
+  if (changes.some(({ kind }) => kind === 'heartbeats')) return config;
+  const expressionChecks = changes.flatMap((each) => each.definition?.model.expressionChecks ?? []);
+  const names = new Set(expressionChecks.map(({ name }) => name));
+  const all = names.size === 0 ? [] : (config.heartbeats ?? []);
+  return { expressionChecks, heartbeats: all.filter(({ name }) => names.has(name)) };
+}
+
 /** What the reader refuses within one file. */
-function clashIn({ expressionChecks = [], heartbeats }: Config): string | null {
+function clashIn({ expressionChecks = [], heartbeats }: Clashing): string | null {
   if (heartbeats === undefined) return null;
   const [names, byKey] = [new Set<string>(), new Map<string, string>()];
   for (const { keyHash, name } of heartbeats) {

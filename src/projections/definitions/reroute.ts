@@ -20,11 +20,8 @@ import { FIRST_DEFINED_ROUTE } from './own-routes.ts';
 
 /** `names` are those of checks and heartbeats. */
 export function* reroute(tx: Transaction, names: ReadonlySet<string>): Steps<void> {
-  const [alerts, groups] = [new Set<string>(), new Set<string>()];
-  for (const row of tx.walk('alerts')) {
-    yield;
-    if (row !== undefined && names.has(labelValue(row[1].labels, 'alertname'))) alerts.add(row[0]);
-  }
+  const own = yield* tx.selected('alerts', ({ labels }) => names.has(labelValue(labels, 'alertname')));
+  const [alerts, groups] = [new Set(own.keys()), new Set<string>()];
   yield* moveAlerts(tx, alerts);
   for (const fingerprint of alerts) {
     yield;

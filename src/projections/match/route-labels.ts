@@ -17,7 +17,7 @@ export function routeLabelsOf(
   if (command === undefined) return [];
   const routing = routingOf(command.config);
   const { routeLabels = [] } = command;
-  if (routeLabels.length + routing.defined.byIndex.size === 0) return [];
+  if (routeLabels.length + routing.defined.list.length === 0) return [];
   const isOwn = (node: RouteNode | undefined): boolean =>
     node?.route.receiver === receiver && groupText.startsWith(`${node.key}:`);
   // The key of a group begins with the index of its route.

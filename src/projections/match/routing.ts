@@ -21,6 +21,7 @@ import { CandidateIndex } from './candidate-index.ts';
 import { NeedCounts, needsOf, type Needs } from './demands.ts';
 import { matchesAll } from './matching.ts';
 import type { Alert, AppliedConfig, Group } from '../state.ts';
+import { listChanges } from '../store/list-changes.ts';
 import { finished, type Steps } from '../store/steps.ts';
 import type { DefinedRoute, MergedConfig, OwnRoutes } from '../tables/config.ts';
 
@@ -43,12 +44,18 @@ interface Tree {
   readonly indexes: ReadonlyMap<RouteNode, ChildIndex>;
 }
 
-/** The routes of the API's definitions, which are children of the root that it does not list. */
-interface DefinedNodes {
+interface NodeMaps {
   /** By the key of each check and heartbeat. */
-  readonly byOwner: ReadonlyMap<string, readonly RouteNode[]>;
+  readonly byOwner: Map<string, readonly RouteNode[] | null>;
   /** With the removed ones that may still have groups. */
-  readonly byIndex: ReadonlyMap<number, RouteNode>;
+  readonly byIndex: Map<number, RouteNode | null>;
+}
+
+/** The routes of the API's definitions, which are children of the root that it does not list. */
+interface DefinedNodes extends NodeMaps {
+  readonly list: readonly OwnRoutes[];
+  /** If there is one, the maps have only what differs from it, and null for what is gone. */
+  readonly base: DefinedNodes | null;
 }
 
 export interface Routing extends Tree {
@@ -67,11 +74,16 @@ const ROUTES_PER_STEP = 4_096;
 /** Routes that are prepared between two pauses: some milliseconds. */
 const PREPARED_PER_STEP = 128;
 
+/** Definitions that may differ from the base of their maps. */
+const DIFFERING_MAX = 64;
+
 const routings = new WeakMap<Config, Routing>();
 // A definition changes one part of a configuration, and the others stay the same objects.
 const trees = new WeakMap<Route, Tree>();
 const receiversByList = new WeakMap<Config['receivers'], Routing['receivers']>();
 const definedByList = new WeakMap<readonly OwnRoutes[], DefinedNodes>();
+/** The last maps without a base, by the root of their file. */
+const lastBases = new WeakMap<RouteNode, DefinedNodes>();
 const nodesOfOwners = new WeakMap<OwnRoutes, OwnNodes>();
 
 const NO_OWN_ROUTES: readonly OwnRoutes[] = [];
@@ -99,12 +111,14 @@ export function routeOfGroup(
 }
 
 export function routeAt({ defined, nodes }: Routing, index: number): RouteNode | undefined {
-  return index < nodes.length ? nodes[index] : defined.byIndex.get(index);
+  if (index < nodes.length) return nodes[index];
+  return (defined.byIndex.has(index) ? defined : defined.base)?.byIndex.get(index) ?? undefined;
 }
 
 /** The routes of the file, then those of definitions. */
 export function allRoutes({ defined, nodes }: Routing): readonly RouteNode[] {
-  return [...nodes, ...defined.byIndex.values()];
+  const own = defined.list.flatMap((each) => nodesOfOwners.get(each)?.all ?? []);
+  return [...nodes, ...new Map(own.map((node) => [node.index, node])).values()];
 }
 
 /** The routing of a configuration, made once for each configuration object. */
@@ -148,15 +162,25 @@ interface OwnNodes {
 }
 
 function* definedNodesOf(list: readonly OwnRoutes[], root: RouteNode): Steps<DefinedNodes> {
-  const byOwner = new Map<string, readonly RouteNode[]>();
-  const byIndex = new Map<number, RouteNode>();
-  for (const own of list) {
-    const { all, children, key } = nodesOfOwners.get(own) ?? (yield* ownNodesOf(own, root));
-    if (own.routes !== null) byOwner.set(key, children);
-    for (const node of all) byIndex.set(node.index, node);
+  // The empty list is a constant, which must not keep the routes of one file.
+  const last = list.length === 0 ? undefined : lastBases.get(root);
+  const changes = listChanges(last?.list ?? [], list);
+  const isNear = changes.added.length + changes.removed.length <= DIFFERING_MAX;
+  const base = isNear ? (last ?? null) : null;
+  const defined: DefinedNodes = { list, base, byOwner: new Map(), byIndex: new Map() };
+  for (const own of base === null ? [] : changes.removed) {
+    const { all, key } = nodesOfOwners.get(own) as OwnNodes;
+    defined.byOwner.set(key, null);
+    for (const node of all) defined.byIndex.set(node.index, null);
   }
-  definedByList.set(list, { byOwner, byIndex });
-  return { byOwner, byIndex };
+  for (const own of base === null ? list : changes.added) {
+    const { all, children, key } = nodesOfOwners.get(own) ?? (yield* ownNodesOf(own, root));
+    if (own.routes !== null) defined.byOwner.set(key, children);
+    for (const node of all) defined.byIndex.set(node.index, node);
+  }
+  definedByList.set(list, defined);
+  if (base === null && list.length > 0) lastBases.set(root, defined);
+  return defined;
 }
 
 function* ownNodesOf(own: OwnRoutes, root: RouteNode): Steps<OwnNodes> {
@@ -232,16 +256,16 @@ export function routesOf(
 
 /** Undefined unless the API owns what raises the alert. */
 function ownNodesFor(
-  { defined: { byOwner } }: Routing,
+  { defined }: Routing,
   labels: Labels,
   origin: NonNullable<Alert['origin']> | undefined,
 ): readonly RouteNode[] | undefined {
-  if (byOwner.size === 0) return undefined;
-  if (origin !== undefined) return byOwner.get(ownerOf(origin));
+  if (defined.list.length === 0) return undefined;
+  const nodesOf = (key: string): readonly RouteNode[] | undefined =>
+    (defined.byOwner.has(key) ? defined : defined.base)?.byOwner.get(key) ?? undefined;
+  if (origin !== undefined) return nodesOf(ownerOf(origin));
   const name = labelValue(labels, 'alertname');
-  return (
-    byOwner.get(definitionKey('checks', name)) ?? byOwner.get(definitionKey('heartbeats', name))
-  );
+  return nodesOf(definitionKey('checks', name)) ?? nodesOf(definitionKey('heartbeats', name));
 }
 
 /** The key of the check or heartbeat that raises an alert; empty for a rule. */

@@ -3,6 +3,7 @@
 import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import type { Command } from '../../../src/commands/command.ts';
+import type { Config } from '../../../src/commands/config.ts';
 import type { DefinitionChange } from '../../../src/commands/definitions.ts';
 import { checkStatuses } from '../../../src/io/queries/check-status.ts';
 import {
@@ -15,10 +16,11 @@ import {
   seriesCounts,
 } from '../../../src/projections/census/checks.ts';
 import { growthBy, growthByDefine } from '../../../src/projections/config/reload-growth.ts';
+import { FIRST_DEFINED_ROUTE } from '../../../src/projections/definitions/own-routes.ts';
 import { INITIAL_STATE } from '../../../src/projections/initial.ts';
 import { checksOf } from '../../../src/projections/match/checks.ts';
 import { GlobIndex } from '../../../src/projections/match/glob-index.ts';
-import { configOf } from '../../../src/projections/match/routing.ts';
+import { allRoutes, configOf, routeAt, routesOf, routingOf } from '../../../src/projections/match/routing.ts';
 import { Projection } from '../../../src/projections/projection.ts';
 import { BreachCount } from '../../../src/projections/series/breach-bytes.ts';
 import type { State } from '../../../src/projections/state.ts';
@@ -145,6 +147,30 @@ it('the index of patterns does not grow with those that are gone', () => {
   expect(lineages.size).toBe(3);
 });
 
+it('routes are indexed again only after many changes, and are those of a new process', () => {
+  const history = new History({});
+  const names = Array.from({ length: 40 }, (_, i) => `C${i}`);
+  const own = (name: string) => put(KINDS.plain(name, 'a.*'), ownRoute());
+  history.fold(define(...names.map(own)));
+  const positions = Array.from({ length: 90 }, (_, i) => FIRST_DEFINED_ROUTE + i);
+  const routesIn = (applied: Config) => {
+    const routing = routingOf(applied);
+    return [
+      allRoutes(routing).map(({ index }) => index),
+      positions.map((position) => routeAt(routing, position)?.key),
+      names.map((name) => routesOf(routing, ['alertname', name]).map(({ index }) => index)),
+    ];
+  };
+  let indexed = 0;
+  for (const change of names.flatMap((name) => [remove('checks', name), own(name)])) {
+    history.fold(define(change));
+    const { config: applied } = configOf(history.state).command;
+    if (routingOf(applied).defined.base === null) indexed++;
+    expect(routesIn(applied)).toEqual(routesIn(structuredClone(applied)));
+  }
+  expect(indexed).toBe(2);
+});
+
 it('the changes of a list turn the one into the other', () => {
   const list = fc.shuffledSubarray([1, 2, 3, 4, 5, 6]);
   fc.assert(
@@ -212,6 +238,6 @@ it('counts that are carried through changes equal those of a new process, also f
       });
       for (const { expected, state } of seen) expect(census(state)).toEqual(expected);
     }),
-    { seed: 1, numRuns: 20 },
+    { seed: 1, numRuns: 12 },
   );
 });

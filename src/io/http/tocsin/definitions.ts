@@ -12,7 +12,7 @@ import {
   singular,
   type DefinitionKind,
 } from '../../../commands/definitions.ts';
-import { checksByName, type AnyCheck } from '../../../projections/census/checks.ts';
+import { checksByName, checksNamed, type AnyCheck } from '../../../projections/census/checks.ts';
 import { definedIn } from '../../../projections/definitions/lists.ts';
 import { checkKey } from '../../../projections/match/checks.ts';
 import type { State } from '../../../projections/state.ts';
@@ -38,10 +38,10 @@ interface Item extends WrittenDefinition {
 type StatusOf = (item: Item) => Steps<object>;
 
 const STATUS_OF: Readonly<
-  Record<DefinitionKind, (state: State, modules: HttpModules) => Steps<StatusOf>>
+  Record<DefinitionKind, (state: State, modules: HttpModules, searchedMax?: number) => Steps<StatusOf>>
 > = {
-  *checks(state) {
-    const statusOf = yield* checkStatuses(state);
+  *checks(state, _, searchedMax) {
+    const statusOf = yield* checkStatuses(state, searchedMax);
     const checkOf = checkFinder(state);
     return function* (item) {
       const check = checkOf(item);
@@ -82,7 +82,7 @@ export function definitionRoutes(
       const name = c.req.param('name');
       const [item] = await itemsNamed(state, kind, name, modules, definitionsOf);
       if (item === undefined) return problem(c, 404, notFoundText(kind, name));
-      const text = await c.get('work').steps(oneItemText(state, kind, item, modules));
+      const text = await c.get('work').steps(oneItemText(state, kind, item, modules, Infinity));
       c.header('ETag', entityTag(item.version));
       return jsonText(c, [text]);
     });
@@ -148,13 +148,17 @@ function* listText(items: Iterable<Item>, statuses: Steps<StatusOf>): Generator<
   yield ']';
 }
 
+/** Among more series, the search for names that a pattern may mean would delay the answer to a PUT. */
+const SEARCHED_AT_ONCE_MAX = 10_000;
+
 export function* oneItemText(
   state: State,
   kind: DefinitionKind,
   item: Item,
   modules: HttpModules,
+  searchedMax = SEARCHED_AT_ONCE_MAX,
 ): Steps<string> {
-  const statusOf = yield* STATUS_OF[kind](state, modules);
+  const statusOf = yield* STATUS_OF[kind](state, modules, searchedMax);
   return itemText(item, yield* statusOf(item));
 }
 
@@ -168,10 +172,11 @@ function itemText({ json, name, owner, version }: Item, status: object): string 
  * configuration keeps plain checks and expression checks in two lists.
  */
 export function checkFinder(state: State): (item: Item) => AnyCheck | undefined {
-  const all = checksByName(state);
+  let isFirst = true;
   const cursors = new Map<string, { plain: number; other: number }>();
   return ({ name, owner, plainKey }) => {
-    const checks = all.get(name) ?? [];
+    const checks = isFirst ? checksNamed(state, name) : (checksByName(state).get(name) ?? []);
+    isFirst = false;
     if (owner === 'api') return checks[0];
     const next = cursors.get(name) ?? {
       plain: 0,
