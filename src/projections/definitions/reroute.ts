@@ -20,7 +20,9 @@ import { FIRST_DEFINED_ROUTE } from './own-routes.ts';
 
 /** `names` are those of checks and heartbeats. */
 export function* reroute(tx: Transaction, names: ReadonlySet<string>): Steps<void> {
-  const own = yield* tx.selected('alerts', ({ labels }) => names.has(labelValue(labels, 'alertname')));
+  const own = yield* tx.selected('alerts', ({ labels }) =>
+    names.has(labelValue(labels, 'alertname')),
+  );
   const [alerts, groups] = [new Set(own.keys()), new Set<string>()];
   yield* moveAlerts(tx, alerts);
   for (const fingerprint of alerts) {

@@ -20,7 +20,13 @@ import { FIRST_DEFINED_ROUTE } from '../../../src/projections/definitions/own-ro
 import { INITIAL_STATE } from '../../../src/projections/initial.ts';
 import { checksOf } from '../../../src/projections/match/checks.ts';
 import { GlobIndex } from '../../../src/projections/match/glob-index.ts';
-import { allRoutes, configOf, routeAt, routesOf, routingOf } from '../../../src/projections/match/routing.ts';
+import {
+  allRoutes,
+  configOf,
+  routeAt,
+  routesOf,
+  routingOf,
+} from '../../../src/projections/match/routing.ts';
 import { Projection } from '../../../src/projections/projection.ts';
 import { BreachCount } from '../../../src/projections/series/breach-bytes.ts';
 import type { State } from '../../../src/projections/state.ts';

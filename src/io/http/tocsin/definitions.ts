@@ -38,7 +38,10 @@ interface Item extends WrittenDefinition {
 type StatusOf = (item: Item) => Steps<object>;
 
 const STATUS_OF: Readonly<
-  Record<DefinitionKind, (state: State, modules: HttpModules, searchedMax?: number) => Steps<StatusOf>>
+  Record<
+    DefinitionKind,
+    (state: State, modules: HttpModules, searchedMax?: number) => Steps<StatusOf>
+  >
 > = {
   *checks(state, _, searchedMax) {
     const statusOf = yield* checkStatuses(state, searchedMax);

@@ -1,0 +1,218 @@
+/**
+ * `npm run bench -- definitions [--series=1000000] [--checks=10000] [--only=file|api]`: what one PUT or DELETE of a check
+ * costs on one node, among the checks and series of others and under a stream of readings.
+ *
+ * The other checks are first in the file, and then owned by the API, each with a route. Each case is compared with a node
+ * that has a thousandth of them and of their series. It fails for an answer over 200 ms or a stall over 100 ms.
+ */
+
+import { once } from 'node:events';
+import { mkdir, writeFile } from 'node:fs/promises';
+import { connect } from 'node:net';
+import path from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { parseArgs } from 'node:util';
+import { startNode, type Member } from './cluster/members.ts';
+import { inScratch, kill, mainThreadMs, pause, percentile, until } from './cluster/process.ts';
+import { stallsSince } from './storm/stalls.ts';
+
+const { values: flags } = parseArgs({
+  options: {
+    series: { type: 'string', default: '1000000' },
+    checks: { type: 'string', default: '10000' },
+    only: { type: 'string' },
+  },
+});
+const ANSWER_MS_MAX = 200;
+const STALL_MS_MAX = 100;
+/** Spread evenly among the others. */
+const OWN_SERIES = 100;
+const LINES_PER_WRITE = 1_000;
+const READINGS_PER_SECOND = 50_000;
+/** For work that a change leaves behind. */
+const AFTER_MS = 2_000;
+
+const ROUTES = { routes: [{ receiver: 'nobody', group_wait: '1s' }] };
+/** The last two have no whole part by which pages could be skipped, and no series. */
+const PATTERNS = ['shop.web.*', '*.web.*', 'shop.web.m0', 'sho?.{web,db}.*', 'shop.wbe.*'];
+const KINDS: Readonly<Record<string, (series: string) => object>> = {
+  plain: (series) => ({ series, above: 90 }),
+  missing: (series) => ({ series, missing: '10m' }),
+  windowed: (series) => ({ series, value: 'avg(series, 1m)', above: 90 }),
+  named: (series) => ({ series: { a: series }, value: 'sum(a)', above: 1e9 }),
+};
+
+interface Size {
+  readonly series: number;
+  readonly checks: number;
+}
+
+/** Milliseconds until the answer, and those for which the main thread ran meanwhile. */
+interface Cost {
+  readonly ms: number;
+  readonly coreMs: number;
+}
+
+interface Result {
+  readonly costs: ReadonlyMap<string, readonly Cost[]>;
+  readonly stall: ReturnType<typeof stallsSince>;
+}
+
+function otherCheck(i: number): object {
+  return { name: `Other${i}`, series: `app.svc${i}.*.cpu`, above: 90 };
+}
+
+function linesOf({ checks, series }: Size): readonly Buffer[] {
+  const nameAt = (i: number): string => {
+    const own = i / (series / OWN_SERIES);
+    if (Number.isInteger(own)) return `shop.web.m${own}`;
+    return `app.svc${i % checks}.host${Math.floor(i / checks)}.cpu`;
+  };
+  return Array.from({ length: series / LINES_PER_WRITE }, (_, write) => {
+    const line = (__: unknown, i: number) => `${nameAt(write * LINES_PER_WRITE + i)} 1 -1\n`;
+    return Buffer.from(Array.from({ length: LINES_PER_WRITE }, line).join(''));
+  });
+}
+
+/** Sends until the node has all series, then goes on at a steady rate. The result stops it. */
+async function stream(node: Member, size: Size): Promise<() => void> {
+  const writes = linesOf(size);
+  const socket = connect(Number(node.addresses.carbon.split(':')[1]), '127.0.0.1');
+  let next = 0;
+  const send = (): boolean => socket.write(writes[next++ % writes.length] as Buffer);
+  while ((await node.metric('tocsin_series')) < size.series) {
+    for (let i = 0; i < 50; i++) if (!send()) await once(socket, 'drain');
+    await until(
+      async () =>
+        (await node.metric('tocsin_series')) >= next * LINES_PER_WRITE || next > writes.length,
+    );
+  }
+  const timer = setInterval(send, (1_000 * LINES_PER_WRITE) / READINGS_PER_SECOND);
+  return () => {
+    clearInterval(timer);
+    socket.destroy();
+  };
+}
+
+/** Null deletes the check. */
+async function change(node: Member, name: string, check: object | null): Promise<Cost> {
+  const [began, coreBefore] = [performance.now(), mainThreadMs(node.child)];
+  const headers = { 'content-type': 'application/json' };
+  const answer = await fetch(
+    `${node.url}/tocsin/v1/checks/${name}`,
+    check === null ? { method: 'DELETE' } : { method: 'PUT', headers, body: JSON.stringify(check) },
+  );
+  const text = await answer.text();
+  if (!answer.ok) throw new Error(`${name}: ${answer.status} ${text}`);
+  return { ms: performance.now() - began, coreMs: mainThreadMs(node.child) - coreBefore };
+}
+
+/** Creates, changes and deletes each kind with each pattern, without and with a route. */
+async function changeAll(node: Member, notes: string): Promise<Result> {
+  const since = Date.now();
+  const costs = new Map<string, Cost[]>(Object.keys(KINDS).map((kind) => [kind, []]));
+  for (const [kind, make] of Object.entries(KINDS)) {
+    for (const check of PATTERNS.flatMap((each) => [make(each), { ...make(each), ...ROUTES }])) {
+      for (const next of [check, { ...check, for: '1m' }, null]) {
+        costs.get(kind)?.push(await change(node, 'Own', next));
+      }
+    }
+    // A scrape counts the series of each check.
+    await node.metric('tocsin_series');
+  }
+  await pause(AFTER_MS);
+  return { costs, stall: stallsSince(notes, since) };
+}
+
+/** One after the other, and one fewer than the limit. */
+async function defineOthers(node: Member, size: Size, notes: string): Promise<void> {
+  const [since, costs] = [Date.now(), [] as Cost[]];
+  for (let i = 1; i < size.checks; i++) {
+    costs.push(await change(node, `Other${i}`, { ...otherCheck(i), ...ROUTES }));
+  }
+  const last = costs.slice(-100);
+  report(`${costs.length} PUTs in a row among ${size.series} series`, {
+    seconds: (Date.now() - since) / 1_000,
+    lastMs: median(last, 'ms'),
+    lastCoreMs: median(last, 'coreMs'),
+    stallMs: stallsSince(notes, since).longestMs,
+  });
+}
+
+function measure(owner: string, size: Size): Promise<Result> {
+  return inScratch(async (folder) => {
+    const [config, notes] = [path.join(folder, 'tocsin.yml'), path.join(folder, 'stalls')];
+    const checks = Array.from({ length: owner === 'file' ? size.checks : 0 }, (_, i) =>
+      otherCheck(i),
+    );
+    const file = { route: { receiver: 'nobody' }, receivers: [{ name: 'nobody' }], checks };
+    await writeFile(config, JSON.stringify(file));
+    await mkdir(notes);
+    process.env['TOCSIN_BENCH_WATCH'] = notes;
+    const watch = pathToFileURL(path.resolve('dist-bench/bench/storm/watch.js')).href;
+    const start = async (): Promise<Member> => {
+      const started = await startNode(
+        { folder, config, nodeFlags: [`--import=${watch}`] },
+        'n1',
+        [],
+      );
+      await until(async () => (await started.status()).ready);
+      return started;
+    };
+    let node = await start();
+    const stop = await stream(node, size);
+    try {
+      if (owner === 'api') await defineOthers(node, size, notes);
+      const result = await changeAll(node, notes);
+      stop();
+      await kill(node.child);
+      const began = performance.now();
+      node = await start();
+      report(`a start after kill -9 with ${size.checks} checks of the ${owner}`, {
+        ms: performance.now() - began,
+        coreMs: mainThreadMs(node.child),
+      });
+      return result;
+    } finally {
+      stop();
+      await kill(node.child);
+    }
+  });
+}
+
+function median(costs: readonly Cost[], key: keyof Cost): number {
+  return percentile(
+    costs.map((each) => each[key]),
+    0.5,
+  );
+}
+
+function report(name: string, figures: Readonly<Record<string, number>>): void {
+  const cells = Object.entries(figures).map(([key, value]) => `${key} ${value.toFixed(1)}`);
+  console.log(`${name.padEnd(56)}${cells.join(' · ')}`);
+  console.log(JSON.stringify({ bench: 'definitions', name, ...figures }));
+}
+
+const large = { series: Number(flags.series), checks: Number(flags.checks) };
+const small = { series: 1_000, checks: Math.ceil(large.checks / 1_000) };
+for (const owner of ['file', 'api'].filter((each) => (flags.only ?? each) === each)) {
+  const few = await measure(owner, small);
+  const { costs, stall } = await measure(owner, large);
+  for (const [kind, all] of costs) {
+    const longestMs = Math.max(...all.map(({ ms }) => ms));
+    report(`${kind}, the others in the ${owner}`, {
+      medianMs: median(all, 'ms'),
+      longestMs,
+      medianCoreMs: median(all, 'coreMs'),
+      longestCoreMs: Math.max(...all.map(({ coreMs }) => coreMs)),
+      ratio: median(all, 'ms') / median(few.costs.get(kind) ?? [], 'ms'),
+    });
+    if (longestMs > ANSWER_MS_MAX) process.exitCode = 1;
+  }
+  report(`stalls, the others in the ${owner}`, {
+    stallMs: stall.longestMs,
+    gcMs: stall.longestGcMs,
+  });
+  for (const frame of stall.stack) console.log(`  ${frame}`);
+  if (stall.longestMs > STALL_MS_MAX) process.exitCode = 1;
+}
