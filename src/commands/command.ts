@@ -179,6 +179,11 @@ export const COMMAND_KINDS = Object.keys(FAMILIES) as readonly CommandKind[];
 /** Marks readings in the bytes of a batch. */
 export const OBSERVE_TAG = FAMILIES.observe.tag;
 
+/** Marks a kind of command in the bytes of a batch. */
+export function tagOf(kind: CommandKind): number {
+  return FAMILIES[kind].tag;
+}
+
 const kindByTag = new Map(COMMAND_KINDS.map((kind) => [FAMILIES[kind].tag, kind]));
 
 /** The version of the batch's own frame, apart from the versions of the commands in it. */

@@ -29,9 +29,13 @@ export type TakeColumns = (
 
 /**
  * Calls `take` with the readings of each command of a batch, and gives the time of the batch; null where it must be
- * decoded, and then `take` was not called.
+ * decoded, and then `take` was not called. A batch with a command that has one of `decodedTags` must be decoded.
  */
-export function takeEncoded(bytes: Uint8Array, take: TakeColumns): number | null {
+export function takeEncoded(
+  bytes: Uint8Array,
+  take: TakeColumns,
+  decodedTags?: ReadonlySet<number>,
+): number | null {
   // The time of today takes a float.
   if (bytes[0] !== 0x93 || bytes[1] !== BATCH_VERSION || bytes[2] !== 0xcb) return null;
   const count = listLength(bytes, COMMANDS_AT);
@@ -39,7 +43,8 @@ export function takeEncoded(bytes: Uint8Array, take: TakeColumns): number | null
   const found: Columns[] = [];
   for (let i = 0; i < count; i++) {
     // A list of tag, version and fields.
-    if (bytes[position] !== 0x93) return null;
+    if (bytes[position] !== 0x93 || decodedTags?.has(bytes[position + 1] ?? 0) === true)
+      return null;
     if (bytes[position + 1] === OBSERVE_TAG) {
       const columns = columnsAt(bytes, position + 3);
       if (columns === null) return null;

@@ -6,6 +6,7 @@
 
 import { setPriority } from 'node:os';
 import { parentPort, workerData } from 'node:worker_threads';
+import { freezeStates } from '../../projections/transaction.ts';
 import { HISTORY_PATHS } from '../api/history.ts';
 import { pastRoutesOf } from '../daemon/history/past-routes-of.ts';
 import { Past, refused, type Asked } from '../daemon/history/past.ts';
@@ -16,6 +17,10 @@ import type { FromThread, HistorySettings, ToThread } from '../daemon/history/pr
 const NICE = 10;
 
 class Cancelled extends Error {}
+
+type Ask = Extract<ToThread, { readonly kind: 'ask' }>;
+
+freezeStates(false);
 
 const settings = workerData as HistorySettings;
 const past = new Past(settings.dataDirectory, (node) => pastRoutesOf(settings, node));
@@ -30,7 +35,9 @@ function say(message: FromThread): void {
   parentPort?.postMessage(message);
 }
 
-async function responseTo(target: URL, asked: Asked): Promise<Response> {
+async function responseTo({ preview, url }: Ask['query'], asked: Asked): Promise<Response> {
+  if (preview !== undefined) return queries.preview(preview, asked);
+  const target = new URL(url, 'http://past');
   if (target.pathname === HISTORY_PATHS.output) {
     const { runTool } = await import('./node-tools.ts');
     return runTool(target.searchParams.getAll('arg'), {
@@ -42,23 +49,17 @@ async function responseTo(target: URL, asked: Asked): Promise<Response> {
   return answered ?? past.answer(target, asked);
 }
 
-async function answer({
-  cancelled,
-  present,
-  query,
-}: Extract<ToThread, { readonly kind: 'ask' }>): Promise<void> {
+async function answer({ cancelled, present, query }: Ask): Promise<void> {
   const asked: Asked = {
     present,
     onProgress: () => {
       if (Atomics.load(cancelled, 0) === 1) throw new Cancelled('query cancelled');
     },
   };
-  const response = await responseTo(new URL(query.url, 'http://past'), asked).catch(
-    (error: unknown) => {
-      if (error instanceof Cancelled) throw error;
-      return refused(500, `the history cannot be read: ${(error as Error).message}`);
-    },
-  );
+  const response = await responseTo(query, asked).catch((error: unknown) => {
+    if (error instanceof Cancelled) throw error;
+    return refused(500, `the history cannot be read: ${(error as Error).message}`);
+  });
   const { body, headers, status } = response;
   say({ kind: 'head', status, headers: Object.fromEntries(headers) });
   if (body === null) return;

@@ -1,8 +1,12 @@
 /** The port through which the HTTP server queries the history. */
 
+import type { PreviewQuery } from '../ports/preview.ts';
+
 export interface HistoryQuery {
   /** Path and query of a GET, without the prefix of the server. */
   readonly url: string;
+  /** Only for the preview of a check. */
+  readonly preview?: PreviewQuery;
 }
 
 export type HistoryAnswer =

@@ -1,6 +1,6 @@
 /**
  * The queries of a history thread other than for a state: the time line, the history of an alert,
- * and the readings of a series.
+ * the readings of a series, and the preview of a check.
  *
  * Promise: an open recording is kept between queries, because opening a long one takes longer than
  * reading a few minutes of it. Errors are sentences; entries that the node had not applied at the
@@ -14,6 +14,8 @@ import {
   type RecentQuery,
 } from '../../api/history.ts';
 import { MINUTE_MS, parseDuration } from '../../lib/time/durations.ts';
+import type { PreviewQuery } from '../../ports/preview.ts';
+import { Previewer } from '../../replay/preview/previewer.ts';
 import { AlertFilter, parseAlertQuery } from '../../replay/timeline/alert-filter.ts';
 import { parseEventKinds } from '../../replay/timeline/event-filter.ts';
 import { eventJson } from '../../replay/timeline/event-json.ts';
@@ -57,6 +59,7 @@ export class HistoryQueries {
   /** What queries about readings have found out about segments. */
   readonly #segments = { begins: new Map(), found: new Map() } satisfies Partial<ReadingsOptions>;
   readonly #recent = new RecentReader();
+  readonly #previewer = new Previewer();
   #recording: Recording | null = null;
   #openedAtMs = 0;
 
@@ -77,6 +80,25 @@ export class HistoryQueries {
     const recording = limitedTo(opened, asked.present.appliedIndex);
     const range = await rangeOf(recording, query, asked);
     return range instanceof Response ? range : answer(recording, { asked, query, range });
+  }
+
+  /** Rejects as {@link answer} does. */
+  async preview(query: PreviewQuery, { onProgress, present }: Asked): Promise<Response> {
+    const beganMs = performance.now();
+    const opened = await this.#open();
+    if (opened instanceof Response) return opened;
+    const { appliedAt, appliedIndex, now, offsetMs, status } = present;
+    const result = await this.#previewer.preview(limitedTo(opened, appliedIndex), query, {
+      appliedIndex,
+      now,
+      offsetMs,
+      listenedAt: status.leader === null ? appliedAt : now,
+      elapsedMs: () => {
+        onProgress();
+        return performance.now() - beganMs;
+      },
+    });
+    return result.ok ? Response.json(result.preview) : refused(result.status, result.message);
   }
 
   /**

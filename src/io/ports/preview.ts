@@ -1,0 +1,49 @@
+/** What the node tells its history thread for the preview of a check, and the limits of one. */
+
+import type { Config, StateLimits } from '../../commands/config.ts';
+import type { Definition } from '../../commands/definitions.ts';
+import { compileFormula } from '../../projections/conditions/formula.ts';
+import { parseGlob, type Glob } from '../../projections/match/glob.ts';
+
+export const PREVIEW_LIMITS = {
+  /** Series that the check selects. */
+  series: 10_000,
+  /** Their readings, and the entries of the log that have any. */
+  readings: 10_000_000,
+  entries: 2_000_000,
+  /** Silences, gaps and the like. */
+  events: 100_000,
+  alerts: 10_000,
+  /** The log is read for this long. Other queries wait 20 s for their turn. */
+  readMs: 10_000,
+  totalMs: 15_000,
+} as const;
+
+export interface PresentSeries {
+  readonly name: string;
+  readonly id: number;
+  /** The generation in which its id was last freed; 0 for never. */
+  readonly generation: number;
+}
+
+export interface PreviewQuery {
+  readonly name: string;
+  readonly definition: Definition;
+  /** Points as they were written. */
+  readonly from: string;
+  readonly to: string | undefined;
+  /** The applied configuration, without checks, heartbeats and monitors. */
+  readonly config: Config;
+  readonly limits: StateLimits | undefined;
+  /** The series of the present state that the check selects, and the generation of that state. */
+  readonly series: readonly PresentSeries[];
+  readonly generation: number;
+}
+
+/** The patterns of a valid check. */
+export function patternsOf({ model: { checks, expressionChecks } }: Definition): readonly Glob[] {
+  const plain = checks && parseGlob(checks.series);
+  if (plain?.ok === true) return [plain.glob];
+  const compiled = expressionChecks && compileFormula(expressionChecks);
+  return compiled?.ok === true ? compiled.formula.inputs.map(({ glob }) => glob) : [];
+}

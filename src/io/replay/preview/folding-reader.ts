@@ -1,0 +1,99 @@
+/**
+ * Finds the inputs of a preview by folding the whole log. That is slower than a scan, but knows the series of every id,
+ * and when the alerts fired that can inhibit.
+ */
+
+import type { Command } from '../../../commands/command.ts';
+import type { LogEntry } from '../../../log/entry.ts';
+import type { Alert, State } from '../../../projections/state.ts';
+import { rowAt, rowsOf } from '../../../projections/store/pages.ts';
+import { entries, get } from '../../../projections/store/table.ts';
+import { Fold } from '../recording/fold.ts';
+import { KEPT_KINDS, type Inputs } from './inputs.ts';
+import { Reader, type Start } from './reader.ts';
+
+export interface Wanted {
+  readonly selects: (name: string) => boolean;
+  readonly inhibits: (alert: Alert) => boolean;
+}
+
+export class FoldingReader extends Reader {
+  readonly #fold = new Fold();
+  readonly #wanted: Wanted;
+  /** By id: the position of its name, -1 if it is not selected, and nothing before its first reading. */
+  readonly #positions: (number | undefined)[] = [];
+  readonly #sources = new Set<string>();
+
+  /** `state` is the whole state at `start`. */
+  constructor(start: Start, inputs: Inputs, state: State, wanted: Wanted) {
+    super(start, inputs);
+    this.#wanted = wanted;
+    this.#fold.resumeFrom(this.index, state);
+    // oxlint-disable-next-line walks/in-steps -- the node does not wait for this thread
+    for (const [id, name] of rowsOf(state.series)) {
+      inputs.addReading(this.at, (this.#positions[id] = this.#positionOf(name)), 0);
+    }
+    // oxlint-disable-next-line walks/in-steps -- the node does not wait for this thread
+    for (const [key, alert] of entries(state.alerts)) this.#source(this.at, key, alert);
+  }
+
+  protected take(entry: LogEntry): number | null {
+    const folded = this.#fold.entry(entry);
+    if (folded === null || folded.before === null || folded.after === null) return null;
+    const { after, batch, before, transitions } = folded;
+    for (const command of batch.commands) this.#command(batch.at, command, before, after);
+    for (const each of transitions) {
+      if (each.kind !== 'firing' && each.kind !== 'resolved') continue;
+      this.#source(batch.at, each.fingerprint, get(after.alerts, each.fingerprint));
+    }
+    return batch.at;
+  }
+
+  #command(at: number, command: Command, before: State, after: State): void {
+    if (KEPT_KINDS.includes(command.kind)) this.inputs.addEvent(at, { kind: 'command', command });
+    if (command.kind === 'forgetSeries') this.#forget(at, command.ids, before, after);
+    if (command.kind !== 'observe') return;
+    const { generation = 0, ids, names, values } = command;
+    // The limit of series may have refused a name.
+    const named = names.map((name) =>
+      this.#fold.seriesId(name) < 0 ? -1 : this.#positionOf(name),
+    );
+    for (let i = 0; i < ids.length; i++) {
+      const id = ids[i] as number;
+      const position =
+        id < 0
+          ? (named[-1 - id] ?? -1)
+          : (this.#positions[id] ?? this.#positionOfId(id, rowAt(after.series, id)));
+      if (position < 0 || (id >= 0 && (rowAt(after.generations, id) ?? 0) > generation)) continue;
+      this.inputs.addReading(at, position, values[i] as number);
+    }
+  }
+
+  #forget(at: number, ids: Int32Array, before: State, after: State): void {
+    const series: number[] = [];
+    for (const id of ids) {
+      if (rowAt(before.generations, id) === rowAt(after.generations, id)) continue;
+      series.push(this.#positionOfId(id, rowAt(before.series, id)));
+      this.#positions[id] = undefined;
+    }
+    const own = series.filter((position) => position >= 0);
+    if (own.length > 0) this.inputs.addEvent(at, { kind: 'forgotten', series: own });
+  }
+
+  #source(at: number, fingerprint: string, alert: Alert | undefined): void {
+    const isSource = alert !== undefined && !alert.resolved && this.#wanted.inhibits(alert);
+    if (isSource === this.#sources.has(fingerprint)) return;
+    if (isSource) this.#sources.add(fingerprint);
+    else this.#sources.delete(fingerprint);
+    const labels = isSource ? alert.labels : null;
+    this.inputs.addEvent(at, { kind: 'source', fingerprint, labels });
+  }
+
+  #positionOfId(id: number, name: string | undefined): number {
+    return name === undefined ? -1 : (this.#positions[id] = this.#positionOf(name));
+  }
+
+  #positionOf(name: string): number {
+    return this.#wanted.selects(name) ? this.inputs.positionOf(name, this.at) : -1;
+  }
+}

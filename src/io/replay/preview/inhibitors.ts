@@ -1,0 +1,37 @@
+/** Which recorded alerts can inhibit those of a check under preview. */
+
+import { definitionKey } from '../../../commands/definitions.ts';
+import type { Matcher } from '../../../commands/matchers.ts';
+import { matchesAll } from '../../../projections/match/matching.ts';
+import { ownerOf } from '../../../projections/match/routing.ts';
+import type { Alert } from '../../../projections/state.ts';
+import type { PreviewQuery } from '../../ports/preview.ts';
+
+/** The source matchers of the rules that may target an alert of the check. */
+export function sourceMatchersOf({
+  config,
+  definition: { model },
+}: PreviewQuery): readonly (readonly Matcher[])[] {
+  const { labels = [] } = model.checks ?? model.expressionChecks ?? {};
+  const { inputs = [], levels = [] } = model.expressionChecks ?? {};
+  const varies = (name: string): boolean =>
+    name === 'series' ||
+    (name === 'severity' && levels.some(({ severity }) => severity !== null)) ||
+    inputs.some(({ pattern }) => pattern.includes(`<${name}>`));
+  return config.inhibitRules
+    .filter(({ targetMatchers }) =>
+      matchesAll(
+        targetMatchers.filter(({ name }) => !varies(name)),
+        labels,
+      ),
+    )
+    .map(({ sourceMatchers }) => sourceMatchers);
+}
+
+/** The alerts of the check that the preview replaces inhibit nothing. */
+export function inhibitorsOf(query: PreviewQuery): (alert: Alert) => boolean {
+  const [sources, replaced] = [sourceMatchersOf(query), definitionKey('checks', query.name)];
+  return ({ labels, origin }) =>
+    (origin === null || ownerOf(origin) !== replaced) &&
+    sources.some((matchers) => matchesAll(matchers, labels));
+}

@@ -1,0 +1,261 @@
+/**
+ * Folds the inputs of a preview in a state that has only its check, under a leader in virtual time.
+ *
+ * Promise: the fold and the decisions are those of a node. Every receiver accepts at once, and nothing is sent.
+ */
+
+import type { Command } from '../../../commands/command.ts';
+import type { Labels } from '../../../commands/labels.ts';
+import type { Lead } from '../../../commands/leadership.ts';
+import type { Observe } from '../../../commands/observe.ts';
+import { INITIAL_STATE } from '../../../projections/initial.ts';
+import { Projection, seriesIdsOf } from '../../../projections/projection.ts';
+import { REDUCERS_MAX, THIS_BUILD } from '../../../projections/reducers.ts';
+import { seriesGenerationOf } from '../../../projections/series/series-ids.ts';
+import type { Alert, State } from '../../../projections/state.ts';
+import { finished } from '../../../projections/store/steps.ts';
+import { changedTable, get } from '../../../projections/store/table.ts';
+import type { Transition } from '../../../projections/transitions.ts';
+import { localTimeIn } from '../../lib/time/zone.ts';
+import { PREVIEW_LIMITS, type PreviewQuery } from '../../ports/preview.ts';
+import { delivering } from '../what-if/outcome-models.ts';
+import { VirtualLeader } from '../what-if/virtual-leader.ts';
+import type { InputEvent, Inputs } from './inputs.ts';
+
+/** Beyond so many entries, readings that are close in time share one. An expression check writes rows in each. */
+const ENTRIES_MAX = { plain: 100_000, expression: 20_000 } as const;
+
+export interface Firing {
+  readonly labels: Labels;
+  readonly value: number | null;
+  readonly startsAt: number;
+  endsAt: number | null;
+}
+
+export interface PlayOptions {
+  readonly query: PreviewQuery;
+  /** The silences and overrides before the first input. */
+  readonly before: Pick<State, 'overrides' | 'silences'>;
+  /** Log times; both belong to the range. */
+  readonly from: number;
+  readonly to: number;
+  /** Asked at intervals; it may throw. */
+  readonly isLate: () => boolean;
+}
+
+/** The fold has refused the check. */
+export class RefusedCheck extends Error {}
+
+class LimitReached extends Error {}
+
+export class Play {
+  readonly firings: Firing[] = [];
+  readonly notifications = new Map<string, number>();
+  /** Positions of the series that existed in the range. */
+  readonly series = new Set<number>();
+  /** The limit that ended it early, at {@link at}. */
+  limit: string | null = null;
+  /** The time of the last entry. */
+  at = 0;
+  /** By how much a reading may have been moved. */
+  stepMs = 0;
+  readonly #inputs: Inputs;
+  readonly #options: PlayOptions;
+  readonly #leader: VirtualLeader;
+  readonly #names = finished(seriesIdsOf(INITIAL_STATE));
+  /** By position: the id in this fold, or -1. */
+  readonly #ids: Int32Array;
+  readonly #open = new Map<string, Firing>();
+  #projection: Projection;
+  #index = 0;
+  #hasBegun = false;
+
+  constructor(inputs: Inputs, options: PlayOptions) {
+    this.#inputs = inputs;
+    this.#options = options;
+    this.#ids = new Int32Array(inputs.names.length).fill(-1);
+    const { overrides, silences } = options.before;
+    this.#projection = this.#over({ ...INITIAL_STATE, overrides, silences });
+    const state = (): State => this.#projection.state;
+    const log = {
+      get state(): State {
+        return state();
+      },
+      append: (at: number, commands: readonly Command[]): void => void this.#append(at, commands),
+    };
+    const { receivers } = options.query.config;
+    const types = receivers.flatMap(({ integrations }) => integrations.map(({ type }) => type));
+    this.#leader = new VirtualLeader(
+      { node: 'preview', senders: new Set(types), entriesMax: Infinity },
+      { log, localTimeIn, outcomes: delivering() },
+    );
+  }
+
+  /** Throws {@link RefusedCheck}. */
+  run(): this {
+    try {
+      this.#playAll();
+    } catch (error) {
+      if (!(error instanceof LimitReached)) throw error;
+      this.limit = error.message;
+    }
+    return this;
+  }
+
+  #playAll(): void {
+    const { from, query, to } = this.#options;
+    const { events, rowTimes } = this.#inputs;
+    const { config, limits } = query;
+    const file = { origin: '', source: '', externalUrl: null, config, ...(limits && { limits }) };
+    this.#append(0, [
+      { kind: 'reducers', version: REDUCERS_MAX },
+      { kind: 'config', ...file },
+    ]);
+    const count = rowTimes.reduce((sum, at) => (at >= from && at <= to ? sum + 1 : sum), 0);
+    const countMax = ENTRIES_MAX[query.definition.model.checks ? 'plain' : 'expression'];
+    if (count > countMax) this.stepMs = Math.ceil((to - from) / countMax);
+    let [row, end] = [0, to];
+    for (const event of events) {
+      row = this.#playRows(row, event.row);
+      if (event.at <= to) this.#playEvent(event);
+      else if (event.kind === 'command' && event.command.kind === 'lead') {
+        // The range ends in a gap.
+        end = Math.min(end, event.command.previousAt);
+      }
+    }
+    this.#playRows(row, rowTimes.length);
+    this.#advanceTo(Math.max(from, end) + 1);
+  }
+
+  /** Folds the rows from `first` to before `end`, and returns `end`. */
+  #playRows(first: number, end: number): number {
+    const { from, to } = this.#options;
+    const { rowEnds, rowTimes } = this.#inputs;
+    for (let row = first; row < end && (rowTimes[row] as number) <= to; row++) {
+      const [begin, beganAt] = [rowEnds[row - 1] ?? 0, rowTimes[row] as number];
+      const until = beganAt < from ? from : Math.min(beganAt + this.stepMs, to);
+      while (row + 1 < end && (rowTimes[row + 1] as number) < until) row++;
+      const at = rowTimes[row] as number;
+      this.#advanceTo(at);
+      this.#append(at, [this.#observe(begin, rowEnds[row] as number)]);
+    }
+    return end;
+  }
+
+  #observe(begin: number, end: number): Observe {
+    const names: string[] = [];
+    const ids = new Int32Array(end - begin);
+    for (let i = begin; i < end; i++) {
+      const position = this.#inputs.series[i] as number;
+      let id = this.#ids[position] as number;
+      if (id < 0) {
+        const name = this.#inputs.names[position] as string;
+        this.series.add(position);
+        id = this.#ids[position] = this.#projection.seriesId(name);
+        if (id < 0) id = -names.push(name);
+      }
+      ids[i - begin] = id;
+    }
+    const values = this.#inputs.values.subarray(begin, end);
+    const generation = seriesGenerationOf(this.#projection.state.facts);
+    return { kind: 'observe', source: 'preview', names, ids, values, generation };
+  }
+
+  #playEvent(event: InputEvent): void {
+    const { at } = event;
+    if (event.kind === 'command' && event.command.kind === 'lead') {
+      return this.#lead(at, event.command);
+    }
+    this.#advanceTo(at);
+    if (event.kind === 'command') this.#append(at, [event.command]);
+    else if (event.kind === 'source') this.#setSource(at, event.fingerprint, event.labels);
+    else this.#forget(at, event.series);
+  }
+
+  /** No leader acts in a gap. Of one that began before the range, only the rest counts. */
+  #lead(at: number, lead: Lead): void {
+    const { from } = this.#options;
+    if (at < from) return void this.#append(at, [lead]);
+    const previousAt = Math.min(at, Math.max(lead.previousAt, from, this.at));
+    this.#advanceTo(previousAt);
+    this.#leader.stop();
+    this.#append(at, [
+      { ...lead, previousAt, stepMs: Math.min(lead.stepMs ?? 0, at - previousAt) },
+    ]);
+    this.#leader.start(at);
+  }
+
+  #forget(at: number, positions: readonly number[]): void {
+    const ids = positions.map((position) => {
+      this.#ids[position] = -1;
+      if (!this.#hasBegun) this.series.delete(position);
+      return this.#projection.seriesId(this.#inputs.names[position] as string);
+    });
+    const known = Int32Array.from(ids.filter((id) => id >= 0));
+    this.#append(at, [{ kind: 'forgetSeries', ids: known, knownUntil: at }]);
+  }
+
+  /** The alert is put into the table and joins no group, so it inhibits and causes no notification. */
+  #setSource(at: number, fingerprint: string, labels: Labels | null): void {
+    const { state } = this.#projection;
+    if ((get(state.alerts, fingerprint)?.origin ?? null) !== null) return;
+    const row: Alert | null = labels && {
+      labels,
+      annotations: [],
+      generatorUrl: '',
+      origin: null,
+      startsAt: at,
+      endsAt: 0,
+      endsByTimeout: false,
+      resolved: false,
+      updatedAt: at,
+      wakeAt: 0,
+      groups: [],
+    };
+    const alerts = changedTable(state.alerts, [[fingerprint, row]]);
+    this.#projection = this.#over({ ...state, alerts });
+  }
+
+  #over(state: State): Projection {
+    return new Projection(state, THIS_BUILD, this.#names);
+  }
+
+  /** The check is added when the range begins. */
+  #advanceTo(at: number): void {
+    const { from, query } = this.#options;
+    if (at < from) return;
+    if (!this.#hasBegun) {
+      this.#hasBegun = true;
+      const { definition, name } = query;
+      const changes = [{ kind: 'checks', name, expected: null, definition } as const];
+      const done = this.#append(from, [{ kind: 'define', request: name, readWith: null, changes }]);
+      for (const each of done) if (each.kind === 'ignored') throw new RefusedCheck(each.why);
+      this.#leader.start(from);
+    }
+    this.#leader.advanceTo(at);
+  }
+
+  #append(at: number, commands: readonly Command[]): readonly Transition[] {
+    this.at = at;
+    const transitions = this.#projection.apply(++this.#index, { at, commands });
+    for (const transition of transitions) this.#count(at, transition);
+    if (this.#options.isLate()) throw new LimitReached(`${PREVIEW_LIMITS.totalMs / 1_000} s`);
+    return transitions;
+  }
+
+  #count(at: number, fact: Transition): void {
+    if (fact.kind === 'firing') {
+      const { alerts } = PREVIEW_LIMITS;
+      if (this.firings.length >= alerts) throw new LimitReached(`${alerts} alerts`);
+      const firing = { labels: fact.labels, value: fact.value, startsAt: at, endsAt: null };
+      this.firings.push(firing);
+      this.#open.set(fact.fingerprint, firing);
+    } else if (fact.kind === 'resolved') {
+      const firing = this.#open.get(fact.fingerprint);
+      if (firing !== undefined) firing.endsAt = at;
+    } else if (fact.kind === 'notification' && fact.outcome?.result === 'delivered') {
+      const { receiver } = fact.row;
+      this.notifications.set(receiver, (this.notifications.get(receiver) ?? 0) + 1);
+    }
+  }
+}

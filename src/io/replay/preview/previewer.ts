@@ -1,0 +1,232 @@
+/**
+ * The preview of a check: finds its range in the log, reads its inputs, and plays them.
+ *
+ * Promise: it ends within `PREVIEW_LIMITS`, and its answer says what it lacks. The inputs of the last preview are kept,
+ * because an editor asks again for each threshold.
+ */
+
+import { labelPairs } from '../../../commands/labels.ts';
+import { globMatches } from '../../../projections/match/glob.ts';
+import type { Preview } from '../../api/preview.ts';
+import { MINUTE_MS } from '../../lib/time/durations.ts';
+import { timeText } from '../../lib/time/time-text.ts';
+import { patternsOf, PREVIEW_LIMITS, type PreviewQuery } from '../../ports/preview.ts';
+import type { Point } from '../recording/point.ts';
+import { entryUpTo } from '../recording/range.ts';
+import type { Recording } from '../recording/recording.ts';
+import { parseRange, rangeIn } from '../recording/written-range.ts';
+import { FoldingReader } from './folding-reader.ts';
+import { inhibitorsOf, sourceMatchersOf } from './inhibitors.ts';
+import { Inputs } from './inputs.ts';
+import { Play, RefusedCheck } from './play.ts';
+import { startFor, stateOf, type Bounds, type Reader } from './reader.ts';
+import { Scanner } from './scanner.ts';
+
+/** The inputs also serve a range that begins so much later, as `-12h` does at each request. */
+const REUSED_MS = 10 * MINUTE_MS;
+/** For inhibition alone, no larger log is folded: about two seconds of work. */
+const FOLDED_MAX = { entries: 100_000, readings: 5_000_000, series: 100_000 } as const;
+
+export interface PreviewMoment {
+  readonly appliedIndex: number;
+  /** Log time, and how far the clock of users is ahead of it. */
+  readonly now: number;
+  readonly offsetMs: number;
+  /** The last time at which a leader is known to have listened. */
+  readonly listenedAt: number;
+  /** Milliseconds since the preview began. It throws to cancel the preview. */
+  readonly elapsedMs: () => number;
+}
+
+export type PreviewResult =
+  | { readonly ok: true; readonly preview: Preview }
+  | { readonly ok: false; readonly status: 400 | 410 | 503; readonly message: string };
+
+type Refusal = Extract<PreviewResult, { readonly ok: false }>;
+
+interface Span {
+  readonly from: number;
+  readonly to: number;
+}
+
+export class Previewer {
+  #kept: { readonly key: string; readonly reader: Reader } | null = null;
+
+  /** `recording` ends with the applied entry. */
+  async preview(
+    recording: Recording,
+    query: PreviewQuery,
+    moment: PreviewMoment,
+  ): Promise<PreviewResult> {
+    const span = await spanOf(recording, query, moment);
+    if ('ok' in span) return span;
+    const isLate = (): boolean => moment.elapsedMs() > PREVIEW_LIMITS.readMs;
+    const bounds = { lastIndex: moment.appliedIndex, to: span.to, isLate };
+    const reader = await this.#read(recording, query, span.from, bounds);
+    if (reader === null) {
+      return refusal(410, 'this node has no snapshot from which its log can be read: ask another');
+    }
+    try {
+      return played(reader, query, span, moment);
+    } catch (error) {
+      if (error instanceof RefusedCheck) return refusal(400, `check: ${error.message}`);
+      throw error;
+    }
+  }
+
+  async #read(
+    recording: Recording,
+    query: PreviewQuery,
+    from: number,
+    bounds: Bounds,
+  ): Promise<Reader | null> {
+    const patterns = patternsOf(query.definition);
+    const selects = (name: string): boolean => patterns.some((glob) => globMatches(glob, name));
+    const sources = sourceMatchersOf(query);
+    const inhibition = sources.length === 0 ? null : [query.name, sources];
+    const key = JSON.stringify([patterns.map(({ text }) => text), inhibition]);
+    let reader = this.#keptFor(key, from);
+    if (reader === null) {
+      const start = await startFor(recording, from);
+      if (start === null) return null;
+      const scanner = new Scanner(start, new Inputs(Math.max(from, start.knownFrom)), selects);
+      await scanner.begin(recording, query);
+      reader = scanner;
+    }
+    this.#kept = { key, reader };
+    await readOn(reader, recording, query, bounds);
+    if (!(reader instanceof Scanner)) return reader;
+    if (!reader.isUncertain && (inhibition === null || !isCheapToFold(reader))) return reader;
+    const { inputs, start } = reader;
+    const state = await stateOf(recording, start.manifest, null);
+    if (state === null) throw new Error(`snapshot ${start.manifest?.index} is damaged`);
+    const wanted = { selects, inhibits: inhibitorsOf(query) };
+    const folding = new FoldingReader(start, new Inputs(inputs.from), state, wanted);
+    this.#kept = { key, reader: folding };
+    await readOn(folding, recording, query, bounds);
+    return folding;
+  }
+
+  /** Drops inputs that do not serve, before others take memory. */
+  #keptFor(key: string, from: number): Reader | null {
+    const kept = this.#kept;
+    this.#kept = null;
+    if (kept?.key !== key) return null;
+    const { inputs, start } = kept.reader;
+    const lateMs = Math.max(from, start.isEarliest ? start.knownFrom : 0) - inputs.from;
+    return lateMs >= 0 && lateMs < REUSED_MS ? kept.reader : null;
+  }
+}
+
+async function readOn(
+  reader: Reader,
+  recording: Recording,
+  query: PreviewQuery,
+  bounds: Bounds,
+): Promise<void> {
+  await (reader instanceof Scanner
+    ? reader.scan(recording, query, bounds)
+    : reader.read(recording, bounds));
+}
+
+function isCheapToFold({ index, readings, start }: Scanner): boolean {
+  return (
+    index - (start.manifest?.index ?? 0) <= FOLDED_MAX.entries &&
+    readings <= FOLDED_MAX.readings &&
+    start.state.facts.seriesCount <= FOLDED_MAX.series
+  );
+}
+
+/** The range in log times, at most up to now. */
+async function spanOf(
+  recording: Recording,
+  query: PreviewQuery,
+  { now, offsetMs }: PreviewMoment,
+): Promise<Span | Refusal> {
+  const texts = { from: query.from, to: query.to };
+  const written = parseRange(texts, { now: now + offsetMs, zone: null });
+  const range = written.ok ? await rangeIn(recording, written.value.range) : written;
+  if (!range.ok) {
+    const hint = range.hint === '' ? '' : ` (hint: ${range.hint})`;
+    return refusal(400, `${range.message.replaceAll('--', '')}${hint}`);
+  }
+  const timeOf = async (point: Point): Promise<number> =>
+    point.kind === 'time' ? point.at : ((await entryUpTo(recording, point))?.at ?? 0);
+  const from = range.value.from === null ? 0 : await timeOf(range.value.from);
+  const to = range.value.to === null ? now : await timeOf(range.value.to);
+  if (from > Math.max(now, now + offsetMs)) {
+    return refusal(400, `from is in the future: the current time is ${timeText(now)}`);
+  }
+  return { from: Math.min(from, now), to: Math.min(to, now) };
+}
+
+function played(
+  reader: Reader,
+  query: PreviewQuery,
+  span: Span,
+  { appliedIndex, elapsedMs, listenedAt }: PreviewMoment,
+): PreviewResult {
+  const { inputs, start } = reader;
+  const from = Math.max(span.from, start.knownFrom);
+  let cut = cutOf(reader, span.to, appliedIndex);
+  if (cut !== null && cut.at < from) {
+    const advice = 'use a narrower pattern or a later from, or try again';
+    return refusal(inputs.full === null ? 503 : 400, `${cut.why} before the range: ${advice}`);
+  }
+  const to = cut?.at ?? span.to;
+  const play = new Play(inputs, {
+    query,
+    before: start.state,
+    from,
+    to: Math.min(to, listenedAt),
+    isLate: () => elapsedMs() > PREVIEW_LIMITS.totalMs,
+  }).run();
+  if (play.limit !== null) cut = { why: limitText(play.limit), at: Math.max(from, play.at) };
+  const isInhibitionLeft = reader instanceof Scanner && sourceMatchersOf(query).length > 0;
+  const warnings = [
+    from > span.from && `this node has no readings before ${timeText(from)}`,
+    cut !== null && `${cut.why}, so the answer ends at ${timeText(cut.at)}`,
+    play.stepMs > 0 &&
+      `the range has many entries, so readings were judged up to ${play.stepMs} ms late`,
+    isInhibitionLeft &&
+      'inhibition by other alerts is not considered, because the log of this range is too large',
+  ];
+  const isEmpty = to < from;
+  const preview: Preview = {
+    series: isEmpty ? 0 : play.series.size,
+    alerts: (isEmpty ? [] : play.firings).map(({ endsAt, labels, startsAt, value }) => ({
+      labels: Object.fromEntries(labelPairs(labels)),
+      value,
+      startsAt: timeText(startsAt),
+      endsAt: endsAt === null ? null : timeText(endsAt),
+    })),
+    notifications: Object.fromEntries(isEmpty ? [] : play.notifications),
+    from: timeText(Math.min(from, to)),
+    to: timeText(cut?.at ?? to),
+    truncated: cut !== null,
+    warnings: warnings.filter((each) => each !== false),
+  };
+  return { ok: true, preview };
+}
+
+/** Why the inputs end before the range does, and when; null if they do not. */
+function cutOf(
+  { at, index, inputs: { full }, isAtHole }: Reader,
+  to: number,
+  appliedIndex: number,
+): { readonly why: string; readonly at: number } | null {
+  if (full !== null) return full.at > to ? null : { why: limitText(full.what), at: full.at - 1 };
+  if (at > to || index >= appliedIndex) return null;
+  const why = isAtHole
+    ? `entry ${index + 1} of the log is missing or damaged`
+    : limitText(`${PREVIEW_LIMITS.readMs / 1_000} s for reading the log`);
+  return { why, at };
+}
+
+function limitText(limit: string): string {
+  return `the preview reached its limit of ${limit}`;
+}
+
+function refusal(status: Refusal['status'], message: string): Refusal {
+  return { ok: false, status, message };
+}
