@@ -9,6 +9,7 @@ import { backupOf } from '../../src/io/disk/backup-format.ts';
 import { afterEach } from 'vitest';
 import { alertmanagerConfig } from '../../src/io/config/alertmanager-text.ts';
 import { shownDefinition, writtenDefinitions } from '../../src/io/config/definitions.ts';
+import { readPreviewed } from '../../src/io/config/definitions/previewed.ts';
 import { yamlItem } from '../../src/io/config/definitions/yaml-text.ts';
 import { globalIn } from '../../src/io/config/read.ts';
 import { DefinitionChanges } from '../../src/io/daemon/config/definitions.ts';
@@ -191,6 +192,7 @@ function modulesOf(classicNames: boolean, parts: Parts): HttpModules {
     alertmanagerConfig,
     writtenDefinitions,
     shownDefinition,
+    readPreviewed: (written, applied) => readPreviewed(written, { applied, classicNames: false }),
     definitionYaml: yamlItem,
     definitions: new DefinitionChanges({
       node,

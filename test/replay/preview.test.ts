@@ -31,6 +31,7 @@ import { Desk } from '../support/scenario.ts';
 import { recorded } from './incident.ts';
 
 const iso = (at: number): string => new Date(at).toISOString();
+const PLAIN = { others: [], warnings: [] };
 const HIGH = put(check({ above: 90 }));
 
 function deskWith(model: Partial<Config> = {}): Desk {
@@ -59,7 +60,7 @@ async function resultOf(
   const opened = await openRecording(folder ?? (await written(desk)));
   if (!opened.ok || definition === null) throw new Error('nothing to preview');
   onTestFinished(() => opened.recording.close());
-  const query = finished(previewQueryOf(desk.state, { name, definition, from, to }));
+  const query = finished(previewQueryOf(desk.state, { ...PLAIN, name, definition, from, to }));
   const { now } = desk;
   const moment = { appliedIndex: desk.log.length, now, offsetMs: 0, listenedAt: now, elapsedMs };
   const recording = limitedTo(opened.recording, desk.log.length);
@@ -290,7 +291,7 @@ describe('a preview', () => {
     expect(preview.alerts).toHaveLength(PREVIEW_LIMITS.alerts);
     expect(preview).toMatchObject({ truncated: true, to: '2026-01-05T00:00:21.000Z' });
     desk.readings(all(PREVIEW_LIMITS.series + 1, 5));
-    const asked = { name: '', definition: HIGH.definition as never, from: '-1h', to: undefined };
+    const asked = { ...PLAIN, name: '', definition: HIGH.definition as never, from: '-1h', to: undefined };
     expect(finished(previewQueryOf(desk.state, asked))).toContain('over 10000 series');
   });
 

@@ -15,6 +15,7 @@ import { HISTORY_OPERATIONS } from './history.ts';
 import { IMPORT_OPERATIONS } from './import.ts';
 import { NOTIFICATION_OPERATIONS } from './notifications.ts';
 import type { Operation, Parameter } from './operation.ts';
+import { PREVIEW_OPERATIONS } from './preview.ts';
 import { RECEIVER_OPERATIONS } from './receivers.ts';
 import { RULE_OPERATIONS } from './rules.ts';
 import { SCHEDULE_OPERATIONS } from './schedules.ts';
@@ -31,6 +32,7 @@ export const OPERATIONS: readonly Operation[] = [
   ...HISTORY_OPERATIONS,
   ...IMPORT_OPERATIONS,
   ...NOTIFICATION_OPERATIONS,
+  ...PREVIEW_OPERATIONS,
   ...RECEIVER_OPERATIONS,
   ...RULE_OPERATIONS,
   ...SCHEDULE_OPERATIONS,

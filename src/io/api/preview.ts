@@ -7,17 +7,20 @@ import { labels, optionalTime, time } from './words.ts';
 /** Below the root of the API. */
 export const PREVIEW_PATH = '/preview';
 
-const point = z.union([z.string(), z.int().min(1)]);
+const point = z.union([z.string(), z.int().min(0)]);
 
-const previewRequestSchema = z.object({
-  check: z
-    .record(z.string(), z.unknown())
-    .describe('One item of the section `checks`. It replaces a check of the same name.'),
+const item = z.record(z.string(), z.unknown());
+const lacking = z.array(item).optional().describe('For routes that name one which does not exist yet.');
+
+export const previewRequestSchema = z.strictObject({
+  check: item.describe('One item of the section `checks`. It replaces a check of the same name.'),
   from: point.describe('A point of the log: an index, a time, or an age such as -12h.'),
-  to: point.optional().describe('Default: now.'),
+  to: point.nullish().describe('Default: now.'),
+  receivers: lacking,
+  time_intervals: lacking,
 });
 
-const previewSchema = z.object({
+export const previewSchema = z.object({
   series: z.number().describe('How many series the check selected in the range.'),
   alerts: z
     .array(

@@ -4,6 +4,7 @@
 
 import { alertmanagerConfig } from '../config/alertmanager-text.ts';
 import { shownDefinition, writtenDefinitions } from '../config/definitions.ts';
+import { readPreviewed } from '../config/definitions/previewed.ts';
 import { yamlItem } from '../config/definitions/yaml-text.ts';
 import { parseMatcher, parseMatchers } from '../config/matcher-text.ts';
 import { redactSecrets } from '../config/redact.ts';
@@ -25,6 +26,7 @@ export function httpTexts(classicNames: boolean) {
     alertmanagerConfig,
     writtenDefinitions,
     shownDefinition,
+    readPreviewed: (written, applied) => readPreviewed(written, { applied, classicNames }),
     definitionYaml: yamlItem,
     page: createStatusPage({ version: VERSION, localTimeIn }),
   } satisfies Partial<HttpModules>;

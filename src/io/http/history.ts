@@ -12,7 +12,7 @@ import { TOCSIN_API } from '../api/operation.ts';
 import { ALERTMANAGER_PAST, OPERATIONS } from '../api/operations.ts';
 import { problem } from './body/answers.ts';
 import type { HttpEnv } from './env.ts';
-import type { History } from './history-port.ts';
+import type { History, HistoryQuery } from './history-port.ts';
 import type { HttpModules } from './modules.ts';
 
 /** Middleware for the routes below `root`: answers requests with `at`. */
@@ -62,12 +62,17 @@ async function fromHistory(
   history: History,
   parameters: Readonly<Record<string, string>> = {},
 ): Promise<Response> {
-  const gone = new AbortController();
-  c.get('exchange').onEnd(() => gone.abort());
   const { pathname, searchParams } = new URL(c.req.url);
   for (const [name, value] of Object.entries(parameters)) searchParams.set(name, value);
   const url = `${pathname.slice(prefix.length)}?${searchParams.toString()}`;
-  const answer = await history.ask({ url }, gone.signal);
+  return askHistory(c, history, { url });
+}
+
+/** The answer of the thread; it stops when the client disconnects. */
+export async function askHistory(c: Context<HttpEnv>, history: History, query: HistoryQuery): Promise<Response> {
+  const gone = new AbortController();
+  c.get('exchange').onEnd(() => gone.abort());
+  const answer = await history.ask(query, gone.signal);
   c.header('Cache-Control', 'no-store');
   if (answer.ok) {
     for (const [name, value] of Object.entries(answer.headers)) c.header(name, value);

@@ -9,7 +9,7 @@ import type { Actor } from '../../commands/actor.ts';
 import type { DefinitionKind } from '../../commands/definitions.ts';
 import type { Matcher } from '../../commands/matchers.ts';
 import type { LocalTimeIn } from '../../projections/suppressors/muting.ts';
-import type { State } from '../../projections/state.ts';
+import type { AppliedConfig, State } from '../../projections/state.ts';
 import type { Steps } from '../../projections/store/steps.ts';
 import type { Network } from './server/client-address.ts';
 import type { History } from './history-port.ts';
@@ -17,6 +17,7 @@ import type { HttpCounters } from './counters.ts';
 import type { ConnectionLimits } from './limits.ts';
 import type { Definitions, WrittenDefinitions } from '../ports/definitions.ts';
 import type { NodeHandle, View } from '../ports/node.ts';
+import type { ReadPreviewed, WrittenPreview } from '../ports/preview.ts';
 import type { MonitorReport } from '../ports/status.ts';
 import type { Clock, Logger, Random } from '../ports/system.ts';
 import type { StatusPage, WebApp } from '../ports/ui.ts';
@@ -87,6 +88,8 @@ export interface HttpModules {
   /** The JSON of a definition as an item of its section in YAML. */
   readonly definitionYaml: (json: string) => string;
   readonly definitions: Definitions;
+  /** Reads the check of a preview, as a PUT would. */
+  readonly readPreviewed: (written: WrittenPreview, applied: AppliedConfig['command']) => ReadPreviewed;
   /** Reads the configuration file again and applies it for `actor`; the message has every problem. */
   readonly reload: (actor: Actor) => Promise<Reloaded>;
   /** One for each file whose last reload on this node failed; the configuration first. */

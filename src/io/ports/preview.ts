@@ -1,7 +1,7 @@
 /** What the node tells its history thread for the preview of a check, and the limits of one. */
 
 import type { Config, StateLimits } from '../../commands/config.ts';
-import type { Definition } from '../../commands/definitions.ts';
+import type { Definition, DefinitionChange } from '../../commands/definitions.ts';
 import { compileFormula } from '../../projections/conditions/formula.ts';
 import { parseGlob, type Glob } from '../../projections/match/glob.ts';
 
@@ -26,9 +26,29 @@ export interface PresentSeries {
   readonly generation: number;
 }
 
-export interface PreviewQuery {
+type Item = Readonly<Record<string, unknown>>;
+
+/** The items of a request, as JSON values. */
+export interface WrittenPreview {
+  readonly check: Item;
+  readonly receivers?: readonly Item[] | undefined;
+  readonly time_intervals?: readonly Item[] | undefined;
+}
+
+export interface PreviewedCheck {
   readonly name: string;
   readonly definition: Definition;
+  /** The receivers and time intervals of the request that it names and the cluster lacks. */
+  readonly others: readonly DefinitionChange[];
+  /** Those of the reader. */
+  readonly warnings: readonly string[];
+}
+
+export type ReadPreviewed =
+  | ({ readonly ok: true } & PreviewedCheck)
+  | { readonly ok: false; readonly message: string };
+
+export interface PreviewQuery extends Omit<PreviewedCheck, 'others'> {
   /** Points as they were written. */
   readonly from: string;
   readonly to: string | undefined;

@@ -1,6 +1,6 @@
 /** What the preview of a check needs of the present state, which the history thread does not have. */
 
-import { fileConfigOf, withLists } from '../../projections/definitions/lists.ts';
+import { changedLists, fileConfigOf, withLists } from '../../projections/definitions/lists.ts';
 import { configOf } from '../../projections/match/routing.ts';
 import { seriesGenerationOf } from '../../projections/series/series-ids.ts';
 import type { State } from '../../projections/state.ts';
@@ -10,6 +10,7 @@ import {
   patternsOf,
   PREVIEW_LIMITS,
   type PresentSeries,
+  type PreviewedCheck,
   type PreviewQuery,
 } from '../ports/preview.ts';
 import { firstSeries } from './series-search.ts';
@@ -17,7 +18,7 @@ import { firstSeries } from './series-search.ts';
 /** A sentence if the check selects too many series. The state must have a configuration. */
 export function* previewQueryOf(
   state: State,
-  asked: Pick<PreviewQuery, 'definition' | 'from' | 'name' | 'to'>,
+  { others, ...asked }: PreviewedCheck & Pick<PreviewQuery, 'from' | 'to'>,
 ): Steps<PreviewQuery | string> {
   const max = PREVIEW_LIMITS.series;
   const series = new Map<number, PresentSeries>();
@@ -31,7 +32,7 @@ export function* previewQueryOf(
     }
   }
   const { config: applied, limits } = configOf(state).command;
-  const { receivers, timeIntervals } = applied;
+  const { receivers, timeIntervals } = { ...applied, ...changedLists(applied, others) };
   const none = { checks: [], expressionChecks: [], heartbeats: [], monitors: [] };
   const config = withLists(fileConfigOf(applied), { ...none, receivers, timeIntervals });
   const generation = seriesGenerationOf(state.facts);

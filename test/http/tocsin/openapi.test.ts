@@ -13,6 +13,7 @@ import {
 import { HISTORY_PATHS } from '../../../src/io/api/history.ts';
 import { TOCSIN_API, type Operation } from '../../../src/io/api/operation.ts';
 import { OPERATIONS } from '../../../src/io/api/operations.ts';
+import { PREVIEW_PATH } from '../../../src/io/api/preview.ts';
 import { check, heartbeat, receiver } from '../../support/scenario-config.ts';
 import { override, PEOPLE, rotation } from '../../support/schedules.ts';
 import { NOON, openDesk, type Answer, type Desk } from '../harness.ts';
@@ -155,7 +156,7 @@ describe('/tocsin/v1/openapi.json', () => {
   });
 
   // test/blackbox/history/history.test.ts tests the routes that a thread answers from a log.
-  const fromLog = new Set<string>(Object.values(HISTORY_PATHS));
+  const fromLog = new Set<string>([...Object.values(HISTORY_PATHS), TOCSIN_API + PREVIEW_PATH]);
   const withJson = OPERATIONS.filter(
     ({ answer, path }) => 'application/json' in answer && !fromLog.has(TOCSIN_API + path),
   );

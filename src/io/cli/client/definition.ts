@@ -1,6 +1,6 @@
 /** `tocsin definition`: the checks, heartbeats, monitors, receivers and time intervals of a running cluster. */
 
-import { Argument, Command } from 'commander';
+import { Argument, Command, Option } from 'commander';
 import { z } from 'zod';
 import {
   checkStatusSchema,
@@ -20,6 +20,7 @@ import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { Output } from '../shared/render-output.ts';
 import { listLines, outputOption, type Column, type Format } from '../shared/render-table.ts';
 import { applyDefinitions, removeDefinition } from './definition-changes.ts';
+import { previewDefinitions, type PreviewFlags } from './definition-preview.ts';
 
 type Row = z.infer<typeof listedDefinitionSchema>;
 
@@ -51,6 +52,17 @@ export function definitionCommand(io: CommandIo): Command {
   sub('export', 'print all that the API owns as YAML, without secrets').action(
     async (flags: NodeFlags) => io.finish(await exportDefinitions(flags, io)),
   );
+  const preview = sub('preview', 'show what the checks of a file would have done; changes nothing')
+    .argument('<file>', 'YAML with the section checks; - for stdin')
+    .addOption(new Option('--from <point>', 'beginning of the range').default('-24h'))
+    .option('--to <point>', 'end of the range (default: now)')
+    .addOption(outputOption())
+    .action(async (file: string, flags: PreviewFlags) =>
+      io.finish(await previewDefinitions(file, flags, io)),
+    );
+  // A preview may wait for another query, and then run up to its own limit.
+  preview.options.find(({ long }) => long === '--timeout')?.default(40_000, '40s');
+  preview.setOptionValueWithSource('timeout', 40_000, 'default');
   return command;
 
   function sub(name: string, description: string): Command {
@@ -66,6 +78,7 @@ Exit codes: 0 done; 1 rejected; 2 wrong usage; 4 node unreachable or unavailable
 
 Examples:
   tocsin definition ls checks -o json
+  tocsin definition preview checks.yml --from -12h
   tocsin definition apply checks.yml
   tocsin definition rm checks HighLoad
   tocsin definition export > definitions.yml`;

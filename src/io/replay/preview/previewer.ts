@@ -184,6 +184,7 @@ function played(
   if (play.limit !== null) cut = { why: limitText(play.limit), at: Math.max(from, play.at) };
   const isInhibitionLeft = reader instanceof Scanner && sourceMatchersOf(query).length > 0;
   const warnings = [
+    ...query.warnings,
     from > span.from && `this node has no readings before ${timeText(from)}`,
     cut !== null && `${cut.why}, so the answer ends at ${timeText(cut.at)}`,
     play.stepMs > 0 &&

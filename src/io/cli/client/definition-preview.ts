@@ -1,0 +1,110 @@
+/** `tocsin definition preview`: what the checks of a file would have done, each by itself. */
+
+import { labelsFrom, labelsText } from '../../../commands/labels.ts';
+import { TOCSIN_API } from '../../api/operation.ts';
+import { PREVIEW_PATH, previewSchema, type Preview } from '../../api/preview.ts';
+import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
+import { printable } from '../../lib/text/characters.ts';
+import { counted } from '../../lib/text/counted.ts';
+import { askNode, refusal, type NodeFlags } from '../shared/ask-node.ts';
+import type { Terminals } from '../shared/command-io.ts';
+import { Output } from '../shared/render-output.ts';
+import {
+  cellLines,
+  tableLines,
+  terminalLines,
+  terminalWidth,
+  type Column,
+  type Format,
+} from '../shared/render-table.ts';
+import { readDefinitionFile } from './definition-file.ts';
+
+export interface PreviewFlags extends NodeFlags {
+  readonly from: string;
+  readonly to?: string;
+  readonly output: Format;
+}
+
+type Named = Preview & { readonly name: string };
+
+const COLUMNS: readonly Column<Preview['alerts'][number]>[] = [
+  { title: 'STARTS', text: ({ startsAt }) => startsAt },
+  { title: 'ENDS', text: ({ endsAt }) => endsAt ?? '' },
+  { title: 'VALUE', text: ({ value }) => String(value ?? '') },
+  { title: 'LABELS', text: ({ labels }) => labelsText(labelsFrom(Object.entries(labels))) },
+];
+
+export async function previewDefinitions(
+  file: string,
+  flags: PreviewFlags,
+  io: Terminals,
+): Promise<ExitCode> {
+  const stderr = new Output(io.stderr);
+  const read = await readDefinitionFile(file);
+  if (!read.ok) return stderr.lines(read.problems).then(() => EXIT.refused);
+  const itemsOf = (wanted: string) => read.items.filter(({ kind }) => kind === wanted);
+  if (itemsOf('checks').length === 0) {
+    const message = `${file} has no checks: only those can be previewed`;
+    return refusal({ exit: EXIT.refused, message }, io);
+  }
+  const [receivers, intervals] = ['receivers', 'time_intervals'].map((kind) =>
+    itemsOf(kind).map(({ definition }) => definition),
+  );
+  const { from, to } = flags;
+  const previews: Named[] = [];
+  for (const { definition: check, located, name } of itemsOf('checks')) {
+    const body = { check, from, to, receivers, time_intervals: intervals };
+    const request = { method: 'POST', path: TOCSIN_API + PREVIEW_PATH, body } as const;
+    const asked = await askNode(request, previewSchema, flags);
+    if (!asked.ok) {
+      if (asked.reason?.startsWith('check: ') !== true) return refusal(asked, io);
+      await stderr.lines([located(asked.reason.slice('check: '.length))]);
+      return EXIT.refused;
+    }
+    await stderr.lines(asked.value.warnings.map((each) => printable(`note: ${name}: ${each}`)));
+    previews.push({ name, ...asked.value });
+  }
+  await new Output(io.stdout).lines(linesOf(previews, flags.output));
+  return EXIT.ok;
+}
+
+function linesOf(checks: readonly Named[], format: Format): readonly string[] {
+  const alerts = checks.flatMap((each) => each.alerts);
+  switch (format) {
+    case 'json': {
+      const notifications = new Map<string, number>();
+      for (const [name, count] of checks.flatMap((each) => Object.entries(each.notifications))) {
+        notifications.set(name, (notifications.get(name) ?? 0) + count);
+      }
+      const document = {
+        schema: 'tocsin.preview/1',
+        series: checks.reduce((sum, { series }) => sum + series, 0),
+        alerts,
+        notifications: Object.fromEntries(notifications),
+        checks: checks.map((each) => ({ ...each, alerts: each.alerts.length })),
+      };
+      return [JSON.stringify(document, null, 2)];
+    }
+    case 'jsonl':
+      return alerts.map((each) => JSON.stringify(each));
+    case 'csv':
+    case 'md':
+      return cellLines(COLUMNS, alerts, format);
+    case 'table':
+    case 'wide':
+      return checks.flatMap((each, i) => [...(i === 0 ? [] : ['']), ...reportOf(each, format)]);
+  }
+}
+
+function reportOf(preview: Named, format: 'table' | 'wide'): readonly string[] {
+  const { alerts, from, name, notifications, series, to } = preview;
+  const counts = `${counted(series, 'series', 'series')}, ${counted(alerts.length, 'alert')}`;
+  const sent = Object.entries(notifications).map(([receiver, count]) => `${count} to ${receiver}`);
+  const table =
+    format === 'wide' ? tableLines(COLUMNS, alerts) : terminalLines(COLUMNS, alerts, terminalWidth());
+  return [
+    printable(`${name}: ${counts} from ${from} to ${to}`),
+    printable(`notifications: ${sent.join(', ') || 'none'}`),
+    ...(alerts.length === 0 ? [] : table),
+  ];
+}

@@ -1,0 +1,48 @@
+/** `POST /preview`: reads a check as a PUT would, and lets the history thread fold the recorded readings with it. */
+
+import type { Context } from 'hono';
+import { TOCSIN_API } from '../../api/operation.ts';
+import { PREVIEW_PATH, previewRequestSchema } from '../../api/preview.ts';
+import { previewQueryOf } from '../../queries/preview-query.ts';
+import { problem } from '../body/answers.ts';
+import { jsonBody, refusedBody } from '../body/request-body.ts';
+import type { HttpEnv } from '../env.ts';
+import type { HttpModules } from '../modules.ts';
+import { askHistory } from '../history.ts';
+
+/** As many as the longest definition can have. */
+const VALUES_MAX = 65_536;
+
+const EXPECTED: Readonly<Record<string, string>> = {
+  check: 'one item of the section checks, as a JSON object',
+  from: 'a point of the log, such as "-12h" or "2026-01-05T03:00:00Z"',
+  to: 'a point of the log, such as "-1h" or "now"',
+  receivers: 'a list of JSON objects',
+  time_intervals: 'a list of JSON objects',
+};
+
+export async function postPreview(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {
+  const gone = new AbortController();
+  c.get('exchange').onEnd(() => gone.abort());
+  const body = await jsonBody(c, VALUES_MAX);
+  if (!body.ok) return refusedBody(c, body);
+  const parsed = previewRequestSchema.safeParse(body.value);
+  if (!parsed.success) {
+    const [issue] = parsed.error.issues;
+    const key = String(issue?.path[0] ?? '');
+    if (key !== '') return problem(c, 400, `${key}: must be ${EXPECTED[key]}`);
+    const unknown = issue?.code === 'unrecognized_keys' ? `${issue.keys[0]}: unknown key; ` : '';
+    return problem(c, 400, `${unknown}the body must be {"check": {…}, "from": POINT, "to": POINT}`);
+  }
+  const { state } = modules.node.view();
+  if (state.config === null) return problem(c, 503, 'the cluster has no configuration yet');
+  // The parsed copy lacks a key such as `__proto__`, which the reader must see.
+  const read = modules.readPreviewed(body.value as typeof parsed.data, state.config.command);
+  if (!read.ok) return problem(c, 400, read.message);
+  const { from, to } = parsed.data;
+  const range = { from: String(from), to: to?.toString() };
+  const preview = await c.get('work').steps(previewQueryOf(state, { ...read, ...range }));
+  if (typeof preview === 'string') return problem(c, 400, preview);
+  if (gone.signal.aborted) return problem(c, 503, 'the client has left');
+  return askHistory(c, modules.history, { url: TOCSIN_API + PREVIEW_PATH, preview });
+}
