@@ -26,6 +26,7 @@ import type {
 } from '../../src/io/http/modules.ts';
 import { createHttpServer, routeList } from '../../src/io/http/server.ts';
 import { createMetrics, type Metrics } from '../../src/io/metrics/metrics.ts';
+import type { History } from '../../src/io/http/history-port.ts';
 import { lateness } from '../../src/io/monitors/point-time.ts';
 import { normalSeriesName } from '../../src/io/monitors/series-name.ts';
 import type { MonitorReport } from '../../src/io/ports/status.ts';
@@ -79,6 +80,7 @@ export interface Desk {
   lateAfterMs: number;
   /** The monitors that run on this node. */
   monitors: readonly MonitorReport[];
+  askHistory: History['ask'];
 }
 
 const open: Desk[] = [];
@@ -119,6 +121,7 @@ export async function openDesk(
     },
     lateAfterMs: () => desk.lateAfterMs,
     monitors: () => desk.monitors,
+    history: { ask: (query, gone) => desk.askHistory(query, gone) },
     failedReloads: () => desk.failedReloads,
   });
   const all: HttpOptions = {
@@ -154,6 +157,7 @@ export async function openDesk(
     reloads: [],
     lateAfterMs: 0,
     monitors: [],
+    askHistory: () => Promise.resolve(NO_HISTORY),
   };
   open.push(desk);
   return desk;
@@ -168,6 +172,7 @@ interface Parts {
   readonly failedReloads: () => readonly FailedReload[];
   readonly lateAfterMs: () => number;
   readonly monitors: () => readonly MonitorReport[];
+  readonly history: History;
 }
 
 function modulesOf(classicNames: boolean, parts: Parts): HttpModules {
@@ -204,7 +209,7 @@ function modulesOf(classicNames: boolean, parts: Parts): HttpModules {
     }),
     reload: (actor) => Promise.resolve(parts.reload(actor)),
     failedReloads: parts.failedReloads,
-    history: { ask: () => Promise.resolve(NO_HISTORY) },
+    history: parts.history,
     testReceiver: () => Promise.resolve([]),
     externalUrl: () => 'http://n1',
     previewMessage: (state, id) =>

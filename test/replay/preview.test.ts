@@ -28,6 +28,7 @@ import {
 } from '../support/scenario-config.ts';
 import { define, ownRoute, put } from '../support/scenario-definitions.ts';
 import { Desk } from '../support/scenario.ts';
+import { thorough } from '../support/thorough.ts';
 import { recorded } from './incident.ts';
 
 const iso = (at: number): string => new Date(at).toISOString();
@@ -193,7 +194,7 @@ describe('the preview of a check that ran', () => {
         notified += Object.keys(preview.notifications).length;
       },
     );
-    await fc.assert(property, { numRuns: Number(process.env['RUNS'] ?? 4), seed: 35, endOnFailure: true });
+    await fc.assert(property, { numRuns: thorough(200, 4), seed: 35, endOnFailure: true });
     expect(notified).toBeGreaterThan(0);
   });
 });
@@ -291,7 +292,13 @@ describe('a preview', () => {
     expect(preview.alerts).toHaveLength(PREVIEW_LIMITS.alerts);
     expect(preview).toMatchObject({ truncated: true, to: '2026-01-05T00:00:21.000Z' });
     desk.readings(all(PREVIEW_LIMITS.series + 1, 5));
-    const asked = { ...PLAIN, name: '', definition: HIGH.definition as never, from: '-1h', to: undefined };
+    const asked = {
+      ...PLAIN,
+      name: '',
+      definition: HIGH.definition as never,
+      from: '-1h',
+      to: undefined,
+    };
     expect(finished(previewQueryOf(desk.state, asked))).toContain('over 10000 series');
   });
 

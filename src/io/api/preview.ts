@@ -10,7 +10,10 @@ export const PREVIEW_PATH = '/preview';
 const point = z.union([z.string(), z.int().min(0)]);
 
 const item = z.record(z.string(), z.unknown());
-const lacking = z.array(item).optional().describe('For routes that name one which does not exist yet.');
+const lacking = z
+  .array(item)
+  .optional()
+  .describe('For routes that name one which does not exist yet.');
 
 export const previewRequestSchema = z.strictObject({
   check: item.describe('One item of the section `checks`. It replaces a check of the same name.'),

@@ -69,7 +69,11 @@ async function fromHistory(
 }
 
 /** The answer of the thread; it stops when the client disconnects. */
-export async function askHistory(c: Context<HttpEnv>, history: History, query: HistoryQuery): Promise<Response> {
+export async function askHistory(
+  c: Context<HttpEnv>,
+  history: History,
+  query: HistoryQuery,
+): Promise<Response> {
   const gone = new AbortController();
   c.get('exchange').onEnd(() => gone.abort());
   const answer = await history.ask(query, gone.signal);

@@ -89,7 +89,10 @@ export interface HttpModules {
   readonly definitionYaml: (json: string) => string;
   readonly definitions: Definitions;
   /** Reads the check of a preview, as a PUT would. */
-  readonly readPreviewed: (written: WrittenPreview, applied: AppliedConfig['command']) => ReadPreviewed;
+  readonly readPreviewed: (
+    written: WrittenPreview,
+    applied: AppliedConfig['command'],
+  ) => ReadPreviewed;
   /** Reads the configuration file again and applies it for `actor`; the message has every problem. */
   readonly reload: (actor: Actor) => Promise<Reloaded>;
   /** One for each file whose last reload on this node failed; the configuration first. */

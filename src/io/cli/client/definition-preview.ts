@@ -101,7 +101,9 @@ function reportOf(preview: Named, format: 'table' | 'wide'): readonly string[] {
   const counts = `${counted(series, 'series', 'series')}, ${counted(alerts.length, 'alert')}`;
   const sent = Object.entries(notifications).map(([receiver, count]) => `${count} to ${receiver}`);
   const table =
-    format === 'wide' ? tableLines(COLUMNS, alerts) : terminalLines(COLUMNS, alerts, terminalWidth());
+    format === 'wide'
+      ? tableLines(COLUMNS, alerts)
+      : terminalLines(COLUMNS, alerts, terminalWidth());
   return [
     printable(`${name}: ${counts} from ${from} to ${to}`),
     printable(`notifications: ${sent.join(', ') || 'none'}`),

@@ -67,6 +67,7 @@ import { notificationsSince } from '../../queries/retained-history.ts';
 import { finalizeUpgrade, removeMember, transferLeadership } from './members.ts';
 import { isStatus, notificationRows, STATUS_WORDS } from '../../queries/notification-rows.ts';
 import { observeCommands, Readings } from './observations.ts';
+import { postPreview } from './preview.ts';
 import { ReceiverTests } from './receivers.ts';
 import { getRules } from './rules.ts';
 import { scheduleRoutes } from './schedules.ts';
@@ -171,6 +172,7 @@ export function tocsinRoutes(
   app.get('/explain', (c) => getExplanation(c, options, modules));
   app.get('/rules', (c) => getRules(c, modules));
   app.get('/events', (c) => events.open(c));
+  app.post('/preview', requireReady(modules), (c) => postPreview(c, modules));
   historyRoutes(app, options.prefix, modules);
   app.get('/backup', backupRoute(modules));
   app.get('/audit', (c) => getAudit(c, modules));

@@ -34,8 +34,8 @@ export interface Firing {
 
 export interface PlayOptions {
   readonly query: PreviewQuery;
-  /** The silences and overrides before the first input. */
-  readonly before: Pick<State, 'overrides' | 'silences'>;
+  /** The state before the first input. */
+  readonly before: Pick<State, 'facts' | 'overrides' | 'silences'>;
   /** Log times; both belong to the range. */
   readonly from: number;
   readonly to: number;
@@ -75,7 +75,10 @@ export class Play {
     this.#options = options;
     this.#ids = new Int32Array(inputs.names.length).fill(-1);
     const { overrides, silences } = options.before;
-    this.#projection = this.#over({ ...INITIAL_STATE, overrides, silences });
+    // The buckets of windows are aligned to the time without gaps.
+    const { gaps } = options.before.facts;
+    const facts = { ...INITIAL_STATE.facts, ...(gaps && { gaps }) };
+    this.#projection = this.#over({ ...INITIAL_STATE, facts, overrides, silences });
     const state = (): State => this.#projection.state;
     const log = {
       get state(): State {

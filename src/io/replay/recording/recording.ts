@@ -257,7 +257,7 @@ export async function recordedState(
   if (!read.ok) return read.problem;
   const pages: StatePage[] = [];
   const chunks = read.manifest.chunks.filter(
-    ([path]) => tables === null || tables.some((table) => path.startsWith(`${table}/`)),
+    ([path]) => tables === null || tables.some((table) => `${path}/`.startsWith(`${table}/`)),
   );
   for await (const page of snapshots.pages({ ...read.manifest, chunks })) {
     if (!page.ok) return page.problem;
