@@ -30,6 +30,7 @@ export function readPreviewed(
 ): ReadPreviewed {
   const coming = { receivers: receivers.map(nameOf), time_intervals: intervals.map(nameOf) };
   const context = { applied, classicNames, coming };
+  if (check['name'] instanceof Object) return { ok: false, message: 'check: name: must be a text' };
   const name = nameOf(check) || UNNAMED;
   const read = readItem('checks', name, { ...check, name }, context);
   if (!read.ok) return { ok: false, message: `check: ${read.message}` };
