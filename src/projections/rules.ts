@@ -171,6 +171,12 @@ export const RULES = {
   digests: { since: 8, kind: 'digest' },
   /** The API defines checks, heartbeats, monitors, receivers and time intervals, in the table `definitions`. */
   definitions: { since: 8, kind: 'define' },
+  /** A file can hold all that the API owns. An earlier member cannot decode such lists. */
+  longLists: {
+    since: 8,
+    setting: 'over 4,096 time intervals, or routes in one list',
+    usedBy: ({ config }) => config.timeIntervals.length > 4_096 || hasLongList(config.route),
+  },
   /** Members cut a prefix from names, and monitors add one. Earlier members would name these series otherwise. */
   hostedGraphite: {
     since: 8,
@@ -191,6 +197,10 @@ export const RULES = {
       ),
   },
 } as const satisfies Readonly<Record<string, RuleDefinition>>;
+
+function hasLongList({ routes }: ApplyConfig['config']['route']): boolean {
+  return routes.length > 4_096 || routes.some(hasLongList);
+}
 
 function sets({ settings }: { readonly settings: string }, key: string): boolean {
   return key in (JSON.parse(settings) as object);

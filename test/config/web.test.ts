@@ -57,7 +57,7 @@ rate_limit: {interval: 1s, burst: 20}
       'X-Content-Type-Options': 'nosniff',
     });
     expect(value.rateLimit).toEqual({ intervalMs: 1_000, burst: 20 });
-    const all = ['read', 'push', 'silence', 'admin'];
+    const all = ['read', 'push', 'silence', 'define', 'admin'];
     expect(value.users.get('ann')).toEqual({ hash: HASH, scopes: all });
   });
 

@@ -11,6 +11,7 @@ import { LIMITS } from '../../commands/limits.ts';
 import { MalformedCommand } from '../../commands/schema.ts';
 import { encodeBatch } from '../../log/codec.ts';
 import { counted } from '../lib/text/counted.ts';
+import { warnOfMasks, type MaskedSecret } from './definitions/masks.ts';
 import { readChecks } from './sections/checks.ts';
 import { withDeliveryFailures } from './sections/delivery-failures.ts';
 import { isFields, Scalar, type Fields, type Path, type Value } from '../schema/tree.ts';
@@ -71,6 +72,7 @@ export type ReadConfig =
       /** `3 receivers, 12 routes, 4 checks, 2 monitors, 1 inhibition rule` */
       readonly summary: string;
       readonly global: GlobalConfig['settings'];
+      readonly masked: readonly MaskedSecret[];
       readonly templates: readonly TemplatePattern[];
       readonly files: readonly NamedFile[];
       readonly keyFiles: readonly KeyFile[];
@@ -111,6 +113,7 @@ export function readConfig(source: string, options: ReadConfigOptions): ReadConf
   const command = limits === undefined ? said : { ...said, limits };
   const unfit = whyUnfit(command);
   if (unfit !== null) return refused(file, unfit);
+  const masked = warnOfMasks(reader);
   const { warnings } = reader;
   const files = readNamedFiles(reader);
   return {
@@ -119,6 +122,7 @@ export function readConfig(source: string, options: ReadConfigOptions): ReadConf
     warnings,
     summary: summaryOf(config),
     global: global.settings,
+    masked,
     templates,
     files,
     keyFiles: readKeyFiles(reader),

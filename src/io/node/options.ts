@@ -5,6 +5,7 @@ import type { Log } from '../../log/log.ts';
 import type { LocalTimeIn } from '../../projections/suppressors/muting.ts';
 import type { Build } from '../../projections/reducers.ts';
 import type { State } from '../../projections/state.ts';
+import type { Steps } from '../../projections/store/steps.ts';
 import type { NodeObserver } from '../ports/node.ts';
 import type { Notifier } from '../ports/notifier.ts';
 import type { PeerListView } from '../ports/peer-list.ts';
@@ -24,7 +25,9 @@ export interface NodeConfiguration {
    * log has of this node's file.
    */
   readonly commandFor: (state: State, announced: string | null) => ApplyConfig | null;
-  /** Called when that command would enlarge the state too much, so that the applied configuration stays. */
+  /** Why a command of this file would break a definition of the API, as far as only its reader can tell; or null. */
+  readonly refusalOf?: (command: ApplyConfig, state: State) => Steps<string | null>;
+  /** Called when that command is refused, so that the applied configuration stays. */
   readonly onRefused?: (message: string) => void;
   /** Called again and again while the log has the hash of the file, which it never has of a refused one. */
   readonly onAnnounced?: (state: State) => void;

@@ -22,7 +22,7 @@ export interface WantedChange {
   readonly name: string;
   /** The item as a JSON value, in which `<secret>` keeps what is stored; null deletes it. */
   readonly value: unknown;
-  /** JSON to keep with it; if absent, what it has stays. */
+  /** JSON to keep with it; none if absent. */
   readonly attachment?: string;
   /** The version that it must have; 0 if the name must be free. */
   readonly expected?: number;

@@ -15,7 +15,7 @@ import { openDesk, type Answer, type Desk, WITH_BACKUP_KEY } from '../harness.ts
 const ANN = '$2b$04$B1y7L2qTVnZ7mXgrwfn77OMd2sLWoZNL21UkJwEMm43GGDc6uVQVy';
 const BOB = '$2b$04$PtWMJe7QrMKB.ffGNVkqqOkkCpt7pRrvEtg6LH0wZJ.50PIsKzw6e';
 
-const SCOPES: readonly Scope[] = ['read', 'push', 'silence', 'admin'];
+const SCOPES: readonly Scope[] = ['read', 'push', 'silence', 'define', 'admin'];
 
 const tokenOf = (scope: string): string => `token-of-${scope}-0123456789`;
 const sha256 = (text: string): string => createHash('sha256').update(text).digest('hex');

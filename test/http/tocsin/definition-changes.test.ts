@@ -1,5 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { readConfig } from '../../../src/io/config/read.ts';
+import { readConfig, whyUnfit } from '../../../src/io/config/read.ts';
+import { RULES } from '../../../src/projections/rules.ts';
+import { config, receiver } from '../../support/scenario-config.ts';
+import { define, put as putModel } from '../../support/scenario-definitions.ts';
 import { openDesk, type Answer, type Desk } from '../harness.ts';
 
 const FILE = `
@@ -73,6 +76,7 @@ describe('PUT and DELETE', () => {
   test('400 names the key and changes nothing', async () => {
     const { desk, put } = await open();
     const key = 'k'.repeat(20);
+    const large = { matchers: ['a=~"b{1000}"'] };
     const beat = { interval: '1m', grace: '1m' };
     const hook = (http_config: object) => ({ webhook_configs: [{ url: 'http://h', http_config }] });
     await put('heartbeats/first', { ...beat, key });
@@ -90,6 +94,7 @@ describe('PUT and DELETE', () => {
       ['checks/C', { ...LOAD, routes: [{ receiver: 'x' }] }, /^routes\[0\].receiver: .*"x"/],
       ['checks/C', { ...LOAD, routes: [{ mute_time_intervals: ['x'] }] }, /mute_time_intervals/],
       ['checks/C', { ...LOAD, routes: Array<object>(257).fill({}) }, /^routes: has 257/],
+      ['checks/C', { ...LOAD, routes: Array<object>(40).fill(large) }, /^routes: its regular/],
       ['heartbeats/h', { ...beat, key_file: 'k' }, /^key_file: .*cannot name a file/],
       ['heartbeats/h', { ...beat, key }, /^key: the heartbeat "first" has the same key/],
       ['heartbeats/h', { ...beat, key: '<secret>' }, /^key: no secret is stored/],
@@ -116,6 +121,30 @@ describe('PUT and DELETE', () => {
       expect((await get(path)).json()).toMatchObject({ name });
     }
   });
+});
+
+test('a follower that is behind catches up before it refuses', async () => {
+  const { desk, put } = await open();
+  const propose = desk.node.propose.bind(desk.node);
+  desk.node.isLeading = false;
+  desk.node.propose = (commands) => {
+    desk.node.propose = propose;
+    return propose([define(putModel(receiver('web'))), ...commands]);
+  };
+  expect((await put('checks/Load', { ...LOAD, routes: [{ receiver: 'web' }] })).status).toBe(201);
+});
+
+test('a file can have more routes and time intervals than an earlier member decodes', () => {
+  const many = Array.from({ length: 4_097 }, (_, i) => `t${i}`);
+  const lists = [
+    { timeIntervals: many.map((name) => ({ name, parts: [] })) },
+    { route: { ...config().route, routes: many.map(() => config().route) } },
+  ];
+  for (const list of lists) {
+    const command = { origin: '', source: '', externalUrl: null, config: { ...config(), ...list } };
+    expect(whyUnfit(command)).toBeNull();
+    expect(RULES.longLists.usedBy({ kind: 'config', ...command })).toBe(true);
+  }
 });
 
 describe('secrets', () => {

@@ -83,6 +83,14 @@ async function busyDesk(): Promise<Desk> {
   return desk;
 }
 
+const DEFINED = {
+  checks: { series: 'a.*', above: 1 },
+  heartbeats: { interval: '1m', grace: '1m' },
+  monitors: { host: {} },
+  receivers: {},
+  time_intervals: {},
+};
+
 /** What to send to each operation that has parameters or a body. */
 const REQUESTS: Readonly<Record<string, { readonly path: string; readonly body?: unknown }>> = {
   'POST /observations': { path: '/observations', body: [{ series: 'a.b', value: 1 }] },
@@ -107,6 +115,12 @@ const REQUESTS: Readonly<Record<string, { readonly path: string; readonly body?:
     body: { person: 'ben', endsAt: new Date(NOON + 600_000).toISOString(), author: 'ann' },
   },
   'DELETE /schedules/{name}/overrides/{id}': { path: '/schedules/primary/overrides/o1' },
+  ...Object.fromEntries(
+    Object.entries(DEFINED).flatMap(([kind, body]) => [
+      [`PUT /${kind}/{name}`, { path: `/${kind}/own`, body }],
+      [`DELETE /${kind}/{name}`, { path: `/${kind}/own` }],
+    ]),
+  ),
   'GET /instances': { path: '/instances?check=Slow' },
   'GET /explain': { path: `/explain?alert=${encodeURIComponent('{alertname=~".+"}')}` },
 };
@@ -164,6 +178,10 @@ describe('/tocsin/v1/openapi.json', () => {
     '%s answers as its schema says',
     async (_, operation) => {
       const desk = await busyDesk();
+      const put = OPERATIONS.find(
+        ({ method, path }) => method === 'PUT' && path === operation.path,
+      );
+      if (put !== undefined) expect(await ask(desk, put)).toMatchObject({ status: 201 });
       const answer = await ask(desk, operation);
       expect(answer).toMatchObject({ status: 200 });
       expectToBe(operation.answer['application/json'] ?? z.never(), answer.json());

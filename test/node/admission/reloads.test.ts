@@ -1,9 +1,13 @@
 /** A reload is refused before it is proposed if its rows would not fit, and never if it adds none. */
 
 import { expect, test } from 'vitest';
+import type { Command } from '../../../src/commands/command.ts';
+import type { Define, DefinitionChange } from '../../../src/commands/definitions.ts';
 import type { ApplyConfig, Config, StateLimits } from '../../../src/commands/config.ts';
 import { Admission, type AdmissionModules } from '../../../src/io/node/admission/admission.ts';
 import type { MemoryBudget } from '../../../src/io/node/admission/memory-budget.ts';
+import { requireFoldable } from '../../../src/io/node/proposals/foldable.ts';
+import type { Proposed } from '../../../src/io/ports/ingest.ts';
 import { NO_BREACHES } from '../../../src/projections/series/breach-bytes.ts';
 import { INITIAL_STATE } from '../../../src/projections/initial.ts';
 import { Projection } from '../../../src/projections/projection.ts';
@@ -12,6 +16,7 @@ import type { State } from '../../../src/projections/state.ts';
 import { freezeStates } from '../../../src/projections/transaction.ts';
 import { HandClock } from '../../support/hand-clock.ts';
 import { check, config, expressionCheck, receiver, route } from '../../support/scenario-config.ts';
+import { define, ownRoute, put, remove } from '../../support/scenario-definitions.ts';
 import { configCommand, pushed, START } from '../world.ts';
 import { budgetWith } from './budget.ts';
 
@@ -49,7 +54,7 @@ function stormWith(model: Config): Projection {
 const [fewGroups, manyGroups] = [stormWith(BY_NAME), stormWith(BY_INSTANCE)];
 
 function admissionOf(
-  state: State,
+  state: State | (() => State),
   budget: MemoryBudget,
   append: AdmissionModules['append'],
 ): Admission {
@@ -57,7 +62,7 @@ function admissionOf(
     {
       clock: new HandClock(0),
       budget,
-      state: () => state,
+      state: typeof state === 'function' ? state : () => state,
       time: () => ({ at: START, offsetMs: 0 }),
       seriesId: () => -1,
       onRefused: () => undefined,
@@ -71,7 +76,7 @@ const HEAP_BYTES = 100 * 1024 * 1024;
 /** The answer to a reload, where heaps of 100 MiB are so full. */
 async function reload(
   { state }: Projection,
-  file: ApplyConfig,
+  file: ApplyConfig | Define,
   { own = 10, garbage = 0, others = 10, asked = [] as string[], breaches = NO_BREACHES } = {},
 ): Promise<string> {
   let proposals = 0;
@@ -219,4 +224,56 @@ test('a reload that changes no group copies no alert', () => {
   const projection = new Projection(manyGroups.state);
   projection.apply(2, { at: START + 1, commands: [fileOf(BY_INSTANCE)] });
   expect(projection.state.alerts === manyGroups.state.alerts).toBe(true);
+});
+
+test('a definition is held to the memory of a reload, and its deletion to none', async () => {
+  const windowed = put(expressionCheck({ series: 'web-*', value: 'avg(series, 5m)', above: 1 }));
+  expect(await reload(fewGroups, define(windowed))).toBe('proposed');
+  expect(await reload(fewGroups, define(windowed), { others: 70 })).toMatch(
+    /this definition would start windows/,
+  );
+  expect(await reload(fewGroups, define(remove('checks', 'A')), { own: 99 })).toBe('proposed');
+});
+
+test('all definitions together have a limited length', async () => {
+  const long = (_: unknown, i: number): DefinitionChange => {
+    const { definition, ...change } = put(receiver(`r${i}`));
+    return { ...change, definition: definition && { ...definition, text: 'x'.repeat(65_536) } };
+  };
+  const ofCount = (length: number) => reload(fewGroups, define(...Array.from({ length }, long)));
+  expect(await ofCount(256)).toBe('proposed');
+  expect(await ofCount(257)).toMatch(/at most 16777216 characters/);
+});
+
+test('a reload that a definition overtakes is reported as refused', async () => {
+  const projection = new Projection(INITIAL_STATE);
+  let index = 0;
+  const fold = (...commands: readonly Command[]): Promise<Proposed> => {
+    projection.apply(++index, { at: START, commands });
+    return Promise.resolve({ ok: true, index, at: START });
+  };
+  const team = BY_NAME.receivers;
+  await fold({ kind: 'reducers', version: 8 }, fileOf(config({ receivers: [...team, receiver('web')] })));
+  const overtaking = define(put(check({ name: 'Load' }), ownRoute({ receiver: 'web' })));
+  const admission = admissionOf(
+    () => projection.state,
+    budgetWith({}),
+    (commands) => fold(overtaking, ...commands),
+  );
+  const refusal = { ok: false, message: expect.stringMatching(/"web".*"Load"/) as unknown };
+  expect(await admission.admit([fileOf(BY_NAME)])).toMatchObject(refusal);
+  expect(await admission.admit([fileOf(BY_NAME)])).toMatchObject(refusal);
+  expect(index).toBe(2);
+});
+
+test.each<[string, Define]>([
+  ['is changed twice', define(put(check({})), put(check({})))],
+  ['exactly one model', define({ ...put(check({})), name: 'Other' })],
+  ['exactly one model', define({ ...put(check({})), kind: 'monitors' })],
+  ['has over 0 routes', define(put(receiver('web'), ownRoute()))],
+  ['checks/', define(put(check({ series: '{' })))],
+  ['checks/', define(put(expressionCheck({ series: 'a', value: 'avg(', above: 1 })))],
+  ['matcher', define(put(check({}), ownRoute({ matchers: [{ name: 'a', op: '=~', value: '(' }] })))],
+])('a definition that cannot be folded is malformed: %s', (message, command) => {
+  expect(() => requireFoldable([command], { reducersMax: 8 })).toThrow(message);
 });

@@ -16,7 +16,9 @@ import {
   type Model,
   type WrittenRoute,
 } from '../../../commands/definitions.ts';
+import { LIMITS } from '../../../commands/limits.ts';
 import { MalformedCommand } from '../../../commands/schema.ts';
+import { writtenOutSize } from '../../../projections/match/expressions.ts';
 import { DEFAULT_STATE_LIMITS } from '../../../projections/state-limits.ts';
 import { keyHashOf } from '../../lib/key-hash.ts';
 import { durationText } from '../../lib/time/durations.ts';
@@ -87,6 +89,7 @@ export function readDefinition(
     const hint = 'leave it out; to rename, create the new name and delete the old one';
     return refuse(['name'], `is not ${JSON.stringify(name)}, the name in the request`, hint);
   }
+  if (name.length > LIMITS.name) return refuse(['name'], `has over ${LIMITS.name} characters`);
   if (name === '.' || name === '..') return refuse(['name'], 'cannot be part of a URL');
   const fault = faultOfJson({ name, ...rest });
   if (fault !== null) return refuse(fault.path, fault.message);
@@ -98,6 +101,11 @@ export function readDefinition(
   const { applied, classicNames } = context;
   const reader = new Reader({ [kind]: [item] }, { file: applied.origin, classicNames });
   refuseFiles(reader, item, [kind, 0], formsOf(kind));
+  const costly = ['routes', 'digest'].find((key) => sizeOf(item[key] ?? null) > EXPRESSIONS_MAX);
+  if (costly !== undefined) {
+    const message = `its regular expressions have over ${EXPRESSIONS_MAX} instructions together`;
+    reader.problem([kind, 0, costly], message, 'use smaller repeats, or fewer expressions');
+  }
   if (reader.problems.length > 0) return refusedDefinition(kind, reader.problems);
   warnOfOddValues(reader, reader.sections, [], false);
   const names = new Names(reader, (wanted) => namesOutside(wanted, context));
@@ -251,6 +259,21 @@ function namesOutside(kind: NameKind, { applied, coming = {} }: DefinitionContex
     case 'time interval':
       return namesOf(timeIntervals).concat(coming.time_intervals ?? []);
   }
+}
+
+/** A file has no such limit, because it is read in a thread. */
+const EXPRESSIONS_MAX = 2 * LIMITS.expressionSize;
+
+/** About how many instructions the regular expressions of routes compile to; it compiles none. */
+function sizeOf(value: Value, isExpression = false): number {
+  if (value === null) return 0;
+  if (value instanceof Scalar) {
+    return isExpression || /[=!]~/.test(value.text) ? writtenOutSize(value.text) : 0;
+  }
+  return Object.entries<Value>(value as Fields).reduce(
+    (sum, [key, each]) => sum + sizeOf(each, isExpression || key === 'match_re'),
+    0,
+  );
 }
 
 /** `profile` of `sigv4` selects a part of the AWS files, which may name a program to run. */

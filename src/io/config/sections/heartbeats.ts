@@ -24,6 +24,7 @@ import type { Path } from '../../schema/tree.ts';
 import { faultOfText } from '../../template/alert-texts.ts';
 import type { LabelFields, Pairs } from '../label-fields.ts';
 import type { Reader } from '../reader.ts';
+import { SECRET } from '../redact.ts';
 import { zoneField } from './intervals.ts';
 import type { AlertSource } from './own-routes.ts';
 import { childRoutes } from './routes.ts';
@@ -198,6 +199,7 @@ export class Keys {
   /** The hash of the key of one more heartbeat. */
   add(heartbeat: string, key: string): Parsed<string> {
     const { max, min } = KEY_LENGTH;
+    if (key === SECRET) return bad('is a masked secret', 'put the real key here');
     if (key.length < min || key.length > max) {
       return bad(`the key has ${key.length} characters, and needs ${min} to ${max}`, KEY_HINT);
     }

@@ -6,9 +6,11 @@
  */
 
 import type { Actor } from '../../../commands/actor.ts';
-import type { ApplyConfig } from '../../../commands/config.ts';
+import type { ApplyConfig, Config } from '../../../commands/config.ts';
 import { encodeConfig, keepEncoded } from '../../../log/codec.ts';
 import type { State } from '../../../projections/state.ts';
+import type { Steps } from '../../../projections/store/steps.ts';
+import { jsonOf } from '../../config/files/json.ts';
 import { ruleFilePaths } from '../../config/rule-files/rule-files.ts';
 import type { FailedReload, Reloaded } from '../../http/modules.ts';
 import type { Metrics } from '../../metrics/metrics.ts';
@@ -26,7 +28,9 @@ import {
   readConfiguration,
   type ConfigurationOptions,
   type ReadConfiguration,
+  type ReadDetails,
 } from './configuration.ts';
+import { refusalOfGlobal, refusalOfMasks } from './file-refusals.ts';
 import { heldBackBy, ignoredWarnings, versionRefusal } from './versioned-settings.ts';
 import { StartupError } from '../process/startup-error.ts';
 
@@ -56,6 +60,7 @@ export class ConfigFile implements NodeConfiguration {
   #failedReload: FailedReload | null = null;
   /** All reloads wait for the same promise, so that they keep their order. */
   #waiting: Promise<void> | null = null;
+  readonly #details = new WeakMap<Config, ReadDetails>();
   /** The newest first. */
   #globals: readonly (readonly [source: string, global: Promise<GlobalSettings>])[] = [];
 
@@ -82,7 +87,7 @@ export class ConfigFile implements NodeConfiguration {
     // Now, while nothing waits for the event loop.
     const encoded = keepEncoded(encodeConfig(config.command.config));
     const file = new ConfigFile({ ...config.command, config: encoded }, options, modules);
-    file.#keepGlobal(config.command.source, Promise.resolve(config.global));
+    file.#keep(file.#command, config.details);
     return file;
   }
 
@@ -106,6 +111,25 @@ export class ConfigFile implements NodeConfiguration {
     this.#keepGlobal(source, global);
     global.catch(() => (this.#globals = this.#globals.filter((each) => each[1] !== global)));
     return global;
+  }
+
+  readonly refusalOf = (command: ApplyConfig, state: State): Steps<string | null> =>
+    this.#refusalOf(command, state);
+
+  *#refusalOf(command: ApplyConfig, state: State): Steps<string | null> {
+    const details = this.#details.get(command.config);
+    if (details === undefined) return null;
+    const isOwnApplied = state.config?.command.source === this.#command.source;
+    const before = isOwnApplied ? this.#details.get(this.#command.config) : undefined;
+    const masks = refusalOfMasks(details, state);
+    if (masks !== null || (before && jsonOf(before.global) === jsonOf(details.global)))
+      return masks;
+    return yield* refusalOfGlobal(command, details, state, this.#options.classicNames);
+  }
+
+  #keep({ config, source }: ApplyConfig, details: ReadDetails): void {
+    this.#details.set(config, details);
+    this.#keepGlobal(source, Promise.resolve(details.global));
   }
 
   /** Of the file that is applied, and of one that is about to be. */
@@ -160,7 +184,7 @@ export class ConfigFile implements NodeConfiguration {
       this.#isStartOpen = heldBackBy(this.#command, state).length > 0;
       return this.#refuse(tooNew);
     }
-    this.#keepGlobal(config.command.source, Promise.resolve(config.global));
+    this.#keep(config.command, config.details);
     const result = await node.propose([{ ...asReadBy(config.command, state), actor }]);
     if (!result.ok) return this.#refuse(result.message, result.code === 'indeterminate');
     this.#accept();

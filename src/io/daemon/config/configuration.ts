@@ -12,6 +12,7 @@ import { fileCommandOf } from '../../../projections/definitions/lists.ts';
 import { without } from '../../../projections/readable-commands.ts';
 import { hasRule } from '../../../projections/rules.ts';
 import type { State } from '../../../projections/state.ts';
+import type { MaskedSecret } from '../../config/definitions/masks.ts';
 import { readConfigFile } from '../../config/files/file.ts';
 import type { Environment } from '../../config/secrets-of-environment.ts';
 import { problemText } from '../../config/problems.ts';
@@ -25,11 +26,17 @@ export interface ConfigurationOptions {
   readonly environment: Environment;
 }
 
+/** What the definitions of the API need of a file, and its command does not have. */
+export interface ReadDetails {
+  readonly global: GlobalSettings;
+  readonly masked: readonly MaskedSecret[];
+}
+
 export type ReadConfiguration<Content = ApplyConfig> =
   | {
       readonly ok: true;
       readonly command: Content;
-      readonly global: GlobalSettings;
+      readonly details: ReadDetails;
       readonly warnings: readonly string[];
     }
   | { readonly ok: false; readonly message: string };
@@ -40,7 +47,7 @@ export async function readConfiguration(options: ConfigurationOptions): Promise<
   return {
     ok: true,
     command: { kind: 'config', ...read.command },
-    global: read.global,
+    details: { global: read.global, masked: read.masked },
     warnings: read.warnings.map(problemText),
   };
 }

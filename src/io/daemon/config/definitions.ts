@@ -6,6 +6,7 @@
  */
 
 import type { Actor } from '../../../commands/actor.ts';
+import type { Receiver } from '../../../commands/config.ts';
 import {
   definitionKey,
   singular,
@@ -14,7 +15,7 @@ import {
   type DefinitionKind,
 } from '../../../commands/definitions.ts';
 import { wasDefined } from '../../../projections/definitions/define.ts';
-import { definedIn, fileConfigOf, isInFile } from '../../../projections/definitions/lists.ts';
+import { fileConfigOf, isInFile } from '../../../projections/definitions/lists.ts';
 import { definitionsIn, refusalOfDefine } from '../../../projections/definitions/refusals.ts';
 import { ruleRefusal } from '../../../projections/rules.ts';
 import type { State } from '../../../projections/state.ts';
@@ -243,12 +244,13 @@ function* readChanges(
       const which = wanted.length === 1 ? '' : `${singular(kind)} ${JSON.stringify(name)}: `;
       return { ok: false, code: 'invalid', message: which + read.message };
     }
-    const definition = { ...read.definition, attachment: each.attachment ?? row?.attachment ?? '' };
+    const definition = { ...read.definition, attachment: each.attachment ?? '' };
     warnings.push(...read.warnings.map((warning) => sentenceOf(kind, warning)));
     texts.push(...read.texts);
     const isSame =
       each.onlyIfChanged === true &&
-      row?.attachment === definition.attachment &&
+      row !== undefined &&
+      row.attachment === (each.attachment ?? row.attachment) &&
       jsonOf(JSON.parse(row.text)) === jsonOf(JSON.parse(definition.text)) &&
       (kind !== 'receivers' || isApplied(state, definition.model.receivers));
     if (!isSame) changes.push({ kind, name, expected, definition });
@@ -256,10 +258,14 @@ function* readChanges(
   return { ok: true, changes, warnings, texts };
 }
 
+const receiversByName = new WeakMap<readonly Receiver[], ReadonlyMap<string, Receiver>>();
+
 /** The model of a receiver also depends on `global`. */
-function isApplied({ config }: State, receiver: { readonly name: string } | undefined): boolean {
-  const all = config === null ? [] : definedIn(config.command.config, 'receivers');
-  return jsonOf(all.find(({ name }) => name === receiver?.name) ?? null) === jsonOf(receiver);
+function isApplied({ config }: State, receiver: Receiver | undefined): boolean {
+  const all = config?.command.config.receivers ?? [];
+  const byName = receiversByName.get(all) ?? new Map(all.map((each) => [each.name, each]));
+  receiversByName.set(all, byName);
+  return jsonOf(byName.get(receiver?.name ?? '') ?? null) === jsonOf(receiver);
 }
 
 function readValue(

@@ -63,7 +63,10 @@ export function startDefinitions(
 }
 
 /** False if it must be tried again. */
-async function follow(definitions: Definitions, { logger, node }: Modules): Promise<boolean> {
+async function follow(
+  definitions: Definitions,
+  { clock, logger, node }: Modules,
+): Promise<boolean> {
   const config = node.view().state.config?.command.config;
   const names = config === undefined ? [] : definedIn(config, 'receivers').map(({ name }) => name);
   const actor = actorOf('node', node.status().name);
@@ -80,6 +83,9 @@ async function follow(definitions: Definitions, { logger, node }: Modules): Prom
     return true;
   };
   for (let first = 0; first < names.length; first += RECEIVERS_PER_COMMAND) {
+    // Without a difference nothing else waits for the event loop.
+    await new Promise<void>((resolve) => clock.after(0, resolve));
+    if (!node.isServing()) return false;
     if (!(await readAgain(names.slice(first, first + RECEIVERS_PER_COMMAND)))) return false;
   }
   return true;
@@ -89,6 +95,7 @@ function unchanged(state: State, names: readonly string[]): readonly WantedChang
   return names.flatMap((name) => {
     const row = get(state.definitions, definitionKey('receivers', name));
     if (row === undefined) return [];
-    return { kind: 'receivers', name, value: JSON.parse(row.text) as unknown, onlyIfChanged: true };
+    const value: unknown = JSON.parse(row.text);
+    return { kind: 'receivers', name, value, attachment: row.attachment, onlyIfChanged: true };
   });
 }

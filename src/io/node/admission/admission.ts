@@ -1,7 +1,7 @@
 /**
  * Admission control: the path of all input from the node to the proposer.
  *
- *     commands: shed → table limits → reload check, for a configuration only → proposer
+ *     commands: shed → table limits → growth check, for a configuration or a definition → proposer
  *     readings: shed → series limit → waiting names → memory reservation → proposer
  *
  * Promise: a limit refuses only new rows, never known ones, so a firing alert is refreshed and a known
@@ -11,13 +11,15 @@
 
 import type { Command } from '../../../commands/command.ts';
 import type { ApplyConfig } from '../../../commands/config.ts';
+import type { Define } from '../../../commands/definitions.ts';
 import type { Observe } from '../../../commands/observe.ts';
 import type { OnReadingsLost, Proposed } from '../../ports/ingest.ts';
 import type { Refusal } from '../proposals/proposer-modules.ts';
 import { inParts } from '../proposals/reading-parts.ts';
 import { refuse, type AdmissionContext, type Admitted } from './context.ts';
+import { refusalOfDefinitions } from './definitions.ts';
 import { checkSeries, refusalByFold, reportLeftOut } from './new-series.ts';
-import { refusalOfReload } from './reloads.ts';
+import { refusalOfIgnored, refusalOfReload } from './reloads.ts';
 import { createTableLimits, type TableLimit } from './table-limits.ts';
 
 export interface AdmissionModules {
@@ -67,8 +69,10 @@ export class Admission {
     const refusal = all.find((each) => each.refusal !== null)?.refusal ?? null;
     const admitted = all.flatMap(({ command }) => command ?? []);
     const config = admitted.find((command) => command.kind === 'config');
+    const define = admitted.find((command) => command.kind === 'define');
     let result: Proposed;
     if (refusal !== null && admitted.length === 0) result = refusal;
+    else if (define !== undefined) result = await this.#define(define, admitted);
     else if (config === undefined) result = await this.#modules.append(admitted);
     else result = await this.#reload(config, admitted);
     for (const { release } of all) release?.();
@@ -116,11 +120,18 @@ export class Admission {
 
   /** Appends all commands, or none if their configuration is refused. */
   #reload(config: ApplyConfig, commands: readonly Command[]): Promise<Proposed> {
-    const result = this.#lastReload.then(
-      async () => (await refusalOfReload(config, this.#context)) ?? this.#modules.append(commands),
-    );
+    const result = this.#lastReload.then(async () => {
+      const refusal = await refusalOfReload(config, this.#context);
+      const appended = refusal ?? (await this.#modules.append(commands));
+      if (!appended.ok) return appended;
+      return (await refusalOfIgnored(config, appended.index, this.#context)) ?? appended;
+    });
     this.#lastReload = result.catch(() => undefined);
     return result;
+  }
+
+  async #define(define: Define, commands: readonly Command[]): Promise<Proposed> {
+    return (await refusalOfDefinitions(define, this.#context)) ?? this.#modules.append(commands);
   }
 
   #mustHold(): boolean {

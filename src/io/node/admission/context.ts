@@ -4,6 +4,7 @@ import type { Command } from '../../../commands/command.ts';
 import type { State } from '../../../projections/state.ts';
 import type { LogTime, StateLimitName } from '../../ports/node.ts';
 import type { Clock } from '../../ports/system.ts';
+import type { NodeConfiguration } from '../options.ts';
 import type { Refusal } from '../proposals/proposer-modules.ts';
 import type { MemoryBudget } from './memory-budget.ts';
 
@@ -17,6 +18,7 @@ export interface AdmissionContext {
   readonly time: () => LogTime;
   /** Returns -1 for an unknown name. */
   readonly seriesId: (name: string) => number;
+  readonly refusalOfFile?: NodeConfiguration['refusalOf'];
   /** Counts refused rows for the metrics. */
   readonly onRefused: (limit: StateLimitName, count: number) => void;
 }

@@ -43,6 +43,7 @@ export function createAdmission(
     state,
     time: () => logTime.time(machine.appliedAt),
     seriesId: (name) => machine.seriesId(name),
+    refusalOfFile: context.options.configuration.refusalOf,
     onRefused: (limit, count) => observer.refused?.(limit, count),
   };
   const waitingNames = new WaitingNames({

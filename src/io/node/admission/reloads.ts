@@ -2,13 +2,18 @@
  * Whether a configuration may be proposed. Every member folds a committed one, at once and at each
  * start, so one that does not fit would crash them all, again and again.
  *
- * Promise: a configuration is refused only if it enlarges the state beyond `max_alerts` or the memory
- * of a member, and the refusal names the reason and the remedy. One that keeps all groups and timers
- * and adds or changes no check is never refused.
+ * Promise: a configuration is refused only if it breaks a definition of the API, or enlarges the state beyond `max_alerts`
+ * or the memory of a member; the refusal names the reason and the remedy. One that keeps all groups and timers and adds or
+ * changes no check always fits.
  */
 
 import type { ApplyConfig } from '../../../commands/config.ts';
 import { growthBy, type Growth } from '../../../projections/config/reload-growth.ts';
+import {
+  definitionsIn,
+  refusalOfFile,
+  withRemaining,
+} from '../../../projections/definitions/refusals.ts';
 import { hasRule } from '../../../projections/rules.ts';
 import { DEFAULT_STATE_LIMITS } from '../../../projections/state-limits.ts';
 import type { State } from '../../../projections/state.ts';
@@ -24,34 +29,88 @@ export async function refusalOfReload(
   command: ApplyConfig,
   context: AdmissionContext,
 ): Promise<Refusal | null> {
-  const { budget, clock } = context;
+  const { clock } = context;
   const state = context.state();
-  const growth = await finishedInTurns(clock, growthBy(command.config, state));
-  const overLimit = tooManyGroups(command, state, growth);
+  const clash = await finishedInTurns(clock, clashOf(command, state, context.refusalOfFile));
+  if (clash !== null) return { ok: false, code: 'malformed', message: clash };
+  const growth = await finishedInTurns(clock, growthOf(command, state));
+  const { limits } = command;
+  return refusalOfGrowth({ subject: 'configuration', limits, state, growth }, context);
+}
+
+/** For a configuration that was committed at `index`: the fold ignores it if a definition came between. */
+export async function refusalOfIgnored(
+  { config }: ApplyConfig,
+  index: number,
+  context: AdmissionContext,
+): Promise<Refusal | null> {
+  const state = context.state();
+  if (state.config === null || state.config.index >= index || !hasRule(state, 'definitions'))
+    return null;
+  const why = await finishedInTurns(context.clock, refusalOfFile(definitionsIn(state), config));
+  const message = why ?? 'a definition of the API was changed at the same time; reload again';
+  return { ok: false, code: 'malformed', message };
+}
+
+interface Change {
+  readonly subject: 'configuration' | 'definition';
+  readonly limits: ApplyConfig['limits'];
+  readonly state: State;
+  readonly growth: Growth;
+}
+
+export async function refusalOfGrowth(
+  change: Change,
+  { budget }: AdmissionContext,
+): Promise<Refusal | null> {
+  const { growth } = change;
+  const overLimit = tooManyGroups(change);
   if (overLimit !== null) return { ok: false, code: 'over-limit', message: overLimit };
   // A collection can take seconds, and most reloads fit beside the garbage.
   if (isSmall(growth) || (await budget.shortfall(growth, 'now')) === null) return null;
   const shortfall = await budget.shortfall(growth, 'collected');
   if (shortfall === null) return null;
-  return { ok: false, code: 'memory', message: tooLarge(state, growth, shortfall) };
+  return { ok: false, code: 'memory', message: tooLarge(change, shortfall) };
 }
 
 /** Whether a configuration is admitted however full the heaps are. */
-export function* isHarmless(command: ApplyConfig, state: State): Steps<boolean> {
-  const growth = yield* growthBy(command.config, state);
-  return isSmall(growth) && tooManyGroups(command, state, growth) === null;
+export function* isHarmless(
+  command: ApplyConfig,
+  state: State,
+  refusalOf?: AdmissionContext['refusalOfFile'],
+): Steps<boolean> {
+  if ((yield* clashOf(command, state, refusalOf)) !== null) return false;
+  const growth = yield* growthOf(command, state);
+  const change = { subject: 'configuration', limits: command.limits, state, growth } as const;
+  return isSmall(growth) && tooManyGroups(change) === null;
+}
+
+/** Why a file does not fit the definitions of the API. */
+function* clashOf(
+  command: ApplyConfig,
+  state: State,
+  refusalOf: AdmissionContext['refusalOfFile'],
+): Steps<string | null> {
+  const why = yield* refusalOfFile(definitionsIn(state), command.config);
+  return why !== null || refusalOf === undefined ? why : yield* refusalOf(command, state);
+}
+
+/** The checks of the API stay, so they free nothing. */
+function growthOf({ config }: ApplyConfig, state: State): Steps<Growth> {
+  const applied = state.config?.command.config;
+  return growthBy(applied?.defined === undefined ? config : withRemaining(config, applied), state);
 }
 
 function isSmall({ breaches, bytes, foldBytes }: Growth): boolean {
   return Math.max(breaches.worst, bytes, foldBytes) <= HARMLESS_BYTES;
 }
 
-function tooManyGroups({ limits }: ApplyConfig, state: State, { groups }: Growth): string | null {
+function tooManyGroups({ growth: { groups }, limits, state, subject }: Change): string | null {
   const { maxAlerts } = limits ?? DEFAULT_STATE_LIMITS;
   if (!hasRule(state, 'stateLimits') || groups <= Math.max(maxAlerts, state.groups.size))
     return null;
   return (
-    `this configuration would make ${groups} groups of the present alerts, and max_alerts allows ${maxAlerts}: ` +
+    `this ${subject} would make ${groups} groups of the present alerts, and max_alerts allows ${maxAlerts}: ` +
     'group by fewer labels, or raise max_alerts'
   );
 }
@@ -78,11 +137,11 @@ function causeOf(
       ];
 }
 
-function tooLarge(state: State, growth: Growth, shortfall: Shortfall): string {
+function tooLarge({ growth, state, subject }: Change, shortfall: Shortfall): string {
   const { bytes, freeBytes } = shortfall;
   const [what, remedy] = causeOf(state, growth, shortfall);
   return (
-    `this configuration would ${what}, which takes about ${Math.ceil(bytes / MIB)} MiB more, and a member has ` +
+    `this ${subject} would ${what}, which takes about ${Math.ceil(bytes / MIB)} MiB more, and a member has ` +
     `${Math.floor(freeBytes / MIB)} MiB free: ${remedy}, or raise --max-old-space-size in NODE_OPTIONS or the memory limit of the container`
   );
 }

@@ -80,14 +80,18 @@ export class Announcement {
   #isFileAnnounced(): boolean {
     const state = this.#modules.state();
     const row = get(state.members, this.#modules.nodeId);
-    return row?.configHash === this.#options.configuration.hash(state);
+    const hash = this.#options.configuration.hash(state);
+    // The record is committed with its file, also if the fold ignores that.
+    return row?.configHash === hash && hash !== this.#refusedHash;
   }
 
   async #announce(commands: readonly Command[]): Promise<void> {
     const { configuration } = this.#options;
     const hash = configuration.hash(this.#modules.state());
     const result = await this.#modules.propose(commands);
-    if (result.ok || (result.code !== 'memory' && result.code !== 'over-limit')) return;
+    if (result.ok) return;
+    const isBroken = result.code === 'malformed' && commands[0]?.kind === 'config';
+    if (!isBroken && result.code !== 'memory' && result.code !== 'over-limit') return;
     this.#refusedHash = hash;
     configuration.onRefused?.(result.message);
   }

@@ -106,7 +106,7 @@ export function createCluster(
     build,
     state,
     ready: () => parts().leadership.isReady(),
-    isHarmless: (config) => isHarmless(config, state()),
+    isHarmless: (config) => isHarmless(config, state(), options.configuration.refusalOf),
     propose: (commands) => admission.admit(commands),
   });
   return { upgrade, membership, lostData, rollbackCheck, fitness, health, announcement };

@@ -9,8 +9,16 @@
 
 import type { Command } from '../../../commands/command.ts';
 import type { Config, Route } from '../../../commands/config.ts';
+import {
+  definitionKey,
+  LISTS_OF,
+  OWN_ROUTES_MAX,
+  type DefinitionChange,
+  type WrittenRoute,
+} from '../../../commands/definitions.ts';
 import { matcherText, type Matcher } from '../../../commands/matchers.ts';
 import { MalformedCommand } from '../../../commands/schema.ts';
+import { compileFormula } from '../../../projections/conditions/formula.ts';
 import { compiledExpression } from '../../../projections/match/expressions.ts';
 import { globProblem } from '../../../projections/match/glob.ts';
 import type { Build } from '../../../projections/reducers.ts';
@@ -24,6 +32,9 @@ export function requireFoldable(
     switch (command.kind) {
       case 'config':
         requireConfig(command.config);
+        break;
+      case 'define':
+        requireDefinitions(command.changes);
         break;
       case 'silence':
         requireMatchers('silence', command.matchers);
@@ -52,6 +63,39 @@ function requireConfig({ checks, inhibitRules, route }: Config): void {
     requireMatchers('config, inhibition rule', targetMatchers);
   }
   requireRoute(route);
+}
+
+function requireDefinitions(changes: readonly DefinitionChange[]): void {
+  const keys = new Set<string>();
+  for (const change of changes) {
+    const key = definitionKey(change.kind, change.name);
+    const problem = keys.has(key) ? 'is changed twice' : problemOfDefinition(change);
+    if (problem !== null) throw new MalformedCommand(`define, ${key}`, problem);
+    keys.add(key);
+    const { model, routes = [] } = change.definition ?? {};
+    requireMatchers(`define, ${key}`, model?.receivers?.digest?.except ?? []);
+    for (const { matchers } of withChildren(routes)) requireMatchers(`define, ${key}`, matchers);
+  }
+}
+
+function problemOfDefinition({ definition, kind, name }: DefinitionChange): string | null {
+  if (definition === null) return null;
+  const { model, routes } = definition;
+  const own = LISTS_OF[kind].flatMap((list) => model[list] ?? []);
+  if (Object.keys(model).length !== 1 || own[0]?.name !== name) {
+    return 'needs exactly one model, of its kind and with its name';
+  }
+  const routesMax = kind === 'checks' || kind === 'heartbeats' ? OWN_ROUTES_MAX : 0;
+  if (withChildren(routes).length > routesMax) return `has over ${routesMax} routes`;
+  if (model.receivers?.isPerson !== undefined) return 'is a person';
+  if (model.monitors?.ruleGroups !== undefined) return 'has rule groups';
+  if (model.checks !== undefined) return globProblem(model.checks.series);
+  const compiled = model.expressionChecks && compileFormula(model.expressionChecks);
+  return compiled?.ok === false ? compiled.mistake.message : null;
+}
+
+function withChildren(routes: readonly WrittenRoute[]): readonly WrittenRoute[] {
+  return routes.flatMap((route) => [route, ...withChildren(route.routes)]);
 }
 
 /** The schema bounds the depth of the tree. */

@@ -1,0 +1,38 @@
+/** Finds `<secret>` where a file should have the secret, as in a copy of an export. Releases have accepted such files. */
+
+import type { DefinitionKind } from '../../../commands/definitions.ts';
+import { isFields, Scalar, type Path, type Value } from '../../schema/tree.ts';
+import { isMasked } from '../definitions.ts';
+import { pathText, type Problem } from '../problems.ts';
+import type { Reader } from '../reader.ts';
+import { SECRET } from '../redact.ts';
+
+export interface MaskedSecret {
+  readonly kind: DefinitionKind;
+  readonly name: string;
+  readonly problem: Problem;
+}
+
+const MESSAGE = `${SECRET} only stands for a hidden secret`;
+const HINT = 'write the real value here';
+
+export function warnOfMasks(reader: Reader): readonly MaskedSecret[] {
+  return (['monitors', 'receivers'] as const).flatMap((kind) =>
+    reader.items(reader.sections[kind], [kind]).flatMap(([item, at]) => {
+      const name = isFields(item) && item['name'] instanceof Scalar ? item['name'].text : '';
+      return masksIn(kind, item, []).map((below) => {
+        const path = [...at, ...below];
+        reader.warning(path, MESSAGE, HINT);
+        const place = { file: reader.file, ...reader.placeOf(path), path: pathText(path) };
+        return { kind, name, problem: { ...place, message: MESSAGE, hint: HINT } };
+      });
+    }),
+  );
+}
+
+function masksIn(kind: DefinitionKind, value: Value, path: Path): readonly Path[] {
+  if (value === null) return [];
+  if (value instanceof Scalar) return isMasked(kind, path, value.text) ? [path] : [];
+  const inner = isFields(value) ? Object.entries(value) : [...value.entries()];
+  return inner.flatMap(([step, each]) => masksIn(kind, each, [...path, step]));
+}

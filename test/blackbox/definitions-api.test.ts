@@ -1,0 +1,55 @@
+/** Definitions of the API on the real program: they page, survive kill -9, follow `global`, and move into the file. */
+
+import path from 'node:path';
+import { expect, it } from 'vitest';
+import { configFile, isReady, Receiver, scratch, start, until } from './program.ts';
+
+it('a check of the API pages, and reloads and starts respect it', async () => {
+  const [folder, hook] = [await scratch(), await Receiver.listen()];
+  const head = (user: string, smtp = "smtp_smarthost: '127.0.0.1:1'"): string =>
+    `global: {smtp_from: a@example.test, ${smtp}, http_config: {basic_auth: {username: ${user}}}}\n` +
+    'route: {receiver: team, group_wait: 0s}\n';
+  const TEAM = 'receivers:\n  - {name: team}\n';
+  const NIGHT = 'time_intervals: [{name: never}]\n';
+  const config = await configFile(folder, head('ann') + NIGHT + TEAM);
+  const options = { config, dataDir: path.join(folder, 'data') };
+  let daemon = await start(options);
+  const put = async (where: string, body: object): Promise<number> => {
+    const init = { method: 'PUT', body: JSON.stringify(body) };
+    return (await fetch(daemon.url(`/tocsin/v1/${where}`), init)).status;
+  };
+  const reload = async (text: string): Promise<string> => {
+    await configFile(folder, text);
+    const answer = await daemon.post('/-/reload', '');
+    return answer.ok ? 'applied' : answer.text();
+  };
+  const item = async (where: string) =>
+    (await daemon.getWhenReady(`/tocsin/v1/${where}`)) as { owner: string; version: number };
+  const routes = [{ receiver: 'web', mute_time_intervals: ['never'] }];
+  expect(await put('receivers/web', { webhook_configs: [{ url: hook.url }] })).toBe(201);
+  expect(await put('receivers/mail', { email_configs: [{ to: 'b@example.test' }] })).toBe(201);
+  expect(await put('checks/Load', { series: 'load.*', above: 8, routes })).toBe(201);
+
+  expect(await reload(head('ann') + TEAM)).toMatch(/"never.*"Load/);
+  expect(await reload(head('ann', 'smtp_hello: a') + NIGHT + TEAM)).toMatch(/"mail.*smarthost/);
+  const { version } = await item('receivers/web');
+  expect(await reload(head('bob') + NIGHT + TEAM)).toBe('applied');
+  await until(async () => (await item('receivers/web')).version > version);
+  await daemon.carbon('load.a 9\n');
+  await until(() => hook.notifications.length === 1);
+  expect(hook.notifications[0]?.headers['authorization']).toBe(`Basic ${btoa('bob:')}`);
+
+  await daemon.kill('SIGKILL');
+  await configFile(folder, head('bob') + TEAM);
+  daemon = await start(options);
+  await until(() => daemon.log.some((line) => /configuration refused.*Load/.test(line)));
+  await until(() => isReady(daemon));
+  expect(await item('checks/Load')).toMatchObject({ owner: 'api', status: { firing: 1 } });
+
+  const exported = await (await fetch(daemon.url('/tocsin/v1/definitions'))).text();
+  const merged = head('bob') + NIGHT + exported.replace('receivers:\n', TEAM);
+  const masked = merged.replace("'<secret>'", "'http://127.0.0.1:1/?token=<secret>'");
+  expect(await reload(masked)).toMatch(/tocsin.yml:\d+:\d+: receivers.*would replace the secret/);
+  expect(await reload(merged.replace('<secret>', hook.url))).toBe('applied');
+  expect(await item('checks/Load')).toMatchObject({ owner: 'file', status: { firing: 1 } });
+});
