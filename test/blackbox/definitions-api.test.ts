@@ -42,7 +42,7 @@ it('a check of the API pages, and reloads and starts respect it', async () => {
   await daemon.kill('SIGKILL');
   await configFile(folder, head('bob') + TEAM);
   daemon = await start(options);
-  await until(() => daemon.log.some((line) => /configuration refused.*Load/.test(line)));
+  await until(() => daemon.log.some((line) => /Load.*configuration refused/.test(line)));
   await until(() => isReady(daemon));
   expect(await item('checks/Load')).toMatchObject({ owner: 'api', status: { firing: 1 } });
 

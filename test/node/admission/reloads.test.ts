@@ -253,7 +253,10 @@ test('a reload that a definition overtakes is reported as refused', async () => 
     return Promise.resolve({ ok: true, index, at: START });
   };
   const team = BY_NAME.receivers;
-  await fold({ kind: 'reducers', version: 8 }, fileOf(config({ receivers: [...team, receiver('web')] })));
+  await fold(
+    { kind: 'reducers', version: 8 },
+    fileOf(config({ receivers: [...team, receiver('web')] })),
+  );
   const overtaking = define(put(check({ name: 'Load' }), ownRoute({ receiver: 'web' })));
   const admission = admissionOf(
     () => projection.state,
@@ -273,7 +276,10 @@ test.each<[string, Define]>([
   ['has over 0 routes', define(put(receiver('web'), ownRoute()))],
   ['checks/', define(put(check({ series: '{' })))],
   ['checks/', define(put(expressionCheck({ series: 'a', value: 'avg(', above: 1 })))],
-  ['matcher', define(put(check({}), ownRoute({ matchers: [{ name: 'a', op: '=~', value: '(' }] })))],
+  [
+    'matcher',
+    define(put(check({}), ownRoute({ matchers: [{ name: 'a', op: '=~', value: '(' }] }))),
+  ],
 ])('a definition that cannot be folded is malformed: %s', (message, command) => {
   expect(() => requireFoldable([command], { reducersMax: 8 })).toThrow(message);
 });
