@@ -136,6 +136,14 @@ test('config log and diff list the changes that took effect, without secrets', a
   }
 });
 
+test('a change of routes names the route, also one that loses its matchers', async () => {
+  const first = save('checks', 'Load', { ...LOAD, routes: [{ matchers: ['a="b"'] }] });
+  save('checks', 'Load', { ...LOAD, routes: [{ receiver: 'spare' }] }, first);
+  const { text } = await ask(configCommand, 'diff', await recorded(desk));
+  expect(text).toContain('# check Load: route 1: matchers a="b" → none');
+  expect(text).toContain('# check Load: route 1: receiver nothing → spare');
+});
+
 test('a log whose beginning is gone has the definitions of its snapshot', async () => {
   const cut = await recorded(desk, [snapshot], snapshot);
   const diff = await ask(configCommand, 'diff', cut, String(snapshot), String(changed));

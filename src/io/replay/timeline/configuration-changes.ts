@@ -352,7 +352,7 @@ type AnyRoute = Route | WrittenRoute;
 function routeChanges(route: string, before: AnyRoute, after: AnyRoute): readonly string[] {
   const readable = ({ matchers, ...route }: AnyRoute): object => ({
     ...route,
-    matchers: matchers.map(matcherText).join(' '),
+    matchers: matchers.map(matcherText).join(' ') || 'none',
   });
   const parent = route === 'default route' ? 'route ' : `${route}.`;
   return [
