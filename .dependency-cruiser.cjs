@@ -136,9 +136,9 @@ module.exports = {
     },
     {
       name: 'api-is-schemas',
-      comment: 'src/io/api says what requests and answers are; it needs nothing else of src.',
+      comment: 'src/io/api says what requests and answers are; of src it needs only the kinds of definitions.',
       from: { path: '^src/io/api/' },
-      to: { path: '^src/', pathNot: '^src/io/api/' },
+      to: { path: '^src/', pathNot: '^src/io/api/|^src/commands/definitions\\.ts$' },
     },
     {
       name: 'one-http-client',

@@ -8,7 +8,7 @@ import type { Actor } from '../../src/commands/actor.ts';
 import { backupOf } from '../../src/io/disk/backup-format.ts';
 import { afterEach } from 'vitest';
 import { alertmanagerConfig } from '../../src/io/config/alertmanager-text.ts';
-import { shownDefinition, writtenDefinitions } from '../../src/io/config/definitions.ts';
+import { shownDefinition, writtenDefinitions } from '../../src/io/config/definitions/written.ts';
 import { readPreviewed } from '../../src/io/config/definitions/previewed.ts';
 import { yamlItem } from '../../src/io/config/definitions/yaml-text.ts';
 import { globalIn } from '../../src/io/config/read.ts';

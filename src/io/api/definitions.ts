@@ -1,18 +1,11 @@
 /** The definitions of the configuration, each with its status, and the changes of those that the API owns. */
 
 import { z } from 'zod';
+import { DEFINITION_KINDS, type DefinitionKind } from '../../commands/definitions.ts';
 import { inHeader, inPath, inQuery, json, type Operation } from './operation.ts';
 import { optionalTime } from './words.ts';
 
-export const DEFINITION_KINDS = [
-  'checks',
-  'heartbeats',
-  'monitors',
-  'receivers',
-  'time_intervals',
-] as const;
-
-export type DefinitionKind = (typeof DEFINITION_KINDS)[number];
+export { DEFINITION_KINDS, type DefinitionKind };
 
 const unmatchedSchema = z.object({
   input: z.string().describe('`series` for a single pattern.'),

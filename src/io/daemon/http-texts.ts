@@ -3,7 +3,7 @@
  */
 
 import { alertmanagerConfig } from '../config/alertmanager-text.ts';
-import { shownDefinition, writtenDefinitions } from '../config/definitions.ts';
+import { shownDefinition, writtenDefinitions } from '../config/definitions/written.ts';
 import { readPreviewed } from '../config/definitions/previewed.ts';
 import { yamlItem } from '../config/definitions/yaml-text.ts';
 import { parseMatcher, parseMatchers } from '../config/matcher-text.ts';

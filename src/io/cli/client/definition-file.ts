@@ -6,13 +6,13 @@
  */
 
 import { DEFINITION_KINDS, type DefinitionKind } from '../../api/definitions.ts';
+import { formsOf, typedValue } from '../../config/definitions/tree.ts';
 import { parseYaml } from '../../config/files/yaml.ts';
 import { didYouMean } from '../../config/nearest.ts';
 import { byPlace, pathText, problemText, type Problem } from '../../config/problems.ts';
 import { SECTIONS } from '../../config/sections.ts';
 import { isFields, Scalar, type Path, type Value } from '../../schema/tree.ts';
 import { readInput } from '../shared/json-file.ts';
-import { typedItem } from './definition-values.ts';
 
 export interface FileItem {
   readonly kind: DefinitionKind;
@@ -63,7 +63,7 @@ function definitionsIn(source: string, file: string): DefinitionFile {
     }
     const located = (message: string): string =>
       problemText({ ...at([...path, ...pathNamedIn(message, item)], message), path: '' });
-    const definition = { ...typedItem(kind, item), name: name.text };
+    const definition = { ...(typedValue(item, formsOf(kind)) as object), name: name.text };
     items.push({ kind, name: name.text, definition, located });
   };
   for (const [section, list] of Object.entries(isFields(yaml.root) ? yaml.root : {})) {

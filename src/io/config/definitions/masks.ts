@@ -2,7 +2,7 @@
 
 import type { DefinitionKind } from '../../../commands/definitions.ts';
 import { isFields, Scalar, type Path, type Value } from '../../schema/tree.ts';
-import { isMasked } from '../definitions.ts';
+import { isMasked } from './written.ts';
 import { pathText, type Problem } from '../problems.ts';
 import type { Reader } from '../reader.ts';
 import { SECRET } from '../redact.ts';

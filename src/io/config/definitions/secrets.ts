@@ -7,7 +7,7 @@
 import type { DefinitionKind } from '../../../commands/definitions.ts';
 import { asObject } from '../../schema/fields.ts';
 import type { Path } from '../../schema/tree.ts';
-import { hiddenValue, isMasked } from '../definitions.ts';
+import { hiddenValue, isMasked } from './written.ts';
 import { jsonOf } from '../files/json.ts';
 import { pathText } from '../problems.ts';
 import { SECRET } from '../redact.ts';

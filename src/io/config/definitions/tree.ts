@@ -5,10 +5,11 @@
  */
 
 import type { z } from 'zod';
-import { asObject } from '../../schema/fields.ts';
+import { asObject, flag, integer, number } from '../../schema/fields.ts';
 import { jsonSchemaOf, type JsonSchema } from '../../schema/json-schema.ts';
-import { Scalar, type Path, type Value } from '../../schema/tree.ts';
+import { isFields, Scalar, type Path, type Value } from '../../schema/tree.ts';
 import { DEPTH_MAX } from '../compose.ts';
+import { plainOf } from '../files/json.ts';
 import { SECTIONS } from '../sections.ts';
 
 export type JsonObject = Readonly<Record<string, unknown>>;
@@ -23,6 +24,29 @@ export function treeOf(json: unknown): Value {
   if (isObject(json)) return asObject(Object.entries(json).map(([k, v]) => [k, treeOf(v)]));
   if (typeof json === 'string') return new Scalar(json, false);
   return json === null ? null : new Scalar(JSON.stringify(json), true);
+}
+
+/** A tree as JSON. A scalar is a number or a boolean where its key takes one, or where that prints as it was written. */
+export function typedValue(value: Value, forms: readonly JsonSchema[]): unknown {
+  if (value === null) return null;
+  if (isFields(value)) {
+    return asObject(
+      Object.entries(value).map(([key, each]) => [key, typedValue(each, below(forms, key))]),
+    );
+  }
+  if (!(value instanceof Scalar)) return value.map((item) => typedValue(item, below(forms, null)));
+  for (const { type = [] } of forms) {
+    const read = readerOf(type)?.safeParse(value);
+    if (read?.success === true) return read.data;
+  }
+  return plainOf(value);
+}
+
+/** A form with both `number` and `boolean` is text. */
+function readerOf(types: readonly string[]): z.ZodType | null {
+  if (types.includes('integer')) return integer;
+  if (types.includes('number')) return types.includes('boolean') ? null : number;
+  return types.includes('boolean') ? flag : null;
 }
 
 /** In a file, an item stands below its section and the list. */

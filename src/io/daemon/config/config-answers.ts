@@ -1,7 +1,7 @@
 /** The work of the configuration thread. */
 
 import { alertmanagerConfig } from '../../config/alertmanager-text.ts';
-import { writtenDefinitions } from '../../config/definitions.ts';
+import { writtenDefinitions } from '../../config/definitions/written.ts';
 import { globalIn } from '../../config/read.ts';
 import { redactSecrets } from '../../config/redact.ts';
 import type { Environment } from '../../config/secrets-of-environment.ts';

@@ -5,18 +5,16 @@
  * where that prints as it was written, so that no label or token is changed.
  */
 
-import type { z } from 'zod';
-import type { DefinitionKind } from '../../commands/definitions.ts';
-import { labelsFrom, labelsText } from '../../commands/labels.ts';
-import type { WrittenDefinition, WrittenDefinitions } from '../ports/definitions.ts';
-import { asObject, flag, integer, number } from '../schema/fields.ts';
-import type { JsonSchema } from '../schema/json-schema.ts';
-import { isFields, Scalar, type Fields, type Path, type Value } from '../schema/tree.ts';
-import { below, formsOf, isObject, treeOf } from './definitions/tree.ts';
-import { plainOf } from './files/json.ts';
-import { parseYaml } from './files/yaml.ts';
-import { HiddenTexts } from './hidden-texts.ts';
-import { isSecret, SECRET, withoutUrlSecrets } from './redact.ts';
+import type { DefinitionKind } from '../../../commands/definitions.ts';
+import { labelsFrom, labelsText } from '../../../commands/labels.ts';
+import type { WrittenDefinition, WrittenDefinitions } from '../../ports/definitions.ts';
+import { asObject } from '../../schema/fields.ts';
+import type { JsonSchema } from '../../schema/json-schema.ts';
+import { isFields, Scalar, type Fields, type Path, type Value } from '../../schema/tree.ts';
+import { below, formsOf, isObject, treeOf, typedValue } from './tree.ts';
+import { parseYaml } from '../files/yaml.ts';
+import { HiddenTexts } from '../hidden-texts.ts';
+import { isSecret, SECRET, withoutUrlSecrets } from '../redact.ts';
 
 /** `source` has been accepted by the reader. */
 export function writtenDefinitions(source: string): WrittenDefinitions {
@@ -130,18 +128,7 @@ function shownScalar(scalar: Scalar, { forms, hidden, isHidden }: Place): unknow
   if (isHidden && scalar.text !== '') return SECRET;
   const text = hidden.replace(withoutUrlSecrets(scalar.text, SECRET), SECRET);
   if (text !== scalar.text) return text;
-  for (const { type = [] } of forms) {
-    const read = readerOf(type)?.safeParse(scalar);
-    if (read?.success === true) return read.data;
-  }
-  return plainOf(scalar);
-}
-
-/** A form with both `number` and `boolean` is text. */
-function readerOf(types: readonly string[]): z.ZodType | null {
-  if (types.includes('integer')) return integer;
-  if (types.includes('number')) return types.includes('boolean') ? null : number;
-  return types.includes('boolean') ? flag : null;
+  return typedValue(scalar, forms);
 }
 
 function plainKeyOf(check: Fields): string | null {
