@@ -11,6 +11,7 @@ import { members } from '../../raft/confchange.ts';
 import { NEWEST_BUILD } from './builds.ts';
 import { type SimulatedCluster } from './cluster.ts';
 import { DESCRIPTORS, type Host } from './host.ts';
+import { badWeather, bridge, cutOneWay, partition, type Repair } from './network-faults.ts';
 import { FAIR_WEATHER } from './network.ts';
 import { PutBack } from './put-back.ts';
 import type { Answer, Way } from './receivers.ts';
@@ -182,13 +183,13 @@ export class Faults {
       case 'clock step':
         return this.#stepClock(host, how, lastsMs);
       case 'partition':
-        return this.#partition(host, lastsMs);
+        return this.#lasting(partition(cluster, host), lastsMs);
       case 'one way cut':
-        return this.#oneWay(host, how, lastsMs);
+        return this.#lasting(cutOneWay(cluster, host, how), lastsMs);
       case 'bridge partition':
-        return this.#bridge(host, lastsMs);
+        return this.#lasting(bridge(cluster, host), lastsMs);
       case 'bad weather':
-        return this.#badWeather(how, lastsMs);
+        return this.#lasting(badWeather(cluster, how), lastsMs);
       case 'slow disk':
         return this.#slowDisk(host, 20 + how * 1_500, lastsMs);
       case 'disk error':
@@ -330,50 +331,8 @@ export class Faults {
     return true;
   }
 
-  #others(host: Host): readonly Host[] {
-    return [...this.#modules.cluster.hosts.values()].filter((each) => each !== host);
-  }
-
-  #partition(host: Host, lastsMs: number): boolean {
-    const { network } = this.#modules.cluster;
-    network.partition(
-      [host.nodeId],
-      this.#others(host).map(({ nodeId }) => nodeId),
-    );
-    this.#later(lastsMs, () => network.heal());
-    return true;
-  }
-
-  #oneWay(host: Host, how: number, lastsMs: number): boolean {
-    const { network } = this.#modules.cluster;
-    for (const { nodeId } of this.#others(host)) {
-      if (how < 0.5) network.cut(host.nodeId, nodeId);
-      else network.cut(nodeId, host.nodeId);
-    }
-    this.#later(lastsMs, () => network.heal());
-    return true;
-  }
-
-  /** All hosts reach the one host, and the others do not reach each other. */
-  #bridge(host: Host, lastsMs: number): boolean {
-    const { network } = this.#modules.cluster;
-    const others = this.#others(host).map(({ nodeId }) => nodeId);
-    for (const a of others) for (const b of others) if (a !== b) network.cut(a, b);
-    this.#later(lastsMs, () => network.heal());
-    return true;
-  }
-
-  #badWeather(how: number, lastsMs: number): boolean {
-    const { network } = this.#modules.cluster;
-    network.weather = {
-      delayMsMin: 1,
-      delayMsMax: 5 + how * 400,
-      lossShare: how * 0.3,
-      doubledShare: (1 - how) * 0.3,
-    };
-    this.#later(lastsMs, () => {
-      network.weather = FAIR_WEATHER;
-    });
+  #lasting(repair: Repair, lastsMs: number): boolean {
+    this.#later(lastsMs, repair);
     return true;
   }
 
