@@ -7,8 +7,6 @@
  * trace; nothing else ends a run early.
  */
 
-import { labelsFrom } from '../../commands/labels.ts';
-import type { Command } from '../../commands/command.ts';
 import type { Config } from '../../commands/config.ts';
 import type { Digest } from '../../log/disk.ts';
 import type { LogEntry } from '../../log/entry.ts';
@@ -22,6 +20,7 @@ import type { AppliedEntry } from '../ports/node.ts';
 import type { TransferReason } from '../ports/status.ts';
 import { buildAt, canRead, founderFor } from './builds.ts';
 import { Checker, LawBroken } from './checker.ts';
+import { Clients } from './clients.ts';
 import { SimulatedCluster } from './cluster.ts';
 import { type Host, type Witness } from './host.ts';
 import { Faults } from './faults.ts';
@@ -135,17 +134,11 @@ class Simulation implements Witness {
   #foldedIndex = 0;
   #committedIndex = 0;
   readonly #actions: readonly Action[];
-  /**
-   * Clients have their own random numbers, so that leaving out a fault does not change their
-   * actions.
-   */
-  readonly #clients: SeededRandom;
   readonly #trace: string[] = [];
   /** When clients got the acknowledgement of their alert, by its name. */
   readonly #answeredAtMs = new Map<string, number>();
   #hash = 0;
   #problem: string | null = null;
-  #commands = 0;
   /** The newest reducer version of any node. */
   #foldVersion: number;
 
@@ -154,7 +147,6 @@ class Simulation implements Witness {
     this.#options = options;
     this.#modules = modules;
     this.#checker = new Checker(modules);
-    this.#clients = new SeededRandom(seed ^ 0xc11e);
     const { founder = founderFor(new SeededRandom(seed ^ 0xf0d).next()) } = options;
     this.#foldVersion = buildAt(founder).reducersMax;
     this.#listening = new Listening(this.#foldVersion);
@@ -229,8 +221,13 @@ class Simulation implements Witness {
     for (let i = 1; i <= this.#options.members; i++) this.#cluster.addHost(`n${i}`, i === 1);
     for (const action of this.#actions) time.after(action.atMs, () => this.#faults.strike(action));
     this.#keepRunning();
-    if (this.#options.clientPauseMsMax < Infinity) this.#work();
-    const { config, faultyMs, seed } = this.#options;
+    const { clientPauseMsMax, config, faultyMs, seed } = this.#options;
+    const clients = new Clients(seed, {
+      cluster: this.#cluster,
+      count: this.#coverage.count,
+      onAnswer: (name, result) => this.#onAnswer(name, result),
+    });
+    if (clientPauseMsMax < Infinity) clients.work(clientPauseMsMax);
     this.#jobs.start(faultyMs);
     this.#rules.start(faultyMs);
     new Responders(config, seed, this.#cluster).act(faultyMs);
@@ -268,47 +265,6 @@ class Simulation implements Witness {
     this.#faults.upgradeRest();
     for (const host of this.#cluster.hosts.values()) this.#faults.revive(host);
     this.#cluster.time.after(250, () => this.#keepRunning());
-  }
-
-  /** Clients continue all the time, through any running node. */
-  #work(): void {
-    const hosts = this.#cluster.living();
-    const host = hosts[Math.floor(this.#clients.next() * hosts.length)];
-    const isPush = this.#clients.next() < 0.6;
-    const value = this.#clients.next() < 0.5 ? 95 + (this.#commands % 3) : 20;
-    const series = `servers.${Math.floor(this.#clients.next() * 4)}.cpu`;
-    if (host !== undefined) {
-      if (isPush) this.#push(host, `op-${++this.#commands}`);
-      else this.#read(host, series, value);
-    }
-    const pauseMs = 1 + this.#clients.next() ** 4 * this.#options.clientPauseMsMax;
-    this.#cluster.time.after(pauseMs, () => this.#work());
-  }
-
-  #push(host: Host, alertname: string): void {
-    const labels = labelsFrom([
-      ['alertname', alertname],
-      ['group', String(this.#commands % 3)],
-    ]);
-    const alert = { labels, annotations: [], startsAt: 0, endsAt: 0, generatorUrl: '' };
-    const command: Command = { kind: 'alerts', source: 'client', alerts: [alert] };
-    void host.process?.node.propose([command]).then((result) => this.#onAnswer(alertname, result));
-  }
-
-  #read(host: Host, series: string, value: number): void {
-    const { node } = host.process ?? {};
-    if (node === undefined) return;
-    const id = node.seriesId(series);
-    node.offer(
-      {
-        kind: 'observe',
-        source: 'carbon',
-        names: id < 0 ? [series] : [],
-        ids: Int32Array.of(id < 0 ? -1 : id),
-        values: Float64Array.of(value),
-      },
-      ({ code }) => this.#coverage.count(`reading lost: ${code}`),
-    );
   }
 
   #onAnswer(name: string, result: Proposed): void {

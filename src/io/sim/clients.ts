@@ -1,0 +1,70 @@
+/** The clients of a simulated cluster, which push alerts and send readings all the time, through any running node. */
+
+import type { Command } from '../../commands/command.ts';
+import { labelsFrom } from '../../commands/labels.ts';
+import type { Proposed } from '../ports/ingest.ts';
+import type { SimulatedCluster } from './cluster.ts';
+import type { Host } from './host.ts';
+import { SeededRandom } from './seeded-random.ts';
+
+interface ClientsModules {
+  readonly cluster: SimulatedCluster;
+  readonly count: (condition: string) => void;
+  /** Called with the answer to the push of the alert with this name. */
+  readonly onAnswer: (name: string, result: Proposed) => void;
+}
+
+export class Clients {
+  readonly #modules: ClientsModules;
+  /** Their own random numbers, so that leaving out a fault does not change their actions. */
+  readonly #random: SeededRandom;
+  #commands = 0;
+
+  constructor(seed: number, modules: ClientsModules) {
+    this.#modules = modules;
+    this.#random = new SeededRandom(seed ^ 0xc11e);
+  }
+
+  work(pauseMsMax: number): void {
+    const { cluster } = this.#modules;
+    const hosts = cluster.living();
+    const host = hosts[Math.floor(this.#random.next() * hosts.length)];
+    const isPush = this.#random.next() < 0.6;
+    const value = this.#random.next() < 0.5 ? 95 + (this.#commands % 3) : 20;
+    const series = `servers.${Math.floor(this.#random.next() * 4)}.cpu`;
+    if (host !== undefined) {
+      if (isPush) this.#push(host, `op-${++this.#commands}`);
+      else this.#read(host, series, value);
+    }
+    const pauseMs = 1 + this.#random.next() ** 4 * pauseMsMax;
+    cluster.time.after(pauseMs, () => this.work(pauseMsMax));
+  }
+
+  #push(host: Host, alertname: string): void {
+    const labels = labelsFrom([
+      ['alertname', alertname],
+      ['group', String(this.#commands % 3)],
+    ]);
+    const alert = { labels, annotations: [], startsAt: 0, endsAt: 0, generatorUrl: '' };
+    const command: Command = { kind: 'alerts', source: 'client', alerts: [alert] };
+    void host.process?.node
+      .propose([command])
+      .then((result) => this.#modules.onAnswer(alertname, result));
+  }
+
+  #read(host: Host, series: string, value: number): void {
+    const { node } = host.process ?? {};
+    if (node === undefined) return;
+    const id = node.seriesId(series);
+    node.offer(
+      {
+        kind: 'observe',
+        source: 'carbon',
+        names: id < 0 ? [series] : [],
+        ids: Int32Array.of(id < 0 ? -1 : id),
+        values: Float64Array.of(value),
+      },
+      ({ code }) => this.#modules.count(`reading lost: ${code}`),
+    );
+  }
+}
