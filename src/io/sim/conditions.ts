@@ -3,6 +3,7 @@
 import { LogFailed } from '../../log/damage.ts';
 import { isJoint } from '../../raft/confchange.ts';
 import type { Effect } from '../../raft/types.ts';
+import type { SimulatedCluster } from './cluster.ts';
 
 type Count = (condition: string) => void;
 
@@ -62,4 +63,19 @@ export function countEffect(effect: Effect, count: Count): void {
 export function isOfDisk(error: Error & { readonly code?: string }): boolean {
   const isWrite = error instanceof LogFailed || error.code === 'snapshot-write-failed';
   return isWrite || error.message.startsWith('snapshot ');
+}
+
+/** The counters of the network and the receivers. */
+export function countWorld(
+  { network, receivers }: SimulatedCluster,
+  count: (condition: string, times: number) => void,
+): void {
+  count('frame cut off', network.counts.cut);
+  count('frame doubled', network.counts.doubled);
+  count('frame lost', network.counts.dropped);
+  count('notification sent', receivers.notifications.length);
+  count('notification on a connection that was kept', receivers.reused);
+  count('notification on a connection that its receiver was closing', receivers.unread);
+  const uncertain = receivers.notifications.filter((each) => each.uncertain).length;
+  count('notification marked as a possible duplicate', uncertain);
 }

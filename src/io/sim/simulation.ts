@@ -44,7 +44,7 @@ import { PollerLaw } from './pollers.ts';
 import { ACTIONS, scheduleOf, type Action, type ActionKind } from './schedule.ts';
 import { SeededRandom } from './seeded-random.ts';
 import { Coverage } from './coverage.ts';
-import { countEffect, countMessage, isOfDisk } from './conditions.ts';
+import { countEffect, countMessage, countWorld, isOfDisk } from './conditions.ts';
 import { expectTimely } from './timeliness.ts';
 
 export interface SimulationOptions {
@@ -186,7 +186,9 @@ class Simulation implements Witness {
     } catch (error) {
       this.#break(error as Error);
     }
-    this.#countWorld();
+    const { count } = this.#coverage;
+    count('ended with the newest reducers', Number(this.#foldVersion === REDUCERS_MAX));
+    countWorld(this.#cluster, count);
     return {
       seed: this.#options.seed,
       problem: this.#problem,
@@ -199,21 +201,6 @@ class Simulation implements Witness {
       acknowledged: this.#checker.acknowledged.length,
       notifications: this.#cluster.receivers.notifications.length,
     };
-  }
-
-  /** The counters of the network and the receivers. */
-  #countWorld(): void {
-    const { network, receivers } = this.#cluster;
-    const { count } = this.#coverage;
-    count('ended with the newest reducers', Number(this.#foldVersion === REDUCERS_MAX));
-    count('frame cut off', network.counts.cut);
-    count('frame doubled', network.counts.doubled);
-    count('frame lost', network.counts.dropped);
-    count('notification sent', receivers.notifications.length);
-    count('notification on a connection that was kept', receivers.reused);
-    count('notification on a connection that its receiver was closing', receivers.unread);
-    const uncertain = receivers.notifications.filter((each) => each.uncertain).length;
-    count('notification marked as a possible duplicate', uncertain);
   }
 
   async #live(): Promise<void> {
