@@ -21,7 +21,7 @@ const heartbeats = [
 
 const SEEDS = thorough(
   Array.from({ length: 40 }, (_, i) => i + 1),
-  [5, 6],
+  [5],
 );
 
 beforeAll(() => freezeStates(false));

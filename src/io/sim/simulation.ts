@@ -33,6 +33,7 @@ import {
   rootOf,
   wrongLogTime,
 } from './end-state.ts';
+import { Editors } from './editors.ts';
 import { EscalationLaws } from './escalation-laws.ts';
 import { Gray } from './gray.ts';
 import { heapFor } from './heap.ts';
@@ -58,6 +59,8 @@ export interface SimulationOptions {
    * close together. Infinity for a cluster without clients.
    */
   readonly clientPauseMsMax: number;
+  /** Whether people change definitions through the API. */
+  readonly hasEditors?: boolean;
   /** Members at the beginning. */
   readonly members: number;
   /** Only these actions of the schedule, by their index in it; all when left out. */
@@ -127,6 +130,7 @@ class Simulation implements Witness {
   readonly #listening: Listening;
   readonly #gray: Gray;
   readonly #jobs: Jobs;
+  readonly #editors: Editors;
   readonly #pollers: PollerLaw;
   readonly #rules: RulePollers;
   readonly #escalations: EscalationLaws;
@@ -161,6 +165,7 @@ class Simulation implements Witness {
       count: this.#coverage.count,
     };
     this.#jobs = new Jobs(config.heartbeats ?? [], seed, world);
+    this.#editors = new Editors(config, seed, world);
     this.#rules = new RulePollers(config, seed, world);
     this.#escalations = new EscalationLaws(config, world.count);
     this.#pollers = new PollerLaw(this.#cluster, world.count);
@@ -217,6 +222,7 @@ class Simulation implements Witness {
     if (clientPauseMsMax < Infinity) clients.work(clientPauseMsMax);
     this.#jobs.start(faultyMs);
     this.#rules.start(faultyMs);
+    if (this.#options.hasEditors === true) this.#editors.act(faultyMs);
     new Responders(config, seed, this.#cluster).act(faultyMs);
     await this.#pass(faultyMs);
     this.#faults.end();
@@ -278,9 +284,10 @@ class Simulation implements Witness {
     if (lost.length > 0) throw new LawBroken('nothing acknowledged is lost', lost.join(' '));
     expectSwitched(this.#cluster);
     this.#pollers.expectAllListed();
-    const isSettled = (): boolean => (this.#jobs.unsettled() ?? this.#rules.unsettled()) === null;
+    const others = (): LawBroken | null => this.#rules.unsettled() ?? this.#editors.unsettled();
+    const isSettled = (): boolean => (this.#jobs.unsettled() ?? others()) === null;
     if (!isSettled()) await this.#pass(JOBS_SETTLE_MS, isSettled);
-    const unsettled = this.#jobs.unsettled(true) ?? this.#rules.unsettled();
+    const unsettled = this.#jobs.unsettled(true) ?? others();
     if (unsettled !== null) throw unsettled;
     await this.#expectLogTime();
     this.#escalations.expectOnTime(this.#cluster.living()[0]?.process?.node.view().state);
@@ -377,6 +384,7 @@ class Simulation implements Witness {
       this.#listening.applied(entry, this.#cluster.wallMs());
       this.#jobs.applied(entry);
       this.#rules.applied(entry, host.process?.node.view().state);
+      this.#editors.applied(entry, host.process?.node.view().state);
       this.#escalations.applied(entry, host.process?.node.view().state);
       expectTimely(host, batch, this.#coverage.count);
     }
