@@ -25,7 +25,7 @@ import { SNAPSHOT_FORMAT } from '../../src/io/snapshots/format.ts';
 import type { Config } from '../../src/commands/config.ts';
 import type { SetMember } from '../../src/commands/membership.ts';
 import type { SnapshotMeta } from '../../src/io/ports/snapshots.ts';
-import { labelsFrom } from '../../src/commands/labels.ts';
+import { fingerprint, labelsFrom } from '../../src/commands/labels.ts';
 import { labelHash } from '../../src/projections/notifications/label-hash.ts';
 import { EMPTY_CONFIG } from '../../src/raft/confchange.ts';
 import { Desk } from '../support/scenario.ts';
@@ -36,9 +36,13 @@ import {
   expressionCheck,
   heartbeat,
   inhibit,
+  interval,
   receiver,
   route,
+  span,
 } from '../support/scenario-config.ts';
+import { define, ownRoute, put, remove } from '../support/scenario-definitions.ts';
+import { override, PEOPLE, rotation } from '../support/schedules.ts';
 import { crashImage, metaOf, openStore, removeTemporaryFolders, temporaryFolder } from './store.ts';
 
 const GOLDENS = path.resolve(import.meta.dirname, '../../snapshots/golden');
@@ -194,7 +198,7 @@ function littleRoom(reducers: number, onHalf: (desk: Desk) => void): Desk {
     .at('20:00');
 }
 
-/** What version 8 keeps: newer readings of breaches, a missed tick that is due, and the rows of {@link withMonitors}. */
+/** What version 8 keeps: newer readings of breaches, a missed tick that is due, and the rows of {@link withMonitors} and {@link withOnCall}. */
 function slowReceiver(reducers: number, onHalf: (desk: Desk) => void): Desk {
   const model = config({
     checks: [check({ for: '1m' })],
@@ -203,12 +207,39 @@ function slowReceiver(reducers: number, onHalf: (desk: Desk) => void): Desk {
   const desk = new Desk({ reducers: 7, config: model }).answers('team', 'hangs');
   desk.readings({ 'servers.a.cpu': 92.5, 'servers.b.cpu': 93 }).at('2:00');
   onHalf(desk);
-  return withMonitors(desk.append({ kind: 'reducers', version: reducers }), model)
+  return withOnCall(withMonitors(desk.append({ kind: 'reducers', version: reducers }), { ...model, ...ON_CALL }))
     .readings({ 'servers.a.cpu': 100, 'servers.b.cpu': 99 })
     .reading('servers.b.cpu', 1)
     .at('7:00')
     .dies()
     .answersNow('team', 503);
+}
+
+const ON_CALL = {
+  receivers: [receiver('team', true, true), ...PEOPLE.slice(1)],
+  schedules: [{ name: 'primary', zone: 'UTC', rotations: [rotation()] }],
+  escalations: [{ name: 'ops', steps: [{ notify: ['primary'], waitMs: span('1h') }] }],
+};
+
+/** Definitions with a removed route, an override, an escalation, an acknowledgement, a held digest and the key of links. */
+function withOnCall(desk: Desk): Desk {
+  const paced = { ...receiver('paced'), digest: { limit: 1, perMs: span('1h'), except: [] } };
+  const own = ownRoute({ receiver: 'paced', escalation: 'ops', groupBy: ['...'] });
+  const alerts = [fingerprint(labelsFrom(Object.entries({ alertname: 'Load', series: 'hosts.a.load' })))];
+  return desk
+    .append({ kind: 'linkKey', key: 'not a secret' }, override('o1', 'cy', desk.now, desk.now + span('1h')))
+    .append(
+      define(
+        put(paced),
+        put(interval('nights', { times: [[1_320, 1_440]] })),
+        put(check({ name: 'Load', series: 'hosts.*.load' }), { ...own, muteIntervals: ['nights'] }),
+        put(check({ name: 'Old', series: 'hosts.a.load' }), ownRoute({ groupWaitMs: span('1h') })),
+      ),
+    )
+    .readings({ 'hosts.a.load': 95, 'hosts.b.load': 96 })
+    .at('3:00')
+    .append({ kind: 'ack', alerts, author: 'ana', comment: 'on it', durationMs: span('1h'), before: 2 ** 40 })
+    .append({ ...define(remove('checks', 'Old')), actor: { kind: 'user', name: 'ann' } });
 }
 
 /** Windows, instances, a heartbeat, a rule of Prometheus, and the result of a poll. */
