@@ -2,38 +2,29 @@
  * Evaluation of the route tree: the routes of an alert, and its group on each.
  *
  * Promise: depth first, a matching child ends the search unless it says `continue`, and an alert
- * that matches no child stays with the parent; group keys are written as Alertmanager writes them.
+ * that matches no child stays with the parent.
  */
 
 import type { Config, Integration, Receiver, Route } from '../../commands/config.ts';
 import { definitionKey } from '../../commands/definitions.ts';
-import {
-  fingerprint,
-  labelPairs,
-  labelsFrom,
-  labelValue,
-  labelsText,
-  type Labels,
-} from '../../commands/labels.ts';
-import { LIMITS } from '../../commands/limits.ts';
-import { matcherText } from '../../commands/matchers.ts';
+import { labelValue, type Labels } from '../../commands/labels.ts';
 import { CandidateIndex } from './candidate-index.ts';
+import {
+  allDefined,
+  definedAt,
+  definedNodesOf,
+  nodesOfOwner,
+  type DefinedNodes,
+} from './defined-nodes.ts';
 import { NeedCounts, needsOf, type Needs } from './demands.ts';
 import { matchesAll } from './matching.ts';
+import { nodeOf, PREPARED_PER_STEP, type RouteNode } from './route-nodes.ts';
 import type { Alert, AppliedConfig, Group } from '../state.ts';
-import { listChanges } from '../store/list-changes.ts';
 import { finished, type Steps } from '../store/steps.ts';
-import type { DefinedRoute, MergedConfig, OwnRoutes } from '../tables/config.ts';
+import type { MergedConfig, OwnRoutes } from '../tables/config.ts';
 
-export interface RouteNode {
-  /** Its position in the tree of the file, depth first, where the root is 0; or that of a definition's route. */
-  readonly index: number;
-  /** The matchers from the root down to here: `{}/{team="x"}`. */
-  readonly key: string;
-  readonly route: Route;
-  readonly parent: RouteNode | null;
-  readonly children: readonly RouteNode[];
-}
+export { groupKeyOf, groupOf, type GroupIdentity } from './group-identity.ts';
+export type { RouteNode };
 
 /** The routes of a file. */
 interface Tree {
@@ -42,20 +33,6 @@ interface Tree {
   readonly nodes: readonly RouteNode[];
   /** The indexes of the nodes with many children. */
   readonly indexes: ReadonlyMap<RouteNode, ChildIndex>;
-}
-
-interface NodeMaps {
-  /** By the key of each check and heartbeat. */
-  readonly byOwner: Map<string, readonly RouteNode[] | null>;
-  /** With the removed ones that may still have groups. */
-  readonly byIndex: Map<number, RouteNode | null>;
-}
-
-/** The routes of the API's definitions, which are children of the root that it does not list. */
-interface DefinedNodes extends NodeMaps {
-  readonly list: readonly OwnRoutes[];
-  /** If there is one, the maps have only what differs from it, and null for what is gone. */
-  readonly base: DefinedNodes | null;
 }
 
 export interface Routing extends Tree {
@@ -71,21 +48,11 @@ const INDEXED_MIN = 16;
 /** Alerts that are folded between two pauses, and routes that are tested for them: some milliseconds. */
 const ALERTS_PER_STEP = 64;
 const ROUTES_PER_STEP = 4_096;
-/** Routes that are prepared between two pauses: some milliseconds. */
-const PREPARED_PER_STEP = 128;
-
-/** Definitions that may differ from the base of their maps. */
-const DIFFERING_MAX = 64;
 
 const routings = new WeakMap<Config, Routing>();
 // A definition changes one part of a configuration, and the others stay the same objects.
 const trees = new WeakMap<Route, Tree>();
 const receiversByList = new WeakMap<Config['receivers'], Routing['receivers']>();
-const definedByList = new WeakMap<readonly OwnRoutes[], DefinedNodes>();
-/** The last maps without a base, by the root of their file. */
-const lastBases = new WeakMap<RouteNode, DefinedNodes>();
-const nodesOfOwners = new WeakMap<OwnRoutes, OwnNodes>();
-
 const NO_OWN_ROUTES: readonly OwnRoutes[] = [];
 
 /**
@@ -111,14 +78,12 @@ export function routeOfGroup(
 }
 
 export function routeAt({ defined, nodes }: Routing, index: number): RouteNode | undefined {
-  if (index < nodes.length) return nodes[index];
-  return (defined.byIndex.has(index) ? defined : defined.base)?.byIndex.get(index) ?? undefined;
+  return index < nodes.length ? nodes[index] : definedAt(defined, index);
 }
 
 /** The routes of the file, then those of definitions. */
 export function allRoutes({ defined, nodes }: Routing): readonly RouteNode[] {
-  const own = defined.list.flatMap((each) => nodesOfOwners.get(each)?.all ?? []);
-  return [...nodes, ...new Map(own.map((node) => [node.index, node])).values()];
+  return [...nodes, ...allDefined(defined)];
 }
 
 /** The routing of a configuration, made once for each configuration object. */
@@ -132,7 +97,7 @@ export function* routingInSteps(config: MergedConfig): Steps<Routing> {
   if (known !== undefined) return known;
   const tree = trees.get(config.route) ?? (yield* treeOf(config.route));
   const own = config.defined?.routes ?? NO_OWN_ROUTES;
-  const defined = definedByList.get(own) ?? (yield* definedNodesOf(own, tree.root));
+  const defined = yield* definedNodesOf(own, tree.root);
   const receivers =
     receiversByList.get(config.receivers) ??
     new Map(config.receivers.map((receiver) => [receiver.name, receiver]));
@@ -152,60 +117,6 @@ function* treeOf(route: Route): Steps<Tree> {
   const tree = trees.get(route) ?? { root, nodes, indexes };
   trees.set(route, tree);
   return tree;
-}
-
-interface OwnNodes {
-  readonly key: string;
-  readonly children: readonly RouteNode[];
-  /** A route that is also among the removed ones comes after them. */
-  readonly all: readonly RouteNode[];
-}
-
-function* definedNodesOf(list: readonly OwnRoutes[], root: RouteNode): Steps<DefinedNodes> {
-  // The empty list is a constant, which must not keep the routes of one file.
-  const last = list.length === 0 ? undefined : lastBases.get(root);
-  const changes = listChanges(last?.list ?? [], list);
-  const isNear = changes.added.length + changes.removed.length <= DIFFERING_MAX;
-  const base = isNear ? (last ?? null) : null;
-  const defined: DefinedNodes = { list, base, byOwner: new Map(), byIndex: new Map() };
-  for (const own of base === null ? [] : changes.removed) {
-    const { all, key } = nodesOfOwners.get(own) as OwnNodes;
-    defined.byOwner.set(key, null);
-    for (const node of all) defined.byIndex.set(node.index, null);
-  }
-  for (const own of base === null ? list : changes.added) {
-    const { all, children, key } = nodesOfOwners.get(own) ?? (yield* ownNodesOf(own, root));
-    if (own.routes !== null) defined.byOwner.set(key, children);
-    for (const node of all) defined.byIndex.set(node.index, node);
-  }
-  definedByList.set(list, defined);
-  if (base === null && list.length > 0) lastBases.set(root, defined);
-  return defined;
-}
-
-function* ownNodesOf(own: OwnRoutes, root: RouteNode): Steps<OwnNodes> {
-  yield;
-  const [all, children]: [RouteNode[], RouteNode[]] = [[], []];
-  for (const route of own.removed.toReversed()) yield* nodeOf(route, root, all);
-  for (const route of own.routes ?? []) children.push(yield* nodeOf(route, root, all));
-  const nodes = { key: definitionKey(own.kind, own.name), children, all };
-  nodesOfOwners.set(own, nodes);
-  return nodes;
-}
-
-function* nodeOf(
-  route: Route | DefinedRoute,
-  parent: RouteNode | null,
-  nodes: RouteNode[],
-): Steps<RouteNode> {
-  const own = `{${route.matchers.map(matcherText).sort().join(',')}}`;
-  const key = parent === null ? own : `${parent.key}/${own}`;
-  const index = 'position' in route ? route.position : nodes.length;
-  const children: RouteNode[] = [];
-  const node: RouteNode = { index, key, route, parent, children };
-  if (nodes.push(node) % PREPARED_PER_STEP === 0) yield;
-  for (const child of route.routes) children.push(yield* nodeOf(child, node, nodes));
-  return node;
 }
 
 function* indexOf(children: readonly RouteNode[]): Steps<ChildIndex> {
@@ -261,11 +172,12 @@ function ownNodesFor(
   origin: NonNullable<Alert['origin']> | undefined,
 ): readonly RouteNode[] | undefined {
   if (defined.list.length === 0) return undefined;
-  const nodesOf = (key: string): readonly RouteNode[] | undefined =>
-    (defined.byOwner.has(key) ? defined : defined.base)?.byOwner.get(key) ?? undefined;
-  if (origin !== undefined) return nodesOf(ownerOf(origin));
+  if (origin !== undefined) return nodesOfOwner(defined, ownerOf(origin));
   const name = labelValue(labels, 'alertname');
-  return nodesOf(definitionKey('checks', name)) ?? nodesOf(definitionKey('heartbeats', name));
+  return (
+    nodesOfOwner(defined, definitionKey('checks', name)) ??
+    nodesOfOwner(defined, definitionKey('heartbeats', name))
+  );
 }
 
 /** The key of the check or heartbeat that raises an alert; empty for a rule. */
@@ -290,78 +202,6 @@ function collect(
   }
   if (found.length === before) found.push(node);
   return true;
-}
-
-export interface GroupIdentity {
-  /** The key of its row: unique, even where two routes have equal matchers. */
-  readonly key: string;
-  /** The key that receivers see. */
-  readonly text: string;
-  readonly labels: Labels;
-}
-
-/** How many groups of a route are cached; with more, the cache is cleared. */
-const IDENTITIES_MAX = 4_096;
-
-/** Groups by the values of the labels that make them, one label after the other. */
-interface Identities {
-  readonly byValue: Map<string, Identities>;
-  identity: GroupIdentity | null;
-}
-
-interface KnownGroups {
-  readonly first: Identities;
-  count: number;
-}
-
-/** Nearly all alerts join an existing group. */
-const knownGroups = new WeakMap<RouteNode, KnownGroups>();
-
-export function groupOf(node: RouteNode, labels: Labels): GroupIdentity {
-  const { groupBy, groupByAll } = node.route;
-  if (groupByAll) return identityOf(node, labels);
-  let known = knownGroups.get(node);
-  if (known === undefined || known.count >= IDENTITIES_MAX) {
-    known = { first: noIdentities(), count: 0 };
-    knownGroups.set(node, known);
-  }
-  let at = known.first;
-  for (const name of groupBy) {
-    const value = labelValue(labels, name);
-    let next = at.byValue.get(value);
-    if (next === undefined) {
-      next = noIdentities();
-      at.byValue.set(value, next);
-    }
-    at = next;
-  }
-  if (at.identity === null) {
-    const own = [...labelPairs(labels)].filter(([name]) => groupBy.includes(name));
-    at.identity = identityOf(node, labelsFrom(own));
-    known.count++;
-  }
-  return at.identity;
-}
-
-function noIdentities(): Identities {
-  return { byValue: new Map(), identity: null };
-}
-
-function identityOf(node: RouteNode, own: Labels): GroupIdentity {
-  const text = `${node.key}:${labelsText(own)}`;
-  return { key: rowKey(groupKeyOf(node, text), own), text, labels: own };
-}
-
-/** The key of the group of a route whose text is known; a long one is found by its labels only. */
-export function groupKeyOf(node: RouteNode, text: string): string {
-  return `${node.index} ${text}`;
-}
-
-/** Labels may be of any length and a decision names its group, so a long key is cut. */
-function rowKey(whole: string, labels: Labels): string {
-  if (whole.length <= LIMITS.groupKey) return whole;
-  const suffix = `… ${fingerprint(labels)}`;
-  return whole.slice(0, LIMITS.groupKey - suffix.length).toWellFormed() + suffix;
 }
 
 /**
