@@ -8,23 +8,13 @@
 import type { Route } from '../../commands/config.ts';
 import type { WrittenRoute } from '../../commands/definitions.ts';
 import { matcherText } from '../../commands/matchers.ts';
+import { inherited, type Inherited } from '../../commands/route-inheritance.ts';
 import type { Steps } from '../store/steps.ts';
 import type { DefinedRoute, OwnRoutes } from '../tables/config.ts';
 import type { Transaction } from '../transaction.ts';
 
 /** Beyond every position in a file, so that no route of the file moves. */
 export const FIRST_DEFINED_ROUTE = 1_000_000_000;
-
-type Inherited = Pick<
-  Route,
-  | 'receiver'
-  | 'escalation'
-  | 'groupBy'
-  | 'groupByAll'
-  | 'groupWaitMs'
-  | 'groupIntervalMs'
-  | 'repeatIntervalMs'
->;
 
 /** Gives routes their positions. */
 export class RoutePlacer {
@@ -69,20 +59,6 @@ export class RoutePlacer {
     };
     return written.map((route) => resolved(route, this.#root, ''));
   }
-}
-
-function inherited(parent: Inherited, route: WrittenRoute): Inherited {
-  const groupByAll = route.groupBy?.includes('...') ?? parent.groupByAll;
-  const escalation = route.escalation ?? parent.escalation ?? '';
-  return {
-    ...(escalation !== '' && { escalation }),
-    receiver: route.receiver ?? parent.receiver,
-    groupBy: groupByAll ? [] : (route.groupBy ?? parent.groupBy),
-    groupByAll,
-    groupWaitMs: route.groupWaitMs ?? parent.groupWaitMs,
-    groupIntervalMs: route.groupIntervalMs ?? parent.groupIntervalMs,
-    repeatIntervalMs: route.repeatIntervalMs ?? parent.repeatIntervalMs,
-  };
 }
 
 function pathOf({ matchers }: Pick<Route, 'matchers'>, parentPath: string): string {
