@@ -97,7 +97,8 @@ export function* refusalOfDefine(
   }
   const cycle = fallbackCycle(after, changes);
   if (cycle !== null) return { code: 'unknown', message: cycle };
-  const clash = clashIn(mayClash(after, changes));
+  const receivers = changes.flatMap(({ definition }) => definition?.model.receivers ?? []);
+  const clash = clashIn(mayClash(after, changes)) ?? clashWithSchedule(after, receivers);
   if (clash !== null) return { code: 'taken', message: clash };
   return tooMany(fileConfigOf(config), after, changes) ?? (yield* inUse(view, changes));
 }
@@ -203,7 +204,7 @@ export function* refusalOfFile(view: DefinitionsView, file: Config): Steps<strin
     const row = view.get(key);
     return !isKnown(used) && row !== undefined && !isInFile(file, row.kind, row.name);
   });
-  if (use === null) return clashIn(merged);
+  if (use === null) return clashIn(merged) ?? clashWithSchedule(file, merged.receivers);
   return `this configuration removes ${use.used}, which ${use.user} of the API uses: keep it, or first change or delete that definition`;
 }
 
@@ -279,6 +280,17 @@ function clashIn({ expressionChecks = [], heartbeats }: Clashing): string | null
   );
   if (namesake === undefined) return null;
   return `the check and the heartbeat ${JSON.stringify(namesake.name)} would raise the same alert: rename one`;
+}
+
+/** A step of an escalation names both alike. */
+function clashWithSchedule(
+  { schedules = [] }: Config,
+  receivers: Config['receivers'],
+): string | null {
+  const names = new Set(schedules.map(({ name }) => name));
+  const name = receivers.find((each) => names.has(each.name))?.name;
+  if (name === undefined) return null;
+  return `${titleOf('receivers', name)} of the API has the name of a schedule of the file: rename one`;
 }
 
 function titleOf(kind: DefinitionKind, name: string): string {

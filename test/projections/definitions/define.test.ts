@@ -3,6 +3,7 @@
 import { expect, it } from 'vitest';
 import type { WrittenRoute } from '../../../src/commands/definitions.ts';
 import { fileConfigOf } from '../../../src/projections/definitions/lists.ts';
+import { routeLabelsOf } from '../../../src/projections/match/route-labels.ts';
 import { entries, get } from '../../../src/projections/store/table.ts';
 import {
   check,
@@ -185,4 +186,30 @@ it('two changes that race make no cycle of fallbacks', () => {
   expect(at.timeline('ignored')).toEqual([
     '0:00 ignored define: fallback: the fallbacks form a cycle: "y" to "x" to "y"; remove one of them',
   ]);
+});
+
+it('a receiver of the API and a schedule of the file never have one name', () => {
+  const schedules = [{ name: 'pager', zone: 'UTC', rotations: [] }];
+  const pager = define(put(receiver('pager')));
+  const at = desk()
+    .append(pager)
+    .config({ ...FILE, schedules });
+  at.append(define(remove('receivers', 'pager')))
+    .config({ ...FILE, schedules })
+    .append(pager);
+  const why = 'the receiver "pager" of the API has the name of a schedule of the file: rename one';
+  expect(at.timeline('ignored')).toEqual([
+    `0:00 ignored config: ${why}`,
+    `0:00 ignored define: ${why}`,
+  ]);
+});
+
+it('the end of a deleted check has the labels of its routes', () => {
+  const child = ownRoute({ labels: ['kind', 'own'] });
+  const at = firingAt({ ...WEB, labels: ['kind', 'parent', 'team', 'web'], routes: [child] });
+  const { config: applied, groups } = at.append(define(remove('checks', 'Load'))).state;
+  const labels = [...entries(groups)].map(([group, { receiver: to, text }]) =>
+    routeLabelsOf(applied?.command, { group, groupText: text, receiver: to }),
+  );
+  expect(labels).toEqual([['kind', 'own', 'team', 'web']]);
 });
