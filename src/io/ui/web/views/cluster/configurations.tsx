@@ -1,11 +1,12 @@
 /** The active and earlier configurations, who applied them, and their changes. */
 
 import type { ConfigAnswer, ConfigurationsAnswer } from '../../../../api/administration.ts';
+import { Diff } from '../../components/diff.tsx';
 import { Loading, Problem } from '../../components/notices.tsx';
 import { Time } from '../../components/time.tsx';
 import { withQuery } from '../../core/address.ts';
 import { useData } from '../../core/data.ts';
-import { diffLines, type DiffLine } from '../../core/diff.ts';
+import { diffLines } from '../../core/diff.ts';
 import { linkTo, setQuery } from '../../core/router.ts';
 
 interface ConfigurationsProps {
@@ -96,20 +97,5 @@ function Change({ after, before }: { readonly before: number; readonly after: nu
       <p class="soft">The same text was applied again; a file that it names may have changed.</p>
     );
   }
-  return (
-    <pre tabIndex={0} class="diff">
-      {lines.map((line, place) => (
-        <Line key={place} {...line} />
-      ))}
-    </pre>
-  );
-}
-
-const SIGNS = { same: ' ', added: '+', removed: '−', gap: '⋯' } as const;
-
-function Line({ kind, text }: DiffLine) {
-  const content = `${SIGNS[kind]} ${text}\n`;
-  if (kind === 'added') return <ins>{content}</ins>;
-  if (kind === 'removed') return <del>{content}</del>;
-  return <span class={kind === 'gap' ? 'soft' : ''}>{content}</span>;
+  return <Diff lines={lines} />;
 }
