@@ -14,8 +14,17 @@ export interface Route {
 
 /** The address from its `#`. Change it with {@link go}. */
 export const hash = signal(location.hash);
+
+/** While a form has unsaved changes, `holds` gets each link in place of the page, to ask the user. */
+export const leaving: { holds: ((link: string) => void) | null } = { holds: null };
+
 addEventListener('hashchange', () => {
-  hash.value = location.hash;
+  const link = location.hash;
+  if (leaving.holds === null || link === hash.peek()) hash.value = link;
+  else {
+    history.pushState(null, '', hash.peek());
+    leaving.holds(link || '#/');
+  }
 });
 
 /** The current address. */
@@ -42,6 +51,7 @@ export function linkTo(
  */
 export function go(link: string, { replace = false } = {}): void {
   if (link === hash.peek()) return;
+  if (leaving.holds !== null) return leaving.holds(link);
   if (replace) history.replaceState(null, '', link);
   else history.pushState(null, '', link);
   hash.value = link;

@@ -36,9 +36,14 @@ export function linesOf(levels: readonly Level[]): readonly Line[] {
 
 const SAME_UNIT = /^\s*(?:\w+|(?:avg|min|max)\(\s*\w+\s*(?:,\s*\w+\s*)?\))\s*$/;
 
+/** Whether an expression has the unit of its input. */
+export function keepsUnit(expression: string): boolean {
+  return SAME_UNIT.test(expression);
+}
+
 /** Whether the thresholds have the unit of the readings, so that one plot can show both. Those of a rate or a ratio do not. */
 export function judgesReadings({ inputs, terms }: EvaluationAnswer): boolean {
   // A comparison outside all parentheses is `when`, which no threshold judges.
   const isWhen = (text: string): boolean => /[<>=!&|]/.test(text.replace(/\([^()]*\)/g, ''));
-  return inputs.length === 1 && terms.every(({ text }) => SAME_UNIT.test(text) || isWhen(text));
+  return inputs.length === 1 && terms.every(({ text }) => keepsUnit(text) || isWhen(text));
 }

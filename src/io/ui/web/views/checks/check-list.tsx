@@ -7,6 +7,7 @@ import { counted } from '../../core/counted.ts';
 import { linkTo } from '../../core/router.ts';
 import { CheckMark, Counts, isBlind, Unmatched } from './check-state.tsx';
 import { useWatched } from './data.ts';
+import { Owner } from './definition.tsx';
 import { Listing, some, type TabProps } from './listing.tsx';
 import { conditionText, patternsOf } from './words.ts';
 
@@ -38,7 +39,7 @@ export function CheckList({ query }: TabProps) {
       ]}
       none={
         <>
-          A check turns readings into alerts: add one to <code>checks</code> in the configuration.
+          A check turns readings into alerts: add one here, or to <code>checks</code> in the configuration.
           Alerts that are pushed need none.
         </>
       }
@@ -63,7 +64,7 @@ function positioned(items: readonly DefinitionItem<'checks'>[]): readonly Check[
   });
 }
 
-function CheckRow({ definition, name, position, status }: Check) {
+function CheckRow({ definition, name, owner, position, status }: Check) {
   return (
     <li class={isBlind(status) ? 'troubled' : undefined}>
       <a
@@ -77,7 +78,8 @@ function CheckRow({ definition, name, position, status }: Check) {
           <span>
             <bdi class="title">{name}</bdi> {conditionText(definition)}
           </span>
-          <code class="soft">{patternsOf(definition).join(', ')}</code>
+          <span>
+<code class="soft">{patternsOf(definition).join(', ')}</code> <Owner owner={owner} /></span>
         </span>
         <Counts {...status} />
         <Icon name="right" />

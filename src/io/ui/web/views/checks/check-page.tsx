@@ -15,6 +15,7 @@ import { CheckMark, Counts, Unmatched } from './check-state.tsx';
 import { useWatched } from './data.ts';
 import { alertsLink, DefinitionText } from './definition.tsx';
 import { Instance } from './instance.tsx';
+import { editLink } from './kinds.ts';
 import { NoneFound, offsetOf, Pager, Search, type TabProps } from './listing.tsx';
 import { conditionText, patternsOf } from './words.ts';
 
@@ -52,7 +53,9 @@ export function CheckPage({ name, position, query }: CheckPageProps) {
     () => new Map(readings.value?.points.map((each) => [each.series, each])),
     [readings.value],
   );
+  const editing = editLink('checks', position === 0 ? { name } : { name, position: `${position}` });
   useKeys('Check', [
+    { keys: 'e', does: 'Edit', run: () => go(editing) },
     { keys: 'Escape', does: 'Back to all checks', run: () => go(linkTo(['checks'])) },
   ]);
   const answer = states.value;
@@ -67,13 +70,14 @@ export function CheckPage({ name, position, query }: CheckPageProps) {
           <bdi>{name}</bdi>
         </h1>
         {answer !== null && <CheckMark {...answer.status} />}
+        <span class="end buttons">
         {answer !== null && answer.status.firing + answer.status.pending > 0 && (
-          <span class="end">
             <ButtonLink icon="alerts" href={alertsLink(name)}>
               Its alerts
             </ButtonLink>
-          </span>
         )}
+        {answer !== null && <ButtonLink icon="edit" href={editing}>Edit</ButtonLink>}
+          </span>
       </div>
       {item !== undefined && (
         <p class="subject">
@@ -113,7 +117,7 @@ export function CheckPage({ name, position, query }: CheckPageProps) {
           )}
         </>
       )}
-      {item !== undefined && <DefinitionText {...item} />}
+      {item !== undefined && <DefinitionText kind="checks" {...item} />}
     </div>
   );
 }

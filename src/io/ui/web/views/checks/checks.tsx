@@ -1,18 +1,23 @@
-/** What is watched: checks, heartbeats, monitors, the rules of Prometheus, and series. */
+/** What is watched: checks, heartbeats, monitors, the rules of Prometheus, and series; and the other definitions. */
 
-import { useEffect } from 'preact/hooks';
-import { Empty } from '../../components/notices.tsx';
+import { useEffect, useState } from 'preact/hooks';
+import { ButtonLink } from '../../components/button.tsx';
+import { Empty, Loading, Problem } from '../../components/notices.tsx';
 import { TroubleCount } from '../../components/trouble-count.tsx';
 import { troubles, watchedLink } from '../../core/attention.ts';
+import { useKeys } from '../../core/keys.ts';
 import { asked, pastUrl } from '../../core/past.ts';
-import { linkTo, type Route } from '../../core/router.ts';
+import { go, linkTo, type Route } from '../../core/router.ts';
 import { CheckList } from './check-list.tsx';
 import { CheckPage } from './check-page.tsx';
 import './checks.css';
+import type { Editor, EditorProps } from './editor/editor.tsx';
 import { Heartbeats } from './heartbeats.tsx';
+import { editLink, isKind, KINDS } from './kinds.ts';
 import { Monitors } from './monitors.tsx';
+import { Receivers, TimeIntervals } from './plain-list.tsx';
 import { Rules } from './rules.tsx';
-import { SeriesSearch } from './series.tsx';
+import { LIKE_PATTERN, SeriesSearch } from './series.tsx';
 
 const TABS = [
   { name: 'checks', title: 'Checks', Content: CheckList },
@@ -20,9 +25,45 @@ const TABS = [
   { name: 'monitors', title: 'Monitors', Content: Monitors },
   { name: 'rules', title: 'Rules', Content: Rules, hasPast: true },
   { name: 'series', title: 'Series', Content: SeriesSearch, hasPast: true },
+  { name: 'receivers', title: 'Receivers', Content: Receivers },
+  { name: 'time_intervals', title: 'Time intervals', Content: TimeIntervals },
 ] as const;
 
-export function Checks({ path: [check], query }: Route) {
+export function Checks({ path, query }: Route) {
+  const kind = query.get('edit');
+  if (isKind(kind)) return <LazyEditor key={query.toString()} kind={kind} query={query} />;
+  return <Watched path={path} query={query} />;
+}
+
+function LazyEditor(props: EditorProps) {
+  const [Loaded, setLoaded] = useState<typeof Editor | null>(null);
+  const [hasFailed, setFailed] = useState(false);
+  useEffect(() => {
+    scrollTo({ top: 0 });
+    import('./editor/editor.tsx').then(
+      (module) => setLoaded(() => module.Editor),
+      () => setFailed(true),
+    );
+  }, []);
+  if (hasFailed) return <Problem message="The editor could not be loaded: reload the page." />;
+  return Loaded === null ? <Loading /> : <Loaded {...props} />;
+}
+
+/** From the search of series, a new check begins with the pattern that was searched. */
+function New({ query, tab }: { readonly tab: string; readonly query: URLSearchParams }) {
+  const kind = isKind(tab) ? tab : 'checks';
+  const pattern = tab === 'series' ? (query.get('q') ?? '').trim() : '';
+  const link = editLink(kind, LIKE_PATTERN.test(pattern) ? { pattern } : {});
+  const title = `New ${KINDS[kind].noun}`;
+  useKeys('Definitions', [{ keys: 'n', does: title, run: () => go(link) }]);
+  return (
+    <ButtonLink kind="primary" icon="plus" href={link}>
+      {title}
+    </ButtonLink>
+  );
+}
+
+function Watched({ path: [check], query }: Route) {
   const tab = TABS.find(({ name }) => name === query.get('show')) ?? TABS[0];
   const position = Math.max(0, Math.trunc(Number(query.get('position'))) || 0);
   useEffect(() => {
@@ -38,7 +79,12 @@ export function Checks({ path: [check], query }: Route) {
     <div class="page">
       <div class="bar">
         <h1>{tab.title}</h1>
-        <nav class="kinds end" aria-label="What is watched">
+        <span class="end">
+          <New key={tab.name} tab={tab.name} query={query} />
+        </span>
+      </div>
+      <div class="bar">
+        <nav class="kinds" aria-label="What is watched">
           {TABS.map(({ name, title }) => {
             const trouble = troubles.value.find((each) => each.tab === name);
             return (

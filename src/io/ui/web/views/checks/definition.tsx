@@ -1,21 +1,38 @@
-/** A definition as the configuration has it, and the link to its alerts. */
+/** A definition as the configuration has it, its owner, and the link to its alerts. */
 
-import type { DefinitionItem } from '../../../../api/definitions.ts';
+import type { DefinitionItem, DefinitionKind } from '../../../../api/definitions.ts';
+import { ButtonLink } from '../../components/button.tsx';
 import { filtersText, type Filter } from '../../core/filters.ts';
 import { linkTo } from '../../core/router.ts';
+import { editLink } from './kinds.ts';
 import { yamlText } from './words.ts';
 
-export function DefinitionText({
-  definition,
-  owner,
-}: Pick<DefinitionItem, 'definition' | 'owner'>) {
+interface DefinitionProps extends Pick<DefinitionItem, 'definition' | 'name' | 'owner'> {
+  readonly kind: DefinitionKind;
+}
+
+export function DefinitionText({ definition, kind, name, owner }: DefinitionProps) {
   return (
     <figure class="definition">
       <figcaption>
         Definition, from {owner === 'file' ? 'the configuration file' : 'the API'}
       </figcaption>
       <pre>{yamlText(definition)}</pre>
+      {owner === 'api' && kind !== 'checks' && (
+        <ButtonLink icon="edit" href={editLink(kind, { name })}>
+          Edit
+        </ButtonLink>
+      )}
     </figure>
+  );
+}
+
+export function Owner({ owner }: Pick<DefinitionItem, 'owner'>) {
+  return (
+    <span class={owner === 'api' ? 'owner editable' : 'owner'}>
+      <span class="hidden-text">owner: </span>
+      {owner === 'api' ? 'API' : 'file'}
+    </span>
   );
 }
 

@@ -7,7 +7,7 @@ import { serverUrl } from '../../core/address.ts';
 import { counted } from '../../core/counted.ts';
 import { now } from '../../core/time.ts';
 import { useWatched } from './data.ts';
-import { alertsLink, DefinitionText } from './definition.tsx';
+import { alertsLink, DefinitionText, Owner } from './definition.tsx';
 import { Entry, Fact, Listing, some, type TabProps } from './listing.tsx';
 import { scheduleText } from './words.ts';
 
@@ -46,7 +46,7 @@ export function Heartbeats({ query }: TabProps) {
       ]}
       none={
         <>
-          A heartbeat alerts when a job does not ping in time: add one to <code>heartbeats</code> in
+          A heartbeat alerts when a job does not ping in time: add one here, or to <code>heartbeats</code> in
           the configuration.
         </>
       }
@@ -95,7 +95,7 @@ function Line(heartbeat: Heartbeat) {
       </span>
       <span class="subject">
         <span>
-          <bdi class="title">{heartbeat.name}</bdi> {scheduleText(heartbeat.definition)}
+          <bdi class="title">{heartbeat.name}</bdi> {scheduleText(heartbeat.definition)} <Owner {...heartbeat} />
         </span>
         {reason && <span class="bad">{REASONS[reason] ?? reason}</span>}
         {startedAt !== null && (
@@ -164,7 +164,7 @@ function Details(heartbeat: Heartbeat) {
           </p>
         </figure>
       </div>
-      <DefinitionText {...heartbeat} />
+      <DefinitionText kind="heartbeats" {...heartbeat} />
     </div>
   );
 }

@@ -7,7 +7,7 @@ import { counted } from '../../core/counted.ts';
 import { linkTo } from '../../core/router.ts';
 import { seriesLink } from './check-state.tsx';
 import { useWatched } from './data.ts';
-import { DefinitionText } from './definition.tsx';
+import { DefinitionText, Owner } from './definition.tsx';
 import { Entry, Fact, Listing, some, type TabProps } from './listing.tsx';
 import { targetOf } from './words.ts';
 
@@ -33,7 +33,7 @@ export function Monitors({ query }: TabProps) {
       ]}
       none={
         <>
-          A monitor polls Graphite, Prometheus, a URL or a port: add one to <code>monitors</code> in
+          A monitor polls Graphite, Prometheus, a URL or a port: add one here, or to <code>monitors</code> in
           the configuration.
         </>
       }
@@ -56,7 +56,7 @@ export function Monitors({ query }: TabProps) {
   );
 }
 
-function Line({ definition, name, status }: Monitor) {
+function Line({ definition, name, owner, status }: Monitor) {
   const { failingSince = null, lastPollAt = null, members, problem } = status;
   return (
     <>
@@ -77,7 +77,7 @@ function Line({ definition, name, status }: Monitor) {
       </span>
       <span class="subject">
         <span>
-          <bdi class="title">{name}</bdi> {targetOf(definition).text}
+          <bdi class="title">{name}</bdi> {targetOf(definition).text} <Owner owner={owner} />
         </span>
         {problem !== null && <bdi class="bad">{problem}</bdi>}
       </span>
@@ -133,7 +133,7 @@ function Details(monitor: Monitor) {
           )}
         </Fact>
       </dl>
-      <DefinitionText {...monitor} />
+      <DefinitionText kind="monitors" {...monitor} />
     </div>
   );
 }

@@ -9,9 +9,10 @@ import { linkTo } from '../../core/router.ts';
 import { useCalm } from '../../core/use-calm.ts';
 import { Nearest } from './check-state.tsx';
 import { useWatched } from './data.ts';
+import { editLink } from './kinds.ts';
 import { Search, type TabProps } from './listing.tsx';
 
-const LIKE_PATTERN = /[*?[{<]/;
+export const LIKE_PATTERN = /[*?[{<]/;
 
 export function SeriesSearch({ query }: TabProps) {
   const typed = query.get('q') ?? '';
@@ -70,7 +71,16 @@ function Watchers({
   readonly checks: readonly string[];
   readonly series: string;
 }) {
-  if (checks.length === 0) return <span class="soft">no check</span>;
+  if (checks.length === 0) {
+    return (
+      <span class="watchers">
+        <span class="soft">no check</span>
+        <a href={editLink('checks', { series })} aria-label={`Add a check on ${series}`}>
+          Add a check
+        </a>
+      </span>
+    );
+  }
   return (
     <span class="watchers">
       {checks.map((name) =>

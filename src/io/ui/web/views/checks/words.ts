@@ -2,7 +2,7 @@
 
 export type Definition = Readonly<Record<string, unknown>>;
 
-function isMap(value: unknown): value is Definition {
+export function isMap(value: unknown): value is Definition {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
@@ -62,6 +62,7 @@ export function targetOf(monitor: Definition): { readonly type: string; readonly
 
 const PLAIN = /^[a-z_/][\w./-]*$|^\d+(?:ms|[smhdwy])\w*$|^\d+ of \d+$/i;
 const KEYWORD = /^(?:true|false|null|yes|no|on|off|y|n)$/i;
+const INVISIBLE = /[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}\ufffe\uffff]/gu;
 const LINE_MAX = 60;
 
 function flowText(value: unknown): string {
@@ -72,11 +73,16 @@ function flowText(value: unknown): string {
   }
   if (typeof value !== 'string') return JSON.stringify(value);
   if (PLAIN.test(value) && !KEYWORD.test(value)) return value;
-  return /['\p{Cc}]/u.test(value) ? JSON.stringify(value) : `'${value}'`;
+  if (!value.includes("'") && value.search(INVISIBLE) < 0) return `'${value}'`;
+  // JSON leaves some characters as they are that YAML refuses or takes for the end of a line.
+  return JSON.stringify(value).replace(INVISIBLE, (character) => {
+    const code = (character.codePointAt(0) ?? 0).toString(16);
+    return code.length > 4 ? `\\U${code.padStart(8, '0')}` : `\\u${code.padStart(4, '0')}`;
+  });
 }
 
 function blockLines(value: unknown): readonly string[] {
-  if (Array.isArray(value)) {
+  if (Array.isArray(value) && value.length > 0) {
     return value.flatMap((item) =>
       blockLines(item).map((line, index) => `${index === 0 ? '-' : ' '} ${line}`),
     );
@@ -87,6 +93,16 @@ function blockLines(value: unknown): readonly string[] {
     if (typeof each !== 'object' || flow.length <= LINE_MAX) return [`${flowText(key)}: ${flow}`];
     return [`${flowText(key)}:`, ...blockLines(each).map((line) => `  ${line}`)];
   });
+}
+
+/** The keys of a definition, as the editor shows them. */
+export function keysText(definition: Definition): string {
+  return blockLines(definition).join('\n');
+}
+
+/** A section of the configuration with this one item. */
+export function sectionText(kind: string, definition: Definition): string {
+  return `${kind}:\n${blockLines([definition]).map((line) => `  ${line}\n`).join('')}`;
 }
 
 /** An item of its section of the configuration. */

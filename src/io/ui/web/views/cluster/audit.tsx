@@ -3,6 +3,7 @@
 import type { AuditAnswer } from '../../../../api/administration.ts';
 import { Time } from '../../components/time.tsx';
 import { access } from '../../core/access.ts';
+import { watchedLink } from '../../core/attention.ts';
 import { useData } from '../../core/data.ts';
 import { linkTo } from '../../core/router.ts';
 
@@ -15,6 +16,9 @@ const WORDS: Readonly<Record<string, string>> = {
   createOverride: 'overrode a schedule',
   cancelOverride: 'cancelled an override',
   applyConfig: 'applied a configuration',
+  createDefinition: 'created',
+  updateDefinition: 'changed',
+  deleteDefinition: 'deleted',
   addMember: 'added a member',
   removeMember: 'removed a member',
   transferLeadership: 'transferred leadership',
@@ -24,6 +28,18 @@ const WORDS: Readonly<Record<string, string>> = {
   forceNewCluster: 'began a new cluster out of a copy',
   mergeCluster: 'merged into this cluster from',
 };
+
+/** `checks/HighLoad` is `the check HighLoad`. */
+function Defined({ isGone, subject }: { readonly subject: string; readonly isGone: boolean }) {
+  const [kind = ''] = subject.split('/');
+  const name = subject.slice(kind.length + 1);
+  const text = <bdi>{name}</bdi>;
+  return (
+    <>
+      the {kind.slice(0, -1).replace('_', ' ')} {isGone ? text : <a href={watchedLink(kind, name)}>{text}</a>}
+    </>
+  );
+}
 
 /** Empty for users without the permission. */
 export function Audit() {
@@ -51,6 +67,8 @@ export function Audit() {
               <span class="soft small">
                 {action.endsWith('Silence') ? (
                   <a href={linkTo(['silences', subject])}>{subject.slice(0, 8)}</a>
+                ) : action.endsWith('Definition') ? (
+                  <Defined subject={subject} isGone={action === 'deleteDefinition'} />
                 ) : (
                   detail || subject
                 )}

@@ -1,0 +1,218 @@
+/** The form of a check, with its plot, its preview and its text. */
+
+import { useEffect, useId, useRef, useState } from 'preact/hooks';
+import { Button } from '../../../components/button.tsx';
+import { messageOf } from '../../../core/data.ts';
+import { isMap, type Definition } from '../words.ts';
+import {
+  boundName,
+  boundsOf,
+  conditionOf,
+  CONDITIONS,
+  inputsOf,
+  suggestedName,
+  withBound,
+  withCondition,
+  withKey,
+  withLevelsToggled,
+  type Extent,
+} from './draft.ts';
+import { useEditing, type Subject } from './editing.ts';
+import { Faults, KeyField, NumberField, PairsField, type Form } from './fields.tsx';
+import { Frame, TextPanel } from './frame.tsx';
+import { NotifyField } from './notify-field.tsx';
+import { judgesReadings, Preview } from './preview.tsx';
+import { problemsOf } from './problems.ts';
+import { extentOf, useRecorded } from './recorded.ts';
+import { hasStatus } from './requests.ts';
+import { SeriesField } from './series-field.tsx';
+
+/** Key, title and example of the plain fields behind "More". */
+const MORE = [
+  ['severity', 'Severity', 'critical'],
+  ['keep_firing_for', 'Keep firing for', '10m'],
+  ['value', 'Value to judge', 'avg(series, 5m)'],
+  ['when', 'Only when', 'count(series, 5m) > 3'],
+] as const;
+const MORE_KEYS = ['labels', 'annotations', ...MORE.map(([key]) => key)];
+
+export function CheckEditor(subject: Subject) {
+  const editing = useEditing(subject);
+  const check = editing.definition;
+  const isNew = editing.base === null;
+  const [hours, setHours] = useState(24);
+  const [round, setRound] = useState(0);
+  const recorded = useRecorded(check, hours, round);
+  const { matched, preview, readings } = recorded;
+  const extent = judgesReadings(check) ? extentOf(readings.value ?? []) : null;
+  useSuggestedThreshold(isNew ? extent : null, subject.first, editing.change);
+
+  const previewed = hasStatus(preview.error, 400) ? problemsOf(messageOf(preview.error)) : [];
+  const named = (editing.problems.length > 0 ? editing.problems : previewed).filter(
+    ({ key }) => key !== '' && key !== 'from' && key !== 'to',
+  );
+  const fielded = ['series', 'for', 'routes', conditionOf(check), isNew && 'name', ...MORE_KEYS];
+  const form: Form = {
+    check,
+    change: (edit) => editing.change((before) => (isNew ? renamed(before, edit(before)) : edit(before))),
+    faultsOf: (key) => named.filter((each) => each.key === key).map(({ text }) => text),
+  };
+  const isLocked = editing.unreadable !== null;
+  return (
+    <Frame editing={editing}>
+      <fieldset class="card stack" disabled={isLocked} aria-label="When it fires">
+        {inputsOf(check).map(([input, pattern], i) => (
+          <SeriesField
+            key={input}
+            title={input === null ? 'Series' : `Series of ${input}`}
+            pattern={pattern}
+            matched={matched.isBusy ? undefined : matched.value?.[i]}
+            faults={form
+              .faultsOf('series')
+              .filter((text) => (text.startsWith('series.') ? text.startsWith(`series.${input}:`) : i === 0))}
+            onChange={(text) => form.change((before) => withPattern(before, input, text))}
+          />
+        ))}
+        <ConditionFields form={form} extent={extent} />
+        <Preview
+          {...{ form, hours, recorded }}
+          isRefused={named.length > 0}
+          onHours={setHours}
+          onRefresh={() => setRound(round + 1)}
+        />
+      </fieldset>
+      <div class="halves">
+        <fieldset class="card stack" disabled={isLocked} aria-label="Its alerts">
+          {isNew && <KeyField form={form} name="name" title="Name" isRequired />}
+          <NotifyField form={form} />
+          <More form={form} />
+        </fieldset>
+        <TextPanel editing={editing} problems={named.filter(({ key }) => !fielded.includes(key))}>
+          The form and this text are the same check. Keys without a field, such as{' '}
+          <code>recover</code>, named inputs or nested routes, are edited here.
+        </TextPanel>
+      </div>
+    </Frame>
+  );
+}
+
+function withPattern(check: Definition, input: string | null, pattern: string): Definition {
+  const { series } = check;
+  return withKey(check, 'series', input !== null && isMap(series) ? withKey(series, input, pattern) : pattern);
+}
+
+/** The name follows the series and the condition until the user types another. */
+function renamed(before: Definition, after: Definition): Definition {
+  const isSuggested = before['name'] === suggestedName(before) && after['name'] === before['name'];
+  return isSuggested ? withKey(after, 'name', suggestedName(after)) : after;
+}
+
+/** The threshold follows the readings until the user sets another. */
+function useSuggestedThreshold(
+  extent: Extent | null,
+  first: Definition,
+  change: (edit: (before: Definition) => Definition, isSuggestion: boolean) => void,
+): void {
+  const last = useRef<Extent | null>(null);
+  useEffect(() => {
+    if (extent === null) return;
+    const before = last.current;
+    last.current = extent;
+    change((check) => {
+      const key = conditionOf(check);
+      if (key === null || 'recover' in check) return check;
+      const suggested = [withCondition(check, key, before)[key], before === null && first[key]];
+      const isSuggested = suggested.some((each) => JSON.stringify(each) === JSON.stringify(check[key]));
+      return isSuggested ? withCondition(check, key, extent) : check;
+    }, true);
+  }, [extent?.join()]);
+}
+
+function ConditionFields({ extent, form }: { readonly form: Form; readonly extent: Extent | null }) {
+  const id = useId();
+  const condition = conditionOf(form.check);
+  const bounds = boundsOf(form.check);
+  const faults = condition === null || condition === 'missing' ? [] : form.faultsOf(condition);
+  const hasLevels = bounds.some(({ level }) => level !== null);
+  return (
+    <div>
+      <div class="condition">
+        <div class="field">
+          <span id={`${id}-title`}>Fires when the value is</span>
+          <div class="choice" role="group" aria-labelledby={`${id}-title`}>
+            {CONDITIONS.map((each) => (
+              <button
+                key={each}
+                type="button"
+                aria-pressed={each === condition}
+                onClick={() => {
+                  if (each !== condition) form.change((check) => withCondition(check, each, extent));
+                }}
+              >
+                {each}
+              </button>
+            ))}
+          </div>
+        </div>
+        {bounds.map((bound) => (
+          <NumberField
+            key={`${bound.level} ${bound.side}`}
+            title={boundName(bound)}
+            value={bound.value}
+            faultsId={faults.length > 0 ? id : undefined}
+            onChange={(value) => form.change((check) => withBound(check, bound, value))}
+          />
+        ))}
+        {condition === 'missing' && (
+          <KeyField form={form} name="missing" title="No reading for" placeholder="10m" isRequired />
+        )}
+        <KeyField form={form} name="for" title="For at least" placeholder="0s, 5m, 3 of 5" />
+        {bounds.length > 0 && (
+          <Button
+            kind="quiet"
+            icon={hasLevels ? 'cross' : 'plus'}
+            onClick={() => form.change(withLevelsToggled)}
+          >
+            {hasLevels ? 'Remove levels' : 'Add levels'}
+          </Button>
+        )}
+      </div>
+      <Faults id={id} texts={faults} />
+    </div>
+  );
+}
+
+function More({ form }: { readonly form: Form }) {
+  const details = useRef<HTMLDetailsElement>(null);
+  const hasFault = MORE_KEYS.some((key) => form.faultsOf(key).length > 0);
+  const used = MORE_KEYS.filter((key) => key in form.check);
+  const open = (): void => details.current?.setAttribute('open', '');
+  // Before the effects, one of which moves the focus to the field.
+  if (hasFault) open();
+  return (
+    <details ref={details} onInvalidCapture={open}>
+      <summary>
+        More <span class="soft small">{used.join(', ') || 'labels, annotations, expressions'}</span>
+      </summary>
+      <div class="stack">
+        <PairsField form={form} name="labels" title="Labels" example={['team', 'web']} />
+        <PairsField
+          form={form}
+          name="annotations"
+          title="Annotations"
+          example={['summary', 'The value is {{ $value }}']}
+        />
+        <div class="pairs-of-fields">
+          {MORE.map(([name, title, example]) => (
+            <KeyField
+              key={name}
+              {...{ form, name, title }}
+              placeholder={`e.g. ${example}`}
+              isCode={name === 'value' || name === 'when'}
+            />
+          ))}
+        </div>
+      </div>
+    </details>
+  );
+}

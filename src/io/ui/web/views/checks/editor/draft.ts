@@ -1,0 +1,163 @@
+/**
+ * The changes that the form makes to a check, and the defaults of a new one. It has no markup.
+ *
+ * Promise: a change touches only the keys that it names, so that keys without a field survive.
+ */
+
+import { isMap, type Definition } from '../words.ts';
+
+export const CONDITIONS = ['above', 'below', 'outside', 'missing'] as const;
+
+export type Condition = (typeof CONDITIONS)[number];
+
+/** The least and the greatest reading. */
+export type Extent = readonly [number, number];
+
+/** One number of a threshold, as it is written. */
+export interface Bound {
+  /** Null without levels. */
+  readonly level: string | null;
+  /** The place in the pair of `outside`; else null. */
+  readonly place: number | null;
+  readonly side: 'above' | 'below';
+  readonly value: unknown;
+}
+
+/** Undefined removes the key. */
+export function withKey(map: Definition, key: string, value: unknown): Definition {
+  const entries = Object.entries({ ...map, [key]: value });
+  return Object.fromEntries(entries.filter(([, each]) => each !== undefined));
+}
+
+/** A scalar as the text of a field. */
+export function fieldText(value: unknown): string {
+  if (value === undefined || value === null) return '';
+  return typeof value === 'string' ? value : JSON.stringify(value);
+}
+
+export function conditionOf(check: Definition): Condition | null {
+  return CONDITIONS.find((key) => (check[key] ?? null) !== null) ?? null;
+}
+
+/** The patterns by input; a single pattern has the name null. */
+export function inputsOf({ series }: Definition): readonly (readonly [string | null, string])[] {
+  if (!isMap(series)) return [[null, fieldText(series)]];
+  return Object.entries(series).map(([name, pattern]) => [name, fieldText(pattern)]);
+}
+
+export function boundsOf(check: Definition): readonly Bound[] {
+  const side = conditionOf(check);
+  if (side === null || side === 'missing') return [];
+  const given = check[side];
+  const levels = isMap(given) ? Object.entries(given) : [[null, given] as const];
+  return levels.flatMap(([level, value]): Bound[] => {
+    if (side !== 'outside') return [{ level, place: null, side, value }];
+    const pair: readonly unknown[] = Array.isArray(value) ? value : [];
+    return [
+      { level, place: 0, side: 'below', value: pair[0] },
+      { level, place: 1, side: 'above', value: pair[1] },
+    ];
+  });
+}
+
+/** `Above`, `warning above`. */
+export function boundName({ level, side }: Bound): string {
+  return level === null ? `Threshold ${side}` : `${level} ${side}`;
+}
+
+export function withBound(check: Definition, { level, place }: Bound, value: unknown): Definition {
+  const key = conditionOf(check) ?? 'above';
+  const given = check[key];
+  const changed = (old: unknown): unknown => {
+    const pair: readonly unknown[] = Array.isArray(old) ? old : [];
+    return place === null ? value : [0, 1].map((i) => (i === place ? value : (pair[i] ?? '')));
+  };
+  const isLevel = level !== null && isMap(given);
+  return withKey(check, key, isLevel ? withKey(given, level, changed(given[level])) : changed(given));
+}
+
+/** Another condition in the place of the present one, just beyond the readings. `recover` belongs to the old one. */
+export function withCondition(check: Definition, to: Condition, extent: Extent | null): Definition {
+  const from = conditionOf(check);
+  const [low, high] = beyond(extent ?? [10, 90]);
+  const value = { above: high, below: low, outside: [low, high], missing: '10m' }[to];
+  if (from === null) return withKey(check, to, value);
+  const entries = Object.entries(withKey(check, 'recover', undefined));
+  return Object.fromEntries(entries.map((entry) => (entry[0] === from ? [to, value] : entry)));
+}
+
+function beyond([least, greatest]: Extent): Extent {
+  const margin = Math.max(greatest - least, Math.abs(greatest) / 2) / 5 || 1;
+  const step = roundStep(margin / 2);
+  const low = snapped(least - margin, step);
+  // A series that is never negative would never be below such a threshold.
+  return [least > 0 && low <= 0 ? tidy(least / 2) : low, snapped(greatest + margin, step)];
+}
+
+/** One threshold becomes `warning`, with `critical` beyond it; levels become the first of them. */
+export function withLevelsToggled(check: Definition): Definition {
+  const key = conditionOf(check) ?? 'above';
+  const given = check[key];
+  const { recover } = check;
+  if (isMap(given)) {
+    const [level = '', first] = Object.entries(given)[0] ?? [];
+    const end = isMap(recover) ? recover[level] : undefined;
+    return withKey(withKey(check, key, first), 'recover', end);
+  }
+  const farther = boundsOf(check).map(({ side, value }) => {
+    const distance = Math.abs(Number(value)) / 5 || 1;
+    const far = (Number(value) || 0) + (side === 'above' ? distance : -distance);
+    return snapped(far, roundStep(distance / 2));
+  });
+  const levels = { warning: given, critical: key === 'outside' ? farther : farther[0] };
+  const levelled = withKey(withKey(check, key, levels), 'severity', undefined);
+  return recover === undefined ? levelled : withKey(levelled, 'recover', { warning: recover });
+}
+
+/** The greatest of 1, 2 or 5 times a power of ten that is at most `size`. */
+export function roundStep(size: number): number {
+  const power = 10 ** Math.floor(Math.log10(size));
+  return tidy(power * ([5, 2].find((factor) => factor * power <= size) ?? 1));
+}
+
+export function snapped(value: number, step: number): number {
+  return tidy(Math.round(value / step) * step);
+}
+
+/** Without the noise of binary fractions, and without -0. */
+function tidy(value: number): number {
+  return Number(value.toPrecision(14)) + 0;
+}
+
+const ENDINGS = { above: 'High', below: 'Low', outside: 'OutOfRange', missing: 'Missing' } as const;
+
+/** `servers.*.load` above a threshold is `ServersLoadHigh`. */
+export function suggestedName(check: Definition): string {
+  const [path = ''] = (inputsOf(check)[0]?.[1] ?? '').split(';');
+  const parts = path.split('.').filter((part) => part !== '' && !/[*?[{<]/.test(part));
+  const words = parts.slice(-3).flatMap((part) => part.match(/[\p{L}\p{N}]+/gu) ?? []);
+  if (words.length === 0) return path === '' ? '' : `Series${ENDINGS[conditionOf(check) ?? 'above']}`;
+  const name = words.map((word) => word.charAt(0).toUpperCase() + word.slice(1)).join('');
+  return name.slice(0, 80) + ENDINGS[conditionOf(check) ?? 'above'];
+}
+
+export function routesOf({ routes }: Definition): readonly unknown[] {
+  return Array.isArray(routes) ? routes : [];
+}
+
+/** The new route comes first and continues, so that the others take the same alerts as before. */
+export function withReceiver(check: Definition, receiver: string): Definition {
+  const routes = routesOf(check);
+  const route = routes.length === 0 ? { receiver } : { receiver, continue: true };
+  return withKey(check, 'routes', [route, ...routes]);
+}
+
+export function withoutRoute(check: Definition, place: number): Definition {
+  const all = routesOf(check);
+  const [removed, rest] = [all[place], all.toSpliced(place, 1)];
+  const last = rest.at(-1);
+  // The route that ends the list now must not pass alerts on to the routing tree, if the removed one did not.
+  const isEnd = place === rest.length && isMap(removed) && removed['continue'] !== true;
+  const routes = isEnd && isMap(last) ? rest.with(-1, withKey(last, 'continue', undefined)) : rest;
+  return withKey(check, 'routes', routes.length === 0 ? undefined : routes);
+}

@@ -1,0 +1,178 @@
+/**
+ * The state of one definition in the editor: the draft, its text, saving, and conflicts.
+ *
+ * Promise: a write names the version that the user has seen, and only the user replaces the draft.
+ */
+
+import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
+import type { DefinitionItem, DefinitionKind } from '../../../../../api/definitions.ts';
+import { say } from '../../../components/messages.tsx';
+import { watchedLink } from '../../../core/attention.ts';
+import { messageOf } from '../../../core/data.ts';
+import { onChange } from '../../../core/live.ts';
+import { go, leaving } from '../../../core/router.ts';
+import { KINDS } from '../kinds.ts';
+import { keysText, type Definition } from '../words.ts';
+import { fieldText } from './draft.ts';
+import { problemsOf, type KeyProblem } from './problems.ts';
+import type { readYaml } from './read-yaml.ts';
+import { hasStatus, readItem, writeItem } from './requests.ts';
+
+export interface Subject {
+  readonly kind: DefinitionKind;
+  /** Null for a new one. */
+  readonly item: DefinitionItem | null;
+  /** The draft at the start. */
+  readonly first: Definition;
+}
+
+interface Draft {
+  readonly definition: Definition;
+  /** The text as it was typed; null after a change in the form. */
+  readonly typed: string | null;
+  /** Why `typed` is no definition. `definition` is then the last one that was. */
+  readonly unreadable: string | null;
+  readonly isTouched: boolean;
+}
+
+/** What the server has in place of the version that the draft began with; null if that is deleted. */
+interface Conflict {
+  readonly theirs: DefinitionItem | null;
+}
+
+export type Editing = ReturnType<typeof useEditing>;
+
+function draftOf(definition: Definition): Draft {
+  return { definition, typed: null, unreadable: null, isTouched: false };
+}
+
+let parser: typeof readYaml | null = null;
+
+export function useEditing({ first, item, kind }: Subject) {
+  const [base, setBase] = useState(item);
+  const [draft, setDraft] = useState(draftOf(first));
+  const [conflict, setConflict] = useState<Conflict | null>(null);
+  const [problems, setProblems] = useState<readonly KeyProblem[]>([]);
+  const [isBusy, setBusy] = useState(false);
+  /** Counts refused writes, so that the page can move the focus to the reason. */
+  const [refusals, setRefusals] = useState(0);
+  const { definition, isTouched, typed, unreadable } = draft;
+  const written = useMemo(() => keysText(definition), [definition]);
+  const isChanged =
+    isTouched && (base === null || unreadable !== null || written !== keysText(base.definition));
+  const name = base?.name ?? fieldText(definition['name']);
+  const isWriting = useRef(false);
+
+  useEffect(() => {
+    if (base?.owner !== 'api') return undefined;
+    let newest = 0;
+    const stop = onChange((changed) => {
+      if (changed?.config === false || isWriting.current) return;
+      const own = ++newest;
+      readItem(kind, base.name).then(
+        (theirs) => {
+          const isOther = theirs === null || theirs.version > base.version;
+          if (own === newest && isOther && !isWriting.current) setConflict({ theirs });
+        },
+        // Saving finds the conflict, too.
+        () => undefined,
+      );
+    });
+    return () => {
+      newest = -1;
+      stop();
+    };
+  }, [base]);
+
+  const write = async (next: Definition | null, over: DefinitionItem | null): Promise<void> => {
+    if (isWriting.current) return;
+    isWriting.current = true;
+    setBusy(true);
+    setProblems([]);
+    const from = location.hash;
+    try {
+      await writeItem(kind, name, next, over);
+      say(`The ${KINDS[kind].noun} ${name} is ${next === null ? 'deleted' : 'saved'}.`);
+      if (location.hash !== from) return;
+      leaving.holds = null;
+      go(watchedLink(kind, next === null ? undefined : name), { replace: true });
+    } catch (error) {
+      const isConflict = hasStatus(error, 412) || (over !== null && hasStatus(error, 404));
+      const theirs = isConflict ? await readItem(kind, name).catch(() => undefined) : undefined;
+      const text = messageOf(error);
+      if (theirs !== undefined) setConflict({ theirs });
+      else if (hasStatus(error, 400)) setProblems(problemsOf(text));
+      else setProblems([{ key: over === null && hasStatus(error, 409) ? 'name' : '', text }]);
+      setRefusals((count) => count + 1);
+      isWriting.current = false;
+      setBusy(false);
+    }
+  };
+
+  const readTyped = (text: string): void =>
+    setDraft((before) => {
+      if (before.typed !== text) return before;
+      const read = parser?.(text, kind) ?? { problem: 'The text is being read.' };
+      return 'problem' in read
+        ? { ...before, unreadable: read.problem }
+        : { ...before, definition: read.definition, unreadable: null };
+    });
+  const loadParser = async (): Promise<void> => {
+    parser ??= (await import('./read-yaml.ts')).readYaml;
+  };
+
+  return {
+    kind,
+    base,
+    name,
+    definition,
+    text: typed ?? written,
+    unreadable,
+    isChanged,
+    isBusy,
+    refusals,
+    problems,
+    // That of a new definition ends when it gets another name.
+    conflict: base === null && conflict?.theirs?.name !== name ? null : conflict,
+    /** A change in the form. A suggestion is not the user's work, and never replaces typed text. */
+    change(edit: (before: Definition) => Definition, isSuggestion = false): void {
+      if (!isSuggestion) setProblems([]);
+      setDraft((before) =>
+        before.unreadable !== null || (isSuggestion && before.typed !== null)
+          ? before
+          : { ...draftOf(edit(before.definition)), isTouched: before.isTouched || !isSuggestion },
+      );
+    },
+    prepareText: (): void => void loadParser().catch(() => undefined),
+    type(text: string): void {
+      setProblems([]);
+      setDraft((before) => ({ ...before, typed: text, isTouched: true }));
+      readTyped(text);
+      if (parser !== null) return;
+      loadParser().then(
+        () => readTyped(text),
+        () => {
+          const problem = 'The reader of YAML could not be loaded: copy the text and reload the page.';
+          setDraft((before) => ({ ...before, unreadable: problem }));
+        },
+      );
+    },
+    save(over = base): void {
+      if (unreadable === null) void write(definition, over);
+      else setRefusals((count) => count + 1);
+    },
+    remove: (): void => void write(null, base),
+    takeTheirs(theirs: DefinitionItem): void {
+      setBase(theirs);
+      setDraft(draftOf(theirs.definition));
+      setConflict(null);
+      setProblems([]);
+      const undo = (): void => {
+        setBase(base);
+        setDraft(draft);
+        setConflict(conflict);
+      };
+      say('The editor shows their version.', { undo });
+    },
+  };
+}

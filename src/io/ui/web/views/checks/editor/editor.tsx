@@ -1,0 +1,83 @@
+/** The editor of a definition: `#/checks?edit=KIND&name=NAME`, without a name for a new one. Loaded on demand. */
+
+import { useState } from 'preact/hooks';
+import type { DefinitionKind } from '../../../../../api/definitions.ts';
+import { Loading, Problem } from '../../../components/notices.tsx';
+import { watchedLink } from '../../../core/attention.ts';
+import { messageOf } from '../../../core/data.ts';
+import { KINDS } from '../kinds.ts';
+import type { Definition } from '../words.ts';
+import { CheckEditor } from './check-editor.tsx';
+import { literalPattern } from './completions.ts';
+import { suggestedName } from './draft.ts';
+import { useEditing, type Subject } from './editing.ts';
+import './editor.css';
+import { Frame, TextPanel } from './frame.tsx';
+import { readItem } from './requests.ts';
+import { useAnswer } from './use-answer.ts';
+
+export interface EditorProps {
+  readonly kind: DefinitionKind;
+  readonly query: URLSearchParams;
+}
+
+/** Addresses are empty, so that nothing is called that the user has not typed. */
+const EXAMPLES: Readonly<Record<Exclude<DefinitionKind, 'checks'>, Definition>> = {
+  heartbeats: { name: 'nightly-job', interval: '1d', grace: '1h' },
+  monitors: { name: 'shop', http: { url: '', interval: '30s' } },
+  receivers: { name: 'my-team', webhook_configs: [{ url: '' }] },
+  time_intervals: { name: 'weekends', time_intervals: [{ weekdays: ['saturday', 'sunday'] }] },
+};
+
+export function Editor({ kind, query }: EditorProps) {
+  const name = query.get('name');
+  const [tries, setTries] = useState(0);
+  const position = Number(query.get('position')) || 0;
+  const { error, isBusy, value } = useAnswer(name === null ? null : `${tries}`, 0, () =>
+    readItem(kind, name ?? '', position),
+  );
+  if (isBusy) return <Loading />;
+  if (name !== null && value === null) {
+    return (
+      <div class="page">
+        <a class="way-back" href={watchedLink(kind)}>
+          ← {KINDS[kind].title}
+        </a>
+        <h1>
+          <bdi>{name}</bdi>
+        </h1>
+        <Problem
+          message={error ? messageOf(error) : `There is no ${KINDS[kind].noun} with this name.`}
+          onRetry={() => setTries(tries + 1)}
+        />
+      </div>
+    );
+  }
+  return kind === 'checks' ? (
+    <CheckEditor kind={kind} item={value} first={value?.definition ?? newCheck(query)} />
+  ) : (
+    <TextEditor kind={kind} item={value} first={value?.definition ?? EXAMPLES[kind]} />
+  );
+}
+
+function newCheck(query: URLSearchParams): Definition {
+  const series = query.get('pattern') ?? literalPattern(query.get('series') ?? '');
+  return { name: suggestedName({ series }), series, above: 90 };
+}
+
+function TextEditor(subject: Subject) {
+  const editing = useEditing(subject);
+  return (
+    <Frame editing={editing}>
+      <TextPanel editing={editing} problems={editing.problems.filter(({ key }) => key !== '')}>
+        The keys are those of an item of <code>{subject.kind}</code> in the configuration file.
+        {editing.text.includes('<secret>') && (
+          <>
+            {' '}
+            Leave <code>{'<secret>'}</code> as it is to keep the stored secret.
+          </>
+        )}
+      </TextPanel>
+    </Frame>
+  );
+}

@@ -1,0 +1,177 @@
+/** The fields of the form: texts, numbers, and maps such as labels, each with the problems of its key. */
+
+import { useId, useState } from 'preact/hooks';
+import { Button } from '../../../components/button.tsx';
+import { isMap, type Definition } from '../words.ts';
+import { fieldText, withKey } from './draft.ts';
+
+/** The check in the form. */
+export interface Form {
+  readonly check: Definition;
+  readonly change: (edit: (before: Definition) => Definition) => void;
+  readonly faultsOf: (key: string) => readonly string[];
+}
+
+export function Faults({ id, texts }: { readonly id: string; readonly texts: readonly string[] }) {
+  return (
+    <div id={id} class="faults" aria-live="polite">
+      {texts.map((text) => (
+        <p key={text}>{text}</p>
+      ))}
+    </div>
+  );
+}
+
+interface KeyFieldProps {
+  readonly form: Form;
+  /** The key of the check. */
+  readonly name: string;
+  readonly title: string;
+  readonly placeholder?: string;
+  /** Keeps the key while the field is empty. */
+  readonly isRequired?: boolean;
+  readonly isCode?: boolean;
+}
+
+export function KeyField({ form, isCode, isRequired, name, placeholder, title }: KeyFieldProps) {
+  const id = useId();
+  const faults = form.faultsOf(name);
+  return (
+    <div class="field">
+      <label for={id}>{title}</label>
+      <input
+        id={id}
+        class={isCode ? 'input code' : 'input'}
+        autocomplete="off"
+        autocapitalize="off"
+        spellcheck={false}
+        placeholder={placeholder}
+        aria-invalid={faults.length > 0}
+        aria-describedby={`${id}-faults`}
+        value={fieldText(form.check[name])}
+        onInput={({ currentTarget: { value } }) =>
+          form.change((check) => withKey(check, name, value || (isRequired ? '' : undefined)))
+        }
+      />
+      <Faults id={`${id}-faults`} texts={faults} />
+    </div>
+  );
+}
+
+interface NumberFieldProps {
+  readonly title: string;
+  readonly value: unknown;
+  /** The id of its problems while it has any. */
+  readonly faultsId: string | undefined;
+  /** A text that is no number is passed on, so that the server says what is wrong with it. */
+  readonly onChange: (value: number | string) => void;
+}
+
+function numberOf(text: string): number | string {
+  return text.trim() !== '' && Number.isFinite(Number(text)) ? Number(text) : text;
+}
+
+export function NumberField({ faultsId, onChange, title, value }: NumberFieldProps) {
+  // `0.` and `0.10` are on the way to other numbers, so they stay as they were typed.
+  const [typed, setTyped] = useState('');
+  return (
+    <label class="field number">
+      <span>
+        <bdi>{title}</bdi>
+      </span>
+      <input
+        class="input"
+        autocomplete="off"
+        aria-invalid={faultsId !== undefined}
+        aria-describedby={faultsId}
+        value={numberOf(typed) === value ? typed : fieldText(value)}
+        onInput={({ currentTarget }) => {
+          setTyped(currentTarget.value);
+          onChange(numberOf(currentTarget.value));
+        }}
+      />
+    </label>
+  );
+}
+
+type Pair = readonly [name: string, value: unknown];
+
+function mapOf(rows: readonly Pair[]): Definition {
+  return Object.fromEntries(rows.filter(([name, value]) => name !== '' || value !== ''));
+}
+
+interface PairsFieldProps {
+  readonly form: Form;
+  readonly name: 'labels' | 'annotations';
+  readonly title: string;
+  readonly example: readonly [string, string];
+}
+
+export function PairsField({ example, form, name, title }: PairsFieldProps) {
+  const id = useId();
+  const given = form.check[name];
+  const map = isMap(given) ? given : {};
+  // A map cannot hold an empty row, or two with one name.
+  const [typed, setTyped] = useState<readonly Pair[]>([]);
+  const rows = JSON.stringify(mapOf(typed)) === JSON.stringify(map) ? typed : Object.entries(map);
+  const set = (next: readonly Pair[]): void => {
+    const pairs = mapOf(next);
+    setTyped(next);
+    form.change((check) => withKey(check, name, Object.keys(pairs).length > 0 ? pairs : undefined));
+  };
+  const noun = name.slice(0, -1);
+  const faults = form.faultsOf(name);
+  return (
+    <fieldset class="field pairs">
+      <legend>{title}</legend>
+      {rows.map(([key, value], i) => (
+        <div key={i} class="pair">
+          <input
+            ref={(input) =>
+              input?.setCustomValidity(
+                key !== '' && rows.findIndex(([each]) => each === key) < i
+                  ? `Another ${noun} has this name.`
+                  : '',
+              )
+            }
+            class="input code"
+            aria-label={`Name of ${noun} ${i + 1}`}
+            aria-invalid={faults.length > 0}
+            aria-describedby={id}
+            placeholder={example[0]}
+            autocapitalize="off"
+            spellcheck={false}
+            value={key}
+            onInput={({ currentTarget }) => set(rows.with(i, [currentTarget.value, value]))}
+          />
+          <textarea
+            class="input"
+            rows={1}
+            aria-label={`Value of ${noun} ${i + 1}`}
+            placeholder={example[1]}
+            value={fieldText(value)}
+            onInput={({ currentTarget }) => set(rows.with(i, [key, currentTarget.value]))}
+          />
+          <Button
+            kind="quiet"
+            icon="cross"
+            name={`Remove ${noun} ${i + 1}`}
+            onClick={() => set(rows.toSpliced(i, 1))}
+          />
+        </div>
+      ))}
+      <Faults id={id} texts={faults} />
+      <Button
+        kind="quiet"
+        icon="plus"
+        onClick={({ currentTarget }) => {
+          const group = (currentTarget as HTMLElement).parentElement;
+          setTyped([...rows, ['', '']]);
+          requestAnimationFrame(() => group?.querySelectorAll('input')[rows.length]?.focus());
+        }}
+      >
+        Add {noun}
+      </Button>
+    </fieldset>
+  );
+}

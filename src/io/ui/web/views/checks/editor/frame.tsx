@@ -1,0 +1,225 @@
+/** What the editors of all kinds share: the heading, the text, the conflict, the buttons, and the warning before leaving. */
+
+import type { ComponentChildren } from 'preact';
+import { useEffect, useId, useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { Button, ButtonLink } from '../../../components/button.tsx';
+import { Confirm, Dialog } from '../../../components/dialog.tsx';
+import { Icon } from '../../../components/icon.tsx';
+import { Problem } from '../../../components/notices.tsx';
+import { refusalOf } from '../../../core/access.ts';
+import { watchedLink } from '../../../core/attention.ts';
+import { asked } from '../../../core/past.ts';
+import { go, leaving, linkTo } from '../../../core/router.ts';
+import { KINDS } from '../kinds.ts';
+import { sectionText } from '../words.ts';
+import { Conflict } from './conflict.tsx';
+import type { Editing } from './editing.ts';
+import { Faults } from './fields.tsx';
+import type { KeyProblem } from './problems.ts';
+
+interface FrameProps {
+  readonly editing: Editing;
+  readonly children: ComponentChildren;
+}
+
+/** Null if the user can save. */
+function whyNoSaving({ base, conflict, kind }: Editing): string | null {
+  const { noun, scope } = KINDS[kind];
+  if (asked !== null) return 'This page shows the past, where nothing can be saved.';
+  if (base !== null && (conflict?.theirs ?? base).owner === 'file') {
+    return `The configuration file owns this ${noun}, so it cannot be saved here.`;
+  }
+  return refusalOf(scope)?.replace(/^This/, 'Saving') ?? null;
+}
+
+export function Frame({ children, editing }: FrameProps) {
+  const { base, conflict, isBusy, isChanged, kind, name, problems, refusals } = editing;
+  const { noun } = KINDS[kind];
+  const form = useRef<HTMLFormElement>(null);
+  const [dialog, setDialog] = useState<'delete' | 'yaml' | null>(null);
+  const [copied, setCopied] = useState<string | null>(null);
+  const isUnsaved = isChanged && copied !== editing.text;
+  const [heldLink, setHeldLink] = useLeaving(isUnsaved);
+  const why = whyNoSaving(editing);
+  const back = asked === null ? watchedLink(kind, base?.name) : linkTo(['checks'], { show: 'series' });
+  const title = base === null ? `New ${noun}` : `Edit ${base.name}`;
+  useEffect(() => {
+    document.title = `${title} · Tocsin`;
+  }, [title]);
+  useEffect(() => {
+    if (refusals === 0) return;
+    const reason =
+      form.current?.querySelector<HTMLElement>('.conflict') ??
+      form.current?.querySelector<HTMLElement>('[aria-invalid=true]');
+    reason?.focus();
+    reason?.scrollIntoView({ block: 'center' });
+  }, [refusals]);
+  return (
+    <form
+      ref={form}
+      class="page editor"
+      onSubmit={(event) => {
+        event.preventDefault();
+        if (why === null || editing.unreadable !== null) editing.save();
+        else setDialog('yaml');
+      }}
+      onKeyDown={(event) => {
+        if (event.key !== 'Enter') return;
+        const isSaving = event.ctrlKey || event.metaKey;
+        // Enter alone ends the typing of a value; it must not save what can page somebody.
+        if (isSaving || event.target instanceof HTMLInputElement) event.preventDefault();
+        if (isSaving && dialog === null && heldLink === null) form.current?.requestSubmit();
+      }}
+    >
+      <h1>
+        {base === null ? title : 'Edit '}
+        {base !== null && <bdi>{base.name}</bdi>}
+      </h1>
+      {why !== null && (
+        <p class="notice tone-info">
+          <Icon name="info" />
+          <span>{why} You can try changes and copy the YAML.</span>
+        </p>
+      )}
+      {conflict !== null && <Conflict editing={editing} theirs={conflict.theirs} />}
+      {children}
+      <div class="closing">
+        {problems.map(({ key, text }) => key === '' && <Problem key={text} message={text} />)}
+        <div class="bar">
+          <Button kind="primary" type="submit" icon={why === null ? 'check' : 'copy'}>
+            {why !== null ? 'Copy YAML' : isBusy ? 'Saving…' : 'Save'}
+          </Button>
+          <ButtonLink href={back}>{why === null ? 'Cancel' : 'Close'}</ButtonLink>
+          {isUnsaved && why === null && <span class="soft small unsaved">Not saved yet</span>}
+          {base !== null && why === null && (
+            <span class="end">
+              <Button kind="danger" onClick={() => setDialog('delete')}>
+                Delete
+              </Button>
+            </span>
+          )}
+        </div>
+      </div>
+      {dialog === 'delete' && (
+        <Confirm
+          title={`Delete this ${noun}?`}
+          does="Delete"
+          onConfirm={editing.remove}
+          onClose={() => setDialog(null)}
+        >
+          <p>
+            <strong>
+              <bdi>{name}</bdi>
+            </strong>{' '}
+            is deleted for everybody
+            {(kind === 'checks' || kind === 'heartbeats') && ', and its alerts resolve'}. This cannot
+            be undone.
+          </p>
+        </Confirm>
+      )}
+      {dialog === 'yaml' && (
+        <Yaml
+          text={sectionText(kind, editing.definition)}
+          onCopied={() => setCopied(editing.text)}
+          onClose={() => setDialog(null)}
+        />
+      )}
+      {heldLink !== null && (
+        <Confirm
+          title="Leave without saving?"
+          does="Discard changes"
+          onConfirm={() => {
+            leaving.holds = null;
+            go(heldLink);
+          }}
+          onClose={() => setHeldLink(null)}
+        >
+          <p>Your changes to this {noun} would be lost.</p>
+        </Confirm>
+      )}
+    </form>
+  );
+}
+
+/** The link that waits for the user's consent, and its setter. */
+function useLeaving(isUnsaved: boolean) {
+  const held = useState<string | null>(null);
+  useLayoutEffect(() => {
+    if (!isUnsaved) return undefined;
+    const warn = (event: Event): void => event.preventDefault();
+    leaving.holds = held[1];
+    addEventListener('beforeunload', warn);
+    return () => {
+      leaving.holds = null;
+      removeEventListener('beforeunload', warn);
+    };
+  }, [isUnsaved]);
+  return held;
+}
+
+interface YamlProps {
+  readonly text: string;
+  readonly onCopied: () => void;
+  readonly onClose: () => void;
+}
+
+function Yaml({ onClose, onCopied, text }: YamlProps) {
+  const [isCopied, setCopied] = useState(false);
+  const done = (): void => {
+    setCopied(true);
+    onCopied();
+  };
+  useEffect(() => {
+    // A browser has this clipboard only for pages over HTTPS.
+    (navigator.clipboard as Clipboard | undefined)?.writeText(text).then(done, () => undefined);
+  }, []);
+  return (
+    <Dialog title="YAML for the configuration file" onClose={onClose}>
+      <textarea
+        class="input yaml"
+        aria-label="YAML to copy"
+        readOnly
+        autofocus
+        rows={Math.min(18, text.split('\n').length)}
+        value={text}
+        onFocus={({ currentTarget }) => currentTarget.select()}
+        onCopy={done}
+      />
+      <p class="soft small" role="status">
+        {isCopied ? 'Copied.' : 'Copy this text.'} Put the item into its section of the file, and
+        reload the configuration.
+      </p>
+    </Dialog>
+  );
+}
+
+interface TextPanelProps extends FrameProps {
+  /** Those that no field shows. */
+  readonly problems: readonly KeyProblem[];
+}
+
+/** The whole definition as YAML; `children` is the hint below it. */
+export function TextPanel({ children, editing, problems }: TextPanelProps) {
+  const id = useId();
+  const { text, unreadable } = editing;
+  const faults = unreadable === null ? problems.map((each) => each.text) : [unreadable];
+  return (
+    <div class="card field text-panel">
+      <label for={id}>Definition as YAML</label>
+      <textarea
+        id={id}
+        class="input yaml"
+        rows={Math.min(30, Math.max(7, text.split('\n').length + 1))}
+        autocapitalize="off"
+        spellcheck={false}
+        aria-invalid={faults.length > 0}
+        aria-describedby={`${id}-faults`}
+        value={text}
+        onFocus={editing.prepareText}
+        onInput={({ currentTarget }) => editing.type(currentTarget.value)}
+      />
+      <Faults id={`${id}-faults`} texts={faults} />
+      <p class="soft small">{children}</p>
+    </div>
+  );
+}

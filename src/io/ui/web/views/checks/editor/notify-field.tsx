@@ -1,0 +1,74 @@
+/** Whom a check notifies: the receivers of its own routes, or without any the routing tree. */
+
+import { useId } from 'preact/hooks';
+import { Button } from '../../../components/button.tsx';
+import { useData } from '../../../core/data.ts';
+import { isMap } from '../words.ts';
+import { fieldText, routesOf, withoutRoute, withReceiver } from './draft.ts';
+import { Faults, type Form } from './fields.tsx';
+
+export function NotifyField({ form }: { readonly form: Form }) {
+  const id = useId();
+  const known = useData<readonly { readonly name: string }[]>('api/v2/receivers', ['config']).value;
+  const routes = routesOf(form.check).map((route) => (isMap(route) ? route : {}));
+  const names = routes.map(({ receiver }) => fieldText(receiver));
+  const faults = form.faultsOf('routes');
+  return (
+    <div class="field">
+      <label for={id}>Notify</label>
+      {routes.length > 0 && (
+        <ul class="own-routes" aria-label="Own routes">
+          {routes.map((route, i) => {
+            const keys = Object.keys(route).filter((key) => key !== 'receiver' && key !== 'continue');
+            const name = names[i] || 'the default receiver';
+            return (
+              <li key={i}>
+                <span>
+                  <strong>
+                    <bdi>{name}</bdi>
+                  </strong>{' '}
+                  {keys.length > 0 && <span class="soft small">with {keys.join(', ')}</span>}
+                </span>
+                <Button
+                  kind="quiet"
+                  icon="cross"
+                  name={`Remove the route to ${name}`}
+                  onClick={() => {
+                    form.change((check) => withoutRoute(check, i));
+                    document.getElementById(id)?.focus();
+                  }}
+                />
+              </li>
+            );
+          })}
+        </ul>
+      )}
+      <select
+        id={id}
+        class="input"
+        aria-invalid={faults.length > 0}
+        aria-describedby={`${id}-faults`}
+        onChange={({ currentTarget }) => {
+          const { value } = currentTarget;
+          currentTarget.value = '';
+          if (value !== '') form.change((check) => withReceiver(check, value));
+        }}
+      >
+        <option value="">
+          {routes.length === 0 ? 'Whom the routing tree chooses' : 'Add a receiver…'}
+        </option>
+        {known
+          ?.filter(({ name }) => !names.includes(name))
+          .map(({ name }) => (
+            <option key={name} value={name}>
+              {name}
+            </option>
+          ))}
+      </select>
+      <Faults id={`${id}-faults`} texts={faults} />
+      {routes.at(-1)?.['continue'] === true && (
+        <p class="soft small">The last route continues to the routing tree.</p>
+      )}
+    </div>
+  );
+}

@@ -1,0 +1,157 @@
+/** The plot of a draft, the choice of its range, and what the draft would have done in it. */
+
+import type { PreviewAnswer } from '../../../../../api/preview.ts';
+import { Button } from '../../../components/button.tsx';
+import { Labels } from '../../../components/labels.tsx';
+import { Mark } from '../../../components/mark.tsx';
+import { Problem } from '../../../components/notices.tsx';
+import { Time } from '../../../components/time.tsx';
+import { counted } from '../../../core/counted.ts';
+import { messageOf } from '../../../core/data.ts';
+import { keepsUnit } from '../../../core/thresholds.ts';
+import { spanText } from '../../../core/time.ts';
+import type { Definition } from '../words.ts';
+import { boundsOf, fieldText, inputsOf, withBound, type Extent } from './draft.ts';
+import type { Form } from './fields.tsx';
+import { extentOf, type Recorded } from './recorded.ts';
+import { ThresholdPlot } from './threshold-plot.tsx';
+
+interface PreviewProps {
+  readonly form: Form;
+  readonly recorded: Recorded;
+  /** Whether a field shows why there is no preview. */
+  readonly isRefused: boolean;
+  readonly hours: number;
+  readonly onHours: (hours: number) => void;
+  readonly onRefresh: () => void;
+}
+
+const RANGES = [
+  ['1h', 1],
+  ['6h', 6],
+  ['24h', 24],
+  ['7d', 168],
+] as const;
+const LISTED_MAX = 20;
+
+/** Whether the thresholds have the unit of the readings. */
+export function judgesReadings(check: Definition): boolean {
+  return inputsOf(check).length === 1 && keepsUnit(fieldText(check['value']) || 'series');
+}
+
+export function Preview({ form, hours, isRefused, onHours, onRefresh, recorded }: PreviewProps) {
+  const { matched, preview, readings } = recorded;
+  const plotted = readings.value ?? [];
+  const count = (matched.value ?? []).reduce((sum, each) => sum + (each?.count ?? 0), 0);
+  const bounds = boundsOf(form.check);
+  const isDraggable = judgesReadings(form.check);
+  const fired = (preview.value?.alerts ?? []).map(
+    ({ endsAt, startsAt }): Extent => [Date.parse(startsAt), endsAt === null ? Infinity : Date.parse(endsAt)],
+  );
+  const error = matched.error ?? readings.error ?? (isRefused ? null : preview.error);
+  const hasPlot = extentOf(plotted) !== null;
+  return (
+    <section class="trial" aria-label="Preview">
+      <div class="bar">
+        <p class={preview.isBusy ? 'outcome old' : 'outcome'} role="status" aria-busy={preview.isBusy}>
+          {preview.value !== null ? (
+            <Outcome {...preview.value} />
+          ) : (
+            <span class="soft">
+              {preview.isBusy ? 'Computing the preview…' : isRefused ? 'No preview until the marked field is corrected' : 'Preview'}
+            </span>
+          )}
+        </p>
+        <div class="choice end" role="group" aria-label="Range of the preview">
+          {RANGES.map(([title, each]) => (
+            <button key={title} type="button" aria-pressed={each === hours} onClick={() => onHours(each)}>
+              {title}
+            </button>
+          ))}
+        </div>
+        <Button kind="quiet" icon="refresh" name="Read the newest readings" onClick={onRefresh} />
+      </div>
+      <Problem message={error ? messageOf(error) : null} onRetry={onRefresh} />
+      {hasPlot ? (
+        <ThresholdPlot
+          readings={plotted}
+          bounds={isDraggable ? bounds : []}
+          fired={fired}
+          isFiredOld={preview.isBusy}
+          onMove={(bound, value) => form.change((check) => withBound(check, bound, value))}
+        />
+      ) : (
+        <p class="no-plot soft">
+          {matched.isBusy || readings.isBusy
+            ? 'Loading…'
+            : count === 0
+              ? 'Pick a series to see its readings, and when this check would have fired.'
+              : 'The log has no reading of this range.'}
+        </p>
+      )}
+      {hasPlot && count > plotted.length && (
+        <p class="soft small">
+          The plot shows {plotted.length} of {counted(count, 'series', 'series')}; the preview judges
+          all.
+        </p>
+      )}
+      {hasPlot && !isDraggable && bounds.length > 0 && (
+        <p class="soft small">
+          The threshold judges a computed value, so it is not drawn over these readings.
+        </p>
+      )}
+      {preview.value !== null && fired.length > 0 && <Alerts {...preview.value} />}
+    </section>
+  );
+}
+
+function Outcome({ alerts, notifications }: PreviewAnswer) {
+  if (alerts.length === 0) {
+    return (
+      <Mark tone="good" icon="check">
+        Would not have fired
+      </Mark>
+    );
+  }
+  const notified = Object.entries(notifications).filter(([, count]) => count > 0);
+  const times = (count: number): string => (count === 1 ? 'once' : counted(count, 'time'));
+  return (
+    <>
+      <Mark tone="bad" icon="firing">{`Would have fired ${times(alerts.length)}`}</Mark>{' '}
+      <span>
+        and notified {notified.length === 0 && 'nobody'}
+        {notified.map(([receiver, count], i) => (
+          <span key={receiver}>
+            {i > 0 && ', '}
+            <strong>
+              <bdi>{receiver}</bdi>
+            </strong>{' '}
+            {times(count)}
+          </span>
+        ))}
+      </span>
+    </>
+  );
+}
+
+function Alerts({ alerts }: PreviewAnswer) {
+  const newest = alerts.toSorted((a, b) => Date.parse(b.startsAt) - Date.parse(a.startsAt));
+  return (
+    <details>
+      <summary>
+        {alerts.length > LISTED_MAX ? `The last ${LISTED_MAX} of these alerts` : 'These alerts'}
+      </summary>
+      <ol class="would-fire">
+        {newest.slice(0, LISTED_MAX).map(({ endsAt, labels, startsAt }, i) => (
+          <li key={i}>
+            <Time at={startsAt} as="exact" />
+            <span class="soft">
+              {endsAt === null ? 'to the end' : `for ${spanText(Date.parse(endsAt) - Date.parse(startsAt))}`}
+            </span>
+            <Labels labels={labels} without={['alertname']} />
+          </li>
+        ))}
+      </ol>
+    </details>
+  );
+}

@@ -1,0 +1,39 @@
+/**
+ * The text of the editor as a definition. Loaded with the first key in the text, because the parser is large.
+ *
+ * Promise: as in the file, a scalar becomes a number only if that changes no text: `007` remains `007`.
+ */
+
+import { isPair, isScalar, parseDocument, visit } from 'yaml';
+import { isMap, type Definition } from '../words.ts';
+
+export type ReadText = { readonly definition: Definition } | { readonly problem: string };
+
+const THRESHOLDS: readonly unknown[] = ['above', 'below', 'outside', 'recover'];
+
+/** Takes the keys of an item, the item of a list, or the section `kind` with one item. */
+export function readYaml(text: string, kind: string): ReadText {
+  const document = parseDocument(text, { merge: true, stringKeys: true });
+  const [error] = document.errors;
+  if (error !== undefined) return { problem: `${error.message.split(/:?\n/)[0]}.` };
+  visit(document, {
+    Scalar(_, node, path) {
+      const { source = '', value } = node;
+      if (typeof value !== 'number' || JSON.stringify(value) === source) return;
+      const keys = path.filter(isPair).map(({ key }) => (isScalar(key) ? key.value : null));
+      const isThreshold = THRESHOLDS.includes(keys.find((key) => key !== kind));
+      if (!isThreshold || !Number.isFinite(value)) node.value = source;
+    },
+  });
+  let value: unknown;
+  try {
+    value = JSON.parse(JSON.stringify(document.toJS()));
+  } catch {
+    return { problem: 'An alias is unknown, refers to itself, or is used too often.' };
+  }
+  if (isMap(value) && Object.keys(value).join() === kind) value = value[kind];
+  if (Array.isArray(value) && value.length === 1) value = value[0];
+  return isMap(value)
+    ? { definition: value }
+    : { problem: 'Write the keys of one definition, such as name: example.' };
+}

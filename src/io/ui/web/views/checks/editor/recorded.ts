@@ -1,0 +1,103 @@
+/** What the log says of a draft: the series that it matches, their readings, and its preview. */
+
+import type { ReadingsAnswer } from '../../../../../api/history.ts';
+import type { PreviewAnswer } from '../../../../../api/preview.ts';
+import type { SeriesSearchAnswer } from '../../../../../api/watched.ts';
+import { withQuery } from '../../../core/address.ts';
+import { asked, shownAt } from '../../../core/past.ts';
+import { read } from '../../../core/request.ts';
+import type { Definition } from '../words.ts';
+import { inputsOf, type Extent } from './draft.ts';
+import { hasStatus, request } from './requests.ts';
+import { useAnswer, type Answer } from './use-answer.ts';
+
+export interface Recorded {
+  /** For each input; undefined for an empty or malformed pattern. */
+  readonly matched: Answer<readonly (SeriesSearchAnswer | undefined)[]>;
+  readonly readings: Answer<readonly ReadingsAnswer[]>;
+  readonly preview: Answer<PreviewAnswer>;
+}
+
+interface Range {
+  readonly from: string;
+  readonly to?: string;
+}
+
+/** Each is a query of the log, and a plot with more lines cannot be read. */
+const PLOTTED_MAX = 6;
+const STEPS = 300;
+const TYPING_MS = 200;
+const PREVIEW_PAUSE_MS = 400;
+
+/** A change of `round` asks again. */
+export function useRecorded(check: Definition, hours: number, round: number): Recorded {
+  const patterns = inputsOf(check).map(([, pattern]) => pattern);
+  const matched = useAnswer(JSON.stringify([patterns, round]), TYPING_MS, (signal) =>
+    Promise.all(patterns.map((pattern) => matching(pattern, signal))),
+  );
+  const each = Math.max(1, Math.floor(PLOTTED_MAX / patterns.length));
+  const found = (matched.value ?? []).flatMap((answer) => answer?.series.slice(0, each) ?? []);
+  const names = [...new Set(found)].slice(0, PLOTTED_MAX);
+  const range = rangeOf(hours);
+  const isKnown = range !== null && names.length > 0;
+  const readings = useAnswer(isKnown ? JSON.stringify([names, range, round]) : null, 0, (signal) =>
+    readingsOf(names, range ?? { from: '' }, hours, signal),
+  );
+  // A text that matches nothing is mostly the beginning of a name.
+  const isWorthAsking = range !== null && (isKnown || patterns.length > 1);
+  const body = { check, ...range };
+  const preview = useAnswer(
+    isWorthAsking ? JSON.stringify([body, round]) : null,
+    PREVIEW_PAUSE_MS,
+    (signal) => request<PreviewAnswer>('POST', 'tocsin/v1/preview', { body, signal }),
+  );
+  return { matched, readings, preview };
+}
+
+async function matching(match: string, signal: AbortSignal) {
+  if (match === '') return undefined;
+  const path = withQuery('tocsin/v1/series', { match, limit: PLOTTED_MAX });
+  return read<SeriesSearchAnswer>(path, signal).catch((error: unknown) => {
+    if (hasStatus(error, 400)) return undefined;
+    throw error;
+  });
+}
+
+/** In the present it is relative, because the clock of a browser may be wrong. Null until the past is known. */
+function rangeOf(hours: number): Range | null {
+  if (asked === null) return { from: `-${hours}h` };
+  const to = shownAt.value;
+  if (to === null) return null;
+  return { from: new Date(to - hours * 3_600_000).toISOString(), to: new Date(to).toISOString() };
+}
+
+/** One after the other, as the server answers them. */
+async function readingsOf(
+  names: readonly string[],
+  range: Range,
+  hours: number,
+  signal: AbortSignal,
+): Promise<readonly ReadingsAnswer[]> {
+  const readAll = async (from: string, step: string): Promise<readonly ReadingsAnswer[]> => {
+    const all: ReadingsAnswer[] = [];
+    for (const series of names) {
+      const path = withQuery('tocsin/v1/readings', { ...range, series, from, step });
+      all.push(await request<ReadingsAnswer>('GET', path, { signal }));
+    }
+    return all;
+  };
+  // The server keeps summaries of whole minutes.
+  const coarse = await readAll(range.from, `${Math.ceil((hours * 60) / STEPS)}m`);
+  const first = Math.min(...coarse.map(({ at }) => at[0] ?? Infinity));
+  const { from = 0, to = 0 } = coarse[0] ?? {};
+  if (first === Infinity || to - first > (to - from) / 5) return coarse;
+  // Young series would be a few points at the edge.
+  const seconds = Math.max(1, Math.ceil((to - first) / STEPS / 1_000));
+  const step = seconds > 30 ? `${Math.ceil(seconds / 60)}m` : `${seconds}s`;
+  return readAll(new Date(first).toISOString(), step);
+}
+
+export function extentOf(readings: readonly ReadingsAnswer[]): Extent | null {
+  const least = Math.min(...readings.flatMap(({ min }) => min));
+  return least === Infinity ? null : [least, Math.max(...readings.flatMap(({ max }) => max))];
+}

@@ -1,0 +1,60 @@
+/** The requests of the editor. Definitions are always those of the present, also on a page of the past. */
+
+import type { DefinitionItem, DefinitionKind } from '../../../../../api/definitions.ts';
+import { answered, RequestError } from '../../../core/request.ts';
+import type { Definition } from '../words.ts';
+
+const TIMEOUT_MS = 30_000;
+
+type Headers = Readonly<Record<string, string>>;
+
+export async function request<T>(
+  method: string,
+  path: string,
+  options: { readonly body?: unknown; readonly headers?: Headers; readonly signal?: AbortSignal },
+): Promise<T> {
+  const { body, signal = AbortSignal.timeout(TIMEOUT_MS) } = options;
+  const json = 'application/json';
+  const headers = { Accept: json, 'Content-Type': json, ...options.headers };
+  const sent = body === undefined ? {} : { body: JSON.stringify(body) };
+  const answer = await answered(path, { method, headers, cache: 'no-store', ...sent }, signal);
+  return (await answer.json()) as T;
+}
+
+export function hasStatus(error: unknown, status: number): boolean {
+  return error instanceof RequestError && error.status === status;
+}
+
+function pathOf(kind: DefinitionKind, name: string): string {
+  // A browser would resolve dots as a path, and ask for something else.
+  if (/^\.{0,2}$/.test(name)) throw new RequestError(400, 'name: type a name.');
+  return `tocsin/v1/${kind}/${encodeURIComponent(name.toWellFormed())}`;
+}
+
+/** Null if there is none. `position` counts among checks of the file with one name. */
+export async function readItem(
+  kind: DefinitionKind,
+  name: string,
+  position = 0,
+): Promise<DefinitionItem | null> {
+  if (position > 0) {
+    const all = await request<readonly DefinitionItem[]>('GET', `tocsin/v1/${kind}`, {});
+    return all.filter((each) => each.name === name)[position] ?? null;
+  }
+  return request<DefinitionItem>('GET', pathOf(kind, name), {}).catch((error: unknown) => {
+    if (hasStatus(error, 404)) return null;
+    throw error;
+  });
+}
+
+/** Changes only the version of `over`; with null only if the name is free. A null definition deletes. */
+export async function writeItem(
+  kind: DefinitionKind,
+  name: string,
+  definition: Definition | null,
+  over: DefinitionItem | null,
+): Promise<void> {
+  const headers = over === null ? { 'If-None-Match': '*' } : { 'If-Match': `"${over.version}"` };
+  const method = definition === null ? 'DELETE' : 'PUT';
+  await request(method, pathOf(kind, name), { headers, body: definition ?? undefined });
+}
