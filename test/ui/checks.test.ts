@@ -54,7 +54,7 @@ describe.skipIf(CHROMIUM === '')('what is watched, in a browser', () => {
   it('lists checks with problems first, in pages, and keeps their names as text', async () => {
     await open('#/checks');
     await textOf(row('HighLoad')).toContain(
-      'max(series, 5m) above 8 (warning), 16 (critical) servers.*.load 3 firing 24 series',
+      'max(series, 5m) above 8 (warning), 16 (critical) servers.*.load owner: file 3 firing 24 series',
     );
     await textOf(row('ErrorRatio')).toContain('1 firing');
     const names = await page.locator('.watched .title').allInnerTexts();
@@ -172,7 +172,7 @@ describe.skipIf(CHROMIUM === '')('what is watched, in a browser', () => {
     await page.getByRole('link', { name: 'HighLoad' }).click();
     await titles().toEqual(['servers.app9.load']);
     await open('#/checks?show=series&q=TEMPER');
-    await textOf(page.locator('.watched.series')).toBe('unwatched.temperature no check');
+    await textOf(page.locator('.watched.series')).toBe('unwatched.temperature no check Add a check');
     await page.getByRole('searchbox').fill('web.*.erors');
     await textOf(page.locator('.empty')).toMatch(
       /No series matches Nearest names: web\.eu\.errors/,

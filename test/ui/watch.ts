@@ -78,12 +78,19 @@ const READINGS = [
   'unwatched.temperature 21',
 ];
 
+export interface Watch extends Night {
+  /** The bodies of the notifications to `team`. */
+  readonly pages: readonly string[];
+}
+
 /** `root` is the folder with the built program. */
-export async function startWatch(root: string): Promise<Night> {
+export async function startWatch(root: string): Promise<Watch> {
+  const pages: string[] = [];
   const mock = createServer((request, response) => {
     let text = request.url ?? '';
     request.on('data', (part) => (text += part));
     request.on('end', () => {
+      if (request.url === '/hook') pages.push(text);
       const [status, body] = answerOf(text);
       response.writeHead(status, { 'Content-Type': 'application/json' }).end(JSON.stringify(body));
     });
@@ -100,6 +107,7 @@ export async function startWatch(root: string): Promise<Night> {
   await post('ping/backup/fail', 'no space left on <b>/backup</b>');
   return {
     url: node.url,
+    pages,
     close: async () => {
       await node.close();
       mock.closeAllConnections();

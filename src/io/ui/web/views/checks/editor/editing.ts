@@ -46,6 +46,7 @@ function draftOf(definition: Definition): Draft {
   return { definition, typed: null, unreadable: null, isTouched: false };
 }
 
+const READING = 'The text is being read.';
 let parser: typeof readYaml | null = null;
 
 export function useEditing({ first, item, kind }: Subject) {
@@ -56,6 +57,8 @@ export function useEditing({ first, item, kind }: Subject) {
   const [isBusy, setBusy] = useState(false);
   /** Counts refused writes, so that the page can move the focus to the reason. */
   const [refusals, setRefusals] = useState(0);
+  /** A save that waits for the parser. */
+  const [waiting, setWaiting] = useState<{ over: DefinitionItem | null } | null>(null);
   const { definition, isTouched, typed, unreadable } = draft;
   const written = useMemo(() => keysText(definition), [definition]);
   const isChanged =
@@ -112,7 +115,7 @@ export function useEditing({ first, item, kind }: Subject) {
   const readTyped = (text: string): void =>
     setDraft((before) => {
       if (before.typed !== text) return before;
-      const read = parser?.(text, kind) ?? { problem: 'The text is being read.' };
+      const read = parser?.(text, kind) ?? { problem: READING };
       return 'problem' in read
         ? { ...before, unreadable: read.problem }
         : { ...before, definition: read.definition, unreadable: null };
@@ -121,7 +124,7 @@ export function useEditing({ first, item, kind }: Subject) {
     parser ??= (await import('./read-yaml.ts')).readYaml;
   };
 
-  return {
+  const editing = {
     kind,
     base,
     name,
@@ -158,7 +161,8 @@ export function useEditing({ first, item, kind }: Subject) {
       );
     },
     save(over = base): void {
-      if (unreadable === null) void write(definition, over);
+      if (unreadable === READING) setWaiting({ over });
+      else if (unreadable === null) void write(definition, over);
       else setRefusals((count) => count + 1);
     },
     remove: (): void => void write(null, base),
@@ -175,4 +179,10 @@ export function useEditing({ first, item, kind }: Subject) {
       say('The editor shows their version.', { undo });
     },
   };
+  useEffect(() => {
+    if (waiting === null || unreadable === READING) return;
+    setWaiting(null);
+    editing.save(waiting.over);
+  }, [waiting, unreadable]);
+  return editing;
 }

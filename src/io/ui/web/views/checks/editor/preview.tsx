@@ -1,7 +1,8 @@
 /** The plot of a draft, the choice of its range, and what the draft would have done in it. */
 
-import type { PreviewAnswer } from '../../../../../api/preview.ts';
+import type { Preview as PreviewAnswer } from '../../../../../api/preview.ts';
 import { Button } from '../../../components/button.tsx';
+import { Icon } from '../../../components/icon.tsx';
 import { Labels } from '../../../components/labels.tsx';
 import { Mark } from '../../../components/mark.tsx';
 import { Problem } from '../../../components/notices.tsx';
@@ -46,7 +47,7 @@ export function Preview({ form, hours, isRefused, onHours, onRefresh, recorded }
   const bounds = boundsOf(form.check);
   const isDraggable = judgesReadings(form.check);
   const fired = (preview.value?.alerts ?? []).map(
-    ({ endsAt, startsAt }): Extent => [Date.parse(startsAt), endsAt === null ? Infinity : Date.parse(endsAt)],
+    ({ endsAt, startsAt }): Extent => [Date.parse(startsAt), Date.parse(endsAt ?? preview.value?.to ?? startsAt)],
   );
   const error = matched.error ?? readings.error ?? (isRefused ? null : preview.error);
   const hasPlot = extentOf(plotted) !== null;
@@ -72,6 +73,12 @@ export function Preview({ form, hours, isRefused, onHours, onRefresh, recorded }
         <Button kind="quiet" icon="refresh" name="Read the newest readings" onClick={onRefresh} />
       </div>
       <Problem message={error ? messageOf(error) : null} onRetry={onRefresh} />
+      {preview.value?.warnings.map((warning) => (
+        <p key={warning} class="notice tone-warn small">
+          <Icon name="warning" />
+          <span>{warning}</span>
+        </p>
+      ))}
       {hasPlot ? (
         <ThresholdPlot
           readings={plotted}

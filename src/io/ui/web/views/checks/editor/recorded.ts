@@ -1,7 +1,7 @@
 /** What the log says of a draft: the series that it matches, their readings, and its preview. */
 
 import type { ReadingsAnswer } from '../../../../../api/history.ts';
-import type { PreviewAnswer } from '../../../../../api/preview.ts';
+import type { Preview as PreviewAnswer } from '../../../../../api/preview.ts';
 import type { SeriesSearchAnswer } from '../../../../../api/watched.ts';
 import { withQuery } from '../../../core/address.ts';
 import { asked, shownAt } from '../../../core/past.ts';
