@@ -172,7 +172,9 @@ describe.skipIf(CHROMIUM === '')('what is watched, in a browser', () => {
     await page.getByRole('link', { name: 'HighLoad' }).click();
     await titles().toEqual(['servers.app9.load']);
     await open('#/checks?show=series&q=TEMPER');
-    await textOf(page.locator('.watched.series')).toBe('unwatched.temperature no check Add a check');
+    await textOf(page.locator('.watched.series')).toBe(
+      'unwatched.temperature no check Add a check',
+    );
     await page.getByRole('searchbox').fill('web.*.erors');
     await textOf(page.locator('.empty')).toMatch(
       /No series matches Nearest names: web\.eu\.errors/,

@@ -25,14 +25,17 @@ describe('a draft', () => {
     expect(moved[2]).toEqual({ ...check, outside: { warning: [1, 8], critical: [5, 9] } });
   });
 
-  it.each([[21, 21], [0, 0], [0.001, 0.004], [-40, -3], [1, 1e9]])(
-    'suggests thresholds beyond readings from %d to %d',
-    (least, greatest) => {
-      const [low, high] = boundsOf(withCondition({}, 'outside', [least, greatest]));
-      expect(low?.value).toBeLessThan(least);
-      expect(high?.value).toBeGreaterThan(greatest);
-    },
-  );
+  it.each([
+    [21, 21],
+    [0, 0],
+    [0.001, 0.004],
+    [-40, -3],
+    [1, 1e9],
+  ])('suggests thresholds beyond readings from %d to %d', (least, greatest) => {
+    const [low, high] = boundsOf(withCondition({}, 'outside', [least, greatest]));
+    expect(low?.value).toBeLessThan(least);
+    expect(high?.value).toBeGreaterThan(greatest);
+  });
 
   it('gains and loses levels with its recovery', () => {
     const levelled = withLevelsToggled({ above: 80, recover: 70, severity: 'page' });
@@ -54,7 +57,14 @@ describe('a draft', () => {
 });
 
 describe('completions', () => {
-  const names = ['servers.a.load', 'servers.b.load', 'servers.b.disk', 'cpu;dc=eu;host=a', 'cpu;dc=eu;host=b', 'odd[1]'];
+  const names = [
+    'servers.a.load',
+    'servers.b.load',
+    'servers.b.disk',
+    'cpu;dc=eu;host=a',
+    'cpu;dc=eu;host=b',
+    'odd[1]',
+  ];
   it.each([
     ['LOAD serv', ['servers.*.load', 'servers.a.load', 'servers.b.load']],
     ['servers.*.di', ['servers.*.disk', 'servers.b.disk']],
@@ -67,10 +77,9 @@ describe('completions', () => {
 
 describe('the text of a definition', () => {
   const hostile = [
-    ...['', ' ', '007', '1e3', '~', 'null', 'No', '<<', '*a', '&a', '!x', '- a', '# a', 'a: b', '? a'],
-    ...["it's", '"', '\\', 'a\nb\n', 'a\r\n', '\t', '\0', '\x7f', '\x85', '\x9f', '\u2028', '\ufeff'],
-    ...['\uffff', '\u200b', '\u{e0001}', '😀', '---', '{{ $value }}', '</pre>', '__proto__', '%a', '@a'],
-  ];
+    '| |007|1e3|~|null|No|<<|*a|&a|!x|- a|# a|a: b|? a|---|%a|@a|__proto__|{{ $value }}|</pre>',
+    'it\'s|"|\\|a\nb\n|a\r\n|\t|\0|\x7f|\x85|\x9f|\u2028|\ufeff|\uffff|\u200b|\u{e0001}|😀',
+  ].flatMap((line) => line.split('|'));
   const annotations = Object.fromEntries(hostile.map((text) => [text, text]));
   const definition = { name: 'A', above: 1e21, annotations, routes: [{ matchers: hostile }, []] };
 
@@ -89,9 +98,13 @@ describe('the text of a definition', () => {
     });
   });
 
-  it.each([['a: [', /line 1/], ['a: 1\na: 2', /unique/], ['a: &x [*x]', /alias/], ['', /keys/]])(
-    'is refused as %j',
-    (text, words) => expect(readYaml(text, 'checks')).toEqual({ problem: expect.stringMatching(words) }),
+  it.each([
+    ['a: [', /line 1/],
+    ['a: 1\na: 2', /unique/],
+    ['a: &x [*x]', /alias/],
+    ['', /keys/],
+  ])('is refused as %j', (text, words) =>
+    expect(readYaml(text, 'checks')).toEqual({ problem: expect.stringMatching(words) }),
   );
 });
 

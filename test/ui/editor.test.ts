@@ -69,7 +69,11 @@ describe.skipIf(CHROMIUM === '')('the editor, in a browser', () => {
     await button('Save').click();
     await page.getByText('Definition, from the API').waitFor();
     const name = 'UnwatchedTemperatureHigh';
-    expect(await stored(`checks/${name}`)).toEqual({ name, series: 'unwatched.temperature', above });
+    expect(await stored(`checks/${name}`)).toEqual({
+      name,
+      series: 'unwatched.temperature',
+      above,
+    });
     const body = 'unwatched.temperature 21\n';
     await fetch(`${node.url}/tocsin/v1/observations`, { method: 'POST', body });
     await expect.poll(() => node.pages.join()).toContain(name);

@@ -8,6 +8,7 @@ import { linkTo } from '../../core/router.ts';
 import { CheckMark, Counts, isBlind, Unmatched } from './check-state.tsx';
 import { useWatched } from './data.ts';
 import { Owner } from './definition.tsx';
+import { editLink } from './kinds.ts';
 import { Listing, some, type TabProps } from './listing.tsx';
 import { conditionText, patternsOf } from './words.ts';
 
@@ -39,8 +40,8 @@ export function CheckList({ query }: TabProps) {
       ]}
       none={
         <>
-          A check turns readings into alerts: add one here, or to <code>checks</code> in the configuration.
-          Alerts that are pushed need none.
+          A check turns readings into alerts: add one here, or to <code>checks</code> in the
+          configuration. Alerts that are pushed need none.
         </>
       }
     >
@@ -79,12 +80,13 @@ function CheckRow({ definition, name, owner, position, status }: Check) {
             <bdi class="title">{name}</bdi> {conditionText(definition)}
           </span>
           <span>
-<code class="soft">{patternsOf(definition).join(', ')}</code> <Owner owner={owner} /></span>
+            <code class="soft">{patternsOf(definition).join(', ')}</code> <Owner owner={owner} />
+          </span>
         </span>
         <Counts {...status} />
         <Icon name="right" />
       </a>
-      <Unmatched {...status} />
+      <Unmatched editor={editLink('checks', { name, position: `${position}` })} {...status} />
     </li>
   );
 }

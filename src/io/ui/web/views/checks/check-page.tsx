@@ -71,13 +71,17 @@ export function CheckPage({ name, position, query }: CheckPageProps) {
         </h1>
         {answer !== null && <CheckMark {...answer.status} />}
         <span class="end buttons">
-        {answer !== null && answer.status.firing + answer.status.pending > 0 && (
+          {answer !== null && answer.status.firing + answer.status.pending > 0 && (
             <ButtonLink icon="alerts" href={alertsLink(name)}>
               Its alerts
             </ButtonLink>
-        )}
-        {answer !== null && <ButtonLink icon="edit" href={editing}>Edit</ButtonLink>}
-          </span>
+          )}
+          {answer !== null && (
+            <ButtonLink icon="edit" href={editing}>
+              Edit
+            </ButtonLink>
+          )}
+        </span>
       </div>
       {item !== undefined && (
         <p class="subject">
@@ -90,7 +94,7 @@ export function CheckPage({ name, position, query }: CheckPageProps) {
       {answer === null && states.problem === null && <Loading />}
       {answer !== null && (
         <>
-          <Unmatched {...answer.status} />
+          <Unmatched editor={editing} {...answer.status} />
           {(answer.count > 0 || typed !== '' || states.isOld) && (
             <div class="bar">
               <Search name="Search its instances" text={typed} />

@@ -38,7 +38,8 @@ export function seriesLink(text: string): string {
   return linkTo(['checks'], { show: 'series', q: text });
 }
 
-export function Unmatched({ unmatched = [] }: CheckStatus) {
+/** `editor` is the link to the editor of the check. */
+export function Unmatched({ editor, unmatched = [] }: CheckStatus & { readonly editor: string }) {
   return (
     <>
       {unmatched.map(({ input, nearest, pattern }) => (
@@ -47,7 +48,7 @@ export function Unmatched({ unmatched = [] }: CheckStatus) {
           <div>
             <p>
               No series matches <code>{pattern}</code>
-              {input !== 'series' && ` (input ${input})`}.
+              {input !== 'series' && ` (input ${input})`}. <a href={editor}>Correct the pattern</a>
             </p>
             <Nearest names={nearest} />
           </div>

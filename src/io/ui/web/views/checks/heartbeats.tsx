@@ -46,8 +46,8 @@ export function Heartbeats({ query }: TabProps) {
       ]}
       none={
         <>
-          A heartbeat alerts when a job does not ping in time: add one here, or to <code>heartbeats</code> in
-          the configuration.
+          A heartbeat alerts when a job does not ping in time: add one here, or to{' '}
+          <code>heartbeats</code> in the configuration.
         </>
       }
     >
@@ -95,7 +95,8 @@ function Line(heartbeat: Heartbeat) {
       </span>
       <span class="subject">
         <span>
-          <bdi class="title">{heartbeat.name}</bdi> {scheduleText(heartbeat.definition)} <Owner {...heartbeat} />
+          <bdi class="title">{heartbeat.name}</bdi> {scheduleText(heartbeat.definition)}{' '}
+          <Owner {...heartbeat} />
         </span>
         {reason && <span class="bad">{REASONS[reason] ?? reason}</span>}
         {startedAt !== null && (

@@ -16,6 +16,9 @@ export function isKind(name: string | null): name is DefinitionKind {
 }
 
 /** With `name` (and `position`) for one that exists; a new check may begin with a `series` or a `pattern`. */
-export function editLink(kind: DefinitionKind, query: Readonly<Record<string, string>> = {}): string {
+export function editLink(
+  kind: DefinitionKind,
+  query: Readonly<Record<string, string>> = {},
+): string {
   return linkTo(['checks'], { edit: kind, ...query });
 }

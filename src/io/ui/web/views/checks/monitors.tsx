@@ -33,8 +33,8 @@ export function Monitors({ query }: TabProps) {
       ]}
       none={
         <>
-          A monitor polls Graphite, Prometheus, a URL or a port: add one here, or to <code>monitors</code> in
-          the configuration.
+          A monitor polls Graphite, Prometheus, a URL or a port: add one here, or to{' '}
+          <code>monitors</code> in the configuration.
         </>
       }
     >

@@ -15,7 +15,9 @@ const PURPOSES = {
 
 export const Receivers = ({ query }: TabProps) => <PlainList kind="receivers" query={query} />;
 
-export const TimeIntervals = ({ query }: TabProps) => <PlainList kind="time_intervals" query={query} />;
+export const TimeIntervals = ({ query }: TabProps) => (
+  <PlainList kind="time_intervals" query={query} />
+);
 
 function PlainList({ kind, query }: TabProps & { readonly kind: keyof typeof PURPOSES }) {
   const data = useData<readonly DefinitionItem[]>(`tocsin/v1/${kind}`, ['config']);

@@ -102,7 +102,9 @@ export function keysText(definition: Definition): string {
 
 /** A section of the configuration with this one item. */
 export function sectionText(kind: string, definition: Definition): string {
-  return `${kind}:\n${blockLines([definition]).map((line) => `  ${line}\n`).join('')}`;
+  return `${kind}:\n${blockLines([definition])
+    .map((line) => `  ${line}\n`)
+    .join('')}`;
 }
 
 /** An item of its section of the configuration. */

@@ -36,7 +36,8 @@ function Defined({ isGone, subject }: { readonly subject: string; readonly isGon
   const text = <bdi>{name}</bdi>;
   return (
     <>
-      the {kind.slice(0, -1).replace('_', ' ')} {isGone ? text : <a href={watchedLink(kind, name)}>{text}</a>}
+      the {kind.slice(0, -1).replace('_', ' ')}{' '}
+      {isGone ? text : <a href={watchedLink(kind, name)}>{text}</a>}
     </>
   );
 }

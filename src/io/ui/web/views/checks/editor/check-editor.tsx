@@ -54,7 +54,8 @@ export function CheckEditor(subject: Subject) {
   const fielded = ['series', 'for', 'routes', conditionOf(check), isNew && 'name', ...MORE_KEYS];
   const form: Form = {
     check,
-    change: (edit) => editing.change((before) => (isNew ? renamed(before, edit(before)) : edit(before))),
+    change: (edit) =>
+      editing.change((before) => (isNew ? renamed(before, edit(before)) : edit(before))),
     faultsOf: (key) => named.filter((each) => each.key === key).map(({ text }) => text),
   };
   const isLocked = editing.unreadable !== null;
@@ -69,7 +70,9 @@ export function CheckEditor(subject: Subject) {
             matched={matched.isBusy ? undefined : matched.value?.[i]}
             faults={form
               .faultsOf('series')
-              .filter((text) => (text.startsWith('series.') ? text.startsWith(`series.${input}:`) : i === 0))}
+              .filter((text) =>
+                text.startsWith('series.') ? text.startsWith(`series.${input}:`) : i === 0,
+              )}
             onChange={(text) => form.change((before) => withPattern(before, input, text))}
           />
         ))}
@@ -98,7 +101,11 @@ export function CheckEditor(subject: Subject) {
 
 function withPattern(check: Definition, input: string | null, pattern: string): Definition {
   const { series } = check;
-  return withKey(check, 'series', input !== null && isMap(series) ? withKey(series, input, pattern) : pattern);
+  return withKey(
+    check,
+    'series',
+    input !== null && isMap(series) ? withKey(series, input, pattern) : pattern,
+  );
 }
 
 /** The name follows the series and the condition until the user types another. */
@@ -122,13 +129,21 @@ function useSuggestedThreshold(
       const key = conditionOf(check);
       if (key === null || 'recover' in check) return check;
       const suggested = [withCondition(check, key, before)[key], before === null && first[key]];
-      const isSuggested = suggested.some((each) => JSON.stringify(each) === JSON.stringify(check[key]));
+      const isSuggested = suggested.some(
+        (each) => JSON.stringify(each) === JSON.stringify(check[key]),
+      );
       return isSuggested ? withCondition(check, key, extent) : check;
     }, true);
   }, [extent?.join()]);
 }
 
-function ConditionFields({ extent, form }: { readonly form: Form; readonly extent: Extent | null }) {
+function ConditionFields({
+  extent,
+  form,
+}: {
+  readonly form: Form;
+  readonly extent: Extent | null;
+}) {
   const id = useId();
   const condition = conditionOf(form.check);
   const bounds = boundsOf(form.check);
@@ -146,7 +161,8 @@ function ConditionFields({ extent, form }: { readonly form: Form; readonly exten
                 type="button"
                 aria-pressed={each === condition}
                 onClick={() => {
-                  if (each !== condition) form.change((check) => withCondition(check, each, extent));
+                  if (each !== condition)
+                    form.change((check) => withCondition(check, each, extent));
                 }}
               >
                 {each}
@@ -164,7 +180,13 @@ function ConditionFields({ extent, form }: { readonly form: Form; readonly exten
           />
         ))}
         {condition === 'missing' && (
-          <KeyField form={form} name="missing" title="No reading for" placeholder="10m" isRequired />
+          <KeyField
+            form={form}
+            name="missing"
+            title="No reading for"
+            placeholder="10m"
+            isRequired
+          />
         )}
         <KeyField form={form} name="for" title="For at least" placeholder="0s, 5m, 3 of 5" />
         {bounds.length > 0 && (

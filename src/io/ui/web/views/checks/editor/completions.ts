@@ -22,7 +22,9 @@ export function literalPattern(name: string): string {
 
 export function completionsOf(typed: string, names: readonly string[]): readonly Completion[] {
   const fragments = fragmentsOf(typed);
-  const found = names.filter((name) => fragments.every((part) => name.toLowerCase().includes(part)));
+  const found = names.filter((name) =>
+    fragments.every((part) => name.toLowerCase().includes(part)),
+  );
   const literals = found.map(literalPattern);
   const isWild = WILD.test(typed);
   const counts = new Map<string, number>();
@@ -56,5 +58,7 @@ function continued(typed: string, name: string): readonly string[] {
   const [given, parts] = [typed.split('.'), name.split('.')];
   if (/[;\s]/.test(typed + name) || given.length > parts.length) return [];
   const fits = given.every((part, i) => WILD.test(part) || parts[i]?.startsWith(part));
-  return fits ? [parts.map((part, i) => (WILD.test(given[i] ?? '') ? given[i] : part)).join('.')] : [];
+  return fits
+    ? [parts.map((part, i) => (WILD.test(given[i] ?? '') ? given[i] : part)).join('.')]
+    : [];
 }

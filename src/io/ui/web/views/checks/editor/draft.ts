@@ -73,7 +73,11 @@ export function withBound(check: Definition, { level, place }: Bound, value: unk
     return place === null ? value : [0, 1].map((i) => (i === place ? value : (pair[i] ?? '')));
   };
   const isLevel = level !== null && isMap(given);
-  return withKey(check, key, isLevel ? withKey(given, level, changed(given[level])) : changed(given));
+  return withKey(
+    check,
+    key,
+    isLevel ? withKey(given, level, changed(given[level])) : changed(given),
+  );
 }
 
 /** Another condition in the place of the present one, just beyond the readings. `recover` belongs to the old one. */
@@ -136,7 +140,8 @@ export function suggestedName(check: Definition): string {
   const [path = ''] = (inputsOf(check)[0]?.[1] ?? '').split(';');
   const parts = path.split('.').filter((part) => part !== '' && !/[*?[{<]/.test(part));
   const words = parts.slice(-3).flatMap((part) => part.match(/[\p{L}\p{N}]+/gu) ?? []);
-  if (words.length === 0) return path === '' ? '' : `Series${ENDINGS[conditionOf(check) ?? 'above']}`;
+  if (words.length === 0)
+    return path === '' ? '' : `Series${ENDINGS[conditionOf(check) ?? 'above']}`;
   const name = words.map((word) => word.charAt(0).toUpperCase() + word.slice(1)).join('');
   return name.slice(0, 80) + ENDINGS[conditionOf(check) ?? 'above'];
 }

@@ -138,7 +138,7 @@ export function useEditing({ first, item, kind }: Subject) {
     // That of a new definition ends when it gets another name.
     conflict: base === null && conflict?.theirs?.name !== name ? null : conflict,
     /** A change in the form. A suggestion is not the user's work, and never replaces typed text. */
-    change(edit: (before: Definition) => Definition, isSuggestion = false): void {
+    change: (edit: (before: Definition) => Definition, isSuggestion = false): void => {
       if (!isSuggestion) setProblems([]);
       setDraft((before) =>
         before.unreadable !== null || (isSuggestion && before.typed !== null)
@@ -155,7 +155,8 @@ export function useEditing({ first, item, kind }: Subject) {
       loadParser().then(
         () => readTyped(text),
         () => {
-          const problem = 'The reader of YAML could not be loaded: copy the text and reload the page.';
+          const problem =
+            'The reader of YAML could not be loaded: copy the text and reload the page.';
           setDraft((before) => ({ ...before, unreadable: problem }));
         },
       );

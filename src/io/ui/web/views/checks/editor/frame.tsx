@@ -41,7 +41,8 @@ export function Frame({ children, editing }: FrameProps) {
   const isUnsaved = isChanged && copied !== editing.text;
   const [heldLink, setHeldLink] = useLeaving(isUnsaved);
   const why = whyNoSaving(editing);
-  const back = asked === null ? watchedLink(kind, base?.name) : linkTo(['checks'], { show: 'series' });
+  const back =
+    asked === null ? watchedLink(kind, base?.name) : linkTo(['checks'], { show: 'series' });
   const title = base === null ? `New ${noun}` : `Edit ${base.name}`;
   useEffect(() => {
     document.title = `${title} · Tocsin`;
@@ -112,8 +113,8 @@ export function Frame({ children, editing }: FrameProps) {
               <bdi>{name}</bdi>
             </strong>{' '}
             is deleted for everybody
-            {(kind === 'checks' || kind === 'heartbeats') && ', and its alerts resolve'}. This cannot
-            be undone.
+            {(kind === 'checks' || kind === 'heartbeats') && ', and its alerts resolve'}. This
+            cannot be undone.
           </p>
         </Confirm>
       )}
@@ -165,13 +166,13 @@ interface YamlProps {
 
 function Yaml({ onClose, onCopied, text }: YamlProps) {
   const [isCopied, setCopied] = useState(false);
-  const done = (): void => {
+  const markCopied = (): void => {
     setCopied(true);
     onCopied();
   };
   useEffect(() => {
     // A browser has this clipboard only for pages over HTTPS.
-    (navigator.clipboard as Clipboard | undefined)?.writeText(text).then(done, () => undefined);
+    (navigator.clipboard as Clipboard | undefined)?.writeText(text).then(markCopied, () => undefined);
   }, []);
   return (
     <Dialog title="YAML for the configuration file" onClose={onClose}>
@@ -183,7 +184,7 @@ function Yaml({ onClose, onCopied, text }: YamlProps) {
         rows={Math.min(18, text.split('\n').length)}
         value={text}
         onFocus={({ currentTarget }) => currentTarget.select()}
-        onCopy={done}
+        onCopy={markCopied}
       />
       <p class="soft small" role="status">
         {isCopied ? 'Copied.' : 'Copy this text.'} Put the item into its section of the file, and

@@ -19,7 +19,9 @@ export function NotifyField({ form }: { readonly form: Form }) {
       {routes.length > 0 && (
         <ul class="own-routes" aria-label="Own routes">
           {routes.map((route, i) => {
-            const keys = Object.keys(route).filter((key) => key !== 'receiver' && key !== 'continue');
+            const keys = Object.keys(route).filter(
+              (key) => key !== 'receiver' && key !== 'continue',
+            );
             const name = names[i] || 'the default receiver';
             return (
               <li key={i}>

@@ -46,26 +46,40 @@ export function Preview({ form, hours, isRefused, onHours, onRefresh, recorded }
   const count = (matched.value ?? []).reduce((sum, each) => sum + (each?.count ?? 0), 0);
   const bounds = boundsOf(form.check);
   const isDraggable = judgesReadings(form.check);
-  const fired = (preview.value?.alerts ?? []).map(
-    ({ endsAt, startsAt }): Extent => [Date.parse(startsAt), Date.parse(endsAt ?? preview.value?.to ?? startsAt)],
-  );
+  const fired = (preview.value?.alerts ?? []).map(({ endsAt, startsAt }): Extent => [
+    Date.parse(startsAt),
+    Date.parse(endsAt ?? preview.value?.to ?? startsAt),
+  ]);
   const error = matched.error ?? readings.error ?? (isRefused ? null : preview.error);
   const hasPlot = extentOf(plotted) !== null;
   return (
     <section class="trial" aria-label="Preview">
       <div class="bar">
-        <p class={preview.isBusy ? 'outcome old' : 'outcome'} role="status" aria-busy={preview.isBusy}>
+        <p
+          class={preview.isBusy ? 'outcome old' : 'outcome'}
+          role="status"
+          aria-busy={preview.isBusy}
+        >
           {preview.value !== null ? (
             <Outcome {...preview.value} />
           ) : (
             <span class="soft">
-              {preview.isBusy ? 'Computing the preview…' : isRefused ? 'No preview until the marked field is corrected' : 'Preview'}
+              {preview.isBusy
+                ? 'Computing the preview…'
+                : isRefused
+                  ? 'No preview until the marked field is corrected'
+                  : 'Preview'}
             </span>
           )}
         </p>
         <div class="choice end" role="group" aria-label="Range of the preview">
           {RANGES.map(([title, each]) => (
-            <button key={title} type="button" aria-pressed={each === hours} onClick={() => onHours(each)}>
+            <button
+              key={title}
+              type="button"
+              aria-pressed={each === hours}
+              onClick={() => onHours(each)}
+            >
               {title}
             </button>
           ))}
@@ -98,8 +112,8 @@ export function Preview({ form, hours, isRefused, onHours, onRefresh, recorded }
       )}
       {hasPlot && count > plotted.length && (
         <p class="soft small">
-          The plot shows {plotted.length} of {counted(count, 'series', 'series')}; the preview judges
-          all.
+          The plot shows {plotted.length} of {counted(count, 'series', 'series')}; the preview
+          judges all.
         </p>
       )}
       {hasPlot && !isDraggable && bounds.length > 0 && (
@@ -153,7 +167,9 @@ function Alerts({ alerts }: PreviewAnswer) {
           <li key={i}>
             <Time at={startsAt} as="exact" />
             <span class="soft">
-              {endsAt === null ? 'to the end' : `for ${spanText(Date.parse(endsAt) - Date.parse(startsAt))}`}
+              {endsAt === null
+                ? 'to the end'
+                : `for ${spanText(Date.parse(endsAt) - Date.parse(startsAt))}`}
             </span>
             <Labels labels={labels} without={['alertname']} />
           </li>

@@ -27,7 +27,10 @@ export function SeriesField({ faults, matched, onChange, pattern, title }: Serie
   const input = useRef<HTMLInputElement>(null);
   const [isWanted, setWanted] = useState(false);
   const [active, setActive] = useState(-1);
-  const path = withQuery('tocsin/v1/series', { search: fragmentsOf(pattern)[0], limit: SEARCHED_MAX });
+  const path = withQuery('tocsin/v1/series', {
+    search: fragmentsOf(pattern)[0],
+    limit: SEARCHED_MAX,
+  });
   const found = useAnswer(isWanted ? path : null, PAUSE_MS, (signal) =>
     read<SeriesSearchAnswer>(path, signal),
   ).value;
@@ -122,7 +125,12 @@ export function SeriesField({ faults, matched, onChange, pattern, title }: Serie
         <p class="similar soft small">
           Similar names:
           {matched.nearest.map((name) => (
-            <button key={name} type="button" class="label" onClick={() => pick(literalPattern(name))}>
+            <button
+              key={name}
+              type="button"
+              class="label"
+              onClick={() => pick(literalPattern(name))}
+            >
               {name}
             </button>
           ))}

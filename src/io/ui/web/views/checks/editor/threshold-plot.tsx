@@ -89,7 +89,8 @@ export function ThresholdPlot({ bounds, fired, isFiredOld, onMove, readings }: T
             place={i}
             isHighest={sliders.every(
               ({ side, value }) =>
-                side !== bound.side || (side === 'above' ? value <= bound.value : value >= bound.value),
+                side !== bound.side ||
+                (side === 'above' ? value <= bound.value : value >= bound.value),
             )}
             onMove={(value) => onMove(bound, value)}
           />
@@ -99,7 +100,9 @@ export function ThresholdPlot({ bounds, fired, isFiredOld, onMove, readings }: T
         {readings.map(({ last, series }, i) => (
           <li key={series} class={`line-${i}`}>
             <code>{series}</code>{' '}
-            <span class="soft">{last.length > 0 ? numberText(last.at(-1) ?? 0) : 'no reading'}</span>
+            <span class="soft">
+              {last.length > 0 ? numberText(last.at(-1) ?? 0) : 'no reading'}
+            </span>
           </li>
         ))}
         {fired.length > 0 && <li class="fires">would have fired</li>}
@@ -109,7 +112,11 @@ export function ThresholdPlot({ bounds, fired, isFiredOld, onMove, readings }: T
 }
 
 /** It includes the thresholds, and stays while they fit, so that a slider remains where it was put. */
-function useScale(readings: readonly ReadingsAnswer[], sliders: readonly Slider[], isHeld: boolean) {
+function useScale(
+  readings: readonly ReadingsAnswer[],
+  sliders: readonly Slider[],
+  isHeld: boolean,
+) {
   const kept = useRef<Extent | null>(null);
   const values = [...(extentOf(readings) ?? []), ...sliders.map(({ value }) => value)];
   const [least, greatest] = [Math.min(...values), Math.max(...values)];
@@ -117,7 +124,8 @@ function useScale(readings: readonly ReadingsAnswer[], sliders: readonly Slider[
   const [low, high] = kept.current ?? [0, 0];
   const edge = (high - low) / 50;
   const fits = least >= low + edge && greatest <= high - edge && margin * 16 > high - low;
-  if (kept.current === null || !(isHeld || fits)) kept.current = [least - margin, greatest + margin];
+  if (kept.current === null || !(isHeld || fits))
+    kept.current = [least - margin, greatest + margin];
   return kept.current;
 }
 
