@@ -1,13 +1,13 @@
 /**
  * Builds the web interface, `src/io/ui/web`, into `dist/ui`: names that change with their content, and
- * each file also compressed, so that the server only hands out bytes.
+ * each file compressed, so that the server only hands out bytes.
  *
  * Promise: nothing is built again that was built from the same sources, because most changes of this
  * repository are elsewhere.
  */
 
 import { createHash } from 'node:crypto';
-import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { brotliCompressSync, constants, gzipSync } from 'node:zlib';
 import { root } from './prepare.mjs';
@@ -64,6 +64,8 @@ function compress(file) {
   const quality = { [constants.BROTLI_PARAM_QUALITY]: constants.BROTLI_MAX_QUALITY };
   writeFileSync(`${file}.br`, brotliCompressSync(bytes, { params: quality }));
   writeFileSync(`${file}.gz`, gzipSync(bytes, { level: constants.Z_BEST_COMPRESSION }));
+  // The package stays small: a node unpacks the plain form when it starts.
+  if (path.extname(file) !== '.html') rmSync(file);
 }
 
 function hashOfSources() {

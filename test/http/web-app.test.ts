@@ -73,7 +73,7 @@ describe('the web interface', () => {
   it(`costs at most ${CHART_MAX} bytes more with a chart`, async () => {
     const desk = await openDesk();
     const names = readdirSync(new URL('../../dist/ui/assets', import.meta.url));
-    const chart = names.filter((name) => /^plot-.*\.(?:js|css)$/.test(name));
+    const chart = names.flatMap((name) => /^plot-.*\.(?:js|css)(?=\.gz$|$)/.exec(name) ?? []);
     expect(chart).toHaveLength(2);
     let bytes = 0;
     for (const name of chart) bytes += gzipSync((await desk.get(`/ui/assets/${name}`)).text).length;

@@ -2,6 +2,7 @@
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
+import { gunzipSync } from 'node:zlib';
 import type { WebApp, WebFile } from '../ports/ui.ts';
 
 const TYPES: Readonly<Record<string, string>> = {
@@ -19,7 +20,7 @@ export function readWebApp(folder: string): WebApp | null {
   if (!existsSync(path.join(folder, 'root.html'))) return null;
   const assets = new Map<string, WebFile>();
   const below = path.join(folder, 'assets');
-  for (const name of readdirSync(below)) {
+  for (const name of new Set(readdirSync(below).map((each) => each.replace(/\.gz$/, '')))) {
     if (path.extname(name) in TYPES) assets.set(name, readFile(path.join(below, name)));
   }
   return {
@@ -29,11 +30,13 @@ export function readWebApp(folder: string): WebApp | null {
   };
 }
 
+/** The build keeps most files only compressed. */
 function readFile(file: string): WebFile {
+  const gzip = existsSync(`${file}.gz`) ? bytesOf(`${file}.gz`) : null;
   return {
     type: TYPES[path.extname(file)] ?? 'application/octet-stream',
-    body: bytesOf(file),
-    gzip: existsSync(`${file}.gz`) ? bytesOf(`${file}.gz`) : null,
+    body: gzip === null ? bytesOf(file) : new Uint8Array(gunzipSync(gzip)),
+    gzip,
     brotli: existsSync(`${file}.br`) ? bytesOf(`${file}.br`) : null,
   };
 }
