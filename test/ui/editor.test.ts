@@ -148,6 +148,13 @@ describe.skipIf(CHROMIUM === '')('the editor, in a browser', () => {
     await page.getByRole('link', { name: 'Edit' }).click();
     await button('Delete').click();
     await page.getByRole('dialog').getByRole('button', { name: 'Delete' }).click();
-    await expect.poll(() => stored('heartbeats/export')).toBeNull();
+    await page.getByText('The heartbeat export is deleted.').waitFor();
+    expect(await stored('heartbeats/export')).toBeNull();
+    await open('#/history?show=changes');
+    await textOf(page.locator('.chronicle')).toMatch(
+      /deleted heartbeat export.*changed heartbeat export/,
+    );
+    await open('#/cluster');
+    await textOf(page.locator('.audit')).toContain('deleted the heartbeat export');
   });
 });

@@ -6,6 +6,7 @@ import type { IconName } from '../../components/icon.tsx';
 import { Labels } from '../../components/labels.tsx';
 import { Mark, type Tone } from '../../components/mark.tsx';
 import { Time } from '../../components/time.tsx';
+import { watchedLink } from '../../core/attention.ts';
 import { linkTo } from '../../core/router.ts';
 import { alertsOf, textOf, timesText, wordOf, type Repeats, type Told } from './repeats.ts';
 
@@ -17,6 +18,9 @@ const LOOKS: Readonly<Record<string, readonly [Tone, IconName]>> = {
   unanswered: ['warn', 'question'],
   refused: ['bad', 'warning'],
   escalated: ['warn', 'up'],
+  created: ['calm', 'plus'],
+  changed: ['calm', 'edit'],
+  deleted: ['calm', 'cross'],
   silenced: ['calm', 'silences'],
 };
 
@@ -27,13 +31,16 @@ export function Entry({ repeats }: { readonly repeats: Repeats }) {
   const [shown, setShown] = useState(0);
   const { labels, subject } = event;
   const link = linkOf(event);
-  const name = <bdi>{labels?.['alertname'] ?? subject}</bdi>;
+  const name = (
+    <bdi>{labels?.['alertname'] ?? (event.what === 'definition' ? event.name : subject)}</bdi>
+  );
   return (
     <li>
       <Instant event={event} />
       <div>
         <p>
           <Word event={event} /> {event.what === 'silence' && 'by '}
+          {event.what === 'definition' && `${event.kind?.slice(0, -1).replace('_', ' ') ?? ''} `}
           <strong>{link === null || subject === '' ? name : <a href={link}>{name}</a>}</strong>{' '}
           <bdi class="soft">{textOf(event)}</bdi>
         </p>
@@ -85,6 +92,9 @@ function linkOf(event: Told): string | null {
   const { id = '', what } = event;
   if (what === 'silence' || what === 'expired') return linkTo(['silences', id]);
   if (what === 'config') return linkTo(['cluster']);
+  if (what === 'definition') {
+    return event.change === 'deleted' ? null : watchedLink(event.kind ?? '', event.name);
+  }
   const [first] = alertsOf(event);
   return first === undefined ? null : linkTo(['alerts', first]);
 }

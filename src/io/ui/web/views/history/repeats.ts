@@ -14,6 +14,10 @@ export interface Told {
   readonly group?: string;
   readonly result?: string;
   readonly id?: string;
+  /** Of a definition. */
+  readonly kind?: string;
+  readonly name?: string;
+  readonly change?: string;
   readonly firing?: readonly string[];
   readonly resolved?: readonly string[];
   readonly alerts?: readonly string[];
@@ -56,7 +60,8 @@ const WORDS: Readonly<Record<string, string>> = {
 };
 
 /** A kind without a word here is called by its name. */
-export function wordOf({ result, what }: Told): string {
+export function wordOf({ change, result, what }: Told): string {
+  if (what === 'definition') return change ?? what;
   return WORDS[what === 'outcome' ? (result ?? what) : what] ?? what;
 }
 
@@ -80,7 +85,16 @@ export function alertsOf({
 }
 
 /** A delivery names its alerts only by fingerprint, so the labels of its group stand for them. */
-export function textOf({ firing = [], group = '', resolved = [], text, what }: Told): string {
+export function textOf({
+  change = '',
+  firing = [],
+  group = '',
+  resolved = [],
+  text,
+  what,
+}: Told): string {
+  // The word of the entry says the beginning.
+  if (what === 'definition') return text.slice(change.length).replace(/^[:,]? /, '');
   if (what !== 'outcome' || group === '') return text.replace(/ \[[0-9a-f]{16}\]$/, '');
   const labels = group.slice(group.indexOf('}:{') + 2);
   const counts = Object.entries({ firing, resolved })

@@ -172,7 +172,9 @@ function Yaml({ onClose, onCopied, text }: YamlProps) {
   };
   useEffect(() => {
     // A browser has this clipboard only for pages over HTTPS.
-    (navigator.clipboard as Clipboard | undefined)?.writeText(text).then(markCopied, () => undefined);
+    (navigator.clipboard as Clipboard | undefined)
+      ?.writeText(text)
+      .then(markCopied, () => undefined);
   }, []);
   return (
     <Dialog title="YAML for the configuration file" onClose={onClose}>
@@ -210,7 +212,10 @@ export function TextPanel({ children, editing, problems }: TextPanelProps) {
       <textarea
         id={id}
         class="input yaml"
-        rows={Math.min(30, Math.max(7, text.split('\n').length + 1))}
+        rows={Math.min(
+          30,
+          Math.max(editing.kind === 'checks' ? 5 : 12, text.split('\n').length + 1),
+        )}
         autocapitalize="off"
         spellcheck={false}
         aria-invalid={faults.length > 0}

@@ -69,7 +69,7 @@ export function SeriesField({ faults, matched, onChange, pattern, title }: Serie
       <span id={`${id}-count`} class="soft small matches" role="status">
         {matched !== undefined &&
           (matched.count === 0
-            ? 'No series matches'
+            ? !isOpen && 'No series matches'
             : counted(matched.count, 'series matches', 'series match'))}
       </span>
       <div class="combo">
