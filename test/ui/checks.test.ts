@@ -145,7 +145,7 @@ describe.skipIf(CHROMIUM === '')('what is watched, in a browser', () => {
     expect(await page.content()).not.toContain(PING_KEY);
     await open('#/checks?show=heartbeats&open=sync');
     await textOf(row('sync')).toMatch(
-      /^up sync every 10m, grace 2m last ping .* due in .*\/ping\/sync\/\$\?/,
+      /^up sync every 10m, grace 2m owner: file last ping .* due in .*\/ping\/sync\/\$\?/,
     );
     await expectUsable();
   });

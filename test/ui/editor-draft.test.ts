@@ -114,5 +114,6 @@ it('a refusal is split by the keys that it names', () => {
     { key: 'for', text: 'for: is wrong; or so' },
     { key: 'routes', text: 'routes[0].receiver: unknown (hint: "a").' },
   ]);
+  expect(problemsOf('Check: above.b: is wrong.')[0]?.key).toBe('above');
   expect(problemsOf('The check: has no condition.')[0]?.key).toBe('');
 });

@@ -16,7 +16,7 @@ function configuration(mock: string): string {
     (_, index) => `  - {name: Worker${index}Idle, series: workers.count, below: ${-index}}`,
   );
   return `
-route: {receiver: team, group_wait: 0s}
+route: {receiver: team, group_by: [alertname], group_wait: 0s}
 receivers: [{name: team, webhook_configs: [{url: '${mock}/hook'}]}]
 checks:
   - name: HighLoad

@@ -2,7 +2,6 @@
 
 import type { Preview as PreviewAnswer } from '../../../../../api/preview.ts';
 import { Button } from '../../../components/button.tsx';
-import { Icon } from '../../../components/icon.tsx';
 import { Labels } from '../../../components/labels.tsx';
 import { Mark } from '../../../components/mark.tsx';
 import { Problem } from '../../../components/notices.tsx';
@@ -86,13 +85,6 @@ export function Preview({ form, hours, isRefused, onHours, onRefresh, recorded }
         </div>
         <Button kind="quiet" icon="refresh" name="Read the newest readings" onClick={onRefresh} />
       </div>
-      <Problem message={error ? messageOf(error) : null} onRetry={onRefresh} />
-      {preview.value?.warnings.map((warning) => (
-        <p key={warning} class="notice tone-warn small">
-          <Icon name="warning" />
-          <span>{warning}</span>
-        </p>
-      ))}
       {hasPlot ? (
         <ThresholdPlot
           readings={plotted}
@@ -110,6 +102,15 @@ export function Preview({ form, hours, isRefused, onHours, onRefresh, recorded }
               : 'The log has no reading of this range.'}
         </p>
       )}
+      <Problem
+        message={error ? messageOf(error).replace(/^Check: the/, 'The') : null}
+        onRetry={onRefresh}
+      />
+      {preview.value?.warnings.map((warning) => (
+        <p key={warning} class={preview.value?.truncated ? 'notice tone-warn' : 'soft small'}>
+          {warning.charAt(0).toUpperCase() + warning.slice(1)}.
+        </p>
+      ))}
       {hasPlot && count > plotted.length && (
         <p class="soft small">
           The plot shows {plotted.length} of {counted(count, 'series', 'series')}; the preview

@@ -9,7 +9,9 @@ export interface KeyProblem {
 const PATH = String.raw`([A-Za-z_]\w*)(?:\.[\w-]+|\[[^\]]*\])*: `;
 
 export function problemsOf(message: string): readonly KeyProblem[] {
-  return message.split(new RegExp(`(?:\\n|; )(?=${PATH.replace('(', '(?:')})`)).map((line) => {
+  // The preview names the key of its request first.
+  const named = message.replace(/^check: /i, '');
+  return named.split(new RegExp(`(?:\\n|; )(?=${PATH.replace('(', '(?:')})`)).map((line) => {
     const key = new RegExp(`^${PATH}`).exec(line)?.[1];
     if (key === undefined) return { key: '', text: line };
     // Messages arrive as sentences, with a capital letter that the key does not have.

@@ -36,9 +36,12 @@ function share(value: number, [low, high]: Extent): number {
 
 export function ThresholdPlot({ bounds, fired, isFiredOld, onMove, readings }: ThresholdPlotProps) {
   const area = useRef<HTMLDivElement>(null);
-  const [isDragging, setDragging] = useState(false);
+  /** The place of the plot when the drag began: a message above it may shift it meanwhile. */
+  const [dragged, setDragged] = useState<DOMRect | null>(null);
+  const setDragging = (isDragging: boolean): void =>
+    setDragged((isDragging && area.current?.getBoundingClientRect()) || null);
   const sliders = bounds.filter((each): each is Slider => typeof each.value === 'number');
-  const scale = useScale(readings, sliders, isDragging);
+  const scale = useScale(readings, sliders, dragged !== null);
   const to = Math.max(...readings.map((each) => each.to));
   const first = Math.min(...readings.map(({ at }) => at[0] ?? to));
   const span: Extent = [Math.min(first, to - SPAN_MIN_MS), to];
@@ -51,7 +54,7 @@ export function ThresholdPlot({ bounds, fired, isFiredOld, onMove, readings }: T
   const step = roundStep((high - low) / 100);
   const top = (value: number): number => Math.max(0, Math.min(100, 100 - share(value, scale)));
   const valueAt = (y: number): number => {
-    const { bottom = 0, height = 1 } = area.current?.getBoundingClientRect() ?? {};
+    const { bottom = 0, height = 1 } = dragged ?? area.current?.getBoundingClientRect() ?? {};
     const part = Math.max(0, Math.min(1, (bottom - y) / height));
     return snapped(low + part * (high - low), step);
   };
