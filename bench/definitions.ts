@@ -31,9 +31,12 @@ const LINES_PER_WRITE = 1_000;
 const READINGS_PER_SECOND = 50_000;
 /** For work that a change leaves behind. */
 const AFTER_MS = 2_000;
+/** The API's other checks come from several clients and before the series, but for the last ones. */
+const CLIENTS = 8;
+const LAST_CHECKS = 200;
 
 const ROUTES = { routes: [{ receiver: 'nobody', group_wait: '1s' }] };
-/** The last two have no whole part by which pages could be skipped, and no series. */
+/** The fourth has no whole part by which names could be skipped, and the last has no series. */
 const PATTERNS = ['shop.web.*', '*.web.*', 'shop.web.m0', 'sho?.{web,db}.*', 'shop.wbe.*'];
 const KINDS: Readonly<Record<string, (series: string) => object>> = {
   plain: (series) => ({ series, above: 90 }),
@@ -108,8 +111,7 @@ async function change(node: Member, name: string, check: object | null): Promise
 }
 
 /** Creates, changes and deletes each kind with each pattern, without and with a route. */
-async function changeAll(node: Member, notes: string): Promise<Result> {
-  const since = Date.now();
+async function changeAll(node: Member): Promise<Result['costs']> {
   const costs = new Map<string, Cost[]>(Object.keys(KINDS).map((kind) => [kind, []]));
   for (const [kind, make] of Object.entries(KINDS)) {
     for (const check of PATTERNS.flatMap((each) => [make(each), { ...make(each), ...ROUTES }])) {
@@ -120,23 +122,35 @@ async function changeAll(node: Member, notes: string): Promise<Result> {
     // A scrape counts the series of each check.
     await node.metric('tocsin_series');
   }
-  await pause(AFTER_MS);
-  return { costs, stall: stallsSince(notes, since) };
+  return costs;
 }
 
-/** One after the other, and one fewer than the limit. */
-async function defineOthers(node: Member, size: Size, notes: string): Promise<void> {
-  const [since, costs] = [Date.now(), [] as Cost[]];
-  for (let i = 1; i < size.checks; i++) {
+/** The others from `first` to before `end`, one after the other. */
+async function defineOthers(node: Member, first: number, end: number): Promise<readonly Cost[]> {
+  const costs: Cost[] = [];
+  for (let i = first; i < end; i++) {
     costs.push(await change(node, `Other${i}`, { ...otherCheck(i), ...ROUTES }));
   }
-  const last = costs.slice(-100);
-  report(`${costs.length} PUTs in a row among ${size.series} series`, {
-    seconds: (Date.now() - since) / 1_000,
-    lastMs: median(last, 'ms'),
-    lastCoreMs: median(last, 'coreMs'),
-    stallMs: stallsSince(notes, since).longestMs,
-  });
+  return costs;
+}
+
+/** Defines all but the last ones, and one fewer than the limit. The result defines the rest. */
+async function defineEarly(node: Member, { checks }: Size): Promise<() => Promise<void>> {
+  const end = checks - Math.min(LAST_CHECKS, Math.floor(checks / 2));
+  const share = (client: number): number => 1 + Math.floor(((end - 1) * client) / CLIENTS);
+  const coreBefore = mainThreadMs(node.child);
+  await Promise.all(
+    Array.from({ length: CLIENTS }, (_, i) => defineOthers(node, share(i), share(i + 1))),
+  );
+  const coreMsEach = (mainThreadMs(node.child) - coreBefore) / end;
+  report(`the first of ${checks} checks, without series`, { coreMsEach });
+  return async () => {
+    const costs = await defineOthers(node, end, checks);
+    report(`the last of ${checks} checks, in a row`, {
+      medianMs: median(costs, 'ms'),
+      medianCoreMs: median(costs, 'coreMs'),
+    });
+  };
 }
 
 function measure(owner: string, size: Size): Promise<Result> {
@@ -160,10 +174,15 @@ function measure(owner: string, size: Size): Promise<Result> {
       return started;
     };
     let node = await start();
+    const defineRest = owner === 'api' ? await defineEarly(node, size) : null;
     const stop = await stream(node, size);
     try {
-      if (owner === 'api') await defineOthers(node, size, notes);
-      const result = await changeAll(node, notes);
+      const since = Date.now();
+      await defineRest?.();
+      const costs = await changeAll(node);
+      await pause(AFTER_MS);
+      const result = { costs, stall: stallsSince(notes, since) };
+      if (defineRest === null || size === small) return result;
       stop();
       await kill(node.child);
       const began = performance.now();
