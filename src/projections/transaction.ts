@@ -33,8 +33,8 @@ const KEYED = namesOf('keyed');
 const NUMBERED = namesOf('numbered');
 const TIMERS = namesOf('timers');
 
-/** Changes of timers that a long walk collects before they are made. */
-const TIMER_CHANGES_MAX = 2_048;
+/** Changes of timers that a long walk collects before they are made: some 3 MB, and several for each page. */
+const TIMER_CHANGES_MAX = 32_768;
 
 /**
  * The index of series names, which is derived from `state.series`, because every reading needs it.

@@ -11,7 +11,7 @@ import { sorted, type Steps } from './steps.ts';
 import { visitRow } from './visited.ts';
 import type { RowPage } from './row-page.ts';
 import { changedSlots, changesIn } from './table-changes.ts';
-import { entries, Rewrite, type Directories } from './table.ts';
+import { entries, hashOf, LEVEL_SLOTS, Rewrite, type Directories } from './table.ts';
 
 /** By minute of the epoch, then by a hash of the key: key → time in epoch milliseconds. */
 export type Timers = Readonly<Record<number, Directories<number>>>;
@@ -34,15 +34,26 @@ export interface TimerChange extends Timer {
 /** Changes that are made between two pauses. */
 const CHANGES_PER_STEP = 4_096;
 
-/** {@link changedTimers} in steps. */
+/**
+ * {@link changedTimers} in steps. Many changes are made by directory: a page that each step copied again would outlive the
+ * young generation each time, and a million timers would leave a gigabyte for a long collection.
+ */
 export function* changedTimersInSteps(
   timers: Timers,
   changes: readonly TimerChange[],
 ): Steps<Timers> {
+  if (changes.length <= CHANGES_PER_STEP) return changedTimers(timers, changes);
+  const byDirectory = Array.from({ length: LEVEL_SLOTS }, (): TimerChange[] => []);
+  for (const [i, change] of changes.entries()) {
+    if (i % CHANGES_PER_STEP === 0) yield;
+    byDirectory[Math.floor(hashOf(change.key) / LEVEL_SLOTS)]?.push(change);
+  }
   let changed = timers;
-  for (let i = 0; i < changes.length; i += CHANGES_PER_STEP) {
-    if (i > 0) yield;
-    changed = changedTimers(changed, changes.slice(i, i + CHANGES_PER_STEP));
+  for (const same of byDirectory) {
+    for (let i = 0; i < same.length; i += CHANGES_PER_STEP) {
+      changed = changedTimers(changed, same.slice(i, i + CHANGES_PER_STEP));
+      yield;
+    }
   }
   return changed;
 }

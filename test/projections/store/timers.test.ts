@@ -1,11 +1,13 @@
 /** The index of the next due timer, compared with a list that is sorted for each query. */
 
 import fc from 'fast-check';
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { finished } from '../../../src/projections/store/steps.ts';
+import { hashOf, Rewrite } from '../../../src/projections/store/table.ts';
 import {
   allDue,
   changedTimers,
+  changedTimersInSteps,
   dueTimers,
   hasDue,
   nextTimer,
@@ -98,4 +100,21 @@ it('a backlog within one minute is taken from its beginning', () => {
   expect(Math.max(...oldestDue(timers, 6_000, 200).map(({ at }) => at))).toBeLessThan(300);
   expect(oldestDue(timers, 100, 200)).toHaveLength(100);
   expect(oldestDue({}, 100, 200)).toEqual([]);
+});
+
+it('many changes in steps have the same result, and only one step copies each page', () => {
+  const changes = Array.from({ length: 10_000 }, (_, i) => ({
+    key: `track:1:${i % 8_000}`,
+    at: 1_000,
+    set: i < 9_000,
+  }));
+  const expected = changedTimers({}, changes);
+  const change = vi.spyOn(Rewrite.prototype, 'change');
+  const timers = finished(changedTimersInSteps({}, changes));
+  const { calls, contexts } = change.mock;
+  const stepOfPage = new Map(calls.map(([name], i) => [hashOf(name), contexts[i]]));
+  const again = calls.filter(([name], i) => stepOfPage.get(hashOf(name)) !== contexts[i]);
+  change.mockRestore();
+  expect(again).toHaveLength(0);
+  expect(timers).toEqual(expected);
 });
