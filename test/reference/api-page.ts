@@ -46,6 +46,8 @@ const SCOPE_NAMES: Readonly<Record<string, string>> = { public: 'none', page: co
 export function apiPage(): string {
   const routes = Object.entries(ROUTE_SCOPES)
     .filter(([route]) => !route.includes(TOCSIN_API) && !PAGE_FILES.test(route))
+    // Hosted Graphite's API has its own page.
+    .filter(([route]) => !route.includes(' /v2/'))
     .map(([route, scope]) => routeRow(route.replaceAll(/:(\w+)/g, '{$1}'), scope));
   const isV2 = ([route = '']: readonly string[]) => route.includes('/api/v2/');
   const operations = OPERATIONS.toSorted(

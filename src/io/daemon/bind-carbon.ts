@@ -1,5 +1,6 @@
 /** Binds the carbon ports, and closes them with the daemon. */
 
+import type { MetricPrefix } from '../../commands/config.ts';
 import { listenCarbon } from '../monitors/carbon/carbon.ts';
 import type { IngestCounters } from '../monitors/ingest-counters.ts';
 import type { NodeHandle } from '../ports/node.ts';
@@ -18,6 +19,7 @@ export interface CarbonModules {
   readonly ingestCounters: IngestCounters;
   readonly logger: Logger;
   readonly cleanups: Cleanups;
+  readonly prefixOfFile: () => MetricPrefix | undefined;
 }
 
 /** Returns the addresses that are bound. Rejects with a StartupError when one is taken. */
@@ -26,7 +28,7 @@ export async function bindCarbon(
     DaemonOptions,
     'carbon' | 'lateAfterMs' | 'memoryLimitBytes' | 'moreHttp' | 'pickle'
   >,
-  { cleanups, ingestCounters, logger, node }: CarbonModules,
+  { cleanups, ingestCounters, logger, node, prefixOfFile }: CarbonModules,
 ): Promise<{ readonly carbon: string; readonly pickle?: string }> {
   const modules = { clock: senderClock(node, realClock), ingest: node, ingestCounters, logger };
   const { carbon, lateAfterMs, pickle } = options;
@@ -36,7 +38,10 @@ export async function bindCarbon(
     { ...carbon, lateAfterMs, connectionsMax, waitingBytesMax },
     {
       ...modules,
-      metricPrefix: () => node.view().state.config?.command.config.hostedGraphite?.prefix,
+      // Readings arrive before the node has folded its log or applied its file.
+      metricPrefix: () =>
+        node.view().state.config?.command.config.hostedGraphite?.prefix ??
+        (node.ready() ? undefined : prefixOfFile()),
     },
   );
   if (!started.ok) throw new StartupError(addressTaken('--carbon', carbon, started.message));

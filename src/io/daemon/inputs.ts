@@ -4,7 +4,7 @@ import type { NodeHandle } from '../ports/node.ts';
 import type { MonitorReport } from '../ports/status.ts';
 import type { Logger } from '../ports/system.ts';
 import type { NodeAddresses } from './addresses.ts';
-import { bindCarbon } from './bind-carbon.ts';
+import { bindCarbon, type CarbonModules } from './bind-carbon.ts';
 import { startGraphite } from './graphite.ts';
 import type { Instruments } from './instruments.ts';
 import { reportLosses } from './loss-reports.ts';
@@ -14,7 +14,7 @@ import type { Cleanups } from './process/cleanups.ts';
 import { realClock } from './process/system-ports.ts';
 import { VERSION } from './version.ts';
 
-export interface InputModules {
+export interface InputModules extends Pick<CarbonModules, 'prefixOfFile'> {
   readonly addresses: NodeAddresses;
   readonly cleanups: Cleanups;
   readonly instruments: Instruments;
@@ -25,10 +25,10 @@ export interface InputModules {
 /** Returns a function that gives the status of the running monitors. */
 export async function startInputs(
   options: DaemonOptions,
-  { addresses, cleanups, instruments, logger, node }: InputModules,
+  { addresses, cleanups, instruments, logger, node, prefixOfFile }: InputModules,
 ): Promise<() => readonly MonitorReport[]> {
   const { ingestCounters, metrics } = instruments;
-  const bound = await bindCarbon(options, { node, ingestCounters, logger, cleanups });
+  const bound = await bindCarbon(options, { node, ingestCounters, logger, cleanups, prefixOfFile });
   Object.assign(addresses.bound, bound);
   metrics.watch(node);
   metrics.watchDrops(() => ingestCounters.dropped);

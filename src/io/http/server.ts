@@ -18,6 +18,8 @@ import { routeKey } from './auth/auth-routes.ts';
 import { TrustedProxies } from './server/client-address.ts';
 import { Connections } from './server/connections.ts';
 import { pastAnswers } from './history.ts';
+import { hostedGraphiteRoutes } from './hosted-graphite/routes.ts';
+import { HOSTED_GRAPHITE_API } from './hosted-graphite/scopes.ts';
 import { lifecycleRoutes } from './lifecycle.ts';
 import { LogLimiter } from '../lib/log-limiter.ts';
 import { HTTP_LIMITS, WARN_INTERVAL_MS } from './limits.ts';
@@ -130,7 +132,8 @@ function routesOf(
   const apiRoot = `${prefix}/api/v2`;
   const pingRoot = `${prefix}/ping`;
   const ackRoot = `${prefix}${ACK_PATH}`;
-  const app = new Hono<HttpEnv>({ getPath: pathReader([apiRoot, pingRoot, ackRoot]) });
+  const hostedRoot = `${prefix}${HOSTED_GRAPHITE_API}`;
+  const app = new Hono<HttpEnv>({ getPath: pathReader([apiRoot, pingRoot, ackRoot, hostedRoot]) });
   app.use(access.headers);
   app.use(access.rate);
   app.use(`${pingRoot}/*`, pingTargets(pingRoot, modules));
@@ -153,6 +156,7 @@ function routesOf(
   app.route(apiRoot, alertmanagerRoutes(options, modules, reads));
   app.route(`${prefix}/api/v1`, removedRoutes());
   app.route(`${prefix}${TOCSIN_API}`, tocsinRoutes(options, modules, events, reads));
+  app.route(hostedRoot, hostedGraphiteRoutes(modules, reads));
   app.route(pingRoot, pingRoutes(modules));
   app.route(ackRoot, ackLinkRoutes(modules));
   app.route(`${prefix}/`, lifecycleRoutes(modules, scrapes));

@@ -6,7 +6,7 @@
  */
 
 import type { Actor } from '../../../commands/actor.ts';
-import type { ApplyConfig, Config } from '../../../commands/config.ts';
+import type { ApplyConfig, Config, MetricPrefix } from '../../../commands/config.ts';
 import { encodeConfig, keepEncoded } from '../../../log/codec.ts';
 import type { State } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
@@ -92,6 +92,10 @@ export class ConfigFile implements NodeConfiguration {
   }
 
   /** Null once a later one has succeeded. */
+  get metricPrefix(): MetricPrefix | undefined {
+    return this.#command.config.hostedGraphite?.prefix;
+  }
+
   get failedReload(): FailedReload | null {
     return this.#failedReload;
   }

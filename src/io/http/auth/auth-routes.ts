@@ -4,6 +4,7 @@
 
 import { TOCSIN_API } from '../../api/operation.ts';
 import { OPERATIONS, routerPath } from '../../api/operations.ts';
+import { HOSTED_GRAPHITE_API, HOSTED_GRAPHITE_ROUTES } from '../hosted-graphite/scopes.ts';
 import type { Scope } from './web-settings.ts';
 
 /**
@@ -40,6 +41,12 @@ export const ROUTE_SCOPES: Readonly<Record<string, Scope | 'public' | 'page'>> =
   'POST /api/v2/silences': 'silence',
   'GET /api/v2/silence/:id': 'read',
   'DELETE /api/v2/silence/:id': 'silence',
+  ...Object.fromEntries(
+    HOSTED_GRAPHITE_ROUTES.map(([method, path, scope]) => [
+      `${method} ${HOSTED_GRAPHITE_API}${path}`,
+      scope,
+    ]),
+  ),
   ...Object.fromEntries(
     OPERATIONS.map(({ method, path, scope }) => [
       `${method} ${TOCSIN_API}${routerPath(path)}`,

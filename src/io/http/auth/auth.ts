@@ -19,6 +19,7 @@ import type { TrustedProxies } from '../server/client-address.ts';
 import { LogLimiter } from '../../lib/log-limiter.ts';
 import { HTTP_LIMITS, WARN_INTERVAL_MS } from '../limits.ts';
 import type { HttpEnv } from '../env.ts';
+import { HOSTED_GRAPHITE_API } from '../hosted-graphite/scopes.ts';
 import type { HttpModules } from '../modules.ts';
 import { asksWho, OPEN, type Scope, type WebSettings } from './web-settings.ts';
 
@@ -114,9 +115,11 @@ export class Access {
           ? 'any'
           : (ROUTE_SCOPES[routeKey(prefix, route.method, route.path)] ?? 'admin');
       if (scope === 'public') return next();
-      const identified = await this.#identify(c);
+      // Clients of Hosted Graphite send their API key as the user, without a password.
+      const takesKey = c.req.path.startsWith(`${prefix}${HOSTED_GRAPHITE_API}/`);
+      const identified = await this.#identify(c, takesKey);
       if (!identified.ok) {
-        const refusal = this.#refuse(c, identified.why);
+        const refusal = this.#refuse(c, identified.why, takesKey);
         if (scope !== 'page' || refusal.status !== 401) return refusal;
         c.set('isRefused', true);
         return next();
@@ -125,7 +128,7 @@ export class Access {
       const { actor, scopes } = identified.caller;
       const known = scopes();
       // The settings have changed while the password was compared.
-      if (known === null) return this.#refuse(c, 'wrong');
+      if (known === null) return this.#refuse(c, 'wrong', takesKey);
       c.set('actor', actor);
       c.set('mayStay', () => grants(scopes() ?? [], needed));
       c.set('scopes', known);
@@ -134,12 +137,12 @@ export class Access {
     };
   }
 
-  async #identify(c: Context<HttpEnv>): Promise<Identified> {
+  async #identify(c: Context<HttpEnv>, takesKey: boolean): Promise<Identified> {
     const [scheme, credentials] = schemeAndCredentials(c.req.header('authorization') ?? '');
     if (scheme === '') return { ok: false, why: 'nobody' };
     const address = c.get('clientAddress');
     if (scheme.toLowerCase() === 'bearer') return this.#byToken(address, credentials);
-    if (scheme.toLowerCase() === 'basic') return this.#byPassword(address, credentials);
+    if (scheme.toLowerCase() === 'basic') return this.#byPassword(address, credentials, takesKey);
     return { ok: false, why: 'nobody' };
   }
 
@@ -158,11 +161,12 @@ export class Access {
     return { ok: false, why: 'wrong' };
   }
 
-  async #byPassword(address: string, credentials: string): Promise<Identified> {
+  async #byPassword(address: string, credentials: string, takesKey: boolean): Promise<Identified> {
     const text = Buffer.from(credentials, 'base64').toString('utf8');
     const colon = text.indexOf(':');
     const name = text.slice(0, Math.max(colon, 0));
     const password = text.slice(colon + 1);
+    if (takesKey && password === '') return this.#byToken(address, name);
     const user = this.#settings.users.get(name);
     const remembered = this.#passwords.known(name, password, user?.hash);
     // Repeating known wrong credentials does not count, so that a client with an old password does
@@ -184,7 +188,11 @@ export class Access {
     return { ok: true, caller: { actor: actorOf('user', name), scopes } };
   }
 
-  #refuse(c: Context<HttpEnv>, why: Extract<Identified, { readonly ok: false }>['why']): Response {
+  #refuse(
+    c: Context<HttpEnv>,
+    why: Extract<Identified, { readonly ok: false }>['why'],
+    takesKey: boolean,
+  ): Response {
     if (why === 'busy') {
       c.header('Retry-After', '1');
       return problem(c, 503, 'too many password checks in progress; retry later');
@@ -198,7 +206,7 @@ export class Access {
     // A browser asks for a password when it gets a Basic challenge, so a page that sent a token
     // does not get one.
     const hasToken = /^\s*bearer\b/i.test(c.req.header('authorization') ?? '');
-    if (users.size > 0 && !(hasToken && tokens.size > 0))
+    if ((users.size > 0 || takesKey) && !(hasToken && tokens.size > 0))
       c.header('WWW-Authenticate', 'Basic realm="tocsin", charset="UTF-8"');
     if (tokens.size > 0) c.header('WWW-Authenticate', 'Bearer realm="tocsin"', { append: true });
     const message = why === 'nobody' ? 'authentication required' : 'invalid credentials';

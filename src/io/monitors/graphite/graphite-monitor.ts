@@ -63,7 +63,7 @@ function renamed(rendered: Rendered, prefix: string | undefined): Rendered {
   if (prefix === undefined) return rendered;
   const series = rendered.series.map(({ points, target }) => {
     const name = monitorSeriesName(target);
-    return { points, target: name === null ? target : `${prefix}.${asOnePart(name)}` };
+    return { points, target: name === null ? target : prefix + asOnePart(name) };
   });
   return { ...rendered, series };
 }

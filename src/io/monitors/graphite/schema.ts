@@ -28,7 +28,7 @@ export const storedSettings = z.object({
   /** Start of the window, in Graphite's syntax. */
   from: z.string(),
   skip_open_step: z.boolean().default(false),
-  /** Each series becomes one part below this name. */
+  /** Each name follows it, encoded as one part. */
   series_prefix: z.string().optional(),
   http_config: storedHttpConfig,
 });
@@ -42,8 +42,12 @@ export const graphiteSchema: MonitorSchema<z.infer<typeof graphiteFields>> = {
     if (given.url === undefined && series_prefix === undefined) {
       report.problem([], 'has no url', "add url: 'http://graphite:8080'");
     }
-    if (series_prefix !== undefined && !/^[\w-]+(?:\.[\w-]+)*$/.test(series_prefix)) {
-      report.problem(['series_prefix'], 'is not a plain name', 'write for example graphite.web');
+    if (series_prefix !== undefined && !/^[\w-]+(?:\.[\w-]+)*\.?$/.test(series_prefix)) {
+      report.problem(
+        ['series_prefix'],
+        'is not the start of a plain name',
+        'write for example "graphite.web."',
+      );
     }
     if (targets.length === 0) {
       report.problem(['targets'], 'is empty', "write for example ['servers.*.load']");

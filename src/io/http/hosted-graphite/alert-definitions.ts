@@ -1,0 +1,272 @@
+/**
+ * An alert as definitions: a check of its name; for each metric with functions a monitor; and a check on those monitors.
+ *
+ * Promise: no monitor has an address, so a request cannot choose where a node connects.
+ */
+
+import type { State } from '../../../projections/state.ts';
+import { configOf, routesOf, routingOf } from '../../../projections/match/routing.ts';
+import { labelsFrom } from '../../../commands/labels.ts';
+import { nameInPart } from '../../lib/text/one-part.ts';
+import { durationText, MINUTE_MS, SECOND_MS } from '../../lib/time/durations.ts';
+import {
+  criteriaOf,
+  type AlertFields,
+  type AlertRequest,
+  type MetricCriteria,
+} from './alert-request.ts';
+import { ID_ANNOTATION, literal, seriesText } from './messages.ts';
+import { readMetric, type Metric } from './metrics.ts';
+
+/** A recovery waits for the next tick of its group, and each tick is an entry of the log. */
+const GROUP_INTERVAL_MS = 5 * SECOND_MS;
+const POLL_INTERVAL_MS = 10 * SECOND_MS;
+const NEVER = '100y';
+
+/** One criterion, and where its readings come from. */
+export interface Input extends MetricCriteria, Pick<Metric, 'valueOf'> {
+  readonly letter: string;
+  readonly pattern: string;
+  /** What its monitor puts before each name; null without a monitor. */
+  readonly prefix: string | null;
+}
+
+export interface Translated {
+  readonly id: string;
+  readonly name: string;
+  readonly request: AlertRequest;
+}
+
+export function inputsOf({ id, request }: Omit<Translated, 'name'>): readonly Input[] {
+  return criteriaOf(request.fields).map(([letter, criteria]) => {
+    const read = readMetric(criteria.metric);
+    if (!read.ok) throw new Error(`the metric of an accepted alert ${read.message}`);
+    const { pattern, valueOf } = read.value;
+    if (pattern !== null) return { ...criteria, letter, pattern, valueOf, prefix: null };
+    // The series of an earlier query get no more readings, and would stay in breach.
+    const revision = request.revisions[letter];
+    const prefix = `hg.${id}.${letter}.${revision === undefined ? '' : `v${revision + 1}-`}`;
+    return { ...criteria, letter, pattern: `${prefix}*`, valueOf, prefix };
+  });
+}
+
+/** A series of an input, as the user knows it. */
+export function metricName({ prefix }: Pick<Input, 'prefix'>, series: string): string {
+  const isPolled = prefix !== null && series.startsWith(prefix);
+  return isPolled ? nameInPart(series.slice(prefix.length)) : series;
+}
+
+export function isComposite({ expression }: AlertFields): boolean {
+  return expression.trim().toLowerCase() !== 'a';
+}
+
+/** The criterion whose metric and value a notification has. */
+export function leadOf(inputs: readonly Input[]): Input {
+  return inputs.find(({ type }) => type !== 'missing') ?? (inputs[0] as Input);
+}
+
+export function failureCheckName(name: string): string {
+  return `${name}: query failed`;
+}
+
+/** Not below `hg.ID.LETTER`, whose pattern would match its `up`. */
+export function monitorName(id: string, letter: string): string {
+  return `hg-${id}-${letter}`;
+}
+
+export function onQueryFailure(alert: Translated): AlertFields['on_query_failure'] {
+  const hasQuery = inputsOf(alert).some(({ prefix }) => prefix !== null);
+  return alert.request.fields.on_query_failure ?? (hasQuery ? 'notify' : null);
+}
+
+interface Named {
+  readonly name: string;
+}
+
+export interface AlertDefinitions {
+  readonly check: Named;
+  readonly monitors: readonly Named[];
+  readonly failureCheck: Named | null;
+}
+
+export interface Recipients {
+  /** Names of receivers, and of time intervals. */
+  readonly channels: readonly string[];
+  readonly schedules: readonly string[];
+}
+
+export function definitionsOf(state: State, alert: Translated, to: Recipients): AlertDefinitions {
+  const { id, name } = alert;
+  const { fields } = alert.request;
+  const inputs = inputsOf(alert);
+  const lead = leadOf(inputs);
+  const [, pause] = fields.notification_type;
+  const routes = routesFor(state, alert, inputs, to);
+  const policies = {
+    // So the alert takes the reading that ends it, and a recovery has that value.
+    keep_firing_for: '1ms',
+    ...(pause !== undefined && { cooldown: spanText(pause) }),
+    ...(routes.length > 0 && { routes }),
+  };
+  const texts = {
+    ...(fields.info !== null && { info: literal(fields.info) }),
+    ...(pause !== undefined && { backoff_minutes: String(pause) }),
+  };
+  const annotations = {
+    ...texts,
+    criteria: literal(isComposite(fields) ? compositeText(fields, inputs) : criterionText(lead)),
+    metric: isComposite(fields) ? literal(lead.metric) : seriesText(lead.prefix),
+    ...(lead.type !== 'missing' && { value: '{{ $value }}' }),
+    [ID_ANNOTATION]: id,
+  };
+  const condition = isComposite(fields) ? compositeOf(fields, inputs) : thresholdOf(lead);
+  const check = { name, ...condition, annotations, ...policies };
+  const polled = inputs.filter(({ prefix }) => prefix !== null);
+  const interval = durationText(hasSeconds(fields, inputs) ? SECOND_MS : POLL_INTERVAL_MS);
+  const monitors = polled.map(({ letter, metric, prefix }) => ({
+    name: monitorName(id, letter),
+    graphite: { targets: [metric], series_prefix: prefix, interval, from: '-10min' },
+  }));
+  const failureCheck = {
+    name: failureCheckName(name),
+    series: `${monitorName(id, `{${polled.map(({ letter }) => letter).join(',')}}`)}.up`,
+    below: 1,
+    annotations: {
+      ...texts,
+      alert: literal(name),
+      criteria: 'the query of Graphite fails',
+      metric: literal(polled.map(({ metric }) => metric).join(', ')),
+    },
+    ...policies,
+  };
+  const notifies = polled.length > 0 && onQueryFailure(alert) === 'notify';
+  return { check, monitors, failureCheck: notifies ? failureCheck : null };
+}
+
+/** Who counts in seconds expects an answer within seconds. */
+function hasSeconds(
+  { notification_type: [, pause] }: AlertFields,
+  inputs: readonly Input[],
+): boolean {
+  const periods = [pause, ...inputs.map(({ time_period: period }) => period)];
+  return periods.some((minutes = 0) => minutes > 0 && minutes < 0.5);
+}
+
+/** A check counts no time under a second. */
+export function spanMs(minutes: number): number {
+  return Math.max(SECOND_MS, Math.round(minutes * MINUTE_MS));
+}
+
+function spanText(minutes: number): string {
+  return durationText(spanMs(minutes));
+}
+
+function thresholdOf(input: Input): object {
+  const {
+    above_value: above,
+    below_value: below,
+    pattern: series,
+    time_period: period = 0,
+  } = input;
+  if (input.type === 'missing') return { series, missing: spanText(period) };
+  const thresholds = {
+    above: { above },
+    below: { below },
+    outside_bounds: { outside: [below, above] },
+  };
+  const value = input.valueOf('series');
+  return {
+    series,
+    ...(value !== 'series' && { value }),
+    ...thresholds[input.type],
+    ...(period > 0 && { for: spanText(period) }),
+  };
+}
+
+/** A criterion without a value is false, so that a metric that was never sent does not keep the alert from recovering. */
+function compositeOf({ expression }: AlertFields, inputs: readonly Input[]): object {
+  // A class keeps `<name>` from being a capture.
+  const patternOf = ({ pattern }: Input): string =>
+    pattern.replaceAll(/\[[^\]]*\]|[<>]/g, (part) => (part.length > 1 ? part : `[${part}]`));
+  const over = (name: string, input: Input, term: string): string =>
+    /[*?[{]/.test(patternOf(input)) ? `${name}(${term})` : term;
+  const terms = new Map(
+    inputs.map((input) => [input.letter, `default(${over('max', input, termOf(input))}, 0)`]),
+  );
+  const lead = leadOf(inputs);
+  const value = over(lead.type === 'below' ? 'min' : 'max', lead, lead.valueOf(lead.letter));
+  return {
+    series: Object.fromEntries(inputs.map((input) => [input.letter, patternOf(input)])),
+    ...(lead.type !== 'missing' && { value }),
+    when: expression.toLowerCase().replaceAll(/[a-z]/g, (letter) => terms.get(letter) ?? letter),
+    stale_after: '1d',
+  };
+}
+
+function termOf(input: Input): string {
+  const { above_value: above, below_value: below, letter, time_period: period = 0, type } = input;
+  if (type === 'missing') return `missing(${letter}, ${spanText(period)})`;
+  const value = input.valueOf(letter);
+  const sides = [
+    ...(type === 'below' ? [] : [`${value} > ${above}`]),
+    ...(type === 'above' ? [] : [`${value} < ${below}`]),
+  ];
+  return period > 0 ? `held(${sides.join(' || ')}, ${spanText(period)})` : sides.join(' || ');
+}
+
+function criterionText(criteria: MetricCriteria): string {
+  const { above_value: above, below_value: below, time_period: period = 0, type } = criteria;
+  const texts = {
+    above: `above ${above}`,
+    below: `below ${below}`,
+    outside_bounds: `above ${above} or below ${below}`,
+    missing: 'missing',
+  };
+  return texts[type] + (period > 0 ? ` for ${period} minute${period === 1 ? '' : 's'}` : '');
+}
+
+function compositeText({ expression }: AlertFields, inputs: readonly Input[]): string {
+  const parts = inputs.map((input) => `${input.letter}: ${input.metric} ${criterionText(input)}`);
+  return `${expression.toLowerCase()} (${parts.join('; ')})`;
+}
+
+function routesFor(
+  state: State,
+  { name, request: { fields } }: Translated,
+  inputs: readonly Input[],
+  { channels, schedules }: Recipients,
+): readonly object[] {
+  if (channels.length + schedules.length === 0) return [];
+  const { config } = configOf(state).command;
+  const [, pause] = fields.notification_type;
+  const tickMs = hasSeconds(fields, inputs) ? SECOND_MS : GROUP_INTERVAL_MS;
+  const routeOf = (target: object, muted: readonly string[], isLast: boolean): object => ({
+    ...target,
+    group_by: ['...'],
+    group_wait: '0s',
+    group_interval: durationText(Math.min(config.route.groupIntervalMs, tickMs)),
+    repeat_interval: pause === undefined ? NEVER : spanText(pause),
+    ...(schedules.length + muted.length > 0 && { mute_time_intervals: [...schedules, ...muted] }),
+    ...(!isLast && { continue: true }),
+  });
+  if (channels.length > 0) {
+    // An escalation of the root is not meant for these.
+    const noEscalation = config.route.escalation === undefined ? {} : { escalation: '' };
+    return channels.map((receiver, i) =>
+      routeOf({ receiver, ...noEscalation }, [], i === channels.length - 1),
+    );
+  }
+  // Only a route can be muted, so the alert gets copies of those that the tree of the file has for it now.
+  const series = isComposite(fields) ? [] : [['series', leadOf(inputs).pattern] as const];
+  const routing = routingOf(config);
+  const nodes = routesOf(routing, labelsFrom([['alertname', name], ...series]), null);
+  return nodes.map(({ route }, i) => {
+    const { activeIntervals, escalation = '', muteIntervals, receiver } = route;
+    const target = {
+      ...(receiver !== config.route.receiver && { receiver }),
+      ...(escalation !== (config.route.escalation ?? '') && { escalation }),
+      ...(activeIntervals.length > 0 && { active_time_intervals: activeIntervals }),
+    };
+    return routeOf(target, muteIntervals, i === nodes.length - 1);
+  });
+}

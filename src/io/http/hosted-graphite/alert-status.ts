@@ -1,0 +1,77 @@
+/** Which alerts are triggered, and by which metrics. */
+
+import { alertCounts, checksByName } from '../../../projections/census/checks.ts';
+import { instancesOf, type InstanceView } from '../../../projections/conditions/views.ts';
+import { NEVER, READ_AT, READING, type Samples } from '../../../projections/conditions/windows.ts';
+import { listeningTime } from '../../../projections/series/gaps.ts';
+import type { State } from '../../../projections/state.ts';
+import { rowAt } from '../../../projections/store/pages.ts';
+import type { Steps } from '../../../projections/store/steps.ts';
+import { inputsOf, metricName, spanMs, type Input } from './alert-definitions.ts';
+import type { Alert } from './alert-request.ts';
+
+/** Of one alert. */
+const METRICS_MAX = 1_000;
+
+/** By the name of the alert; a healthy one is absent. A breach that only a cooldown holds back counts. */
+export function* triggeredMetrics(
+  state: State,
+  at: number,
+  alerts: readonly Alert[],
+): Steps<ReadonlyMap<string, readonly string[]>> {
+  const [counts, checks] = [yield* alertCounts(state), checksByName(state)];
+  const inBreach = alerts.filter(({ name }) => checks.get(name)?.some(({ id }) => counts.has(id)));
+  const inputsByName = new Map(inBreach.map((alert) => [alert.name, inputsOf(alert)]));
+  const triggered = new Map<string, string[]>();
+  if (inputsByName.size === 0) return triggered;
+  const now = listeningTime(state.facts, at);
+  for (const view of instancesOf(state)) {
+    yield;
+    const inputs = view && inputsByName.get(view.compiled.check.name);
+    if (view === undefined || inputs === undefined || !hasLasted(view, now)) continue;
+    const { isNamed, name } = view.compiled.check;
+    const metrics = triggered.get(name) ?? [];
+    triggered.set(name, metrics);
+    const [series = ''] = view.values;
+    for (const [i, input] of inputs.entries()) {
+      const own = isNamed
+        ? yield* metricsOf(state, view, input, i, now)
+        : [metricName(input, series)];
+      metrics.push(...own.slice(0, METRICS_MAX - metrics.length));
+    }
+  }
+  return triggered;
+}
+
+function hasLasted({ compiled, instance }: InstanceView, now: number): boolean {
+  return instance.alerts.some(
+    ({ changedAt, isInBreach, phase }) =>
+      isInBreach && (phase === 'firing' || changedAt + compiled.check.forMs <= now),
+  );
+}
+
+/** The series of a composite's input whose newest reading meets its criterion. */
+function* metricsOf(
+  state: State,
+  { seriesOf }: InstanceView,
+  input: Input,
+  position: number,
+  now: number,
+): Steps<readonly string[]> {
+  const metrics: string[] = [];
+  let hasSeries = false;
+  for (const [id, samples] of seriesOf(position)) {
+    yield;
+    hasSeries = true;
+    if (meets(input, samples, now)) metrics.push(metricName(input, rowAt(state.series, id) ?? ''));
+  }
+  return hasSeries || input.type !== 'missing' ? metrics : [input.metric];
+}
+
+function meets(input: Input, samples: Samples, now: number): boolean {
+  const { above_value: above = 0, below_value: below = 0, time_period: period = 0, type } = input;
+  const [readAt, reading] = [samples[READ_AT] ?? NEVER, samples[READING] ?? NaN];
+  if (readAt === NEVER) return type === 'missing';
+  if (type === 'missing') return readAt + spanMs(period) <= now;
+  return (type !== 'below' && reading > above) || (type !== 'above' && reading < below);
+}

@@ -1,0 +1,92 @@
+/** One request as one change of definitions, and the users that a rename changes with it. */
+
+import type { Context } from 'hono';
+import { definitionKey } from '../../../commands/definitions.ts';
+import type { State } from '../../../projections/state.ts';
+import { entries } from '../../../projections/store/table.ts';
+import type { WantedChange } from '../../ports/definitions.ts';
+import { problem, refused } from '../body/answers.ts';
+import type { HttpEnv } from '../env.ts';
+import type { HttpModules } from '../modules.ts';
+import { Refusal, type Form } from './form.ts';
+import { rewritten, type Item } from './items.ts';
+
+/** Null once it is committed, else the answer. `plan` may throw a {@link Refusal}; `explain` rewords a problem of the reader. */
+export async function commit(
+  c: Context<HttpEnv>,
+  { definitions }: HttpModules,
+  plan: (state: State) => readonly WantedChange[],
+  explain = (message: string): string => message,
+): Promise<Response | null> {
+  const changed = await definitions.change<Refusal>((state) => {
+    try {
+      return plan(state);
+    } catch (error) {
+      if (error instanceof Refusal) return { declined: error };
+      throw error;
+    }
+  }, c.get('actor'));
+  if ('declined' in changed) return problem(c, changed.declined.status, changed.declined.message);
+  if (changed.ok) return null;
+  const { code, message } = changed;
+  switch (code) {
+    case 'invalid':
+    case 'unknown':
+      return problem(c, 400, explain(message));
+    case 'not-found':
+      return problem(c, 404, message);
+    case 'changed':
+    case 'file':
+    case 'in-use':
+    case 'taken':
+    case 'too-early':
+      return problem(c, 409, message);
+    case 'limit':
+    case 'not-ready':
+      return refused(c, { ok: false, code: code === 'limit' ? 'over-limit' : 'busy', message });
+    default:
+      return refused(c, { ok: false, code, message });
+  }
+}
+
+export function created(c: Context<HttpEnv>, id: string): Response {
+  return c.json({ id, url: `${c.req.path}/${id}` }, 201);
+}
+
+/** All definitions that name a receiver or a time interval, with its new name. */
+export function renamedInUsers(state: State, { row: old }: Item, name: string): WantedChange[] {
+  if (old.name === name) return [];
+  const used = definitionKey(old.kind, old.name);
+  const keys =
+    old.kind === 'receivers'
+      ? ['receiver', 'fallback']
+      : ['mute_time_intervals', 'active_time_intervals'];
+  const named = (value: unknown): unknown => {
+    if (Array.isArray(value)) return value.map(named);
+    // A name of digits may have been written as a number.
+    return value === old.name || JSON.stringify(value) === old.name ? name : value;
+  };
+  const renamed = (item: Form): Form =>
+    Object.fromEntries(
+      Object.entries(item).map(([key, value]) => {
+        if (key === 'routes' && Array.isArray(value)) {
+          return [key, (value as readonly (Form | null)[]).map((each) => each && renamed(each))];
+        }
+        return [key, keys.includes(key) ? named(value) : value];
+      }),
+    );
+  const changes: WantedChange[] = [];
+  // oxlint-disable-next-line walks/in-steps -- a plan cannot pause, and DEFINITIONS_MAX bounds the table
+  for (const [, row] of entries(state.definitions)) {
+    if (!row.uses.includes(used)) continue;
+    if (changes.length === RENAMED_USERS_MAX) {
+      const message = `over ${RENAMED_USERS_MAX} definitions use it: create one with the new name, and move them to that`;
+      throw new Refusal(409, `${JSON.stringify(old.name)} cannot be renamed, because ${message}`);
+    }
+    changes.push(rewritten(row, renamed(JSON.parse(row.text) as Form)));
+  }
+  return changes;
+}
+
+/** They must fit into one entry of the log. */
+const RENAMED_USERS_MAX = 1_000;

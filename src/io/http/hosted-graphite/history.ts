@@ -1,0 +1,145 @@
+/**
+ * `/alerts/history`: when alerts fired and recovered, from the timeline of the log.
+ *
+ * Promise: the history thread folds the log, and only from the creation of the oldest alert that is asked for.
+ */
+
+import type { Context } from 'hono';
+import { HISTORY_PATHS } from '../../api/history.ts';
+import { DAY_MS, SECOND_MS } from '../../lib/time/durations.ts';
+import { jsonText, problem } from '../body/answers.ts';
+import type { HttpEnv } from '../env.ts';
+import { readingTime, type HttpModules } from '../modules.ts';
+import { inputsOf, leadOf, metricName } from './alert-definitions.ts';
+import { ALERTS, type Alert } from './alert-request.ts';
+import { invalid, numberOf } from './form.ts';
+import { matchingAny, valuesOf } from './lists.ts';
+import { ID_ANNOTATION } from './messages.ts';
+
+/** The newest of one answer: all that the timeline gives. */
+const EVENTS_MAX = 100_000;
+/** With longer names the events of all alerts are read. */
+const FILTER_LENGTH_MAX = 2_000;
+
+interface TimelineLine {
+  readonly what: string;
+  readonly at: string;
+  readonly fingerprint: string;
+  readonly labels: Readonly<Record<string, string>>;
+  readonly annotations?: Readonly<Record<string, string>>;
+  readonly check?: string | null;
+  readonly value?: number | null;
+}
+
+interface Source {
+  readonly id: string;
+  readonly metric: string;
+  readonly hasValue: boolean;
+}
+
+export async function alertHistory(
+  c: Context<HttpEnv>,
+  { history, node }: HttpModules,
+): Promise<Response> {
+  const days = numberOf('days', valuesOf(c, 'days')[0] ?? 3);
+  if (days <= 0) throw invalid('days', 'must be over 0');
+  const ids = valuesOf(c, 'id', 'alert_id');
+  const alerts = matchingAny(ALERTS.in(node.view().state).values(), [[ids, ({ id }) => id]]);
+  if (alerts.length === 0) return c.json({});
+  const oldest = alerts.reduce((at, { request }) => Math.min(at, request.createdAt), Infinity);
+  const ageMs = Math.ceil(
+    Math.min(days * DAY_MS, Math.max(0, readingTime(node) - oldest) + 60 * SECOND_MS),
+  );
+  const query = new URLSearchParams({
+    from: `-${ageMs}ms`,
+    what: 'firing,resolved',
+    newest: 'true',
+    limit: String(EVENTS_MAX),
+    ...filterOf(alerts),
+  });
+  const gone = new AbortController();
+  c.get('exchange').onEnd(() => gone.abort());
+  const url = `${HISTORY_PATHS.timeline}?${query.toString()}`;
+  const answer = await history.ask({ url }, gone.signal);
+  const lines = answer.ok ? await linesOf(answer.body, answer.status) : answer.message;
+  if (typeof lines === 'string') {
+    c.header('Retry-After', '5');
+    return problem(c, answer.ok ? 503 : answer.status, lines);
+  }
+  return jsonText(c, historyText(alerts, lines));
+}
+
+function filterOf(alerts: readonly Alert[]): { readonly alert?: string } {
+  if (alerts.some(({ request }) => request.earlierNames === null)) return {};
+  const names = alerts.flatMap(({ name, request }) => [name, ...(request.earlierNames ?? [])]);
+  const pattern = names.map((name) => name.replaceAll(/[\\.+*?()|[\]{}^$]/g, '\\$&')).join('|');
+  return pattern.length > FILTER_LENGTH_MAX
+    ? {}
+    : { alert: `alertname=~${JSON.stringify(pattern)}` };
+}
+
+/** Without the line that ends the answer; or why there are none. */
+async function linesOf(
+  body: ReadableStream<Uint8Array>,
+  status: number,
+): Promise<readonly string[] | string> {
+  const [lines, utf8] = [[] as string[], new TextDecoder()];
+  let rest = '';
+  try {
+    for await (const piece of body) {
+      const whole = (rest + utf8.decode(piece, { stream: true })).split('\n');
+      rest = whole.pop() ?? '';
+      lines.push(...whole);
+    }
+  } catch (error) {
+    return (error as Error).message;
+  }
+  return status === 200 ? lines.slice(0, -1) : `history query failed: ${rest}`;
+}
+
+/** `lines` have the newest event first, and the answer has it last. */
+function* historyText(
+  alerts: readonly Alert[],
+  lines: readonly string[],
+): Generator<string | void> {
+  const events = new Map(alerts.map(({ id }) => [id, [] as string[]]));
+  const byName = new Map(alerts.map((alert) => [alert.name, alert]));
+  const firing = new Map<string, Source>();
+  for (const text of lines.toReversed()) {
+    yield;
+    const line = JSON.parse(text) as TimelineLine;
+    if (line.what === 'firing') firing.set(line.fingerprint, sourceOf(line));
+    const source = firing.get(line.fingerprint) ?? earlierSource(line, byName);
+    if (source === null) continue;
+    const event = {
+      status: line.what === 'firing' ? 'alerting' : 'recovered',
+      value: source.hasValue ? (line.value ?? null) : null,
+      time: Math.floor(Date.parse(line.at) / SECOND_MS),
+      metric: source.metric,
+    };
+    events.get(source.id)?.push(JSON.stringify(event));
+  }
+  let before = '{';
+  for (const [id, texts] of events) {
+    yield `${before}${JSON.stringify(id)}:[${texts.join(',')}]`;
+    before = ',';
+  }
+  yield '}';
+}
+
+/** A pushed alert may have any annotation. */
+function sourceOf({ annotations = {}, check }: TimelineLine): Source {
+  const id = check === null ? '' : (annotations[ID_ANNOTATION] ?? '');
+  return { id, metric: annotations['metric'] ?? '', hasValue: 'value' in annotations };
+}
+
+/** The end of an alert that fired before the range has only its name. */
+function earlierSource(line: TimelineLine, byName: ReadonlyMap<string, Alert>): Source | null {
+  const { alertname = '', series } = line.labels;
+  const alert = byName.get(alertname);
+  const isOwn = line.value !== undefined && Date.parse(line.at) > (alert?.request.createdAt ?? 0);
+  if (alert === undefined || !isOwn) return null;
+  const lead = leadOf(inputsOf(alert));
+  const metric = series === undefined ? lead.metric : metricName(lead, series);
+  return { id: alert.id, metric, hasValue: lead.type !== 'missing' };
+}

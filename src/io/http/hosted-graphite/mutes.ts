@@ -1,0 +1,192 @@
+/** `…/muted`: a mute is a silence whose only matcher is the `alertname` of the alert. */
+
+import type { Context, Hono } from 'hono';
+import { actorText } from '../../../commands/actor.ts';
+import type { Command } from '../../../commands/command.ts';
+import { definitionKey, DEFINITIONS_MAX } from '../../../commands/definitions.ts';
+import { LIMITS } from '../../../commands/limits.ts';
+import { clientTimeOf } from '../../../projections/client-time.ts';
+import type { Silence, State } from '../../../projections/state.ts';
+import type { Steps } from '../../../projections/store/steps.ts';
+import { entries, get } from '../../../projections/store/table.ts';
+import { intervalHolds } from '../../../projections/suppressors/muting.ts';
+import { silenceStatus } from '../../../projections/suppressors/silences.ts';
+import { MINUTE_MS } from '../../lib/time/durations.ts';
+import { refused } from '../body/answers.ts';
+import type { HttpEnv } from '../env.ts';
+import { clientTime, localTimeOf, readingTime, type HttpModules } from '../modules.ts';
+import { failureCheckName, monitorName } from './alert-definitions.ts';
+import { ALERTS, hasText, schedulesOf, type Alert } from './alert-request.ts';
+import { bodyOf, invalid, isAbsent, minutesOf, textOf, textsOf, type Form } from './form.ts';
+import { SCHEDULES } from './schedules.ts';
+
+const COMMENT = "Muted through Hosted Graphite's API";
+const FIELDS = ['ids', 'search', 'duration'];
+/** Some tens of milliseconds of the fold. */
+const SILENCES_PER_ENTRY = 256;
+
+export function muteRoutes(app: Hono<HttpEnv>, modules: HttpModules): void {
+  app.get('/alerts/:id/muted', async (c) => {
+    const mutes = await Mutes.read(c, modules);
+    const alert = ALERTS.withId(mutes.state, c.req.param('id'));
+    return c.json({
+      id: alert.id,
+      name: alert.name,
+      muted: mutes.isMuted(alert),
+      duration: Math.ceil((100 * mutes.leftMs(alert.name)) / MINUTE_MS) / 100,
+      scheduled_mutes: schedulesOf(alert).map((name) => SCHEDULES.idOf(mutes.state, name)),
+    });
+  });
+  app.on(['POST', 'DELETE'], ['/alerts/muted', '/alerts/:id/muted'], async (c) => {
+    const [id, isMuting] = [c.req.param('id'), c.req.method === 'POST'];
+    const isRead = isMuting || (id === undefined && hasBody(c));
+    const form = isRead ? await bodyOf(c, FIELDS) : {};
+    if (form instanceof Response) return form;
+    const mutes = await Mutes.current(c, modules);
+    if (mutes instanceof Response) return mutes;
+    const { state } = mutes;
+    const alerts = id === undefined ? selected(c, state, form) : [ALERTS.withId(state, id)];
+    const names = alerts.flatMap((alert) => checkNamesOf(state, alert));
+    const commands = isMuting
+      ? mutes.set(names, minutesOf('duration', form['duration']) * MINUTE_MS)
+      : mutes.ended(names, 'all');
+    return (await mutes.commit(commands)) ?? c.json({});
+  });
+}
+
+function hasBody(c: Context<HttpEnv>): boolean {
+  const { incoming } = c.env;
+  const length = c.req.header('content-length');
+  if (length !== undefined) return Number(length) > 0;
+  const { stream } = incoming as { readonly stream?: { readonly endAfterHeaders: boolean } };
+  return stream === undefined ? 'transfer-encoding' in incoming.headers : !stream.endAfterHeaders;
+}
+
+function selected(c: Context<HttpEnv>, state: State, form: Form): readonly Alert[] {
+  // Without a filter all alerts are meant, so a filter in the wrong place must not be ignored.
+  const [stray] = [
+    ...Object.keys(form).filter((key) => !FIELDS.includes(key)),
+    ...Object.keys(c.req.query()),
+  ];
+  if (stray !== undefined)
+    throw invalid(stray.slice(0, 100), 'is not read: put ids or search into the body');
+  const ids = textsOf('ids', form['ids'], DEFINITIONS_MAX);
+  const text = isAbsent(form['search']) ? '' : textOf('search', form['search'], LIMITS.seriesName);
+  const alerts =
+    ids.length === 0 ? [...ALERTS.in(state).values()] : ids.map((id) => ALERTS.withId(state, id));
+  return alerts.filter((alert) => hasText(alert, text));
+}
+
+/** Its own check, and that for failed queries if it has one. */
+export function checkNamesOf(state: State, { id, name }: Alert): readonly string[] {
+  const other = get(state.definitions, definitionKey('checks', failureCheckName(name)));
+  return other?.text.includes(monitorName(id, '')) === true ? [name, other.name] : [name];
+}
+
+type Silences = ReadonlyMap<string, readonly (readonly [id: string, silence: Silence])[]>;
+
+/** The mutes of one state, and the commands of a request that change them. */
+export class Mutes {
+  readonly state: State;
+  /** Log time. */
+  readonly at: number;
+  readonly #c: Context<HttpEnv>;
+  readonly #modules: HttpModules;
+  #byName: Silences = new Map();
+
+  private constructor(c: Context<HttpEnv>, modules: HttpModules) {
+    [this.#c, this.#modules] = [c, modules];
+    [this.state, this.at] = [modules.node.view().state, readingTime(modules.node)];
+  }
+
+  static async read(c: Context<HttpEnv>, modules: HttpModules): Promise<Mutes> {
+    const mutes = new Mutes(c, modules);
+    mutes.#byName = await c.get('work').steps(silencesByName(mutes.state, mutes.at));
+    return mutes;
+  }
+
+  /** With every change that another member has answered, or the answer that refuses the request. */
+  static async current(c: Context<HttpEnv>, modules: HttpModules): Promise<Mutes | Response> {
+    const { node } = modules;
+    const caughtUp = node.isServing() ? null : await node.propose([{ kind: 'clock' }]);
+    return caughtUp?.ok === false ? refused(c, caughtUp) : Mutes.read(c, modules);
+  }
+
+  leftMs(name: string): number {
+    const silences = this.#byName.get(name) ?? [];
+    return silences.reduce(
+      (ms, [, each]) => Math.max(ms, each.endsAt - clientTimeOf(this.at, each)),
+      0,
+    );
+  }
+
+  /** By a silence or by a schedule. */
+  isMuted(alert: Alert): boolean {
+    const intervals = this.state.config?.command.config.timeIntervals ?? [];
+    const holds = (name: string): boolean => {
+      const interval = intervals.find((each) => each.name === name);
+      return interval !== undefined && intervalHolds(interval, this.at, localTimeOf(this.#modules));
+    };
+    return this.#byName.has(alert.name) || schedulesOf(alert).some(holds);
+  }
+
+  /** Each replaces the earlier mute of this API, and leaves other silences as they are. */
+  *set(names: readonly string[], durationMs: number): Generator<Command> {
+    const { node, random } = this.#modules;
+    const [now, actor] = [clientTime(node), this.#c.get('actor')];
+    for (const name of names) {
+      const [[id, old] = ['', undefined], ...others] = this.#own(name);
+      for (const [other] of others) yield { kind: 'expireSilence', id: other, actor };
+      yield {
+        kind: 'silence',
+        id,
+        freshId: random.uuid(),
+        matchers: [{ name: 'alertname', op: '=', value: name }],
+        startsAt: old?.startsAt ?? now,
+        endsAt: now + Math.ceil(durationMs),
+        createdBy: actorText(actor),
+        comment: COMMENT,
+        annotations: [],
+        actor,
+      };
+    }
+  }
+
+  /** `own` are the silences that this API has made. */
+  *ended(names: readonly string[], which: 'own' | 'all'): Generator<Command> {
+    for (const name of names) {
+      const silences = which === 'own' ? this.#own(name) : (this.#byName.get(name) ?? []);
+      for (const [id] of silences) yield { kind: 'expireSilence', id, actor: this.#c.get('actor') };
+    }
+  }
+
+  /** Null once all are committed, else the answer. */
+  async commit(commands: Iterable<Command>): Promise<Response | null> {
+    const all = [...commands];
+    for (let done = 0; done < all.length; done += SILENCES_PER_ENTRY) {
+      const proposed = await this.#modules.node.propose(all.slice(done, done + SILENCES_PER_ENTRY));
+      if (proposed.ok) continue;
+      const part = done === 0 ? '' : ` (already committed: ${done} of ${all.length} silences)`;
+      return refused(this.#c, { ...proposed, message: proposed.message + part });
+    }
+    return null;
+  }
+
+  #own(name: string): readonly (readonly [id: string, silence: Silence])[] {
+    return (this.#byName.get(name) ?? []).filter(([, { comment }]) => comment === COMMENT);
+  }
+}
+
+function* silencesByName(state: State, at: number): Steps<Silences> {
+  const byName = new Map<string, (readonly [string, Silence])[]>();
+  for (const entry of entries(state.silences)) {
+    yield;
+    const [only, second] = entry[1].matchers;
+    if (only?.name !== 'alertname' || only.op !== '=' || second !== undefined) continue;
+    if (silenceStatus(entry[1], at) !== 'active') continue;
+    const same = byName.get(only.value) ?? [];
+    same.push(entry);
+    byName.set(only.value, same);
+  }
+  return byName;
+}

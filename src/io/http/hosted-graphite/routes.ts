@@ -1,0 +1,49 @@
+/**
+ * Hosted Graphite's API of alerts, notification channels and scheduled mutes, so that its users' scripts work unmodified.
+ *
+ * Promise: it has no state. Each item is a definition of the API, a mute is a silence, and the history is the log.
+ */
+
+import { Hono } from 'hono';
+import { sameSiteChanges } from '../auth/origins.ts';
+import { onlyMethods, problem } from '../body/answers.ts';
+import type { HttpEnv } from '../env.ts';
+import type { HttpModules } from '../modules.ts';
+import { requireReady } from '../require-ready.ts';
+import type { ReadLimit } from '../server/read-limit.ts';
+import { alertRoutes } from './alerts.ts';
+import { channelRoutes } from './channels.ts';
+import { Refusal } from './form.ts';
+import { alertHistory } from './history.ts';
+import { itemsInSteps } from './items.ts';
+import { muteRoutes } from './mutes.ts';
+import { scheduleRoutes } from './schedules.ts';
+import { HOSTED_GRAPHITE_ROUTES } from './scopes.ts';
+
+export function hostedGraphiteRoutes(
+  modules: HttpModules,
+  reads: Pick<ReadLimit, 'limit'>,
+): Hono<HttpEnv> {
+  const app = new Hono<HttpEnv>();
+  app.use(sameSiteChanges, reads.limit, requireReady(modules), async (c, next) => {
+    c.header('Cache-Control', 'no-store');
+    // The first reading of thousands of definitions takes long, and a plan cannot pause.
+    await c.get('work').steps(itemsInSteps(modules.node.view().state));
+    await next();
+  });
+  app.onError((error, c) => {
+    if (error instanceof Refusal) return problem(c, error.status, error.message);
+    throw error;
+  });
+  app.get('/alerts/history', (c) => alertHistory(c, modules));
+  muteRoutes(app, modules);
+  alertRoutes(app, modules);
+  scheduleRoutes(app, modules);
+  channelRoutes(app, modules);
+  const allowed: Record<string, string> = {};
+  for (const [method, path] of HOSTED_GRAPHITE_ROUTES) {
+    allowed[path] = path in allowed ? `${allowed[path]}, ${method}` : method;
+  }
+  onlyMethods(app, allowed);
+  return app;
+}
