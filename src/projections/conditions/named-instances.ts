@@ -193,20 +193,28 @@ function rowsIn(tx: Transaction): ConditionRows {
 /** The series of each input of an instance; those of an input without captures are in the shared row. */
 export function seriesOfInputs(
   rows: ConditionRows,
-  { id: checkId, formula }: CompiledExpressionCheck,
+  compiled: CompiledExpressionCheck,
   row: NamedInstance,
 ): SeriesOfInput {
-  return function* (input) {
-    const isOwn = formula.inputs[input]?.captures.length === row.captures.length;
-    const holder = isOwn ? row : rows.instanceAt(instanceKey(checkId, []));
-    for (const id of itemsOf(holder?.series[input] ?? EMPTY_LIST)) {
-      visitRow();
-      const track = rows
-        .tracksOf(id)
-        ?.find((each) => each.checkId === checkId && each.input === input);
-      if (track !== undefined) yield [id, track.samples];
-    }
-  };
+  // A generator function that is created for each call gets a prototype of its own, which costs more than the evaluation.
+  return (input) => seriesOfInput(rows, compiled, row, input);
+}
+
+function* seriesOfInput(
+  rows: ConditionRows,
+  { id: checkId, formula }: CompiledExpressionCheck,
+  row: NamedInstance,
+  input: number,
+): Generator<readonly [id: number, samples: Samples]> {
+  const isOwn = formula.inputs[input]?.captures.length === row.captures.length;
+  const holder = isOwn ? row : rows.instanceAt(instanceKey(checkId, []));
+  for (const id of itemsOf(holder?.series[input] ?? EMPTY_LIST)) {
+    visitRow();
+    const track = rows
+      .tracksOf(id)
+      ?.find((each) => each.checkId === checkId && each.input === input);
+    if (track !== undefined) yield [id, track.samples];
+  }
 }
 
 /** An evaluation at a listening time, with its functions over series computed. */
