@@ -1,5 +1,5 @@
 /**
- * `npm run bench -- preview [--others=2000] [--every=10]`: how long the preview of a check over 100 series takes on a day of
+ * `npm run bench -- preview [--others=2000] [--every=10] [--kind=named]`: how long the preview of a check over 100 series takes on a day of
  * log. Every series has a reading each `--every` seconds, and each second has one entry. Prints one JSON line for each
  * check: `first` reads the log, and `again` has another threshold. Times are in milliseconds.
  */
@@ -41,6 +41,7 @@ const { values } = parseArgs({
   options: {
     others: { type: 'string', default: '2000' },
     every: { type: 'string', default: '10' },
+    kind: { type: 'string' },
   },
 });
 const [others, every] = [Number(values.others), Number(values.every)];
@@ -69,6 +70,7 @@ const folder = await mkdtemp(path.join(tmpdir(), 'tocsin-bench-'));
 try {
   await record();
   for (const [kind, written] of Object.entries(CHECKS)) {
+    if ((values.kind ?? kind) !== kind) continue;
     const previewer = new Previewer();
     const first = await timed(previewer, written(90));
     const again = await timed(previewer, written(95));

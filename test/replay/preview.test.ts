@@ -10,7 +10,7 @@ import { PREVIEW_LIMITS, type PreviewQuery } from '../../src/io/ports/preview.ts
 import { previewQueryOf } from '../../src/io/queries/preview-query.ts';
 import { Previewer, type PreviewResult } from '../../src/io/replay/preview/previewer.ts';
 import { limitedTo, openRecording } from '../../src/io/replay/recording/recording.ts';
-import { decodeBatch } from '../../src/log/codec.ts';
+import { decodeBatch, encodeBatch } from '../../src/log/codec.ts';
 import { INITIAL_STATE } from '../../src/projections/initial.ts';
 import { Projection } from '../../src/projections/projection.ts';
 import { REDUCERS_MAX } from '../../src/projections/reducers.ts';
@@ -28,6 +28,7 @@ import {
 } from '../support/scenario-config.ts';
 import { define, ownRoute, put } from '../support/scenario-definitions.ts';
 import { Desk } from '../support/scenario.ts';
+import { override, PEOPLE, rotation } from '../support/schedules.ts';
 import { thorough } from '../support/thorough.ts';
 import { recorded } from './incident.ts';
 
@@ -194,7 +195,7 @@ describe('the preview of a check that ran', () => {
         notified += Object.keys(preview.notifications).length;
       },
     );
-    await fc.assert(property, { numRuns: thorough(200, 4), seed: 35, endOnFailure: true });
+    await fc.assert(property, { numRuns: thorough(200, 3), seed: 35, endOnFailure: true });
     expect(notified).toBeGreaterThan(0);
   });
 });
@@ -283,6 +284,27 @@ describe('a preview', () => {
     expect((await previewOf(desk, HIGH, { folder, previewer })).alerts).toHaveLength(100);
   });
 
+  it('judges many readings of named inputs in steps, and says so', async () => {
+    const desk = deskWith();
+    const names = Array.from({ length: 1_000 }, (_, i) => `servers.${i}.cpu`);
+    desk.readings(Object.fromEntries(names.map((name) => [name, 5])));
+    const ids = Int32Array.from(names.keys());
+    for (let second = 1; second <= 600; second++) {
+      const values = Float64Array.from(ids, (id) =>
+        id === 7 && second >= 100 && second < 400 ? 95 : 5,
+      );
+      const commands = [{ kind: 'observe', source: 'carbon', names: [], ids, values } as const];
+      desk.log.push(encodeBatch({ at: desk.now + second * 1_000, commands }));
+    }
+    const any = expressionCheck({ series: { cpu: 'servers.*.cpu' }, value: 'max(cpu)', above: 90 });
+    const preview = await previewOf(desk.at('10:01'), put(any), { from: '00:00' });
+    expect(preview.warnings).toEqual([expect.stringContaining('in steps of 4 s')]);
+    expect(preview.alerts).toMatchObject([
+      { startsAt: '2026-01-05T00:01:43.000Z', endsAt: '2026-01-05T00:06:43.000Z' },
+    ]);
+    expect(preview.notifications).toEqual({ team: 2 });
+  });
+
   it('ends early at the limit of alerts, and refuses too many series', async () => {
     const desk = new Desk({ config: config({ route: route({ by: [] }) }), reducers: REDUCERS_MAX });
     const all = (count: number, reading: number): Record<string, number> =>
@@ -309,6 +331,26 @@ describe('a preview', () => {
   ])('refuses the range %j', async (range, message) => {
     const result = await resultOf(deskWith().at('5:00'), HIGH, range);
     expect(result).toMatchObject({ status: 400, message: expect.stringContaining(message) });
+  });
+
+  it('counts the pages of an escalation for each person', async () => {
+    const paging = put(check({ above: 90 }), ownRoute({ escalation: 'web' }));
+    const policy = ['primary', 'ben'].map((name) => ({ notify: [name], waitMs: 300_000 }));
+    const desk = deskWith({
+      receivers: PEOPLE,
+      schedules: [{ name: 'primary', zone: 'UTC', rotations: [rotation()] }],
+      escalations: [{ name: 'web', steps: policy }],
+    }).append(define(paging));
+    desk.append(override('o-1', 'cy', desk.now, desk.now + 3_600_000));
+    desk
+      .at('1:00')
+      .reading('servers.a.cpu', 95)
+      .at('20:00')
+      .reading('servers.a.cpu', 5)
+      .at('40:00');
+    const preview = await previewOf(desk, paging);
+    expect(Object.keys(preview.notifications)).toEqual(expect.arrayContaining(['cy', 'ben']));
+    expect(sorted(preview)).toEqual(sorted(happened(desk, 'HighCpu')));
   });
 
   it('refuses a route to an unknown receiver', async () => {

@@ -3,6 +3,7 @@
 import { writeFile } from 'node:fs/promises';
 import { expect, it } from 'vitest';
 import { previewSchema } from '../../../src/io/api/preview.ts';
+import { DOCUMENTS } from '../../../src/io/cli/shared/documents.ts';
 import { configFile, Receiver, scratch, start, tocsin, until } from '../program.ts';
 
 const FILE = `receivers: [{name: coming, webhook_configs: [{url: 'http://127.0.0.1:1/'}]}]
@@ -46,7 +47,7 @@ it('gives what a check has done, by HTTP and on the command line, and sends noth
   await writeFile(file, FILE);
   const [table, json] = await Promise.all([run('--from', '-1h'), run('-o', 'json')]);
   expect(table.stdout).toMatch(/^Hot: 2 series, 2 alerts from .*\nnotifications: \d to coming\n/);
-  expect(JSON.parse(json.stdout)).toMatchObject({ series: 2 });
+  expect(DOCUMENTS['preview']?.parse(JSON.parse(json.stdout))).toMatchObject({ series: 2 });
   await writeFile(file, FILE.replace('50', 'high'));
   expect(await run()).toMatchObject({ code: 1, stderr: expect.stringContaining('hot.yml:5:5') });
   expect(inbox.notifications).toHaveLength(2);

@@ -12,6 +12,7 @@ import { alertSchema, silenceSchema } from '../../api/alertmanager.ts';
 import { listedDefinitionSchema } from '../../api/definitions.ts';
 import { receiverTestedSchema } from '../../api/receivers.ts';
 import { noiseRow } from '../../api/noise.ts';
+import { previewSchema } from '../../api/preview.ts';
 import { reportSchema } from '../../api/report.ts';
 import { messageSchema } from '../../api/notifications.ts';
 import { onCallNowSchema, shiftSchema } from '../../api/schedules.ts';
@@ -212,6 +213,12 @@ export const DOCUMENTS: Readonly<Record<string, z.ZodType>> = {
     state: z
       .record(z.string(), z.unknown())
       .describe('Rows by table and key, as this build stores them.'),
+  }),
+  preview: previewSchema.pick({ series: true, alerts: true, notifications: true }).extend({
+    schema: z.literal('tocsin.preview/1'),
+    checks: z
+      .array(previewSchema.extend({ name: z.string(), alerts: z.number() }))
+      .describe('Each check of the file; the other fields are their sums.'),
   }),
   finalize: finalizedSchema.extend({ schema: z.literal('tocsin.finalize/1') }),
   status: z.looseObject({

@@ -21,9 +21,7 @@ import { PREVIEW_LIMITS, type PreviewQuery } from '../../ports/preview.ts';
 import { delivering } from '../what-if/outcome-models.ts';
 import { VirtualLeader } from '../what-if/virtual-leader.ts';
 import type { InputEvent, Inputs } from './inputs.ts';
-
-/** Beyond so many entries, readings that are close in time share one. An expression check writes rows in each. */
-const ENTRIES_MAX = { plain: 100_000, expression: 20_000 } as const;
+import { stepMsOf } from './step.ts';
 
 export interface Firing {
   readonly labels: Labels;
@@ -57,8 +55,8 @@ export class Play {
   limit: string | null = null;
   /** The time of the last entry. */
   at = 0;
-  /** By how much a reading may have been moved. */
-  stepMs = 0;
+  /** The milliseconds of readings that share an entry. */
+  readonly stepMs: number;
   readonly #inputs: Inputs;
   readonly #options: PlayOptions;
   readonly #leader: VirtualLeader;
@@ -73,6 +71,7 @@ export class Play {
   constructor(inputs: Inputs, options: PlayOptions) {
     this.#inputs = inputs;
     this.#options = options;
+    this.stepMs = stepMsOf(options.query.definition.model, inputs, options);
     this.#ids = new Int32Array(inputs.names.length).fill(-1);
     const { overrides, silences } = options.before;
     // The buckets of windows are aligned to the time without gaps.
@@ -114,9 +113,6 @@ export class Play {
       { kind: 'reducers', version: REDUCERS_MAX },
       { kind: 'config', ...file },
     ]);
-    const count = rowTimes.reduce((sum, at) => (at >= from && at <= to ? sum + 1 : sum), 0);
-    const countMax = ENTRIES_MAX[query.definition.model.checks ? 'plain' : 'expression'];
-    if (count > countMax) this.stepMs = Math.ceil((to - from) / countMax);
     let [row, end] = [0, to];
     for (const event of events) {
       row = this.#playRows(row, event.row);
@@ -139,8 +135,12 @@ export class Play {
       const until = beganAt < from ? from : Math.min(beganAt + this.stepMs, to);
       while (row + 1 < end && (rowTimes[row + 1] as number) < until) row++;
       const at = rowTimes[row] as number;
-      this.#advanceTo(at);
+      // Between steps, deadlines and ticks wait for the next one, too.
+      const isNextStep = this.#hasBegun && at - this.at < 2 * this.stepMs;
+      if (!isNextStep) this.#advanceTo(at);
       this.#append(at, [this.#observe(begin, rowEnds[row] as number)]);
+      if (isNextStep) this.#leader.start(at);
+      if (this.stepMs > 0 && this.#hasBegun) this.#leader.advanceTo(at + 1);
     }
     return end;
   }

@@ -188,7 +188,7 @@ function played(
     from > span.from && `this node has no readings before ${timeText(from)}`,
     cut !== null && `${cut.why}, so the answer ends at ${timeText(cut.at)}`,
     play.stepMs > 0 &&
-      `the range has many entries, so readings were judged up to ${play.stepMs} ms late`,
+      `the range has many readings, so they were judged in steps of ${Math.ceil(play.stepMs / 1_000)} s: a shorter range is exact`,
     isInhibitionLeft &&
       'inhibition by other alerts is not considered, because the log of this range is too large',
   ];
