@@ -22,6 +22,7 @@ import { entries, open } from '../../log/world.ts';
 import { alert, witness } from '../../sim/cluster-by-hand.ts';
 import { CONFIG } from '../../sim/runs.ts';
 import { openSimulated, transfer } from '../../snapshots/machines.ts';
+import { define } from '../../support/scenario-definitions.ts';
 import { busyDesk, metaOf } from '../../snapshots/store.ts';
 import { collectGarbage } from '../../support/garbage.ts';
 
@@ -237,6 +238,13 @@ describe('a snapshot is due', () => {
     const commands = [{ kind: 'observe', source: 'carbon', names: [], ids, values }] as const;
     const each = { bytes: 1, batch: { at: 2, commands } };
     expect(await taken({ each, count: 12 })).toEqual([5, 10]);
+  });
+
+  test('after a thousand changes of definitions', async () => {
+    const commands = Array.from({ length: 250 }, () => define());
+    expect(await taken({ each: { bytes: 1, batch: { at: 2, commands } }, count: 9 })).toEqual([
+      4, 8,
+    ]);
   });
 
   test('after each eighth of the limit of bytes', async () => {

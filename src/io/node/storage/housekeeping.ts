@@ -76,6 +76,8 @@ const ENTRY_FRAMES_BYTES = 150;
  * takes seconds.
  */
 const READINGS_MAX = 5_000_000;
+/** A change of definitions counts like so many readings, because it copies lists of all checks. */
+const READINGS_PER_DEFINE = 5_000;
 /**
  * An additional snapshot is taken after this part of the limit, so that retention drops small
  * parts.
@@ -171,7 +173,8 @@ export class Housekeeping {
     const readings = readingsIn(batch.commands);
     this.#readings += readings;
     const before = beginsSpan ? 0 : this.#readingsInSpan;
-    this.#readingsInSpan = before + readings;
+    const defines = batch.commands.filter(({ kind }) => kind === 'define').length;
+    this.#readingsInSpan = before + readings + defines * READINGS_PER_DEFINE;
     const isMuch =
       Math.floor(this.#readingsInSpan / READINGS_MAX) > Math.floor(before / READINGS_MAX);
     const bytesBefore = beginsSpan ? 0 : this.#bytesInSpan;
