@@ -45,16 +45,23 @@ function lengthOf(item: Pick<Definition, 'attachment' | 'text'> | null | undefin
   return (item?.text.length ?? 0) + (item?.attachment.length ?? 0);
 }
 
-const lengthByPage = new WeakMap<object, number>();
+/** Of directories and of pages. */
+const lengths = new WeakMap<object, number>();
 
 function definedLength({ definitions }: State): number {
-  let length = 0;
-  for (const directory of Object.values(definitions.directories)) {
-    for (const page of Object.values(directory)) {
-      const own = lengthByPage.get(page) ?? page.rows.reduce((sum, row) => sum + lengthOf(row), 0);
-      lengthByPage.set(page, own);
-      length += own;
-    }
+  return sumOf(definitions.directories, (directory) =>
+    sumOf(directory, ({ rows }) => rows.reduce((sum, row) => sum + lengthOf(row), 0)),
+  );
+}
+
+function sumOf<Part extends object>(
+  parts: Readonly<Record<number, Part>>,
+  lengthOfPart: (part: Part) => number,
+): number {
+  let sum = 0;
+  for (const part of Object.values(parts)) {
+    if (!lengths.has(part)) lengths.set(part, lengthOfPart(part));
+    sum += lengths.get(part) as number;
   }
-  return length;
+  return sum;
 }
