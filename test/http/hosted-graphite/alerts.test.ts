@@ -200,6 +200,34 @@ describe('alerts', () => {
     });
     expect(await get('notifications/')).toMatchObject({ notifications: [] });
   });
+
+  test('an export moves into the file, and its alerts go on', async () => {
+    const { apply, create, defined, get, observe, send } = await openClient();
+    const id = await create('alerts', {
+      ...LOAD,
+      metric: 'f(x)',
+      info: '{{ x',
+      notification_channels: ['web'],
+    });
+    await observe({ [`hg.${id}.a.x`]: 9 });
+    const [before] = (await get('/api/v2/alerts')) as { startsAt: string }[];
+    apply(FILE.replace(/checks:.*/, (await send('GET', '/tocsin/v1/definitions')).text));
+    expect([await defined('checks'), await defined('monitors')]).toEqual([[], []]);
+    expect(await get('/api/v2/alerts')).toMatchObject([
+      { startsAt: before?.startsAt, annotations: { info: '{{ x' }, receivers: [{ name: 'web' }] },
+    ]);
+  });
+
+  test('its channels do not inherit the escalation of the root', async () => {
+    const policy = 'escalations: [{name: all, steps: [{notify: [web]}]}]\n';
+    const { create, get } = await openClient(
+      FILE.replace('  routes:', '  escalation: all\n  routes:') + policy,
+    );
+    await create('alerts', { ...LOAD, notification_channels: ['web'] });
+    expect(await get('/tocsin/v1/checks/Load')).toMatchObject({
+      definition: { routes: [{ escalation: '' }] },
+    });
+  });
 });
 
 describe('mutes', () => {

@@ -14,7 +14,7 @@ import { commit, created, renamedInUsers } from './changes.ts';
 import { bodyOf, choiceOf, invalid, isAbsent, nameOf, textOf, type Form } from './form.ts';
 import { Collection, removal, type Item } from './items.ts';
 import { matchingAny, pageOf, valuesOf } from './lists.ts';
-import { SLACK_TEXT, WEBHOOK_PAYLOAD } from './messages.ts';
+import { MESSAGE_TEXT, WEBHOOK_PAYLOAD } from './messages.ts';
 
 const SECRET = '<secret>';
 const FIELDS = ['type', 'description', 'destination', 'auto_resolve'];
@@ -36,15 +36,21 @@ const TYPES = {
   },
   slack: {
     list: 'slack_configs',
-    settingsOf: (url) => ({ api_url: urlOf(url), text: SLACK_TEXT }),
+    settingsOf: (url) => ({ api_url: urlOf(url), text: MESSAGE_TEXT }),
   },
   webhook: {
     list: 'webhook_configs',
     settingsOf: (url) => ({ url: urlOf(url), payload: WEBHOOK_PAYLOAD }),
   },
   victorops: { list: 'victorops_configs', settingsOf: victorOpsSettings, hasIncidents: true },
-  opsgenie: { list: 'opsgenie_configs', settingsOf: (key) => ({ api_key: key }) },
-  msteams: { list: 'msteamsv2_configs', settingsOf: (url) => ({ webhook_url: urlOf(url) }) },
+  opsgenie: {
+    list: 'opsgenie_configs',
+    settingsOf: (key) => ({ api_key: key, description: MESSAGE_TEXT }),
+  },
+  msteams: {
+    list: 'msteamsv2_configs',
+    settingsOf: (url) => ({ webhook_url: urlOf(url), text: MESSAGE_TEXT }),
+  },
 } as const satisfies Readonly<Record<string, ChannelType>>;
 
 const TYPE_NAMES = Object.keys(TYPES) as readonly (keyof typeof TYPES)[];
@@ -164,5 +170,5 @@ function victorOpsSettings(destination: string): Form {
     throw invalid('destination', 'must be API_KEY/ROUTING_KEY, or a URL that ends with them');
   }
   const home = [url?.origin, ...parts.slice(0, -own), ''].join('/');
-  return { api_key, routing_key, ...(url && { api_url: home }) };
+  return { api_key, routing_key, state_message: MESSAGE_TEXT, ...(url && { api_url: home }) };
 }

@@ -46,7 +46,7 @@ export const WEBHOOK_PAYLOAD = `{{ with index .Alerts 0 }}{ ${Object.entries(WEB
   .map(([key, text]) => `"${key}": ${text}`)
   .join(', ')} }{{ end }}`;
 
-/** The default text of Slack is empty. */
-export const SLACK_TEXT =
+/** The default texts are empty, or list all annotations. */
+export const MESSAGE_TEXT =
   '{{ range .Alerts }}{{ .Annotations.metric }}{{ with .Annotations.value }} is {{ . }}{{ end }}\n' +
   'Criteria: {{ .Annotations.criteria }}{{ with .Annotations.info }}\n{{ . }}{{ end }}\n{{ end }}';
