@@ -31,7 +31,7 @@ export interface Input extends MetricCriteria, Pick<Metric, 'valueOf'> {
   readonly prefix: string | null;
 }
 
-export interface Translated {
+interface Translated {
   readonly id: string;
   readonly name: string;
   readonly request: AlertRequest;
@@ -56,7 +56,7 @@ export function metricName({ prefix }: Pick<Input, 'prefix'>, series: string): s
   return isPolled ? nameInPart(series.slice(prefix.length)) : series;
 }
 
-export function isComposite({ expression }: AlertFields): boolean {
+function isComposite({ expression }: AlertFields): boolean {
   return expression.trim().toLowerCase() !== 'a';
 }
 
@@ -83,7 +83,7 @@ interface Named {
   readonly name: string;
 }
 
-export interface AlertDefinitions {
+interface AlertDefinitions {
   readonly check: Named;
   readonly monitors: readonly Named[];
   readonly failureCheck: Named | null;
