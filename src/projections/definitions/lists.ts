@@ -11,6 +11,7 @@ import {
   type DefinitionKind,
   type ListName,
 } from '../../commands/definitions.ts';
+import { textHash } from '../store/text-hash.ts';
 import type { AppliedConfig, Defined, MergedConfig } from '../tables/config.ts';
 
 interface Named {
@@ -100,19 +101,35 @@ export function changedLists(config: Config, changes: readonly DefinitionChange[
   return lists;
 }
 
+/** Small numbers beside each other are searched much faster than the names of thousands of objects. */
+const hashesByList = new WeakMap<readonly Named[], readonly number[]>();
+
+function hashOfName({ name }: Named): number {
+  return textHash(name) >> 2;
+}
+
+function withItem(list: readonly Named[], name: string, item: Named | undefined): readonly Named[] {
+  const hashes = hashesByList.get(list) ?? list.map(hashOfName);
+  hashesByList.set(list, hashes);
+  const hash = hashOfName({ name });
+  let position = hashes.indexOf(hash);
+  while (position >= 0 && list[position]?.name !== name)
+    position = hashes.indexOf(hash, position + 1);
+  if (position < 0) position = list.length;
+  if (list[position] === item) return list;
+  const items = item === undefined ? [] : [item];
+  const after = list.toSpliced(position, 1, ...items);
+  hashesByList.set(after, hashes.toSpliced(position, 1, ...items.map(hashOfName)));
+  return after;
+}
+
 /** The same list if nothing changes. Undefined deletes a name. */
 function changedList(
   before: readonly Named[],
   wanted: Map<string, Named | undefined>,
 ): readonly Named[] {
   const [first] = wanted;
-  if (wanted.size === 1 && first !== undefined) {
-    const [name, item] = first;
-    const position = before.findIndex((each) => each.name === name);
-    if (before[position] === item) return before;
-    const items = item === undefined ? [] : [item];
-    return before.toSpliced(position < 0 ? before.length : position, 1, ...items);
-  }
+  if (wanted.size === 1 && first !== undefined) return withItem(before, ...first);
   const after: Named[] = [];
   let isSame = true;
   for (const item of before) {
