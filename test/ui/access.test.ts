@@ -73,6 +73,15 @@ it.skipIf(CHROMIUM === '')('a page behind tokens', async () => {
     await field.fill(READER);
     await field.press('Enter');
     await page.getByRole('button', { name: 'DiskFull' }).waitFor();
+    await page.goto(daemon.url('/#/checks?edit=checks'));
+    await page
+      .getByText('Saving needs the scope define, which token tablet does not have')
+      .waitFor();
+    expect(await page.getByRole('button', { name: /^(Save|Copy YAML)$/ }).allInnerTexts()).toEqual([
+      'Copy YAML',
+    ]);
+    await page.goBack();
+    await page.getByRole('button', { name: 'DiskFull' }).waitFor();
     expect(asked.filter((url) => url.includes('token-'))).toEqual([]);
 
     // What the token does not allow is said before somebody fills in a form.

@@ -60,7 +60,7 @@ export function CheckEditor(subject: Subject) {
   };
   const isLocked = editing.unreadable !== null;
   return (
-    <Frame editing={editing}>
+    <Frame editing={editing} refusal={previewed[0]?.text}>
       <fieldset class="card stack" disabled={isLocked} aria-label="When it fires">
         {inputsOf(check).map(([input, pattern], i) => (
           <SeriesField
@@ -87,10 +87,13 @@ export function CheckEditor(subject: Subject) {
       <div class="halves">
         <fieldset class="card stack" disabled={isLocked} aria-label="Its alerts">
           {isNew && <KeyField form={form} name="name" title="Name" isRequired />}
-          <NotifyField form={form} />
+          <NotifyField form={form} isOfFile={editing.base?.owner === 'file'} />
           <More form={form} />
         </fieldset>
-        <TextPanel editing={editing} problems={named.filter(({ key }) => !fielded.includes(key))}>
+        <TextPanel
+          editing={editing}
+          problems={named.filter(({ key }) => editing.isTyped || !fielded.includes(key))}
+        >
           The form and this text are the same check. Keys without a field, such as{' '}
           <code>recover</code>, named inputs or nested routes, are edited here.
         </TextPanel>

@@ -1,6 +1,6 @@
 /** What the field of a series offers for a typed text: names, and patterns that cover several. It has no markup. */
 
-export interface Completion {
+interface Completion {
   readonly text: string;
   readonly isPattern: boolean;
 }

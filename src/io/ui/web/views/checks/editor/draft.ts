@@ -8,7 +8,7 @@ import { isMap, type Definition } from '../words.ts';
 
 export const CONDITIONS = ['above', 'below', 'outside', 'missing'] as const;
 
-export type Condition = (typeof CONDITIONS)[number];
+type Condition = (typeof CONDITIONS)[number];
 
 /** The least and the greatest reading. */
 export type Extent = readonly [number, number];

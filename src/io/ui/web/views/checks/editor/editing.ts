@@ -131,6 +131,7 @@ export function useEditing({ first, item, kind }: Subject) {
     definition,
     text: typed ?? written,
     unreadable,
+    isTyped: typed !== null,
     isChanged,
     isBusy,
     refusals,

@@ -32,7 +32,12 @@ function whyNoSaving({ base, conflict, kind }: Editing): string | null {
   return refusalOf(scope)?.replace(/^This/, 'Saving') ?? null;
 }
 
-export function Frame({ children, editing }: FrameProps) {
+/** `refusal` says why the draft is known to be invalid. */
+export function Frame({
+  children,
+  editing,
+  refusal,
+}: FrameProps & { readonly refusal?: string | undefined }) {
   const { base, conflict, isBusy, isChanged, kind, name, problems, refusals } = editing;
   const { noun } = KINDS[kind];
   const form = useRef<HTMLFormElement>(null);
@@ -120,6 +125,7 @@ export function Frame({ children, editing }: FrameProps) {
       )}
       {dialog === 'yaml' && (
         <Yaml
+          refusal={refusal}
           text={sectionText(kind, editing.definition)}
           onCopied={() => setCopied(editing.text)}
           onClose={() => setDialog(null)}
@@ -160,11 +166,12 @@ function useLeaving(isUnsaved: boolean) {
 
 interface YamlProps {
   readonly text: string;
+  readonly refusal: string | undefined;
   readonly onCopied: () => void;
   readonly onClose: () => void;
 }
 
-function Yaml({ onClose, onCopied, text }: YamlProps) {
+function Yaml({ onClose, onCopied, refusal, text }: YamlProps) {
   const [isCopied, setCopied] = useState(false);
   const markCopied = (): void => {
     setCopied(true);
@@ -192,6 +199,7 @@ function Yaml({ onClose, onCopied, text }: YamlProps) {
         {isCopied ? 'Copied.' : 'Copy this text.'} Put the item into its section of the file, and
         reload the configuration.
       </p>
+      <Problem message={refusal === undefined ? null : `The file would be refused: ${refusal}`} />
     </Dialog>
   );
 }

@@ -1,15 +1,29 @@
 /** Whom a check notifies: the receivers of its own routes, or without any the routing tree. */
 
 import { useId } from 'preact/hooks';
+import type { DefinitionItem } from '../../../../../api/definitions.ts';
 import { Button } from '../../../components/button.tsx';
 import { useData } from '../../../core/data.ts';
+import { asked } from '../../../core/past.ts';
 import { isMap } from '../words.ts';
 import { fieldText, routesOf, withoutRoute, withReceiver } from './draft.ts';
 import { Faults, type Form } from './fields.tsx';
 
-export function NotifyField({ form }: { readonly form: Form }) {
+export function NotifyField({
+  form,
+  isOfFile,
+}: {
+  readonly form: Form;
+  readonly isOfFile: boolean;
+}) {
   const id = useId();
   const known = useData<readonly { readonly name: string }[]>('api/v2/receivers', ['config']).value;
+  // The file can name only its own receivers.
+  const owned = useData<readonly DefinitionItem[]>(
+    isOfFile && asked === null ? 'tocsin/v1/receivers' : null,
+    ['config'],
+  ).value;
+  const ofApi = new Set(owned?.filter(({ owner }) => owner === 'api').map(({ name }) => name));
   const routes = routesOf(form.check).map((route) => (isMap(route) ? route : {}));
   const names = routes.map(({ receiver }) => fieldText(receiver));
   const faults = form.faultsOf('routes');
@@ -50,6 +64,19 @@ export function NotifyField({ form }: { readonly form: Form }) {
         class="input"
         aria-invalid={faults.length > 0}
         aria-describedby={`${id}-faults`}
+        onKeyDown={(event) => {
+          // In a closed list these keys would choose, and so add each receiver that they pass.
+          const isChoosing = /^(?:Arrow\w+|Page\w+|Home|End|\S)$/.test(event.key);
+          if (
+            !isChoosing ||
+            event.ctrlKey ||
+            event.metaKey ||
+            !('showPicker' in HTMLSelectElement.prototype)
+          )
+            return;
+          event.preventDefault();
+          event.currentTarget.showPicker();
+        }}
         onChange={({ currentTarget }) => {
           const { value } = currentTarget;
           currentTarget.value = '';
@@ -60,7 +87,7 @@ export function NotifyField({ form }: { readonly form: Form }) {
           {routes.length === 0 ? 'Whom the routing tree chooses' : 'Add a receiver…'}
         </option>
         {known
-          ?.filter(({ name }) => !names.includes(name))
+          ?.filter(({ name }) => !names.includes(name) && !ofApi.has(name))
           .map(({ name }) => (
             <option key={name} value={name}>
               {name}

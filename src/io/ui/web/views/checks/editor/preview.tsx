@@ -9,7 +9,7 @@ import { Time } from '../../../components/time.tsx';
 import { counted } from '../../../core/counted.ts';
 import { messageOf } from '../../../core/data.ts';
 import { keepsUnit } from '../../../core/thresholds.ts';
-import { spanText } from '../../../core/time.ts';
+import { dateTimeText, spanText } from '../../../core/time.ts';
 import type { Definition } from '../words.ts';
 import { boundsOf, fieldText, inputsOf, withBound, type Extent } from './draft.ts';
 import type { Form } from './fields.tsx';
@@ -108,7 +108,7 @@ export function Preview({ form, hours, isRefused, onHours, onRefresh, recorded }
       />
       {preview.value?.warnings.map((warning) => (
         <p key={warning} class={preview.value?.truncated ? 'notice tone-warn' : 'soft small'}>
-          {warning.charAt(0).toUpperCase() + warning.slice(1)}.
+          {warningText(warning)}
         </p>
       ))}
       {hasPlot && count > plotted.length && (
@@ -125,6 +125,14 @@ export function Preview({ form, hours, isRefused, onHours, onRefresh, recorded }
       {preview.value !== null && fired.length > 0 && <Alerts {...preview.value} />}
     </section>
   );
+}
+
+/** As a sentence, with times in the user's zone. */
+function warningText(warning: string): string {
+  const text = warning.replace(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, (time) =>
+    Number.isFinite(Date.parse(time)) ? dateTimeText(Date.parse(time)) : time,
+  );
+  return `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;
 }
 
 function Outcome({ alerts, notifications }: PreviewAnswer) {

@@ -7,7 +7,7 @@
 import { isPair, isScalar, parseDocument, visit } from 'yaml';
 import { isMap, type Definition } from '../words.ts';
 
-export type ReadText = { readonly definition: Definition } | { readonly problem: string };
+type ReadText = { readonly definition: Definition } | { readonly problem: string };
 
 const THRESHOLDS: readonly unknown[] = ['above', 'below', 'outside', 'recover'];
 

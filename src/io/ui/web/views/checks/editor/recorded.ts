@@ -44,7 +44,8 @@ export function useRecorded(check: Definition, hours: number, round: number): Re
     readingsOf(names, range ?? { from: '' }, hours, signal),
   );
   // A text that matches nothing is mostly the beginning of a name.
-  const isWorthAsking = range !== null && (isKnown || patterns.length > 1);
+  const isMalformed = !matched.isBusy && patterns[0] !== '' && matched.value?.[0] === undefined;
+  const isWorthAsking = range !== null && (isKnown || isMalformed || patterns.length > 1);
   const body = { check, ...range };
   const preview = useAnswer(
     isWorthAsking ? JSON.stringify([body, round]) : null,
