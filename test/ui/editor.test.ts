@@ -92,7 +92,14 @@ describe.skipIf(CHROMIUM === '')('the editor, in a browser', () => {
     await open('#/checks?edit=checks&name=Shared');
     await field('For at least').fill('soon');
     await textOf(page.locator('.field', { has: field('For at least') })).toContain('for: "soon"');
+    // A preview that is still unanswered at the next change is aborted.
+    await page.route('**/preview', () => undefined, { times: 1 });
+    const [outdated] = await Promise.all([
+      page.waitForRequest('**/preview'),
+      field('For at least').fill('4m'),
+    ]);
     await field('For at least').fill('5m');
+    await expect.poll(() => outdated.failure()).not.toBeNull();
     await put('checks/Shared', { ...check, above: 99 });
     const conflict = page.getByRole('region', { name: 'Conflict' });
     await textOf(conflict.locator('.diff').first()).toContain('− above: 98 + above: 99');
@@ -148,7 +155,7 @@ describe.skipIf(CHROMIUM === '')('the editor, in a browser', () => {
     await page.getByRole('link', { name: 'Edit' }).click();
     await button('Delete').click();
     await page.getByRole('dialog').getByRole('button', { name: 'Delete' }).click();
-    await page.getByText('The heartbeat export is deleted.').waitFor();
+    await page.getByRole('heading', { name: 'Heartbeats', exact: true }).waitFor();
     expect(await stored('heartbeats/export')).toBeNull();
     await open('#/history?show=changes');
     await textOf(page.locator('.chronicle')).toMatch(
