@@ -1,6 +1,5 @@
 import { describe, expect, test } from 'vitest';
 import { readConfig, whyUnfit } from '../../../src/io/config/read.ts';
-import { refusalOfSchedules } from '../../../src/io/daemon/config/file-refusals.ts';
 import { RULES } from '../../../src/projections/rules.ts';
 import { config, receiver } from '../../support/scenario-config.ts';
 import { define, put as putModel } from '../../support/scenario-definitions.ts';
@@ -133,16 +132,6 @@ test('a follower that is behind catches up before it refuses', async () => {
     return propose([define(putModel(receiver('web'))), ...commands]);
   };
   expect((await put('checks/Load', { ...LOAD, routes: [{ receiver: 'web' }] })).status).toBe(201);
-});
-
-test('a schedule of a file cannot have the name of a receiver of the API', async () => {
-  const { desk, put } = await open();
-  const schedules = [{ name: 'web', zone: 'UTC', rotations: [] }];
-  const file = { origin: '', source: '', externalUrl: null, config: config({ schedules }) };
-  const refusal = () => refusalOfSchedules({ kind: 'config', ...file }, desk.node.view().state);
-  expect(refusal()).toBeNull();
-  await put('receivers/web', {});
-  expect(refusal()).toContain('"web"');
 });
 
 test('a file can have more routes and time intervals than an earlier member decodes', () => {

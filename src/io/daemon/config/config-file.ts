@@ -30,7 +30,7 @@ import {
   type ReadConfiguration,
   type ReadDetails,
 } from './configuration.ts';
-import { refusalOfGlobal, refusalOfMasks, refusalOfSchedules } from './file-refusals.ts';
+import { refusalOfGlobal, refusalOfMasks } from './file-refusals.ts';
 import { heldBackBy, ignoredWarnings, versionRefusal } from './versioned-settings.ts';
 import { StartupError } from '../process/startup-error.ts';
 
@@ -125,8 +125,9 @@ export class ConfigFile implements NodeConfiguration {
     if (details === undefined) return null;
     const isOwnApplied = state.config?.command.source === this.#command.source;
     const before = isOwnApplied ? this.#details.get(this.#command.config) : undefined;
-    const why = refusalOfMasks(details, state) ?? refusalOfSchedules(command, state);
-    if (why !== null || (before && jsonOf(before.global) === jsonOf(details.global))) return why;
+    const masks = refusalOfMasks(details, state);
+    if (masks !== null || (before && jsonOf(before.global) === jsonOf(details.global)))
+      return masks;
     return yield* refusalOfGlobal(command, details, state, this.#options.classicNames);
   }
 

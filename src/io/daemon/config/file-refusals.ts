@@ -41,12 +41,3 @@ export function* refusalOfGlobal(
   }
   return null;
 }
-
-/** Receivers, people and schedules share one set of names, and a schedule cannot take a receiver over. */
-export function refusalOfSchedules({ config }: ApplyConfig, state: State): string | null {
-  const namesake = config.schedules?.find(
-    ({ name }) => get(state.definitions, definitionKey('receivers', name)) !== undefined,
-  );
-  if (namesake === undefined) return null;
-  return `the schedule ${JSON.stringify(namesake.name)} has the name of a receiver of the API: rename one`;
-}
