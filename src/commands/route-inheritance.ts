@@ -14,7 +14,7 @@ export type Inherited = Pick<
 >;
 
 /** What a route sets itself. An empty escalation is none, and `...` in `groupBy` means all labels. */
-type Overrides = Partial<Omit<Inherited, 'groupByAll'>>;
+export type Overrides = Partial<Omit<Inherited, 'groupByAll'>>;
 
 export function inherited(parent: Inherited, own: Overrides): Inherited {
   const groupByAll = own.groupBy?.includes('...') ?? parent.groupByAll;

@@ -11,6 +11,7 @@ import type { Route, RouteLabels } from '../../../commands/config.ts';
 import type { WrittenRoute } from '../../../commands/definitions.ts';
 import { annotationsFrom, type Labels } from '../../../commands/labels.ts';
 import { LIMITS } from '../../../commands/limits.ts';
+import { inherited, type Inherited, type Overrides } from '../../../commands/route-inheritance.ts';
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from '../../lib/time/durations.ts';
 import { duration, fields, flag, list, maybe, text } from '../../schema/fields.ts';
 import { isFields, type Path, type Value } from '../../schema/tree.ts';
@@ -46,17 +47,6 @@ export function routeFields(labels: LabelFields) {
 }
 
 type Given = z.infer<ReturnType<typeof routeFields>>;
-
-type Inherited = Pick<
-  Route,
-  | 'receiver'
-  | 'escalation'
-  | 'groupBy'
-  | 'groupByAll'
-  | 'groupWaitMs'
-  | 'groupIntervalMs'
-  | 'repeatIntervalMs'
->;
 
 const DEFAULTS: Inherited = {
   receiver: '',
@@ -116,7 +106,6 @@ export function readWrittenRoutes(
   const routes = new RouteReader(reader, names, givenOf);
   const written = (route: Route): WrittenRoute => {
     const given = givenOf.get(route) as Given;
-    const { escalation, group_by: groupBy, receiver = '' } = given;
     return {
       matchers: route.matchers,
       continue: route.continue,
@@ -124,12 +113,7 @@ export function readWrittenRoutes(
       activeIntervals: route.activeIntervals,
       labels: annotationsFrom(given.labels ?? []),
       routes: route.routes.map(written),
-      ...(receiver !== '' && { receiver }),
-      ...(escalation !== undefined && { escalation }),
-      ...(groupBy !== undefined && { groupBy }),
-      ...(given.group_wait !== undefined && { groupWaitMs: given.group_wait }),
-      ...(given.group_interval !== undefined && { groupIntervalMs: given.group_interval }),
-      ...(given.repeat_interval !== undefined && { repeatIntervalMs: given.repeat_interval }),
+      ...overridesOf(given),
     };
   };
   return routes.children(value, path, DEFAULTS, 0).map(written);
@@ -167,7 +151,7 @@ class RouteReader {
 
   read(value: Value, path: Path, parent: Inherited, depth: number): Route | undefined {
     const given = this.#reader.read(this.#fields, value, path);
-    const own = given === undefined ? parent : inherit(parent, given);
+    const own = given === undefined ? parent : inherited(parent, overridesOf(given));
     const children = isFields(value) ? value['routes'] : undefined;
     const routes = this.children(children, [...path, 'routes'], own, depth);
     if (given === undefined) return undefined;
@@ -248,18 +232,15 @@ class RouteReader {
   }
 }
 
-function inherit(parent: Inherited, given: Given): Inherited {
-  const all = given.group_by?.includes('...') ?? parent.groupByAll;
-  const escalation = given.escalation ?? parent.escalation ?? '';
+function overridesOf(given: Given): Overrides {
+  const { escalation, group_by: groupBy, receiver = '' } = given;
   return {
-    ...(escalation !== '' && { escalation }),
-    receiver:
-      given.receiver === undefined || given.receiver === '' ? parent.receiver : given.receiver,
-    groupBy: all ? [] : (given.group_by ?? parent.groupBy),
-    groupByAll: all,
-    groupWaitMs: given.group_wait ?? parent.groupWaitMs,
-    groupIntervalMs: given.group_interval ?? parent.groupIntervalMs,
-    repeatIntervalMs: given.repeat_interval ?? parent.repeatIntervalMs,
+    ...(receiver !== '' && { receiver }),
+    ...(escalation !== undefined && { escalation }),
+    ...(groupBy !== undefined && { groupBy }),
+    ...(given.group_wait !== undefined && { groupWaitMs: given.group_wait }),
+    ...(given.group_interval !== undefined && { groupIntervalMs: given.group_interval }),
+    ...(given.repeat_interval !== undefined && { repeatIntervalMs: given.repeat_interval }),
   };
 }
 
