@@ -5,8 +5,8 @@ import type { PreviewQuery } from '../ports/preview.ts';
 export interface HistoryQuery {
   /** Path and query of a GET, without the prefix of the server. */
   readonly url: string;
-  /** Only for the preview of a check. */
-  readonly preview?: PreviewQuery;
+  /** Only for the preview of a check. It ends at the entry and the log time of the state from which it was made. */
+  readonly preview?: PreviewQuery & { readonly index: number; readonly now: number };
 }
 
 export type HistoryAnswer =

@@ -1,6 +1,6 @@
 /** `POST /preview` up to the history thread. */
 
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import type { HistoryQuery } from '../../../src/io/http/history-port.ts';
 import { openDesk } from '../harness.ts';
 
@@ -25,6 +25,26 @@ describe('POST /preview', () => {
         expect.stringContaining(message),
       ]);
     }
+  });
+
+  it('waits for an entry that the member holds and has not applied', async () => {
+    const desk = await openDesk();
+    const { node } = desk;
+    const status = node.status();
+    const held = { ...status, lastIndex: status.lastIndex + 1 };
+    const listen = node.onApplied.bind(node);
+    vi.spyOn(node, 'status').mockReturnValue(held);
+    vi.spyOn(node, 'onApplied').mockImplementation((listener) => {
+      setImmediate(() => void node.propose([{ kind: 'clock' }]));
+      return listen(listener);
+    });
+    desk.askHistory = ({ preview }) =>
+      Promise.resolve({ ok: false, status: 503, message: `up to ${preview?.index}` });
+    const response = await fetch(desk.url + PATH, {
+      method: 'POST',
+      body: JSON.stringify({ check, from: 1 }),
+    });
+    expect(await response.json()).toBe(`up to ${held.lastIndex}`);
   });
 
   it('needs no name and no finalized upgrade, and is cancelled when its client leaves', async () => {

@@ -13,8 +13,8 @@ import {
   type ReadingsAnswer,
   type RecentQuery,
 } from '../../api/history.ts';
+import type { HistoryQuery } from '../../http/history-port.ts';
 import { MINUTE_MS, parseDuration } from '../../lib/time/durations.ts';
-import type { PreviewQuery } from '../../ports/preview.ts';
 import { Previewer } from '../../replay/preview/previewer.ts';
 import { AlertFilter, parseAlertQuery } from '../../replay/timeline/alert-filter.ts';
 import { parseEventKinds } from '../../replay/timeline/event-filter.ts';
@@ -83,11 +83,15 @@ export class HistoryQueries {
   }
 
   /** Rejects as {@link answer} does. */
-  async preview(query: PreviewQuery, { onProgress, present }: Asked): Promise<Response> {
+  async preview(
+    query: NonNullable<HistoryQuery['preview']>,
+    { onProgress, present }: Asked,
+  ): Promise<Response> {
     const beganMs = performance.now();
     const opened = await this.#open();
     if (opened instanceof Response) return opened;
-    const { appliedAt, appliedIndex, now, offsetMs, status } = present;
+    const { appliedAt, offsetMs, status } = present;
+    const { index: appliedIndex, now } = query;
     const result = await this.#previewer.preview(limitedTo(opened, appliedIndex), query, {
       appliedIndex,
       now,
