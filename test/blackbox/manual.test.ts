@@ -66,6 +66,7 @@ it('definitions.md defines a check in the node of `tocsin init`, and moves it in
   page.showsHeaderOf(output.slice(output.indexOf('KIND')));
   await until(() => inbox.notifications.length > 0);
   expect(await page.follow('Over HTTP')).toMatch(/"owner":"api".*"ok":true/s);
+  expect(await page.follow('Preview')).toMatch(/HighLoad: 1 series, 2 alerts.*"series":1,/s);
   await page.follow('Move definitions into the file');
   expect(await page.run('tocsin definition apply - < definitions.yml')).toBe(
     'receivers/web-team unchanged\nchecks/HighLoad unchanged\n',
