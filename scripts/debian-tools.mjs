@@ -60,6 +60,11 @@ const tools = [
     shows: 'carbon stores the pushed metrics',
   },
   {
+    program: 'carbon-c-relay',
+    packages: ['carbon-c-relay'],
+    shows: 'a shard owns the series that the relay sends to it',
+  },
+  {
     program: 'aiosmtpd',
     packages: ['python3-aiosmtpd', 'python3-attr', 'python3-public', 'python3-typing-extensions'],
     shows: 'a mail server takes the mails',
