@@ -16,7 +16,7 @@ import { mayHave, neededBitsOf, summarize, summaryOf, type NeededBits } from './
 /** With more patterns, it is faster to put each name through their index. */
 export const SEARCHED_MAX = 16;
 /** Pages that one search summarizes: some milliseconds, so that the first one is not much slower. */
-const SUMMARIES_PER_SEARCH = 64;
+const SUMMARIES_PER_SEARCH = 16;
 const ROWS_PER_STEP = 1_024;
 
 type Take = (name: string, id: number, page: Page<string>) => void;

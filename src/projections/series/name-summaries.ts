@@ -6,7 +6,8 @@
  */
 
 import { literalSteps, type Glob, type Part } from '../match/glob.ts';
-import type { Page } from '../store/pages.ts';
+import { isFull, pagesIn, type Page, type Pages } from '../store/pages.ts';
+import type { Steps } from '../store/steps.ts';
 import { visitNodes } from '../store/visited.ts';
 
 /** With a part of its own in each name, one page in sixty is read in vain. */
@@ -47,6 +48,13 @@ export function mayHave({ ofPage }: Summary, needed: NeededBits): boolean {
     if (((ofPage[bit >>> 5] as number) & (1 << bit)) === 0) return false;
   }
   return true;
+}
+
+/** For the background, so that no search pays for it. A page that is not full is soon replaced. */
+export function* summarizeFullPages(series: Pages<string>): Steps<void> {
+  for (const [, page] of pagesIn(series)) {
+    if (isFull(page) && !summaries.has(page)) yield void summarize(page);
+  }
 }
 
 export function summarize(page: Page<string>): Summary {

@@ -36,6 +36,10 @@ export function rowAt<Row>(pages: Pages<Row>, id: number): Row | undefined {
   return position < keys.length && keys[position] === key ? rows[position] : undefined;
 }
 
+export function isFull({ keys }: Page<unknown>): boolean {
+  return keys.length === ALL_KEYS.length;
+}
+
 function pageAt<Row>(pages: Pages<Row>, position: number): Page<Row> {
   return pages[position >>> DIRECTORY_BITS]?.[position & PAGE_MASK] ?? NO_ROWS;
 }

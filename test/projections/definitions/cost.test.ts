@@ -31,6 +31,7 @@ import { Projection } from '../../../src/projections/projection.ts';
 import { BreachCount } from '../../../src/projections/series/breach-bytes.ts';
 import type { State } from '../../../src/projections/state.ts';
 import { listChanges } from '../../../src/projections/store/list-changes.ts';
+import { summarizeFullPages } from '../../../src/projections/series/name-summaries.ts';
 import { finished } from '../../../src/projections/store/steps.ts';
 import { rowsVisited } from '../../../src/projections/store/visited.ts';
 import { inhibitionRulesOf } from '../../../src/projections/suppressors/inhibition-rules.ts';
@@ -109,7 +110,7 @@ describe('among 400 checks and 20,000 series of others', () => {
     );
     history.bytes();
     finished(seriesCounts(history.state));
-    // The first search summarizes the pages.
+    finished(summarizeFullPages(history.state.series));
     history.fold(define(put(KINDS.plain('First', 'first.*'))));
   });
 

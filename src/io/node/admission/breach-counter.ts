@@ -11,6 +11,7 @@ import {
   type BreachBytes,
   type Counted,
 } from '../../../projections/series/breach-bytes.ts';
+import { summarizeFullPages } from '../../../projections/series/name-summaries.ts';
 import type { State } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
 import { finishedInTurns, Turns } from '../../lib/turns.ts';
@@ -26,6 +27,8 @@ export class BreachCounter {
   readonly #modules: BreachCounterModules;
   readonly #count = new BreachCount();
   readonly #turns: Turns;
+  /** A count after a change of a check searches the names, as the change itself does. */
+  readonly #summarizing: Turns;
   /** The tables of the last finished count. */
   #counted: Counted | null = null;
   #last = NO_BREACHES;
@@ -33,6 +36,7 @@ export class BreachCounter {
   constructor(modules: BreachCounterModules) {
     this.#modules = modules;
     this.#turns = new Turns(modules.clock);
+    this.#summarizing = new Turns(modules.clock);
   }
 
   /** The result of the last finished count. */
@@ -69,7 +73,9 @@ export class BreachCounter {
 
   *#update(tables: Counted, onCounted: () => void): Steps<void> {
     this.#last = yield* this.#bytesOf(tables);
+    const hasNewNames = this.#counted?.series !== tables.series;
     this.#counted = tables;
+    if (hasNewNames) this.#summarizing.start(summarizeFullPages(tables.series));
     onCounted();
   }
 
