@@ -193,6 +193,13 @@ const metricPrefixSchema = record({ hash: text(LIMITS.hash), length: whole(1, LI
 
 export type MetricPrefix = TypeOf<typeof metricPrefixSchema>;
 
+export const SHARDS_MAX = 256;
+
+/** `of` is in the order of the relay's hash, and never empty. A shard on standby is not in it, and owns nothing. */
+const shardSchema = record({ name, of: list(name, SHARDS_MAX) });
+
+export type Shard = TypeOf<typeof shardSchema>;
+
 export const configSchema = record(
   {
     resolveTimeoutMs: span,
@@ -215,6 +222,7 @@ export const configSchema = record(
       {},
       { prefix: metricPrefixSchema, graphiteUrl: text(LIMITS.labelValue) },
     ),
+    shard: shardSchema,
   },
 );
 

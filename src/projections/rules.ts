@@ -185,6 +185,8 @@ export const RULES = {
       config.hostedGraphite !== undefined ||
       config.monitors.some((each) => sets(each, 'series_prefix')),
   },
+  /** A cluster owns a part of all series, and a reload releases those that move. */
+  shards: { since: 8, setting: 'shard', usedBy: ({ config }) => config.shard !== undefined },
   /** Groups escalate, and receivers make promises of delivery. */
   onCall: {
     since: 8,

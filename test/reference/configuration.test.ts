@@ -132,6 +132,7 @@ test('a default of the page, written out, changes nothing', () => {
     "monitors: [{name: a, prometheus: {url: 'http://a', rule_files: [a]}}]",
     "heartbeats: [{name: a, cron: '0 3 * * *', grace: 1h}]",
     'delivery_failures: {receiver: team}',
+    'shard: {name: a, of: [a]}',
     `people: [{name: a, webhook_configs: [{url: 'http://a'}]}]
 schedules: [{name: b, rotations: [{people: [a], start: 2026-01-01T00:00, shift: 1d}]}]`,
   ];

@@ -36,6 +36,7 @@ import { readReceiverTexts, type ReceiverText } from './sections/templates.ts';
 import { readReceivers } from './sections/receivers.ts';
 import { countRoutes, placedLabels, readRoute } from './sections/routes.ts';
 import { IGNORED_SECTIONS, SECTIONS } from './sections.ts';
+import { readShard } from './sections/shard.ts';
 import { readStateLimits } from './sections/state-limits.ts';
 import type { TextPosition } from './files/yaml.ts';
 
@@ -159,6 +160,7 @@ function readSections(
     monitors: readMonitors(reader),
     ...readOnCall(reader, names, localZone),
     ...readHostedGraphite(reader),
+    ...readShard(reader),
   };
   if (tree === undefined) return undefined;
   const whole = withDeliveryFailures(

@@ -18,6 +18,7 @@ import { monitorFields } from './sections/monitors.ts';
 import { escalationFields, period, scheduleFields } from './sections/on-call-fields.ts';
 import { receiverFields } from './sections/receivers.ts';
 import { routeFields } from './sections/routes.ts';
+import { shardFields } from './sections/shard.ts';
 import { LIMIT_FIELDS } from './sections/state-limits.ts';
 
 const labels = labelFields(false);
@@ -49,5 +50,6 @@ export const SECTIONS = {
   ...LIMIT_FIELDS,
   delivery_failures: deliveryFailuresFields,
   hosted_graphite: hostedGraphiteFields,
+  shard: shardFields,
   ...IGNORED_SECTIONS,
 };

@@ -15,6 +15,7 @@ import { labelPairs, labelsText, labelValue, type Labels } from '../../../comman
 import { matcherText } from '../../../commands/matchers.ts';
 import { fileConfigOf } from '../../../projections/definitions/lists.ts';
 import { indexRules, type PlacedRule } from '../../../projections/prometheus/definitions.ts';
+import { shardText } from '../../../projections/shards/ownership.ts';
 import { DEFAULT_STATE_LIMITS } from '../../../projections/state-limits.ts';
 import type { AppliedConfig } from '../../../projections/state.ts';
 import { durationText } from '../../lib/time/durations.ts';
@@ -59,6 +60,10 @@ export function changesBetween(before: Applied, after: Applied): readonly string
       textOf(a.hostedGraphite) === textOf(b.hostedGraphite)
         ? []
         : ['other settings of hosted_graphite'],
+    shard:
+      shardText(a.shard) === shardText(b.shard)
+        ? []
+        : [`shard: ${shardText(a.shard)} → ${shardText(b.shard)}`],
     // A URL may hold a password.
     externalUrl: before.externalUrl === after.externalUrl ? [] : ['other external URL'],
     // The path and the text of the file take effect only through the other fields.

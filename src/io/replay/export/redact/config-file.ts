@@ -90,6 +90,8 @@ export function configFileOf(config: Config, words: Words): string {
     escalations: { escalations: config.escalations?.map((policy) => policyOf(policy, names)) },
     // The fold does not read it.
     hostedGraphite: {},
+    // Pseudonyms have other owners.
+    shard: {},
     ackTimeoutMs: { ack_timeout: config.ackTimeoutMs && durationText(config.ackTimeoutMs) },
   };
   const file = Object.fromEntries(Object.values(sections).flatMap((each) => Object.entries(each)));

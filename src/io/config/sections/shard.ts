@@ -1,0 +1,59 @@
+/**
+ * `shard`: the name of this cluster among those to which carbon-c-relay distributes series.
+ *
+ * Promise: `of` is put into the relay's order, so the order in the file does not matter. Names that the relay orders
+ * ambiguously are refused.
+ */
+
+import { SHARDS_MAX, type Config } from '../../../commands/config.ts';
+import { bad, good, type Parsed } from '../../lib/parsed.ts';
+import { fields, flag, leaf, list, maybe } from '../../schema/fields.ts';
+import type { Reader } from '../reader.ts';
+
+const NUMBER = /^\d+$/;
+
+function parseName(text: string): Parsed<string> {
+  // The relay compares numbers in 32 bits.
+  if (/^[A-Za-z0-9][\w.-]{0,62}$/.test(text) && !/^\d{10,}$/.test(text)) return good(text);
+  const hint = `write the instance of the relay's host:port=instance: up to 63 letters, digits, _, . and -, or a number of up to 9 digits`;
+  return bad(`${JSON.stringify(text)} is not the name of a shard`, hint);
+}
+
+export const shardFields = maybe(
+  fields({ name: leaf(parseName), of: list(leaf(parseName)), standby: maybe(flag) }),
+);
+
+export function readShard(reader: Reader): Pick<Config, 'shard'> {
+  const given = reader.read(shardFields, reader.sections['shard'], ['shard']);
+  if (given === undefined) return {};
+  const { name, standby = false } = given;
+  const refuse = (key: string, message: string, hint: string): Pick<Config, 'shard'> => {
+    reader.problem(['shard', key], message, hint);
+    return {};
+  };
+  if (given.of.length === 0 || given.of.length > SHARDS_MAX) {
+    const hint = "list the instances of the relay's cluster";
+    return refuse('of', `must have 1 to ${SHARDS_MAX} names`, hint);
+  }
+  const of = given.of.toSorted(compareInstances);
+  const twice = of.find((each, i) => of.indexOf(each) < i);
+  if (twice !== undefined) return refuse('of', `has ${twice} twice`, 'name each shard once');
+  if (of.some((a, i) => of.some((b, k) => k > i && compareInstances(a, b) >= 0))) {
+    const hint = 'use only numbers without leading zeros, or only names that begin with a letter';
+    return refuse('of', 'carbon-c-relay has no definite order for these names', hint);
+  }
+  if (standby && of.includes(name)) {
+    return refuse('standby', `${name} is in "of", so it owns series`, 'remove one of the two');
+  }
+  if (!standby && !of.includes(name)) {
+    const hint = `write one of ${of.join(', ')}, or set "standby: true" for a shard that owns nothing`;
+    return refuse('name', `${name} is not in "of"`, hint);
+  }
+  return { shard: { name, of } };
+}
+
+/** As the relay: two numbers by value, all others by their bytes. */
+function compareInstances(a: string, b: string): number {
+  if (NUMBER.test(a) && NUMBER.test(b)) return Number(a) - Number(b);
+  return a < b ? -1 : Number(a > b);
+}
