@@ -1,13 +1,25 @@
 /**
- * `alerts`: alerts that Prometheus, amtool or a script pushed.
+ * `alerts`: alerts that Prometheus, amtool or a script pushed. `refresh`: the short form of a push
+ * that repeats stored alerts with other ends.
  *
  * Zero means "not set" for both times, and is filled in when the command is folded: only then is
  * the time of receipt (`at`) and the live `resolve_timeout` known.
  */
 
-import { annotationsSchema, labelsSchema } from './labels.ts';
+import { annotationsSchema, fingerprintText, labelsSchema } from './labels.ts';
 import { LIMITS } from './limits.ts';
-import { list, offset, record, text, time, type Since2, type TypeOf } from './schema.ts';
+import {
+  list,
+  MalformedCommand,
+  offset,
+  record,
+  text,
+  time,
+  whole,
+  type Schema,
+  type Since2,
+  type TypeOf,
+} from './schema.ts';
 
 const pushedAlertSchema = record({
   labels: labelsSchema,
@@ -28,3 +40,91 @@ export const pushAlertsSchema = record({
 });
 
 export type PushAlerts = { readonly kind: 'alerts' } & Since2<typeof pushAlertsSchema, 'offsetMs'>;
+
+const FINGERPRINT_BYTES = 8;
+const DIGITS = '0123456789abcdef';
+const DIGIT_VALUES = Int8Array.from({ length: 128 }, (_, code) =>
+  DIGITS.indexOf(String.fromCharCode(code)),
+);
+
+/** Fingerprints as one column of bytes. */
+const fingerprintColumn: Schema<readonly string[]> = {
+  encode: (keys, where) => {
+    if (keys.length > LIMITS.alertsPerCommand) {
+      throw new MalformedCommand(where, `has over ${LIMITS.alertsPerCommand} fingerprints`);
+    }
+    const bytes = new Uint8Array(keys.length * FINGERPRINT_BYTES);
+    let at = 0;
+    for (const key of keys) {
+      for (let i = 0; i < 2 * FINGERPRINT_BYTES; i += 2) {
+        const byte =
+          ((DIGIT_VALUES[key.charCodeAt(i)] ?? -1) << 4) |
+          (DIGIT_VALUES[key.charCodeAt(i + 1)] ?? -1);
+        if (byte < 0 || key.length !== 2 * FINGERPRINT_BYTES) {
+          throw new MalformedCommand(where, 'has a text that is not 16 hexadecimal digits');
+        }
+        bytes[at++] = byte;
+      }
+    }
+    return bytes;
+  },
+  decode: (wire, where) => {
+    const count = wire instanceof Uint8Array ? wire.length / FINGERPRINT_BYTES : NaN;
+    if (!Number.isInteger(count) || count > LIMITS.alertsPerCommand) {
+      throw new MalformedCommand(
+        where,
+        `is not a column of up to ${LIMITS.alertsPerCommand} fingerprints`,
+      );
+    }
+    const bytes = wire as Uint8Array;
+    const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+    const keys: string[] = [];
+    for (let at = 0; at < bytes.length; at += FINGERPRINT_BYTES) {
+      keys.push(fingerprintText(view.getInt32(at), view.getInt32(at + 4)));
+    }
+    return keys;
+  },
+};
+
+const times = list(time, LIMITS.alertsPerCommand);
+const differences = list(
+  whole(-Number.MAX_SAFE_INTEGER, Number.MAX_SAFE_INTEGER),
+  LIMITS.alertsPerCommand,
+);
+
+/** Each time as its difference to the one before: the alerts of one evaluation have the same end, which takes a byte. */
+const timeColumn: Schema<readonly number[]> = {
+  encode: (value, where) => times.decode(value, where).map((each, i) => each - (value[i - 1] ?? 0)),
+  decode: (wire, where) => {
+    let sum = 0;
+    return times.decode(
+      differences.decode(wire, where).map((each) => (sum += each)),
+      where,
+    );
+  },
+};
+
+const refreshFields = record({
+  source: text(LIMITS.name),
+  fingerprints: fingerprintColumn,
+  /** The `endsAt` of each. */
+  ends: timeColumn,
+  offsetMs: offset,
+});
+
+/** Proposed by the member that got the push, for alerts that its state holds unchanged (docs/adr/0051). */
+export type RefreshAlerts = { readonly kind: 'refresh' } & Since2<typeof refreshFields, 'offsetMs'>;
+
+export const refreshAlertsSchema: typeof refreshFields = {
+  encode: (value, where) => refreshFields.encode(paired(value, where), where),
+  decode: (wire, where) => paired(refreshFields.decode(wire, where), where),
+};
+
+function paired(
+  refresh: TypeOf<typeof refreshFields>,
+  where: string,
+): TypeOf<typeof refreshFields> {
+  const { ends, fingerprints } = refresh;
+  if (ends.length === fingerprints.length) return refresh;
+  throw new MalformedCommand(where, `has ${ends.length} ends for ${fingerprints.length} alerts`);
+}

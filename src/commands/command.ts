@@ -15,7 +15,12 @@ import {
   type Unacknowledge,
 } from './acks.ts';
 import { adminSchema, type Admin } from './admin.ts';
-import { pushAlertsSchema, type PushAlerts } from './alerts.ts';
+import {
+  pushAlertsSchema,
+  refreshAlertsSchema,
+  type PushAlerts,
+  type RefreshAlerts,
+} from './alerts.ts';
 import { applyConfigSchema, type ApplyConfig } from './config.ts';
 import { digestSchema, flushSchema, type Digest, type Flush } from './decisions.ts';
 import { defineSchema, type Define } from './definitions.ts';
@@ -57,6 +62,7 @@ import {
 export type Command =
   | Observe
   | PushAlerts
+  | RefreshAlerts
   | ApplyConfig
   | Define
   | SetSilence
@@ -133,6 +139,7 @@ const withNull = appends(null);
 const FAMILIES: { readonly [K in CommandKind]: Family } = {
   observe: { tag: 1, version: 2, schema: observeSchema, upcasters: [withZero] },
   alerts: { tag: 2, version: 2, schema: pushAlertsSchema, upcasters: [withZero] },
+  refresh: { tag: 32, version: 1, schema: refreshAlertsSchema, upcasters: [] },
   config: {
     tag: 3,
     version: 5,

@@ -69,6 +69,9 @@ function estimatedBytes(command: Command): number {
           sum + generatorUrl.length + textBytes(labels) + textBytes(annotations) + 64,
         64,
       );
+    case 'refresh':
+      // Twice the bytes, which bounds the rows that one entry changes.
+      return 34 * command.ends.length + 64 + command.source.length;
     case 'config':
       return (
         4 * command.source.length +

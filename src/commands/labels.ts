@@ -105,6 +105,11 @@ export function fingerprint(labels: Labels): string {
       low = Math.imul(low, 0x1b3);
     }
   }
+  return fingerprintText(high, low);
+}
+
+/** The 16 digits of a fingerprint, from its upper and lower 32 bits. */
+export function fingerprintText(high: number, low: number): string {
   // One call for the whole text: joining several texts takes six times as long.
   return String.fromCharCode(
     digit(high, 28),

@@ -10,7 +10,7 @@ import type { Batch, Command } from '../commands/command.ts';
 import type { Attempt } from '../commands/delivery.ts';
 import type { BeginRequest } from '../commands/membership.ts';
 import { admin } from './cluster/audit.ts';
-import { alertDue, postponeAlerts, pushAlerts } from './alerts/alerts.ts';
+import { alertDue, postponeAlerts, pushAlerts, refreshAlerts } from './alerts/alerts.ts';
 import type { Checks, Watchers } from './match/checks.ts';
 import { expressionChecksOf } from './conditions/compiled-checks.ts';
 import { instanceDue, judgeInstances } from './conditions/named-instances.ts';
@@ -270,6 +270,9 @@ function* reduce(
       return;
     case 'alerts':
       yield* pushAlerts(tx, command);
+      return;
+    case 'refresh':
+      yield* refreshAlerts(tx, command);
       return;
     case 'config':
       yield* applyConfig(tx, command);

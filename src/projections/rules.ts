@@ -160,6 +160,8 @@ export const RULES = {
         integrations.some(({ type }) => type === 'twilio' || type === 'ntfy'),
       ),
   },
+  /** A push of an unchanged alert is stored as its fingerprint and its end (ADR 51). */
+  refreshes: { since: 8, kind: 'refresh' },
   /** Alerts can be acknowledged. */
   acks: { since: 8, kind: 'ack' },
   unacks: { since: 8, kind: 'unack' },

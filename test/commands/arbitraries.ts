@@ -213,6 +213,14 @@ const FIELDS: {
     ),
     offsetMs: offset,
   }),
+  refresh: fc
+    .tuple(text, list(fc.tuple(fc.stringMatching(/^[0-9a-f]{16}$/), time)), offset)
+    .map(([source, alerts, offsetMs]) => ({
+      source,
+      fingerprints: alerts.map(([key]) => key),
+      ends: alerts.map(([, endsAt]) => endsAt),
+      offsetMs,
+    })),
   config: fc.record({
     origin: text,
     source: text,

@@ -164,6 +164,7 @@ const STORY: readonly Batch[] = [
   {
     at: NOON + 2_000,
     commands: [
+      { kind: 'refresh', source: 'Prometheus', fingerprints: [fingerprint(DISK_FULL)], ends: [0] },
       {
         kind: 'silence',
         id: '',

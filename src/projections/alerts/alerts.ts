@@ -6,7 +6,7 @@
  * it begins to fire and leaves them when its end has been notified, or was offered for a day.
  */
 
-import type { PushAlerts, PushedAlert } from '../../commands/alerts.ts';
+import type { PushAlerts, PushedAlert, RefreshAlerts } from '../../commands/alerts.ts';
 import type { Check } from '../../commands/config.ts';
 import { fingerprint, sameLabels, type Labels } from '../../commands/labels.ts';
 import { alertLabels, type CompiledCheck } from '../match/checks.ts';
@@ -20,6 +20,7 @@ import {
 import { countCheckAlert, limitReachedIn } from '../series/deferrals.ts';
 import { lostSince } from '../series/gaps.ts';
 import { joinGroups, joinToEnd } from './groups.ts';
+import { pushOf, takesRefresh } from './refreshes.ts';
 import { endAck } from '../on-call/acks.ts';
 import { directoryOf } from '../on-call/directory.ts';
 import { alertsPerStep } from '../match/routing.ts';
@@ -41,18 +42,33 @@ export function* pushAlerts(tx: Transaction, command: PushAlerts): Steps<void> {
   const perStep = alertsPerStep(tx);
   for (const [i, alert] of command.alerts.entries()) {
     if (i > 0 && i % perStep === 0) yield;
-    pushAlert(tx, alert, clock, command.source);
+    const key = fingerprint(alert.labels);
+    pushAlert(tx, key, tx.get('alerts', key), alert, clock, command.source);
+  }
+}
+
+/** Folds a refresh as the push that it stands for. */
+export function* refreshAlerts(tx: Transaction, command: RefreshAlerts): Steps<void> {
+  const clock = byClientClock(command.offsetMs);
+  const perStep = alertsPerStep(tx);
+  for (let i = 0; i < command.ends.length; i++) {
+    if (i > 0 && i % perStep === 0) yield;
+    const key = command.fingerprints[i] as string;
+    const endsAt = command.ends[i] as number;
+    const row = tx.get('alerts', key);
+    if (row === undefined || !takesRefresh(row, endsAt)) continue;
+    pushAlert(tx, key, row, pushOf(row, endsAt), clock, command.source);
   }
 }
 
 function pushAlert(
   tx: Transaction,
+  key: string,
+  before: Alert | undefined,
   pushed: PushedAlert,
   clock: ByClientClock,
   pushedBy: string,
 ): void {
-  const key = fingerprint(pushed.labels);
-  const before = tx.get('alerts', key);
   if (before === undefined) tx.added.alerts++;
   else if (before.origin !== null) countCheckAlert(tx, -1);
   const after = merged(before, rowOfPushed(tx, pushed, clock));
@@ -146,7 +162,7 @@ function mergedTimes(
  * every push.
  */
 function reuseIfEqual(before: Labels, pushed: Labels): Labels {
-  return sameLabels(before, pushed) ? before : pushed;
+  return before === pushed || sameLabels(before, pushed) ? before : pushed;
 }
 
 /** A check's breach has lasted: its alert begins to fire. Returns null, or the limit that defers it. */

@@ -188,6 +188,7 @@ describe('while members of an earlier build may be in the cluster', () => {
   });
 
   const KINDS_OF_8 = [
+    'refresh',
     'evaluation',
     'ping',
     'schedule',

@@ -42,6 +42,10 @@ export function redactedCommand(command: Command, words: CommandWords): readonly
           })),
         },
       ];
+    case 'refresh': {
+      const fingerprints = command.fingerprints.map((each) => names.fingerprint(each));
+      return [{ ...command, source: names.of('source', command.source), fingerprints }];
+    }
     case 'silence':
       return [
         {
