@@ -1,0 +1,53 @@
+/** Builds a release from the history of this repository, once: the result is kept below node_modules/.cache. */
+
+import { execFile, spawnSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { cp, mkdir, mkdtemp, rename, rm, symlink } from 'node:fs/promises';
+import path from 'node:path';
+import { promisify } from 'node:util';
+
+export const RELEASES = {
+  '5502540': { main: 'dist/io/cli/main.js', reducers: 1 },
+  '5dea275c': { main: 'dist/io/bundle/main.js', reducers: 7 },
+} as const;
+
+export type Release = keyof typeof RELEASES;
+
+const run = promisify(execFile);
+
+/** The main file of a release; null where the history of the checkout `root` lacks it. The caller removes its scratch folder. */
+export async function buildFromGit(
+  root: string,
+  release: Release,
+  scratch: () => string | Promise<string>,
+): Promise<string | null> {
+  const cache = path.join(root, 'node_modules/.cache/releases');
+  const kept = path.join(cache, release);
+  const main = path.join(kept, RELEASES[release].main);
+  if (existsSync(main)) return main;
+  if (spawnSync('git', ['cat-file', '-e', `${release}^{commit}`], { cwd: root }).status !== 0) {
+    return null;
+  }
+  // The bundler treats sources below node_modules as packages, so it works elsewhere.
+  const source = await scratch();
+  await run('git', ['archive', '--output', path.join(source, 'source.tar'), release], {
+    cwd: root,
+  });
+  await run('tar', ['-xf', 'source.tar'], { cwd: source });
+  await symlink(path.join(root, 'node_modules'), path.join(source, 'node_modules'));
+  await run(process.execPath, ['scripts/build.mjs'], { cwd: source });
+
+  await mkdir(cache, { recursive: true });
+  const unfinished = await mkdtemp(`${kept}.`);
+  for (const name of ['dist', 'package.json']) {
+    await cp(path.join(source, name), path.join(unfinished, name), { recursive: true });
+  }
+  try {
+    await rename(unfinished, kept);
+  } catch (error) {
+    // Another worker may have been faster.
+    if (!existsSync(main)) throw error;
+    await rm(unfinished, { recursive: true });
+  }
+  return main;
+}
