@@ -1,5 +1,5 @@
 /**
- * Storms: what a cluster of three real processes does when everything fires at once, beside one
+ * Storms: what a cluster of three real processes does when everything fires at once, beside
  * Alertmanager under the same storm in the same run. `--only=silences,reads` runs some rows,
  * `--alone` leaves Alertmanager out, `--share=10` makes all a tenth as large.
  *
@@ -18,7 +18,7 @@ import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { CarbonSenders } from './cluster/carbon-senders.ts';
 import { Cluster } from './cluster/members.ts';
-import { startAlertmanager } from './cluster/peers.ts';
+import { startAlertmanagers } from './cluster/peers.ts';
 import { cpuSeconds, inScratch, kill, mainThreadMs, pause, progress } from './cluster/process.ts';
 import { Receiver } from './storm/receiver.ts';
 import { STORMS, type Storm } from './storm/rows.ts';
@@ -84,6 +84,8 @@ async function measure(name: string, storm: Storm): Promise<void> {
 interface Measured extends StormFigures {
   /** Of all processes of the system. */
   readonly cpuMs: number;
+  /** From the first request to the end, so also the time in which the load was accepted. */
+  readonly wholeMs: number;
 }
 
 interface ClusterFigures extends Measured {
@@ -137,9 +139,10 @@ async function withCpu(
   run: () => Promise<StormFigures>,
 ): Promise<Measured> {
   const used = (): number => children.reduce((sum, child) => sum + cpuSeconds(child), 0);
-  const before = used();
+  const [before, startedAtMs] = [used(), performance.now()];
   const figures = await run();
-  return { ...figures, cpuMs: Math.round((used() - before) * 1_000) };
+  const wholeMs = performance.now() - startedAtMs;
+  return { ...figures, wholeMs, cpuMs: Math.round((used() - before) * 1_000) };
 }
 
 /** Null where Alertmanager does not come to an end: it is there to compare with. */
@@ -169,29 +172,28 @@ async function inTime<T>(what: string, work: T | Promise<T>): Promise<T> {
 
 async function onAlertmanager(folder: string, storm: Storm): Promise<Measured | null> {
   const receiver = await Receiver.start();
-  const alertmanager = await startAlertmanager(
-    folder,
-    storm.config(receiver.url),
-    'alertmanager-later',
-  );
-  if (alertmanager === null) return null;
-  const { child, config, url } = alertmanager;
+  const config = storm.config(receiver.url);
+  const nodes = await startAlertmanagers(folder, config, storm.alertmanagers ?? 1);
+  const children = nodes.map(({ child }) => child);
   const system: System = {
-    urls: [url],
+    urls: nodes.map(({ url }) => url),
     carbon: [],
     receiver,
-    coreMs: () => mainThreadMs(child),
+    coreMs: () => Math.max(0, ...children.slice(0, 1).map(mainThreadMs)),
     reload: async (next) => {
-      await writeFile(config, next);
-      await reload(url);
+      for (const node of nodes) {
+        await writeFile(node.config, next);
+        await reload(node.url);
+      }
     },
     sendReadings: () => Promise.reject(new Error('it takes no readings')),
   };
   try {
+    if (nodes.length === 0) return null;
     await inTime('the preparation', storm.prepare?.(system));
-    return await withCpu([child], () => inTime('the storm', storm.run(system)));
+    return await withCpu(children, () => inTime('the storm', storm.run(system)));
   } finally {
-    await kill(child);
+    await Promise.all(children.map((child) => kill(child)));
     receiver.stop();
   }
 }

@@ -68,11 +68,13 @@ export interface NodeFiles {
   readonly flags?: readonly string[];
   /** Flags of Node.js for every member. */
   readonly nodeFlags?: readonly string[];
+  /** The main file of another build. */
+  readonly main?: string;
 }
 
 /** Starts a node and waits for its `listening` line. Without addresses it takes free ports. */
 export async function startNode(
-  { folder, config, flags: shared = [], nodeFlags = [] }: NodeFiles,
+  { folder, config, flags: shared = [], nodeFlags = [], main = MAIN }: NodeFiles,
   name: string,
   flags: readonly string[],
   at: Addresses = { http: '127.0.0.1:0', peer: '127.0.0.1:0', carbon: '127.0.0.1:0' },
@@ -82,7 +84,7 @@ export async function startNode(
   const what = ['--config', config, '--data-dir', path.join(folder, name), '--name', name];
   // For looking into what a node does: `TOCSIN_BENCH_NODE_FLAGS=--cpu-prof`.
   const own = (process.env['TOCSIN_BENCH_NODE_FLAGS'] ?? '').split(' ').filter(Boolean);
-  const args = [...own, ...nodeFlags, MAIN, 'start', ...what, ...where, ...shared, ...flags];
+  const args = [...own, ...nodeFlags, main, 'start', ...what, ...where, ...shared, ...flags];
   const child = launch(process.execPath, args, { stdio: ['ignore', 'ignore', 'pipe'] });
   const said: string[] = [];
   const addresses = await new Promise<Addresses>((resolve, reject) => {
@@ -116,11 +118,12 @@ export class Cluster {
     configuration: string,
     nodeFlags: readonly string[] = [],
     size: 1 | 3 = 3,
+    main = MAIN,
   ): Promise<Cluster> {
     const config = path.join(folder, 'tocsin.yml');
     await writeFile(config, configuration);
     const flags = process.argv.includes('--secret') ? await secretFlags(folder) : [];
-    const files = { folder, config, flags, nodeFlags };
+    const files = { folder, config, flags, nodeFlags, main };
     const first = await startNode(files, 'n1', []);
     const join = ['--join', first.addresses.peer];
     const others =

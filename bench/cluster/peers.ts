@@ -2,7 +2,7 @@
 
 import { spawnSync, type ChildProcess } from 'node:child_process';
 import { existsSync, realpathSync } from 'node:fs';
-import { writeFile } from 'node:fs/promises';
+import { mkdtemp, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { Etcd3 } from 'etcd3';
 import { freePort, inScratch, kill, launch, pause, until } from './process.ts';
@@ -43,6 +43,7 @@ export async function startAlertmanager(
   folder: string,
   configuration: string,
   version: 'prometheus-alertmanager' | 'alertmanager-later' = 'prometheus-alertmanager',
+  clusterFlags: readonly string[] = ['--cluster.listen-address='],
 ): Promise<Alertmanager | null> {
   const config = path.join(folder, 'alertmanager.yml');
   await writeFile(config, configuration);
@@ -53,7 +54,7 @@ export async function startAlertmanager(
     `--config.file=${config}`,
     `--storage.path=${folder}/data`,
     `--web.listen-address=${address}`,
-    '--cluster.listen-address=',
+    ...clusterFlags,
     '--log.level=error',
   ];
   const child = launch(program, args, { stdio: 'ignore' });
@@ -62,6 +63,45 @@ export async function startAlertmanager(
   child.once('exit', () => (isGone = true));
   await until(async () => isGone || (await fetch(`http://${address}/-/ready`)).ok);
   return isGone ? null : { child, url: `http://${address}`, config };
+}
+
+/**
+ * Starts nodes of the later version; none where one does not start. Several are a gossip cluster on loopback, so that
+ * only one of them notifies a group.
+ */
+export async function startAlertmanagers(
+  folder: string,
+  configuration: string,
+  size: number,
+): Promise<readonly Alertmanager[]> {
+  const nodes: Alertmanager[] = [];
+  const peers: string[] = [];
+  while (nodes.length < size) {
+    const address = `127.0.0.1:${await freePort()}`;
+    const own = [`--cluster.listen-address=${address}`, `--cluster.advertise-address=${address}`];
+    const node = await startAlertmanager(
+      await mkdtemp(path.join(folder, 'alertmanager-')),
+      configuration,
+      'alertmanager-later',
+      size === 1 ? undefined : [...own, ...peers],
+    );
+    if (node === null) {
+      await Promise.all(nodes.map(({ child }) => kill(child)));
+      return [];
+    }
+    nodes.push(node);
+    peers.push(`--cluster.peer=${address}`);
+  }
+  if (size > 1) for (const { url } of nodes) await until(() => hasSettled(url, size));
+  return nodes;
+}
+
+/** A node notifies nobody before its gossip has settled. */
+async function hasSettled(url: string, size: number): Promise<boolean> {
+  const { cluster } = (await (await fetch(`${url}/api/v2/status`)).json()) as {
+    readonly cluster: { readonly status: string; readonly peers: readonly unknown[] };
+  };
+  return cluster.status === 'ready' && cluster.peers.length === size;
 }
 
 const TEMPLATES = '/usr/share/prometheus/alertmanager';

@@ -21,19 +21,26 @@ export function scaled(count: number): number {
 export interface StormAlerts {
   readonly count: number;
   readonly groups: number;
+  /** Each url gets every alert, as from Prometheus; otherwise one of them gets it. */
+  readonly isToAll?: true;
 }
 
 /** Pushes them to all urls at once; answers when the last one was accepted, in ms of `performance.now`. */
 export async function pushAlerts(
   urls: readonly string[],
-  { count, groups }: StormAlerts,
+  { count, groups, isToAll }: StormAlerts,
 ): Promise<number> {
   const requests = Math.ceil(count / ALERTS_PER_REQUEST);
-  await postAll(urls, '/api/v2/alerts', requests, (request) => {
+  const bodyOf = (request: number): object => {
     const first = request * ALERTS_PER_REQUEST;
     const length = Math.min(ALERTS_PER_REQUEST, count - first);
     return Array.from({ length }, (_, i) => alertOf(first + i, groups));
-  });
+  };
+  const targets = isToAll ? urls.map((url) => [url]) : [urls];
+  const connections = CONNECTIONS / targets.length;
+  await Promise.all(
+    targets.map((each) => postAll(each, '/api/v2/alerts', requests, bodyOf, connections)),
+  );
   return performance.now();
 }
 
@@ -105,8 +112,9 @@ async function postAll(
   path: string,
   count: number,
   bodyOf: (n: number) => object,
+  connections = CONNECTIONS,
 ): Promise<void> {
-  const pools = urls.map((url) => new Pool(url, { connections: CONNECTIONS / urls.length }));
+  const pools = urls.map((url) => new Pool(url, { connections: connections / urls.length }));
   let next = 0;
   const worker = async (pool: Pool): Promise<void> => {
     while (next < count) {
@@ -119,7 +127,7 @@ async function postAll(
     }
   };
   await Promise.all(
-    pools.flatMap((pool) => Array.from({ length: CONNECTIONS / pools.length }, () => worker(pool))),
+    pools.flatMap((pool) => Array.from({ length: connections / pools.length }, () => worker(pool))),
   );
   await Promise.all(pools.map((pool) => pool.destroy()));
 }

@@ -19,6 +19,8 @@ export interface Storm {
   readonly isOursAlone?: true;
   /** Of the cluster; three when left out. */
   readonly members?: 1 | 3;
+  /** Beside it; one when left out. */
+  readonly alertmanagers?: 3;
   /** Not measured. */
   readonly prepare?: (system: System) => Promise<void>;
   readonly run: (system: System) => Promise<StormFigures>;
@@ -72,8 +74,17 @@ export const STORMS: Readonly<Record<string, Storm>> = {
     config: notifying,
     run: (system) => notified(system, { count: scaled(10_000), groups: scaled(10_000) }),
   },
+  'groups-three': {
+    what: '10,000 groups fire at once on three members, each of which gets every alert',
+    measures: NOTIFIED,
+    msMax: 8_000,
+    alertmanagers: 3,
+    config: notifying,
+    run: (system) =>
+      notified(system, { count: scaled(10_000), groups: scaled(10_000), isToAll: true }),
+  },
   'slow-receiver': {
-    what: 'the same, with 1,000 more for a receiver that takes 5 s',
+    what: '10,000 groups fire at once on one node, and 1,000 more for a receiver that takes 5 s',
     measures: `${NOTIFIED} of the fast receiver`,
     msMax: 4_400,
     members: 1,

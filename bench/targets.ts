@@ -1,0 +1,94 @@
+/**
+ * The table of targets in docs/performance.md. It measures nothing itself: it runs `push`, `storm` and `release`, shows
+ * their tables on stderr, and takes its figures from their JSON lines. The run fails if a figure is missing or misses
+ * its target. Flags go to all three.
+ */
+
+import { once } from 'node:events';
+import { createInterface } from 'node:readline';
+import { fileURLToPath } from 'node:url';
+import { launch, percentile, progress } from './cluster/process.ts';
+
+/** Of the storm of groups, whose single runs differ most. */
+const GROUP_RUNS = 3;
+
+interface PushLine {
+  readonly targets?: Readonly<
+    Record<'newRatio' | 'refreshRatio' | 'newBytes' | 'refreshBytes', number>
+  >;
+}
+
+/** JSON has null for a time that did not end. A row that failed has no times. */
+interface StormTimes {
+  readonly ms?: number | null;
+  readonly wholeMs?: number;
+  readonly cpuMs?: number;
+}
+
+interface StormLine extends StormTimes {
+  readonly done?: number;
+  readonly of?: number;
+  readonly pushedMs?: number | null;
+  readonly alertmanager?: StormTimes | null;
+}
+
+const pushes = await linesOf<PushLine>('push', '--targets');
+const push = pushes.find(({ targets }) => targets !== undefined)?.targets;
+const [breach] = await storms('breach');
+const groups = await storms(...Array.from({ length: GROUP_RUNS }, () => 'groups-three'));
+const [release] = await linesOf<{ readonly ratio: number }>('release');
+
+const rows: object[] = [];
+console.log(`\n${'THREE MEMBERS'.padEnd(68)} MEASURED  TARGET`);
+row("processor time for a new alert, to Alertmanager's", push?.newRatio, ['≤', 1]);
+row("processor time for a refresh, to Alertmanager's", push?.refreshRatio, ['≤', 0.5]);
+row('bytes of log for a new alert', push?.newBytes, ['≤', 750]);
+row('bytes of log for a refresh', push?.refreshBytes, ['≤', 40]);
+row(
+  'p99 of a new series that breaches, to that of a pushed alert',
+  (breach?.ms ?? NaN) / (breach?.pushedMs ?? NaN),
+  ['≤', 3],
+);
+row("10,000 groups notified, time to Alertmanager's", groupRatio('ms'), ['≤', 1]);
+row('  the same from the first push', groupRatio('wholeMs'));
+row('  the same in processor time', groupRatio('cpuMs'));
+row('readings a second, to release 5dea275c', release?.ratio, ['≥', 0.95]);
+console.log(JSON.stringify({ bench: 'targets', rows }));
+
+/** The JSON lines of another benchmark. */
+async function linesOf<Line>(name: string, ...flags: readonly string[]): Promise<readonly Line[]> {
+  progress([name, ...flags].join(' '));
+  const file = fileURLToPath(new URL(`${name}.js`, import.meta.url));
+  const args = [...process.execArgv, file, ...flags, ...process.argv.slice(2)];
+  const child = launch(process.execPath, args, { stdio: ['ignore', 'pipe', 'inherit'] });
+  const lines: Line[] = [];
+  createInterface({ input: child.stdout as NodeJS.ReadableStream }).on('line', (line) => {
+    if (line.startsWith('{')) lines.push(JSON.parse(line) as Line);
+    else progress(line);
+  });
+  await once(child, 'close');
+  return lines;
+}
+
+/** A storm in which a notification is missing gives no figure. */
+async function storms(...names: readonly string[]): Promise<readonly StormLine[]> {
+  const lines = await linesOf<StormLine>('storm', `--only=${names.join(',')}`);
+  return lines.map((line) => (line.done === line.of ? line : {}));
+}
+
+/** The median of the runs; NaN unless both systems have ended each. */
+function groupRatio(key: keyof StormTimes): number {
+  const ratios = groups.map((ours) => (ours[key] ?? NaN) / (ours.alertmanager?.[key] ?? NaN));
+  return ratios.some(Number.isNaN) ? NaN : percentile(ratios, 0.5);
+}
+
+function row(what: string, measured?: number, target?: readonly ['≤' | '≥', number]): void {
+  const figure = measured ?? NaN;
+  const [sign, bound] = target ?? [];
+  const isMet = bound === undefined || (sign === '≤' ? figure <= bound : figure >= bound);
+  if (!isMet) process.exitCode = 1;
+  const shown = Number.isNaN(figure) ? 'none' : figure.toFixed(figure < 10 ? 2 : 0);
+  const wanted = (target?.join(' ') ?? '').padEnd(8);
+  console.log(`${what.padEnd(68)} ${shown.padEnd(9)} ${wanted}${isMet ? '' : 'MISSED'}`.trimEnd());
+  rows.push({ what: what.trim(), figure, target, isMet });
+}
