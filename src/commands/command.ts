@@ -51,6 +51,7 @@ import {
 import { reportPollsSchema, setPollersSchema, type ReportPolls, type SetPollers } from './polls.ts';
 import { setRoomSchema, type SetRoom } from './room.ts';
 import { failedWithin, MalformedCommand, time, type Schema, type Wire } from './schema.ts';
+import { senderSchema, type SenderSignal } from './announcements.ts';
 import { forgetSeriesSchema, type ForgetSeries } from './series.ts';
 import {
   expireSilenceSchema,
@@ -89,6 +90,7 @@ export type Command =
   | Ping
   | Schedule
   | SetRoom
+  | SenderSignal
   | SetPollers
   | ReportPolls
   | Evaluation;
@@ -177,6 +179,7 @@ const FAMILIES: { readonly [K in CommandKind]: Family } = {
   unack: { tag: 26, version: 1, schema: unackSchema, upcasters: [] },
   linkKey: { tag: 27, version: 1, schema: linkKeySchema, upcasters: [] },
   override: { tag: 28, version: 1, schema: overrideSchema, upcasters: [] },
+  sender: { tag: 33, version: 1, schema: senderSchema, upcasters: [] },
   cancelOverride: { tag: 29, version: 1, schema: cancelOverrideSchema, upcasters: [] },
   define: { tag: 31, version: 1, schema: defineSchema, upcasters: [] },
 };

@@ -128,6 +128,8 @@ function estimatedBytes(command: Command): number {
       return 18 * command.alerts.length + 8_192;
     case 'override':
       return 512 + mostBytes([command.schedule, command.person, command.author, command.comment]);
+    case 'sender':
+      return 512 + mostBytes([command.sender, ...(command.terms?.shards ?? [])]);
     case 'ping':
       return 256 + mostBytes([command.output]);
     default:

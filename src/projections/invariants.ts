@@ -44,6 +44,7 @@ import { faultsOfDefinitions } from './definitions/invariants.ts';
 import { deferredCount, limitReached } from './series/deferrals.ts';
 import { heartbeatsOf } from './heartbeats/definitions.ts';
 import { heartbeatTimer } from './heartbeats/heartbeats.ts';
+import { senderTimer } from './senders/senders.ts';
 import { NOT_OURS } from './notifications/imported.ts';
 import { ruleIndexOf } from './prometheus/definitions.ts';
 import { ruleTimer } from './prometheus/evaluations.ts';
@@ -175,6 +176,7 @@ export function checkTimers(state: State): void {
     if (wakeAt > 0) fold.take(heartbeatTimer(name), wakeAt);
     if (scheduleAt > 0) schedules.take(name, scheduleAt);
   }
+  for (const [name, { wakeAt }] of entries(state.senders)) fold.take(senderTimer(name), wakeAt);
   for (const [id, { wakeAt }] of entries(state.alertingRules)) {
     if (wakeAt > 0) fold.take(ruleTimer(id), wakeAt);
   }

@@ -48,6 +48,7 @@ import { setReducers, THIS_BUILD, type Build } from './reducers.ts';
 import { hasRule } from './rules.ts';
 import { beginRequest } from './cluster/requests.ts';
 import { importedDue, importNotified, shortenImported } from './notifications/imported.ts';
+import { senderDue, senderSignal } from './senders/senders.ts';
 import { forgetSeries } from './series/series-forgetting.ts';
 import { fireDeferred, missingDue, observe, pendingDue } from './series/series.ts';
 import { expireSilence, postponeSilences, setSilence, silenceDue } from './suppressors/silences.ts';
@@ -220,6 +221,9 @@ function* fireTimers(tx: Transaction): Steps<void> {
       case 'heartbeat':
         heartbeatDue(tx, id, at);
         break;
+      case 'sender':
+        yield* senderDue(tx, id, at);
+        break;
       case 'rule':
         yield* ruleDue(tx, id);
         break;
@@ -342,6 +346,9 @@ function* reduce(
       return;
     case 'ping':
       ping(tx, command);
+      return;
+    case 'sender':
+      yield* senderSignal(tx, command);
       return;
     case 'schedule':
       schedule(tx, command);

@@ -127,6 +127,8 @@ export const RULES = {
     setting: 'heartbeats',
     usedBy: ({ config }) => config.heartbeats !== undefined,
   },
+  /** Clusters that forward alerts announce themselves, and the state has the table `senders`. */
+  senders: { since: 8, kind: 'sender' },
   /** The leader records the times of cron at which heartbeats are due. */
   heartbeatSchedules: { since: 8, kind: 'schedule' },
   /** Monitors run on other members than the leader, which records those that it hears. */

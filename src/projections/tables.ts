@@ -29,6 +29,7 @@ import { POLLS } from './tables/polls.ts';
 import { REDUCERS } from './tables/reducers.ts';
 import { REQUESTS } from './tables/requests.ts';
 import { SECRETS } from './tables/secrets.ts';
+import { SENDERS } from './tables/senders.ts';
 import { BREACHES, DEFERRED, SEEN, SERIES, VALUES } from './tables/series.ts';
 import { SILENCES } from './tables/silences.ts';
 import { ATTEMPT_TIMERS, FLUSH_TIMERS, FOLD_TIMERS, SCHEDULE_TIMERS } from './tables/timers.ts';
@@ -48,6 +49,7 @@ export const TABLES = {
   tracks: TRACKS,
   instances: INSTANCES,
   heartbeats: HEARTBEATS,
+  senders: SENDERS,
   ruleGroups: RULE_GROUPS,
   alertingRules: ALERTING_RULES,
   labelSets: LABEL_SETS,

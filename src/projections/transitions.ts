@@ -37,6 +37,8 @@ export type Transition =
   | PendingChanged
   | Pinged
   | HeartbeatOverdue
+  | SenderChanged
+  | AlertHeld
   | RuleHealthChanged
   | AlertFired
   | AlertResolved
@@ -152,6 +154,32 @@ interface Pinged extends Ping {
   readonly labels: Labels;
   /** For an end after a start: how long the job ran. */
   readonly durationMs: number | null;
+}
+
+export const SENDER_CHANGES = [
+  'expected',
+  'up',
+  'down',
+  'retired',
+  'goodbye',
+  'forgotten',
+  'expired',
+] as const;
+
+export type SenderChange = (typeof SENDER_CHANGES)[number];
+
+interface SenderChanged {
+  readonly kind: 'sender';
+  readonly sender: string;
+  readonly change: SenderChange;
+}
+
+/** A forwarded alert did not expire, because its sender could not refresh it. */
+interface AlertHeld {
+  readonly kind: 'held';
+  readonly fingerprint: string;
+  readonly labels: Labels;
+  readonly sender: string;
 }
 
 /** A heartbeat went down because no ping came in time. */

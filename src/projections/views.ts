@@ -6,6 +6,7 @@
  * sent.
  */
 
+import { senderOf } from '../commands/senders.ts';
 import type { Cause } from '../commands/causes.ts';
 import type { Check } from '../commands/config.ts';
 import { labelPairs, labelValue, type Labels } from '../commands/labels.ts';
@@ -87,7 +88,10 @@ export function textsOf(state: State, alert: Alert): AlertTexts {
 
 /** Whether it fires at a log time. */
 export function isFiring(alert: Alert, now: number): boolean {
-  return !alert.resolved && (alert.endsAt === 0 || logTimeOf(alert.endsAt, alert) > now);
+  if (alert.resolved) return false;
+  if (alert.endsAt === 0 || logTimeOf(alert.endsAt, alert) > now) return true;
+  // Only the fold knows whether a forwarded alert expires or is held.
+  return senderOf(alert.generatorUrl) !== null;
 }
 
 export interface PendingView {

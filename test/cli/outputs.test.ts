@@ -167,6 +167,22 @@ test('every kind of event has its schema', async () => {
     comment: '',
   });
   desk.append({ kind: 'cancelOverride', ...override });
+  const terms = {
+    cluster: 'c1',
+    periodMs: 1_000,
+    refreshMs: 2_000,
+    settleMs: 5_000,
+    shards: ['a', 'b'],
+  };
+  const forwarded = { labels: ['alertname', 'Far'], annotations: [], startsAt: 0, endsAt: 0 };
+  desk.append(
+    { kind: 'sender', sender: 'a', signal: 'alive', terms },
+    {
+      kind: 'alerts',
+      source: 'Tocsin',
+      alerts: [{ ...forwarded, generatorUrl: '#tocsin-sender=a' }],
+    },
+  );
   desk.config({ ...model, heartbeats: [heartbeat({ interval: '1m' })] }).ping('backup');
   desk.append(define(put(receiver('pager'))));
   const { length } = desk.wait('7m').log;

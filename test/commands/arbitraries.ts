@@ -265,6 +265,20 @@ const FIELDS: {
     actor,
   }),
   cancelOverride: fc.record({ schedule: text, id, actor }),
+  sender: fc.record({
+    sender: text,
+    signal: fc.constantFrom('alive', 'goodbye', 'forget'),
+    terms: fc.option(
+      fc.record({
+        cluster: fc.constantFrom('', '0a1b2c3d'),
+        periodMs: fc.nat(60_000),
+        refreshMs: fc.nat(60_000),
+        settleMs: fc.nat(60_000),
+        shards: fc.array(text, { maxLength: 3 }),
+      }),
+    ),
+    actor,
+  }),
   ping: fc.record({
     heartbeat: text,
     signal: fc.constantFrom('success', 'fail', 'start', 'log'),

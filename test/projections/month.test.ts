@@ -194,6 +194,16 @@ function definitions(hour: number): readonly Command[] {
   ];
 }
 
+/** A cluster that forwards alerts, and leaves again. */
+function senders(hour: number): readonly Command[] {
+  const [sender = ''] = podsOf(hour, 1);
+  const terms = { cluster: '', periodMs: HOUR, refreshMs: HOUR, settleMs: HOUR, shards: [] };
+  return [
+    { kind: 'sender', sender, signal: 'alive', terms },
+    { kind: 'sender', sender, signal: 'goodbye', terms: null },
+  ];
+}
+
 /** Pods live for two hours. */
 function eachHour(cluster: Cluster, hour: number): readonly Command[] {
   const at = cluster.now;
@@ -215,6 +225,7 @@ function eachHour(cluster: Cluster, hour: number): readonly Command[] {
     alerts('Crashing', ['lasting', ...podsOf(hour, 2)], at, 1.5 * HOUR),
     alerts('JobFailed', podsOf(hour + 1, 2).slice(1), at, 0.5 * HOUR),
     ...silences(hour, at),
+    ...senders(hour),
     ack({ alertname: 'Crashing', pod: podsOf(hour, 2)[1] ?? '' }),
     // So many that the audit events reach their limit within ten days.
     ...Array<Command>(18).fill({ kind: 'admin', action: 'backup', subject: 'node-1', detail: '' }),

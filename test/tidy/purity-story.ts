@@ -231,6 +231,18 @@ const STORY: readonly Batch[] = [
       { kind: 'cancelOverride', schedule: 'primary', id: 'o0' },
       { kind: 'ping', heartbeat: 'backup', signal: 'fail', exitStatus: 3, output: 'voll' },
       {
+        kind: 'sender',
+        sender: 'a',
+        signal: 'alive',
+        terms: {
+          cluster: 'c1',
+          periodMs: 1_000,
+          refreshMs: 2_000,
+          settleMs: 5_000,
+          shards: ['a', 'b'],
+        },
+      },
+      {
         kind: 'schedule',
         heartbeat: 'backup',
         cron: { expression: '0 3 * * *', zone: 'Europe/Berlin' },

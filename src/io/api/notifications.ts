@@ -110,7 +110,7 @@ export const integrationSchema = z.object({
 export type IntegrationAnswer = z.infer<typeof integrationSchema>;
 
 const originKind = z
-  .enum(['check', 'expression', 'heartbeat', 'rule'])
+  .enum(['check', 'expression', 'heartbeat', 'rule', 'sender'])
   .describe('What raises it; `check` is a plain check.');
 
 const evaluation = evaluationSchema
@@ -197,6 +197,10 @@ export const explainedAlertSchema = z.object({
   clockOffsetMs: z
     .number()
     .describe('How far the clock by which it starts and ends was ahead of log time.'),
+  held: z
+    .string()
+    .optional()
+    .describe('Why a forwarded alert fires although it was not refreshed.'),
   origin: z
     .object({
       check: z.string(),

@@ -19,6 +19,7 @@ import { PREVIEW_OPERATIONS } from './preview.ts';
 import { RECEIVER_OPERATIONS } from './receivers.ts';
 import { RULE_OPERATIONS } from './rules.ts';
 import { SCHEDULE_OPERATIONS } from './schedules.ts';
+import { SENDER_OPERATIONS } from './senders.ts';
 import { SILENCE_OPERATIONS } from './silences.ts';
 import { STATUS_OPERATIONS } from './status.ts';
 import { WATCHED_OPERATIONS } from './watched.ts';
@@ -36,6 +37,7 @@ export const OPERATIONS: readonly Operation[] = [
   ...RECEIVER_OPERATIONS,
   ...RULE_OPERATIONS,
   ...SCHEDULE_OPERATIONS,
+  ...SENDER_OPERATIONS,
   ...SILENCE_OPERATIONS,
   ...STATUS_OPERATIONS,
   ...WATCHED_OPERATIONS,

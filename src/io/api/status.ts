@@ -2,6 +2,7 @@
 
 import { z } from 'zod';
 import { json, type Operation } from './operation.ts';
+import { sendersSchema } from './senders.ts';
 import { optionalTime } from './words.ts';
 
 const roleSchema = z.enum(['follower', 'candidate', 'leader', 'learner']);
@@ -160,6 +161,7 @@ export const nodeStatusSchema = z.object({
   members: membersSchema,
   monitors: z.array(monitorSchema).readonly(),
   attention: attentionSchema.optional().describe('Absent while the node is not ready.'),
+  senders: sendersSchema.optional().describe('Absent if no cluster forwards alerts to this one.'),
   deliveries: z
     .array(deliverySchema)
     .readonly()

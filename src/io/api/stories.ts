@@ -50,6 +50,7 @@ export const STORY_EVENTS = [
   'rule',
   'acknowledged',
   'escalation',
+  'held',
 ] as const;
 
 const storyLineSchema = z.object({

@@ -6,6 +6,7 @@
 
 import { Gauge, type Registry } from 'prom-client';
 import type { MonitorReport } from '../ports/status.ts';
+import type { SendersAnswer } from '../api/senders.ts';
 import { readGauges } from './read-gauges.ts';
 
 const NAMES_MAX = 100;
@@ -23,6 +24,15 @@ export function ruleGauges(read: () => readonly string[], registers: Registry[])
   readGauges({ tocsin_rules_failing: [help, () => read().length] }, registers);
   const each = `1 for each of the first ${NAMES_MAX} Prometheus rules whose last evaluation failed.`;
   nameGauge({ name: 'tocsin_rule_failing', help: each, label: 'rule' }, read, registers);
+}
+
+export function senderGauges(rows: () => SendersAnswer, registers: Registry[]): void {
+  const read = (): readonly string[] =>
+    rows().flatMap(({ name, state }) => (state === 'down' ? name : []));
+  const help = 'Shards and other clusters that forward alerts to this one and are down.';
+  readGauges({ tocsin_senders_down: [help, () => read().length] }, registers);
+  const each = `1 for each of the first ${NAMES_MAX} senders that are down.`;
+  nameGauge({ name: 'tocsin_sender_down', help: each, label: 'shard' }, read, registers);
 }
 
 export function failingGauges(

@@ -36,6 +36,7 @@ import type { AlertSelector } from './alert-selector.ts';
 import { Evaluator } from './evaluations.ts';
 import { explainedChecks } from './explained-checks.ts';
 import { originOf, plainLimits } from './origins.ts';
+import { heldText } from './senders.ts';
 import { firstPending, labelsOfPending } from './pending-rows.ts';
 import { retainedHistory } from './retained-history.ts';
 import { byDecision, notificationJson } from './notification-rows.ts';
@@ -69,7 +70,12 @@ export function* explain(
     const isEvaluated = alert.origin?.kind === 'expression';
     const evaluation = isEvaluated ? yield* evaluator.ofAlert(alert.labels, seriesId) : null;
     const origin = originOf(state, fingerprint, alert, evaluation);
-    alerts.push({ ...alertJson(stateAt, fingerprint, alert, suppressions, own), origin });
+    const held = heldText(state, alert);
+    alerts.push({
+      ...alertJson(stateAt, fingerprint, alert, suppressions, own),
+      origin,
+      ...(held === undefined ? {} : { held }),
+    });
   }
   const waiting: PendingAlert[] = [];
   for (const each of pending.items) {

@@ -14,6 +14,7 @@ import { counted } from '../lib/text/counted.ts';
 import { timeText } from '../lib/time/time-text.ts';
 import { limitsOf } from './formula-text.ts';
 import { heartbeatStatus } from './heartbeats.ts';
+import { senderText } from './senders.ts';
 
 /** Null when it was pushed. `evaluation` is that of its instance, if it has one. */
 export function originOf(
@@ -39,6 +40,7 @@ export function originOf(
     return { ...known, limits: level?.limits ?? null, text: level?.text, evaluation };
   }
   if (kind === 'heartbeat') return { ...known, text: heartbeatText(state, check) };
+  if (kind === 'sender') return { ...known, text: senderText(state, labelValue(labels, 'shard')) };
   if (kind === 'rule') return { ...known, text: labelSetText(state, fingerprint) };
   return { ...known, limits: plainLimits(state, check, labels) };
 }

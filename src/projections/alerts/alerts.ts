@@ -18,6 +18,7 @@ import {
   type ByClientClock,
 } from '../client-time.ts';
 import { countCheckAlert, limitReachedIn } from '../series/deferrals.ts';
+import { hold, isHeld } from '../senders/holds.ts';
 import { lostSince } from '../series/gaps.ts';
 import { joinGroups, joinToEnd } from './groups.ts';
 import { pushOf, takesRefresh } from './refreshes.ts';
@@ -352,8 +353,13 @@ export function alertDue(tx: Transaction, key: string): void {
   const stored = tx.get('alerts', key);
   if (stored === undefined) return;
   const alert = { ...stored, wakeAt: 0 };
-  const expiresAt = expiryOf(tx, alert);
-  if (!alert.resolved && expiresAt !== 0 && expiresAt <= tx.at) {
+  const expiresAt = isHeld(alert) ? tx.at : expiryOf(tx, alert);
+  const isOver = !alert.resolved && expiresAt !== 0 && expiresAt <= tx.at;
+  const heldUntil = isOver ? hold(tx, key, alert) : 0;
+  if (heldUntil !== 0) {
+    tx.setTimer('foldTimers', alertTimer(key), heldUntil);
+    tx.put('alerts', key, { ...alert, endsAt: 0, wakeAt: heldUntil });
+  } else if (isOver) {
     const endsAt = clientTimeOf(expiresAt, alert);
     resolve(tx, key, { ...alert, endsAt, resolved: true, updatedAt: tx.at }, 'expired');
   } else if (!alert.resolved && expiresAt > logTimeOf(alert.endsAt, alert)) {

@@ -177,7 +177,7 @@ function raised(tx: Transaction, { annotations, labels, name }: Heartbeat, down:
 }
 
 /** The template that prints exactly this text: all annotations of the alert are rendered, and a job's output must not run. */
-function asTemplate(text: string): string {
+export function asTemplate(text: string): string {
   return text.replaceAll('{{', '{{"{{"}}');
 }
 

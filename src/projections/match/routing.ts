@@ -154,7 +154,7 @@ export function routesOf(
   origin?: Alert['origin'],
 ): readonly RouteNode[] {
   const found: RouteNode[] = [];
-  const isExternal = origin === null || origin?.kind === 'rule';
+  const isExternal = origin === null || origin?.kind === 'rule' || origin?.kind === 'sender';
   const own = isExternal ? undefined : ownNodesFor(routing, labels, origin);
   for (const child of own ?? []) {
     if (collect(routing, child, labels, false, found) && !child.route.continue) return found;
@@ -182,7 +182,7 @@ function ownNodesFor(
 
 /** The key of the check or heartbeat that raises an alert; empty for a rule. */
 export function ownerOf({ check, kind }: NonNullable<Alert['origin']>): string {
-  if (kind === 'rule') return '';
+  if (kind === 'rule' || kind === 'sender') return '';
   return definitionKey(kind === 'heartbeat' ? 'heartbeats' : 'checks', check);
 }
 

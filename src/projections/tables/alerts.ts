@@ -40,7 +40,7 @@ export interface Origin {
   /** The newest value. For a plain check it is the reading with which it fired or was resolved: see `values.ts`. */
   readonly value: number;
   /** Absent for a plain check. */
-  readonly kind?: 'expression' | 'heartbeat' | 'rule';
+  readonly kind?: 'expression' | 'heartbeat' | 'rule' | 'sender';
   /** The severities of the higher levels of its check; absent without any. */
   readonly higher?: readonly string[];
 }

@@ -34,6 +34,7 @@ export type AuditAction =
   | 'unacknowledge'
   | 'createOverride'
   | 'cancelOverride'
+  | 'forgetSender'
   | AdminAction;
 
 /** Versions of the fold before 3 keep no event, so a count of 0 is left out. */

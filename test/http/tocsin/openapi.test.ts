@@ -80,6 +80,8 @@ async function busyDesk(): Promise<Desk> {
   desk.node.fold([{ kind: 'attempt', notification, try: 1, node: 'n1' }]);
   await desk.post('/tocsin/v1/acks', { alerts: [LOUD], author: 'ann' });
   desk.node.fold([override('o1', 'cy', NOON, NOON + 600_000)]);
+  const terms = { cluster: '', periodMs: 15_000, refreshMs: 1, settleMs: 1, shards: ['b'] };
+  desk.node.fold([{ kind: 'sender', sender: 'b', signal: 'alive', terms }]);
   return desk;
 }
 
@@ -98,6 +100,7 @@ const REQUESTS: Readonly<Record<string, { readonly path: string; readonly body?:
   'POST /receivers/{name}/test': { path: '/receivers/team/test', body: {} },
   'POST /acks': { path: '/acks', body: { alerts: [LOUD], author: 'ann', duration: '1h' } },
   'DELETE /acks/{fingerprint}': { path: `/acks/${LOUD}` },
+  'DELETE /senders/{name}': { path: '/senders/b' },
   'POST /import': { path: '/import', body: { silences: [] } },
   'POST /leader': { path: '/leader', body: { to: null } },
   'GET /silences/preview': { path: '/silences/preview?filter=alertname%3D%22Quiet%22' },

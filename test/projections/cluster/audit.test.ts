@@ -199,6 +199,7 @@ describe('while members of an earlier build may be in the cluster', () => {
     'override',
     'cancelOverride',
     'linkKey',
+    'sender',
     'digest',
     'define',
   ];

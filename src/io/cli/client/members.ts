@@ -45,6 +45,12 @@ export function membersCommand(io: CommandIo): Command {
       const path = `/tocsin/v1/members/${encodeURIComponent(node)}`;
       io.finish(await change({ method: 'DELETE', path }, flags, io));
     });
+  sub('forget-sender', 'forget a shard or cluster that forwarded alerts here; they then expire')
+    .argument('<name>', 'its name, as `tocsin status` lists it')
+    .action(async (name: string, flags: Flags) => {
+      const path = `/tocsin/v1/senders/${encodeURIComponent(name)}`;
+      io.finish(await change({ method: 'DELETE', path }, flags, io));
+    });
   sub('transfer', 'transfer leadership')
     .argument('[node]', 'the new leader; the leader chooses one if none is named')
     .action(async (node: string | undefined, flags: Flags) => {

@@ -116,6 +116,7 @@ export async function status(
     await new Output(stdout).lines([
       ...tableLines(COLUMNS, rows.toSorted(byName)),
       ...(failing.length === 0 ? [] : ['', ...tableLines(FAILING_COLUMNS, failing)]),
+      ...(seen.senders === undefined ? [] : ['', ...tableLines(SENDER_COLUMNS, seen.senders)]),
       ...answers.toSorted(byName).flatMap(reloadLines),
       // A leader of an earlier release does not know of an upgrade.
       ...upgradeLines([seen, ...answers].find(({ upgrade }) => upgrade?.canGoBack)?.upgrade),
@@ -148,6 +149,7 @@ const nodeSchema = nodeStatusSchema
     failedReloads: true,
     upgrade: true,
     attention: true,
+    senders: true,
   })
   .partial({
     active: true,
@@ -288,6 +290,12 @@ const FAILING_COLUMNS: readonly Column<NonNullable<NodeAnswer['deliveries']>[num
   { title: 'ATTEMPTS', text: ({ failures }) => String(failures) },
   { title: 'OWED', text: ({ owed }) => String(owed) },
   { title: 'LAST ANSWER', text: ({ lastResult }) => lastResult },
+];
+
+const SENDER_COLUMNS: readonly Column<NonNullable<NodeAnswer['senders']>[number]>[] = [
+  { title: 'SENDER', text: ({ name }) => name },
+  { title: 'STATE', text: ({ state }) => state },
+  { title: 'HEARD', text: ({ heardAt }) => heardAt ?? 'never' },
 ];
 
 type Answer =

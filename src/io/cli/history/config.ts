@@ -352,7 +352,7 @@ function integrationsFor(config: Config, alert: Alert): readonly string[] {
 }
 
 function labelsUnder(config: Config, { labels, origin }: Alert): Labels | null {
-  if (origin === null || origin.kind === 'heartbeat' || origin.kind === 'rule') return labels;
+  if (origin === null || (origin.kind ?? 'expression') !== 'expression') return labels;
   const all = namesakesOf(config, labels).map((each) => each.labels);
   const severity = labelValue(labels, 'severity');
   // Checks may share a name: one with the same labels is the same check.

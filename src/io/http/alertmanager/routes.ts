@@ -31,6 +31,7 @@ import type { ReadLimit } from '../server/read-limit.ts';
 import { jsonBody, listBody, refusedBody, requireMemory } from '../body/request-body.ts';
 import { SharedLists } from '../body/shared-lists.ts';
 import { expressionTurn } from '../server/work-middleware.ts';
+import { announcements } from '../tocsin/senders.ts';
 import { alertList, groupList, sourcesOf, type ListedState } from './alert-rows.ts';
 import { PostedAlerts, pushCommands } from './posted-alerts.ts';
 import { readPostedSilence } from './posted-silence.ts';
@@ -77,7 +78,7 @@ export function alertmanagerRoutes(
     const moment = stateAtTime(modules);
     return lists.answer(c, sourcesOf(moment), () => groupList(moment, query.value));
   });
-  app.post('/alerts', (c) => postAlerts(c, options, modules));
+  app.post('/alerts', announcements(modules), (c) => postAlerts(c, options, modules));
   app.get('/silences', (c) => getSilences(c, modules));
   app.post('/silences', (c) => postSilence(c, options, modules));
   app.get('/silence/:id', (c) => getSilence(c, modules));

@@ -71,6 +71,8 @@ import { postPreview } from './preview.ts';
 import { ReceiverTests } from './receivers.ts';
 import { getRules } from './rules.ts';
 import { scheduleRoutes } from './schedules.ts';
+import { senderRoutes } from './senders.ts';
+import { senderRows } from '../../queries/senders.ts';
 import { silenceRoutes } from './silences.ts';
 import { SCOPES } from '../auth/web-settings.ts';
 import { timeOrNull } from '../../lib/time/time-text.ts';
@@ -95,6 +97,7 @@ export function tocsinRoutes(
     '/attention',
     '/on-call',
     '/schedules/*',
+    '/senders/*',
   ];
   // The routes that name the leader do not wait for long reads.
   for (const path of [
@@ -164,6 +167,7 @@ export function tocsinRoutes(
   app.post('/import', (c) => postImport(c, options, modules));
   silenceRoutes(app, modules);
   scheduleRoutes(app, modules);
+  senderRoutes(app, modules);
   ackRoutes(app, modules);
   app.get('/notifications', (c) => getNotifications(c, modules));
   app.get('/notifications/:id/message', messageRoute(modules));
@@ -269,6 +273,7 @@ function statusJson(
     },
     configIndex: state.config?.index ?? null,
     monitors: monitors().map(monitorJson),
+    ...(state.senders.size === 0 ? {} : { senders: senderRows(state) }),
     deliveries: deliveriesJson(views),
     tables: {
       series: seriesTotal(state.facts),

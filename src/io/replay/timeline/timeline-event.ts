@@ -20,6 +20,7 @@ import * as checks from './events/checks.ts';
 import * as cluster from './events/cluster.ts';
 import * as config from './events/config.ts';
 import * as heartbeats from './events/heartbeats.ts';
+import * as senders from './events/senders.ts';
 import * as monitors from './events/monitors.ts';
 import * as notifications from './events/notifications.ts';
 import * as onCall from './events/on-call.ts';
@@ -46,6 +47,8 @@ const DEFINITIONS = [
   checks.deferred,
   heartbeats.ping,
   heartbeats.overdue,
+  senders.sender,
+  senders.held,
   rules.rule,
   alerts.firing,
   alerts.resolved,

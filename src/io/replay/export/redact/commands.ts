@@ -38,7 +38,7 @@ export function redactedCommand(command: Command, words: CommandWords): readonly
             ...alert,
             labels: names.labels(alert.labels),
             annotations: [],
-            generatorUrl: '',
+            generatorUrl: names.generatorUrl(alert.generatorUrl),
           })),
         },
       ];
@@ -118,6 +118,12 @@ export function redactedCommand(command: Command, words: CommandWords): readonly
     }
     case 'ping':
       return [{ ...command, heartbeat: names.value('alertname', command.heartbeat), output: '' }];
+    case 'sender': {
+      const terms = command.terms && names.senderTerms(command.terms);
+      return [
+        { ...withoutActor(command, words), sender: names.value('shard', command.sender), terms },
+      ];
+    }
     case 'schedule':
       return [{ ...command, heartbeat: names.value('alertname', command.heartbeat) }];
     case 'evaluation':

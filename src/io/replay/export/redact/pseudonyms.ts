@@ -8,12 +8,15 @@
 
 import { createHash } from 'node:crypto';
 import { fingerprint, labelPairs, labelsFrom, type Labels } from '../../../../commands/labels.ts';
+import { type SenderTerms } from '../../../../commands/announcements.ts';
+import { senderOf, withSender } from '../../../../commands/senders.ts';
+import { SHARD_DOWN } from '../../../../projections/senders/senders.ts';
 import { FAILURES_SERIES } from '../../../../projections/tables/failures.ts';
 
 const FAILURES = `${FAILURES_SERIES};integration=`;
 
 /** Unchanged texts: words of our own formats, which reveal nothing. */
-const KEPT = new Set(['', 'carbon', 'push', 'unknown']);
+const KEPT = new Set(['', 'carbon', 'push', 'unknown', SHARD_DOWN, 'critical']);
 
 export class Pseudonyms {
   readonly #names = new Map<string, string>();
@@ -53,6 +56,16 @@ export class Pseudonyms {
   learnCapture(label: string, text: string, series: string): void {
     if (this.#keptLabels.has(label)) this.#names.set(text, text);
     else if (series === FAILURES + text) this.#names.set(text, this.integration(text));
+  }
+
+  /** Of a generator URL only the sender stays, by which the fold holds an alert. */
+  generatorUrl(url: string): string {
+    const sender = senderOf(url);
+    return sender === null ? '' : withSender('', this.value('shard', sender));
+  }
+
+  senderTerms(terms: SenderTerms): SenderTerms {
+    return { ...terms, shards: terms.shards.map((name) => this.value('shard', name)) };
   }
 
   /** Names of labels stay. */

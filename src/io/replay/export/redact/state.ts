@@ -54,6 +54,7 @@ export function redactedState(
   const prints = (all: readonly string[]): readonly string[] =>
     all.map((each) => names.fingerprint(each));
   const heartbeat = (name: string): string => names.value('alertname', name);
+  const sender = (name: string): string => names.value('shard', name);
   const instances = instanceNames(state, words);
   const group = (row: Group, key: string): Group => ({
     ...row,
@@ -97,6 +98,7 @@ export function redactedState(
     silence: same,
     notification: same,
     instance: instances.key,
+    sender,
     heartbeat,
     alert: (key) => names.fingerprint(key),
     rule: print,
@@ -176,6 +178,10 @@ export function redactedState(
     heartbeats: mapped(state.heartbeats, heartbeat, (row) => ({
       ...row,
       down: row.down === null ? null : { ...row.down, output: '' },
+    })),
+    senders: mapped(state.senders, sender, (row) => ({
+      ...row,
+      terms: names.senderTerms(row.terms),
     })),
     scheduleTimers: mappedTimers(state.scheduleTimers, heartbeat),
     imported: emptyTable(),
@@ -278,7 +284,7 @@ function alertIn(row: Alert, groupKey: (key: string) => string, words: Words): A
     ...row,
     labels: names.labels(row.labels),
     annotations: [],
-    generatorUrl: '',
+    generatorUrl: names.generatorUrl(row.generatorUrl),
     origin: origin === null ? null : originIn(origin, words),
     groups: row.groups.map(groupKey),
   };

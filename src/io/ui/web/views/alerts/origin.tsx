@@ -16,6 +16,14 @@ export type Origin = NonNullable<ExplainedAlert['origin']> | PendingAlert;
 /** Items of the list of facts. */
 export function OriginFacts({ origin }: { readonly origin: Origin }) {
   const { check, evaluation, kind = 'check' } = origin;
+  if (kind === 'sender') {
+    return (
+      <div>
+        <dt>sender</dt>
+        <dd>{'state' in origin ? check : origin.text}</dd>
+      </div>
+    );
+  }
   const noun = kind === 'expression' ? 'check' : kind;
   const name = evaluation?.name ?? origin.series;
   const instance = name === '' ? {} : { q: name, open: name };

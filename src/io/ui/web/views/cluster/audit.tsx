@@ -15,6 +15,7 @@ const WORDS: Readonly<Record<string, string>> = {
   unacknowledge: 'ended the acknowledgement of',
   createOverride: 'overrode a schedule',
   cancelOverride: 'cancelled an override',
+  forgetSender: 'forgot the sender',
   applyConfig: 'applied a configuration',
   createDefinition: 'created',
   updateDefinition: 'changed',

@@ -1,0 +1,61 @@
+/** Senders over HTTP: the announcement in a push, their list, and forgetting one. */
+
+import type { Context, Hono, MiddlewareHandler } from 'hono';
+import { SENDERS_MAX, type SenderSignal } from '../../../commands/announcements.ts';
+import { hasRule } from '../../../projections/rules.ts';
+import { get } from '../../../projections/store/table.ts';
+import { announcementSchema, SENDER_HEADER } from '../../api/senders.ts';
+import { senderRows } from '../../queries/senders.ts';
+import { problem, refused } from '../body/answers.ts';
+import type { HttpEnv } from '../env.ts';
+import type { HttpModules } from '../modules.ts';
+
+export function senderRoutes(app: Hono<HttpEnv>, { node }: HttpModules): void {
+  app.get('/senders', (c) => c.json(senderRows(node.view().state)));
+  app.delete('/senders/:name', async (c) => {
+    const name = c.req.param('name');
+    if (get(node.view().state.senders, name) === undefined) {
+      return problem(c, 404, `sender not found: ${name} (\`tocsin status\` lists them)`);
+    }
+    const proposed = await node.propose([
+      { kind: 'sender', sender: name, signal: 'forget', terms: null, actor: c.get('actor') },
+    ]);
+    return proposed.ok ? c.json({ name }) : refused(c, proposed);
+  });
+}
+
+/** Commits the announcement of a push, if it has one. Until the upgrade is finalized it is ignored. */
+export function announcements({ node }: HttpModules): MiddlewareHandler<HttpEnv> {
+  return async (c: Context<HttpEnv>, next) => {
+    const header = c.req.header(SENDER_HEADER);
+    const { state } = node.view();
+    if (header === undefined || !hasRule(state, 'senders')) return next();
+    const query = new URLSearchParams(header);
+    const read = announcementSchema.safeParse({
+      ...Object.fromEntries(query),
+      shards: query.getAll('of'),
+    });
+    if (!read.success) {
+      const faults = read.error.issues.map(({ message, path }) => `${path.join('.')}: ${message}`);
+      return problem(c, 400, `the header ${SENDER_HEADER} is invalid: ${faults[0] ?? ''}`);
+    }
+    const { name, signal, cluster, periodMs, refreshMs, settleMs, shards } = read.data;
+    const row = get(state.senders, name);
+    if (row === undefined && state.senders.size >= SENDERS_MAX) {
+      return problem(c, 400, `there are ${SENDERS_MAX} senders: forget those that are gone`);
+    }
+    const terms = { cluster, periodMs, refreshMs, settleMs, shards };
+    const known = row?.state === 'up' ? row.terms : undefined;
+    const isKnown = (Object.keys(terms) as (keyof typeof terms)[]).every(
+      (key) => JSON.stringify(terms[key]) === JSON.stringify(known?.[key]),
+    );
+    const command: SenderSignal = {
+      kind: 'sender',
+      sender: name,
+      signal,
+      terms: isKnown ? null : terms,
+    };
+    const proposed = await node.propose([command]);
+    return proposed.ok ? next() : refused(c, proposed);
+  };
+}

@@ -1,0 +1,55 @@
+/** Events of the clusters that forward alerts to this one. */
+
+import { z } from 'zod';
+import { sameLabels } from '../../../../commands/labels.ts';
+import { shardDownLabels } from '../../../../projections/senders/senders.ts';
+import { SENDER_CHANGES, type SenderChange } from '../../../../projections/transitions.ts';
+import { alertName } from '../../story/names.ts';
+import { defineEvent } from '../event-definition.ts';
+import { labelsField, storedAs } from '../event-fields.ts';
+
+const CHANGE_TEXTS: Readonly<Record<SenderChange, string>> = {
+  expected: 'is listed by another shard, and has not announced itself yet',
+  up: 'announces itself',
+  down: 'is down: its announcements are overdue',
+  retired: 'is retired: the other shards no longer list it',
+  goodbye: 'no longer forwards to this cluster',
+  forgotten: 'was forgotten on request',
+  expired: 'was forgotten: its time has passed',
+};
+
+export const sender = defineEvent(
+  'sender',
+  { sender: z.string(), change: z.enum(SENDER_CHANGES) },
+  {
+    stage: 'input',
+    subject: (event) => event.sender,
+    concerns: (event, alerts) => alerts.select(shardDownLabels(event.sender)),
+    text: ({ change }) => CHANGE_TEXTS[change],
+    fromTransition: {
+      sender: ({ kind, ...changed }, position) => [{ ...position, what: kind, ...changed }],
+    },
+  },
+);
+
+function heldText(event: { readonly sender: string }): string {
+  return `does not expire: its sender ${event.sender} could not refresh it`;
+}
+
+export const held = defineEvent(
+  'held',
+  { labels: labelsField, fingerprint: storedAs<never>(z.string()), sender: z.string() },
+  {
+    stage: 'alert',
+    subject: ({ labels }) => alertName(labels),
+    concerns: ({ labels }, alerts) => alerts.select(labels),
+    text: heldText,
+    storyLine: (event, { labels }) =>
+      sameLabels(labels, event.labels) ? { what: 'held', text: heldText(event) } : null,
+    fromTransition: {
+      held: ({ labels, sender: name }, position) => [
+        { ...position, what: 'held', labels, sender: name },
+      ],
+    },
+  },
+);

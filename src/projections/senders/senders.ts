@@ -1,0 +1,229 @@
+/**
+ * The projection of senders: announcements, deadlines and retirement.
+ *
+ * Promise: each row has a timer, and ends unless it is announced again. A sender that is down has a firing alert, or tries
+ * to raise it again. Deadlines are in listening time, so a gap of this cluster raises nothing.
+ */
+
+import { annotationsFrom, labelsFrom, type Labels } from '../../commands/labels.ts';
+import { SENDER_KEEP_MS, SENDERS_MAX } from '../../commands/announcements.ts';
+import type { SenderSignal, SenderTerms } from '../../commands/announcements.ts';
+import { endAlert, raiseAlert } from '../alerts/alerts.ts';
+import { audit } from '../cluster/audit.ts';
+import { asTemplate } from '../heartbeats/heartbeats.ts';
+import { listeningTime } from '../series/gaps.ts';
+import type { Steps } from '../store/steps.ts';
+import { NO_SERIES } from '../tables/alerts.ts';
+import type { Sender } from '../tables/senders.ts';
+import type { Transaction } from '../transaction.ts';
+import type { SenderChange } from '../transitions.ts';
+import { isSilent } from './holds.ts';
+
+export const SHARD_DOWN = 'TocsinShardDown';
+
+const MISSED_MAX = 3;
+/** Several rounds of an election, at either end. */
+const FAILOVER_MS = 6_000;
+/** A shard that has never announced itself may still be starting, so it gets this many deadlines. */
+const FIRST_WAITS = 4;
+const DEFERRED_RETRY_MS = 10_000;
+
+export function senderTimer(name: string): string {
+  return `sender:${name}`;
+}
+
+export function shardDownLabels(name: string): Labels {
+  return labelsFrom(Object.entries({ alertname: SHARD_DOWN, severity: 'critical', shard: name }));
+}
+
+export function* senderSignal(tx: Transaction, command: SenderSignal): Steps<void> {
+  const { actor, sender: name, signal } = command;
+  const row = tx.get('senders', name);
+  const terms = command.terms ?? row?.terms;
+  if (signal === 'alive' && terms !== undefined) return yield* announced(tx, name, terms, row);
+  if (row === undefined) return ignore(tx, name, 'no such sender');
+  if (signal === 'goodbye') return leave(tx, name, row, 'goodbye');
+  audit(tx, { action: 'forgetSender', subject: name, actor });
+  remove(tx, name, row, 'forgotten');
+}
+
+function* announced(
+  tx: Transaction,
+  name: string,
+  terms: SenderTerms,
+  before: Sender | undefined,
+): Steps<void> {
+  if (before === undefined && countOf(tx) >= SENDERS_MAX) {
+    return ignore(tx, name, `there are ${SENDERS_MAX} senders`);
+  }
+  const now = listeningTime(tx.facts, tx.at);
+  const holdsUntil = Math.max(before?.holdsUntil ?? 0, now + catchUpMs(before, terms, now));
+  if (before?.state !== 'up') note(tx, name, 'up');
+  if (before !== undefined) endDown(tx, name, before, 'recovered');
+  const row = { terms, heardAt: tx.at, since: now, holdsUntil, isDeferred: false };
+  store(tx, name, { ...row, state: 'up', wakeAt: before?.wakeAt ?? 0 });
+  if (before?.state === 'up' && before.terms === terms) return;
+  const listed = before === undefined || before.heardAt === 0 ? [] : before.terms.shards;
+  yield* expectShards(tx, terms, new Set(listed));
+  const isRetired = yield* retirement(tx);
+  const awaited = yield* tx.selected(
+    'senders',
+    ({ state }) => state === 'down' || state === 'expected',
+  );
+  for (const [other, its] of [...awaited].sort(([a], [b]) => (a < b ? -1 : 1))) {
+    yield;
+    if (isRetired(other, its)) leave(tx, other, its, 'retired');
+  }
+}
+
+/** How long a sender needs from this announcement on to refresh the alerts that it still has. */
+function catchUpMs(before: Sender | undefined, terms: SenderTerms, now: number): number {
+  if (before === undefined) return 0;
+  if (before.state !== 'up' || before.terms.cluster !== terms.cluster) return settleMsOf(terms);
+  return isSilent(before, now) ? terms.refreshMs : 0;
+}
+
+function settleMsOf({ refreshMs, settleMs }: SenderTerms): number {
+  return settleMs + refreshMs;
+}
+
+/** Only a name that is new in a list is expected, so one that an operator has forgotten stays so. */
+function* expectShards(
+  tx: Transaction,
+  terms: SenderTerms,
+  listed: ReadonlySet<string>,
+): Steps<void> {
+  let count = countOf(tx);
+  for (const name of terms.shards) {
+    yield;
+    const row = tx.get('senders', name);
+    if (listed.has(name) || (row !== undefined && row.state !== 'left')) continue;
+    if (row === undefined && count++ >= SENDERS_MAX) continue;
+    note(tx, name, 'expected');
+    const since = listeningTime(tx.facts, tx.at);
+    const unset = { heardAt: 0, holdsUntil: 0, isDeferred: false };
+    store(tx, name, { ...unset, state: 'expected', terms, since, wakeAt: row?.wakeAt ?? 0 });
+  }
+}
+
+/**
+ * A shard is retired if some of its peers are up and none of them lists it. A peer that is itself being retired does not
+ * count, because it keeps its old list until it stops.
+ */
+function* retirement(tx: Transaction): Steps<(name: string, row: Sender) => boolean> {
+  const lists = new Map<string, ReadonlySet<string>>();
+  for (const [name, { state, terms }] of tx.entries('senders')) {
+    yield;
+    if (state === 'up') lists.set(name, new Set(terms.shards));
+  }
+  const witnesses = new Map<string, ReadonlySet<string>>();
+  for (const [name, shards] of lists) {
+    yield;
+    if ([...shards].every((peer) => lists.get(peer)?.has(name) ?? true)) {
+      witnesses.set(name, shards);
+    }
+  }
+  return (name, { terms }) => {
+    const peers = terms.shards.flatMap((peer) =>
+      peer === name ? [] : (witnesses.get(peer) ?? []),
+    );
+    return peers.length > 0 && peers.every((shards) => !shards.has(name));
+  };
+}
+
+/** Called when its timer for `timerAt` fires. */
+export function* senderDue(tx: Transaction, name: string, timerAt: number): Steps<void> {
+  const stored = tx.get('senders', name);
+  if (stored?.wakeAt !== timerAt) return;
+  const row = { ...stored, wakeAt: 0 };
+  if (remainingMs(tx, row) > 0)
+    return store(tx, name, row.isDeferred ? raised(tx, name, row) : row);
+  if (row.state === 'down' || row.state === 'left') return remove(tx, name, row, 'expired');
+  if ((yield* retirement(tx))(name, row)) return leave(tx, name, row, 'retired');
+  note(tx, name, 'down');
+  const since = listeningTime(tx.facts, tx.at);
+  store(tx, name, raised(tx, name, { ...row, state: 'down', since }));
+}
+
+/** Until the state of a row ends by itself. */
+function remainingMs({ at, facts }: Transaction, row: Sender): number {
+  const now = listeningTime(facts, at);
+  if (row.state === 'left') return row.holdsUntil - now;
+  if (row.state === 'down') return row.since + SENDER_KEEP_MS - now;
+  const waits = row.state === 'expected' ? FIRST_WAITS : 1;
+  // After a long gap a sender gets its full time again.
+  const silentMs = Math.min(now - row.since, at - facts.listeningSince);
+  return waits * (MISSED_MAX * row.terms.periodMs + FAILOVER_MS) - silentMs;
+}
+
+function raised(tx: Transaction, name: string, row: Sender): Sender {
+  const what = row.heardAt === 0 ? 'has never announced itself' : 'has stopped announcing itself';
+  const texts = {
+    summary: asTemplate(`Shard ${name} ${what}: its series are not being checked`),
+    description:
+      'Its alerts keep firing until it is back. If it is gone for good, run `tocsin members forget-sender` with its name.',
+  };
+  const labels = shardDownLabels(name);
+  const limit = raiseAlert(tx, {
+    labels,
+    annotations: annotationsFrom(Object.entries(texts)),
+    generatorUrl: '',
+    origin: { check: SHARD_DOWN, series: NO_SERIES, value: 1, kind: 'sender' },
+  });
+  if (limit !== null && !row.isDeferred) {
+    tx.note({ kind: 'alertDeferred', check: SHARD_DOWN, labels, limit });
+  }
+  return { ...row, isDeferred: limit !== null };
+}
+
+/** Its row stays while other shards take over its alerts. */
+function leave(tx: Transaction, name: string, row: Sender, why: 'goodbye' | 'retired'): void {
+  if (row.state === 'left') return;
+  note(tx, name, why);
+  endDown(tx, name, row, 'check changed');
+  const since = listeningTime(tx.facts, tx.at);
+  const holdsUntil = since + settleMsOf(row.terms);
+  store(tx, name, { ...row, state: 'left', since, holdsUntil, isDeferred: false });
+}
+
+function remove(tx: Transaction, name: string, row: Sender, why: 'forgotten' | 'expired'): void {
+  note(tx, name, why);
+  endDown(tx, name, row, 'check changed');
+  if (row.wakeAt !== 0) tx.clearTimer('foldTimers', senderTimer(name), row.wakeAt);
+  tx.remove('senders', name);
+}
+
+function endDown(
+  tx: Transaction,
+  name: string,
+  { isDeferred, state }: Sender,
+  cause: 'recovered' | 'check changed',
+): void {
+  if (state !== 'down') return;
+  const labels = shardDownLabels(name);
+  if (isDeferred) tx.note({ kind: 'alertCleared', check: SHARD_DOWN, labels });
+  else endAlert(tx, labels, cause);
+}
+
+function store(tx: Transaction, name: string, row: Sender): void {
+  const waitMs = row.isDeferred ? DEFERRED_RETRY_MS : remainingMs(tx, row);
+  const wakeAt = tx.at + Math.max(1, waitMs);
+  if (wakeAt !== row.wakeAt) {
+    if (row.wakeAt !== 0) tx.clearTimer('foldTimers', senderTimer(name), row.wakeAt);
+    tx.setTimer('foldTimers', senderTimer(name), wakeAt);
+  }
+  tx.put('senders', name, { ...row, wakeAt });
+}
+
+function countOf(tx: Transaction): number {
+  // oxlint-disable-next-line walks/in-steps -- at most SENDERS_MAX rows
+  return [...tx.entries('senders')].length;
+}
+
+function note(tx: Transaction, sender: string, change: SenderChange): void {
+  tx.note({ kind: 'sender', sender, change });
+}
+
+function ignore(tx: Transaction, subject: string, why: string): void {
+  tx.note({ kind: 'ignored', command: 'sender', subject, why });
+}

@@ -1,0 +1,140 @@
+/** Senders in the fold: a dead shard raises an alert, its alerts are held, and every row ends. */
+
+import { describe, expect, it } from 'vitest';
+import { senderOf, withSender } from '../../../src/commands/senders.ts';
+import type { SenderSignal, SenderTerms } from '../../../src/commands/announcements.ts';
+import { heldText, senderRows } from '../../../src/io/queries/senders.ts';
+import { alertTexts } from '../../../src/io/template/alert-texts.ts';
+import { auditEvents } from '../../../src/projections/cluster/audit.ts';
+import { entries } from '../../../src/projections/store/table.ts';
+import { config, route } from '../../support/scenario-config.ts';
+import { Desk } from '../../support/scenario.ts';
+
+const TERMS = { cluster: 'c1', periodMs: 15_000, refreshMs: 120_000, settleMs: 300_000 };
+
+/** A notifying cluster, and the shards that announce themselves to it while time passes. */
+class Shards extends Desk {
+  readonly living = new Map<string, SenderTerms>();
+
+  constructor(...names: readonly string[]) {
+    super({ config: config({ route: route({ interval: '12h' }) }), reducers: 8 });
+    this.start(names, names);
+  }
+
+  start(names: readonly string[], shards: readonly string[], cluster = 'c1'): this {
+    for (const name of names) this.living.set(name, { ...TERMS, shards, cluster });
+    return this.#announce();
+  }
+
+  stop(...names: readonly string[]): this {
+    for (const name of names) this.living.delete(name);
+    return this;
+  }
+
+  signal(sender: string, signal: SenderSignal['signal']): this {
+    return this.append({ kind: 'sender', sender, signal, terms: null });
+  }
+
+  forward(sender: string, alertname: string, forMs = 240_000): this {
+    const times = { startsAt: this.now, endsAt: this.now + forMs };
+    const about = { labels: ['alertname', alertname], annotations: [] };
+    const alerts = [{ ...about, ...times, generatorUrl: withSender('http://shard/', sender) }];
+    return this.append({ kind: 'alerts', source: 'Tocsin', alerts });
+  }
+
+  run(minutes: number): this {
+    for (let i = 0; i < 4 * minutes; i++) this.wait('15s').#announce();
+    return this;
+  }
+
+  #announce(): this {
+    for (const [sender, terms] of this.living) {
+      this.append({ kind: 'sender', sender, signal: 'alive', terms });
+    }
+    return this;
+  }
+
+  get alerts(): readonly string[] {
+    return this.timeline('firing', 'resolved');
+  }
+
+  get states(): string {
+    return senderRows(this.state)
+      .map(({ name, state }) => `${name} ${state}`)
+      .join(', ');
+  }
+}
+
+describe('a dead shard', () => {
+  it('raises an alert, and its alerts end only when it has had time to refresh them', () => {
+    const desk = new Shards('a', 'b').forward('b', 'Gone').forward('b', 'Still').stop('b').run(10);
+    const reasons = [...entries(desk.state.alerts)].map(([, row]) => heldText(desk.state, row));
+    expect(reasons.filter((text) => text?.includes('b is down'))).toHaveLength(2);
+    desk.start(['b'], ['a', 'b']).run(5).forward('b', 'Still').run(5);
+    expect(desk.alerts).toEqual([
+      '0:00 firing Gone',
+      '0:00 firing Still',
+      '0:51 firing TocsinShardDown(critical,b)',
+      '10:00 resolved TocsinShardDown(critical,b): recovered',
+      '17:00 resolved Gone: expired',
+      '19:00 resolved Still: expired',
+    ]);
+  });
+
+  it('holds an alert that would expire before the shard counts as down', () => {
+    const desk = new Shards('a').forward('a', 'Short', 30_000).stop('a').run(3);
+    expect(desk.timeline('resolved')).toEqual([]);
+  });
+
+  it('gets time for `for` if it is back at once with empty disks', () => {
+    const desk = new Shards('a').forward('a', 'Slow').start(['a'], ['a'], 'c2').run(8);
+    expect(desk.timeline('resolved')).toEqual(['7:00 resolved Slow: expired']);
+  });
+
+  it('is raised if it never comes up, with its name as text', () => {
+    const name = '{{ .x }}:ü #';
+    const desk = new Shards().start(['a'], ['a', name]).run(3);
+    expect(desk.firing()).toEqual([]);
+    const [alert] = desk.run(1).firing();
+    expect(alert?.labels).toMatchObject({ shard: name });
+    expect(JSON.stringify(alert && alertTexts(alert.texts))).toContain(`${name} has never`);
+    expect(senderOf(withSender('http://shard/#/alerts', name))).toBe(name);
+  });
+
+  it('is not a gap of the notifying cluster', () => {
+    const desk = new Shards('a').forward('a', 'Loud').dies().wait('1h').leads('node-2').run(2);
+    expect(desk.alerts).toEqual(['0:00 firing Loud']);
+  });
+});
+
+describe('the end of a sender', () => {
+  it('is no page when shards are retired, and their alerts get time to move', () => {
+    const desk = new Shards('a', 'b', 'c', 'd').forward('c', 'Moved').forward('d', 'Gone');
+    desk.start(['a', 'b'], ['a', 'b']).stop('c', 'd').run(6).forward('a', 'Moved').run(3);
+    expect(desk.alerts.slice(2)).toEqual(['7:51 resolved Gone: expired']);
+    expect(desk.states).toBe('a up, b up');
+  });
+
+  it('resolves the page for a shard that was stopped before it was retired', () => {
+    const desk = new Shards('a', 'b', 'c').stop('c').run(1).start(['a'], ['a', 'b']);
+    expect(desk.states).toBe('a up, b up, c down');
+    expect(desk.start(['b'], ['a', 'b']).firing()).toEqual([]);
+  });
+
+  it('follows a goodbye', () => {
+    const desk = new Shards('a', 'b').stop('b').signal('b', 'goodbye').run(12);
+    expect([desk.alerts, desk.states]).toEqual([[], 'a up']);
+  });
+
+  it('is final and audited when an operator forgets it', () => {
+    const desk = new Shards('a', 'b').forward('b', 'Loud').stop('b').run(5).signal('b', 'forget');
+    expect([desk.run(5).firing(), desk.states]).toEqual([[], 'a up']);
+    const [event] = auditEvents(desk.state, { before: Infinity, limit: 1 });
+    expect(event).toMatchObject({ action: 'forgetSender', subject: 'b' });
+  });
+
+  it('comes after a week', () => {
+    const desk = new Shards('a').stop('a').wait('169h');
+    expect([desk.firing(), desk.states]).toEqual([[], '']);
+  });
+});
