@@ -117,6 +117,17 @@ export class Projection {
     return this.fold(index, batch).transitions;
   }
 
+  /** The same, and the batch has in place of each refresh the push that it was folded as. */
+  applyExpanding(index: number, batch: Batch): Applied {
+    const expansions: Transaction['expansions'] = new Map();
+    const { transitions } = finished(this.foldInSteps(index, batch, expansions));
+    if (expansions.size === 0) return { batch, transitions };
+    const commands = batch.commands.map((each) =>
+      each.kind === 'refresh' ? (expansions.get(each) ?? each) : each,
+    );
+    return { batch: { at: batch.at, commands }, transitions };
+  }
+
   /** Folds attempts as the last commands of the entry that was just folded: no further deadline takes effect. */
   applyAttempts(index: number, at: number, attempts: readonly Attempt[]): readonly Transition[] {
     const tx = new Transaction(this.#state, this.#series, { index, at });
@@ -135,8 +146,13 @@ export class Projection {
    * configuration with other groups. Until the last step, the state is that before the entry; an
    * interrupted fold has no effect.
    */
-  *foldInSteps(index: number, batch: Batch): Steps<Applied> {
+  *foldInSteps(
+    index: number,
+    batch: Batch,
+    expansions: Transaction['expansions'] = null,
+  ): Steps<Applied> {
     const tx = new Transaction(this.#state, this.#series, { index, at: batch.at });
+    tx.expansions = expansions;
     const [first] = batch.commands;
     // The record of a gap by a new leader comes first, because deadlines must not count the gap.
     const leads = first?.kind === 'lead';

@@ -7,6 +7,7 @@
  */
 
 import { produce, setAutoFreeze, type Draft } from 'immer';
+import type { PushAlerts, RefreshAlerts } from '../commands/alerts.ts';
 import type { Checks, Watchers } from './match/checks.ts';
 import type { IdSet } from './store/id-set.ts';
 import { LargeMap } from './store/large-map.ts';
@@ -76,6 +77,8 @@ export class Transaction {
   readonly escalationsToReview = new Set<string>();
   /** Alerts that have fired again, perhaps in groups of routes that they no longer take; they leave those at the end of the entry. */
   readonly alertsToMove = new Set<string>();
+  /** If set, collects the push that each refresh was folded as. */
+  expansions: Map<RefreshAlerts, PushAlerts> | null = null;
   /** Rows that the entry writes, by table; null removes a row. */
   readonly #keyed: { readonly [Name in KeyedName]?: LargeMap<string, KeyedRow<Name>> } = {};
   readonly #breaches: LargeMap<number, NumberedRow<'breaches'>> = new LargeMap();

@@ -52,14 +52,18 @@ export function* pushAlerts(tx: Transaction, command: PushAlerts): Steps<void> {
 export function* refreshAlerts(tx: Transaction, command: RefreshAlerts): Steps<void> {
   const clock = byClientClock(command.offsetMs);
   const perStep = alertsPerStep(tx);
+  const alerts: PushedAlert[] = [];
   for (let i = 0; i < command.ends.length; i++) {
     if (i > 0 && i % perStep === 0) yield;
     const key = command.fingerprints[i] as string;
     const endsAt = command.ends[i] as number;
     const row = tx.get('alerts', key);
     if (row === undefined || !takesRefresh(row, endsAt)) continue;
-    pushAlert(tx, key, row, pushOf(row, endsAt), clock, command.source);
+    const pushed = pushOf(row, endsAt);
+    if (tx.expansions !== null) alerts.push(pushed);
+    pushAlert(tx, key, row, pushed, clock, command.source);
   }
+  tx.expansions?.set(command, { kind: 'alerts', source: command.source, alerts, ...clock });
 }
 
 function pushAlert(

@@ -18,6 +18,7 @@ import type { Transition } from '../../../projections/transitions.ts';
 export interface Folded {
   readonly index: number;
   readonly term: number;
+  /** Where the state is known, a refresh is given as its push, which a state without that alert can fold too. */
   readonly batch: Batch;
   /** The states around it; null where the state is not known. */
   readonly before: State | null;
@@ -96,9 +97,9 @@ export class Fold {
     if (this.tally.firstAt === 0) this.tally.firstAt = batch.at;
     this.tally.lastAt = batch.at;
     this.tally.readings += readingsIn(batch.commands);
-    const transitions = projection?.apply(index, batch) ?? NONE;
+    const applied = projection?.applyExpanding(index, batch) ?? { batch, transitions: NONE };
     this.#projection = projection;
-    return { index, term, batch, before, after: this.state, transitions };
+    return { index, term, ...applied, before, after: this.state };
   }
 
   #count(index: number): void {
