@@ -14,6 +14,7 @@ import { readingsSchema, timelineLineSchema, toolLineSchema } from './history.ts
 import { explainedAlertSchema, explanationSchema, notificationSchema } from './notifications.ts';
 import { TOCSIN_API, type Bodies, type Operation, type Parameter } from './operation.ts';
 import { AT, OPERATIONS } from './operations.ts';
+import { sendersSchema } from './senders.ts';
 import { attentionSchema, memberSchema, membersSchema, nodeStatusSchema } from './status.ts';
 import { storiesSchema } from './stories.ts';
 import { actorSchema, problemSchema } from './words.ts';
@@ -41,6 +42,7 @@ const NAMED = {
   Readings: readingsSchema,
   Receiver: ITEM_SCHEMAS.receivers,
   ReloadEvent: reloadEventSchema,
+  Senders: sendersSchema,
   Stories: storiesSchema,
   TimeInterval: ITEM_SCHEMAS.time_intervals,
   TimelineLine: timelineLineSchema,

@@ -47,8 +47,7 @@ export const sendersSchema = z
       periodMs: z.number().describe('Between two announcements.'),
     }),
   )
-  .readonly()
-  .meta({ id: 'Senders' });
+  .readonly();
 
 export type SendersAnswer = z.infer<typeof sendersSchema>;
 

@@ -181,6 +181,9 @@ export class StoryTeller {
         if (event.what === 'ping' && (event.signal !== 'fail' || event.effectUnknown)) return;
         this.#storyOf(fingerprint(event.labels), event.labels, state)?.wentDown(event);
         return;
+      case 'held':
+        this.#storyOf(fingerprint(event.labels), event.labels, state)?.mention(event);
+        return;
       case 'dropped':
         this.#storyOf(event.fingerprint, event.labels, state)?.dropped(event);
         return;
