@@ -48,12 +48,12 @@ export function isRefreshOf(row: Alert, pushed: PushedAlert): boolean {
   );
 }
 
-/** The merge keeps the earlier start, if the later one lies within the stored alert. */
+/**
+ * The merge keeps the earlier start, if the later one lies within the stored alert. Without an end that depends on
+ * `resolve_timeout`, which a what-if may change.
+ */
 function keepsStart(row: Alert, { endsAt, startsAt }: PushedAlert): boolean {
   if (startsAt === row.startsAt) return true;
-  if (row.resolved) return false;
-  const pushedAt = clientTimeOf(row.updatedAt, row);
-  // Without both times, it starts when it is folded.
-  const start = startsAt === 0 && endsAt === 0 ? pushedAt : startsAt;
-  return row.startsAt <= start && start <= pushedAt;
+  const latest = row.resolved ? row.endsAt : clientTimeOf(row.updatedAt, row);
+  return endsAt !== 0 && row.startsAt < startsAt && startsAt <= latest;
 }

@@ -10,6 +10,7 @@ import type { Frame } from '../../../src/io/node/consensus/wire.ts';
 import type { LostReadings } from '../../../src/io/ports/ingest.ts';
 import { THIS_BUILD } from '../../../src/projections/reducers.ts';
 import { HandClock } from '../../support/hand-clock.ts';
+import { INITIAL_STATE } from '../../../src/projections/initial.ts';
 
 const READINGS: Observe = {
   kind: 'observe',
@@ -33,6 +34,7 @@ async function follower() {
       queue: new ProposalQueue(),
       clock,
       build: THIS_BUILD,
+      state: () => INITIAL_STATE,
       gapDetector: new GapDetector(
         'b',
         { logClock: { now: () => 0 } as LogClock, knowsSteps: () => true },

@@ -2,6 +2,7 @@
 
 import { readableCommands } from '../../../projections/readable-commands.ts';
 import type { NodeParts, PartsContext } from '../parts.ts';
+import { Pushes } from '../proposals/pushes.ts';
 import { WaitingNames } from '../proposals/waiting-names.ts';
 import { Admission } from './admission.ts';
 import { AlertCapacity } from './alert-capacity.ts';
@@ -51,9 +52,18 @@ export function createAdmission(
     seriesGeneration: () => machine.seriesGeneration(),
     offer: reservingOffer(proposer, shared),
   });
+  const pushes = new Pushes({
+    view: () => machine.view(),
+    now: () => ({ at: shared.time().at, offsetMs: logTime.clientOffsetMs() }),
+    readIndex: () => parts().readIndex.ask(clock),
+    propose: (commands) => proposer.propose(commands),
+  });
   const admission = new Admission(shared, {
     isCutting: () => parts().housekeeping.isCutting(),
-    append: (commands) => proposer.propose(readableCommands(machine.state, commands)),
+    append: (commands) =>
+      commands.length === 1 && commands[0]?.kind === 'alerts'
+        ? pushes.push(commands[0])
+        : proposer.propose(readableCommands(machine.state, commands)),
     offer: (readings, lost) => waitingNames.offer(readings, lost),
   });
   const alertCapacity = new AlertCapacity({ clock, logger, budget, state, propose: proposeOwn });

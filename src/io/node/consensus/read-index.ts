@@ -7,10 +7,13 @@
  * committed an entry of its term.
  */
 
+import type { Clock } from '../../ports/system.ts';
 import { ELECTION_TICKS, type RaftDriver } from './raft-driver.ts';
 
 /** An answer takes two round trips, and a cluster works while each takes less than an election timeout. */
 const TIMEOUT_TICKS_MAX = 4 * ELECTION_TICKS;
+/** The caller of `ask` has another way, and a node that has halted gives no answer. */
+const ASK_MS = 250;
 
 export class ReadIndex {
   readonly #raft: RaftDriver;
@@ -20,6 +23,7 @@ export class ReadIndex {
   #index: number | null = null;
   /** Short at first, so that a lost request is repeated soon. */
   #timeoutTicks = ELECTION_TICKS;
+  readonly #asked = new Map<number, (index: number | null) => void>();
 
   constructor(raft: RaftDriver) {
     this.#raft = raft;
@@ -46,8 +50,23 @@ export class ReadIndex {
     this.#raft.step({ type: 'readIndex', ref: this.#ref, timeoutTicks: this.#timeoutTicks });
   }
 
+  /** An index that includes every commit before this call; null if a majority does not confirm one soon. */
+  ask(clock: Pick<Clock, 'after'>): Promise<number | null> {
+    return new Promise((resolve) => {
+      const ref = this.#raft.newRef();
+      const cancel = clock.after(ASK_MS, () => this.answered(ref, null));
+      this.#asked.set(ref, (index) => {
+        cancel();
+        resolve(index);
+      });
+      this.#raft.step({ type: 'readIndex', ref, timeoutTicks: ELECTION_TICKS });
+    });
+  }
+
   /** Consensus has answered a request, of this part or of another one; null if it refused. */
   answered(ref: number, index: number | null): void {
+    this.#asked.get(ref)?.(index);
+    this.#asked.delete(ref);
     if (ref !== this.#ref) return;
     this.#ref = null;
     this.#index = index;

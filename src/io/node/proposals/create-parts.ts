@@ -23,6 +23,7 @@ export function createProposals(
       clock,
       build,
       gapDetector: logTime.gaps,
+      state: context.state,
       offsetMs: () => logTime.clientOffsetMs(),
       leadership: {
         refusal: lifecycle.refusal,

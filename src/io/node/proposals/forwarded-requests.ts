@@ -5,7 +5,8 @@
  * every one is answered, with `not-leader` when this node stops leading before it could append it.
  */
 
-import type { EncodedCommands } from '../../../log/codec.ts';
+import { encodeCommands, type EncodedCommands } from '../../../log/codec.ts';
+import type { EntryPushes } from './copies.ts';
 import { namesIn, NAMES_PER_ENTRY_MAX } from './reading-parts.ts';
 
 export interface ForwardedRequest {
@@ -80,6 +81,19 @@ export class ForwardedRequests {
     this.#bytes = 0;
     return all;
   }
+}
+
+/** A request of another member under its name, with the bytes that this member gave it. */
+export function partsOf(
+  { encoded, from, ...number }: ForwardedRequest,
+  pushes: EntryPushes,
+): readonly EncodedCommands[] {
+  const { incarnation, sequence, settledBelow } = number;
+  const name = pushes.accepted([
+    { kind: 'request', node: from, incarnation, sequence, settledBelow },
+  ]);
+  const commands = pushes.accepted(encoded.commands);
+  return [encodeCommands(name), commands === encoded.commands ? encoded : encodeCommands(commands)];
 }
 
 function keyOf({ from, incarnation, sequence }: ForwardedRequest): string {

@@ -2,6 +2,7 @@
 
 import type { Batch } from '../../../commands/command.ts';
 import type { Build } from '../../../projections/reducers.ts';
+import type { State } from '../../../projections/state.ts';
 import type { Input, NodeId } from '../../../raft/types.ts';
 import type { Proposed } from '../../ports/ingest.ts';
 import type { Clock } from '../../ports/system.ts';
@@ -34,6 +35,7 @@ export interface ProposerModules {
   /** What it can fold: nothing else is proposed. */
   readonly build: Pick<Build, 'reducersMax'>;
   readonly gapDetector: GapDetector;
+  readonly state: () => State;
   /** How far the clock that clients go by is ahead of log time. */
   readonly offsetMs: () => number;
   readonly leadership: LeadershipView;

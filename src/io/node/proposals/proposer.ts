@@ -13,16 +13,11 @@ import type { Batch, Command } from '../../../commands/command.ts';
 import { ENTRY_BYTES } from '../../../commands/entry-size.ts';
 import type { Observe } from '../../../commands/observe.ts';
 import { MalformedCommand } from '../../../commands/schema.ts';
-import {
-  decodeCommands,
-  encodeBatch,
-  encodeCommands,
-  joinBatch,
-  type EncodedCommands,
-} from '../../../log/codec.ts';
+import { decodeCommands, encodeBatch, encodeCommands, joinBatch } from '../../../log/codec.ts';
 import type { FirstAttempts } from '../../../projections/next-commands.ts';
 import type { ConfChange, Effect, Input, NodeId } from '../../../raft/types.ts';
 import type { OnReadingsLost, Proposed } from '../../ports/ingest.ts';
+import { EntryPushes } from './copies.ts';
 import {
   answerOf,
   forwardedFrame,
@@ -32,7 +27,12 @@ import {
 } from './entry-outcome.ts';
 import { EntryPace } from './entry-pace.ts';
 import { requireFoldable } from './foldable.ts';
-import { ForwardedRequests, REQUEST_BYTES, type ForwardedRequest } from './forwarded-requests.ts';
+import {
+  ForwardedRequests,
+  partsOf,
+  REQUEST_BYTES,
+  type ForwardedRequest,
+} from './forwarded-requests.ts';
 import { settleProposal, type Proposal, type ProposalQueue } from './proposals.ts';
 import type { ProposerModules, Refusal } from './proposer-modules.ts';
 import { Requests, type Request } from './requests.ts';
@@ -62,6 +62,7 @@ interface Pending {
   readonly isNamed: boolean;
   readonly forwarded: readonly ForwardedRequest[];
   readonly at: number;
+  readonly pushes?: EntryPushes;
 }
 
 type RequestNumber = Pick<ForwardedRequest, 'from' | 'incarnation' | 'sequence'>;
@@ -341,11 +342,13 @@ export class Proposer {
     const { gapDetector, build, leadership, nextIndex } = this.#modules;
     const at = gapDetector.noteLeading();
     const isNamed = request !== null && leadership.isCluster();
-    const pending: Pending = { own, request, isNamed, forwarded, at };
+    const pushes = this.#pushesAt(at);
+    const pending: Pending = { own, request, isNamed, forwarded, at, pushes };
     if (request !== null) this.#requests.markSent(request, this.#self.nodeId, leadership.tick());
     try {
-      const first = [...gapDetector.pendingGap(), ...this.#commandsOf(pending)];
-      const parts = [encodeCommands(first), ...forwarded.flatMap((each) => this.#partsOf(each))];
+      const first = pushes.accepted([...gapDetector.pendingGap(), ...this.#commandsOf(pending)]);
+      const parts = [encodeCommands(first), ...forwarded.flatMap((each) => partsOf(each, pushes))];
+      pushes.close();
       const attempts = own.flatMap((each) => each.firstAttempts?.(nextIndex()) ?? []);
       if (attempts.length > 0) parts.push(encodeCommands(attempts));
       for (const { commands } of parts) requireFoldable(commands, build);
@@ -376,25 +379,22 @@ export class Proposer {
         const { settledBelow } = this.#requests;
         commands.push({ kind: 'request', node, incarnation, sequence, settledBelow });
       }
-      for (const command of request.commands) commands.push(this.#accepted(command));
+      for (const command of request.commands) commands.push(command);
     }
     return commands;
   }
 
-  /** A request of another member under its name, with the bytes that this member gave it. */
-  #partsOf({ encoded, from, ...number }: ForwardedRequest): readonly EncodedCommands[] {
-    const { incarnation, sequence, settledBelow } = number;
-    const name = { kind: 'request', node: from, incarnation, sequence, settledBelow } as const;
-    const commands = encoded.commands.map((command) => this.#accepted(command));
-    const isAsItCame = commands.every((command, i) => command === encoded.commands[i]);
-    return isAsItCame ? [encodeCommands([name]), encoded] : [encodeCommands([name, ...commands])];
-  }
-
-  /** With the relation of its times to log time, which only the node that stamps it can give. */
-  #accepted(command: Command): Command {
-    if (command.kind !== 'alerts' && command.kind !== 'silence') return command;
-    const offsetMs = this.#modules.offsetMs();
-    return offsetMs === 0 ? command : { ...command, offsetMs };
+  #pushesAt(at: number): EntryPushes {
+    const inFlight = [this.#byIndex, this.#byRef].flatMap((entries) =>
+      [...entries.values()].flatMap(({ pushes }) =>
+        pushes === undefined ? [] : { pushes, isAccepted: entries === this.#byIndex },
+      ),
+    );
+    return new EntryPushes(
+      this.#modules.state(),
+      { at, offsetMs: this.#modules.offsetMs() },
+      inFlight,
+    );
   }
 
   #submitApart(pending: Pending, problem: string): void {

@@ -1,0 +1,150 @@
+/**
+ * Pushed alerts at the member that gets them: an unchanged one is proposed as a refresh, and a push of nothing but copies is
+ * answered without an entry (docs/adr/0051).
+ *
+ * Promise: the state of this member may be stale, so `ok` rests on a state that includes the commit of the refresh, or all that
+ * a majority had committed when the push came. What that state lacks is pushed in full first.
+ */
+
+import type { PushAlerts, PushedAlert, RefreshAlerts } from '../../../commands/alerts.ts';
+import type { Command } from '../../../commands/command.ts';
+import { fingerprint } from '../../../commands/labels.ts';
+import { isRefreshOf } from '../../../projections/alerts/refreshes.ts';
+import { hasRule } from '../../../projections/rules.ts';
+import type { Alert } from '../../../projections/state.ts';
+import { get } from '../../../projections/store/table.ts';
+import type { Proposed } from '../../ports/ingest.ts';
+import type { View } from '../../ports/node.ts';
+import { COPY_MS, isCopyIn, type Moment } from './copies.ts';
+
+export interface PushesModules {
+  readonly view: () => View;
+  readonly now: () => Moment;
+  /** An index that includes every commit before the call; null if a majority does not confirm one soon. */
+  readonly readIndex: () => Promise<number | null>;
+  readonly propose: (commands: readonly Command[]) => Promise<Proposed>;
+}
+
+interface Push {
+  readonly keys: readonly string[];
+  result?: Promise<Proposed>;
+  isAnswered: boolean;
+}
+
+export class Pushes {
+  readonly #modules: PushesModules;
+  /** In their order, from the oldest one without an answer. */
+  readonly #recent: Push[] = [];
+  /** Proposals without an answer. */
+  #proposing = 0;
+
+  constructor(modules: PushesModules) {
+    this.#modules = modules;
+  }
+
+  async push(command: PushAlerts): Promise<Proposed> {
+    const keys = command.alerts.map(({ labels }) => fingerprint(labels));
+    const push: Push = { keys, isAnswered: false };
+    this.#recent.push(push);
+    // An open proposal may change these alerts, and under load an entry is written anyway.
+    const isCopy = this.#proposing === 0 && this.#isCopy(command, push);
+    push.result = isCopy ? this.#confirm(command, push) : this.#write(command, push);
+    const result = await push.result;
+    push.isAnswered = true;
+    while (this.#recent[0]?.isAnswered === true) this.#recent.shift();
+    return result;
+  }
+
+  #isCopy({ alerts, offsetMs }: PushAlerts, { keys }: Push): boolean {
+    if (alerts.length === 0 || offsetMs !== undefined) return false;
+    const [{ state }, now] = [this.#modules.view(), this.#modules.now()];
+    return alerts.every((alert, i) => isCopyIn(state, keys[i] as string, alert, now));
+  }
+
+  async #confirm(command: PushAlerts, push: Push): Promise<Proposed> {
+    const committed = await this.#modules.readIndex();
+    const { at, index } = this.#modules.view();
+    const isCurrent = committed !== null && index >= committed;
+    if (isCurrent && this.#isCopy(command, push)) return { ok: true, index, at };
+    if (push === this.#recent.at(-1)) return this.#write(command, push);
+    return this.#writeLate(command, push, [...push.keys.keys()]);
+  }
+
+  async #write(command: PushAlerts, push: Push): Promise<Proposed> {
+    const { keys } = push;
+    const places = this.#unchanged(command, keys);
+    if (places.length === 0) return this.#propose([command]);
+    const result = await this.#propose(withRefresh(command, keys, places));
+    if (!result.ok) return result;
+    const { alerts } = this.#modules.view().state;
+    const missed = places.filter(
+      (i) => !holds(get(alerts, keys[i] as string), command.alerts[i] as PushedAlert, result.at),
+    );
+    if (missed.length === 0) return result;
+    const late = await this.#writeLate(command, push, missed);
+    // The others are in the log.
+    return late.ok ? late : { ...late, code: 'indeterminate' };
+  }
+
+  /** The places of the alerts that a refresh can stand for. */
+  #unchanged({ alerts }: PushAlerts, keys: readonly string[]): readonly number[] {
+    const { state } = this.#modules.view();
+    if (!hasRule(state, 'refreshes')) return [];
+    const { at, offsetMs } = this.#modules.now();
+    const places: number[] = [];
+    for (const [i, alert] of alerts.entries()) {
+      const row = get(state.alerts, keys[i] as string);
+      if (row === undefined || !isRefreshOf(row, alert)) continue;
+      // A push that ends an alert is written in full. An unset end cannot be verified beside an explicit one.
+      if (alert.endsAt === 0 ? row.endsByTimeout : row.resolved || alert.endsAt > at + offsetMs)
+        places.push(i);
+    }
+    // Two pushes of one alert must keep their order.
+    return places.length > 0 && new Set(keys).size < keys.length ? [] : places;
+  }
+
+  /** Pushes the alerts at `places` in full, except those that a later push has replaced: it would be undone. */
+  async #writeLate(command: PushAlerts, push: Push, places: readonly number[]): Promise<Proposed> {
+    const left = new Set(places.map((i) => push.keys[i]));
+    for (const later of this.#recent.slice(this.#recent.indexOf(push) + 1)) {
+      if (!later.keys.some((key) => left.has(key)) || (await later.result)?.ok !== true) continue;
+      for (const key of later.keys) left.delete(key);
+    }
+    const alerts = places.flatMap((i) => (left.has(push.keys[i]) ? (command.alerts[i] ?? []) : []));
+    if (alerts.length > 0) return this.#propose([{ ...command, alerts }]);
+    const { at, index } = this.#modules.view();
+    return { ok: true, index, at };
+  }
+
+  async #propose(commands: readonly Command[]): Promise<Proposed> {
+    this.#proposing++;
+    const result = await this.#modules.propose(commands);
+    this.#proposing--;
+    return result;
+  }
+}
+
+/** The push with a refresh for the alerts at `places`, which are ascending. */
+function withRefresh(
+  push: PushAlerts,
+  keys: readonly string[],
+  places: readonly number[],
+): readonly Command[] {
+  const refresh: RefreshAlerts = {
+    kind: 'refresh',
+    source: push.source,
+    fingerprints: places.map((i) => keys[i] as string),
+    ends: places.map((i) => (push.alerts[i] as PushedAlert).endsAt),
+    offsetMs: push.offsetMs,
+  };
+  if (places.length === keys.length) return [refresh];
+  const refreshed = new Set(places);
+  return [refresh, { ...push, alerts: push.alerts.filter((_, i) => !refreshed.has(i)) }];
+}
+
+/** Whether the row is what the full push would have left at `at`. */
+function holds(row: Alert | undefined, pushed: PushedAlert, at: number): boolean {
+  if (row === undefined || !isRefreshOf(row, pushed)) return false;
+  if (pushed.endsAt === 0) return row.endsByTimeout && row.updatedAt >= at;
+  return !row.endsByTimeout && row.endsAt >= pushed.endsAt && row.updatedAt >= at - COPY_MS;
+}
