@@ -10,8 +10,8 @@ const CONNECTIONS = 24;
 
 const HEADERS = { 'content-type': 'application/json', 'user-agent': 'Prometheus/3.0.0' };
 
-/** An alert as Prometheus sends it: names in order, ten labels, three annotations. */
-function alertOf(n: number): object {
+/** An alert as Prometheus sends it: names in order, ten labels, three annotations, a later end in each round. */
+function alertOf(n: number, round: number): object {
   const host = `web-${n}`;
   return {
     annotations: {
@@ -21,7 +21,7 @@ function alertOf(n: number): object {
       runbook_url: 'https://runbooks.example.com/latency/high',
       summary: `latency of ${host} is high`,
     },
-    endsAt: new Date(startedAt + 3_600_000).toISOString(),
+    endsAt: new Date(startedAt + 3_600_000 + round * 60_000 + (n % 100)).toISOString(),
     startsAt: new Date(startedAt).toISOString(),
     generatorURL:
       'http://prometheus.example.com:9090/graph?g0.expr=histogram_quantile%280.99%2C+' +
@@ -50,7 +50,7 @@ export interface PushFigures {
   readonly refreshed: number;
 }
 
-/** Pushes alerts over API v2 to all of `urls` at once; an alert counts once it is answered 200. */
+/** Pushes alerts over API v2 to all of `urls` at once; an alert counts once all have answered 200. */
 export async function measurePushes(urls: readonly string[], ms: number): Promise<PushFigures> {
   const pushes = new Pushes(urls);
   pushes.prepare({ from: 0, count: 2 * ALERTS });
@@ -60,8 +60,8 @@ export async function measurePushes(urls: readonly string[], ms: number): Promis
   const startedAtMs = performance.now();
   const untilMs = startedAtMs + ms;
   let pushed = 0;
-  while (performance.now() < untilMs) {
-    pushed += await pushes.push({ from: 0, count: ALERTS, untilMs });
+  for (let round = 1; performance.now() < untilMs; round++) {
+    pushed += await pushes.push({ from: 0, count: ALERTS, round, untilMs });
   }
   const refreshed = (pushed * 1_000) / (performance.now() - startedAtMs);
   await pushes.close();
@@ -78,60 +78,64 @@ export interface PushedRange {
   /** The number of the first alert, and how many: whole requests. */
   readonly from: number;
   readonly count: number;
+  /** How often they were pushed before. */
+  readonly round?: number;
   /** No request begins after this, by `performance.now()`. */
   readonly untilMs?: number;
 }
 
-/** Clients that push numbered alerts to all servers at once. */
+/** Clients that push each numbered alert to all servers at once, as Prometheus does. */
 export class Pushes {
   readonly #pools: readonly Pool[];
-  /** By the number of the first alert. */
-  readonly #bodies = new Map<number, string>();
+  /** By the round and the number of the first alert, until they are sent. */
+  readonly #bodies = new Map<string, Buffer>();
 
   constructor(urls: readonly string[]) {
-    this.#pools = urls.map((url) => new Pool(url, { connections: CONNECTIONS / urls.length }));
+    this.#pools = urls.map((url) => new Pool(url, { connections: CONNECTIONS }));
   }
 
   /** Makes the requests beforehand, which takes time of the same cores. */
-  prepare({ count, from }: PushedRange): void {
-    for (let n = from; n < from + count; n += ALERTS_PER_REQUEST) this.#bodyOf(n);
+  prepare({ count, from, round = 0 }: PushedRange): void {
+    for (let n = from; n < from + count; n += ALERTS_PER_REQUEST) {
+      this.#bodies.set(`${round}/${n}`, bodyOf(n, round));
+    }
   }
 
-  /** Pushes each alert once, as many requests at a time as there are connections; gives their number. */
-  async push({ count, from, untilMs = Infinity }: PushedRange): Promise<number> {
-    const left: string[] = [];
-    for (let n = from; n < from + count; n += ALERTS_PER_REQUEST) left.push(this.#bodyOf(n));
-    let pushed = 0;
-    const worker = async (pool: Pool): Promise<void> => {
-      for (let body = left.pop(); body !== undefined; body = left.pop()) {
-        if (performance.now() > untilMs) return;
-        const request = { path: '/api/v2/alerts', method: 'POST', headers: HEADERS, body } as const;
-        const answer = await pool.request(request);
-        await answer.body.dump();
-        if (answer.statusCode !== 200) throw new Error(`answered ${answer.statusCode}`);
-        pushed += ALERTS_PER_REQUEST;
+  /** Pushes each alert, as many requests at a time as there are connections; gives their number. */
+  async push({ count, from, round = 0, untilMs = Infinity }: PushedRange): Promise<number> {
+    let next = from;
+    const worker = async (): Promise<void> => {
+      while (next < from + count && performance.now() <= untilMs) {
+        const key = `${round}/${next}`;
+        const body = this.#bodies.get(key) ?? bodyOf(next, round);
+        this.#bodies.delete(key);
+        next += ALERTS_PER_REQUEST;
+        await Promise.all(this.#pools.map((pool) => post(pool, body)));
       }
     };
-    const workers = this.#pools.flatMap((pool) =>
-      Array.from({ length: CONNECTIONS / this.#pools.length }, () => worker(pool)),
-    );
-    await Promise.all(workers);
-    return pushed;
+    await Promise.all(Array.from({ length: CONNECTIONS }, worker));
+    return next - from;
   }
 
   async close(): Promise<void> {
     await Promise.all(this.#pools.map((pool) => pool.destroy()));
   }
+}
 
-  #bodyOf(first: number): string {
-    let body = this.#bodies.get(first);
-    if (body === undefined) {
-      const alerts = Array.from({ length: ALERTS_PER_REQUEST }, (_, i) => alertOf(first + i));
-      body = JSON.stringify(alerts);
-      this.#bodies.set(first, body);
-    }
-    return body;
-  }
+function bodyOf(first: number, round: number): Buffer {
+  const alerts = Array.from({ length: ALERTS_PER_REQUEST }, (_, i) => alertOf(first + i, round));
+  return Buffer.from(JSON.stringify(alerts));
+}
+
+async function post(pool: Pool, body: Buffer): Promise<void> {
+  const answer = await pool.request({
+    path: '/api/v2/alerts',
+    method: 'POST',
+    headers: HEADERS,
+    body,
+  });
+  await answer.body.dump();
+  if (answer.statusCode !== 200) throw new Error(`answered ${answer.statusCode}`);
 }
 
 /** Writes one reading and waits for the answer; true when it is committed. */
