@@ -1,21 +1,67 @@
-/** Senders: the clusters that forward alerts to this one. Each of their alerts names its sender in the generator URL. */
+/**
+ * Senders: the clusters that forward alerts to this one. Labels and annotations stay as they are, so what a forwarded alert
+ * says about its way is at the end of its generator URL: in the fragment, which browsers do not send and Alertmanager keeps.
+ */
 
-const MARK = '#tocsin-sender=';
+import type { Config } from './config.ts';
 
-/** The URL with the sender as its fragment, which browsers do not send and Alertmanager keeps. */
-export function withSender(url: string, name: string): string {
+/** `via`: a cluster that has forwarded it. `below`: the severity of a higher level of its check. */
+type Mark = 'via' | 'below' | 'sender';
+
+const MARKS = /[#?&]tocsin-(via|below|sender)=([^#?&]*)/g;
+/** The sender is the last mark. */
+const SENDER = /[#?&]tocsin-sender=[^#?&]*$/;
+
+/** The URL with one more mark. A fragment such as `#/alerts/ID` gets it as a parameter. */
+export function withMark(url: string, mark: Mark, value: string): string {
   const fragmentAt = url.indexOf('#');
-  const base = fragmentAt === -1 ? url : url.slice(0, fragmentAt);
-  return `${base}${MARK}${encodeURIComponent(name.toWellFormed())}`;
+  const hasParameters = url.includes('?', fragmentAt) || url.startsWith('#tocsin-', fragmentAt);
+  const separator = fragmentAt === -1 ? '#' : hasParameters ? '&' : '?';
+  return `${url}${separator}tocsin-${mark}=${encodeURIComponent(value.toWellFormed())}`;
+}
+
+/** The values of one mark; a malformed one is left out. */
+export function marksOf(url: string, mark: Mark): readonly string[] {
+  if (!url.includes(`tocsin-${mark}=`)) return [];
+  return [...url.matchAll(MARKS)].flatMap(([, name, value = '']) => {
+    try {
+      return name === mark ? [decodeURIComponent(value)] : [];
+    } catch {
+      return [];
+    }
+  });
+}
+
+/** The URL with this sender in place of an earlier one. */
+export function withSender(url: string, name: string): string {
+  return withMark(url.replace(SENDER, ''), 'sender', name);
 }
 
 /** The sender that a generator URL names, or null. */
 export function senderOf(url: string): string | null {
-  const at = url.lastIndexOf(MARK);
-  if (at === -1) return null;
-  try {
-    return decodeURIComponent(url.slice(at + MARK.length));
-  } catch {
-    return null;
-  }
+  return marksOf(url, 'sender').at(-1) ?? null;
+}
+
+/** The name under which a cluster forwards. */
+export function senderName({ shard }: Pick<Config, 'shard'>, clusterId: string): string {
+  return shard?.name ?? `cluster-${shortId(clusterId)}`;
+}
+
+/** Names of shards need not be unique beyond one tier, so `via` has the id of the cluster. */
+export function withVia(url: string, clusterId: string): string {
+  return withMark(url.replace(SENDER, ''), 'via', shortId(clusterId));
+}
+
+/** The alerts that this cluster has not forwarded itself. In a loop the others would refresh one another for ever. */
+export function withoutReturned<Alert extends { readonly generatorUrl: string }>(
+  alerts: readonly Alert[],
+  clusterId: () => string,
+): readonly Alert[] {
+  if (!alerts.some(({ generatorUrl }) => generatorUrl.includes('tocsin-via='))) return alerts;
+  const own = `tocsin-via=${encodeURIComponent(shortId(clusterId()))}&`;
+  return alerts.filter(({ generatorUrl }) => !generatorUrl.includes(own));
+}
+
+function shortId(clusterId: string): string {
+  return clusterId.slice(-8);
 }

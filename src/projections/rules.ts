@@ -164,6 +164,15 @@ export const RULES = {
   },
   /** A push of an unchanged alert is stored as its fingerprint and its end (ADR 51). */
   refreshes: { since: 8, kind: 'refresh' },
+  /** Receivers can forward alerts, and their groups have no `group_wait`. An earlier leader would let the alerts expire. */
+  forwarding: {
+    since: 8,
+    setting: 'forward_configs',
+    usedBy: ({ config }) =>
+      config.receivers.some(({ integrations }) =>
+        integrations.some(({ type }) => type === 'forward'),
+      ),
+  },
   /** Alerts can be acknowledged. */
   acks: { since: 8, kind: 'ack' },
   unacks: { since: 8, kind: 'unack' },

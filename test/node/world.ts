@@ -41,7 +41,8 @@ import type { EntryType } from '../../src/raft/types.ts';
 import { localTimeIn } from '../../src/io/lib/time/zone.ts';
 import { config as defaultConfig, matchers, span } from '../support/scenario-config.ts';
 
-/** The time at which each world begins. */
+/** The time at which each world begins. */ import type { Notifier } from '../../src/io/ports/notifier.ts';
+
 export const START = Date.parse('2026-01-05T00:00:00Z');
 
 const IDENTITY = { clusterId: 'cluster-1', nodeId: 'node-1' } as const;
@@ -65,6 +66,8 @@ export interface WorldOptions extends Partial<
   /** See `VirtualClockOptions`. */
   readonly slowness?: number;
   readonly config?: Config;
+  /** Beside that of webhooks. */
+  readonly notifiers?: readonly Notifier[];
   /** The disk of another world. */
   readonly disk?: SimulatedDisk;
   readonly snapshots?: SimulatedDatabase;
@@ -196,7 +199,10 @@ export class World {
         digest: nodeDigest,
         snapshots: await openSnapshots(this.snapshots, clock),
         transport: new SimulatedNetwork({ random: this.#random }).join(IDENTITY.nodeId, 1, clock),
-        notifiers: [this.receivers.notifier('webhook', { clock })],
+        notifiers: [
+          this.receivers.notifier('webhook', { clock }),
+          ...(this.#options.notifiers ?? []),
+        ],
         localTimeIn,
         logger: this.#logger,
         observer,

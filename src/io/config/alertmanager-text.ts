@@ -17,7 +17,7 @@ import { parseYaml } from './files/yaml.ts';
 /** Sections that we ignore do not belong to Alertmanager's file, like our own sections. */
 const SECTIONS: ReadonlySet<string> = new Set(Object.keys(ALERTMANAGER_SECTIONS));
 
-const RECEIVER_KEYS = [...PROMISE_KEYS, 'ntfy_configs', 'twilio_configs'];
+const RECEIVER_KEYS = [...PROMISE_KEYS, 'forward_configs', 'ntfy_configs', 'twilio_configs'];
 
 /** Whether the key at the end of this path is one that we add to a route or a receiver. */
 function isOwnKey([section, ...keys]: readonly string[]): boolean {

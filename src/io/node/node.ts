@@ -132,6 +132,7 @@ export class Node implements NodeHandle, PeerReceiver {
     if (!this.#hasFailed()) this.#phase = 'stopping';
     await this.#settled();
     this.#ticker.stop();
+    this.#parts.forwarder.pause();
     if (!this.#hasFailed()) {
       this.#parts.proposer.fail(new Error('this node has stopped'));
       await this.#parts.housekeeping.stop();
@@ -348,6 +349,8 @@ export class Node implements NodeHandle, PeerReceiver {
     this.#parts.budget.tick();
     this.#parts.announcement.tick();
     if (this.#parts.leadership.isLeading()) this.#parts.decider.tick();
+    if (this.#parts.leadership.isLeading()) this.#parts.forwarder.tick();
+    else this.#parts.forwarder.pause();
     if (this.#parts.leadership.isServing()) this.#parts.alertCapacity.tick();
     if (this.#parts.leadership.isServing()) this.#parts.pollers.tick();
     const isDuty = this.#ticks % DUTY_TICKS === 0;

@@ -27,6 +27,7 @@ import type { ReadIndex } from './consensus/read-index.ts';
 import type { StateMachine } from './consensus/state-machine.ts';
 import type { Frame } from './consensus/wire.ts';
 import type { Decider } from './delivery/decider.ts';
+import type { Forwarder } from './delivery/forwarder.ts';
 import type { ReceiverProbes } from './delivery/receiver-probes.ts';
 import type { Sender } from './delivery/sender.ts';
 import type { EffectHandler } from './effects.ts';
@@ -72,6 +73,7 @@ export interface NodeParts {
   readonly seriesExpiry: SeriesExpiry;
 
   readonly probes: ReceiverProbes;
+  readonly forwarder: Forwarder;
   readonly sender: Sender;
   readonly decider: Decider;
 

@@ -173,51 +173,18 @@ export function httpDialogue<Settings extends HttpIntegrationSettings>(
   return {
     schema,
     repeatability,
-    send: async (delivery, settings, context, signal) => {
-      const ends = new Canceller(signal);
-      const { integration } = delivery.notification;
-      const limit = new AttemptLimit(settings.timeout_ms, integration, context.clock, ends);
-      let last: Posted | undefined;
-      try {
-        const url = await definition.url(settings, context.texts);
-        let http = await logIn(settings.http_config, context, ends);
-        if (namesFile(settings.http_config)) await turnToRender();
-        // A large body can take longer to make than the receiver has to answer, at each attempt.
-        limit.stop();
-        const send = (message: HttpMessage): Promise<Posted> =>
-          limit.during(delivery.confirm, (confirm) =>
-            post(requestOf(message, url, http, settings, confirm, context), http, context, ends),
-          );
-        const ask: Ask = async (message) => {
-          last = await send(message);
-          if (last.kind === 'answered' && last.status === UNAUTHORIZED && http.forgetToken) {
-            // The token may have been revoked before its time.
-            http.forgetToken();
-            http = await logIn(settings.http_config, context, ends);
-            last = await send(message);
-          }
-          if (last.kind === 'answered') return last;
-          throw new Unanswered(last, message.url ?? url, message.isQuestion === true);
-        };
-        const judgement = await definition.converse(ask, delivery, settings, context);
-        return Object.assign(judgedResult(judgement, last), connectedBy(last, signal));
-      } catch (error) {
-        if (error instanceof TemplateError) throw error;
-        if (error instanceof UnsendableText) {
-          return result('rejected', 0, `cannot be sent: ${error.message}`);
-        }
-        if (error instanceof Unanswered) {
-          return { ...error.result, ...connectedBy(last, signal) };
-        }
-        // No byte of the request that failed was sent: `post` never rejects.
-        const why = error instanceof UnusableSetting ? error.message : problemOf(error);
-        const connected = last !== undefined && isConnected(last);
-        return { ...result('retry', 0, `cannot be sent: ${why}`), connected };
-      } finally {
-        limit.stop();
-        ends.release();
-      }
-    },
+    send: (delivery, settings, context, signal) =>
+      attemptOverHttp(
+        {
+          integration: delivery.notification.integration,
+          settings,
+          confirm: delivery.confirm,
+          url: () => definition.url(settings, context.texts),
+          converse: (ask) => definition.converse(ask, delivery, settings, context),
+        },
+        context,
+        signal,
+      ),
     render: async (delivery, settings, { room, texts }) => {
       const home = await definition.url(settings, texts);
       const messages = listOf(await definition.preview(delivery, settings, texts, room));
@@ -232,18 +199,90 @@ export function httpDialogue<Settings extends HttpIntegrationSettings>(
     },
     probe: async (settings, context, signal) => {
       try {
-        // As for a notification, with the files that are read for it.
-        const url = await definition.url(settings);
-        const { route } = await readHttpSettings(settings.http_config);
-        const { socket } = await connect(url, route, context, signal);
-        socket.destroy();
-        return true;
+        return await canConnect(await definition.url(settings), settings, context, signal);
       } catch (error) {
         // There is no evidence that the receiver cannot be reached.
         return error instanceof KnownWhenSent;
       }
     },
   };
+}
+
+interface HttpAttempt {
+  /** Names the receiver whose answer times are remembered. */
+  readonly integration: string;
+  readonly settings: HttpIntegrationSettings;
+  readonly confirm: Delivery['confirm'];
+  readonly url: () => Promise<URL>;
+  readonly converse: (ask: Ask) => Promise<Judgement>;
+}
+
+/** The requests of one attempt at one receiver. Rejects with a `TemplateError` alone. */
+export async function attemptOverHttp(
+  attempt: HttpAttempt,
+  context: IntegrationContext,
+  signal: Cancellation,
+): Promise<DeliveryResult> {
+  const ends = new Canceller(signal);
+  const { integration, settings } = attempt;
+  const limit = new AttemptLimit(settings.timeout_ms, integration, context.clock, ends);
+  let last: Posted | undefined;
+  try {
+    const url = await attempt.url();
+    let http = await logIn(settings.http_config, context, ends);
+    if (namesFile(settings.http_config)) await turnToRender();
+    // A large body can take longer to make than the receiver has to answer, at each attempt.
+    limit.stop();
+    const send = (message: HttpMessage): Promise<Posted> =>
+      limit.during(attempt.confirm, (confirm) =>
+        post(requestOf(message, url, http, settings, confirm, context), http, context, ends),
+      );
+    const ask: Ask = async (message) => {
+      last = await send(message);
+      if (last.kind === 'answered' && last.status === UNAUTHORIZED && http.forgetToken) {
+        // The token may have been revoked before its time.
+        http.forgetToken();
+        http = await logIn(settings.http_config, context, ends);
+        last = await send(message);
+      }
+      if (last.kind === 'answered') return last;
+      throw new Unanswered(last, message.url ?? url, message.isQuestion === true);
+    };
+    const judgement = await attempt.converse(ask);
+    return Object.assign(judgedResult(judgement, last), connectedBy(last, signal));
+  } catch (error) {
+    if (error instanceof TemplateError) throw error;
+    if (error instanceof UnsendableText) {
+      return result('rejected', 0, `cannot be sent: ${error.message}`);
+    }
+    if (error instanceof Unanswered) {
+      return { ...error.result, ...connectedBy(last, signal) };
+    }
+    // No byte of the request that failed was sent: `post` never rejects.
+    const why = error instanceof UnusableSetting ? error.message : problemOf(error);
+    const connected = last !== undefined && isConnected(last);
+    return { ...result('retry', 0, `cannot be sent: ${why}`), connected };
+  } finally {
+    limit.stop();
+    ends.release();
+  }
+}
+
+/** Connects as for a notification, with the files that are read for it. Never rejects. */
+export async function canConnect(
+  url: URL,
+  settings: HttpIntegrationSettings,
+  context: IntegrationContext,
+  signal: Cancellation,
+): Promise<boolean> {
+  try {
+    const { route } = await readHttpSettings(settings.http_config);
+    const { socket } = await connect(url, route, context, signal);
+    socket.destroy();
+    return true;
+  } catch {
+    return false;
+  }
 }
 
 /** 2xx is delivered; 429 and 5xx are worth another attempt; all others are final. */

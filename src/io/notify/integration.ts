@@ -9,7 +9,13 @@ import type { GlobalSettings } from '../schema/global.ts';
 import type { Parsed } from '../lib/parsed.ts';
 import type { KeptConnections } from '../http-client/kept-connections.ts';
 import type { Line } from '../http-client/line.ts';
-import type { Delivery, DeliveryResult, RenderedMessage } from '../ports/notifier.ts';
+import type {
+  Delivery,
+  DeliveryResult,
+  Forwarding,
+  Posting,
+  RenderedMessage,
+} from '../ports/notifier.ts';
 import type { Clock } from '../ports/system.ts';
 import type { Zones } from '../template/values.ts';
 import type { BodyReservation } from './body-memory.ts';
@@ -102,4 +108,17 @@ export interface Integration<Settings> {
     settings: Settings,
     context: AttemptContext,
   ): Promise<readonly RenderedMessage[]>;
+  /** See the port. Neither rejects. */
+  forward?(
+    settings: Settings,
+    alerts: Forwarding,
+    context: IntegrationContext,
+    signal: Cancellation,
+  ): Promise<DeliveryResult>;
+  post?(
+    settings: Settings,
+    posting: Posting,
+    context: IntegrationContext,
+    signal: Cancellation,
+  ): Promise<DeliveryResult>;
 }

@@ -8,6 +8,7 @@
 import { integrationKey } from '../../commands/config.ts';
 import { notifiedAlert } from '../../projections/notifications/contents.ts';
 import { receiptFor } from '../../projections/notifications/notifications.ts';
+import { senderName } from '../../commands/senders.ts';
 import { routeLabelsOf } from '../../projections/match/route-labels.ts';
 import type { Notification, NotifiedAlert, State } from '../../projections/state.ts';
 import type { Steps } from '../../projections/store/steps.ts';
@@ -67,6 +68,7 @@ export async function previewMessage(
     settings: integration.settings,
     externalUrl: command?.externalUrl ?? externalUrl,
     ackUrl: previewAckUrl(command?.externalUrl ?? externalUrl, row),
+    sender: command && senderName(command.config, clusterId),
     templates: command?.templates,
     routeLabels: routeLabelsOf(command, row),
     confirm: () => Promise.reject(new Error('a preview is never sent')),

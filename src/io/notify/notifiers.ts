@@ -33,6 +33,12 @@ export interface Notifiers {
   close(): Promise<void>;
 }
 
+type Sending<Settings, Request> = (
+  settings: Settings,
+  request: Request,
+  signal: Cancellation,
+) => Promise<DeliveryResult>;
+
 export function createNotifiers(
   { version, isShadow = false, bodyBytesMax }: NotifiersOptions,
   modules: NotifiersModules,
@@ -52,6 +58,10 @@ export function createNotifiers(
       running.delete(ends);
     });
   };
+  const tracking =
+    <Request>(send: Sending<string, Request>): Sending<string, Request> =>
+    (settings, request, signal) =>
+      tracked((ends) => send(settings, request, ends), signal);
   const connections = new KeptConnections<Line>(modules);
   const context = { version, ...modules, connections };
   const bodies = new BodyMemory(bodyBytesMax);
@@ -66,6 +76,8 @@ export function createNotifiers(
           send: (delivery, signal) => tracked((ends) => notifier.send(delivery, ends), signal),
           probe: (settings, signal) => tracked((ends) => notifier.probe(settings, ends), signal),
           render: async (delivery) => (await notifier.render?.(delivery)) ?? null,
+          ...(notifier.forward && { forward: tracking(notifier.forward.bind(notifier)) }),
+          ...(notifier.post && { post: tracking(notifier.post.bind(notifier)) }),
         },
       ]),
     ),
@@ -87,8 +99,21 @@ export function notifierOf<Settings>(
 ): Notifier {
   const { schema } = integration;
   const parsed = new ParsedSettings(schema);
+  const parsing =
+    <Request>(
+      send: (
+        ...all: [Settings, Request, IntegrationContext, Cancellation]
+      ) => Promise<DeliveryResult>,
+    ): Sending<string, Request> =>
+    async (text, request, signal) => {
+      const settings = parsed.of(text);
+      if (settings === null) return rejected(`its settings are not those of a ${schema.type}`);
+      return send(settings.value, request, context, signal);
+    };
   return {
     type: schema.type,
+    ...(integration.forward && { forward: parsing(integration.forward.bind(integration)) }),
+    ...(integration.post && { post: parsing(integration.post.bind(integration)) }),
     send: async (decided, signal) => {
       const settings = parsed.of(decided.settings);
       if (settings === null) return rejected(`its settings are not those of a ${schema.type}`);

@@ -6,6 +6,7 @@
 import type { Integration } from './integration.ts';
 import { discord } from './discord/discord.ts';
 import { email } from './email/email.ts';
+import { forward } from './forward/forward.ts';
 import { incidentio } from './incidentio/incidentio.ts';
 import { jira } from './jira/jira.ts';
 import { mattermost } from './mattermost/mattermost.ts';
@@ -28,6 +29,7 @@ import { wechat } from './wechat/wechat.ts';
 export const INTEGRATIONS: readonly Integration<unknown>[] = [
   discord,
   email,
+  forward,
   incidentio,
   jira,
   mattermost,

@@ -8,6 +8,7 @@
 
 import { integrationKey, type Integration, type Receiver } from '../../commands/config.ts';
 import { fingerprint, labelsFrom, labelsText } from '../../commands/labels.ts';
+import { senderName } from '../../commands/senders.ts';
 import { routeLabelsOf } from '../../projections/match/route-labels.ts';
 import type { Notification, State } from '../../projections/state.ts';
 import { HttpClientError } from '../http-client/errors.ts';
@@ -155,6 +156,7 @@ function deliveryOf(
     idempotencyKey: `${clusterId}/test-${since}-${alert}`,
     settings: integration.settings,
     externalUrl: command?.externalUrl ?? externalUrl,
+    sender: command && senderName(command.config, clusterId),
     templates: command?.templates,
     routeLabels: routeLabelsOf(command, notification),
     // Any member sends a test, not only the leader.

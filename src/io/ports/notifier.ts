@@ -3,7 +3,7 @@
 import type { TemplateFile } from '../../commands/config.ts';
 import type { Labels } from '../../commands/labels.ts';
 import type { Receipt } from '../../commands/delivery.ts';
-import type { Notification } from '../../projections/state.ts';
+import type { Notification, NotifiedAlert } from '../../projections/state.ts';
 import type { Cancellation } from '../lib/cancellation.ts';
 
 /** The confirmation by a quorum that this process leads. */
@@ -36,6 +36,8 @@ export interface Delivery {
   /** JSON of the integration's own settings. */
   readonly settings: string;
   readonly externalUrl: string;
+  /** The name under which this cluster forwards alerts; only for tests of a receiver and previews. */
+  readonly sender?: string | undefined;
   /** The link that acknowledges its alerts; undefined for a message without one. It is a secret. */
   readonly ackUrl?: string | undefined;
   /** The template files of the applied configuration; one object for each configuration. */
@@ -68,6 +70,28 @@ export interface DeliveryResult {
   readonly receipt?: Receipt | undefined;
 }
 
+export interface ForwardedAlert extends NotifiedAlert {
+  /** How long the target keeps it firing without a refresh. */
+  readonly livesMs: number;
+  /** The severities of the higher levels of its check. */
+  readonly higher?: readonly string[] | undefined;
+}
+
+/** Alerts for another alerter. */
+export interface Forwarding extends Pick<Delivery, 'confirm' | 'externalUrl'> {
+  readonly alerts: readonly ForwardedAlert[];
+  readonly sender: string;
+  readonly clusterId: string;
+}
+
+/** JSON for another alerter. */
+export interface Posting extends Pick<Delivery, 'confirm'> {
+  /** Below its base URL. */
+  readonly path: string;
+  /** Made for each URL that is tried. */
+  readonly body: () => Uint8Array;
+}
+
 /** A sender of one integration type. Never rejects: a fault is a result. */
 export interface Notifier {
   readonly type: string;
@@ -83,6 +107,9 @@ export interface Notifier {
    * cannot be sent.
    */
   render?(delivery: Delivery): Promise<readonly RenderedMessage[] | null>;
+  /** Only `forward` has these two. Each sends to the first URL of the settings that takes it. */
+  forward?(settings: string, alerts: Forwarding, signal: Cancellation): Promise<DeliveryResult>;
+  post?(settings: string, posting: Posting, signal: Cancellation): Promise<DeliveryResult>;
 }
 
 /** One message as the receiver gets it. */

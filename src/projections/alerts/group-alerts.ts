@@ -3,6 +3,8 @@
 import { causeText } from '../../commands/causes.ts';
 import type { Muted } from '../../commands/decisions.ts';
 import { LIMITS } from '../../commands/limits.ts';
+import { configOf, routeOfGroup } from '../match/routing.ts';
+import { onlyForwards } from '../notifications/forwards.ts';
 import type { DecidedAlerts } from '../on-call/announced.ts';
 import type { Alert, Group, State } from '../state.ts';
 import { sorted, type Steps } from '../store/steps.ts';
@@ -33,9 +35,11 @@ export function* alertsNow(
   const firing: string[] = [];
   const resolved: string[] = [];
   let count = 0;
+  // Muted alerts are forwarded too, and the decision must not say otherwise.
+  const mutes = !onlyForwards(configOf(state).command.config, routeOfGroup(state, group).route);
   for (const [fingerprint, alert] of yield* rowsOf(state, group.alerts)) {
-    yield* suppressions.lookInto(alert.labels);
-    const causes = suppressions.inRoute(fingerprint, alert.labels, group.route);
+    if (mutes) yield* suppressions.lookInto(alert.labels);
+    const causes = mutes ? suppressions.inRoute(fingerprint, alert.labels, group.route) : [];
     if (causes.length > 0) {
       const each = { fingerprint, by: causes.slice(0, LIMITS.causesPerAlert).map(causeText) };
       muted.push(each);

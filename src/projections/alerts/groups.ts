@@ -12,6 +12,7 @@ import { integrationKey } from '../../commands/config.ts';
 import { logTimeOf } from '../client-time.ts';
 import { withUncertain, uncertainWithout } from '../notifications/uncertain-deliveries.ts';
 import { isEmpty } from '../store/pages.ts';
+import { onlyForwards } from '../notifications/forwards.ts';
 import { forgetImported, wasNotifiedBefore, withImported } from '../notifications/imported.ts';
 import { hasRule } from '../rules.ts';
 import {
@@ -104,9 +105,10 @@ export function joinGroup(
   alert: Alert,
   { key, text, labels } = groupOf(node, alert.labels),
 ): string {
-  const waitedAt = logTimeOf(alert.startsAt, alert) + node.route.groupWaitMs;
+  const waitMs = onlyForwards(configOf(tx).command.config, node.route) ? 0 : node.route.groupWaitMs;
+  const waitedAt = logTimeOf(alert.startsAt, alert) + waitMs;
   const group = tx.get('groups', key);
-  const nextFlush = waitedAt <= tx.at ? tx.at : tx.at + node.route.groupWaitMs;
+  const nextFlush = waitedAt <= tx.at ? tx.at : tx.at + waitMs;
   if (group === undefined) {
     const created: Group = {
       text,

@@ -15,10 +15,10 @@ export const inhibitionSuppressor: Suppressor = {
   *prepare({ state }) {
     const config = state.config?.command.config;
     if (config === undefined) return NOTHING;
-    const byLevel: CausesOfAlert =
-      config.expressionChecks === undefined
-        ? NOTHING
-        : { ...NOTHING, of: (key, labels) => higherLevels(state, key, labels) };
+    const byLevel: CausesOfAlert = {
+      ...NOTHING,
+      of: (key, labels) => higherLevels(state, key, labels),
+    };
     if (config.inhibitRules.length === 0) return byLevel;
     const all = yield* inhibitionRulesOf(config);
     const sources = yield* sourcesOf(state.alerts, all);

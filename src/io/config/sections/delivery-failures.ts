@@ -10,6 +10,7 @@
 import type { Check, Config } from '../../../commands/config.ts';
 import { annotationsFrom, labelsFrom } from '../../../commands/labels.ts';
 import { LIMITS } from '../../../commands/limits.ts';
+import { isForward } from '../../../projections/notifications/forwards.ts';
 import { FAILURES_SERIES } from '../../../projections/tables/failures.ts';
 import { MINUTE_MS } from '../../lib/time/durations.ts';
 import { duration, fields, maybe, name, text } from '../../schema/fields.ts';
@@ -38,6 +39,11 @@ export function withDeliveryFailures(reader: Reader, config: Config, names: Name
   if (given === undefined) return config;
   const { after = AFTER_MS, receiver, severity } = given;
   names.require(['receiver'], receiver, [SECTION, 'receiver']);
+  const integrations = config.receivers.find((each) => each.name === receiver)?.integrations ?? [];
+  if (integrations.length > 0 && integrations.every(isForward)) {
+    const message = `"${receiver}" only forwards, so it cannot report that its own target is down`;
+    reader.warning([SECTION, 'receiver'], message, 'name a receiver that notifies directly');
+  }
   const taken = positionOfNamesake(reader);
   if (taken >= 0) {
     const hint = `it is the alert of ${SECTION}: give the check another name`;

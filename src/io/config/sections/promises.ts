@@ -1,6 +1,7 @@
 /** `deliver_within`, `fallback`, `resolved_contract` and `digest` of a receiver or a person. */
 
 import type { Integration, Receiver } from '../../../commands/config.ts';
+import { isForward } from '../../../projections/notifications/forwards.ts';
 import type { Fields, Path } from '../../schema/tree.ts';
 import { sortedMatchers } from '../matcher-text.ts';
 import type { Reader } from '../reader.ts';
@@ -41,6 +42,10 @@ export function withPromises(
     const what = `${keyed.type}_configs${keyed.type === 'slack' ? ' with update_message' : ''}`;
     const message = `"${receiver.name}" cannot have a digest: ${what} identifies incidents by group key`;
     reader.problem([...path, 'digest'], message, 'move that integration to a receiver without one');
+  }
+  if (digest !== undefined && receiver.integrations.some(isForward)) {
+    const message = `"${receiver.name}" cannot have a digest: forward_configs sends every alert at once`;
+    reader.problem([...path, 'digest'], message, 'give the digest to a receiver of the target');
   }
   const resolvesAlways = contract === undefined ? receiver.isPerson : contract === 'always';
   return {

@@ -9,6 +9,7 @@ import { Hono, type Context } from 'hono';
 import { withoutPeople } from '../../../commands/config.ts';
 import { LIMITS } from '../../../commands/limits.ts';
 import type { Command } from '../../../commands/command.ts';
+import { withoutReturned } from '../../../commands/senders.ts';
 import { hasRule } from '../../../projections/rules.ts';
 import { EXPIRED_KEEP_MS, silenceStatus } from '../../../projections/suppressors/silences.ts';
 import { get } from '../../../projections/store/table.ts';
@@ -161,7 +162,8 @@ async function postAlerts(
   });
   if (!body.ok) return refusedBody(c, body);
   if (!body.value) return problem(c, 400, 'the body is not a list of alerts');
-  const { alerts, problems } = posted;
+  const { problems } = posted;
+  const alerts = withoutReturned(posted.alerts, () => node.status().clusterId);
   const ended = alerts.filter(({ endsAt }) => endsAt !== 0 && endsAt <= now);
   counters.alertsReceived(alerts.length, ended.length);
   counters.alertsInvalid(problems.count);

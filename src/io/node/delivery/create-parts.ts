@@ -6,13 +6,14 @@ import { readableCommands } from '../../../projections/readable-commands.ts';
 import { nextCronTime } from '../../lib/time/cron.ts';
 import type { NodeParts, PartsContext } from '../parts.ts';
 import { Decider } from './decider.ts';
+import { Forwarder } from './forwarder.ts';
 import { ReceiverProbes } from './receiver-probes.ts';
 import { Sender } from './sender.ts';
 
 export function createDelivery(
   context: PartsContext,
   earlier: Pick<NodeParts, 'admission' | 'logTime' | 'machine' | 'proposer'>,
-): Pick<NodeParts, 'probes' | 'sender' | 'decider'> {
+): Pick<NodeParts, 'probes' | 'forwarder' | 'sender' | 'decider'> {
   const { modules, options, parts, state } = context;
   const { admission, logTime, machine, proposer } = earlier;
   /**
@@ -24,22 +25,24 @@ export function createDelivery(
     if (!result.ok && result.code !== 'stopping') await admission.admit([outcome]);
   };
   const probes = new ReceiverProbes({ ...modules, state });
+  const origin = { clusterId: modules.log.identity.clusterId, externalUrl: options.externalUrl };
+  const sending = {
+    ...modules,
+    state,
+    confirmLeadership: () => parts().leadership.confirm(),
+    onConnect: (integration: string, isConnected: boolean) => probes.note(integration, isConnected),
+  };
+  const forwarder = new Forwarder(origin, sending);
   const sender = new Sender(
+    { ...origin, node: options.name },
     {
-      node: options.name,
-      clusterId: modules.log.identity.clusterId,
-      externalUrl: options.externalUrl,
-    },
-    {
-      ...modules,
-      state,
-      confirmLeadership: () => parts().leadership.confirm(),
+      ...sending,
+      notifiers: forwarder.notifiers,
       report: (outcomes) => {
         for (const outcome of outcomes) void report(outcome);
         // The next attempts go into the same entry.
         decider.wake();
       },
-      onConnect: (integration, isConnected) => probes.note(integration, isConnected),
     },
   );
   const decider: Decider = new Decider(
@@ -64,5 +67,5 @@ export function createDelivery(
       propose: (commands, attempts) => parts().leadership.proposeConfirming(commands, attempts),
     },
   );
-  return { probes, sender, decider };
+  return { probes, forwarder, sender, decider };
 }

@@ -35,6 +35,7 @@ const LEAST: Readonly<Record<string, object>> = {
     from: 'from@redacted.invalid',
     smarthost: 'redacted.invalid:25',
   },
+  forward: { urls: [URL] },
   incidentio: { url: URL, alert_source_token: 'redacted' },
   jira: { api_url: URL, project: 'redacted', issue_type: 'redacted' },
   mattermost: { webhook_url: URL },

@@ -9,7 +9,7 @@
 import { createHash } from 'node:crypto';
 import { fingerprint, labelPairs, labelsFrom, type Labels } from '../../../../commands/labels.ts';
 import { type SenderTerms } from '../../../../commands/announcements.ts';
-import { senderOf, withSender } from '../../../../commands/senders.ts';
+import { marksOf, senderOf, withMark, withSender } from '../../../../commands/senders.ts';
 import { SHARD_DOWN } from '../../../../projections/senders/senders.ts';
 import { FAILURES_SERIES } from '../../../../projections/tables/failures.ts';
 
@@ -58,10 +58,15 @@ export class Pseudonyms {
     else if (series === FAILURES + text) this.#names.set(text, this.integration(text));
   }
 
-  /** Of a generator URL only the sender stays, by which the fold holds an alert. */
+  /** Of a generator URL only the sender and the higher levels stay, by which an alert is held and inhibited. */
   generatorUrl(url: string): string {
     const sender = senderOf(url);
-    return sender === null ? '' : withSender('', this.value('shard', sender));
+    if (sender === null) return '';
+    const levels = marksOf(url, 'below').reduce(
+      (marked, severity) => withMark(marked, 'below', this.value('severity', severity)),
+      '',
+    );
+    return withSender(levels, this.value('shard', sender));
   }
 
   senderTerms(terms: SenderTerms): SenderTerms {

@@ -1,0 +1,74 @@
+/**
+ * Pushes alerts over API v2 to another Tocsin or to Alertmanager. The leader's forwarder says which and when; `send` and
+ * `render` serve tests of the receiver and previews.
+ */
+
+import { senderName } from '../../../commands/senders.ts';
+import { LEASE_MS_MAX } from '../../../projections/notifications/forwards.ts';
+import type { Cancellation } from '../../lib/cancellation.ts';
+import { inParts } from '../../lib/long-work.ts';
+import type { Delivery, DeliveryResult, Forwarding } from '../../ports/notifier.ts';
+import { canConnect } from '../http-integration.ts';
+import type { Integration, IntegrationContext } from '../integration.ts';
+import { alertsInWords, renderedMessage } from '../readable-message.ts';
+import { bodiesOf } from './bodies.ts';
+import { isInvalidBody, postToFirst, urlBelow } from './post.ts';
+import { forwardSchema, type ForwardSettings } from './schema.ts';
+
+const PATH = 'api/v2/alerts';
+
+export const forward: Integration<ForwardSettings> = {
+  schema: forwardSchema,
+  repeatability: 'freely',
+  forward: push,
+  post: postToFirst,
+  send: (delivery, settings, context, signal) =>
+    push(settings, forwardingOf(delivery), context, signal),
+  render: async (delivery, { urls }, { clock, texts }) => {
+    const url = urlBelow(urls[0] as string, PATH);
+    const bodies = await inParts(bodiesOf(forwardingOf(delivery)));
+    // The URL is not part of a body, and its path is no secret.
+    return bodies.map((body) =>
+      renderedMessage({ body: body(clock.now()), url }, [], () => alertsInWords(texts)),
+    );
+  },
+  probe: async (settings, context, signal) => {
+    const reached = settings.urls.map(async (url) => {
+      if (!(await canConnect(new URL(url), settings, context, signal))) throw new Error(PATH);
+    });
+    return Promise.any(reached).then(
+      () => true,
+      () => false,
+    );
+  },
+};
+
+async function push(
+  settings: ForwardSettings,
+  forwarding: Forwarding,
+  context: IntegrationContext,
+  signal: Cancellation,
+): Promise<DeliveryResult> {
+  let result: DeliveryResult = { result: 'delivered', status: 0, detail: 'nothing to send' };
+  for (const body of await inParts(bodiesOf(forwarding))) {
+    const { confirm } = forwarding;
+    const posting = { path: PATH, body: () => body(context.clock.now()), confirm };
+    const posted = await postToFirst(settings, posting, context, signal);
+    if (posted.result !== 'delivered' && !isInvalidBody(posted)) return posted;
+    // An invalid alert does not hold back the others.
+    if (result.result === 'delivered') result = posted;
+  }
+  return result;
+}
+
+function forwardingOf(delivery: Delivery): Forwarding {
+  const { confirm, externalUrl, idempotencyKey, notification } = delivery;
+  const [clusterId = ''] = idempotencyKey.split('/');
+  return {
+    alerts: notification.alerts.map((alert) => ({ ...alert, livesMs: LEASE_MS_MAX })),
+    sender: delivery.sender ?? senderName({}, clusterId),
+    clusterId,
+    externalUrl,
+    confirm,
+  };
+}

@@ -1,0 +1,27 @@
+/** The settings of `forward_configs`, which Alertmanager does not have. */
+
+import { FORWARD } from '../../../projections/notifications/forwards.ts';
+import { list, maybe, refuse, url } from '../../schema/fields.ts';
+import { integrationSchema } from '../integration-schema.ts';
+
+/** All of them are tried within the shortest lease. */
+const URLS_MAX = 7;
+
+export const forwardSchema = integrationSchema({
+  type: FORWARD,
+  sendResolved: true,
+  plainKeys: ['urls'],
+  hasTimeout: true,
+  keys: { urls: maybe(list(url)) },
+  defaults: { urls: [] },
+  check: ({ urls = [] }, context) => {
+    if (urls.length === 0) {
+      refuse(context, [], 'has no urls', "add urls: ['http://host:9093'], one for each member");
+    }
+    if (urls.length > URLS_MAX) {
+      refuse(context, ['urls'], `has over ${URLS_MAX} URLs`, 'list the members of one cluster');
+    }
+  },
+});
+
+export type ForwardSettings = ReturnType<typeof forwardSchema.stored.parse>;

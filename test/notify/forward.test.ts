@@ -1,0 +1,165 @@
+/** The requests of `forward_configs`, against Tocsin's API, Alertmanager, and servers that fail. */
+
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { expect, onTestFinished, test } from 'vitest';
+import { fingerprint, labelsFrom } from '../../src/commands/labels.ts';
+import { senderOf } from '../../src/commands/senders.ts';
+import { readConfig } from '../../src/io/config/read.ts';
+import { redactSecrets } from '../../src/io/config/redact.ts';
+import { timeZones } from '../../src/io/lib/time/template-zones.ts';
+import { createNotifiers } from '../../src/io/notify/notifiers.ts';
+import type { ForwardedAlert } from '../../src/io/ports/notifier.ts';
+import type { Clock } from '../../src/io/ports/system.ts';
+import { startAlertmanager } from '../http/alertmanager/oracle.ts';
+import { NOON, openDesk } from '../http/harness.ts';
+import { hasTool } from '../support/tools.ts';
+import { systemClock } from './system-clock.ts';
+
+function read(item: string, more = '') {
+  const source = `route: {receiver: up}\nreceivers:\n- name: up\n  forward_configs: [${item}]\n${more}`;
+  return readConfig(source, { file: 'c.yml' });
+}
+
+function pusher(urls: readonly string[], more = '', clock: Clock = systemClock) {
+  const config = read(`{urls: ${JSON.stringify(urls)}, ${more}}`);
+  if (!config.ok) throw new Error(JSON.stringify(config.problems));
+  const settings = config.command.config.receivers[0]?.integrations[0]?.settings ?? '';
+  const notifiers = createNotifiers({ version: '0.1.0' }, { clock, zones: timeZones });
+  onTestFinished(() => notifiers.close());
+  return (alerts: readonly ForwardedAlert[], clusterId = 'cluster-2') => {
+    const confirm = async () => ({ isFresh: () => true });
+    const forwarding = { alerts, sender: 'b', clusterId, externalUrl: 'http://b.example', confirm };
+    const { signal } = new AbortController();
+    return notifiers.byType.get('forward')?.forward?.(settings, forwarding, signal);
+  };
+}
+
+function alert(severity: string, others: Partial<ForwardedAlert> = {}): ForwardedAlert {
+  const labels = labelsFrom(Object.entries({ alertname: 'Cpu', severity }));
+  return {
+    fingerprint: fingerprint(labels),
+    labels,
+    annotations: ['summary', '{{ $value }} {{ "{{ 1 }}" }}'],
+    generatorUrl: '',
+    startsAt: NOON - 1_000,
+    endsAt: 0,
+    resolved: false,
+    value: 95,
+    livesMs: 240_000,
+    ...others,
+  };
+}
+
+/** Answers with a status, or never. */
+async function server(status: number | null) {
+  const got: { readonly path: string; readonly body: string }[] = [];
+  const listening = createServer((request, response) => {
+    let body = '';
+    request.on('data', (chunk: Buffer) => (body += chunk.toString()));
+    request.on('end', () => {
+      got.push({ path: request.url ?? '', body });
+      if (status !== null) response.writeHead(status).end(request.headers.authorization);
+    });
+  });
+  await new Promise<void>((resolve) => listening.listen(0, '127.0.0.1', resolve));
+  onTestFinished(() => listening.close().closeAllConnections());
+  return { got, url: `http://127.0.0.1:${(listening.address() as AddressInfo).port}` };
+}
+
+interface Listed {
+  readonly generatorURL: string;
+  readonly labels: Readonly<Record<string, string>>;
+}
+
+const AT_NOON: Clock = {
+  now: () => NOON,
+  monotonicMs: () => systemClock.monotonicMs(),
+  after: (ms, task) => systemClock.after(ms, task),
+};
+
+test('Tocsin takes them as they are, and a higher level inhibits a lower one', async () => {
+  const desk = await openDesk({}, {}, 8);
+  const warning = alert('warning', { higher: ['critical'] });
+  await pusher([desk.url], '', AT_NOON)([warning, alert('critical')]);
+  const listed = (await desk.get('/api/v2/alerts?active=false')).json() as Listed[];
+  expect(listed).toMatchObject([
+    {
+      labels: { alertname: 'Cpu', severity: 'warning' },
+      annotations: { summary: '95 {{ 1 }}' },
+      startsAt: new Date(warning.startsAt).toISOString(),
+      endsAt: new Date(NOON + 240_000).toISOString(),
+      status: { inhibitedBy: [alert('critical').fingerprint] },
+    },
+  ]);
+  expect(listed[0]?.generatorURL).toContain(`http://b.example/#/alerts/${warning.fingerprint}?`);
+  expect(senderOf(listed[0]?.generatorURL ?? '')).toBe('b');
+});
+
+test('a cluster ignores an alert that comes back to it', async () => {
+  const [desk, between] = [await openDesk({}, {}, 8), await server(200)];
+  await pusher([between.url])([alert('warning')], desk.node.status().clusterId);
+  const [{ generatorURL }] = JSON.parse(between.got[0]?.body ?? '') as [Listed];
+  const back = alert('warning', { generatorUrl: generatorURL, value: null });
+  expect(await pusher([desk.url], '', AT_NOON)([back])).toMatchObject({ result: 'delivered' });
+  expect((await desk.get('/api/v2/alerts')).json()).toEqual([]);
+});
+
+test.skipIf(!hasTool('alertmanager-later'))('Alertmanager takes alerts and ends', async () => {
+  const config = 'route: {receiver: none}\nreceivers: [{name: none}]';
+  const url = `http://${await startAlertmanager(config, 'alertmanager-later')}`;
+  const listed = async () => (await (await fetch(`${url}/api/v2/alerts`)).json()) as Listed[];
+  const push = pusher([url]);
+  const pushed = ['no URL', 'http://p.example', 'http://p.example/%zz', 'http://p.example/g?a=1#b'];
+  const all = [
+    alert('warning', { higher: ['critical'] }),
+    ...pushed.map((generatorUrl) => alert(generatorUrl, { generatorUrl, value: null })),
+  ];
+  expect(await push(all)).toMatchObject({ result: 'delivered' });
+  expect((await listed()).map(({ generatorURL }) => senderOf(generatorURL))).toEqual(
+    all.map(() => 'b'),
+  );
+  await push(all.map((each) => ({ ...each, resolved: true, endsAt: NOON })));
+  expect(await listed()).toEqual([]);
+});
+
+test('the next URL follows a failure, and the one that works is remembered', async () => {
+  const all = await Promise.all([null, 503, 429, 200].map(server));
+  const push = pusher(all.map(({ url }) => url));
+  expect(await push([alert('warning')])).toMatchObject({ result: 'delivered' });
+  await push([alert('warning')]);
+  expect(all.map(({ got }) => got.length)).toEqual([1, 1, 1, 2]);
+}, 30_000);
+
+test('400 is final at once, and 401 when all URLs answer it, without the password', async () => {
+  const [invalid, locked, good] = [await server(400), await server(401), await server(200)];
+  const refused = await pusher([invalid.url, good.url])([alert('warning')]);
+  expect([refused?.result, good.got]).toEqual(['rejected', []]);
+  const url = locked.url.replace('//', '//user:S3CR3T@');
+  const result = await pusher([url])([alert('warning')]);
+  expect(result).toMatchObject({ result: 'rejected', status: 401 });
+  expect(result?.detail).not.toContain(btoa('user:S3CR3T'));
+  expect(redactSecrets(`forward_configs: [{urls: ['${url}']}]`)).not.toContain('S3CR3T');
+});
+
+test.each(['/am', '/am/', '/am/api/v2/alerts'])('%s is a base URL', async (path) => {
+  const { got, url } = await server(200);
+  await pusher([url + path])([alert('warning')]);
+  expect(got).toMatchObject([{ path: '/am/api/v2/alerts' }]);
+});
+
+test('large alerts are split into bodies below a mebibyte', async () => {
+  const { got, url } = await server(200);
+  const annotations = ['text', 'x'.repeat(60_000)];
+  await pusher([url])(Array.from({ length: 30 }, (_, i) => alert(`s${i}`, { annotations })));
+  expect(got.flatMap(({ body }) => JSON.parse(body) as unknown[])).toHaveLength(30);
+  expect(Math.max(...got.map(({ body }) => body.length))).toBeLessThan(2 ** 20);
+});
+
+test.each([
+  ['{}', '', 'has no urls'],
+  ["{urls: ['http://a']}", '  digest: {limit: 1, per: 1h}', 'cannot have a digest'],
+  ["{urls: ['http://a']}", 'delivery_failures: {receiver: up}', 'only forwards'],
+])('the reader objects to %s %s', (item, more, message) => {
+  expect(JSON.stringify(read(item, more))).toContain(message);
+});
