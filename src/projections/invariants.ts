@@ -22,7 +22,7 @@
  * 11. Deferred breaches are counted and indexed by their series, and there are some only while a limit is reached.
  *     From version 7 on, alerts of checks are counted too.
  * 12. Only a series in breach has a value.
- * 13. Exactly the heartbeats of the configuration have rows. One has a timer unless its alert was raised.
+ * 13. Exactly the heartbeats of the configuration have rows. One has a timer unless its alert was raised, or it is another shard's.
  * 14. Only groups and rules of the configuration have rows. A rule lists exactly its label sets, and has a timer while it
  *     has any. Each firing alert of a rule has a label set.
  * 15. A series has a track for exactly the inputs that match it. An instance lists exactly the series whose tracks name it,
@@ -43,7 +43,7 @@ import { faultsOfConditions } from './conditions/invariants.ts';
 import { faultsOfDefinitions } from './definitions/invariants.ts';
 import { deferredCount, limitReached } from './series/deferrals.ts';
 import { heartbeatsOf } from './heartbeats/definitions.ts';
-import { heartbeatTimer } from './heartbeats/heartbeats.ts';
+import { expectsPings, heartbeatTimer } from './heartbeats/heartbeats.ts';
 import { senderTimer } from './senders/senders.ts';
 import { NOT_OURS } from './notifications/imported.ts';
 import { ruleIndexOf } from './prometheus/definitions.ts';
@@ -380,12 +380,12 @@ export function checkHeartbeats(state: State): void {
     all.size === state.heartbeats.size,
     `${all.size} heartbeats have ${state.heartbeats.size} rows`,
   );
-  for (const [name, { down, scheduleAt, wakeAt }] of entries(state.heartbeats)) {
+  for (const [name, { down, lastPingAt, scheduleAt, wakeAt }] of entries(state.heartbeats)) {
     hold(13, all.has(name), `heartbeat ${name} is not in the configuration`);
     const isRaised = down !== null && !down.isDeferred;
     hold(
       13,
-      isRaised ? wakeAt === 0 : wakeAt + scheduleAt > 0,
+      isRaised || !expectsPings(state, name, lastPingAt) ? wakeAt === 0 : wakeAt + scheduleAt > 0,
       `heartbeat ${name} has the wrong timers`,
     );
   }

@@ -237,12 +237,10 @@ interface AlertResolved {
   readonly pushedBy: string | null;
 }
 
-export type ResolvedCause =
-  | 'recovered'
-  | 'pushed'
-  | 'expired'
-  | 'check changed'
-  | 'series forgotten';
+export type ResolvedCause = 'recovered' | 'pushed' | 'expired' | 'check changed' | RemovalCause;
+
+/** Why a series is removed. An alert that is `released` to another shard is removed with it, and no end is notified. */
+export type RemovalCause = 'series forgotten' | 'released';
 
 /** A resolved alert left a group although an integration has not accepted its end, which it may never get. */
 interface AlertDropped {

@@ -4,6 +4,7 @@
  */
 
 import { once } from 'node:events';
+import { readFile, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, it, onTestFinished } from 'vitest';
@@ -40,7 +41,7 @@ ${sections}
   );
   const daemon = await start({ config, dataDir: `${folder}/data`, flags });
   await until(async () => (await fetch(daemon.url('/-/ready'))).status === 200);
-  return { daemon, receiver };
+  return { config, daemon, receiver };
 }
 
 function firing({ notifications }: Receiver): readonly string[] {
@@ -153,4 +154,42 @@ checks:
   ).toBe(200);
   await until(() => firing(receiver).length === 2);
   expect(firing(receiver).toSorted()).toEqual(['Carbon n2.a.b', 'Posted n3.x.b']);
+});
+
+it('a shard drops and counts the series of others, also those that a reload has moved', async () => {
+  const { daemon, receiver, config } = await watching(`
+shard: {name: b, of: [b]}
+checks: [{name: Hi, series: '*.x', above: 90}]
+`);
+  const reload = async (of: string): Promise<Response> => {
+    const text = await readFile(config, 'utf8');
+    await writeFile(config, text.replace(/of: \[.*?\]/, `of: [${of}]`));
+    return fetch(daemon.url('/-/reload'), { method: 'POST' });
+  };
+  const dropped = (): Promise<number> =>
+    metric(daemon, 'tocsin_observations_dropped_total{reason="other-shard"}');
+  await daemon.carbon('h1.x 95\n');
+  await until(() => firing(receiver).length === 1);
+  await daemon.carbon('h1.x 96\n');
+
+  const ratio = { series: { p: '<h>.p', q: '<h>.q' }, value: 'p / q', above: 1 };
+  await daemon.define('checks/Ratio', ratio);
+  expect(await (await reload('a, b, c')).text()).toContain('several shards');
+  await fetch(daemon.url('/tocsin/v1/checks/Ratio'), { method: 'DELETE' });
+  expect((await reload('a, b, c')).status).toBe(200);
+  await expect(daemon.define('checks/Ratio', ratio)).rejects.toThrow(/400.*several shards/);
+
+  await daemon.carbon('h1.x 1\nh2.x 95\n');
+  await until(async () => firing(receiver).length === 2 && (await dropped()) >= 1);
+  const before = await dropped();
+  const answer = await daemon.post('/tocsin/v1/observations', [{ series: 'h11.x', value: 95 }]);
+  expect(await answer.json()).toMatchObject({ count: 0, otherShard: 1 });
+  expect(await dropped()).toBe(before + 1);
+  await until(() => saidAbout(daemon, 'other-shard').join().includes('shard a owns h11.x'));
+  expect(saidAbout(daemon, 'other-shard').join()).toContain('shard c owns h1.x');
+  expect(receiver.notifications.flatMap(({ alerts }) => alerts)).toHaveLength(2);
+  expect(await daemon.get('/tocsin/v1/status')).toMatchObject({
+    shard: { name: 'b', of: ['a', 'b', 'c'] },
+    tables: { series: 1, alerts: 1 },
+  });
 });

@@ -42,6 +42,10 @@ export const observedSchema = z.object({
   at: z.number().describe('Log time in epoch milliseconds.'),
   count: z.number().describe('Readings that are evaluated.'),
   late: z.number().optional().describe('Readings that are too old to be evaluated.'),
+  otherShard: z
+    .number()
+    .optional()
+    .describe('Readings that were dropped because other shards own their series.'),
 });
 
 export type ObservedAnswer = z.infer<typeof observedSchema>;

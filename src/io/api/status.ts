@@ -144,6 +144,10 @@ export const nodeStatusSchema = z.object({
   snapshotIndex: z.number(),
   snapshotRoot: z.string().describe('Hex SHA-256 of the state at snapshotIndex.'),
   configIndex: z.number().nullable().describe('Log index of the configuration that is applied.'),
+  shard: z
+    .object({ name: z.string(), of: z.array(z.string()).readonly() })
+    .optional()
+    .describe('`shard` of the configuration; absent without it.'),
   failedReload: failedReloadSchema.nullable().describe('The first of failedReloads.'),
   failedReloads: z
     .array(failedReloadSchema)

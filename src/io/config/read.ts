@@ -36,7 +36,7 @@ import { readReceiverTexts, type ReceiverText } from './sections/templates.ts';
 import { readReceivers } from './sections/receivers.ts';
 import { countRoutes, placedLabels, readRoute } from './sections/routes.ts';
 import { IGNORED_SECTIONS, SECTIONS } from './sections.ts';
-import { readShard } from './sections/shard.ts';
+import { readShard, warnOfRepeatedSources } from './sections/shard.ts';
 import { readStateLimits } from './sections/state-limits.ts';
 import type { TextPosition } from './files/yaml.ts';
 
@@ -149,7 +149,8 @@ function readSections(
   const timeIntervals = readIntervals(reader, localZone);
   const tree = readRoute(reader, names);
   const sources: AlertSource[] = [];
-  const checks = readChecks(reader, sources);
+  const sharding = readShard(reader);
+  const checks = readChecks(reader, sources, sharding.shard);
   const config = {
     resolveTimeoutMs: global.resolveTimeoutMs,
     receivers,
@@ -160,8 +161,9 @@ function readSections(
     monitors: readMonitors(reader),
     ...readOnCall(reader, names, localZone),
     ...readHostedGraphite(reader),
-    ...readShard(reader),
+    ...sharding,
   };
+  warnOfRepeatedSources(reader, config);
   if (tree === undefined) return undefined;
   const whole = withDeliveryFailures(
     reader,

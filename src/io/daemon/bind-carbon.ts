@@ -1,6 +1,7 @@
 /** Binds the carbon ports, and closes them with the daemon. */
 
 import type { MetricPrefix } from '../../commands/config.ts';
+import { shardOf } from '../../projections/shards/ownership.ts';
 import { listenCarbon } from '../monitors/carbon/carbon.ts';
 import type { IngestCounters } from '../monitors/ingest-counters.ts';
 import type { NodeHandle } from '../ports/node.ts';
@@ -38,6 +39,8 @@ export async function bindCarbon(
     { ...carbon, lateAfterMs, connectionsMax, waitingBytesMax },
     {
       ...modules,
+      // Until then the state may have an earlier `shard`; the fold refuses what passes here.
+      shard: () => (node.ready() ? shardOf(node.view().state) : undefined),
       // Readings arrive before the node has folded its log or applied its file.
       metricPrefix: () =>
         node.view().state.config?.command.config.hostedGraphite?.prefix ??

@@ -8,7 +8,7 @@ export interface HttpCounters {
   readonly alertsReceived: (count: number, resolvedCount: number) => void;
   readonly alertsInvalid: (count: number) => void;
   readonly readingsDropped: (
-    reason: 'refused' | 'not-committed' | 'late' | 'max-series' | 'memory',
+    reason: 'refused' | 'not-committed' | 'late' | 'max-series' | 'memory' | 'other-shard',
     count: number,
   ) => void;
   /** A request, or a part of one, was refused because of a limit. */

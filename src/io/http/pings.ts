@@ -111,7 +111,9 @@ async function ping(
   const reading = durationReading(state, command, result.index);
   if (reading !== null) {
     // As a command of its own, it is in plots and under the limits like any other reading.
-    const stored = await node.propose([...observeCommands(node, [{ ...reading, isLate: false }])]);
+    const stored = await node.propose([
+      ...observeCommands(node, [{ ...reading, isLate: false }], 'heartbeat'),
+    ]);
     if (!stored.ok) counters.readingsDropped('not-committed', 1);
   }
   return c.text('OK');

@@ -30,6 +30,8 @@ export const DROP_REASONS = [
   'bad-point',
   /** Another series of the same answer has the same name, and another value. */
   'duplicate-name',
+  /** Another shard owns its series. */
+  'other-shard',
   /** It is of a new series, and the limit of series is reached. */
   'max-series',
   /** It is of a new series, or of any, while a member has too little memory left. */

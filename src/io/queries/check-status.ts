@@ -48,7 +48,7 @@ export function* checkStatuses(
     const { firing = 0, pending = 0 } = alerts ?? {};
     const counts = { series: series(check.id).all, pending, firing };
     const unmatched: UnmatchedInput[] = [];
-    for (const { glob, name, pattern } of unmatchedInputs(check, series)) {
+    for (const { glob, name, pattern } of unmatchedInputs(state, check, series)) {
       const nearest = searchesLeft-- > 0 ? yield* nearestSeries(state, glob) : [];
       unmatched.push({ input: name, pattern, nearest });
     }

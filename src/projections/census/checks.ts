@@ -20,6 +20,8 @@ import {
   type Watching,
 } from '../match/checks.ts';
 import type { Glob } from '../match/glob.ts';
+import { isElsewhere } from '../shards/check-placement.ts';
+import { shardOf } from '../shards/ownership.ts';
 import type { AppliedConfig, State } from '../state.ts';
 import { instanceKey } from '../conditions/named-instances.ts';
 import { forCandidates, SEARCHED_MAX } from '../series/matching-series.ts';
@@ -210,11 +212,18 @@ function* forChangedNames(
   }
 }
 
-/** The inputs that match no series. The check of `delivery_failures` has none while all is well, and is left out. */
-export function unmatchedInputs(compiled: AnyCheck, counts: SeriesCounts): readonly CheckInput[] {
+/** The inputs that match no series. The check of `delivery_failures` has none while all is well, and is left out, as are the series of other shards. */
+export function unmatchedInputs(
+  state: Configured,
+  compiled: AnyCheck,
+  counts: SeriesCounts,
+): readonly CheckInput[] {
   const { byInput } = counts(compiled.id);
   return inputsOf(compiled).filter(
-    ({ pattern }, i) => (byInput[i] ?? 0) === 0 && !pattern.startsWith(`${FAILURES_SERIES};`),
+    ({ pattern }, i) =>
+      (byInput[i] ?? 0) === 0 &&
+      !pattern.startsWith(`${FAILURES_SERIES};`) &&
+      !isElsewhere(shardOf(state), pattern),
   );
 }
 
@@ -224,7 +233,7 @@ export function* unmatchedChecks(state: State): Steps<readonly string[]> {
   const names: string[] = [];
   let seen = 0;
   for (const [name, checks] of checksByName(state)) {
-    if (checks.some((each) => unmatchedInputs(each, counts).length > 0)) names.push(name);
+    if (checks.some((each) => unmatchedInputs(state, each, counts).length > 0)) names.push(name);
     if (++seen % WORK_PER_STEP === 0) yield;
   }
   return names;

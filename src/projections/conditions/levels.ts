@@ -14,7 +14,7 @@ import type { Facts } from '../state.ts';
 import { NO_SERIES } from '../tables/alerts.ts';
 import type { Instance, LevelAlert } from '../tables/conditions.ts';
 import type { Transaction } from '../transaction.ts';
-import type { AlertLimit } from '../transitions.ts';
+import type { AlertLimit, RemovalCause } from '../transitions.ts';
 import { labelsOfLevel, type CompiledExpressionCheck } from './compiled-checks.ts';
 import { applied, type Evaluation } from './evaluation.ts';
 
@@ -236,7 +236,7 @@ export function endLevel(
   check: string,
   labels: Labels,
   { phase }: LevelAlert,
-  cause: 'check changed' | 'series forgotten',
+  cause: 'check changed' | RemovalCause,
 ): void {
   if (phase === 'firing') endAlert(tx, labels, cause);
   else if (phase !== 'clear') tx.note({ kind: 'alertCleared', check, labels });

@@ -6,11 +6,14 @@
  */
 
 import { listeningTime } from '../series/gaps.ts';
+import { isHomeOf } from '../shards/check-placement.ts';
+import { shardOf } from '../shards/ownership.ts';
 import { EMPTY_LIST, itemsOf, withItem, withoutItem } from '../store/sorted-list.ts';
 import type { Steps } from '../store/steps.ts';
 import { visitRow } from '../store/visited.ts';
 import { newInstance, type NamedInstance, type Track } from '../tables/conditions.ts';
 import type { Transaction } from '../transaction.ts';
+import type { RemovalCause } from '../transitions.ts';
 import {
   checkWithId,
   expressionChecksOf,
@@ -92,8 +95,14 @@ export function joinInstance(
   return key;
 }
 
-/** Removes a forgotten series. An instance with captures ends with its last one. */
-export function leaveInstance(tx: Transaction, key: string, input: number, id: number): void {
+/** Removes a series. An instance with captures ends with its last one. */
+export function leaveInstance(
+  tx: Transaction,
+  key: string,
+  input: number,
+  id: number,
+  cause: RemovalCause,
+): void {
   const row = tx.get('instances', key);
   if (row === undefined) throw new Error(`series ${id} names the absent instance ${key}`);
   const series = row.series.with(input, withoutItem(row.series[input] ?? EMPTY_LIST, id));
@@ -102,14 +111,26 @@ export function leaveInstance(tx: Transaction, key: string, input: number, id: n
     tx.instancesToJudge.set(key, 'timer');
     return;
   }
+  removeInstance(tx, key, row, cause);
+  changeListed(tx, checkWithId(expressionChecksOf(tx), row.checkId), (list) =>
+    withoutItem(list, key),
+  );
+}
+
+/** Removes a row with its timer, and ends its alerts. */
+export function removeInstance(
+  tx: Transaction,
+  key: string,
+  row: NamedInstance,
+  cause: RemovalCause,
+): void {
   const compiled = checkWithId(expressionChecksOf(tx), row.checkId);
   for (const alert of row.alerts) {
     const labels = labelsOf(subjectOf(compiled, row), alert);
-    endLevel(tx, compiled.check.name, labels, alert, 'series forgotten');
+    endLevel(tx, compiled.check.name, labels, alert, cause);
   }
   clearTimerOf(tx, instanceTimer(key), row);
   tx.remove('instances', key);
-  changeListed(tx, compiled, (list) => withoutItem(list, key));
 }
 
 /** The timer of an instance. The readings of this entry come first, so it is evaluated after them. */
@@ -132,7 +153,7 @@ export function* judgeInstances(tx: Transaction): Steps<void> {
     const before = tx.get('instances', key);
     if (before === undefined) continue;
     const compiled = checkWithId(checks, before.checkId);
-    if (waitsForSharedRow(rows, before)) continue;
+    if (waitsForSharedRow(rows, before) || isOfOtherShard(tx, compiled, before)) continue;
     let row = before;
     let dueAt = before.judgedAt === 0 ? tx.at : before.judgedAt + EVALUATION_INTERVAL_MS;
     if (dueAt <= tx.at) {
@@ -159,6 +180,16 @@ export function* judgeInstances(tx: Transaction): Steps<void> {
     if (needsTimer(row, dueAt)) row = withTimer(tx, instanceTimer(key), row, dueAt);
     if (row !== before) tx.put('instances', key, row);
   }
+}
+
+/** Whether an instance without captures is empty because its series go to another shard. */
+function isOfOtherShard(
+  tx: Transaction,
+  { check, formula }: CompiledExpressionCheck,
+  { alerts, series }: NamedInstance,
+): boolean {
+  if (formula.captures.length > 0 || alerts.length > 0) return false;
+  return series.every((list) => list.length === 0) && !isHomeOf(shardOf(tx), check);
 }
 
 /**

@@ -12,7 +12,7 @@ import { fingerprint, labelValue, sameLabels, type Labels } from '../../commands
 import { alertLabels } from '../match/checks.ts';
 import { gapsSince, listeningTime } from '../series/gaps.ts';
 import { seriesName } from '../series/series-ids.ts';
-import { adoptBreach, intern, watchers } from '../series/series.ts';
+import { adoptBreach, requireSeries, watchers } from '../series/series.ts';
 import { LargeMap } from '../store/large-map.ts';
 import { listChanges } from '../store/list-changes.ts';
 import { EMPTY_LIST, itemsOf } from '../store/sorted-list.ts';
@@ -189,9 +189,8 @@ export class ConditionsReload {
       else tx.setRow('tracks', id, tracks);
     }
     for (const compiled of this.#started) {
-      const required = requiredSeries(compiled);
       yield;
-      if (required !== null) intern(tx, required);
+      requireSeries(tx, requiredSeries(compiled));
     }
   }
 

@@ -11,6 +11,7 @@ import { finished } from '../store/steps.ts';
 import { visitRows } from '../store/visited.ts';
 import { newInstance, type Instance, type Track } from '../tables/conditions.ts';
 import type { Transaction } from '../transaction.ts';
+import type { RemovalCause } from '../transitions.ts';
 import {
   checkWithId,
   expressionChecksOf,
@@ -163,24 +164,18 @@ function wakingAt(
     : instance;
 }
 
-/** Removes the tracks of a series that is forgotten, while it still has its name. */
-export function forgetTracks(tx: Transaction, id: number): void {
+/** Removes the tracks of a series that is removed, while it still has its name. */
+export function forgetTracks(tx: Transaction, id: number, cause: RemovalCause): void {
   const tracks = tx.rowAt('tracks', id);
   if (tracks === undefined) return;
   for (const { checkId, input, instance } of tracks) {
     if (typeof instance === 'string') {
-      leaveInstance(tx, instance, input, id);
+      leaveInstance(tx, instance, input, id, cause);
       continue;
     }
     const subject = subjectOfSeries(tx, checkWithId(expressionChecksOf(tx), checkId), id);
     for (const alert of instance.alerts) {
-      endLevel(
-        tx,
-        subject.compiled.check.name,
-        labelsOf(subject, alert),
-        alert,
-        'series forgotten',
-      );
+      endLevel(tx, subject.compiled.check.name, labelsOf(subject, alert), alert, cause);
     }
     clearTimerOf(tx, trackTimer(checkId, id), instance);
   }

@@ -27,7 +27,9 @@ import { reloadRules } from '../prometheus/evaluations.ts';
 import { hasRule } from '../rules.ts';
 import { regroup } from '../alerts/regroup.ts';
 import { routingInSteps } from '../match/routing.ts';
-import { dropBreach, intern, MISSING_TIMER, watch, watchers } from '../series/series.ts';
+import { dropBreach, MISSING_TIMER, requireSeries, watch, watchers } from '../series/series.ts';
+import { shardOf, shardText } from '../shards/ownership.ts';
+import { releaseMoved, requireOwnSeries } from '../shards/release.ts';
 import type { Facts, State } from '../state.ts';
 import type { Steps } from '../store/steps.ts';
 import type { Transaction } from '../transaction.ts';
@@ -44,6 +46,8 @@ export function* applyConfig(tx: Transaction, command: ApplyConfig): Steps<void>
   const rulesBefore = ruleIndexOf(tx);
   audit(tx, { action: 'applyConfig', subject: origin, actor });
   tx.note({ kind: 'config', origin, config: file, actor: actor ?? null });
+  const isResharded = shardText(shardOf(tx)) !== shardText(file.shard);
+  if (isResharded) yield* releaseMoved(tx, file.shard);
   const config = yield* withDefinitions(tx, file);
   tx.facts = yield* withCheckIds(tx.facts, keysOfChecks(config), hasRule(tx, 'stateLimits'));
   const last = tx.config;
@@ -70,7 +74,8 @@ export function* applyConfig(tx: Transaction, command: ApplyConfig): Steps<void>
     yield* conditions.run();
     yield* forgetFailures(tx, config);
   }
-  if (setsMissingTimers(tx, last?.command.config.checks ?? [], config.checks))
+  if (isResharded) yield* requireOwnSeries(tx);
+  if (isResharded || setsMissingTimers(tx, last?.command.config.checks ?? [], config.checks))
     yield* watchMissing(tx, checks);
   yield* regroup(tx, routing);
   yield* reloadHeartbeats(tx, heartbeatsBefore);
@@ -152,7 +157,7 @@ function* watchMissing(tx: Transaction, checks: Checks): Steps<void> {
   if (missing.length === 0 && !(yield* isAnyWatched(tx))) return;
   // Each of these series gets its timers below; the old ones would accumulate.
   yield* tx.clearTimersOf('foldTimers', MISSING_TIMER);
-  for (const { glob } of missing) if (glob.literal !== null) intern(tx, glob.literal);
+  for (const { glob } of missing) requireSeries(tx, glob.literal);
   for (const row of tx.rows('series')) {
     yield* tx.pauseAmong('foldTimers');
     if (row === undefined) continue;

@@ -18,7 +18,7 @@ import { dropUnwatched } from '../config/config.ts';
 import { checkKey, checksOf, compileChangedChecks, type Checks } from '../match/checks.ts';
 import type { CompiledCheck } from '../match/checks.ts';
 import { seriesMatching } from '../series/matching-series.ts';
-import { intern, watch, watchers } from '../series/series.ts';
+import { requireSeries, watch, watchers } from '../series/series.ts';
 import type { AppliedConfig, Facts } from '../state.ts';
 import { listChanges } from '../store/list-changes.ts';
 import type { Steps } from '../store/steps.ts';
@@ -124,5 +124,5 @@ function* watchMissing(
     if (watching.some(isMissing)) watch(tx, id, watching, only);
     else if (tx.rowAt('seen', id) !== undefined) tx.removeRow('seen', id);
   }
-  for (const { glob } of started) if (glob.literal !== null) intern(tx, glob.literal);
+  for (const { glob } of started) requireSeries(tx, glob.literal);
 }

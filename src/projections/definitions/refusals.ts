@@ -17,6 +17,7 @@ import {
   type DefinitionKind,
   type WrittenRoute,
 } from '../../commands/definitions.ts';
+import { SPREAD_HINT, whySpread } from '../shards/check-placement.ts';
 import type { Steps } from '../store/steps.ts';
 import { entries, get } from '../store/table.ts';
 import type { State } from '../state.ts';
@@ -35,6 +36,8 @@ export interface DefinitionRefusal {
     | 'not-found'
     /** It refers to something that does not exist, or by fallbacks to itself. */
     | 'unknown'
+    /** Its inputs would lie on several shards. */
+    | 'invalid'
     | 'in-use'
     /** Another definition has its key, or would raise the same alert. */
     | 'taken'
@@ -87,6 +90,11 @@ export function* refusalOfDefine(
   if (readWith !== null && readWith !== view.config.index) {
     return { code: 'changed', message: 'the configuration was reloaded meanwhile; try again' };
   }
+  const spread = yield* firstSpread(
+    config,
+    changes.flatMap(({ definition }) => definition?.model.expressionChecks ?? []),
+  );
+  if (spread !== null) return { code: 'invalid', message: spread };
   const after = withLists(config, changedLists(config, changes));
   const isKnown = referable(after);
   for (const { definition, kind, name } of changes) {
@@ -101,6 +109,18 @@ export function* refusalOfDefine(
   const clash = clashIn(mayClash(after, changes)) ?? clashWithSchedule(after, receivers);
   if (clash !== null) return { code: 'taken', message: clash };
   return tooMany(fileConfigOf(config), after, changes) ?? (yield* inUse(view, changes));
+}
+
+function* firstSpread(
+  { shard }: Config,
+  checks: Config['expressionChecks'] = [],
+): Steps<string | null> {
+  for (const check of shard === undefined ? [] : checks) {
+    yield;
+    const why = whySpread(shard, check);
+    if (why !== null) return `${titleOf('checks', check.name)} of the API: ${why}; ${SPREAD_HINT}`;
+  }
+  return null;
 }
 
 function refusalOfChange(
@@ -199,6 +219,8 @@ export function* refusalOfFile(view: DefinitionsView, file: Config): Steps<strin
   const config = view.config?.command.config;
   if (config?.defined === undefined) return null;
   const merged = withRemaining(file, config);
+  const spread = yield* firstSpread(file, merged.expressionChecks);
+  if (spread !== null) return spread;
   const isKnown = referable(merged);
   const use = yield* firstUse(view, (key, used) => {
     const row = view.get(key);

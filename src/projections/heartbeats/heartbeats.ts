@@ -9,6 +9,7 @@ import { isSameCron, type Heartbeat, type Ping, type Schedule } from '../../comm
 import { annotationsFrom, labelPairs, sameLabels } from '../../commands/labels.ts';
 import { endAlert, raiseAlert } from '../alerts/alerts.ts';
 import { listeningTime } from '../series/gaps.ts';
+import { owns, shardOf } from '../shards/ownership.ts';
 import type { State } from '../state.ts';
 import type { Steps } from '../store/steps.ts';
 import { get } from '../store/table.ts';
@@ -116,12 +117,31 @@ export function* endHeartbeats(
     if (heartbeat !== undefined && sameLabels(heartbeat.labels, last.labels)) continue;
     const row = tx.get('heartbeats', name);
     if (row === undefined) continue;
-    endDown(tx, last, row, 'check changed');
-    if (heartbeat !== undefined) continue;
-    moveTimer(tx, 'foldTimers', heartbeatTimer(name), row.wakeAt, 0);
-    moveTimer(tx, 'scheduleTimers', name, row.scheduleAt, 0);
-    tx.remove('heartbeats', name);
+    if (heartbeat === undefined) removeHeartbeat(tx, last, row, 'check changed');
+    else endDown(tx, last, row, 'check changed');
   }
+}
+
+export function removeHeartbeat(
+  tx: Transaction,
+  heartbeat: Heartbeat,
+  row: HeartbeatRow,
+  cause: 'check changed' | 'released',
+): void {
+  const { name } = heartbeat;
+  endDown(tx, heartbeat, row, cause);
+  moveTimer(tx, 'foldTimers', heartbeatTimer(name), row.wakeAt, 0);
+  moveTimer(tx, 'scheduleTimers', name, row.scheduleAt, 0);
+  tx.remove('heartbeats', name);
+}
+
+/** A job pings one shard, so only the owner of its name misses a first ping. */
+export function expectsPings(
+  state: Pick<State, 'config'>,
+  name: string,
+  lastPingAt: number,
+): boolean {
+  return lastPingAt !== 0 || owns(shardOf(state), name);
 }
 
 /** Called when log time was set forward. The recorded times of cron were by the clock before that. */
@@ -185,7 +205,7 @@ function endDown(
   tx: Transaction,
   { labels, name }: Heartbeat,
   { down }: HeartbeatRow,
-  cause: 'recovered' | 'check changed',
+  cause: 'recovered' | 'check changed' | 'released',
 ): void {
   if (down?.isDeferred === true) tx.note({ kind: 'alertCleared', check: name, labels });
   else if (down !== null) endAlert(tx, labels, cause);
@@ -205,6 +225,7 @@ function store(tx: Transaction, heartbeat: Heartbeat, row: HeartbeatRow): void {
 
 function wakeTimeOf(tx: Transaction, heartbeat: Heartbeat, row: HeartbeatRow): number {
   if (row.down !== null) return row.down.isDeferred ? tx.at + DEFERRED_RETRY_MS : 0;
+  if (!expectsPings(tx, heartbeat.name, row.lastPingAt)) return 0;
   const { at } = deadlineOf(tx.facts, heartbeat, row);
   return at === Infinity ? 0 : Math.max(at, tx.at);
 }

@@ -23,6 +23,7 @@ import { endBreach, unwatch, watchers } from './series.ts';
 import type { State } from '../state.ts';
 import type { Steps } from '../store/steps.ts';
 import type { Transaction } from '../transaction.ts';
+import type { RemovalCause } from '../transitions.ts';
 
 /** Folds the removal of series without readings. */
 export function* forgetSeries(tx: Transaction, { ids, knownUntil }: ForgetSeries): Steps<void> {
@@ -40,14 +41,19 @@ export function* forgetSeries(tx: Transaction, { ids, knownUntil }: ForgetSeries
     const watching = watchers(tx, id);
     if (watching.some(mustExist) || isRequired(tx, name) || isNews(tx, id, knownUntil)) continue;
     for (const compiled of watching) endBreach(tx, id, compiled, 'series forgotten');
-    forgetTracks(tx, id);
-    tx.removeRow('seen', id);
-    tx.removeRow('series', id);
-    tx.series.ids.delete(name);
-    unwatch(tx, id);
+    removeSeries(tx, id, name, 'series forgotten');
     freed.push(id);
   }
   freeSeriesIds(tx, freed);
+}
+
+/** Removes a series that has no breach. The caller frees its id. */
+export function removeSeries(tx: Transaction, id: number, name: string, cause: RemovalCause): void {
+  forgetTracks(tx, id, cause);
+  tx.removeRow('seen', id);
+  tx.removeRow('series', id);
+  tx.series.ids.delete(name);
+  unwatch(tx, id);
 }
 
 /** Whether the state allows a series without readings to be removed. */

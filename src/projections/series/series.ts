@@ -32,6 +32,7 @@ import {
   seriesTotal,
   takeSeriesId,
 } from './series-ids.ts';
+import { owns, refusesFrom, shardOf } from '../shards/ownership.ts';
 import { stateLimitsOf } from '../state-limits.ts';
 import type { Steps } from '../store/steps.ts';
 import { breachOf, isDeferred, DEFERRED_FIRES_AT, type Breach } from '../tables/series.ts';
@@ -145,19 +146,22 @@ export function observeOwn(tx: Transaction, name: string, value: number): void {
   trackReading(tx, expressionChecksOf(tx), id, value);
 }
 
-/** The id of a name that exceeds the limit. */
+/** The id of a name that exceeds the limit, or belongs to another shard. */
 const REFUSED = -1;
 
 /** The ids of names in a command with readings, as far as the limit of series allows. */
 function* internAll(tx: Transaction, { names, source }: Observe): Steps<readonly number[]> {
   const seriesMax = hasRule(tx, 'stateLimits') ? stateLimitsOf(tx).maxSeries : Infinity;
   const ids: number[] = [];
+  // Ports drop such names themselves, but a reload may have overtaken these.
+  const shard = refusesFrom(tx, source) ? shardOf(tx) : undefined;
   let refused = 0;
   let pauseAt = rowsVisited() + ROWS_PER_STEP;
   for (const name of names) {
-    const mayBeNew = seriesTotal(tx.facts) < seriesMax;
+    const isOwn = owns(shard, name);
+    const mayBeNew = isOwn && seriesTotal(tx.facts) < seriesMax;
     const id = mayBeNew ? intern(tx, name) : (tx.series.ids.get(name) ?? REFUSED);
-    if (id === REFUSED) refused++;
+    if (id === REFUSED && isOwn) refused++;
     ids.push(id);
     if (ids.length % NAMES_PER_STEP !== 0 && rowsVisited() < pauseAt) continue;
     yield;
@@ -170,8 +174,13 @@ function* internAll(tx: Transaction, { names, source }: Observe): Steps<readonly
   return ids;
 }
 
+/** Creates the series that a check names in full, so that it can be missing; only on the shard that owns it. */
+export function requireSeries(tx: Transaction, name: string | null): void {
+  if (name !== null && owns(shardOf(tx), name)) intern(tx, name);
+}
+
 /** The id of a name, giving a new name one. */
-export function intern(tx: Transaction, name: string): number {
+function intern(tx: Transaction, name: string): number {
   const known = tx.series.ids.get(name);
   if (known !== undefined) return known;
   const id = takeSeriesId(tx);

@@ -5,6 +5,7 @@
  */
 
 import type { Shard } from '../../commands/config.ts';
+import { monitorsOf } from '../monitors/placement.ts';
 import type { State } from '../state.ts';
 import { jumpPosition } from './jump-hash.ts';
 
@@ -25,4 +26,15 @@ export function shardText(shard: Shard | undefined): string {
   if (shard === undefined) return 'none';
   const role = shard.of.includes(shard.name) ? 'of' : 'on standby for';
   return `${shard.name} ${role} ${shard.of.join(', ')}`;
+}
+
+/** Whether a name that `source` has sent is refused. Monitors and heartbeats make series on any shard. */
+export function refusesFrom(state: Pick<State, 'config'>, source: string): boolean {
+  const isSender = source === 'carbon' || source === 'push';
+  return isSender && shardOf(state) !== undefined && !monitorsOf(state).has(source);
+}
+
+/** What a log line says of a dropped name. The owner comes first, because samples are cut. */
+export function foreignText(shard: Shard, name: string): string {
+  return `shard ${ownerOf(shard, name)} owns ${name}`;
 }

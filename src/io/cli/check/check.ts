@@ -12,6 +12,7 @@ import { problemText } from '../../config/problems.ts';
 import type { ReadConfig } from '../../config/read.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { checkReceiverCommand } from '../client/check-receiver.ts';
+import { checkOwnerCommand } from './check-owner.ts';
 import { checkRoutesCommand } from './check-routes.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { toggle } from '../shared/environment.ts';
@@ -55,6 +56,7 @@ export function checkCommand(io: CommandIo): Command {
     .description('check files before they are used')
     .addCommand(config)
     .addCommand(checkRoutesCommand(io))
+    .addCommand(checkOwnerCommand(io))
     .addCommand(checkReceiverCommand(io));
 }
 

@@ -9,6 +9,7 @@
 import { Command, Option } from 'commander';
 import { z } from 'zod';
 import { memberSchema, nodeStatusSchema, type UpgradeAnswer } from '../../api/status.ts';
+import { shardText } from '../../../projections/shards/ownership.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { counted } from '../../lib/text/counted.ts';
 import { call, errorText, nodeOptions, urlOfMember } from '../shared/client.ts';
@@ -115,6 +116,7 @@ export async function status(
     const failing = (seen.deliveries ?? []).filter(({ failingSince }) => failingSince !== null);
     await new Output(stdout).lines([
       ...tableLines(COLUMNS, rows.toSorted(byName)),
+      ...(seen.shard === undefined ? [] : ['', `shard ${shardText(seen.shard)}`]),
       ...(failing.length === 0 ? [] : ['', ...tableLines(FAILING_COLUMNS, failing)]),
       ...(seen.senders === undefined ? [] : ['', ...tableLines(SENDER_COLUMNS, seen.senders)]),
       ...answers.toSorted(byName).flatMap(reloadLines),
@@ -149,6 +151,7 @@ const nodeSchema = nodeStatusSchema
     failedReloads: true,
     upgrade: true,
     attention: true,
+    shard: true,
     senders: true,
   })
   .partial({

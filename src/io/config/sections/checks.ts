@@ -4,9 +4,10 @@
  * Promise: no two checks can raise the same alert. A check that judges each reading by one threshold stays plain.
  */
 
-import type { Check, Config } from '../../../commands/config.ts';
+import type { Check, Config, Shard } from '../../../commands/config.ts';
 import type { ExpressionCheck } from '../../../commands/expression-checks.ts';
 import { annotationsFrom, labelPairs, labelsFrom } from '../../../commands/labels.ts';
+import { SPREAD_HINT, whySpread } from '../../../projections/shards/check-placement.ts';
 import type { Path } from '../../schema/tree.ts';
 import { faultOfText } from '../../template/alert-texts.ts';
 import { readExpressionCheck } from '../checks/expression-checks.ts';
@@ -25,6 +26,7 @@ const OWN_LABELS: Readonly<Record<string, string>> = {
 export function readChecks(
   reader: Reader,
   sources: AlertSource[],
+  shard?: Shard,
 ): Pick<Config, 'checks' | 'expressionChecks'> {
   const schema = checkFields(reader.labels);
   const checks: Check[] = [];
@@ -54,6 +56,8 @@ export function readChecks(
         path,
       );
       if (read === undefined) continue;
+      const spread = whySpread(shard, read.check);
+      if (spread !== null) reader.problem([...path, 'series'], spread, SPREAD_HINT);
       expressionChecks.push(read.check);
       captures = read.captures;
     }

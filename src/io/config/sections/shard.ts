@@ -6,6 +6,7 @@
  */
 
 import { SHARDS_MAX, type Config } from '../../../commands/config.ts';
+import { ownerOf } from '../../../projections/shards/ownership.ts';
 import { bad, good, type Parsed } from '../../lib/parsed.ts';
 import { fields, flag, leaf, list, maybe } from '../../schema/fields.ts';
 import type { Reader } from '../reader.ts';
@@ -50,6 +51,30 @@ export function readShard(reader: Reader): Pick<Config, 'shard'> {
     return refuse('name', `${name} is not in "of"`, hint);
   }
   return { shard: { name, of } };
+}
+
+/** The relay distributes neither polls nor pings. */
+export function warnOfRepeatedSources(
+  reader: Reader,
+  { heartbeats = [], monitors, shard }: Pick<Config, 'heartbeats' | 'monitors' | 'shard'>,
+): void {
+  if (shard === undefined || shard.of.length === 1) return;
+  const hint = 'move them and their checks to the notifying cluster';
+  if (monitors.length > 0) {
+    reader.warning(
+      ['monitors'],
+      'each shard that has these monitors polls them and raises their alerts',
+      hint,
+    );
+  }
+  for (const [i, { name }] of heartbeats.entries()) {
+    const owner = ownerOf(shard, name);
+    reader.warning(
+      ['heartbeats', i, 'name'],
+      `shard ${owner} expects its pings; any other shard does only after a first one`,
+      `ping shard ${owner}, or move the heartbeat to the notifying cluster`,
+    );
+  }
 }
 
 /** As the relay: two numbers by value, all others by their bytes. */

@@ -10,6 +10,8 @@
  */
 
 import type { Observe } from '../../../commands/observe.ts';
+import { foreignText, owns, shardOf } from '../../../projections/shards/ownership.ts';
+import { LogLimiter } from '../../lib/log-limiter.ts';
 import { printable } from '../../lib/text/characters.ts';
 import type { Ingest } from '../../ports/ingest.ts';
 import { Problems } from '../body/answers.ts';
@@ -25,6 +27,23 @@ export interface Reading {
 }
 
 type Names = Pick<HttpModules, 'lateness' | 'normalSeriesName'>;
+
+/** Makes the test for readings of other shards, which counts and logs each of them. */
+export function foreignDropper(modules: HttpModules): (reading: Reading) => boolean {
+  const log = new LogLimiter(modules);
+  return ({ series }) => {
+    const shard = shardOf(modules.node.view().state);
+    if (shard === undefined || modules.node.seriesId(series) >= 0 || owns(shard, series))
+      return false;
+    modules.counters.readingsDropped('other-shard', 1);
+    log.warn('readings dropped', {
+      reason: 'other-shard',
+      source: SOURCE,
+      sample: foreignText(shard, series).slice(0, 200).toWellFormed(),
+    });
+    return true;
+  };
+}
 
 /** The readings of one body, which is parsed in slices. */
 export class Readings {
@@ -81,7 +100,11 @@ function tooMany(): BodyFault {
 }
 
 /** The readings as commands, each small enough for one log entry. */
-export function* observeCommands(ingest: Ingest, readings: readonly Reading[]): Generator<Observe> {
+export function* observeCommands(
+  ingest: Ingest,
+  readings: readonly Reading[],
+  source = SOURCE,
+): Generator<Observe> {
   let start = 0;
   let nameLength = 0;
   for (let i = 0; i < readings.length; i++) {
@@ -90,13 +113,13 @@ export function* observeCommands(ingest: Ingest, readings: readonly Reading[]): 
       nameLength + length > HTTP_LIMITS.textPerCommand ||
       i - start === HTTP_LIMITS.readingsPerCommand;
     if (isFull) {
-      yield observe(ingest, readings.slice(start, i));
+      yield observe(ingest, readings.slice(start, i), source);
       start = i;
       nameLength = 0;
     }
     nameLength += length;
   }
-  if (readings.length > start) yield observe(ingest, readings.slice(start));
+  if (readings.length > start) yield observe(ingest, readings.slice(start), source);
 }
 
 function ofJson(posted: unknown, names: Names): Reading | string {
@@ -145,7 +168,7 @@ function named(
   return { series: name, value, isLate: judged === 'late' };
 }
 
-function observe(ingest: Ingest, readings: readonly Reading[]): Observe {
+function observe(ingest: Ingest, readings: readonly Reading[], source: string): Observe {
   const places = new Map<string, number>();
   const ids: number[] = [];
   const values: number[] = [];
@@ -161,7 +184,7 @@ function observe(ingest: Ingest, readings: readonly Reading[]): Observe {
   return {
     kind: 'observe',
     ...(generation === 0 ? {} : { generation }),
-    source: SOURCE,
+    source,
     names: [...places.keys()],
     ids: Int32Array.from(ids),
     values: Float64Array.from(values),

@@ -66,7 +66,7 @@ import { integrationRows } from '../../queries/integration-rows.ts';
 import { notificationsSince } from '../../queries/retained-history.ts';
 import { finalizeUpgrade, removeMember, transferLeadership } from './members.ts';
 import { isStatus, notificationRows, STATUS_WORDS } from '../../queries/notification-rows.ts';
-import { observeCommands, Readings } from './observations.ts';
+import { foreignDropper, observeCommands, Readings, type Reading } from './observations.ts';
 import { postPreview } from './preview.ts';
 import { ReceiverTests } from './receivers.ts';
 import { getRules } from './rules.ts';
@@ -136,7 +136,8 @@ export function tocsinRoutes(
     app.use(path, requireReady(modules));
   for (const path of ['/configurations', '/import', '/receivers/*'])
     app.use(path, requireState(modules));
-  app.post('/observations', (c) => postObservations(c, modules));
+  const dropsForeign = foreignDropper(modules);
+  app.post('/observations', (c) => postObservations(c, modules, dropsForeign));
   app.get('/status', async (c) => {
     const views = await c.get('work').steps(deliveriesInSteps(modules.node.view().state));
     const mayReload = c.get('scopes').includes('admin');
@@ -208,7 +209,11 @@ const withBackupTimeout: MiddlewareHandler<HttpEnv> = async (c, next) => {
   return next();
 };
 
-async function postObservations(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {
+async function postObservations(
+  c: Context<HttpEnv>,
+  modules: HttpModules,
+  dropsForeign: (reading: Reading) => boolean,
+): Promise<Response> {
   const { node, counters } = modules;
   const readings = new Readings(modules, (limit) => c.get('work').over(limit));
   const body = await readingsBody(c, {
@@ -231,19 +236,31 @@ async function postObservations(c: Context<HttpEnv>, modules: HttpModules): Prom
     counters.readingsDropped('refused', readings.count);
     return problem(c, 400, readings.problems.text());
   }
-  const late = readings.value.filter(({ isLate }) => isLate).length;
-  const count = readings.value.length - late;
+  const own = readings.value.filter((reading) => !dropsForeign(reading));
+  const otherShard = readings.value.length - own.length;
+  const late = own.filter(({ isLate }) => isLate).length;
+  const count = own.length - late;
   let missing = count;
-  const commands = observeCommands(node, readings.value);
+  const commands = observeCommands(node, own);
   const proposed = await proposeInTurn(node, commands, ({ ids }, result) => {
     missing -= ids.length;
     if (!result.ok) counters.readingsDropped(dropReason(result), result.leftOut ?? 0);
   });
-  if (proposed === null) return problem(c, 400, 'the body has no readings');
+  if (proposed === null) {
+    if (otherShard === 0) return problem(c, 400, 'the body has no readings');
+    const { at, index } = node.view();
+    return c.json({ index, at, count, otherShard } satisfies ObservedAnswer);
+  }
   counters.readingsDropped('late', late);
   if (proposed.ok) {
     const { at, index } = proposed;
-    const answer: ObservedAnswer = { index, at, count, ...(late === 0 ? {} : { late }) };
+    const answer: ObservedAnswer = {
+      index,
+      at,
+      count,
+      ...(late === 0 ? {} : { late }),
+      ...(otherShard === 0 ? {} : { otherShard }),
+    };
     return c.json(answer);
   }
   counters.readingsDropped(dropReason(proposed), missing);
@@ -272,6 +289,7 @@ function statusJson(
       command: upgrade.canGoBack ? FINALIZE_COMMAND : null,
     },
     configIndex: state.config?.index ?? null,
+    shard: state.config?.command.config.shard,
     monitors: monitors().map(monitorJson),
     ...(state.senders.size === 0 ? {} : { senders: senderRows(state) }),
     deliveries: deliveriesJson(views),

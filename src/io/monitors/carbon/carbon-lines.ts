@@ -7,6 +7,8 @@
  * evaluated when it arrives (docs/adr/0002), unless it arrives too late (docs/adr/0014).
  */
 
+import type { Shard } from '../../../commands/config.ts';
+import { foreignText, owns } from '../../../projections/shards/ownership.ts';
 import { hasMarkAt } from '../../lib/text/text.ts';
 import type { Clock } from '../../ports/system.ts';
 import { readDecimal, type Cursor } from './decimal.ts';
@@ -26,6 +28,7 @@ export interface CarbonLinesModules {
   readonly ingestCounters: IngestCounters;
   readonly clock: Clock;
   readonly prefix?: PrefixCutter;
+  readonly shard?: () => Shard | undefined;
 }
 
 export interface CarbonLinesOptions {
@@ -42,6 +45,7 @@ export class CarbonLines {
   readonly #batch: ReadingBatch;
   readonly #ingestCounters: IngestCounters;
   readonly #prefix: PrefixCutter | undefined;
+  readonly #shard: CarbonLinesModules['shard'];
   readonly #cursor: Cursor = { at: 0 };
   /** The start of an incomplete line, with space for the newline. */
   readonly #pending = bytesOf(Buffer.alloc(LINE_BYTES_MAX + 1));
@@ -61,6 +65,7 @@ export class CarbonLines {
     this.#clock = modules.clock;
     this.#table = modules.table;
     this.#prefix = modules.prefix;
+    this.#shard = modules.shard;
     this.#batch = modules.batch;
     this.#ingestCounters = modules.ingestCounters;
   }
@@ -195,8 +200,24 @@ export class CarbonLines {
       if (value !== null) this.#drop('bad-name', bytes, start, end);
       return;
     }
+    const shard = this.#shard?.();
+    if (shard !== undefined && !owns(shard, name)) {
+      if (value !== null) this.#dropForeign(shard, name);
+      return;
+    }
     const id = value === null ? this.#batch.mention(name) : this.#batch.addNamed(name, value);
     if (id >= 0) this.#table.add(spelling, id);
+  }
+
+  #dropForeign(shard: Shard, name: string): void {
+    this.#ingestCounters.receive(1);
+    this.#ingestCounters.drop(
+      'other-shard',
+      CARBON,
+      1,
+      () => this.shown(foreignText(shard, name)),
+      this.#host,
+    );
   }
 
   /** Skips a line that is not a reading, and reports the reason unless the line is empty. */

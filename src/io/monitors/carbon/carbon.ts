@@ -9,7 +9,7 @@
 import dgram, { type Socket as UdpSocket } from 'node:dgram';
 import { once } from 'node:events';
 import net, { type Server, type Socket } from 'node:net';
-import type { MetricPrefix } from '../../../commands/config.ts';
+import type { MetricPrefix, Shard } from '../../../commands/config.ts';
 import { toUtf8Stream } from '../../lib/text/text.ts';
 import type { Ingest } from '../../ports/ingest.ts';
 import type { Clock, Logger } from '../../ports/system.ts';
@@ -50,6 +50,7 @@ export interface CarbonModules {
   readonly logger: Logger;
   /** The prefix that is cut from names now. */
   readonly metricPrefix?: () => MetricPrefix | undefined;
+  readonly shard?: () => Shard | undefined;
 }
 
 export interface CarbonListener {
@@ -82,6 +83,7 @@ export async function listenCarbon(
     batch: new ReadingBatch({ source: CARBON }, modules),
     ingestCounters: modules.ingestCounters,
     clock: modules.clock,
+    ...(modules.shard && { shard: modules.shard }),
     ...(modules.metricPrefix && { prefix: new PrefixCutter(modules.metricPrefix) }),
   };
   const bound = await bindBoth(options);

@@ -52,6 +52,10 @@ export class FoldingReader extends Reader {
   #command(at: number, command: Command, before: State, after: State): void {
     if (KEPT_KINDS.includes(command.kind)) this.inputs.addEvent(at, { kind: 'command', command });
     if (command.kind === 'forgetSeries') this.#forget(at, command.ids, before, after);
+    // A reload of a shard may release any series.
+    if (command.kind === 'config' && before.generations !== after.generations) {
+      this.#forget(at, this.#positions.keys(), before, after);
+    }
     if (command.kind !== 'observe') return;
     const { generation = 0, ids, names, values } = command;
     // The limit of series may have refused a name.
@@ -69,7 +73,7 @@ export class FoldingReader extends Reader {
     }
   }
 
-  #forget(at: number, ids: Int32Array, before: State, after: State): void {
+  #forget(at: number, ids: Iterable<number>, before: State, after: State): void {
     const series: number[] = [];
     for (const id of ids) {
       if (rowAt(before.generations, id) === rowAt(after.generations, id)) continue;

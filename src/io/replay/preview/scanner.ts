@@ -19,7 +19,7 @@ import { KEPT_KINDS, type Inputs } from './inputs.ts';
 import { Reader, stateOf, type Bounds, type Start } from './reader.ts';
 
 const DECODED_TAGS: ReadonlySet<number> = new Set(
-  [...KEPT_KINDS, 'forgetSeries' as const].map(tagOf),
+  [...KEPT_KINDS, 'forgetSeries' as const, 'config' as const].map(tagOf),
 );
 
 type Present = Pick<PreviewQuery, 'generation' | 'series'>;
@@ -30,6 +30,7 @@ export class Scanner extends Reader {
   readings = 0;
   readonly #selects: (name: string) => boolean;
   #present: ReadonlyMap<string, PresentSeries> = new Map();
+  #hasFreedIds = false;
   /** By id: the position of its name from 1, or 0. */
   #positions = new Uint16Array(0);
   /** The series that exist, each with the generation in which it came by name; null if it is from the snapshot. */
@@ -60,6 +61,7 @@ export class Scanner extends Reader {
   }
 
   async scan(recording: Recording, present: Present, bounds: Bounds): Promise<void> {
+    this.#hasFreedIds = present.generation !== seriesGenerationOf(this.start.state.facts);
     this.#present = new Map(present.series.map((each) => [each.name, each]));
     for (const { generation, id, name } of present.series) {
       if (generation === 0) this.#assign(id, name);
@@ -100,7 +102,10 @@ export class Scanner extends Reader {
   #command(at: number, command: Command): void {
     if (command.kind === 'observe') this.#observe(at, command);
     else if (command.kind === 'forgetSeries') this.#forget(at, command.ids);
-    else if (KEPT_KINDS.includes(command.kind)) {
+    else if (command.kind === 'config') {
+      // A shard's reload may free ids, and does not list them.
+      this.isUncertain ||= this.#hasFreedIds && command.config.shard !== undefined;
+    } else if (KEPT_KINDS.includes(command.kind)) {
       this.inputs.addEvent(at, { kind: 'command', command });
     }
   }

@@ -54,6 +54,7 @@ const CAUSES = Object.keys({
   expired: true,
   'check changed': true,
   'series forgotten': true,
+  released: true,
   'newer decision': true,
   reload: true,
   'group gone': true,

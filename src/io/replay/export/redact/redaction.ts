@@ -13,6 +13,8 @@ import { fingerprint as fingerprintOf, type Labels } from '../../../../commands/
 import { decodeBatch, encodeBatch } from '../../../../log/codec.ts';
 import type { LogEntry } from '../../../../log/entry.ts';
 import { wasDefined } from '../../../../projections/definitions/define.ts';
+import { seriesGenerationOf } from '../../../../projections/series/series-ids.ts';
+import { shardOf, shardText } from '../../../../projections/shards/ownership.ts';
 import type { Group, State } from '../../../../projections/state.ts';
 import { entries, get } from '../../../../projections/store/table.ts';
 import { rowsOf } from '../../../../projections/store/pages.ts';
@@ -26,6 +28,7 @@ import { configFileOf, withOwnRoutesOf, withRedactedRules } from './config-file.
 import type { DefinitionWords } from './definitions.ts';
 import { Patterns } from './patterns.ts';
 import { Pseudonyms } from './pseudonyms.ts';
+import { withoutForeignNames } from './shards.ts';
 import { groupNames, redactedState } from './state.ts';
 import type { ConfigCommand, ReadFile } from './words.ts';
 
@@ -125,6 +128,11 @@ export class Redaction {
     const words = { ...this.#words, redacted, groupKey, tookEffect };
     const batch: Batch = { at, commands: commands.flatMap((each) => redactedCommand(each, words)) };
     const made = { ...entry, data: encodeBatch(batch) };
+    if (hasFreedByReload(commands, state, was?.after ?? state)) {
+      throw new NotExported(
+        `entry ${entry.index} moves series between shards, and pseudonyms have other owners: export a range before or after it, or without --redact`,
+      );
+    }
     const is = this.#after.entry(made);
     if (transitionKinds(was) === transitionKinds(is)) return made;
     throw new NotExported(
@@ -166,12 +174,20 @@ export class Redaction {
     }
     // The file has neither limits nor rule groups, so commands with the same file may differ in them.
     const config = withRedactedRules(
-      withOwnRoutesOf(read.config, command.config),
+      withOwnRoutesOf(withoutForeignNames(read.config, command.config), command.config),
       command.config,
       this.#words.names,
     );
     return { ...read, config, ...(command.limits === undefined ? {} : { limits: command.limits }) };
   }
+}
+
+function hasFreedByReload(commands: Batch['commands'], before: State, after: State): boolean {
+  return (
+    commands.some(({ kind }) => kind === 'config') &&
+    shardText(shardOf(before)) !== shardText(shardOf(after)) &&
+    seriesGenerationOf(before.facts) !== seriesGenerationOf(after.facts)
+  );
 }
 
 /** The kinds of the transitions of an entry, without names. Monitors are left out, with the results of their polls. */

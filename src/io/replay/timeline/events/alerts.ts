@@ -57,6 +57,7 @@ const CAUSES: Readonly<Record<ResolvedCause, string>> = {
   expired: 'its end came, and it was not pushed again',
   'check changed': 'its check has changed',
   'series forgotten': 'its series had no reading for series_expiry and was forgotten',
+  released: 'it was released to another shard, and no end is notified',
 };
 
 export const resolved = defineEvent(
