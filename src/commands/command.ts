@@ -51,7 +51,7 @@ import {
 import { reportPollsSchema, setPollersSchema, type ReportPolls, type SetPollers } from './polls.ts';
 import { setRoomSchema, type SetRoom } from './room.ts';
 import { failedWithin, MalformedCommand, time, type Schema, type Wire } from './schema.ts';
-import { senderSchema, type SenderSignal } from './announcements.ts';
+import { senderSchema, type SenderSignal } from './senders.ts';
 import { forgetSeriesSchema, type ForgetSeries } from './series.ts';
 import {
   expireSilenceSchema,

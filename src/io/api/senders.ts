@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import { LIMITS } from '../../commands/limits.ts';
-import { CLUSTER_MARK_LENGTH, SENDER_KEEP_MS, SENDERS_MAX } from '../../commands/announcements.ts';
+import { CLUSTER_MARK_LENGTH, SENDER_KEEP_MS, SENDERS_MAX } from '../../commands/senders.ts';
 import { SENDER_STATES } from '../../projections/tables/senders.ts';
 import { inPath, json, type Operation } from './operation.ts';
 import { optionalTime } from './words.ts';

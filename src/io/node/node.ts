@@ -351,6 +351,7 @@ export class Node implements NodeHandle, PeerReceiver {
     if (this.#parts.leadership.isLeading()) this.#parts.decider.tick();
     if (this.#parts.leadership.isLeading()) this.#parts.forwarder.tick();
     else this.#parts.forwarder.pause();
+    this.#parts.senderAnnouncer.tick(this.#parts.leadership.isServing());
     if (this.#parts.leadership.isServing()) this.#parts.alertCapacity.tick();
     if (this.#parts.leadership.isServing()) this.#parts.pollers.tick();
     const isDuty = this.#ticks % DUTY_TICKS === 0;

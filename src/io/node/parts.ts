@@ -29,6 +29,7 @@ import type { Frame } from './consensus/wire.ts';
 import type { Decider } from './delivery/decider.ts';
 import type { Forwarder } from './delivery/forwarder.ts';
 import type { ReceiverProbes } from './delivery/receiver-probes.ts';
+import type { SenderAnnouncer } from './delivery/sender-announcer.ts';
 import type { Sender } from './delivery/sender.ts';
 import type { EffectHandler } from './effects.ts';
 import type { IncomingFrames } from './incoming-frames.ts';
@@ -74,6 +75,7 @@ export interface NodeParts {
 
   readonly probes: ReceiverProbes;
   readonly forwarder: Forwarder;
+  readonly senderAnnouncer: SenderAnnouncer;
   readonly sender: Sender;
   readonly decider: Decider;
 

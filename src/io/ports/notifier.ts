@@ -88,6 +88,7 @@ export interface Forwarding extends Pick<Delivery, 'confirm' | 'externalUrl'> {
 export interface Posting extends Pick<Delivery, 'confirm'> {
   /** Below its base URL. */
   readonly path: string;
+  readonly headers?: Readonly<Record<string, string>>;
   /** Made for each URL that is tried. */
   readonly body: () => Uint8Array;
 }

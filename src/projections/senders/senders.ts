@@ -6,8 +6,8 @@
  */
 
 import { annotationsFrom, labelsFrom, type Labels } from '../../commands/labels.ts';
-import { SENDER_KEEP_MS, SENDERS_MAX } from '../../commands/announcements.ts';
-import type { SenderSignal, SenderTerms } from '../../commands/announcements.ts';
+import { SENDER_KEEP_MS, SENDERS_MAX } from '../../commands/senders.ts';
+import type { SenderSignal, SenderTerms } from '../../commands/senders.ts';
 import { endAlert, raiseAlert } from '../alerts/alerts.ts';
 import { audit } from '../cluster/audit.ts';
 import { asTemplate } from '../heartbeats/heartbeats.ts';
@@ -79,8 +79,8 @@ function* announced(
 /** How long a sender needs from this announcement on to refresh the alerts that it still has. */
 function catchUpMs(before: Sender | undefined, terms: SenderTerms, now: number): number {
   if (before === undefined) return 0;
-  if (before.state !== 'up' || before.terms.cluster !== terms.cluster) return settleMsOf(terms);
-  return isSilent(before, now) ? terms.refreshMs : 0;
+  if (before.terms.cluster !== terms.cluster) return settleMsOf(terms);
+  return before.state === 'left' || isSilent(before, now) ? terms.refreshMs : 0;
 }
 
 function settleMsOf({ refreshMs, settleMs }: SenderTerms): number {

@@ -1,6 +1,6 @@
 /** The clusters that forward alerts to this one, by name. */
 
-import type { SenderTerms } from '../../commands/announcements.ts';
+import type { SenderTerms } from '../../commands/senders.ts';
 import { entries, type Table } from '../store/table.ts';
 import { keyed, section } from './layout.ts';
 

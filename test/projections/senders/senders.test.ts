@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { senderOf, withSender } from '../../../src/commands/senders.ts';
-import type { SenderSignal, SenderTerms } from '../../../src/commands/announcements.ts';
+import type { SenderSignal, SenderTerms } from '../../../src/commands/senders.ts';
 import { heldText, senderRows } from '../../../src/io/queries/senders.ts';
 import { alertTexts } from '../../../src/io/template/alert-texts.ts';
 import { auditEvents } from '../../../src/projections/cluster/audit.ts';
@@ -70,14 +70,14 @@ describe('a dead shard', () => {
     const desk = new Shards('a', 'b').forward('b', 'Gone').forward('b', 'Still').stop('b').run(10);
     const reasons = [...entries(desk.state.alerts)].map(([, row]) => heldText(desk.state, row));
     expect(reasons.filter((text) => text?.includes('b is down'))).toHaveLength(2);
-    desk.start(['b'], ['a', 'b']).run(5).forward('b', 'Still').run(5);
+    desk.start(['b'], ['a', 'b']).run(1).forward('b', 'Still').run(5);
     expect(desk.alerts).toEqual([
       '0:00 firing Gone',
       '0:00 firing Still',
       '0:51 firing TocsinShardDown(critical,b)',
       '10:00 resolved TocsinShardDown(critical,b): recovered',
-      '17:00 resolved Gone: expired',
-      '19:00 resolved Still: expired',
+      '12:00 resolved Gone: expired',
+      '15:00 resolved Still: expired',
     ]);
   });
 

@@ -1,7 +1,7 @@
 /** Senders over HTTP: the announcement in a push, their list, and forgetting one. */
 
 import type { Context, Hono, MiddlewareHandler } from 'hono';
-import { SENDERS_MAX, type SenderSignal } from '../../../commands/announcements.ts';
+import { SENDERS_MAX, type SenderSignal } from '../../../commands/senders.ts';
 import { hasRule } from '../../../projections/rules.ts';
 import { get } from '../../../projections/store/table.ts';
 import { announcementSchema, SENDER_HEADER } from '../../api/senders.ts';

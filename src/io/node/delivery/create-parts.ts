@@ -8,12 +8,13 @@ import type { NodeParts, PartsContext } from '../parts.ts';
 import { Decider } from './decider.ts';
 import { Forwarder } from './forwarder.ts';
 import { ReceiverProbes } from './receiver-probes.ts';
+import { SenderAnnouncer } from './sender-announcer.ts';
 import { Sender } from './sender.ts';
 
 export function createDelivery(
   context: PartsContext,
   earlier: Pick<NodeParts, 'admission' | 'logTime' | 'machine' | 'proposer'>,
-): Pick<NodeParts, 'probes' | 'forwarder' | 'sender' | 'decider'> {
+): Pick<NodeParts, 'probes' | 'forwarder' | 'senderAnnouncer' | 'sender' | 'decider'> {
   const { modules, options, parts, state } = context;
   const { admission, logTime, machine, proposer } = earlier;
   /**
@@ -67,5 +68,6 @@ export function createDelivery(
       propose: (commands, attempts) => parts().leadership.proposeConfirming(commands, attempts),
     },
   );
-  return { probes, forwarder, sender, decider };
+  const senderAnnouncer = new SenderAnnouncer(origin.clusterId, sending);
+  return { probes, forwarder, senderAnnouncer, sender, decider };
 }

@@ -76,7 +76,7 @@ export async function postToFirst(
 function postTo(
   url: URL,
   settings: ForwardSettings,
-  { body, confirm }: Posting,
+  { body, confirm, headers }: Posting,
   context: IntegrationContext,
   signal: Cancellation,
 ): Promise<DeliveryResult> {
@@ -87,7 +87,10 @@ function postTo(
       confirm,
       url: () => Promise.resolve(url),
       converse: async (ask) => {
-        const answer = await ask({ headers: { 'content-type': 'application/json' }, body: body() });
+        const answer = await ask({
+          headers: { ...headers, 'content-type': 'application/json' },
+          body: body(),
+        });
         return { result: judgeByStatus(answer) };
       },
     },

@@ -8,8 +8,7 @@
 
 import { createHash } from 'node:crypto';
 import { fingerprint, labelPairs, labelsFrom, type Labels } from '../../../../commands/labels.ts';
-import { type SenderTerms } from '../../../../commands/announcements.ts';
-import { marksOf, senderOf, withMark, withSender } from '../../../../commands/senders.ts';
+import { senderOf, withSender, type SenderTerms } from '../../../../commands/senders.ts';
 import { SHARD_DOWN } from '../../../../projections/senders/senders.ts';
 import { FAILURES_SERIES } from '../../../../projections/tables/failures.ts';
 

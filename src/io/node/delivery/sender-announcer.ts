@@ -1,0 +1,135 @@
+/**
+ * Announces this cluster to the targets of its `forward_configs`, so that they notice when it dies.
+ *
+ * Promise: a confirmed leader announces at once and then each period, with or without alerts. A target that is no longer
+ * configured gets a goodbye if it answers within a minute. Each target has one request at a time.
+ */
+
+import type { Config } from '../../../commands/config.ts';
+import { CLUSTER_MARK_LENGTH, SENDER_KEEP_MS, senderName } from '../../../commands/senders.ts';
+import { expressionChecksOf } from '../../../projections/conditions/compiled-checks.ts';
+import { configOf } from '../../../projections/match/routing.ts';
+import type { State } from '../../../projections/state.ts';
+import { FORWARD, forwardsOf } from '../../../projections/notifications/forwards.ts';
+import { announcementText, SENDER_HEADER, type Announcement } from '../../api/senders.ts';
+import { Canceller } from '../../lib/cancellation.ts';
+import type { Notifier } from '../../ports/notifier.ts';
+import type { SenderModules } from './sender.ts';
+
+const ANNOUNCEMENTS_PER_REFRESH = 4;
+const PERIOD_MS_MIN = 1_000;
+const GOODBYE_MS = 60_000;
+/** The usual time between two readings, for `for: N of M`. */
+const READING_MS = 60_000;
+const NO_ALERTS = new TextEncoder().encode('[]');
+
+interface AnnouncerModules extends Pick<SenderModules, 'confirmLeadership' | 'state'> {
+  readonly clock: Pick<SenderModules['clock'], 'monotonicMs'>;
+  readonly notifiers: ReadonlyMap<string, Pick<Notifier, 'post'>>;
+}
+
+interface Target {
+  readonly settings: string;
+  announcement: Announcement;
+  dueMs: number;
+  /** Infinity while it is configured. */
+  endsMs: number;
+  isBusy: boolean;
+}
+
+export class SenderAnnouncer {
+  readonly #clusterId: string;
+  readonly #modules: AnnouncerModules;
+  /** By the name of this sender and the settings. */
+  readonly #targets = new Map<string, Target>();
+  #config: Config | undefined;
+
+  constructor(clusterId: string, modules: AnnouncerModules) {
+    this.#clusterId = clusterId;
+    this.#modules = modules;
+  }
+
+  /** Called with every tick. A follower tracks the targets too, because it may have to say the goodbye. */
+  tick(isServing: boolean): void {
+    const config = this.#modules.state().config?.command.config;
+    const nowMs = this.#modules.clock.monotonicMs();
+    if (config !== undefined && config !== this.#config) this.#follow(config, nowMs);
+    for (const [key, target] of this.#targets) {
+      if (target.isBusy) continue;
+      if (target.endsMs <= nowMs) this.#targets.delete(key);
+      else if (!isServing) target.dueMs = 0;
+      else if (target.dueMs <= nowMs) void this.#send(target, nowMs);
+    }
+  }
+
+  #follow(config: Config, nowMs: number): void {
+    this.#config = config;
+    const announcement = announcementOf(this.#modules.state(), this.#clusterId);
+    const kept = new Set<Target>();
+    if (announcement !== null) {
+      for (const { settings } of forwardsOf(config).map(({ integration }) => integration)) {
+        const key = JSON.stringify([announcement.name, settings]);
+        const fresh = { settings, announcement, dueMs: 0, endsMs: Infinity };
+        const target = Object.assign(this.#targets.get(key) ?? { isBusy: false }, fresh);
+        this.#targets.set(key, target);
+        kept.add(target);
+      }
+    }
+    for (const target of this.#targets.values()) {
+      if (kept.has(target) || target.endsMs !== Infinity) continue;
+      target.announcement = { ...target.announcement, signal: 'goodbye' };
+      [target.dueMs, target.endsMs] = [0, nowMs + GOODBYE_MS];
+    }
+  }
+
+  async #send(target: Target, nowMs: number): Promise<void> {
+    const { confirmLeadership: confirm, notifiers } = this.#modules;
+    const { announcement, settings } = target;
+    [target.isBusy, target.dueMs] = [true, nowMs + announcement.periodMs];
+    const headers = { [SENDER_HEADER]: announcementText(announcement) };
+    const posting = { path: 'api/v2/alerts', headers, body: () => NO_ALERTS, confirm };
+    const answer = await notifiers.get(FORWARD)?.post?.(settings, posting, new Canceller());
+    target.isBusy = false;
+    if (answer?.result === 'retry') target.dueMs = Math.min(target.dueMs, nowMs + PERIOD_MS_MIN);
+    if (answer?.result !== 'delivered' || announcement.signal === 'alive') return;
+    if (target.announcement === announcement) target.endsMs = 0;
+    // Other settings may lead to the same cluster, which must not keep the goodbye.
+    for (const other of this.#targets.values()) other.dueMs = 0;
+  }
+}
+
+/** Null without a target, and for a shard on standby, which nobody should miss. */
+function announcementOf(state: State, clusterId: string): Announcement | null {
+  const { config } = configOf(state).command;
+  const [forwards, { shard }] = [forwardsOf(config), config];
+  if (forwards.length === 0 || shard?.of.includes(shard.name) === false) return null;
+  // One announcement serves all targets, because several may be one cluster.
+  const refreshMs = Math.min(...forwards.map(({ periodMs }) => periodMs));
+  return {
+    name: senderName(config, clusterId),
+    signal: 'alive',
+    cluster: clusterId.slice(-CLUSTER_MARK_LENGTH),
+    periodMs: Math.max(PERIOD_MS_MIN, Math.round(refreshMs / ANNOUNCEMENTS_PER_REFRESH)),
+    refreshMs: Math.max(...forwards.map(({ leaseMs }) => leaseMs)),
+    settleMs: Math.max(1, Math.min(SENDER_KEEP_MS, settleMsOf(state))),
+    shards: shard?.of ?? [],
+  };
+}
+
+/** The longest time in which an empty state raises an alert whose cause lasts. */
+function settleMsOf(state: State): number {
+  const { checks, heartbeats = [], monitors } = configOf(state).command.config;
+  const longest = (all: readonly number[]): number => all.reduce((a, b) => Math.max(a, b), 0);
+  const rules = monitors.flatMap(({ ruleGroups = [] }) => ruleGroups);
+  const waits = [
+    ...checks.map(({ condition, forMs }) => forMs + condition.missingMs),
+    ...Array.from(
+      expressionChecksOf(state).byId.values(),
+      ({ check, formula }) =>
+        check.forMs + formula.longestMs + (check.among?.readings ?? 0) * READING_MS,
+    ),
+    ...heartbeats.map(({ graceMs, intervalMs }) => intervalMs + graceMs),
+    ...rules.flatMap((group) => group.rules.map(({ forMs }) => forMs + group.intervalMs)),
+  ];
+  return longest(waits) + longest(monitors.map(({ intervalMs }) => intervalMs));
+}
