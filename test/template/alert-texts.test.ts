@@ -133,3 +133,12 @@ it.each(['ssh {{host}}', 'ssh {{ .Host }}', '{{ query "up" }}', '{{'])(
     ]);
   },
 );
+
+it.each([
+  ['{{ "{{ $value }}" }} is {{ $value }}', '{{ $value }} is 1000000'],
+  ['{{ `}} {{ .Value }}` }} {{- $value -}} !', '}} {{ .Value }}1000000!'],
+  ['{{/* " */}}"{{ $value }}" {{ "\\"{{$value}}" }}', '"1000000" "{{$value}}'],
+])('the value is printed in full, and a quoted text stays as it is: %s', (text, expected) => {
+  const texts = alertTexts({ annotations: ['summary', text], labels: [], value: 1e6 });
+  expect(texts['summary']).toBe(expected);
+});

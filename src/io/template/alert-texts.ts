@@ -128,8 +128,11 @@ const VARIABLES = '{{ $labels := .Labels }}{{ $value := .Value }}{{ $plainValue 
 /** Texts have no access to the clock or the time zone: their times are in UTC. */
 const CONTEXT: RenderContext = { nowMs: 0, zones: { at: () => undefined } };
 
+/** One action, whose comments and quoted texts may contain braces. Every end is optional, so that nothing is read twice. */
+const ACTION =
+  /\{\{(?:\/\*[^]*?(?:\*\/|$)|"(?:\\.|[^"\\])*"?|'(?:\\.|[^'\\])*'?|`[^`]*`?|[^}]|\}(?!\}))*(?:\}\})?/g;
 /** The value, alone in its braces; these may trim the surrounding text. */
-const SHOWN_VALUE = /(\{\{-?\s+|\{\{)(?:\$value|\.Value)(?=\s*\}\}|\s+-\}\})/g;
+const SHOWN_VALUE = /^(\{\{-?\s+|\{\{)(?:\$value|\.Value)(?=\s*\}\}|\s+-\}\})/;
 
 function templateText(text: string): Ready {
   const { main, source } = parsedOrNull(text) ?? {};
@@ -156,7 +159,8 @@ function parsedOrNull(text: string): ReturnType<typeof parsed> | null {
 }
 
 function parsed(text: string) {
-  const source = { name: 'text', text: VARIABLES + text.replace(SHOWN_VALUE, '$1$$plainValue') };
+  const shown = text.replace(ACTION, (action) => action.replace(SHOWN_VALUE, '$1$$plainValue'));
+  const source = { name: 'text', text: VARIABLES + shown };
   const { main } = parseSource(source, {
     hasFunction: (name) => RULE_FUNCTIONS.has(name) || name === 'and' || name === 'or',
     hintFor: (name) =>
