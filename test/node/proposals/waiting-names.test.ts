@@ -16,18 +16,28 @@ class Queues {
   /** As at `max_series`. */
   isFull = false;
   readonly #lost = ({ count }: { readonly count: number }): void => void (this.lostCount += count);
+  readonly #advanced = new Set<Observe>();
+  readonly #folds = new Map<() => void, Observe>();
   readonly #names = new WaitingNames({
     seriesId: (name) => this.series.indexOf(name),
     seriesGeneration: () => 0,
     offer: (readings, _, settled = () => undefined) => {
       // A follower gets the outcome some time after it has folded the entry.
-      (readings.names.length > 0 ? this.named : this.known).push(
-        () => this.#fold(readings),
-        settled,
-      );
+      const fold = (): void => this.#fold(readings);
+      this.#folds.set(fold, readings);
+      (readings.names.length > 0 ? this.named : this.known).push(fold, settled);
       return true;
     },
+    namesInBreach: ({ ids, values }) =>
+      new Set([...ids].filter((id, i) => id < 0 && values[i]! % 3 === 0).map((id) => -1 - id)),
+    advance: (readings) => void this.#advanced.add(readings),
   });
+
+  /** Folds and settles the newest advanced readings, before all that were queued earlier. */
+  overtake(): void {
+    const position = this.named.findLastIndex((step) => this.#advanced.has(this.#folds.get(step)!));
+    if (position >= 0) for (const step of this.named.splice(position, 2)) step();
+  }
 
   offer(
     readings: readonly (readonly [name: string, value: number])[],
@@ -62,7 +72,7 @@ class Queues {
 
 test('each series gets all its readings in their order, and each name is learnt', () => {
   const names = fc.array(fc.constantFrom('a', 'b', 'c', 'd', 'e', 'f'), { maxLength: 3 });
-  const step = fc.oneof(fc.constantFrom('known', 'named'), fc.tuple(names, names));
+  const step = fc.oneof(fc.constantFrom('known', 'named', 'advanced'), fc.tuple(names, names));
   fc.assert(
     fc.property(fc.array(step, { maxLength: 40, size: 'max' }), (steps) => {
       const queues = new Queues();
@@ -70,7 +80,8 @@ test('each series gets all its readings in their order, and each name is learnt'
       let value = 0;
       for (const each of steps) {
         if (typeof each === 'string') {
-          queues[each].shift()?.();
+          if (each === 'advanced') queues.overtake();
+          else queues[each].shift()?.();
           continue;
         }
         const readings = each[0].map((name) => [name, value++] as const);

@@ -1,5 +1,6 @@
 /** Creates the parts that keep the state within its limits. */
 
+import { namesInBreach } from '../../../projections/conditions/first-readings.ts';
 import { readableCommands } from '../../../projections/readable-commands.ts';
 import type { NodeParts, PartsContext } from '../parts.ts';
 import { Pushes } from '../proposals/pushes.ts';
@@ -51,6 +52,8 @@ export function createAdmission(
     seriesId: shared.seriesId,
     seriesGeneration: () => machine.seriesGeneration(),
     offer: reservingOffer(proposer, shared),
+    namesInBreach: (readings) => namesInBreach(state(), readings),
+    advance: (readings) => queue.advance(readings),
   });
   const pushes = new Pushes({
     view: () => machine.view(),
@@ -60,10 +63,11 @@ export function createAdmission(
   });
   const admission = new Admission(shared, {
     isCutting: () => parts().housekeeping.isCutting(),
-    append: (commands) =>
-      commands.length === 1 && commands[0]?.kind === 'alerts'
-        ? pushes.push(commands[0])
-        : proposer.propose(readableCommands(machine.state, commands)),
+    append: (commands) => {
+      if (commands.length === 1 && commands[0]?.kind === 'alerts') return pushes.push(commands[0]);
+      const readable = readableCommands(machine.state, commands);
+      return waitingNames.propose(readable, () => proposer.propose(readable));
+    },
     offer: (readings, lost) => waitingNames.offer(readings, lost),
   });
   const alertCapacity = new AlertCapacity({ clock, logger, budget, state, propose: proposeOwn });

@@ -7,7 +7,7 @@
 
 import { encodeCommands, type EncodedCommands } from '../../../log/codec.ts';
 import type { EntryPushes } from './copies.ts';
-import { namesIn, NAMES_PER_ENTRY_MAX } from './reading-parts.ts';
+import { FEW_NAMES, namesInAll, NAMES_PER_ENTRY_MAX, NAMES_PER_PART } from './reading-parts.ts';
 
 export interface ForwardedRequest {
   readonly from: string;
@@ -57,8 +57,10 @@ export class ForwardedRequests {
     let count = 0;
     for (const request of this.#waiting) {
       bytes += request.bytes;
-      const brought = request.encoded.commands.reduce((sum, command) => sum + namesIn(command), 0);
-      const isFew = names === 0 || names + brought <= NAMES_PER_ENTRY_MAX;
+      const brought = namesInAll(request.encoded.commands);
+      // A few names may be in breach: they do not wait for the next entry.
+      const namesMax = NAMES_PER_ENTRY_MAX + (brought <= FEW_NAMES ? NAMES_PER_PART : 0);
+      const isFew = names === 0 || names + brought <= namesMax;
       names += brought;
       const fits = (bytes <= bytesMax && isFew) || (isWholeEntry && count === 0);
       if (!fits || count === FORWARDED_PER_ENTRY) break;

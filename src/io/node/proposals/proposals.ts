@@ -5,7 +5,8 @@
  * grow; one entry has as many proposals as fit, so that they share one sync. Proposals of the node
  * itself are never refused and go first: a queue full of inputs must not prevent an outcome or a
  * decision. New names of series have their own part of the queue, and an entry has only a few of
- * them, so that known series, alerts and decisions do not wait for them.
+ * them, so that known series, alerts and decisions do not wait for them. New names in breach
+ * go before the others, and never stop them.
  */
 
 import type { Command } from '../../../commands/command.ts';
@@ -13,7 +14,7 @@ import type { Observe } from '../../../commands/observe.ts';
 import { bytesOf, ENTRY_BYTES, ENTRY_COMMANDS } from '../../../commands/entry-size.ts';
 import type { FirstAttempts } from '../../../projections/next-commands.ts';
 import type { OnReadingsLost, Proposed } from '../../ports/ingest.ts';
-import { namesIn } from './reading-parts.ts';
+import { FEW_NAMES, namesInAll } from './reading-parts.ts';
 
 export interface Proposal {
   readonly commands: readonly Command[];
@@ -54,6 +55,10 @@ export const WAITING_PART = 1 / 16;
 const WAITING_BYTES_MIN = 1024 * 1024;
 /** The part of the queue for new names. */
 const NAMES_PART = 1 / 4;
+/** Of that, the part for small proposals with names in breach: they find room when other names fill the rest. */
+const BREACHES_PART = 1 / 16;
+/** The bytes of such proposals in one request. */
+const BREACHES_BYTES_MAX = 16 * 1024;
 
 /** The bytes that may wait with a given limit of the history. */
 export function waitingBytesMaxFor(retentionBytes: number): number {
@@ -74,6 +79,10 @@ class Inputs {
     return this.#waiting.length === 0;
   }
 
+  get first(): Proposal | undefined {
+    return this.#waiting[0];
+  }
+
   /** False when it is full. */
   push(proposal: Proposal): boolean {
     if (this.#bytes + proposal.bytes > this.#bytesMax && !this.isEmpty) return false;
@@ -85,6 +94,14 @@ class Inputs {
   /** As many from the front as `countOf` gives. */
   take(countOf: (waiting: readonly Proposal[]) => number): readonly Proposal[] {
     const taken = this.#waiting.splice(0, countOf(this.#waiting));
+    for (const { bytes } of taken) this.#bytes -= bytes;
+    return taken;
+  }
+
+  /** The first one that `isWanted`, wherever it stands. */
+  takeOne(isWanted: (proposal: Proposal) => boolean): readonly Proposal[] {
+    const position = this.#waiting.findIndex(isWanted);
+    const taken = position < 0 ? [] : this.#waiting.splice(position, 1);
     for (const { bytes } of taken) this.#bytes -= bytes;
     return taken;
   }
@@ -109,14 +126,25 @@ export class ProposalQueue {
   readonly #inputs: Inputs;
   /** Inputs that bring new names of series. */
   readonly #names: Inputs;
+  /** Small ones of them that were advanced before they came. They are not paced. */
+  readonly #breaches: Inputs;
+  readonly #advanced = new WeakSet<Command>();
+  /** Advanced proposals among `#names` take turns with the oldest ones. */
+  #isTurnOfOldest = false;
 
   constructor(bytesMax = WAITING_BYTES_MAX) {
     this.#inputs = new Inputs(bytesMax * (1 - NAMES_PART));
-    this.#names = new Inputs(bytesMax * NAMES_PART);
+    this.#names = new Inputs(bytesMax * NAMES_PART * (1 - BREACHES_PART));
+    this.#breaches = new Inputs(bytesMax * NAMES_PART * BREACHES_PART);
   }
 
   get isEmpty(): boolean {
-    return this.#own.length === 0 && this.#inputs.isEmpty && this.#names.isEmpty;
+    return (
+      this.#own.length === 0 &&
+      this.#inputs.isEmpty &&
+      this.#names.isEmpty &&
+      this.#breaches.isEmpty
+    );
   }
 
   get hasOwn(): boolean {
@@ -145,6 +173,11 @@ export class ProposalQueue {
     return this.#push(offeredProposal(offered, since));
   }
 
+  /** Lets readings go before other new names, whether they are queued already or about to be. */
+  advance(readings: Observe): void {
+    this.#advanced.add(readings);
+  }
+
   /** The proposals of the node itself that fit in one entry. */
   takeOwn(): readonly Proposal[] {
     return this.#own.splice(0, Math.max(1, fitting(this.#own, ENTRY_BYTES)));
@@ -152,61 +185,95 @@ export class ProposalQueue {
 
   /**
    * Inputs, as many as fit in `bytesMax`; at least one if it is a whole entry. Those with new names come last,
-   * with about `names.max` of them; none for 0, and none beside others if they may be deferred.
+   * with about `names.max` of them; none for 0, and none beside others if they may be deferred. A few
+   * names in breach count as others.
    */
   takeInputs(
     bytesMax: number,
     names: { readonly max: number; readonly mayDefer: boolean },
   ): readonly Proposal[] {
     const isWhole = bytesMax >= ENTRY_BYTES;
-    const taken = this.#inputs.take((waiting) => {
-      return Math.max(isWhole ? 1 : 0, fitting(waiting, bytesMax));
+    const keptBytes = this.#breaches.isEmpty ? 0 : BREACHES_BYTES_MAX;
+    const known = this.#inputs.take((waiting) => {
+      return Math.max(isWhole ? 1 : 0, fitting(waiting, bytesMax - keptBytes));
     });
+    const breachBytes = Math.min(keptBytes, bytesMax - bytesIn(known));
+    const breaches = this.#breaches.take((waiting) => {
+      return Math.min(fitting(waiting, breachBytes), fewNames(waiting, FEW_NAMES));
+    });
+    const taken = breaches.length === 0 ? known : [...known, ...breaches];
     if (names.max === 0 || (names.mayDefer && taken.length > 0)) return taken;
-    const freeBytes = bytesMax - taken.reduce((sum, { bytes }) => sum + bytes, 0);
     const mustTake = isWhole && taken.length === 0;
-    const named = this.#names.take((waiting) => {
-      return Math.max(
-        mustTake ? 1 : 0,
-        Math.min(fitting(waiting, freeBytes), fewNames(waiting, names.max)),
-      );
-    });
+    const named = this.#takePaced(bytesMax - bytesIn(taken), names.max, mustTake);
     return named.length === 0 ? taken : [...taken, ...named];
+  }
+
+  #takePaced(freeBytes: number, namesMax: number, mustTake: boolean): readonly Proposal[] {
+    // Nothing overtakes a breach, whose series it may have a later reading of.
+    const before = this.#breaches.first?.since ?? Infinity;
+    const advanced = this.#isTurnOfOldest
+      ? []
+      : this.#names.takeOne(
+          (each) =>
+            this.#isAdvanced(each) && each.since < before && (mustTake || each.bytes <= freeBytes),
+        );
+    if (advanced.length > 0) {
+      this.#isTurnOfOldest = true;
+      return advanced;
+    }
+    const oldest = this.#names.take((waiting) => {
+      const few = Math.min(fitting(waiting, freeBytes), fewNames(waiting, namesMax));
+      const front = waiting.slice(0, Math.max(mustTake ? 1 : 0, few));
+      return front.filter(({ since }) => since < before).length;
+    });
+    if (oldest.length > 0) this.#isTurnOfOldest = false;
+    return oldest;
   }
 
   /** Removes and returns inputs whose sender has waited since before `since`. */
   takeOlderThan(since: number): readonly Proposal[] {
-    return [...this.#inputs.takeOlderThan(since), ...this.#names.takeOlderThan(since)];
+    return [this.#inputs, this.#breaches, this.#names].flatMap((each) => each.takeOlderThan(since));
   }
 
   /** Removes and returns the inputs that bring new names. */
   takeNames(): readonly Proposal[] {
-    return this.#names.take((waiting) => waiting.length);
+    return [this.#breaches, this.#names].flatMap((each) => each.take(({ length }) => length));
   }
 
   /** Removes and returns everything, for a node that stops proposing. */
   takeAll(): readonly Proposal[] {
     const own = this.#own;
     this.#own = [];
-    const all = (waiting: readonly Proposal[]): number => waiting.length;
-    return [...own, ...this.#inputs.take(all), ...this.#names.take(all)];
+    return [...own, ...this.#inputs.take(({ length }) => length), ...this.takeNames()];
   }
 
   #push(proposal: Proposal): boolean {
-    return (bringsNames(proposal.commands) ? this.#names : this.#inputs).push(proposal);
+    const names = namesInAll(proposal.commands);
+    if (names === 0) return this.#inputs.push(proposal);
+    const isSmall = names <= FEW_NAMES && proposal.bytes <= BREACHES_BYTES_MAX;
+    if (isSmall && this.#isAdvanced(proposal) && this.#breaches.push(proposal)) return true;
+    return this.#names.push(proposal);
+  }
+
+  #isAdvanced({ commands }: Proposal): boolean {
+    return commands.some((command) => this.#advanced.has(command));
   }
 }
 
-/** Whether commands bring new names of series: such are proposed a few at a time. */
+/** Whether commands bring more than a few new names of series: such requests are paced. */
 export function bringsNames(commands: readonly Command[]): boolean {
-  return commands.some((command) => namesIn(command) > 0);
+  return namesInAll(commands) > FEW_NAMES;
+}
+
+function bytesIn(proposals: readonly Proposal[]): number {
+  return proposals.reduce((sum, { bytes }) => sum + bytes, 0);
 }
 
 /** How many from the front bring no more names than one entry should; one at least. */
 function fewNames(proposals: readonly Proposal[], namesMax: number): number {
   let names = 0;
   for (const [i, { commands }] of proposals.entries()) {
-    for (const command of commands) names += namesIn(command);
+    names += namesInAll(commands);
     if (names > namesMax && i > 0) return i;
   }
   return proposals.length;

@@ -11,6 +11,9 @@ import type { Observe } from '../../../commands/observe.ts';
 /** New names in one part, and at least as many in one entry: a few milliseconds of work for each member. */
 export const NAMES_PER_PART = 512;
 
+/** So many new names cost an entry about as much as a request of alerts, and are not paced. */
+export const FEW_NAMES = 64;
+
 /**
  * New names in one entry, however long the disk takes for it: some 25 ms of work for each member. A reading that fires
  * needs two or three entries until its notification leaves, and each of them waits for the one before.
@@ -41,6 +44,11 @@ export function mayDefer(elapsedMs: number): boolean {
 /** The number of new names in a command. */
 export function namesIn(command: Command): number {
   return command.kind === 'observe' ? command.names.length : 0;
+}
+
+/** The same for several. */
+export function namesInAll(commands: readonly Command[]): number {
+  return commands.reduce((sum, command) => sum + namesIn(command), 0);
 }
 
 /** The same readings, each once and with its name: first those of known series, then a part for each few names. */

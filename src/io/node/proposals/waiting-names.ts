@@ -4,10 +4,13 @@
  * New names have a slower queue than other input (proposals.ts). A second reading in that queue would be overtaken by a
  * third one that has the id, and an old value would then decide. Promise: while a name is in the queue, later
  * readings wait here until it has its outcome, and follow before any reading can get its id.
+ *
+ * A name with a reading in breach is advanced in the queue, unless it would overtake an earlier reading of its own.
  */
 
+import type { Command } from '../../../commands/command.ts';
 import type { Observe } from '../../../commands/observe.ts';
-import type { OnReadingsLost } from '../../ports/ingest.ts';
+import type { OnReadingsLost, Proposed } from '../../ports/ingest.ts';
 import { inParts } from './reading-parts.ts';
 import { onlyReadings } from './valid-readings.ts';
 
@@ -17,6 +20,10 @@ export interface WaitingNamesModules {
   readonly seriesGeneration: () => number;
   /** Queues readings; if it returns true, it calls `settled` later, when they are folded or lost. */
   readonly offer: (readings: Observe, lost: OnReadingsLost, settled?: () => void) => boolean;
+  /** The positions of the names with a reading in breach. */
+  readonly namesInBreach: (readings: Observe) => ReadonlySet<number>;
+  /** Lets readings go first, whether they are queued already or about to be. */
+  readonly advance: (readings: Observe) => void;
 }
 
 /** Readings that may wait for their names, at some 20 bytes each; all may be released in one turn. */
@@ -26,10 +33,14 @@ const RUN_READINGS_MAX = 8_192;
 /** A run itself counts as so many readings, because it becomes a proposal. */
 const RUN_WEIGHT = 128;
 
+const NONE: ReadonlySet<number> = new Set();
+
 /** Names that are in the queue together, and the readings that came after them. */
 interface Part {
-  readonly names: readonly string[];
-  /** The position of each name in `names`; built for the first later reading. */
+  readonly readings: Observe;
+  /** None of its names was in the queue before it. */
+  readonly mayAdvance: boolean;
+  /** The position of each of its names; built for the first later reading. */
   positions: ReadonlyMap<string, number> | null;
   readonly later: Run[];
 }
@@ -46,6 +57,8 @@ export class WaitingNames {
   readonly #modules: WaitingNamesModules;
   /** Bounded by the queue. */
   readonly #parts = new Map<string, Part>();
+  /** How many queued commands have a name, of those whose sender waits. Bounded by the queue too. */
+  readonly #proposed = new Map<string, number>();
   #laterCount = 0;
 
   constructor(modules: WaitingNamesModules) {
@@ -58,11 +71,30 @@ export class WaitingNames {
     return id >= 0 && this.#parts.has(name) ? -1 : id;
   }
 
+  /** Appends commands whose sender waits. They have one answer, so they are advanced as a whole. */
+  propose(commands: readonly Command[], append: () => Promise<Proposed>): Promise<Proposed> {
+    const [readings] = commands;
+    if (readings?.kind !== 'observe' || readings.names.length === 0) return append();
+    const { names } = readings;
+    if (!this.#hasAny(names) && this.#modules.namesInBreach(readings).size > 0) {
+      this.#modules.advance(readings);
+    }
+    this.#countProposed(names, 1);
+    return append().finally(() => this.#countProposed(names, -1));
+  }
+
   /** False when nothing is taken. All that is lost is reported. */
   offer(readings: Observe, lost: OnReadingsLost): boolean {
     const { ids, names } = readings;
     const found = names.map((name) => this.#parts.get(name) ?? this.#modules.seriesId(name));
-    if (found.every((each) => each === -1)) return this.#queue(readings, lost);
+    const inBreach = names.length === 0 ? NONE : this.#modules.namesInBreach(readings);
+    if (inBreach.size === 0 && found.every((each) => each === -1))
+      return this.#queue(readings, lost);
+    for (const position of inBreach) {
+      const part = found[position];
+      if (typeof part === 'object' && part.mayAdvance) this.#modules.advance(part.readings);
+    }
+    const first: number[] = [];
     const rest: number[] = [];
     const known = { ids: [] as number[], values: [] as number[] };
     let [held, dropped] = [0, 0];
@@ -70,7 +102,7 @@ export class WaitingNames {
       const position = -1 - (ids[i] as number);
       const [partOrId = -1, value] = [found[position], readings.values[i] as number];
       if (partOrId === -1) {
-        rest.push(i);
+        (inBreach.has(position) ? first : rest).push(i);
       } else if (typeof partOrId === 'number') {
         known.ids.push(partOrId);
         known.values.push(value);
@@ -90,17 +122,43 @@ export class WaitingNames {
     }
     const others = onlyReadings(readings, rest);
     // A name may have no reading: the checks for missing ones begin with it.
-    const fresh = new Set([...others.names, ...names.filter((_, i) => found[i] === -1)]);
-    const taken = [this.#observe(readings.source, [], known), { ...others, names: [...fresh] }]
+    const fresh = new Set([
+      ...others.names,
+      ...names.filter((_, i) => found[i] === -1 && !inBreach.has(i)),
+    ]);
+    const breaches = onlyReadings(readings, first);
+    if (!this.#hasAny(breaches.names)) this.#modules.advance(breaches);
+    const taken = [
+      this.#observe(readings.source, [], known),
+      breaches,
+      { ...others, names: [...fresh] },
+    ]
       .filter((each) => each.ids.length > 0 || each.names.length > 0)
       .map((each) => this.#queue(each, lost));
     return held > 0 || taken.includes(true);
   }
 
-  #queue(readings: Observe, lost: OnReadingsLost): boolean {
+  #hasAny(names: readonly string[]): boolean {
+    return names.some((name) => this.#parts.has(name) || this.#proposed.has(name));
+  }
+
+  #countProposed(names: readonly string[], more: number): void {
+    for (const name of names) {
+      const count = (this.#proposed.get(name) ?? 0) + more;
+      if (count === 0) this.#proposed.delete(name);
+      else this.#proposed.set(name, count);
+    }
+  }
+
+  #queue(readings: Observe, lost: OnReadingsLost, mayAdvance = true): boolean {
     const { names } = readings;
     if (names.length === 0) return this.#modules.offer(readings, lost);
-    const part: Part = { names, positions: null, later: [] };
+    const part: Part = {
+      readings,
+      mayAdvance: mayAdvance && !this.#hasAny(names),
+      positions: null,
+      later: [],
+    };
     if (!this.#modules.offer(readings, lost, () => this.#release(part))) return false;
     for (const name of names) this.#parts.set(name, part);
     return true;
@@ -117,7 +175,7 @@ export class WaitingNames {
       part.later.push(run);
       this.#laterCount += RUN_WEIGHT;
     }
-    part.positions ??= new Map(part.names.map((each, i) => [each, i]));
+    part.positions ??= new Map(part.readings.names.map((each, i) => [each, i]));
     run.ids.push(-1 - (part.positions.get(name) as number));
     run.values.push(value);
     this.#laterCount++;
@@ -128,7 +186,8 @@ export class WaitingNames {
    * all at once, so that none waits here twice; the name then belongs to the last of their parts.
    */
   #release(part: Part): void {
-    const { later, names } = part;
+    const { later } = part;
+    const { names } = part.readings;
     for (const name of names) if (this.#parts.get(name) === part) this.#parts.delete(name);
     if (later.length === 0) return;
     const learnt = names.map((name) => this.#modules.seriesId(name));
@@ -139,7 +198,7 @@ export class WaitingNames {
       const readings = ids.every((id) => id >= 0)
         ? this.#observe(source, [], { ids, values })
         : onlyReadings(this.#observe(source, names, { ids, values }), [...ids.keys()]);
-      for (const each of inParts(readings)) this.#queue(each, lost);
+      for (const each of inParts(readings)) this.#queue(each, lost, false);
     }
   }
 
