@@ -51,6 +51,66 @@ export async function underLoad(
   return figuresOf(storm, calm, probes);
 }
 
+/** New series that breach with their first reading, in turn with pushed alerts, until so many other names are learnt. */
+export async function breachesAmongNames(system: System, names: number): Promise<StormFigures> {
+  const [firing, learning] = await Promise.all([carbonOf(system), carbonOf(system)]);
+  const push = async (series: string): Promise<void> => {
+    const answer = await fetch(`${system.urls.at(-1)}/api/v2/alerts`, {
+      method: 'POST',
+      headers: { 'content-type': 'application/json' },
+      body: JSON.stringify([{ labels: { alertname: 'Pushed', series } }]),
+    });
+    await answer.text();
+  };
+  // The first request and the first notification load code.
+  await push('first');
+  await until(() => Promise.resolve(system.receiver.groups.size > 0));
+  progress('the names begin');
+  const sentAt = new Map<string, number>();
+  const took = { probe: [] as number[], pushed: [] as number[] };
+  system.receiver.onGroup = (groupKey) => {
+    const [series = '', kind] = /(probe|pushed)\.n\d+/.exec(groupKey) ?? [];
+    const at = sentAt.get(series);
+    if (at !== undefined) took[kind as keyof typeof took].push(performance.now() - at);
+  };
+  const [before, beganAt] = [await seriesOf(system), performance.now()];
+  const state = { isLearnt: false };
+  const pushes: Promise<void>[] = [];
+  const probe = async (): Promise<void> => {
+    for (let i = 0; !state.isLearnt; i++) {
+      sentAt.set(`probe.n${i}`, performance.now());
+      firing.write(`probe.n${i} 200 -1\n`);
+      await pause(EVERY_MS);
+      sentAt.set(`pushed.n${i}`, performance.now());
+      // One that fails is counted as not done.
+      pushes.push(push(`pushed.n${i}`).catch(() => undefined));
+      await pause(EVERY_MS);
+    }
+  };
+  const probed = probe();
+  try {
+    const sent = await learn(learning, system, (count) => count >= names);
+    await until(async () => (await seriesOf(system)) >= before + sent);
+    progress(`${sent} names are learnt in ${(performance.now() - beganAt).toFixed(0)} ms`);
+  } finally {
+    state.isLearnt = true;
+  }
+  await probed;
+  await Promise.all(pushes);
+  const done = (): number => took.probe.length + took.pushed.length;
+  const endMs = performance.now() + LATE_MS;
+  while (done() < sentAt.size && performance.now() < endMs) await pause(50);
+  firing.destroy();
+  learning.destroy();
+  const [medianMs, ms] = [percentile(took.probe, 0.5), percentile(took.probe, 0.99)];
+  const [pushedMedianMs, pushedMs] = [percentile(took.pushed, 0.5), percentile(took.pushed, 0.99)];
+  progress(
+    `p50 and p99 in ms: new series ${medianMs.toFixed(0)} and ${ms.toFixed(0)}, pushed alerts ` +
+      `${pushedMedianMs.toFixed(0)} and ${pushedMs.toFixed(0)}; ratio ${(ms / pushedMs).toFixed(2)}`,
+  );
+  return { ms, medianMs, pushedMs, pushedMedianMs, done: done(), of: sentAt.size };
+}
+
 /** Has so many new names learnt, or a few more. */
 export async function learnAll(system: System, names: number): Promise<void> {
   const socket = await carbonOf(system);
@@ -64,7 +124,8 @@ async function carbonOf({ carbon }: System): Promise<Socket> {
   const [host, port] = (carbon.at(-1) ?? '').split(':');
   const socket = connect(Number(port), host).setNoDelay();
   await once(socket, 'connect');
-  return socket;
+  // A storm that takes too long ends with a reset, and is reported.
+  return socket.on('error', () => undefined);
 }
 
 /** All probes are known, and none fires: what is measured is not the learning of their names. */

@@ -24,6 +24,9 @@ export interface StormFigures {
   readonly of: number;
   /** Where `ms` is a percentile. */
   readonly medianMs?: number;
+  /** The same percentile and the median of pushed alerts in the same storm. */
+  readonly pushedMs?: number;
+  readonly pushedMedianMs?: number;
   /** The same without the storm, where that is what it is compared with. */
   readonly calmMs?: number;
   /** What the main thread computed meanwhile, which hardly depends on other work; with and without the storm. */
