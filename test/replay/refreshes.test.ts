@@ -15,9 +15,13 @@ import { noiseCommand } from '../../src/io/cli/history/noise.ts';
 import { replayCommand } from '../../src/io/cli/history/replay.ts';
 import { reportCommand } from '../../src/io/cli/history/report.ts';
 import { readConfig } from '../../src/io/config/read.ts';
+import { openRecording } from '../../src/io/replay/recording/recording.ts';
+import { stateAt } from '../../src/io/replay/recording/state-at.ts';
 import { NEWEST_BUILD } from '../../src/io/sim/builds.ts';
+import { EPOCH_MS } from '../../src/io/sim/cluster.ts';
 import { SeededRandom } from '../../src/io/sim/seeded-random.ts';
 import { decodeBatch, encodeBatch } from '../../src/log/codec.ts';
+import { entries } from '../../src/projections/store/table.ts';
 import { record, temporaryFolder } from '../cli/recording.ts';
 import { threeMembers } from '../sim/cluster-by-hand.ts';
 import { ask } from './incident.ts';
@@ -33,6 +37,15 @@ inhibit_rules:
 const PERIOD_MS = 4_000;
 const ROUNDS = 12;
 const SNAPSHOTS = [40, 90];
+
+/** It never fires in this log. */
+const ENDED: PushedAlert = {
+  labels: labelsFrom([['alertname', 'Ended']]),
+  annotations: [],
+  startsAt: EPOCH_MS - 2_000,
+  endsAt: EPOCH_MS - 1_000,
+  generatorUrl: '',
+};
 
 const logs = { written: [] as Batch[], full: [] as Batch[] };
 
@@ -56,7 +69,7 @@ beforeAll(async () => {
   const random = new SeededRandom(7);
   const firing = new Map<number, PushedAlert>();
   for (let round = 0; round < ROUNDS; round++) {
-    const alerts = evaluated(firing, Math.floor(cluster.wallMs()), random);
+    const alerts = [ENDED, ...evaluated(firing, Math.floor(cluster.wallMs()), random)];
     const command = { kind: 'alerts', source: 'Prometheus', alerts } as const;
     const answers = hosts.flatMap(({ process }) => process?.node.propose([command]) ?? []);
     for (const answer of await cluster.time.until(Promise.all(answers))) {
@@ -179,11 +192,30 @@ test('every tool answers as if all pushes were in the log', { timeout: 120_000 }
   expect((await ask(replayCommand, written, '--against', full)).code).toBe(0);
 });
 
+test('each refresh takes effect in a redacted export', { timeout: 120_000 }, async () => {
+  const pushTimesIn = async (folder: string): Promise<readonly number[]> => {
+    const opened = await openRecording(folder);
+    if (!opened.ok) throw new Error(opened.message);
+    const last = await stateAt(opened.recording, { kind: 'index', index: logs.written.length });
+    await opened.recording.close();
+    if (last === null) throw new Error('the state is not known');
+    return [...entries(last.state.alerts)].map(([, row]) => row.updatedAt).sort((a, b) => a - b);
+  };
+  const folder = await stored(logs.written);
+  const out = path.join(folder, '..', 'redacted');
+  await ask(exportCommand, folder, '--redact', '--out', out);
+
+  expect(await pushTimesIn(out)).toEqual(await pushTimesIn(folder));
+});
+
 test('also where the state is not known', { timeout: 120_000 }, async () => {
   const linesOf = async (log: readonly Batch[]): Promise<readonly string[]> => {
     const { lines } = await ask(replayCommand, await stored(log, 60), '--full', '--from', '60');
-    return lines;
+    // Segments are cut by their size.
+    return lines.map((line) => line.replace(/begins at entry \d+/, ''));
   };
+  const lines = await linesOf(logs.written);
 
-  expect(await linesOf(logs.written)).toEqual(await linesOf(logs.full));
+  expect(lines).toEqual(await linesOf(logs.full));
+  expect(lines.join()).toMatch(/gap.*notify/);
 });

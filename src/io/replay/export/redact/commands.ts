@@ -5,6 +5,7 @@
 
 import type { Command } from '../../../../commands/command.ts';
 import type { Define } from '../../../../commands/definitions.ts';
+import { fingerprint } from '../../../../commands/labels.ts';
 import type { Words, RedactedConfig } from './words.ts';
 import { defineIn, type DefinitionWords } from './definitions.ts';
 import { ackIn, contentIn, escalationIn, verdictIn, overrideIn } from './on-call.ts';
@@ -30,6 +31,8 @@ export function redactedCommand(command: Command, words: CommandWords): readonly
         },
       ];
     case 'alerts':
+      // A later refresh names it by its fingerprint, also if it never fires.
+      for (const { labels } of command.alerts) names.learn(fingerprint(labels), labels);
       return [
         {
           ...command,
