@@ -75,6 +75,8 @@ const READ_SINCE: Partial<Record<CommandKind, number>> = {
   schedule: 8,
   digest: 8,
   define: 8,
+  refresh: 8,
+  sender: 8,
 };
 
 /**
