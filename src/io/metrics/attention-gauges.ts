@@ -5,8 +5,9 @@
  */
 
 import { Gauge, type Registry } from 'prom-client';
+import type { State } from '../../projections/state.ts';
+import { entries } from '../../projections/store/table.ts';
 import type { MonitorReport } from '../ports/status.ts';
-import type { SendersAnswer } from '../api/senders.ts';
 import { readGauges } from './read-gauges.ts';
 
 const NAMES_MAX = 100;
@@ -26,9 +27,10 @@ export function ruleGauges(read: () => readonly string[], registers: Registry[])
   nameGauge({ name: 'tocsin_rule_failing', help: each, label: 'rule' }, read, registers);
 }
 
-export function senderGauges(rows: () => SendersAnswer, registers: Registry[]): void {
+export function senderGauges(state: () => State, registers: Registry[]): void {
   const read = (): readonly string[] =>
-    rows().flatMap(({ name, state }) => (state === 'down' ? name : []));
+    // oxlint-disable-next-line walks/in-steps -- at most SENDERS_MAX rows
+    [...entries(state().senders)].flatMap(([name, row]) => (row.state === 'down' ? name : []));
   const help = 'Shards and other clusters that forward alerts to this one and are down.';
   readGauges({ tocsin_senders_down: [help, () => read().length] }, registers);
   const each = `1 for each of the first ${NAMES_MAX} senders that are down.`;

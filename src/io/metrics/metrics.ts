@@ -16,7 +16,6 @@ import type { AppliedEntry, NodeHandle, NodeObserver, StateLimitName } from '../
 import type { TransferReason, MonitorReport } from '../ports/status.ts';
 import type { SnapshotWritten } from '../ports/snapshots.ts';
 import { alertmanagerNames, type AlertmanagerNames } from './alertmanager-names.ts';
-import { senderRows } from '../queries/senders.ts';
 import { failingGauges, ruleGauges, senderGauges, unmatchedGauges } from './attention-gauges.ts';
 import {
   connectionCounters,
@@ -124,7 +123,7 @@ export function createMetrics(options: MetricsOptions, registry = new Registry()
       stateLimitGauges(node, registers);
       unmatchedGauges(() => unmatched, registers);
       ruleGauges(() => failingRules, registers);
-      senderGauges(() => senderRows(node.view().state), registers);
+      senderGauges(() => node.view().state, registers);
       onCallGauges(node, () => escalations, registers);
     },
     watchDrops: (read) => void drops.push(read),

@@ -5,10 +5,10 @@ import { entries, type Table } from '../store/table.ts';
 import { keyed, section } from './layout.ts';
 
 /** `expected`: others list it, and it has not announced itself. `left`: it was retired, or has said goodbye. */
-export const SENDER_STATES = ['expected', 'up', 'down', 'left'] as const;
+type SenderState = 'expected' | 'up' | 'down' | 'left';
 
 export interface Sender {
-  readonly state: (typeof SENDER_STATES)[number];
+  readonly state: SenderState;
   /** Before its first announcement, those of the shard that listed it. */
   readonly terms: SenderTerms;
   /** The log time of its last announcement, or 0. */

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import type { Config } from '../../../src/commands/config.ts';
-import { SENDER_HEADER } from '../../../src/io/api/senders.ts';
+import { SENDER_HEADER } from '../../../src/io/ports/announcement.ts';
 import { SenderAnnouncer } from '../../../src/io/node/delivery/sender-announcer.ts';
 import type { Notifier } from '../../../src/io/ports/notifier.ts';
 import { openDesk } from '../../http/harness.ts';

@@ -4,7 +4,7 @@ import type { Context, Hono, MiddlewareHandler } from 'hono';
 import { SENDERS_MAX, type SenderSignal } from '../../../commands/senders.ts';
 import { hasRule } from '../../../projections/rules.ts';
 import { get } from '../../../projections/store/table.ts';
-import { announcementSchema, SENDER_HEADER } from '../../api/senders.ts';
+import { announcementSchema, SENDER_HEADER } from '../../ports/announcement.ts';
 import { senderRows } from '../../queries/senders.ts';
 import { problem, refused } from '../body/answers.ts';
 import type { HttpEnv } from '../env.ts';

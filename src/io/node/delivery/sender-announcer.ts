@@ -11,7 +11,7 @@ import { expressionChecksOf } from '../../../projections/conditions/compiled-che
 import { configOf } from '../../../projections/match/routing.ts';
 import type { State } from '../../../projections/state.ts';
 import { FORWARD, forwardsOf } from '../../../projections/notifications/forwards.ts';
-import { announcementText, SENDER_HEADER, type Announcement } from '../../api/senders.ts';
+import { announcementText, SENDER_HEADER, type Announcement } from '../../ports/announcement.ts';
 import { Canceller } from '../../lib/cancellation.ts';
 import type { Notifier } from '../../ports/notifier.ts';
 import type { SenderModules } from './sender.ts';
