@@ -104,10 +104,13 @@ const timeColumn: Schema<readonly number[]> = {
   },
 };
 
+/** In a refresh, the end of a push that has no start either: it begins an alert at the time of its entry. */
+export const NO_TIMES = 1;
+
 const refreshFields = record({
   source: text(LIMITS.name),
   fingerprints: fingerprintColumn,
-  /** The `endsAt` of each. */
+  /** The `endsAt` of each, or {@link NO_TIMES}. */
   ends: timeColumn,
   offsetMs: offset,
 });

@@ -4,7 +4,12 @@
  * Promise: where {@link isRefreshOf} holds, the refresh and the full push give the same state.
  */
 
-import type { PushAlerts, PushedAlert, RefreshAlerts } from '../../commands/alerts.ts';
+import {
+  NO_TIMES,
+  type PushAlerts,
+  type PushedAlert,
+  type RefreshAlerts,
+} from '../../commands/alerts.ts';
 import { sameLabels } from '../../commands/labels.ts';
 import { clientTimeOf } from '../client-time.ts';
 import type { Alert, State } from '../state.ts';
@@ -16,13 +21,20 @@ import { get } from '../store/table.ts';
  */
 export function takesRefresh(row: Alert, endsAt: number): boolean {
   if (row.origin !== null) return false;
+  if (endsAt === NO_TIMES) return !row.resolved;
   if (row.resolved) return endsAt === row.endsAt;
   return endsAt === 0 || endsAt > Math.max(row.startsAt, clientTimeOf(row.updatedAt, row));
 }
 
 export function pushOf(row: Alert, endsAt: number): PushedAlert {
   const { annotations, generatorUrl, labels, startsAt } = row;
+  if (endsAt === NO_TIMES) return { labels, annotations, startsAt: 0, endsAt: 0, generatorUrl };
   return { labels, annotations, startsAt, endsAt, generatorUrl };
+}
+
+/** The end that a refresh has for this push. */
+export function refreshEndOf({ endsAt, startsAt }: PushedAlert): number {
+  return startsAt === 0 && endsAt === 0 ? NO_TIMES : endsAt;
 }
 
 /**
@@ -41,7 +53,8 @@ export function expandRefresh(state: Pick<State, 'alerts'>, refresh: RefreshAler
 /** Whether a push of this row's labels can be written as a refresh. */
 export function isRefreshOf(row: Alert, pushed: PushedAlert): boolean {
   return (
-    takesRefresh(row, pushed.endsAt) &&
+    pushed.endsAt !== NO_TIMES &&
+    takesRefresh(row, refreshEndOf(pushed)) &&
     keepsStart(row, pushed) &&
     row.generatorUrl === pushed.generatorUrl &&
     sameLabels(row.annotations, pushed.annotations)
@@ -53,7 +66,7 @@ export function isRefreshOf(row: Alert, pushed: PushedAlert): boolean {
  * `resolve_timeout`, which a what-if may change.
  */
 function keepsStart(row: Alert, { endsAt, startsAt }: PushedAlert): boolean {
-  if (startsAt === row.startsAt) return true;
+  if (startsAt === row.startsAt || (startsAt === 0 && endsAt === 0)) return true;
   const latest = row.resolved ? row.endsAt : clientTimeOf(row.updatedAt, row);
   return endsAt !== 0 && row.startsAt < startsAt && startsAt <= latest;
 }

@@ -7,7 +7,11 @@ import type { Command } from '../../../src/commands/command.ts';
 import { fingerprint } from '../../../src/commands/labels.ts';
 import { COPY_MS, EntryPushes, type EntryInFlight } from '../../../src/io/node/proposals/copies.ts';
 import { encodeBatch } from '../../../src/log/codec.ts';
-import { expandRefresh, isRefreshOf } from '../../../src/projections/alerts/refreshes.ts';
+import {
+  expandRefresh,
+  isRefreshOf,
+  refreshEndOf,
+} from '../../../src/projections/alerts/refreshes.ts';
 import { INITIAL_STATE } from '../../../src/projections/initial.ts';
 import { Projection } from '../../../src/projections/projection.ts';
 import type { State } from '../../../src/projections/state.ts';
@@ -57,7 +61,7 @@ it('a refresh gives the state and the transitions of the full push, and of its e
         state = folded(state, (at += pauseMs), []).state;
         const full = folded(state, at, [push(alert, offsetMs)]);
         const row = get(state.alerts, KEY);
-        const short = refresh(alert.endsAt, offsetMs);
+        const short = refresh(refreshEndOf(alert), offsetMs);
         expect(folded(state, at, [short])).toEqual(
           folded(state, at, [expandRefresh(state, short)]),
         );

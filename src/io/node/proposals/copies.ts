@@ -5,7 +5,12 @@
  * refreshes, which their member verifies. The entry follows the first copy in the log, so its commit implies that of the first.
  */
 
-import type { PushAlerts, PushedAlert, RefreshAlerts } from '../../../commands/alerts.ts';
+import {
+  NO_TIMES,
+  type PushAlerts,
+  type PushedAlert,
+  type RefreshAlerts,
+} from '../../../commands/alerts.ts';
 import type { Command } from '../../../commands/command.ts';
 import { fingerprint, sameLabels } from '../../../commands/labels.ts';
 import type { BeginRequest } from '../../../commands/membership.ts';
@@ -123,7 +128,7 @@ export class EntryPushes {
     const ends: number[] = [];
     for (const [i, key] of command.fingerprints.entries()) {
       const endsAt = command.ends[i] as number;
-      // History tools read a refresh by the state before its entry.
+      // After a full push it may not stand for what its member got; that member verifies.
       if (typeof this.#written.get(key) === 'object' || this.#isCopy(key, endsAt)) continue;
       this.#written.set(key, this.#mayBeRepeated ? null : endsAt);
       fingerprints.push(key);
@@ -155,7 +160,8 @@ export class EntryPushes {
 }
 
 function endOf(pushed: PushedAlert | number): number {
-  return typeof pushed === 'number' ? pushed : pushed.endsAt;
+  if (typeof pushed !== 'number') return pushed.endsAt;
+  return pushed === NO_TIMES ? 0 : pushed;
 }
 
 function repeats(last: Written, pushed: PushedAlert | number): boolean {

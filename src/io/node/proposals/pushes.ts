@@ -9,7 +9,7 @@
 import type { PushAlerts, PushedAlert, RefreshAlerts } from '../../../commands/alerts.ts';
 import type { Command } from '../../../commands/command.ts';
 import { fingerprint } from '../../../commands/labels.ts';
-import { isRefreshOf } from '../../../projections/alerts/refreshes.ts';
+import { isRefreshOf, refreshEndOf } from '../../../projections/alerts/refreshes.ts';
 import { hasRule } from '../../../projections/rules.ts';
 import type { Alert } from '../../../projections/state.ts';
 import { get } from '../../../projections/store/table.ts';
@@ -134,7 +134,7 @@ function withRefresh(
     kind: 'refresh',
     source: push.source,
     fingerprints: places.map((i) => keys[i] as string),
-    ends: places.map((i) => (push.alerts[i] as PushedAlert).endsAt),
+    ends: places.map((i) => refreshEndOf(push.alerts[i] as PushedAlert)),
     offsetMs: push.offsetMs,
   };
   if (places.length === keys.length) return [refresh];
