@@ -39,6 +39,7 @@ import { Gray } from './gray.ts';
 import { heapFor } from './heap.ts';
 import { Jobs, JOBS_SETTLE_MS } from './jobs.ts';
 import { Listening } from './listening.ts';
+import { Pushers } from './pushers.ts';
 import { Responders } from './responders.ts';
 import { RulePollers } from './rule-pollers.ts';
 import { PollerLaw } from './pollers.ts';
@@ -61,6 +62,8 @@ export interface SimulationOptions {
   readonly clientPauseMsMax: number;
   /** Whether people change definitions through the API. */
   readonly hasEditors?: boolean;
+  /** Whether a client pushes its alerts to every member. */
+  readonly hasPushers?: boolean;
   /** Members at the beginning. */
   readonly members: number;
   /** Only these actions of the schedule, by their index in it; all when left out. */
@@ -131,6 +134,7 @@ class Simulation implements Witness {
   readonly #gray: Gray;
   readonly #jobs: Jobs;
   readonly #editors: Editors;
+  readonly #pushers: Pushers;
   readonly #pollers: PollerLaw;
   readonly #rules: RulePollers;
   readonly #escalations: EscalationLaws;
@@ -166,6 +170,7 @@ class Simulation implements Witness {
     };
     this.#jobs = new Jobs(config.heartbeats ?? [], seed, world);
     this.#editors = new Editors(config, seed, world);
+    this.#pushers = new Pushers(config, seed, { ...world, guard: (check) => this.#guard(check) });
     this.#rules = new RulePollers(config, seed, world);
     this.#escalations = new EscalationLaws(config, world.count);
     this.#pollers = new PollerLaw(this.#cluster, world.count);
@@ -223,6 +228,7 @@ class Simulation implements Witness {
     this.#jobs.start(faultyMs);
     this.#rules.start(faultyMs);
     if (this.#options.hasEditors === true) this.#editors.act(faultyMs);
+    if (this.#options.hasPushers === true) this.#pushers.push();
     new Responders(config, seed, this.#cluster).act(faultyMs);
     await this.#pass(faultyMs);
     this.#faults.end();
@@ -385,6 +391,7 @@ class Simulation implements Witness {
       this.#jobs.applied(entry);
       this.#rules.applied(entry, host.process?.node.view().state);
       this.#editors.applied(entry, host.process?.node.view().state);
+      this.#pushers.applied(entry, host.process?.node.view().state);
       this.#escalations.applied(entry, host.process?.node.view().state);
       expectTimely(host, batch, this.#coverage.count);
     }
