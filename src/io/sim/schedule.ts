@@ -163,3 +163,12 @@ function pick(kinds: readonly ActionKind[], share: number): ActionKind {
   }
   return 'kill';
 }
+
+/**
+ * The retention of members: half of all clusters have such a low limit that they drop history all
+ * the time.
+ */
+export function historyOf(seed: number): { segmentBytesMax: number; retentionBytes?: number } {
+  const isSmall = new SeededRandom(seed ^ 0x4157).next() < 0.5;
+  return isSmall ? { segmentBytesMax: 4_096, retentionBytes: 50_000 } : { segmentBytesMax: 16_384 };
+}

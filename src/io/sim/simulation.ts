@@ -43,7 +43,7 @@ import { Pushers } from './pushers.ts';
 import { Responders } from './responders.ts';
 import { RulePollers } from './rule-pollers.ts';
 import { PollerLaw } from './pollers.ts';
-import { ACTIONS, scheduleOf, type Action, type ActionKind } from './schedule.ts';
+import { ACTIONS, historyOf, scheduleOf, type Action, type ActionKind } from './schedule.ts';
 import { SeededRandom } from './seeded-random.ts';
 import { Coverage } from './coverage.ts';
 import { countEffect, countMessage, countWorld, isOfDisk } from './conditions.ts';
@@ -482,13 +482,4 @@ class Simulation implements Witness {
     for (let i = 0; i < text.length; i++) hash = Math.imul(hash ^ text.charCodeAt(i), 0x01000193);
     this.#hash = hash;
   }
-}
-
-/**
- * The retention of members: half of all clusters have such a low limit that they drop history all
- * the time.
- */
-function historyOf(seed: number): { segmentBytesMax: number; retentionBytes?: number } {
-  const isSmall = new SeededRandom(seed ^ 0x4157).next() < 0.5;
-  return isSmall ? { segmentBytesMax: 4_096, retentionBytes: 50_000 } : { segmentBytesMax: 16_384 };
 }
