@@ -8,7 +8,13 @@
 
 import { createHash } from 'node:crypto';
 import { fingerprint, labelPairs, labelsFrom, type Labels } from '../../../../commands/labels.ts';
-import { senderOf, withSender, type SenderTerms } from '../../../../commands/senders.ts';
+import {
+  marksOf,
+  senderOf,
+  withMark,
+  withSender,
+  type SenderTerms,
+} from '../../../../commands/senders.ts';
 import { SHARD_DOWN } from '../../../../projections/senders/senders.ts';
 import { FAILURES_SERIES } from '../../../../projections/tables/failures.ts';
 
