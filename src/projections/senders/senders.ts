@@ -42,9 +42,13 @@ export function* senderSignal(tx: Transaction, command: SenderSignal): Steps<voi
   const terms = command.terms ?? row?.terms;
   if (signal === 'alive' && terms !== undefined) return yield* announced(tx, name, terms, row);
   if (row === undefined) return ignore(tx, name, 'no such sender');
-  if (signal === 'goodbye') return leave(tx, name, row, 'goodbye');
-  audit(tx, { action: 'forgetSender', subject: name, actor });
-  remove(tx, name, row, 'forgotten');
+  if (signal === 'goodbye') {
+    leave(tx, name, row, 'goodbye');
+  } else {
+    audit(tx, { action: 'forgetSender', subject: name, actor });
+    remove(tx, name, row, 'forgotten');
+  }
+  yield* retireUnlisted(tx);
 }
 
 function* announced(
@@ -65,6 +69,11 @@ function* announced(
   if (before?.state === 'up' && before.terms === terms) return;
   const listed = before === undefined || before.heardAt === 0 ? [] : before.terms.shards;
   yield* expectShards(tx, terms, new Set(listed));
+  yield* retireUnlisted(tx);
+}
+
+/** Called when a list of shards begins or ceases to count. */
+function* retireUnlisted(tx: Transaction): Steps<void> {
   const isRetired = yield* retirement(tx);
   const awaited = yield* tx.selected(
     'senders',
@@ -143,6 +152,7 @@ export function* senderDue(tx: Transaction, name: string, timerAt: number): Step
   note(tx, name, 'down');
   const since = listeningTime(tx.facts, tx.at);
   store(tx, name, raised(tx, name, { ...row, state: 'down', since }));
+  yield* retireUnlisted(tx);
 }
 
 /** Until the state of a row ends by itself. */

@@ -121,6 +121,16 @@ describe('the end of a sender', () => {
     expect(desk.start(['b'], ['a', 'b']).firing()).toEqual([]);
   });
 
+  it.each(['dies', 'says goodbye'])('comes when the last shard that lists it %s', (how) => {
+    const desk = new Shards('a', 'b', 'c').start(['a'], ['a', 'b']).stop('c').run(1).stop('b');
+    expect(desk.states).toBe('a up, b up, c down');
+    if (how !== 'dies') desk.signal('b', 'goodbye');
+    // As over HTTP, where unchanged terms are left out.
+    desk.stop('a');
+    for (let i = 0; i < 4; i++) desk.signal('a', 'alive').wait('15s');
+    expect(desk.states).toContain('c left');
+  });
+
   it('follows a goodbye', () => {
     const desk = new Shards('a', 'b').stop('b').signal('b', 'goodbye').run(12);
     expect([desk.alerts, desk.states]).toEqual([[], 'a up']);
