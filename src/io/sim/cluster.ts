@@ -12,6 +12,7 @@ import { encodeBatch } from '../../log/codec.ts';
 import { VOTE_RECORD_FILE } from '../../log/vote-record.ts';
 import type { Digest } from '../../log/disk.ts';
 import type { LocalTimeIn } from '../../projections/suppressors/muting.ts';
+import type { Notifier } from '../ports/notifier.ts';
 import type { JoinRequest } from '../ports/membership.ts';
 import type { Logger } from '../ports/system.ts';
 import { buildAt, FINALIZE_AFTER_MS, isBeforeFinalizing, NEWEST_BUILD } from './builds.ts';
@@ -51,6 +52,8 @@ export interface ClusterOptions {
   /** The heap of each member; not measured when left out. */
   readonly heap?: SimulatedHeap | undefined;
   readonly seed: number;
+  /** Beside those of the simulated receivers. */
+  readonly notifiers?: readonly Notifier[];
   readonly config: Config;
   readonly snapshotEntries: number;
   readonly segmentBytesMax: number;
@@ -233,13 +236,15 @@ export class SimulatedCluster {
         digest,
         snapshots,
         transport: this.network.join(nodeId, incarnation, clock, framesLevel),
-        notifiers: ['webhook', UPDATED_TYPE].map((type) =>
-          this.receivers.notifier(type, {
-            clock,
-            way: () => host.way,
-            onFailing: () => host.troubles++,
-          }),
-        ),
+        notifiers: ['webhook', UPDATED_TYPE]
+          .map((type) =>
+            this.receivers.notifier(type, {
+              clock,
+              way: () => host.way,
+              onFailing: () => host.troubles++,
+            }),
+          )
+          .concat(this.#options.notifiers ?? []),
         descriptorsFree: () => host.descriptorsFree,
         heapPercent: () => host.heapPercent ?? heap?.percentAt(this.time.nowMs),
         heapBytes: heap?.bytes,

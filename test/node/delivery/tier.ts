@@ -1,0 +1,124 @@
+/** Shards and their notifying cluster as real nodes. Each has its own virtual time, and all advance in step. */
+
+import type { PushedAlert } from '../../../src/commands/alerts.ts';
+import type { Command } from '../../../src/commands/command.ts';
+import type { Config } from '../../../src/commands/config.ts';
+import { labelsFrom, labelValue } from '../../../src/commands/labels.ts';
+import { bodiesOf } from '../../../src/io/notify/forward/bodies.ts';
+import { announcementSchema, SENDER_HEADER } from '../../../src/io/ports/announcement.ts';
+import type { Delivery, DeliveryResult, Notifier } from '../../../src/io/ports/notifier.ts';
+import { NEWEST_BUILD } from '../../../src/io/sim/builds.ts';
+import type { VirtualTime } from '../../../src/io/sim/virtual-time.ts';
+import { finished } from '../../../src/projections/store/steps.ts';
+import { entries } from '../../../src/projections/store/table.ts';
+import { configOf } from '../../config/reading.ts';
+import { threeMembers } from '../../sim/cluster-by-hand.ts';
+import { span } from '../../support/scenario-config.ts';
+import { World } from '../world.ts';
+
+export const NOTIFYING = `
+route: {receiver: team, group_by: [alertname], group_wait: 2s, group_interval: 5s}
+receivers: [{name: team, webhook_configs: [{url: 'http://127.0.0.1:1/'}]}]
+`;
+/** A refresh every 4 s, an announcement every second, and a lease of 30 s. */
+export const FORWARDING = `
+route: {receiver: up, repeat_interval: 4s}
+receivers: [{name: up, forward_configs: [{urls: ['http://127.0.0.1:9/secret-path']}]}]
+`;
+const STEP_MS = 250;
+const LOST: DeliveryResult = { result: 'retry', status: 503, detail: '' };
+
+type Posted = Record<'startsAt' | 'endsAt' | 'generatorURL', string> &
+  Record<'labels' | 'annotations', Record<string, string>>;
+
+export class Tier {
+  readonly target = new World({ config: configOf(NOTIFYING) });
+  /** Whether requests of shards are lost. */
+  isCut = false;
+  /** How many ends shards have pushed. */
+  ends = 0;
+  readonly #times: VirtualTime[] = [];
+
+  readonly #notifier: Notifier = {
+    type: 'forward',
+    send: () => Promise.reject(new Error('attempts go through the forwarder')),
+    probe: () => Promise.resolve(true),
+    forward: (_, forwarding) => {
+      this.ends += forwarding.alerts.filter(({ resolved }) => resolved).length;
+      const alerts = finished(bodiesOf(forwarding)).flatMap((body) => {
+        const text = Buffer.from(body(this.target.clock.now())).toString();
+        return (JSON.parse(text) as Posted[]).map((each) => pushedOf(each));
+      });
+      return this.#deliver(forwarding, { kind: 'alerts', source: 'Tocsin', alerts });
+    },
+    post: (_, posting) => {
+      const query = new URLSearchParams(posting.headers?.[SENDER_HEADER]);
+      const fields = { ...Object.fromEntries(query), shards: query.getAll('of') };
+      const { name, signal, ...terms } = announcementSchema.parse(fields);
+      return this.#deliver(posting, { kind: 'sender', sender: name, signal, terms });
+    },
+  };
+
+  async start(): Promise<this> {
+    await this.target.start();
+    return this;
+  }
+
+  async shard(text: string): Promise<World> {
+    const world = new World({ config: configOf(text), notifiers: [this.#notifier] });
+    await world.start();
+    this.#times.push(world.time);
+    return world;
+  }
+
+  /** Nothing arrives while it forms. */
+  async threeMembers(config: Config): ReturnType<typeof threeMembers> {
+    this.isCut = true;
+    const notifiers = [this.#notifier];
+    const formed = await threeMembers({ seed: 1, config, founder: NEWEST_BUILD, notifiers });
+    await this.target.time.runUntil(formed.cluster.time.nowMs);
+    this.#times.push(formed.cluster.time);
+    this.isCut = false;
+    return formed;
+  }
+
+  async wait(text: string): Promise<void> {
+    for (let ms = 0; ms < span(text); ms += STEP_MS) {
+      for (const time of [...this.#times, this.target.time]) await time.run(STEP_MS);
+    }
+  }
+
+  /** At the target: `firing Cpu`, `held Cpu`, `expired Cpu`. */
+  get story(): readonly string[] {
+    return this.target.transitions.flatMap((fact) => {
+      if (fact.kind !== 'firing' && fact.kind !== 'held' && fact.kind !== 'resolved') return [];
+      const what = fact.kind === 'resolved' ? fact.cause : fact.kind;
+      return `${what} ${labelValue(fact.labels, 'alertname')}`;
+    });
+  }
+
+  get firing(): readonly string[] {
+    return [...entries(this.target.state.alerts)]
+      .flatMap(([, { labels, resolved }]) => (resolved ? [] : labelValue(labels, 'alertname')))
+      .sort();
+  }
+
+  async #deliver(
+    { confirm }: Pick<Delivery, 'confirm'>,
+    command: Command,
+  ): Promise<DeliveryResult> {
+    if (!(await confirm()).isFresh() || this.isCut) return LOST;
+    const { ok } = await this.target.node.propose([command]);
+    return ok ? { result: 'delivered', status: 200, detail: '' } : LOST;
+  }
+}
+
+function pushedOf(posted: Posted): PushedAlert {
+  return {
+    labels: labelsFrom(Object.entries(posted.labels)),
+    annotations: labelsFrom(Object.entries(posted.annotations)),
+    startsAt: Date.parse(posted.startsAt),
+    endsAt: Date.parse(posted.endsAt),
+    generatorUrl: posted.generatorURL,
+  };
+}
