@@ -56,6 +56,7 @@ export class Clients {
     const { node } = host.process ?? {};
     if (node === undefined) return;
     const id = node.seriesId(series);
+    const generation = node.seriesGeneration();
     node.offer(
       {
         kind: 'observe',
@@ -63,6 +64,7 @@ export class Clients {
         names: id < 0 ? [series] : [],
         ids: Int32Array.of(id < 0 ? -1 : id),
         values: Float64Array.of(value),
+        ...(generation > 0 && { generation }),
       },
       ({ code }) => this.#modules.count(`reading lost: ${code}`),
     );

@@ -45,6 +45,7 @@ import { RulePollers } from './rule-pollers.ts';
 import { PollerLaw } from './pollers.ts';
 import { ACTIONS, historyOf, scheduleOf, type Action, type ActionKind } from './schedule.ts';
 import { SeededRandom } from './seeded-random.ts';
+import { Senders } from './senders.ts';
 import { Coverage } from './coverage.ts';
 import { countEffect, countMessage, countWorld, isOfDisk } from './conditions.ts';
 import { expectTimely } from './timeliness.ts';
@@ -66,6 +67,8 @@ export interface SimulationOptions {
   readonly hasPushers?: boolean;
   /** Members at the beginning. */
   readonly members: number;
+  /** Whether shards forward to it, and reloads change its own `shard`. */
+  readonly hasSenders?: boolean;
   /** Only these actions of the schedule, by their index in it; all when left out. */
   readonly only?: ReadonlySet<number>;
   /**
@@ -138,6 +141,7 @@ class Simulation implements Witness {
   readonly #pollers: PollerLaw;
   readonly #rules: RulePollers;
   readonly #escalations: EscalationLaws;
+  readonly #senders: Senders;
   /** The newest entry that any node has folded. */
   #foldedIndex = 0;
   #committedIndex = 0;
@@ -174,6 +178,7 @@ class Simulation implements Witness {
     this.#rules = new RulePollers(config, seed, world);
     this.#escalations = new EscalationLaws(config, world.count);
     this.#pollers = new PollerLaw(this.#cluster, world.count);
+    this.#senders = new Senders(config, seed, world);
     const drawn = scheduleOf({
       seed,
       lengthMs: options.faultyMs,
@@ -225,6 +230,7 @@ class Simulation implements Witness {
       onAnswer: (name, result) => this.#onAnswer(name, result),
     });
     if (clientPauseMsMax < Infinity) clients.work(clientPauseMsMax);
+    if (this.#options.hasSenders === true) this.#senders.start(faultyMs);
     this.#jobs.start(faultyMs);
     this.#rules.start(faultyMs);
     if (this.#options.hasEditors === true) this.#editors.act(faultyMs);
@@ -290,7 +296,8 @@ class Simulation implements Witness {
     if (lost.length > 0) throw new LawBroken('nothing acknowledged is lost', lost.join(' '));
     expectSwitched(this.#cluster);
     this.#pollers.expectAllListed();
-    const others = (): LawBroken | null => this.#rules.unsettled() ?? this.#editors.unsettled();
+    const others = (): LawBroken | null =>
+      this.#rules.unsettled() ?? this.#editors.unsettled() ?? this.#senders.unsettled();
     const isSettled = (): boolean => (this.#jobs.unsettled() ?? others()) === null;
     if (!isSettled()) await this.#pass(JOBS_SETTLE_MS, isSettled);
     const unsettled = this.#jobs.unsettled(true) ?? others();
@@ -388,6 +395,7 @@ class Simulation implements Witness {
     if (index > this.#foldedIndex) {
       this.#foldedIndex = index;
       this.#listening.applied(entry, this.#cluster.wallMs());
+      this.#senders.applied(entry, host.process?.node.view().state);
       this.#jobs.applied(entry);
       this.#rules.applied(entry, host.process?.node.view().state);
       this.#editors.applied(entry, host.process?.node.view().state);

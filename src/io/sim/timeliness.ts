@@ -6,6 +6,7 @@ import { rowAt } from '../../projections/store/pages.ts';
 import { hasRule } from '../../projections/rules.ts';
 import type { State } from '../../projections/state.ts';
 import { get } from '../../projections/store/table.ts';
+import { seriesGenerationOf } from '../../projections/series/series-ids.ts';
 import { valueOfBreach } from '../../projections/series/values.ts';
 import { LawBroken } from './checker.ts';
 import type { Host } from './host.ts';
@@ -41,6 +42,8 @@ function expectNewestValues(state: State, { commands }: Batch, count: Count): vo
     if (command.kind !== 'observe') continue;
     // The id of a name is known only to the fold.
     if (command.names.length > 0) return;
+    // A reload may have given its ids to other series.
+    if ((command.generation ?? 0) < seriesGenerationOf(state.facts)) return;
     for (const [i, id] of command.ids.entries()) newest.set(id, command.values[i] as number);
   }
   for (const [id, value] of newest) {
