@@ -4,6 +4,40 @@ replicaCount: 3
 # The number of the first pod. With replicaCount 1, it chooses the survivor of a lost majority.
 firstOrdinal: 0
 
+# With 1 to 100, a relay spreads the Graphite lines over so many further clusters, which run the
+# checks of `config` and forward their alerts to this one. See docs/scaling.md.
+shards: 0
+sharding:
+  # Further shards that own no series: a step before they are added, and before they are removed.
+  standby: 0
+  # Names of checks that stay on the notifying cluster, such as those on what a Graphite monitor polls.
+  keepChecks: []
+  # The http_config with which shards forward, for a web configuration with TLS, users or tokens:
+  #   {authorization: {credentials_file: /etc/secrets/shards/token}}
+  httpConfig: {}
+  # Values in which all shards differ from the notifying cluster, such as resources or persistence.
+  values: {}
+  # The same for single shards: {shard-01: {replicaCount: 1, firstOrdinal: 2}}
+  valuesByShard: {}
+# carbon-c-relay, only with shards. Its service has the settings of `service`.
+relay:
+  replicaCount: 2
+  image:
+    # Build it from Debian's package as docs/scaling.md shows, and name it here.
+    repository: carbon-c-relay
+    tag: "3.7.3"
+    digest: ""
+    pullPolicy: IfNotPresent
+  # The lines that wait for each shard; further ones are dropped.
+  queueSize: 250000
+  resources:
+    requests:
+      cpu: 100m
+      memory: 64Mi
+    limits:
+      memory: 1Gi
+  extraArgs: []
+
 image:
   # Copy tocsin-VERSION.oci.tar to your registry, and name it here.
   repository: tocsin

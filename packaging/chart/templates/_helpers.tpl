@@ -78,3 +78,28 @@ labels:
 {{- end -}}
 {{- toYaml $probe -}}
 {{- end }}
+
+{{/* The part of a pod's spec that members and relays share, indented for a pod template. */}}
+{{- define "tocsin.podSettings" }}
+      {{- range $key := list "imagePullSecrets" "priorityClassName" "nodeSelector" "tolerations" "topologySpreadConstraints" }}
+      {{- with get $.Values $key }}
+      {{- dict $key . | toYaml | nindent 6 }}
+      {{- end }}
+      {{- end }}
+      {{- with .Values.podSecurityContext }}
+      securityContext:
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
+      {{- $affinity := .Values.affinity | default dict | deepCopy }}
+      {{- if and .Values.podAntiAffinity (not $affinity.podAntiAffinity) }}
+      {{- $selector := dict "matchLabels" (include "tocsin.selectorLabels" . | fromYaml) }}
+      {{- $term := dict "topologyKey" .Values.podAntiAffinityTopologyKey "labelSelector" $selector }}
+      {{- $hard := dict "requiredDuringSchedulingIgnoredDuringExecution" (list $term) }}
+      {{- $soft := dict "preferredDuringSchedulingIgnoredDuringExecution" (list (dict "weight" 100 "podAffinityTerm" $term)) }}
+      {{- $_ := set $affinity "podAntiAffinity" (ternary $hard $soft (eq .Values.podAntiAffinity "hard")) }}
+      {{- end }}
+      {{- with $affinity }}
+      affinity:
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
+{{- end }}

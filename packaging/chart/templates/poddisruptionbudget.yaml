@@ -1,3 +1,6 @@
+{{- include "tocsin.eachCluster" (list . "tocsin.budget") }}
+
+{{- define "tocsin.budget" }}
 {{- if .Values.podDisruptionBudget.enabled }}
 apiVersion: policy/v1
 kind: PodDisruptionBudget
@@ -8,4 +11,5 @@ spec:
   selector:
     matchLabels:
       {{- include "tocsin.selectorLabels" . | nindent 6 }}
+{{- end }}
 {{- end }}

@@ -6,22 +6,30 @@
 {{- fail "set only one of webConfig and existingWebConfig.secret" }}
 {{- end }}
 
+{{- define "tocsin.quiet" -}}
+route: {receiver: nobody}
+receivers: [{name: nobody}]
+{{ end }}
+
 {{- define "tocsin.configData" -}}
-{{- $quiet := "route: {receiver: nobody}\nreceivers: [{name: nobody}]\n" -}}
-tocsin.yml: {{ include "tocsin.file" (.Values.config | default $quiet) | b64enc | quote }}
+tocsin.yml: {{ include "tocsin.file" (.Values.config | default (include "tocsin.quiet" .)) | b64enc | quote }}
 {{- range $name, $text := .Values.templates }}
 {{ quote $name }}: {{ b64enc $text | quote }}
 {{- end }}
 {{- end }}
 
-{{- if not (or $existing.secret $existing.configMap) }}
----
+{{- define "tocsin.configSecret" }}
 apiVersion: v1
 kind: Secret
 metadata:
   {{- include "tocsin.metadata" (list . "-config" dict) | nindent 2 }}
 data:
   {{- include "tocsin.configData" . | nindent 2 }}
+{{- end }}
+
+{{- if or .Values.shards (not (or $existing.secret $existing.configMap)) }}
+---
+{{- include "tocsin.eachCluster" (list . "tocsin.configSecret") }}
 {{- end }}
 
 {{- with .Values.webConfig }}

@@ -1,3 +1,6 @@
+{{- include "tocsin.eachCluster" (list . "tocsin.monitor") }}
+
+{{- define "tocsin.monitor" }}
 {{- $monitor := .Values.serviceMonitor }}
 {{- if $monitor.enabled }}
 apiVersion: monitoring.coreos.com/v1
@@ -23,4 +26,5 @@ spec:
         {{- with $monitor.relabelings }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
+{{- end }}
 {{- end }}

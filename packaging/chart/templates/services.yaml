@@ -1,3 +1,6 @@
+{{- include "tocsin.eachCluster" (list . "tocsin.services") }}
+
+{{- define "tocsin.services" }}
 apiVersion: v1
 kind: Service
 metadata:
@@ -37,3 +40,4 @@ spec:
   ports:
     - {name: http, port: 9093, targetPort: http, protocol: TCP}
     - {name: peer, port: 9094, targetPort: peer, protocol: TCP}
+{{- end }}

@@ -1,3 +1,6 @@
+{{- include "tocsin.eachCluster" (list . "tocsin.statefulSet") }}
+
+{{- define "tocsin.statefulSet" }}
 {{- $name := include "tocsin.fullname" . }}
 {{- $existing := .Values.existingConfig }}
 {{- $hasOwnConfig := or $existing.secret $existing.configMap }}
@@ -28,7 +31,7 @@ spec:
         kubectl.kubernetes.io/default-container: tocsin
         {{- /* A rollout lets `helm upgrade --wait` fail on an invalid file. On an emptyDir it could cost the state. */}}
         {{- if and .Values.persistence.enabled (not $hasOwnConfig) }}
-        checksum/config: {{ include "tocsin.configData" . | sha256sum | quote }}
+        checksum/config: {{ .Shard.checksum | default (include "tocsin.configData" . | sha256sum) | quote }}
         {{- end }}
         {{- with .Values.podAnnotations }}
         {{- toYaml . | nindent 8 }}
@@ -39,27 +42,7 @@ spec:
       # The variables of a service named tocsin would begin like those of the flags.
       enableServiceLinks: false
       terminationGracePeriodSeconds: {{ .Values.terminationGracePeriodSeconds }}
-      {{- range $key := list "imagePullSecrets" "priorityClassName" "nodeSelector" "tolerations" "topologySpreadConstraints" }}
-      {{- with get $.Values $key }}
-      {{- dict $key . | toYaml | nindent 6 }}
-      {{- end }}
-      {{- end }}
-      {{- with .Values.podSecurityContext }}
-      securityContext:
-        {{- toYaml . | nindent 8 }}
-      {{- end }}
-      {{- $affinity := .Values.affinity | default dict | deepCopy }}
-      {{- if and .Values.podAntiAffinity (not $affinity.podAntiAffinity) }}
-      {{- $selector := dict "matchLabels" (include "tocsin.selectorLabels" . | fromYaml) }}
-      {{- $term := dict "topologyKey" .Values.podAntiAffinityTopologyKey "labelSelector" $selector }}
-      {{- $hard := dict "requiredDuringSchedulingIgnoredDuringExecution" (list $term) }}
-      {{- $soft := dict "preferredDuringSchedulingIgnoredDuringExecution" (list (dict "weight" 100 "podAffinityTerm" $term)) }}
-      {{- $_ := set $affinity "podAntiAffinity" (ternary $hard $soft (eq .Values.podAntiAffinity "hard")) }}
-      {{- end }}
-      {{- with $affinity }}
-      affinity:
-        {{- toYaml . | nindent 8 }}
-      {{- end }}
+      {{- include "tocsin.podSettings" . }}
       containers:
         - name: tocsin
           {{- with .Values.image }}
@@ -207,3 +190,4 @@ spec:
           requests:
             storage: {{ .Values.persistence.size }}
   {{- end }}
+{{- end }}

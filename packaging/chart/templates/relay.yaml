@@ -1,0 +1,123 @@
+{{- if .Values.shards }}
+{{- $prefix := include "tocsin.prefix" . }}
+{{- $values := deepCopy (omit .Values "config") }}
+{{- $_ := set $values "nameOverride" (printf "%s-relay" (include "tocsin.name" . | trunc 54)) }}
+{{- $_ = set $values "fullnameOverride" (printf "%s-relay" $prefix) }}
+{{- $relay := dict "Chart" .Chart "Release" .Release "Values" $values }}
+{{- $routes := include "tocsin.relayConfig" . }}
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  {{- include "tocsin.metadata" (list $relay "" dict) | nindent 2 }}
+data:
+  relay.conf: |
+    {{- $routes | nindent 4 }}
+---
+apiVersion: v1
+kind: Service
+metadata:
+  {{- include "tocsin.metadata" (list $relay "" .Values.service.labels) | nindent 2 }}
+  {{- with .Values.service.annotations }}
+  annotations:
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
+spec:
+  type: {{ .Values.service.type }}
+  {{- with .Values.service.loadBalancerSourceRanges }}
+  loadBalancerSourceRanges:
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
+  selector:
+    {{- include "tocsin.selectorLabels" $relay | nindent 4 }}
+  ports:
+    - {name: carbon, port: {{ .Values.carbon.port }}, targetPort: carbon, protocol: TCP}
+    - {name: carbon-udp, port: {{ .Values.carbon.port }}, targetPort: carbon-udp, protocol: UDP}
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  {{- include "tocsin.metadata" (list $relay "" dict) | nindent 2 }}
+spec:
+  replicas: {{ .Values.relay.replicaCount }}
+  selector:
+    matchLabels:
+      {{- include "tocsin.selectorLabels" $relay | nindent 6 }}
+  template:
+    metadata:
+      labels:
+        {{- merge (include "tocsin.labels" $relay | fromYaml) (.Values.podLabels | default dict) | toYaml | nindent 8 }}
+      annotations:
+        # The relay does not watch its file.
+        checksum/config: {{ sha256sum $routes | quote }}
+        {{- with .Values.podAnnotations }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
+    spec:
+      serviceAccountName: {{ include "tocsin.serviceAccount" . | quote }}
+      automountServiceAccountToken: false
+      enableServiceLinks: false
+      {{- include "tocsin.podSettings" $relay }}
+      containers:
+        - name: relay
+          image: {{ include "tocsin.relayImage" . | quote }}
+          imagePullPolicy: {{ .Values.relay.image.pullPolicy }}
+          command: [carbon-c-relay]
+          args:
+            - -f
+            - /etc/relay/relay.conf
+            # Logs dropped lines, and adds no series of its own.
+            - -s
+            # The default is a thread for each core of the node.
+            - -w2
+            - -B1024
+            - -q{{ int .Values.relay.queueSize }}
+            # The relay replaces other characters of a name with "_".
+            - -c
+            - {{ quote "-_:#!\"$%&'()*+,/<=>?@[\\]^`{|}~" }}
+            {{- range .Values.relay.extraArgs }}
+            - {{ quote . }}
+            {{- end }}
+          ports:
+            - {name: carbon, containerPort: 2003, protocol: TCP}
+            - {name: carbon-udp, containerPort: 2003, protocol: UDP}
+          readinessProbe: {tcpSocket: {port: carbon}, periodSeconds: 5}
+          livenessProbe: {tcpSocket: {port: carbon}, failureThreshold: 10}
+          {{- with .Values.relay.resources }}
+          resources:
+            {{- toYaml . | nindent 12 }}
+          {{- end }}
+          {{- with .Values.securityContext }}
+          securityContext:
+            {{- toYaml . | nindent 12 }}
+          {{- end }}
+          terminationMessagePolicy: FallbackToLogsOnError
+          volumeMounts:
+            - {name: config, mountPath: /etc/relay, readOnly: true}
+      volumes:
+        - name: config
+          configMap:
+            name: {{ include "tocsin.fullname" $relay | quote }}
+---
+{{- include "tocsin.budget" $relay }}
+{{- end }}
+
+{{/* Each shard is its service, which has the ready members: any of them passes a line on. */}}
+{{- define "tocsin.relayConfig" -}}
+{{- $host := .Values.listenAddress | replace "$(POD_IP)" "0.0.0.0" }}
+{{- if contains ":" $host }}{{ $host = printf "[%s]" $host }}{{ end }}
+{{- $domain := printf "%s.svc:%d" .Release.Namespace (int .Values.carbon.port) -}}
+listen type linemode {{ $host }}:2003 proto tcp {{ $host }}:2003 proto udp;
+cluster shards jump_fnv1a_ch
+{{- range include "tocsin.shardNames" . | splitList "," }}
+  {{ include "tocsin.prefix" $ }}-{{ . }}.{{ $domain }}={{ . }}
+{{- end }}
+  ;
+{{- with (include "tocsin.split" . | fromJson).copies }}
+cluster notifier forward {{ include "tocsin.fullname" $ }}.{{ $domain }};
+{{- /* One expression for each rule, and `stop`: the notifying cluster gets a line only once. */}}
+{{- range . }}
+match {{ . }} send to notifier shards stop;
+{{- end }}
+{{- end }}
+match * send to shards stop;
+{{- end }}
