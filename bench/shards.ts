@@ -1,0 +1,107 @@
+/**
+ * The capacity of a shard: processor time for a reading and memory for a series, of three members
+ * behind the real carbon-c-relay, and the processor time of the relay. The figures are those of the
+ * member that needed most. `--series=N` replaces the number of series of both cases.
+ */
+
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
+import { writeFile } from 'node:fs/promises';
+import { connect, type Socket } from 'node:net';
+import path from 'node:path';
+import { parseArgs } from 'node:util';
+import { Cluster, type Member } from './cluster/members.ts';
+import { cpuSeconds, freePort, inScratch, kill, launch, until } from './cluster/process.ts';
+
+const ROUNDS = 5;
+/** Lines that are sent before the members must have applied them; fewer than the relay's queue holds. */
+const WINDOW = 100_000;
+const CASES = [
+  { name: 'plain', series: 1_000_000, keys: '' },
+  { name: 'window', series: 300_000, keys: ", value: 'avg(series, 5m)'" },
+];
+
+const { values } = parseArgs({ options: { series: { type: 'string' } }, strict: false });
+console.log('CHECK   SERIES    READINGS/CORE-S  RSS MB  BYTES/SERIES  RELAY LINES/CORE-S');
+for (const { name, keys, ...given } of CASES) {
+  const series = Number(values['series'] ?? given.series);
+  const result = await inScratch((folder) => measure(folder, keys, series));
+  const widths = [16, 7, 13, 0];
+  const cells = Object.values(result).map((each, i) => `${Math.round(each)}`.padEnd(widths[i] ?? 0));
+  console.log([name.padEnd(7), `${series}`.padEnd(9), ...cells].join(' '));
+  console.log(JSON.stringify({ bench: 'shards', check: name, series, ...result }));
+}
+
+async function measure(
+  folder: string,
+  keys: string,
+  series: number,
+): Promise<Record<string, number>> {
+  const cluster = await Cluster.start(
+    folder,
+    `shard: {name: a, of: [a]}
+route: {receiver: nobody}
+receivers: [{name: nobody}]
+checks: [{name: High, series: 'servers.*.cpu.*', above: 90, for: 1h${keys}}]`,
+  );
+  const [port, file] = [await freePort(), path.join(folder, 'relay.conf')];
+  await writeFile(
+    file,
+    `listen type linemode 127.0.0.1:${port} proto tcp;
+cluster shards jump_fnv1a_ch ${(await cluster.leader()).addresses.carbon}=a;
+match * send to shards stop;\n`,
+  );
+  const relay = launch('carbon-c-relay', ['-f', file, '-s', '-w2', '-q250000'], { stdio: 'ignore' });
+  try {
+    let socket = undefined as unknown as Socket;
+    await until(() => once((socket = connect(port, '127.0.0.1')), 'connect').then(Boolean));
+    const empty = cluster.members.map(residentBytes);
+    await sendRound(socket, cluster, series, 0);
+    const processes = [relay, ...cluster.members.map(({ child }) => child)];
+    const before = processes.map(cpuSeconds);
+    for (let round = 1; round <= ROUNDS; round++) await sendRound(socket, cluster, series, round);
+    const [ofRelay = NaN, ...ofMembers] = processes.map((p, i) => cpuSeconds(p) - (before[i] ?? 0));
+    const full = cluster.members.map(residentBytes);
+    socket.destroy();
+    return {
+      readingsPerCoreSecond: (ROUNDS * series) / Math.max(...ofMembers),
+      residentMb: Math.max(...full) / 1e6,
+      bytesPerSeries: Math.max(...full.map((bytes, i) => bytes - (empty[i] ?? 0))) / series,
+      relayLinesPerCoreSecond: (ROUNDS * series) / ofRelay,
+    };
+  } finally {
+    await Promise.all([kill(relay), cluster.stop()]);
+  }
+}
+
+/** One reading of each series, of which one in a hundred begins or ends a breach. */
+async function sendRound(
+  socket: Socket,
+  cluster: Cluster,
+  series: number,
+  round: number,
+): Promise<void> {
+  const now = Math.floor(Date.now() / 1000);
+  for (let from = 0; from < series; from += WINDOW) {
+    const to = Math.min(series, from + WINDOW);
+    let lines = '';
+    for (let i = from; i < to; i++) {
+      const value = (i + round) % 200 === 0 ? 99 : 20 + ((i + round) % 50);
+      lines += `servers.web-${i >>> 6}.cpu.core${i & 63} ${value} ${now}\n`;
+    }
+    socket.write(lines);
+    await until(async () => {
+      const applied = await cluster.metrics('tocsin_observations_applied_total');
+      const dropped = await cluster.metrics('tocsin_observations_dropped_total');
+      if (dropped.some(Boolean)) {
+        console.error(`the members dropped readings: ${dropped.join(', ')}`);
+        process.exit(1);
+      }
+      return Math.min(...applied) >= round * series + to;
+    }, 400);
+  }
+}
+
+function residentBytes({ child }: Member): number {
+  return 1024 * Number(/VmRSS:\s+(\d+)/.exec(readFileSync(`/proc/${child.pid}/status`, 'utf8'))?.[1]);
+}
