@@ -40,7 +40,8 @@ each shard, in a context that has the values of that cluster.
 {{- range include "tocsin.hosts" $root | splitList "," | compact | default (list (printf "%s-headless" $name)) -}}
 {{- $urls = append $urls (printf "%s://%s.%s.svc:9093%s" (include "tocsin.scheme" $root) . $root.Release.Namespace $root.Values.routePrefix) -}}
 {{- end -}}
-{{- $forward := dict "urls" $urls -}}
+{{- /* forward_configs takes at most 7. */ -}}
+{{- $forward := dict "urls" (chunk 7 $urls | first) -}}
 {{- with $sharding.httpConfig }}{{ $_ = set $forward "http_config" . }}{{ end -}}
 {{- $receivers := list (dict "name" "notifier" "forward_configs" (list $forward)) -}}
 {{- /* The lists of shards and URLs are not in the checksum: a reload applies them without a restart. */ -}}

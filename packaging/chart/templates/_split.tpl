@@ -7,7 +7,7 @@ all shards have in common, and `copies` the expressions of the series that the n
 {{- include "tocsin.refuseSplit" (list . $config) -}}
 {{- $polled := include "tocsin.polledSeries" $config | fromJsonArray -}}
 {{- $unknown := .Values.sharding.keepChecks -}}
-{{- $kept := list }}{{ $sharded := list }}{{ $copies := list }}{{ $routes := list }}{{ $inhibitions := list -}}
+{{- $kept := list }}{{ $sharded := list }}{{ $copies := list }}{{ $routes := list -}}
 {{- range $check := $config.checks -}}
   {{- if not (and (kindIs "map" $check) $check.name $check.series) -}}
     {{- fail "config: a check lacks name or series. Run `tocsin check config` on the file" -}}
@@ -16,10 +16,10 @@ all shards have in common, and `copies` the expressions of the series that the n
   {{- $isKept := has $check.name $.Values.sharding.keepChecks -}}
   {{- $patterns := list $check.series -}}
   {{- if kindIs "map" $check.series -}}
-    {{- /* An instance that has several series, or exists before its first one, belongs to no single shard. */ -}}
+    {{- /* The relay hashes the path of a name, so an instance must have only one. */ -}}
     {{- $patterns = values $check.series | sortAlpha -}}
-    {{- $pattern := first $patterns -}}
-    {{- if or (gt (len $patterns) 1) (regexMatch "[*?[{;]" $pattern) (not (contains "<" $pattern)) }}{{ $isKept = true }}{{ end -}}
+    {{- $paths := list }}{{ range $patterns }}{{ $paths = append $paths (splitList ";" . | first) | uniq }}{{ end -}}
+    {{- if or (gt (len $paths) 1) (regexMatch "[*?[{]" (first $paths)) }}{{ $isKept = true }}{{ end -}}
   {{- end -}}
   {{- $expressions := list -}}
   {{- range $patterns -}}
@@ -41,7 +41,6 @@ all shards have in common, and `copies` the expressions of the series that the n
     {{- range $check.routes -}}
       {{- $routes = append $routes (set (deepCopy .) "matchers" (concat $matchers (.matchers | default list))) -}}
     {{- end -}}
-    {{- $inhibitions = concat $inhibitions (include "tocsin.inhibitionsOf" $check | fromJsonArray) -}}
   {{- end -}}
 {{- end -}}
 {{- with $unknown }}{{ fail (printf "sharding.keepChecks: config has no check %s" (join ", " .)) }}{{ end -}}
@@ -49,7 +48,6 @@ all shards have in common, and `copies` the expressions of the series that the n
 {{- $notifier := omit $config "checks" -}}
 {{- with $kept }}{{ $_ := set $notifier "checks" . }}{{ end -}}
 {{- with $routes }}{{ $_ := set $notifier.route "routes" (concat . ($notifier.route.routes | default list)) }}{{ end -}}
-{{- with $inhibitions }}{{ $_ := set $notifier "inhibit_rules" (concat ($notifier.inhibit_rules | default list) .) }}{{ end -}}
 {{- $shard := pick $config "max_series" "series_expiry" "max_alerts" -}}
 {{- with $sharded }}{{ $_ := set $shard "checks" . }}{{ end -}}
 {{- dict "notifier" $notifier "shard" $shard "copies" (uniq $copies) | toJson -}}
@@ -159,25 +157,4 @@ or with unusual characters matches any text, so that nothing needs the relay's q
   {{- $names = list }}{{ range regexFindAll `<\w+>` (values .series | sortAlpha | join " ") -1 }}{{ $names = append $names (trimAll "<>" .) }}{{ end -}}
 {{- end -}}
 {{- uniq $names | toJson -}}
-{{- end }}
-
-{{/* The rules by which a higher level of a check inhibits the lower ones on the notifying cluster. */}}
-{{- define "tocsin.inhibitionsOf" -}}
-{{- $check := . -}}
-{{- $levels := include "tocsin.levelsOf" . | fromJson -}}
-{{- $matchers := include "tocsin.matchersOf" (pick . "name" "labels") | fromJsonArray -}}
-{{- $equal := include "tocsin.instanceLabels" . | fromJsonArray -}}
-{{- $rules := list -}}
-{{- range $high, $far := $levels }}{{ range $low, $near := $levels -}}
-  {{- $isHigher := false -}}
-  {{- if $check.above }}{{ $isHigher = gt (float64 $far) (float64 $near) -}}
-  {{- else if $check.below }}{{ $isHigher = lt (float64 $far) (float64 $near) -}}
-  {{- else }}{{ $isHigher = gt (subf (last $far) (first $far)) (subf (last $near) (first $near)) }}{{ end -}}
-  {{- if $isHigher -}}
-    {{- $source := append $matchers (printf "severity=%q" $high) -}}
-    {{- $target := append $matchers (printf "severity=%q" $low) -}}
-    {{- $rules = append $rules (dict "source_matchers" $source "target_matchers" $target "equal" $equal) -}}
-  {{- end -}}
-{{- end }}{{ end -}}
-{{- toJson $rules -}}
 {{- end }}
