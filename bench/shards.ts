@@ -27,7 +27,9 @@ for (const { name, keys, ...given } of CASES) {
   const series = Number(values['series'] ?? given.series);
   const result = await inScratch((folder) => measure(folder, keys, series));
   const widths = [16, 7, 13, 0];
-  const cells = Object.values(result).map((each, i) => `${Math.round(each)}`.padEnd(widths[i] ?? 0));
+  const cells = Object.values(result).map((each, i) =>
+    `${Math.round(each)}`.padEnd(widths[i] ?? 0),
+  );
   console.log([name.padEnd(7), `${series}`.padEnd(9), ...cells].join(' '));
   console.log(JSON.stringify({ bench: 'shards', check: name, series, ...result }));
 }
@@ -51,7 +53,9 @@ checks: [{name: High, series: 'servers.*.cpu.*', above: 90, for: 1h${keys}}]`,
 cluster shards jump_fnv1a_ch ${(await cluster.leader()).addresses.carbon}=a;
 match * send to shards stop;\n`,
   );
-  const relay = launch('carbon-c-relay', ['-f', file, '-s', '-w2', '-q250000'], { stdio: 'ignore' });
+  const relay = launch('carbon-c-relay', ['-f', file, '-s', '-w2', '-q250000'], {
+    stdio: 'ignore',
+  });
   try {
     let socket = undefined as unknown as Socket;
     await until(() => once((socket = connect(port, '127.0.0.1')), 'connect').then(Boolean));
@@ -103,5 +107,7 @@ async function sendRound(
 }
 
 function residentBytes({ child }: Member): number {
-  return 1024 * Number(/VmRSS:\s+(\d+)/.exec(readFileSync(`/proc/${child.pid}/status`, 'utf8'))?.[1]);
+  return (
+    1024 * Number(/VmRSS:\s+(\d+)/.exec(readFileSync(`/proc/${child.pid}/status`, 'utf8'))?.[1])
+  );
 }

@@ -84,7 +84,7 @@ describe('chart: shards', () => {
     }
     succeeded(await command('carbon-c-relay', '-t', '-f', await fileOf(relayConfig(all))));
 
-    const pods = all.flatMap(({ spec }) => spec?.template?.metadata.labels ?? []);
+    const pods = all.flatMap(({ spec }) => (spec?.template ? [spec.template.metadata.labels] : []));
     for (const { spec } of all.filter(({ kind }) => /Service$|Budget|Set|Deployment/.test(kind))) {
       const selector = Object.entries(spec?.selector.matchLabels ?? spec?.selector ?? {});
       const selected = pods.filter((pod) => selector.every(([key, value]) => pod[key] === value));
@@ -186,7 +186,10 @@ describe('chart: shards', () => {
   });
 
   it.each([
-    [{ config: null, templates: {}, existingConfig: { secret: 'a' } }, 'cannot split existingConfig'],
+    [
+      { config: null, templates: {}, existingConfig: { secret: 'a' } },
+      'cannot split existingConfig',
+    ],
     [{ config: 'a: [' }, 'Run `tocsin check config`'],
     [{ config: `${CONFIG}  - {name: NoSeries}` }, 'a check lacks name or series'],
     [{ config: `${CONFIG}shard: {name: a, of: [a]}` }, 'remove the key shard'],

@@ -6,6 +6,7 @@
 import { writeFile } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, it, onTestFinished } from 'vitest';
+import { senderOf } from '../../../src/commands/senders.ts';
 import { freePorts } from '../../support/ports.ts';
 import { hasTool } from '../../support/tools.ts';
 import { leaderOf, Receiver, together, until, type Daemon } from '../program.ts';
@@ -38,7 +39,7 @@ it.skipIf(!hasTool('carbon-c-relay'))(
     };
     const senders = async (): Promise<string> => {
       const urls = (await alerts('HighCpu')).map(({ generatorURL }) => generatorURL);
-      return [...new Set(urls.map((url) => /tocsin-sender=(\w+)/.exec(url)?.[1]))].sort().join();
+      return [...new Set(urls.map((url) => senderOf(url) ?? ''))].toSorted().join();
     };
 
     for (const name of HOT) readings[name] = 97;
@@ -78,7 +79,7 @@ it.skipIf(!hasTool('carbon-c-relay'))(
     await until(() => pages('TocsinShardDown').length > 0);
     await sleep(QUIET_MS);
     expect(pages('TocsinShardDown')).toMatchObject([{ alerts: [{ labels: { shard: 'b' } }] }]);
-    const firing = (await alerts('HighCpu')).map(({ labels }) => labels['series']);
+    const firing = (await alerts('HighCpu')).map(({ labels }) => labels['series'] ?? '');
     expect(firing.toSorted()).toEqual(LASTING.toSorted());
     expect(told('resolved')).toEqual(RECOVERING.toSorted());
     expect([...pages('HostSilent'), ...pages('NetworkSilent')]).toEqual([]);
@@ -115,7 +116,9 @@ async function deploy() {
   const carbon = (members: readonly Daemon[], n = 0): string => members[n]?.addresses.carbon ?? '';
   const members = await fileOfPage('relay-a.conf', {
     ':2103 ': `:${portOfA} `,
-    ...Object.fromEntries([0, 1, 2].map((n) => [`a${n + 1}.example.com:2003`, carbon(shards.a, n)])),
+    ...Object.fromEntries(
+      [0, 1, 2].map((n) => [`a${n + 1}.example.com:2003`, carbon(shards.a, n)]),
+    ),
   });
   await startRelay(await written(members), portOfA);
   const relayFile = (of: readonly string[]): Promise<string> =>

@@ -29,5 +29,5 @@ it.skipIf(!hasTool('carbon-c-relay'))('alerts of two shards make one notificatio
   await send(port, Object.fromEntries(series.map((name) => [name, 97])));
   await until(() => inbox.notifications.at(-1)?.alerts.length === series.length);
   const alerts = inbox.notifications.at(-1)?.alerts ?? [];
-  expect(alerts.map(({ labels }) => labels['series']).toSorted()).toEqual(series.toSorted());
+  expect(alerts.map(({ labels }) => labels['series'] ?? '').toSorted()).toEqual(series.toSorted());
 });
