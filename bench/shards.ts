@@ -53,7 +53,7 @@ checks: [{name: High, series: 'servers.*.cpu.*', above: 90, for: 1h${keys}}]`,
 cluster shards jump_fnv1a_ch ${(await cluster.leader()).addresses.carbon}=a;
 match * send to shards stop;\n`,
   );
-  const relay = launch('carbon-c-relay', ['-f', file, '-s', '-w2', '-q250000'], {
+  const relay = launch('carbon-c-relay', ['-f', file, '-s', '-w2', '-q250000', '-T30000'], {
     stdio: 'ignore',
   });
   try {

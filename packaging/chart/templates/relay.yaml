@@ -70,6 +70,8 @@ spec:
             # The default is a thread for each core of the node.
             - -w2
             - -B1024
+            # With the default of 600 ms, the relay closes the connection to a busy shard in the middle of a line.
+            - -T5000
             - -q{{ int .Values.relay.queueSize }}
             # The relay replaces other characters of a name with "_".
             - -c

@@ -34,7 +34,7 @@ export async function startWith(config: string, name: string, ...flags: string[]
 
 /** Resolves once the relay listens on `port`, which its file names. */
 export async function startRelay(file: string, port: number): Promise<ChildProcess> {
-  const relay = spawn('carbon-c-relay', ['-s', '-f', file], { stdio: 'ignore' });
+  const relay = spawn('carbon-c-relay', ['-s', '-T', '5000', '-f', file], { stdio: 'ignore' });
   onTestFinished(() => void relay.kill('SIGKILL'));
   await until(() => send(port, {}));
   return relay;
