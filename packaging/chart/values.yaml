@@ -4,7 +4,7 @@ replicaCount: 3
 # The number of the first pod. With replicaCount 1, it chooses the survivor of a lost majority.
 firstOrdinal: 0
 
-# With 1 to 100, a relay spreads the Graphite lines over so many further clusters, which run the
+# With 1 to 64, a relay spreads the Graphite lines over so many further clusters, which run the
 # checks of `config` and forward their alerts to this one. See docs/scaling.md.
 shards: 0
 sharding:

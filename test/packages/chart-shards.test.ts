@@ -131,14 +131,14 @@ describe('chart: shards', () => {
     succeeded(await command('promtool', 'check', 'rules', await fileOf(JSON.stringify(rules[0]))));
   });
 
-  it('own what the relay sends to them, also when they are more than ten', async () => {
-    const all = await render({ shards: 12 });
-    const series = Array.from({ length: 200 }, (_, n) => `servers.web${n}.load`);
+  it('own what the relay sends to them, up to the most that it takes', async () => {
+    const all = await render({ shards: 64 });
+    const series = Array.from({ length: 1_000 }, (_, n) => `servers.web${n}.load`);
     const input = series.join('\n') + '\n';
     const args = ['-t', '-f', await fileOf(relayConfig(all))];
     const { stdout } = spawnSync('carbon-c-relay', args, { input, encoding: 'utf8' });
     const sent = stdout.match(/(?<=jump_fnv1a_ch\(shards\)\s+main-tocsin-)shard-\d+/g) ?? [];
-    expect(new Set(sent).size).toBe(12);
+    expect(new Set(sent).size).toBe(64);
     const file = await fileOf(JSON.stringify(configOf(all, `${NAME}-shard-11`)));
     const owners = succeeded(await tocsin('check', 'owner', file, ...series));
     expect(owners.match(/shard-\d+/g)).toEqual(sent);
@@ -200,7 +200,7 @@ describe('chart: shards', () => {
     [{ pickle: { enabled: true } }, 'does not take pickle'],
     [{ carbon: { enabled: false } }, 'Set carbon.enabled'],
     [{ existingWebConfig: { secret: 'a' } }, 'Set sharding.httpConfig'],
-    [{ shards: 101 }, '/shards'],
+    [{ shards: 65 }, '/shards'],
   ])('are not rendered for %j', async (values, problem) => {
     const { code, stderr } = await kubernetes.helm('dry', { ...SHARDED, ...values }, 'template');
     expect(stderr).toContain(problem);

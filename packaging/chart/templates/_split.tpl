@@ -62,7 +62,6 @@ all shards have in common, and `copies` the expressions of the series that the n
 {{- end -}}
 {{- with $config.Error }}{{ fail (printf "config: %s. Run `tocsin check config` on the file" .) }}{{ end -}}
 {{- if not (kindIs "map" $config.route) }}{{ fail "config has no route. Run `tocsin check config` on the file" }}{{ end -}}
-{{- if gt (add $values.shards $values.sharding.standby) 100 }}{{ fail "shards and sharding.standby are at most 100 together" }}{{ end -}}
 {{- if $config.shard }}{{ fail "shards: remove the key shard from config; the chart sets it for each shard" }}{{ end -}}
 {{- if not $values.carbon.enabled }}{{ fail "shards: they get their series as Graphite lines. Set carbon.enabled" }}{{ end -}}
 {{- if $values.pickle.enabled -}}
