@@ -17,7 +17,7 @@ const HOT = HOSTS.filter((_, n) => n % 3 === 0);
 const RECOVERING = HOT.filter((_, n) => n % 2 === 0);
 const LASTING = HOT.filter((name) => !RECOVERING.includes(name));
 /** Longer than `missing`, and than a forwarded alert lives without a refresh. */
-const QUIET_MS = 50_000;
+const QUIET_MS = 45_000;
 
 interface Alert {
   readonly labels: Readonly<Record<string, string>>;
