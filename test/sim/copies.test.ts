@@ -117,3 +117,17 @@ test.each([0, 1])('member %i does not acknowledge a copy without a majority', as
 
   expect(await cluster.time.until(send(alone))).toMatchObject({ ok: false });
 });
+
+test('a busy follower sends new alerts after its open proposals, in their order', async () => {
+  const { cluster, hosts, nodeOf, now, rowAt, send } = await started();
+  const [leader, follower] = hosts;
+  const before = nodeOf(leader).status().lastIndex;
+  const pushes = [{ labels: ['alertname', 'B'] }, {}, { endsAt: now }];
+
+  const answers = await cluster.time.until(Promise.all(pushes.map((each) => send(follower, each))));
+
+  expect(answers.map((each) => each.ok && each.index > before)).toEqual([true, true, true]);
+  const [first = 0, second = 0] = answers.map((each) => (each.ok ? each.index : 0));
+  expect(second).toBeGreaterThan(first);
+  expect(rowAt(leader)).toMatchObject({ resolved: true, endsAt: now });
+});

@@ -207,7 +207,9 @@ function slowReceiver(reducers: number, onHalf: (desk: Desk) => void): Desk {
   const desk = new Desk({ reducers: 7, config: model }).answers('team', 'hangs');
   desk.readings({ 'servers.a.cpu': 92.5, 'servers.b.cpu': 93 }).at('2:00');
   onHalf(desk);
-  return withOnCall(withMonitors(desk.append({ kind: 'reducers', version: reducers }), { ...model, ...ON_CALL }))
+  return withOnCall(
+    withMonitors(desk.append({ kind: 'reducers', version: reducers }), { ...model, ...ON_CALL }),
+  )
     .readings({ 'servers.a.cpu': 100, 'servers.b.cpu': 99 })
     .reading('servers.b.cpu', 1)
     .at('7:00')
@@ -225,9 +227,14 @@ const ON_CALL = {
 function withOnCall(desk: Desk): Desk {
   const paced = { ...receiver('paced'), digest: { limit: 1, perMs: span('1h'), except: [] } };
   const own = ownRoute({ receiver: 'paced', escalation: 'ops', groupBy: ['...'] });
-  const alerts = [fingerprint(labelsFrom(Object.entries({ alertname: 'Load', series: 'hosts.a.load' })))];
+  const alerts = [
+    fingerprint(labelsFrom(Object.entries({ alertname: 'Load', series: 'hosts.a.load' }))),
+  ];
   return desk
-    .append({ kind: 'linkKey', key: 'not a secret' }, override('o1', 'cy', desk.now, desk.now + span('1h')))
+    .append(
+      { kind: 'linkKey', key: 'not a secret' },
+      override('o1', 'cy', desk.now, desk.now + span('1h')),
+    )
     .append(
       define(
         put(paced),
@@ -238,7 +245,14 @@ function withOnCall(desk: Desk): Desk {
     )
     .readings({ 'hosts.a.load': 95, 'hosts.b.load': 96 })
     .at('3:00')
-    .append({ kind: 'ack', alerts, author: 'ana', comment: 'on it', durationMs: span('1h'), before: 2 ** 40 })
+    .append({
+      kind: 'ack',
+      alerts,
+      author: 'ana',
+      comment: 'on it',
+      durationMs: span('1h'),
+      before: 2 ** 40,
+    })
     .append({ ...define(remove('checks', 'Old')), actor: { kind: 'user', name: 'ann' } });
 }
 

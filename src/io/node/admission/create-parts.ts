@@ -59,6 +59,8 @@ export function createAdmission(
     view: () => machine.view(),
     now: () => ({ at: shared.time().at, offsetMs: logTime.clientOffsetMs() }),
     readIndex: () => parts().readIndex.ask(clock),
+    isLeading: () => parts().leadership.isLeading(),
+    clock,
     propose: (commands) => proposer.propose(commands),
   });
   const admission = new Admission(shared, {

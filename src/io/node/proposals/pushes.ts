@@ -15,9 +15,15 @@ import type { Alert } from '../../../projections/state.ts';
 import { get } from '../../../projections/store/table.ts';
 import type { Proposed } from '../../ports/ingest.ts';
 import type { View } from '../../ports/node.ts';
+import type { Clock } from '../../ports/system.ts';
 import { COPY_MS, isCopyIn, type Moment } from './copies.ts';
 
+/** The longest wait of a busy follower for the leader's copy of new alerts. */
+const WAIT_MS_MAX = 100;
+
 export interface PushesModules {
+  readonly clock: Pick<Clock, 'after'>;
+  readonly isLeading: () => boolean;
   readonly view: () => View;
   readonly now: () => Moment;
   /** An index that includes every commit before the call; null if a majority does not confirm one soon. */
@@ -37,6 +43,9 @@ export class Pushes {
   readonly #recent: Push[] = [];
   /** Proposals without an answer. */
   #proposing = 0;
+  /** Begins each push that waits, in their order. */
+  readonly #waiting: (() => void)[] = [];
+  #cancelWait: () => void = () => undefined;
 
   constructor(modules: PushesModules) {
     this.#modules = modules;
@@ -46,13 +55,37 @@ export class Pushes {
     const keys = command.alerts.map(({ labels }) => fingerprint(labels));
     const push: Push = { keys, isAnswered: false };
     this.#recent.push(push);
-    // An open proposal may change these alerts, and under load an entry is written anyway.
-    const isCopy = this.#proposing === 0 && this.#isCopy(command, push);
-    push.result = isCopy ? this.#confirm(command, push) : this.#write(command, push);
+    push.result = this.#shouldWait(push) ? this.#later(command, push) : this.#begin(command, push);
     const result = await push.result;
     push.isAnswered = true;
     while (this.#recent[0]?.isAnswered === true) this.#recent.shift();
     return result;
+  }
+
+  #begin(command: PushAlerts, push: Push): Promise<Proposed> {
+    // An open proposal may change these alerts, and under load an entry is written anyway.
+    const isCopy = this.#proposing === 0 && this.#isCopy(command, push);
+    return isCopy ? this.#confirm(command, push) : this.#write(command, push);
+  }
+
+  /** When its open proposals are answered, a follower has mostly folded the leader's copy, and need not forward its own. */
+  #shouldWait({ keys }: Push): boolean {
+    if (this.#waiting.length > 0) return true;
+    if (this.#proposing === 0 || this.#modules.isLeading()) return false;
+    const { alerts } = this.#modules.view().state;
+    return keys.some((key) => get(alerts, key) === undefined);
+  }
+
+  #later(command: PushAlerts, push: Push): Promise<Proposed> {
+    if (this.#waiting.length === 0) {
+      this.#cancelWait = this.#modules.clock.after(WAIT_MS_MAX, () => this.#endWait());
+    }
+    return new Promise((resolve) => this.#waiting.push(() => resolve(this.#begin(command, push))));
+  }
+
+  #endWait(): void {
+    this.#cancelWait();
+    for (const begin of this.#waiting.splice(0)) begin();
   }
 
   #isCopy({ alerts, offsetMs }: PushAlerts, { keys }: Push): boolean {
@@ -119,7 +152,7 @@ export class Pushes {
   async #propose(commands: readonly Command[]): Promise<Proposed> {
     this.#proposing++;
     const result = await this.#modules.propose(commands);
-    this.#proposing--;
+    if (--this.#proposing === 0) this.#endWait();
     return result;
   }
 }
