@@ -136,7 +136,8 @@ module.exports = {
     },
     {
       name: 'api-is-schemas',
-      comment: 'src/io/api says what requests and answers are; of src it needs only the kinds of definitions.',
+      comment:
+        'src/io/api says what requests and answers are; of src it needs only the kinds of definitions.',
       from: { path: '^src/io/api/' },
       to: { path: '^src/', pathNot: '^src/io/api/|^src/commands/definitions\\.ts$' },
     },
