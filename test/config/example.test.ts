@@ -31,6 +31,9 @@ test('the annotated example does what its comments describe', () => {
   expect(read).toEqual({
     ok: true,
     warnings: [],
+    global: expect.objectContaining({ smtp_hello: 'localhost' }),
+    masked: [],
+    prefixFile: null,
     summary: '2 receivers, 4 routes, 5 checks, 2 monitors, 1 inhibition rule, 1 time interval',
     templates: [],
     files: [

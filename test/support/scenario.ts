@@ -493,6 +493,10 @@ function nameOf({ labels }: { readonly labels: readonly string[] }): string {
 
 function transitionText(transition: Transition): string {
   switch (transition.kind) {
+    case 'sender':
+      return `sender ${transition.sender} ${transition.change}`;
+    case 'held':
+      return `held ${nameOf(transition)} for ${transition.sender}`;
     case 'definition':
       return `${transition.of}/${transition.name} ${transition.change}`;
     case 'breach':

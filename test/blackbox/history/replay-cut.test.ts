@@ -22,15 +22,17 @@ async function push(daemon: Daemon, alertname: string): Promise<void> {
 /** Fills the segment with alerts that are over, of which nobody is notified. */
 async function fill(daemon: Daemon): Promise<void> {
   const [startsAt, endsAt] = [60_000, 30_000].map((ms) => new Date(Date.now() - ms).toISOString());
-  const filler = Array.from({ length: FILLERS }, (_, i) => ({
-    labels: { alertname: 'Filler', host: String(i) },
-    annotations: { text: ANNOTATION },
-    startsAt,
-    endsAt,
-  }));
+  // Each push has another text, because a repetition takes no space.
+  const filler = (round: number) =>
+    Array.from({ length: FILLERS }, (_, i) => ({
+      labels: { alertname: 'Filler', host: String(i) },
+      annotations: { text: ANNOTATION + round },
+      startsAt,
+      endsAt,
+    }));
   const pushes = Math.ceil((SEGMENT_BYTES * 1.1) / (FILLERS * ANNOTATION.length));
   for (let i = 0; i < pushes; i++) {
-    expect((await daemon.post('/api/v2/alerts', filler)).status).toBe(200);
+    expect((await daemon.post('/api/v2/alerts', filler(i))).status).toBe(200);
   }
 }
 

@@ -117,9 +117,9 @@ export const MUTANTS: readonly Mutant[] = [
     name: 'a request of another member goes into the log without its name',
     edits: [
       {
-        file: PROPOSER,
-        was: 'isAsItCame ? [encodeCommands([name]), encoded] : [encodeCommands([name, ...commands])];',
-        becomes: 'isAsItCame ? [encoded] : [encodeCommands([name, ...commands])];',
+        file: 'src/io/node/proposals/forwarded-requests.ts',
+        was: 'return [encodeCommands(name), commands',
+        becomes: 'return [commands',
       },
     ],
   },
