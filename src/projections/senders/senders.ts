@@ -20,6 +20,7 @@ import type { SenderChange } from '../transitions.ts';
 import { isSilent } from './holds.ts';
 
 export const SHARD_DOWN = 'TocsinShardDown';
+export const SHARD_DOWN_SEVERITY = 'critical';
 
 const MISSED_MAX = 3;
 /** Several rounds of an election, at either end. */
@@ -33,7 +34,9 @@ export function senderTimer(name: string): string {
 }
 
 export function shardDownLabels(name: string): Labels {
-  return labelsFrom(Object.entries({ alertname: SHARD_DOWN, severity: 'critical', shard: name }));
+  return labelsFrom(
+    Object.entries({ alertname: SHARD_DOWN, severity: SHARD_DOWN_SEVERITY, shard: name }),
+  );
 }
 
 export function* senderSignal(tx: Transaction, command: SenderSignal): Steps<void> {

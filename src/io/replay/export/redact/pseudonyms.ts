@@ -15,13 +15,13 @@ import {
   withSender,
   type SenderTerms,
 } from '../../../../commands/senders.ts';
-import { SHARD_DOWN } from '../../../../projections/senders/senders.ts';
+import { SHARD_DOWN, SHARD_DOWN_SEVERITY } from '../../../../projections/senders/senders.ts';
 import { FAILURES_SERIES } from '../../../../projections/tables/failures.ts';
 
 const FAILURES = `${FAILURES_SERIES};integration=`;
 
 /** Unchanged texts: words of our own formats, which reveal nothing. */
-const KEPT = new Set(['', 'carbon', 'push', 'unknown', SHARD_DOWN, 'critical']);
+const KEPT = new Set(['', 'carbon', 'push', 'unknown', SHARD_DOWN]);
 
 export class Pseudonyms {
   readonly #names = new Map<string, string>();
@@ -61,6 +61,11 @@ export class Pseudonyms {
   learnCapture(label: string, text: string, series: string): void {
     if (this.#keptLabels.has(label)) this.#names.set(text, text);
     else if (series === FAILURES + text) this.#names.set(text, this.integration(text));
+  }
+
+  /** The fold itself gives the alert of a dead sender its severity. Precedes all pseudonyms. */
+  learnSenders(): void {
+    this.#names.set(SHARD_DOWN_SEVERITY, SHARD_DOWN_SEVERITY);
   }
 
   /** Of a generator URL only the sender and the higher levels stay, by which an alert is held and inhibited. */

@@ -51,6 +51,7 @@ export class Redaction {
   /** The first pass: the state before the range, then each of its entries. */
   learnState(state: State): void {
     const { patterns } = this.#words;
+    if (state.senders.size > 0) this.#words.names.learnSenders();
     if (state.config !== null) this.#learnInputs(state.config.command.config);
     for (const [key, { labels }] of [...entries(state.alerts), ...entries(state.labelSets)]) {
       patterns.learnLabels(labels);
@@ -65,6 +66,7 @@ export class Redaction {
   learn({ batch, transitions }: Folded): void {
     const { patterns } = this.#words;
     for (const command of batch.commands) {
+      if (command.kind === 'sender') this.#words.names.learnSenders();
       if (command.kind === 'config') this.#learnInputs(command.config);
       if (command.kind === 'define') {
         const models = command.changes.flatMap(({ definition }) => definition?.model ?? []);
