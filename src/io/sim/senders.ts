@@ -114,8 +114,8 @@ export class Senders {
     });
   }
 
-  /** Its newest alert moves to the heir, and the others recover. */
-  #retire(sender: Sender, heir: Sender): void {
+  /** Its newest alert moves to the successor, and the others recover. */
+  #retire(sender: Sender, successor: Sender): void {
     this.#shards = NAMES.filter((name) => name !== sender.name);
     this.#silence(sender);
     if (this.#random.next() < 0.5) sender.phase = 'leaving';
@@ -123,7 +123,7 @@ export class Senders {
     const moved = [...sender.firing.keys()];
     sender.firing.clear();
     this.#within(TERMS.settleMs, () => {
-      for (const name of moved) heir.firing.set(name, this.#modules.cluster.wallMs());
+      for (const name of moved) successor.firing.set(name, this.#modules.cluster.wallMs());
     });
   }
 
