@@ -4,6 +4,17 @@ import { z } from 'zod';
 import { noiseRow } from './noise.ts';
 import { labels, optionalTime, time } from './words.ts';
 
+/** A change of a definition, as reports and the log of configurations list it. */
+export const definitionChangeSchema = z.object({
+  index: z.number(),
+  at: time,
+  by: z.string(),
+  kind: z.string(),
+  name: z.string(),
+  change: z.string().describe('As in the event `definition` of the timeline.'),
+  changes: z.array(z.string()).readonly(),
+});
+
 const span = z.object({
   from: optionalTime,
   to: optionalTime.describe('Null where it went on behind the range.'),
@@ -51,17 +62,7 @@ export const reportSchema = z.object({
     }),
   ),
   definitions: z
-    .array(
-      z.object({
-        index: z.number(),
-        at: time,
-        by: z.string(),
-        kind: z.string(),
-        name: z.string(),
-        change: z.string().describe('As in the event `definition` of the timeline.'),
-        changes: z.array(z.string()).readonly(),
-      }),
-    )
+    .array(definitionChangeSchema)
     .optional()
     .describe('Changes of the definitions of the API; absent without any.'),
   moreDefinitions: z.number().optional().describe('Changes beyond the limit of that list.'),

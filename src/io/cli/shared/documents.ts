@@ -13,7 +13,7 @@ import { listedDefinitionSchema } from '../../api/definitions.ts';
 import { receiverTestedSchema } from '../../api/receivers.ts';
 import { noiseRow } from '../../api/noise.ts';
 import { previewSchema } from '../../api/preview.ts';
-import { reportSchema } from '../../api/report.ts';
+import { definitionChangeSchema, reportSchema } from '../../api/report.ts';
 import { messageSchema } from '../../api/notifications.ts';
 import { onCallNowSchema, shiftSchema } from '../../api/schedules.ts';
 import { memberSchema } from '../../api/status.ts';
@@ -48,18 +48,7 @@ const ROWS = {
     changes: z.array(z.string()).readonly(),
     sameAs: z.number().nullable().describe('The number of the first one with the same text.'),
     definitions: z
-      .array(
-        z.object({
-          index: z.number(),
-          at: time,
-          by: z.string(),
-          kind: z.string(),
-          name: z.string(),
-          change: z.string().describe('As in the event `definition` of the timeline.'),
-          changes: z.array(z.string()).readonly(),
-          effectUnknown: z.literal(true).optional(),
-        }),
-      )
+      .array(definitionChangeSchema.extend({ effectUnknown: z.literal(true).optional() }))
       .optional()
       .describe('What it took over from the API, and what the API changed while it was in force.'),
   }),
