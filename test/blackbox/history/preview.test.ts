@@ -2,6 +2,7 @@
 
 import { writeFile } from 'node:fs/promises';
 import { expect, it } from 'vitest';
+import { z } from 'zod';
 import { previewSchema } from '../../../src/io/api/preview.ts';
 import { DOCUMENTS } from '../../../src/io/cli/shared/documents.ts';
 import { configFile, Receiver, scratch, start, tocsin, until } from '../program.ts';
@@ -13,6 +14,11 @@ checks:
     above: 50
     routes: [{receiver: coming}]
 `;
+
+/** A webhook writes a time as Go does, without trailing zeros; the preview has three decimals. */
+const instant = z.iso.datetime().transform((text) => Date.parse(text));
+const comparable = (alerts: unknown): unknown =>
+  z.array(z.object({ labels: z.unknown(), startsAt: instant, endsAt: instant })).parse(alerts);
 
 it('gives what a check has done, by HTTP and on the command line, and sends nothing', async () => {
   const [folder, inbox] = [await scratch(), await Receiver.listen()];
@@ -31,9 +37,8 @@ it('gives what a check has done, by HTTP and on the command line, and sends noth
 
   const answer = await n1.post('/tocsin/v1/preview', { check, from: '-1h' });
   const preview = previewSchema.parse(await answer.json());
-  const [{ value, ...alert } = { value: null }] = preview.alerts;
-  expect([preview.alerts.length, value]).toEqual([1, 95]);
-  expect(inbox.notifications[1]?.alerts).toMatchObject([alert]);
+  expect(preview.alerts).toMatchObject([{ value: 95 }]);
+  expect(comparable(inbox.notifications[1]?.alerts)).toEqual(comparable(preview.alerts));
   expect(preview).toMatchObject({ series: 2, truncated: false });
   // The tick of the virtual leader may be a few milliseconds after the real one.
   await until(async () => {
