@@ -60,7 +60,8 @@ export async function buildWith(
 /** A folder that is removed after the test. */
 export async function scratch(): Promise<string> {
   const folder = await mkdtemp(path.join(tmpdir(), 'tocsin-'));
-  onTestFinished(() => rm(folder, { recursive: true, force: true }));
+  // A process that was just killed may still finish the creation of a file.
+  onTestFinished(() => rm(folder, { recursive: true, force: true, maxRetries: 10 }));
   return folder;
 }
 
@@ -83,8 +84,9 @@ export async function command(program: string, ...args: readonly string[]): Prom
 async function finished(child: ChildProcess): Promise<Finished> {
   let stdout = '';
   let stderr = '';
-  child.stdout?.on('data', (chunk: Buffer) => (stdout += chunk.toString()));
-  child.stderr?.on('data', (chunk: Buffer) => (stderr += chunk.toString()));
+  // A chunk may end in the middle of a character.
+  child.stdout?.setEncoding('utf8').on('data', (text: string) => (stdout += text));
+  child.stderr?.setEncoding('utf8').on('data', (text: string) => (stderr += text));
   const [code] = (await once(child, 'close')) as [number | null];
   return { code, stdout, stderr };
 }
@@ -112,18 +114,34 @@ export class Daemon {
   }
 
   async get(path: string): Promise<unknown> {
-    return (await fetch(this.url(path))).json();
+    return JSON.parse((await this.#answerWhenReady(path, {})).text);
   }
 
-  /** For a member of a cluster, which refuses reads with 503 for a moment after each change of the leader. */
+  /** Like `get`, and fails on any other answer than 200. */
   async getWhenReady(path: string, init: RequestInit = {}): Promise<unknown> {
+    const { status, text } = await this.#answerWhenReady(path, init);
+    if (status !== 200) throw new Error(`${path} answered ${status}: ${text}`);
+    return JSON.parse(text);
+  }
+
+  /** A member of a cluster refuses reads with 503 for a moment after each change of the leader. */
+  async #answerWhenReady(
+    path: string,
+    init: RequestInit,
+  ): Promise<{ readonly status: number; readonly text: string }> {
     for (;;) {
       const answer = await fetch(this.url(path), init);
-      const text = await answer.text();
-      if (answer.status === 200) return JSON.parse(text);
-      if (answer.status !== 503 || !text.includes('this node is not ready')) {
-        throw new Error(`${path} answered ${answer.status}: ${text}`);
-      }
+      const [status, text] = [answer.status, await answer.text()];
+      if (status !== 503 || !text.includes('this node is not ready')) return { status, text };
+      await pause();
+    }
+  }
+
+  /** Waits for a log line with this text, which may arrive after the answer to a request. */
+  async logged(text: string): Promise<string> {
+    for (;;) {
+      const line = this.log.find((each) => each.includes(text));
+      if (line !== undefined) return line;
       await pause();
     }
   }
@@ -151,7 +169,8 @@ export class Daemon {
 
   /** Ends it and waits for the end. */
   async kill(signal: NodeJS.Signals): Promise<number | null> {
-    if (this.process.exitCode !== null) return this.process.exitCode;
+    const { exitCode, signalCode } = this.process;
+    if (exitCode !== null || signalCode !== null) return exitCode;
     const exit = once(this.process, 'exit');
     this.process.kill(signal);
     const [code] = (await exit) as [number | null];
@@ -261,7 +280,7 @@ export class Receiver {
     this.url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
     server.on('request', (request, response) => {
       let body = '';
-      request.on('data', (chunk: Buffer) => (body += chunk.toString()));
+      request.setEncoding('utf8').on('data', (text: string) => (body += text));
       request.on('end', () => {
         this.notifications.push({
           ...(JSON.parse(body) as ReceivedNotification),
@@ -281,6 +300,17 @@ export class Receiver {
       server.close();
     });
     return new Receiver(server);
+  }
+
+  /**
+   * The groups that were notified twice without the mark of a possible duplicate, by `alertname`. An
+   * election, which any pause of a leader may cause, repeats the notifications in flight with that mark.
+   */
+  repeatedUnmarked(): readonly (string | undefined)[] {
+    const names = this.notifications
+      .filter(({ headers }) => headers['tocsin-possible-duplicate'] === undefined)
+      .map(({ groupLabels }) => groupLabels['alertname']);
+    return names.filter((name, i) => names.indexOf(name) < i);
   }
 
   /** Closes the port and all connections. */
