@@ -3,6 +3,7 @@
  * refused.
  */
 
+import { writeFileSync } from 'node:fs';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -43,3 +44,37 @@ it.skipIf(!hasOpenssl)(
     }
   },
 );
+
+/** A file with one token, whose name shows which version of the file is in force. */
+async function withToken(name: string) {
+  const folder = await mkdtemp(path.join(tmpdir(), 'tocsin-'));
+  onTestFinished(() => rm(folder, { recursive: true, force: true }));
+  const file = path.join(folder, 'web.yml');
+  const write = (next: string): void =>
+    writeFileSync(file, `tokens: [{name: ${next}, scopes: [read], sha256: ${'a'.repeat(64)}}]\n`);
+  write(name);
+  const clock = new HandClock(0);
+  const access = await WebAccess.open(file, { clock, logger: SILENT });
+  onTestFinished(() => access.close());
+  const nameAfterLook = (): string | undefined => {
+    clock.advance(1_000);
+    return [...access.settings.tokens.values()][0]?.name;
+  };
+  return { access, nameAfterLook, write };
+}
+
+it('a change while the node starts is applied', async () => {
+  const { access, nameAfterLook, write } = await withToken('one');
+  write('second');
+  await access.follow(() => undefined);
+  await expect.poll(nameAfterLook).toBe('second');
+});
+
+it('a change while the previous one is being applied is applied too', async () => {
+  const { access, nameAfterLook, write } = await withToken('one');
+  await access.follow(({ tokens }) => {
+    if ([...tokens.values()][0]?.name === 'second') write('third');
+  });
+  write('second');
+  await expect.poll(nameAfterLook).toBe('third');
+});

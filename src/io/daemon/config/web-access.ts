@@ -3,7 +3,8 @@
  * server.
  *
  * Promise: an invalid file changes nothing and is reported with the location; a file that is still
- * being written is not used; only a restart, and no change of files, can remove the protection.
+ * being written is not used, and a change during a reload causes another one; only a restart, and no
+ * change of files, can remove the protection.
  */
 
 import { constants, createHash } from 'node:crypto';
@@ -29,6 +30,8 @@ type Read =
       readonly ok: true;
       readonly settings: WebSettings;
       readonly files: readonly string[];
+      /** The stamps of the files from before each was read. */
+      readonly stamp: string;
       /** The files that only their owner should be able to read. */
       readonly secretFiles: readonly string[];
     }
@@ -44,6 +47,10 @@ export class WebAccess {
   readonly #modules: WebAccessModules;
   #settings: WebSettings;
   #files: readonly string[];
+  /** The stamp of the files that the last reload has read, whether it applied them or not. */
+  #tried: string;
+  /** Reloads run one after the other, so that the last one to end has read the newest files. */
+  #lastReload: Promise<unknown> = Promise.resolve();
   #secretFiles: readonly string[];
   #use: (settings: WebSettings) => void = () => undefined;
   #cancelLook: () => void = () => undefined;
@@ -58,6 +65,7 @@ export class WebAccess {
     this.#file = file;
     this.#settings = read.settings;
     this.#files = read.files;
+    this.#tried = read.stamp;
     this.#secretFiles = read.secretFiles;
     this.#modules = modules;
   }
@@ -83,8 +91,7 @@ export class WebAccess {
   /** Calls `use` with the settings, and again after each change. */
   async follow(use: (settings: WebSettings) => void): Promise<void> {
     this.#use = use;
-    const seen = await this.#stamp();
-    this.#lookLater(seen, seen);
+    this.#lookLater(await this.#stamp());
   }
 
   close(): void {
@@ -93,7 +100,14 @@ export class WebAccess {
   }
 
   /** Reads the files again, whether they have changed or not. */
-  async reload(): Promise<Reloaded> {
+  reload(): Promise<Reloaded> {
+    const reloaded = this.#lastReload.then(() => this.#reload());
+    this.#lastReload = reloaded.catch(() => undefined);
+    return reloaded;
+  }
+
+  async #reload(): Promise<Reloaded> {
+    this.#tried = await this.#stamp();
     const read = await readWebSettings(this.#file);
     const problem = read.ok ? this.#weakness(read.settings) : read.message;
     if (!read.ok || problem !== null) {
@@ -108,6 +122,7 @@ export class WebAccess {
     this.#failedReload = null;
     this.#settings = read.settings;
     this.#files = read.files;
+    this.#tried = read.stamp;
     this.#secretFiles = read.secretFiles;
     if (!this.#isClosed) this.#use(read.settings);
     await this.#warnOfReaders();
@@ -133,17 +148,17 @@ export class WebAccess {
     return `${this.#file}: removing ${lost.join(' and ')} requires a restart`;
   }
 
-  #lookLater(applied: string, seenBefore: string): void {
+  #lookLater(seenBefore: string): void {
     this.#cancelLook = this.#modules.clock.after(LOOK_EVERY_MS, () => {
-      void this.#look(applied, seenBefore);
+      void this.#look(seenBefore);
     });
   }
 
-  async #look(applied: string, seenBefore: string): Promise<void> {
+  async #look(seenBefore: string): Promise<void> {
     const seen = await this.#stamp();
-    const isNew = seen !== applied && seen === seenBefore;
+    const isNew = seen !== this.#tried && seen === seenBefore;
     if (isNew && !this.#isClosed) await this.reload();
-    if (!this.#isClosed) this.#lookLater(isNew ? await this.#stamp() : applied, seen);
+    if (!this.#isClosed) this.#lookLater(seen);
   }
 
   async #stamp(): Promise<string> {
@@ -152,6 +167,7 @@ export class WebAccess {
 }
 
 async function readWebSettings(file: string): Promise<Read> {
+  const ownStamp = await fileStamp(file);
   const source = await readConfigText(file, FLAG);
   if (!source.ok) return { ok: false, message: problemText(source.problem) };
   const read = readWebFile(source.value, file);
@@ -164,12 +180,14 @@ async function readWebSettings(file: string): Promise<Read> {
     tokens: await tokenTable(tokens, files),
   };
   if (files.problems.length > 0) return { ok: false, message: files.problems.join('\n') };
-  return { ok: true, settings, files: [file, ...files.names], secretFiles: files.secrets };
+  const stamp = [ownStamp, ...files.stamps].join(',');
+  return { ok: true, settings, files: [file, ...files.names], stamp, secretFiles: files.secrets };
 }
 
 /** Reads the files that the web configuration names, and collects their problems. */
 class SourceFiles {
   readonly names: string[] = [];
+  readonly stamps: string[] = [];
   /** Those of them that hold keys and tokens. */
   readonly secrets: string[] = [];
   readonly problems: string[] = [];
@@ -177,6 +195,7 @@ class SourceFiles {
   async read(source: WebSource): Promise<string | null> {
     if ('text' in source) return source.text;
     this.names.push(source.file);
+    this.stamps.push(await fileStamp(source.file));
     const text = await readConfigText(source.file, FLAG);
     if (text.ok) return text.value;
     const { problem, lossy } = text;
