@@ -51,7 +51,7 @@ import {
 import { reportPollsSchema, setPollersSchema, type ReportPolls, type SetPollers } from './polls.ts';
 import { setRoomSchema, type SetRoom } from './room.ts';
 import { failedWithin, MalformedCommand, time, type Schema, type Wire } from './schema.ts';
-import { senderSchema, type SenderSignal } from './senders.ts';
+import { senderSchema, takeOverSchema, type SenderSignal, type TakeOver } from './senders.ts';
 import { forgetSeriesSchema, type ForgetSeries } from './series.ts';
 import {
   expireSilenceSchema,
@@ -91,6 +91,7 @@ export type Command =
   | Schedule
   | SetRoom
   | SenderSignal
+  | TakeOver
   | SetPollers
   | ReportPolls
   | Evaluation;
@@ -181,6 +182,7 @@ const FAMILIES: { readonly [K in CommandKind]: Family } = {
   override: { tag: 28, version: 1, schema: overrideSchema, upcasters: [] },
   sender: { tag: 33, version: 1, schema: senderSchema, upcasters: [] },
   cancelOverride: { tag: 29, version: 1, schema: cancelOverrideSchema, upcasters: [] },
+  takeOver: { tag: 34, version: 1, schema: takeOverSchema, upcasters: [] },
   define: { tag: 31, version: 1, schema: defineSchema, upcasters: [] },
 };
 

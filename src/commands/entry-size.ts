@@ -130,6 +130,11 @@ function estimatedBytes(command: Command): number {
       return 512 + mostBytes([command.schedule, command.person, command.author, command.comment]);
     case 'sender':
       return 512 + mostBytes([command.sender, ...(command.terms?.shards ?? [])]);
+    case 'takeOver':
+      return command.series.reduce(
+        (sum, { alerts, name }) => sum + mostBytes([name]) + 32 * alerts.length + 8,
+        64,
+      );
     case 'ping':
       return 256 + mostBytes([command.output]);
     default:

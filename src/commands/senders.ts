@@ -6,12 +6,16 @@
 import type { Config } from './config.ts';
 import { actorField } from './actor.ts';
 import { LIMITS } from './limits.ts';
-import { list, oneOf, optional, record, text, whole, type Since2 } from './schema.ts';
+import { finite, hexText, list, oneOf, optional, record, text, whole } from './schema.ts';
+import type { Since2, TypeOf } from './schema.ts';
 
-/** `via`: a cluster that has forwarded it. `below`: the severity of a higher level of its check. */
-type Mark = 'via' | 'below' | 'sender';
+/**
+ * `via`: a cluster that has forwarded it. `below`: the severity of a higher level of its check. `series` and `value`: what
+ * another shard needs to take it over.
+ */
+type Mark = 'via' | 'below' | 'series' | 'value' | 'sender';
 
-const MARKS = /[#?&]tocsin-(via|below|sender)=([^#?&]*)/g;
+const MARKS = /[#?&]tocsin-(via|below|series|value|sender)=([^#?&]*)/g;
 /** The sender is the last mark. */
 const SENDER = /[#?&]tocsin-sender=[^#?&]*$/;
 
@@ -104,3 +108,19 @@ export const senderSchema = record({
 export type SenderSignal = { readonly kind: 'sender' } & Since2<typeof senderSchema, 'actor'>;
 
 export type SenderTerms = NonNullable<SenderSignal['terms']>;
+
+/** The series in one `takeOver`, and the alerts of each. */
+export const TAKE_OVER_MAX = 256;
+
+const movedSeriesSchema = record({
+  name: text(LIMITS.seriesName),
+  /** Those that fire, each with the reading with which it did. */
+  alerts: list(record({ fingerprint: hexText(16), value: finite }), TAKE_OVER_MAX),
+});
+
+export type MovedSeries = TypeOf<typeof movedSeriesSchema>;
+
+export const takeOverSchema = record({ series: list(movedSeriesSchema, TAKE_OVER_MAX) });
+
+/** Appended by the leader of a shard, with what its target has answered to an announcement. */
+export type TakeOver = { readonly kind: 'takeOver' } & TypeOf<typeof takeOverSchema>;

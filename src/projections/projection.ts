@@ -48,6 +48,7 @@ import { setReducers, THIS_BUILD, type Build } from './reducers.ts';
 import { hasRule } from './rules.ts';
 import { beginRequest } from './cluster/requests.ts';
 import { importedDue, importNotified, shortenImported } from './notifications/imported.ts';
+import { takeOver } from './shards/take-over.ts';
 import { senderDue, senderSignal } from './senders/senders.ts';
 import { forgetSeries } from './series/series-forgetting.ts';
 import { fireDeferred, missingDue, observe, pendingDue } from './series/series.ts';
@@ -365,6 +366,9 @@ function* reduce(
       return;
     case 'sender':
       yield* senderSignal(tx, command);
+      return;
+    case 'takeOver':
+      yield* takeOver(tx, command);
       return;
     case 'schedule':
       schedule(tx, command);

@@ -129,6 +129,8 @@ export const RULES = {
   },
   /** Clusters that forward alerts announce themselves, and the state has the table `senders`. */
   senders: { since: 8, kind: 'sender' },
+  /** A shard continues the alerts of series that have moved to it. */
+  takeOvers: { since: 8, kind: 'takeOver' },
   /** The leader records the times of cron at which heartbeats are due. */
   heartbeatSchedules: { since: 8, kind: 'schedule' },
   /** Monitors run on other members than the leader, which records those that it hears. */

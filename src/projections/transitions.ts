@@ -120,6 +120,8 @@ interface BreachBegan {
   readonly value: number | null;
   /** When the alert will fire if the breach lasts. */
   readonly firesAt: number;
+  /** Present if it began on another shard. */
+  readonly isTakenOver?: true;
 }
 
 /** A breach ended before its alert fired. */

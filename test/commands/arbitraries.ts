@@ -279,6 +279,16 @@ const FIELDS: {
     ),
     actor,
   }),
+  takeOver: fc.record({
+    series: list(
+      fc.record({
+        name: text,
+        alerts: list(
+          fc.record({ fingerprint: fc.stringMatching(/^[0-9a-f]{16}$/), value: fc.integer() }),
+        ),
+      }),
+    ),
+  }),
   ping: fc.record({
     heartbeat: text,
     signal: fc.constantFrom('success', 'fail', 'start', 'log'),

@@ -383,6 +383,7 @@ export function observed(
   values: Readonly<Record<string, number>>,
 ): Extract<Command, { kind: 'observe' }> {
   const names: string[] = [];
+  const generation = node.seriesGeneration();
   const ids = Object.keys(values).map((name) => {
     const known = node.seriesId(name);
     return known >= 0 ? known : -names.push(name);
@@ -393,6 +394,7 @@ export function observed(
     names,
     ids: Int32Array.from(ids),
     values: Float64Array.from(Object.values(values)),
+    ...(generation === 0 ? {} : { generation }),
   };
 }
 

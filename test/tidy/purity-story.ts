@@ -242,6 +242,7 @@ const STORY: readonly Batch[] = [
           shards: ['a', 'b'],
         },
       },
+      { kind: 'takeOver', series: [{ name: 'servers.moved.cpu', alerts: [] }] },
       {
         kind: 'schedule',
         heartbeat: 'backup',

@@ -1,5 +1,6 @@
 /** The ports between the node and the senders of notifications. */
 
+import type { HandOver } from '../../projections/notifications/hand-over.ts';
 import type { TemplateFile } from '../../commands/config.ts';
 import type { Labels } from '../../commands/labels.ts';
 import type { Receipt } from '../../commands/delivery.ts';
@@ -75,6 +76,7 @@ export interface ForwardedAlert extends NotifiedAlert {
   readonly livesMs: number;
   /** The severities of the higher levels of its check. */
   readonly higher?: readonly string[] | undefined;
+  readonly handOver?: HandOver | undefined;
 }
 
 /** Alerts for another alerter. */
@@ -91,6 +93,8 @@ export interface Posting extends Pick<Delivery, 'confirm'> {
   readonly headers?: Readonly<Record<string, string>>;
   /** Made for each URL that is tried. */
   readonly body: () => Uint8Array;
+  /** Gets the body of the answer that accepts it. */
+  readonly onAnswer?: (text: string) => void;
 }
 
 /** A sender of one integration type. Never rejects: a fault is a result. */

@@ -1,8 +1,19 @@
-/** How much longer a shard's alerts live at their target: after a reload, another shard must have time to raise them. */
+/** What lets a shard's alerts outlive a move of their series: a longer life at the target, and the name of that series. */
 
 import type { Config } from '../../commands/config.ts';
-import { expressionChecksOf, type Configured } from '../conditions/compiled-checks.ts';
-import type { Alert } from '../state.ts';
+import { labelValue } from '../../commands/labels.ts';
+import {
+  expressionChecksOf,
+  type CompiledExpressionCheck,
+  type Configured,
+  type ExpressionChecks,
+} from '../conditions/compiled-checks.ts';
+import { instanceKey } from '../conditions/named-instances.ts';
+import { owns, shardOf } from '../shards/ownership.ts';
+import type { Alert, State } from '../state.ts';
+import { rowAt } from '../store/pages.ts';
+import { get } from '../store/table.ts';
+import { integrationOfSeries } from '../tables/failures.ts';
 
 /** The time between two runs of a cron job is not known here, and most run daily. */
 const CRON_MS = 24 * 3_600_000;
@@ -16,6 +27,56 @@ export function handOverMs(state: Configured, { origin }: Alert): number {
   const byName = known.get(config) ?? timesToFire(state, config);
   known.set(config, byName);
   return byName.get(origin.check) ?? 0;
+}
+
+/** What the next owner of an alert's series needs to continue it. */
+export interface HandOver {
+  readonly series: string;
+  /** The reading with which a plain check fired. A later one would make each refresh a full push. */
+  readonly value: number | null;
+}
+
+/** Undefined unless the relay sends this shard a series of the alert. */
+export function handOverOf(state: State, alert: Alert): HandOver | undefined {
+  const [shard, { origin }] = [shardOf(state), alert];
+  if (shard === undefined || origin === null) return undefined;
+  const isPlain = origin.kind === undefined;
+  if (!isPlain && origin.kind !== 'expression') return undefined;
+  const series = seriesOfInstance(state, alert) ?? labelValue(alert.labels, 'series');
+  if (series === '' || !owns(shard, series) || integrationOfSeries(series) !== null)
+    return undefined;
+  return { series, value: isPlain ? origin.value : null };
+}
+
+const namedChecks = new WeakMap<
+  ExpressionChecks,
+  ReadonlyMap<string, readonly CompiledExpressionCheck[]>
+>();
+
+/** One series is enough to create an instance of named inputs. */
+function seriesOfInstance(state: State, { labels, origin }: Alert): string | undefined {
+  if (origin?.kind !== 'expression') return undefined;
+  const checks = expressionChecksOf(state);
+  const byName = namedChecks.get(checks) ?? namedByName(checks);
+  namedChecks.set(checks, byName);
+  for (const { formula, id } of byName.get(origin.check) ?? []) {
+    const captures = formula.captures.map((name) => labelValue(labels, name));
+    const lists = get(state.instances, instanceKey(id, captures))?.series;
+    const first = lists?.find((list) => list.length > 0)?.[0]?.[0];
+    if (first !== undefined) return rowAt(state.series, first);
+  }
+  return undefined;
+}
+
+function namedByName({
+  all,
+}: ExpressionChecks): ReadonlyMap<string, readonly CompiledExpressionCheck[]> {
+  const byName = new Map<string, readonly CompiledExpressionCheck[]>();
+  for (const compiled of all) {
+    const { isNamed, name } = compiled.check;
+    if (isNamed) byName.set(name, [...(byName.get(name) ?? []), compiled]);
+  }
+  return byName;
 }
 
 function timesToFire(state: Configured, config: Config): ReadonlyMap<string, number> {

@@ -273,16 +273,44 @@ function markSeen(tx: Transaction, id: number, watching: readonly CompiledCheck[
   if (seen === undefined || tx.at - seen >= seenStepMs(watching)) tx.setRow('seen', id, tx.at);
 }
 
-function beginBreach(tx: Transaction, id: number, compiled: CompiledCheck, value: number): void {
+function beginBreach(
+  tx: Transaction,
+  id: number,
+  compiled: CompiledCheck,
+  value: number,
+  isTakenOver = false,
+): void {
   const { check } = compiled;
-  const endsAt = tx.at + check.forMs;
+  const endsAt = isTakenOver ? tx.at : tx.at + check.forMs;
   const reading = check.condition.kind === 'missing' ? null : value;
   const series = seriesName(tx, id);
-  tx.note({ kind: 'breach', check, series, value: reading, firesAt: endsAt });
+  tx.note({
+    kind: 'breach',
+    check,
+    series,
+    value: reading,
+    firesAt: endsAt,
+    ...(isTakenOver && { isTakenOver }),
+  });
   const breach = { checkId: compiled.id, since: tx.at, value, firesAt: endsAt };
-  if (check.forMs === 0) return fireOrDefer(tx, id, compiled, breach, value);
+  if (endsAt === tx.at) return fireOrDefer(tx, id, compiled, breach, value);
   setBreach(tx, id, breach);
   tx.setTimer('foldTimers', pendingTimer(compiled.id, id), endsAt);
+}
+
+/** Fires the alert of a series that this entry has created, because its breach has lasted on another shard. */
+export function continueBreach(
+  tx: Transaction,
+  id: number,
+  compiled: CompiledCheck,
+  value: number,
+): void {
+  const { kind, missingMs } = compiled.check.condition;
+  if (kind === 'missing') {
+    const dueAt = tx.at + missingMs + seenStepMs(watchers(tx, id));
+    tx.clearTimer('foldTimers', missingTimer(compiled.id, id), dueAt);
+  }
+  beginBreach(tx, id, compiled, value, true);
 }
 
 /** Continues the pending or firing alert of an expression check that a reload has made plain. */

@@ -16,6 +16,8 @@ const HOSTS = Array.from({ length: 300 }, (_, n) => `servers.web${n}.cpu`);
 const HOT = HOSTS.filter((_, n) => n % 3 === 0);
 const RECOVERING = HOT.filter((_, n) => n % 2 === 0);
 const LASTING = HOT.filter((name) => !RECOVERING.includes(name));
+/** They die before the first move. */
+const DEAD = HOSTS.filter((_, n) => n % 30 === 1);
 /** Longer than `missing`, and than a forwarded alert lives without a refresh. */
 const QUIET_MS = 45_000;
 
@@ -46,6 +48,10 @@ it.skipIf(!hasTool('carbon-c-relay'))(
     await until(() => pages('HighCpu').length > 0);
     expect(told('firing')).toEqual(HOT.toSorted());
     expect(await senders()).toBe('a,b');
+
+    for (const name of DEAD) delete readings[name];
+    await until(() => pages('HostSilent').at(-1)?.alerts.length === DEAD.length);
+    const silent = pages('HostSilent');
 
     // A leader dies right after the move, while half of the hosts recover.
     const leader = await leaderOf(shards.a);
@@ -82,7 +88,9 @@ it.skipIf(!hasTool('carbon-c-relay'))(
     const firing = (await alerts('HighCpu')).map(({ labels }) => labels['series'] ?? '');
     expect(firing.toSorted()).toEqual(LASTING.toSorted());
     expect(told('resolved')).toEqual(RECOVERING.toSorted());
-    expect([...pages('HostSilent'), ...pages('NetworkSilent')]).toEqual([]);
+    expect([...pages('HostSilent'), ...pages('NetworkSilent')]).toEqual(silent);
+    const missed = (await alerts('HostSilent')).map(({ labels }) => labels['series'] ?? '');
+    expect(missed.toSorted()).toEqual(DEAD.toSorted());
   },
 );
 

@@ -1,8 +1,12 @@
 /** A cluster announces itself to the targets of `forward_configs`, and says goodbye. */
 
+import { setImmediate } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
+import { entries } from '../../../src/projections/store/table.ts';
+import { withMark, withSender, withVia } from '../../../src/commands/senders.ts';
+import { owns } from '../../../src/projections/shards/ownership.ts';
 import type { Config } from '../../../src/commands/config.ts';
-import { SENDER_HEADER } from '../../../src/io/ports/announcement.ts';
+import { announcementText, SENDER_HEADER } from '../../../src/io/ports/announcement.ts';
 import { SenderAnnouncer } from '../../../src/io/node/delivery/sender-announcer.ts';
 import type { Notifier } from '../../../src/io/ports/notifier.ts';
 import { openDesk } from '../../http/harness.ts';
@@ -29,12 +33,14 @@ async function pair(reducers = 8) {
   const sent: string[] = [];
   const pending: Promise<unknown>[] = [];
   let nowMs = 0;
-  const post: Notifier['post'] = (settings, { headers = {}, path }) => {
+  const post: Notifier['post'] = (settings, { headers = {}, onAnswer, path }) => {
     const signal = new URLSearchParams(headers[SENDER_HEADER]).get('signal');
     const all = { ...headers, 'content-type': 'application/json' };
     const answer = target
       .request(`/${path}`, { method: 'POST', headers: all, body: '[]' })
-      .then(({ status }) => {
+      .then((response) => {
+        const { status } = response;
+        onAnswer?.(response.text);
         sent.push(`${nowMs / 1_000} ${settings} ${signal} ${status}`);
         return { result: 'delivered', status, detail: '' } as const;
       });
@@ -46,16 +52,63 @@ async function pair(reducers = 8) {
     confirmLeadership: () => Promise.resolve({ isFresh: () => true }),
     notifiers: new Map([['forward', { post }]]),
     state: () => shard.state,
+    propose: (commands) => {
+      shard.append(...commands);
+      return Promise.resolve({ ok: true, index: 0, at: 0 });
+    },
   });
   const run = async (seconds: number, isServing = true): Promise<void> => {
     for (let i = 0; i < seconds; i++, nowMs += 1_000) {
       announcer.tick(isServing);
       await Promise.all(pending.splice(0));
+      await setImmediate();
     }
   };
   const senders = async () => (await target.get('/tocsin/v1/senders')).json();
   return { run, senders, sent, shard, target };
 }
+
+describe('a shard takes over', () => {
+  const SERIES = Array.from({ length: 1_500 }, (_, n) => `a.ü${n}`);
+  const OWN = SERIES.filter((name) => owns({ name: 'ä&', of: ['ä&', 'b'] }, name));
+
+  /** The values of the shard's alerts, after `sender` has forwarded one for each series and then listed `shards`. */
+  async function takenOver(sender: string, shards: readonly string[], clusterId = 'cluster-2') {
+    const { run, shard, target } = await pair();
+    const terms = { cluster: '', periodMs: 60_000, refreshMs: 1, settleMs: 1, shards };
+    const headers = {
+      [SENDER_HEADER]: announcementText({ name: sender, signal: 'alive', ...terms }),
+      'content-type': 'application/json',
+    };
+    const alerts = SERIES.map((series) => {
+      const url = withMark(withVia('http://shard/', clusterId), 'series', series);
+      return {
+        labels: { alertname: 'HighCpu', series },
+        generatorURL: withSender(withMark(url, 'value', '97.5'), sender),
+      };
+    });
+    const body = JSON.stringify(alerts);
+    const pushed = await target.request('/api/v2/alerts', { method: 'POST', headers, body });
+    expect(pushed.status).toBe(200);
+    await run(5);
+    return [...entries(shard.state.alerts)].map(([, { origin }]) => origin?.value);
+  }
+
+  it.each([
+    ['a sender has released', 'b', ['ä&', 'b']],
+    ['it had before it lost its state', 'ä&', ['ä&', 'b']],
+  ])('all pages of the alerts that %s', async (_, sender, shards) => {
+    expect(await takenOver(sender, shards)).toEqual(OWN.map(() => 97.5));
+  });
+
+  it.each([
+    ['a sender that has not reloaded yet', 'b', ['b'], 'cluster-2'],
+    ['another installation', 'x', ['x', 'y'], 'cluster-2'],
+    ['its own cluster', 'ä&', ['ä&', 'b'], 'cluster-1'],
+  ])('no alert of %s', async (_, sender, shards, clusterId) => {
+    expect(await takenOver(sender, shards, clusterId)).toEqual([]);
+  });
+});
 
 describe('announcements', () => {
   it('come from the leader each period, and name all shards', async () => {

@@ -76,11 +76,13 @@ test('failovers of a shard are not noticed, and its death is', async () => {
 }, 60_000);
 
 test.each([
-  ['raises it after its `for`', 2, ['firing High']],
-  ['finds it well', 0, ['firing High', 'expired High']],
+  ['raises it after its `for`', '0s', 2, ['firing High']],
+  ['finds it well', '0s', 0, ['firing High', 'expired High']],
+  ['has no reading for long', '2m', 2, ['firing High']],
+  ['finds it well after a while', '20s', 0, ['firing High', 'pushed High']],
 ])(
   'an alert moves without an end to a shard that %s',
-  async (_, value, story) => {
+  async (_, silentFor, value, story) => {
     const tier = await new Tier().start();
     const file = (shard: string): string =>
       `${FORWARDING}checks: [{name: High, series: '*.x', above: 1, for: 1m}]\nshard: ${shard}`;
@@ -96,11 +98,44 @@ test.each([
       await world.propose(configCommand(configOf(file(`{name: ${name}, of: [a, b, c]}`))));
     }
     expect(from.state.alerts.size).toBe(0);
-    await tier.wait('20s');
+    await tier.wait(silentFor);
     await to.reading('h1.x', value);
     await tier.wait('2m');
-    expect([tier.story, tier.ends]).toEqual([story, 0]);
+    expect([tier.story, tier.ends]).toEqual([story, Number(story.includes('pushed High'))]);
     expect(tier.target.notified()).toHaveLength(story.length);
+  },
+  60_000,
+);
+
+test.each([
+  "series: '*.x', missing: 10s",
+  "series: '*.x', when: 'missing(series, 10s)'",
+  "series: '*.x', above: 5, no_data: fire, stale_after: 10s",
+  "series: {p: '<host>.x'}, when: 'missing(p, 10s)'",
+])(
+  'the alert of a silent series outlasts moves there and back: %s',
+  async (check) => {
+    const tier = await new Tier().start();
+    const file = (name: string, of: string): string =>
+      `${FORWARDING}checks: [{name: Silent, ${check}}]
+shard: {name: ${name}, of: [${of}], standby: ${!of.includes(name)}}`;
+    const shards = { b: await tier.shard(file('b', 'b')), c: await tier.shard(file('c', 'b')) };
+    await shards.b.reading('h2.x', 2);
+    await tier.wait('15s');
+    for (const of of ['c, b', 'b']) {
+      // The former owner reloads later than the new one.
+      for (const name of of === 'b' ? (['b', 'c'] as const) : (['c', 'b'] as const)) {
+        await shards[name].propose(configCommand(configOf(file(name, of))));
+        await tier.wait('3s');
+      }
+      await tier.wait('45s');
+      expect([shards.b.state.alerts.size, shards.c.state.alerts.size]).toEqual(
+        of === 'b' ? [1, 0] : [0, 1],
+      );
+    }
+    await shards.b.reading('h2.x', 2);
+    await tier.wait('2s');
+    expect(tier.story).toEqual(['firing Silent', 'pushed Silent']);
   },
   60_000,
 );

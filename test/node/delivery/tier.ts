@@ -7,6 +7,7 @@ import { labelsFrom, labelValue } from '../../../src/commands/labels.ts';
 import { bodiesOf } from '../../../src/io/notify/forward/bodies.ts';
 import { announcementSchema, SENDER_HEADER } from '../../../src/io/ports/announcement.ts';
 import type { Delivery, DeliveryResult, Notifier } from '../../../src/io/ports/notifier.ts';
+import { movedSeries } from '../../../src/io/queries/moved-series.ts';
 import { NEWEST_BUILD } from '../../../src/io/sim/builds.ts';
 import type { VirtualTime } from '../../../src/io/sim/virtual-time.ts';
 import { finished } from '../../../src/projections/store/steps.ts';
@@ -51,11 +52,17 @@ export class Tier {
       });
       return this.#deliver(forwarding, { kind: 'alerts', source: 'Tocsin', alerts });
     },
-    post: (_, posting) => {
+    post: async (_, posting) => {
       const query = new URLSearchParams(posting.headers?.[SENDER_HEADER]);
       const fields = { ...Object.fromEntries(query), shards: query.getAll('of') };
-      const { name, signal, ...terms } = announcementSchema.parse(fields);
-      return this.#deliver(posting, { kind: 'sender', sender: name, signal, terms });
+      const announcement = announcementSchema.parse(fields);
+      const { moved, name, signal, ...terms } = announcement;
+      const sent = await this.#deliver(posting, { kind: 'sender', sender: name, signal, terms });
+      if (sent.result === 'delivered' && moved !== undefined) {
+        const answer = finished(movedSeries(this.target.state, announcement, moved));
+        posting.onAnswer?.(JSON.stringify(answer));
+      }
+      return sent;
     },
   };
 

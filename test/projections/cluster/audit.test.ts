@@ -200,6 +200,7 @@ describe('while members of an earlier build may be in the cluster', () => {
     'cancelOverride',
     'linkKey',
     'sender',
+    'takeOver',
     'digest',
     'define',
   ];

@@ -5,6 +5,8 @@ import { SENDERS_MAX, type SenderSignal } from '../../../commands/senders.ts';
 import { hasRule } from '../../../projections/rules.ts';
 import { get } from '../../../projections/store/table.ts';
 import { announcementSchema, SENDER_HEADER } from '../../ports/announcement.ts';
+import { inParts } from '../../lib/long-work.ts';
+import { movedSeries } from '../../queries/moved-series.ts';
 import { senderRows } from '../../queries/senders.ts';
 import { problem, refused } from '../body/answers.ts';
 import type { HttpEnv } from '../env.ts';
@@ -24,7 +26,7 @@ export function senderRoutes(app: Hono<HttpEnv>, { node }: HttpModules): void {
   });
 }
 
-/** Commits the announcement of a push, if it has one. Until the upgrade is finalized it is ignored. */
+/** Commits the announcement of a push, if it has one, and answers its question. Until the upgrade is finalized it is ignored. */
 export function announcements({ node }: HttpModules): MiddlewareHandler<HttpEnv> {
   return async (c: Context<HttpEnv>, next) => {
     const header = c.req.header(SENDER_HEADER);
@@ -39,7 +41,7 @@ export function announcements({ node }: HttpModules): MiddlewareHandler<HttpEnv>
       const faults = read.error.issues.map(({ message, path }) => `${path.join('.')}: ${message}`);
       return problem(c, 400, `the header ${SENDER_HEADER} is invalid: ${faults[0] ?? ''}`);
     }
-    const { name, signal, cluster, periodMs, refreshMs, settleMs, shards } = read.data;
+    const { name, signal, cluster, moved, periodMs, refreshMs, settleMs, shards } = read.data;
     const row = get(state.senders, name);
     if (row === undefined && state.senders.size >= SENDERS_MAX) {
       return problem(c, 400, `there are ${SENDERS_MAX} senders: forget those that are gone`);
@@ -56,6 +58,10 @@ export function announcements({ node }: HttpModules): MiddlewareHandler<HttpEnv>
       terms: isKnown ? null : terms,
     };
     const proposed = await node.propose([command]);
-    return proposed.ok ? next() : refused(c, proposed);
+    if (!proposed.ok) return refused(c, proposed);
+    await next();
+    if (moved === undefined || !c.res.ok) return undefined;
+    c.res = c.json(await inParts(movedSeries(node.view().state, read.data, moved)));
+    return undefined;
   };
 }

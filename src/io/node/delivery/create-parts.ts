@@ -68,6 +68,9 @@ export function createDelivery(
       propose: (commands, attempts) => parts().leadership.proposeConfirming(commands, attempts),
     },
   );
-  const senderAnnouncer = new SenderAnnouncer(origin.clusterId, sending);
+  const senderAnnouncer = new SenderAnnouncer(origin.clusterId, {
+    ...sending,
+    propose: (commands) => admission.admit(commands),
+  });
   return { probes, forwarder, senderAnnouncer, sender, decider };
 }

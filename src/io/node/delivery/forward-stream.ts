@@ -8,7 +8,7 @@
 
 import { notifiedAlert } from '../../../projections/notifications/contents.ts';
 import type { Forward } from '../../../projections/notifications/forwards.ts';
-import { handOverMs } from '../../../projections/notifications/hand-over.ts';
+import { handOverMs, handOverOf } from '../../../projections/notifications/hand-over.ts';
 import { valueOf } from '../../../projections/series/values.ts';
 import type { Alert, State } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
@@ -207,6 +207,7 @@ export class ForwardStream {
         ...notifiedAlert(fingerprint, alert, alert.resolved, valueOf(state, alert)),
         livesMs: leaseMs + handOverMs(state, alert),
         higher: alert.origin?.higher,
+        handOver: handOverOf(state, alert),
       };
     });
   }

@@ -2,16 +2,21 @@
  * Announces this cluster to the targets of its `forward_configs`, so that they notice when it dies.
  *
  * Promise: a confirmed leader announces at once and then each period, with or without alerts. A target that is no longer
- * configured gets a goodbye if it answers within a minute. Each target has one request at a time.
+ * configured gets a goodbye if it answers within a minute. Each target has one request at a time. For a while after a change
+ * of `shard`, an announcement also asks for the series that have moved here, so that their alerts outlast their silence.
  */
 
+import type { Command } from '../../../commands/command.ts';
 import type { Config } from '../../../commands/config.ts';
 import { CLUSTER_MARK_LENGTH, SENDER_KEEP_MS, senderName } from '../../../commands/senders.ts';
 import { expressionChecksOf } from '../../../projections/conditions/compiled-checks.ts';
 import { configOf } from '../../../projections/match/routing.ts';
+import { shardText } from '../../../projections/shards/ownership.ts';
 import type { State } from '../../../projections/state.ts';
 import { FORWARD, forwardsOf } from '../../../projections/notifications/forwards.ts';
-import { announcementText, SENDER_HEADER, type Announcement } from '../../ports/announcement.ts';
+import { announcementText, movedAnswerSchema, SENDER_HEADER } from '../../ports/announcement.ts';
+import type { Announcement, MovedAnswer } from '../../ports/announcement.ts';
+import type { Proposed } from '../../ports/ingest.ts';
 import { Canceller } from '../../lib/cancellation.ts';
 import type { Notifier } from '../../ports/notifier.ts';
 import type { SenderModules } from './sender.ts';
@@ -19,6 +24,9 @@ import type { SenderModules } from './sender.ts';
 const ANNOUNCEMENTS_PER_REFRESH = 4;
 const PERIOD_MS_MIN = 1_000;
 const GOODBYE_MS = 60_000;
+/** The other shards may reload this much later. Each question is a walk over the target's alerts. */
+const ASKING_MS = 600_000;
+const QUESTIONS_PER_LEASE = 4;
 /** The usual time between two readings, for `for: N of M`. */
 const READING_MS = 60_000;
 const NO_ALERTS = new TextEncoder().encode('[]');
@@ -26,6 +34,7 @@ const NO_ALERTS = new TextEncoder().encode('[]');
 interface AnnouncerModules extends Pick<SenderModules, 'confirmLeadership' | 'state'> {
   readonly clock: Pick<SenderModules['clock'], 'monotonicMs'>;
   readonly notifiers: ReadonlyMap<string, Pick<Notifier, 'post'>>;
+  readonly propose: (commands: readonly Command[]) => Promise<Proposed>;
 }
 
 interface Target {
@@ -35,6 +44,9 @@ interface Target {
   /** Infinity while it is configured. */
   endsMs: number;
   isBusy: boolean;
+  /** When it is asked for moved series, and from which position on. */
+  askMs: number;
+  moved: string;
 }
 
 export class SenderAnnouncer {
@@ -43,6 +55,7 @@ export class SenderAnnouncer {
   /** By the name of this sender and the settings. */
   readonly #targets = new Map<string, Target>();
   #config: Config | undefined;
+  #asksUntilMs = 0;
 
   constructor(clusterId: string, modules: AnnouncerModules) {
     this.#clusterId = clusterId;
@@ -63,13 +76,16 @@ export class SenderAnnouncer {
   }
 
   #follow(config: Config, nowMs: number): void {
+    if (shardText(config.shard) !== shardText(this.#config?.shard)) {
+      this.#asksUntilMs = config.shard === undefined ? 0 : nowMs + ASKING_MS;
+    }
     this.#config = config;
     const announcement = announcementOf(this.#modules.state(), this.#clusterId);
     const kept = new Set<Target>();
     if (announcement !== null) {
       for (const { settings } of forwardsOf(config).map(({ integration }) => integration)) {
         const key = JSON.stringify([announcement.name, settings]);
-        const fresh = { settings, announcement, dueMs: 0, endsMs: Infinity };
+        const fresh = { settings, announcement, dueMs: 0, endsMs: Infinity, askMs: 0, moved: '' };
         const target = Object.assign(this.#targets.get(key) ?? { isBusy: false }, fresh);
         this.#targets.set(key, target);
         kept.add(target);
@@ -86,15 +102,52 @@ export class SenderAnnouncer {
     const { confirmLeadership: confirm, notifiers } = this.#modules;
     const { announcement, settings } = target;
     [target.isBusy, target.dueMs] = [true, nowMs + announcement.periodMs];
-    const headers = { [SENDER_HEADER]: announcementText(announcement) };
-    const posting = { path: 'api/v2/alerts', headers, body: () => NO_ALERTS, confirm };
+    const isAsking =
+      announcement.signal === 'alive' &&
+      target.askMs <= nowMs &&
+      (nowMs < this.#asksUntilMs || target.moved !== '');
+    const asked = isAsking ? { ...announcement, moved: target.moved } : announcement;
+    let text = '';
+    const posting = {
+      path: 'api/v2/alerts',
+      headers: { [SENDER_HEADER]: announcementText(asked) },
+      body: () => NO_ALERTS,
+      confirm,
+      onAnswer: (body: string) => void (text = body),
+    };
     const answer = await notifiers.get(FORWARD)?.post?.(settings, posting, new Canceller());
+    if (isAsking && answer?.result === 'delivered') await this.#takeOver(target, text, nowMs);
+    // A target that is down may still have the alerts afterwards.
+    else if (isAsking) this.#asksUntilMs = nowMs + ASKING_MS;
     target.isBusy = false;
     if (answer?.result === 'retry') target.dueMs = Math.min(target.dueMs, nowMs + PERIOD_MS_MIN);
     if (answer?.result !== 'delivered' || announcement.signal === 'alive') return;
     if (target.announcement === announcement) target.endsMs = 0;
     // Other settings may lead to the same cluster, which must not keep the goodbye.
     for (const other of this.#targets.values()) other.dueMs = 0;
+  }
+
+  /** A refused page is asked for again with the next announcement. */
+  async #takeOver(target: Target, text: string, nowMs: number): Promise<void> {
+    const { announcement } = target;
+    const { next, series } = movedIn(text);
+    if (series.length > 0) {
+      const { ok } = await this.#modules.propose([{ kind: 'takeOver', series }]);
+      if (!ok || target.announcement !== announcement) return;
+    }
+    const hasMore = next !== null && next > target.moved;
+    target.moved = hasMore ? next : '';
+    if (hasMore) target.dueMs = 0;
+    else target.askMs = nowMs + announcement.refreshMs / QUESTIONS_PER_LEASE;
+  }
+}
+
+/** Alertmanager answers with an empty body. */
+function movedIn(text: string): MovedAnswer {
+  try {
+    return movedAnswerSchema.parse(JSON.parse(text));
+  } catch {
+    return { series: [], next: null };
   }
 }
 

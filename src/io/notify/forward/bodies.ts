@@ -58,10 +58,13 @@ function jsonOf({ alert, start }: Prepared, now: number): string {
 
 function generatorUrlOf(alert: ForwardedAlert, { clusterId, externalUrl, sender }: Origin): string {
   const own = alert.value === null ? acceptedUrl(alert.generatorUrl) : null;
-  const url = (alert.higher ?? []).reduce(
+  let url = (alert.higher ?? []).reduce(
     (marked, severity) => withMark(marked, 'below', severity),
     withVia(own ?? alertLink(externalUrl, alert.fingerprint), clusterId),
   );
+  const { series = null, value = null } = alert.handOver ?? {};
+  if (series !== null) url = withMark(url, 'series', series);
+  if (value !== null) url = withMark(url, 'value', String(value));
   return withSender(url, sender);
 }
 

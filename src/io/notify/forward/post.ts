@@ -76,7 +76,7 @@ export async function postToFirst(
 function postTo(
   url: URL,
   settings: ForwardSettings,
-  { body, confirm, headers }: Posting,
+  { body, confirm, headers, onAnswer }: Posting,
   context: IntegrationContext,
   signal: Cancellation,
 ): Promise<DeliveryResult> {
@@ -91,7 +91,9 @@ function postTo(
           headers: { ...headers, 'content-type': 'application/json' },
           body: body(),
         });
-        return { result: judgeByStatus(answer) };
+        const result = judgeByStatus(answer);
+        if (result === 'delivered') onAnswer?.(answer.body);
+        return { result };
       },
     },
     context,

@@ -127,6 +127,16 @@ export function redactedCommand(command: Command, words: CommandWords): readonly
         { ...withoutActor(command, words), sender: names.value('shard', command.sender), terms },
       ];
     }
+    case 'takeOver': {
+      const series = command.series.map(({ alerts, name }) => ({
+        name: names.series(name),
+        alerts: alerts.map((each) => ({
+          ...each,
+          fingerprint: names.fingerprint(each.fingerprint),
+        })),
+      }));
+      return [{ ...command, series }];
+    }
     case 'schedule':
       return [{ ...command, heartbeat: names.value('alertname', command.heartbeat) }];
     case 'evaluation':

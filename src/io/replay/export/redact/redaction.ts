@@ -75,6 +75,9 @@ export class Redaction {
         });
       }
       if (command.kind === 'observe') for (const name of command.names) patterns.learnSeries(name);
+      if (command.kind === 'takeOver') {
+        for (const { name } of command.series) patterns.learnSeries(name);
+      }
       if (command.kind === 'evaluation') {
         // Later evaluations name a label set by its fingerprint, also one that never fires.
         for (const { labels } of command.results.flatMap(({ appeared }) => appeared)) {

@@ -50,12 +50,15 @@ export const breach = defineEvent(
     /** When the alert fires if the breach lasts; not set if that depends on further readings. */
     firesAt: timeField,
     waitsFor: waitsForSchema.optional(),
+    /** Present if it began on another shard. */
+    isTakenOver: z.literal(true).optional(),
   },
   {
     ...ABOUT_BREACH,
     text(event) {
       const { at, firesAt, waitsFor } = event;
       const reading = readingText(event);
+      if (event.isTakenOver) return `${reading}; taken over from another shard`;
       if (waitsFor === 'readings') return `${reading}; fires if enough readings are in breach`;
       const after = waitsFor === 'cooldown' ? ', after its cooldown,' : '';
       return firesAt > at
@@ -64,9 +67,10 @@ export const breach = defineEvent(
     },
     fromTransition: {
       breach(began, position) {
-        const { check, firesAt, value } = began;
+        const { check, firesAt, isTakenOver, value } = began;
         const words = breachWords({ check, level: 0 }, value);
-        return [{ ...position, what: 'breach', ...breachFields(began), ...words, firesAt }];
+        const fields = { ...breachFields(began), ...words, ...(isTakenOver && { isTakenOver }) };
+        return [{ ...position, what: 'breach', ...fields, firesAt }];
       },
       alertPending(began, position, { after }) {
         const found = checkOfAlert(after?.config?.command.config, began.labels);

@@ -1,0 +1,61 @@
+/** The series of a shard whose alerts still fire here in the name of a former owner. */
+
+import { fingerprint } from '../../commands/labels.ts';
+import { marksOf, senderOf, TAKE_OVER_MAX, type MovedSeries } from '../../commands/senders.ts';
+import { owns } from '../../projections/shards/ownership.ts';
+import type { State } from '../../projections/state.ts';
+import type { Steps } from '../../projections/store/steps.ts';
+import { entries, get } from '../../projections/store/table.ts';
+import type { Announcement, MovedAnswer } from '../ports/announcement.ts';
+
+/** Characters of the names in one answer. A sender reads 1 MiB of it. */
+const NAMES_LENGTH_MAX = 150_000;
+
+type Found = Map<string, { readonly name: string; alerts: MovedSeries['alerts'] }>;
+
+/** One page, in the order of a hash of the names, which is short enough for a header. */
+export function* movedSeries(state: State, asker: Announcement, after: string): Steps<MovedAnswer> {
+  let found: Found = new Map();
+  let last: string | null = null;
+  if (asker.shards.length === 0) return { series: [], next: null };
+  for (const [key, { generatorUrl, resolved }] of entries(state.alerts)) {
+    yield;
+    const [name] = resolved ? [] : marksOf(generatorUrl, 'series');
+    if (name === undefined || !hasMoved(state, asker, name, generatorUrl)) continue;
+    const position = fingerprint([name]);
+    if (position <= after || (last !== null && position > last)) continue;
+    const value = Number(marksOf(generatorUrl, 'value')[0]);
+    const alert = { fingerprint: key, value: Number.isFinite(value) ? value : 0 };
+    const alerts = [...(found.get(position)?.alerts ?? []), alert].slice(0, TAKE_OVER_MAX);
+    found.set(position, { name, alerts });
+    if (found.size <= 2 * TAKE_OVER_MAX) continue;
+    found = firstPage(found);
+    last = [...found.keys()].at(-1) ?? null;
+  }
+  const page = firstPage(found);
+  const isWhole = last === null && page.size === found.size;
+  return { series: [...page.values()], next: isWhole ? null : ([...page.keys()].at(-1) ?? null) };
+}
+
+/** Whether the asker owns the series, and the sender of its alert has released it. */
+function hasMoved({ senders }: State, asker: Announcement, name: string, url: string): boolean {
+  if (!owns({ name: asker.name, of: asker.shards }, name)) return false;
+  const sender = senderOf(url) ?? '';
+  // Under another cluster id, the shard has lost its state.
+  if (sender === asker.name) return marksOf(url, 'via').at(-1) !== asker.cluster;
+  const row = get(senders, sender);
+  // Another installation may forward to this cluster too.
+  if (row?.terms.shards.some((each) => asker.shards.includes(each)) !== true) return false;
+  return row.state === 'left' || !owns({ name: sender, of: row.terms.shards }, name);
+}
+
+function firstPage(found: Found): Found {
+  const page: Found = new Map();
+  let length = 0;
+  for (const [position, series] of [...found].sort(([a], [b]) => (a < b ? -1 : 1))) {
+    length += series.name.length + 64 * series.alerts.length;
+    if (page.size === TAKE_OVER_MAX || length > NAMES_LENGTH_MAX) break;
+    page.set(position, series);
+  }
+  return page;
+}

@@ -1,0 +1,40 @@
+/**
+ * Folds `takeOver`: series that had an alert on their former shard, and no reading here yet.
+ *
+ * Promise: a series that this shard knows is left as it is, so a reading always wins, and the command can be repeated.
+ */
+
+import { fingerprint } from '../../commands/labels.ts';
+import type { TakeOver } from '../../commands/senders.ts';
+import { expressionChecksOf } from '../conditions/compiled-checks.ts';
+import { alertLabels, checksOf, checksOfSeries } from '../match/checks.ts';
+import { seriesTotal } from '../series/series-ids.ts';
+import { continueBreach, requireSeries, watchers } from '../series/series.ts';
+import { stateLimitsOf } from '../state-limits.ts';
+import type { Steps } from '../store/steps.ts';
+import type { Transaction } from '../transaction.ts';
+
+export function* takeOver(tx: Transaction, command: TakeOver): Steps<void> {
+  for (const { alerts, name } of command.series) {
+    yield;
+    if (tx.series.ids.get(name) !== undefined || !isChecked(tx, name)) continue;
+    if (seriesTotal(tx.facts) >= stateLimitsOf(tx).maxSeries) {
+      const why = 'there are as many series as max_series allows';
+      return tx.note({ kind: 'ignored', command: 'takeOver', subject: 'series', why });
+    }
+    // That starts `missing` and `no_data` of expression checks, which fire again in their own time.
+    requireSeries(tx, name);
+    const id = tx.series.ids.get(name);
+    if (id === undefined) continue;
+    for (const compiled of watchers(tx, id)) {
+      const own = fingerprint(alertLabels(compiled.check, name));
+      const alert = alerts.find((each) => each.fingerprint === own);
+      if (alert !== undefined) continueBreach(tx, id, compiled, alert.value);
+    }
+  }
+}
+
+function isChecked(tx: Transaction, name: string): boolean {
+  const plain = checksOfSeries(checksOf(tx.config, tx.facts), name);
+  return plain.length > 0 || expressionChecksOf(tx).feedsOf(name).length > 0;
+}
