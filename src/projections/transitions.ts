@@ -146,6 +146,7 @@ export type PendingChanged = { readonly check: string; readonly labels: Labels }
       readonly value: number | null;
       /** When it will fire if the breach lasts; null if that depends on further readings. */
       readonly firesAt: number | null;
+      readonly isTakenOver?: true;
     }
   | { readonly kind: 'alertCleared' }
   | { readonly kind: 'alertDeferred'; readonly limit: AlertLimit }

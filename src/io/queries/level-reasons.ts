@@ -91,9 +91,13 @@ function policyTexts({ alert, check, gapsMs, now }: LevelFacts): readonly string
     const { count: needed, readings } = check.among;
     texts.push(`${count} of the last ${readings} readings in breach, and it takes ${needed}`);
   }
-  if (phase === 'firing' && !isInBreach) {
+  if (phase === 'firing' && !isInBreach && check.keepFiringMs > 0) {
     texts.push(`keep_firing_for ends at ${timeText(changedAt + check.keepFiringMs + gapsMs)}`);
   }
-  if (coolsUntil > now) texts.push(`cooldown ends at ${timeText(coolsUntil + gapsMs)}`);
+  if (coolsUntil > now) {
+    const what =
+      phase === 'firing' ? 'it came from another shard: its windows are full' : 'cooldown ends';
+    texts.push(`${what} at ${timeText(coolsUntil + gapsMs)}`);
+  }
   return texts;
 }

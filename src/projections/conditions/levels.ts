@@ -143,7 +143,8 @@ export function lowestBits(bits: number, count: number): number {
 /** The listening time at which the phase changes if the result stays; Infinity for never. */
 function dueAt({ forMs, keepFiringMs }: ExpressionCheck, alert: LevelAlert): number {
   const { changedAt, coolsUntil, isInBreach, phase } = alert;
-  if (phase === 'firing') return isInBreach ? Infinity : changedAt + keepFiringMs;
+  if (phase === 'firing')
+    return isInBreach ? Infinity : Math.max(changedAt + keepFiringMs, coolsUntil);
   if (isInBreach) return Math.max(changedAt + forMs, coolsUntil);
   return coolsUntil === 0 ? Infinity : coolsUntil;
 }

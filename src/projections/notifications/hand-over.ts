@@ -32,7 +32,7 @@ export function handOverMs(state: Configured, { origin }: Alert): number {
 /** What the next owner of an alert's series needs to continue it. */
 export interface HandOver {
   readonly series: string;
-  /** The reading with which a plain check fired. A later one would make each refresh a full push. */
+  /** That with which a plain check fired. Otherwise null unless an annotation shows it, because each new value makes a refresh a full push. */
   readonly value: number | null;
 }
 
@@ -45,7 +45,8 @@ export function handOverOf(state: State, alert: Alert): HandOver | undefined {
   const series = seriesOfInstance(state, alert) ?? labelValue(alert.labels, 'series');
   if (series === '' || !owns(shard, series) || integrationOfSeries(series) !== null)
     return undefined;
-  return { series, value: isPlain ? origin.value : null };
+  const isShown = alert.annotations.some((text) => /[$.](?:Plain)?value/i.test(text));
+  return { series, value: isPlain || isShown ? origin.value : null };
 }
 
 const namedChecks = new WeakMap<

@@ -7,6 +7,7 @@
 import { fingerprint } from '../../commands/labels.ts';
 import type { TakeOver } from '../../commands/senders.ts';
 import { expressionChecksOf } from '../conditions/compiled-checks.ts';
+import { continueLevels } from '../conditions/continued-levels.ts';
 import { alertLabels, checksOf, checksOfSeries } from '../match/checks.ts';
 import { seriesTotal } from '../series/series-ids.ts';
 import { continueBreach, requireSeries, watchers } from '../series/series.ts';
@@ -22,7 +23,6 @@ export function* takeOver(tx: Transaction, command: TakeOver): Steps<void> {
       const why = 'there are as many series as max_series allows';
       return tx.note({ kind: 'ignored', command: 'takeOver', subject: 'series', why });
     }
-    // That starts `missing` and `no_data` of expression checks, which fire again in their own time.
     requireSeries(tx, name);
     const id = tx.series.ids.get(name);
     if (id === undefined) continue;
@@ -31,6 +31,7 @@ export function* takeOver(tx: Transaction, command: TakeOver): Steps<void> {
       const alert = alerts.find((each) => each.fingerprint === own);
       if (alert !== undefined) continueBreach(tx, id, compiled, alert.value);
     }
+    continueLevels(tx, id, alerts);
   }
 }
 

@@ -59,7 +59,7 @@ export interface LevelAlert {
   readonly changedAt: number;
   /** The log time at which it last became pending. */
   readonly since: number;
-  /** The listening time before which it does not fire again, or 0. */
+  /** The listening time before which it does not fire again, or 0. One that was taken over from a shard does not end before it. */
   readonly coolsUntil: number;
   /** For `N of M`: a bit for each of the last readings that was in breach, the newest lowest. */
   readonly recent: number;

@@ -109,8 +109,7 @@ test.each([
 
 test.each([
   "series: '*.x', missing: 10s",
-  "series: '*.x', when: 'missing(series, 10s)'",
-  "series: '*.x', above: 5, no_data: fire, stale_after: 10s",
+  "series: '*.x', above: {warning: 1, critical: 5}",
   "series: {p: '<host>.x'}, when: 'missing(p, 10s)'",
 ])(
   'the alert of a silent series outlasts moves there and back: %s',
@@ -133,7 +132,7 @@ shard: {name: ${name}, of: [${of}], standby: ${!of.includes(name)}}`;
         of === 'b' ? [1, 0] : [0, 1],
       );
     }
-    await shards.b.reading('h2.x', 2);
+    await shards.b.reading('h2.x', 0);
     await tier.wait('2s');
     expect(tier.story).toEqual(['firing Silent', 'pushed Silent']);
   },

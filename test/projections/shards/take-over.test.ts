@@ -81,3 +81,38 @@ test('the limits of series and of alerts hold', () => {
   desk.append(moved('h1.x', { High: 9, Silent: 0 }));
   expect([desk.firing().length, desk.timeline('deferred').length]).toEqual([1, 1]);
 });
+
+function withExpression(check: string, labels: Readonly<Record<string, string>>): Desk {
+  const text = `${BASE}shard: {name: c, of: [a, b, c]}\nchecks: [{name: E, ${check}}]`;
+  const desk = new Desk({ config: configOf(text), reducers: REDUCERS_MAX });
+  const own = fingerprint(labelsFrom(Object.entries({ alertname: 'E', ...labels })));
+  const series = [{ name: 'h1.x', alerts: [{ fingerprint: own, value: 9 }] }];
+  return desk.append({ kind: 'takeOver', series });
+}
+
+const OWN = { series: 'h1.x' };
+
+test.each([
+  ["series: '*.x', above: {warning: 5, critical: 50}, for: 5m", { ...OWN, severity: 'warning' }],
+  ["series: '*.x', value: 'avg(series, 5m)', above: 5", OWN],
+  ["series: '*.x', above: 5, for: 2 of 3", OWN],
+  ["series: '*.x', above: 5, no_data: fire", OWN],
+  ["series: '*.x', when: 'missing(series, 5m)'", OWN],
+  ["series: {p: '<host>.x'}, value: p, above: 5", { host: 'h1' }],
+  ["series: {p: '<host>.x'}, when: 'missing(p, 5m)'", { host: 'h1' }],
+])('the alert of an expression check fires while its series is silent: %s', (check, labels) => {
+  const desk = withExpression(check, labels);
+  expect(desk.firing()).toHaveLength(1);
+  expect(desk.at('30:00').timeline('resolved')).toEqual([]);
+  desk.reading('h1.x', 0).at('30:10').reading('h1.x', 0).at('30:20');
+  expect([desk.timeline('firing').length, desk.firing()]).toEqual([1, []]);
+});
+
+test.each([
+  [2, []],
+  [0, ['5:02 resolved E(h1.x): recovered']],
+])('a window that is not full yet ends no alert: readings of %d', (value, ends) => {
+  const desk = withExpression("series: '*.x', value: 'sum(series, 5m)', above: 7", OWN);
+  for (let minute = 0; minute < 10; minute++) desk.at(`${minute}:30`).reading('h1.x', value);
+  expect(desk.timeline('resolved')).toEqual(ends);
+});

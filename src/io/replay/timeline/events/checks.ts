@@ -81,6 +81,7 @@ export const breach = defineEvent(
           what: 'breach',
           ...pendingFields(began),
           ...words,
+          ...(began.isTakenOver && { isTakenOver: began.isTakenOver }),
           firesAt,
         } as const;
         if (found === undefined) return [event];

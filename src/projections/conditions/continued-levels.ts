@@ -1,0 +1,69 @@
+/** Continues the alerts of expression checks that fired on the former shard of a series. */
+
+import { fingerprint } from '../../commands/labels.ts';
+import type { MovedSeries } from '../../commands/senders.ts';
+import { listeningTime } from '../series/gaps.ts';
+import type { Instance, LevelAlert } from '../tables/conditions.ts';
+import type { Transaction } from '../transaction.ts';
+import { checkWithId, expressionChecksOf } from './compiled-checks.ts';
+import { labelsOf, lowestBits, raiseLevel, type Subject } from './levels.ts';
+import { subjectOf } from './named-instances.ts';
+import { subjectOfSeries } from './tracks.ts';
+
+/** Named inputs are evaluated once a second, so a result may come that much after its time. */
+const MARGIN_MS = 2_000;
+
+/** `id` is a series that this entry has created. */
+export function continueLevels(tx: Transaction, id: number, moved: MovedSeries['alerts']): void {
+  const tracks = tx.rowAt('tracks', id)?.map((track) => {
+    const { checkId, instance } = track;
+    const compiled = checkWithId(expressionChecksOf(tx), checkId);
+    if (typeof instance !== 'string') {
+      const subject = subjectOfSeries(tx, compiled, id);
+      return { ...track, instance: continued(tx, subject, instance, moved) };
+    }
+    const row = tx.get('instances', instance);
+    if (row === undefined) return track;
+    tx.put('instances', instance, continued(tx, subjectOf(compiled, row), row, moved));
+    return track;
+  });
+  if (tracks !== undefined) tx.setRow('tracks', id, tracks);
+}
+
+function continued<Row extends Instance>(
+  tx: Transaction,
+  subject: Subject,
+  instance: Row,
+  moved: MovedSeries['alerts'],
+): Row {
+  // Other series of the instance have been judged here.
+  if (instance.hadValue || instance.alerts.length > 0) return instance;
+  const { among, levels, name } = subject.compiled.check;
+  const { longestMs } = subject.compiled.formula;
+  const now = listeningTime(tx.facts, tx.at);
+  const alerts: LevelAlert[] = [];
+  // The highest level first, so that it inhibits the others from their first moment.
+  for (let level = levels.length - 1; level >= 0; level--) {
+    const labels = labelsOf(subject, { level });
+    const own = fingerprint(labels);
+    const value = moved.find((each) => each.fingerprint === own)?.value;
+    if (value === undefined) continue;
+    const alert: LevelAlert = {
+      level,
+      phase: 'firing',
+      isInBreach: true,
+      changedAt: now,
+      since: tx.at,
+      // Windows that are not full yet would end it falsely.
+      coolsUntil: longestMs === 0 ? 0 : now + longestMs + MARGIN_MS,
+      recent: among === null ? 0 : lowestBits(-1, among.readings),
+      value,
+    };
+    const pending = { check: name, labels };
+    tx.note({ kind: 'alertPending', ...pending, value, firesAt: tx.at, isTakenOver: true });
+    const limit = raiseLevel(tx, subject, alert);
+    if (limit !== null) tx.note({ kind: 'alertDeferred', ...pending, limit });
+    alerts.unshift(limit === null ? alert : { ...alert, phase: 'deferred', coolsUntil: 0 });
+  }
+  return { ...instance, alerts };
+}
