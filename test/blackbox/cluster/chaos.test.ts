@@ -1,13 +1,10 @@
 /** `tocsin chaos` as its users run it: it kills, stops and partitions real processes. */
 
-import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { readFile, readdir } from 'node:fs/promises';
-import { expect, it, onTestFinished } from 'vitest';
-import { PROGRAM, scratch, tocsin, until } from '../program.ts';
-
-/** Long enough for the faults and the quiet time after them, also on a busy machine. */
-const LIMIT_MS = 120_000;
+import { readdir } from 'node:fs/promises';
+import { expect, it } from 'vitest';
+import { scratch, tocsin, until } from '../program.ts';
+import { answers, begun, httpOf, LIMIT_MS, logOf, notificationsOf } from './chaos.ts';
 
 /**
  * With this seed a kill, a kill of all, a partition and a kill of the leader happen within the
@@ -41,25 +38,6 @@ it(
     expect(code).toBe(0);
   },
 );
-
-it('--storm: 2,000 alerts at once are all notified', { timeout: LIMIT_MS }, async () => {
-  const folder = await scratch();
-  const calm = ['--nodes', '1', '--for', '1h', '--faults', 'none', '--dir', folder];
-  const command = begun('--storm', ...calm, '-o', 'json');
-  let stdout = '';
-  command.stdout?.on('data', (chunk: Buffer) => (stdout += chunk.toString()));
-  await until(async () => (await logOf(folder, 'node1')).includes('"msg":"listening"'));
-  // The alerts follow the last silence, and the end of the run waits for their answers.
-  await until(async () => (await tablesOf(folder)).silences >= 500);
-
-  command.kill('SIGINT');
-  const [code] = (await once(command, 'close')) as [number];
-
-  const verdict = JSON.parse(stdout) as { alerts: { acknowledged: number } };
-  expect(verdict).toMatchObject({ isClean: true, alerts: { lost: [] }, pages: { lost: [] } });
-  expect(verdict.alerts.acknowledged).toBeGreaterThanOrEqual(2_000);
-  expect(code).toBe(0);
-});
 
 it('Ctrl-C ends the run early, with a verdict', { timeout: LIMIT_MS }, async () => {
   const folder = await scratch();
@@ -101,38 +79,3 @@ it('a directory that is not empty is not touched: exit 1', async () => {
   expect(code).toBe(1);
   expect(await readdir(folder)).toEqual([]);
 });
-
-function begun(...args: readonly string[]): ChildProcess {
-  const [node = '', ...main] = PROGRAM;
-  const command = spawn(node, [...main, 'chaos', ...args], { stdio: ['ignore', 'pipe', 'pipe'] });
-  onTestFinished(() => void command.kill('SIGTERM'));
-  return command;
-}
-
-function logOf(folder: string, name: string): Promise<string> {
-  return readFile(`${folder}/${name}.log`, 'utf8').catch(() => '');
-}
-
-async function httpOf(folder: string, name: string): Promise<string> {
-  const lines = (await logOf(folder, name)).split('\n');
-  const listening = lines.find((line) => line.includes('"msg":"listening"')) ?? '{}';
-  return (JSON.parse(listening) as { http: string }).http;
-}
-
-/** How many notifications a lone member has decided. */
-async function notificationsOf(folder: string): Promise<number> {
-  const answer = await fetch(`http://${await httpOf(folder, 'node1')}/tocsin/v1/notifications`);
-  return ((await answer.json()) as unknown[]).length;
-}
-
-async function tablesOf(folder: string): Promise<{ readonly silences: number }> {
-  const answer = await fetch(`http://${await httpOf(folder, 'node1')}/tocsin/v1/status`);
-  return ((await answer.json()) as { tables: { silences: number } }).tables;
-}
-
-function answers(address: string): Promise<boolean> {
-  return fetch(`http://${address}/-/healthy`).then(
-    () => true,
-    () => false,
-  );
-}

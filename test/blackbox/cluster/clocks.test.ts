@@ -5,6 +5,7 @@
 import { existsSync, readdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { thorough } from '../../support/thorough.ts';
 import { hasTool } from '../../support/tools.ts';
 import {
   command,
@@ -124,7 +125,7 @@ async function alone(): Promise<{ clock: Leaping; daemon: Daemon; receiver: Rece
 }
 
 describe.skipIf(!isThere)('without libfaketime no clock can step here', () => {
-  test.for([HOUR_S, -HOUR_S, 30, -30])(
+  test.for(thorough([HOUR_S, -HOUR_S, 30, -30], [HOUR_S]))(
     'a single node whose clock steps by %i s for two seconds notifies, mutes and lists the same',
     { timeout: PATIENCE_MS },
     async (seconds) => {
@@ -185,7 +186,7 @@ describe.skipIf(!isThere)('without libfaketime no clock can step here', () => {
     },
   );
 
-  test.for([HOUR_S, -HOUR_S])(
+  test.for(thorough([HOUR_S, -HOUR_S], []))(
     'a leader of three whose clock steps by %i s transfers leadership and logs why; receivers and clients see no difference',
     { timeout: PATIENCE_MS },
     async (seconds) => {

@@ -7,28 +7,12 @@
 import { cp, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { expect, test } from 'vitest';
-import {
-  configFile,
-  isReady,
-  refused,
-  scratch,
-  start,
-  together,
-  until,
-  type Daemon,
-} from '../program.ts';
-
-const TIMEOUT_MS = 240_000;
-
-const CONFIG = `
-route:
-  receiver: nobody
-receivers:
-  - name: nobody
-`;
+import { thorough } from '../../support/thorough.ts';
+import { configFile, isReady, refused, scratch, start, until } from '../program.ts';
+import { CONFIG, hasAll, pushed, said, threeMembers, TIMEOUT_MS } from './put-back.ts';
 
 /** The whole directory, in which the one part is replaced. */
-const PARTS = ['log', 'snapshots', 'node.json', 'acknowledged', '.'] as const;
+const PARTS = thorough(['log', 'snapshots', 'node.json', 'acknowledged', '.'], ['log']);
 
 test('parts of a member of a cluster', { timeout: TIMEOUT_MS }, async () => {
   const { folder, founder, options, ...started } = await threeMembers();
@@ -77,43 +61,10 @@ test('parts of a member of a cluster', { timeout: TIMEOUT_MS }, async () => {
   }
 });
 
-test(
-  'the whole folder of a member, copied during its current start',
-  { timeout: TIMEOUT_MS },
-  async () => {
-    const { folder, founder, options, ...started } = await threeMembers();
-    let { member } = started;
-    expect(await pushed(founder, 'before')).toBe(200);
-    await until(() => hasAll(member, ['before']));
-    // Like a snapshot of the file system: its parts are consistent with one another.
-    await member.kill('SIGKILL');
-    await cp(options.dataDir, path.join(folder, 'copy'), { recursive: true });
-    member = await start(options);
-    await member.kill('SIGKILL');
-    member = await start(options);
-    await until(() => isReady(member));
-    expect(await pushed(founder, 'after')).toBe(200);
-    await until(() => hasAll(member, ['after']));
-    await member.kill('SIGKILL');
-
-    // Everything except the incarnation, so that the others do not know the process.
-    for (const part of ['log', 'snapshots', 'acknowledged']) {
-      await rm(path.join(options.dataDir, part), { recursive: true, force: true });
-      await cp(path.join(folder, 'copy', part), path.join(options.dataDir, part), {
-        recursive: true,
-      });
-    }
-    member = await start(options);
-    await until(() => said(member, 'data folder is older than what this node has acknowledged'));
-    await until(() => said(member, 'healed: this node votes again'));
-    await until(() => hasAll(member, ['before', 'after']));
-  },
-);
-
 test('parts of a single node', { timeout: TIMEOUT_MS }, async () => {
   const folder = await scratch();
   const config = await configFile(folder, CONFIG);
-  for (const part of ['log', 'snapshots', 'node.json', 'acknowledged']) {
+  for (const part of PARTS.filter((each) => each !== '.')) {
     const options = { config, dataDir: path.join(folder, `alone-${part}`) };
     let daemon = await start(options);
     expect(await pushed(daemon, 'before')).toBe(200);
@@ -136,32 +87,3 @@ test('parts of a single node', { timeout: TIMEOUT_MS }, async () => {
     await daemon.kill('SIGKILL');
   }
 });
-
-async function pushed(daemon: Daemon, alertname: string): Promise<number> {
-  return (await daemon.post('/api/v2/alerts', [{ labels: { alertname } }])).status;
-}
-
-async function hasAll(daemon: Daemon, names: readonly string[]): Promise<boolean> {
-  const response = await fetch(daemon.url('/api/v2/alerts'));
-  if (response.status !== 200) return false;
-  const alerts = (await response.json()) as { labels: { alertname: string } }[];
-  const present = new Set(alerts.map(({ labels }) => labels.alertname));
-  return names.every((name) => present.has(name));
-}
-
-function said(daemon: Daemon, text: string): boolean {
-  return daemon.log.some((line) => line.includes(text));
-}
-
-/** Three members; `member` is the one whose files are restored, and `options` start it again. */
-async function threeMembers() {
-  const folder = await scratch();
-  const config = await configFile(folder, CONFIG);
-  const founder = await start({ config, dataDir: path.join(folder, 'n1'), name: 'n1' });
-  const flags = ['--join', founder.addresses.peer];
-  const third = await start({ config, dataDir: path.join(folder, 'n3'), name: 'n3', flags });
-  const options = { config, dataDir: path.join(folder, 'n2'), name: 'n2', flags };
-  const member = await start(options);
-  await together([founder, third, member]);
-  return { folder, founder, options, member };
-}

@@ -1,21 +1,8 @@
-/** Rollouts and changes of the replicas under prometheus-operator; `table.long.test.ts` has the other cases. */
+/** Changes of the replicas, with their rollouts, under prometheus-operator; `table.long.test.ts` has the other cases. */
 
 import { expect, it } from 'vitest';
 import { tocsin, until } from '../program.ts';
 import { audited, Deployment, metric } from './deployment.ts';
-
-it('on emptyDir, rollouts of 3 and of 2 replicas lose no page and no silence', async () => {
-  const deployment = await Deployment.of(3, { storage: 'emptyDir' });
-  const { set } = deployment;
-  const clusterId = await deployment.oneCluster();
-
-  await deployment.underPushes(() => set.rollOut());
-  expect(await deployment.expectNothingLost()).toBe(clusterId);
-
-  // Two of three pods stop at once, and then each of the two that stay is replaced.
-  await deployment.underPushes(() => set.scale(2));
-  expect(await deployment.expectNothingLost()).toBe(clusterId);
-}, 300_000);
 
 it('with volumes, 1 to 3 replicas merge, 3 to 1 recover, and both are reported', async () => {
   const deployment = await Deployment.of(1, { storage: 'volumes' });

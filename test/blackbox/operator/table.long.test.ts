@@ -125,6 +125,19 @@ describe('with volumes', { timeout }, () => {
 });
 
 describe('on emptyDir', { timeout }, () => {
+  it('rollouts of 3 and of 2 replicas lose no page and no silence', async () => {
+    const deployment = await Deployment.of(3, { storage: 'emptyDir' });
+    const { set } = deployment;
+    const clusterId = await deployment.oneCluster();
+
+    await deployment.underPushes(() => set.rollOut());
+    expect(await deployment.expectNothingLost()).toBe(clusterId);
+
+    // Two of three pods stop at once, and then each of the two that stay is replaced.
+    await deployment.underPushes(() => set.scale(2));
+    expect(await deployment.expectNothingLost()).toBe(clusterId);
+  });
+
   it.each([
     [2, 'SIGTERM'],
     [3, 'SIGKILL'],
