@@ -3,10 +3,15 @@
  * else as one.
  */
 
-import { describe, expect, test } from 'vitest';
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { Agent } from 'undici';
+import { describe, expect, onTestFinished, test } from 'vitest';
 import { FAULT_KINDS, nextFault, nextPauseMs } from '../../src/io/cli/chaos/faults.ts';
 import type { ReceivedNotification } from '../../src/io/cli/chaos/inbox.ts';
 import type { Push } from '../../src/io/cli/chaos/load.ts';
+import { alertsOf } from '../../src/io/cli/chaos/member-status.ts';
 import { verdictLines } from '../../src/io/cli/chaos/print.ts';
 import type { Replayed } from '../../src/io/cli/chaos/replays.ts';
 import { exitOf, spreadOf, chaosReportOn, type Seen } from '../../src/io/cli/chaos/report.ts';
@@ -220,6 +225,20 @@ test('each percentile is a value that was measured', () => {
 
   expect(spreadOf(values)).toEqual({ p50: 100, p99: 198, max: 200 });
   expect(spreadOf([])).toEqual({ p50: 0, p99: 0, max: 0 });
+});
+
+test('a member that refuses reads during an election is asked for its alerts again', async () => {
+  const statuses = [503, 200];
+  const member = createServer((_, response) => {
+    response.writeHead(statuses.shift() ?? 500).end('[{"labels": {"chaos": "a"}}]');
+  });
+  await once(member.listen(0, '127.0.0.1'), 'listening');
+  const agent = new Agent();
+  onTestFinished(() => agent.destroy().then(() => void member.close()));
+
+  const http = `127.0.0.1:${(member.address() as AddressInfo).port}`;
+  expect(await alertsOf(http, 'chaos', agent)).toEqual(new Set(['a']));
+  expect(statuses).toEqual([]);
 });
 
 test('a seed always gives the same faults, and all kinds of them', () => {

@@ -1,5 +1,6 @@
 /** The status of a member over HTTP, as far as the command needs it. */
 
+import { setTimeout as sleep } from 'node:timers/promises';
 import { request, type Dispatcher } from 'undici';
 import { z } from 'zod';
 import { alertSchema } from '../../api/alertmanager.ts';
@@ -23,6 +24,8 @@ const rowsSchema = z.array(z.unknown());
 const ASK_LIMIT_MS = 1_000;
 /** A list of all alerts can be long. */
 const LIST_LIMIT_MS = 30_000;
+/** A member refuses reads for a moment after each election, which any pause of a leader may cause. */
+const LIST_RETRY_MS = { every: 200, max: 10_000 };
 
 /** Null when it does not answer, or answers that it cannot. */
 export async function statusOf(http: string, agent: Dispatcher): Promise<MemberStatus | null> {
@@ -49,7 +52,14 @@ export async function alertsOf(
   label: string,
   agent: Dispatcher,
 ): Promise<ReadonlySet<string> | null> {
-  const json = await getJson(`http://${http}/api/v2/alerts`, agent, LIST_LIMIT_MS);
+  const list = (): Promise<unknown> =>
+    getJson(`http://${http}/api/v2/alerts`, agent, LIST_LIMIT_MS);
+  const untilMs = performance.now() + LIST_RETRY_MS.max;
+  let json = await list();
+  while (json === null && performance.now() < untilMs) {
+    await sleep(LIST_RETRY_MS.every);
+    json = await list();
+  }
   const parsed = alertsSchema.safeParse(json);
   return parsed.success ? new Set(parsed.data.map(({ labels }) => labels[label] ?? '')) : null;
 }
