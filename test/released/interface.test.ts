@@ -7,9 +7,14 @@
 
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { PassThrough } from 'node:stream';
 import { expect, it } from 'vitest';
+import { commandList } from '../../src/io/cli/command-list.ts';
 import { PROGRAM, tocsin } from '../blackbox/program.ts';
-import { survey } from './survey.ts';
+import { thorough } from '../support/thorough.ts';
+import { helpOf, survey, type Help } from './survey.ts';
+
+const TODAY = PROGRAM[1] ?? '';
 
 const fileOf = (name: string) => path.join(import.meta.dirname, name);
 const RELEASES = readdirSync(import.meta.dirname)
@@ -24,6 +29,17 @@ const CONTRADICTED = [
   /^exit replay DATA --from 0 --to 1000000 2$/,
 ];
 
+/** The program lists its commands; their help comes from this process, which saves one start for each. */
+const helpInProcess: Help = async ([first, ...words]) => {
+  if (first === undefined) return helpOf(TODAY)([]);
+  const io = { stdout: new PassThrough(), stderr: new PassThrough(), finish: () => undefined };
+  let found = await commandList(io, io.finish)[first]?.();
+  for (const word of words) {
+    found = found?.commands.find((each) => [each.name(), ...each.aliases()].includes(word));
+  }
+  return found?.helpInformation() ?? '';
+};
+
 async function record(release: string, main: string): Promise<void> {
   // Only what all runs show: some keys depend on timing.
   const [first, ...others] = [await survey(main), await survey(main), await survey(main)];
@@ -37,7 +53,7 @@ it('everything that a release offered is there', { timeout: 900_000 }, async () 
   const [recorded, main] = process.env['TOCSIN_RECORD_RELEASE']?.split('=') ?? [];
   if (recorded !== undefined && main !== undefined) await record(recorded, main);
 
-  const offered = await survey(PROGRAM[1] ?? '');
+  const offered = await survey(TODAY, thorough(helpOf(TODAY), helpInProcess));
   for (const release of RELEASES) {
     const facts = readFileSync(fileOf(`${release}.txt`), 'utf8')
       .trimEnd()

@@ -5,6 +5,8 @@
 
 import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { GAP_MS } from '../../src/projections/series/gaps.ts';
 import {
   command,
   isReady,
@@ -14,6 +16,7 @@ import {
   until,
   type Daemon,
 } from '../blackbox/program.ts';
+import { lasting } from '../support/ports.ts';
 
 /** Each group is decided once, so that what is recorded does not depend on timing. */
 const config = (url: string, above: number) => `
@@ -87,13 +90,20 @@ const READS = [
   ].map((name) => `/tocsin/v1/${name}`),
 ];
 
-export async function survey(main: string): Promise<Set<string>> {
-  const [helped, used] = await Promise.all([factsOfHelp(main, []), factsOfUse(main)]);
+/** The text of `tocsin WORDS --help`. */
+export type Help = (words: readonly string[]) => Promise<string>;
+
+export function helpOf(main: string): Help {
+  return async (words) => (await command(process.execPath, main, ...words, '--help')).stdout;
+}
+
+export async function survey(main: string, help = helpOf(main)): Promise<Set<string>> {
+  const [helped, used] = await Promise.all([factsOfHelp(help, []), factsOfUse(main)]);
   return new Set([...helped, ...used]);
 }
 
-async function factsOfHelp(main: string, words: string[]): Promise<string[]> {
-  const { stdout } = await command(process.execPath, main, ...words, '--help');
+async function factsOfHelp(help: Help, words: string[]): Promise<string[]> {
+  const stdout = await help(words);
   const name = ['tocsin', ...words].join(' ');
   const entries = (title: string) =>
     (stdout.split(`\n${title}:\n`)[1]?.split('\n\n')[0] ?? '').split(/^ {2}(?=\S)/m).slice(1);
@@ -111,7 +121,7 @@ async function factsOfHelp(main: string, words: string[]): Promise<string[]> {
   for (const entry of entries('Commands')) {
     const names = entry.split(/\s/)[0]?.split('|') ?? [];
     for (const each of names.filter((word) => word !== 'help')) {
-      facts.push(...(await factsOfHelp(main, [...words, each])));
+      facts.push(...(await factsOfHelp(help, [...words, each])));
     }
   }
   return facts;
@@ -129,12 +139,16 @@ async function factsOfUse(main: string): Promise<string[]> {
   await writeFile(CONFIG, config(receiver.url, 90));
   await writeFile(OTHER, config(receiver.url, 99));
   const started = async (): Promise<Daemon> => {
-    const daemon = await start({ main, config: CONFIG, dataDir: DATA });
+    // Nothing else may answer at URL after the stop.
+    const flags = await lasting('--http');
+    const daemon = await start({ main, config: CONFIG, dataDir: DATA, flags });
     await until(() => isReady(daemon));
     return daemon;
   };
   // Each stop leaves a snapshot, and `snapshot diff` needs two.
   await (await started()).kill('SIGTERM');
+  // The state has a gap only after this time, and a fast machine starts sooner.
+  await sleep(GAP_MS);
   const node = await started();
   const facts: string[] = [];
   const filled = (text: string) => text.replaceAll(/[A-Z]{3,}/g, (word) => places[word] ?? word);
