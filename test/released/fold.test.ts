@@ -53,39 +53,44 @@ const CASES = thorough<readonly (readonly [Release, number])[]>(
   [['5dea275c', 7]],
 );
 
-it.for(CASES)('%s folds as today at reducer version %i', async ([release, version], { skip }) => {
-  const dist = path.resolve(await releasedBuild(release, skip), '../../..');
-  const modules = await Promise.all(MODULES.map((name) => import(path.join(dist, name))));
-  const old = Object.assign({}, ...modules) as ReleasedFold;
-  const pagesOf = (state: State): ReadonlyMap<string, string> =>
-    new Map(
-      Array.from(old.pagesOf(state), (each) => [
-        each.path,
-        Buffer.from(old.encodeCanonical(old.storedPage?.(each) ?? each.page)).toString('hex'),
-      ]),
+// In a new checkout the time includes the build of the release.
+it.for(CASES)(
+  '%s folds as today at reducer version %i',
+  { timeout: 600_000 },
+  async ([release, version], { skip }) => {
+    const dist = path.resolve(await releasedBuild(release, skip), '../../..');
+    const modules = await Promise.all(MODULES.map((name) => import(path.join(dist, name))));
+    const old = Object.assign({}, ...modules) as ReleasedFold;
+    const pagesOf = (state: State): ReadonlyMap<string, string> =>
+      new Map(
+        Array.from(old.pagesOf(state), (each) => [
+          each.path,
+          Buffer.from(old.encodeCanonical(old.storedPage?.(each) ?? each.page)).toString('hex'),
+        ]),
+      );
+    const actions = histories(
+      calm,
+      people,
+      rules,
+      trouble,
+      races(calm, people, rules),
+      hasRule(version, 'stateLimits') ? ends : [],
+      hasRule(version, 'deferrals') ? room : [],
     );
-  const actions = histories(
-    calm,
-    people,
-    rules,
-    trouble,
-    races(calm, people, rules),
-    hasRule(version, 'stateLimits') ? ends : [],
-    hasRule(version, 'deferrals') ? room : [],
-  );
 
-  fc.assert(
-    fc.property(fc.array(actions, { minLength: 5 }), (parts) => {
-      const [before, today] = [
-        new old.Projection(old.INITIAL_STATE),
-        new Projection(INITIAL_STATE),
-      ];
-      for (const [i, bytes] of play(parts.flat(), version).log.entries()) {
-        before.apply(i + 1, old.decodeBatch(bytes));
-        today.apply(i + 1, decodeBatch(bytes));
-        expect(pageBytes(today.state)).toEqual(pagesOf(before.state));
-      }
-    }),
-    { numRuns: thorough(100, 15) },
-  );
-});
+    fc.assert(
+      fc.property(fc.array(actions, { minLength: 5 }), (parts) => {
+        const [before, today] = [
+          new old.Projection(old.INITIAL_STATE),
+          new Projection(INITIAL_STATE),
+        ];
+        for (const [i, bytes] of play(parts.flat(), version).log.entries()) {
+          before.apply(i + 1, old.decodeBatch(bytes));
+          today.apply(i + 1, decodeBatch(bytes));
+          expect(pageBytes(today.state)).toEqual(pagesOf(before.state));
+        }
+      }),
+      { numRuns: thorough(100, 15) },
+    );
+  },
+);

@@ -103,7 +103,8 @@ it.for(CASES)(
     await until(() => traffic.alerts.every((name) => notified(team).has(name)));
     await until(() => late.notifications.length > failedAttempts);
     expect(notified(team).has('Muted')).toBe(false);
-    expect(repeatedUnmarked(team)).toEqual([]);
+    // Each alert is a group of its own, and its repeat is hours away.
+    expect(team.repeatedUnmarked()).toEqual([]);
 
     for (const i of daemons.keys()) await cluster.stop(i, 'SIGTERM');
     const tooOld = await refused(cluster.optionsOf(0, old));
@@ -237,12 +238,4 @@ function firstIndexOf({ log }: Daemon): number {
 
 function notified({ notifications }: Receiver): Set<string | undefined> {
   return new Set(notifications.map(({ groupLabels }) => groupLabels['alertname']));
-}
-
-/** Each alert is a group of its own, and its repeat is hours away. */
-function repeatedUnmarked({ notifications }: Receiver): readonly unknown[] {
-  const names = notifications
-    .filter(({ headers }) => headers['tocsin-possible-duplicate'] === undefined)
-    .map(({ groupLabels }) => groupLabels['alertname']);
-  return names.filter((name, i) => names.indexOf(name) < i);
 }

@@ -8,9 +8,9 @@ import { answers, begun, httpOf, LIMIT_MS, logOf, notificationsOf } from './chao
 
 /**
  * With this seed a kill, a kill of all, a partition and a kill of the leader happen within the
- * time.
+ * time; the kill of all with over five seconds to spare.
  */
-const STORM = ['--for', '12s', '--every', '2s', '--seed', '1280'];
+const STORM = ['--for', '13s', '--every', '2s', '--seed', '1280'];
 
 it(
   'three members, each killed and one cut off, under load: the verdict is clean',

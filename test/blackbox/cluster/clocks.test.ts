@@ -2,7 +2,7 @@
  * Wall clocks of real processes that step; libfaketime changes the time that the kernel returns.
  */
 
-import { existsSync, readdirSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, renameSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { thorough } from '../../support/thorough.ts';
@@ -38,7 +38,9 @@ class Leaping {
   }
 
   leap(seconds: number): void {
-    writeFileSync(this.#file, `${seconds < 0 ? '' : '+'}${seconds}`);
+    // The process reads the file whenever it asks for the time, and must not find it empty.
+    writeFileSync(`${this.#file}.new`, `${seconds < 0 ? '' : '+'}${seconds}`);
+    renameSync(`${this.#file}.new`, this.#file);
   }
 
   async env(): Promise<Record<string, string>> {

@@ -4,7 +4,7 @@ import { cp, readFile, rm, writeFile } from 'node:fs/promises';
 import { describe, expect, it } from 'vitest';
 import { Etcd, hasEtcd } from '../../discovery/etcd.ts';
 import { isReady, members, refused, tocsin, together, until, type Daemon } from '../program.ts';
-import { alertNames, PATIENCE_MS, push, Site } from './site.ts';
+import { alertNames, betweenPushes, PATIENCE_MS, push, Site } from './site.ts';
 
 describe('a cluster of three', () => {
   it(
@@ -35,6 +35,7 @@ describe('a cluster of three', () => {
       let isDone = false;
       const load = (async () => {
         for (; !isDone; pushed++) {
+          await betweenPushes();
           // Takes the running members in turn, as a client with health checks does.
           const running = daemons.filter(({ process }) => process.exitCode === null);
           const daemon = running[pushed % running.length];

@@ -3,7 +3,7 @@
 import { rm } from 'node:fs/promises';
 import { describe, expect, it } from 'vitest';
 import { leaderOf, refused, tocsin, until } from '../program.ts';
-import { alertNames, notificationsFor, PATIENCE_MS, push, Site } from './site.ts';
+import { alertNames, notificationsFor, PATIENCE_MS, push, Site, statusOf } from './site.ts';
 
 describe('a cluster of three', () => {
   it(
@@ -11,23 +11,29 @@ describe('a cluster of three', () => {
     async () => {
       const site = await Site.open();
       const daemons = await site.three();
+      const { receiver } = site;
+      const { term } = await statusOf(await leaderOf(daemons));
+      const names = ['Alert0', 'Alert1', 'Alert2'];
       for (const [i, daemon] of daemons.entries()) await push([daemon], `Alert${i}`);
-      await until(() => site.receiver.notifications.length >= 3);
-      for (const daemon of daemons) {
-        await until(async () => (await alertNames(daemon)).length === 3);
-        expect(await alertNames(daemon)).toEqual(['Alert0', 'Alert1', 'Alert2']);
-      }
-      const peers = (await daemons[1].get('/api/v2/status')) as { cluster: { peers: object[] } };
-      expect(peers.cluster.peers).toEqual(
-        daemons.map(({ addresses }, i) => ({ name: `n${i + 1}`, address: addresses.peer })),
-      );
-      expect(site.receiver.notifications).toHaveLength(3);
-      const roles = await Promise.all(
-        daemons.map(async (daemon) => {
-          return ((await daemon.get('/tocsin/v1/status')) as { role: string }).role;
-        }),
-      );
-      expect(roles.toSorted()).toEqual(['follower', 'follower', 'leader']);
+      await until(() => names.every((name) => notificationsFor(receiver, name).length > 0));
+      for (const daemon of daemons) await expect.poll(() => alertNames(daemon)).toEqual(names);
+      const peers = daemons.map(({ addresses }, i) => ({
+        name: `n${i + 1}`,
+        address: addresses.peer,
+      }));
+      await expect
+        .poll(() => daemons[1].get('/api/v2/status'))
+        .toHaveProperty('cluster.peers', peers);
+      await expect
+        .poll(async () =>
+          (await Promise.all(daemons.map(statusOf))).map(({ role }) => role).toSorted(),
+        )
+        .toEqual(['follower', 'follower', 'leader']);
+      // Only an election may repeat a notification.
+      const sent = receiver.notifications.length;
+      const terms = (await statusOf(await leaderOf(daemons))).term - term + 1;
+      expect(sent).toBeLessThanOrEqual(terms * names.length);
+      expect(receiver.repeatedUnmarked()).toEqual([]);
 
       for (const daemon of daemons) await daemon.kill('SIGTERM');
       const directories = ['n1', 'n2', 'n3'].map((name) => site.dataDir(name));
@@ -54,21 +60,23 @@ describe('a cluster of three', () => {
       const site = await Site.open();
       const daemons = await site.three();
       await push(daemons, 'Before');
-      await until(() => notificationsFor(site.receiver, 'Before').length === 1);
-      const leader = await leaderOf(daemons);
-      const rest = daemons.filter((daemon) => daemon !== leader);
+      await until(() => notificationsFor(site.receiver, 'Before').length > 0);
       await until(async () => {
-        const delivered = (await leader.get(
+        const delivered = (await daemons[0].get(
           '/tocsin/v1/notifications?status=delivered',
         )) as object[];
         return delivered.length === 1;
       });
+      const sent = notificationsFor(site.receiver, 'Before').length;
 
+      const leader = await leaderOf(daemons);
+      const rest = daemons.filter((daemon) => daemon !== leader);
       await leader.kill('SIGKILL');
       await push(rest, 'After');
 
-      await until(() => notificationsFor(site.receiver, 'After').length === 1);
-      expect(notificationsFor(site.receiver, 'Before')).toHaveLength(1);
+      await until(() => notificationsFor(site.receiver, 'After').length > 0);
+      expect(notificationsFor(site.receiver, 'Before')).toHaveLength(sent);
+      expect(site.receiver.repeatedUnmarked()).toEqual([]);
       for (const daemon of rest) {
         await until(async () => (await alertNames(daemon)).length === 2);
       }

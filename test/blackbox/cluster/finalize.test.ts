@@ -19,8 +19,7 @@ it('a node that is started with a file of the new version runs on, and applies i
   const url = ['--url', `http://${daemon.addresses.http}`];
   const status = async () => (await daemon.get('/tocsin/v1/status')) as NodeStatusAnswer;
   const applied = async () => JSON.stringify(await daemon.get('/tocsin/v1/config'));
-  await until(async () => (await status()).failedReload !== null);
-  expect(await status()).toMatchObject({
+  await expect.poll(status).toMatchObject({
     ready: true,
     failedReload: { problems: [expect.stringContaining(COMMAND), expect.any(String)] },
     upgrade: {
@@ -45,7 +44,7 @@ it('a node that is started with a file of the new version runs on, and applies i
     reducerVersion: REDUCERS_MAX,
   });
   await until(async () => (await status()).failedReload === null);
-  expect(await applied()).toContain('max_series');
+  await expect.poll(applied).toContain('max_series');
   const again = await daemon.post('/tocsin/v1/finalize', '');
   expect(await again.json()).toMatchObject({ ok: true, changed: false });
 }, 180_000);

@@ -1,12 +1,12 @@
 /** Real processes join and leave a cluster: by an operator, with TLS, and through etcd. */
 
 import { mkdir, writeFile } from 'node:fs/promises';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { Etcd, hasEtcd } from '../../discovery/etcd.ts';
 import type { TlsOptions } from '../../../src/io/net/certificates.ts';
 import { ONE, STRANGER, TWO } from '../../net/certificates.ts';
-import { leaderOf, members, refused, tocsin, together, until, type Member } from '../program.ts';
-import { alertNames, PATIENCE_MS, push, Site } from './site.ts';
+import { members, refused, tocsin, together, until, type Member } from '../program.ts';
+import { alertNames, betweenPushes, PATIENCE_MS, push, Site, statusOf } from './site.ts';
 
 describe('a cluster of three', () => {
   it(
@@ -16,9 +16,11 @@ describe('a cluster of three', () => {
       const three = await site.three();
       const pushed: string[] = [];
       let isDone = false;
+      onTestFinished(() => void (isDone = true));
       const load = (async () => {
         for (; !isDone; pushed.push(`Load${pushed.length}`)) {
           await push([three[2]], `Load${pushed.length}`);
+          await betweenPushes();
         }
       })();
       const join = ['--join', three[1].addresses.peer];
@@ -39,12 +41,16 @@ describe('a cluster of three', () => {
       const { members: rows } = JSON.parse(listed.stdout) as { members: Member[] };
       const names = rows.map(({ name }) => name);
       expect(names).toEqual(['n3', 'n4', 'n5']);
+      const [led, lines] = [(await statusOf(n4)).role === 'leader', n4.log.length];
       const transfer = () => tocsin('members', 'transfer', 'n4', '--url', n5.url(''));
       let moved = await transfer();
       // 4 means "try again": under load n4 may not catch up within the time of one transfer.
       while (moved.code === 4) moved = await transfer();
       expect(moved).toMatchObject({ code: 0 });
-      expect(await leaderOf([n4])).toBe(n4);
+      // By its log, because a pause may end its leadership before the next request.
+      await until(
+        () => led || n4.log.slice(lines).some((line) => line.includes('"role":"leader"')),
+      );
       isDone = true;
       await load;
       expect(pushed.length).toBeGreaterThan(0);

@@ -1,6 +1,6 @@
 /** Clusters for tests of the peer port, and frames of every kind to send there. */
 
-import { writeFile } from 'node:fs/promises';
+import { rename, writeFile } from 'node:fs/promises';
 import { connect } from 'node:net';
 import fc from 'fast-check';
 import { expect } from 'vitest';
@@ -27,7 +27,9 @@ export async function site(): Promise<Site> {
   return {
     start: (name, ...flags) => start({ config, dataDir: `${folder}/${name}`, name, flags }),
     file: async (name, text) => {
-      await writeFile(`${folder}/${name}`, text, { mode: 0o600 });
+      // A running node looks at its secret every few seconds, and must not find half a file.
+      await writeFile(`${folder}/${name}.new`, text, { mode: 0o600 });
+      await rename(`${folder}/${name}.new`, `${folder}/${name}`);
       return `${folder}/${name}`;
     },
   };

@@ -80,5 +80,8 @@ ${names.map((name) => `  - {name: ${name}, poll_from: any, http: {url: 'http://u
   await until(async () => (await statuses(survivor))['db']?.members.join() === rest.join());
   polled.clear();
   await until(() => polled.size === names.length);
-  expect((await statuses(survivor))['broken']?.failingSince).toEqual(expect.any(String));
+  // The target counts a poll before its result is in the log.
+  await expect
+    .poll(async () => (await statuses(survivor))['broken']?.failingSince)
+    .toEqual(expect.any(String));
 }, 120_000);

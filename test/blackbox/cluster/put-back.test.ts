@@ -57,7 +57,8 @@ test('parts of a member of a cluster', { timeout: TIMEOUT_MS }, async () => {
       await until(() => said(member, 'healed: this node votes again'));
     }
     if (part === 'node.json') expect(said(member, 'node.json recreated')).toBe(true);
-    expect(await hasAll(founder, acknowledged)).toBe(true);
+    // The founder may follow by now, and apply a moment later.
+    await until(() => hasAll(founder, acknowledged));
   }
 });
 

@@ -17,9 +17,9 @@ export async function pushed(daemon: Daemon, alertname: string): Promise<number>
 }
 
 export async function hasAll(daemon: Daemon, names: readonly string[]): Promise<boolean> {
-  const response = await fetch(daemon.url('/api/v2/alerts'));
-  if (response.status !== 200) return false;
-  const alerts = (await response.json()) as { labels: { alertname: string } }[];
+  const alerts = (await daemon.getWhenReady('/api/v2/alerts')) as {
+    labels: { alertname: string };
+  }[];
   const present = new Set(alerts.map(({ labels }) => labels.alertname));
   return names.every((name) => present.has(name));
 }

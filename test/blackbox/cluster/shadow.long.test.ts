@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { refused, start, tocsin, until } from '../program.ts';
-import { open, PATIENCE_MS, push, untilDelivered } from './shadow.ts';
+import { open, PATIENCE_MS, push, untilComparable, untilDelivered } from './shadow.ts';
 
 describe('a shadow', () => {
   it(
@@ -29,6 +29,7 @@ describe('a shadow', () => {
         tocsin('replay', `${folder}/prod`, '--against', `${folder}/shadow`, '-o', 'jsonl');
       await until(async () => (await differ()).stdout.includes('every alert is muted'));
 
+      await untilComparable();
       const { code, stderr, stdout } = await differ();
 
       const rows = stdout
@@ -84,6 +85,7 @@ describe('shadows and others', () => {
 
       await push([second], 'Disk', 'a');
       await untilDelivered([shadow, second], 1);
+      await untilComparable();
       const members = [`${folder}/shadow`, '--against', `${folder}/s3`];
       expect((await tocsin('replay', ...members)).stderr).toContain(
         '1 notification the same, 0 only in A, 0 only in B, 0 later than 30s',

@@ -5,7 +5,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { start, tocsin } from '../program.ts';
-import { delivered, open, PATIENCE_MS, push, untilDelivered } from './shadow.ts';
+import { delivered, open, PATIENCE_MS, push, untilComparable, untilDelivered } from './shadow.ts';
 
 describe('a shadow', () => {
   it(
@@ -36,6 +36,7 @@ describe('a shadow', () => {
         'shadow: it notifies nobody',
       );
 
+      await untilComparable();
       // The daemons keep running: a replay reads their data at the same time.
       const same = await tocsin('replay', `${folder}/prod`, '--against', `${folder}/shadow`);
       expect(same.stderr).toContain(

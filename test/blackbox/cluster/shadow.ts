@@ -1,6 +1,7 @@
 /** A production node and its shadow, for tests. */
 
 import { mkdir } from 'node:fs/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { expect } from 'vitest';
 import { configFile, Receiver, scratch, until, type Daemon } from '../program.ts';
 
@@ -52,4 +53,9 @@ export async function untilDelivered(daemons: readonly Daemon[], count: number):
   for (const daemon of daemons) {
     await until(async () => (await delivered(daemon)).length === count);
   }
+}
+
+/** A comparison leaves out the last second of a log that grows while it is read. */
+export function untilComparable(): Promise<void> {
+  return sleep(1_100);
 }

@@ -1,7 +1,9 @@
 /** Clusters of real processes for tests, and their clients. */
 
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { NodeStatusAnswer } from '../../../src/io/api/status.ts';
 import { lasting } from '../../support/ports.ts';
-import { configFile, Receiver, scratch, start, together, type Daemon } from '../program.ts';
+import { configFile, Receiver, scratch, start, together, until, type Daemon } from '../program.ts';
 
 /** Some scenarios start ten processes, each of which takes seconds on a busy machine. */
 export const PATIENCE_MS = 120_000;
@@ -55,13 +57,22 @@ receivers: [{name: team, webhook_configs: [{url: '${receiver.url}'}]}]
 
 /** Pushes as Prometheus does: to one member after the other, until one says 200. */
 export async function push(daemons: readonly Daemon[], alertname: string): Promise<void> {
-  for (let i = 0; ; i++) {
-    const daemon = daemons[i % daemons.length];
-    const answer = await daemon
+  let tries = 0;
+  await until(async () => {
+    const answer = await daemons[tries++ % daemons.length]
       ?.post('/api/v2/alerts', [{ labels: { alertname } }])
       .catch(() => undefined);
-    if (answer?.status === 200) return;
-  }
+    return answer?.status === 200;
+  });
+}
+
+/** The pause of a client that pushes all the time, which leaves the processor to the members. */
+export function betweenPushes(): Promise<void> {
+  return sleep(50);
+}
+
+export async function statusOf(daemon: Daemon): Promise<NodeStatusAnswer> {
+  return (await daemon.get('/tocsin/v1/status')) as NodeStatusAnswer;
 }
 
 export async function alertNames(daemon: Daemon): Promise<readonly string[]> {

@@ -123,7 +123,8 @@ receivers: [{name: team, webhook_configs: [{url: '${receiver.url}'}]}]`,
   async expectNothingLost(): Promise<string> {
     const clusterId = await this.oneCluster();
     for (const pod of this.set.pods) {
-      expect(await activeSilences(pod)).toEqual([...this.#silences.keys()].toSorted());
+      // A follower applies an entry a moment after another pod has acknowledged it.
+      await expect.poll(() => activeSilences(pod)).toEqual([...this.#silences.keys()].toSorted());
     }
     const silenced = [...this.#silences.values()];
     const names = [...this.#acknowledged.keys()].filter((name) => !name.startsWith('Silenced'));

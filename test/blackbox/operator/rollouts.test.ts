@@ -11,12 +11,12 @@ it('with volumes, 1 to 3 replicas merge, 3 to 1 recover, and both are reported',
   await set.pod(0).define('checks/Defined', { series: 'defined', above: 1 });
   await set.scale(3);
   const merged = await deployment.expectNothingLost();
-  const line = set.pod(0).log.find((each) => each.includes('"msg":"merged into the cluster"'));
-  const report = JSON.parse(line ?? '{}') as { oldData: string };
+  const line = await set.pod(0).logged('"msg":"merged into the cluster"');
+  const report = JSON.parse(line) as { oldData: string };
   expect(report).toMatchObject({ silences: { carried: 1 }, alerts: { carried: 1 } });
   expect(report).toMatchObject({ definitions: { carried: 1 } });
   expect((await tocsin('replay', report.oldData)).stdout).toContain('maintenance');
-  expect(await audited(set.pod(1))).toContain('mergeCluster');
+  await expect.poll(() => audited(set.pod(1))).toContain('mergeCluster');
   const mergedAt = await metric(set.pod(0), 'tocsin_cluster_last_merge_timestamp_seconds');
   expect(mergedAt).toBeGreaterThan(0);
 

@@ -29,10 +29,9 @@ export function podName(ordinal: number): string {
 
 /** False also while the pod does not listen. */
 export function probe(pod: Daemon): Promise<boolean> {
-  return fetch(pod.url('/-/ready')).then(
-    async (answer) => (await answer.text()) !== '' && answer.ok,
-    () => false,
-  );
+  return fetch(pod.url('/-/ready'))
+    .then(async (answer) => (await answer.text()) !== '' && answer.ok)
+    .catch(() => false);
 }
 
 export class StatefulSet {

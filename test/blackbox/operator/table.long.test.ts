@@ -2,16 +2,12 @@
 
 import { readdir } from 'node:fs/promises';
 import { describe, expect, it } from 'vitest';
-import { until, type Daemon } from '../program.ts';
+import { until } from '../program.ts';
 import { audited, clusterOf, Deployment } from './deployment.ts';
 import { probe } from './stateful-set.ts';
 
 const SIGNALS = ['SIGTERM', 'SIGKILL'] as const;
 const timeout = 600_000;
-
-function logged(pod: Daemon, text: string): Promise<void> {
-  return until(() => pod.log.some((line) => line.includes(text)));
-}
 
 describe.each(SIGNALS)('with volumes and %s', { timeout }, (signal) => {
   const spec = { storage: 'volumes', signal } as const;
@@ -75,7 +71,7 @@ describe('with volumes', { timeout }, () => {
     const clusterId = await deployment.oneCluster();
     set.replicas = 2;
     await set.start(1);
-    await logged(set.pod(1), 'waiting');
+    await set.pod(1).logged('waiting');
     expect(await probe(set.pod(1))).toBe(false);
     await set.replace(0);
     expect(await deployment.expectNothingLost()).toBe(clusterId);
@@ -111,7 +107,7 @@ describe('with volumes', { timeout }, () => {
     const larger = await clusterOf(set.pod(1));
     await set.delete(1, 2);
     await set.start(0);
-    await logged(set.pod(0), 'data opened');
+    await set.pod(0).logged('data opened');
     await deployment.page();
     await set.start(1, 2);
     await until(async () => {
@@ -120,7 +116,7 @@ describe('with volumes', { timeout }, () => {
     });
     const clusterId = await deployment.expectNothingLost();
     const merged = clusterId === larger ? set.pod(0) : set.pod(1);
-    await logged(merged, 'merged into the cluster');
+    await merged.logged('merged into the cluster');
   });
 });
 
@@ -163,7 +159,7 @@ describe('on emptyDir', { timeout }, () => {
     await set.delete(...lost);
     await set.start(...lost);
     for (const ordinal of lost) {
-      await logged(set.pod(ordinal), 'waiting');
+      await set.pod(ordinal).logged('waiting');
       expect(await probe(set.pod(ordinal))).toBe(false);
     }
     // The way out: the container of the survivor starts with a list of one.
