@@ -65,6 +65,7 @@ export class Etcd {
       // With these it grants leases of one second; its default would be two.
       'heartbeat-interval': '20',
       'election-timeout': '200',
+      'bcrypt-cost': '4',
       ...(tls === undefined ? {} : { 'cert-file': tls.certificate, 'key-file': tls.key }),
     };
     const args = Object.entries(flags).map(([flag, value]) => `--${flag}=${value}`);
@@ -133,14 +134,26 @@ export interface Seeker {
   readonly said: () => readonly string[];
 }
 
-/** Opens discovery with a lease of one second, closed after the test. */
+/** A lease and time limits that no pause of a busy machine reaches. */
+export const PATIENT = { leaseSeconds: 600, answerLimits: { firstMs: 60_000, slowMs: 60_000 } };
+
+/** The pause between two renewals of that lease is short all the same. */
+export const briskClock: Clock = {
+  ...realClock,
+  after: (ms, task) => realClock.after(ms === (PATIENT.leaseSeconds * 1_000) / 3 ? 200 : ms, task),
+};
+
+/** For tests that wait until a call has failed. */
+export const HASTY = { answerLimits: { firstMs: 300, slowMs: 600 } };
+
+/** Opens discovery, closed after the test. */
 export async function seeker(
   urls: string,
-  { clock = realClock, ...options }: Partial<EtcdDiscoveryOptions> & { clock?: Clock } = {},
+  { clock = briskClock, ...options }: Partial<EtcdDiscoveryOptions> & { clock?: Clock } = {},
 ): Promise<Seeker> {
   const logger = new KeepingLogger();
   const opened = await openEtcdDiscovery(
-    { urls, cluster: 'tocsin', leaseSeconds: 1, ...options },
+    { urls, cluster: 'tocsin', ...PATIENT, ...options },
     { clock, logger },
   );
   if (!opened.ok) throw new Error(opened.message);

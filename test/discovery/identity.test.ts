@@ -8,7 +8,7 @@ import { once } from 'node:events';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { HandClock } from '../support/hand-clock.ts';
 import { freePort } from '../support/ports.ts';
-import { Etcd, hasEtcd, node, patience, seeker, until } from './etcd.ts';
+import { Etcd, hasEtcd, HASTY, node, patience, seeker, until } from './etcd.ts';
 
 const [ann, bob] = [node(1).nodeId, node(2).nodeId];
 
@@ -104,6 +104,14 @@ describe.skipIf(!hasEtcd)('creating a cluster', () => {
   });
 });
 
+async function silentServer(): Promise<string> {
+  const server = createServer((socket) => socket.on('error', () => undefined).resume());
+  server.listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  onTestFinished(() => void server.close());
+  return `http://127.0.0.1:${(server.address() as { port: number }).port}`;
+}
+
 describe('an unreachable etcd', () => {
   it('is logged at first and then every 30 seconds, however often the node tries', async () => {
     const clock = new HandClock(0);
@@ -124,12 +132,9 @@ describe('an unreachable etcd', () => {
   });
 
   it('may accept the connection and send nothing: the wait ends with the signal', async () => {
-    const server = createServer((socket) => socket.resume());
-    server.listen(0, '127.0.0.1');
-    await once(server, 'listening');
-    onTestFinished(() => void server.close());
-    const { port } = server.address() as { port: number };
-    const { discovery, logger, said } = await seeker(`http://127.0.0.1:${port}`);
+    // This clock stands, so that only the deadlines of gRPC end a call.
+    const options = { ...HASTY, clock: new HandClock(0) };
+    const { discovery, logger, said } = await seeker(await silentServer(), options);
     const stop = new AbortController();
     const claimed = discovery.claim(ann, 'first', stop.signal);
     await until(() => said().length > 0);
@@ -137,6 +142,17 @@ describe('an unreachable etcd', () => {
     await expect(discovery.addresses()).rejects.toThrow(/Deadline exceeded/);
     stop.abort(new Error('told to stop'));
     await expect(claimed).rejects.toThrow('told to stop');
+  });
+
+  it('gets more time after a call that the client has lost', async () => {
+    const clock = new HandClock(0);
+    const answerLimits = { firstMs: 60_000, slowMs: 90_000 };
+    const { discovery } = await seeker(await silentServer(), { answerLimits, clock });
+    for (const seconds of [120, 180]) {
+      const asked = discovery.addresses();
+      clock.advance(180_000);
+      await expect(asked).rejects.toThrow(`no response within ${seconds} s`);
+    }
   });
 
   it('does not delay a node that stops', async () => {

@@ -1,8 +1,22 @@
 /** Members announce themselves in etcd and find one another, while etcd stops and restarts. */
 
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import type { Announced } from '../../src/io/discovery/address-book.ts';
-import { Etcd, hasEtcd, node, seeker, until, type Seeker } from './etcd.ts';
+import { createAnnouncer } from '../../src/io/discovery/announcer.ts';
+import { openEtcdCalls } from '../../src/io/discovery/etcd-calls.ts';
+import type { Clock } from '../../src/io/ports/system.ts';
+import { HandClock } from '../support/hand-clock.ts';
+import {
+  briskClock,
+  Etcd,
+  hasEtcd,
+  HASTY,
+  node,
+  PATIENT,
+  seeker,
+  until,
+  type Seeker,
+} from './etcd.ts';
 
 const PREFIX = '/tocsin/tocsin/members/';
 
@@ -40,8 +54,8 @@ describe.skipIf(!hasEtcd)('announcing', () => {
 
   it('a node that withdraws is removed at once, and may announce itself again', async () => {
     const etcd = await Etcd.start();
-    // A lease that does not expire during the test.
-    const seen = await seeker(etcd.url, { leaseSeconds: 600 });
+    // This clock stands, so that the withdrawal waits for its answer.
+    const seen = await seeker(etcd.url, { clock: new HandClock(0) });
     seen.discovery.announce(node(1));
     await sees(seen, 'n1');
     await seen.discovery.withdraw();
@@ -52,18 +66,45 @@ describe.skipIf(!hasEtcd)('announcing', () => {
 
   it('the entry of a node that crashed is removed when its lease expires; that of a running node stays', async () => {
     const etcd = await Etcd.start();
-    const living = await seeker(etcd.url);
+    let hasCrashed = false;
+    const clock: Clock = {
+      ...briskClock,
+      after: (ms, task) => briskClock.after(ms, () => hasCrashed || task()),
+    };
+    const living = await seeker(etcd.url, { leaseSeconds: 1 });
+    const dying = await seeker(etcd.url, { leaseSeconds: 1, clock });
     living.discovery.announce(node(1));
-    await sees(living, 'n1');
-    const { ID } = await etcd.client.leaseClient.leaseGrant({ TTL: 1 });
-    const dead = node(2);
-    await etcd.client
-      .put(PREFIX + dead.nodeId)
-      .value(JSON.stringify(dead))
-      .lease(ID);
+    dying.discovery.announce(node(2));
     await sees(living, 'n1', 'n2');
+    hasCrashed = true;
     await sees(living, 'n1');
     expect(living.said()).toEqual([]);
+  });
+
+  it('a lease that ends before its entry is written is no outage', async () => {
+    const etcd = await Etcd.start();
+    const opened = await openEtcdCalls(
+      { hosts: [etcd.url], auth: null },
+      {},
+      briskClock,
+      PATIENT.answerLimits,
+    );
+    if (!opened.ok) throw new Error(opened.message);
+    const real = opened.calls;
+    let grants = 0;
+    const grant = async (seconds: number): Promise<string> => {
+      const lease = await real.grant(seconds);
+      if (++grants === 1) await real.revoke(lease);
+      return lease;
+    };
+    const outcome = await new Promise((resolve) => {
+      const activity = () => ({ failed: resolve, worked: () => resolve('worked'), ended() {} });
+      const modules = { calls: { ...real, grant }, clock: briskClock, activity };
+      const announcer = createAnnouncer({ prefix: PREFIX, ...PATIENT }, modules);
+      onTestFinished(() => announcer.withdraw().then(() => real.close()));
+      announcer.announce(node(1));
+    });
+    expect([outcome, grants]).toEqual(['worked', 2]);
   });
 
   it('a revoked lease is granted again, once, without a log line', async () => {
@@ -146,7 +187,7 @@ describe.skipIf(!hasEtcd)('an etcd that stops and restarts', () => {
 
   it('is stopped with open connections, and continues', async () => {
     const etcd = await Etcd.start();
-    const seen = await seeker(etcd.url);
+    const seen = await seeker(etcd.url, HASTY);
     seen.discovery.announce(node(1));
     await sees(seen, 'n1');
     etcd.signal('SIGSTOP');
@@ -163,7 +204,8 @@ describe.skipIf(!hasEtcd)('an etcd that stops and restarts', () => {
     await sees(seen, 'n1');
     await etcd.kill();
     await seen.discovery.withdraw();
-    await expect(seen.discovery.addresses()).rejects.toThrow('ECONNREFUSED');
+    // The first call may still find the old connection.
+    await expect.poll(() => seen.discovery.addresses().catch(String)).toContain('ECONNREFUSED');
     await seen.discovery.close();
   });
 

@@ -78,8 +78,8 @@ describe.skipIf(!hasEtcd)('an etcd with users', () => {
     // Discovery sets it; the stub removes it after the test.
     vi.stubEnv('grpc_proxy', '');
     vi.stubEnv('HTTPS_PROXY', `127.0.0.1:${(proxy.address() as AddressInfo).port}`);
-    const { discovery } = await seeker('http://root:p%40ss@etcd.test');
-    await expect(discovery.addresses()).rejects.toThrow(/deadline|no answer/i);
+    const { discovery } = await seeker('http://root:p%40ss@etcd.test', { answerLimits: undefined });
+    await expect(discovery.addresses()).rejects.toThrow(/deadline|no response/i);
     expect(await discovery.addresses()).toEqual([]);
     expect([...targets]).toEqual(['etcd.test:2379']);
   });

@@ -85,7 +85,8 @@ function keepAnnounced(
   const rounds = repeat(
     () =>
       round().catch((error: unknown) => {
-        failed(error);
+        // A lease that has ended since its renewal is an answer of etcd, and no outage.
+        if (!/lease not found/.test(String(error))) failed(error);
         return RETRY_MS;
       }),
     clock,

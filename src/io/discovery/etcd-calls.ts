@@ -52,16 +52,23 @@ export interface Replaced {
   readonly found: string | null;
 }
 
-/** How long one member of etcd may take to answer: many round trips and disk syncs. */
-const ANSWER_MS_MAX = 1_500;
+/** How long one member of etcd may take to answer. */
+export interface AnswerLimits {
+  /** Many round trips and disk syncs. */
+  readonly firstMs: number;
+  /** After a call without an answer: enough for slow look-ups, of which each channel makes its own. */
+  readonly slowMs: number;
+}
+
+const ANSWER_LIMITS: AnswerLimits = { firstMs: 1_500, slowMs: 15_000 };
+
+/** How long `slowMs` applies. */
+const SLOW_FOR_MS = 10 * 60_000;
 
 /**
  * The longest time until a recovered member of etcd is tried again; gRPC itself would wait minutes.
  */
 const RECONNECT_MS = { least: 100, most: 1_000 };
-
-/** After a call without an answer: enough for slow look-ups, of which each channel makes its own. */
-const SLOW_ANSWERS = { longMs: 15_000, remembersMs: 10 * 60_000 };
 
 /** Etcd refuses a JWT after any change of users or roles; etcd3 logs in again only for an expired token. */
 const OUTDATED_LOGIN = /revision (?:of auth store|in header) is old|user name is empty/;
@@ -71,10 +78,11 @@ export async function openEtcdCalls(
   settings: EtcdSettings,
   files: EtcdTlsFiles,
   clock: Clock,
+  limits: AnswerLimits = ANSWER_LIMITS,
 ): Promise<{ readonly ok: true; readonly calls: EtcdCalls } | Refused> {
   try {
     const open = await clientOpener(settings, await readCredentials(settings.hosts, files));
-    return { ok: true, calls: callsOver(open, settings, clock) };
+    return { ok: true, calls: callsOver(open, settings, clock, limits) };
   } catch (error) {
     if (error instanceof UnusableSetting) return { ok: false, message: `${error.message}.` };
     throw error;
@@ -87,9 +95,10 @@ function callsOver(
   open: (deadline: Deadline) => Etcd3,
   { auth, hosts }: EtcdSettings,
   clock: Clock,
+  { firstMs, slowMs }: AnswerLimits,
 ): EtcdCalls {
-  const timeout = new AdaptiveTimeout(SLOW_ANSWERS);
-  const answerMs = (): number => timeout.limitMs('etcd', ANSWER_MS_MAX, clock);
+  const timeout = new AdaptiveTimeout({ longMs: slowMs, remembersMs: SLOW_FOR_MS });
+  const answerMs = (): number => timeout.limitMs('etcd', firstMs, clock);
   // gRPC compares deadlines with the clock of the machine, not with the injected clock.
   const deadline: Deadline = () => ({ deadline: Date.now() + answerMs() });
   let client = open(deadline);
@@ -97,7 +106,7 @@ function callsOver(
   const once = <T>(call: () => Promise<T>): Promise<T> =>
     // Each member has its own deadline. This one applies if the client loses a call.
     within(call(), answerMs() * (hosts.length + 1), clock).catch((error: unknown) => {
-      if (/deadline.exceeded|no answer within/i.test(String(error)))
+      if (/deadline.exceeded|no response within/i.test(String(error)))
         timeout.noteSlow('etcd', clock);
       throw error;
     });

@@ -12,7 +12,7 @@
 import type { Clock, Logger } from '../ports/system.ts';
 import { addressBook, watchBook, type Announced } from './address-book.ts';
 import { createAnnouncer } from './announcer.ts';
-import { openEtcdCalls } from './etcd-calls.ts';
+import { openEtcdCalls, type AnswerLimits } from './etcd-calls.ts';
 import type { EtcdTlsFiles } from './etcd-connection.ts';
 import { claim, restate, type Claimed, type Restated } from './identity.ts';
 import { outageLog } from './outage.ts';
@@ -26,6 +26,7 @@ export interface EtcdDiscoveryOptions {
   readonly tls?: EtcdTlsFiles | undefined;
   /** How long a dead node stays announced. */
   readonly leaseSeconds?: number;
+  readonly answerLimits?: AnswerLimits | undefined;
 }
 
 export interface EtcdDiscoveryModules {
@@ -70,7 +71,7 @@ const LEASE_SECONDS = 10;
 
 /** Refuses invalid settings; it does not check whether etcd is reachable. */
 export async function openEtcdDiscovery(
-  { urls, cluster, tls = {}, leaseSeconds = LEASE_SECONDS }: EtcdDiscoveryOptions,
+  { urls, cluster, tls = {}, leaseSeconds = LEASE_SECONDS, answerLimits }: EtcdDiscoveryOptions,
   { clock, logger }: EtcdDiscoveryModules,
 ): Promise<EtcdDiscoveryOpened> {
   const parsed = parseEtcdUrls(urls);
@@ -78,7 +79,7 @@ export async function openEtcdDiscovery(
   const named = parseClusterName(cluster);
   if (!named.ok) return named;
   const { hosts } = parsed.settings;
-  const opened = await openEtcdCalls(parsed.settings, tls, clock);
+  const opened = await openEtcdCalls(parsed.settings, tls, clock, answerLimits);
   if (!opened.ok) return opened;
   const { calls } = opened;
   const identityKey = `/tocsin/${cluster}/identity`;
