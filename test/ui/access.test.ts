@@ -6,8 +6,9 @@
 import { createHash } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
 import { expect, it } from 'vitest';
-import { configFile, scratch, start, until } from '../blackbox/program.ts';
-import { CHROMIUM, isTooWide, obstacles, openBrowser, openPage } from './browser.ts';
+import { configFile, isReady, scratch, start, until } from '../blackbox/program.ts';
+import { CHROMIUM, isTooWide, obstacles, openBrowser, openPage, visit } from './browser.ts';
+import { expectMessage } from './expectations.ts';
 
 const CONFIG = 'route: {receiver: nobody}\nreceivers: [{name: nobody}]\n';
 /** bcrypt of `bob-pass`, at the lowest cost there is. */
@@ -37,6 +38,7 @@ it.skipIf(CHROMIUM === '')('a page behind tokens', async () => {
   const config = await configFile(folder, CONFIG);
   const flags = ['--web-config', web];
   const daemon = await start({ config, dataDir: `${folder}/data`, flags });
+  await until(() => isReady(daemon));
   await fetch(daemon.url('/api/v2/alerts'), {
     method: 'POST',
     headers: { Authorization: `Bearer ${ADMIN}`, 'Content-Type': 'application/json' },
@@ -73,7 +75,7 @@ it.skipIf(CHROMIUM === '')('a page behind tokens', async () => {
     await field.fill(READER);
     await field.press('Enter');
     await page.getByRole('button', { name: 'DiskFull' }).waitFor();
-    await page.goto(daemon.url('/#/checks?edit=checks'));
+    await visit(page, daemon.url('/#/checks?edit=checks'));
     await page
       .getByText('Saving needs the scope define, which token tablet does not have')
       .waitFor();
@@ -85,12 +87,12 @@ it.skipIf(CHROMIUM === '')('a page behind tokens', async () => {
     expect(asked.filter((url) => url.includes('token-'))).toEqual([]);
 
     // What the token does not allow is said before somebody fills in a form.
-    await page.goto(daemon.url('/#/silences'));
+    await visit(page, daemon.url('/#/silences'));
     const create = page.getByRole('button', { name: 'New silence' });
     await create.waitFor();
     expect(await create.getAttribute('aria-disabled')).toBe('true');
     await create.click({ force: true });
-    await page.getByText('needs the scope silence, which token tablet does not have').waitFor();
+    await expectMessage(page, 'needs the scope silence, which token tablet does not have');
 
     // The token is taken away while the page is open: what was read stays, and says that it is old.
     await writeFile(web, webConfig());
@@ -100,7 +102,7 @@ it.skipIf(CHROMIUM === '')('a page behind tokens', async () => {
     await page.getByRole('dialog').getByLabel('Token').press('Enter');
     await page.getByRole('link', { name: 'New silence' }).click();
     await page.getByRole('heading', { name: 'New silence' }).waitFor();
-    await page.goto(daemon.url('/#/cluster'));
+    await visit(page, daemon.url('/#/cluster'));
     await page.getByText('token admin, who may read, push, silence, define, admin').waitFor();
     await page.getByRole('button', { name: 'Sign out' }).click();
     await field.waitFor();

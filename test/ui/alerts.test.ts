@@ -3,7 +3,7 @@
 import path from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { CHROMIUM, obstacles, openBrowser, openPage } from './browser.ts';
+import { CHROMIUM, obstacles, openBrowser, openPage, visit } from './browser.ts';
 import { startNight, type Night } from './night.ts';
 
 const HOSTILE = '<img src=x onerror="document.title=\'taken\'">';
@@ -26,7 +26,7 @@ describe.skipIf(CHROMIUM === '')('alerts in a browser', () => {
   const rows = (): Promise<readonly string[]> =>
     page.locator('.alert-table tbody button.open .name').allInnerTexts();
   const open = async (hash: string): Promise<void> => {
-    await page.goto(`${night.url}/${hash}`);
+    await visit(page, `${night.url}/${hash}`);
     await page.getByRole('heading', { level: 1 }).waitFor();
   };
 
@@ -60,6 +60,24 @@ describe.skipIf(CHROMIUM === '')('alerts in a browser', () => {
     await page.keyboard.press('Escape');
   });
 
+  it('takes a key and a text in the frame in which their view appears', async () => {
+    await open('#/silences');
+    const field = await page.evaluate(`new Promise((resolve) => {
+      new MutationObserver((_, observer) => {
+        const field = document.querySelector('.chronicle .search input');
+        if (field === null) return;
+        observer.disconnect();
+        dispatchEvent(new KeyboardEvent('keydown', { key: '/' }));
+        field.value = 'Early';
+        field.dispatchEvent(new Event('input'));
+        const report = () => resolve([field === document.activeElement, field.value]);
+        requestAnimationFrame(() => setTimeout(report));
+      }).observe(document, { childList: true, subtree: true });
+      location.hash = '#/history';
+    })`);
+    expect(field).toEqual([true, 'Early']);
+  });
+
   it('heads an inhibited alert by its inhibitor, with a link', async () => {
     await open('#/alerts');
     await page.locator('button.open', { hasText: 'ReplicationLagHigh' }).first().click();
@@ -77,6 +95,7 @@ describe.skipIf(CHROMIUM === '')('alerts in a browser', () => {
     const row = page.getByRole('listitem').filter({ hasText: 'staging wakes nobody' });
     const answer = async (name: string): Promise<void> => {
       await row.getByRole('button', { name: 'Expire', exact: true }).click();
+      await page.getByRole('dialog').waitFor();
       expect(await obstacles(page)).toEqual([]);
       await page.getByRole('dialog').getByRole('button', { name }).click();
     };
@@ -100,7 +119,9 @@ describe.skipIf(CHROMIUM === '')('alerts in a browser', () => {
     await field.fill('cluster=~"("');
     await field.press('Enter');
     await page.getByText(/bad matcher|error parsing regexp|missing/i).waitFor();
-    expect(await page.locator('.filter-bar .wrong').allInnerTexts()).toEqual(['cluster=~\n(']);
+    // The list of pending alerts may be refused first, which marks nothing.
+    const marked = () => page.locator('.filter-bar .wrong').allInnerTexts();
+    await expect.poll(marked).toEqual(['cluster=~\n(']);
   });
 
   it('filters by state and receiver, and shows the place that is wrong', async () => {

@@ -4,7 +4,8 @@
  */
 
 import { spawnSync } from 'node:child_process';
-import axe from 'axe-core';
+import { readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { chromium, type Browser, type Page } from 'playwright-core';
 
 const found = spawnSync('sh', ['-c', 'command -v chromium'], { encoding: 'utf8' });
@@ -17,12 +18,15 @@ export interface Screen {
   readonly colorScheme: 'light' | 'dark';
 }
 
+export const WIDE: Screen = { width: 1280, colorScheme: 'light' };
+export const PHONE: Screen = { width: 360, colorScheme: 'dark' };
+
 /** What every view is looked at on. */
 export const SCREENS: readonly Screen[] = [
-  { width: 1280, colorScheme: 'light' },
+  WIDE,
   { width: 1280, colorScheme: 'dark' },
   { width: 360, colorScheme: 'light' },
-  { width: 360, colorScheme: 'dark' },
+  PHONE,
 ];
 
 export function openBrowser(): Promise<Browser> {
@@ -35,6 +39,8 @@ export function openBrowser(): Promise<Browser> {
       '--disable-quic',
       '--disable-sync',
       '--no-first-run',
+      // Without this it emulates a graphics card.
+      '--disable-gpu',
     ],
   });
 }
@@ -45,12 +51,27 @@ export interface OpenPage {
   readonly complaints: readonly string[];
 }
 
+/** A message is shown for a few seconds, which a test on a busy machine may miss. */
+const KEEP_MESSAGES = `{
+  const shown = (globalThis.shownMessages = new Set());
+  new MutationObserver(() => {
+    for (const each of document.querySelectorAll('.messages p')) shown.add(each);
+  }).observe(document, { childList: true, subtree: true });
+}`;
+
+/** The texts of all messages since the page was loaded. */
+export function messagesOf(page: Page): Promise<readonly string[]> {
+  return page.evaluate('[...shownMessages].map((each) => each.textContent)');
+}
+
 /** A page of its own, as if nobody had been here before. */
 export async function openPage(browser: Browser, url: string): Promise<OpenPage> {
   const context = await browser.newContext({
     viewport: { width: 1280, height: 800 },
     reducedMotion: 'reduce',
   });
+  context.setDefaultTimeout(60_000);
+  await context.addInitScript(KEEP_MESSAGES);
   const page = await context.newPage();
   const complaints: string[] = [];
   page.on('pageerror', (error) => complaints.push(error.message));
@@ -61,10 +82,27 @@ export async function openPage(browser: Browser, url: string): Promise<OpenPage>
   return { page, complaints };
 }
 
+/** Resolves after the next frame: the page has then handled a new address or size, and run its effects. */
+async function drawn(page: Page): Promise<void> {
+  await page.evaluate('new Promise((done) => requestAnimationFrame(() => setTimeout(done)))');
+}
+
+/** `page.goto` alone may return while the page still shows the view of the previous `#`. */
+export async function visit(page: Page, url: string): Promise<void> {
+  await page.goto(url);
+  await drawn(page);
+}
+
+/** `page.url()` learns of a change by the page only later. */
+export function hashOf(page: Page): Promise<string> {
+  return page.evaluate('location.hash');
+}
+
 /** Puts the page on another screen. */
 export async function show(page: Page, { width, colorScheme }: Screen): Promise<void> {
   await page.setViewportSize({ width, height: 800 });
   await page.emulateMedia({ colorScheme });
+  await drawn(page);
 }
 
 interface Violation {
@@ -72,13 +110,28 @@ interface Violation {
   readonly nodes: readonly { readonly html: string; readonly failureSummary?: string }[];
 }
 
+const AXE = createRequire(import.meta.url).resolve('axe-core/axe.min.js');
+
+/** axe-core works in steps, so what it finds while elements come and go may be of no state of the page. */
+const FIND_VIOLATIONS = `(async () => {
+  for (;;) {
+    let hasChanged = false;
+    const observer = new MutationObserver((records) => {
+      const nodes = records.flatMap((each) => [...each.addedNodes, ...each.removedNodes]);
+      hasChanged ||= nodes.some((node) => node instanceof Element);
+    });
+    const app = document.getElementById('app');
+    if (app !== null) observer.observe(app, { childList: true, subtree: true });
+    const { violations } = await axe.run({ resultTypes: ['violations'] });
+    observer.disconnect();
+    if (violations.length === 0 || !hasChanged) return violations;
+  }
+})()`;
+
 /** What axe-core objects to, one line each; empty when everybody can use the page. */
 export async function obstacles(page: Page): Promise<readonly string[]> {
-  await page.evaluate(axe.source);
-  const violations = await page.evaluate(async () => {
-    const { run } = (globalThis as unknown as { axe: { run: () => Promise<unknown> } }).axe;
-    return ((await run()) as { violations: readonly Violation[] }).violations;
-  });
+  if (await page.evaluate('!globalThis.axe')) await page.evaluate(readFileSync(AXE, 'utf8'));
+  const violations = await page.evaluate<readonly Violation[]>(FIND_VIOLATIONS);
   return violations.flatMap(({ id, nodes }) =>
     nodes.map(({ html, failureSummary }) => `${id}: ${html}\n${failureSummary ?? ''}`),
   );

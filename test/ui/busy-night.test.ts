@@ -3,7 +3,8 @@
 import path from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { CHROMIUM, isTooWide, obstacles, openBrowser, openPage, show } from './browser.ts';
+import { CHROMIUM, hashOf, isTooWide, obstacles, openBrowser, openPage, show } from './browser.ts';
+import { expectMessage } from './expectations.ts';
 import { startNight, type Night } from './night.ts';
 
 describe.skipIf(CHROMIUM === '')('a busy night in a browser', () => {
@@ -20,8 +21,6 @@ describe.skipIf(CHROMIUM === '')('a busy night in a browser', () => {
     await page
       .getByRole('heading', { level: 1, name: /active alert|silence|Notifications|History/ })
       .waitFor();
-    // Keys work once the effects of the view have run, after the next frame.
-    await page.evaluate('new Promise((done) => requestAnimationFrame(() => setTimeout(done)))');
   };
   beforeAll(async () => {
     browser = await openBrowser();
@@ -82,7 +81,7 @@ describe.skipIf(CHROMIUM === '')('a busy night in a browser', () => {
   it('opens the group of the alert of a link', async () => {
     await open('#/alerts?q=h150');
     await page.getByRole('button', { name: 'Load', exact: true }).click();
-    await open(new URL(page.url()).hash.replace('q=h150', 'by=alertname'));
+    await open((await hashOf(page)).replace('q=h150', 'by=alertname'));
     await page.getByRole('region', { name: 'Why' }).waitFor();
   });
 
@@ -114,7 +113,7 @@ describe.skipIf(CHROMIUM === '')('a busy night in a browser', () => {
   it('scrolls to the alert of a link that is just below the screen', async () => {
     await open('#/alerts');
     await page.locator('tr[aria-rowindex="20"] button.open').click();
-    await open(new URL(page.url()).hash);
+    await open(await hashOf(page));
     await expect.poll(() => page.evaluate('scrollY')).toBeGreaterThan(0);
   });
 
@@ -134,10 +133,10 @@ describe.skipIf(CHROMIUM === '')('a busy night in a browser', () => {
     await page.getByRole('dialog').getByText(labels.note).waitFor();
     expect(await obstacles(page)).toEqual([]);
     await page.getByRole('button', { name: '2h' }).click();
-    await page.getByText('Tap is silenced for 2h.').waitFor();
+    await expectMessage(page, 'Tap is silenced for 2h.');
     expect(await silenced()).toEqual([expect.objectContaining({ labels })]);
     await page.getByRole('button', { name: 'Undo' }).click();
-    await expect.poll(silenced, { timeout: 20_000 }).toEqual([]);
+    await expect.poll(silenced).toEqual([]);
 
     await page.getByRole('button', { name: 'Silence', exact: true }).click();
     await page.getByRole('link', { name: 'Full form' }).click();
@@ -169,9 +168,9 @@ describe.skipIf(CHROMIUM === '')('a busy night in a browser', () => {
     await open('#/history?show=alerts');
     await page.getByLabel('Alert name or matchers').fill('Flap');
     await page.keyboard.press('Enter');
-    await expect.poll(() => page.locator('.entries > li').count(), { timeout: 20_000 }).toBe(1);
+    await expect.poll(() => page.locator('.entries > li').count()).toBe(1);
     await page.getByText('fired 3 times, resolved 2 times').click();
-    expect(new URL(page.url()).hash).toBe('#/history?show=alerts&filter=Flap');
+    expect(await hashOf(page)).toBe('#/history?show=alerts&filter=Flap');
     await page.locator('details li').nth(4).waitFor();
     expect(await isTooWide(page)).toBe(false);
     await page.locator('details li a').last().click();
@@ -186,7 +185,7 @@ describe.skipIf(CHROMIUM === '')('a busy night in a browser', () => {
     await page.setViewportSize({ width: 1280, height: 300 });
     await open('#/notifications?show=delivered');
     await page.locator('.notification > button').last().click();
-    await open(new URL(page.url()).hash);
+    await open(await hashOf(page));
     await page.locator('.notification.open').waitFor();
     expect(await page.evaluate('scrollY')).toBeGreaterThan(0);
   });

@@ -3,7 +3,8 @@
 import path from 'node:path';
 import type { Browser, Locator, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { CHROMIUM, isTooWide, obstacles, openBrowser, openPage, show } from './browser.ts';
+import { CHROMIUM, hashOf, openBrowser, openPage, visit } from './browser.ts';
+import { expectUsableOnScreens, textOf } from './expectations.ts';
 import type { Night } from './night.ts';
 import { MARKUP, PING_KEY, startWatch } from './watch.ts';
 
@@ -22,22 +23,9 @@ describe.skipIf(CHROMIUM === '')('what is watched, in a browser', () => {
     await node.close();
   });
 
-  const open = (hash: string): Promise<unknown> => page.goto(`${node.url}/${hash}`);
-  const textOf = (part: Locator) =>
-    expect.poll(async () => (await part.innerText()).replace(/\s+/g, ' '));
+  const open = (hash: string): Promise<void> => visit(page, `${node.url}/${hash}`);
   const row = (text: string): Locator => page.locator('.watched > li', { hasText: text }).first();
   const titles = () => expect.poll(() => page.locator('.watched .title').allInnerTexts());
-  /** The two screens differ in every respect. */
-  const expectUsable = async (): Promise<void> => {
-    for (const screen of [
-      { width: 360, colorScheme: 'dark' },
-      { width: 1280, colorScheme: 'light' },
-    ] as const) {
-      await show(page, screen);
-      const seen = { obstacles: await obstacles(page), isTooWide: await isTooWide(page) };
-      expect({ ...screen, ...seen }).toEqual({ ...screen, obstacles: [], isTooWide: false });
-    }
-  };
 
   it('names a mistyped pattern, a failing monitor and a failing rule on the first screen', async () => {
     const banner = page.locator('.unwatched');
@@ -65,16 +53,13 @@ describe.skipIf(CHROMIUM === '')('what is watched, in a browser', () => {
     await page.getByText('51 to 62 of 62').waitFor();
     await open('#/checks?q=e+a+servers');
     await row(MARKUP).waitFor();
-    await expectUsable();
+    await expectUsableOnScreens(page);
   });
 
   it('shows the series of a check by keys alone, with both levels in its plots', async () => {
     await open('#/checks');
     await page.getByText('1 to 50 of 62').waitFor();
-    // The keys of a view work a moment after it is drawn.
-    const fields = (): Promise<number> =>
-      page.keyboard.press('/').then(() => page.locator('input:focus').count());
-    await expect.poll(fields).toBe(1);
+    await page.keyboard.press('/');
     await page.keyboard.type('highload');
     await titles().toEqual(['HighLoad']);
     for (const key of ['Escape', 'j', 'o']) await page.keyboard.press(key);
@@ -85,9 +70,9 @@ describe.skipIf(CHROMIUM === '')('what is watched, in a browser', () => {
       /critical above 16.*warning above 8/,
     );
     await page.locator('.opened canvas').waitFor();
-    expect(page.url()).toContain('#/checks/HighLoad?open=servers.web1.load');
+    expect(await hashOf(page)).toContain('#/checks/HighLoad?open=servers.web1.load');
     await textOf(page.locator('.definition pre')).toContain('above: {warning: 8, critical: 16}');
-    await expectUsable();
+    await expectUsableOnScreens(page);
     await page.getByRole('link', { name: 'Show the alert' }).last().click();
     await textOf(page.getByRole('region', { name: 'Why' }).getByRole('heading')).toBe(
       'Inhibited by its higher level critical: withheld from team',
@@ -120,7 +105,7 @@ describe.skipIf(CHROMIUM === '')('what is watched, in a browser', () => {
     await textOf(page.getByRole('region', { name: 'Why' })).toMatch(
       /nobody is notified yet\. It fires in \dm/,
     );
-    await expectUsable();
+    await expectUsableOnScreens(page);
   });
 
   it('explains an alert of named inputs by each value, and those of heartbeats and rules by their source', async () => {
@@ -147,7 +132,7 @@ describe.skipIf(CHROMIUM === '')('what is watched, in a browser', () => {
     await textOf(row('sync')).toMatch(
       /^up sync every 10m, grace 2m owner: file last ping .* due in .*\/ping\/sync\/\$\?/,
     );
-    await expectUsable();
+    await expectUsableOnScreens(page);
   });
 
   it('says why a monitor and a rule fail', async () => {
@@ -157,7 +142,7 @@ describe.skipIf(CHROMIUM === '')('what is watched, in a browser', () => {
     await titles().toEqual(['Mistyped', 'NodeDown', 'NodeSlow']);
     await textOf(row('Mistyped')).toContain('expected type range vector');
     await textOf(row('NodeSlow')).toMatch(/instance=node-7 .*fires in 5\dm/);
-    await expectUsable();
+    await expectUsableOnScreens(page);
   });
 
   it('searches series, with the checks on each', async () => {

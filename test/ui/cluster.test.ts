@@ -6,6 +6,7 @@
 import { expect, it } from 'vitest';
 import {
   configFile,
+  leaderOf,
   members,
   scratch,
   start,
@@ -14,7 +15,17 @@ import {
   type Daemon,
 } from '../blackbox/program.ts';
 import { lasting } from '../support/ports.ts';
-import { CHROMIUM, isTooWide, obstacles, openBrowser, openPage } from './browser.ts';
+import {
+  CHROMIUM,
+  isTooWide,
+  obstacles,
+  openBrowser,
+  openPage,
+  PHONE,
+  show,
+  WIDE,
+} from './browser.ts';
+import { expectMessage } from './expectations.ts';
 
 const CONFIG = 'route: {receiver: nobody}\nreceivers: [{name: nobody}]\n';
 
@@ -37,13 +48,14 @@ it.skipIf(CHROMIUM === '')(
       flags,
     });
     const member = async (name: string, ...flags: string[]) =>
-      start(options(name, ...flags, ...(await lasting('--http'))));
+      start(options(name, ...flags, ...(await lasting('--http')), ...(await lasting('--peer'))));
     const a = await member('a');
     const join = ['--join', a.addresses.peer];
     const others = [await member('b', ...join), await member('c', ...join)];
     await together([a, ...others]);
-    const leader = (await members(a)).find(({ role }) => role === 'leader')?.name;
     const named = { a, b: others[0], c: others[1] } as Readonly<Record<string, Daemon>>;
+    const leading = await leaderOf([a, ...others]);
+    const leader = Object.keys(named).find((name) => named[name] === leading) ?? '';
     const read = Object.keys(named).find((name) => name !== leader) ?? '';
     const daemon = named[read] as Daemon;
 
@@ -54,7 +66,7 @@ it.skipIf(CHROMIUM === '')(
       await push(daemon, 'BeforeTheFailure');
       await page.getByText('BeforeTheFailure').first().waitFor();
 
-      await named[leader ?? '']?.kill('SIGKILL');
+      await leading.kill('SIGKILL');
       await push(daemon, 'AfterTheFailure');
       await page.getByText('AfterTheFailure').first().waitFor();
 
@@ -63,9 +75,9 @@ it.skipIf(CHROMIUM === '')(
 
       await daemon.kill('SIGKILL');
       await page.getByText('The server does not answer.').first().waitFor();
-      await page.setViewportSize({ width: 360, height: 800 });
+      await show(page, PHONE);
       expect(await isTooWide(page)).toBe(false);
-      await page.setViewportSize({ width: 1280, height: 800 });
+      await show(page, WIDE);
       // What was read last stays, marked as old.
       expect(await page.getByText('AfterTheFailure').count()).toBeGreaterThan(0);
 
@@ -83,32 +95,24 @@ it.skipIf(CHROMIUM === '')(
       const row = (name: string) => page.locator(`.members tr:has(strong:text-is("${name}"))`);
       const answer = (text: string) =>
         page.getByRole('dialog').getByRole('button', { name: text }).click();
-      await row(leader ?? '')
-        .getByText('does not answer')
-        .waitFor();
+      await row(leader).getByText('does not answer').waitFor();
       // Neither can it lead, nor would the cluster survive the removal of another one.
-      expect(
-        await row(leader ?? '')
-          .getByRole('button')
-          .allInnerTexts(),
-      ).toEqual(['Remove']);
-      expect(await page.getByRole('button', { name: 'Remove' }).count()).toBe(1);
-      await row(leader ?? '')
-        .getByRole('button', { name: 'Remove' })
-        .click();
+      await expect.poll(() => row(leader).getByRole('button').allInnerTexts()).toEqual(['Remove']);
+      await expect.poll(() => page.getByRole('button', { name: 'Remove' }).count()).toBe(1);
+      await row(leader).getByRole('button', { name: 'Remove' }).click();
       await page.getByText('2 members stay, so that no further one may fail.').waitFor();
       await answer('Cancel');
       expect(await members(again)).toHaveLength(3);
-      await row(leader ?? '')
-        .getByRole('button', { name: 'Remove' })
-        .click();
+      await row(leader).getByRole('button', { name: 'Remove' }).click();
       await answer(`Remove ${leader}`);
       await until(async () => (await members(again)).length === 2);
-      const next = (await members(again)).find(({ role }) => role === 'follower')?.name ?? '';
+      const rest = Object.keys(named).filter((name) => name !== leader);
+      const other = rest.find((name) => name !== read) ?? '';
+      const next = (await leaderOf([again, named[other] as Daemon])) === again ? other : read;
       await row(next).getByRole('button', { name: 'Make leader' }).click();
       await answer(`Make ${next} leader`);
       await row(next).getByText('leader', { exact: true }).waitFor();
-      await page.getByText(`${next} leads now.`).waitFor();
+      await expectMessage(page, `${next} leads now.`);
     } finally {
       await browser.close();
     }

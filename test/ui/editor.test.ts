@@ -4,7 +4,8 @@ import path from 'node:path';
 import type { Browser, Locator, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { CHROMIUM, isTooWide, obstacles, openBrowser, openPage, show } from './browser.ts';
+import { CHROMIUM, openBrowser, openPage, visit } from './browser.ts';
+import { expectUsableOnScreens, textOf } from './expectations.ts';
 import { MARKUP, startWatch, type Watch } from './watch.ts';
 
 describe.skipIf(CHROMIUM === '')('the editor, in a browser', () => {
@@ -21,9 +22,7 @@ describe.skipIf(CHROMIUM === '')('the editor, in a browser', () => {
     await node.close();
   });
 
-  const open = (hash: string): Promise<unknown> => page.goto(`${node.url}/${hash}`);
-  const textOf = (part: Locator) =>
-    expect.poll(async () => (await part.innerText()).replace(/\s+/g, ' '));
+  const open = (hash: string): Promise<void> => visit(page, `${node.url}/${hash}`);
   const button = (name: string): Locator => page.getByRole('button', { name, exact: true });
   const field = (name: string): Locator => page.getByRole('textbox', { name, exact: true });
   const put = async (item: string, definition: object): Promise<void> => {
@@ -35,16 +34,6 @@ describe.skipIf(CHROMIUM === '')('the editor, in a browser', () => {
   const stored = async (item: string): Promise<unknown> => {
     const answer = await fetch(`${node.url}/tocsin/v1/${item}`);
     return answer.ok ? ((await answer.json()) as { definition: unknown }).definition : null;
-  };
-  const expectUsable = async (): Promise<void> => {
-    for (const screen of [
-      { width: 360, colorScheme: 'dark' },
-      { width: 1280, colorScheme: 'light' },
-    ] as const) {
-      await show(page, screen);
-      const seen = { obstacles: await obstacles(page), isTooWide: await isTooWide(page) };
-      expect({ ...screen, ...seen }).toEqual({ ...screen, obstacles: [], isTooWide: false });
-    }
   };
 
   it('leads from a series without a check, by a drag, to a check that pages', async () => {
@@ -65,7 +54,7 @@ describe.skipIf(CHROMIUM === '')('the editor, in a browser', () => {
     expect(above).toBeLessThan(dragged);
     await textOf(page.locator('.outcome')).toBe('Would have fired once and notified team once');
     await page.locator('.fired .strip').waitFor({ state: 'attached' });
-    await expectUsable();
+    await expectUsableOnScreens(page);
     await button('Save').click();
     await page.getByText('Definition, from the API').waitFor();
     const name = 'UnwatchedTemperatureHigh';
@@ -106,7 +95,7 @@ describe.skipIf(CHROMIUM === '')('the editor, in a browser', () => {
     await button('Save').click();
     await page.locator('.conflict:focus').waitFor();
     expect(await stored('checks/Shared')).toEqual({ ...check, above: 99 });
-    await expectUsable();
+    await expectUsableOnScreens(page);
     await page.getByRole('link', { name: 'Silences' }).click();
     await page.getByRole('dialog').getByRole('button', { name: 'Cancel' }).click();
     await button('Take theirs').click();

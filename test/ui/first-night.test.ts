@@ -4,9 +4,10 @@
  */
 
 import path from 'node:path';
-import type { Browser, Page } from 'playwright-core';
+import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { CHROMIUM, isTooWide, obstacles, openBrowser, openPage } from './browser.ts';
+import { CHROMIUM, openBrowser, openPage } from './browser.ts';
+import { expectUsable } from './expectations.ts';
 import { startNight, type Night } from './night.ts';
 
 /** Each night silences another alert, so that both can share a node. */
@@ -14,13 +15,6 @@ const NIGHTS = [
   { width: 1280, alert: 'QueueGrows', receiver: 'payments-pager' },
   { width: 360, alert: 'DiskNearlyFull', receiver: 'platform-chat' },
 ] as const;
-
-async function expectUsable(page: Page): Promise<void> {
-  expect({ obstacles: await obstacles(page), isTooWide: await isTooWide(page) }).toEqual({
-    obstacles: [],
-    isTooWide: false,
-  });
-}
 
 describe.skipIf(CHROMIUM === '')('the first night of a new user', () => {
   let night: Night;

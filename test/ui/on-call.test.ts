@@ -4,11 +4,11 @@ import path from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import type { AckAnswer, EscalationAnswer } from '../../src/io/api/acks.ts';
-import { CHROMIUM, isTooWide, obstacles, openBrowser, openPage, show } from './browser.ts';
+import { CHROMIUM, openBrowser, openPage, show, visit } from './browser.ts';
+import { expectMessage, expectUsable } from './expectations.ts';
 import { startNode, type Night } from './night.ts';
 import { startSink } from './scenario.ts';
 
-const PATIENT = { timeout: 30_000 };
 const MARKUP = '<img src=x> on it';
 
 const configuration = (sink: string): string => `
@@ -59,10 +59,7 @@ describe.skipIf(CHROMIUM === '')('on call in a browser', () => {
   const row = (text: string) => page.locator('tbody tr', { hasText: text }).first();
   const open = async (address: string, width: number): Promise<void> => {
     await show(page, { width, colorScheme: width === 360 ? 'dark' : 'light' });
-    await page.goto(`${node.url}/${address}`);
-  };
-  const expectUsable = async (): Promise<void> => {
-    expect([await obstacles(page), await isTooWide(page)]).toEqual([[], false]);
+    await visit(page, `${node.url}/${address}`);
   };
 
   beforeAll(async () => {
@@ -88,13 +85,15 @@ describe.skipIf(CHROMIUM === '')('on call in a browser', () => {
     await page.getByLabel('Your name').fill('nina');
     await button('Continue').click();
     await row('web-1').getByText('nina has it').waitFor();
-    await expectUsable();
+    await expectUsable(page);
     await row('web-1').getByText('DiskFull').click();
     await button('Unacknowledge').click();
-    await expect.poll(acked, PATIENT).toEqual([]);
+    await expect.poll(acked).toEqual([]);
+    // This message replaces the first one, with its button.
+    await expectMessage(page, 'No longer acknowledged');
     await button('Acknowledge').click();
     await button('Undo').click();
-    await expect.poll(acked, PATIENT).toEqual([]);
+    await expect.poll(acked).toEqual([]);
   });
 
   it('says who was first, and keeps a comment as text', async () => {
@@ -105,10 +104,10 @@ describe.skipIf(CHROMIUM === '')('on call in a browser', () => {
     const ack = { filter: '{instance="web-1"}', author: 'omar', comment: MARKUP, duration: '2h' };
     await post('tocsin/v1/acks', ack);
     await page.getByRole('dialog').getByRole('button', { name: 'Acknowledge' }).click();
-    await page.getByText('Somebody else was first: omar has DiskFull.').waitFor();
+    await expectMessage(page, 'Somebody else was first: omar has DiskFull.');
     await row('web-1').getByText(MARKUP).waitFor();
     await page.locator('.why').getByText('Acknowledged by omar').waitFor();
-    await expectUsable();
+    await expectUsable(page);
   });
 
   it('acknowledges a group by keyboard, and filters by @acked', async () => {
@@ -124,7 +123,7 @@ describe.skipIf(CHROMIUM === '')('on call in a browser', () => {
     await page.getByRole('heading', { name: '2 active alerts' }).waitFor();
     for (const name of ['mq-1', 'mq-2']) await page.getByLabel(`Select QueueGrows ${name}`).check();
     await button('Unacknowledge 2').click();
-    await expect.poll(acked, PATIENT).toEqual(['web-1 omar']);
+    await expect.poll(acked).toEqual(['web-1 omar']);
   });
 
   it('explains each step, and acknowledges only the alerts of an escalation', async () => {
@@ -139,7 +138,7 @@ describe.skipIf(CHROMIUM === '')('on call in a browser', () => {
     await page.getByText('ana, ben reached').waitFor();
     await page.getByText('1 schedule has nobody').waitFor();
     await page.locator('.shift').first().waitFor();
-    await expectUsable();
+    await expectUsable(page);
     await button('Acknowledge').click();
     await page.getByText('No escalation is running.').waitFor();
     expect(await acked()).toEqual(['db-1 nina', 'web-1 omar']);
@@ -156,11 +155,11 @@ describe.skipIf(CHROMIUM === '')('on call in a browser', () => {
       .filter(({ person }) => person === 'cleo')
       .map(({ startsAt = '', endsAt = '' }) => (Date.parse(endsAt) - Date.parse(startsAt)) / 3.6e6);
     expect(hours).toEqual([72]);
-    await expectUsable();
+    await expectUsable(page);
     const feed = await page.getByRole('link', { name: 'iCalendar' }).getAttribute('href');
     expect(await (await fetch(feed ?? '')).text()).toMatch(/SUMMARY:.*cleo/);
     await button('Cancel override').click();
-    await expect.poll(() => page.getByText('cleo', { exact: true }).count(), PATIENT).toBe(0);
+    await expect.poll(() => page.getByText('cleo', { exact: true }).count()).toBe(0);
   });
 
   it('shows who had an alert in the past, without a control', async () => {
@@ -169,6 +168,6 @@ describe.skipIf(CHROMIUM === '')('on call in a browser', () => {
     expect(await button(/cknowledge/).count()).toBe(0);
     await page.getByRole('link', { name: 'On call' }).click();
     await page.locator('.shift').first().click();
-    await page.getByText('Nothing can be changed in the past.').waitFor();
+    await expectMessage(page, 'Nothing can be changed in the past.');
   });
 });

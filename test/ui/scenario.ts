@@ -58,6 +58,8 @@ export async function startSink(): Promise<{ readonly url: string; readonly clos
     response.statusCode = request.url === '/broken' ? 503 : 200;
     response.end(request.url === '/broken' ? 'the mail server is away' : 'ok');
   });
+  // A request that crosses the end of an idle connection would have an unknown outcome.
+  server.keepAliveTimeout = 0;
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   const { port } = server.address() as AddressInfo;
   return {

@@ -95,6 +95,8 @@ export async function startWatch(root: string): Promise<Watch> {
       response.writeHead(status, { 'Content-Type': 'application/json' }).end(JSON.stringify(body));
     });
   });
+  // A request that crosses the end of an idle connection would have an unknown outcome.
+  mock.keepAliveTimeout = 0;
   await new Promise<void>((resolve) => mock.listen(0, '127.0.0.1', resolve));
   const mockUrl = `http://127.0.0.1:${(mock.address() as AddressInfo).port}`;
   const node = await startNode(root, { 'tocsin.yml': configuration(mockUrl), 'rules.yml': RULES });

@@ -4,7 +4,7 @@
  */
 
 import { signal } from '@preact/signals';
-import { useEffect, useRef } from 'preact/hooks';
+import { useLayoutEffect, useRef } from 'preact/hooks';
 
 export interface Shortcut {
   /** `j`, `Escape`, `?`, or two in a row: `g a`. */
@@ -34,7 +34,8 @@ let firstAt = 0;
 export function useKeys(title: string, shortcuts: readonly Shortcut[]): void {
   const newest = useRef(shortcuts);
   newest.current = shortcuts;
-  useEffect(() => {
+  // With the rendering: a key that is pressed before the next frame would be lost.
+  useLayoutEffect(() => {
     const group: ShortcutGroup = {
       title,
       shortcuts: shortcuts.map((each, index) => ({

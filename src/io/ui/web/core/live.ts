@@ -108,7 +108,7 @@ function reconnect(): void {
 
 function hear(next: AppliedEvent): void {
   const before = last.peek();
-  const isResumed = before !== null && !hasHeard;
+  const isFirst = !hasHeard;
   hasHeard = true;
   last.value = next;
   heardAt.value = Date.now();
@@ -116,8 +116,8 @@ function hear(next: AppliedEvent): void {
   expectMore();
   // Data of another cluster at the same address replaces all earlier data.
   const isOther = before !== null && before.clusterId !== next.clusterId;
-  // A silence may have ended while no stream was open, and no entry says so.
-  announce(isOther || isResumed ? null : next.changed);
+  // Data that was read before this stream opened may be outdated, and no event says so.
+  announce(isOther || isFirst ? null : next.changed);
 }
 
 function announce(changed: Changed | null): void {

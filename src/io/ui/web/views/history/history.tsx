@@ -1,6 +1,6 @@
 /** What fired, resolved, was sent and was changed in a range, newest first. */
 
-import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { Button } from '../../components/button.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { Empty, Loading, Problem } from '../../components/notices.tsx';
@@ -115,7 +115,8 @@ interface FilterFieldProps {
 
 function FilterField({ field, filter }: FilterFieldProps) {
   const [typed, setTyped] = useState(filter);
-  useEffect(() => setTyped(filter), [filter]);
+  // A later effect would erase what is typed before the next frame.
+  useLayoutEffect(() => setTyped(filter), [filter]);
   return (
     <input
       ref={field}
