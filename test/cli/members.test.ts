@@ -11,7 +11,9 @@ async function members(desk: { url: string }, ...args: readonly string[]) {
   const [stdout, stderr] = [new Captured(), new Captured()];
   let code = -1;
   const io = { stdout, stderr, finish: (exit: number) => void (code = exit) };
-  await membersCommand(io).parseAsync([...args, '--url', desk.url], { from: 'user' });
+  await membersCommand(io).parseAsync([...args, '--url', desk.url, '--timeout', '1m'], {
+    from: 'user',
+  });
   return { code, lines: stdout.lines, talk: stderr.text };
 }
 

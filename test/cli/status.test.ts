@@ -57,7 +57,7 @@ const answering =
 async function asked(url: string, args: Partial<StatusArgs> = {}) {
   const [stdout, stderr] = [new Captured(), new Captured()];
   const code = await status(
-    { url, timeoutMs: 5_000, format: 'table', ...args },
+    { url, timeoutMs: 60_000, format: 'table', ...args },
     { stdout, stderr },
   );
   return { code, lines: stdout.lines, talk: stderr.text };

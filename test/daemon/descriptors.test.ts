@@ -2,17 +2,16 @@
 
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { open, readFile } from 'node:fs/promises';
+import { open } from 'node:fs/promises';
 import path from 'node:path';
 import { promisify } from 'node:util';
-import { ModuleKind, ScriptTarget, transpileModule } from 'typescript';
 import { expect, onTestFinished, test } from 'vitest';
 import { Descriptors } from '../../src/io/daemon/process/descriptors.ts';
 import { HandClock } from '../support/hand-clock.ts';
 
 const HAS_PROC = existsSync('/proc/self/fd');
 const WHY = HAS_PROC ? '' : ' (skipped: this system has no /proc)';
-const SOURCE = path.resolve(import.meta.dirname, '../../src/io/daemon/process/descriptors.ts');
+const BUILT = path.resolve(import.meta.dirname, '../../dist/io/daemon/process/descriptors.js');
 
 /** Reads again until the number is right; the time-out of the test is the limit. */
 async function look(clock: HandClock, isRight: () => boolean): Promise<void> {
@@ -38,10 +37,8 @@ test.runIf(HAS_PROC)(
 );
 
 test.runIf(HAS_PROC)(`is 0 when not even /proc can be opened${WHY}`, async () => {
-  const source = await readFile(SOURCE, 'utf8');
-  const { module, target } = { module: ModuleKind.ESNext, target: ScriptTarget.ES2022 };
-  const { outputText } = transpileModule(source, { compilerOptions: { module, target } });
-  const program = `${outputText}
+  const program = `
+    import { Descriptors } from ${JSON.stringify(BUILT)};
     import { openSync } from 'node:fs';
     const clock = { now: Date.now, monotonicMs: () => performance.now(), after: (ms, task) => {
       const timer = setTimeout(task, 20);

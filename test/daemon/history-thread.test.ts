@@ -120,8 +120,6 @@ describe('a history thread', () => {
   it('that ends after a while without queries does not fail the next one', async () => {
     const { ask, clock } = open();
     expect(await textOf(await ask('/fine'))).toBe('/fine');
-    // The thread begins to wait after the end of its answer.
-    await new Promise((resolve) => setTimeout(resolve, 50));
     clock.advance(HISTORY_LIMITS.idleMs);
     expect(await textOf(await ask('/fine'))).toBe('/fine');
   });

@@ -19,8 +19,8 @@ it('does not keep the state of the start, which a received snapshot replaces', a
   const opened = await openStorage(`${await scratch()}/data`, { ...SYSTEM_PORTS, logger });
   if (!opened.ok) throw new Error(opened.message);
   const projection = await projectionOf(opened.storage);
-  await collectGarbage();
-  const isKept = projection.deref() !== undefined;
+  // A compiler thread of V8 may hold an object for a moment.
+  const isKept = () => collectGarbage().then(() => projection.deref() !== undefined);
+  await expect.poll(isKept).toBe(false);
   await opened.storage.close();
-  expect(isKept).toBe(false);
 });
