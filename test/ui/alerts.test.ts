@@ -3,7 +3,19 @@
 import path from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { CHROMIUM, obstacles, openBrowser, openPage, visit } from './browser.ts';
+import { thorough } from '../support/thorough.ts';
+import {
+  CHROMIUM,
+  hashOf,
+  isTooWide,
+  obstacles,
+  openBrowser,
+  openPage,
+  show,
+  visit,
+  WIDE,
+} from './browser.ts';
+import { expectMessage } from './expectations.ts';
 import { startNight, type Night } from './night.ts';
 
 const HOSTILE = '<img src=x onerror="document.title=\'taken\'">';
@@ -225,7 +237,72 @@ describe.skipIf(CHROMIUM === '')('alerts in a browser', () => {
     expect(await page.getByText('This is the past').count()).toBe(0);
   });
 
+  it('silences exactly one alert in two taps on a phone, and takes it back', async () => {
+    const labels = { alertname: 'Tap', note: '<b>"a\\b"</b>' };
+    const data = [{ labels }, { labels: { ...labels, disk: 'wider' } }];
+    await page.request.post(`${night.url}/api/v2/alerts`, { data, failOnStatusCode: true });
+    const silenced = async (): Promise<unknown> => {
+      const answer = await page.request.get(
+        `${night.url}/api/v2/alerts?filter=alertname=Tap&active=false`,
+      );
+      return answer.json();
+    };
+    await show(page, { width: 360, colorScheme: 'dark' });
+    await open('#/alerts?filter={alertname="Tap",disk=""}');
+    await page.getByRole('button', { name: 'Silence', exact: true }).click();
+    await page.getByRole('dialog').getByText(labels.note).waitFor();
+    expect(await obstacles(page)).toEqual([]);
+    await page.getByRole('button', { name: '2h' }).click();
+    await expectMessage(page, 'Tap is silenced for 2h.');
+    expect(await silenced()).toEqual([expect.objectContaining({ labels })]);
+    await page.getByRole('button', { name: 'Undo' }).click();
+    await expect.poll(silenced).toEqual([]);
+
+    await page.getByRole('button', { name: 'Silence', exact: true }).click();
+    await page.getByRole('link', { name: 'Full form' }).click();
+    const edit = page.getByRole('button', { name: 'Edit the conditions' });
+    await edit.waitFor();
+    expect(await page.getByLabel('Value 2').isVisible()).toBe(false);
+    await edit.click();
+    await page.getByLabel('Value 2').waitFor();
+  });
+
+  it('folds the repeats of the history, and links to their instants', async () => {
+    for (const isOver of [false, true, false, true, false]) {
+      const times = isOver
+        ? { startsAt: '2020-01-01T00:00:00Z', endsAt: '2020-01-01T00:00:01Z' }
+        : {};
+      const data = [{ labels: { alertname: 'Flap' }, ...times }];
+      await page.request.post(`${night.url}/api/v2/alerts`, { data, failOnStatusCode: true });
+    }
+    const newest = 'history/timeline?alert=Flap&what=firing,resolved&newest=true&limit=2';
+    const lines = await (await page.request.get(`${night.url}/tocsin/v1/${newest}`)).text();
+    expect(
+      lines
+        .trim()
+        .split('\n')
+        .map((line) => JSON.parse(line) as unknown),
+    ).toMatchObject([{ what: 'firing' }, { what: 'resolved' }, { what: 'end', more: true }]);
+
+    await show(page, { width: 360, colorScheme: 'light' });
+    await open('#/history?show=alerts');
+    await page.getByLabel('Alert name or matchers').fill('Flap');
+    await page.keyboard.press('Enter');
+    await expect.poll(() => page.locator('.entries > li').count()).toBe(1);
+    await page.getByText('fired 3 times, resolved 2 times').click();
+    expect(await hashOf(page)).toBe('#/history?show=alerts&filter=Flap');
+    await page.locator('details li').nth(4).waitFor();
+    expect(await isTooWide(page)).toBe(false);
+    await page.locator('details li a').last().click();
+    await page.getByText('This is the past').waitFor();
+    await page.getByRole('button', { name: 'Flap', exact: true }).waitFor();
+    await page.getByRole('link', { name: 'History' }).click();
+    await page.getByRole('list', { name: 'Events' }).getByText('Flap').first().waitFor();
+    expect(await page.getByText('fired 3 times').count()).toBe(0);
+  });
+
   it('scrolls to the alert of a link, however long the list is', async () => {
+    await show(page, WIDE);
     const alerts = Array.from({ length: 100 }, (_, n) => ({ labels: { alertname: `Zone${n}` } }));
     const headers = { 'Content-Type': 'application/json' };
     await fetch(`${night.url}/api/v2/alerts`, {
@@ -241,7 +318,7 @@ describe.skipIf(CHROMIUM === '')('alerts in a browser', () => {
     await page.getByRole('region', { name: 'Why' }).waitFor();
   });
 
-  it.each([360, 1280])(
+  it.each(thorough([360, 1280], [360]))(
     'shows the last alert at the end of that list, on %i pixels',
     async (width) => {
       await page.setViewportSize({ width, height: 800 });

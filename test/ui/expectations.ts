@@ -2,6 +2,7 @@
 
 import type { Locator, Page } from 'playwright-core';
 import { expect } from 'vitest';
+import { thorough } from '../support/thorough.ts';
 import { isTooWide, messagesOf, obstacles, PHONE, show, WIDE } from './browser.ts';
 
 /** Waits for the text of a part, with single spaces. */
@@ -26,5 +27,5 @@ export async function expectUsableOnScreens(page: Page): Promise<void> {
   await show(page, PHONE);
   await expectUsable(page);
   await show(page, WIDE);
-  await expectUsable(page);
+  if (thorough(true, false)) await expectUsable(page);
 }

@@ -6,6 +6,7 @@
 import path from 'node:path';
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { thorough } from '../support/thorough.ts';
 import { CHROMIUM, openBrowser, openPage } from './browser.ts';
 import { expectUsable } from './expectations.ts';
 import { startNight, type Night } from './night.ts';
@@ -28,7 +29,7 @@ describe.skipIf(CHROMIUM === '')('the first night of a new user', () => {
     await night.close();
   });
 
-  for (const { alert, receiver, width } of NIGHTS) {
+  for (const { alert, receiver, width } of NIGHTS.slice(thorough(0, 1))) {
     it(`on ${width} pixels`, async () => {
       const { complaints, page } = await openPage(browser, `${night.url}/`);
       await page.setViewportSize({ width, height: 800 });

@@ -6,7 +6,18 @@
 import path from 'node:path';
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { CHROMIUM, isTooWide, obstacles, openBrowser, openPage, SCREENS, show } from './browser.ts';
+import { thorough } from '../support/thorough.ts';
+import {
+  CHROMIUM,
+  isTooWide,
+  obstacles,
+  openBrowser,
+  openPage,
+  PHONE,
+  SCREENS,
+  show,
+  WIDE,
+} from './browser.ts';
 import { startNight, type Night } from './night.ts';
 
 /** One line a view: its address, and a text that shows that its data has arrived. */
@@ -40,7 +51,7 @@ describe.skipIf(CHROMIUM === '')('views in a browser', () => {
   for (const { address, shows } of VIEWS) {
     it(address, async () => {
       const { page, complaints } = await openPage(browser, `${night.url}/${address}`);
-      for (const screen of SCREENS) {
+      for (const screen of thorough(SCREENS, [WIDE, PHONE])) {
         await show(page, screen);
         await page.getByText(shows).first().waitFor();
         const seen = { obstacles: await obstacles(page), isTooWide: await isTooWide(page) };

@@ -3,8 +3,7 @@
 import path from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { CHROMIUM, hashOf, isTooWide, obstacles, openBrowser, openPage, show } from './browser.ts';
-import { expectMessage } from './expectations.ts';
+import { CHROMIUM, hashOf, openBrowser, openPage } from './browser.ts';
 import { startNight, type Night } from './night.ts';
 
 describe.skipIf(CHROMIUM === '')('a busy night in a browser', () => {
@@ -115,70 +114,6 @@ describe.skipIf(CHROMIUM === '')('a busy night in a browser', () => {
     await page.locator('tr[aria-rowindex="20"] button.open').click();
     await open(await hashOf(page));
     await expect.poll(() => page.evaluate('scrollY')).toBeGreaterThan(0);
-  });
-
-  it('silences exactly one alert in two taps on a phone, and takes it back', async () => {
-    const labels = { alertname: 'Tap', note: '<b>"a\\b"</b>' };
-    const data = [{ labels }, { labels: { ...labels, disk: 'wider' } }];
-    await page.request.post(`${night.url}/api/v2/alerts`, { data, failOnStatusCode: true });
-    const silenced = async (): Promise<unknown> => {
-      const answer = await page.request.get(
-        `${night.url}/api/v2/alerts?filter=alertname=Tap&active=false`,
-      );
-      return answer.json();
-    };
-    await show(page, { width: 360, colorScheme: 'dark' });
-    await open('#/alerts?filter={alertname="Tap",disk=""}');
-    await page.getByRole('button', { name: 'Silence', exact: true }).click();
-    await page.getByRole('dialog').getByText(labels.note).waitFor();
-    expect(await obstacles(page)).toEqual([]);
-    await page.getByRole('button', { name: '2h' }).click();
-    await expectMessage(page, 'Tap is silenced for 2h.');
-    expect(await silenced()).toEqual([expect.objectContaining({ labels })]);
-    await page.getByRole('button', { name: 'Undo' }).click();
-    await expect.poll(silenced).toEqual([]);
-
-    await page.getByRole('button', { name: 'Silence', exact: true }).click();
-    await page.getByRole('link', { name: 'Full form' }).click();
-    const edit = page.getByRole('button', { name: 'Edit the conditions' });
-    await edit.waitFor();
-    expect(await page.getByLabel('Value 2').isVisible()).toBe(false);
-    await edit.click();
-    await page.getByLabel('Value 2').waitFor();
-  });
-
-  it('folds the repeats of the history, and links to their instants', async () => {
-    for (const isOver of [false, true, false, true, false]) {
-      const times = isOver
-        ? { startsAt: '2020-01-01T00:00:00Z', endsAt: '2020-01-01T00:00:01Z' }
-        : {};
-      const data = [{ labels: { alertname: 'Flap' }, ...times }];
-      await page.request.post(`${night.url}/api/v2/alerts`, { data, failOnStatusCode: true });
-    }
-    const newest = 'history/timeline?alert=Flap&what=firing,resolved&newest=true&limit=2';
-    const lines = await (await page.request.get(`${night.url}/tocsin/v1/${newest}`)).text();
-    expect(
-      lines
-        .trim()
-        .split('\n')
-        .map((line) => JSON.parse(line) as unknown),
-    ).toMatchObject([{ what: 'firing' }, { what: 'resolved' }, { what: 'end', more: true }]);
-
-    await show(page, { width: 360, colorScheme: 'light' });
-    await open('#/history?show=alerts');
-    await page.getByLabel('Alert name or matchers').fill('Flap');
-    await page.keyboard.press('Enter');
-    await expect.poll(() => page.locator('.entries > li').count()).toBe(1);
-    await page.getByText('fired 3 times, resolved 2 times').click();
-    expect(await hashOf(page)).toBe('#/history?show=alerts&filter=Flap');
-    await page.locator('details li').nth(4).waitFor();
-    expect(await isTooWide(page)).toBe(false);
-    await page.locator('details li a').last().click();
-    await page.getByText('This is the past').waitFor();
-    await page.getByRole('button', { name: 'Flap', exact: true }).waitFor();
-    await page.getByRole('link', { name: 'History' }).click();
-    await page.getByRole('list', { name: 'Events' }).getByText('Flap').first().waitFor();
-    expect(await page.getByText('fired 3 times').count()).toBe(0);
   });
 
   it('scrolls to the notification of a link', async () => {
