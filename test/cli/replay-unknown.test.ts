@@ -37,6 +37,8 @@ function hour(): Desk {
   return desk.at('1:10:00');
 }
 
+const HOUR = hour();
+
 interface Cut {
   readonly folder: string;
   readonly firstIndex: number;
@@ -48,10 +50,10 @@ interface Cut {
 /** A store without the entries before a time, pruned as the retention does it. */
 async function cut(before: string | null, snapshotsAt: readonly string[]): Promise<Cut> {
   const folder = await temporaryFolder();
-  const times = timesOf(hour());
+  const times = timesOf(HOUR);
   const indexAt = (clock: string): number => times.findIndex((at) => at >= msOf(clock)) + 1;
   const log = await record(folder, {
-    batches: hour().log,
+    batches: HOUR.log,
     snapshotsAt: snapshotsAt.map(indexAt),
     segmentBytesMax: 1_000,
   });
@@ -213,7 +215,7 @@ describe('the law', () => {
   test('for any cut and any range: with exit code 0 the output shows all that happened in the range', async () => {
     const whole = await cut(null, []);
     const { lastIndex } = whole;
-    const times = timesOf(hour());
+    const times = timesOf(HOUR);
     const pointIn = fc
       .tuple(fc.integer({ min: 1, max: lastIndex }), fc.integer({ min: 0, max: 2 }))
       .map(([index, kind]): Point | null => {
@@ -234,7 +236,7 @@ describe('the law', () => {
     await fc.assert(
       fc.asyncProperty(sketches, async ({ pruneAt, snapshotsAt, lost, ranges }) => {
         const folder = await temporaryFolder();
-        const sketch = { batches: hour().log, snapshotsAt, segmentBytesMax: 1_000 };
+        const sketch = { batches: HOUR.log, snapshotsAt, segmentBytesMax: 1_000 };
         await (await record(folder, sketch)).prune(pruneAt);
         if (lost !== null) await loseSegment(folder, lost);
         for (const [from, to] of ranges) {

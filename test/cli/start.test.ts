@@ -11,11 +11,14 @@ afterEach(() => vi.unstubAllEnvs());
 const nowhere = new Writable({ write: (_, __, done) => done() });
 const io = { stdout: nowhere, stderr: nowhere, finish: () => undefined };
 
-const LOADERS = Object.values(commandList(io, () => undefined));
+const LOADERS = commandList(io, () => undefined);
 
-/** All commands of the program, created with the current environment. */
-async function commands(): Promise<readonly Command[]> {
-  return (await Promise.all(LOADERS.map((load) => load()))).flatMap(withSubcommands);
+/** All commands of the program, or those of one path, created with the current environment. */
+async function commands(path?: string): Promise<readonly Command[]> {
+  const wanted = Object.entries(LOADERS).filter(
+    ([name]) => path === undefined || name === path.split(' ')[0],
+  );
+  return (await Promise.all(wanted.map(([, load]) => load()))).flatMap(withSubcommands);
 }
 
 function pathOf(command: Command): string {
@@ -33,7 +36,7 @@ const FLAGS = ALL.flatMap((command) =>
 
 /** Parses the arguments, and a value for each required flag, without running the command. */
 async function parsed(path: string, args: readonly string[]): Promise<Command> {
-  const command = (await commands()).find((each) => pathOf(each) === path) as Command;
+  const command = (await commands(path)).find((each) => pathOf(each) === path) as Command;
   const required = command.options.filter(({ mandatory }) => mandatory);
   for (const each of [...command.registeredArguments, ...required]) each.argParser((text) => text);
   command

@@ -21,11 +21,15 @@ const readMain = (text: string) => readConfig(text, { file: 'tocsin.yml', localZ
 const readWeb = (text: string) => readWebFile(text, 'web.yml');
 const parsed = (text: string) => parse(text, { merge: true });
 
+const SMALLEST = Object.entries(parsed(BASE)).map(
+  ([section, value]) => [section, stringify({ [section]: value })] as const,
+);
+
 /** The sections of `text`, and those of the smallest file that it lacks. */
-const completed = (text: string): string =>
-  Object.entries(parsed(BASE))
-    .filter(([section]) => !(section in parsed(text)))
-    .reduce((all, [section, value]) => all + stringify({ [section]: value }), text);
+function completed(text: string): string {
+  const given = parsed(text);
+  return SMALLEST.reduce((all, [section, part]) => (section in given ? all : all + part), text);
+}
 
 function problemsOf(read: ReturnType<typeof readMain | typeof readWeb>): readonly string[] {
   return read.ok ? [] : read.problems.map(problemText);

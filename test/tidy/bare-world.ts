@@ -10,7 +10,7 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import vm from 'node:vm';
-import ts from 'typescript';
+import { transformWithOxc } from 'vite';
 
 /** What code outside the bare world sees of a module inside it. */
 export type Namespace = Record<string, unknown>;
@@ -63,14 +63,14 @@ export async function createBareWorld(): Promise<BareWorld> {
 /** Compiles and links ES modules into one context, each file once. */
 class Linker {
   readonly #context: vm.Context;
-  readonly #modules = new Map<string, vm.SourceTextModule>();
+  readonly #modules = new Map<string, Promise<vm.SourceTextModule>>();
 
   constructor(context: vm.Context) {
     this.#context = context;
   }
 
   async load(file: string): Promise<Namespace> {
-    const module = this.#moduleAt(file);
+    const module = await this.#moduleAt(file);
     if (module.status === 'unlinked') {
       await module.link((specifier, importer) => this.#resolve(specifier, importer.identifier));
     }
@@ -78,7 +78,7 @@ class Linker {
     return module.namespace as Namespace;
   }
 
-  #resolve(specifier: string, importer: string): vm.SourceTextModule {
+  #resolve(specifier: string, importer: string): Promise<vm.SourceTextModule> {
     if (specifier.startsWith('.')) {
       return this.#moduleAt(path.resolve(path.dirname(importer), specifier));
     }
@@ -88,15 +88,17 @@ class Linker {
     return this.#moduleAt(path.join(NODE_MODULES, known.file));
   }
 
-  #moduleAt(file: string): vm.SourceTextModule {
-    const seen = this.#modules.get(file);
-    if (seen !== undefined) return seen;
-    const source = readFileSync(file, 'utf8');
-    // On the first line, so that the line numbers of a stack stay true.
-    const code = preludeOf(file) + (file.endsWith('.ts') ? strip(source) : source);
-    const module = new vm.SourceTextModule(code, { identifier: file, context: this.#context });
+  #moduleAt(file: string): Promise<vm.SourceTextModule> {
+    const module = this.#modules.get(file) ?? this.#compile(file);
     this.#modules.set(file, module);
     return module;
+  }
+
+  async #compile(file: string): Promise<vm.SourceTextModule> {
+    const source = readFileSync(file, 'utf8');
+    // On the first line, so that the line numbers of a stack stay true.
+    const code = preludeOf(file) + (file.endsWith('.ts') ? await strip(source, file) : source);
+    return new vm.SourceTextModule(code, { identifier: file, context: this.#context });
   }
 }
 
@@ -109,15 +111,9 @@ function preludeOf(file: string): string {
 }
 
 /** Takes the types off; what only served as a type is no import any more. */
-function strip(source: string): string {
-  const { outputText } = ts.transpileModule(source, {
-    compilerOptions: {
-      target: ts.ScriptTarget.ES2023,
-      module: ts.ModuleKind.ESNext,
-      verbatimModuleSyntax: true,
-    },
-  });
-  return outputText;
+async function strip(source: string, file: string): Promise<string> {
+  const typescript = { onlyRemoveTypeImports: true };
+  return (await transformWithOxc(source, file, { typescript, sourcemap: false })).code;
 }
 
 /**
