@@ -15,6 +15,7 @@ import type { Unknown } from '../../src/io/replay/recording/unknown.ts';
 import { decodeBatch } from '../../src/log/codec.ts';
 import { Desk } from '../support/scenario.ts';
 import { check, config, route } from '../support/scenario-config.ts';
+import { thorough } from '../support/thorough.ts';
 import { Captured, record, temporaryFolder } from './recording.ts';
 
 const MODEL = config({
@@ -255,7 +256,7 @@ describe('the law', () => {
           }
         }
       }),
-      { numRuns: 12, endOnFailure: true, examples: [[nothingCut]] },
+      { numRuns: thorough(12, 3), endOnFailure: true, examples: [[nothingCut]] },
     );
     expect(known).toBeGreaterThan(0);
   }, 120_000);

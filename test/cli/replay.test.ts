@@ -17,6 +17,7 @@ import { changedPages } from '../../src/projections/store/pages.ts';
 import { REDUCERS_MAX } from '../../src/projections/reducers.ts';
 import { Desk } from '../support/scenario.ts';
 import { check, config, receiver, route } from '../support/scenario-config.ts';
+import { thorough } from '../support/thorough.ts';
 import { Captured, flipByte, Leaving, record, temporaryFolder } from './recording.ts';
 
 const SECRET = 'hunter2-in-the-settings';
@@ -123,7 +124,7 @@ describe('the time line', () => {
     await record(folder, { batches: log, snapshotsAt: log.map((_, i) => i + 1) });
     const all = await moments(folder);
 
-    for (let from = 2; from <= log.length; from++) {
+    for (let from = 2; from <= log.length; from += thorough(1, 4)) {
       const range = { from: { kind: 'index', index: from } } as const;
       const { talk } = await replayed(folder, range);
       expect(talk).toContain(`the state was taken from the snapshot at ${from - 1}\n`);
