@@ -6,7 +6,9 @@ import { rename, writeFile } from 'node:fs/promises';
 import { expect, it, onTestFinished } from 'vitest';
 import { hasOpenssl, webCertificate, type WebCertificate } from '../support/web-certificates.ts';
 import { freePort } from '../support/ports.ts';
+import { thorough } from '../support/thorough.ts';
 import { hasTool } from '../support/tools.ts';
+import { inProcess } from './in-process.ts';
 import {
   command,
   configFile,
@@ -22,6 +24,7 @@ const CONFIG = `
 route: {receiver: team, group_by: [alertname], group_wait: 0s, group_interval: 1s}
 receivers: [{name: team, webhook_configs: [{url: 'URL'}]}]
 `;
+const SILENT = 'route: {receiver: team}\nreceivers: [{name: team}]\n';
 /** bcrypt of `ann-pass` as htpasswd makes it. */
 const ANN = '$2b$10$Dbokpt62uFCA7N.wHdnc.epidMbT4RlN6ao0nwvreQNg4dR1qbpCe';
 const PUSH = 'push-token-0123456789abcdef';
@@ -97,45 +100,50 @@ it.runIf(hasOpenssl && curlHere && amtoolHere)(
     const status = await tocsin('status', '--url', url, '--web-client-config', http);
     expect(status).toMatchObject({ code: 0, stdout: expect.stringContaining('n1') });
     await writeFile(http, `tls_config: {ca_file: ${certificate.certFile}}\n`);
-    const nobody = await tocsin('status', '--url', url, '--web-client-config', http);
+    const nobody = await inProcess('status', '--url', url, '--web-client-config', http);
     expect(nobody).toMatchObject({
       code: 4,
       stderr: expect.stringContaining('--web-client-config'),
     });
-    await writeFile(http, 'oauth2: {client_id: a, client_secret: b, token_url: "http://x"}\n');
-    const cannot = await tocsin('status', '--url', url, '--web-client-config', http);
+    await writeFile(http, `oauth2: {client_id: a, client_secret: b, token_url: "${url}"}\n`);
+    const cannot = await inProcess('status', '--url', url, '--web-client-config', http);
     expect(cannot).toMatchObject({ code: 2, stderr: expect.stringContaining('oauth2') });
   },
 );
 
-it.runIf(prometheusHere).each([
+const CREDENTIALS = [
   ['basic_auth', 'basic_auth: {username: ann, password: ann-pass}'],
   ['authorization', `authorization: {credentials: ${PUSH}}`],
-])('Prometheus pushes its alerts with %s', async (_name, credentials) => {
-  const folder = await scratch();
-  const { daemon, receiver } = await secured(null, folder);
-  await writeFile(
-    `${folder}/rules.yml`,
-    'groups: [{name: g, interval: 1s, rules: [{alert: AlwaysUp, expr: vector(1)}]}]',
-  );
-  await writeFile(
-    `${folder}/prometheus.yml`,
-    `global: {evaluation_interval: 1s}
+];
+
+it.runIf(prometheusHere).each(thorough(CREDENTIALS, CREDENTIALS.slice(1)))(
+  'Prometheus pushes its alerts with %s',
+  async (_name, credentials) => {
+    const folder = await scratch();
+    const { daemon, receiver } = await secured(null, folder);
+    await writeFile(
+      `${folder}/rules.yml`,
+      'groups: [{name: g, interval: 1s, rules: [{alert: AlwaysUp, expr: vector(1)}]}]',
+    );
+    await writeFile(
+      `${folder}/prometheus.yml`,
+      `global: {evaluation_interval: 1s}
 rule_files: [rules.yml]
 alerting:
   alertmanagers:
   - static_configs: [{targets: ['${daemon.addresses.http}']}]
     ${credentials}`,
-  );
-  const prometheus = spawn('prometheus', [
-    `--config.file=${folder}/prometheus.yml`,
-    `--storage.tsdb.path=${folder}/tsdb`,
-    `--web.listen-address=127.0.0.1:${await freePort()}`,
-    '--rules.alert.resend-delay=1s',
-  ]);
-  onTestFinished(() => void prometheus.kill('SIGKILL'));
-  await until(() => receiver.notifications.length > 0);
-});
+    );
+    const prometheus = spawn('prometheus', [
+      `--config.file=${folder}/prometheus.yml`,
+      `--storage.tsdb.path=${folder}/tsdb`,
+      `--web.listen-address=127.0.0.1:${await freePort()}`,
+      '--rules.alert.resend-delay=1s',
+    ]);
+    onTestFinished(() => void prometheus.kill('SIGKILL'));
+    await until(() => receiver.notifications.length > 0);
+  },
+);
 
 it('users, tokens and files are read again when they change or on SIGHUP; broken ones are refused', async () => {
   const folder = await scratch();
@@ -144,29 +152,32 @@ it('users, tokens and files are read again when they change or on SIGHUP; broken
     const headers = { authorization: `Bearer ${token}` };
     return (await fetch(daemon.url('/metrics'), { headers })).status;
   };
-  const logged = (message: string) => daemon.log.filter((line) => line.includes(message)).length;
+  // As Kubernetes and careful scripts do: the node never sees half of a file.
+  const replace = async (file: string, content: string): Promise<void> => {
+    await writeFile(`${folder}/new`, content);
+    await rename(`${folder}/new`, file);
+  };
+  const REFUSED = 'web configuration refused';
   expect(await status(PUSH)).toBe(403);
 
-  // The file of the token is replaced, as Kubernetes and careful scripts do.
   const next = 'next-push-token-0123456789';
-  await writeFile(`${folder}/new`, next);
-  await rename(`${folder}/new`, `${folder}/push.token`);
+  await replace(`${folder}/push.token`, next);
   await until(async () => (await status(next)) === 403);
   expect(await status(PUSH)).toBe(401);
 
-  await writeFile(web, text.replace('scopes: [push]', 'scopes: [read]'));
+  await replace(web, text.replace('scopes: [push]', 'scopes: [read]'));
   daemon.process.kill('SIGHUP');
   await until(async () => (await status(next)) === 200);
 
-  await writeFile(web, text.replace('scopes: [push]', 'scope: [read]'));
-  await until(() => logged('web configuration refused') === 1);
-  expect(daemon.log.join('\n')).toContain('web.yml:3:22: tokens[0].scope: unknown key');
+  await replace(web, text.replace('scopes: [push]', 'scope: [read]'));
+  expect(await daemon.logged('web.yml:3:22: tokens[0].scope: unknown key')).toContain(REFUSED);
   expect(await status(next)).toBe(200);
 
   // An empty file of users does not open the node to everybody.
-  await writeFile(web, 'http_server_config: {http2: true}\n');
-  await until(() => logged('web configuration refused') === 2);
-  expect(daemon.log.join('\n')).toContain('removing all users and tokens requires a restart');
+  await replace(web, 'http_server_config: {http2: true}\n');
+  expect(await daemon.logged('removing all users and tokens requires a restart')).toContain(
+    REFUSED,
+  );
   expect((await fetch(daemon.url('/metrics'))).status).toBe(401);
   const reload = await fetch(daemon.url('/-/reload'), {
     method: 'POST',
@@ -178,7 +189,7 @@ it('users, tokens and files are read again when they change or on SIGHUP; broken
 
 it('a start with a broken file is refused with every place', async () => {
   const folder = await scratch();
-  const config = await configFile(folder, CONFIG.replace('URL', 'http://127.0.0.1:1/'));
+  const config = await configFile(folder, SILENT);
   const web = `${folder}/web.yml`;
   await writeFile(
     web,
@@ -196,7 +207,7 @@ it('a start with a broken file is refused with every place', async () => {
 
 it('a port that other machines can reach causes one warning, which names the risk and the flag', async () => {
   const folder = await scratch();
-  const config = await configFile(folder, CONFIG.replace('URL', 'http://127.0.0.1:1/'));
+  const config = await configFile(folder, SILENT);
   const open = async (flags: readonly string[], data: string) => {
     const daemon = await start({ config, dataDir: `${folder}/${data}`, flags });
     const warnings = daemon.log.filter((line) => line.includes('HTTP is open to the network'));

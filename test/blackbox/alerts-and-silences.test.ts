@@ -8,7 +8,9 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { freePort } from '../support/ports.ts';
 import { hasTool } from '../support/tools.ts';
+import { inProcess } from './in-process.ts';
 import { command, configFile, scratch, start, tocsin, type Daemon } from './program.ts';
 
 const CONFIG = `
@@ -28,7 +30,7 @@ async function node(): Promise<Daemon> {
 
 /** What the command prints; it must exit with 0. */
 async function said(daemon: Daemon, ...args: readonly string[]): Promise<string> {
-  const { code, stderr, stdout } = await tocsin(...args, '--url', daemon.url(''));
+  const { code, stderr, stdout } = await inProcess(...args, '--url', daemon.url(''));
   expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
   return stdout;
 }
@@ -47,8 +49,10 @@ it('an alert is pushed, silenced for a while, and notified again', async () => {
   );
 
   const id = (await said(daemon, 'silence', 'add', 'Down', 'host=~h[1]', '-c', 'disk')).trim();
-  const muted = await said(daemon, 'alert', 'ls', '--silenced', '-o', 'json');
-  expect(JSON.parse(muted)).toMatchObject({ alerts: [{ labels: { host: 'h1' } }] });
+  // It starts by the clock of the client, and log time may be a little behind.
+  await expect
+    .poll(async () => JSON.parse(await said(daemon, 'alert', 'ls', '--silenced', '-o', 'json')))
+    .toMatchObject({ alerts: [{ labels: { host: 'h1' } }] });
   expect(await said(daemon, 'alert', 'ls', 'Down')).not.toContain('h1');
   expect(await said(daemon, 'silence', 'ls')).toContain('alertname="Down" host=~"h[1]"');
 
@@ -58,7 +62,7 @@ it('an alert is pushed, silenced for a while, and notified again', async () => {
   expect(Date.parse(listed?.endsAt ?? '') - Date.now()).toBeGreaterThan(3 * 3_600_000);
 
   expect(await said(daemon, 'silence', 'expire', id)).toBe(`${id}\n`);
-  expect(await said(daemon, 'silence', 'ls', '--quiet')).toBe('');
+  await expect.poll(() => said(daemon, 'silence', 'ls', '--quiet')).toBe('');
   expect(await said(daemon, 'silence', 'ls', '--quiet', '--expired')).toBe(`${id}\n`);
   expect(await said(daemon, 'alert', 'ls', 'Down')).toContain('h1');
 });
@@ -99,20 +103,22 @@ it('a refused command names the reason and has its own exit code', async () => {
   const unknown = await tocsin('silence', 'expire', 'nobody', ...url);
   expect(unknown).toMatchObject({ code: 1, stdout: '' });
   expect(unknown.stderr).toContain('404');
-  expect(await tocsin('alert', 'ls', 'a=~(', ...url)).toMatchObject({ code: 2 });
-  expect(await tocsin('silence', 'add', 'Down', '--duration', 'soon')).toMatchObject({ code: 2 });
+  expect(await inProcess('alert', 'ls', 'a=~(', ...url)).toMatchObject({ code: 2 });
+  expect(await inProcess('silence', 'add', 'Down', '--duration', 'soon', ...url)).toMatchObject({
+    code: 2,
+  });
   const file = `${await scratch()}/silences.json`;
   await writeFile(file, '[{"id": "a b"}]');
-  const broken = await tocsin('silence', 'import', file, ...url);
+  const broken = await inProcess('silence', 'import', file, ...url);
   expect(broken).toMatchObject({ code: 1 });
   expect(broken.stderr).toMatch(/silence 1: \w+: /);
   await writeFile(file, '[\n{},]');
-  expect((await tocsin('silence', 'import', file, ...url)).stderr).toContain(
+  expect((await inProcess('silence', 'import', file, ...url)).stderr).toContain(
     `${file}:2:3: is not JSON: a comma comes before "]" (hint: remove the comma)\n`,
   );
   await writeFile(file, '[{"endsAt": "2999-01-01T00:00:00Z"}]');
-  expect((await tocsin('silence', 'import', file, ...url)).stderr).toContain('silence 1: ');
-  const nobody = await tocsin('alert', 'ls', '--url', 'http://127.0.0.1:1');
+  expect((await inProcess('silence', 'import', file, ...url)).stderr).toContain('silence 1: ');
+  const nobody = await inProcess('alert', 'ls', '--url', `http://127.0.0.1:${await freePort()}`);
   expect(nobody).toMatchObject({ code: 4, stdout: '' });
 });
 
@@ -125,9 +131,9 @@ describe('tocsin check routes', () => {
     const receivers = routes.map(({ receiver }) => receiver);
     expect(receivers).toEqual(['pager', 'database']);
     expect(
-      await tocsin('check', 'routes', file, ...labels, '--expect', 'pager,database'),
+      await inProcess('check', 'routes', file, ...labels, '--expect', 'pager,database'),
     ).toMatchObject({ code: 0 });
-    const wrong = await tocsin('check', 'routes', file, 'Down', '--expect', 'pager');
+    const wrong = await inProcess('check', 'routes', file, 'Down', '--expect', 'pager');
     expect(wrong).toMatchObject({ code: 1 });
     expect(wrong.stderr).toContain('the alert is routed to team');
 
@@ -139,7 +145,7 @@ describe('tocsin check routes', () => {
   it('shows the tree, and counts the alerts of a list', async () => {
     const folder = await scratch();
     const file = await configFile(folder, CONFIG);
-    const tree = await tocsin('check', 'routes', file);
+    const tree = await inProcess('check', 'routes', file);
     expect(tree.stdout.split('\n')).toEqual([
       'default → team (wait 30s, interval 5m, repeat 4h)',
       '  severity="critical" → pager (wait 5s, interval 5m, repeat 4h, continue)',
@@ -150,7 +156,7 @@ describe('tocsin check routes', () => {
       labels: { alertname: `A${host % 2}`, host: String(host), severity: 'critical' },
     }));
     await writeFile(`${folder}/alerts.json`, JSON.stringify(alerts));
-    const counted = await tocsin('check', 'routes', file, '--alerts', `${folder}/alerts.json`);
+    const counted = await inProcess('check', 'routes', file, '--alerts', `${folder}/alerts.json`);
     expect(counted.stdout).toMatch(/pager +3 +2 +0 +0\n/);
     expect(counted.stdout).toMatch(/team +0 +0 +0 +0\n/);
   });
@@ -181,7 +187,7 @@ receivers:
     dataDir: `${folder}/data`,
   });
   const check = (name: string): ReturnType<typeof tocsin> =>
-    tocsin('check', 'receiver', name, '--url', daemon.url(''));
+    inProcess('check', 'receiver', name, '--url', daemon.url(''));
   expect(await check('team')).toMatchObject({ code: 0 });
   expect(heard.sort()).toEqual(['/good firing', '/good resolved', '/quiet firing']);
   const old = await check('old');

@@ -6,8 +6,11 @@ import { mkdir, readdir, readFile, stat, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import path from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import { expect, onTestFinished, test } from 'vitest';
 import { BackupDamaged, readBackup } from '../../src/io/disk/backup-format.ts';
+import { freePort } from '../support/ports.ts';
+import { inProcess } from './in-process.ts';
 import {
   configFile,
   PROGRAM,
@@ -38,7 +41,10 @@ receivers:
 
 test('Ctrl-C in the middle of it leaves no half of a file', { timeout: TIMEOUT_MS }, async () => {
   const folder = await scratch();
-  const server = createServer((_, response) => void response.write('TOCSINBK')).listen(0);
+  const server = createServer((_, response) => void response.write('TOCSINBK')).listen(
+    0,
+    '127.0.0.1',
+  );
   onTestFinished(() => {
     server.closeAllConnections();
     server.close();
@@ -78,6 +84,8 @@ test(
     const load = (async () => {
       for (let i = 0; !isOver; i++) {
         if ((await push(daemon, `load-${i}`)) === 200) pushed.push(`load-${i}`);
+        // Without a pause the number of alerts, and the work, would grow with the load of the machine.
+        if (i > 100) await delay(20);
       }
     })();
     await until(() => pushed.length > 20);
@@ -117,7 +125,7 @@ test(
     expect(await second.kill('SIGKILL')).toBeNull();
     const third = await start({ config, dataDir, name: 'n2' });
     expect(await alertNames(third)).toContain('after');
-    expect((await tocsin('replay', dataDir)).code).toBeLessThanOrEqual(3);
+    expect((await inProcess('replay', dataDir)).code).toBeLessThanOrEqual(3);
 
     // A stop writes a snapshot, and another file is a reload.
     expect(await third.kill('SIGTERM')).toBe(0);
@@ -137,19 +145,20 @@ test(
   { timeout: TIMEOUT_MS },
   async () => {
     const folder = await scratch();
-    const config = await configFile(folder, configFor('http://127.0.0.1:9/'));
+    const config = await configFile(folder, configFor((await Receiver.listen()).url));
     const daemon = await start({ config, dataDir: path.join(folder, 'a') });
     const files = path.join(folder, 'files');
     await mkdir(files);
     const file = path.join(files, 'backup');
-    expect((await tocsin('backup', '--url', daemon.url(''), file)).code).toBe(0);
+    expect((await inProcess('backup', '--url', daemon.url(''), file)).code).toBe(0);
     const bytes = await readFile(file);
-    const again = await tocsin('backup', '--url', daemon.url(''), file);
+    const again = await inProcess('backup', '--url', daemon.url(''), file);
     expect(again).toMatchObject({ code: 1, stderr: expect.stringContaining('exists') });
     expect((await readFile(file)).equals(bytes)).toBe(true);
-    const nobody = await tocsin('backup', '--url', 'http://127.0.0.1:9', path.join(files, 'b'));
+    const closed = `http://127.0.0.1:${await freePort()}`;
+    const nobody = await inProcess('backup', '--url', closed, path.join(files, 'b'));
     expect(nobody.code).toBe(4);
-    const other = await tocsin(
+    const other = await inProcess(
       'backup',
       '--url',
       `${daemon.url('')}/nothing`,
@@ -165,13 +174,13 @@ test(
     expect(await readdir(files)).toEqual(['backup']);
 
     const dataDir = path.join(folder, 'b');
-    expect((await tocsin('restore', file, dataDir)).code).toBe(0);
-    const twice = await tocsin('restore', file, dataDir);
+    expect((await inProcess('restore', file, dataDir)).code).toBe(0);
+    const twice = await inProcess('restore', file, dataDir);
     expect(twice).toMatchObject({ code: 1, stderr: expect.stringContaining('not empty') });
-    const none = await tocsin('restore', path.join(files, 'none'), path.join(folder, 'c'));
+    const none = await inProcess('restore', path.join(files, 'none'), path.join(folder, 'c'));
     expect(none.code).toBe(1);
 
-    // Every truncation and every flipped bit is detected, with its place; a few of them are checked
+    // Every truncation and every flipped bit is detected, with its place; one of them is checked
     // with the program itself.
     for (let length = 0; length < bytes.length; length += 13) {
       await expect(partsOf(bytes.subarray(0, length))).rejects.toThrow(BackupDamaged);

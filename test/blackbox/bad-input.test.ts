@@ -6,6 +6,8 @@
 import { mkdir, readdir, readFile, stat, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { expect, it } from 'vitest';
+import { thorough } from '../support/thorough.ts';
+import { inProcess } from './in-process.ts';
 import {
   command,
   configFile,
@@ -20,7 +22,7 @@ import {
 
 const GOOD = `
 route: {receiver: team, group_wait: 0s, group_interval: 1s}
-receivers: [{name: team, webhook_configs: [{url: 'http://127.0.0.1:9/'}]}]
+receivers: [{name: team}]
 `;
 
 it('a receiver that does not exist: start and check name file, line and fix, and touch no data', async () => {
@@ -32,7 +34,7 @@ it('a receiver that does not exist: start and check name file, line and fix, and
   expect(started.stderr).toContain('team');
   expect(await readdir(folder)).toEqual(['tocsin.yml']);
 
-  const checked = await tocsin('check', 'config', config);
+  const checked = await inProcess('check', 'config', config);
   expect(checked.code).toBe(1);
   expect(checked.stderr).toContain(`${config}:2:`);
 });
@@ -40,7 +42,10 @@ it('a receiver that does not exist: start and check name file, line and fix, and
 it('a bad reload is answered with its problems, and the running configuration stays', async () => {
   const folder = await scratch();
   const receiver = await Receiver.listen();
-  const good = GOOD.replace('http://127.0.0.1:9/', receiver.url);
+  const good = GOOD.replace(
+    'name: team',
+    `name: team, webhook_configs: [{url: '${receiver.url}'}]`,
+  );
   const config = await configFile(folder, good);
   const daemon = await start({ config, dataDir: `${folder}/data` });
   await until(async () => (await fetch(daemon.url('/-/ready'))).status === 200);
@@ -54,7 +59,15 @@ it('a bad reload is answered with its problems, and the running configuration st
   await until(() => receiver.notifications.length === 1);
 });
 
-it.for(['log', 'acknowledged', 'snapshots', 'node.json', 'log/0000000001-0000000000000001.log'])(
+const PLACES = [
+  'log',
+  'node.json',
+  'acknowledged',
+  'snapshots',
+  'log/0000000001-0000000000000001.log',
+];
+
+it.for(thorough(PLACES, PLACES.slice(0, 2)))(
   'a data directory in which %s is something else is refused with its place',
   async (name) => {
     const folder = await scratch();
@@ -77,17 +90,6 @@ it('a second daemon on one data directory is refused, and the error names the pr
   const second = await refused({ config, dataDir: `${folder}/data` });
   expect(second.code).toBe(7);
   expect(second.stderr).toContain(`in use by process ${first.process.pid}`);
-});
-
-it('files in a data directory that is open to all are readable by their owner only', async () => {
-  const folder = await scratch();
-  await mkdir(path.join(folder, 'data'), { mode: 0o755 });
-  const config = await configFile(folder, GOOD);
-  const daemon = await start({ config, dataDir: `${folder}/data` });
-  await daemon.kill('SIGTERM');
-  for (const part of ['log', 'snapshots']) {
-    expect((await stat(path.join(folder, 'data', part))).mode & 0o077).toBe(0);
-  }
 });
 
 it('a file where the data directory should be is refused with a sentence', async () => {
@@ -146,16 +148,19 @@ it('one flipped bit in the log: the start is refused, the place is named, nothin
   expect(started.stderr).toContain(path.basename(segment));
   expect(await readFile(segment)).toEqual(bytes);
 
-  const replay = await tocsin('replay', `${folder}/data`);
+  const replay = await inProcess('replay', `${folder}/data`);
   expect(replay.code).toBe(5);
   expect(replay.stderr).toContain(path.basename(segment));
 });
 
-it('SIGTERM ends with 0 and leaves a snapshot that verifies', async () => {
+it('SIGTERM ends with 0 and leaves a snapshot that verifies, for its owner only even in an open directory', async () => {
   const folder = await scratch();
+  await mkdir(path.join(folder, 'data'), { mode: 0o755 });
   const config = await configFile(folder, GOOD);
   const daemon = await start({ config, dataDir: `${folder}/data` });
-  await until(async () => (await fetch(daemon.url('/-/ready'))).status === 200);
   expect(await daemon.kill('SIGTERM')).toBe(0);
-  expect((await tocsin('snapshot', 'verify', `${folder}/data`)).code).toBe(0);
+  expect((await inProcess('snapshot', 'verify', `${folder}/data`)).code).toBe(0);
+  for (const part of ['log', 'snapshots']) {
+    expect((await stat(path.join(folder, 'data', part))).mode & 0o077).toBe(0);
+  }
 });

@@ -65,15 +65,16 @@ it('X-Forwarded-For counts behind --trusted-proxy only', { timeout: PATIENCE_MS 
   const folder = await scratch();
   const web = `${folder}/web.yml`;
   await writeFile(web, `tokens: [{name: a, scopes: [read], sha256: ${'0'.repeat(64)}}]\n`);
-  const last = async (at: Daemon): Promise<number> => {
-    let status = 0;
-    for (let i = 0; i < 11; i++) {
+  // An address gets another attempt every few seconds, so the number before the first 429 depends on time.
+  const statuses = async (at: Daemon): Promise<readonly number[]> => {
+    const seen = new Set<number>();
+    for (let i = 0; i < 30; i++) {
       const headers = { authorization: `Bearer wrong-${i}`, 'x-forwarded-for': `10.0.0.${i}` };
-      ({ status } = await fetch(at.url('/metrics'), { headers }));
+      seen.add((await fetch(at.url('/metrics'), { headers })).status);
     }
-    return status;
+    return [...seen];
   };
-  expect(await last(await daemon('--web-config', web))).toBe(429);
+  expect(await statuses(await daemon('--web-config', web))).toEqual([401, 429]);
   const proxies = ['--trusted-proxy', '192.0.2.0/24', '--trusted-proxy', '127.0.0.1'];
-  expect(await last(await daemon('--web-config', web, ...proxies))).toBe(401);
+  expect(await statuses(await daemon('--web-config', web, ...proxies))).toEqual([401]);
 });

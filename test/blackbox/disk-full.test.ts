@@ -3,6 +3,7 @@
 import { mkdir, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
+import { thorough } from '../support/thorough.ts';
 import { command, configFile, refused, scratch, start, type Daemon } from './program.ts';
 
 const canMount = await mayMount();
@@ -22,7 +23,8 @@ it.runIf(canMount)(
     const answered = await pushUntilRefused(before);
     expect(answered.length).toBeGreaterThan(10);
     expect(await ended).toBe(6);
-    expect(before.log.join('\n')).toContain('ENOSPC');
+    // LevelDB words it differently, and its write comes first if a snapshot is due, as in each new minute.
+    expect(before.log.join('\n')).toMatch(/ENOSPC|No space left on device/);
 
     await command('mount', '-o', 'remount,size=64m', disk);
     const after = await start({ config, dataDir: `${disk}/data` });
@@ -39,7 +41,7 @@ it.runIf(canMount)('a start on a full disk ends with 6 and says which disk', asy
   await command('mount', '-t', 'tmpfs', '-o', 'size=256k', 'tmpfs', disk);
   onTestFinished(async () => void (await command('umount', '-l', disk)));
   const config = await configFile(folder, 'route: {receiver: x}\nreceivers: [{name: x}]\n');
-  for (const left of [0, 4, 8, 12]) {
+  for (const left of thorough([0, 4, 8, 12], [0, 12])) {
     await rm(`${disk}/data`, { recursive: true, force: true });
     await command('sh', '-c', `head -c ${(256 - left) * 1024} /dev/zero > ${disk}/filler`);
     const { code, stderr } = await refused({ config, dataDir: `${disk}/data` });

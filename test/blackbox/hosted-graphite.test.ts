@@ -102,6 +102,6 @@ hosted_graphite: {metric_prefix_file: api.key, graphite_url: '${render.url}'}
   await call('DELETE', `${url}/muted/`);
   await until(() => receiver.notifications.length === 3);
   expect(receiver.notifications[2]).toMatchObject({ name: 'Renamed (again)', value: 99 });
-  expect(daemon.log.join()).toContain('<secret>.bad line');
+  await daemon.logged('<secret>.bad line');
   expect(daemon.log.join()).not.toContain(KEY);
 }, 120_000);

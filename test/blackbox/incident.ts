@@ -6,7 +6,8 @@
  * directory there.
  */
 
-import { configFile, isReady, Receiver, start, tocsin, until, type Daemon } from './program.ts';
+import { inProcess } from './in-process.ts';
+import { configFile, isReady, Receiver, start, until, type Daemon } from './program.ts';
 
 const CONFIG = (url: string, receiver: string): string => `
 route:
@@ -45,7 +46,11 @@ export async function stageIncident(folder: string): Promise<Incident> {
   await until(() => isReady(before));
   hook.answers.push(503, 503);
   await before.carbon('servers.web-07.cpu 95\n');
-  await until(() => hook.notifications.filter(({ receiver }) => receiver === 'web').length === 3);
+  // The reload must come after the outcome of the third attempt, not only after its request.
+  await until(async () => {
+    const delivered = await before.get('/tocsin/v1/notifications?status=delivered');
+    return (delivered as readonly object[]).length > 0;
+  });
   await configFile(folder, CONFIG(hook.url, 'chat'));
   await before.post('/-/reload', {});
   await until(() => hook.notifications.some(({ receiver }) => receiver === 'chat'));
@@ -57,10 +62,10 @@ export async function stageIncident(folder: string): Promise<Incident> {
   await until(() => isReady(daemon));
   const url = ['--url', daemon.url('')];
   const matchers = ['series=servers.web-08.cpu'];
-  const added = await tocsin('silence', 'add', ...matchers, '-c', 'deploy', '-a', 'ann', ...url);
+  const added = await inProcess('silence', 'add', ...matchers, '-c', 'deploy', '-a', 'ann', ...url);
   await daemon.carbon('servers.web-08.cpu 96\n');
   await until(async () => {
-    const said = await tocsin('replay', dataDir, '--by', 'silence', '--what', 'notify,withhold');
+    const said = await inProcess('replay', dataDir, '--by', 'silence', '--what', 'notify,withhold');
     return said.stdout.includes('of ann (deploy)');
   });
   return { config, dataDir, daemon, silence: added.stdout.trim() };

@@ -1,15 +1,17 @@
 /**
- * Slack, e-mail and PagerDuty with three members whose leader crashes between the alert and its
- * end: each receiver is notified of both once. Slack shows one message, which the next leader has
- * updated.
+ * Slack, e-mail and PagerDuty with a leader that crashes between the alert and its end: each receiver
+ * is notified of both once. Slack shows one message, which the next leader has updated.
  */
 
 import { expect, it } from 'vitest';
 import { startSink, type SunkRequest } from '../notify/sink.ts';
 import { hasSmtpServer, startSmtpServer } from '../notify/smtp-server.ts';
-import { configFile, members, scratch, start, together, until, type Daemon } from './program.ts';
+import { thorough } from '../support/thorough.ts';
+import { configFile, leaderOf, scratch, start, together, until, type Daemon } from './program.ts';
 
 const PLANTED = 'planted-secret';
+/** A node without others starts again. Among three, a pause may cause an election and so a marked duplicate. */
+const OTHERS = thorough(['n2', 'n3'], []);
 
 function configWith(proxyUrl: string, smtpPort: number): string {
   const http = `http_config: {proxy_url: '${proxyUrl}', tls_config: {insecure_skip_verify: true}}`;
@@ -44,8 +46,8 @@ it.skipIf(!hasSmtpServer)(
         env: { TOKEN: PLANTED },
       });
     const n1 = await member('n1');
-    const others = ['--join', n1.addresses.peer];
-    const all = [n1, await member('n2', ...others), await member('n3', ...others)];
+    const all = [n1];
+    for (const name of OTHERS) all.push(await member(name, '--join', n1.addresses.peer));
     await together(all);
     const heard = (): readonly number[] => [
       sink.requests.filter(({ url }) => url.includes('slack')).length,
@@ -57,12 +59,14 @@ it.skipIf(!hasSmtpServer)(
     await n1.post('/api/v2/alerts', [{ labels }]);
     await until(() => heard().every((count) => count === 1));
     // Outcomes that are not committed when the leader dies are uncertain, and marked when they are repeated.
-    await until(async () => (await unsettled(n1)) === 0);
-    const leader = (await members(n1)).find(({ role }) => role === 'leader')?.name ?? '';
-    const [died, ...living] = [...all].sort(
-      (a, b) => Number(nameOf(b, all) === leader) - Number(nameOf(a, all) === leader),
-    );
-    await died?.kill('SIGKILL');
+    await until(async () => {
+      const delivered = await n1.getWhenReady('/tocsin/v1/notifications?status=delivered');
+      return (delivered as readonly object[]).length === 3;
+    });
+    const leader = await leaderOf(all);
+    await leader.kill('SIGKILL');
+    if (OTHERS.length === 0) all.push(await member('n1'));
+    const living = all.filter((daemon) => daemon !== leader);
     const endsAt = new Date(Date.now() - 1_000).toISOString();
     await until(async () => {
       const answer = await living[0]?.post('/api/v2/alerts', [{ labels, endsAt }]);
@@ -97,16 +101,6 @@ it.skipIf(!hasSmtpServer)(
     expect([...shown, ...all.flatMap(({ log }) => log)].join('\n')).not.toContain(PLANTED);
   },
 );
-
-function nameOf(daemon: Daemon, all: readonly Daemon[]): string {
-  return `n${all.indexOf(daemon) + 1}`;
-}
-
-/** How many notifications have no outcome yet. */
-async function unsettled(daemon: Daemon): Promise<number> {
-  const text = await (await fetch(daemon.url('/tocsin/v1/notifications'))).text();
-  return (text.match(/"status":\s*"(?:owed|trying)"/g) ?? []).length;
-}
 
 function channelAndTs({ body }: SunkRequest): readonly unknown[] {
   const { channel, ts } = JSON.parse(body) as Readonly<Record<string, unknown>>;

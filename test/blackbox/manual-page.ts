@@ -69,12 +69,15 @@ export class Page {
     return command('bash', '-c', this.#script(line));
   }
 
-  /** Waits until the list of alerts has all these texts. */
-  async lists(...texts: readonly string[]): Promise<void> {
+  /** Waits until the first node has alerts with all these texts, and returns the list that shows them. */
+  async lists(...texts: readonly string[]): Promise<string> {
     await until(async () => {
-      const alerts = await this.run('tocsin alert ls');
+      const alerts = JSON.stringify(await this.nodes[0]?.get('/api/v2/alerts'));
       return texts.every((text) => alerts.includes(text));
     });
+    const list = await this.run('tocsin alert ls');
+    for (const text of texts) expect(list).toContain(text);
+    return list;
   }
 
   showsHeaderOf(table: string): void {

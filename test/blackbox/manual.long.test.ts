@@ -48,9 +48,11 @@ it('cluster.md makes a cluster of three that `tocsin status` shows', async () =>
   );
   await page.follow('Three members on one machine');
   expect(page.nodes).toHaveLength(3);
+  // A pause of n1 may have made another member the leader.
+  let status = '';
   await until(async () => {
-    const { stdout } = await page.attempt('tocsin status');
-    return stdout.match(/^n\d +(leader|follower) +n1 +yes /gm)?.length === 3;
+    status = (await page.attempt('tocsin status')).stdout;
+    return status.match(/^n\d +(leader|follower) +n\d +yes /gm)?.length === 3;
   });
-  page.showsHeaderOf(await page.run('tocsin status'));
+  page.showsHeaderOf(status);
 });

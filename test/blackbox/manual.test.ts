@@ -12,8 +12,7 @@ it('getting-started.md leads from `tocsin init` to a notification and a service'
   const page = await Page.open('getting-started.md', { 9095: new URL(inbox.url).port });
   await page.follow('Start a node');
   await page.follow('Fire an alert');
-  await page.lists('servers.web1.cpu is at 97', 'BackupFailed');
-  page.showsHeaderOf(await page.run('tocsin alert ls'));
+  page.showsHeaderOf(await page.lists('servers.web1.cpu is at 97', 'BackupFailed'));
   await page.follow('Add a receiver');
   const names = inbox.notifications.map(({ alerts }) => alerts[0]?.labels['alertname']);
   expect(names).toContain('TocsinTest');

@@ -18,7 +18,7 @@ async function modes(place: string, name = '.'): Promise<readonly string[]> {
   if (found === null || found.isSymbolicLink()) return [];
   const own = `${(found.mode & 0o777).toString(8)} ${name}${found.isDirectory() ? '/' : ''}`;
   if (!found.isDirectory()) return [own];
-  const inside = (await readdir(place)).toSorted();
+  const inside = (await readdir(place).catch((): string[] => [])).toSorted();
   const below = inside.map((each) => modes(path.join(place, each), `${name}/${each}`));
   return [own, ...(await Promise.all(below)).flat()];
 }
@@ -53,7 +53,8 @@ it('a node started by a shell with umask 000, with roll-overs, snapshots, backup
   const folder = await scratch();
   const config = await configFile(folder, CONFIG);
   const dataDir = `${folder}/a/b/data`;
-  const options = { config, dataDir, umask: '000', flags: ['--retention', '1GB'] };
+  // Segments of 1 MB, and room for all of them.
+  const options = { config, dataDir, umask: '000', flags: ['--retention', '32MB'] };
   const first = await start(options);
   await fill(first, dataDir);
   const backup = `${folder}/backup`;

@@ -3,6 +3,7 @@
  */
 
 import { expect, it } from 'vitest';
+import { inProcess } from './in-process.ts';
 import { configFile, Receiver, scratch, start, tocsin, until, type Daemon } from './program.ts';
 
 function cpuConfig(url: string): string {
@@ -52,7 +53,11 @@ it('killed between firing and resolving: the notification is not repeated, and t
   const before = await start({ config, dataDir: `${folder}/data` });
   await before.carbon('servers.a.cpu.user 99\n');
   await until(() => receiver.notifications.length === 1);
-  await until(async () => (await deliveredBy(before)) === 1);
+  // The next process repeats a notification whose outcome is not committed.
+  await until(async () => {
+    const delivered = await before.get('/tocsin/v1/notifications?status=delivered');
+    return (delivered as readonly object[]).length === 1;
+  });
 
   await before.kill('SIGKILL');
   const after = await start({ config, dataDir: `${folder}/data` });
@@ -74,21 +79,23 @@ it('killed while `for` runs: the five minutes are not counted from the start aga
   await before.carbon('servers.a.cpu.user 99\n');
   await until(() => knowsCpu(before));
 
-  const killedAt = Date.now();
   await before.kill('SIGKILL');
-  const after = await start({ config, dataDir: `${folder}/data` });
-  await ready(after);
-  const downMs = Date.now() - killedAt;
-  await until(() => receiver.notifications.length === 1);
+  await start({ config, dataDir: `${folder}/data` });
+  await until(() => receiver.notifications.length > 0);
 
-  const replay = await tocsin('replay', `${folder}/data`, '-o', 'jsonl');
-  const at = (what: string): number => {
-    const line = replay.stdout.split('\n').find((each) => each.includes(`"${what}"`)) ?? '{}';
-    return Date.parse((JSON.parse(line) as { at: string }).at);
-  };
-  expect(at('firing') - at('breach')).toBeGreaterThanOrEqual(2_000);
-  // The time without a process does not count.
-  expect(at('firing') - at('breach')).toBeLessThan(4_000 + downMs);
+  const { stdout } = await inProcess('replay', `${folder}/data`, '-o', 'jsonl');
+  const events = stdout
+    .trim()
+    .split('\n')
+    .map((line) => JSON.parse(line) as { what: string; at: string; leaderlessMs?: number });
+  const times = (kind: string): readonly number[] =>
+    events.filter(({ what }) => what === kind).map(({ at }) => Date.parse(at));
+  expect([times('breach').length, times('firing').length]).toEqual([1, 1]);
+  const waitedMs = Math.max(...times('firing')) - Math.max(...times('breach'));
+  expect(waitedMs).toBeGreaterThanOrEqual(2_000);
+  // The time without a process does not count, nor that in which it was paused. The log has both.
+  const absentMs = events.reduce((sum, { leaderlessMs = 0 }) => sum + leaderlessMs, 0);
+  expect(waitedMs - absentMs).toBeLessThan(4_000);
 });
 
 it('50 alerts answered 200, kill -9, restart: all 50 are there, and a replay proves the log', async () => {

@@ -5,6 +5,8 @@ import { once } from 'node:events';
 import { writeFile } from 'node:fs/promises';
 import type { AddressInfo } from 'node:net';
 import { expect, it, onTestFinished } from 'vitest';
+import { thorough } from '../support/thorough.ts';
+import { inProcess } from './in-process.ts';
 import { configFile, isReady, scratch, start, tocsin, until, type Daemon } from './program.ts';
 
 const CONFIG = "route: {receiver: nobody, group_by: ['...']}\nreceivers: [{name: nobody}]\n";
@@ -65,7 +67,7 @@ it('tocsin status shows a refused reload and its problem, until one succeeds', a
     dataDir: `${folder}/data`,
   });
   const status = async (): Promise<string> =>
-    (await tocsin('status', '--url', daemon.url(''))).stdout;
+    (await inProcess('status', '--url', daemon.url(''))).stdout;
 
   await configFile(folder, CONFIG.replace('receiver: nobody', 'receiver: noboby'));
   expect((await daemon.post('/-/reload', {})).status).toBe(400);
@@ -89,7 +91,7 @@ it('tocsin status shows a refused --web-config, also beside a refused configurat
   });
   await until(() => isReady(daemon));
   const status = async (): Promise<string> =>
-    (await tocsin('status', '--url', daemon.url(''))).stdout;
+    (await inProcess('status', '--url', daemon.url(''))).stdout;
   const ofWeb =
     /: the last reload of --web-config was refused at 20.*\n {2}.*web.yml:1:\d+: .*htp2/;
 
@@ -137,13 +139,15 @@ receivers: [{name: team, webhook_configs: [{url: '${url}'}]}]`,
   expect(logged(again, 'outcome unknown')).toMatchObject([{ count: 5 }]);
 });
 
-it.each([
+const MISTYPED = [
   ['start', '--confg', '--config'],
   ['template render', '--template.txt', '--template.text'],
   ['bisect', '--expct', '--expect'],
   ['tune', '--chek', '--check'],
   ['export', '--outt', '--out'],
-])(
+] as const;
+
+it.each(MISTYPED.slice(0, thorough(Infinity, 2)))(
   'tocsin %s names the mistyped flag %s, and not the one that is missing',
   async (words, typed, meant) => {
     const { code, stderr } = await tocsin(...words.split(' '), typed, 'x');

@@ -2,7 +2,17 @@
 
 import { describe, expect, it } from 'vitest';
 import { EventReader } from '../support/event-reader.ts';
-import { configFile, Receiver, scratch, start, together, type Daemon } from './program.ts';
+import {
+  configFile,
+  isReady,
+  leaderOf,
+  Receiver,
+  scratch,
+  start,
+  together,
+  until,
+  type Daemon,
+} from './program.ts';
 
 async function cluster(): Promise<readonly Daemon[]> {
   const folder = await scratch();
@@ -49,18 +59,42 @@ async function firingUntil(
   }
 }
 
+/** A member refuses with 503 for a moment after each change of the leader. */
+async function open(daemon: Daemon, query = ''): Promise<EventReader> {
+  for (;;) {
+    await until(() => isReady(daemon));
+    try {
+      return await EventReader.open(daemon.url(`/tocsin/v1/events${query}`));
+    } catch (error) {
+      if (!String(error).includes('this node is not ready')) throw error;
+    }
+  }
+}
+
+/** A page that shows its own member as the leader. A pause may change the leader at any time. */
+async function pageAtLeader(all: readonly Daemon[]): Promise<readonly [Daemon, EventReader]> {
+  for (;;) {
+    const daemon = await leaderOf(all);
+    const page = await open(daemon);
+    const { leader, member } = await page.applied();
+    expect(member).toBe(`n${all.indexOf(daemon) + 1}`);
+    if (leader === member) return [daemon, page];
+    await page.leave();
+  }
+}
+
 describe('an open status page', () => {
   it('continues at another member when the leader crashes, and shows each alert once', async () => {
-    const [n1, n2, n3] = (await cluster()) as [Daemon, Daemon, Daemon];
-    const first = await EventReader.open(n1.url('/tocsin/v1/events'));
-    expect(await first.applied()).toMatchObject({ member: 'n1', leader: 'n1' });
-    for (const name of ['A', 'B', 'C']) await push([n1], name);
+    const all = await cluster();
+    const [leader, first] = await pageAtLeader(all);
+    const [one, other] = all.filter((daemon) => daemon !== leader) as [Daemon, Daemon];
+    for (const name of ['A', 'B', 'C']) await push([leader], name);
     const before = await firingUntil(first, 'C');
-    await push([n1], 'D');
-    n1.process.kill('SIGKILL');
-    await push([n2, n3], 'E');
-    const second = await EventReader.open(n2.url(`/tocsin/v1/events?after=${before.index}`));
-    await push([n3, n2], 'F');
+    await push([leader], 'D');
+    leader.process.kill('SIGKILL');
+    await push([one, other], 'E');
+    const second = await open(one, `?after=${before.index}`);
+    await push([other, one], 'F');
     const after = await firingUntil(second, 'F');
     expect([...before.names, ...after.names]).toEqual(['A', 'B', 'C', 'D', 'E', 'F']);
   });

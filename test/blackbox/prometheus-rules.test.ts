@@ -71,14 +71,17 @@ disk_bytes{host="web.example.org:80",env="test"} 1000000
     // A sample with a time of its own does not become stale when a scrape fails.
     if (request.method === 'GET')
       return void response.end(metrics.replaceAll('\n', ` ${Date.now()}\n`));
-    void json(request).then((alerts) => {
-      for (const alert of alerts as Alert[]) {
-        const key = JSON.stringify(alert.labels);
-        if (Date.parse(alert.endsAt) > Date.now()) pushed.set(key, alert);
-        else pushed.delete(key);
-      }
-      response.end();
-    });
+    // The end of the test may kill Prometheus in the middle of a request.
+    void json(request)
+      .catch(() => [])
+      .then((alerts) => {
+        for (const alert of alerts as Alert[]) {
+          const key = JSON.stringify(alert.labels);
+          if (Date.parse(alert.endsAt) > Date.now()) pushed.set(key, alert);
+          else pushed.delete(key);
+        }
+        response.end();
+      });
   });
   await once(peer.listen(0, '127.0.0.1'), 'listening');
   onTestFinished(() => peer.close().closeAllConnections());
@@ -119,13 +122,15 @@ monitors:
 
   let expected = theirs();
   await until(() => (expected = theirs()).length === 3);
-  await until(async () => (await ours()).length === 3);
-  expect(await ours()).toEqual(expected);
+  await expect.poll(ours).toEqual(expected);
   await until(() => receiver.notifications.length === 3);
   const notified = receiver.notifications.flatMap(({ alerts }) => alerts) as unknown as Alert[];
   expect(comparable(notified)).toEqual(expected);
 
   metrics = metrics.replace('1234567890', '5').replace('1000000', '2500.5');
-  await until(async () => pushed.size === 2 && isDeepStrictEqual(await ours(), theirs()));
-  expect((await ours())[0]?.annotations['value']).toBe('2500.5 2.501k 2.442ki 2500.50');
+  await until(async () => {
+    expected = theirs();
+    return expected.length === 2 && isDeepStrictEqual(await ours(), expected);
+  });
+  expect(expected[0]?.annotations['value']).toBe('2500.5 2.501k 2.442ki 2500.50');
 });

@@ -62,6 +62,15 @@ function saidAbout(daemon: Daemon, reason: string): readonly string[] {
   return daemon.log.filter((line) => line.includes(`"reason":"${reason}"`));
 }
 
+/** The line about dropped readings, which is the only one of its ten seconds. */
+async function saidOnce(daemon: Daemon, reason: string): Promise<string> {
+  const first = await daemon.logged(`"reason":"${reason}"`);
+  const timeOf = (line: string): number => Date.parse((JSON.parse(line) as { time: string }).time);
+  const soon = saidAbout(daemon, reason).filter((line) => timeOf(line) - timeOf(first) < 9_000);
+  expect(soon).toEqual([first]);
+  return first;
+}
+
 it('one infinite point of a Graphite answer: the other series causes a notification, and the point is counted', async () => {
   const url = await graphite(
     '[{"target":"x.ratio","datapoints":[[1e9999,NOW]]},{"target":"x.load","datapoints":[[96,NOW]]}]',
@@ -80,8 +89,7 @@ checks:
   );
   const byMonitor = 'tocsin_monitor_observations_dropped_total{monitor="g",reason="not-a-number"}';
   expect(await metric(daemon, byMonitor)).toBeGreaterThan(0);
-  expect(saidAbout(daemon, 'not-a-number')).toHaveLength(1);
-  expect(saidAbout(daemon, 'not-a-number')[0]).toContain('x.ratio');
+  expect(await saidOnce(daemon, 'not-a-number')).toContain('x.ratio');
   expect(await (await fetch(daemon.url('/status'))).text()).toContain('x.ratio');
   // Its series is in no breach, so only the log has the value.
   await daemon.post('/tocsin/v1/observations', [{ series: 'x.quiet', value: 12.5 }]);
@@ -104,8 +112,7 @@ checks: [{name: Hi, series: 'x.*', above: 90}]
     async () =>
       (await metric(daemon, 'tocsin_observations_dropped_total{reason="duplicate-name"}')) > 1,
   );
-  expect(saidAbout(daemon, 'duplicate-name')).toHaveLength(1);
-  expect(saidAbout(daemon, 'duplicate-name')[0]).toContain('x.web');
+  expect(await saidOnce(daemon, 'duplicate-name')).toContain('x.web');
   const page = await (await fetch(daemon.url('/status'))).text();
   expect(page).toContain('duplicate-name');
   expect(page).toContain('x.web (judged: 1, not judged: 99)');
@@ -136,24 +143,19 @@ checks:
   expect(await metric(daemon, late)).toBeGreaterThanOrEqual(6);
 });
 
-it('without a limit a line is judged when it arrives, whatever its time', async () => {
-  const { daemon, receiver } = await watching(`checks: [{name: Hi, series: 'l.*', above: 90}]`);
-  await daemon.carbon(`l.a 95 ${nowSeconds() - 1_800}\n`);
-  await until(() => firing(receiver).includes('Hi l.a'));
-});
-
-it('empty path elements are ignored in a line, in a posted reading and in a check', async () => {
+it('without a limit a line is judged whatever its time; empty path elements are ignored in it, in a posted reading and in a check', async () => {
   const { daemon, receiver } = await watching(`
 checks:
+  - {name: Old, series: 'l.*', above: 90}
   - {name: Carbon, series: 'n2.a.b', above: 1}
   - {name: Posted, series: '.n3..*.b', above: 1}
 `);
-  await daemon.carbon('n2..a.b 5\n');
+  await daemon.carbon(`l.a 95 ${nowSeconds() - 1_800}\nn2..a.b 5\n`);
   expect(
     (await daemon.post('/tocsin/v1/observations', [{ series: 'n3.x..b.', value: 5 }])).status,
   ).toBe(200);
-  await until(() => firing(receiver).length === 2);
-  expect(firing(receiver).toSorted()).toEqual(['Carbon n2.a.b', 'Posted n3.x.b']);
+  await until(() => firing(receiver).length >= 3);
+  expect(firing(receiver).toSorted()).toEqual(['Carbon n2.a.b', 'Old l.a', 'Posted n3.x.b']);
 });
 
 it('a shard drops and counts the series of others, also those that a reload has moved', async () => {
@@ -188,8 +190,10 @@ checks: [{name: Hi, series: '*.x', above: 90}]
   await until(() => saidAbout(daemon, 'other-shard').join().includes('shard a owns h11.x'));
   expect(saidAbout(daemon, 'other-shard').join()).toContain('shard c owns h1.x');
   expect(receiver.notifications.flatMap(({ alerts }) => alerts)).toHaveLength(2);
-  expect(await daemon.get('/tocsin/v1/status')).toMatchObject({
-    shard: { name: 'b', of: ['a', 'b', 'c'] },
-    tables: { series: 1, alerts: 1 },
-  });
+  await expect
+    .poll(() => daemon.get('/tocsin/v1/status'))
+    .toMatchObject({
+      shard: { name: 'b', of: ['a', 'b', 'c'] },
+      tables: { series: 1, alerts: 1 },
+    });
 });

@@ -47,12 +47,12 @@ receivers: [{name: team, webhook_configs: [${url('/lf')}, ${url('/100')}, ${url(
   const daemon = await start({ config, dataDir: `${folder}/data` });
   await daemon.post('/api/v2/alerts', [{ labels: { alertname: 'Disk' } }]);
   // The receiver whose answer is not HTTP has got three attempts by then, after 0, 0.5 and 1.5 s.
-  await until(() => taken.get('/words') === 3);
+  await until(() => taken.get('/words') === 3 && taken.size === 3);
   await until(async () => {
     const metrics = await (await fetch(daemon.url('/metrics'))).text();
     return metrics.includes('tocsin_notifications_unreadable_total{integration="webhook"} 3');
   });
   expect(Object.fromEntries(taken)).toEqual({ '/lf': 1, '/100': 1, '/words': 3 });
-  const rows = JSON.stringify(await daemon.get('/tocsin/v1/notifications'));
-  expect(rows).toContain('it answered what is no HTTP: thank you');
+  const rows = async () => JSON.stringify(await daemon.get('/tocsin/v1/notifications'));
+  await expect.poll(rows).toContain('it answered what is no HTTP: thank you');
 });

@@ -18,10 +18,10 @@ checks: [{name: Hi, series: 'a.*', above: 1}]
 const LINES = ['new cluster', 'data opened', '"role":"candidate"', '"role":"leader"', 'listening'];
 const DELAYS_MS = [0, 1, 2, 4, 8, 15, 30, 60, 120, 250];
 const ALL = LINES.flatMap((line) => DELAYS_MS.map((delayMs) => ({ line, delayMs })));
-/** Every second one has all lines and all delays. */
+/** The few have each line once, with delays from short to long. */
 const MOMENTS = thorough(
   ALL,
-  ALL.filter((_, i) => (i + Math.floor(i / DELAYS_MS.length)) % 2 === 0),
+  ALL.filter((_, i) => i % (DELAYS_MS.length + 2) === 0),
 );
 /** How many run at once; a start uses most of a core. */
 const LANES = 2;

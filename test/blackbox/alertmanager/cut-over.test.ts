@@ -5,7 +5,17 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, it, onTestFinished } from 'vitest';
 import { runAlertmanager } from '../../http/alertmanager/oracle.ts';
-import { configFile, scratch, start, startAsAlertmanager, tocsin, until } from '../program.ts';
+import { freePort } from '../../support/ports.ts';
+import { inProcess } from '../in-process.ts';
+import {
+  configFile,
+  scratch,
+  start,
+  startAsAlertmanager,
+  tocsin,
+  until,
+  type Finished,
+} from '../program.ts';
 
 interface Sent {
   readonly status: string;
@@ -130,8 +140,8 @@ it('a running cluster imports the storage of an Alertmanager, once', async ({ sk
   const folder = await scratch();
   const config = await configFile(folder, CONFIG(url));
   const node = await start({ config, dataDir: `${folder}/data` });
-  const imports = (): ReturnType<typeof tocsin> =>
-    tocsin('import', 'alertmanager', before.storage, '--url', node.url(''));
+  const imports = (): Promise<Finished> =>
+    inProcess('import', 'alertmanager', before.storage, '--url', node.url(''));
   expect(await imports()).toMatchObject({
     code: 0,
     stdout: '1 silences imported, 0 already present, 0 expired\n1 notified groups imported\n',
@@ -147,7 +157,8 @@ it('a running cluster imports the storage of an Alertmanager, once', async ({ sk
 
 it('a folder that is not that of an Alertmanager is refused by name', async () => {
   const folder = await scratch();
-  const answer = await tocsin('import', 'alertmanager', folder, '--url', 'http://127.0.0.1:1');
+  const closed = `http://127.0.0.1:${await freePort()}`;
+  const answer = await tocsin('import', 'alertmanager', folder, '--url', closed);
   expect(answer).toMatchObject({ code: 1, stdout: '' });
   expect(answer.stderr).toContain(`${folder} has neither silences nor nflog`);
 });

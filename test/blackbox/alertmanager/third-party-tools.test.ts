@@ -30,7 +30,10 @@ it.runIf(amtoolHere)('amtool adds, queries and silences alerts', async () => {
 
   const silence = await amtool('silence', 'add', 'alertname=DiskFull', '-c', 'known', '-a', 'ann');
   expect(silence.stdout.trim()).toMatch(/^[0-9a-f-]{36}$/);
-  expect((await amtool('alert', 'query', '--silenced')).stdout).toContain('DiskFull');
+  // It starts by the clock of amtool, and log time may be a little behind.
+  await expect
+    .poll(async () => (await amtool('alert', 'query', '--silenced')).stdout)
+    .toContain('DiskFull');
   expect((await amtool('silence', 'query')).stdout).toContain('known');
   expect((await amtool('silence', 'expire', silence.stdout.trim())).code).toBe(0);
   expect((await amtool('config', 'show')).stdout).toContain('<secret>');

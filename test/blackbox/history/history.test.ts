@@ -1,9 +1,11 @@
 /** Queries to a running node about its history. */
 
 import { readdir, readFile, writeFile } from 'node:fs/promises';
+import { setTimeout as delay } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 import { readingsSchema, timelineLineSchema } from '../../../src/io/api/history.ts';
 import { storiesSchema } from '../../../src/io/api/stories.ts';
+import { inProcess } from '../in-process.ts';
 import {
   configFile,
   scratch,
@@ -90,7 +92,7 @@ describe('the log of a running node', () => {
     const eventsOf = ({ stdout }: Finished) =>
       stdout.split('\n').filter((line) => !line.includes('"summary"'));
     const flags = ['--alert', 'Hot', '--to', '20', '-o', 'jsonl'];
-    const here = await tocsin('replay', dataDir, ...flags);
+    const here = await inProcess('replay', dataDir, ...flags);
     const there = await tocsin('replay', '--url', n1.url(''), ...flags);
     expect(there.code).toBe(here.code);
     expect(eventsOf(there)).toEqual(eventsOf(here));
@@ -102,20 +104,20 @@ describe('the log of a running node', () => {
       ['noise', '--to', '20', '-o', 'json'],
     ]) {
       const [name = '', ...rest] = tool;
-      const read = await tocsin(name, dataDir, ...rest);
-      expect(await tocsin(name, '--url', n1.url(''), ...rest)).toMatchObject({
+      const read = await inProcess(name, dataDir, ...rest);
+      expect(await inProcess(name, '--url', n1.url(''), ...rest)).toMatchObject({
         code: read.code,
         stdout: read.stdout,
       });
     }
-    const rows = await tocsin('snapshot', 'diff', '--url', n1.url(''), '5', '20', '-o', 'json');
+    const rows = await inProcess('snapshot', 'diff', '--url', n1.url(''), '5', '20', '-o', 'json');
     expect(rows).toMatchObject({ code: 0 });
     expect(rows.stdout).toContain('"change"');
     const file = `${dataDir}/../report.md`;
-    const written = await tocsin('report', '--url', n1.url(''), '--to', '20', '--out', file);
+    const written = await inProcess('report', '--url', n1.url(''), '--to', '20', '--out', file);
     expect(written).toMatchObject({ code: 0, stdout: '' });
     expect(await readFile(file, 'utf8')).toMatch(/^# Incident/);
-    const other = await tocsin('replay', '--url', n1.url(''), '--against', '/etc');
+    const other = await inProcess('replay', '--url', n1.url(''), '--against', '/etc');
     expect(other).toMatchObject({ code: 1, stdout: '' });
     expect(other.stderr).toContain('--against cannot be used with --url');
   });
@@ -129,7 +131,8 @@ describe('the past of a running node', () => {
     await push('Early');
     const made = await n1.post('/api/v2/silences', {
       matchers: [{ name: 'alertname', value: 'Early', isRegex: false, isEqual: true }],
-      startsAt: new Date().toISOString(),
+      // Log time may be behind this clock, and the silence must be active in its own entry.
+      startsAt: new Date(Date.now() - 60_000).toISOString(),
       endsAt: new Date(Date.now() + 3_600_000).toISOString(),
       createdBy: 'ann',
       comment: 'planned',
@@ -139,10 +142,12 @@ describe('the past of a running node', () => {
       readonly appliedIndex: number;
     };
     const live = await n1.get('/api/v2/alerts');
-    const then = new Date().toISOString();
-    // The next entry must not have the same millisecond, and log time may be a little behind this clock.
-    await until(() => Date.now() > Date.parse(then) + 20);
-    await push('Early', new Date().toISOString());
+    const { updatedAt: then } = (await n1.get(`/api/v2/silence/${silenceID}`)) as {
+      readonly updatedAt: string;
+    };
+    // The next entry must not have the same millisecond of log time.
+    await delay(5);
+    await push('Early', then);
     await fetch(n1.url(`/api/v2/silence/${silenceID}`), { method: 'DELETE' });
     await push('Late');
     expect(namesOf(await n1.get('/api/v2/alerts'))).toEqual(['Late']);

@@ -2,6 +2,7 @@
 
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { thorough } from '../../support/thorough.ts';
 import { command, configFile, isReady, PROGRAM, scratch, start, until } from '../program.ts';
 
 const CONFIG = 'route: {receiver: x}\nreceivers: [{name: x}]\n';
@@ -26,24 +27,27 @@ async function tools(): Promise<readonly (readonly string[])[]> {
   const daemon = await start({ config, dataDir });
   await until(() => isReady(daemon));
   const url = daemon.url('');
-  return [
+  const few = [
     ['check', 'config', config],
-    ['check', 'config', config, '-o', 'json'],
     ['replay', dataDir],
+    ['snapshot', 'show', STORE, '-o', 'jsonl'],
+    ['status', '--url', url, '-o', 'json'],
+    ['replay', '--help'],
+  ];
+  const more = [
+    ['check', 'config', config, '-o', 'json'],
     ['replay', dataDir, '-o', 'json'],
     ['replay', dataDir, '--against', dataDir, '-o', 'json'],
     ['snapshot', 'ls', STORE],
     ['snapshot', 'show', STORE],
-    ['snapshot', 'show', STORE, '-o', 'jsonl'],
     ['snapshot', 'verify', STORE],
     ['status', '--url', url],
-    ['status', '--url', url, '-o', 'json'],
     ['members', 'list', '--url', url],
     ['--version'],
     ['--help'],
-    ['replay', '--help'],
     ['help', 'snapshot'],
   ];
+  return thorough([...few, ...more], few);
 }
 
 const PATIENCE = { timeout: 120_000 };

@@ -7,7 +7,7 @@ import { previewSchema } from '../../../src/io/api/preview.ts';
 import { DOCUMENTS } from '../../../src/io/cli/shared/documents.ts';
 import { configFile, Receiver, scratch, start, tocsin, until } from '../program.ts';
 
-const FILE = `receivers: [{name: coming, webhook_configs: [{url: 'http://127.0.0.1:1/'}]}]
+const FILE = `receivers: [{name: coming, webhook_configs: [{url: 'URL'}]}]
 checks:
   - name: Hot
     series: 'rack.*'
@@ -49,11 +49,12 @@ it('gives what a check has done, by HTTP and on the command line, and sends noth
   const file = `${folder}/hot.yml`;
   const run = (...flags: readonly string[]) =>
     tocsin('definition', 'preview', file, '--url', n1.url(''), ...flags);
-  await writeFile(file, FILE);
+  const written = FILE.replace('URL', inbox.url);
+  await writeFile(file, written);
   const [table, json] = await Promise.all([run('--from', '-1h'), run('-o', 'json')]);
   expect(table.stdout).toMatch(/^Hot: 2 series, 2 alerts from .*\nnotifications: \d to coming\n/);
   expect(DOCUMENTS['preview']?.parse(JSON.parse(json.stdout))).toMatchObject({ series: 2 });
-  await writeFile(file, FILE.replace('50', 'high'));
+  await writeFile(file, written.replace('above: 50', 'above: high'));
   expect(await run()).toMatchObject({ code: 1, stderr: expect.stringContaining('hot.yml:5:5') });
   expect(inbox.notifications).toHaveLength(2);
 });

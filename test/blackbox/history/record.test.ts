@@ -1,59 +1,19 @@
 /**
- * The questions of the table in docs/history.md, each answered by one command of the built program.
+ * The questions of the table in docs/history.md, each answered by one command.
  * Every JSON document is validated against its schema.
  */
 
 import { mkdir, readFile } from 'node:fs/promises';
 import path from 'node:path';
-import type { Command } from 'commander';
 import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import { DOCUMENTS } from '../../../src/io/cli/shared/documents.ts';
-import { checkCommand } from '../../../src/io/cli/check/check.ts';
-import type { CommandIo } from '../../../src/io/cli/shared/command-io.ts';
-import { configCommand } from '../../../src/io/cli/history/config.ts';
-import { explainCommand } from '../../../src/io/cli/history/explain.ts';
-import { noiseCommand } from '../../../src/io/cli/history/noise.ts';
-import { replayCommand } from '../../../src/io/cli/history/replay.ts';
-import { snapshotCommand } from '../../../src/io/cli/snapshot/snapshot.ts';
-import { verifyCommand } from '../../../src/io/cli/history/verify.ts';
-import { Captured } from '../../cli/recording.ts';
 import { stageIncident } from '../incident.ts';
+import { inProcess } from '../in-process.ts';
 import { scratch, tocsin } from '../program.ts';
 
-interface Answer {
-  readonly code: number | null;
-  readonly stdout: string;
-  readonly stderr: string;
-}
-
-/**
- * Commands that need no node run in this process, because starting the program takes longer than
- * the command.
- */
-const TOOLS: Readonly<Record<string, (io: CommandIo) => Command>> = {
-  check: checkCommand,
-  config: configCommand,
-  explain: explainCommand,
-  noise: noiseCommand,
-  replay: replayCommand,
-  snapshot: snapshotCommand,
-  verify: verifyCommand,
-};
-
-async function answer([name = '', ...args]: readonly string[]): Promise<Answer> {
-  const tool = TOOLS[name];
-  if (tool === undefined || args.includes('--url')) return tocsin(name, ...args);
-  const [stdout, stderr] = [new Captured(), new Captured()];
-  let code = -1;
-  await tool({ stdout, stderr, finish: (exit) => (code = exit) }).parseAsync(args, {
-    from: 'user',
-  });
-  return { code, stdout: stdout.text, stderr: stderr.text };
-}
-
 async function hasSchema(...args: readonly string[]): Promise<void> {
-  const { code, stderr, stdout } = await answer([...args, '-o', 'json']);
+  const { code, stderr, stdout } = await inProcess(...args, '-o', 'json');
   const document = JSON.parse(stdout) as { readonly schema?: string };
   const [, name = ''] = /^tocsin\.(\w+)\/1$/.exec(document.schema ?? '') ?? [];
   const read = DOCUMENTS[name]?.safeParse(document);
@@ -90,7 +50,7 @@ describe('after an incident', { timeout: 120_000 }, () => {
     await hasSchema('check', 'receiver', 'web', ...url);
     await daemon.kill('SIGTERM');
 
-    const notified = await tocsin('replay', dataDir, '--what', 'notify', '-o', 'jsonl');
+    const notified = await inProcess('replay', dataDir, '--what', 'notify', '-o', 'jsonl');
     const [, notification = ''] = /"notification":"(\d+\.\d+)"/.exec(notified.stdout) ?? [];
 
     const commands = await questions();
@@ -102,7 +62,7 @@ describe('after an incident', { timeout: 120_000 }, () => {
         .replace('45.0', notification)
         .replace('03:10', '5')
         .replace('03:12', 'now');
-      const { code, stderr, stdout } = await answer(real.split(' '));
+      const { code, stderr, stdout } = await inProcess(...real.split(' '));
       expect({ real, stderr, isEmpty: stdout === '' }).toMatchObject({
         stderr: expect.not.stringMatching(/^error/m),
         isEmpty: false,
@@ -119,10 +79,12 @@ describe('after an incident', { timeout: 120_000 }, () => {
     const said = await tocsin('message', dataDir, notification);
     expect(said.stdout).toMatch(/^\d+\.\d+ to 127\.0\.0\.1:\d+\n.*"summary": "CPU at 95 %"/s);
     const [, sent = ''] = /#(\d+) +web notified/.exec(hot.stdout) ?? [];
-    expect((await tocsin('message', dataDir, sent)).stdout).toContain('"summary": "CPU at 95 %"');
-    expect(await tocsin('message', dataDir, '1.0')).toMatchObject({ code: 1, stdout: '' });
+    expect((await inProcess('message', dataDir, sent)).stdout).toContain(
+      '"summary": "CPU at 95 %"',
+    );
+    expect(await inProcess('message', dataDir, '1.0')).toMatchObject({ code: 1, stdout: '' });
     const held = ['explain', dataDir, 'series=servers.web-08.cpu', '--why-not', 'web'];
-    expect((await tocsin(...held)).stdout).toMatch(
+    expect((await inProcess(...held)).stdout).toMatch(
       /why not web: muted; withheld: silence [\w-]{36} of ann \(deploy\) on /,
     );
 

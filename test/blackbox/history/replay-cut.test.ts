@@ -5,14 +5,15 @@
 
 import { cp } from 'node:fs/promises';
 import { describe, expect, it } from 'vitest';
+import { inProcess } from '../in-process.ts';
 import { configFile, Receiver, scratch, start, tocsin, until, type Daemon } from '../program.ts';
 
 const PATIENCE_MS = 120_000;
 
-/** A segment is closed at 16 MiB, and only closed ones are dropped. */
-const SEGMENT_BYTES = 16 * 1024 * 1024;
+/** With this limit a segment is closed at 256 KiB. Only closed ones are dropped. */
+const BYTES_MAX = '8MB';
 const ANNOTATION = 'x'.repeat(60_000);
-const FILLERS = 40;
+const FILLERS = 8;
 
 async function push(daemon: Daemon, alertname: string): Promise<void> {
   const answer = await daemon.post('/api/v2/alerts', [{ labels: { alertname, host: 'a' } }]);
@@ -22,17 +23,11 @@ async function push(daemon: Daemon, alertname: string): Promise<void> {
 /** Fills the segment with alerts that are over, of which nobody is notified. */
 async function fill(daemon: Daemon): Promise<void> {
   const [startsAt, endsAt] = [60_000, 30_000].map((ms) => new Date(Date.now() - ms).toISOString());
-  // Each push has another text, because a repetition takes no space.
-  const filler = (round: number) =>
-    Array.from({ length: FILLERS }, (_, i) => ({
-      labels: { alertname: 'Filler', host: String(i) },
-      annotations: { text: ANNOTATION + round },
-      startsAt,
-      endsAt,
-    }));
-  const pushes = Math.ceil((SEGMENT_BYTES * 1.1) / (FILLERS * ANNOTATION.length));
-  for (let i = 0; i < pushes; i++) {
-    expect((await daemon.post('/api/v2/alerts', filler(i))).status).toBe(200);
+  for (let i = 0; i < FILLERS; i++) {
+    // Each push has another text, because a repetition takes no space.
+    const annotations = { text: ANNOTATION + i };
+    const filler = { labels: { alertname: 'Filler' }, annotations, startsAt, endsAt };
+    expect((await daemon.post('/api/v2/alerts', [filler])).status).toBe(200);
   }
 }
 
@@ -47,10 +42,13 @@ route: {receiver: team, group_by: [alertname], group_wait: 0s, group_interval: 1
 receivers: [{name: team, webhook_configs: [{url: '${receiver.url}'}]}]
 `,
   );
-  const options = { config, dataDir: `${folder}/data`, flags: ['--retention', '1s'] };
+  const data = `${folder}/data`;
+  // Only one process has the short retention, because each new minute brings a snapshot and then a cut.
+  const keeping = (age: string): Promise<Daemon> =>
+    start({ config, dataDir: data, flags: ['--retention', `${age},${BYTES_MAX}`] });
   const notified = (count: number) => until(() => receiver.notifications.length === count);
 
-  const first = await start(options);
+  const first = await keeping('1d');
   await push(first, 'DiskLow');
   await notified(1);
   const between = new Date().toISOString();
@@ -59,16 +57,17 @@ receivers: [{name: team, webhook_configs: [{url: '${receiver.url}'}]}]
   await notified(2);
   // A clean stop takes a snapshot, below which the next process may drop history.
   await first.kill('SIGTERM');
-  await cp(options.dataDir, `${folder}/whole`, { recursive: true });
-  const second = await start(options);
-  await until(() => second.log.some((line) => line.includes('old log segments deleted')));
-  const known = new Date(Date.now() + 1).toISOString();
-  // The next entry must be later, and log time may be a little behind this clock.
-  await until(() => Date.now() > Date.parse(known) + 20);
-  await push(second, 'Latency');
-  await notified(3);
+  await cp(data, `${folder}/whole`, { recursive: true });
+  const second = await keeping('1s');
+  await second.logged('old log segments deleted');
   await second.kill('SIGTERM');
-  return { data: options.dataDir, whole: `${folder}/whole`, between, known, receiver };
+  const third = await keeping('1d');
+  await push(third, 'Latency');
+  const [{ updatedAt: known }] = (await third.get('/api/v2/alerts?filter=alertname=Latency')) as [
+    { readonly updatedAt: string },
+  ];
+  await third.kill('SIGTERM');
+  return { data, whole: `${folder}/whole`, between, known };
 }
 
 interface Line {
@@ -91,7 +90,7 @@ describe('a store that the retention has cut', () => {
     async () => {
       const { data, whole, between, known } = await cutStore();
       const asked = (...flags: readonly string[]) =>
-        tocsin('replay', data, '-o', 'jsonl', ...flags);
+        inProcess('replay', data, '-o', 'jsonl', ...flags);
 
       const before = await asked('--to', between);
       const across = await asked('--from', between);
@@ -117,7 +116,7 @@ describe('a store that the retention has cut', () => {
 
       // The copy from before the cut has everything, and the comparison with it reports the unknown
       // part as unknown.
-      const wasWhole = await tocsin('replay', whole, '-o', 'jsonl', '--to', between);
+      const wasWhole = await inProcess('replay', whole, '-o', 'jsonl', '--to', between);
       expect(wasWhole.code).toBe(0);
       expect(moments(wasWhole.stdout).map(({ what }) => what)).toContain('firing');
       for (const sides of [
@@ -125,7 +124,7 @@ describe('a store that the retention has cut', () => {
         [data, whole],
       ] as const) {
         const [a, b] = sides;
-        const against = await tocsin('replay', a, '--against', b, '--to', between);
+        const against = await inProcess('replay', a, '--against', b, '--to', between);
         expect(against.stdout).toBe('');
         expect(against.stderr).toContain('nothing was compared');
         expect(against.code).toBe(3);

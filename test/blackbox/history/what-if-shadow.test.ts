@@ -7,7 +7,7 @@ import { differencesOf } from '../../../src/io/replay/what-if/results/difference
 import { messagesOf, predicted } from '../../replay/shadow-oracle.ts';
 import { configFile, Receiver, scratch, start, until, type Daemon } from '../program.ts';
 
-const PATIENCE_MS = 60_000;
+const PATIENCE_MS = 120_000;
 /**
  * Both run on a busy machine, so the test compares the notifications and the firing of the alert
  * that each belongs to, and no times.
@@ -73,23 +73,30 @@ test(
     await deliveredTo(production, 3);
     await deliveredTo(shadow, 5);
 
-    const [log, shadowLog] = [await recordingOf(dataDirs[0]), await recordingOf(dataDirs[1])];
     const config = await readConfigFile({ file: other });
     if (!config.ok) throw new Error(JSON.stringify(config.problems));
-    const run = await predicted(log, config.command.config);
+    const shadowLog = await recordingOf(dataDirs[1]);
     const sent = await messagesOf(shadowLog);
-    await log.close();
     await shadowLog.close();
 
-    const range = { from: 0, to: Infinity };
-    const { differences, same } = differencesOf(sent, run.messages.b, {
-      endsAt: Infinity,
-      range,
-      toleranceMs: TOLERANCE_MS,
-    });
-    expect(run.fault).toBeNull();
-    expect(differences.map(({ a, b, what }) => [what, (a ?? b)?.group])).toEqual([]);
-    expect(same).toBe(5);
+    // The predicted groups tick at other times than the real ones, so the log must go on until they have ticked.
+    const compared = async () => {
+      await production.post('/tocsin/v1/observations', [{ series: 'servers.c.cpu', value: 20 }]);
+      const log = await recordingOf(dataDirs[0]);
+      const { fault, messages } = await predicted(log, config.command.config);
+      await log.close();
+      const { differences, same } = differencesOf(sent, messages.b, {
+        endsAt: Infinity,
+        range: { from: 0, to: Infinity },
+        toleranceMs: TOLERANCE_MS,
+      });
+      return {
+        fault,
+        same,
+        differences: differences.map(({ a, b, what }) => [what, (a ?? b)?.group]),
+      };
+    };
+    await expect.poll(compared).toEqual({ fault: null, same: 5, differences: [] });
   },
   PATIENCE_MS,
 );
