@@ -1,8 +1,8 @@
-/** The way of a new user: pack an unbuilt copy, install it elsewhere, and run the main job there. */
+/** The way of a new user: pack the program, install it elsewhere, and run the main job there. */
 
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { cp, mkdir, mkdtemp, readFile, rm, stat, writeFile } from 'node:fs/promises';
+import { cp, mkdir, mkdtemp, readFile, rm, stat, symlink, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -10,6 +10,7 @@ import path from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { send } from '../http/alertmanager/oracle.ts';
+import { thorough } from '../support/thorough.ts';
 import { command, isReady, listening, scratch, until } from './program.ts';
 
 const execute = promisify(execFile);
@@ -23,7 +24,15 @@ let packed: { filename: string; unpackedSize: number; files: { path: string }[] 
 
 beforeAll(async () => {
   home = await mkdtemp(path.join(tmpdir(), 'tocsin-'));
-  const [clone, installed] = [path.join(home, 'clone'), path.join(home, 'installed')];
+  const installed = path.join(home, 'installed');
+  await mkdir(installed);
+  await thorough(installByNpm, installByCopy)(installed);
+  program = path.join(installed, 'node_modules/.bin/tocsin');
+}, 600_000);
+
+/** Packs a copy that has neither dependencies nor a build, and installs the package. It needs the registry. */
+async function installByNpm(installed: string): Promise<void> {
+  const clone = path.join(home, 'clone');
   const filter = (file: string) =>
     !/^(\.git|\.tocsin|dist|node_modules)$/.test(path.relative(ROOT, file));
   await cp(ROOT, clone, { recursive: true, filter });
@@ -34,11 +43,27 @@ beforeAll(async () => {
   });
   [packed] = JSON.parse(pack.stdout);
   await rm(clone, { recursive: true });
-  await mkdir(installed);
   const install = ['install', '--prefer-offline', '--no-audit', path.join(home, packed.filename)];
   await execute('npm', [...install, '--prefix', installed], { cwd: installed, env });
-  program = path.join(installed, 'node_modules/.bin/tocsin');
-}, 600_000);
+}
+
+/** Copies the files that npm would pack of the present build, and links only the declared dependencies. */
+async function installByCopy(installed: string): Promise<void> {
+  const pack = ['pack', '--json', '--dry-run', '--ignore-scripts', '--offline'];
+  [packed] = JSON.parse((await execute('npm', pack, { cwd: ROOT })).stdout);
+  const modules = path.join(installed, 'node_modules');
+  const own = path.join(modules, 'tocsin');
+  for (const file of packed.files) await cp(path.join(ROOT, file.path), path.join(own, file.path));
+  await writeFile(path.join(own, 'dist/revision'), REVISION);
+  const link = async (target: string, name: string): Promise<void> => {
+    await mkdir(path.dirname(path.join(modules, name)), { recursive: true });
+    await symlink(target, path.join(modules, name));
+  };
+  const { bin, dependencies } = JSON.parse(await readFile(path.join(own, 'package.json'), 'utf8'));
+  for (const name of Object.keys(dependencies))
+    await link(path.join(ROOT, 'node_modules', name), name);
+  await link(path.join(own, bin.tocsin), '.bin/tocsin');
+}
 
 afterAll(() => rm(home, { recursive: true, force: true }));
 
