@@ -1,15 +1,19 @@
 import { once } from 'node:events';
 import http, { type RequestListener } from 'node:http';
 import net, { type AddressInfo } from 'node:net';
+import os from 'node:os';
 import { VirtualTimeScheduler, asyncScheduler, type SchedulerLike } from 'rxjs';
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it, vi } from 'vitest';
 import type { Monitor } from '../../src/commands/config.ts';
 import { listenCarbon } from '../../src/io/monitors/carbon/carbon.ts';
 import { demoWave } from '../../src/io/monitors/host/host-monitor.ts';
 import { IngestCounters } from '../../src/io/monitors/ingest-counters.ts';
 import { Monitors, type MonitorsOptions } from '../../src/io/monitors/monitors.ts';
 import type { Random } from '../../src/io/ports/system.ts';
-import { KeepingIngest, KeepingLogger, realClock, unconfiguredNode } from './world.ts';
+import { patientClock } from '../support/patient-clock.ts';
+import { freePort } from '../support/ports.ts';
+import { listenOnNewPort } from '../support/listen.ts';
+import { KeepingIngest, KeepingLogger, StandingClock, unconfiguredNode } from './world.ts';
 import { BASE, configOf } from '../config/reading.ts';
 import { rawServer } from '../http-client/servers.ts';
 
@@ -18,6 +22,9 @@ function steadyChance(): Random {
   const numbers = [0];
   return { next: () => numbers.pop() ?? 0.5, uuid: () => '' };
 }
+
+/** Nothing listens here. */
+const NOBODY = `127.0.0.1:${await freePort()}`;
 
 const closers: (() => unknown)[] = [];
 
@@ -31,11 +38,11 @@ function running(
 ) {
   const ingest = new KeepingIngest();
   const logger = new KeepingLogger();
-  const ingestCounters = new IngestCounters({ clock: realClock, logger });
+  const ingestCounters = new IngestCounters({ clock: new StandingClock(), logger });
   const monitors = new Monitors(
     { member: 'a', version: '0.1.0', carbon },
     {
-      clock: realClock,
+      clock: patientClock,
       ingest,
       ingestCounters,
       logger,
@@ -55,13 +62,12 @@ async function server(answer: RequestListener) {
     asked.push(`${request.method} ${request.url}`);
     answer(request, response);
   });
-  target.listen(0, '127.0.0.1');
-  await once(target, 'listening');
+  const port = await listenOnNewPort(target);
   closers.push(() => {
     target.closeAllConnections();
     target.close();
   });
-  return { asked, url: `http://127.0.0.1:${(target.address() as AddressInfo).port}` };
+  return { asked, url: `http://127.0.0.1:${port}` };
 }
 
 function monitor(type: Monitor['type'], settings: object, others: Partial<Monitor> = {}): Monitor {
@@ -133,15 +139,15 @@ describe('an http monitor', () => {
   it('observes an unreachable target, and logs it once without its credentials', async () => {
     const { ingest, logger, monitors } = running();
     monitors.apply([
-      httpMonitor('http://me:canary@127.0.0.1:9/canary', {}),
-      { ...httpMonitor('http://127.0.0.1:9/'), name: 'other' },
+      httpMonitor(`http://me:canary@${NOBODY}/canary`, {}),
+      { ...httpMonitor(`http://${NOBODY}/`), name: 'other' },
     ]);
     await ingest.until(6);
     expect(ingest.readings()).toContainEqual(['home.up', 0]);
     expect(ingest.readings()).toContainEqual(['home.status', 0]);
     expect(ingest.readings().map(([name]) => name)).not.toContain('home.latency_ms');
     const said = logger.lines.filter(({ fields }) => fields['monitor'] === 'home');
-    expect(said.map(({ fields }) => fields['problem'])).toEqual(['127.0.0.1:9: ECONNREFUSED']);
+    expect(said.map(({ fields }) => fields['problem'])).toEqual([`${NOBODY}: ECONNREFUSED`]);
     expect(JSON.stringify(logger.lines)).not.toContain('canary');
   });
 
@@ -553,27 +559,42 @@ describe('a host monitor', () => {
   it('samples this machine: load, memory, disk, uptime, and from the second sample on processors', async () => {
     const { ingest, monitors } = running();
     monitors.apply([monitor('host', {}, { intervalMs: 100 })]);
-    await ingest.until(9);
-    const [first, second] = [ingest.offered[0], ingest.offered[1]];
-    expect(first?.names).toEqual([...names, 'host.disk.used_percent']);
-    expect(second?.names).toEqual([...names, 'host.cpu.used_percent', 'host.disk.used_percent']);
+    // After a pause two samples may fall into one tick of the kernel, and the second has no share.
+    await expect
+      .poll(() => ingest.offered.map((each) => each.names))
+      .toContainEqual([...names, 'host.cpu.used_percent', 'host.disk.used_percent']);
+    expect(ingest.offered[0]?.names).toEqual([...names, 'host.disk.used_percent']);
     for (const [name, value] of ingest.readings()) {
       expect(value).toBeGreaterThanOrEqual(0);
       if (name.endsWith('percent')) expect(value).toBeLessThanOrEqual(100);
     }
   });
 
+  it('gives at most 100 % although the idle time of the kernel goes back', async () => {
+    let samples = 0;
+    const cpus = vi.spyOn(os, 'cpus').mockImplementation(() => {
+      samples++;
+      const times = { user: 100 * samples, nice: 0, sys: 0, irq: 0, idle: 1e6 - 10 * samples };
+      return [{ model: '', speed: 0, times }];
+    });
+    closers.push(() => cpus.mockRestore());
+    const { ingest, monitors } = running();
+    monitors.apply([monitor('host', {}, { intervalMs: 10 })]);
+    await ingest.until(9);
+    expect(ingest.readings()).toContainEqual(['host.cpu.used_percent', 100]);
+  });
+
   it('sends its samples as carbon lines when there is a listener to send them to', async () => {
     const logger = new KeepingLogger();
     const ingest = new KeepingIngest();
-    const ingestCounters = new IngestCounters({ clock: realClock, logger });
-    const modules = { clock: realClock, ingest, ingestCounters, logger };
+    const ingestCounters = new IngestCounters({ clock: new StandingClock(), logger });
+    const modules = { clock: patientClock, ingest, ingestCounters, logger };
     const started = await listenCarbon({ host: '127.0.0.1', port: 0 }, modules);
     if (!started.ok) throw new Error(started.message);
     closers.push(() => started.listener.stop());
     const port = Number(started.listener.address.split(':')[1]);
     const { ingest: direct, monitors } = running(asyncScheduler, { host: '127.0.0.1', port });
-    monitors.apply([monitor('host', { demo: true })]);
+    monitors.apply([monitor('host', { demo: true }, { intervalMs: 60_000 })]);
     await ingest.until(5);
     expect(ingest.offered[0]?.source).toBe('carbon');
     expect(ingest.readings().map(([name]) => name)).toEqual([
@@ -614,9 +635,9 @@ describe('a new configuration', () => {
   it('restarts the monitors that changed and no others', () => {
     const scheduler = new VirtualTimeScheduler();
     const { monitors } = running(scheduler);
-    const kept = { ...httpMonitor('http://127.0.0.1:9/'), name: 'kept' };
-    const changed = { ...httpMonitor('http://127.0.0.1:9/'), name: 'changed' };
-    const removed = { ...httpMonitor('http://127.0.0.1:9/'), name: 'removed' };
+    const kept = { ...httpMonitor(`http://${NOBODY}/`), name: 'kept' };
+    const changed = { ...httpMonitor(`http://${NOBODY}/`), name: 'changed' };
+    const removed = { ...httpMonitor(`http://${NOBODY}/`), name: 'removed' };
     monitors.apply([kept, changed, removed]);
     const before = new Map(monitors.counters);
     monitors.apply([{ ...kept }, { ...changed, intervalMs: 500 }]);

@@ -65,8 +65,11 @@ class CpuMeter {
     const used = all - times.reduce((sum, t) => sum + t.idle, 0);
     const before = this.#before;
     this.#before = { used, all };
-    if (before === null || all === before.all) return [];
-    return [['host.cpu.used_percent', percent(used - before.used, all - before.all)]];
+    if (before === null || all <= before.all) return [];
+    // Linux may count time as idle, and later as waiting for a disk, so the idle time can go back.
+    return [
+      ['host.cpu.used_percent', Math.min(100, percent(used - before.used, all - before.all))],
+    ];
   }
 }
 
