@@ -3,6 +3,8 @@ import tls from 'node:tls';
 import { afterEach, describe, expect, it } from 'vitest';
 import { namesIn, type TlsOptions } from '../../src/io/net/certificates.ts';
 import { encodeHello } from '../../src/io/net/hello.ts';
+import { StandingClock } from '../monitors/world.ts';
+import { socketEvents } from '../support/socket-events.ts';
 import { EXPIRED, ONE, STRANGER, TWO } from './certificates.ts';
 import { call, connectAll, endWorld, greet, helloOf, member, until, type Member } from './world.ts';
 
@@ -165,6 +167,19 @@ describe('clients without a certificate at a port with TLS', () => {
     socket.write(Buffer.concat([Buffer.from([0x16, 3, 1, 0, 4]), Buffer.alloc(64, 0xee)]));
     await closed;
     expect(await reasonOf(one)).toContain('TLS handshake failed');
+  });
+
+  it('begin TLS and stop: they are disconnected after 3 s', async () => {
+    const clock = new StandingClock();
+    const one = await member('one', { tls: ONE, clock });
+    const { socket, closed } = await call(one.port);
+    // The beginning of a record that announces 16 kB.
+    socket.write(Buffer.from([0x16, 3, 1, 0x40, 0, 1]));
+    await until(() => clock.waiting === 2);
+    await socketEvents(5);
+    clock.pass(3_000);
+    await closed;
+    expect(one.logged('peer rejected', 'reason')).toEqual(['no hello within 3 s']);
   });
 
   it('make a name that looks like several', () => {

@@ -43,7 +43,7 @@ export interface TlsSide {
    */
   dial(to: HostPort): Socket;
   /** A server that does not listen: it gets sockets by its event `connection`. */
-  createServer(handshakeMs: number): Server;
+  createServer(): Server;
   /** Why the certificate of the other side does not match its claimed identity; null if it does. */
   problemOf(socket: Socket, named: Named): string | null;
 }
@@ -81,10 +81,9 @@ function sideOf(options: TlsOptions, self: Named): TlsSide {
   return {
     // The host is not checked: members can move, and their certificates name the member.
     dial: (to) => connect({ ...to, secureContext, checkServerIdentity: () => undefined }),
-    createServer: (handshakeTimeout) =>
+    createServer: () =>
       createServer({
         ...server,
-        handshakeTimeout,
         requestCert: true,
         // This way the other side can get the reason: `problemOf` checks every connection
         // before anything else is read from it.

@@ -212,7 +212,8 @@ class PeerAcceptor {
   }
 
   #tlsServerOf(tls: TlsSide): TlsServer {
-    const server = tls.createServer(HELLO_LIMIT_MS);
+    // The time limit of the hello includes the handshake.
+    const server = tls.createServer();
     server.on('secureConnection', (socket) => {
       const pending = this.#pending.get(farEnd(socket));
       if (pending === undefined) socket.destroy();
