@@ -21,6 +21,11 @@ const SHARED = [
 ];
 /** These need the files of `release`, and only `npm run test:packages` runs them. */
 const PACKAGES = below('packages');
+/**
+ * These share processes too, but only with each other, because they open sockets. The notifiers are not among them: they
+ * remember tokens for the whole process.
+ */
+const SOCKETS = below('http', 'http-client', 'lib', 'metrics', 'monitors', 'net');
 const LONG = thorough([], ['test/**/*.long.test.ts']);
 
 const SRC = path.join(import.meta.dirname, 'src/');
@@ -47,10 +52,11 @@ const projects =
     ? [{ name: 'packages', include: PACKAGES, fileParallelism: false }]
     : [
         { name: 'blackbox', include: PROGRAMS, exclude: LONG },
+        { name: 'in-process', include: SOCKETS, exclude: LONG, isolate: false },
         {
           name: 'isolated',
           include: ['test/**/*.test.ts'],
-          exclude: [...PROGRAMS, ...SHARED, ...PACKAGES, ...LONG],
+          exclude: [...PROGRAMS, ...SOCKETS, ...SHARED, ...PACKAGES, ...LONG],
         },
         { name: 'shared', include: SHARED, exclude: LONG, isolate: false },
       ];

@@ -3,10 +3,12 @@
  * when the test moves it.
  */
 
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
+import type { Socket } from 'node:net';
 import path from 'node:path';
 import type { Actor } from '../../src/commands/actor.ts';
 import { backupOf } from '../../src/io/disk/backup-format.ts';
-import { afterEach } from 'vitest';
+import { onTestFinished } from 'vitest';
 import { alertmanagerConfig } from '../../src/io/config/alertmanager-text.ts';
 import { shownDefinition, writtenDefinitions } from '../../src/io/config/definitions/written.ts';
 import { readPreviewed } from '../../src/io/config/definitions/previewed.ts';
@@ -83,11 +85,23 @@ export interface Desk {
   askHistory: History['ask'];
 }
 
-const open: Desk[] = [];
+const WEB_APP = readWebApp(path.join(import.meta.dirname, '../../dist/ui'));
 
-afterEach(async () => {
-  for (const desk of open.splice(0)) await desk.close();
-});
+/** Cuts the connections first, because the server would give each that has no request yet five seconds. */
+function closeAfterTest(desk: Desk): void {
+  const port = Number(new URL(desk.url).port);
+  const sockets = new Set<Socket>();
+  const note = (message: unknown): void => {
+    const { socket } = message as { readonly socket: Socket };
+    if (socket.localPort === port) sockets.add(socket);
+  };
+  subscribe('net.server.socket', note);
+  onTestFinished(async () => {
+    unsubscribe('net.server.socket', note);
+    for (const socket of sockets) socket.destroy();
+    await desk.close();
+  });
+}
 
 /** A server with a configuration applied, closed at the end of the test. */
 export async function openDesk(
@@ -159,7 +173,7 @@ export async function openDesk(
     monitors: [],
     askHistory: () => Promise.resolve(NO_HISTORY),
   };
-  open.push(desk);
+  closeAfterTest(desk);
   return desk;
 }
 
@@ -215,7 +229,7 @@ function modulesOf(classicNames: boolean, parts: Parts): HttpModules {
     previewMessage: (state, id) =>
       previewMessage({ id, clusterId: 'c', externalUrl: 'http://n1' }, { state, notifiers }),
     page: createStatusPage({ version: '0.1.0', localTimeIn }),
-    webApp: readWebApp(path.join(import.meta.dirname, '../../dist/ui')),
+    webApp: WEB_APP,
     metrics,
     counters: metrics,
   };
