@@ -5,10 +5,12 @@ import { once } from 'node:events';
 import net, { type AddressInfo, type Socket } from 'node:net';
 import tls from 'node:tls';
 import { gzipSync } from 'node:zlib';
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it, vi } from 'vitest';
 import { proxyOf } from '../../src/io/http-client/settings.ts';
 import type { Confirmation } from '../../src/io/ports/notifier.ts';
 import { CERTIFICATE, KEY } from '../notify/certificate.ts';
+import { HandClock } from '../support/hand-clock.ts';
+import { freePort } from '../support/ports.ts';
 import { ask, rawServer, ROUTE, type RawServer } from './servers.ts';
 
 const closers: (() => unknown)[] = [];
@@ -49,9 +51,6 @@ async function portOf(listener: net.Server): Promise<number> {
 async function urlOf(listener: net.Server, scheme = 'http'): Promise<URL> {
   return new URL(`${scheme}://127.0.0.1:${await portOf(listener)}/`);
 }
-
-/** Long enough for a busy machine to connect and to read an answer. */
-const SOON_MS = 1_000;
 
 describe('an answer', () => {
   it('that arrives before the request, as from netcat, counts', async () => {
@@ -107,8 +106,13 @@ describe('an answer', () => {
 
   it('that was read when the caller cancels counts', async () => {
     const { url } = await server((socket) => socket.write('HTTP/1.1 200 OK\n\nmore'));
-    const ends = AbortSignal.timeout(SOON_MS);
-    expect(await ask(url, {}, {}, ends)).toMatchObject(DELIVERED);
+    const [clock, ends] = [new HandClock(0), new AbortController()];
+    const after = vi.spyOn(clock, 'after');
+    const exchanged = ask(url, { restMsMax: 77 }, {}, ends.signal, clock);
+    // The time for the rest begins when the status is read.
+    await expect.poll(() => after.mock.calls.map(([delayMs]) => delayMs)).toContain(77);
+    ends.abort();
+    expect(await exchanged).toMatchObject(DELIVERED);
   });
 
   it('to HEAD has no body, whatever its length says', async () => {
@@ -183,9 +187,12 @@ describe('a connection', () => {
   });
 
   it('to a server that answers slowly is not a slow connection', async () => {
-    const { url } = await server((socket) => setTimeout(() => socket.end(OK), SOON_MS + 100));
-    const exchanged = await ask(url, { route: { ...ROUTE, connectMsMax: SOON_MS } });
-    expect(exchanged).toMatchObject(DELIVERED);
+    const clock = new HandClock(0);
+    const { url } = await server((socket) => {
+      clock.advance(2 * ROUTE.connectMsMax);
+      socket.end(OK);
+    });
+    expect(await ask(url, {}, {}, undefined, clock)).toMatchObject(DELIVERED);
   });
 });
 
@@ -349,7 +356,10 @@ describe('a proxy', () => {
   it('is not used for excluded hosts', async () => {
     const { port, url, heard } = await server((socket) => socket.end(OK));
     for (const noProxy of ['*', '127.0.0.1', `a, 127.0.0.1:${port}`]) {
-      const proxy = proxyOf({ proxy_url: 'http://127.0.0.1:9', no_proxy: noProxy });
+      const proxy = proxyOf({
+        proxy_url: `http://127.0.0.1:${await freePort()}`,
+        no_proxy: noProxy,
+      });
       expect(await ask(url, { route: { ...ROUTE, proxy } })).toMatchObject(DELIVERED);
     }
     expect(heard).toHaveLength(3);

@@ -9,7 +9,11 @@ import type { Confirmation } from '../../src/io/ports/notifier.ts';
 import { VirtualClock } from '../../src/io/sim/virtual-clock.ts';
 import { VirtualTime } from '../../src/io/sim/virtual-time.ts';
 import { socketEvents } from '../support/socket-events.ts';
-import { clock, ROUTE } from './servers.ts';
+import { patientClock } from '../support/patient-clock.ts';
+import { ROUTE } from './servers.ts';
+
+/** It stands still, so that no kept connection becomes too old while this process is paused. */
+const clock = { ...patientClock, now: () => 0, monotonicMs: () => 0 };
 
 const closers: (() => unknown)[] = [];
 
@@ -90,7 +94,8 @@ describe('a receiver', () => {
     const sender = new Sender();
     await sender.send(receiver);
     receiver.sockets[0]?.end();
-    await socketEvents(60);
+    // It closes when the sender has noticed the end, and has closed its side.
+    await expect.poll(() => receiver.sockets[0]?.closed).toBe(true);
     for (let i = 0; i < 2; i++) expect(await sender.send(receiver)).toMatchObject(DELIVERED);
     expect(receiver.connections).toEqual([1, 2, 3]);
     expect(receiver.requests.at(-1)?.text).toContain('connection: close');
@@ -184,7 +189,7 @@ describe('a connection that waits', () => {
 
   it('is not used after the machine was suspended', () => {
     let now = 0;
-    const kept = new KeptConnections({ clock: { ...clock, monotonicMs: () => 0, now: () => now } });
+    const kept = new KeptConnections({ clock: { ...clock, now: () => now } });
     const first = connection();
     kept.keep('a', first);
     now = 60_000;

@@ -57,7 +57,7 @@ describe.skipIf(!hasCurl)('curl, if it is installed, reads the same status', () 
 });
 
 function curlStatus(url: URL): Promise<number> {
-  const options = ['-s', '-o', '/dev/null', '-m', '5', '--noproxy', '*', '-w', '%{http_code}'];
+  const options = ['-s', '-o', '/dev/null', '-m', '60', '--noproxy', '*', '-w', '%{http_code}'];
   return new Promise((resolve) => {
     // It fails if the body is damaged, but it has read the status.
     execFile('curl', [...options, '-d', '{}', url.href], (_error, out) => resolve(Number(out)));

@@ -9,15 +9,7 @@ import {
   type HttpRequest,
 } from '../../src/io/http-client/exchange.ts';
 import type { Clock } from '../../src/io/ports/system.ts';
-
-export const clock: Clock = {
-  now: () => Date.now(),
-  monotonicMs: () => performance.now(),
-  after: (delayMs, task) => {
-    const timer = setTimeout(task, delayMs);
-    return () => clearTimeout(timer);
-  },
-};
+import { patientClock } from '../support/patient-clock.ts';
 
 export const ROUTE: Route = { tls: {}, proxy: null, connectMsMax: CONNECT_MS_MAX };
 
@@ -62,6 +54,7 @@ export function ask(
   options: Partial<ExchangeOptions> = {},
   request: Partial<HttpRequest> = {},
   signal: AbortSignal = new AbortController().signal,
+  clock: Clock = patientClock,
 ): Promise<Exchanged> {
   return exchange(
     { url, method: 'POST', headers: {}, body: Buffer.from('{}'), ...request },

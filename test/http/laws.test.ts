@@ -11,6 +11,7 @@ import type { Lateness } from '../../src/io/http/modules.ts';
 import { normalSeriesName } from '../../src/io/monitors/series-name.ts';
 import { HandClock } from '../support/hand-clock.ts';
 import { InstantNode } from '../support/instant-node.ts';
+import { thorough } from '../support/thorough.ts';
 import { NOON } from './harness.ts';
 
 const rules = {
@@ -70,7 +71,7 @@ describe('laws of posted bodies', () => {
         expect(alerts.alerts.length + alerts.problems.count).toBe(posted.length);
         survivesTheLog([...pushCommands('law', alerts.alerts)]);
       }),
-      { numRuns: 500 },
+      { numRuns: thorough(500, 150) },
     );
   });
 
@@ -94,7 +95,7 @@ describe('laws of posted bodies', () => {
         if (!silence.ok) return;
         survivesTheLog([{ kind: 'silence', freshId: 'fresh', ...silence.value }]);
       }),
-      { numRuns: 500 },
+      { numRuns: thorough(500, 150) },
     );
   });
 

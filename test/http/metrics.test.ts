@@ -266,6 +266,6 @@ it('the state of the last scrape does not stay in memory', async () => {
   const scraped = new WeakRef(desk.node.view().state);
   await desk.post('/api/v2/alerts', [{ labels: { alertname: 'B' } }]);
   desk.clock.advance(10_000);
-  await collectGarbage();
-  expect(scraped.deref() === undefined).toBe(true);
+  // A compiler thread may hold it for a moment.
+  await expect.poll(() => collectGarbage().then(() => scraped.deref() === undefined)).toBe(true);
 });

@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { jsonProblem, parseJson } from '../../src/io/lib/text/json-syntax.ts';
+import { thorough } from '../support/thorough.ts';
 
 test.each([
   ['[\n  {"ü": 1},\n]', '2:11 a comma comes before "]"', 'remove the comma'],
@@ -40,6 +41,6 @@ test('an error is found exactly when JSON.parse finds one', () => {
       if (step.value === null) expect(() => JSON.parse(text) as unknown).not.toThrow();
       else expect(() => JSON.parse(text) as unknown).toThrow(SyntaxError);
     }),
-    { seed: 1, numRuns: 3_000 },
+    { seed: 1, numRuns: thorough(3_000, 750) },
   );
 });

@@ -29,8 +29,8 @@ it('shares its time: a hundred short works at once do not hold the event loop', 
   function* millisecond(): Steps<void> {
     const endMs = performance.now() + 1;
     while (performance.now() < endMs);
-    yield;
     turns.add(turn);
+    yield;
   }
   await Promise.all(Array.from({ length: 100 }, () => inParts(millisecond())));
   clearInterval(timer);

@@ -18,9 +18,12 @@ import { Turns } from '../../src/io/lib/turns.ts';
 import { rowsVisited } from '../../src/projections/store/visited.ts';
 import { check, config, inhibit, route } from '../support/scenario-config.ts';
 import { configCommand, START, World } from '../node/world.ts';
+import { thorough } from '../support/thorough.ts';
 
-const ALERTS = 25_000;
-const PER_COMMAND = 5_000;
+/** More than the rows that a step may read, and that a task of the simulated clock may read. */
+const ALERTS = thorough(25_000, 12_000);
+const ALERTS_OF_NODE = thorough(25_000, 21_000);
+const PER_COMMAND = thorough(5_000, 3_000);
 
 function alerts(from: number): Command {
   return {
@@ -40,14 +43,14 @@ function alerts(from: number): Command {
   };
 }
 
-test('25,000 alerts fire, are decided, regrouped and resolved, and no turn reads all of them', async () => {
+test('thousands of alerts fire, are decided, regrouped and resolved, and no turn reads all of them', async () => {
   // given
   freezeStates(false);
   const rules = { inhibitRules: [inhibit('alertname=A1', 'alertname=A2', 'service')] };
   const world = await new World({
     config: config({ ...rules, route: route({ by: ['alertname'] }) }),
   }).start();
-  for (let from = 0; from < ALERTS; from += PER_COMMAND) {
+  for (let from = 0; from < ALERTS_OF_NODE; from += PER_COMMAND) {
     await world.time.until(world.node.propose([alerts(from)]));
   }
   // when
@@ -65,7 +68,7 @@ test('25,000 alerts fire, are decided, regrouped and resolved, and no turn reads
   freezeStates(true);
 }, 120_000);
 
-test('25,000 groups of one alert each become 7, and no step of it reads all of them', () => {
+test('thousands of groups of one alert each become 7, and no step of it reads all of them', () => {
   // given
   freezeStates(false);
   const projection = new Projection(INITIAL_STATE);
@@ -85,7 +88,7 @@ test('25,000 groups of one alert each become 7, and no step of it reads all of t
   freezeStates(true);
 }, 120_000);
 
-test('one entry with 25,000 alerts, and all that is folded about their one group, is done in steps', () => {
+test('one entry with thousands of alerts, and all that is folded about their one group, is done in steps', () => {
   // given
   freezeStates(false);
   const projection = new Projection(INITIAL_STATE);
@@ -130,7 +133,7 @@ test('one entry with 25,000 alerts, and all that is folded about their one group
   freezeStates(true);
 }, 120_000);
 
-test('25,000 series get a `missing` check, keep it, all fall silent and lose it, in steps', () => {
+test('thousands of series get a `missing` check, keep it, all fall silent and lose it, in steps', () => {
   // given
   freezeStates(false);
   const projection = new Projection(INITIAL_STATE);
@@ -158,7 +161,7 @@ test('25,000 series get a `missing` check, keep it, all fall silent and lose it,
   freezeStates(true);
 }, 120_000);
 
-test('25,000 owed notifications are summed in steps', () => {
+test('thousands of owed notifications are summed in steps', () => {
   // given
   freezeStates(false);
   const projection = new Projection(INITIAL_STATE);

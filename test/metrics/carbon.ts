@@ -2,6 +2,7 @@
 
 import { execFile, spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
+import { existsSync } from 'node:fs';
 import { mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -68,7 +69,8 @@ export class Carbon {
 
   /** The metric files that it has created. */
   async paths(): Promise<readonly string[]> {
-    const files = await readdir(path.join(this.#folder, 'whisper/tocsin'), { recursive: true });
+    const folder = path.join(this.#folder, 'whisper/tocsin');
+    const files = existsSync(folder) ? await readdir(folder, { recursive: true }) : [];
     return files.filter((file) => file.endsWith('.wsp'));
   }
 }

@@ -1,7 +1,7 @@
 /** The metrics of a node in Graphite: their names, and failures of carbon. */
 
 import { once } from 'node:events';
-import { createServer, type AddressInfo, type Server, type Socket } from 'node:net';
+import { createServer, type Server, type Socket } from 'node:net';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { graphiteLines, pathNode } from '../../src/io/metrics/graphite-lines.ts';
 import { startGraphitePush } from '../../src/io/metrics/graphite-push.ts';
@@ -10,6 +10,7 @@ import { createMetrics } from '../../src/io/metrics/metrics.ts';
 import type { Clock } from '../../src/io/ports/system.ts';
 import { KeepingLogger, StandingClock } from '../monitors/world.ts';
 import { InstantNode } from '../support/instant-node.ts';
+import { freePort } from '../support/ports.ts';
 import { Carbon, hasCarbon } from './carbon.ts';
 import { until } from './until.ts';
 
@@ -186,11 +187,11 @@ describe('pushing to carbon', () => {
     onTestFinished(() => push.close());
     clock.pass(10_000);
     const path = 'tocsin.prod.web-1_example.raft_role.leader';
-    await until(async () => (await carbon.valueAt(path, startMs / 1_000 + 10)) === 1);
     const figures = graphiteLines(await metrics.text(), 'r', 1)
       .trimEnd()
       .split('\n');
     await until(async () => (await carbon.paths()).length === figures.length);
+    await until(async () => (await carbon.valueAt(path, startMs / 1_000 + 10)) === 1);
     expect(logger.lines).toEqual([]);
   });
 });
@@ -226,7 +227,7 @@ interface Story extends Partial<GraphitePushOptions> {
 }
 
 async function pushing({ startMs = 0, text = 'tocsin_ready 1\n', ...options }: Story = {}) {
-  const listener = new Listener();
+  const listener = new Listener(await freePort());
   await listener.listen();
   onTestFinished(() => listener.close());
   const clock = new PushClock();
@@ -264,18 +265,18 @@ class Listener {
   isRude = false;
   #server: Server | null = null;
   readonly #sockets = new Set<Socket>();
-  #port = 0;
+  /** It stays free while the listener is closed. */
+  readonly port: number;
 
-  get port(): number {
-    return this.#port;
+  constructor(port: number) {
+    this.port = port;
   }
 
   async listen(): Promise<void> {
     const server = createServer({ allowHalfOpen: true }, (socket) => this.#serve(socket));
     this.#server = server;
-    server.listen(this.#port, '127.0.0.1');
+    server.listen(this.port, '127.0.0.1');
     await once(server, 'listening');
-    this.#port = (server.address() as AddressInfo).port;
   }
 
   async close(): Promise<void> {

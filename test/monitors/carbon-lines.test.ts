@@ -4,6 +4,7 @@ import { CarbonLines, LINE_BYTES_MAX } from '../../src/io/monitors/carbon/carbon
 import { IngestCounters } from '../../src/io/monitors/ingest-counters.ts';
 import { ReadingBatch } from '../../src/io/monitors/reading-batch.ts';
 import { SeriesTable } from '../../src/io/monitors/carbon/series-table.ts';
+import { thorough } from '../support/thorough.ts';
 import { KeepingIngest, KeepingLogger, StandingClock } from './world.ts';
 
 function sender({ lateAfterMs = 0 } = {}) {
@@ -144,7 +145,7 @@ describe('a stream of lines', () => {
           expect([reason, count]).toEqual([reason, whole.dropped[reason] ?? 0]);
         }
       }),
-      { numRuns: 500 },
+      { numRuns: thorough(500, 150) },
     );
   });
 
@@ -157,7 +158,7 @@ describe('a stream of lines', () => {
         batch.flush();
         expect(ingest.readings().at(-1)).toEqual(['good', 1]);
       }),
-      { numRuns: 2_000 },
+      { numRuns: thorough(2_000, 500) },
     );
   });
 

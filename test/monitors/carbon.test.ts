@@ -2,7 +2,7 @@ import dgram from 'node:dgram';
 import { once } from 'node:events';
 import net, { type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { afterEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, describe, expect, it } from 'vitest';
 import {
   listenCarbon,
   type CarbonListener,
@@ -164,7 +164,7 @@ describe('the carbon listener', () => {
     await ingest.until(1);
     rude.write('x 1\ny 2');
     rude.resetAndDestroy();
-    await vi.waitFor(() => expect(ingestCounters.dropped['cut-off']).toBe(1));
+    await expect.poll(() => ingestCounters.dropped['cut-off']).toBe(1);
     await ingest.until(2);
     expect(ingest.readings().map(([name]) => name)).toEqual(['w', 'x']);
   });
@@ -194,17 +194,16 @@ describe('the carbon listener', () => {
       ['x', 1],
       ['z', 3],
     ]);
-    expect(ingestCounters.dropped['cut-off']).toBe(1);
+    await expect.poll(() => ingestCounters.dropped['cut-off']).toBe(1);
   });
 
   it('offers what it has read when it stops, although a sender is still connected', async () => {
-    const { ingest, port, carbon } = await listener();
+    const { ingest, port, carbon } = await listener({ port: await freePort() });
     const sender = await connect(port);
     sender.write('x 1\n');
     await ingest.until(1);
     open.pop();
-    await carbon.stop();
-    await once(sender.resume(), 'close');
+    await Promise.all([once(sender.resume(), 'close'), carbon.stop()]);
     await expect(connect(port)).rejects.toThrow('ECONNREFUSED');
   });
 

@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { readDecimal, type Cursor } from '../../src/io/monitors/carbon/decimal.ts';
+import { thorough } from '../support/thorough.ts';
 
 function read(text: string): { readonly value: number; readonly length: number } {
   const cursor: Cursor = { at: 0 };
@@ -30,7 +31,7 @@ describe('a decimal in bytes', () => {
         expect(value).toBe(Number(text) + 0);
         expect(length).toBe(text.length);
       }),
-      { numRuns: 5_000 },
+      { numRuns: thorough(5_000, 1_000) },
     );
   });
 
@@ -39,7 +40,7 @@ describe('a decimal in bytes', () => {
       fc.property(fc.double({ noNaN: true, noDefaultInfinity: true }), (value) => {
         expect(read(String(value)).value).toBe(value + 0);
       }),
-      { numRuns: 5_000 },
+      { numRuns: thorough(5_000, 1_000) },
     );
   });
 

@@ -187,7 +187,7 @@ describe('a pickle frame', () => {
         expect(whole.readings.every(([, value]) => Number.isFinite(value))).toBe(true);
         expect(read(bytes.subarray(0, at), bytes.subarray(at))).toEqual(whole);
       }),
-      { numRuns: thorough(100_000, 1_000) },
+      { numRuns: thorough(100_000, 400) },
     );
   }, 600_000);
 });

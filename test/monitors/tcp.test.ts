@@ -11,7 +11,8 @@ import { tcpMonitor } from '../../src/io/monitors/tcp/tcp-monitor.ts';
 import { BASE, configOf, problemsOf } from '../config/reading.ts';
 import { freePort } from '../support/ports.ts';
 import { hasOpenssl, webCertificate } from '../support/web-certificates.ts';
-import { realClock, unconfiguredNode } from './world.ts';
+import { patientClock } from '../support/patient-clock.ts';
+import { unconfiguredNode } from './world.ts';
 
 /** One poll without retries, by the settings as they are written in the file. */
 async function poll(settings: object, timeoutMs = 20_000) {
@@ -19,7 +20,7 @@ async function poll(settings: object, timeoutMs = 20_000) {
   const results = tcpMonitor.run(
     { ...monitors[0]!, intervalMs: 1, timeoutMs },
     {
-      clock: realClock,
+      clock: patientClock,
       conditionsOf: () => [],
       lateAfterMs: 0,
       node: unconfiguredNode,

@@ -4,6 +4,7 @@ import { blockOf, HEADER_BYTES, TAG_BYTES } from '../../src/io/net/blocks.ts';
 import { encodeHello, framesLevelOf, frameTag, processNonce } from '../../src/io/net/hello.ts';
 import { decodeCanonical, encodeCanonical } from '../../src/log/codec.ts';
 import { StandingClock } from '../monitors/world.ts';
+import { thorough } from '../support/thorough.ts';
 import { call, connectAll, endWorld, greet, helloOf, member, refusalOf, until } from './world.ts';
 
 afterEach(endWorld);
@@ -119,7 +120,7 @@ describe('who is refused', () => {
     one.receiver.removed.set('node-2', 'node-2 was removed at index 12');
     one.transport.setPeers([]);
     await until(() => two.problems().length > 0);
-    expect(one.transport.stats().peers).toEqual([]);
+    await expect.poll(() => one.transport.stats().peers).toEqual([]);
   });
 
   it('a node with another protocol version, with a reason that it can read', async () => {
@@ -238,15 +239,16 @@ describe('the log lines about refused peers', () => {
     expect(one.transport.stats().refusals).toBe(4);
   });
 
-  it('a thousand different texts cannot fill the log', async () => {
+  it('hundreds of different texts cannot fill the log', async () => {
+    const count = thorough(1_000, 350);
     const clock = new StandingClock();
     const one = await member('one', { clock });
-    for (let i = 0; i < 1_000; i++) {
+    for (let i = 0; i < count; i++) {
       const { socket } = await call(one.port);
       socket.write(encodeHello({ kind: 'peer', ...helloOf({ clusterId: `cluster-${i + 2}` }) }));
       await once(socket, 'close');
     }
     expect(one.logged('peer rejected', 'from').length).toBeLessThan(300);
-    expect(one.transport.stats().refusals).toBe(1_000);
+    expect(one.transport.stats().refusals).toBe(count);
   });
 });

@@ -164,9 +164,10 @@ describe('a member that disconnects', () => {
     one.transport.setPeers([{ nodeId: 'node-2', address: mute.address }]);
     one.send('node-2', 'while it is dialled');
     mute.close();
-    await until(() => one.receiver.unreachable.length > 0);
+    const dropped = () => one.transport.stats().peers[0]?.control.framesDropped;
+    await until(() => dropped() === 1);
     one.send('node-2', 'while it is unreachable');
-    expect(one.transport.stats().peers[0]?.control.framesDropped).toBe(2);
+    expect([dropped(), one.receiver.unreachable]).toEqual([2, ['node-2']]);
   });
 
   it('is no longer dialled when it is not in the list any more', async () => {

@@ -4,6 +4,7 @@ import { afterEach, describe, expect, it } from 'vitest';
 import { blockOf, headerOf } from '../../src/io/net/blocks.ts';
 import { encodeAnswer, encodeHello, frameTag, type PeerHello } from '../../src/io/net/hello.ts';
 import { encodeCanonical } from '../../src/log/codec.ts';
+import { thorough } from '../support/thorough.ts';
 import {
   call,
   connectAll,
@@ -63,7 +64,7 @@ describe('bytes that are not a hello', () => {
     expect(await reasonFor(await member('one'), bytes)).toContain(reason);
   });
 
-  it('have no other effect, in a thousand runs', async () => {
+  it('have no other effect, however many there are', async () => {
     const one = await member('one');
     await fc.assert(
       fc.asyncProperty(strangeBytes(), async (bytes) => {
@@ -72,7 +73,7 @@ describe('bytes that are not a hello', () => {
         socket.end();
         await closed;
       }),
-      { numRuns: 1_000 },
+      { numRuns: thorough(1_000, 200) },
     );
     expect(one.receiver.frames).toEqual([]);
     const two = await member('two');
@@ -144,7 +145,7 @@ describe('invalid frames', () => {
     expect(one.receiver.frames).toEqual([['node-2', 'whole']]);
   });
 
-  it('random bytes after a valid hello, two hundred times: only valid frames are accepted', async () => {
+  it('random bytes after a valid hello, again and again: only valid frames are accepted', async () => {
     const one = await member('one');
     await fc.assert(
       fc.asyncProperty(fc.uint8Array({ minLength: 16, maxLength: 300 }), async (noise) => {
@@ -152,7 +153,7 @@ describe('invalid frames', () => {
         socket.end(noise);
         await closed;
       }),
-      { numRuns: 200 },
+      { numRuns: thorough(200, 50) },
     );
     expect(one.receiver.frames).toEqual([]);
   });
@@ -194,7 +195,7 @@ describe('invalid answers', () => {
     expect(one.problems()[0]).toBe('peer sent unexpected data');
   });
 
-  it('random ones have no other effect, two hundred times', async () => {
+  it('random ones have no other effect, again and again', async () => {
     const one = await member('one');
     await fc.assert(
       fc.asyncProperty(strangeBytes(), async (bytes) => {
@@ -209,7 +210,7 @@ describe('invalid answers', () => {
         expect((await asked).ok).toBe(false);
         odd.close();
       }),
-      { numRuns: 200 },
+      { numRuns: thorough(200, 50) },
     );
   });
 });

@@ -165,7 +165,7 @@ describe('a recorded connection', () => {
     await until(() => one.receiver.frames.length === 1);
     await two.transport.close();
 
-    const again = connect(one.port, '127.0.0.1');
+    const again = connect(one.port, '127.0.0.1').on('error', () => undefined);
     onEnd(() => again.destroy());
     const ended = new Promise((resolve) => again.on('close', resolve));
     for (const bytes of tap.recorded) again.write(bytes);

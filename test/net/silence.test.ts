@@ -1,4 +1,5 @@
 import type { Socket } from 'node:net';
+import { setImmediate as turn } from 'node:timers/promises';
 import { afterEach, describe, expect, it } from 'vitest';
 import { BlockReader, hasChecksum } from '../../src/io/net/blocks.ts';
 import type { Hello } from '../../src/io/net/hello.ts';
@@ -12,7 +13,7 @@ afterEach(endWorld);
 async function seconds(clock: StandingClock, count: number): Promise<void> {
   for (let i = 0; i < count; i++) {
     clock.pass(1_000);
-    await new Promise((resolve) => setImmediate(resolve));
+    await turn();
   }
 }
 
@@ -95,7 +96,7 @@ describe('a peer that does not answer', () => {
       // One every two seconds, and one every five.
       await until(() => bytes('control') >= Math.ceil(i / 2) * 16);
       await until(() => bytes('bulk') >= Math.ceil(i / 5) * 16);
-      await new Promise((resolve) => setImmediate(resolve));
+      await turn();
     }
     expect(one.isConnected('node-2')).toBe(true);
     expect(one.receiver.unreachable).toEqual([]);
@@ -121,12 +122,16 @@ describe('a peer that does not answer', () => {
     expect(bulk()?.framesDropped).toBeGreaterThan(20);
     expect(bulk()?.framesDropped).toBeLessThan(64);
 
-    for (let i = 0; i < 12; i++) {
-      const heardBefore = heard.length;
+    // The kernel may take some more bytes at any time, and the ten seconds then begin again.
+    let secondsStill = 0;
+    for (let i = 0; one.receiver.unreachable.length === 0; i++) {
+      const [heardBefore, sentBefore] = [heard.length, bulk()?.bytesSent];
       await seconds(clock, 1);
       // A heartbeat comes every two seconds.
       if (i % 2 === 0) await until(() => heard.length > heardBefore);
+      secondsStill = bulk()?.bytesSent === sentBefore ? secondsStill + 1 : 0;
     }
+    expect(secondsStill).toBeOneOf([10, 11]);
     expect(one.receiver.unreachable).toEqual(['node-2']);
     expect(one.problems()[0]).toBe('peer has not read for 10 s');
     one.send('node-2', 'still here');
@@ -145,7 +150,13 @@ describe('a peer that does not answer', () => {
     await until(() => one.isConnected('node-2'));
     const sizeBytes = 16 * 1024 * 1024;
     one.transport.send('node-2', new Uint8Array(sizeBytes), 'bulk');
-    while (!sizes.includes(sizeBytes)) await seconds(clock, 1);
+    // Time passes only with progress, because the kernel may hold bytes back for many turns.
+    for (let passedAt = 0; !sizes.includes(sizeBytes); await turn()) {
+      const read = Math.max(...slow.sockets.map(({ bytesRead }) => bytesRead));
+      if (read < passedAt + 1024 * 1024) continue;
+      passedAt = read;
+      await seconds(clock, 1);
+    }
     expect(one.receiver.unreachable).toEqual([]);
   });
 

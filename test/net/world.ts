@@ -4,7 +4,7 @@
  */
 
 import { once } from 'node:events';
-import net, { type AddressInfo, type Socket } from 'node:net';
+import net, { type Socket } from 'node:net';
 import { BlockReader, hasChecksum } from '../../src/io/net/blocks.ts';
 import {
   decodeAnswer,
@@ -24,7 +24,9 @@ import {
 import type { JoinRequest, JoinAnswer } from '../../src/io/ports/membership.ts';
 import type { Clock } from '../../src/io/ports/system.ts';
 import type { FrameProblem, PeerReceiver } from '../../src/io/ports/transport.ts';
-import { KeepingLogger, realClock } from '../monitors/world.ts';
+import { KeepingLogger } from '../monitors/world.ts';
+import { patientClock } from '../support/patient-clock.ts';
+import { freePort } from '../support/ports.ts';
 
 const closers: (() => unknown)[] = [];
 
@@ -107,13 +109,14 @@ let nonces = 0;
 
 /** A member named `one`, `two` … with the node id `node-1`, `node-2` … */
 export async function member(name: string, options: MemberOptions = {}): Promise<Member> {
-  const { clock = realClock, attached = true, ...rest } = options;
+  const { clock = patientClock, attached = true, ...rest } = options;
   const logger = new KeepingLogger();
   const receiver = new KeepingReceiver();
   const transport = await createTransport(
     {
       host: '127.0.0.1',
-      port: 0,
+      // Peers go on dialling a member that has closed, and a test may start it there again.
+      port: rest.port ?? (await freePort()),
       advertise: null,
       clusterId: 'cluster-1',
       nodeId: nodeIdOf(name),
@@ -256,13 +259,13 @@ export async function pretender(
     });
     socket.on('data', (chunk: Buffer) => reader.read(chunk));
   });
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+  const port = await freePort();
+  await once(server.listen(port, '127.0.0.1'), 'listening');
   const close = (): void => {
     server.close();
     for (const socket of sockets) socket.destroy();
   };
   onEnd(close);
-  const { port } = server.address() as AddressInfo;
   return { address: `127.0.0.1:${port}`, sockets, close };
 }
 

@@ -10,9 +10,9 @@ import { finished } from '../../src/projections/store/steps.ts';
 import { entries } from '../../src/projections/store/table.ts';
 import { configOf } from '../config/reading.ts';
 import { Desk } from '../support/scenario.ts';
+import { patientClock as clock } from '../support/patient-clock.ts';
 import { alert, notification } from './notifications.ts';
 import { sendThrough } from './send-through.ts';
-import { systemClock as clock } from './system-clock.ts';
 
 async function sent(keys: string, alerts: readonly NotifiedAlert[], externalUrl = 'http://t') {
   const item = `{${keys}, url: 'http://hooks.example/'}`;

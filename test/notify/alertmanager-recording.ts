@@ -3,7 +3,7 @@
  * a file.
  */
 
-import { setTimeout as sleep } from 'node:timers/promises';
+import { expect } from 'vitest';
 import { startAlertmanager } from '../http/alertmanager/oracle.ts';
 import { caseOf, CASES, configWith } from './alertmanager-cases.ts';
 import { startSink, type SunkRequest } from './sink.ts';
@@ -62,23 +62,21 @@ export async function recordAlertmanager(): Promise<readonly RecordedNotificatio
       body: JSON.stringify(alerts),
     });
     if (!pushed.ok) throw new Error(await pushed.text());
-    await settle(requests);
+    // A notification may take several requests, so only Alertmanager knows when it has ended.
+    await expect
+      .poll(() => attemptsEnded(address), { interval: 200 })
+      .toBe(CASES.length * (recorded.length + 1));
+    const names = new Set(requests.map(({ headers }) => caseOf(headers)));
+    expect(CASES.filter(({ name }) => !names.has(name))).toEqual([]);
     recorded.push(notificationOf(requests));
   }
   return recorded;
 }
 
-/** Waits until every case has sent something, and nothing more comes. */
-async function settle(requests: readonly SunkRequest[]): Promise<void> {
-  for (let waited = 0; waited < 200; waited++) {
-    const before = requests.length;
-    await sleep(100);
-    const names = new Set(requests.map(({ headers }) => caseOf(headers)));
-    if (names.size === CASES.length && requests.length === before) return;
-  }
-  const names = new Set(requests.map(({ headers }) => caseOf(headers)));
-  const silent = CASES.filter(({ name }) => !names.has(name)).map(({ name }) => name);
-  throw new Error(`Alertmanager did not notify ${silent.join(', ')}`);
+async function attemptsEnded(address: string): Promise<number> {
+  const text = await (await fetch(`http://${address}/metrics`)).text();
+  const counts = text.matchAll(/^alertmanager_notification_latency_seconds_count\S* (\d+)$/gm);
+  return [...counts].reduce((sum, [, count]) => sum + Number(count), 0);
 }
 
 function notificationOf(sunk: readonly SunkRequest[]): RecordedNotification {

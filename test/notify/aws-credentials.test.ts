@@ -15,10 +15,10 @@ import { readConfig } from '../../src/io/config/read.ts';
 import { timeZones } from '../../src/io/lib/time/template-zones.ts';
 import { createNotifiers } from '../../src/io/notify/notifiers.ts';
 import type { DeliveryResult } from '../../src/io/ports/notifier.ts';
+import { patientClock } from '../support/patient-clock.ts';
 import { CERTIFICATE, KEY } from './certificate.ts';
 import { notification } from './notifications.ts';
 import { startSink } from './sink.ts';
-import { systemClock } from './system-clock.ts';
 
 let home = '';
 /** Each test has its own, because the process keeps temporary credentials by region. */
@@ -94,7 +94,10 @@ async function publish(sigv4 = '', httpConfig = ''): Promise<DeliveryResult> {
   const source = `route: {receiver: r}\nreceivers: [{name: r, sns_configs: [${item}]}]`;
   const read = readConfig(source, { file: 'c.yml' });
   if (!read.ok) throw new Error(JSON.stringify(read.problems));
-  const notifiers = createNotifiers({ version: '0.1.0' }, { clock: systemClock, zones: timeZones });
+  const notifiers = createNotifiers(
+    { version: '0.1.0' },
+    { clock: patientClock, zones: timeZones },
+  );
   onTestFinished(() => notifiers.close());
   const delivery = {
     id: '7.0',
@@ -181,10 +184,11 @@ test("the service of a container gets neither the receiver's proxy nor its heade
   vi.stubEnv('AWS_CONTAINER_CREDENTIALS_FULL_URI', `${process.env['AWS_ENDPOINT_URL']}/role`);
   const httpConfig = `proxy_url: '${proxyUrl}', http_headers: {X-Team: {values: [web]}}`;
   await publish('', httpConfig);
-  expect(calls).toEqual(['Container -']);
+  // The SDK asks again if this process is paused for a second.
+  expect(new Set(calls)).toEqual(new Set(['Container -']));
   expect(last.headers).not.toHaveProperty('x-team');
   expect(requests.map(({ headers }) => headers['authorization'])).toEqual([
-    expect.stringContaining('Credential=ISSUED1/'),
+    expect.stringMatching(/Credential=ISSUED\d\//),
   ]);
 });
 

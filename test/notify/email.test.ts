@@ -19,10 +19,10 @@ import { KeepingLogger } from '../monitors/world.ts';
 import { HandClock } from '../support/hand-clock.ts';
 import { socketEvents } from '../support/socket-events.ts';
 import { startAlertmanager } from '../http/alertmanager/oracle.ts';
+import { patientClock } from '../support/patient-clock.ts';
 import { CERTIFICATE } from './certificate.ts';
 import { alert, notification } from './notifications.ts';
 import { hasSmtpServer, startSmtpServer, type TakenMail } from './smtp-server.ts';
-import { systemClock } from './system-clock.ts';
 
 const PASSWORD = 'auth_username: user, auth_password: password';
 const ANY_CERTIFICATE = 'tls_config: {insecure_skip_verify: true}';
@@ -45,7 +45,7 @@ async function send(
   about: Partial<Notification> = {},
   others: Partial<Delivery> = {},
   signal = new AbortController().signal,
-  clock = systemClock,
+  clock = patientClock,
 ): Promise<DeliveryResult> {
   const read = readConfig(configWith(port, item), { file: 'c.yml' });
   if (!read.ok) throw new Error(JSON.stringify(read.problems));
@@ -328,7 +328,8 @@ describe.skipIf(!hasSmtpServer)(
       const about = {
         groupText: `{}:{alertname="High <Cpu> ü"}`,
         groupLabels: ['alertname', labels.alertname],
-        decidedAt: Date.now(),
+        // The same day, also at midnight.
+        decidedAt: Date.parse(theirs.mails[0]?.headers['date'] ?? ''),
         alerts: [
           alert(labels, {
             annotations: ['summary', annotations.summary],

@@ -14,14 +14,15 @@ import type { Clock } from '../../src/io/ports/system.ts';
 import { startAlertmanager } from '../http/alertmanager/oracle.ts';
 import { NOON, openDesk } from '../http/harness.ts';
 import { hasTool } from '../support/tools.ts';
-import { systemClock } from './system-clock.ts';
+import { patientClock } from '../support/patient-clock.ts';
+import { HandClock } from '../support/hand-clock.ts';
 
 function read(item: string, more = '') {
   const source = `route: {receiver: up}\nreceivers:\n- name: up\n  forward_configs: [${item}]\n${more}`;
   return readConfig(source, { file: 'c.yml' });
 }
 
-function pusher(urls: readonly string[], more = '', clock: Clock = systemClock) {
+function pusher(urls: readonly string[], more = '', clock: Clock = patientClock) {
   const config = read(`{urls: ${JSON.stringify(urls)}, ${more}}`);
   if (!config.ok) throw new Error(JSON.stringify(config.problems));
   const settings = config.command.config.receivers[0]?.integrations[0]?.settings ?? '';
@@ -52,13 +53,14 @@ function alert(severity: string, others: Partial<ForwardedAlert> = {}): Forwarde
 }
 
 /** Answers with a status, or never. */
-async function server(status: number | null) {
+async function server(status: number | null, onRequest = (): void => undefined) {
   const got: { readonly path: string; readonly body: string }[] = [];
   const listening = createServer((request, response) => {
     let body = '';
     request.on('data', (chunk: Buffer) => (body += chunk.toString()));
     request.on('end', () => {
       got.push({ path: request.url ?? '', body });
+      onRequest();
       if (status !== null) response.writeHead(status).end(request.headers.authorization);
     });
   });
@@ -72,11 +74,7 @@ interface Listed {
   readonly labels: Readonly<Record<string, string>>;
 }
 
-const AT_NOON: Clock = {
-  now: () => NOON,
-  monotonicMs: () => systemClock.monotonicMs(),
-  after: (ms, task) => systemClock.after(ms, task),
-};
+const AT_NOON: Clock = { ...patientClock, now: () => NOON };
 
 test('Tocsin takes them as they are, and a higher level inhibits a lower one', async () => {
   const desk = await openDesk({}, {}, 8);
@@ -124,12 +122,15 @@ test.skipIf(!hasTool('alertmanager-later'))('Alertmanager takes alerts and ends'
 });
 
 test('the next URL follows a failure, and the one that works is remembered', async () => {
-  const all = await Promise.all([null, 503, 429, 200].map(server));
-  const push = pusher(all.map(({ url }) => url));
+  const clock = new HandClock(NOON);
+  const silent = await server(null, () => clock.advance(3_000));
+  const all = [silent, await server(503), await server(429), await server(200)];
+  const urls = all.map(({ url }) => url);
+  const push = pusher(urls, '', clock);
   expect(await push([alert('warning')])).toMatchObject({ result: 'delivered' });
   await push([alert('warning')]);
   expect(all.map(({ got }) => got.length)).toEqual([1, 1, 1, 2]);
-}, 30_000);
+});
 
 test('400 is final at once, and 401 when all URLs answer it, without the password', async () => {
   const [invalid, locked, good] = [await server(400), await server(401), await server(200)];

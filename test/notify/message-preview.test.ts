@@ -6,7 +6,7 @@ import { previewMessage } from '../../src/io/notify/message-preview.ts';
 import { createNotifiers } from '../../src/io/notify/notifiers.ts';
 import { configOf } from '../config/reading.ts';
 import { Desk } from '../support/scenario.ts';
-import { systemClock as clock } from './system-clock.ts';
+import { patientClock as clock } from '../support/patient-clock.ts';
 
 const { byType: notifiers } = createNotifiers({ version: '1' }, { clock, zones: timeZones });
 

@@ -12,10 +12,10 @@ import { dataFromJson } from '../../src/io/template/data-json.ts';
 import { Templates } from '../../src/io/template/templates.ts';
 import type { Notification } from '../../src/projections/state.ts';
 import { CONTEXT } from '../template/sample.ts';
+import { patientClock as clock } from '../support/patient-clock.ts';
 import { alert, notification } from './notifications.ts';
 import { sendThrough } from './send-through.ts';
 import type { SunkRequest } from './sink.ts';
-import { systemClock as clock } from './system-clock.ts';
 
 const LINK = `https://tocsin.example.com/ack/${'Tok3n'.repeat(11).slice(1)}`;
 const STEP = { escalation: 'ops', round: 1, step: 2, schedule: 'primary', person: 'ana' };

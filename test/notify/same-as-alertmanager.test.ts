@@ -13,6 +13,7 @@ import { readConfig } from '../../src/io/config/read.ts';
 import { timeZones } from '../../src/io/lib/time/template-zones.ts';
 import { createNotifiers } from '../../src/io/notify/notifiers.ts';
 import type { Notification, NotifiedAlert } from '../../src/projections/state.ts';
+import { patientClock } from '../support/patient-clock.ts';
 import { CASES, configWith } from './alertmanager-cases.ts';
 import {
   EXTERNAL_URL,
@@ -21,7 +22,6 @@ import {
 } from './alertmanager-recording.ts';
 import { notification } from './notifications.ts';
 import { startSink, type SunkRequest } from './sink.ts';
-import { systemClock } from './system-clock.ts';
 
 const RECORDED = new URL('alertmanager-requests.json', import.meta.url);
 
@@ -146,7 +146,7 @@ function integrationsOf(source: string) {
   if (!read.ok) throw new Error(JSON.stringify(read.problems));
   const { byType } = createNotifiers(
     { version: '0.1.0' },
-    { clock: systemClock, zones: timeZones },
+    { clock: patientClock, zones: timeZones },
   );
   return (read.command.config.receivers[0]?.integrations ?? []).map(
     ({ type, position, settings }) => ({

@@ -7,9 +7,9 @@ import { timeZones } from '../../src/io/lib/time/template-zones.ts';
 import { readConfig } from '../../src/io/config/read.ts';
 import { createNotifiers } from '../../src/io/notify/notifiers.ts';
 import type { Delivery, DeliveryResult } from '../../src/io/ports/notifier.ts';
+import { patientClock } from '../support/patient-clock.ts';
 import { notification } from './notifications.ts';
 import { startSink, type Answer, type SunkRequest } from './sink.ts';
-import { systemClock } from './system-clock.ts';
 
 export async function sendThrough(
   type: string,
@@ -29,7 +29,10 @@ receivers:
 `;
   const read = readConfig(source, { file: 'c.yml' });
   if (!read.ok) throw new Error(JSON.stringify(read.problems));
-  const notifiers = createNotifiers({ version: '0.1.0' }, { clock: systemClock, zones: timeZones });
+  const notifiers = createNotifiers(
+    { version: '0.1.0' },
+    { clock: patientClock, zones: timeZones },
+  );
   const delivery = {
     id: '7.0',
     notification: notification(),

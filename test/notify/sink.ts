@@ -5,11 +5,11 @@
  * It records the requests, including their URLs, exactly as a provider would get them.
  */
 
-import { once } from 'node:events';
 import http, { type IncomingMessage, type ServerResponse } from 'node:http';
 import https from 'node:https';
-import type { AddressInfo, Socket } from 'node:net';
+import type { Socket } from 'node:net';
 import { onTestFinished } from 'vitest';
+import { listenOnNewPort } from '../support/listen.ts';
 import { CERTIFICATE, KEY } from './certificate.ts';
 
 export interface SunkRequest {
@@ -98,12 +98,11 @@ export async function startSink(
     socket.on('error', () => undefined);
     secure.emit('connection', socket);
   });
-  plain.listen(0, '127.0.0.1');
-  await once(plain, 'listening');
+  const port = await listenOnNewPort(plain);
   onTestFinished(() => {
     plain.close();
     plain.closeAllConnections();
     secure.closeAllConnections();
   });
-  return { requests, proxyUrl: `http://127.0.0.1:${(plain.address() as AddressInfo).port}` };
+  return { requests, proxyUrl: `http://127.0.0.1:${port}` };
 }

@@ -1,8 +1,9 @@
 """A mail server for tests: it takes every mail and prints it as a line of JSON, as Python's own parser reads it.
 
-It is started with one argument, a JSON object: `tls` is none, starttls or implicit, with the files `certificate` and
-`key`; `methods` are those of AUTH, for the user `user` with the password `password`; `answer` is what it says to the
-message, where an empty one closes the connection instead.
+Each line of its input starts one server, and is a JSON object: `id` marks the lines that this server prints, the first
+with its port; `tls` is none, starttls or implicit, with the files `certificate` and `key`; `methods` are those of AUTH,
+for the user `user` with the password `password`; `answer` is what it says to the message, where an empty one closes the
+connection instead. The process ends with its input.
 """
 
 import asyncio
@@ -16,14 +17,12 @@ import sys
 
 from aiosmtpd.smtp import SMTP, AuthResult, MISSING
 
-settings = json.loads(sys.argv[1])
-asked = set()
 USER = b"user"
 PASSWORD = b"password"
 
 
-def say(value):
-    print(json.dumps(value), flush=True)
+def say(settings, value):
+    print(json.dumps([settings["id"], value]), flush=True)
 
 
 def parsed(content):
@@ -37,11 +36,14 @@ def parsed(content):
 
 
 class Handler:
-    def __init__(self):
+    def __init__(self, settings, asked):
+        self.settings = settings
+        self.asked = asked
         self.login = None
 
     async def handle_DATA(self, server, session, envelope):
         say(
+            self.settings,
             {
                 "from": envelope.mail_from,
                 "to": envelope.rcpt_tos,
@@ -49,9 +51,9 @@ class Handler:
                 "login": self.login,
                 "isEncrypted": server.transport.get_extra_info("sslcontext") is not None,
                 **parsed(envelope.original_content),
-            }
+            },
         )
-        answer = settings.get("answer", "250 OK: queued as 7")
+        answer = self.settings.get("answer", "250 OK: queued as 7")
         if answer == "":
             server.transport.abort()
         return answer
@@ -61,8 +63,8 @@ class Handler:
             return "550 5.1.1 no such user"
         if address.startswith("full@"):
             return "452 4.2.2 mailbox full"
-        if address.startswith("later@") and address not in asked:
-            asked.add(address)
+        if address.startswith("later@") and address not in self.asked:
+            self.asked.add(address)
             return "450 4.2.0 greylisted"
         envelope.rcpt_tos.append(address)
         return "250 OK"
@@ -83,13 +85,13 @@ class Handler:
         return AuthResult(success=is_right, handled=False)
 
 
-def protocol():
+def protocol(settings, asked):
     context = None
     if settings["tls"] != "none":
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
         context.load_cert_chain(settings["certificate"], settings["key"])
     methods = settings.get("methods", [])
-    handler = Handler()
+    handler = Handler(settings, asked)
     is_starttls = settings["tls"] == "starttls"
     return SMTP(
         handler,
@@ -103,14 +105,22 @@ def protocol():
     )
 
 
-async def main():
+async def listen(settings):
     context = None
     if settings["tls"] == "implicit":
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
         context.load_cert_chain(settings["certificate"], settings["key"])
-    server = await asyncio.get_running_loop().create_server(protocol, "127.0.0.1", 0, ssl=context)
-    say(server.sockets[0].getsockname()[1])
-    await server.serve_forever()
+    asked = set()
+    loop = asyncio.get_running_loop()
+    server = await loop.create_server(lambda: protocol(settings, asked), "127.0.0.1", 0, ssl=context)
+    say(settings, server.sockets[0].getsockname()[1])
+    return server
+
+
+async def main():
+    servers = []
+    while line := await asyncio.to_thread(sys.stdin.readline):
+        servers.append(await listen(json.loads(line)))
 
 
 asyncio.run(main())

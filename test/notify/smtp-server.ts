@@ -1,12 +1,12 @@
-/** A real mail server, Debian's aiosmtpd, in a process of its own. */
+/** A real mail server, Debian's aiosmtpd, in one process for all tests of a file. */
 
 import { spawn, spawnSync } from 'node:child_process';
-import { once } from 'node:events';
+import { EventEmitter, once } from 'node:events';
 import { realpathSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
-import { onTestFinished } from 'vitest';
+import { afterAll } from 'vitest';
 import { scratch } from '../blackbox/program.ts';
 import { CERTIFICATE, KEY } from './certificate.ts';
 
@@ -49,6 +49,22 @@ function libraries(): string {
 export const hasSmtpServer =
   spawnSync('python3', ['-c', 'import aiosmtpd.smtp'], { env, stdio: 'ignore' }).status === 0;
 
+/** Its events are the ids of the servers, each with what that server has printed. */
+const printed = new EventEmitter();
+let python: ReturnType<typeof startPython> | undefined;
+let servers = 0;
+
+afterAll(() => void python?.kill('SIGKILL'));
+
+function startPython() {
+  const script = new URL('smtp-server.py', import.meta.url).pathname;
+  const child = spawn('python3', [script], { env, stdio: ['pipe', 'pipe', 'ignore'] });
+  createInterface({ input: child.stdout }).on('line', (line) => {
+    printed.emit(...(JSON.parse(line) as [id: string, value: unknown]));
+  });
+  return child;
+}
+
 export async function startSmtpServer(
   settings: SmtpServerSettings,
 ): Promise<{ readonly port: number; readonly mails: readonly TakenMail[] }> {
@@ -56,16 +72,11 @@ export async function startSmtpServer(
   const [certificate, key] = [`${folder}/cert.pem`, `${folder}/key.pem`];
   await writeFile(certificate, CERTIFICATE);
   await writeFile(key, KEY);
-  const script = new URL('smtp-server.py', import.meta.url).pathname;
-  const argument = JSON.stringify({ ...settings, certificate, key });
-  const server = spawn('python3', [script, argument], {
-    env,
-    stdio: ['ignore', 'pipe', 'ignore'],
-  });
-  onTestFinished(() => void server.kill('SIGKILL'));
-  const lines = createInterface({ input: server.stdout });
-  const [port] = (await once(lines, 'line')) as [string];
+  const id = String(servers++);
+  python ??= startPython();
+  python.stdin.write(`${JSON.stringify({ ...settings, id, certificate, key })}\n`);
+  const [port] = (await once(printed, id)) as [number];
   const mails: TakenMail[] = [];
-  lines.on('line', (line) => mails.push(JSON.parse(line) as TakenMail));
-  return { port: Number(port), mails };
+  printed.on(id, (mail: TakenMail) => mails.push(mail));
+  return { port, mails };
 }

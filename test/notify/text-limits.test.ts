@@ -12,12 +12,12 @@ import {
   inRunes,
 } from '../../src/io/notify/text-limits.ts';
 import type { NotifiedAlert } from '../../src/projections/state.ts';
+import { patientClock } from '../support/patient-clock.ts';
 import { alert, notification } from './notifications.ts';
-import { systemClock } from './system-clock.ts';
 
 function textsOf(alerts: readonly NotifiedAlert[]) {
   const delivery = { notification: notification({ alerts }), externalUrl: '' };
-  return notificationTexts(delivery, { clock: systemClock, zones: timeZones });
+  return notificationTexts(delivery, { clock: patientClock, zones: timeZones });
 }
 
 const pods = (count: number): NotifiedAlert[] =>

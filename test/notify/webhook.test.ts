@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import http, { type IncomingMessage, type RequestListener, type Server } from 'node:http';
 import https from 'node:https';
-import net, { type AddressInfo } from 'node:net';
+import net from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { brotliCompressSync, gzipSync } from 'node:zlib';
@@ -11,24 +11,20 @@ import { UNREADABLE_STATUS } from '../../src/commands/delivery.ts';
 import { timeZones } from '../../src/io/lib/time/template-zones.ts';
 import { createNotifiers } from '../../src/io/notify/notifiers.ts';
 import type { Delivery, DeliveryResult } from '../../src/io/ports/notifier.ts';
-import type { Clock } from '../../src/io/ports/system.ts';
 import { CERTIFICATE as OTHER_CERTIFICATE } from '../discovery/certificate.ts';
 import { HandClock } from '../support/hand-clock.ts';
 import { hasOpenssl, webCertificate } from '../support/web-certificates.ts';
+import { patientClock as clock } from '../support/patient-clock.ts';
+import { freePort } from '../support/ports.ts';
+import { listenOnNewPort } from '../support/listen.ts';
 import { CERTIFICATE, KEY } from './certificate.ts';
 import { notification } from './notifications.ts';
 
-const clock: Clock = {
-  now: () => Date.now(),
-  monotonicMs: () => performance.now(),
-  after: (delayMs, task) => {
-    const timer = setTimeout(task, delayMs);
-    return () => clearTimeout(timer);
-  },
-};
-
-/** A time limit that is reached, but only after a busy machine has connected and sent. */
 const LIMIT_MS = 1_000;
+/** Nothing listens here. */
+const NOBODY = `127.0.0.1:${await freePort()}`;
+/** A label of over 63 characters fails without a query, whatever resolver the machine has. */
+const NO_HOST = `${'n'.repeat(64)}.invalid`;
 
 const confirm = async () => ({ isFresh: () => true });
 
@@ -53,9 +49,8 @@ interface Heard {
 }
 
 async function portOf(server: net.Server): Promise<number> {
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   closers.push(() => server.close());
-  return (server.address() as AddressInfo).port;
+  return listenOnNewPort(server);
 }
 
 /** A receiver that records its requests and answers as the test states. */
@@ -208,9 +203,7 @@ describe('a webhook', () => {
   });
 
   it('whose connection is refused was certainly not accepted', async () => {
-    const server = net.createServer();
-    const port = await portOf(server);
-    await new Promise((resolve) => server.close(resolve));
+    const port = await freePort();
     expect(await send({ url: `http://127.0.0.1:${port}/` })).toEqual({
       result: 'retry',
       status: 0,
@@ -220,9 +213,9 @@ describe('a webhook', () => {
   });
 
   it('to a host that does not exist was certainly not accepted', async () => {
-    expect(await send({ url: 'http://nowhere.invalid/' })).toMatchObject({
+    expect(await send({ url: `http://${NO_HOST}/` })).toMatchObject({
       result: 'retry',
-      detail: expect.stringMatching(/^cannot reach nowhere\.invalid: E/),
+      detail: expect.stringMatching(`^cannot reach ${NO_HOST}: E`),
     });
   });
 
@@ -246,8 +239,9 @@ describe('a webhook', () => {
   });
 
   it('that is received and not answered in time is unknown', async () => {
-    const { url, port } = await receiver(() => {});
-    expect(await send({ url, timeout_ms: LIMIT_MS })).toEqual({
+    const time = new HandClock(0);
+    const { url, port } = await receiver(() => time.advance(LIMIT_MS));
+    expect(await send({ url, timeout_ms: LIMIT_MS }, {}, undefined, time)).toEqual({
       result: 'unknown',
       status: 0,
       detail: `127.0.0.1:${port} may have taken it: no answer within ${LIMIT_MS} ms`,
@@ -264,7 +258,13 @@ describe('a webhook', () => {
 
   it('whose answer has begun keeps its status though the body never ends', async () => {
     const { url } = await receiver((_, response) => response.writeHead(200).write('half'));
-    expect(await send({ url, timeout_ms: LIMIT_MS })).toMatchObject({
+    const time = new HandClock(0);
+    const after = vi.spyOn(time, 'after');
+    const sent = send({ url, timeout_ms: LIMIT_MS }, {}, undefined, time);
+    // The two seconds for the rest of a body begin when the status is read.
+    await expect.poll(() => after.mock.calls.map(([delayMs]) => delayMs)).toContain(2_000);
+    time.advance(LIMIT_MS);
+    expect(await sent).toMatchObject({
       result: 'delivered',
       status: 200,
     });
@@ -319,7 +319,7 @@ describe('whether a receiver can be reached', () => {
   const reach = async (settings: Record<string, unknown>, isShadow = false): Promise<boolean> => {
     const { byType } = createNotifiers({ version: '0.1.0', isShadow }, { clock, zones: timeZones });
     const text = JSON.stringify({ timeout_ms: 0, http_config: {}, ...settings });
-    return (await byType.get('webhook')?.probe(text, AbortSignal.timeout(5_000))) ?? false;
+    return (await byType.get('webhook')?.probe(text, new AbortController().signal)) ?? false;
   };
 
   it('is found out by a connection without a byte of a request', async () => {
@@ -331,11 +331,7 @@ describe('whether a receiver can be reached', () => {
     });
     const url = `http://127.0.0.1:${await portOf(server)}/hook`;
     expect(await reach({ url })).toBe(true);
-    await new Promise<void>((resolve) => {
-      const [socket] = connections;
-      if (socket === undefined || socket.closed) resolve();
-      else socket.on('close', () => resolve()).resume();
-    });
+    await expect.poll(() => connections.map(({ closed }) => closed)).toEqual([true]);
     expect(received).toEqual([]);
   });
 
@@ -356,9 +352,7 @@ describe('whether a receiver can be reached', () => {
   });
 
   it('is no where nothing listens, and the test ends as soon as the caller cancels it', async () => {
-    const server = net.createServer();
-    const port = await portOf(server);
-    await new Promise((resolve) => server.close(resolve));
+    const port = await freePort();
     expect(await reach({ url: `http://127.0.0.1:${port}/` })).toBe(false);
     // It accepts TCP and never begins TLS.
     const mute = net.createServer((socket) => closers.push(() => socket.destroy()));
@@ -399,7 +393,7 @@ describe('whether a receiver can be reached', () => {
 
   it('is yes for one that redirects to an address where nothing listens', async () => {
     const { url } = await receiver((_, response) =>
-      response.writeHead(307, { location: 'http://127.0.0.1:1/' }).end(),
+      response.writeHead(307, { location: `http://${NOBODY}/` }).end(),
     );
     expect(await send({ url })).toMatchObject({ result: 'retry', connected: true });
   });
@@ -407,14 +401,10 @@ describe('whether a receiver can be reached', () => {
 
 describe('an invalid setting', () => {
   it.each([
-    [
-      'a certificate',
-      'https://127.0.0.1:9/',
-      { tls_config: { ca: 'no PEM', cert: 'x', key: 'y' } },
-    ],
-    ['a proxy', 'http://127.0.0.1:9/', { proxy_url: 'canary proxy' }],
-    ['a header', 'http://127.0.0.1:9/', { http_headers: { 'X-Key': { values: ['canary\n'] } } }],
-    ['a password in the URL', 'http://me:%zz@127.0.0.1:9/canary', {}],
+    ['a certificate', `https://${NOBODY}/`, { tls_config: { ca: 'no PEM', cert: 'x', key: 'y' } }],
+    ['a proxy', `http://${NOBODY}/`, { proxy_url: 'canary proxy' }],
+    ['a header', `http://${NOBODY}/`, { http_headers: { 'X-Key': { values: ['canary\n'] } } }],
+    ['a password in the URL', `http://me:%zz@${NOBODY}/canary`, {}],
   ])('such as %s is a retry, not an error, and is not quoted', async (_story, url, http_config) => {
     const { result, status, detail } = await send({ url, http_config });
     expect([result, status]).toEqual(['retry', 0]);
@@ -514,7 +504,7 @@ describe('a redirect', () => {
     ['/result/7', 200, 'delivered'],
     ['/result/7', 404, 'delivered'],
     ['/result/7', 503, 'delivered'],
-    ['http://127.0.0.1:9/', 0, 'delivered'],
+    [`http://${NOBODY}/`, 0, 'delivered'],
     ['/result/7', 401, 'rejected'],
     ['/users/sign_in', 200, 'rejected'],
     ['/portal?rd=%2Fhook', 200, 'rejected'],
@@ -579,7 +569,7 @@ describe('credentials', () => {
 
     expect(heard.map(({ headers }) => headers.authorization)).toEqual(['Bearer abc']);
     expect(detail).toContain(`${file}:1:3: is not UTF-8`);
-    expect(detail).not.toContain('0xE4');
+    expect(detail.replace(file, '')).not.toContain('0xE4');
   });
 
   it('of the URL are a header, and no part of the request line', async () => {
@@ -615,7 +605,7 @@ describe('credentials', () => {
 
   it('of a kind that this build does not support are reported, not left out', async () => {
     const { url } = await receiver();
-    const oauth2 = { client_id: 'a', token_url: 'http://127.0.0.1/' };
+    const oauth2 = { client_id: 'a', token_url: `http://${NOBODY}/` };
     expect(await send({ url, http_config: { oauth2 } })).toMatchObject({
       result: 'retry',
       detail: expect.stringContaining('oauth2'),
@@ -696,7 +686,7 @@ describe('the detail of an outcome', () => {
   });
 
   it('has no secret of the URL when there is no answer', async () => {
-    const url = 'http://canary-user:canary-password@nowhere.invalid/canary-path?q=canary-query';
+    const url = `http://canary-user:canary-password@${NO_HOST}/canary-path?q=canary-query`;
     expect((await send({ url })).detail).not.toContain('canary');
   });
 });

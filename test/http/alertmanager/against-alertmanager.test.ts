@@ -10,12 +10,13 @@ import { readFile } from 'node:fs/promises';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { configFile, isReady, scratch, start, until } from '../../blackbox/program.ts';
+import { thorough } from '../../support/thorough.ts';
 import { CONTENT_DIFFERENCES, STATUS_DIFFERENCES, type Case } from './differences.ts';
 import { send, startAlertmanager, type Answered, type Sent } from './oracle.ts';
 import { drafts, type Draft } from './requests.ts';
 
 const SEED = Number(process.env['TOCSIN_ALERTMANAGER_SEED'] ?? 1);
-const COUNT = Number(process.env['TOCSIN_ALERTMANAGER_COUNT'] ?? 400);
+const COUNT = Number(process.env['TOCSIN_ALERTMANAGER_COUNT'] ?? thorough(400, 150));
 
 const CONFIG = `
 route: {receiver: team, group_by: [alertname], routes: [{receiver: other, match: {team: web}}]}
@@ -206,7 +207,8 @@ class Comparison {
     };
     let [theirs, ours] = [await ask(this.#theirs), await ask(this.#ours)];
     // Alertmanager groups its alerts a moment after it has answered.
-    for (let tries = 0; tries < 200 && path.includes('groups'); tries++) {
+    const patience = this.#failures.length === 0 ? 1_000 : 10;
+    for (let tries = 0; tries < patience && path.includes('groups'); tries++) {
       if (JSON.stringify(theirs) === JSON.stringify(ours)) break;
       await new Promise((resolve) => setTimeout(resolve, 25));
       [theirs, ours] = [await ask(this.#theirs), await ask(this.#ours)];

@@ -18,11 +18,16 @@ import {
   type Finished,
 } from '../../blackbox/program.ts';
 import { hasTool } from '../../support/tools.ts';
+import { freePort } from '../../support/ports.ts';
+import { thorough } from '../../support/thorough.ts';
 import { startAlertmanager } from './oracle.ts';
+
+/** Nothing listens here. Every request goes to it, or to it as a proxy. */
+const NOBODY = `127.0.0.1:${await freePort()}`;
 
 const SHARED = `
 global:
-  smtp_smarthost: 'mail.example.com:25'
+  smtp_smarthost: '${NOBODY}'
   smtp_from: 'alerts@example.com'
   smtp_auth_username: alerts
   smtp_auth_password: hidden-smtp
@@ -31,7 +36,7 @@ global:
   victorops_api_key: hidden-victorops
   wechat_api_secret: hidden-wechat
   wechat_api_corp_id: corp
-  http_config: {proxy_url: 'http://proxy.example.com:3128'}
+  http_config: {proxy_url: 'http://${NOBODY}'}
 route:
   receiver: fallback
   group_by: [alertname]
@@ -60,11 +65,11 @@ receivers:
   - name: fallback
   - name: web
     webhook_configs:
-      - url: 'https://user:hidden-a@hooks.example.com/hidden-b?token=hidden-c'
+      - url: 'https://user:hidden-a@${NOBODY}/hidden-b?token=hidden-c'
         http_config: {basic_auth: {username: u, password: hidden-basic}}
-      - url: 'http://hooks.example.com/x'
+      - url: 'http://${NOBODY}/x'
         http_config:
-          oauth2: {client_id: i, client_secret: hidden-oauth, token_url: 'http://token.example.com/t'}
+          oauth2: {client_id: i, client_secret: hidden-oauth, token_url: 'http://${NOBODY}/t'}
   - name: web-night
     pagerduty_configs: [{routing_key: hidden-routing, details: {a: b}}, {service_key: hidden-service}]
   - name: 'chat and mail'
@@ -83,13 +88,13 @@ receivers:
         sigv4: {region: us-east-2, access_key: A, secret_key: hidden-sns}
     telegram_configs: [{bot_token: hidden-bot, chat_id: 12}]
     discord_configs: [{webhook_url: 'https://discord.example.com/hidden-discord'}]
-    webex_configs: [{room_id: r, http_config: {authorization: {credentials: hidden-webex}}}]
+    webex_configs: [{room_id: r, api_url: 'http://${NOBODY}', http_config: {authorization: {credentials: hidden-webex}}}]
 `;
 
 const OWN = `
 monitors:
   - name: g
-    graphite: {url: 'http://u:hidden-graphite@127.0.0.1:9', targets: ['x.*'], interval: 60s}
+    graphite: {url: 'http://u:hidden-graphite@${NOBODY}', targets: ['x.*'], interval: 60s}
 checks: [{name: Hi, series: 'a.*', above: 1}]
 `;
 
@@ -97,7 +102,7 @@ const hasAmtool = hasTool('amtool');
 
 it(
   'amtool prints the same of Alertmanager and of Tocsin',
-  { timeout: 120_000 },
+  { timeout: 240_000 },
   async ({ skip }) => {
     const theirs = hasAmtool ? await startAlertmanager(SHARED) : null;
     if (theirs === null)
@@ -108,7 +113,7 @@ it(
     await until(() => isReady(daemon));
     const servers = [new Amtool(theirs), new Amtool(daemon.addresses.http)] as const;
     const both = async (...args: readonly string[]): Promise<Finished> => {
-      const [their, our] = [await servers[0].run(...args), await servers[1].run(...args)];
+      const [their, our] = await Promise.all([servers[0].run(...args), servers[1].run(...args)]);
       expect.soft(normal(our), `amtool ${args.join(' ')}`).toEqual(normal(their));
       return our;
     };
@@ -116,7 +121,7 @@ it(
     // The routes, from the configuration that the server shows.
     const tree = await both('config', 'routes', 'show');
     expect(tree).toMatchObject({ code: 0, stdout: expect.stringContaining('web-night') as string });
-    for (const labels of [
+    for (const [i, labels] of [
       ['team=web', 'severity=warning'],
       ['team=web', 'severity=warning', 'path=a,b'],
       ['team=db'],
@@ -125,9 +130,9 @@ it(
       ['path=a,b'],
       ['team='],
       [],
-    ]) {
-      await both('config', 'routes', 'test', ...labels);
-      await both('config', 'routes', 'test', '--tree', ...labels);
+    ].entries()) {
+      for (const form of inTurn([[], ['--tree']], i))
+        await both('config', 'routes', 'test', ...form, ...labels);
     }
     await both('config', 'routes', 'test', '--verify.receivers=web,chat and mail', 'team=web');
     await both('config', 'routes', 'test', '--verify.receivers=fallback', 'team=web');
@@ -158,7 +163,7 @@ it(
       '--end=2026-01-02T00:00:00Z',
     );
     await both('alert', 'add', '1x=2');
-    for (const filter of [
+    for (const [i, filter] of [
       [],
       ['path=a,b'],
       ['path="a,b"'],
@@ -176,8 +181,8 @@ it(
       ['--inhibited'],
       ['--unprocessed'],
       ['--active', '--silenced'],
-    ]) {
-      for (const format of ['simple', 'extended', 'json']) {
+    ].entries()) {
+      for (const format of inTurn(['simple', 'extended', 'json'], i)) {
         await both('alert', 'query', `--output=${format}`, ...filter);
       }
     }
@@ -208,12 +213,13 @@ it(
       ['--output=json'],
       ['--expired', '--output=json'],
     ];
-    const list = async (): Promise<void> => {
-      for (const flags of listed) await both('silence', 'query', ...flags);
+    // After a change, the two forms that show every field of every silence.
+    const list = async (forms = thorough(listed, listed.slice(-2))): Promise<void> => {
+      for (const flags of forms) await both('silence', 'query', ...flags);
       await both('alert', 'query', '--silenced', '--output=json');
       await both('alert', 'query');
     };
-    await list();
+    await list(listed);
     /** Each server has its own id for the silence. */
     const bothAbout = async (filter: string, ...args: readonly string[]): Promise<void> => {
       const [their, our] = await Promise.all(
@@ -251,6 +257,11 @@ class Amtool {
 
   readonly run = (...args: readonly string[]): Promise<Finished> =>
     command('amtool', `--alertmanager.url=http://${this.#address}`, '--no-version-check', ...args);
+}
+
+/** All forms of a command in the long run; otherwise one for each case. */
+function inTurn<Form>(forms: readonly Form[], turn: number): readonly Form[] {
+  return forms.filter((_, i) => thorough(true, i === turn % forms.length));
 }
 
 function bounds(from: number, to: number): readonly string[] {

@@ -191,7 +191,9 @@ const time = fc.oneof(
       fc.constantFrom('Z', 'Z', '', '+02:00', '-0330', '+00:00', 'z', ' UTC', '+02', '-12:59'),
     )
     .map(([date, separator, fraction, zone]) => {
-      const text = date.toISOString();
+      // A century later, so that the same times are in the future whenever the test runs.
+      const isAhead = date.getUTCFullYear() >= 2026;
+      const text = date.toISOString().replace(/^20/, isAhead ? '21' : '20');
       return `${text.slice(0, 10)}${separator}${text.slice(11, 19)}${fraction}${zone}`;
     }),
 );

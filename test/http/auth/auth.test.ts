@@ -10,6 +10,8 @@ import { ROUTE_SCOPES } from '../../../src/io/http/auth/auth-routes.ts';
 import { HTTP_LIMITS } from '../../../src/io/http/limits.ts';
 import { OPEN, type Scope, type WebSettings } from '../../../src/io/http/auth/web-settings.ts';
 import { openDesk, type Answer, type Desk, WITH_BACKUP_KEY } from '../harness.ts';
+import { EventReader } from '../../support/event-reader.ts';
+import { thorough } from '../../support/thorough.ts';
 
 /** bcrypt of `ann-pass` and `bob-pass`, at the lowest possible cost. */
 const ANN = '$2b$04$B1y7L2qTVnZ7mXgrwfn77OMd2sLWoZNL21UkJwEMm43GGDc6uVQVy';
@@ -74,9 +76,13 @@ describe('each route with each credential', () => {
     expect([...new Set(desk.routes())].toSorted()).toEqual(known.toSorted());
   });
 
-  it.each(CREDENTIALS)('%s', async (_name, header, scopes) => {
+  it.each(CREDENTIALS)('%s', async (name, header, scopes) => {
     const desk = await openDesk({ web: WEB });
-    for (const route of desk.routes()) {
+    // All routes are asked without a credential and with each scope; the others only differ in how they are read.
+    const isOfScope =
+      name === 'no credential' || SCOPES.some((scope) => name === `a ${scope} token`);
+    const nth = isOfScope ? 1 : thorough(1, 6);
+    for (const route of desk.routes().filter((_, i) => i % nth === 0)) {
       // With a clock that does not move, the wrong passwords of all routes would count together.
       desk.clock.advance(HTTP_LIMITS.failuresAtOnce * HTTP_LIMITS.failureEveryMs);
       const scope = ROUTE_SCOPES[route] ?? 'admin';
@@ -246,24 +252,18 @@ describe('changes while it runs', () => {
   it('a stream of events ends when its token is removed, and continues when another one is', async () => {
     const desk = await openDesk({ web: WEB });
     const token = `Bearer ${tokenOf('read')}`;
-    const open = () => fetch(`${desk.url}/tocsin/v1/events`, { headers: { authorization: token } });
-    const follow = async (response: Response) => {
-      const reader = response.body?.getReader();
-      if (reader === undefined) throw new Error('the stream has no body');
-      await reader.read();
-      return reader;
-    };
-    const stolen = await follow(await open());
+    const open = () => EventReader.open(`${desk.url}/tocsin/v1/events`, { authorization: token });
+    const stolen = await open();
+    await stolen.applied();
     const others = new Map([...WEB.tokens].filter(([, { name }]) => name !== 'push'));
 
     desk.use({ ...WEB, tokens: others });
     desk.clock.advance(HTTP_LIMITS.heartbeatMs);
-    const { value } = await stolen.read();
-    expect(Buffer.from(value ?? []).toString()).toMatch(/^id: 1\nevent: applied\n/);
+    expect(await stolen.applied()).toMatchObject({ index: 1 });
 
     desk.use({ ...WEB, tokens: new Map() });
-    expect((await stolen.read()).done).toBe(true);
-    expect((await open()).status).toBe(401);
+    expect(await stolen.next()).toBeNull();
+    await expect(open()).rejects.toThrow(/^401: /);
   });
 
   it('a stream of events ends when its user loses the scope read, or has another password', async () => {
@@ -276,11 +276,10 @@ describe('changes while it runs', () => {
     ]) {
       desk.use(WEB);
       const headers = { authorization: basic('ann', 'ann-pass') };
-      const response = await fetch(`${desk.url}/tocsin/v1/events`, { headers });
-      const reader = response.body?.getReader();
-      expect((await reader?.read())?.done).toBe(false);
+      const stream = await EventReader.open(`${desk.url}/tocsin/v1/events`, headers);
+      await stream.applied();
       desk.use({ ...WEB, users: new Map([['ann', next]]) });
-      expect((await reader?.read())?.done).toBe(true);
+      expect(await stream.next()).toBeNull();
     }
   });
 });

@@ -7,6 +7,7 @@ import { describe, expect, it } from 'vitest';
 import { BodyFault, jsonSlices, Oversized } from '../../../src/io/http/body/json-slices.ts';
 import { HTTP_LIMITS } from '../../../src/io/http/limits.ts';
 import { smallList } from '../../../src/io/http/body/small-list.ts';
+import { thorough } from '../../support/thorough.ts';
 
 interface Found {
   readonly items: readonly unknown[];
@@ -54,7 +55,7 @@ describe('a list that is read in slices', () => {
         const text = JSON.stringify(value, null, space);
         expect(outcome(text, sliceBytes)).toEqual(JSON.parse(text));
       }),
-      { numRuns: 500 },
+      { numRuns: thorough(500, 150) },
     );
   });
 
@@ -71,7 +72,7 @@ describe('a list that is read in slices', () => {
         const changed = text.slice(0, at) + edit.insert + text.slice(at + edit.length);
         expect(outcome(changed, sliceBytes)).toEqual(whole(changed));
       }),
-      { numRuns: 2_000 },
+      { numRuns: thorough(2_000, 500) },
     );
   });
 

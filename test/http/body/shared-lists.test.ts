@@ -1,13 +1,17 @@
 /** Concurrent requests for the same list: it is made once, and each client gets all of it. */
 
 import { Hono } from 'hono';
-import { expect, it } from 'vitest';
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import type { HttpEnv } from '../../../src/io/http/env.ts';
 import { HTTP_LIMITS } from '../../../src/io/http/limits.ts';
 import { RequestWork } from '../../../src/io/http/server/request-work.ts';
 import { SharedLists } from '../../../src/io/http/body/shared-lists.ts';
 
 const PART = 'x'.repeat(HTTP_LIMITS.writeBytes);
+
+// A list is shared for a second, which a pause of this process must not end.
+beforeEach(() => void vi.useFakeTimers({ toFake: ['performance'] }));
+afterEach(() => void vi.useRealTimers());
 
 /** A server of one list with this many chunks. */
 function server(chunks: number) {
@@ -61,6 +65,14 @@ it('is made again for another query, another state, and after it was completed',
   expect(it.timesMade).toBe(3);
   expect(await rest(await get())).toBe(it.text);
   expect(it.timesMade).toBe(4);
+});
+
+it('is made again for a request that comes a second later', async () => {
+  const { it, get } = server(3);
+  const first = await get();
+  vi.advanceTimersByTime(HTTP_LIMITS.sharedMs);
+  await Promise.all([first, await get()].map(rest));
+  expect(it.timesMade).toBe(2);
 });
 
 it('is complete for a client that is far behind the others, and does not delay them', async () => {

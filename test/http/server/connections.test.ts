@@ -1,12 +1,13 @@
 /** Limits of connections: a client that waits, stalls or floods affects only itself. */
 
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { once } from 'node:events';
 import { connect as connectHttp2, type ClientHttp2Session } from 'node:http2';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { setImmediate } from 'node:timers/promises';
-import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { TrustedProxies } from '../../../src/io/http/server/client-address.ts';
 import { Connections } from '../../../src/io/http/server/connections.ts';
 import { HTTP_LIMITS } from '../../../src/io/http/limits.ts';
@@ -17,6 +18,8 @@ import { HandClock } from '../../support/hand-clock.ts';
 import { destroyClients, RawClient, type RawFrom } from '../../support/raw-http.ts';
 import { hasOpenssl, webCertificate, type WebCertificate } from '../../support/web-certificates.ts';
 import { openDesk, type Desk } from '../harness.ts';
+import { socketEvents } from '../../support/socket-events.ts';
+import { thorough } from '../../support/thorough.ts';
 
 const sessions = new Set<ClientHttp2Session>();
 
@@ -30,8 +33,7 @@ const OF_ONE_CLIENT = readsOfOneClient(HTTP_LIMITS.concurrentGets);
 const LOCAL = [{ address: '127.0.0.0', prefix: 8 }];
 const ALERT = JSON.stringify([{ labels: { alertname: 'Down' } }]);
 
-/** Waits for a condition; the limit allows for a busy machine. */
-const soon = <T>(read: () => T) => expect.poll(read, { timeout: 20_000 });
+const soon = <T>(read: () => T) => expect.poll(read, { interval: 5 });
 
 const client = (desk: Desk, from: RawFrom = {}): Promise<RawClient> =>
   RawClient.open(new URL(desk.url).host, from);
@@ -59,9 +61,9 @@ async function unfinished(desk: Desk): Promise<RawClient> {
   return opened.write(ALERT.slice(0, -1));
 }
 
-/** Alerts whose list is too long for the buffers of the kernel. */
-async function withManyAlerts(desk: Desk): Promise<void> {
-  for (let part = 0; part < 3; part++) {
+/** Alerts whose list is too long for the buffers of the kernel: 12 MB in each part. */
+async function withManyAlerts(desk: Desk, parts = thorough(3, 1)): Promise<void> {
+  for (let part = 0; part < parts; part++) {
     const alerts = Array.from({ length: 200 }, (_, i) => ({
       labels: { alertname: `A${i}`, part: `${part}` },
       annotations: { long: 'x'.repeat(60_000) },
@@ -80,8 +82,22 @@ async function reader(desk: Desk, from: RawFrom = {}): Promise<RawClient> {
   return opened;
 }
 
+/** The result waits until the server can write no more to the connections that it accepts from now on. */
+function watchWrites(): () => Promise<void> {
+  const sockets: Socket[] = [];
+  const note = (message: unknown): void =>
+    void sockets.push((message as { socket: Socket }).socket);
+  subscribe('net.server.socket', note);
+  onTestFinished(() => void unsubscribe('net.server.socket', note));
+  const written = (): number => sockets.reduce((sum, { bytesWritten }) => sum + bytesWritten, 0);
+  return async () => {
+    for (let before = -1; before !== written(); await socketEvents(50)) before = written();
+  };
+}
+
+/** It opens no connection, which the limits under test would count, refuse or cut. */
 async function metric(desk: Desk, line: string): Promise<number> {
-  const { text } = await desk.get('/metrics');
+  const text = await desk.metrics.text();
   const found = text.split('\n').find((each) => each.startsWith(`${line} `));
   return Number(found?.slice(line.length + 1));
 }
@@ -128,7 +144,7 @@ describe('room for connections', () => {
     // A first request has a short time to arrive; after it its connection may be closed as well.
     desk.clock.advance(HTTP_LIMITS.freshMs);
     expect((await desk.get('/api/v2/alerts')).json()).toHaveLength(1);
-    expect(slow.filter(({ isClosed }) => isClosed).length).toBeGreaterThan(0);
+    await soon(() => slow.filter(({ isClosed }) => isClosed).length).toBeGreaterThan(0);
   });
 
   it('one address has its own limit, and at it closes its own idle connections', async () => {
@@ -197,12 +213,12 @@ describe('room for connections', () => {
     expect(own.filter(({ isClosed }) => isClosed)).toEqual([]);
   });
 
-  it('closed connections do not count: a thousand clients connect and disconnect', async () => {
+  it('closed connections do not count: many clients connect and disconnect', async () => {
     const desk = await limited({ connections: 4, reservedConnections: 2 });
-    for (let i = 0; i < 1_000; i++) (await client(desk)).socket.destroy();
-    await soon(() => metric(desk, 'tocsin_http_connections')).toBe(1);
+    for (let i = 0; i < thorough(1_000, 100); i++) (await client(desk)).socket.destroy();
+    await soon(() => metric(desk, 'tocsin_http_connections')).toBe(0);
     await idle(desk);
-    expect(await metric(desk, 'tocsin_http_connections')).toBe(2);
+    await soon(() => metric(desk, 'tocsin_http_connections')).toBe(1);
   });
 });
 
@@ -285,7 +301,7 @@ describe('when each connection has a request in progress', () => {
 describe('clients that do not read', () => {
   it('one that reads nothing is disconnected, one that reads something is not', async () => {
     const desk = await openDesk();
-    await withManyAlerts(desk);
+    await withManyAlerts(desk, 3);
     const stuck = await reader(desk);
     const slow = await reader(desk);
     // It reads a little each time before its time is over.
@@ -308,24 +324,21 @@ describe('clients that do not read', () => {
   it('others can read soon although clients that do not read use every place', async () => {
     const desk = await openDesk();
     await withManyAlerts(desk);
+    const writesEnd = watchWrites();
     for (let i = 0; i < OF_ONE_CLIENT; i++) await reader(desk);
     expect((await desk.get('/-/leader')).status).toBe(200);
     expect((await desk.post('/api/v2/alerts', JSON.parse(ALERT))).status).toBe(200);
     expect((await desk.get('/metrics')).status).toBe(200);
     expect((await desk.get('/tocsin/v1/status')).status).toBe(200);
     const asked = ['/api/v2/status', '/', '/tocsin/v1/notifications'].map((path) => desk.get(path));
-    const answers = Promise.all(asked);
-    let isOver = false;
-    void answers.then(() => (isOver = true));
-    let waitedMs = 0;
-    await soon(() => {
-      if (!isOver) desk.clock.advance(100);
-      waitedMs += isOver ? 0 : 100;
-      return isOver;
-    }).toBe(true);
-    expect((await answers).map(({ status }) => status)).toEqual([200, 200, 200]);
-    expect(waitedMs).toBeLessThanOrEqual(HTTP_LIMITS.readWaitMs);
-    expect(await closed(desk, 'reader-for-room')).toBeGreaterThan(0);
+    // The clock waits for the server, which may still be filling the buffers of the kernel.
+    await writesEnd();
+    for (let waitedMs = 0; (await closed(desk, 'reader-for-room')) === 0; waitedMs += 100) {
+      expect(waitedMs).toBeLessThan(HTTP_LIMITS.readWaitMs);
+      desk.clock.advance(100);
+      await socketEvents(1);
+    }
+    expect((await Promise.all(asked)).map(({ status }) => status)).toEqual([200, 200, 200]);
   });
 
   it('one address that reads slowly, with ever more requests, leaves places to others', async () => {
@@ -337,10 +350,13 @@ describe('clients that do not read', () => {
     for (const each of waiting) each.send('/api/v2/status');
     await soon(() => waiting.at(-1)?.socket.bytesWritten).toBeGreaterThan(0);
     // No time passes on the clock of the server, so nobody has lost a place.
-    const answers = await Promise.all(
-      Array.from({ length: 20 }, () => desk.get('/api/v2/alerts/groups?filter=alertname=None')),
-    );
-    expect(answers.map(({ status }) => status)).toEqual(answers.map(() => 200));
+    for (let round = 0; round < 5; round++) {
+      // More than the free places, and too few to push a waiting read out of the queue.
+      const answers = await Promise.all(
+        Array.from({ length: 4 }, () => desk.get('/api/v2/alerts/groups?filter=alertname=None')),
+      );
+      expect(answers.map(({ status }) => status)).toEqual([200, 200, 200, 200]);
+    }
     expect(waiting.every(({ statuses }) => statuses.length === 0)).toBe(true);
     expect(await closed(desk, 'reader-for-room')).toBe(0);
   });
@@ -461,8 +477,7 @@ describe('half-closed connections', () => {
     const opened = (await client(desk)).write(sent);
     opened.socket.end();
     await soon(() => opened.isClosed).toBe(true);
-    // Only the connection of this query is left.
-    await soon(() => metric(desk, 'tocsin_http_connections')).toBe(1);
+    await soon(() => metric(desk, 'tocsin_http_connections')).toBe(0);
   });
 });
 
@@ -480,11 +495,14 @@ describe('clients that send nothing', () => {
 
   it('a body that comes byte by byte is aborted after the time for a whole body', async () => {
     const desk = await limited({ headersTimeoutMs: 200, requestTimeoutMs: 400 });
-    const opened = (await client(desk)).send('/api/v2/alerts', { text: '[', length: 100_000 });
-    await soon(() => {
-      opened.write(' ');
-      return opened.isClosed;
-    }).toBe(true);
+    const headers = 'Host: localhost\r\nContent-Length: 100000\r\nExpect: 100-continue';
+    let opened: RawClient;
+    // In a pause of this process the time for the headers may end before they are read.
+    do {
+      opened = (await client(desk)).write(`POST /api/v2/alerts HTTP/1.1\r\n${headers}\r\n\r\n`);
+      await soon(() => opened.isClosed || opened.statuses.length > 0).toBe(true);
+    } while (opened.statuses[0] !== 100);
+    await soon(() => opened.write(' ').isClosed).toBe(true);
     expect(await closed(desk, 'request-timeout')).toBe(1);
   });
 });
@@ -694,12 +712,12 @@ describe.skipIf(!hasOpenssl)('over TLS', () => {
     await Promise.all(streams.map((stream) => once(stream, 'response')));
     const other = await session(desk);
     const asked = ask(other, '/api/v2/status');
-    let status: unknown = null;
-    void asked.then((answer) => (status = answer.status));
-    await soon(() => {
-      desk.clock.advance(500);
-      return status;
-    }).toBe(200);
+    // The clock stops with the first free place, so that the read does not wait too long.
+    while ((await closed(desk, 'reader-for-room')) === 0) {
+      await socketEvents(5);
+      desk.clock.advance(100);
+    }
+    expect((await asked).status).toBe(200);
     await soon(() => streams.some(({ destroyed }) => destroyed)).toBe(true);
     expect(stuck.destroyed).toBe(false);
   });
@@ -734,8 +752,8 @@ describe.skipIf(!hasOpenssl)('over TLS', () => {
     broken.on('error', () => undefined).on('data', () => undefined);
     await once(broken, 'secureConnect');
     broken.write('GET / HTTP/1.1\r\nHost: localhost\r\n\r\n');
-    await once(broken, 'close');
+    await soon(() => broken.closed).toBe(true);
     const line = 'tocsin_http_connections_closed_total{reason="malformed"}';
-    expect(await figure(http2, line)).toBe(1);
+    await soon(() => figure(http2, line)).toBe(1);
   });
 });

@@ -6,6 +6,7 @@ import { gzipSync } from 'node:zlib';
 import { afterEach, describe, expect, it } from 'vitest';
 import { HTTP_LIMITS } from '../../../src/io/http/limits.ts';
 import { openDesk, type Desk } from '../harness.ts';
+import { thorough } from '../../support/thorough.ts';
 
 const sockets: Socket[] = [];
 
@@ -22,11 +23,16 @@ async function rawConnection(desk: Desk): Promise<Socket> {
   return socket;
 }
 
+/** Unlike `once`, it does not reject at a reset, by which a server may close a connection. */
+function next(socket: Socket, ...events: readonly string[]): Promise<unknown> {
+  return Promise.race(events.map((event) => new Promise((resolve) => socket.once(event, resolve))));
+}
+
 /** All that comes until the server closes the connection. */
 async function untilClosed(socket: Socket): Promise<string> {
   let text = '';
   socket.setEncoding('latin1').on('data', (chunk: string) => (text += chunk));
-  await once(socket, 'close');
+  await next(socket, 'close');
   return text;
 }
 
@@ -49,17 +55,16 @@ describe('bodies', () => {
     );
     const megabyte = 'x'.repeat(1024 * 1024);
     let answer = '';
-    socket.on('data', (chunk: Buffer) => (answer += chunk.toString()));
+    socket.setMaxListeners(Infinity).on('data', (chunk: Buffer) => (answer += chunk.toString()));
     for (let i = 0; i < 64 && answer === '' && !socket.destroyed; i++) {
-      if (!socket.write(`100000\r\n${megabyte}\r\n`))
-        await Promise.race([once(socket, 'drain'), once(socket, 'data')]);
+      if (!socket.write(`100000\r\n${megabyte}\r\n`)) await next(socket, 'drain', 'data', 'close');
     }
     await expect.poll(() => answer).toMatch(/^HTTP\/1\.1 413 /);
   });
 
   it('a small body that unpacks to a large one is refused', async () => {
     const desk = await openDesk();
-    const bomb = gzipSync(Buffer.alloc(64 * 1024 * 1024, '['));
+    const bomb = gzipSync(Buffer.alloc(thorough(4, 1.25) * HTTP_LIMITS.bodyBytes, '['));
     expect(bomb.length).toBeLessThan(100_000);
     const headers = { 'content-encoding': 'gzip' };
     const answer = await desk.request('/api/v2/alerts', { method: 'POST', headers, body: bomb });
@@ -213,7 +218,8 @@ describe('connections', () => {
     const socket = await rawConnection(desk);
     socket.write('POST /api/v2/alerts HTTP/1.1\r\nHost: localhost\r\nContent-Length: 10\r\n\r\n[');
     await untilClosed(socket);
-    expect(await desk.get('/-/healthy')).toMatchObject({ status: 200 });
+    // A pause of this process may take the probe beyond the short limits too.
+    await expect.poll(() => desk.get('/-/healthy')).toMatchObject({ status: 200 });
   });
 
   it('a client that disconnects in the middle of its body has no effect on others', async () => {
