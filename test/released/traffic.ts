@@ -4,9 +4,10 @@ import { randomBytes } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
 import { onTestFinished } from 'vitest';
 import type { Daemon } from '../blackbox/program.ts';
+import { thorough } from '../support/thorough.ts';
 
 const HOUR_MS = 3_600_000;
-const PAUSE_MS = 100;
+const PAUSE_MS = thorough(100, 300);
 const SILENCE_EVERY = 10;
 
 export class Traffic {

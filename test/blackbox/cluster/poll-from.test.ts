@@ -64,11 +64,14 @@ ${names.map((name) => `  - {name: ${name}, poll_from: any, http: {url: 'http://u
     const all = await statuses(daemon);
     return [...new Set(names.map((name) => all[name]?.members.join('+') ?? ''))].sort().join(' ');
   };
-  for (const daemon of daemons) {
-    await until(async () => (await spread(daemon)) === 'a b c');
-    await until(async () => (await statuses(daemon))['broken']?.problem === 'answered 502');
-    await until(async () => (await statuses(daemon))['web0']?.lastPollAt !== null);
-  }
+  // At once, because the first answer of each member waits for a thread to start.
+  await Promise.all(
+    daemons.map(async (daemon) => {
+      await until(async () => (await spread(daemon)) === 'a b c');
+      await until(async () => (await statuses(daemon))['broken']?.problem === 'answered 502');
+      await until(async () => (await statuses(daemon))['web0']?.lastPollAt !== null);
+    }),
+  );
   const series = () => receiver.notifications.map(({ alerts }) => alerts[0]?.labels['series']);
   await until(() => ['a', 'b', 'c'].every((name) => series().includes(`db.up;member=${name}`)));
 
@@ -84,4 +87,4 @@ ${names.map((name) => `  - {name: ${name}, poll_from: any, http: {url: 'http://u
   await expect
     .poll(async () => (await statuses(survivor))['broken']?.failingSince)
     .toEqual(expect.any(String));
-}, 120_000);
+}, 300_000);

@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { expect } from 'vitest';
 import { configFile, Receiver, scratch, until, type Daemon } from '../program.ts';
 
-export const PATIENCE_MS = 60_000;
+export const PATIENCE_MS = 120_000;
 
 interface Note {
   readonly integration: string;

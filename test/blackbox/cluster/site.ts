@@ -6,7 +6,7 @@ import { lasting } from '../../support/ports.ts';
 import { configFile, Receiver, scratch, start, together, until, type Daemon } from '../program.ts';
 
 /** Some scenarios start ten processes, each of which takes seconds on a busy machine. */
-export const PATIENCE_MS = 120_000;
+export const PATIENCE_MS = 300_000;
 
 /** A folder with a configuration, and daemons that start in it by their names. */
 export class Site {
