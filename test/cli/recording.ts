@@ -14,6 +14,7 @@ import { createRealDisk } from '../../src/io/disk/real-disk.ts';
 import { openSnapshotStore } from '../../src/io/snapshots/open.ts';
 import { hex } from '../../src/io/node/storage/restore.ts';
 import { decodeBatch } from '../../src/log/codec.ts';
+import type { Disk } from '../../src/log/disk.ts';
 import type { LogEntry } from '../../src/log/entry.ts';
 import type { Log } from '../../src/log/log.ts';
 import { openLog } from '../../src/log/open-log.ts';
@@ -36,6 +37,8 @@ interface RecordingSketch {
   readonly snapshotsAt?: readonly number[];
   readonly segmentBytesMax?: number;
   readonly clusterId?: string;
+  /** Takes the log instead of the directory. */
+  readonly logDisk?: Disk;
   /** Of the fold that takes the snapshots; default: this build's. */
   readonly reducerVersion?: number;
   /** States to store instead of the real one at an index, as a wrong fold would. */
@@ -56,10 +59,11 @@ export async function record(folder: string, sketch: RecordingSketch): Promise<L
   };
   for (const [i, data] of batches.entries()) {
     const index = i + 1;
-    const batch = decodeBatch(data);
     waiting.push({ term: 1, index, type: 1, data });
     // An append never spans segments, so small segments need small appends.
     if (sketch.segmentBytesMax !== undefined) await append();
+    if (snapshotsAt.every((each) => each < index)) continue;
+    const batch = decodeBatch(data);
     projection.apply(index, batch);
     if (!snapshotsAt.includes(index)) continue;
     if (waiting.length > 0) await append();
@@ -82,9 +86,9 @@ export async function record(folder: string, sketch: RecordingSketch): Promise<L
 
 async function logIn(
   folder: string,
-  { segmentBytesMax, clusterId = 'cluster' }: RecordingSketch,
+  { segmentBytesMax, clusterId = 'cluster', logDisk }: RecordingSketch,
 ): Promise<Log> {
-  const disk = await createRealDisk({ directory: path.join(folder, 'log') });
+  const disk = logDisk ?? (await createRealDisk({ directory: path.join(folder, 'log') }));
   const result = await openLog(
     {
       clusterId,

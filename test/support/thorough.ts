@@ -8,3 +8,8 @@ const isLong = process.env['TOCSIN_TEST_LONG'] === '1';
 export function thorough<Size>(long: Size, short: Size): Size {
   return isLong ? long : short;
 }
+
+/** All cases in the long run; otherwise the one at index `first` and every `nth` after it. */
+export function sampled<Case>(cases: Iterable<Case>, nth: number, first = 0): readonly Case[] {
+  return [...cases].filter((_, i) => isLong || i % nth === first % nth);
+}
