@@ -19,6 +19,10 @@ const SHARED = [
   ...below('commands', 'config', 'log', 'projections', 'raft', 'template'),
   ...below('node', 'pipeline-test', 'replay', 'sim'),
 ];
+/** These measure V8's heap and hidden classes, which depend on all that the process has run before. */
+const OF_V8 = ['series/breach-memory', 'store/hidden-classes'].map(
+  (name) => `test/projections/${name}.test.ts`,
+);
 /** These need the files of `release`, and only `npm run test:packages` runs them. */
 const PACKAGES = below('packages');
 /**
@@ -58,7 +62,8 @@ const projects =
           include: ['test/**/*.test.ts'],
           exclude: [...PROGRAMS, ...SOCKETS, ...SHARED, ...PACKAGES, ...LONG],
         },
-        { name: 'shared', include: SHARED, exclude: LONG, isolate: false },
+        { name: 'memory', include: OF_V8 },
+        { name: 'shared', include: SHARED, exclude: [...OF_V8, ...LONG], isolate: false },
       ];
 
 export default defineConfig({

@@ -64,9 +64,11 @@ async function holdInAnotherProcess(directory: string): Promise<ChildProcess> {
   if (first.ok) await first.lock.release();
   const program = `
     import { Level } from 'level';
-    await new Level(${JSON.stringify(path.join(directory, 'lock'))}).open();
+    const db = new Level(${JSON.stringify(path.join(directory, 'lock'))});
+    await db.open();
     console.log('held');
-    setInterval(() => {}, 60_000);`;
+    // A database that is collected as garbage gives up its lock.
+    setInterval(() => db, 60_000);`;
   const child = spawn(process.execPath, ['--input-type=module', '--eval', program], {
     stdio: ['ignore', 'pipe', 'inherit'],
   });

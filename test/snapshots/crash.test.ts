@@ -43,7 +43,8 @@ describe('a crash during a save', () => {
     // When the next save, which writes chunk by chunk, is killed at each of its pauses in turn.
     const images: string[] = [];
     const pace = {
-      monotonicMs: () => performance.now(),
+      // No slice is ever over, so that a slow machine makes no more pauses.
+      monotonicMs: () => 0,
       pause: async () => {
         images.push(crashImage(folder));
       },

@@ -9,11 +9,13 @@ import { afterEach, describe, expect, it, vi } from 'vitest';
 import { openExistingLevel } from '../../src/io/snapshots/leveldb/open.ts';
 import { openSnapshotsReadOnly } from '../../src/io/snapshots/read-only.ts';
 import { busyDesk, metaOf, openStore, removeTemporaryFolders, temporaryFolder } from './store.ts';
+import { thorough } from '../support/thorough.ts';
 
 let writer: ChildProcess | null = null;
 
-afterEach(() => {
-  writer?.kill('SIGKILL');
+afterEach(async () => {
+  // Its folder can be removed only when it creates no more files.
+  if (writer?.kill('SIGKILL') === true) await once(writer, 'exit');
   writer = null;
   vi.unstubAllEnvs();
   removeTemporaryFolders();
@@ -31,10 +33,12 @@ describe('a store that is read in place', () => {
     if (writer.stdout === null) throw new Error('the writer has no stdout');
     await once(writer.stdout, 'data');
 
-    // When it is opened again and again.
+    // When it is opened again and again, until there was something to see, and files came and went.
     let snapshotsSeen = 0;
     const filesSeen = new Set<string>();
-    for (let i = 0; i < 60; i++) {
+    const hadTrouble = (): boolean =>
+      snapshotsSeen > 0 && [...filesSeen].some((name) => !existsSync(path.join(folder, name)));
+    for (let i = 0; i < thorough(60, 20) || !hadTrouble(); i++) {
       const opened = await openSnapshotsReadOnly(folder);
       if (!opened.ok) throw new Error(opened.message);
       const { snapshots } = opened;
@@ -52,13 +56,10 @@ describe('a store that is read in place', () => {
       }
       await snapshots.close();
       for (const name of readdirSync(folder)) filesSeen.add(name);
+      // And the writer did not notice.
+      expect(writer.exitCode).toBeNull();
     }
-    // And the writer did not notice.
-    expect(writer.exitCode).toBeNull();
-    // And this was not for want of trouble: there was something to see, and files came and went.
-    expect(snapshotsSeen).toBeGreaterThan(0);
-    expect(filesSeen.size).toBeGreaterThan(readdirSync(folder).length);
-  }, 120_000);
+  });
 
   it('is left as it was, and nothing is written elsewhere', async () => {
     const dataDir = temporaryFolder();

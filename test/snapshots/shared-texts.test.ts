@@ -34,9 +34,10 @@ it.each(['stop', 'kill'] as const)('after a %s, equal labels are in memory once'
   await world[end]();
   const before = await collectGarbage();
   await world.start();
-  expect(world.state.alerts.size).toBe(500);
   // Measured for each text: 17 bytes if they are shared and 41 if not, give or take 3.
-  expect(((await collectGarbage()) - before) / (500 * 400)).toBeLessThan(29);
+  // V8 holds some garbage while it compiles in the background.
+  await expect.poll(async () => ((await collectGarbage()) - before) / (500 * 400)).toBeLessThan(29);
+  expect(world.state.alerts.size).toBe(500);
 });
 
 it('after a start, the notifications of one large decision share their alerts', async () => {

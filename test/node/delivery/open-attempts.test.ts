@@ -29,4 +29,4 @@ test('also if they are more than one entry can hold', async () => {
   // then
   expect(world.process.failures).toEqual([]);
   expect(open()).toBe(0);
-}, 60_000);
+});

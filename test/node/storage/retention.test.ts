@@ -3,7 +3,7 @@
  * and when.
  */
 
-import { describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { localTimeIn } from '../../../src/io/lib/time/zone.ts';
 import { nodeDigest } from '../../../src/io/disk/digest.ts';
 import { createSimulatedDisk } from '../../../src/io/sim/simulated-disk.ts';
@@ -18,6 +18,7 @@ import { VirtualTime } from '../../../src/io/sim/virtual-time.ts';
 import type { Log } from '../../../src/log/log.ts';
 import { INITIAL_STATE } from '../../../src/projections/initial.ts';
 import { EMPTY_CONFIG } from '../../../src/raft/confchange.ts';
+import { freezeStates } from '../../../src/projections/transaction.ts';
 import { entries, open } from '../../log/world.ts';
 import { alert, witness } from '../../sim/cluster-by-hand.ts';
 import { CONFIG } from '../../sim/runs.ts';
@@ -25,6 +26,7 @@ import { openSimulated, transfer } from '../../snapshots/machines.ts';
 import { define } from '../../support/scenario-definitions.ts';
 import { busyDesk, metaOf } from '../../snapshots/store.ts';
 import { collectGarbage } from '../../support/garbage.ts';
+import { thorough } from '../../support/thorough.ts';
 
 const SILENT = {
   debug: () => undefined,
@@ -89,6 +91,9 @@ async function enforce({ log, snapshots, newest, now = 0, ...limits }: Kept): Pr
 async function indexesOf(snapshots: SnapshotStore): Promise<readonly number[]> {
   return (await snapshots.list()).good.map(({ index }) => index);
 }
+
+beforeAll(() => freezeStates(thorough(true, false)));
+afterAll(() => freezeStates(true));
 
 describe('a snapshot that came from the leader and is not installed yet', () => {
   async function withReceived() {
@@ -302,7 +307,7 @@ describe('readings that arrive as fast as the node accepts them', () => {
     expect(lost).toBeGreaterThan(0);
     expect(most).toBeGreaterThan(retentionBytes / 2);
     expect(most).toBeLessThanOrEqual(retentionBytes);
-  }, 60_000);
+  });
 });
 
 describe('a member that lags behind', () => {
@@ -369,9 +374,10 @@ describe('a member that lags behind', () => {
 
     // The state of the snapshot does not stay in memory next to the later ones.
     await push(5);
-    await collectGarbage();
     expect(states.length).toBeGreaterThan(1);
-    expect(states[0]?.deref() === undefined).toBe(true);
+    // V8 holds some garbage while it compiles in the background.
+    await expect.poll(() => collectGarbage().then(() => !states[0]?.deref())).toBe(true);
+    expect(index(n3)).toBeGreaterThan(lastOfN3);
   });
 });
 

@@ -151,13 +151,12 @@ describe('pages', () => {
 
 it('has no directory that V8 keeps as a dictionary after most rows have gone', () => {
   // One such object makes every later copy of a directory take a hundred times as long.
+  // The flag stays on, because V8 parses the function again whenever it compiles it.
   setFlagsFromString('--allow-natives-syntax');
   const isDictionary = runInThisContext('(object) => %HasDictionaryElements(object)') as (
     object: object,
   ) => boolean;
-  // The function is compiled when it is first called.
   expect(isDictionary({ 1_000_000: 1 })).toBe(true);
-  setFlagsFromString('--no-allow-natives-syntax');
   const keys = Array.from({ length: 20_000 }, (_, i) => `key ${i}`);
   let table = tableOf(keys.map((name) => [name, 1]));
   for (let i = 0; i < keys.length - 20; i += 20) {
