@@ -10,6 +10,7 @@ import { LIMITS } from '../../src/commands/limits.ts';
 import { MalformedCommand } from '../../src/commands/schema.ts';
 import { decodeBatch, decodeCanonical, encodeBatch, encodeCanonical } from '../../src/log/codec.ts';
 import { batches, commandsOf, KINDS } from './arbitraries.ts';
+import { thorough } from '../support/thorough.ts';
 
 /** Decodes; returns whether it was a batch. Anything but a batch or MalformedCommand is a bug. */
 function isBatch(bytes: Uint8Array): boolean {
@@ -66,7 +67,7 @@ describe('a wrong type', () => {
   ];
 
   it.each(KINDS)('at any place of %s gives a named error or a batch', (kind) => {
-    for (const command of fc.sample(commandsOf(kind), { numRuns: 5, seed: 1 })) {
+    for (const command of fc.sample(commandsOf(kind), { numRuns: thorough(5, 2), seed: 1 })) {
       const wire = batchToWire({ at: 1, commands: [command] });
       for (const path of pathsOf(wire)) {
         for (const value of wrong) isBatch(encodeCanonical(withAt(wire, path, value)));

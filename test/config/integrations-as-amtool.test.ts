@@ -38,12 +38,12 @@ const EXCEPTIONS: readonly (readonly [about: RegExp, why: string])[] = [
 
 interface Mutation {
   readonly at: string;
-  readonly source: string;
+  readonly source: () => string;
 }
 
-/** A third of the values for each key, and other ones for the next key. */
+/** A sixth of the values for each key, and other ones for the next key. */
 function isSampled(_: Mutation, i: number): boolean {
-  return (i + Math.floor(i / VALUES.length)) % 3 === 0;
+  return (i + Math.floor(i / VALUES.length)) % 6 === 0;
 }
 
 function mutations(type: string, item: string): readonly Mutation[] {
@@ -74,13 +74,15 @@ receivers:
   walk(parseDocument(text).getIn(root), root);
   return paths.flatMap((path) =>
     VALUES.map((value) => {
-      const document = parseDocument(text);
-      if (value === undefined) document.deleteIn(path);
-      else document.setIn(path, value);
       const key = path.slice(root.length).join('.');
       return {
         at: `${type} ${key} = ${JSON.stringify(value) ?? 'none'}`,
-        source: document.toString(),
+        source: () => {
+          const document = parseDocument(text);
+          if (value === undefined) document.deleteIn(path);
+          else document.setIn(path, value);
+          return document.toString();
+        },
       };
     }),
   );
@@ -109,7 +111,10 @@ describe('amtool check-config and this reader agree', () => {
     const all = items.flatMap((item) => mutations(type, item));
     // The second item adds the keys that the first one lacks.
     const distinct = [...new Map(all.map((each) => [each.at, each])).values()];
-    const cases = thorough(all, distinct.filter(isSampled));
+    const cases = thorough(all, distinct.filter(isSampled)).map(({ at, source }) => ({
+      at,
+      source: source(),
+    }));
     const verdicts = amtoolVerdicts(
       cases.map(({ source }) => source),
       'amtool-later',

@@ -12,18 +12,25 @@ import { problemText } from '../../src/io/config/problems.ts';
 import { readConfig } from '../../src/io/config/read.ts';
 import { amtoolVerdicts } from './amtool.ts';
 import { BASE, configOf, problemsOf, warningsOf } from './reading.ts';
+import { sampled, thorough } from '../support/thorough.ts';
 
 interface Case {
   /** What it is about, as the tables below name it. */
   readonly at: string;
-  readonly source: string;
+  readonly source: () => string;
 }
 
 /** Cases in which Tocsin differs on purpose, and why. */
 type Exceptions = readonly (readonly [at: RegExp, why: string])[];
 
-/** `at: amtool accepted, ours refused …` for each difference that no exception allows. */
-function differences(cases: readonly Case[], exceptions: Exceptions): readonly string[] {
+/**
+ * `at: amtool accepted, ours refused …` for each difference that no exception allows. The short run
+ * has every `nth` case, and those of the exceptions.
+ */
+function differences(all: readonly Case[], nth: number, exceptions: Exceptions): readonly string[] {
+  const excepted = all.filter(({ at }) => exceptions.some(([pattern]) => pattern.test(at)));
+  const chosen = new Set([...sampled(all, nth), ...excepted]);
+  const cases = Array.from(chosen, ({ at, source }) => ({ at, source: source() }));
   const verdicts = amtoolVerdicts(cases.map(({ source }) => source));
   const used = new Set<RegExp>();
   const differing = cases.flatMap(({ at, source }, i) => {
@@ -66,21 +73,20 @@ describe('amtool check-config and this reader agree', PATIENCE, () => {
     walk(parseDocument(text).contents, []);
     const nulls = ['null', '~'];
     const cases = paths.flatMap((path, i) =>
-      [null, ''].map((value): Case => {
-        const document = parseDocument(text);
-        document.setIn(path, value);
-        if (path.length === 0) document.contents = document.createNode(value) as never;
-        const nullStr = nulls[i % nulls.length] ?? '';
-        return {
-          at: `${path.join('.')} = ${JSON.stringify(value)}`,
-          source: document.toString({ nullStr }),
-        };
-      }),
+      [null, ''].map((value): Case => ({
+        at: `${path.join('.')} = ${JSON.stringify(value)}`,
+        source: () => {
+          const document = parseDocument(text);
+          document.setIn(path, value);
+          if (path.length === 0) document.contents = document.createNode(value) as never;
+          return document.toString({ nullStr: nulls[i % nulls.length] ?? '' });
+        },
+      })),
     );
 
     expect(cases.length).toBeGreaterThan(300);
     expect(
-      differences(cases, [
+      differences(cases, 7, [
         [/oauth2\.client_secret = /, 'later ones accept a client without a secret'],
       ]),
     ).toEqual([]);
@@ -88,10 +94,10 @@ describe('amtool check-config and this reader agree', PATIENCE, () => {
 
   test('on the meaning of a scalar, in every place', () => {
     const cases = SPOTS.flatMap(([spot, sourceOf]) =>
-      WORDS.map((word): Case => ({ at: `${spot} ${word}`, source: sourceOf(word) })),
+      WORDS.map((word): Case => ({ at: `${spot} ${word}`, source: () => sourceOf(word) })),
     );
     expect(
-      differences(cases, [
+      differences(cases, 7, [
         [/ (Null|NULL)$/, 'Go knows four spellings of null for some fields and two for others'],
         [/^matchkey null$/, 'a label called null is a label, as one called yes is'],
         [/!!binary/, 'nobody has it in a configuration; refused with a sentence'],
@@ -104,9 +110,9 @@ describe('amtool check-config and this reader agree', PATIENCE, () => {
   });
 
   test('on the form of the text itself', () => {
-    const cases = FORMS.map(([at, source]): Case => ({ at, source }));
+    const cases = FORMS.map(([at, source]): Case => ({ at, source: () => source }));
     expect(
-      differences(cases, [
+      differences(cases, 1, [
         [/^two documents/, 'Go reads the first one alone, and the second would be lost in silence'],
         [/^directive of YAML 1.2$/, 'nothing in a configuration depends on the version'],
         [/^merge over an own label$/, 'the own key wins, as YAML says, in every map'],
@@ -121,7 +127,7 @@ describe('amtool check-config and this reader agree', PATIENCE, () => {
   });
 
   test('on URLs', () => {
-    const urls = [...URLS, ...fc.sample(someUrl, 1_000)];
+    const urls = [...URLS, ...fc.sample(someUrl, thorough(1_000, 150))];
     const cases = URL_FIELDS.flatMap(([field, sourceOf], i) =>
       urls
         .filter((_, j) => j < URLS.length || j % URL_FIELDS.length === i)
@@ -131,12 +137,12 @@ describe('amtool check-config and this reader agree', PATIENCE, () => {
           const quoted = JSON.stringify(url);
           return {
             at: `${field}${unreachable ? ' that nobody can connect to' : ''} ${quoted}`,
-            source: sourceOf(quoted),
+            source: () => sourceOf(quoted),
           };
         }),
     );
     expect(
-      differences(cases, [
+      differences(cases, 3, [
         [
           /nobody can connect to/,
           'Go notices a port of 99999 and brackets without an address when it sends',

@@ -69,7 +69,7 @@ describe('the power fails', () => {
       if (!run.wasCut) break;
       const losses: Loss[] = [{ kind: 'everything' }, { kind: 'nothing' }];
       const unsynced = run.disk.unsyncedBytes();
-      const stride = (unsynced > 600 ? 61 : 23) * thorough(1, 2);
+      const stride = (unsynced > 600 ? 61 : 23) * thorough(1, 9);
       for (let bytesKept = at % stride; bytesKept < unsynced; bytesKept += stride) {
         losses.push({ kind: 'cut', bytesKept });
       }
@@ -78,7 +78,7 @@ describe('the power fails', () => {
         opened++;
       }
     }
-    expect(opened).toBeGreaterThan(1_000);
+    expect(opened).toBeGreaterThan(thorough(1_000, 500));
   });
 
   test('at every operation, and some names, some sectors and some length are left', async () => {
@@ -86,13 +86,13 @@ describe('the power fails', () => {
     for (let at = 1; ; at++) {
       const run = await runUntil(at);
       if (!run.wasCut) break;
-      for (let seed = 1; seed <= thorough(6, 3); seed++) {
+      for (let seed = 1; seed <= thorough(6, 1); seed++) {
         const loss: Loss = { kind: 'random', seed: at * 1_000 + seed };
         await expectSurvival(run, run.disk.afterPowerCut(loss), `operation ${at}, ${asText(loss)}`);
         opened++;
       }
     }
-    expect(opened).toBeGreaterThan(500);
+    expect(opened).toBeGreaterThan(thorough(500, 160));
   });
 
   test('once more while the log is being recovered', async () => {

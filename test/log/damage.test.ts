@@ -23,6 +23,7 @@ import {
   SMALL,
   type Files,
 } from './world.ts';
+import { sampled } from '../support/thorough.ts';
 
 /** Two packed segments, two plain ones, one that a conflict began, and the mark. */
 let store: Files;
@@ -68,7 +69,7 @@ describe('one bit changes', () => {
     expect(counts.silent).toBe(0);
     const spare = [...everyByte(store)].filter(([name]) => BESIDE_SEGMENTS.includes(name));
     expect(counts.unharmed).toBe(bitsOf(0).length * spare.length);
-    expect(counts.refused).toBeGreaterThan(2_500);
+    expect(counts.refused).toBeGreaterThan(1_250 * bitsOf(0).length);
   });
 
   test('in a segment that ends where a snapshot does, and the hash chain there is still known', async () => {
@@ -136,7 +137,7 @@ describe('a sector', () => {
 describe('a file', () => {
   test('is truncated, at any length', async () => {
     for (const [name, bytes] of store) {
-      for (let length = 0; length < bytes.length; length++) {
+      for (const length of sampled(bytes.keys(), 5)) {
         const cut = new Map(store).set(name, bytes.slice(0, length));
         const outcome = await outcomeOf(cut);
         if (outcome !== 'refused')

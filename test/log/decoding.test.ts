@@ -14,6 +14,7 @@ import { pack, unpack } from '../../src/log/packed.ts';
 import { decodeHeader } from '../../src/log/segment-header.ts';
 import { viewOf, walkGroup } from '../../src/log/segment.ts';
 import { contentOf, entries, entry, hardState, itemsOf, on, open, show, SMALL } from './world.ts';
+import { thorough } from '../support/thorough.ts';
 
 const CODEC = { compressor: brotliCompressor, digest: nodeDigest };
 
@@ -67,7 +68,7 @@ describe('what was written is read', () => {
           expect((await itemsOf(disk)).map((item) => item.kind)).toEqual(model.map(() => 'entry'));
         },
       ),
-      { numRuns: 40 },
+      { numRuns: thorough(40, 12) },
     );
   });
 

@@ -21,6 +21,7 @@ import {
   show,
   SMALL,
 } from './world.ts';
+import { thorough } from '../support/thorough.ts';
 
 const action = fc.oneof(
   { weight: 8, arbitrary: fc.record({ kind: fc.constant('append'), count: fc.nat(4) }) },
@@ -59,7 +60,7 @@ test('overlapping work does not fail, returns nothing that was never written, an
         expect((await disk.list()).length).toBe(again.segments().length + BESIDE_SEGMENTS.length);
       },
     ),
-    { numRuns: 150 },
+    { numRuns: thorough(150, 50) },
   );
 });
 

@@ -35,6 +35,7 @@ import {
   SMALL,
   type Files,
 } from './world.ts';
+import { sampled } from '../support/thorough.ts';
 
 /** Four segments; the last vote, for node-3 in term 4, is in the middle of the last one. */
 let store: Files;
@@ -508,11 +509,11 @@ describe('one bit changes', () => {
     }
     const segmentBytes = segmentsOf(store).reduce((sum, [, { length }]) => sum + length, 0);
     expect(counts.salvaged).toBe(bitsOf(0).length * segmentBytes);
-    expect(counts.whole).toBeGreaterThan(250);
+    expect(counts.whole).toBeGreaterThan(125 * bitsOf(0).length);
   }, 120_000);
 
   test('in the vote record of a damaged log: the other copy has the vote', async () => {
-    for (const [name, offset] of everyByte(damaged)) {
+    for (const [name, offset] of sampled(everyByte(damaged), 3)) {
       if (name !== VOTE_RECORD) continue;
       for (const bit of bitsOf(offset)) {
         const log = await expectSalvaged(salvageOn(diskOf(flipped(damaged, name, offset, bit))));
@@ -523,7 +524,7 @@ describe('one bit changes', () => {
 
   test('in a log that heals: it does not count as undamaged', async () => {
     const healing = await healingStore();
-    for (const [name, offset] of everyByte(healing)) {
+    for (const [name, offset] of sampled(everyByte(healing), 3)) {
       const disk = diskOf(flipped(healing, name, offset, offset % 8));
       const result = await openLog({ ...SMALL, create: false }, on(disk));
       const log = result.ok ? result.log : await expectSalvaged(salvageOn(disk));

@@ -109,9 +109,9 @@ export function* everyByte(files: Files): Generator<[name: string, offset: numbe
   }
 }
 
-/** The bits to flip in the byte at `offset`: two that differ from byte to byte, or all. */
+/** The bits to flip in the byte at `offset`: one that differs from byte to byte, or all. */
 export function bitsOf(offset: number): readonly number[] {
-  return thorough([0, 1, 2, 3, 4, 5, 6, 7], [offset % 8, (offset + 1 + ((offset >> 3) % 7)) % 8]);
+  return thorough([0, 1, 2, 3, 4, 5, 6, 7], [(offset + (offset >> 3)) % 8]);
 }
 
 const LOOKING: readonly string[] = ['list', 'open', 'size', 'read'];

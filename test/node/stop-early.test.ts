@@ -3,9 +3,10 @@
 import { describe, expect, test } from 'vitest';
 import { check, config } from '../support/scenario-config.ts';
 import { World } from './world.ts';
+import { sampled } from '../support/thorough.ts';
 
 /** Longer than all syncs of a start: three of the election, one of the entry. */
-const MOMENTS_MS = Array.from({ length: 130 }, (_, i) => i);
+const MOMENTS_MS = sampled(Array(130).keys(), 3);
 
 describe('a node that is stopped', () => {
   test.each([

@@ -11,6 +11,7 @@ import { readConfigFile } from '../../src/io/config/files/file.ts';
 import { Captured, record, temporaryFolder } from '../cli/recording.ts';
 import { ask, recorded as stored } from '../replay/incident.ts';
 import { Desk } from '../support/scenario.ts';
+import { thorough } from '../support/thorough.ts';
 
 async function run(...args: readonly string[]) {
   const io = { stdout: new Captured(), stderr: new Captured(), codes: [] as number[] };
@@ -192,7 +193,7 @@ receivers:
         expect({ code, talk }).toMatchObject({ code: 0, talk: expect.stringContaining('wrote') });
       },
     );
-    await fc.assert(tries, { numRuns: 12 });
+    await fc.assert(tries, { numRuns: thorough(12, 4) });
   });
 
   test('an unknown or invalid range writes nothing', async () => {

@@ -35,6 +35,7 @@ import {
 import { define, ownRoute, put, remove } from '../support/scenario-definitions.ts';
 import { pageBytes } from '../support/scenario-fold.ts';
 import { override } from '../support/schedules.ts';
+import { thorough } from '../support/thorough.ts';
 
 const HOUR = span('1h');
 const START = Date.parse('2026-01-01T00:00:00Z');
@@ -282,15 +283,17 @@ function grown(early: Sizes, late: Sizes): readonly string[] {
 beforeAll(() => freezeStates(false));
 afterAll(() => freezeStates(true));
 
-it('after a month of churn, failing receivers and a storm, no table is larger than after ten days', async () => {
+const DAYS = thorough(30, 13);
+
+it(`after ${DAYS} days of churn, failing receivers and a storm, no table is larger than after ten`, async () => {
   const cluster = new Cluster();
   const early = await sizesAfter(cluster, 10);
   // A state that grows makes each day slower, so the test looks soon.
   expect(grown(early, await sizesAfter(cluster, 12))).toEqual([]);
-  await sizesAfter(cluster, 29.5);
+  await sizesAfter(cluster, DAYS - 0.5);
   // The alerts of the storm have left by the end, and their notifications are not a day old.
   cluster.append(cluster.now, [alerts('Storm', podsOf(0, 15_000), cluster.now, 2 * HOUR)]);
-  const late = await sizesAfter(cluster, 30);
+  const late = await sizesAfter(cluster, DAYS);
 
   expect(grown(early, late)).toEqual([]);
   // A table that stays empty is not tested: give it input above, or name it here.

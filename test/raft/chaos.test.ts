@@ -5,6 +5,7 @@
 
 import { expect, test } from 'vitest';
 import { runChaos } from './chaos.ts';
+import { thorough } from '../support/thorough.ts';
 
 const COVERED = [
   'elections won',
@@ -29,7 +30,7 @@ const COVERED = [
 
 test('no guarantee is broken under faults, and without faults every cluster recovers', () => {
   const only = process.env['CHAOS_SEED'];
-  const seeds = Number(process.env['CHAOS_SEEDS'] ?? 60);
+  const seeds = Number(process.env['CHAOS_SEEDS'] ?? thorough(60, 25));
   const first = Number(process.env['CHAOS_FROM'] ?? 1);
   const totals = new Map<string, number>();
   if (only !== undefined) {

@@ -1,11 +1,13 @@
 /** A recorded incident for what-ifs: its configuration has a text, like that of a node. */
 
-import { mkdir } from 'node:fs/promises';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { setImmediate } from 'node:timers/promises';
 import type { Command } from 'commander';
 import type { Config } from '../../src/commands/config.ts';
 import type { CommandIo } from '../../src/io/cli/shared/command-io.ts';
 import { readConfig } from '../../src/io/config/read.ts';
+import { createSimulatedDisk } from '../../src/io/sim/simulated-disk.ts';
 import { Captured, record, temporaryFolder } from '../cli/recording.ts';
 import { Desk } from '../support/scenario.ts';
 
@@ -61,14 +63,20 @@ export function incident(until = '12:00'): Desk {
 
 /** Writes the log of a desk; without what the retention cut before an entry, if that is given. */
 export async function recorded(
-  desk: Desk,
+  desk: Pick<Desk, 'log'>,
   snapshotsAt: readonly number[] = [],
   cutBefore: number | null = null,
+  segmentBytesMax = 1_000,
 ): Promise<string> {
   const folder = path.join(await temporaryFolder(), 'data');
-  await mkdir(folder);
-  const log = await record(folder, { batches: desk.log, snapshotsAt, segmentBytesMax: 1_000 });
+  mkdirSync(path.join(folder, 'log'), { recursive: true });
+  // A real disk would be synced for each entry.
+  const logDisk = createSimulatedDisk();
+  const log = await record(folder, { batches: desk.log, snapshotsAt, segmentBytesMax, logDisk });
   if (cutBefore !== null) await log.prune(cutBefore);
+  // The log writes its mark without waiting for it.
+  await setImmediate();
+  for (const [name, bytes] of logDisk.files()) writeFileSync(path.join(folder, 'log', name), bytes);
   return folder;
 }
 

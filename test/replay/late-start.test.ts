@@ -3,9 +3,11 @@
  * what was in the state at its start counts.
  */
 
-import { writeFile } from 'node:fs/promises';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { rename, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { expect, test } from 'vitest';
+import { afterAll, expect, test } from 'vitest';
 import { whatIfSchema } from '../../src/io/api/what-if.ts';
 import { reportSchema } from '../../src/io/api/report.ts';
 import { bisectCommand } from '../../src/io/cli/what-if/bisect.ts';
@@ -24,7 +26,7 @@ const FROM = ['--from', time('05:01')];
 const FILLERS = Object.fromEntries(Array.from({ length: 80 }, (_, i) => [`filler.${i}`, i]));
 
 /** At 5:00 an alert fires, its pager is down, a breach is pending, a silence holds, and chat has been notified. */
-async function logs() {
+function history() {
   const desk = deskWith(FILE, 7).leads('node-1');
   desk.answers('web-pager', ...Array.from({ length: 1_000 }, () => 503));
   desk.at('0:30').readings(FILLERS);
@@ -41,13 +43,25 @@ async function logs() {
   desk.at('6:30').push({ alertname: 'InstanceDown', host: 'y' }, { until: '30:00' });
   desk.at('7:00').answers('web-pager');
   desk.at('9:00').readings({ 'servers.a.cpu': 20, 'servers.b.cpu': 20 });
-  desk.at('12:00');
-  const whole = await recorded(desk);
-  const cut = await recorded(desk, [snapshot], cutBefore);
-  const exported = path.join(whole, '../export');
+  return { desk: desk.at('12:00'), snapshot, cutBefore };
+}
+
+const shared = mkdtempSync(path.join(tmpdir(), 'tocsin-late-start-'));
+afterAll(() => rmSync(shared, { recursive: true }));
+
+async function writeLogs() {
+  const { cutBefore, desk, snapshot } = history();
+  const beside = (name: string): string => path.join(shared, name);
+  const [whole, cut, exported] = [beside('whole'), beside('cut'), beside('export')];
+  await rename(await recorded(desk), whole);
+  await rename(await recorded(desk, [snapshot], cutBefore), cut);
   await ask(exportCommand, whole, '--from', String(snapshot + 1), '--out', exported);
   return { whole, cut, exported };
 }
+
+let written: ReturnType<typeof writeLogs> | undefined;
+/** The tools only read them, so all tests have the same. */
+const logs = () => (written ??= writeLogs());
 
 async function json(...asked: Parameters<typeof ask>): Promise<unknown> {
   return JSON.parse((await ask(...asked, '-o', 'json')).text);

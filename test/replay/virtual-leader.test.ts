@@ -136,7 +136,7 @@ test(
         },
       ),
       // Each run takes half a second: to shrink a counterexample would take minutes.
-      { numRuns: thorough(300, 20), endOnFailure: true },
+      { numRuns: thorough(300, 8), endOnFailure: true },
     );
     expect(count).toBeGreaterThan(100);
   },

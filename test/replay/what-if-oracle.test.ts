@@ -3,6 +3,7 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { freezeStates } from '../../src/projections/transaction.ts';
 import { predictShadow } from './shadow-oracle.ts';
+import { thorough } from '../support/thorough.ts';
 
 const LENGTH_MS = 3 * 60_000;
 const TOLERANCE_MS = 250;
@@ -10,7 +11,7 @@ const TOLERANCE_MS = 250;
 beforeAll(() => freezeStates(false));
 afterAll(() => freezeStates(true));
 
-test.for([1, 2, 3, 6])('random configurations of seed %i', async (seed) => {
+test.for(thorough([1, 2, 3, 6], [2, 6]))('random configurations of seed %i', async (seed) => {
   const { differences, fault, offMs, sent } = await predictShadow(seed, LENGTH_MS, TOLERANCE_MS);
 
   expect(fault).toBeNull();

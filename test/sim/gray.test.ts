@@ -28,9 +28,9 @@ const TWO_RECEIVERS = config({
 });
 /** The first build of the simulator that knows of fitness. */
 const FOUNDER = 2;
-const PUSH_EVERY_MS = 250;
+const PUSH_EVERY_MS = thorough(250, 1_000);
 /** For how long it is watched, after the last push, what becomes of everything. */
-const AFTER_MS = 30_000;
+const AFTER_MS = thorough(30_000, 15_000);
 
 interface Story {
   readonly cluster: SimulatedCluster;
@@ -100,6 +100,9 @@ async function notify(
 const share = (delays: readonly number[], of: number): number =>
   delays.toSorted((a, b) => a - b)[Math.ceil(of * delays.length) - 1] ?? NaN;
 
+beforeAll(() => freezeStates(thorough(true, false)));
+afterAll(() => freezeStates(true));
+
 describe('the outgoing connections of the leader fail', () => {
   test.for(['lost', 'refused'] as const)(
     'when connections are %s, notifications flow again within 12 seconds, from another member',
@@ -133,7 +136,7 @@ describe('the outgoing connections of the leader fail', () => {
     const { cluster, transfers, leader } = await story();
     for (const host of cluster.hosts.values()) host.way = 'refused';
 
-    await notify(cluster, leader, 120_000, 5_000);
+    await notify(cluster, leader, thorough(120_000, 60_000), 5_000);
 
     expect(transfers).toEqual([]);
     expect(leaderOf(cluster)?.name).toBe(leader.name);
@@ -200,13 +203,13 @@ describe('the outgoing connections of the leader fail', () => {
 });
 
 describe('the disk of the leader is slow', () => {
-  test.for([500, 1_500])(
+  test.for(thorough([500, 1_500], [1_500]))(
     'syncs take %i ms, and 99 of 100 notifications are there within 2.5 seconds',
     async (syncMs) => {
       const { cluster, transfers, leader, others } = await story();
       leader.trouble = { takesMs: ({ kind }) => (kind === 'sync' ? syncMs : 0) };
 
-      const delays = await notify(cluster, others[0], 60_000);
+      const delays = await notify(cluster, others[0], 60_000, 250);
 
       expect(share(delays, 0.99)).toBeLessThan(2_500);
       expect(transfers).toMatchObject([{ from: leader.name, reason: 'disk' }]);
@@ -254,7 +257,7 @@ describe('the disk of the leader is slow', () => {
       };
     }
 
-    await notify(cluster, others[0], 300_000, 2_000);
+    await notify(cluster, others[0], thorough(300_000, 150_000), 2_000);
 
     expect(transfers.length).toBeGreaterThan(2);
     const pauses = transfers.slice(1).map(({ atMs }, i) => atMs - (transfers[i]?.atMs ?? 0));
@@ -345,17 +348,16 @@ test('members show the fitness of all, and no more of one that has gone', async 
 
 describe('runs in which members are unfit again and again, and nothing else is wrong', () => {
   beforeAll(() => freezeStates(false));
-  afterAll(() => freezeStates(true));
 
   const coverage = new Coverage();
 
-  test.for([25, 34, ...thorough([10, 16], [])])(
+  test.for([16, 25, ...thorough([10, 34], [])])(
     'keep the law: seed %i',
     { timeout: 120_000 },
     async (seed) => {
       const run = await runCluster({
         seed,
-        faultyMs: 240_000,
+        faultyMs: thorough(240_000, 120_000),
         kinds: GRAY_ACTIONS,
         clientPauseMsMax: 1_500,
       });

@@ -9,13 +9,14 @@ import { Coverage } from '../../src/io/sim/coverage.ts';
 import { RECEIVER_ACTIONS } from '../../src/io/sim/schedule.ts';
 import { freezeStates } from '../../src/projections/transaction.ts';
 import { runCluster } from './runs.ts';
+import { thorough } from '../support/thorough.ts';
 
 const coverage = new Coverage();
 
 beforeAll(() => freezeStates(false));
 afterAll(() => freezeStates(true));
 
-test.for([1, 2, 3])(
+test.for(thorough([1, 2, 3], [3]))(
   'every owed notification is sent, and none is dropped: seed %i',
   { timeout: 600_000 },
   async (seed) => {

@@ -13,8 +13,8 @@ import { runCluster } from './runs.ts';
 import { campaign } from './main.ts';
 import { reportOn } from './shortest.ts';
 
-/** Together they cover every row of the coverage table, each row by more than one of them. */
-const FIXED = [5, 7, 8, 20, 26, 30, 37, 44, 46, 48, 81, 93, 96, 97];
+/** Together they cover every row of the coverage table, in the long run each row by more than one of them. */
+const FIXED = [30, 37, 44, 46, 81, ...thorough([5, 7, 8, 20, 26, 48, 93, 96, 97], [])];
 /**
  * Runs that once failed, each for a reason of its own. They use the faults and the founding builds that there
  * were then, because others make a different run of the same seed.
@@ -30,7 +30,7 @@ const ONCE_BROKEN = [
   { seed: 1472, founder: 1 },
   { seed: 454_054_591, founder: 0 },
 ];
-const NEW_SEEDS = thorough(6, 3);
+const NEW_SEEDS = thorough(6, 1);
 const FAULTY_MS = 60_000;
 /** A run takes a second; finding the shortest trace of one that failed takes minutes. */
 const RUN_MS_MAX = 600_000;

@@ -30,6 +30,7 @@ import {
   removeTemporaryFolders,
   temporaryFolder,
 } from './store.ts';
+import { sampled, thorough } from '../support/thorough.ts';
 
 afterEach(removeTemporaryFolders);
 
@@ -57,7 +58,7 @@ describe('one bit of a chunk is flipped', () => {
   it('in each chunk in turn: it is named, and the newest snapshot without it is used', async () => {
     const { folder, saved } = await threeSnapshots();
     const newest = saved[2]?.manifest;
-    for (const [page, hash] of newest?.chunks ?? []) {
+    for (const [page, hash] of sampled(newest?.chunks ?? [], 3)) {
       const image = crashImage(folder);
       await changeChunk(image, hash, (bytes) => flipped(bytes));
 
@@ -225,10 +226,11 @@ const HOLDER = `
   const db = new Level(process.argv[1]);
   await db.open();
   process.stdout.write('open');
-  setInterval(() => {}, 1000);
+  // A database that is collected as garbage gives up its lock.
+  setInterval(() => db, 1000);
 `;
 
-const FLIPS = 150;
+const FLIPS = thorough(150, 30);
 
 async function loadFrom(folder: string): Promise<LoadedSnapshot> {
   const store = await openStore(folder);

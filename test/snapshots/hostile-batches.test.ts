@@ -16,6 +16,7 @@ import type { State } from '../../src/projections/state.ts';
 import { entries } from '../../src/projections/store/table.ts';
 import { batches } from '../commands/arbitraries.ts';
 import { crashImage, openStore, removeTemporaryFolders } from './store.ts';
+import { thorough } from '../support/thorough.ts';
 
 const GOLDENS = path.resolve(import.meta.dirname, '../../snapshots/golden');
 /** After everything in the stores. */
@@ -87,7 +88,7 @@ describe.each(['nothing', 'v1', 'v2', 'v2-fold-3'])('the state of %s', (golden) 
           expect(() => projection.apply(1_000_000 + i, { at, commands })).not.toThrow();
         }
       }),
-      { numRuns: 60 },
+      { numRuns: thorough(60, 15) },
     );
   });
 });

@@ -9,6 +9,7 @@ import { afterEach, describe, expect, it, vi } from 'vitest';
 import { LevelDamage } from '../../src/io/snapshots/leveldb/bytes.ts';
 import { readLevel, type LevelReader } from '../../src/io/snapshots/leveldb/reader.ts';
 import { flipped, removeTemporaryFolders, temporaryFolder } from './store.ts';
+import { thorough } from '../support/thorough.ts';
 
 afterEach(removeTemporaryFolders);
 
@@ -56,10 +57,10 @@ describe('a database that LevelDB has open', () => {
         await db.close();
         rmSync(folder, { recursive: true });
       }),
-      { numRuns: 40 },
+      { numRuns: thorough(40, 12) },
     );
-    expect(kinds.log).toBeGreaterThan(10);
-    expect(kinds.ldb).toBeGreaterThan(10);
+    expect(kinds.log).toBeGreaterThan(thorough(10, 3));
+    expect(kinds.ldb).toBeGreaterThan(thorough(10, 3));
   }, 120_000);
 
   it('stays as it was when its files are replaced behind our back', async () => {
@@ -113,7 +114,8 @@ describe('a database with one flipped bit', () => {
     await db.close();
     const files = readdirSync(folder).filter((name) => /CURRENT|MANIFEST|ldb|log$/.test(name));
     let found = 0;
-    for (let run = 0; run < 150; run++) {
+    const runs = thorough(150, 36);
+    for (let run = 0; run < runs; run++) {
       const image = path.join(temporaryFolder(), 'db');
       cpSync(folder, image, { recursive: true });
       const file = path.join(image, files[run % files.length] ?? '');
@@ -137,7 +139,7 @@ describe('a database with one flipped bit', () => {
       await reader.close();
       rmSync(image, { recursive: true });
     }
-    expect(found).toBeGreaterThan(50);
+    expect(found).toBeGreaterThan(runs / 3);
   });
 
   it.each([

@@ -6,6 +6,7 @@ import { INITIAL_STATE } from '../../src/projections/initial.ts';
 import { closeMachines, hashesOf, KINDS, storedOf, type Kind, type Machine } from './machines.ts';
 import { busyDesk, metaOf, keepNewest, removeTemporaryFolders } from './store.ts';
 import { pageBytes } from '../support/scenario-fold.ts';
+import { sampled } from '../support/thorough.ts';
 
 afterEach(async () => {
   await closeMachines();
@@ -16,7 +17,7 @@ describe.each(KINDS)('a store %s in which a bit has flipped', (_, kind) => {
   it('of any page: it is named, and the newest snapshot without it is used', async () => {
     const { saved } = await twoSnapshots(kind);
     const [older, newer] = saved;
-    for (const hash of hashesOf(newer.manifest)) {
+    for (const hash of sampled(hashesOf(newer.manifest), 3)) {
       const { machine } = await twoSnapshots(kind);
       await machine.restart({ page: hash });
       const { manifest, state, problems } = await machine.store.load();

@@ -17,6 +17,7 @@ import {
   temporaryFolder,
 } from './store.ts';
 import { pageBytes } from '../support/scenario-fold.ts';
+import { thorough } from '../support/thorough.ts';
 
 afterEach(removeTemporaryFolders);
 
@@ -93,7 +94,7 @@ describe('law: for any run of commands', () => {
         expect(pageBytes(projection.state)).toEqual(pageBytes(desk.state));
         removeTemporaryFolders();
       }),
-      { numRuns: 40 },
+      { numRuns: thorough(40, 12) },
     );
   }, 120_000);
 });

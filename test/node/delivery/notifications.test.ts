@@ -6,6 +6,7 @@
 import { describe, expect, test } from 'vitest';
 import { check, config, receiver, route } from '../../support/scenario-config.ts';
 import { World } from '../world.ts';
+import { thorough } from '../../support/thorough.ts';
 
 const WATCHED = config({
   checks: [check({ series: 'servers.*.cpu', above: 90, recover: 80, for: '1m' })],
@@ -68,7 +69,7 @@ describe('a time without events', () => {
     const { lastIndex } = world.node.status();
     const writes = world.operations.get('write');
 
-    await world.wait('6h');
+    await world.wait(thorough('6h', '70m'));
 
     expect(world.node.status().lastIndex).toBe(lastIndex);
     expect(world.operations.get('write')).toBe(writes);
@@ -79,21 +80,22 @@ describe('a time without events', () => {
     await world.push({ alertname: 'Down' });
     await world.wait('10m');
     const fired = world.clock.timersFired;
-    await world.wait('4h');
+    const hours = thorough(4, 1);
+    await world.wait(`${hours}h`);
     // Ten ticks a second, sixty rounds an hour, and the group's own tick every five minutes.
-    const ticks = 4 * 3_600 * 10;
-    expect(world.clock.timersFired - fired - ticks).toBeLessThanOrEqual(4 * (60 + 12 + 1));
+    const ticks = hours * 3_600 * 10;
+    expect(world.clock.timersFired - fired - ticks).toBeLessThanOrEqual(hours * (60 + 12 + 1));
   });
 
   test('repeats a notification whose alert still fires, at the first tick after repeat_interval', async () => {
-    const alwaysOn = config({ route: route({ repeat: '4h' }), resolveTimeoutMs: 1e9 });
+    const alwaysOn = config({ route: route({ repeat: '1h' }), resolveTimeoutMs: 1e9 });
     const world = await new World({ config: alwaysOn }).start();
     await world.push({ alertname: 'Down' });
-    await world.wait('5h');
-    // It was delivered at 0:30.001, so the tick of 4:00:30 is a millisecond early.
+    await world.wait('75m');
+    // It was delivered at 0:30.001, so the tick of 1:00:30 is a millisecond early.
     expect(world.notified()).toEqual([
       '0:30 team | first notification | firing Down',
-      '4:05:30 team | repeat interval elapsed | firing Down',
+      '1:05:30 team | repeat interval elapsed | firing Down',
     ]);
   });
 });

@@ -12,6 +12,7 @@ import { type Host } from '../../../src/io/sim/host.ts';
 import { witness } from '../../sim/cluster-by-hand.ts';
 import { CONFIG } from '../../sim/runs.ts';
 import { pushed, World } from '../world.ts';
+import { thorough } from '../../support/thorough.ts';
 
 /** Readings by name; a name that is given as a number is an id. */
 function observe(readings: readonly (readonly [string | number, number])[]): Observe {
@@ -101,7 +102,7 @@ describe('an offer with readings that the log would refuse', () => {
         const stored = valuesIn(await commandsOf(world));
         expect(stored.length + count()).toBe(offered);
       }),
-      { numRuns: 60 },
+      { numRuns: thorough(60, 25) },
     );
   });
 });

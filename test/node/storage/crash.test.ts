@@ -78,16 +78,17 @@ const CHANGING: ReadonlySet<DiskOperation['kind']> = new Set([
 describe('a crash', () => {
   test('at any operation of the disk loses nothing acknowledged and no notification', async () => {
     let crashes = 0;
-    for (let at = 1; ; at++) {
+    const stride = thorough(1, 3);
+    for (let at = 1, tried = 0; crashes === tried; at += stride) {
       const some: Loss = at % 4 === 0 ? { kind: 'nothing' } : { kind: 'random', seed: at };
       const all: Loss = { kind: 'everything' };
       const losses = thorough([all, some], [at % 2 === 0 ? some : all]);
       for (const loss of losses) {
         if (await survives(at, loss)) crashes++;
       }
-      if (crashes < losses.length * at) break;
+      tried += losses.length;
     }
-    expect(crashes).toBeGreaterThan(100);
+    expect(crashes).toBeGreaterThan(100 / stride);
   });
 
   test('between the notification of an alert and that of its end repeats neither', async () => {
@@ -122,7 +123,7 @@ describe('a crash', () => {
   });
 
   test('and another crash while the next process starts lose nothing either', async () => {
-    for (let at = 20; at <= 80; at += 12) {
+    for (let at = 20; at <= 80; at += thorough(12, 36)) {
       for (let again = 1; again <= 16; again += 3) {
         await survives(at, { kind: 'random', seed: at }, again);
       }

@@ -8,6 +8,7 @@ import type { Proposed } from '../../../src/io/ports/ingest.ts';
 import { entries } from '../../../src/projections/store/table.ts';
 import { check, config } from '../../support/scenario-config.ts';
 import { configCommand, pushed, silence, World } from '../world.ts';
+import { thorough } from '../../support/thorough.ts';
 
 const WATCHED = config({ checks: [check({ series: 'servers.*.cpu', above: 90 })] });
 
@@ -126,7 +127,7 @@ describe('a disk that is slow', () => {
     await world.wait('30s');
     expect(world.receivers.notifications).toHaveLength(1);
     world.trouble({ takesMs: () => 100 });
-    for (let i = 0; i < 40; i++) {
+    for (let i = 0; i < thorough(40, 24); i++) {
       while (world.node.offer(readings(60_000), ignore));
       while (world.node.offer(readings(1), ignore));
       await world.time.run(50);
@@ -143,7 +144,7 @@ describe('a disk that is slow', () => {
     await world.reading('servers.a.cpu', 99);
     await world.time.runUntil(29_500);
     world.trouble({ takesMs: ({ kind }) => (kind === 'sync' ? 100 : 0) });
-    for (let i = 0; i < 60; i++) {
+    for (let i = 0; i < thorough(60, 34); i++) {
       while (world.node.offer(readings(60_000), ignore));
       await world.time.run(50);
     }

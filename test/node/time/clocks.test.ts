@@ -3,7 +3,7 @@
  * several. The test compares notifications, mutes and lists with those of a run without the step.
  */
 
-import { describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { Command } from '../../../src/commands/command.ts';
 import { labelsFrom } from '../../../src/commands/labels.ts';
 import { localTimeIn } from '../../../src/io/lib/time/zone.ts';
@@ -18,8 +18,9 @@ import { entries, get } from '../../../src/projections/store/table.ts';
 import { finished } from '../../../src/projections/store/steps.ts';
 import { Suppressions } from '../../../src/projections/suppressors/suppressions.ts';
 import { alertView, isFiring } from '../../../src/projections/views.ts';
+import { freezeStates } from '../../../src/projections/transaction.ts';
 import { check, config, route, span } from '../../support/scenario-config.ts';
-import { thorough } from '../../support/thorough.ts';
+import { sampled, thorough } from '../../support/thorough.ts';
 import { witness } from '../../sim/cluster-by-hand.ts';
 import { observed, silence, START, World } from '../world.ts';
 
@@ -145,6 +146,9 @@ function expectAlike(seen: Seen, reference: Seen, toleranceMs = 1_000): void {
 
 const LEAPS = [400, 3_000, 30_000, 5 * MINUTE_MS, HOUR_MS, YEAR_MS].flatMap((ms) => [ms, -ms]);
 
+beforeAll(() => freezeStates(thorough(true, false)));
+afterAll(() => freezeStates(true));
+
 describe('the clock of a single node', () => {
   const undisturbed = alone(() => undefined);
 
@@ -155,21 +159,27 @@ describe('the clock of a single node', () => {
     expect(reference.listed[0]).toBe('50 AlsoMuted (meanwhile), Before, Meanwhile, Muted (before)');
   });
 
-  test.for(LEAPS)('steps by %i ms for two seconds, without a visible effect', async (ms) => {
-    const seen = await alone((clock, time) => {
-      clock.stepWall(ms);
-      time.after(2_000, () => clock.stepWall(-ms));
-    });
-    expectAlike(seen, await undisturbed, 0);
-  });
+  test.for(sampled(LEAPS, 3))(
+    'steps by %i ms for two seconds, without a visible effect',
+    async (ms) => {
+      const seen = await alone((clock, time) => {
+        clock.stepWall(ms);
+        time.after(2_000, () => clock.stepWall(-ms));
+      });
+      expectAlike(seen, await undisturbed, 0);
+    },
+  );
 
-  test.for(LEAPS)('steps by %i ms permanently, and nothing is due earlier or later', async (ms) => {
-    const seen = await alone((clock) => clock.stepWall(ms));
-    // One percent of the remaining five minutes, because log time runs slower after a step back.
-    expectAlike(seen, await undisturbed, ms < 0 ? 4_000 : 1_000);
-  });
+  test.for(sampled(LEAPS, 3, 1))(
+    'steps by %i ms permanently, and nothing is due earlier or later',
+    async (ms) => {
+      const seen = await alone((clock) => clock.stepWall(ms));
+      // One percent of the remaining five minutes, because log time runs slower after a step back.
+      expectAlike(seen, await undisturbed, ms < 0 ? 4_000 : 1_000);
+    },
+  );
 
-  test.for(LEAPS)('steps by %i ms for a minute and then back', async (ms) => {
+  test.for(sampled(LEAPS, 3, 2))('steps by %i ms for a minute and then back', async (ms) => {
     const seen = await alone((clock, time) => {
       clock.stepWall(ms);
       time.after(60_000, () => clock.stepWall(-ms));
@@ -317,31 +327,37 @@ describe('the clock of one member of three', () => {
     return { notified, listed };
   };
   const reference = together(() => undefined);
-  /** Every second leap: each distance once, forward and back in turn. */
-  const some = (odd: boolean) =>
-    LEAPS.filter((_, i) => thorough(true, ((i >> 1) + i) % 2 === (odd ? 1 : 0)));
 
-  test.for(some(false))('of the leader steps by %i ms for two seconds', async (ms) => {
-    const seen = await together(({ time }, { clock }) => {
-      clock.stepWall(ms);
-      time.after(2_000, () => clock.stepWall(-ms));
-    });
-    expectAlike(seen, await reference);
-  });
-
-  test.for(some(true))('of the leader steps by %i ms permanently', async (ms) => {
-    expectAlike(await together((_, { clock }) => clock.stepWall(ms)), await reference);
-  });
-
-  test.for(some(false))('of a follower that leads later steps by %i ms permanently', async (ms) => {
-    const seen = await together((cluster, leader, follower) => {
-      follower.clock.stepWall(ms);
-      cluster.time.after(45_000, () => {
-        void leader.process?.node.changeMembership({ op: 'transfer', node: follower.nodeId });
+  test.for(thorough(LEAPS, [400, -HOUR_MS]))(
+    'of the leader steps by %i ms for two seconds',
+    async (ms) => {
+      const seen = await together(({ time }, { clock }) => {
+        clock.stepWall(ms);
+        time.after(2_000, () => clock.stepWall(-ms));
       });
-    });
-    expectAlike(seen, await reference);
-  });
+      expectAlike(seen, await reference);
+    },
+  );
+
+  test.for(thorough(LEAPS, [-3_000, YEAR_MS]))(
+    'of the leader steps by %i ms permanently',
+    async (ms) => {
+      expectAlike(await together((_, { clock }) => clock.stepWall(ms)), await reference);
+    },
+  );
+
+  test.for(thorough(LEAPS, [30_000, -5 * MINUTE_MS]))(
+    'of a follower that leads later steps by %i ms permanently',
+    async (ms) => {
+      const seen = await together((cluster, leader, follower) => {
+        follower.clock.stepWall(ms);
+        cluster.time.after(45_000, () => {
+          void leader.process?.node.changeMembership({ op: 'transfer', node: follower.nodeId });
+        });
+      });
+      expectAlike(seen, await reference);
+    },
+  );
 
   test('of the leader is so wrong that it transfers leadership, with the reason', async () => {
     const said: string[] = [];

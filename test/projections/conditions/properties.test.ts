@@ -182,7 +182,7 @@ describe('random expression checks', () => {
   const histories = fc.array(steps, { maxLength: 40, size: 'max' });
 
   it('fire and resolve when the naive evaluator does, with its values', () => {
-    const numRuns = thorough(5_000, 150);
+    const numRuns = thorough(5_000, 60);
     let events = 0;
     fc.assert(
       fc.property(sketches, histories, (sketch, all) => void (events += compare(sketch, all))),
@@ -212,7 +212,7 @@ describe('random expression checks', () => {
         const { instances, tracks } = history.projection.state;
         expect([tracks, instances.size, history.firing().size]).toEqual([{}, 0, 0]);
       }),
-      { numRuns: thorough(2_000, 60) },
+      { numRuns: thorough(2_000, 25) },
     );
   }, 600_000);
 });

@@ -38,6 +38,7 @@ import { inhibitionRulesOf } from '../../../src/projections/suppressors/inhibiti
 import { freezeStates } from '../../../src/projections/transaction.ts';
 import { check, config, expressionCheck } from '../../support/scenario-config.ts';
 import { define, ownRoute, put, remove } from '../../support/scenario-definitions.ts';
+import { thorough } from '../../support/thorough.ts';
 
 beforeAll(() => freezeStates(false));
 afterAll(() => freezeStates(true));
@@ -245,6 +246,6 @@ it('counts that are carried through changes equal those of a new process, also f
       });
       for (const { expected, state } of seen) expect(census(state)).toEqual(expected);
     }),
-    { seed: 1, numRuns: 12 },
+    { seed: 1, numRuns: thorough(12, 5) },
   );
 });

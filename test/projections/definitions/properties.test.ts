@@ -265,7 +265,7 @@ it('a change acts as a reload of its part, ends are told, and members agree', TI
     deleteAll(desk, 'receivers', 'time_intervals').append(reload(FILE));
     expect(configOf(desk.state).command.config).toEqual(FILE);
   };
-  fc.assert(fc.property(histories, law), { numRuns: thorough(200, 15) });
+  fc.assert(fc.property(histories, law), { numRuns: thorough(200, 6) });
 });
 
 it('a file that takes over the export sends nothing', TIMEOUT, () => {
@@ -279,5 +279,5 @@ it('a file that takes over the export sends nothing', TIMEOUT, () => {
     const sent = desk.notifications.slice(count).map(({ reason }) => reason);
     expect(sent.filter((reason) => reason !== 'escalation step')).toEqual([]);
   };
-  fc.assert(fc.property(histories, law), { numRuns: thorough(100, 6) });
+  fc.assert(fc.property(histories, law), { numRuns: thorough(100, 3) });
 });

@@ -4,6 +4,7 @@ import fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import { GlobIndex } from '../../../src/projections/match/glob-index.ts';
 import { globMatches, parseGlob, type Glob } from '../../../src/projections/match/glob.ts';
+import { thorough } from '../../support/thorough.ts';
 
 function globOf(text: string): Glob {
   const parsed = parseGlob(text);
@@ -79,7 +80,7 @@ it('an index of patterns gives what each pattern gives alone, in their order', (
         for (const each of names) expect(index.matching(each)).toEqual(oneByOne(globs, each));
       },
     ),
-    { numRuns: 3_000 },
+    { numRuns: thorough(3_000, 600) },
   );
 });
 
@@ -107,7 +108,7 @@ it('also where many patterns share alternatives', () => {
         names.map((each) => oneByOne(globs, each)),
       );
     }),
-    { numRuns: 40 },
+    { numRuns: thorough(40, 15) },
   );
 });
 

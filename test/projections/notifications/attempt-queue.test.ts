@@ -15,6 +15,7 @@ import type { Failure, Notification, State } from '../../../src/projections/stat
 import { changedTable, entries } from '../../../src/projections/store/table.ts';
 import { changedTimers, type TimerChange } from '../../../src/projections/store/timers.ts';
 import { notification } from '../../notify/notifications.ts';
+import { thorough } from '../../support/thorough.ts';
 
 /** Notifications of which some are owed, others in progress or final. */
 interface Change {
@@ -110,7 +111,7 @@ describe('the queue of attempts', () => {
           expect(kept.update(INITIAL_STATE).due(INITIAL_STATE, Infinity, options)).toEqual([]);
         },
       ),
-      { numRuns: 400 },
+      { numRuns: thorough(400, 120) },
     );
   });
 

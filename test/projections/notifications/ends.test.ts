@@ -1,15 +1,17 @@
 /** Rows that a failing receiver or a large group would keep in the state, and the rules that end them. */
 
-import { describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { PushAlerts } from '../../../src/commands/alerts.ts';
 import type { Config } from '../../../src/commands/config.ts';
 import { labelsFrom } from '../../../src/commands/labels.ts';
 import { LIMITS } from '../../../src/commands/limits.ts';
 import { notificationsKnownSince } from '../../../src/projections/notifications/notifications.ts';
 import { entries } from '../../../src/projections/store/table.ts';
+import { freezeStates } from '../../../src/projections/transaction.ts';
 import { config, receiver, route, span } from '../../support/scenario-config.ts';
 import { fold, pageBytes, reloaded } from '../../support/scenario-fold.ts';
 import { Desk, type Answer } from '../../support/scenario.ts';
+import { thorough } from '../../support/thorough.ts';
 
 const LASTING = { until: '999:00:00' };
 const BROKEN = 'team/webhook[1]';
@@ -38,6 +40,9 @@ function crowd(count: number, startsAt: number, endsAt: number, name = 'pod'): P
   }));
   return { kind: 'alerts', source: 'Prometheus', alerts };
 }
+
+beforeAll(() => freezeStates(thorough(true, false)));
+afterAll(() => freezeStates(true));
 
 describe('a resolved alert whose end one of two webhooks never accepts', () => {
   /** Both webhooks know of the alert, which ends at 0:10:00; from then on the second one fails. */
@@ -133,10 +138,7 @@ describe('notifications about a group of 5,000 alerts, among those of 200 small 
   it('go a minute after their end, and the small ones stay', () => {
     const desk = storm(404).at('18:00');
     expect([large(desk), desk.state.notifications.size]).toEqual([0, 200]);
-  });
-
-  it('are not denied: the state says since when it has all notifications', () => {
-    const desk = storm(404).at('18:00');
+    // They are not denied: the state says since when it has all notifications.
     const lastTick = desk.now - span('90s');
     expect(notificationsKnownSince(desk.state, desk.now)).toBe(lastTick + 1);
     const nextDay = lastTick + span('25h');

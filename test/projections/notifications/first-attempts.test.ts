@@ -17,6 +17,7 @@ import { get } from '../../../src/projections/store/table.ts';
 import { nextTimer } from '../../../src/projections/store/timers.ts';
 import { config, route } from '../../support/scenario-config.ts';
 import { Desk, type Answer } from '../../support/scenario.ts';
+import { thorough } from '../../support/thorough.ts';
 
 const TEAM = 'team/webhook[0]';
 const INDEX = 1_000_000;
@@ -114,6 +115,7 @@ test('whatever receivers have answered, the next entry would have begun the same
       expect(new Set(later.filter(({ kind }) => kind === 'attempt'))).toEqual(new Set(first));
     }
   });
-  fc.assert(law, { numRuns: 300 });
-  expect(begun).toBeGreaterThan(50);
+  const numRuns = thorough(300, 60);
+  fc.assert(law, { numRuns });
+  expect(begun).toBeGreaterThan(numRuns / 6);
 });

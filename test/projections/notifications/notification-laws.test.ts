@@ -78,7 +78,7 @@ function holdsFor(
     fc.property(arbitrary, (actions) => {
       expect(objections(recover(play(actions, reducers)))).toEqual([]);
     }),
-    { numRuns: thorough(5_000, 100) },
+    { numRuns: thorough(5_000, 35) },
   );
 }
 

@@ -8,6 +8,7 @@ import { entries, existing } from '../../../src/projections/store/table.ts';
 import { openAttempts } from '../../../src/projections/views.ts';
 import { config, matchers, receiver, route, span } from '../../support/scenario-config.ts';
 import { Desk, type Answer } from '../../support/scenario.ts';
+import { thorough } from '../../support/thorough.ts';
 
 const [A, B, C, D] = [
   { alertname: 'A' },
@@ -426,6 +427,6 @@ describe('whatever is held, muted, rerouted or fails', () => {
         for (const each of 'ABCD') expect(words(to, each).at(-1)?.resolved).not.toBe(false);
       expect(rows(desk)).toBe(0);
     });
-    fc.assert(property, { seed: 19, numRuns: 25 });
+    fc.assert(property, { seed: 19, numRuns: thorough(25, 12) });
   });
 });

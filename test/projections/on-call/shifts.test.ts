@@ -18,6 +18,7 @@ import type { LocalTimeIn } from '../../../src/projections/suppressors/muting.ts
 import { config, interval, span } from '../../support/scenario-config.ts';
 import { Desk } from '../../support/scenario.ts';
 import { override, PEOPLE, rotation } from '../../support/schedules.ts';
+import { thorough } from '../../support/thorough.ts';
 
 const [MINUTE, HOUR, DAY] = [span('1m'), span('1h'), span('1d')];
 const utc = (text: string): number => Date.parse(`${text}Z`);
@@ -198,5 +199,5 @@ it('the listing has no hole, and names the person whom a decision finds at each 
       last.startsAt,
     );
   });
-  fc.assert(property, { seed: 31, numRuns: 150 });
+  fc.assert(property, { seed: 31, numRuns: thorough(150, 50) });
 });

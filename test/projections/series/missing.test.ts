@@ -6,6 +6,7 @@ import type { Config } from '../../../src/commands/config.ts';
 import { nextTimer } from '../../../src/projections/store/timers.ts';
 import { check, config, route } from '../../support/scenario-config.ts';
 import { Desk } from '../../support/scenario.ts';
+import { thorough } from '../../support/thorough.ts';
 
 /**
  * `missing: 10m`. The time of the last reading is kept in steps of a tenth, so the alert comes
@@ -124,6 +125,7 @@ describe('a reload that changes no `missing` check', () => {
         });
         expect(now).toEqual(before);
       }),
+      { numRuns: thorough(100, 30) },
     );
   });
 });

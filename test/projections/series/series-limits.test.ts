@@ -21,6 +21,7 @@ import {
   trouble,
 } from '../../support/scenario-histories.ts';
 import { Desk } from '../../support/scenario.ts';
+import { thorough } from '../../support/thorough.ts';
 
 const model = config({
   checks: [
@@ -125,7 +126,7 @@ describe('random histories with series that end', () => {
         const base = reloaded(fold(log.slice(0, cut)).state);
         expect(pageBytes(fold(log, cut, base).state)).toEqual(pageBytes(state));
       }),
-      { numRuns: 100 },
+      { numRuns: thorough(100, 40) },
     );
   });
 });

@@ -17,6 +17,7 @@ import { Suppressions } from '../../../src/projections/suppressors/suppressions.
 import { entries } from '../../../src/projections/store/table.ts';
 import { config, inhibit } from '../../support/scenario-config.ts';
 import { Desk } from '../../support/scenario.ts';
+import { thorough } from '../../support/thorough.ts';
 
 const NAMES = ['a', 'b', 'c'];
 /** The last one takes long, so that it is looked into in steps. */
@@ -67,7 +68,7 @@ describe('an index of matchers', () => {
           }
         },
       ),
-      { numRuns: 150 },
+      { numRuns: thorough(150, 50) },
     );
   });
 });
@@ -164,7 +165,7 @@ describe('suppressions', () => {
         }
         for (const { state, now } of seen) compare(state, now);
       }),
-      { numRuns: 100 },
+      { numRuns: thorough(100, 40) },
     );
   });
 });
