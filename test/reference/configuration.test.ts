@@ -14,6 +14,7 @@ import { readWebFile } from '../../src/io/config/web.ts';
 import { DEFAULT_STATE_LIMITS } from '../../src/projections/state-limits.ts';
 import { BASE } from '../config/reading.ts';
 import { CASES, configWith } from '../notify/alertmanager-cases.ts';
+import { thorough } from '../support/thorough.ts';
 import { ROOT } from './markdown.ts';
 import { CONFIGURATION, WEB_CONFIGURATION } from './schemas.ts';
 
@@ -197,7 +198,10 @@ describe('the schema of the configuration', () => {
       (section) => `${section}: VALUE`,
     ),
   ];
-  const VALUES = `~ '' x 0 '0' 5 -5 +5 1.5 .5 1e3 1_000 0x1f 0b11 0o17 017 true yes Off 1h30m 1.5s [] [~] {} [{}]`;
+  const VALUES = thorough(
+    `~ '' x 0 '0' 5 -5 +5 1.5 .5 1e3 1_000 0x1f 0b11 0o17 017 true yes Off 1h30m 1.5s [] [~] {} [{}]`,
+    '~ x 5 0x1f yes 1h30m [] [{}]',
+  );
 
   test.each(TEMPLATES)('accepts every value that the reader accepts in %s', (template) => {
     const texts = VALUES.split(' ').map((value) =>
