@@ -35,7 +35,9 @@ it.skipIf(CHROMIUM === '' || !hasSmtpServer)(
     const { complaints, page } = await openPage(browser, daemon.url(link));
     await show(page, { width: 360, colorScheme: 'dark' });
     expect([await obstacles(page), await isTooWide(page)]).toEqual([[], false]);
-    expect(await daemon.get('/tocsin/v1/escalations')).toMatchObject([{ notified: ['ana'] }]);
+    await expect
+      .poll(() => daemon.get('/tocsin/v1/escalations'))
+      .toMatchObject([{ notified: ['ana'] }]);
     await show(page, { width: 360, colorScheme: 'light' });
     await page.getByLabel('Comment').fill('on it');
     await page.getByRole('button', { name: 'Acknowledge as ana' }).click();
