@@ -30,6 +30,8 @@ const PACKAGES = below('packages');
  * remember tokens for the whole process.
  */
 const SOCKETS = below('http', 'http-client', 'lib', 'metrics', 'monitors', 'net');
+/** So do these, which all load the subcommands. */
+const TOOLS = below('cli', 'reference');
 const LONG = thorough([], ['test/**/*.long.test.ts']);
 
 const SRC = path.join(import.meta.dirname, 'src/');
@@ -60,10 +62,11 @@ const projects =
         {
           name: 'isolated',
           include: ['test/**/*.test.ts'],
-          exclude: [...PROGRAMS, ...SOCKETS, ...SHARED, ...PACKAGES, ...LONG],
+          exclude: [...PROGRAMS, ...SOCKETS, ...TOOLS, ...SHARED, ...PACKAGES, ...LONG],
         },
         { name: 'memory', include: OF_V8 },
         { name: 'shared', include: SHARED, exclude: [...OF_V8, ...LONG], isolate: false },
+        { name: 'tools', include: TOOLS, exclude: LONG, isolate: false },
       ];
 
 export default defineConfig({
