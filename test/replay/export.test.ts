@@ -71,23 +71,25 @@ describe('tocsin export', () => {
     expect(await reported(out)).toBe(await reported(node, RANGE));
   });
 
-  it.each([
-    ['explain', explainCommand, (out: string) => [out, 'HighCpu']],
-    ['noise', noiseCommand, (out: string) => [out]],
-    ['config', configCommand, (out: string) => ['log', out]],
-    ['snapshot', snapshotCommand, (out: string) => ['ls', out]],
-    ['verify', verifyCommand, (out: string) => [out]],
-  ])('%s says that it is redacted', async (_, commandOf, argsOf) => {
+  it('each tool says that it is redacted', async () => {
     const { out } = await exported(await stored(), RANGE, []);
-    const [stdout, stderr] = [new Captured(), new Captured()];
-    await commandOf({ stdout, stderr, finish: () => undefined }).parseAsync(argsOf(out), {
-      from: 'user',
-    });
-    const [note, ...others] = stderr.lines.filter((line) => line.includes('is an export'));
-    expect(note).toMatch(
-      /^note: .* labels, names and texts are replaced, and the hashes are those/,
-    );
-    expect(others).toEqual([]);
+    for (const [commandOf, ...args] of [
+      [explainCommand, out, 'HighCpu'],
+      [noiseCommand, out],
+      [configCommand, 'log', out],
+      [snapshotCommand, 'ls', out],
+      [verifyCommand, out],
+    ] as const) {
+      const [stdout, stderr] = [new Captured(), new Captured()];
+      await commandOf({ stdout, stderr, finish: () => undefined }).parseAsync(args, {
+        from: 'user',
+      });
+      const [note, ...others] = stderr.lines.filter((line) => line.includes('is an export'));
+      expect(note).toMatch(
+        /^note: .* labels, names and texts are replaced, and the hashes are those/,
+      );
+      expect(others).toEqual([]);
+    }
   });
 
   it('is one record with the node, by the hash chain', async () => {

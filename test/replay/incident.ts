@@ -63,16 +63,20 @@ export function incident(until = '12:00'): Desk {
 
 /** Writes the log of a desk; without what the retention cut before an entry, if that is given. */
 export async function recorded(
-  desk: Pick<Desk, 'log'>,
+  desk: Desk,
   snapshotsAt: readonly number[] = [],
   cutBefore: number | null = null,
-  segmentBytesMax = 1_000,
 ): Promise<string> {
   const folder = path.join(await temporaryFolder(), 'data');
   mkdirSync(path.join(folder, 'log'), { recursive: true });
   // A real disk would be synced for each entry.
   const logDisk = createSimulatedDisk();
-  const log = await record(folder, { batches: desk.log, snapshotsAt, segmentBytesMax, logDisk });
+  const log = await record(folder, {
+    batches: desk.log,
+    snapshotsAt,
+    segmentBytesMax: 1_000,
+    logDisk,
+  });
   if (cutBefore !== null) await log.prune(cutBefore);
   // The log writes its mark without waiting for it.
   await setImmediate();

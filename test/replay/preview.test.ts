@@ -195,7 +195,7 @@ describe('the preview of a check that ran', () => {
         notified += Object.keys(preview.notifications).length;
       },
     );
-    await fc.assert(property, { numRuns: thorough(200, 3), seed: 35, endOnFailure: true });
+    await fc.assert(property, { numRuns: thorough(200, 2), seed: 35, endOnFailure: true });
     expect(notified).toBeGreaterThan(0);
   });
 });

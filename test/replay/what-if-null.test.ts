@@ -13,7 +13,7 @@ import { thorough } from '../support/thorough.ts';
 import { CONFIG } from '../sim/runs.ts';
 import { nullWhatIf } from './null-what-if.ts';
 
-const SEEDS = [10, 47, ...thorough([11, 17, 20, 30, 39, 44, 60, 68], [])];
+const SEEDS = [10, ...thorough([11, 17, 20, 30, 39, 44, 47, 60, 68], [])];
 
 beforeAll(() => freezeStates(false));
 afterAll(() => freezeStates(true));

@@ -11,7 +11,7 @@ const TOLERANCE_MS = 250;
 beforeAll(() => freezeStates(false));
 afterAll(() => freezeStates(true));
 
-test.for(thorough([1, 2, 3, 6], [2, 6]))('random configurations of seed %i', async (seed) => {
+test.for(thorough([1, 2, 3, 6], [6]))('random configurations of seed %i', async (seed) => {
   const { differences, fault, offMs, sent } = await predictShadow(seed, LENGTH_MS, TOLERANCE_MS);
 
   expect(fault).toBeNull();

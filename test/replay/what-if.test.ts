@@ -17,8 +17,10 @@ async function file(name: string, source: string): Promise<string> {
   return written;
 }
 
+const INCIDENT = incident();
+
 beforeEach(async () => {
-  folder = await recorded(incident(), [3, 9]);
+  folder = await recorded(INCIDENT, [3, 9]);
 });
 
 describe('another configuration', () => {

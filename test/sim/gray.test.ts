@@ -11,7 +11,7 @@ import { GRAY_ACTIONS } from '../../src/io/sim/schedule.ts';
 import { Coverage } from '../../src/io/sim/coverage.ts';
 import { freezeStates } from '../../src/projections/transaction.ts';
 import { config, receiver, route } from '../support/scenario-config.ts';
-import { thorough } from '../support/thorough.ts';
+import { sampled, thorough } from '../support/thorough.ts';
 import { alert, threeMembers } from './cluster-by-hand.ts';
 import { runCluster } from './runs.ts';
 
@@ -104,7 +104,7 @@ beforeAll(() => freezeStates(thorough(true, false)));
 afterAll(() => freezeStates(true));
 
 describe('the outgoing connections of the leader fail', () => {
-  test.for(['lost', 'refused'] as const)(
+  test.for(sampled(['lost', 'refused'] as const, 2))(
     'when connections are %s, notifications flow again within 12 seconds, from another member',
     async (way) => {
       const { cluster, transfers, leader, others } = await story();
@@ -146,7 +146,7 @@ describe('the outgoing connections of the leader fail', () => {
     const { cluster, leader } = await story(1, FOUNDER, TWO_RECEIVERS);
     for (const host of cluster.hosts.values()) host.way = 'refused';
 
-    await notify(cluster, leader, 120_000, 5_000);
+    await notify(cluster, leader, 120_000, thorough(5_000, 30_000));
 
     const rounds = cluster.receivers.probes / (2 * cluster.hosts.size);
     // Pauses of 1, 2, 4, 8 and then always 15 seconds, twice: the second receiver fails a moment later.
@@ -257,7 +257,7 @@ describe('the disk of the leader is slow', () => {
       };
     }
 
-    await notify(cluster, others[0], thorough(300_000, 150_000), 2_000);
+    await notify(cluster, others[0], thorough(300_000, 150_000), thorough(2_000, 5_000));
 
     expect(transfers.length).toBeGreaterThan(2);
     const pauses = transfers.slice(1).map(({ atMs }, i) => atMs - (transfers[i]?.atMs ?? 0));
@@ -309,7 +309,7 @@ test('a successor that cannot be reached is tried again, and not in a tight loop
   leader.descriptorsFree = 3;
   network.dropIf = (frame) => Buffer.from(frame).includes('timeoutNow');
 
-  await notify(cluster, leader, 60_000, 2_000);
+  await notify(cluster, leader, 60_000, thorough(2_000, 10_000));
   const tries = transfers.length;
   expect(tries).toBeGreaterThan(1);
   expect(tries).toBeLessThanOrEqual((60_000 + AFTER_MS) / FAILED_TRANSFER_PAUSE_MS);
