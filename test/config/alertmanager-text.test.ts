@@ -6,6 +6,7 @@ import fc from 'fast-check';
 import { parseDocument } from 'yaml';
 import { describe, expect, it } from 'vitest';
 import { alertmanagerConfig } from '../../src/io/config/alertmanager-text.ts';
+import { thorough } from '../support/thorough.ts';
 
 /** By YAML 1.1, as Go reads it. */
 function read(text: string): unknown {
@@ -92,6 +93,7 @@ event_recorder: {outputs: [{type: file, path: /x}]}
           expect(read(alertmanagerConfig(source))).toEqual(JSON.parse(source));
         },
       ),
+      { numRuns: thorough(100, 30) },
     );
   });
 

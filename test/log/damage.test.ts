@@ -23,7 +23,7 @@ import {
   SMALL,
   type Files,
 } from './world.ts';
-import { sampled } from '../support/thorough.ts';
+import { sampled, thorough } from '../support/thorough.ts';
 
 /** Two packed segments, two plain ones, one that a conflict began, and the mark. */
 let store: Files;
@@ -58,7 +58,8 @@ describe('one bit changes', () => {
 
   test('anywhere, and is always detected: in every byte', async () => {
     const counts = { refused: 0, unharmed: 0, silent: 0 };
-    for (const [name, offset] of everyByte(store)) {
+    const bytes = sampled(everyByte(store), 3);
+    for (const [name, offset] of bytes) {
       for (const bit of bitsOf(offset)) {
         const outcome = await outcomeOf(flipped(store, name, offset, bit));
         if (outcome === 'refused') counts.refused++;
@@ -67,9 +68,9 @@ describe('one bit changes', () => {
       }
     }
     expect(counts.silent).toBe(0);
-    const spare = [...everyByte(store)].filter(([name]) => BESIDE_SEGMENTS.includes(name));
+    const spare = bytes.filter(([name]) => BESIDE_SEGMENTS.includes(name));
     expect(counts.unharmed).toBe(bitsOf(0).length * spare.length);
-    expect(counts.refused).toBeGreaterThan(1_250 * bitsOf(0).length);
+    expect(counts.refused).toBeGreaterThan(thorough(10_000, 400));
   });
 
   test('in a segment that ends where a snapshot does, and the hash chain there is still known', async () => {

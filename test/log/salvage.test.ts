@@ -35,7 +35,7 @@ import {
   SMALL,
   type Files,
 } from './world.ts';
-import { sampled } from '../support/thorough.ts';
+import { sampled, thorough } from '../support/thorough.ts';
 
 /** Four segments; the last vote, for node-3 in term 4, is in the middle of the last one. */
 let store: Files;
@@ -491,7 +491,8 @@ describe('the power fails', () => {
 describe('one bit changes', () => {
   test('anywhere: the log is complete, or it heals with the right vote; in every byte', async () => {
     const counts = { whole: 0, salvaged: 0 };
-    for (const [name, offset] of everyByte(store)) {
+    const bytes = sampled(everyByte(store), 3);
+    for (const [name, offset] of bytes) {
       for (const bit of bitsOf(offset)) {
         const disk = diskOf(flipped(store, name, offset, bit));
         const result = await openLog({ ...SMALL, create: false }, on(disk));
@@ -507,9 +508,10 @@ describe('one bit changes', () => {
         }
       }
     }
-    const segmentBytes = segmentsOf(store).reduce((sum, [, { length }]) => sum + length, 0);
+    const segments = new Map(segmentsOf(store));
+    const segmentBytes = bytes.filter(([name]) => segments.has(name)).length;
     expect(counts.salvaged).toBe(bitsOf(0).length * segmentBytes);
-    expect(counts.whole).toBeGreaterThan(125 * bitsOf(0).length);
+    expect(counts.whole).toBeGreaterThan(thorough(1_000, 40));
   }, 120_000);
 
   test('in the vote record of a damaged log: the other copy has the vote', async () => {

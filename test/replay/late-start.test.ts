@@ -19,6 +19,7 @@ import { replayCommand } from '../../src/io/cli/history/replay.ts';
 import { reportCommand } from '../../src/io/cli/history/report.ts';
 import { tuneCommand } from '../../src/io/cli/what-if/tune.ts';
 import { ask, deskWith, FILE, recorded } from './incident.ts';
+import { thorough } from '../support/thorough.ts';
 
 const time = (clock: string): string => `2026-01-05T00:${clock}Z`;
 const FROM = ['--from', time('05:01')];
@@ -93,7 +94,7 @@ test('bisect and config give what the whole log gives', async () => {
   await writeFile(a, FILE);
   await writeFile(b, FILE.replace('team="web"', 'team="db"').replace('1h', '2h'));
 
-  for (const folder of [whole, cut, exported]) {
+  for (const folder of thorough([whole, cut, exported], [cut, exported])) {
     const found = await ask(bisectCommand, folder, a, b, '--expect', 'to=web-pager', ...FROM);
     const shown = await ask(configCommand, 'show', folder, time('05:30'));
     expect(found.text).toMatch(/loses the notification to=web-pager by 1 of 2 edits.*\n.*matchers/);

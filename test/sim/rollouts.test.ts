@@ -9,17 +9,30 @@ import type { Rollout } from '../../src/io/sim/rollouts/rollout.ts';
 import { INITIAL_STATE } from '../../src/projections/initial.ts';
 import { freezeStates } from '../../src/projections/transaction.ts';
 import { rollout, SEQUENCE_NAMES } from './rollouts.ts';
+import { thorough } from '../support/thorough.ts';
 
 beforeAll(() => freezeStates(false));
 afterAll(() => freezeStates(true));
 afterEach(() => void vi.restoreAllMocks());
 
-test.for(SEQUENCE_NAMES)('%s', async (name) => {
-  const { problem, writes } = await rollout(name, 1).run();
+/** These differ from another sequence only in the number of pods. */
+const VARIATIONS: readonly string[] = [
+  'rolling on emptyDir, 3',
+  'rolling with volumes, 2',
+  '3 to 5',
+  '5 to 3',
+  '5 to 3 on emptyDir',
+];
 
-  expect(problem).toBeNull();
-  expect(writes).toBeGreaterThan(0);
-});
+test.for(SEQUENCE_NAMES.filter((name) => thorough(true, !VARIATIONS.includes(name))))(
+  '%s',
+  async (name) => {
+    const { problem, writes } = await rollout(name, 1).run();
+
+    expect(problem).toBeNull();
+    expect(writes).toBeGreaterThan(0);
+  },
+);
 
 test('a run with faults breaks no law, and follows from its seed', async () => {
   const first = await rollout('3 to 2', 2, true).run();

@@ -81,7 +81,7 @@ describe('a cluster under random faults', () => {
 
 describe('a seed', () => {
   test('gives one run, to the last frame, frozen or not', { timeout: RUN_MS_MAX }, async () => {
-    const faultyMs = thorough(FAULTY_MS, FAULTY_MS / 3);
+    const faultyMs = thorough(FAULTY_MS, FAULTY_MS / 10);
     const one = await runCluster({ seed: 47, faultyMs });
     const again = await runCluster({ seed: 47, faultyMs });
     expect(again.traceHash).toBe(one.traceHash);

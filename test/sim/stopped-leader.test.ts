@@ -2,8 +2,9 @@
 
 import { expect, test } from 'vitest';
 import { problemOfStop } from './stopped-leader.ts';
+import { thorough } from '../support/thorough.ts';
 
 test('at whichever instant between the push and the notification it was stopped', async () => {
-  for (let step = 1; step <= 40; step++)
+  for (let step = 1; step <= 40; step += thorough(1, 3))
     expect(await problemOfStop(step), `step ${step}`).toBeNull();
 });

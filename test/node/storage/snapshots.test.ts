@@ -15,6 +15,7 @@ import { Projection } from '../../../src/projections/projection.ts';
 import { pageBytes } from '../../support/scenario-fold.ts';
 import { check, config, route } from '../../support/scenario-config.ts';
 import { configCommand, World, type WorldOptions } from '../world.ts';
+import { thorough } from '../../support/thorough.ts';
 
 const BUSY: WorldOptions = {
   config: config({
@@ -179,7 +180,7 @@ describe('a snapshot', () => {
     await world.reading('servers.a.cpu', 3);
     await world.wait('1s');
     expect(snapshotIndexes(world.snapshots)).toEqual([5]);
-    await world.wait('3h');
+    await world.wait(thorough('3h', '20m'));
     expect(snapshotIndexes(world.snapshots)).toEqual([5]);
     await world.reading('servers.a.cpu', 4);
     await world.wait('1s');

@@ -159,7 +159,7 @@ describe('the clock of a single node', () => {
     expect(reference.listed[0]).toBe('50 AlsoMuted (meanwhile), Before, Meanwhile, Muted (before)');
   });
 
-  test.for(sampled(LEAPS, 3))(
+  test.for(sampled(LEAPS, 5))(
     'steps by %i ms for two seconds, without a visible effect',
     async (ms) => {
       const seen = await alone((clock, time) => {
@@ -170,7 +170,7 @@ describe('the clock of a single node', () => {
     },
   );
 
-  test.for(sampled(LEAPS, 3, 1))(
+  test.for(sampled(LEAPS, 5, 1))(
     'steps by %i ms permanently, and nothing is due earlier or later',
     async (ms) => {
       const seen = await alone((clock) => clock.stepWall(ms));
@@ -179,7 +179,7 @@ describe('the clock of a single node', () => {
     },
   );
 
-  test.for(sampled(LEAPS, 3, 2))('steps by %i ms for a minute and then back', async (ms) => {
+  test.for(sampled(LEAPS, 5, 2))('steps by %i ms for a minute and then back', async (ms) => {
     const seen = await alone((clock, time) => {
       clock.stepWall(ms);
       time.after(60_000, () => clock.stepWall(-ms));
