@@ -73,71 +73,63 @@ test('failovers of a shard are not noticed, and its death is', async () => {
     'held High',
     'recovered TocsinShardDown',
   ]);
-}, 60_000);
+});
 
 test.each([
   ['raises it after its `for`', '0s', 2, ['firing High']],
   ['finds it well', '0s', 0, ['firing High', 'expired High']],
   ['has no reading for long', '2m', 2, ['firing High']],
   ['finds it well after a while', '20s', 0, ['firing High', 'pushed High']],
-])(
-  'an alert moves without an end to a shard that %s',
-  async (_, silentFor, value, story) => {
-    const tier = await new Tier().start();
-    const file = (shard: string): string =>
-      `${FORWARDING}checks: [{name: High, series: '*.x', above: 1, for: 1m}]\nshard: ${shard}`;
-    const from = await tier.shard(file('{name: b, of: [b]}'));
-    const to = await tier.shard(file('{name: c, of: [b], standby: true}'));
-    await from.reading('h1.x', 2);
-    await tier.wait('70s');
-    for (const [name, world] of Object.entries({
-      a: await tier.shard(file('{name: a, of: [a, b, c]}')),
-      b: from,
-      c: to,
-    })) {
-      await world.propose(configCommand(configOf(file(`{name: ${name}, of: [a, b, c]}`))));
-    }
-    expect(from.state.alerts.size).toBe(0);
-    await tier.wait(silentFor);
-    await to.reading('h1.x', value);
-    await tier.wait('2m');
-    expect([tier.story, tier.ends]).toEqual([story, Number(story.includes('pushed High'))]);
-    expect(tier.target.notified()).toHaveLength(story.length);
-  },
-  60_000,
-);
+])('an alert moves without an end to a shard that %s', async (_, silentFor, value, story) => {
+  const tier = await new Tier().start();
+  const file = (shard: string): string =>
+    `${FORWARDING}checks: [{name: High, series: '*.x', above: 1, for: 1m}]\nshard: ${shard}`;
+  const from = await tier.shard(file('{name: b, of: [b]}'));
+  const to = await tier.shard(file('{name: c, of: [b], standby: true}'));
+  await from.reading('h1.x', 2);
+  await tier.wait('70s');
+  for (const [name, world] of Object.entries({
+    a: await tier.shard(file('{name: a, of: [a, b, c]}')),
+    b: from,
+    c: to,
+  })) {
+    await world.propose(configCommand(configOf(file(`{name: ${name}, of: [a, b, c]}`))));
+  }
+  expect(from.state.alerts.size).toBe(0);
+  await tier.wait(silentFor);
+  await to.reading('h1.x', value);
+  await tier.wait('2m');
+  expect([tier.story, tier.ends]).toEqual([story, Number(story.includes('pushed High'))]);
+  expect(tier.target.notified()).toHaveLength(story.length);
+});
 
 test.each([
   "series: '*.x', missing: 10s",
   "series: '*.x', above: {warning: 1, critical: 5}",
   "series: {p: '<host>.x'}, when: 'missing(p, 10s)'",
-])(
-  'the alert of a silent series outlasts moves there and back: %s',
-  async (check) => {
-    const tier = await new Tier().start();
-    const file = (name: string, of: string): string =>
-      `${FORWARDING}checks: [{name: Silent, ${check}}]
+])('the alert of a silent series outlasts moves there and back: %s', async (check) => {
+  const tier = await new Tier().start();
+  const file = (name: string, of: string): string =>
+    `${FORWARDING}checks: [{name: Silent, ${check}}]
 shard: {name: ${name}, of: [${of}], standby: ${!of.includes(name)}}`;
-    const shards = { b: await tier.shard(file('b', 'b')), c: await tier.shard(file('c', 'b')) };
-    await shards.b.reading('h2.x', 2);
-    await tier.wait('15s');
-    for (const of of ['c, b', 'b']) {
-      // The former owner reloads later than the new one.
-      for (const name of of === 'b' ? (['b', 'c'] as const) : (['c', 'b'] as const)) {
-        await shards[name].propose(configCommand(configOf(file(name, of))));
-        await tier.wait('3s');
-      }
-      await tier.wait('45s');
-      expect([shards.b.state.alerts.size, shards.c.state.alerts.size]).toEqual(
-        of === 'b' ? [1, 0] : [0, 1],
-      );
+  const shards = { b: await tier.shard(file('b', 'b')), c: await tier.shard(file('c', 'b')) };
+  await shards.b.reading('h2.x', 2);
+  await tier.wait('15s');
+  for (const of of ['c, b', 'b']) {
+    // The former owner reloads later than the new one.
+    for (const name of of === 'b' ? (['b', 'c'] as const) : (['c', 'b'] as const)) {
+      await shards[name].propose(configCommand(configOf(file(name, of))));
+      await tier.wait('3s');
     }
-    await shards.b.reading('h2.x', 0);
-    await tier.wait('2s');
-    expect(tier.story).toEqual(['firing Silent', 'pushed Silent']);
-  },
-  60_000,
-);
+    await tier.wait('45s');
+    expect([shards.b.state.alerts.size, shards.c.state.alerts.size]).toEqual(
+      of === 'b' ? [1, 0] : [0, 1],
+    );
+  }
+  await shards.b.reading('h2.x', 0);
+  await tier.wait('2s');
+  expect(tier.story).toEqual(['firing Silent', 'pushed Silent']);
+});
 
 test('silences and acknowledgements of a shard end nothing at the target', async () => {
   const tier = await new Tier().start();
@@ -161,7 +153,7 @@ test('silences and acknowledgements of a shard end nothing at the target', async
   await shard.propose(shard.observe({ 'h1.x': 0, 'h2.x': 0 }));
   await tier.wait('1s');
   expect(tier.story.slice(2)).toEqual(['pushed High', 'pushed High']);
-}, 60_000);
+});
 
 test('a check and a receiver of the API forward, until they are deleted', async () => {
   const tier = await new Tier().start();
@@ -183,7 +175,7 @@ test('a check and a receiver of the API forward, until they are deleted', async 
   await shard.propose(define(remove('receivers', 'up')));
   await tier.wait('1m');
   expect([tier.story, tier.target.state.senders.size]).toEqual([['firing Own', 'pushed Own'], 0]);
-}, 60_000);
+});
 
 /** Two levels fire; the shard is cut off for longer than a lease, and then falls to the lower level. */
 async function levels() {
@@ -214,7 +206,7 @@ test('a refresh gives a held alert an end again, and keeps its level', async () 
     expect.stringMatching(/^firing High\(\S*critical\S*\)$/),
     expect.stringMatching(/^firing High\(\S*warning\S*\) resolved High\(\S*critical\S*\)$/),
   ]);
-}, 60_000);
+});
 
 test('a redacted export names no shard and no URL, and tells the same story', async () => {
   const { heldAt, shard, tier } = await levels();
@@ -257,7 +249,7 @@ test('a redacted export names no shard and no URL, and tells the same story', as
     expect(await kindsIn(out, from)).toEqual(await kindsIn(folder, from));
     expect(await kindsIn(out, from)).toContain('resolved');
   }
-}, 60_000);
+});
 
 test('what-if and `tocsin test` take a shard and its notifying cluster', async () => {
   const { shard, tier } = await levels();
@@ -289,4 +281,4 @@ tests:
   const recorded = path.join(own, '..', 'recorded.yml');
   expect((await ask(testCommand, recorded, '--record', own)).talk).toContain('1 of 1');
   expect((await ask(testCommand, tests, recorded)).text).toContain('2 passed');
-}, 60_000);
+});
