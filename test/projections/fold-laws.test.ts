@@ -3,8 +3,10 @@
  * test/support/scenario-invariants.ts after each of its entries.
  */
 
+import { once } from 'node:events';
+import { Worker } from 'node:worker_threads';
 import fc from 'fast-check';
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import type { Command } from '../../src/commands/command.ts';
 import { decodeBatch, encodeBatch } from '../../src/log/codec.ts';
 import { rowsOf } from '../../src/projections/store/pages.ts';
@@ -43,10 +45,8 @@ describe('the same log gives the same state', () => {
 
   it('page for page, in a process with empty caches', async () => {
     const { log, state } = play(fc.sample(anyHistory, { numRuns: 20, seed: 7 }).flat());
-    vi.resetModules();
-    const fresh = await import('../support/scenario-fold.ts');
-    expect(fresh.fold).not.toBe(fold);
-    expect(fresh.pageBytes(fresh.fold(log).state)).toEqual(pageBytes(state));
+    const worker = new Worker(new URL('fresh-fold.mjs', import.meta.url), { workerData: log });
+    expect(await once(worker, 'message')).toEqual([pageBytes(state)]);
   });
 
   it('when two histories continue from one state: neither affects the other', () => {
