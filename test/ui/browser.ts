@@ -110,7 +110,8 @@ interface Violation {
   readonly nodes: readonly { readonly html: string; readonly failureSummary?: string }[];
 }
 
-const AXE = createRequire(import.meta.url).resolve('axe-core/axe.min.js');
+const require = createRequire(import.meta.url);
+const AXE = require.resolve('axe-core/axe.min.js');
 
 /** axe-core works in steps, so what it finds while elements come and go may be of no state of the page. */
 const FIND_VIOLATIONS = `(async () => {
