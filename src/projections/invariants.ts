@@ -264,12 +264,18 @@ export function checkAlerts({ alerts, groups }: State): void {
 const NO_GROUPS: ReadonlySet<string> = new Set();
 
 /** 5. */
-export function checkGroup(state: Pick<State, 'alerts'>, key: string, group: Group): void {
+export function checkGroup(
+  state: Pick<State, 'alerts' | 'reducers'>,
+  key: string,
+  group: Group,
+): void {
   const alerts = new Set(group.alerts);
   hold(5, alerts.size > 0 || group.departed !== undefined, `group ${key} holds nothing`);
   hold(5, alerts.size === group.alerts.length, `group ${key} has an alert twice`);
   for (const each of alerts) hold(5, get(state.alerts, each) !== undefined, `${key}: no ${each}`);
-  for (const each of group.leaving) hold(5, alerts.has(each), `${each} leaves ${key} twice`);
+  // Before that rule, a decision could list an alert that had left since it was made.
+  const leaving = hasRule(state, 'overtaking') ? group.leaving : [];
+  for (const each of leaving) hold(5, alerts.has(each), `${each} leaves ${key} twice`);
   hold(5, group.nextFlush < (group.regularTick ?? Infinity), `${key} has missed a later tick`);
 }
 
