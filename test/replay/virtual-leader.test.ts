@@ -155,6 +155,18 @@ test('an input that a node has not applied yet counts for a virtual decision onl
   expect(apart(linesOf(before.entries), replayed(before))).toEqual([]);
 });
 
+test('an input whose sync ends at a tick is such a race too', async () => {
+  const given = [
+    { atMs: 0, command: observed('servers.a.cpu', 95) },
+    { atMs: 39_999, command: observed('servers.a.cpu', 50) },
+  ];
+  const real = await simulated(given, { down: undefined, killMs: undefined });
+  expect(apart(linesOf(real.entries), replayed(real))).not.toEqual([]);
+  const before = beforeRace(real);
+  expect(linesOf(before.entries).join()).toContain('delivered');
+  expect(apart(linesOf(before.entries), replayed(before))).toEqual([]);
+});
+
 test('an attempt that a leader left behind is unknown, and its notification is sent again', () => {
   const log = new FoldedLog();
   const leader = leaderOf(log, delivering(1_000));
@@ -320,7 +332,7 @@ async function simulated(
 const OF_LEADER: ReadonlySet<Command['kind']> = new Set(['flush', 'attempt', 'outcome', 'clock']);
 
 /**
- * The run up to the first decision with an input between its tick and its entry. The log does not say whether the
+ * The run up to the first decision with an input between its tick and its entry, or in its sync at the tick. The log does not say whether the
  * node had applied that input when it decided. Both orders are correct, and they lead to different runs.
  */
 function beforeRace(run: SimulatedRun): SimulatedRun {
@@ -333,7 +345,9 @@ function beforeRace(run: SimulatedRun): SimulatedRun {
   for (const { at, command } of commands) {
     if (command.kind !== 'flush') continue;
     const endAt = Math.max(command.tick, at - SYNCS_MS);
-    if (!inputTimes.some((input) => input === at || (input > endAt && input < at))) continue;
+    const isRacing = (input: number): boolean =>
+      input === at || (input > endAt && input < at) || input === endAt - COMMIT_MS;
+    if (!inputTimes.some(isRacing)) continue;
     return { ...run, endAt, entries: run.entries.filter(({ batch }) => batch.at < endAt) };
   }
   return run;
