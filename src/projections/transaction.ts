@@ -73,6 +73,8 @@ export class Transaction {
   readonly added = { alerts: 0, groups: 0 };
   /** Keys of `instances` that are evaluated at the end of the entry, each with the reason. */
   readonly instancesToJudge = new Map<string, 'reading' | 'timer' | 'start'>();
+  /** Ids of the series that have left a row of `instances` whose check has a `held`, by the key of that row. */
+  readonly seriesLeft = new Map<string, Set<number>>();
   /** Keys of groups whose escalation may have lost its last open alert; they are reviewed at the end of the entry. */
   readonly escalationsToReview = new Set<string>();
   /** Alerts that have fired again, perhaps in groups of routes that they no longer take; they leave those at the end of the entry. */

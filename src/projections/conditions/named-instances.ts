@@ -19,7 +19,7 @@ import {
   expressionChecksOf,
   type CompiledExpressionCheck,
 } from './compiled-checks.ts';
-import { Evaluation, type SeriesOfInput, type SharedResults } from './evaluation.ts';
+import { Evaluation, heldWithout, type SeriesOfInput, type SharedResults } from './evaluation.ts';
 import { capturedIn } from './input-patterns.ts';
 import {
   clearTimerOf,
@@ -105,16 +105,34 @@ export function leaveInstance(
 ): void {
   const row = tx.get('instances', key);
   if (row === undefined) throw new Error(`series ${id} names the absent instance ${key}`);
+  const compiled = checkWithId(expressionChecksOf(tx), row.checkId);
   const series = row.series.with(input, withoutItem(row.series[input] ?? EMPTY_LIST, id));
   if (row.captures.length === 0 || series.some((list) => list.length > 0)) {
     tx.put('instances', key, { ...row, series });
     tx.instancesToJudge.set(key, 'timer');
+    if (compiled.formula.holds > 0)
+      tx.seriesLeft.set(key, (tx.seriesLeft.get(key) ?? new Set<number>()).add(id));
     return;
   }
   removeInstance(tx, key, row, cause);
-  changeListed(tx, checkWithId(expressionChecksOf(tx), row.checkId), (list) =>
-    withoutItem(list, key),
-  );
+  changeListed(tx, compiled, (list) => withoutItem(list, key));
+}
+
+/** Drops the `held` times of series that have left: a new series may get the id before the next evaluation. */
+function* dropHeldOfLeftSeries(tx: Transaction): Steps<void> {
+  for (const [key, ids] of tx.seriesLeft) {
+    yield* dropHeld(tx, key, ids);
+    for (const each of itemsOf(tx.get('instances', key)?.instances ?? EMPTY_LIST))
+      yield* dropHeld(tx, each, ids);
+  }
+}
+
+function* dropHeld(tx: Transaction, key: string, ids: ReadonlySet<number>): Steps<void> {
+  yield;
+  const row = tx.get('instances', key);
+  if (row === undefined) return;
+  const held = yield* heldWithout(row.held, ids);
+  if (held !== row.held) tx.put('instances', key, { ...row, held });
 }
 
 /** Removes a row with its timer, and ends its alerts. */
@@ -143,6 +161,7 @@ export function instanceDue(tx: Transaction, key: string): void {
 
 /** Evaluates the instances that this entry has touched, or sets their timers where that would be too early. */
 export function* judgeInstances(tx: Transaction): Steps<void> {
+  yield* dropHeldOfLeftSeries(tx);
   const checks = expressionChecksOf(tx);
   const shared: SharedResults = new Map();
   const rows = rowsIn(tx);

@@ -127,6 +127,18 @@ describe('named inputs', () => {
     desk.reading('a.cpu', 95).at('0:30').readings({ 'a.cpu': 1, 'b.cpu': 95 }).at('3:00');
     expect(alertsOf(desk)).toEqual([expect.stringMatching(/^1:30 firing/)]);
   });
+
+  it.each([
+    ['its own input', 'b.<k>.*'],
+    ['an input without captures', 'b.*.*'],
+  ])('hold a series of %s from its start, also with the id of a forgotten one', (_, b) => {
+    const desk = deskWith({ series: { a: 'a.<k>', b }, value: 'sum(held(b > a, 1m))', above: 0 });
+    desk.at('0:01').readings({ 'a.x': 0, 'b.x.kept': 1, 'b.x.old': 1 });
+    // No evaluation lies between the end of one series and the start of the next.
+    desk.at('0:30').readings({ 'a.x': 0, 'b.x.kept': 1 }).forgets('b.x.old').reading('b.x.new', 1);
+    expect(valuesOf(desk.at('1:30'))).toEqual([1]);
+    expect(valuesOf(desk.at('1:31'))).toEqual([2]);
+  });
 });
 
 describe('levels and flapping', () => {
