@@ -108,9 +108,12 @@ export function abortable<T>(request: (signal: AbortSignal) => Promise<T>): Obse
       },
       (error: unknown) => subscriber.error(error),
     );
-    return () => controller.abort();
+    return () => controller.abort(UNSUBSCRIBED);
   });
 }
+
+/** Without a reason, each poll would make an exception with a stack trace. */
+const UNSUBSCRIBED = new DOMException('the poll has ended', 'AbortError');
 
 function tries(
   { intervalMs, timeoutMs }: PollingOptions,
