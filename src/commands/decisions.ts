@@ -94,6 +94,8 @@ const verdictSchema = record(
   },
   {
     via: record(via),
+    /** True if a step, a ladder or a hand-over reaches it now; absent if a tick decides what it is still owed. */
+    isReached: flag,
     /** The integration that it stands in for. */
     fallbackFor: text(LIMITS.integrationKey),
     /** True if it counts towards the limit of a digest. */

@@ -6,7 +6,7 @@
  */
 
 import { integrationKey } from '../../commands/config.ts';
-import type { Flush } from '../../commands/decisions.ts';
+import type { Flush, Verdict } from '../../commands/decisions.ts';
 import { gapsSince } from '../series/gaps.ts';
 import {
   intervalOf,
@@ -17,6 +17,7 @@ import {
 } from './groups.ts';
 import { catchUp, STILL_SENDING } from './missed-ticks.ts';
 import { oweNotification, replaceNotification } from '../notifications/notifications.ts';
+import { withSupersededDoubt } from '../notifications/uncertain-deliveries.ts';
 import { Contents } from '../notifications/contents.ts';
 import { isPromisedEnds, withoutAwaited } from '../on-call/announced.ts';
 import { awaitedOf } from '../on-call/departed.ts';
@@ -108,7 +109,7 @@ function* offTick(tx: Transaction, group: Group, command: Flush): Steps<void> {
   tx.put('groups', key, after.escalation === undefined ? withoutOwedSteps(tx, after) : after);
 }
 
-/** Notes each verdict, and adds its notification to `owed` unless an earlier one stays there. Returns the group with their deadlines. */
+/** Notes each verdict, and adds its notification to `owed` unless an earlier one stays there. Returns the group with their deadlines and doubts. */
 function* oweDecided(
   tx: Transaction,
   group: Group,
@@ -131,7 +132,8 @@ function* oweDecided(
     tx.note({ kind: 'decision', flush: command, integration, notify, reason, notification });
     if (id === null || content === null || isVoid) continue;
     owed[integration] = id;
-    const before = { doubt: group.doubts?.[integration], repeatIntervalMs: route.repeatIntervalMs };
+    if (verdict.isReached === true) after = withSupersededDoubt(after, integration);
+    const before = { doubt: after.doubts?.[integration], repeatIntervalMs: route.repeatIntervalMs };
     oweNotification(tx, id, content, before);
     if (isInUse && content.firing.length > 0)
       after = withDeadline(tx, command.group, after, integration);
@@ -201,7 +203,7 @@ function* tick(tx: Transaction, group: Group, command: Flush): Steps<void> {
     // An integration that is still being notified of an alert must be notified of its end later.
     leaving:
       isStillSending || group.held !== undefined ? [] : yield* leavingMembers(tx, group, command),
-    last: { index: tx.index, at: tx.at, muted, verdicts },
+    last: { index: tx.index, at: tx.at, muted, verdicts: verdicts.map(storedVerdict) },
   });
   tx.put('groups', key, flushed);
   if (Object.keys(owed).length === 0 && group.held === undefined)
@@ -209,6 +211,13 @@ function* tick(tx: Transaction, group: Group, command: Flush): Steps<void> {
   else if (hasRule(tx, 'rowExpiry')) yield* dropOverdue(tx, command, flushed);
   // The attempt may have ended since the decision was made.
   if (keeps.size > 0) catchUp(tx, key);
+}
+
+/** `isReached` has had its effect when the decision is folded. */
+function storedVerdict(verdict: Verdict): Verdict {
+  if (verdict.isReached === undefined) return verdict;
+  const { isReached: _isReached, ...stored } = verdict;
+  return stored;
 }
 
 /** The integrations that the decision of a missed tick leaves to the regular one. */
@@ -264,7 +273,7 @@ function isForOtherIntegrations(tx: Transaction, group: Group, command: Flush): 
 function* isOvertakenByDefinition(tx: Transaction, group: Group, command: Flush): Steps<boolean> {
   const { config } = configOf(tx).command;
   if (config.defined === undefined) return false;
-  const isGone = ({ integration }: Flush['verdicts'][number]): boolean =>
+  const isGone = ({ integration }: Verdict): boolean =>
     receiverOfKey(integration) === group.receiver && recipientOf(config, integration) === undefined;
   if (command.verdicts.some(isGone)) return true;
   for (const [i, fingerprint] of command.firing.entries()) {

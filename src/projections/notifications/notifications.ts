@@ -92,8 +92,9 @@ export function oweNotification(
   before: Before,
 ): void {
   const sendResolved = content.reason === 'digest' || sendsResolved(tx, content);
-  const key = inheritedKey(tx, content, before);
-  const unreadable = inheritedUnreadable(tx, content, before);
+  const mayBeCopy = before.doubt?.isSuperseded !== true;
+  const key = mayBeCopy ? inheritedKey(tx, content, before) : null;
+  const unreadable = mayBeCopy ? inheritedUnreadable(tx, content, before) : null;
   const row: Notification = {
     status: 'owed',
     ...content,

@@ -8,7 +8,13 @@
  */
 
 import { logTimeOf } from '../client-time.ts';
-import type { UncertainDelivery, Notification, NotificationKey, LastNotified } from '../state.ts';
+import type {
+  Group,
+  UncertainDelivery,
+  Notification,
+  NotificationKey,
+  LastNotified,
+} from '../state.ts';
 
 /** The uncertain delivery after another attempt with an unknown outcome. */
 export function withUncertain(
@@ -24,6 +30,13 @@ export function withUncertain(
     surely: before.surely.filter((fingerprint) => still.has(fingerprint)),
     maybe: [...new Set([...before.maybe, ...firing])],
   };
+}
+
+/** A step is a new notification even with the same alerts: it gets its own key, and does not wait for `repeat_interval`. */
+export function withSupersededDoubt(group: Group, integration: string): Group {
+  const doubt = group.doubts?.[integration];
+  if (doubt === undefined) return group;
+  return { ...group, doubts: { ...group.doubts, [integration]: { ...doubt, isSuperseded: true } } };
 }
 
 /** Alerts that were notified as firing for every possible outcome of the uncertain attempts. */

@@ -58,6 +58,7 @@ export function* withFurtherVerdicts(
       integration: key,
       notify: isNotifyReason(reason),
       reason,
+      ...(plan.reasons.has(key) ? { isReached: true } : {}),
     };
     verdicts.set(
       key,

@@ -87,6 +87,8 @@ export interface UncertainDelivery {
   readonly surely: readonly string[];
   /** Alerts that any of them notified as firing. */
   readonly maybe: readonly string[];
+  /** An escalation has reached the integration since, so what follows is no copy of that notification. */
+  readonly isSuperseded?: true;
 }
 
 export interface LastFlush {

@@ -187,6 +187,35 @@ describe('a step', () => {
     expect(desk.notifications[1]?.at).toBeGreaterThan(START + 12 * MINUTE);
   });
 
+  describe('after unreadable answers', () => {
+    const garbled = (...then: readonly number[]) =>
+      deskOf(onCall(policy(['ana'])))
+        .answers('ana', 'unreadable', 'unreadable', 'unreadable', ...then)
+        .at('1:00')
+        .push(A);
+    /** For each idempotency key, the minutes of its copies. */
+    const copies = ({ notifications }: Desk) => {
+      const toAna = notifications.filter(({ integration }) => integration.startsWith('ana/'));
+      return [...new Set(toAna.map(({ key }) => key))].map((key) =>
+        toAna.filter((each) => each.key === key).map(({ at }) => Math.floor((at - START) / MINUTE)),
+      );
+    };
+
+    it('is sent in the next round under a key of its own, and not at each tick', () => {
+      expect(copies(garbled().at('19:00'))).toEqual([[1, 1, 1], [11]]);
+    });
+
+    it('is sent when the escalation starts again', () => {
+      const desk = ack(garbled().at('2:00'), A, 'ana', MINUTE);
+      expect(copies(desk.at('9:00'))).toEqual([[1, 1, 1], [4]]);
+    });
+
+    it('is still tried when a tick has decided it again', () => {
+      const desk = garbled(...Array.from({ length: 14 }, () => 503));
+      expect(copies(desk.at('19:00'))).toEqual([[1, 1, 1], [13]]);
+    });
+  });
+
   it('hands over to somebody whom only an earlier round has reached', () => {
     const desk = deskOf(onCall(policy(['primary'], ['cy'])));
     expect(toPeople(desk.at('35:00').push(A).at('1:04:00')).slice(2)).toEqual([

@@ -142,6 +142,7 @@ function isSameVerdict(a: Verdict, b: Verdict | undefined): boolean {
     a.reason === b.reason &&
     a.fallbackFor === b.fallbackFor &&
     a.isCounted === b.isCounted &&
+    a.isReached === b.isReached &&
     a.via?.round === b.via?.round &&
     a.via?.step === b.via?.step &&
     a.via?.schedule === b.via?.schedule
