@@ -1,7 +1,11 @@
 /** The operator's sequences with many seeds, most of them with faults. */
 
-import { expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { freezeStates } from '../../src/projections/transaction.ts';
 import { runRollout, SEQUENCE_NAMES } from './rollouts.ts';
+
+beforeAll(() => freezeStates(false));
+afterAll(() => freezeStates(true));
 
 const SEEDS = Array.from({ length: 8 * SEQUENCE_NAMES.length }, (_, seed) => seed);
 

@@ -126,6 +126,31 @@ test('a member that the list does not name stays while it runs, and is removed o
   expect(JSON.stringify(audit)).toMatch(new RegExp(`removeMember[^}]*${unlisted.facts.nodeId}`));
 });
 
+describe('a recovered cluster is not ready beside its earlier epoch', () => {
+  test('when one of two old members merges before the other notices', async () => {
+    expect((await rollout('3 to 1 to 3', 6).run()).problem).toBeNull();
+  });
+
+  test('when each has half of the list', async () => {
+    const [run, recovered, old = recovered] = await running(2);
+    const { list } = old;
+    expect(await votersAfterStop(run, [recovered], old)).toEqual([old.facts.nodeId]);
+    old.kill();
+    recovered.start([recovered.address]);
+    await run.time.run(1_000);
+    old.start(list);
+    await run.time.run(1_100);
+    expect(old.unreadiness()).toBeNull();
+
+    recovered.start(list);
+    await run.pass(200);
+    expect(recovered.unreadiness()).toContain(`may still be ready: ${old.address}`);
+
+    expect(await run.pass(5_000, () => run.set.isRolledOut())).toBe(true);
+    expect(old.facts.clusterId).toBe(recovered.facts.clusterId);
+  });
+});
+
 describe('a planted bug is caught', () => {
   test('no vote is handed back', async () => {
     vi.spyOn(Departures.prototype, 'leave').mockResolvedValue();

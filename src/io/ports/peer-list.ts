@@ -57,6 +57,8 @@ export interface PeerListView {
   readonly isElastic: boolean;
   /** Whether the list has a cluster that outranks this one. */
   readonly isOutranked: boolean;
+  /** The listed addresses with data of another cluster that may not have noticed this one yet. */
+  readonly contenders: readonly string[];
 }
 
 /** The node must set its data aside and join `clusterId` as a new node. */

@@ -239,6 +239,17 @@ describe('members', () => {
     expect(b.list.view()).toMatchObject({ size: 3, inCluster: 2, isOutranked: true });
   });
 
+  it('wait for a node that never merges only until it could have noticed them', async () => {
+    const world = new World();
+    world.start('a', 'a', led('x'));
+    world.start('c', 'a b c', led('y', 'b'));
+    const b = world.start('b', 'a b c', led('y', 'c'));
+    await world.time.run(8_000);
+    expect(b.list.view()).toMatchObject({ isOutranked: false, contenders: ['a:1'] });
+    await world.time.run(5_000);
+    expect(b.list.view()).toMatchObject({ isOutranked: false, contenders: [] });
+  });
+
   const ALL = ['a:1', 'b:1', 'c:1'];
   const member = { clusterId: 'x', others: 'bc' };
 

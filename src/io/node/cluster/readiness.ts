@@ -1,9 +1,10 @@
 /**
  * Whether the next member may be stopped, as `/-/ready` answers it (ADR 46).
  *
- * Promise: a node becomes ready only as a voter of a committed configuration, and when no dead member
- * that it replaces or that its list has dropped is left. The stop or replacement of another member
- * does not end its readiness while the cluster keeps a leader.
+ * Promise: a node becomes ready only as a voter of a committed configuration, when no dead member
+ * that it replaces or that its list has dropped is left, and when listed nodes of other clusters have
+ * had time to notice its cluster. The stop or replacement of another member does not end its
+ * readiness while the cluster keeps a leader.
  */
 
 import type { State } from '../../../projections/state.ts';
@@ -62,7 +63,10 @@ export class Readiness {
     if (!isCurrent() && !this.#isHandover()) {
       return objection === null ? lag() : `${lag()}; ${objection}`;
     }
-    const problem = objection ?? this.#voteProblem() ?? (this.#wasReady ? null : this.#leftover());
+    const problem =
+      objection ??
+      this.#voteProblem() ??
+      (this.#wasReady ? null : (this.#leftover() ?? this.#contenders()));
     this.#wasReady ||= problem === null;
     return problem;
   }
@@ -80,6 +84,13 @@ export class Readiness {
     const count = Math.min(view.inCluster, Math.max(1, present.length));
     if (count >= view.size / 2) return null;
     return `only ${count} of the ${view.size} listed peers answer as members of this cluster`;
+  }
+
+  /** A cluster that loses stays ready until its next survey, so the one that wins must wait. */
+  #contenders(): string | null {
+    const contenders = this.#modules.list()?.contenders ?? [];
+    if (contenders.length === 0) return null;
+    return `listed peers of another cluster have not merged yet, and may still be ready: ${contenders.join(', ')}`;
   }
 
   #isHandover(): boolean {

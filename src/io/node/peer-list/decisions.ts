@@ -47,7 +47,7 @@ export function nodesToJoin({ others }: Survey, label: string): readonly ListedN
   return nodes.filter(({ answer }) => answer.clusterId === best?.clusterId);
 }
 
-export function viewOf(survey: Survey, standing: Standing): PeerListView {
+export function viewOf(survey: Survey, standing: Standing): Omit<PeerListView, 'contenders'> {
   const { isElastic, others } = survey;
   const ids = others.map(({ answer }) => answer?.nodeId ?? '');
   const { own, rivals } = sidesAround(survey, standing);
@@ -63,6 +63,14 @@ export function viewOf(survey: Survey, standing: Standing): PeerListView {
     isElastic,
     isOutranked: isWanted(survey) && isOutranked,
   };
+}
+
+/** The listed addresses with data of another cluster or epoch, whatever its rank. */
+export function inOtherClusters(survey: Survey, { self }: Standing): readonly string[] {
+  if (!isWanted(survey)) return [];
+  return withData(survey.others)
+    .filter(({ answer }) => isOtherCluster(answer, self))
+    .map(({ listed }) => listed);
 }
 
 export function mergeVerdict(survey: Survey, standing: Standing): MergeVerdict | null {
@@ -123,18 +131,26 @@ function sidesAround(
   { self }: Standing,
 ): { readonly own: Side; readonly rivals: readonly Side[] } {
   const answers = withData(others).map(({ answer }) => answer);
-  const isOwn = ({ clusterId, hasRemovedAsker }: SurveyAnswer): boolean =>
-    clusterId === self.clusterId && !hasRemovedAsker;
   const isRival = (answer: SurveyAnswer): boolean =>
-    answer.clusterId !== '' &&
-    !isOwn(answer) &&
-    !isLaterEpoch(self.clusterId, answer.clusterId) &&
-    isSameLabel(answer.label, self.label) &&
-    isShadowCluster(answer.clusterId) === isShadowCluster(self.clusterId);
+    isOtherCluster(answer, self) && !isLaterEpoch(self.clusterId, answer.clusterId);
   return {
-    own: sideOf(self.clusterId, [self, ...answers.filter(isOwn)]),
+    own: sideOf(self.clusterId, [self, ...answers.filter((answer) => isOwn(answer, self))]),
     rivals: sidesOf(answers.filter(isRival)),
   };
+}
+
+function isOwn({ clusterId, hasRemovedAsker }: SurveyAnswer, self: SurveyAnswer): boolean {
+  return clusterId === self.clusterId && !hasRemovedAsker;
+}
+
+/** Whether the node is in another cluster of the same installation. */
+function isOtherCluster(answer: SurveyAnswer, self: SurveyAnswer): boolean {
+  return (
+    answer.clusterId !== '' &&
+    !isOwn(answer, self) &&
+    isSameLabel(answer.label, self.label) &&
+    isShadowCluster(answer.clusterId) === isShadowCluster(self.clusterId)
+  );
 }
 
 /** An address of a pod may have passed to a pod of another installation. */

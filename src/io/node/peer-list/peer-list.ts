@@ -10,7 +10,7 @@ import { pause } from '../../lib/time/within.ts';
 import type { BootstrapRequest, BootstrapVote } from '../../ports/membership.ts';
 import type { PeerListView, Respondent, SurveyAnswer, Verdict } from '../../ports/peer-list.ts';
 import { Creation, type FoundCluster } from './creation.ts';
-import { mergeVerdict, viewOf, type Standing } from './decisions.ts';
+import { inOtherClusters, mergeVerdict, viewOf, type Standing } from './decisions.ts';
 import type { PeerListModules, PeerListOptions } from './options.ts';
 import { Order } from './order.ts';
 import { Surveyor, type Survey } from './survey.ts';
@@ -24,6 +24,11 @@ export interface WatchedNode {
 /** The pause between two surveys while the list and the cluster differ, and while they agree. */
 const UNSETTLED_MS = 1_000;
 const SETTLED_MS = 5_000;
+/**
+ * Within this time a node of another cluster has surveyed its list again. One that is still there
+ * then may never merge, and the operator replaces it only after this node is ready.
+ */
+const NOTICED_MS = 2 * SETTLED_MS;
 
 export class PeerList implements Respondent {
   readonly #options: PeerListOptions;
@@ -37,6 +42,8 @@ export class PeerList implements Respondent {
   #last: Survey | null = null;
   #view: PeerListView | null = null;
   #leaderSeenMs: number | null = null;
+  /** Since when each listed node of another cluster could have seen this one with a leader. */
+  #contestedSinceMs: ReadonlyMap<string, number> = new Map();
 
   constructor(options: PeerListOptions, modules: PeerListModules) {
     this.#options = options;
@@ -67,7 +74,7 @@ export class PeerList implements Respondent {
   async find(signal: AbortSignal): Promise<FoundCluster> {
     const found = await this.#creation.find(() => this.#survey(), signal);
     this.#found = found.clusterId;
-    if (this.#last !== null && this.#isList()) this.#view = viewOf(this.#last, this.#standing());
+    if (this.#last !== null && this.#isList()) this.#updateView(this.#last, this.#standing());
     return found;
   }
 
@@ -99,9 +106,19 @@ export class PeerList implements Respondent {
     const survey = await this.#survey();
     signal.throwIfAborted();
     const standing = this.#standing();
-    this.#view = viewOf(survey, standing);
+    this.#updateView(survey, standing);
     if (await this.#order.isDue(survey, this.#hasLeader(), signal)) return { kind: 'recover' };
     return mergeVerdict(survey, standing);
+  }
+
+  #updateView(survey: Survey, standing: Standing): void {
+    const nowMs = this.#modules.clock.monotonicMs();
+    const sinceMs = (listed: string): number => this.#contestedSinceMs.get(listed) ?? nowMs;
+    const others = inOtherClusters(survey, standing);
+    const noticing = standing.self.hasLeader ? others : [];
+    this.#contestedSinceMs = new Map(noticing.map((listed) => [listed, sinceMs(listed)]));
+    const contenders = others.filter((listed) => nowMs - sinceMs(listed) < NOTICED_MS);
+    this.#view = { ...viewOf(survey, standing), contenders };
   }
 
   async #survey(): Promise<Survey> {
