@@ -41,6 +41,13 @@ test('a run with faults breaks no law, and follows from its seed', async () => {
   expect(await rollout('3 to 2', 2, true).run()).toEqual(first);
 });
 
+test('two pods on emptyDir that lose their majority in a partition begin again', async () => {
+  const { problem, trace } = await rollout('rolling on emptyDir, 2', 43, true).run();
+
+  expect(problem).toBeNull();
+  expect(trace.filter((line) => line.includes('scales to one and back'))).toHaveLength(1);
+});
+
 async function running(replicas: number): Promise<[Rollout, Pod, ...Pod[]]> {
   const run = rollout('rolling with volumes, 3', 3);
   await run.step({ kind: 'scale', replicas });

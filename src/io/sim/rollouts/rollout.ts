@@ -145,16 +145,27 @@ export class Rollout {
 
   async #rollOut(replicas: number): Promise<void> {
     this.set.apply(replicas);
-    const isOver = (): boolean => this.time.nowMs > this.#faultyUntilMs && this.#isAsListed();
-    if (await this.pass(STEP_MS_MAX, isOver)) return;
-    if (!this.#mayHaveLostMajority) {
-      const facts = this.set.wanted.map((pod) => `${pod.name}: ${pod.unreadiness() ?? 'ready'}`);
-      throw new LawBroken('a rollout ends with the listed members', facts.join('; '));
-    }
+    if (await this.#endsAsListed()) return;
+    if (this.#mayHaveLostMajority && (await this.#scaleToOneAndBack(replicas))) return;
+    const facts = this.set.wanted.map((pod) => `${pod.name}: ${pod.unreadiness() ?? 'ready'}`);
+    throw new LawBroken('a rollout ends with the listed members', facts.join('; '));
+  }
+
+  /** The faults are over by now, so one attempt must be enough. */
+  async #scaleToOneAndBack(replicas: number): Promise<boolean> {
     this.#log('the majority is lost: the operator scales to one and back');
-    this.#mayHaveLostMajority = false;
-    await this.#rollOut(1);
-    await this.#rollOut(replicas);
+    this.set.apply(1);
+    if (!(await this.#endsAsListed())) return false;
+    const single = this.set.wanted;
+    this.set.apply(replicas);
+    // One new pod is no majority, and cannot see the old one: the manual says to delete that.
+    if (replicas === 2) for (const pod of single) this.set.delete(pod);
+    return this.#endsAsListed();
+  }
+
+  #endsAsListed(): Promise<boolean> {
+    const isOver = (): boolean => this.time.nowMs > this.#faultyUntilMs && this.#isAsListed();
+    return this.pass(STEP_MS_MAX, isOver);
   }
 
   #isAsListed(): boolean {

@@ -68,14 +68,21 @@ export class StatefulSet {
   /** Call often. */
   reconcile(): void {
     for (const pod of this.#pods) {
-      if (!this.wanted.includes(pod)) this.#delete(pod);
+      if (!this.wanted.includes(pod)) this.delete(pod);
       else if (!this.#objects.has(pod)) this.#create(pod);
     }
     for (const pod of this.wanted.toReversed()) {
-      if (!this.#isUpdated(pod)) this.#delete(pod);
+      if (!this.#isUpdated(pod)) this.delete(pod);
       if (!this.#isUpdated(pod) || pod.unreadiness() !== null) break;
     }
     for (const [pod, object] of this.#objects) this.#runKubelet(pod, object);
+  }
+
+  /** As `kubectl delete pod`: a wanted pod is created again. */
+  delete(pod: Pod): void {
+    const { random, time } = this.#modules;
+    const object = this.#objects.get(pod);
+    if (object !== undefined) object.termAtMs ??= time.nowMs + random.next() * SIGNAL_MS_MAX;
   }
 
   #isUpdated(pod: Pod): boolean {
@@ -86,12 +93,6 @@ export class StatefulSet {
     const list = this.wanted.map(({ address }) => address);
     const object = { list, startsAtMs: null, termAtMs: null, isSignalled: false };
     this.#objects.set(pod, { ...object, revision: this.#revision });
-  }
-
-  #delete(pod: Pod): void {
-    const { random, time } = this.#modules;
-    const object = this.#objects.get(pod);
-    if (object !== undefined) object.termAtMs ??= time.nowMs + random.next() * SIGNAL_MS_MAX;
   }
 
   #runKubelet(pod: Pod, object: PodObject): void {
