@@ -11,6 +11,7 @@ import {
 import type { State } from '../../projections/state.ts';
 import { selectorText, type AlertSelector } from './alert-selector.ts';
 import { timeOrNull } from '../lib/time/time-text.ts';
+import { shellQuoted } from '../lib/text/text.ts';
 
 export interface RetainedHistory {
   /** Every alert that ended at or after this time is known, and no other one that has ended. */
@@ -50,8 +51,3 @@ const FORGETS =
   `A node forgets an alert ${RESOLVED_KEEP_MS / 60_000} minutes after its end, a notification ` +
   `${FINAL_KEEP_MS / 3_600_000} hours after its end (a minute if it is large or one of very many), ` +
   'a breach that never fired as soon as it ends, and all but the last decision of each group. The log keeps them within its retention.';
-
-/** Quotes a word for a POSIX shell. */
-function shellQuoted(text: string): string {
-  return /^[\w/.-]+$/.test(text) ? text : `'${text.replaceAll("'", String.raw`'\''`)}'`;
-}

@@ -6,6 +6,7 @@ import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import type { CommandIo } from '../shared/command-io.ts';
 import { notEmpty } from '../shared/flag-values.ts';
 import { CONFIG_SCHEMA, example } from '../programs.ts';
+import { shellQuoted } from '../../lib/text/text.ts';
 
 export function initCommand(io: CommandIo): Command {
   return new Command('init')
@@ -18,7 +19,7 @@ async function init(file: string, { stdout, stderr }: CommandIo): Promise<ExitCo
   // With this line, editors complete the keys.
   const schema = `# yaml-language-server: $schema=${CONFIG_SCHEMA.href}\n`;
   const text = schema + (await readFile(example('starter.yml'), 'utf8'));
-  const start = `tocsin start --config ${shellWord(file)}`;
+  const start = `tocsin start --config ${shellQuoted(file)}`;
   try {
     await writeFile(file, text, { flag: 'wx' });
   } catch (error) {
@@ -35,8 +36,4 @@ async function init(file: string, { stdout, stderr }: CommandIo): Promise<ExitCo
   ${start}
 `);
   return EXIT.ok;
-}
-
-function shellWord(text: string): string {
-  return /^[\w./-]+$/.test(text) ? text : `'${text.replaceAll("'", String.raw`'\''`)}'`;
 }

@@ -143,3 +143,8 @@ const START: Position = { line: 1, column: 1 };
 function notUtf8(cause: string, position: Position): TextProblem {
   return { ok: false, message: `is not UTF-8: ${cause}`, hint: 'save it as UTF-8', ...position };
 }
+
+/** A text as one word of a shell command, in quotes only if it needs them. */
+export function shellQuoted(text: string): string {
+  return /^[\w/.-]+$/.test(text) ? text : `'${text.replaceAll("'", String.raw`'\''`)}'`;
+}
