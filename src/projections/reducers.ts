@@ -11,7 +11,7 @@ import type { State } from './state.ts';
 import type { Transaction } from './transaction.ts';
 
 /** The highest version that this build can run, and the one at which it creates a cluster. */
-export const REDUCERS_MAX: number = 8;
+export const REDUCERS_MAX: number = 9;
 
 /** The versions that a build supports. The simulator runs several builds in one cluster. */
 export interface Build {

@@ -213,6 +213,17 @@ export const RULES = {
           (each.isPerson ?? each.resolvesAlways ?? each.fallback ?? each.digest) !== undefined,
       ),
   },
+
+  /** An edit of a check or a heartbeat passes its alerts on to their successors, and is not notified as a recovery. */
+  successors: { since: 9 },
+  /** Several sources can fire one label set. The alert takes the routes of each, and ends with its last source. */
+  sharedAlerts: { since: 9 },
+
+  // Prometheus rules
+
+  // Shards, pushes and gaps
+
+  // Unknown values
 } as const satisfies Readonly<Record<string, RuleDefinition>>;
 
 function hasLongList({ routes }: ApplyConfig['config']['route']): boolean {

@@ -35,7 +35,8 @@ const BUILDS: readonly SimulatedBuild[] = [
   { version: 'simulated-6', reducersMax: 5, framesLevel: 2 },
   { version: 'simulated-7', reducersMax: 6, framesLevel: 2 },
   { version: 'simulated-8', reducersMax: 7, framesLevel: 2 },
-  { version: 'simulated-9', ...THIS_CODE, framesLevel: FRAMES_LEVEL },
+  { version: 'simulated-9', reducersMax: 8, framesLevel: 4 },
+  { version: 'simulated-10', ...THIS_CODE, framesLevel: FRAMES_LEVEL },
 ];
 
 /**
