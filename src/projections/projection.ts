@@ -51,7 +51,8 @@ import { importedDue, importNotified, shortenImported } from './notifications/im
 import { takeOver } from './shards/take-over.ts';
 import { senderDue, senderSignal } from './senders/senders.ts';
 import { forgetSeries } from './series/series-forgetting.ts';
-import { fireDeferred, missingDue, observe, pendingDue } from './series/series.ts';
+import { fireDeferred, pendingDue } from './series/breaches.ts';
+import { missingDue, observe } from './series/series.ts';
 import { expireSilence, postponeSilences, setSilence, silenceDue } from './suppressors/silences.ts';
 import type { State } from './state.ts';
 import { finished, type Steps } from './store/steps.ts';

@@ -7,9 +7,7 @@
  */
 
 import type { PushAlerts, PushedAlert, RefreshAlerts } from '../../commands/alerts.ts';
-import type { Check } from '../../commands/config.ts';
 import { fingerprint, sameLabels, type Labels } from '../../commands/labels.ts';
-import { alertLabels, type CompiledCheck } from '../match/checks.ts';
 import {
   byClientClock,
   clientTimeOf,
@@ -17,7 +15,7 @@ import {
   postponeRow,
   type ByClientClock,
 } from '../client-time.ts';
-import { countCheckAlert, limitReachedIn } from '../series/deferrals.ts';
+import { countCheckAlert } from '../series/deferrals.ts';
 import { hold, isHeld } from '../senders/holds.ts';
 import { lostSince } from '../series/gaps.ts';
 import { joinGroups, joinToEnd } from './groups.ts';
@@ -25,13 +23,10 @@ import { pushOf, takesRefresh } from './refreshes.ts';
 import { endAck } from '../on-call/acks.ts';
 import { directoryOf } from '../on-call/directory.ts';
 import { alertsPerStep } from '../match/routing.ts';
-import { seriesName } from '../series/series-ids.ts';
 import type { Alert } from '../state.ts';
 import type { Steps } from '../store/steps.ts';
-import type { Origin } from '../tables/alerts.ts';
-import { integrationOfSeries } from '../tables/failures.ts';
 import type { Transaction } from '../transaction.ts';
-import type { AlertLimit, ResolvedCause, Transition } from '../transitions.ts';
+import type { ResolvedCause, Transition } from '../transitions.ts';
 import { hasRule } from '../rules.ts';
 
 /** How long a resolved alert is kept after no group needs it any more. */
@@ -79,9 +74,9 @@ function pushAlert(
   const after = merged(before, rowOfPushed(tx, pushed, clock));
   const begins = !after.resolved && (before === undefined || before.resolved);
   if (begins) {
-    fire(tx, key, after, { check: null, value: null, pushedBy });
+    beginFiring(tx, key, after, { check: null, value: null, pushedBy });
   } else if (after.resolved && before !== undefined && !before.resolved) {
-    resolve(tx, key, after, 'pushed', pushedBy);
+    resolveAlert(tx, key, after, 'pushed', pushedBy);
   } else {
     const row = withWakeUp(tx, key, after);
     tx.put('alerts', key, before === undefined ? { ...row, groups: joinToEnd(tx, key, row) } : row);
@@ -139,7 +134,7 @@ function merged(before: Alert | undefined, pushed: Alert): Alert {
   return before.firedIndex === undefined ? clocked : { ...clocked, firedIndex: before.firedIndex };
 }
 
-function withAwaited(row: Alert, before: Alert | undefined): Alert {
+export function withAwaited(row: Alert, before: Alert | undefined): Alert {
   return before?.awaitedBy === undefined ? row : { ...row, awaitedBy: before.awaitedBy };
 }
 
@@ -166,146 +161,15 @@ function mergedTimes(
  * Returns the existing object if it is equal, so that long-lived rows do not get new objects with
  * every push.
  */
-function reuseIfEqual(before: Labels, pushed: Labels): Labels {
+export function reuseIfEqual(before: Labels, pushed: Labels): Labels {
   return before === pushed || sameLabels(before, pushed) ? before : pushed;
-}
-
-/** A check's breach has lasted: its alert begins to fire. Returns null, or the limit that defers it. */
-export function fireCheck(
-  tx: Transaction,
-  { check }: CompiledCheck,
-  series: number,
-  value: number,
-): AlertLimit | null {
-  const name = seriesName(tx, series);
-  const raised = {
-    labels: alertLabels(check, name),
-    annotations: check.annotations,
-    generatorUrl: '',
-    origin: { check: check.name, series, value },
-  };
-  const reading = check.condition.kind === 'missing' ? null : value;
-  return fireRaised(tx, fingerprint(raised.labels), raised, reading, !isFailing(tx, name));
-}
-
-/** An alert that the fold raises itself. It has no end until {@link endAlert}. */
-export interface Raised extends Pick<Alert, 'labels' | 'annotations' | 'generatorUrl'> {
-  readonly origin: Origin;
-  /** By default the time of the entry. */
-  readonly startsAt?: number;
-}
-
-/**
- * Fires an alert, or gives a firing one these annotations and this origin without a transition. Returns null, or the limit
- * for which it cannot fire now.
- */
-export function raiseAlert(tx: Transaction, raised: Raised): AlertLimit | null {
-  const key = fingerprint(raised.labels);
-  const before = tx.get('alerts', key);
-  if (before === undefined || before.resolved || before.origin === null) {
-    // The texts of a rule are final, and a value would have them rendered.
-    const value = raised.origin.kind === 'rule' ? null : raised.origin.value;
-    return fireRaised(tx, key, raised, value, true);
-  }
-  const annotations = reuseIfEqual(before.annotations, raised.annotations);
-  // Each evaluation of a rule raises all its alerts, and most have not changed.
-  const isSame =
-    before.origin.kind === 'rule' &&
-    raised.origin.kind === 'rule' &&
-    before.origin.value === raised.origin.value &&
-    before.generatorUrl === raised.generatorUrl &&
-    before.annotations === annotations;
-  if (isSame) return null;
-  tx.put('alerts', key, {
-    ...before,
-    annotations,
-    generatorUrl: raised.generatorUrl,
-    origin: raised.origin,
-  });
-  return null;
-}
-
-/** Resolves the alert with these labels, if it fires. */
-export function endAlert(tx: Transaction, labels: Labels, cause: ResolvedCause): void {
-  const key = fingerprint(labels);
-  const alert = tx.get('alerts', key);
-  if (alert === undefined || alert.resolved) return;
-  const endsAt = clientTimeOf(tx.at, alert);
-  resolve(
-    tx,
-    key,
-    { ...alert, endsAt, endsByTimeout: false, resolved: true, updatedAt: tx.at },
-    cause,
-  );
-}
-
-function fireRaised(
-  tx: Transaction,
-  key: string,
-  { annotations, generatorUrl, labels, origin, startsAt = tx.at }: Raised,
-  value: number | null,
-  isLimited: boolean,
-): AlertLimit | null {
-  const before = tx.get('alerts', key);
-  const needsCapacity = (before === undefined || before.groups.length === 0) && isLimited;
-  const limit = needsCapacity ? limitReachedIn(tx, before === undefined) : null;
-  if (limit !== null) return limit;
-  if (before === undefined) tx.added.alerts++;
-  if (before === undefined || before.origin === null) countCheckAlert(tx, 1);
-  const row: Alert = {
-    labels,
-    annotations,
-    generatorUrl,
-    origin,
-    startsAt,
-    endsAt: 0,
-    endsByTimeout: false,
-    resolved: false,
-    updatedAt: tx.at,
-    // A new alert has no timer yet, and is in no group.
-    wakeAt: before?.wakeAt ?? 0,
-    groups: before?.groups ?? [],
-  };
-  fire(tx, key, withAwaited(row, before), { check: origin.check, value, pushedBy: null });
-  return null;
-}
-
-/** Whether the series is that of an integration that fails. There are few, and a storm is when their alerts matter. */
-function isFailing(tx: Transaction, series: string): boolean {
-  const integration = integrationOfSeries(series);
-  return integration !== null && tx.get('failures', integration) !== undefined;
-}
-
-/** A check's breach has ended, or the check was removed: its alert is resolved. */
-export function resolveCheck(
-  tx: Transaction,
-  check: Check,
-  series: number,
-  cause: 'recovered' | 'check changed' | 'series forgotten',
-): void {
-  const key = fingerprint(alertLabels(check, seriesName(tx, series)));
-  const alert = tx.get('alerts', key);
-  if (alert === undefined || alert.resolved) return;
-  const endsAt = clientTimeOf(tx.at, alert);
-  // The table of values loses its row with the breach, so the alert keeps the last one.
-  const value = check.condition.kind === 'missing' ? undefined : tx.rowAt('values', series);
-  const origin =
-    alert.origin === null || value === undefined ? alert.origin : { ...alert.origin, value };
-  const ended = {
-    ...alert,
-    origin,
-    endsAt,
-    endsByTimeout: false,
-    resolved: true,
-    updatedAt: tx.at,
-  };
-  resolve(tx, key, ended, cause);
 }
 
 /** The origin of an alert: a check with its reading, or the client that pushed it. */
 type Source = Pick<Extract<Transition, { kind: 'firing' }>, 'check' | 'value' | 'pushedBy'>;
 
-function fire(tx: Transaction, key: string, alert: Alert, source: Source): void {
+/** Begins an occurrence of an alert, which joins the groups of its routes. */
+export function beginFiring(tx: Transaction, key: string, alert: Alert, source: Source): void {
   const { check, pushedBy, value } = source;
   const { annotations, generatorUrl, labels, startsAt } = alert;
   const about = { fingerprint: key, labels, startsAt, annotations, generatorUrl };
@@ -319,7 +183,8 @@ function hasFurtherRecipients({ config }: Transaction): boolean {
   return config !== null && directoryOf(config.command.config).hasFurtherRecipients;
 }
 
-function resolve(
+/** Ends an occurrence of an alert; `alert` is its resolved row. */
+export function resolveAlert(
   tx: Transaction,
   key: string,
   alert: Alert,
@@ -365,7 +230,7 @@ export function alertDue(tx: Transaction, key: string): void {
     tx.put('alerts', key, { ...alert, endsAt: 0, wakeAt: heldUntil });
   } else if (isOver) {
     const endsAt = clientTimeOf(expiresAt, alert);
-    resolve(tx, key, { ...alert, endsAt, resolved: true, updatedAt: tx.at }, 'expired');
+    resolveAlert(tx, key, { ...alert, endsAt, resolved: true, updatedAt: tx.at }, 'expired');
   } else if (!alert.resolved && expiresAt > logTimeOf(alert.endsAt, alert)) {
     // The gaps so far are compensated; the next one counts from here.
     const updatedAt = hasRule(tx, 'gaps') ? tx.at : alert.updatedAt;

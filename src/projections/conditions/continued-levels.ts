@@ -2,11 +2,12 @@
 
 import { fingerprint } from '../../commands/labels.ts';
 import type { MovedSeries } from '../../commands/senders.ts';
+import { makePending } from '../life-cycle/life-cycle.ts';
 import { listeningTime } from '../series/gaps.ts';
 import type { Instance, LevelAlert } from '../tables/conditions.ts';
 import type { Transaction } from '../transaction.ts';
 import { checkWithId, expressionChecksOf } from './compiled-checks.ts';
-import { labelsOf, lowestBits, raiseLevel, type Subject } from './levels.ts';
+import { alertOfLevel, fireLevel, labelsOf, lowestBits, type Subject } from './levels.ts';
 import { subjectOf } from './named-instances.ts';
 import { subjectOfSeries } from './tracks.ts';
 
@@ -38,19 +39,18 @@ function continued<Row extends Instance>(
 ): Row {
   // Other series of the instance have been judged here.
   if (instance.hadValue || instance.alerts.length > 0) return instance;
-  const { among, levels, name } = subject.compiled.check;
+  const { among, levels } = subject.compiled.check;
   const { longestMs } = subject.compiled.formula;
   const now = listeningTime(tx.facts, tx.at);
   const alerts: LevelAlert[] = [];
   // The highest level first, so that it inhibits the others from their first moment.
   for (let level = levels.length - 1; level >= 0; level--) {
-    const labels = labelsOf(subject, { level });
-    const own = fingerprint(labels);
+    const own = fingerprint(labelsOf(subject, { level }));
     const value = moved.find((each) => each.fingerprint === own)?.value;
     if (value === undefined) continue;
     const alert: LevelAlert = {
       level,
-      phase: 'firing',
+      phase: 'pending',
       isInBreach: true,
       changedAt: now,
       since: tx.at,
@@ -59,11 +59,9 @@ function continued<Row extends Instance>(
       recent: among === null ? 0 : lowestBits(-1, among.readings),
       value,
     };
-    const pending = { check: name, labels };
-    tx.note({ kind: 'alertPending', ...pending, value, firesAt: tx.at, isTakenOver: true });
-    const limit = raiseLevel(tx, subject, alert);
-    if (limit !== null) tx.note({ kind: 'alertDeferred', ...pending, limit });
-    alerts.unshift(limit === null ? alert : { ...alert, phase: 'deferred', coolsUntil: 0 });
+    makePending(tx, alertOfLevel(subject, alert), { value, firesAt: tx.at, isTakenOver: true });
+    const phase = fireLevel(tx, subject, alert);
+    alerts.unshift({ ...alert, phase, coolsUntil: phase === 'firing' ? alert.coolsUntil : 0 });
   }
   return { ...instance, alerts };
 }

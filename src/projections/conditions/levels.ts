@@ -7,14 +7,18 @@
 
 import type { ExpressionCheck } from '../../commands/expression-checks.ts';
 import type { Labels } from '../../commands/labels.ts';
-import { endAlert, raiseAlert } from '../alerts/alerts.ts';
+import {
+  DEFERRED_RETRY_MS,
+  endAlert,
+  fireAlert,
+  makePending,
+  type SourceAlert,
+} from '../life-cycle/life-cycle.ts';
 import { inBreach } from '../match/checks.ts';
 import { gapsSince, listeningTime } from '../series/gaps.ts';
 import type { Facts } from '../state.ts';
-import { NO_SERIES } from '../tables/alerts.ts';
 import type { Instance, LevelAlert } from '../tables/conditions.ts';
 import type { Transaction } from '../transaction.ts';
-import type { AlertLimit, RemovalCause } from '../transitions.ts';
 import { labelsOfLevel, type CompiledExpressionCheck } from './compiled-checks.ts';
 import { applied, type Evaluation } from './evaluation.ts';
 
@@ -27,9 +31,6 @@ export interface Subject {
   /** The name of its series, or the values of its captures. Only alerts need it. */
   readonly values: () => readonly string[];
 }
-
-/** How often an alert that found no capacity is tried again. */
-const DEFERRED_RETRY_MS = 10_000;
 
 export const QUIET: Omit<LevelAlert, 'level'> = {
   phase: 'clear',
@@ -167,9 +168,9 @@ function advanced(
   const isDue = dueAt(check, before) <= now;
   let alert = value === null || before.value === value ? before : { ...before, value };
   if (before.phase === 'firing') {
-    if (!isDue && alert !== before) raiseLevel(tx, subject, alert);
+    if (!isDue && alert !== before) fireLevel(tx, subject, alert);
     if (!isDue) return alert;
-    endAlert(tx, labelsOf(subject, alert), 'recovered');
+    endAlert(tx, alertOfLevel(subject, alert), 'firing', 'recovered');
     return {
       ...alert,
       phase: 'clear',
@@ -179,49 +180,36 @@ function advanced(
   // Under `N of M` an alert is pending while the newest reading is in breach.
   if (!alert.isInBreach && alert.recent % 2 === 0) {
     if (alert.phase === 'clear') return alert;
-    tx.note({ kind: 'alertCleared', check: check.name, labels: labelsOf(subject, alert) });
+    endAlert(tx, alertOfLevel(subject, alert), alert.phase, 'recovered');
     return { ...alert, phase: 'clear' };
   }
   if (alert.phase === 'clear') {
     alert = { ...alert, phase: 'pending', since: tx.at };
     const firesAt = firesAtOf(tx.facts, check, alert);
-    tx.note({
-      kind: 'alertPending',
-      check: check.name,
-      labels: labelsOf(subject, alert),
-      value,
-      firesAt,
-    });
+    makePending(tx, alertOfLevel(subject, alert), { value, firesAt });
   }
   if (!alert.isInBreach || !isDue)
     return alert.phase === 'pending' ? alert : { ...alert, phase: 'pending' };
-  const limit = raiseLevel(tx, subject, alert);
-  if (limit === null) return { ...alert, phase: 'firing', coolsUntil: 0 };
-  if (alert.phase === 'deferred') return alert;
-  tx.note({ kind: 'alertDeferred', check: check.name, labels: labelsOf(subject, alert), limit });
-  return { ...alert, phase: 'deferred' };
+  const phase = fireLevel(tx, subject, alert);
+  if (phase === 'firing') return { ...alert, phase, coolsUntil: 0 };
+  return alert.phase === phase ? alert : { ...alert, phase };
 }
 
-/** Fires the alert of a level, or gives a firing one its value and annotations. */
-export function raiseLevel(
+/** Fires or defers the alert of a level, or gives a firing alert its value and annotations. Returns the new phase. */
+export function fireLevel(
   tx: Transaction,
   subject: Subject,
   alert: LevelAlert,
-): AlertLimit | null {
-  const { annotations, levels, name } = subject.compiled.check;
+): 'deferred' | 'firing' {
+  const { annotations, levels } = subject.compiled.check;
   const higher = levels.slice(alert.level + 1).flatMap(({ severity }) => severity ?? []);
-  const origin = {
-    check: name,
-    series: NO_SERIES,
-    value: alert.value,
-    kind: 'expression',
-  } as const;
-  return raiseAlert(tx, {
-    labels: labelsOf(subject, alert),
-    annotations,
-    generatorUrl: '',
-    origin: higher.length === 0 ? origin : { ...origin, higher },
-  });
+  const content = { annotations, higher, value: alert.value };
+  return fireAlert(tx, alertOfLevel(subject, alert), alert.phase, content);
+}
+
+export function alertOfLevel(subject: Subject, alert: Pick<LevelAlert, 'level'>): SourceAlert {
+  const { name } = subject.compiled.check;
+  return { kind: 'expression', check: name, labels: labelsOf(subject, alert) };
 }
 
 export function labelsOf(
@@ -229,16 +217,4 @@ export function labelsOf(
   { level }: Pick<LevelAlert, 'level'>,
 ): Labels {
   return labelsOfLevel(compiled, values(), level);
-}
-
-/** Ends an alert whose instance or check is removed. */
-export function endLevel(
-  tx: Transaction,
-  check: string,
-  labels: Labels,
-  { phase }: LevelAlert,
-  cause: 'check changed' | RemovalCause,
-): void {
-  if (phase === 'firing') endAlert(tx, labels, cause);
-  else if (phase !== 'clear') tx.note({ kind: 'alertCleared', check, labels });
 }

@@ -5,6 +5,7 @@
  * without captures; in a check with captures it has no alert, and passes its readings on to the instances that it lists.
  */
 
+import { endAlert } from '../life-cycle/life-cycle.ts';
 import { listeningTime } from '../series/gaps.ts';
 import { isHomeOf } from '../shards/check-placement.ts';
 import { shardOf } from '../shards/ownership.ts';
@@ -28,7 +29,7 @@ import {
   needsTimer,
   withTimer,
 } from './instance-timers.ts';
-import { endLevel, judged, labelsOf, type Subject } from './levels.ts';
+import { alertOfLevel, judged, type Subject } from './levels.ts';
 import { READ_AT, type Samples } from './windows.ts';
 
 const EVALUATION_INTERVAL_MS = 1_000;
@@ -144,8 +145,7 @@ export function removeInstance(
 ): void {
   const compiled = checkWithId(expressionChecksOf(tx), row.checkId);
   for (const alert of row.alerts) {
-    const labels = labelsOf(subjectOf(compiled, row), alert);
-    endLevel(tx, compiled.check.name, labels, alert, cause);
+    endAlert(tx, alertOfLevel(subjectOf(compiled, row), alert), alert.phase, cause);
   }
   clearTimerOf(tx, instanceTimer(key), row);
   tx.remove('instances', key);

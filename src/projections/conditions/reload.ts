@@ -9,10 +9,12 @@
 import type { Check } from '../../commands/config.ts';
 import type { ExpressionCheck } from '../../commands/expression-checks.ts';
 import { fingerprint, labelValue, sameLabels, type Labels } from '../../commands/labels.ts';
+import { endAlert } from '../life-cycle/life-cycle.ts';
 import { alertLabels } from '../match/checks.ts';
 import { gapsSince, listeningTime } from '../series/gaps.ts';
 import { seriesName } from '../series/series-ids.ts';
-import { adoptBreach, requireSeries, watchers } from '../series/series.ts';
+import { adoptBreach } from '../series/breaches.ts';
+import { requireSeries, watchers } from '../series/series.ts';
 import { LargeMap } from '../store/large-map.ts';
 import { listChanges } from '../store/list-changes.ts';
 import { EMPTY_LIST, itemsOf } from '../store/sorted-list.ts';
@@ -36,7 +38,7 @@ import {
 } from './compiled-checks.ts';
 import { silentSince } from './evaluation.ts';
 import { clearTimerOf, instanceTimer, trackTimer } from './instance-timers.ts';
-import { endLevel, labelsOf, lowestBits, QUIET, raiseLevel, type Subject } from './levels.ts';
+import { fireLevel, labelsOf, lowestBits, QUIET, type Subject } from './levels.ts';
 import { ensureInstance, instanceKey, subjectOf } from './named-instances.ts';
 import { startTrack, subjectOfSeries } from './tracks.ts';
 import { emptySamples } from './windows.ts';
@@ -241,7 +243,7 @@ export class ConditionsReload {
       const recent =
         among === null ? 0 : lowestBits(isUncounted ? -1 : orphan.recent, among.readings);
       const alert = { ...orphan, level, recent };
-      if (alert.phase === 'firing') raiseLevel(this.#tx, subject, alert);
+      if (alert.phase === 'firing') fireLevel(this.#tx, subject, alert);
       alerts.push(alert);
     }
     const row = { ...fresh, startedAt, hadValue, held, alerts };
@@ -263,7 +265,7 @@ export class ConditionsReload {
       if (id !== undefined && next !== undefined && (isFiring || alert.isInBreach)) {
         adoptBreach(tx, id, next, { isFiring, since: alert.since, value: alert.value });
       } else {
-        endLevel(tx, check, labels, alert, 'check changed');
+        endAlert(tx, { kind: 'expression', check, labels }, alert.phase, 'check changed');
       }
     }
   }

@@ -5,6 +5,7 @@
  * judged at the end of the entry.
  */
 
+import { endAlert } from '../life-cycle/life-cycle.ts';
 import { listeningTime } from '../series/gaps.ts';
 import { seriesName } from '../series/series-ids.ts';
 import { finished } from '../store/steps.ts';
@@ -27,7 +28,7 @@ import {
   trackTimer,
   withTimer,
 } from './instance-timers.ts';
-import { endLevel, judged, labelsOf, type Occasion, type Subject } from './levels.ts';
+import { alertOfLevel, judged, type Occasion, type Subject } from './levels.ts';
 import { joinInstance, leaveInstance } from './named-instances.ts';
 import { quietUntil } from './quiet-series.ts';
 import { emptySamples, withReading, type Samples } from './windows.ts';
@@ -175,7 +176,7 @@ export function forgetTracks(tx: Transaction, id: number, cause: RemovalCause): 
     }
     const subject = subjectOfSeries(tx, checkWithId(expressionChecksOf(tx), checkId), id);
     for (const alert of instance.alerts) {
-      endLevel(tx, subject.compiled.check.name, labelsOf(subject, alert), alert, cause);
+      endAlert(tx, alertOfLevel(subject, alert), alert.phase, cause);
     }
     clearTimerOf(tx, trackTimer(checkId, id), instance);
   }

@@ -7,7 +7,6 @@
  */
 
 import type { ApplyConfig, Check, Config } from '../../commands/config.ts';
-import { resolveCheck } from '../alerts/alerts.ts';
 import { audit } from '../cluster/audit.ts';
 import {
   compileExpressionChecks,
@@ -27,7 +26,8 @@ import { reloadRules } from '../prometheus/evaluations.ts';
 import { hasRule } from '../rules.ts';
 import { regroup } from '../alerts/regroup.ts';
 import { routingInSteps } from '../match/routing.ts';
-import { dropBreach, MISSING_TIMER, requireSeries, watch, watchers } from '../series/series.ts';
+import { dropBreach, endBreach } from '../series/breaches.ts';
+import { MISSING_TIMER, requireSeries, watch, watchers } from '../series/series.ts';
 import { shardOf, shardText } from '../shards/ownership.ts';
 import { releaseMoved, requireOwnSeries } from '../shards/release.ts';
 import type { Facts, State } from '../state.ts';
@@ -124,7 +124,7 @@ export function* dropUnwatched(
         !conditions.takesBreach(gone.check, series, breach) &&
         firesAt === 0
       ) {
-        resolveCheck(tx, gone.check, series, 'check changed');
+        endBreach(tx, series, gone, 'check changed');
       }
       dropBreach(tx, series, id);
     }

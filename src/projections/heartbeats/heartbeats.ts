@@ -7,20 +7,16 @@
 
 import { isSameCron, type Heartbeat, type Ping, type Schedule } from '../../commands/heartbeats.ts';
 import { annotationsFrom, labelPairs, sameLabels } from '../../commands/labels.ts';
-import { endAlert, raiseAlert } from '../alerts/alerts.ts';
+import { DEFERRED_RETRY_MS, endAlert, fireAlert } from '../life-cycle/life-cycle.ts';
 import { listeningTime } from '../series/gaps.ts';
 import { owns, shardOf } from '../shards/ownership.ts';
 import type { State } from '../state.ts';
 import type { Steps } from '../store/steps.ts';
 import { get } from '../store/table.ts';
-import { NO_SERIES } from '../tables/alerts.ts';
 import type { Down, DownReason, HeartbeatRow, Instant } from '../tables/heartbeats.ts';
 import type { TimersName, Transaction } from '../transaction.ts';
 import { deadlineOf, dueAtOf } from './deadlines.ts';
 import { heartbeatsOf } from './definitions.ts';
-
-/** How often an alert that found no capacity is tried again. */
-const DEFERRED_RETRY_MS = 10_000;
 
 export function heartbeatTimer(name: string): string {
   return `heartbeat:${name}`;
@@ -185,15 +181,11 @@ function wentDown(
 /** Fires the alert or updates its annotations. */
 function raised(tx: Transaction, { annotations, labels, name }: Heartbeat, down: Down): Down {
   const output = down.output === '' ? [] : [['output', asTemplate(down.output)] as const];
-  const limit = raiseAlert(tx, {
-    labels,
-    annotations: annotationsFrom([...labelPairs(annotations), ['reason', down.reason], ...output]),
-    generatorUrl: '',
-    origin: { check: name, series: NO_SERIES, value: 1, kind: 'heartbeat' },
-  });
-  if (down.isDeferred === (limit !== null)) return down;
-  if (limit !== null) tx.note({ kind: 'alertDeferred', check: name, labels, limit });
-  return { ...down, isDeferred: limit !== null };
+  const texts = annotationsFrom([...labelPairs(annotations), ['reason', down.reason], ...output]);
+  const alert = { kind: 'heartbeat', check: name, labels } as const;
+  const before = down.isDeferred ? 'deferred' : 'pending';
+  const isDeferred = fireAlert(tx, alert, before, { annotations: texts, value: 1 }) === 'deferred';
+  return isDeferred === down.isDeferred ? down : { ...down, isDeferred };
 }
 
 /** The template that prints exactly this text: all annotations of the alert are rendered, and a job's output must not run. */
@@ -207,8 +199,9 @@ function endDown(
   { down }: HeartbeatRow,
   cause: 'recovered' | 'check changed' | 'released',
 ): void {
-  if (down?.isDeferred === true) tx.note({ kind: 'alertCleared', check: name, labels });
-  else if (down !== null) endAlert(tx, labels, cause);
+  if (down === null) return;
+  const phase = down.isDeferred ? 'deferred' : 'firing';
+  endAlert(tx, { kind: 'heartbeat', check: name, labels }, phase, cause);
 }
 
 /** Writes a row with its timers, if either has changed. */

@@ -6,12 +6,11 @@
  */
 
 import { fingerprint, type Labels } from '../../commands/labels.ts';
-import { endAlert, raiseAlert } from '../alerts/alerts.ts';
+import { endAlert, fireAlert, makePending, type SourceAlert } from '../life-cycle/life-cycle.ts';
 import { withItem, withoutItem } from '../store/sorted-list.ts';
-import { NO_SERIES } from '../tables/alerts.ts';
 import type { LabelSet, RuleAlert, RuleRow } from '../tables/prometheus.ts';
 import type { Transaction } from '../transaction.ts';
-import type { AlertLimit, ResolvedCause } from '../transitions.ts';
+import type { ResolvedCause } from '../transitions.ts';
 import type { PlacedRule } from './definitions.ts';
 import { firesAtOf } from './rule-time.ts';
 
@@ -50,8 +49,11 @@ export class SetsOfRule {
   }
 
   #notePending(labels: Labels, { value }: RuleAlert, firesAt: number | null): void {
-    const check = this.#placed.rule.name;
-    this.#tx.note({ kind: 'alertPending', check, labels, value: finiteValue(value), firesAt });
+    makePending(this.#tx, this.#alertWith(labels), { value: finiteValue(value), firesAt });
+  }
+
+  #alertWith(labels: Labels): SourceAlert {
+    return { kind: 'rule', check: this.#placed.rule.name, labels };
   }
 
   /** The result has this label set; null keeps its annotations. */
@@ -74,20 +76,14 @@ export class SetsOfRule {
   judge(key: string): void {
     const alert = this.#own(key);
     if (alert === undefined) return;
-    const { forMs, keepFiringMs, name } = this.#placed.rule;
+    const { forMs, keepFiringMs } = this.#placed.rule;
     const { clock } = this.row;
     if (alert.absentSince !== null && clock - alert.absentSince >= keepFiringMs) {
       return this.end(key, 'recovered');
     }
     if (alert.phase === 'pending' && clock - alert.since < forMs) return;
-    const { alerts, labels } = this.#set(key);
-    const first = alerts.find((each) => each === alert || each.phase === 'firing');
-    const limit = this.#raise(key, labels, first ?? alert);
-    const phase = limit === null ? 'firing' : 'deferred';
-    if (phase === alert.phase) return;
-    const isFirstDeferred = limit !== null && alerts.every((each) => each.phase === 'pending');
-    if (isFirstDeferred) this.#tx.note({ kind: 'alertDeferred', check: name, labels, limit });
-    this.#replace(key, { ...alert, phase });
+    const phase = this.#fire(key, alert);
+    if (phase !== alert.phase) this.#replace(key, { ...alert, phase });
   }
 
   end(key: string, cause: ResolvedCause): void {
@@ -101,27 +97,25 @@ export class SetsOfRule {
     this.row = { ...this.row, sets: withoutItem(this.row.sets, key) };
     const [other] = others;
     if (alert.phase !== 'firing') {
-      if (other === undefined)
-        tx.note({ kind: 'alertCleared', check: this.#placed.rule.name, labels });
+      if (other === undefined) endAlert(tx, this.#alertWith(labels), alert.phase, cause);
     } else if (!others.some(({ phase }) => phase === 'firing')) {
-      if (tx.get('alerts', key)?.origin?.kind === 'rule') endAlert(tx, labels, cause);
+      endAlert(tx, this.#alertWith(labels), 'firing', cause);
       if (other !== undefined) this.#notePending(labels, other, null);
     }
   }
 
-  /** Fires the alert, or gives it the texts of `from` if they have changed. */
-  #raise(key: string, labels: Labels, from: RuleAlert): AlertLimit | null {
+  /** Fires or defers the alert. Of the rules that give its labels, the first that fires gives it the texts. */
+  #fire(key: string, alert: RuleAlert): 'deferred' | 'firing' {
     const tx = this.#tx;
-    const { id, name } = this.#placed.rule;
-    const before = tx.get('alerts', key);
-    const isFiring = before !== undefined && !before.resolved;
-    if (isFiring && (from.rule !== id || before.origin?.kind !== 'rule')) return null;
+    const { alerts, labels } = this.#set(key);
+    const first = alerts.find((each) => each === alert || each.phase === 'firing') ?? alert;
+    if (first !== alert && tx.get('alerts', key)?.resolved === false) return 'firing';
     const { evaluatedAt, generatorUrl } = this.row;
-    return raiseAlert(tx, {
-      labels,
-      annotations: from.annotations,
+    const phase = alerts.every((each) => each.phase === 'pending') ? 'pending' : 'deferred';
+    return fireAlert(tx, this.#alertWith(labels), phase, {
+      annotations: first.annotations,
       generatorUrl,
-      origin: { check: name, series: NO_SERIES, value: finiteValue(from.value) ?? 0, kind: 'rule' },
+      value: finiteValue(first.value) ?? 0,
       startsAt: Math.min(evaluatedAt, tx.at),
     });
   }

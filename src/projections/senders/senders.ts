@@ -8,12 +8,16 @@
 import { annotationsFrom, labelsFrom, type Labels } from '../../commands/labels.ts';
 import { SENDER_KEEP_MS, SENDERS_MAX } from '../../commands/senders.ts';
 import type { SenderSignal, SenderTerms } from '../../commands/senders.ts';
-import { endAlert, raiseAlert } from '../alerts/alerts.ts';
 import { audit } from '../cluster/audit.ts';
 import { asTemplate } from '../heartbeats/heartbeats.ts';
+import {
+  DEFERRED_RETRY_MS,
+  endAlert,
+  fireAlert,
+  type SourceAlert,
+} from '../life-cycle/life-cycle.ts';
 import { listeningTime } from '../series/gaps.ts';
 import type { Steps } from '../store/steps.ts';
-import { NO_SERIES } from '../tables/alerts.ts';
 import type { Sender } from '../tables/senders.ts';
 import type { Transaction } from '../transaction.ts';
 import type { SenderChange } from '../transitions.ts';
@@ -27,7 +31,6 @@ const MISSED_MAX = 3;
 const FAILOVER_MS = 6_000;
 /** A shard that has never announced itself may still be starting, so it gets this many deadlines. */
 const FIRST_WAITS = 4;
-const DEFERRED_RETRY_MS = 10_000;
 
 export function senderTimer(name: string): string {
   return `sender:${name}`;
@@ -176,17 +179,13 @@ function raised(tx: Transaction, name: string, row: Sender): Sender {
     description:
       'Its alerts keep firing until it is back. If it is gone for good, run `tocsin members forget-sender` with its name.',
   };
-  const labels = shardDownLabels(name);
-  const limit = raiseAlert(tx, {
-    labels,
-    annotations: annotationsFrom(Object.entries(texts)),
-    generatorUrl: '',
-    origin: { check: SHARD_DOWN, series: NO_SERIES, value: 1, kind: 'sender' },
-  });
-  if (limit !== null && !row.isDeferred) {
-    tx.note({ kind: 'alertDeferred', check: SHARD_DOWN, labels, limit });
-  }
-  return { ...row, isDeferred: limit !== null };
+  const content = { annotations: annotationsFrom(Object.entries(texts)), value: 1 };
+  const phase = fireAlert(tx, downAlert(name), row.isDeferred ? 'deferred' : 'pending', content);
+  return { ...row, isDeferred: phase === 'deferred' };
+}
+
+function downAlert(name: string): SourceAlert {
+  return { kind: 'sender', check: SHARD_DOWN, labels: shardDownLabels(name) };
 }
 
 /** Its row stays while other shards take over its alerts. */
@@ -212,10 +211,7 @@ function endDown(
   { isDeferred, state }: Sender,
   cause: 'recovered' | 'check changed',
 ): void {
-  if (state !== 'down') return;
-  const labels = shardDownLabels(name);
-  if (isDeferred) tx.note({ kind: 'alertCleared', check: SHARD_DOWN, labels });
-  else endAlert(tx, labels, cause);
+  if (state === 'down') endAlert(tx, downAlert(name), isDeferred ? 'deferred' : 'firing', cause);
 }
 
 function store(tx: Transaction, name: string, row: Sender): void {

@@ -6,11 +6,9 @@
  */
 
 import type { Observe } from '../../commands/observe.ts';
-import { fireCheck, raiseAlert, resolveCheck } from '../alerts/alerts.ts';
 import { expressionChecksOf } from '../conditions/compiled-checks.ts';
 import { trackReading, trackSeries } from '../conditions/tracks.ts';
 import {
-  alertLabels,
   checksOf,
   inBreach,
   seenStepMs,
@@ -19,25 +17,17 @@ import {
   type CompiledCheck,
   type Watchers,
 } from '../match/checks.ts';
-import { countDeferred, limitReachedIn } from './deferrals.ts';
-import { firesAt, gapsSince } from './gaps.ts';
+import { beginBreach, endBreach } from './breaches.ts';
+import { gapsSince } from './gaps.ts';
 import type { IdSet } from '../store/id-set.ts';
-import { rowsOf } from '../store/pages.ts';
 import { hasRule } from '../rules.ts';
 import { alertsPerStep } from '../match/routing.ts';
-import {
-  isFreedSince,
-  seriesGenerationOf,
-  seriesName,
-  seriesTotal,
-  takeSeriesId,
-} from './series-ids.ts';
+import { isFreedSince, seriesGenerationOf, seriesTotal, takeSeriesId } from './series-ids.ts';
 import { owns, refusesFrom, shardOf } from '../shards/ownership.ts';
 import { stateLimitsOf } from '../state-limits.ts';
 import type { Steps } from '../store/steps.ts';
-import { breachOf, isDeferred, DEFERRED_FIRES_AT, type Breach } from '../tables/series.ts';
+import { breachOf } from '../tables/series.ts';
 import type { Transaction } from '../transaction.ts';
-import { valueOfBreach } from './values.ts';
 import { rowsVisited } from '../store/visited.ts';
 
 /** The key prefix of the timers of `missing` checks. */
@@ -258,7 +248,7 @@ function judge(
     isOtherValue ||= isInBreach && breach !== undefined && breach.value !== value;
     if (isInBreach === (breach !== undefined)) continue;
     if (isInBreach) beginBreach(tx, id, compiled, value);
-    else endBreach(tx, id, compiled);
+    else endBreach(tx, id, compiled, 'recovered');
     // During a breach there was no timer, so it is set again for the next missing reading.
     if (condition.kind === 'missing') watchFrom(tx, id, compiled, watching);
   }
@@ -271,31 +261,6 @@ function judge(
 function markSeen(tx: Transaction, id: number, watching: readonly CompiledCheck[]): void {
   const seen = tx.rowAt('seen', id);
   if (seen === undefined || tx.at - seen >= seenStepMs(watching)) tx.setRow('seen', id, tx.at);
-}
-
-function beginBreach(
-  tx: Transaction,
-  id: number,
-  compiled: CompiledCheck,
-  value: number,
-  isTakenOver = false,
-): void {
-  const { check } = compiled;
-  const endsAt = isTakenOver ? tx.at : tx.at + check.forMs;
-  const reading = check.condition.kind === 'missing' ? null : value;
-  const series = seriesName(tx, id);
-  tx.note({
-    kind: 'breach',
-    check,
-    series,
-    value: reading,
-    firesAt: endsAt,
-    ...(isTakenOver && { isTakenOver }),
-  });
-  const breach = { checkId: compiled.id, since: tx.at, value, firesAt: endsAt };
-  if (endsAt === tx.at) return fireOrDefer(tx, id, compiled, breach, value);
-  setBreach(tx, id, breach);
-  tx.setTimer('foldTimers', pendingTimer(compiled.id, id), endsAt);
 }
 
 /** Fires the alert of a series that this entry has created, because its breach has lasted on another shard. */
@@ -311,120 +276,6 @@ export function continueBreach(
     tx.clearTimer('foldTimers', missingTimer(compiled.id, id), dueAt);
   }
   beginBreach(tx, id, compiled, value, true);
-}
-
-/** Continues the pending or firing alert of an expression check that a reload has made plain. */
-export function adoptBreach(
-  tx: Transaction,
-  id: number,
-  { id: checkId, check }: CompiledCheck,
-  { isFiring, since, value }: Pick<Breach, 'since' | 'value'> & { readonly isFiring: boolean },
-): void {
-  if (breachOf(tx.breachesAt(id), checkId) !== undefined) return;
-  const endsAt = isFiring ? 0 : since + check.forMs;
-  setBreach(tx, id, { checkId, since, value, firesAt: endsAt });
-  if (!isFiring) return tx.setTimer('foldTimers', pendingTimer(checkId, id), endsAt);
-  const labels = alertLabels(check, seriesName(tx, id));
-  const origin = { check: check.name, series: id, value };
-  raiseAlert(tx, { labels, annotations: check.annotations, generatorUrl: '', origin });
-}
-
-/** A breach has lasted. */
-function fireOrDefer(
-  tx: Transaction,
-  id: number,
-  compiled: CompiledCheck,
-  breach: Breach,
-  value: number,
-): void {
-  const limit = fireCheck(tx, compiled, id, value);
-  setBreach(tx, id, { ...breach, firesAt: limit === null ? 0 : DEFERRED_FIRES_AT });
-  if (limit === null) return;
-  countDeferred(tx, id, 1);
-  tx.note({ kind: 'deferred', check: compiled.check, series: seriesName(tx, id), limit });
-}
-
-/** Fires deferred alerts in the order of their series, until a limit is reached. */
-export function* fireDeferred(tx: Transaction): Steps<void> {
-  const checks = checksOf(tx.config, tx.facts);
-  let pauseAt = alertsPerStep(tx);
-  for (const [id] of rowsOf(tx.base.deferred)) {
-    for (const breach of (tx.breachesAt(id) ?? []).filter(isDeferred)) {
-      if (limitReachedIn(tx) !== null) return;
-      const compiled = checks.byId.get(breach.checkId);
-      if (compiled === undefined) throw new Error(`series ${id} is deferred by no check`);
-      fireCheck(tx, compiled, id, newestValue(tx, id, breach));
-      setBreach(tx, id, { ...breach, firesAt: 0 });
-      countDeferred(tx, id, -1);
-    }
-    if (tx.transitions.length < pauseAt) continue;
-    yield;
-    pauseAt = tx.transitions.length + alertsPerStep(tx);
-  }
-}
-
-function newestValue(tx: Transaction, id: number, breach: Breach): number {
-  return valueOfBreach(tx, breach, tx.rowAt('values', id));
-}
-
-/** Adds a breach, or replaces that of the same check. */
-function setBreach(tx: Transaction, id: number, breach: Breach): void {
-  const breaches = tx.breachesAt(id);
-  if (breaches === undefined) return tx.setRow('breaches', id, [breach]);
-  const position = breaches.findLastIndex(({ checkId }) => checkId < breach.checkId) + 1;
-  const replaced = breaches[position]?.checkId === breach.checkId ? 1 : 0;
-  tx.setRow('breaches', id, breaches.toSpliced(position, replaced, breach));
-}
-
-/** Ends a breach; an alert that it raised is resolved. */
-export function endBreach(
-  tx: Transaction,
-  id: number,
-  compiled: CompiledCheck,
-  cause: 'recovered' | 'series forgotten' = 'recovered',
-): void {
-  const breach = breachOf(tx.breachesAt(id), compiled.id);
-  if (breach === undefined) return;
-  if (breach.firesAt === 0) {
-    resolveCheck(tx, compiled.check, id, cause);
-  } else {
-    const series = seriesName(tx, id);
-    tx.note({ kind: 'recovered', check: compiled.check, series });
-  }
-  dropBreach(tx, id, compiled.id);
-}
-
-/** Removes the row of a breach and its timer. Its alert is resolved before, while the value is still known. */
-export function dropBreach(tx: Transaction, id: number, check: number): void {
-  const breaches = tx.breachesAt(id);
-  const breach = breachOf(breaches, check);
-  if (breaches === undefined || breach === undefined) return;
-  if (breaches.length === 1) tx.removeRow('breaches', id);
-  else tx.setRow('breaches', id, breaches.toSpliced(breaches.indexOf(breach), 1));
-  if (breaches.length === 1 && tx.rowAt('values', id) !== undefined) tx.removeRow('values', id);
-  if (breach.firesAt > 0) {
-    tx.clearTimer('foldTimers', pendingTimer(check, id), breach.firesAt);
-  }
-  if (isDeferred(breach)) countDeferred(tx, id, -1);
-}
-
-/** `for` has elapsed: the pending breach becomes a firing alert. */
-export function pendingDue(tx: Transaction, check: number, id: number): void {
-  const compiled = checksOf(tx.config, tx.facts).byId.get(check);
-  const breach = breachOf(tx.breachesAt(id), check);
-  if (compiled === undefined || breach === undefined || breach.firesAt <= 0) return;
-  const dueAt = firesAt(tx.facts, breach);
-  if (dueAt > tx.at) {
-    if (dueAt !== breach.firesAt) postpone(tx, id, breach, dueAt);
-    return;
-  }
-  fireOrDefer(tx, id, compiled, breach, newestValue(tx, id, breach));
-}
-
-/** After a gap the rest of `for` must still pass. */
-function postpone(tx: Transaction, id: number, breach: Breach, dueAt: number): void {
-  setBreach(tx, id, { ...breach, firesAt: dueAt, gapsMs: gapsSince(tx.facts, breach.since) });
-  tx.setTimer('foldTimers', pendingTimer(breach.checkId, id), dueAt);
 }
 
 /** The timer of a `missing` check: tests whether the series had no reading for the whole period. */
@@ -444,10 +295,6 @@ export function missingDue(tx: Transaction, check: number, id: number): void {
     return;
   }
   if (breachOf(tx.breachesAt(id), check) === undefined) beginBreach(tx, id, compiled, 0);
-}
-
-function pendingTimer(check: number, series: number): string {
-  return `pending:${check}:${series}`;
 }
 
 function missingTimer(check: number, series: number): string {

@@ -6,18 +6,18 @@
  */
 
 import type { Shard } from '../../commands/config.ts';
-import { endAlert } from '../alerts/alerts.ts';
 import { withoutMembers } from '../alerts/groups.ts';
 import { expressionChecksOf, requiredSeries } from '../conditions/compiled-checks.ts';
 import { ensureInstance, instanceKey, removeInstance } from '../conditions/named-instances.ts';
 import { heartbeatsOf } from '../heartbeats/definitions.ts';
 import { removeHeartbeat } from '../heartbeats/heartbeats.ts';
-import { alertLabels } from '../match/checks.ts';
+import { endAlert } from '../life-cycle/life-cycle.ts';
 import { withPart } from '../on-call/group-parts.ts';
 import { countCheckAlert } from '../series/deferrals.ts';
 import { removeSeries } from '../series/series-forgetting.ts';
 import { freeSeriesIds } from '../series/series-ids.ts';
-import { dropBreach, requireSeries, watchers } from '../series/series.ts';
+import { dropBreach, plainAlert } from '../series/breaches.ts';
+import { requireSeries, watchers } from '../series/series.ts';
 import type { Group } from '../state.ts';
 import { LargeMap } from '../store/large-map.ts';
 import type { Steps } from '../store/steps.ts';
@@ -58,7 +58,7 @@ function* releaseSeries(tx: Transaction, next: Shard | undefined): Steps<void> {
     if (owns(next, name) || !owns(last, name) || integrationOfSeries(name) !== null) continue;
     for (const { check, id: checkId } of watchers(tx, id)) {
       const isFiring = breachOf(tx.breachesAt(id), checkId)?.firesAt === 0;
-      if (isFiring) endAlert(tx, alertLabels(check, name), 'released');
+      if (isFiring) endAlert(tx, plainAlert(tx, check, id), 'firing', 'released');
       dropBreach(tx, id, checkId);
     }
     removeSeries(tx, id, name, 'released');

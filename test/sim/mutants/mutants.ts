@@ -197,7 +197,7 @@ export const MUTANTS: readonly Mutant[] = [
     name: 'time in which nothing listened counts towards `for`',
     edits: [
       {
-        file: 'src/projections/series/series.ts',
+        file: 'src/projections/series/breaches.ts',
         was: 'const dueAt = firesAt(tx.facts, breach);',
         becomes: 'const dueAt = breach.firesAt; void firesAt;',
       },

@@ -1,0 +1,165 @@
+/** The breaches of plain checks: their rows and timers, from the first reading in breach to the end of the alert. */
+
+import type { Check } from '../../commands/config.ts';
+import {
+  endAlert,
+  fireAlert,
+  makePending,
+  type Phase,
+  type SourceAlert,
+} from '../life-cycle/life-cycle.ts';
+import { checksOf, type CompiledCheck } from '../match/checks.ts';
+import { alertsPerStep } from '../match/routing.ts';
+import { rowsOf } from '../store/pages.ts';
+import type { Steps } from '../store/steps.ts';
+import { breachOf, isDeferred, DEFERRED_FIRES_AT, type Breach } from '../tables/series.ts';
+import type { Transaction } from '../transaction.ts';
+import type { ResolvedCause } from '../transitions.ts';
+import { countDeferred, limitReachedIn } from './deferrals.ts';
+import { firesAt, gapsSince } from './gaps.ts';
+import { seriesName } from './series-ids.ts';
+import { valueOfBreach } from './values.ts';
+
+/** The alert of a check on the series with this id. */
+export function plainAlert(tx: Transaction, check: Check, id: number): SourceAlert {
+  return { kind: 'plain', check, series: seriesName(tx, id), seriesId: id };
+}
+
+export function phaseOfBreach(breach: Breach): Phase {
+  if (breach.firesAt === 0) return 'firing';
+  return isDeferred(breach) ? 'deferred' : 'pending';
+}
+
+export function beginBreach(
+  tx: Transaction,
+  id: number,
+  compiled: CompiledCheck,
+  value: number,
+  isTakenOver = false,
+): void {
+  const { check } = compiled;
+  const endsAt = isTakenOver ? tx.at : tx.at + check.forMs;
+  const reading = check.condition.kind === 'missing' ? null : value;
+  const began = { value: reading, firesAt: endsAt, ...(isTakenOver && { isTakenOver }) };
+  makePending(tx, plainAlert(tx, check, id), began);
+  const breach = { checkId: compiled.id, since: tx.at, value, firesAt: endsAt };
+  if (endsAt === tx.at) return fireOrDefer(tx, id, compiled, breach, value);
+  setBreach(tx, id, breach);
+  tx.setTimer('foldTimers', pendingTimer(compiled.id, id), endsAt);
+}
+
+/** Continues the pending or firing alert of an expression check that a reload has made plain. */
+export function adoptBreach(
+  tx: Transaction,
+  id: number,
+  { id: checkId, check }: CompiledCheck,
+  { isFiring, since, value }: Pick<Breach, 'since' | 'value'> & { readonly isFiring: boolean },
+): void {
+  if (breachOf(tx.breachesAt(id), checkId) !== undefined) return;
+  const endsAt = isFiring ? 0 : since + check.forMs;
+  setBreach(tx, id, { checkId, since, value, firesAt: endsAt });
+  if (!isFiring) return tx.setTimer('foldTimers', pendingTimer(checkId, id), endsAt);
+  fireAlert(tx, plainAlert(tx, check, id), 'firing', { annotations: check.annotations, value });
+}
+
+/** A breach has lasted. */
+function fireOrDefer(
+  tx: Transaction,
+  id: number,
+  compiled: CompiledCheck,
+  breach: Breach,
+  value: number,
+): void {
+  const { check } = compiled;
+  const content = { annotations: check.annotations, value };
+  const phase = fireAlert(tx, plainAlert(tx, check, id), 'pending', content);
+  setBreach(tx, id, { ...breach, firesAt: phase === 'firing' ? 0 : DEFERRED_FIRES_AT });
+  if (phase === 'deferred') countDeferred(tx, id, 1);
+}
+
+/** Fires deferred alerts in the order of their series, until a limit is reached. */
+export function* fireDeferred(tx: Transaction): Steps<void> {
+  const checks = checksOf(tx.config, tx.facts);
+  let pauseAt = alertsPerStep(tx);
+  for (const [id] of rowsOf(tx.base.deferred)) {
+    for (const breach of (tx.breachesAt(id) ?? []).filter(isDeferred)) {
+      if (limitReachedIn(tx) !== null) return;
+      const compiled = checks.byId.get(breach.checkId);
+      if (compiled === undefined) throw new Error(`series ${id} is deferred by no check`);
+      const { check } = compiled;
+      const content = { annotations: check.annotations, value: newestValue(tx, id, breach) };
+      fireAlert(tx, plainAlert(tx, check, id), 'deferred', content);
+      setBreach(tx, id, { ...breach, firesAt: 0 });
+      countDeferred(tx, id, -1);
+    }
+    if (tx.transitions.length < pauseAt) continue;
+    yield;
+    pauseAt = tx.transitions.length + alertsPerStep(tx);
+  }
+}
+
+function newestValue(tx: Transaction, id: number, breach: Breach): number {
+  return valueOfBreach(tx, breach, tx.rowAt('values', id));
+}
+
+/** Adds a breach, or replaces that of the same check. */
+function setBreach(tx: Transaction, id: number, breach: Breach): void {
+  const breaches = tx.breachesAt(id);
+  if (breaches === undefined) return tx.setRow('breaches', id, [breach]);
+  const position = breaches.findLastIndex(({ checkId }) => checkId < breach.checkId) + 1;
+  const replaced = breaches[position]?.checkId === breach.checkId ? 1 : 0;
+  tx.setRow('breaches', id, breaches.toSpliced(position, replaced, breach));
+}
+
+/** Ends a breach; an alert that it raised is resolved. */
+export function endBreach(
+  tx: Transaction,
+  id: number,
+  compiled: CompiledCheck,
+  cause: ResolvedCause,
+): void {
+  const breach = breachOf(tx.breachesAt(id), compiled.id);
+  if (breach === undefined) return;
+  const { check } = compiled;
+  // The table of values loses its row with the breach, so the alert keeps the last value.
+  const lastValue = check.condition.kind === 'missing' ? undefined : tx.rowAt('values', id);
+  endAlert(tx, plainAlert(tx, check, id), phaseOfBreach(breach), cause, lastValue);
+  dropBreach(tx, id, compiled.id);
+}
+
+/** Removes the row of a breach and its timer. Its alert is resolved before, while the value is still known. */
+export function dropBreach(tx: Transaction, id: number, check: number): void {
+  const breaches = tx.breachesAt(id);
+  const breach = breachOf(breaches, check);
+  if (breaches === undefined || breach === undefined) return;
+  if (breaches.length === 1) tx.removeRow('breaches', id);
+  else tx.setRow('breaches', id, breaches.toSpliced(breaches.indexOf(breach), 1));
+  if (breaches.length === 1 && tx.rowAt('values', id) !== undefined) tx.removeRow('values', id);
+  if (breach.firesAt > 0) {
+    tx.clearTimer('foldTimers', pendingTimer(check, id), breach.firesAt);
+  }
+  if (isDeferred(breach)) countDeferred(tx, id, -1);
+}
+
+/** `for` has elapsed: the pending breach becomes a firing alert. */
+export function pendingDue(tx: Transaction, check: number, id: number): void {
+  const compiled = checksOf(tx.config, tx.facts).byId.get(check);
+  const breach = breachOf(tx.breachesAt(id), check);
+  if (compiled === undefined || breach === undefined || breach.firesAt <= 0) return;
+  const dueAt = firesAt(tx.facts, breach);
+  if (dueAt > tx.at) {
+    if (dueAt !== breach.firesAt) postpone(tx, id, breach, dueAt);
+    return;
+  }
+  fireOrDefer(tx, id, compiled, breach, newestValue(tx, id, breach));
+}
+
+/** After a gap the rest of `for` must still pass. */
+function postpone(tx: Transaction, id: number, breach: Breach, dueAt: number): void {
+  setBreach(tx, id, { ...breach, firesAt: dueAt, gapsMs: gapsSince(tx.facts, breach.since) });
+  tx.setTimer('foldTimers', pendingTimer(breach.checkId, id), dueAt);
+}
+
+function pendingTimer(check: number, series: number): string {
+  return `pending:${check}:${series}`;
+}
