@@ -221,7 +221,8 @@ export const RULES = {
 
   // Prometheus rules
 
-  // Shards, pushes and gaps
+  /** A push whose end is less than a second ahead of log time ends its alert. */
+  nearEnds: { since: 9 },
 
   // Unknown values
 } as const satisfies Readonly<Record<string, RuleDefinition>>;

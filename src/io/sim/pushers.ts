@@ -10,6 +10,7 @@ import type { PushedAlert } from '../../commands/alerts.ts';
 import type { Config } from '../../commands/config.ts';
 import { fingerprint, labelsFrom, sameLabels } from '../../commands/labels.ts';
 import { expandRefresh } from '../../projections/alerts/refreshes.ts';
+import { END_AHEAD_MS, NEAR_END_MS } from '../../projections/alerts/pushed-ends.ts';
 import { logTimeOf } from '../../projections/client-time.ts';
 import { INITIAL_STATE } from '../../projections/initial.ts';
 import type { Alert, State } from '../../projections/state.ts';
@@ -165,6 +166,9 @@ export class Pushers {
       if (fact.cause !== 'expired' || promised === undefined) continue;
       const endedAt = expired?.endsByTimeout === true ? batch.at : (expired?.endsAt ?? 0);
       if (endedAt >= promised) continue;
+      // A push with an end so near replaces a later end.
+      if (expired !== undefined && logTimeOf(endedAt, expired) - expired.updatedAt <= NEAR_END_MS)
+        continue;
       const facts = `${fact.labels.join(' ')} in entry ${index}, ${promised - endedAt} ms early`;
       throw new LawBroken('no alert expires before its acknowledged end', facts);
     }
@@ -185,6 +189,7 @@ function reflects(row: Alert | undefined, pushed: PushedAlert, timeoutAt: number
   if (!sameLabels(row.annotations, pushed.annotations)) return false;
   if (pushed.endsAt === 0) return !row.resolved && logTimeOf(row.endsAt, row) >= timeoutAt;
   // A later end stands, unless the push ends the alert.
-  const isEnd = pushed.endsAt <= row.updatedAt + (row.offsetMs ?? 0);
-  return row.endsAt === pushed.endsAt || (row.endsAt > pushed.endsAt && row.resolved === isEnd);
+  const aheadMs = logTimeOf(pushed.endsAt, row) - row.updatedAt;
+  const isRight = row.resolved ? aheadMs <= END_AHEAD_MS : aheadMs > 0;
+  return row.endsAt === pushed.endsAt || (row.endsAt > pushed.endsAt && isRight);
 }

@@ -19,6 +19,7 @@ import { countCheckAlert } from '../series/deferrals.ts';
 import { hold, isHeld } from '../senders/holds.ts';
 import { lostSince } from '../series/gaps.ts';
 import { joinGroups, joinToEnd } from './groups.ts';
+import { isNearEnd, isPushedEnd } from './pushed-ends.ts';
 import { pushOf, takesRefresh } from './refreshes.ts';
 import { endAck } from '../on-call/acks.ts';
 import { directoryOf } from '../on-call/directory.ts';
@@ -71,7 +72,7 @@ function pushAlert(
 ): void {
   if (before === undefined) tx.added.alerts++;
   else if (before.origin !== null) countCheckAlert(tx, -1);
-  const after = merged(before, rowOfPushed(tx, pushed, clock));
+  const after = merged(tx, before, rowOfPushed(tx, pushed, clock));
   const begins = !after.resolved && (before === undefined || before.resolved);
   if (begins) {
     beginFiring(tx, key, after, { check: null, value: null, pushedBy });
@@ -97,7 +98,7 @@ function rowOfPushed(tx: Transaction, pushed: PushedAlert, clock: ByClientClock)
     startsAt,
     endsAt,
     endsByTimeout,
-    resolved: endsAt <= now,
+    resolved: endsByTimeout ? endsAt <= now : isPushedEnd(tx, endsAt, now),
     updatedAt: tx.at,
     wakeAt: 0,
     groups: [],
@@ -112,10 +113,10 @@ function rowOfPushed(tx: Transaction, pushed: PushedAlert, clock: ByClientClock)
  * one. Times of one client are compared as it sent them, and are interpreted by its clock offset at
  * the last push.
  */
-function merged(before: Alert | undefined, pushed: Alert): Alert {
+function merged(tx: Transaction, before: Alert | undefined, pushed: Alert): Alert {
   if (before === undefined) return pushed;
   const { generatorUrl, offsetMs, origin, resolved, updatedAt } = pushed;
-  const { endsAt, endsByTimeout, startsAt } = mergedTimes(before, pushed);
+  const { endsAt, endsByTimeout, startsAt } = mergedTimes(tx, before, pushed);
   const row: Alert = {
     labels: reuseIfEqual(before.labels, pushed.labels),
     annotations: reuseIfEqual(before.annotations, pushed.annotations),
@@ -139,6 +140,7 @@ export function withAwaited(row: Alert, before: Alert | undefined): Alert {
 }
 
 function mergedTimes(
+  tx: Transaction,
   before: Alert,
   pushed: Alert,
 ): Pick<Alert, 'startsAt' | 'endsAt' | 'endsByTimeout'> {
@@ -152,7 +154,7 @@ function mergedTimes(
     return { startsAt, endsAt: latest, endsByTimeout };
   }
   const explicitEndStands = !before.resolved && !before.endsByTimeout && before.endsAt > endsAt;
-  return explicitEndStands
+  return explicitEndStands && (endsByTimeout || !isNearEnd(tx, endsAt, clientTimeOf(tx.at, pushed)))
     ? { startsAt, endsAt: before.endsAt, endsByTimeout: false }
     : { startsAt, endsAt, endsByTimeout };
 }

@@ -14,6 +14,7 @@ import {
 } from '../../../src/projections/alerts/refreshes.ts';
 import { INITIAL_STATE } from '../../../src/projections/initial.ts';
 import { Projection } from '../../../src/projections/projection.ts';
+import { REDUCERS_MAX } from '../../../src/projections/reducers.ts';
 import type { State } from '../../../src/projections/state.ts';
 import { get } from '../../../src/projections/store/table.ts';
 
@@ -30,7 +31,7 @@ const alerts: fc.Arbitrary<PushedAlert> = fc
     annotations: fc.constantFrom([], [], [], ['summary', 'other']),
     generatorUrl: fc.constantFrom('', '', '', '', 'http://other'),
     startsAt: times(-5_000, -5_000, -1_000, 2_000),
-    endsAt: times(-500, 1_500, 60_000, 60_000, 900_000),
+    endsAt: times(-500, 20, 600, 1_500, 60_000, 60_000, 900_000),
   })
   .filter(({ endsAt, startsAt }) => endsAt === 0 || startsAt <= endsAt);
 const pauses = fc.constantFrom(0, 1, 1, 700, 2_500, 100_000);
@@ -50,7 +51,7 @@ function folded(state: State, at: number, commands: readonly Command[]) {
   return { state: projection.state, transitions };
 }
 
-const EMPTY = folded(INITIAL_STATE, START, [{ kind: 'reducers', version: 8 }]).state;
+const EMPTY = folded(INITIAL_STATE, START, [{ kind: 'reducers', version: REDUCERS_MAX }]).state;
 
 it('a refresh gives the state and the transitions of the full push, and of its expansion', () => {
   let refreshes = 0;

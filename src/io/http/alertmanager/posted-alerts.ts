@@ -7,6 +7,7 @@
  */
 
 import type { PushAlerts, PushedAlert } from '../../../commands/alerts.ts';
+import { END_AHEAD_MS } from '../../../projections/alerts/pushed-ends.ts';
 import { Problems } from '../body/answers.ts';
 import { Oversized } from '../body/json-slices.ts';
 import { HTTP_LIMITS } from '../limits.ts';
@@ -43,6 +44,26 @@ export class PostedAlerts {
       else this.#alerts.push(alert);
     }
   }
+}
+
+/** A wall clock that is further ahead may be wrong, and must not end alerts that Prometheus has just renewed. */
+const CLOCK_STEP_MS_MAX = 15_000;
+
+/**
+ * A step of the wall clock is believed only after half a minute. Meanwhile an end that has passed by the wall clock of this
+ * node, and not by the believed clock, is moved to `now`. The fold would take it for a renewal.
+ */
+export function withPassedEnds(
+  alerts: readonly PushedAlert[],
+  now: number,
+  wallNow: number,
+): readonly PushedAlert[] {
+  if (wallNow <= now + END_AHEAD_MS || wallNow > now + CLOCK_STEP_MS_MAX) return alerts;
+  return alerts.map((alert) =>
+    alert.endsAt > now + END_AHEAD_MS && alert.endsAt <= wallNow
+      ? { ...alert, startsAt: Math.min(alert.startsAt, now), endsAt: now }
+      : alert,
+  );
 }
 
 /** The alerts as commands, each small enough for one log entry. */

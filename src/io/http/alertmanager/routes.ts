@@ -10,6 +10,7 @@ import { withoutPeople } from '../../../commands/config.ts';
 import { LIMITS } from '../../../commands/limits.ts';
 import type { Command } from '../../../commands/command.ts';
 import { withoutReturned } from '../../../commands/senders.ts';
+import { isPushedEnd } from '../../../projections/alerts/pushed-ends.ts';
 import { hasRule } from '../../../projections/rules.ts';
 import { EXPIRED_KEEP_MS, silenceStatus } from '../../../projections/suppressors/silences.ts';
 import { get } from '../../../projections/store/table.ts';
@@ -34,7 +35,7 @@ import { SharedLists } from '../body/shared-lists.ts';
 import { expressionTurn } from '../server/work-middleware.ts';
 import { announcements } from '../tocsin/senders.ts';
 import { alertList, groupList, sourcesOf, type ListedState } from './alert-rows.ts';
-import { PostedAlerts, pushCommands } from './posted-alerts.ts';
+import { PostedAlerts, pushCommands, withPassedEnds } from './posted-alerts.ts';
 import { readPostedSilence } from './posted-silence.ts';
 import { QueryText } from './query-text.ts';
 import { alertQuery, filtersOf, switchesOf } from './query.ts';
@@ -140,7 +141,7 @@ function statusJson(
 async function postAlerts(
   c: Context<HttpEnv>,
   { classicNames }: HttpOptions,
-  { node, counters }: HttpModules,
+  { clock, node, counters }: HttpModules,
 ): Promise<Response> {
   const view = node.view();
   const resolveTimeoutMs = view.state.config?.command.config.resolveTimeoutMs ?? 5 * 60_000;
@@ -163,8 +164,15 @@ async function postAlerts(
   if (!body.ok) return refusedBody(c, body);
   if (!body.value) return problem(c, 400, 'the body is not a list of alerts');
   const { problems } = posted;
-  const alerts = withoutReturned(posted.alerts, () => node.status().clusterId);
-  const ended = alerts.filter(({ endsAt }) => endsAt !== 0 && endsAt <= now);
+  const readAt = clientTime(node);
+  const alerts = withPassedEnds(
+    withoutReturned(posted.alerts, () => node.status().clusterId),
+    readAt,
+    clock.now(),
+  );
+  const ended = alerts.filter(
+    ({ endsAt }) => endsAt !== 0 && isPushedEnd(view.state, endsAt, readAt),
+  );
   counters.alertsReceived(alerts.length, ended.length);
   counters.alertsInvalid(problems.count);
   const proposed = await proposeInTurn(node, pushCommands(sourceOf(c), alerts));

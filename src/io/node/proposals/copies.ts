@@ -14,6 +14,7 @@ import {
 import type { Command } from '../../../commands/command.ts';
 import { fingerprint, sameLabels } from '../../../commands/labels.ts';
 import type { BeginRequest } from '../../../commands/membership.ts';
+import { isNearEnd } from '../../../projections/alerts/pushed-ends.ts';
 import { isRefreshOf } from '../../../projections/alerts/refreshes.ts';
 import { isDone } from '../../../projections/cluster/requests.ts';
 import type { Alert, State } from '../../../projections/state.ts';
@@ -34,13 +35,15 @@ export function isCopyIn(state: State, key: string, pushed: PushedAlert, moment:
   return row !== undefined && hasEnd(state, row, pushed.endsAt, moment) && isRefreshOf(row, pushed);
 }
 
-function hasEnd({ facts }: State, row: Alert, endsAt: number, { at, offsetMs }: Moment): boolean {
+function hasEnd(state: State, row: Alert, endsAt: number, { at, offsetMs }: Moment): boolean {
+  const { facts } = state;
   // The expiry of an alert allows for the gaps since its `updatedAt`.
   const since = Math.max(at - COPY_MS, facts.listeningSince, facts.gaps?.at(-1)?.until ?? 0);
   if (row.updatedAt < since || (row.offsetMs ?? 0) !== offsetMs) return false;
   if (endsAt === 0 || row.endsByTimeout || row.origin !== null) return false;
-  const isOver = endsAt <= at + offsetMs;
-  return row.resolved ? isOver && endsAt === row.endsAt : !isOver && endsAt <= row.endsAt;
+  const now = at + offsetMs;
+  if (row.resolved) return endsAt <= now && endsAt === row.endsAt;
+  return !isNearEnd(state, endsAt, now) && endsAt <= row.endsAt;
 }
 
 /** The last push of an alert in an entry; only the end for a refresh, and null if it may have no effect. */
@@ -148,7 +151,9 @@ export class EntryPushes {
       const last = pushes.#written.get(key);
       if (last !== undefined) {
         return (
-          isAccepted && repeats(last, pushed) && meansSame(endsAt, pushes.#moment, this.#moment)
+          isAccepted &&
+          repeats(last, pushed) &&
+          meansSame(this.#state, endsAt, pushes.#moment, this.#moment)
         );
       }
       if (pushes.#hasGap) return false;
@@ -176,9 +181,9 @@ function repeats(last: Written, pushed: PushedAlert | number): boolean {
 }
 
 /** Whether an end has the same effect at both moments. An unset one counts from its push. */
-function meansSame(endsAt: number, first: Moment, second: Moment): boolean {
+function meansSame(state: State, endsAt: number, first: Moment, second: Moment): boolean {
   if (endsAt === 0 || first.offsetMs !== second.offsetMs || second.at - first.at > COPY_MS)
     return false;
   const end = endsAt - first.offsetMs;
-  return end <= first.at || end > second.at;
+  return end <= first.at || !isNearEnd(state, end, second.at);
 }

@@ -9,6 +9,7 @@
 import type { PushAlerts, PushedAlert, RefreshAlerts } from '../../../commands/alerts.ts';
 import type { Command } from '../../../commands/command.ts';
 import { fingerprint } from '../../../commands/labels.ts';
+import { isNearEnd } from '../../../projections/alerts/pushed-ends.ts';
 import { isRefreshOf, refreshEndOf } from '../../../projections/alerts/refreshes.ts';
 import { hasRule } from '../../../projections/rules.ts';
 import type { Alert } from '../../../projections/state.ts';
@@ -129,8 +130,11 @@ export class Pushes {
       const row = get(state.alerts, keys[i] as string);
       if (row === undefined || !isRefreshOf(row, alert)) continue;
       // A push that ends an alert is written in full. An unset end cannot be verified beside an explicit one.
-      if (alert.endsAt === 0 ? row.endsByTimeout : row.resolved || alert.endsAt > at + offsetMs)
-        places.push(i);
+      const isRefresh =
+        alert.endsAt === 0
+          ? row.endsByTimeout
+          : row.resolved || !isNearEnd(state, alert.endsAt, at + offsetMs);
+      if (isRefresh) places.push(i);
     }
     // Two pushes of one alert must keep their order.
     return places.length > 0 && new Set(keys).size < keys.length ? [] : places;
