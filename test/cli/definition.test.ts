@@ -20,7 +20,7 @@ function commandOf(source: string) {
 }
 
 async function open(): Promise<Desk> {
-  const desk = await openDesk({}, {}, 8);
+  const desk = await openDesk();
   desk.node.fold([{ kind: 'config', ...commandOf(BASE) }]);
   return desk;
 }

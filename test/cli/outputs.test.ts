@@ -121,7 +121,7 @@ test('every kind of event has its schema', async () => {
   const quick = route({ wait: '1s', interval: '10s' });
   const timeIntervals = [interval('early', { times: [[1, 2]] })];
   const model = config({ checks: [check({ for: '20s' })], route: quick, timeIntervals });
-  const desk = new Desk({ config: model, reducers: 8 });
+  const desk = new Desk({ config: model });
   desk.answers('team', 503, 503, 'hangs').reading('servers.a.cpu', 99).reading('servers.b.cpu', 99);
   desk.at('0:10').reading('servers.b.cpu', 1).at('0:40').silence('s1', ['a=b'], { until: '9:00' });
   desk.unsilence('s1').unsilence('s2').reading('servers.a.cpu', 1).dies().at('2:00').leads('n2');

@@ -21,7 +21,7 @@ import { openLog } from '../../src/log/open-log.ts';
 import { INITIAL_STATE } from '../../src/projections/initial.ts';
 import { Projection } from '../../src/projections/projection.ts';
 import type { State } from '../../src/projections/state.ts';
-import { REDUCER_VERSION } from '../../src/projections/tables/reducers.ts';
+import { reducerVersionOf } from '../../src/projections/reducers.ts';
 import { onTestFinished } from 'vitest';
 
 export async function temporaryFolder(): Promise<string> {
@@ -39,7 +39,7 @@ interface RecordingSketch {
   readonly clusterId?: string;
   /** Takes the log instead of the directory. */
   readonly logDisk?: Disk;
-  /** Of the fold that takes the snapshots; default: this build's. */
+  /** Of the fold that takes the snapshots; default: the version of the state. */
   readonly reducerVersion?: number;
   /** States to store instead of the real one at an index, as a wrong fold would. */
   readonly disturb?: (state: State, index: number) => State;
@@ -70,7 +70,7 @@ export async function record(folder: string, sketch: RecordingSketch): Promise<L
     const chain = await log.chainAt(index);
     if (chain === undefined) throw new Error(`no chain at ${index}`);
     await opened.store.save(disturb(projection.state, index), {
-      reducerVersion: sketch.reducerVersion ?? REDUCER_VERSION,
+      reducerVersion: sketch.reducerVersion ?? reducerVersionOf(projection.state),
       clusterId: log.identity.clusterId,
       index,
       term: 1,

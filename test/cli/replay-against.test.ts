@@ -262,7 +262,7 @@ describe('one notification is one message that a person gets', () => {
   const LONG = { until: '99:00:00' };
 
   test('decided anew every minute while its receiver is down, it counts once', async () => {
-    const down = new Desk({ config: USUAL }).answers('team', ...Array<number>(100).fill(503));
+    const down = new Desk({ config: USUAL }).answers('team', ...Array<number>(200).fill(503));
     down.at('1:00').push(A, LONG).at('13:00');
     const up = new Desk({ config: USUAL }).at('1:00').push(A, LONG).at('13:00');
     const silenced = new Desk({ config: USUAL }).silence('s1', ['alertname=A'], { until: '30:00' });
@@ -280,7 +280,7 @@ describe('one notification is one message that a person gets', () => {
       '0 notifications the same, 1 only in A, 0 only in B, 0 later than 30s',
     );
     const difference = JSON.parse(alone.lines[0] ?? '') as { a: Record<string, unknown> };
-    expect(difference.a).toMatchObject({ index: 3, at: '00:01:10.000Z', until: '00:12:10.000Z' });
+    expect(difference.a).toMatchObject({ index: 4, at: '00:01:10.000Z', until: '00:12:10.000Z' });
     expect(difference.a['times']).toBe(12);
   });
 
@@ -441,7 +441,7 @@ describe('the formats', () => {
       group: '{alertname="Disk"}',
       alerts: [{ labels: { alertname: 'Disk' } }],
       resolved: [],
-      a: { index: 3, reason: 'first notification' },
+      a: { index: 4, reason: 'first notification' },
       b: null,
       instead: {
         what: 'withhold',

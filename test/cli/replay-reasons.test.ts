@@ -56,7 +56,7 @@ describe('a notification that was given up', () => {
   });
 
   test('because the end of its only alert was not accepted for a day', async () => {
-    const desk = new Desk({ config: config({ route: route({ interval: '12h' }) }), reducers: 6 });
+    const desk = new Desk({ config: config({ route: route({ interval: '12h' }) }) });
     desk.push({ alertname: 'A' }).at('1:00').answers('team', 404, 404).wait('2d');
 
     expect(await eventsOf(desk, 'dropped', 'receiver')).toEqual(['00:30 team']);
@@ -157,7 +157,7 @@ describe('an alert that was pushed', () => {
 
 describe('a request that two leaders have recorded', () => {
   test('is shown once, because it took effect once', async () => {
-    const desk = new Desk({ config: TO_TEAM, reducers: 3 });
+    const desk = new Desk({ config: TO_TEAM });
     const request = {
       kind: 'request',
       node: 'node-2',

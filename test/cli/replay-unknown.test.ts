@@ -384,7 +384,7 @@ describe('an invalid range', () => {
   test.each([
     ['1795868000', null, '--from 1795868000 is beyond the log, which ends at entry'],
     ['1795868000', null, 'written @1795868000, in milliseconds @1795868000ms'],
-    ['2026-01-05T00:50:00Z', '3', '--to 3, which is of 2026-01-05T00:10:00.000Z, is before --from'],
+    ['2026-01-05T00:50:00Z', '4', '--to 4, which is of 2026-01-05T00:10:00.000Z, is before --from'],
     ['20', '2026-01-05T00:00:30Z', 'is after --to 2026-01-05T00:00:30.000Z'],
   ])('--from %s --to %s is refused: %s', async (from, to, sentence) => {
     const { folder } = await cut(null, ['20:00']);

@@ -83,37 +83,37 @@ describe('the time line', () => {
     const shown = lines.map((line) => line.replace(/ {2,}/g, '  ').replace('2026-01-05T00:', ''));
     expect(shown).toEqual([
       'INDEX  TIME  WHAT  WHO/ALERT  DETAIL',
-      '1  00:00.000Z  config  tocsin.yml  1 check, 1 receiver, 1 route, 0 inhibition rules, 0 time intervals, 0 monitors, actor: unknown',
-      '3  00:05.000Z  breach  HighCpu{series="servers.a.cpu"}  99 is above 90; fires at 2026-01-05T00:01:05.000Z if it lasts',
-      '4  01:05.000Z  firing  HighCpu{series="servers.a.cpu"}  value 99 [a81378ab9c173a34]',
-      '5  01:15.000Z  notify  team/webhook[0]  first notification; 1 firing; {}:{alertname="HighCpu"}',
-      '6  01:15.000Z  attempt  team/webhook[0]  try 1 by node-1, notification 5.0',
-      '7  01:15.000Z  outcome  team/webhook[0]  retry 503 (0 ms, try 1 of notification 5.0; next try at 2026-01-05T00:01:15.500Z)',
-      '8  01:15.500Z  attempt  team/webhook[0]  try 2 by node-1, notification 5.0',
-      '9  01:15.500Z  outcome  team/webhook[0]  delivered 200 (0 ms, try 2 of notification 5.0)',
-      '10  02:00.000Z  silence  alice  series="servers.b.cpu" until 2026-01-05T00:05:30.000Z, silence s1, actor: unknown',
-      '11  02:00.000Z  breach  HighCpu{series="servers.b.cpu"}  95 is above 90; fires at 2026-01-05T00:03:00.000Z if it lasts',
-      '12  02:15.000Z  withhold  team/webhook[0]  nothing new, repeat interval not elapsed; 1 firing; {}:{alertname="HighCpu"}',
-      '13  03:00.000Z  firing  HighCpu{series="servers.b.cpu"}  value 95 [e186961a13e78957]',
-      '14  03:15.000Z  withhold  team/webhook[0]  nothing new, repeat interval not elapsed; 1 firing; 1 muted by silence s1 of alice; {}:{alertname="HighCpu"}',
-      '15  04:00.000Z  firing  Pushed  pushed by Prometheus [6fcfca35462293c7]',
-      '16  04:10.000Z  notify  team/webhook[0]  first notification; 1 firing; {}:{alertname="Pushed"}',
-      '17  04:10.000Z  attempt  team/webhook[0]  try 1 by node-1, notification 16.0',
-      '18  04:10.000Z  outcome  team/webhook[0]  delivered 200 (0 ms, try 1 of notification 16.0)',
-      '19  04:15.000Z  withhold  team/webhook[0]  nothing new, repeat interval not elapsed; 1 firing; 1 muted by silence s1 of alice; {}:{alertname="HighCpu"}',
-      '20  05:00.000Z  resolved  HighCpu{series="servers.a.cpu"}  recovered [a81378ab9c173a34]',
-      '21  05:30.000Z  expired  alice  silence s1: its time was over',
-      '21  06:00.000Z  gap  -  nobody listened for 1m',
-      '21  06:00.000Z  leader  node-2  leads from here on, term 1, after 1m without a leader',
-      '22  06:00.000Z  withhold  team/webhook[0]  nothing new, repeat interval not elapsed; 1 firing; {}:{alertname="Pushed"}',
-      '22  06:00.000Z  notify  team/webhook[0]  new alerts added; 1 firing; 1 resolved; {}:{alertname="HighCpu"}',
-      '23  06:00.000Z  attempt  team/webhook[0]  try 1 by node-2, notification 22.0',
-      '24  06:00.000Z  outcome  team/webhook[0]  delivered 200 (0 ms, try 1 of notification 22.0)',
-      '25  06:10.000Z  withhold  team/webhook[0]  nothing new, repeat interval not elapsed; 1 firing; {}:{alertname="Pushed"}',
-      '26  06:15.000Z  withhold  team/webhook[0]  nothing new, repeat interval not elapsed; 1 firing; {}:{alertname="HighCpu"}',
+      '2  00:00.000Z  config  tocsin.yml  1 check, 1 receiver, 1 route, 0 inhibition rules, 0 time intervals, 0 monitors, actor: unknown',
+      '4  00:05.000Z  breach  HighCpu{series="servers.a.cpu"}  99 is above 90; fires at 2026-01-05T00:01:05.000Z if it lasts',
+      '5  01:05.000Z  firing  HighCpu{series="servers.a.cpu"}  value 99 [a81378ab9c173a34]',
+      '6  01:15.000Z  notify  team/webhook[0]  first notification; 1 firing; {}:{alertname="HighCpu"}',
+      '7  01:15.000Z  attempt  team/webhook[0]  try 1 by node-1, notification 6.0',
+      '8  01:15.000Z  outcome  team/webhook[0]  retry 503 (0 ms, try 1 of notification 6.0; next try at 2026-01-05T00:01:15.286Z)',
+      '9  01:15.286Z  attempt  team/webhook[0]  try 2 by node-1, notification 6.0',
+      '10  01:15.286Z  outcome  team/webhook[0]  delivered 200 (0 ms, try 2 of notification 6.0)',
+      '11  02:00.000Z  silence  alice  series="servers.b.cpu" until 2026-01-05T00:05:30.000Z, silence s1, actor: unknown',
+      '12  02:00.000Z  breach  HighCpu{series="servers.b.cpu"}  95 is above 90; fires at 2026-01-05T00:03:00.000Z if it lasts',
+      '13  02:15.000Z  withhold  team/webhook[0]  nothing new, repeat interval not elapsed; 1 firing; {}:{alertname="HighCpu"}',
+      '14  03:00.000Z  firing  HighCpu{series="servers.b.cpu"}  value 95 [e186961a13e78957]',
+      '15  03:15.000Z  withhold  team/webhook[0]  nothing new, repeat interval not elapsed; 1 firing; 1 muted by silence s1 of alice; {}:{alertname="HighCpu"}',
+      '16  04:00.000Z  firing  Pushed  pushed by Prometheus [6fcfca35462293c7]',
+      '17  04:10.000Z  notify  team/webhook[0]  first notification; 1 firing; {}:{alertname="Pushed"}',
+      '18  04:10.000Z  attempt  team/webhook[0]  try 1 by node-1, notification 17.0',
+      '19  04:10.000Z  outcome  team/webhook[0]  delivered 200 (0 ms, try 1 of notification 17.0)',
+      '20  04:15.000Z  withhold  team/webhook[0]  nothing new, repeat interval not elapsed; 1 firing; 1 muted by silence s1 of alice; {}:{alertname="HighCpu"}',
+      '21  05:00.000Z  resolved  HighCpu{series="servers.a.cpu"}  recovered [a81378ab9c173a34]',
+      '22  05:30.000Z  expired  alice  silence s1: its time was over',
+      '22  06:00.000Z  gap  -  nobody listened for 1m',
+      '22  06:00.000Z  leader  node-2  leads from here on, term 1, after 1m without a leader',
+      '23  06:00.000Z  withhold  team/webhook[0]  nothing new, repeat interval not elapsed; 1 firing; {}:{alertname="Pushed"}',
+      '23  06:00.000Z  notify  team/webhook[0]  new alerts added; 1 firing; 1 resolved; {}:{alertname="HighCpu"}',
+      '24  06:00.000Z  attempt  team/webhook[0]  try 1 by node-2, notification 23.0',
+      '25  06:00.000Z  outcome  team/webhook[0]  delivered 200 (0 ms, try 1 of notification 23.0)',
+      '26  06:10.000Z  withhold  team/webhook[0]  nothing new, repeat interval not elapsed; 1 firing; {}:{alertname="Pushed"}',
+      '27  06:15.000Z  withhold  team/webhook[0]  nothing new, repeat interval not elapsed; 1 firing; {}:{alertname="HighCpu"}',
     ]);
     expect(talk).toMatch(
-      /replayed 26 entries \(4 readings\) in \d+\.\d s; 3 of 3 root hashes match\n$/,
+      /replayed 27 entries \(4 readings\) in \d+\.\d s; 3 of 3 root hashes match\n$/,
     );
     expect(code).toBe(0);
   });
@@ -146,13 +146,13 @@ describe('the time line', () => {
     });
 
     expect(shown.map(({ index, what }) => `${String(index)} ${String(what)}`)).toEqual([
-      '5 notify',
-      '6 attempt',
-      '7 outcome',
-      '8 attempt',
-      '9 outcome',
-      '10 silence',
-      '11 breach',
+      '6 notify',
+      '7 attempt',
+      '8 outcome',
+      '9 attempt',
+      '10 outcome',
+      '11 silence',
+      '12 breach',
     ]);
   });
 
@@ -168,10 +168,10 @@ describe('the time line', () => {
     const shown = await moments(folder);
 
     expect(shown.map(({ index, what }) => `${String(index)} ${String(what)}`)).toEqual([
-      '1 config',
-      '2 firing',
-      '3 notify',
-      '4 ignored',
+      '2 config',
+      '3 firing',
+      '4 notify',
+      '5 ignored',
     ]);
   });
 
@@ -184,8 +184,8 @@ describe('the time line', () => {
     const shown = await moments(folder);
 
     const ids = (what: string) => shown.filter((each) => each['what'] === what);
-    expect(ids('notify').map(({ notification }) => notification)).toEqual(['4.0', '4.1']);
-    expect(ids('attempt').map(({ notification }) => notification)).toEqual(['4.0', '4.1']);
+    expect(ids('notify').map(({ notification }) => notification)).toEqual(['5.0', '5.1']);
+    expect(ids('attempt').map(({ notification }) => notification)).toEqual(['5.0', '5.1']);
     expect(new Set(ids('outcome').map(({ firing }) => JSON.stringify(firing))).size).toBe(2);
   });
 
@@ -211,7 +211,7 @@ describe('the time line', () => {
 
   test('shows the authenticated actor next to the name that the client gave', async () => {
     const folder = await temporaryFolder();
-    const desk = new Desk({ reducers: 3 });
+    const desk = new Desk();
     const silence: SetSilence = {
       kind: 'silence',
       id: '',
@@ -256,7 +256,7 @@ describe('the time line', () => {
     const { lines } = await replayed(folder);
 
     expect(lines.at(-1)).toMatch(
-      /^3 +2026-01-05T00:05:00\.000Z {2}expired +alice .*time was over$/,
+      /^4 +2026-01-05T00:05:00\.000Z {2}expired +alice .*time was over$/,
     );
   });
 });
@@ -273,28 +273,28 @@ describe('the time line of one alert', () => {
     const byName = await moments(folder, { alert: alert('Pushed') });
 
     expect(said(byMatchers)).toEqual([
-      '11 breach',
-      '13 firing',
-      '14 withhold',
-      '19 withhold',
-      '21 expired',
-      '21 gap',
-      '21 leader',
-      '22 notify',
-      '23 attempt',
-      '24 outcome',
-      '26 withhold',
+      '12 breach',
+      '14 firing',
+      '15 withhold',
+      '20 withhold',
+      '22 expired',
+      '22 gap',
+      '22 leader',
+      '23 notify',
+      '24 attempt',
+      '25 outcome',
+      '27 withhold',
     ]);
     expect(byFingerprint).toEqual(byMatchers);
     expect(said(byName)).toEqual([
-      '15 firing',
-      '16 notify',
-      '17 attempt',
-      '18 outcome',
-      '21 gap',
-      '21 leader',
-      '22 withhold',
-      '25 withhold',
+      '16 firing',
+      '17 notify',
+      '18 attempt',
+      '19 outcome',
+      '22 gap',
+      '22 leader',
+      '23 withhold',
+      '26 withhold',
     ]);
   });
 
@@ -327,10 +327,10 @@ describe('the proof', () => {
     const { log } = incident();
     await record(folder, {
       batches: log,
-      snapshotsAt: [4, 11, 16],
+      snapshotsAt: [4, 12, 16],
       disturb: (state, index) => {
-        if (index < 11) return state;
-        // A fold that forgot the second breach, which entry 11 brings.
+        if (index < 12) return state;
+        // A fold that forgot the second breach, which entry 12 brings.
         return { ...state, breaches: changedPages(state.breaches, [[1, null]]) };
       },
     });
@@ -338,10 +338,10 @@ describe('the proof', () => {
     const { code, talk } = await replayed(folder);
 
     expect(code).toBe(1);
-    expect(talk).toContain('differs: the root hash at the snapshot of index 11');
+    expect(talk).toContain('differs: the root hash at the snapshot of index 12');
     expect(talk).toContain(
-      'the difference arose after entry 4, which is proven, and no later than entry 11; ' +
-        'entry 11 is the first in between that writes the differing rows',
+      'the difference arose after entry 4, which is proven, and no later than entry 12; ' +
+        'entry 12 is the first in between that writes the differing rows',
     );
     expect(talk).toMatch(/breaches 1: recorded nothing, replayed \{"1":\{"since":/);
     expect(talk).toContain('differs: the root hash at the snapshot of index 16');
@@ -511,7 +511,7 @@ describe('a damaged or incomplete directory', () => {
       `snapshot 10: it has reducer version ${reducerVersion}, but this build has`,
     );
     expect(part.talk).toContain('use a newer tocsin');
-    expect(part.lines).toHaveLength(whole.lines.length - 10);
+    expect(part.lines).toHaveLength(whole.lines.length - 9);
     expect(part.code).toBe(5);
   });
 
@@ -576,7 +576,7 @@ describe('output', () => {
 
     expect(document.moments).toEqual(await moments(folder));
     expect(document.moments[1]).toEqual({
-      index: 3,
+      index: 4,
       at: '2026-01-05T00:00:05.000Z',
       what: 'breach',
       check: 'HighCpu',
@@ -588,7 +588,7 @@ describe('output', () => {
       labels: { alertname: 'HighCpu', series: 'servers.a.cpu' },
     });
     expect(document.summary).toMatchObject({
-      entries: 26,
+      entries: 27,
       readings: 4,
       roots: { compared: 1, matched: 1 },
       differences: [],
@@ -701,9 +701,9 @@ describe('the command line', () => {
     await record(folder, { batches: incident().log });
 
     const io = await parse(folder, '--from', '-90000d', '--to', '2026-01-05T01:01:15+01:00');
-    const byIndex = await parse(folder, '--from=3', '--to', '4', '-o', 'jsonl');
+    const byIndex = await parse(folder, '--from=4', '--to', '5', '-o', 'jsonl');
 
-    expect(io.stdout.lines.at(-1)).toMatch(/^7 /);
+    expect(io.stdout.lines.at(-1)).toMatch(/^8 /);
     expect(byIndex.stdout.lines).toHaveLength(3);
     expect(byIndex.codes).toEqual([0]);
   });

@@ -19,7 +19,7 @@ function read(...checks: readonly string[]) {
 function deskOf(...checks: readonly string[]): Desk {
   const result = read(...checks);
   if (!result.ok) throw new Error(JSON.stringify(result.problems));
-  return new Desk({ config: result.command.config, reducers: 8 });
+  return new Desk({ config: result.command.config });
 }
 
 const receiversOf = (desk: Desk) => desk.notified().map((line) => line.split(' ')[1]);

@@ -10,6 +10,7 @@ import { overridesOf } from '../../src/projections/on-call/overrides.ts';
 import { readableCommands } from '../../src/projections/readable-commands.ts';
 import { entries } from '../../src/projections/store/table.ts';
 import { silenceStatus } from '../../src/projections/suppressors/silences.ts';
+import { REDUCERS_MAX } from '../../src/projections/reducers.ts';
 import { InstantNode } from '../support/instant-node.ts';
 import { check, config, heartbeat, receiver, route } from '../support/scenario-config.ts';
 import { define, ownRoute, put, remove } from '../support/scenario-definitions.ts';
@@ -20,7 +21,7 @@ const LONG = { until: '999:00:00' };
 /** Another epoch of the cluster of {@link InstantNode}. */
 const EPOCH = 'cluster-1~0';
 
-function desk(reducers = 8): Desk {
+function desk(reducers = REDUCERS_MAX): Desk {
   const model = config({ route: route({ wait: '30s', repeat: '999h' }), checks: [check()] });
   return new Desk({ reducers, config: model });
 }
@@ -98,7 +99,7 @@ describe('silences', () => {
 
   test('a new cluster gets the old silences of one that was idle', async () => {
     const old = desk().silence('s1', ['a=b'], LONG);
-    const present = new Desk({ reducers: 8, startsAt: '2026-01-15T00:00:00Z' });
+    const present = new Desk({ startsAt: '2026-01-15T00:00:00Z' });
     await merge(old, present);
     expect(active(present)).toEqual(['s1']);
   });
@@ -200,7 +201,6 @@ describe('definitions', () => {
 
   test('one whose name is taken, or whose receiver is missing, is named; the others come', async () => {
     const old = new Desk({
-      reducers: 8,
       config: config({ receivers: ['team', 'db'].map((name) => receiver(name)) }),
     });
     const orphan = put(check({ name: 'Orphan' }), ownRoute({ receiver: 'db' }));

@@ -41,7 +41,7 @@ afterEach(async () => {
 
 function open(freeBytes?: () => number) {
   const clock = new HandClock(0);
-  const node = new InstantNode(clock, 2);
+  const node = new InstantNode(clock);
   const log = (): void => undefined;
   const counted: string[] = [];
   const settings = {

@@ -68,7 +68,7 @@ test('merges that follow each other are all carried over, and then only the newe
   const directory = await scratch();
   const folders: string[] = [];
   for (let i = 1; i <= MERGES_KEPT + 1; i++) folders.push((await ordered(directory, i)).folder);
-  const node = new InstantNode(realClock, 8);
+  const node = new InstantNode(realClock);
 
   const options = { dataDirectory: directory, classicNames: false };
   const modules = { node, clock: realClock, logger, signal };

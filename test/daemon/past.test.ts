@@ -11,7 +11,7 @@ it.each([-5, 0, 5])(
   'does not take at=now for the future at an offset of %i ms',
   async (offsetMs) => {
     const now = Date.UTC(2026, 0, 5);
-    const status = new InstantNode(new HandClock(now), 2).status();
+    const status = new InstantNode(new HandClock(now)).status();
     const present = { appliedIndex: 1, appliedAt: now, now, offsetMs, status, externalUrl: '' };
     const past = new Past('no-such-directory', () => new Hono<HttpEnv>());
     const asked = { present, onProgress: () => undefined };

@@ -41,6 +41,7 @@ import { localTimeIn } from '../../src/io/lib/time/zone.ts';
 import { timeZones } from '../../src/io/lib/time/template-zones.ts';
 import { previewMessage } from '../../src/io/notify/message-preview.ts';
 import { createNotifiers } from '../../src/io/notify/notifiers.ts';
+import { REDUCERS_MAX } from '../../src/projections/reducers.ts';
 import { config } from '../support/scenario-config.ts';
 
 /** 2024-03-05T12:00:00.000Z, a Tuesday. */
@@ -107,7 +108,7 @@ function closeAfterTest(desk: Desk): void {
 export async function openDesk(
   options: Partial<HttpOptions> = {},
   model: Parameters<typeof config>[0] = {},
-  reducers = 2,
+  reducers = REDUCERS_MAX,
   source = 'route: {receiver: team}\nreceivers: [{name: team}]\n',
 ): Promise<Desk> {
   const clock = new HandClock(NOON);

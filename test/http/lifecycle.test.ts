@@ -88,7 +88,7 @@ describe('GET /api/v2/status', () => {
 
   it('lists and counts receivers, without people', async () => {
     const receivers = [receiver('team'), { ...receiver('kim'), isPerson: true }];
-    const desk = await openDesk({}, { receivers }, 8);
+    const desk = await openDesk({}, { receivers });
     expect((await desk.get('/metrics')).text).toContain('\nalertmanager_integrations 1\n');
     expect((await desk.get('/api/v2/receivers')).json()).toEqual([{ name: 'team' }]);
   });

@@ -20,7 +20,7 @@ const MODEL = {
   checks: [check({ name: 'Slow', series: 'backup.duration_ms', above: 1_000 })],
 };
 
-const open = (options: Partial<HttpOptions> = {}) => openDesk(options, MODEL, 8);
+const open = (options: Partial<HttpOptions> = {}) => openDesk(options, MODEL);
 const stateOf = ({ node }: Desk) => heartbeatStatus(node.view().state, 'backup')?.state;
 const alertsOf = ({ node }: Desk) => [...entries(node.view().state.alerts)].map(([, row]) => row);
 
@@ -53,7 +53,7 @@ describe('a ping', () => {
 
   it('waits for an instant that it shares with others where there are many heartbeats', async () => {
     const heartbeats = Array.from({ length: 1_000 }, (_, i) => heartbeat({ name: `job${i}` }));
-    const desk = await openDesk({}, { heartbeats }, 8);
+    const desk = await openDesk({}, { heartbeats });
     const after = vi.spyOn(desk.clock, 'after');
     const answer = desk.get('/ping/job7');
     await vi.waitUntil(() => after.mock.calls.some(([ms]) => ms <= 500), 60_000);

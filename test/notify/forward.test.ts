@@ -77,7 +77,7 @@ interface Listed {
 const AT_NOON: Clock = { ...patientClock, now: () => NOON };
 
 test('Tocsin takes them as they are, and a higher level inhibits a lower one', async () => {
-  const desk = await openDesk({}, {}, 8);
+  const desk = await openDesk();
   const warning = alert('warning', { higher: ['critical'] });
   await pusher([desk.url], '', AT_NOON)([warning, alert('critical')]);
   const listed = (await desk.get('/api/v2/alerts?active=false')).json() as Listed[];
@@ -95,7 +95,7 @@ test('Tocsin takes them as they are, and a higher level inhibits a lower one', a
 });
 
 test('a cluster ignores an alert that comes back to it', async () => {
-  const [desk, between] = [await openDesk({}, {}, 8), await server(200)];
+  const [desk, between] = [await openDesk(), await server(200)];
   await pusher([between.url])([alert('warning')], desk.node.status().clusterId);
   const [{ generatorURL }] = JSON.parse(between.got[0]?.body ?? '') as [Listed];
   const back = alert('warning', { generatorUrl: generatorURL, value: null });

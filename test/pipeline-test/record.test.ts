@@ -32,7 +32,7 @@ beforeAll(async () => {
 
 /** Twenty minutes: two servers, a datacenter, a silence that is ended, a pager that is down. */
 function incident(): Desk {
-  const desk = new Desk({ config: null, reducers: 5 }).append(config);
+  const desk = new Desk({ config: null }).append(config);
   desk.push({ alertname: 'Old', severity: 'minor' }, { from: '0:00', until: '30:00' });
   for (let step = 0; step <= 120; step++) {
     const seconds = step * 10;
@@ -115,7 +115,7 @@ describe('tocsin test --record', () => {
         '- {at: 3m, for: 5m, labels: {alertname: InstanceDown, dc: fra, host name: a}}',
         '- {at: 3m30s, silence: team="ops", for: 7m30s, by: alice}',
         '- {at: 5m, expire: team="ops"}',
-        '- {to: web-pager, at: 2m34s, reason: first notification, firing: [HighCpu]}',
+        '- {to: web-pager, at: 2m33s, reason: first notification, firing: [HighCpu]}',
         '- {to: ops-chat, by: inhibition, at: 3m2s}',
       ]),
     );
@@ -145,7 +145,6 @@ receivers:
     if (!read.ok) throw new Error(JSON.stringify(read.problems));
     const desk = new Desk({
       config: null,
-      reducers: 5,
       senders: ['slack', 'webhook', 'pagerduty'],
     });
     desk
@@ -185,7 +184,7 @@ receivers:
       fc.array(action, { minLength: 5, maxLength: 40 }),
       async (all) => {
         const own = path.join(data, String(++count));
-        const desk = new Desk({ config: null, reducers: 5 }).append(config);
+        const desk = new Desk({ config: null }).append(config);
         for (const act of all) act(desk.wait('7s'));
         await record(own, { batches: desk.wait('3m').log });
         const file = path.join(own, 'it.yml');

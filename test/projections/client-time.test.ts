@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest';
 import type { Command } from '../../src/commands/command.ts';
 import { labelsFrom } from '../../src/commands/labels.ts';
 import { get } from '../../src/projections/store/table.ts';
+import { REDUCERS_MAX } from '../../src/projections/reducers.ts';
 import { check, config, matchers, route } from '../support/scenario-config.ts';
 import { pageBytes, reloaded } from '../support/scenario-fold.ts';
 import { Desk } from '../support/scenario.ts';
@@ -15,7 +16,7 @@ const MODEL = config({
   checks: [check({ above: 90, for: '5m' })],
 });
 
-function desk(reducers = 2): Desk {
+function desk(reducers = REDUCERS_MAX): Desk {
   return new Desk({ config: MODEL, reducers });
 }
 

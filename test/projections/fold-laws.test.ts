@@ -12,70 +12,83 @@ import { decodeBatch, encodeBatch } from '../../src/log/codec.ts';
 import { rowsOf } from '../../src/projections/store/pages.ts';
 import { INITIAL_STATE } from '../../src/projections/initial.ts';
 import { Projection } from '../../src/projections/projection.ts';
+import { hasRule } from '../../src/projections/rules.ts';
 import { sizesOf, stateFrom } from '../../src/projections/store/snapshot-pages.ts';
 import { check, config } from '../support/scenario-config.ts';
 import { fold, pageBytes, reloaded } from '../support/scenario-fold.ts';
-import { calm, histories, people, play, rules, trouble } from '../support/scenario-histories.ts';
+import {
+  calm,
+  histories,
+  LAW_VERSIONS,
+  people,
+  play,
+  rules,
+  trouble,
+} from '../support/scenario-histories.ts';
 import { Desk } from '../support/scenario.ts';
+import { thorough } from '../support/thorough.ts';
 
 const anyHistory = histories(calm, people, rules, trouble);
 
-describe('the same log gives the same state', () => {
-  it('page for page, however often it is folded', () => {
-    fc.assert(
-      fc.property(anyHistory, (actions) => {
-        const desk = play(actions);
-        expect(pageBytes(fold(desk.log).state)).toEqual(pageBytes(desk.state));
-      }),
-      { numRuns: 60 },
-    );
-  });
+describe.each(LAW_VERSIONS)(
+  'by reducer version %i, the same log gives the same state',
+  (reducers) => {
+    it('page for page, however often it is folded', () => {
+      fc.assert(
+        fc.property(anyHistory, (actions) => {
+          const desk = play(actions, reducers);
+          expect(pageBytes(fold(desk.log).state)).toEqual(pageBytes(desk.state));
+        }),
+        { numRuns: thorough(600, 30) },
+      );
+    });
 
-  it('page for page, when a snapshot is taken and loaded at any entry', () => {
-    fc.assert(
-      fc.property(anyHistory, fc.nat(), (actions, at) => {
-        const { log, state } = play(actions);
-        const cut = at % (log.length + 1);
-        const base = reloaded(fold(log.slice(0, cut)).state);
-        expect(pageBytes(fold(log, cut, base).state)).toEqual(pageBytes(state));
-      }),
-      { numRuns: 100 },
-    );
-  });
+    it('page for page, when a snapshot is taken and loaded at any entry', () => {
+      fc.assert(
+        fc.property(anyHistory, fc.nat(), (actions, at) => {
+          const { log, state } = play(actions, reducers);
+          const cut = at % (log.length + 1);
+          const base = reloaded(fold(log.slice(0, cut)).state);
+          expect(pageBytes(fold(log, cut, base).state)).toEqual(pageBytes(state));
+        }),
+        { numRuns: thorough(1_000, 50) },
+      );
+    });
 
-  it('page for page, in a process with empty caches', async () => {
-    const { log, state } = play(fc.sample(anyHistory, { numRuns: 20, seed: 7 }).flat());
-    const worker = new Worker(new URL('fresh-fold.mjs', import.meta.url), { workerData: log });
-    expect(await once(worker, 'message')).toEqual([pageBytes(state)]);
-  });
+    it('page for page, in a process with empty caches', async () => {
+      const { log, state } = play(fc.sample(anyHistory, { numRuns: 20, seed: 7 }).flat(), reducers);
+      const worker = new Worker(new URL('fresh-fold.mjs', import.meta.url), { workerData: log });
+      expect(await once(worker, 'message')).toEqual([pageBytes(state)]);
+    });
 
-  it('when two histories continue from one state: neither affects the other', () => {
-    const watching = config({ checks: [check({ series: 'servers.*.cpu' })] });
-    const base = new Desk({ config: watching }).state;
-    const readings = (name: string): Uint8Array =>
-      encodeBatch({
-        at: 1_900_000_000_000,
-        commands: [
-          {
-            kind: 'observe',
-            source: 'carbon',
-            names: [name],
-            ids: Int32Array.of(-1),
-            values: Float64Array.of(99),
-          },
-        ],
-      });
-    // Both names get the id 0, and only one of them is watched.
-    fold([readings('something.else')], 0, base);
-    expect(fold([readings('servers.a.cpu')], 0, base).state.alerts.size).toBe(1);
-  });
-});
+    it('when two histories continue from one state: neither affects the other', () => {
+      const watching = config({ checks: [check({ series: 'servers.*.cpu' })] });
+      const base = new Desk({ config: watching, reducers }).state;
+      const readings = (name: string): Uint8Array =>
+        encodeBatch({
+          at: 1_900_000_000_000,
+          commands: [
+            {
+              kind: 'observe',
+              source: 'carbon',
+              names: [name],
+              ids: Int32Array.of(-1),
+              values: Float64Array.of(99),
+            },
+          ],
+        });
+      // Both names get the id 0, and only one of them is watched.
+      fold([readings('something.else')], 0, base);
+      expect(fold([readings('servers.a.cpu')], 0, base).state.alerts.size).toBe(1);
+    });
+  },
+);
 
-describe('the state', () => {
+describe.each(LAW_VERSIONS)('by reducer version %i, the state', (reducers) => {
   it('is restored from its pages, including its sizes', () => {
     fc.assert(
       fc.property(anyHistory, (actions) => {
-        const { state } = play(actions);
+        const { state } = play(actions, reducers);
         const again = reloaded(state);
         // Groups have their alerts in another order.
         expect(pageBytes(again)).toEqual(pageBytes(state));
@@ -96,7 +109,7 @@ describe('the state', () => {
   it('is frozen at all levels, so that a fold cannot change its input', () => {
     fc.assert(
       fc.property(anyHistory, (actions) => {
-        expectFrozen(play(actions).state, 'state');
+        expectFrozen(play(actions, reducers).state, 'state');
       }),
       { numRuns: 20 },
     );
@@ -106,7 +119,7 @@ describe('the state', () => {
     fc.assert(
       fc.property(anyHistory, (actions) => {
         const projection = new Projection(INITIAL_STATE);
-        play(actions).log.forEach((bytes, i) => {
+        play(actions, reducers).log.forEach((bytes, i) => {
           const batch = decodeBatch(bytes);
           projection.apply(i + 1, batch);
           expect(Buffer.from(encodeBatch(batch))).toEqual(Buffer.from(bytes));
@@ -117,7 +130,7 @@ describe('the state', () => {
   });
 });
 
-describe('readings', () => {
+describe.each(LAW_VERSIONS)('by reducer version %i, readings', (reducers) => {
   const reading = fc.tuple(
     fc.constantFrom('servers.a.cpu', 'servers.b.cpu', 'x', 'y'),
     fc.constantFrom(10, 50, 85, 95),
@@ -133,9 +146,9 @@ describe('readings', () => {
             check({ name: 'Silent', missing: '10m' }),
           ],
         });
-        const joined = new Desk({ config: model });
+        const joined = new Desk({ config: model, reducers });
         joined.commit(observation(joined, readings));
-        const split = new Desk({ config: model });
+        const split = new Desk({ config: model, reducers });
         let rest = readings;
         for (const size of [...sizes, readings.length]) {
           split.commit(observation(split, rest.slice(0, size)));
@@ -148,18 +161,21 @@ describe('readings', () => {
 
   it('that change nothing return the same object', () => {
     const desk = new Desk({
+      reducers,
       config: config({
         checks: [check({ above: 90, recover: 80 }), check({ name: 'N', missing: '10m' })],
       }),
     });
     desk.readings({ 'servers.a.cpu': 95, 'servers.b.cpu': 50, other: 1 }).at('0:40');
     const before = desk.state;
-    desk.readings({ 'servers.a.cpu': 85, 'servers.b.cpu': 89, other: 1e9 });
+    // The state of today keeps the newest reading of a series in breach.
+    const breach = hasRule(reducers, 'newestValues') ? 95 : 85;
+    desk.readings({ 'servers.a.cpu': breach, 'servers.b.cpu': 89, other: 1e9 });
     expect(desk.state).toBe(before);
   });
 
   it('of an id that was never assigned change nothing', () => {
-    const desk = new Desk({ config: config({ checks: [check({ series: '*' })] }) });
+    const desk = new Desk({ config: config({ checks: [check({ series: '*' })] }), reducers });
     const before = desk.state;
     desk.append({
       kind: 'observe',
@@ -173,6 +189,7 @@ describe('readings', () => {
 
   it('write one page, whatever the number of series', () => {
     const desk = new Desk({
+      reducers,
       config: config({ checks: [check({ series: 's.*', above: 90, for: '1h' })] }),
     });
     const many = Object.fromEntries(Array.from({ length: 5_000 }, (_, i) => [`s.${i}`, 95]));

@@ -13,7 +13,6 @@ import { check, config, route } from '../support/scenario-config.ts';
 /** An alert of a check, delivered; one that was pushed, and its receiver is down; a breach that waits. */
 function incident(): State {
   const desk = new Desk({
-    reducers: 7,
     config: config({
       checks: [
         check({ series: 'a.cpu' }),

@@ -110,7 +110,7 @@ describe('the changes between two configurations', () => {
 
 describe('a reload of the same text', () => {
   function reloaded(after: Applied): Promise<string> {
-    const desk = new Desk({ config: null, reducers: 7 }).append({ kind: 'config', ...PLAIN });
+    const desk = new Desk({ config: null }).append({ kind: 'config', ...PLAIN });
     return recorded(desk.at('1:00').append({ kind: 'config', ...after }));
   }
 

@@ -31,7 +31,7 @@ const STORM = { 's.0': 9, 's.1': 9, 's.2': 9, 's.3': 9, 's.4': 9 };
 
 /** Two alerts fire at 0:10. Of the deferred ones, s.2 recovers, s.3 fires after a reload, and s.4 stays. */
 function storm(): Desk {
-  const desk = apply(new Desk({ config: null, reducers: 7 }), 2).readings(STORM);
+  const desk = apply(new Desk({ config: null }), 2).readings(STORM);
   desk.at('1:00').reading('s.2', 1).at('2:00');
   return apply(desk, 3).at('3:00').reading('other', 1);
 }
@@ -128,7 +128,7 @@ describe('a what-if', () => {
 
   /** Nothing is in breach, so the leader never gives more than its first room. */
   function quiet(maxAlerts: number, rows: number): Promise<string> {
-    const desk = apply(new Desk({ config: null, reducers: 7 }), maxAlerts, 50);
+    const desk = apply(new Desk({ config: null }), maxAlerts, 50);
     desk.append({ kind: 'room', rows }).readings(STORM);
     return recorded(desk.at('3:00').reading('other', 1));
   }

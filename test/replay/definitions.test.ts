@@ -69,7 +69,7 @@ function append(change: DefinitionChange, readWith: number | null = null): numbe
 
 /** `Load` fires from 1:10 until it is deleted at 6:00; the file takes over `backup`. */
 beforeEach(async () => {
-  desk = deskWith(FILE, 8);
+  desk = deskWith(FILE);
   save('receivers', 'private-pager', PAGER);
   save('time_intervals', 'private-days', { time_intervals: [{ weekdays: ['sunday'] }] });
   save('monitors', 'private-probe', { http: { url: 'http://127.0.0.1:1/private' } });

@@ -223,7 +223,7 @@ function hostile(): Desk {
     monitors: [{ name: SECRET, type: 'http', intervalMs: 1_000, timeoutMs: 500, settings }],
   });
   const senders = INTEGRATIONS.map(({ schema }) => schema.type);
-  const desk = new Desk({ config: null, senders, reducers: 4 });
+  const desk = new Desk({ config: null, senders });
   const actor = { kind: 'user', name: SECRET } as const;
   const templates = [{ name: `${SECRET}.tmpl`, text: SECRET }];
   const said = {

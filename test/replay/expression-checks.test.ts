@@ -37,7 +37,7 @@ checks:
  * its cooldown. One reading is slow.
  */
 function incident(): Desk {
-  const desk = deskWith(FILE, 8);
+  const desk = deskWith(FILE);
   for (let seconds = 10; seconds <= 180; seconds += 10) {
     desk.at(`${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, '0')}`).readings({
       'shop.lisbon.node1.failed': seconds >= 60 && seconds < 120 ? 9 : 1,
@@ -84,9 +84,7 @@ describe('the timeline', () => {
   });
 
   test('names the keys that a reload changes, also where a check becomes plain', async () => {
-    const desk = deskWith(FILE, 8)
-      .at('0:10')
-      .readings({ 'shop.a.node1.failed': 9, 'orders;dc=a': 9 });
+    const desk = deskWith(FILE).at('0:10').readings({ 'shop.a.node1.failed': 9, 'orders;dc=a': 9 });
     const changed = FILE.replace('ErrorRatio', 'Ratio')
       .replace('critical: 16', 'critical: 20')
       .replace('2 of 3', '5s');
@@ -163,7 +161,7 @@ describe('a what-if', () => {
   });
 
   test('fills the windows of a new check from the readings long before its range', async () => {
-    const desk = deskWith(FILE, 8);
+    const desk = deskWith(FILE);
     for (let hour = 1; hour <= 8; hour++) desk.at(`${hour}:00:00`).reading('jobs', 1);
     const folder = await recorded(desk.at('8:30:00').reading('other', 1));
     const file = await written(

@@ -37,7 +37,7 @@ let folder = '';
 
 /** `nightly` is in time, then three minutes late, and then it fails. */
 beforeEach(async () => {
-  const desk = new Desk({ config: null, reducers: 8 }).append(commandOf(FILE));
+  const desk = new Desk({ config: null }).append(commandOf(FILE));
   desk.at('10:30').ping('nightly').at('23:00').ping('nightly');
   desk.at('30:10').ping('nightly', 'fail', 'private {{ output').at('35:00');
   const snapshotAt = desk.log.length;
@@ -129,7 +129,7 @@ tests:
 });
 
 test('explain says that an alert still waits for capacity, also since before the range', async () => {
-  const desk = new Desk({ config: null, reducers: 8 }).append(commandOf(FILE));
+  const desk = new Desk({ config: null }).append(commandOf(FILE));
   desk.append({ kind: 'room', rows: 0 }).at('1:00').ping('mirror', 'fail').at('3:00');
   const data = await recorded(desk);
   for (const range of [[], ['--from', '2026-01-05T00:02:00Z']]) {

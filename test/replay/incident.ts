@@ -8,6 +8,7 @@ import type { Config } from '../../src/commands/config.ts';
 import type { CommandIo } from '../../src/io/cli/shared/command-io.ts';
 import { readConfig } from '../../src/io/config/read.ts';
 import { createSimulatedDisk } from '../../src/io/sim/simulated-disk.ts';
+import { REDUCERS_MAX } from '../../src/projections/reducers.ts';
 import { Captured, record, temporaryFolder } from '../cli/recording.ts';
 import { Desk } from '../support/scenario.ts';
 
@@ -36,7 +37,7 @@ function configOf(source: string): Config {
 }
 
 /** A desk whose log has the text of its configuration, as that of a node has. */
-export function deskWith(source = FILE, reducers = 4): Desk {
+export function deskWith(source = FILE, reducers = REDUCERS_MAX): Desk {
   const desk = new Desk({ config: null, reducers });
   return desk.append({
     kind: 'config',

@@ -28,7 +28,7 @@ const FILLERS = Object.fromEntries(Array.from({ length: 80 }, (_, i) => [`filler
 
 /** At 5:00 an alert fires, its pager is down, a breach is pending, a silence holds, and chat has been notified. */
 function history() {
-  const desk = deskWith(FILE, 7).leads('node-1');
+  const desk = deskWith(FILE).leads('node-1');
   desk.answers('web-pager', ...Array.from({ length: 1_000 }, () => 503));
   desk.at('0:30').readings(FILLERS);
   desk.at('2:00').silence('s-1', ['alertname="InstanceDown"'], { until: '20:00' });
@@ -177,7 +177,7 @@ test.for([
 });
 
 test('--alert shows a recorded notification whose alerts are gone, and says that it may be of others', async () => {
-  const desk = deskWith(FILE, 7).at('1:00');
+  const desk = deskWith(FILE).at('1:00');
   desk.readings(FILLERS).at('2:00').readings({ 'servers.a.cpu': 95 });
   const cutBefore = desk.log.length;
   desk.at('3:00').readings({ 'servers.a.cpu': 20 }).at('2:00:00').readings(FILLERS);

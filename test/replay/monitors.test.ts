@@ -14,7 +14,7 @@ test.for([[], ['--from', '2026-01-05T00:30:00Z']])(
   'a replay shows a failing monitor, and a redacted export %j none of its names',
   async (range) => {
     const monitors = "[{name: private-db, poll_from: any, tcp: {address: 'private:1'}}]";
-    const desk = new Desk({ config: configOf(`${BASE}monitors: ${monitors}`), reducers: 8 });
+    const desk = new Desk({ config: configOf(`${BASE}monitors: ${monitors}`) });
     for (const [i, node] of ['private-a', 'private-b'].entries()) {
       const results = [{ monitor: 'private-db', part: '', problem: `private problem ${i}` }];
       desk.wait('20m').append({ kind: 'pollers', voters: [node], learners: [] });

@@ -25,7 +25,6 @@ async function week(): Promise<string> {
       }),
       receivers: [receiver('chat'), receiver('web')],
     }),
-    reducers: 5,
   });
   desk.answers('chat', 503, 503, 'unreadable');
   desk.reading('servers.a.ms', 10).reading('servers.b.ms', 10);
@@ -92,7 +91,7 @@ test('by any label, and in a range', async () => {
 });
 
 test('counts each message that failed, however often it was tried, though none is delivered between them', async () => {
-  const desk = deskWith(FILE, 7);
+  const desk = deskWith(FILE);
   desk.answers('web-pager', ...Array.from({ length: 1_000 }, () => 503));
   desk.answers('chat', ...Array.from({ length: 1_000 }, () => 400));
   for (const minute of [0, 10, 20]) {

@@ -21,6 +21,7 @@ import { explain } from '../../src/io/queries/explain.ts';
 import { openRecording } from '../../src/io/replay/recording/recording.ts';
 import { stateAt } from '../../src/io/replay/recording/state-at.ts';
 import { finished } from '../../src/projections/store/steps.ts';
+import { REDUCERS_MAX } from '../../src/projections/reducers.ts';
 import { record, temporaryFolder } from '../cli/recording.ts';
 import type { Desk } from '../support/scenario.ts';
 import { ask, deskWith } from './incident.ts';
@@ -58,24 +59,23 @@ function ack(desk: Desk, alertname: string, author: string): Desk {
 }
 
 /** Disk is acknowledged in step 1, and Load in step 2. */
-function night(source = FILE, reducers = 8): Desk {
+function night(source = FILE, reducers = REDUCERS_MAX): Desk {
   const desk = deskWith(source, reducers).push({ alertname: 'Disk' });
   desk.at('1:00').push({ alertname: 'Load' }).at('4:00');
-  if (reducers === 8) ack(ack(desk, 'Disk', 'anabel').at('13:00'), 'Load', 'benedict');
+  if (reducers >= 8) ack(ack(desk, 'Disk', 'anabel').at('13:00'), 'Load', 'benedict');
   return desk.at('20:00').push({ alertname: 'Disk' }, { from: '0:00', until: '20:00' }).at('30:00');
 }
 
 /** The receiver is down at first, a storm follows, and a reload leaves an end to be owed. */
 function storm(): Desk {
-  const desk = deskWith(PROMISING, 8).answers('chatroom', ...Array<number>(14).fill(503));
+  const desk = deskWith(PROMISING).answers('chatroom', ...Array<number>(14).fill(503));
   desk
     .push({ alertname: 'Disk' })
     .at('2:00')
     .push({ alertname: 'Load' })
     .push({ alertname: 'Swap' });
   ack(desk.at('3:00'), 'Disk', 'anabel').at('14:00');
-  const moved = deskWith(PROMISING.replace('receiver: chatroom', 'receiver: mailbox'), 8).state
-    .config;
+  const moved = deskWith(PROMISING.replace('receiver: chatroom', 'receiver: mailbox')).state.config;
   if (moved !== null) desk.append({ kind: 'config', ...moved.command });
   desk.at('16:00').append({ kind: 'unack', alerts: [keyOf('Disk')] });
   return desk.push({ alertname: 'Load' }, { from: '2:00', until: '16:00' }).at('25:00');
@@ -208,7 +208,7 @@ describe('the record', () => {
 });
 
 test('a live explanation has the escalation and the acknowledgement', () => {
-  const desk = deskWith(FILE, 8).push({ alertname: 'Disk' }).at('1:00');
+  const desk = deskWith(FILE).push({ alertname: 'Disk' }).at('1:00');
   const explained = () => {
     const view = { state: desk.state, now: desk.now, localTimeIn };
     const answer = finished(explain(view, { fingerprint: keyOf('Disk') }, ''));
@@ -272,7 +272,7 @@ describe('a what-if', () => {
 
   test('applies the acknowledgement of a link to an alert that fires later in B', async () => {
     const source = `${FILE}checks: [{name: Disk, series: disk, above: 90}]`;
-    const desk = deskWith(source, 8).reading('disk', 99);
+    const desk = deskWith(source).reading('disk', 99);
     const alerts = desk.firing().map((each) => each.fingerprint);
     const link = {
       alerts,

@@ -13,7 +13,6 @@ import { limitedTo, openRecording } from '../../src/io/replay/recording/recordin
 import { decodeBatch, encodeBatch } from '../../src/log/codec.ts';
 import { INITIAL_STATE } from '../../src/projections/initial.ts';
 import { Projection } from '../../src/projections/projection.ts';
-import { REDUCERS_MAX } from '../../src/projections/reducers.ts';
 import { finished } from '../../src/projections/store/steps.ts';
 import { record, temporaryFolder } from '../cli/recording.ts';
 import {
@@ -37,7 +36,7 @@ const PLAIN = { others: [], warnings: [] };
 const HIGH = put(check({ above: 90 }));
 
 function deskWith(model: Partial<Config> = {}): Desk {
-  return new Desk({ config: config(model), reducers: REDUCERS_MAX });
+  return new Desk({ config: config(model) });
 }
 
 interface Asking {
@@ -209,7 +208,7 @@ describe('a preview', () => {
     const preview = await previewOf(desk, put(check({ above: 90 }), ownRoute({ receiver: 'new' })));
     expect(linesOf(desk, preview)).toEqual(['servers.a.cpu 1:00-9:00']);
     expect(preview).toMatchObject({ series: 2, notifications: { new: 2 }, truncated: false });
-    expect(preview.warnings).toEqual(['this node has no readings before 2026-01-05T00:01:00.000Z']);
+    expect(preview.warnings).toEqual(['this node has no readings before 2026-01-05T00:00:00.000Z']);
   });
 
   it('replaces a check of the file, with its state and its routes', async () => {
@@ -306,7 +305,7 @@ describe('a preview', () => {
   });
 
   it('ends early at the limit of alerts, and refuses too many series', async () => {
-    const desk = new Desk({ config: config({ route: route({ by: [] }) }), reducers: REDUCERS_MAX });
+    const desk = new Desk({ config: config({ route: route({ by: [] }) }) });
     const all = (count: number, reading: number): Record<string, number> =>
       Object.fromEntries(Array.from({ length: count }, (_, i) => [`servers.${i}.cpu`, reading]));
     for (let i = 0; i < 22; i++) desk.wait('1s').readings(all(1_000, i % 2 === 0 ? 95 : 5));

@@ -48,7 +48,7 @@ describe('a report of a staged incident', () => {
     expect(notified[0]).toBe(
       '| 03:05:40 | web-pager | HighCpu servers.web-07.cpu | first notification | 1 |',
     );
-    expect(notified[2]).toBe('| 03:15:35 | web-pager | DatacenterDown | first notification | 37 |');
+    expect(notified[2]).toBe('| 03:14:39 | web-pager | DatacenterDown | first notification | 41 |');
     const held = rowsOf(text, 'Who was not,');
     expect(held[0]).toMatch(/ops-chat \| InstanceDown ×12 \| inhibited by DatacenterDown/);
     expect(held[1]).toMatch(/silence 2a6e1f00 of ben \(Known: rack 12 has no power\)/);
@@ -78,8 +78,8 @@ describe('a report of a staged incident', () => {
     const rows = rowsOf(text, 'What would have been');
     expect(rows.map((row) => row.split(' | ').slice(0, 2).join(' '))).toEqual([
       '| silence Known: rack 12 has no power 03:14:30',
-      '| the configuration of entry 611 03:36:00',
-      '| the configuration of entry 715 03:43:30',
+      '| the configuration of entry 621 03:36:00',
+      '| the configuration of entry 725 03:43:30',
     ]);
     expect(text).not.toContain('proof');
     expect((await written(other, { range, output: 'md', whatIf: true })).text).toBe(text);

@@ -62,7 +62,7 @@ let folder = '';
 let snapshotAt = 0;
 
 beforeEach(async () => {
-  desk = new Desk({ config: null, reducers: 8 }).append(await commandOf(RULES));
+  desk = new Desk({ config: null }).append(await commandOf(RULES));
   for (const [minute, result] of RESULTS.entries()) {
     desk.at(`${minute}:00`).append(...evaluationOf(desk.state, desk.now, result));
     if (minute === 1) snapshotAt = desk.log.length;

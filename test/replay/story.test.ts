@@ -42,7 +42,7 @@ const WEB = config({
 
 /** The receiver is down, a reload moves the alert to another one, and a second reload back. */
 function outage(): Desk {
-  const desk = new Desk({ config: WEB, reducers: 5 });
+  const desk = new Desk({ config: WEB });
   desk.answers('web', ...Array.from({ length: 40 }, () => 503));
   desk.reading('servers.a.cpu', 10).at('0:05').reading('servers.a.cpu', 99);
   desk.at('1:00').config({ ...WEB, route: route({ to: 'chat', wait: '1s' }) });
@@ -52,7 +52,7 @@ function outage(): Desk {
 
 describe('the story of an alert', () => {
   test('says when its end was no longer offered to a receiver that refused it', async () => {
-    const desk = new Desk({ config: config({ route: route({ interval: '12h' }) }), reducers: 6 });
+    const desk = new Desk({ config: config({ route: route({ interval: '12h' }) }) });
     desk.push({ alertname: 'Down' }).at('1:00').answers('team', 404, 404).wait('2d');
     const { text } = await explained(desk, 'Down');
     expect(text).toContain('its end is offered to team no longer');
@@ -67,21 +67,21 @@ describe('the story of an alert', () => {
         "  CPU at 99 %",
         "  00:00:05.000                 #4       99 is above 90",
         "  00:00:15.000                 #5       fires",
-        "  00:00:17.000 – 00:00:58.180  #8       web not reached: 503 (24 tries of 5 notifications)",
-        "  00:01:00.000                 #59      new configuration: goes to chat instead of web",
-        "  00:01:00.000                 #59      web gets no more of what was owed: by the new configuration it has no such group",
-        "  00:01:00.000                 #62      chat notified: first notification  55.000 s after it began = 10.000 for + 45.000 routing",
-        "  00:02:00.000                 #63      new configuration: goes to web instead of chat",
-        "  00:02:00.000                 #66      web notified: first notification  115.000 s after it began = 10.000 for + 2.000 group wait + 60.000 routing + 43.000 receiver",
-        "  00:03:00.000                 #73      resolved: recovered",
-        "  00:03:10.000                 #76      web notified, resolved: all alerts resolved",
+        "  00:00:17.000 – 00:00:59.932  #8       web not reached: 503 (33 tries of 5 notifications)",
+        "  00:01:00.000                 #77      new configuration: goes to chat instead of web",
+        "  00:01:00.000                 #77      web gets no more of what was owed: by the new configuration it has no such group",
+        "  00:01:00.000                 #80      chat notified: first notification  55.000 s after it began = 10.000 for + 45.000 routing",
+        "  00:02:00.000                 #81      new configuration: goes to web instead of chat",
+        "  00:02:00.000                 #84      web notified: first notification  115.000 s after it began = 10.000 for + 2.000 group wait + 60.000 routing + 43.000 receiver",
+        "  00:03:00.000                 #91      resolved: recovered",
+        "  00:03:10.000                 #94      web notified, resolved: all alerts resolved",
       ]
     `);
     expect(exit).toBe(0);
   });
 
   test('names causes: the silence with its author, the alert that inhibits', async () => {
-    const desk = new Desk({ config: WEB, reducers: 5 });
+    const desk = new Desk({ config: WEB });
     desk.push({ alertname: 'DatacenterDown' });
     desk.reading('servers.a.cpu', 10).at('0:05').reading('servers.a.cpu', 99);
     desk.at('1:00').silence('5e1f1234-aa', ['team=web'], { until: '2:00' });
@@ -103,7 +103,7 @@ describe('the story of an alert', () => {
   });
 
   test('shows when readings were missing', async () => {
-    const desk = new Desk({ config: WEB, reducers: 5 });
+    const desk = new Desk({ config: WEB });
     desk.reading('servers.a.cpu', 99).at('0:30');
     const losses = [{ reason: 'queue-full', count: 1200 }];
     desk.append({ kind: 'lost', node: 'n2', withinMs: 60_000, losses });
@@ -112,13 +112,13 @@ describe('the story of an alert', () => {
   });
 
   test('says that an alert was deferred, also as the reason why nobody was notified', async () => {
-    const desk = new Desk({ config: WEB, reducers: 7 }).append({ kind: 'room', rows: 0 });
+    const desk = new Desk({ config: WEB }).append({ kind: 'room', rows: 0 });
     desk.reading('servers.a.cpu', 99).at('5:00');
     const { text } = await explained(desk, 'HighCpu', '--why-not', 'web');
     expect(text.match(/deferred: memory leaves no capacity for its alert/g)).toHaveLength(3);
   });
 
-  const breached = (): Desk => new Desk({ config: WEB, reducers: 7 }).reading('servers.a.cpu', 99);
+  const breached = (): Desk => new Desk({ config: WEB }).reading('servers.a.cpu', 99);
   const PENDING = (time: string): string =>
     `pending, fires at 2026-01-05T00:${time}.000Z if the breach lasts`;
 
@@ -169,7 +169,7 @@ describe('the story of an alert', () => {
   });
 
   test('has the newest reading in its summary, also once the alert is forgotten', async () => {
-    const desk = new Desk({ config: WEB, reducers: 8 }).reading('servers.a.cpu', 92);
+    const desk = new Desk({ config: WEB }).reading('servers.a.cpu', 92);
     desk.at('1:00').reading('servers.a.cpu', 100);
     expect((await explained(desk, 'HighCpu')).lines[1]).toBe('  CPU at 100 %');
     desk.at('2:00').reading('servers.a.cpu', 1).at('1:00:00');
@@ -193,13 +193,13 @@ describe('the story of an alert', () => {
     expect(lines).toMatchInlineSnapshot(`
       [
         "HighCpu{series="servers.a.cpu", team="web"}  did not fire: the breach ended at 2026-01-05T00:39:05.000Z, before \`for\` had elapsed  [5b7e528e099d90c5]",
-        "  00:01:00.000 – 00:39:05.000  #3       breached 39 times, for 5s at most",
+        "  00:01:00.000 – 00:39:05.000  #4       breached 39 times, for 5s at most",
       ]
     `);
   });
 
   test('splits the latency of an alert that is in breach again before its end was notified', async () => {
-    const desk = new Desk({ config: WEB, reducers: 5 });
+    const desk = new Desk({ config: WEB });
     desk.reading('servers.a.cpu', 99).at('1:00').reading('servers.a.cpu', 5);
     desk.at('1:01').reading('servers.a.cpu', 99).at('2:00');
     const { lines } = await explained(desk, 'HighCpu');
@@ -213,7 +213,7 @@ describe('the story of an alert', () => {
   });
 
   test('does not count the time without a leader as part of a breach, also of the second one', async () => {
-    const desk = new Desk({ config: WEB, reducers: 5 });
+    const desk = new Desk({ config: WEB });
     desk.reading('servers.a.cpu', 99).at('1:00').reading('servers.a.cpu', 5).at('2:00');
     desk.reading('servers.a.cpu', 99).dies().at('2:30').leads('n2').at('2:35');
     desk.reading('servers.a.cpu', 5).at('3:00');

@@ -42,7 +42,7 @@ test.for(SEEDS)('the log of seed %i', async (seed) => {
 
 test('an entry that ends with an attempt, and has more deadlines than it may fold', () => {
   const checks = [check({ series: '*', for: '40s' })];
-  const desk = new Desk({ config: config({ checks }), reducers: 7 }).dies();
+  const desk = new Desk({ config: config({ checks }) }).dies();
   desk.push({ alertname: 'Down' });
   desk.readings(Object.fromEntries(Array.from({ length: 36_000 }, (_, i) => [`s${i}`, 99])));
   const flushes = desk.at('0:30').decisions();

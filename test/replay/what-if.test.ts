@@ -168,7 +168,7 @@ describe('receivers', () => {
 
     const { lines, talk } = await ask(replayCommand, folder, '--outcomes', outage);
 
-    expect(lines.find((line) => line.includes('| later B |'))).toMatch(/\| 3m\S* later$/);
+    expect(lines.find((line) => line.includes('| later B |'))).toMatch(/\| 2m5\ds later$/);
     expect(talk).toContain('B is A with web-pager down from 2026-01-05T00:01:00.000Z to');
   });
 

@@ -11,6 +11,7 @@ import { rootOf } from '../../src/io/snapshots/root.ts';
 import { stateFrom, type StatePage } from '../../src/projections/store/snapshot-pages.ts';
 import type { State } from '../../src/projections/state.ts';
 import { changedTable, entries } from '../../src/projections/store/table.ts';
+import { REDUCERS_MAX } from '../../src/projections/reducers.ts';
 import { check, config } from '../support/scenario-config.ts';
 import { Desk } from '../support/scenario.ts';
 import { closeMachines, KINDS, transfer } from './machines.ts';
@@ -106,7 +107,7 @@ describe('a row of 6 MB', () => {
     const store = await openStore(folder);
     const { manifest, state } = await store.load();
     await store.close();
-    expect(rootOf(state)).toBe(rootOf(large(6)));
+    expect(rootOf(state)).toBe(rootOf(large(REDUCERS_MAX)));
     const opened = await openSnapshotsReadOnly(folder);
     if (!opened.ok || manifest === null) throw new Error('the store cannot be read');
     const pages: StatePage[] = [];
@@ -121,7 +122,7 @@ describe('a row of 6 MB', () => {
 
   it.each(KINDS)('reaches another member %s', async (_, kind) => {
     const [leader, follower] = [await kind.machine(), await kind.machine()];
-    const { manifest } = await leader.store.save(large(6), meta(6));
+    const { manifest } = await leader.store.save(large(REDUCERS_MAX), meta(REDUCERS_MAX));
 
     await transfer(leader.store, manifest.index, follower.store);
 
@@ -149,7 +150,7 @@ describe('a row of 6 MB', () => {
 
     const store = await openStore(folder);
     const damaged = await store.load();
-    await store.save(large(6), meta(6));
+    await store.save(large(REDUCERS_MAX), meta(REDUCERS_MAX));
     const repaired = await store.load();
     await store.close();
 

@@ -234,7 +234,7 @@ describe('tocsin snapshot diff', () => {
     const { stdout, stderr, code } = await run('diff', dataDir);
     expect(stdout).toMatch(/^CHANGE +TABLE +KEY +WHAT\n/);
     expect(stdout).toMatch(/\nadded +series +3 +"servers.c.cpu"\n/);
-    expect(stdout).toMatch(/\nchanged +facts +facts +seriesCount: 3 → 4\n/);
+    expect(stdout).toMatch(/\nchanged +facts +facts +audited: 2 → 3, .*, seriesCount: 3 → 4\n/);
     expect(stderr).toMatch(/from \d+ to \d+: \d+ rows differ/);
     expect(code).toBe(0);
   });

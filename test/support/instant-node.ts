@@ -24,6 +24,7 @@ import { Projection } from '../../src/projections/projection.ts';
 import type { Transition } from '../../src/projections/transitions.ts';
 import { seriesGenerationOf } from '../../src/projections/series/series-ids.ts';
 import { localTimeIn } from '../../src/io/lib/time/zone.ts';
+import { REDUCERS_MAX } from '../../src/projections/reducers.ts';
 
 export class InstantNode implements NodeHandle {
   readonly #clock: Clock;
@@ -43,7 +44,7 @@ export class InstantNode implements NodeHandle {
   fitness: FitnessReport | null = null;
 
   /** The second is the version of the fold, from the beginning. */
-  constructor(clock: Clock, reducers = INITIAL_STATE.reducers.version) {
+  constructor(clock: Clock, reducers = REDUCERS_MAX) {
     this.#clock = clock;
     this.#projection = new Projection({ ...INITIAL_STATE, reducers: { version: reducers } });
   }

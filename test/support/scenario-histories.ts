@@ -7,8 +7,10 @@
 import fc from 'fast-check';
 import type { Config } from '../../src/commands/config.ts';
 import { openAttempts } from '../../src/projections/views.ts';
+import { REDUCERS_MAX } from '../../src/projections/reducers.ts';
 import { check, config, inhibit, receiver, route } from './scenario-config.ts';
 import { Desk, type Answer } from './scenario.ts';
+import { thorough } from './thorough.ts';
 
 type Alert = Readonly<Record<string, string>>;
 
@@ -25,6 +27,15 @@ export type Action =
   | { readonly do: 'answer now'; readonly answer: 'ok' | number }
   | { readonly do: 'race'; readonly meanwhile: readonly Action[] }
   | { readonly do: 'fail over' };
+
+/**
+ * The reducer versions at which laws are tested: the first, the last before retries and missed ticks
+ * changed, and the newest. The long run adds the version of the last release.
+ */
+export const LAW_VERSIONS: readonly number[] = thorough(
+  [1, 7, 8, REDUCERS_MAX],
+  [1, 7, REDUCERS_MAX],
+);
 
 const CHECKS = [
   check({ series: 'servers.*.cpu', above: 90, recover: 80, for: '1m' }),
@@ -128,7 +139,7 @@ export function histories(
 /**
  * Plays a history. A desk whose leader crashed continues without one until a node becomes leader.
  */
-export function play(actions: readonly Action[], reducers = 1): Desk {
+export function play(actions: readonly Action[], reducers = REDUCERS_MAX): Desk {
   const desk = new Desk({ config: MODELS[0] ?? null, reducers });
   let silences = 0;
   const act = (action: Action, step: number): void => {

@@ -32,6 +32,7 @@ import type { Transition } from '../../src/projections/transitions.ts';
 import { alertView, isFiring, openAttempts, type AlertView } from '../../src/projections/views.ts';
 import { nextCronTime } from '../../src/io/lib/time/cron.ts';
 import { localTimeIn } from '../../src/io/lib/time/zone.ts';
+import { REDUCERS_MAX } from '../../src/projections/reducers.ts';
 import { config as defaultConfig, matchers, span } from './scenario-config.ts';
 import { checkInvariants } from './scenario-invariants.ts';
 
@@ -74,7 +75,7 @@ interface DeskOptions {
   readonly startsAt?: string;
   /** Types of integrations that this build can send. */
   readonly senders?: readonly string[];
-  /** The reducer version; default: 1, by which old logs are folded. */
+  /** The reducer version; by default the newest. Only a test of an old rule names one. */
   readonly reducers?: number;
 }
 
@@ -116,7 +117,7 @@ export class Desk {
     config = defaultConfig(),
     startsAt,
     senders = ['webhook'],
-    reducers = 1,
+    reducers = REDUCERS_MAX,
   }: DeskOptions = {}) {
     this.#start = Date.parse(startsAt ?? '2026-01-05T00:00:00Z');
     this.#now = this.#start;

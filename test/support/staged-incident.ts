@@ -55,7 +55,7 @@ receivers:
 const BROKEN = CONFIG.replace('team="db"', 'team="database"').replace('for: 1m', 'for: 4m');
 
 export function stagedIncident(): Desk {
-  const desk = new Desk({ config: null, startsAt: '2026-01-05T03:00:00Z', reducers: 4 });
+  const desk = new Desk({ config: null, startsAt: '2026-01-05T03:00:00Z' });
   apply(desk, CONFIG);
   desk
     .leads('n1')
@@ -63,11 +63,11 @@ export function stagedIncident(): Desk {
     .readings(all('disk', 62, 35));
   for (let i = 1; i <= 5; i++) desk.reading(`api.shop-${i}.latency`, 120);
   at(desk, '4:10').reading(host('web-07', 'cpu'), 95.1);
-  at(desk, '8:00').answers('web-pager', ...Array.from({ length: 46 }, () => 503 as const));
+  at(desk, '8:00').answers('web-pager', ...Array.from({ length: 500 }, () => 503 as const));
   at(desk, '11:00').readings(
     Object.fromEntries(WEB.slice(9, 19).map((each) => [host(each, 'cpu'), 97])),
   );
-  at(desk, '14:30');
+  at(desk, '14:30').answers('web-pager');
   silence(desk, '2a6e1f00-7b1c-4c55-9d0e-5a3c1f8e2b10', 'Known: rack 12 has no power');
   flaps(desk, 15, 31);
   at(desk, '31:20').reading(host('db-02', 'disk'), 7.5).at('31:48').dies();

@@ -464,7 +464,7 @@ describe('GET /api/v2/alerts: filters', () => {
 
 it('the alert of a check shows its newest reading, and links to the web interface', async () => {
   const checks = [check({ annotations: { summary: 'is {{ $value }}' } })];
-  const desk = await openDesk({}, { checks }, 8);
+  const desk = await openDesk({}, { checks });
   for (const value of [92.5, 100]) {
     await desk.post('/tocsin/v1/observations', [{ series: 'servers.a.cpu', value }]);
     const [alert] = await alertsOf(desk);

@@ -9,7 +9,7 @@ import { messageRoute } from '../../../src/io/http/tocsin/routes.ts';
 import { openDesk } from '../harness.ts';
 
 it('streams an explanation, which repeats the notifications for each alert', async () => {
-  const desk = await openDesk({}, {}, 5);
+  const desk = await openDesk();
   const alerts = Array.from({ length: 300 }, (_, i) => ({ labels: { alertname: 'A', i: `${i}` } }));
   await desk.post('/api/v2/alerts', alerts);
   desk.clock.advance(30_000);

@@ -27,7 +27,7 @@ export const HOOK = {
 };
 
 export async function openClient(source = FILE) {
-  const desk = await openDesk({}, {}, 8);
+  const desk = await openDesk();
   const apply = (text: string): void => {
     const read = readConfig(text, { file: 'tocsin.yml' });
     if (!read.ok) throw new Error(JSON.stringify(read.problems));

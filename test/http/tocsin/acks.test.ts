@@ -30,7 +30,7 @@ function push(desk: Desk, alertname: string, more: object = {}) {
 
 /** A and B fire, and step 1 is taken. */
 async function escalating(options: Parameters<typeof openDesk>[0] = {}): Promise<Desk> {
-  const desk = await openDesk(options, MODEL, 8);
+  const desk = await openDesk(options, MODEL);
   desk.node.fold([{ kind: 'linkKey', key: 'the key' }]);
   const alerts = [
     { labels: { alertname: 'A' }, annotations: { summary: '<script>disk</script>' } },

@@ -25,8 +25,7 @@ const WEB: WebSettings = {
 };
 
 /** A desk with the reducer version of this build. */
-const open = (web?: WebSettings): Promise<Desk> =>
-  openDesk(web === undefined ? {} : { web }, {}, 3);
+const open = (web?: WebSettings): Promise<Desk> => openDesk(web === undefined ? {} : { web });
 
 async function silence(desk: Desk, headers: Record<string, string>, createdBy = 'bob') {
   const body = JSON.stringify({
@@ -101,7 +100,7 @@ describe('the recorded actor', () => {
 
   it('is the client that a trusted proxy names, and never one that the client names itself', async () => {
     const trustedProxies = [{ address: '127.0.0.1', prefix: 32 }];
-    const desk = await openDesk({ trustedProxies }, {}, 3);
+    const desk = await openDesk({ trustedProxies });
     await silence(desk, { 'x-forwarded-for': '6.6.6.6, 198.51.100.7' });
     const [event] = (await audit(desk)).events;
     expect(event).toMatchObject({ actor: { kind: 'address', name: '198.51.100.7' } });

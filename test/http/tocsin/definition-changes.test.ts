@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { readConfig, whyUnfit } from '../../../src/io/config/read.ts';
 import { RULES } from '../../../src/projections/rules.ts';
+import { REDUCERS_MAX } from '../../../src/projections/reducers.ts';
 import { config, receiver } from '../../support/scenario-config.ts';
 import { define, put as putModel } from '../../support/scenario-definitions.ts';
 import { openDesk, type Answer, type Desk } from '../harness.ts';
@@ -19,7 +20,7 @@ function apply(desk: Desk, source: string): void {
   desk.node.fold([{ kind: 'config', ...read.command }]);
 }
 
-async function open(reducers = 8) {
+async function open(reducers = REDUCERS_MAX) {
   const desk = await openDesk({}, {}, reducers);
   apply(desk, FILE);
   const send =

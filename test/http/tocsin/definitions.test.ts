@@ -25,7 +25,7 @@ function apply(desk: Desk, source: string): void {
 }
 
 async function deskWith(sections: string, base = BASE): Promise<Desk> {
-  const desk = await openDesk({}, {}, 8);
+  const desk = await openDesk();
   apply(desk, base + sections);
   return desk;
 }
@@ -385,7 +385,6 @@ describe('pending alerts', () => {
     const desk = await openDesk(
       {},
       { monitors: [{ ...monitor, type: 'prometheus', ruleGroups: [group] }] },
-      8,
     );
     expect((await explained(desk, 'alertname=Down')).hint).toContain('has not been evaluated yet');
     const evaluate = (previousAt: number): void => {

@@ -29,7 +29,7 @@ const notification = (i: number, alerts: number) => ({
 });
 
 async function answersTo(request: ImportRequest): Promise<readonly unknown[]> {
-  const desk = await openDesk({}, {}, 5);
+  const desk = await openDesk();
   const answers: unknown[] = [];
   for (const part of partsOf(request)) answers.push((await desk.post(PATH, part)).json());
   return answers;
@@ -69,7 +69,7 @@ describe('an import', () => {
   });
 
   it('names the first item that is malformed', async () => {
-    const desk = await openDesk({}, {}, 5);
+    const desk = await openDesk();
     const notifications = [notification(0, 1), { ...notification(1, 0), firing: ['x', 'y'] }];
     const answer = await desk.post(PATH, { notifications });
     expect(answer.status).toBe(400);

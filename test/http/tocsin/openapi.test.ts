@@ -14,6 +14,7 @@ import { HISTORY_PATHS } from '../../../src/io/api/history.ts';
 import { TOCSIN_API, type Operation } from '../../../src/io/api/operation.ts';
 import { OPERATIONS } from '../../../src/io/api/operations.ts';
 import { PREVIEW_PATH } from '../../../src/io/api/preview.ts';
+import { REDUCERS_MAX } from '../../../src/projections/reducers.ts';
 import { check, heartbeat, receiver } from '../../support/scenario-config.ts';
 import { override, PEOPLE, rotation } from '../../support/schedules.ts';
 import { NOON, openDesk, type Answer, type Desk } from '../harness.ts';
@@ -47,7 +48,7 @@ async function busyDesk(): Promise<Desk> {
       receivers: [receiver('team', true, false), ...PEOPLE.slice(1)],
       schedules: [{ name: 'primary', zone: 'UTC', rotations: [rotation()] }],
     },
-    8,
+    REDUCERS_MAX,
     SOURCE,
   );
   desk.monitors = [

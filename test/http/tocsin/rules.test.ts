@@ -9,7 +9,7 @@ import { NOON, openDesk } from '../harness.ts';
 const time = (ms: number): string => new Date(NOON + ms).toISOString();
 
 it('lists rules with their health and alerts, and has the filters of Prometheus', async () => {
-  const desk = await openDesk({}, {}, 8);
+  const desk = await openDesk();
   const groups = async (query = '') =>
     ((await (await desk.get(`/tocsin/v1/rules?${query}`)).json()) as RulesAnswer).data.groups;
   expect(await (await desk.get('/tocsin/v1/rules')).json()).toEqual({

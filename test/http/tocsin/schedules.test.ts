@@ -27,7 +27,7 @@ const SCHEDULES = [
   { name: ODD, zone: 'UTC', rotations: [rotation({ people: ['cy'], start: 1_000 })] },
 ];
 
-const open = (): Promise<Desk> => openDesk({}, { receivers: PEOPLE, schedules: SCHEDULES }, 8);
+const open = (): Promise<Desk> => openDesk({}, { receivers: PEOPLE, schedules: SCHEDULES });
 const read = async <Answer>(desk: Desk, path: string) => (await desk.get(path)).json() as Answer;
 const BODY = { person: 'cy', endsAt: hours(2), author: 'ana' };
 

@@ -26,7 +26,7 @@ function attempt(
 }
 
 it('an integration that was slow and then fails is described by both', async () => {
-  const desk = await openDesk({}, {}, 5);
+  const desk = await openDesk();
   await desk.post('/api/v2/alerts', [{ labels: { alertname: 'Down' } }]);
   desk.clock.advance(30_000);
   desk.node.decide();

@@ -40,7 +40,7 @@ async function preview(desk: Desk, ...filters: readonly string[]): Promise<Silen
 
 describe('the list of silences', () => {
   it('says which silence withholds alerts, and which one matches nothing', async () => {
-    const desk = await openDesk({}, {}, 5);
+    const desk = await openDesk();
     const [useful, useless] = [await silence(desk, 'host', 'a'), await silence(desk, 'host', 'x')];
     const later = await silence(desk, 'alertname', 'Down', 30);
     await push(desk, 'a', 'b');
@@ -61,7 +61,7 @@ describe('the list of silences', () => {
   });
 
   it('keeps what a silence withheld after it has expired', async () => {
-    const desk = await openDesk({}, {}, 5);
+    const desk = await openDesk();
     const id = await silence(desk, 'host', 'a');
     await push(desk, 'a');
     desk.clock.advance(30_000);
@@ -74,7 +74,7 @@ describe('the list of silences', () => {
     expect(details.withheld).toEqual({
       alerts: 1,
       decisions: 1,
-      notifications: null,
+      notifications: 1,
       firstAt: decidedAt,
       lastAt: decidedAt,
     });
@@ -95,7 +95,7 @@ describe('the list of silences', () => {
 
 describe('the preview of a silence', () => {
   it('has the alerts that the silence will mute, and the receivers that would no longer be notified', async () => {
-    const desk = await openDesk({}, {}, 5);
+    const desk = await openDesk();
     const before = await silence(desk, 'host', 'a');
     await push(desk, 'a', 'b', 'c');
     const found = await preview(desk, 'host=~"a|b"', 'alertname="Down"');

@@ -14,6 +14,7 @@ import type { MemoryPressure } from '../../../src/io/node/admission/memory-press
 import { Admission } from '../../../src/io/node/admission/admission.ts';
 import type { LostReadings } from '../../../src/io/ports/ingest.ts';
 import { rowsOf } from '../../../src/projections/store/pages.ts';
+import { REDUCERS_MAX } from '../../../src/projections/reducers.ts';
 import { HandClock } from '../../support/hand-clock.ts';
 import { evaluationOf, ruleMonitors, type RuleResultSketch } from '../../support/rule-groups.ts';
 import { config } from '../../support/scenario-config.ts';
@@ -37,7 +38,7 @@ class World {
   readonly refused: string[] = [];
   readonly admission: Admission;
 
-  constructor(limits: Partial<StateLimits>, reducers = 4) {
+  constructor(limits: Partial<StateLimits>, reducers = REDUCERS_MAX) {
     this.desk = new Desk({ config: null, reducers }).config(config(), limits);
     this.admission = new Admission(
       {

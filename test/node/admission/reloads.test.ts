@@ -14,6 +14,7 @@ import { Projection } from '../../../src/projections/projection.ts';
 import { DEFAULT_STATE_LIMITS } from '../../../src/projections/state-limits.ts';
 import type { State } from '../../../src/projections/state.ts';
 import { freezeStates } from '../../../src/projections/transaction.ts';
+import { REDUCERS_MAX } from '../../../src/projections/reducers.ts';
 import { HandClock } from '../../support/hand-clock.ts';
 import { check, config, expressionCheck, receiver, route } from '../../support/scenario-config.ts';
 import { define, ownRoute, put, remove } from '../../support/scenario-definitions.ts';
@@ -254,7 +255,7 @@ test('a reload that a definition overtakes is reported as refused', async () => 
   };
   const team = BY_NAME.receivers;
   await fold(
-    { kind: 'reducers', version: 8 },
+    { kind: 'reducers', version: REDUCERS_MAX },
     fileOf(config({ receivers: [...team, receiver('web')] })),
   );
   const overtaking = define(put(check({ name: 'Load' }), ownRoute({ receiver: 'web' })));

@@ -12,7 +12,7 @@ const HOUR_MS = 3_600_000;
 
 /** A member that folds the log of a desk, and looks for expired series every minute. */
 class Member {
-  readonly desk = new Desk({ config: null, reducers: 4 }).config(
+  readonly desk = new Desk({ config: null }).config(
     config({
       checks: [check({ series: 'pods.*' }), check({ name: 'Up', series: 'up', missing: '1m' })],
     }),

@@ -9,6 +9,7 @@ import type { Config } from '../../../src/commands/config.ts';
 import { announcementText, SENDER_HEADER } from '../../../src/io/ports/announcement.ts';
 import { SenderAnnouncer } from '../../../src/io/node/delivery/sender-announcer.ts';
 import type { Notifier } from '../../../src/io/ports/notifier.ts';
+import { REDUCERS_MAX } from '../../../src/projections/reducers.ts';
 import { openDesk } from '../../http/harness.ts';
 import { check, config, receiver, route } from '../../support/scenario-config.ts';
 import { Desk } from '../../support/scenario.ts';
@@ -27,8 +28,8 @@ function model(settings: string | null, of: readonly string[] = ['ä&', 'b']): C
 }
 
 /** A shard whose announcements reach the HTTP routes of a notifying cluster. */
-async function pair(reducers = 8) {
-  const shard = new Desk({ config: model('one'), reducers: 8 });
+async function pair(reducers = REDUCERS_MAX) {
+  const shard = new Desk({ config: model('one') });
   const target = await openDesk({}, {}, reducers);
   const sent: string[] = [];
   const pending: Promise<unknown>[] = [];

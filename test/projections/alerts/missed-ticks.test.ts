@@ -3,6 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import { entries } from '../../../src/projections/store/table.ts';
 import { openAttempts } from '../../../src/projections/views.ts';
+import { REDUCERS_MAX } from '../../../src/projections/reducers.ts';
 import { config, receiver, route } from '../../support/scenario-config.ts';
 import { Desk, type Answer } from '../../support/scenario.ts';
 
@@ -46,7 +47,7 @@ describe('a tick that falls into a send', () => {
   });
 
   it('leaves the ticks of another integration as they are', () => {
-    const desk = quickDesk(8, true);
+    const desk = quickDesk(REDUCERS_MAX, true);
     const starts = slowRun(desk, (second) => desk.push(down(`h${second}`), LONG));
     // The second send ends in the millisecond of a regular decision.
     expect(starts).toEqual(['0:01', '0:04', '0:07.001']);
@@ -54,7 +55,7 @@ describe('a tick that falls into a send', () => {
   });
 
   it('leaves the waiting notification of another integration as it is', () => {
-    const desk = quickDesk(8, true).answers(FAST, 'ok', 503);
+    const desk = quickDesk(REDUCERS_MAX, true).answers(FAST, 'ok', 503);
     desk
       .push(down('a'), LONG)
       .at('0:02')
@@ -66,7 +67,7 @@ describe('a tick that falls into a send', () => {
   });
 
   it('is followed by the next one after a whole group_interval', () => {
-    const desk = quickDesk(8).answers('team', 'hangs').push(down('a'), LONG).at('0:02');
+    const desk = quickDesk(REDUCERS_MAX).answers('team', 'hangs').push(down('a'), LONG).at('0:02');
     desk.push(down('b'), LONG).at('0:04').answersNow('team', 'ok').push(down('c'), LONG);
     expect(timesOf(desk.at('0:10'), 'team/webhook[0]')).toEqual(['0:04', '0:04', '0:06']);
   });
@@ -74,7 +75,7 @@ describe('a tick that falls into a send', () => {
   it.each([[[]], [[true]], [[false]]])(
     'does not repeat an end in each notification (%j)',
     (others) => {
-      const desk = quickDesk(8, ...others);
+      const desk = quickDesk(REDUCERS_MAX, ...others);
       slowRun(desk, (second) => {
         desk.push(down(`h${second}`), LONG);
         if (second === 2) desk.push(down('h0'), { from: '0:00', until: '0:02' });
@@ -85,7 +86,9 @@ describe('a tick that falls into a send', () => {
   );
 
   it('keeps an end that another integration has not accepted', () => {
-    const desk = quickDesk(8, true).answers('team', 'ok', 'hangs').answers(FAST, 'ok', 400, 400);
+    const desk = quickDesk(REDUCERS_MAX, true)
+      .answers('team', 'ok', 'hangs')
+      .answers(FAST, 'ok', 400, 400);
     desk.push(down('a'), LONG).at('0:02').push(down('a'), { until: '0:02' });
     desk.at('0:06').answersNow('team', 'ok').at('0:20');
     expect(desk.notified().at(-1)).toBe(`0:07 ${FAST} | all alerts resolved | resolved Down(a)`);
@@ -93,7 +96,7 @@ describe('a tick that falls into a send', () => {
   });
 
   const hanging = (): Desk => {
-    const desk = new Desk({ reducers: 8 }).answers('team', 'hangs');
+    const desk = new Desk().answers('team', 'hangs');
     return desk.push(down('a'), LONG).at('1:00').push(down('b'), LONG);
   };
 
@@ -158,7 +161,7 @@ describe('a retry', () => {
     ['unknown', 500],
     ['unknown', 10_000],
   ] as const)('after %s in %i ms is no later than the mean of Alertmanager', (result, tookMs) => {
-    const times = starts(8, result, tookMs);
+    const times = starts(REDUCERS_MAX, result, tookMs);
     for (const [i, meanMs] of [500, 750, 1_125, 1_688, 2_532].entries()) {
       const apartMs = (times[i + 1] ?? 0) - (times[i] ?? 0);
       expect(apartMs).toBeLessThanOrEqual(Math.max(tookMs, meanMs));
@@ -171,7 +174,7 @@ describe('a retry', () => {
   });
 
   it('still waits for a Retry-After, also with a tick to decide', () => {
-    const desk = quickDesk(8).answers('team', 'hangs').push(down('a'), LONG).at('0:04');
+    const desk = quickDesk(REDUCERS_MAX).answers('team', 'hangs').push(down('a'), LONG).at('0:04');
     const [open] = openAttempts(desk.state);
     const ended = { notification: open?.id ?? '', try: 1, status: 429, detail: '', tookMs: 3_000 };
     desk.append({ kind: 'outcome', result: 'retry', retryAfterMs: 9_000, ...ended }).at('0:20');

@@ -109,7 +109,7 @@ describe('many members that are removed in one entry', () => {
 describe('the reducer version', () => {
   it('is 1 until the log switches it', () => {
     expect(reducerVersionOf(INITIAL_STATE)).toBe(1);
-    const desk = new Desk({ config: null });
+    const desk = new Desk({ config: null, reducers: 1 });
     const before = desk.state;
     desk.append({ kind: 'reducers', version: 1 });
     expect(desk.state).toBe(before);
@@ -157,7 +157,9 @@ describe('a snapshot', () => {
   });
 
   it('of a build without these tables is loaded with empty ones, and has the same pages', () => {
-    const desk = new Desk().push({ alertname: 'Down' }, { until: '23:00:00' }).at('1:00');
+    const desk = new Desk({ reducers: 1 })
+      .push({ alertname: 'Down' }, { until: '23:00:00' })
+      .at('1:00');
     const pages = [...pagesOf(desk.state)];
     expect(pages.filter(({ path }) => /^(?:members|requests|reducers)/.test(path))).toEqual([]);
     const again = stateFrom(pages);

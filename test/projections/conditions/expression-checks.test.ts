@@ -24,7 +24,7 @@ function configWith(...sketches: readonly ExpressionSketch[]) {
 }
 
 function deskWith(...sketches: readonly ExpressionSketch[]): Desk {
-  return new Desk({ config: configWith(...sketches), reducers: 8 });
+  return new Desk({ config: configWith(...sketches) });
 }
 
 const alertsOf = (desk: Desk) => desk.timeline('firing', 'resolved');
@@ -211,7 +211,7 @@ describe('without data', () => {
 describe('a reload', () => {
   it('keeps an alert through another expression, and from and to a plain check', () => {
     const plain = config({ route: route({ wait: '0s' }), checks: [check({ above: 5 })] });
-    const desk = feed(new Desk({ config: plain, reducers: 8 }), 9);
+    const desk = feed(new Desk({ config: plain }), 9);
     feed(desk.config(configWith({ value: 'avg(series, 1m)', above: 5, for: '1m' })), 9);
     feed(desk.config(configWith({ value: 'max(series, 1m)', above: 5, for: [3, 5] })), 9);
     feed(desk.config(plain), 9, 0);
@@ -239,7 +239,7 @@ describe('a reload', () => {
 
   it('keeps the alert of a plain `missing` that gets a cooldown', () => {
     const plain = config({ checks: [check({ series: CPU, missing: '1h' })] });
-    const desk = new Desk({ config: plain, reducers: 8 }).wait('2h');
+    const desk = new Desk({ config: plain }).wait('2h');
     desk
       .config(configWith({ series: CPU, when: 'missing(series, 1h)', cooldown: '1m' }))
       .wait('2h');

@@ -77,7 +77,7 @@ describe('the compiler', () => {
     const terms = EXPRESSION_LENGTH_MAX / 2;
     const value = Array.from({ length: terms }, () => 'a').join('+');
     const long = expressionCheck({ series: { a: 'a' }, value, above: terms });
-    const desk = new Desk({ config: config({ expressionChecks: [long] }), reducers: 8 });
+    const desk = new Desk({ config: config({ expressionChecks: [long] }) });
     desk.at('0:01').reading('a', 1).at('0:02').reading('a', 2);
     expect(desk.timeline('firing')).toEqual(['0:02 firing HighCpu']);
   });

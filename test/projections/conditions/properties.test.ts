@@ -14,6 +14,7 @@ import { seriesGenerationOf } from '../../../src/projections/series/series-ids.t
 import { valueOf } from '../../../src/projections/series/values.ts';
 import { entries } from '../../../src/projections/store/table.ts';
 import { nextTimer } from '../../../src/projections/store/timers.ts';
+import { REDUCERS_MAX } from '../../../src/projections/reducers.ts';
 import { check, config, expressionCheck } from '../../support/scenario-config.ts';
 import { fold, pageBytes, reloaded } from '../../support/scenario-fold.ts';
 import { thorough } from '../../support/thorough.ts';
@@ -40,7 +41,7 @@ class History {
 
   constructor(first: Config) {
     this.#config = first;
-    this.append({ kind: 'reducers', version: 8 });
+    this.append({ kind: 'reducers', version: REDUCERS_MAX });
     this.apply(first);
   }
 

@@ -161,7 +161,7 @@ describe('checks', () => {
     expect(desk.timeline('resolved')).toEqual(['2:00 resolved HighCpu(servers.a.cpu): recovered']);
   });
 
-  it('one that is restored is the same one, and a new one applies to known series', () => {
+  it('one that is restored and a new one apply to known series', () => {
     const desk = new Desk({ config: config({ checks: [check()] }) });
     desk.reading('servers.a.cpu', 95).at('1:00').config(config()).at('2:00');
     desk.config(config({ checks: [check(), check({ name: 'Hot', above: 94 })] }));
@@ -170,6 +170,13 @@ describe('checks', () => {
       '2:00 firing HighCpu(servers.a.cpu)',
       '2:00 firing Hot(servers.a.cpu)',
     ]);
-    expect(desk.state.facts.nextCheckId).toBe(3);
+    expect(desk.state.facts.nextCheckId).toBe(4);
+  });
+
+  it('one that is restored keeps its id before version 4', () => {
+    const desk = new Desk({ config: config({ checks: [check()] }), reducers: 3 });
+    const { nextCheckId } = desk.state.facts;
+    desk.config(config()).config(config({ checks: [check()] }));
+    expect(desk.state.facts.nextCheckId).toBe(nextCheckId);
   });
 });

@@ -36,6 +36,7 @@ import { finished } from '../../../src/projections/store/steps.ts';
 import { rowsVisited } from '../../../src/projections/store/visited.ts';
 import { inhibitionRulesOf } from '../../../src/projections/suppressors/inhibition-rules.ts';
 import { freezeStates } from '../../../src/projections/transaction.ts';
+import { REDUCERS_MAX } from '../../../src/projections/reducers.ts';
 import { check, config, expressionCheck } from '../../support/scenario-config.ts';
 import { define, ownRoute, put, remove } from '../../support/scenario-definitions.ts';
 import { thorough } from '../../support/thorough.ts';
@@ -50,7 +51,7 @@ class History {
   #index = 0;
 
   constructor(file: Parameters<typeof config>[0]) {
-    this.fold({ kind: 'reducers', version: 8 });
+    this.fold({ kind: 'reducers', version: REDUCERS_MAX });
     this.fold({ kind: 'config', origin: 'a', source: '', externalUrl: null, config: config(file) });
   }
 

@@ -24,7 +24,7 @@ const FILE = config({
 const LOAD = check({ name: 'Load', series: 'servers.*.load' });
 const WEB = ownRoute({ receiver: 'web', groupWaitMs: 0 });
 
-const desk = () => new Desk({ config: FILE, reducers: 8 });
+const desk = () => new Desk({ config: FILE });
 
 it('a deleted check resolves its alerts at the receiver of its own route', () => {
   const at = desk()

@@ -34,7 +34,7 @@ interface Entry {
 
 /** Calls `look` after each entry. */
 function watched(look: (entry: Entry) => void): Desk {
-  const desk = new Desk({ config: FILE, reducers: 8 });
+  const desk = new Desk({ config: FILE });
   const commit = desk.commit.bind(desk);
   desk.commit = (...commands) => {
     const before = desk.state;
@@ -270,7 +270,7 @@ it('a change acts as a reload of its part, ends are told, and members agree', TI
 
 it('a file that takes over the export sends nothing', TIMEOUT, () => {
   const law = (steps: readonly Step[]): void => {
-    const desk = calmed(play(new Desk({ config: FILE, reducers: 8 }), steps)).wait('20m');
+    const desk = calmed(play(new Desk({ config: FILE }), steps)).wait('20m');
     const [count, firing] = [desk.notifications.length, desk.firing().length];
     desk.append(reload(exported(desk.state))).wait('5m');
     expect(desk.state.definitions.size).toBe(0);

@@ -11,7 +11,7 @@ const configWith = (...sketches: readonly HeartbeatSketch[]) =>
   config(sketches.length === 0 ? {} : { heartbeats: sketches.map(heartbeat) });
 
 const deskWith = (...sketches: readonly HeartbeatSketch[]) =>
-  new Desk({ config: configWith(...sketches), reducers: 8 });
+  new Desk({ config: configWith(...sketches) });
 
 const eventsOf = (desk: Desk) => desk.timeline('overdue', 'resolved');
 const annotationsOf = (desk: Desk) => desk.firing().map(({ texts }) => ({ ...alertTexts(texts) }));

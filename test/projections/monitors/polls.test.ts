@@ -5,6 +5,7 @@ import { monitorStatus } from '../../../src/io/queries/monitors.ts';
 import { decodeBatch } from '../../../src/log/codec.ts';
 import { membersOf, shareOf } from '../../../src/projections/monitors/placement.ts';
 import { POLL_FAILURES_MAX } from '../../../src/projections/tables/polls.ts';
+import { REDUCERS_MAX } from '../../../src/projections/reducers.ts';
 import { config } from '../../support/scenario-config.ts';
 import { Desk } from '../../support/scenario.ts';
 
@@ -66,7 +67,7 @@ describe('the placement', () => {
 describe('the status of a monitor', () => {
   const lastAt = ({ log }: Desk): number => decodeBatch(log.at(-1)!).at;
 
-  function deskWith(db: Monitor, reducers = 8) {
+  function deskWith(db: Monitor, reducers = REDUCERS_MAX) {
     const desk = new Desk({ config: config({ monitors: [db] }), reducers });
     return {
       desk,

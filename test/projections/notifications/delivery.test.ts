@@ -6,18 +6,21 @@
 import { describe, expect, it } from 'vitest';
 import { entries } from '../../../src/projections/store/table.ts';
 import { openAttempts } from '../../../src/projections/views.ts';
+import { REDUCERS_MAX } from '../../../src/projections/reducers.ts';
 import { config, receiver, route } from '../../support/scenario-config.ts';
 import { Desk, type Answer } from '../../support/scenario.ts';
 
 const down = (host: string) => ({ alertname: 'Down', host });
 const LONG = { until: '23:00:00' };
+/** More failures than there are attempts between two ticks. */
+const OUTAGE = Array<Answer>(100).fill(503);
 
 function statuses(desk: Desk): readonly string[] {
   return [...entries(desk.state.notifications)].map(([, row]) => row.status).sort();
 }
 
 it('an alert that fires again just after its end was decided is notified of its next end', () => {
-  const desk = new Desk({ reducers: 7 });
+  const desk = new Desk();
   desk.push(down('a'), LONG).push(down('b'), LONG).at('2:00').push(down('b'), { until: '2:00' });
   desk.decidesWhile(() => desk.push(down('b'), { until: '7:00' })).at('20:00');
   expect(desk.notified().slice(1)).toEqual([
@@ -27,7 +30,7 @@ it('an alert that fires again just after its end was decided is notified of its 
 });
 
 it('and its notification does not give as the reason that all alerts are resolved', () => {
-  const desk = new Desk({ reducers: 7 });
+  const desk = new Desk();
   desk.push(down('a'), LONG).push(down('b'), LONG).at('2:00');
   desk.push(down('a'), { until: '2:00' }).push(down('b'), { until: '2:00' });
   desk.decidesWhile(() => desk.push(down('b'), LONG));
@@ -38,7 +41,7 @@ it('and its notification does not give as the reason that all alerts are resolve
 
 it('a reload in the millisecond of a tick gives the group another receiver, which is notified at once', () => {
   const receivers = [receiver('team'), receiver('other')];
-  const desk = new Desk({ config: config({ receivers }), reducers: 7 }).push(down('a'), LONG);
+  const desk = new Desk({ config: config({ receivers }) }).push(down('a'), LONG);
   desk.decidesWhile(() => desk.config(config({ receivers, route: route({ to: 'other' }) })));
   expect(desk.at('10:00').notified()).toEqual(['0:30 other | first notification | firing Down(a)']);
 });
@@ -46,7 +49,7 @@ it('a reload in the millisecond of a tick gives the group another receiver, whic
 describe('an attempt that ends after two reloads have removed its group and made it again', () => {
   /** The new group owes a notification too, whose first attempt gets this answer. */
   function twoNotifications(second: Answer): Desk {
-    const desk = new Desk({ reducers: 7 }).answers('team', 'hangs', second);
+    const desk = new Desk().answers('team', 'hangs', second);
     const reload = { kind: 'config', origin: 'tocsin.yml', source: '', externalUrl: null } as const;
     const models = [config({ route: route({ by: [] }) }), config()];
     desk.push(down('a'), LONG).at('0:35');
@@ -70,8 +73,26 @@ describe('an attempt that ends after two reloads have removed its group and made
 });
 
 describe('a receiver that fails', () => {
-  it('gets further attempts after 0.5, 1, 2, 4 … 30 seconds, and one notification', () => {
+  it('gets further attempts after pauses that grow by half, less a jitter, and one notification', () => {
     const desk = new Desk().answers('team', ...Array<number>(9).fill(503));
+    desk.push(down('a'), LONG).at('3:00');
+    expect(desk.timeline('notification').filter((line) => line.includes(': try '))).toEqual([
+      '0:30 team trying: try 1 by node-1',
+      '0:30.403 team trying: try 2 by node-1',
+      '0:31.093 team trying: try 3 by node-1',
+      '0:32.038 team trying: try 4 by node-1',
+      '0:33.630 team trying: try 5 by node-1',
+      '0:36.123 team trying: try 6 by node-1',
+      '0:38.353 team trying: try 7 by node-1',
+      '0:41.329 team trying: try 8 by node-1',
+      '0:47.735 team trying: try 9 by node-1',
+      '0:56.259 team trying: try 10 by node-1',
+    ]);
+    expect(desk.notified()).toEqual(['0:56.259 team | first notification | firing Down(a)']);
+  });
+
+  it('gets further attempts after 0.5, 1, 2, 4 … 30 seconds with reducer version 1', () => {
+    const desk = new Desk({ reducers: 1 }).answers('team', ...Array<number>(9).fill(503));
     desk.push(down('a'), LONG).at('3:00');
     expect(desk.timeline('notification').filter((line) => line.includes(': try '))).toEqual([
       '0:30 team trying: try 1 by node-1',
@@ -89,7 +110,7 @@ describe('a receiver that fails', () => {
   });
 
   it('has its last ten attempts in the notification, each with the answer', () => {
-    const desk = new Desk({ reducers: 5 }).answers('team', ...Array<number>(12).fill(503));
+    const desk = new Desk().answers('team', ...Array<number>(12).fill(503));
     desk.push(down('a'), LONG).at('5:00');
     const [row] = Array.from(entries(desk.state.notifications), ([, each]) => each);
     expect(row).toMatchObject({ status: 'delivered', tries: 13 });
@@ -101,8 +122,9 @@ describe('a receiver that fails', () => {
   });
 
   it('until the next tick: then the group decides again, from the state at that time', () => {
-    const desk = new Desk().answers('team', ...Array<number>(15).fill(503));
-    desk.push(down('a'), LONG).at('1:00').push(down('b'), LONG).at('6:00');
+    const desk = new Desk().answers('team', ...OUTAGE);
+    desk.push(down('a'), LONG).at('1:00').push(down('b'), LONG).at('5:29.999');
+    desk.answers('team').at('6:00');
     expect(desk.notified()).toEqual(['5:30 team | first notification | firing Down(a) Down(b)']);
     expect(statuses(desk)).toEqual(['delivered', 'replaced']);
   });
@@ -113,12 +135,12 @@ describe('a receiver that fails', () => {
     desk.push(down('a'), LONG).at('1:00');
     expect(desk.notified()).toEqual([
       '0:30 team/webhook[1] | first notification | firing Down(a)',
-      '0:30.500 team | first notification | firing Down(a)',
+      '0:30.403 team | first notification | firing Down(a)',
     ]);
   });
 
   it('while everything resolves before it could be notified: no notification is sent', () => {
-    const desk = new Desk().answers('team', ...Array<number>(20).fill(503));
+    const desk = new Desk().answers('team', ...OUTAGE);
     desk.push(down('a'), LONG).at('2:00').push(down('a'), { until: '2:00' }).at('10:00');
     expect(desk.notified()).toEqual([]);
     expect(desk.withheld()).toEqual(['5:30 team | resolved before anyone was told']);
@@ -128,11 +150,11 @@ describe('a receiver that fails', () => {
 
 describe('a receiver that answers with Retry-After', () => {
   it('gets the next attempt after that time, and not before', () => {
-    const desk = new Desk({ reducers: 4 });
+    const desk = new Desk();
     desk.answers('team', { retryAfterMs: 60_000 }, { retryAfterMs: 100 }).push(down('a'), LONG);
     // The second Retry-After is shorter than the back-off.
     expect(desk.at('3:00').notified()).toEqual([
-      '1:30.920 team | first notification | firing Down(a)',
+      '1:30.690 team | first notification | firing Down(a)',
     ]);
   });
 });
@@ -143,7 +165,7 @@ describe('a receiver that identifies its messages', () => {
     desk.notifications.map(({ receipt }) => receipt);
 
   it('gets its last receipt back, until the end of the group was notified', () => {
-    const desk = new Desk({ reducers: 4 });
+    const desk = new Desk();
     desk.answers('team', { receipt: first }, { receipt: { ts: '2.2' } }, { receipt: { ts: '3' } });
     desk.push(down('a'), LONG).at('1:00').push(down('b'), LONG).at('6:00');
     desk.push(down('a'), { until: '6:00' }).push(down('b'), { until: '6:00' }).at('11:00');
@@ -154,7 +176,7 @@ describe('a receiver that identifies its messages', () => {
   });
 
   it('gets a new message when the group fires again before it is removed', () => {
-    const desk = new Desk({ reducers: 4 }).answers('team', { receipt: first }, { receipt: first });
+    const desk = new Desk().answers('team', { receipt: first }, { receipt: first });
     desk.push(down('a'), LONG).at('1:00').push(down('a'), { until: '1:00' }).at('5:29');
     desk.answers('team', 'hangs').at('5:30').push(down('b'), LONG);
     const [[, group] = []] = [...entries(desk.state.groups)];
@@ -162,7 +184,7 @@ describe('a receiver that identifies its messages', () => {
   });
 
   it('and answers once without a receipt does not get an earlier one', () => {
-    const desk = new Desk({ reducers: 4 }).answers('team', { receipt: first }, 'ok');
+    const desk = new Desk().answers('team', { receipt: first }, 'ok');
     desk.push(down('a'), LONG).at('1:00').push(down('b'), LONG).at('6:00').push(down('c'), LONG);
     expect(given(desk.at('11:00'))).toEqual([undefined, first, undefined]);
   });
@@ -171,7 +193,6 @@ describe('a receiver that identifies its messages', () => {
 describe('a receiver whose answers cannot be read', () => {
   const unreadable = (repeat: string, copies: number): Desk => {
     const desk = new Desk({ config: config({ route: route({ repeat }) }) });
-    desk.append({ kind: 'reducers', version: 2 });
     return desk.answers('team', ...Array<Answer>(copies).fill('unreadable'));
   };
   const times = (desk: Desk): readonly string[] =>
@@ -181,11 +202,11 @@ describe('a receiver whose answers cannot be read', () => {
     const desk = unreadable('1h', 100).push(down('a'), { until: '99:00:00' }).at('3:30:00');
     expect(desk.notified()).toEqual([
       '0:30 team | first notification | firing Down(a)',
-      '0:30.500 team | first notification | firing Down(a) | may be a duplicate',
-      '0:31.500 team | first notification | firing Down(a) | may be a duplicate',
-      '1:00:31.500 team | first notification | firing Down(a) | may be a duplicate',
-      '2:00:31.500 team | first notification | firing Down(a) | may be a duplicate',
-      '3:00:31.500 team | first notification | firing Down(a) | may be a duplicate',
+      '0:30.403 team | first notification | firing Down(a) | may be a duplicate',
+      '0:31.093 team | first notification | firing Down(a) | may be a duplicate',
+      '1:00:31.093 team | first notification | firing Down(a) | may be a duplicate',
+      '2:00:31.093 team | first notification | firing Down(a) | may be a duplicate',
+      '3:00:31.093 team | first notification | firing Down(a) | may be a duplicate',
     ]);
     // A receiver that deduplicates by key shows one for each repeat_interval.
     expect(new Set(desk.notifications.map(({ key }) => key)).size).toBe(4);
@@ -203,11 +224,11 @@ describe('a receiver whose answers cannot be read', () => {
     const desk = unreadable('4h', 100).push(down('a'), LONG).at('2:00').push(down('b'), LONG);
     expect(times(desk.at('1:00:00'))).toEqual([
       '0:30',
-      '0:30.500',
-      '0:31.500',
+      '0:30.403',
+      '0:31.093',
       '5:30',
-      '5:30.500',
-      '5:31.500',
+      '5:30.404',
+      '5:31.119',
     ]);
   });
 
@@ -224,7 +245,7 @@ describe('a receiver whose answers cannot be read', () => {
   it('gets notifications at the usual pace again after a reload, which may have fixed it', () => {
     const desk = unreadable('4h', 3).push(down('a'), LONG).at('1:00');
     desk.config(config({ route: route({ repeat: '4h' }) })).at('10:00');
-    expect(times(desk)).toEqual(['0:30', '0:30.500', '0:31.500', '1:00']);
+    expect(times(desk)).toEqual(['0:30', '0:30.403', '0:31.093', '1:00']);
   });
 
   it('that fails in between gets attempts as often as one that fails', () => {
@@ -232,16 +253,19 @@ describe('a receiver whose answers cannot be read', () => {
     desk.push(down('a'), LONG).at('1:00');
     expect(desk.ends().map((line) => line.split(' ')[0])).toEqual([
       '0:30',
-      '0:30.500',
-      '0:31.500',
-      '0:33.500',
-      '0:37.500',
-      '0:45.500',
+      '0:30.403',
+      '0:31.093',
+      '0:32.038',
+      '0:33.630',
+      '0:36.123',
     ]);
   });
 
   it('gets attempts as before with reducer version 1, which older builds have', () => {
-    const desk = new Desk().answers('team', ...Array<Answer>(100).fill('unreadable'));
+    const desk = new Desk({ reducers: 1 }).answers(
+      'team',
+      ...Array<Answer>(100).fill('unreadable'),
+    );
     desk.push(down('a'), LONG).at('2:00');
     expect(times(desk)).toHaveLength(8);
     const [[, row] = []] = [...entries(desk.state.notifications)];
@@ -292,7 +316,7 @@ describe('a receiver that never answers', () => {
     desk.at('7:00').answersNow('team', 'ok').at('11:00');
     expect(desk.notified()).toEqual([
       '7:00 team | first notification | firing Down(a)',
-      '10:30 team | new alerts added | firing Down(a) Down(b)',
+      '7:00 team | new alerts added | firing Down(a) Down(b)',
     ]);
   });
 
@@ -302,24 +326,32 @@ describe('a receiver that never answers', () => {
     desk.at('7:00').answersNow('team', 'ok').at('20:00');
     expect(desk.notified()).toEqual([
       '7:00 team | first notification | firing Down(a)',
-      '10:30 team | all alerts resolved | resolved Down(a)',
+      '7:00 team | all alerts resolved | resolved Down(a)',
     ]);
   });
 
   it('and answers just after a tick was decided: the end of an alert is still notified', () => {
-    const desk = new Desk({ reducers: 7 }).answers('team', 'hangs');
+    const desk = new Desk().answers('team', 'hangs');
     desk.push(down('a'), LONG).at('2:00').push(down('a'), { until: '2:00' });
     desk.decidesWhile(() => desk.answersNow('team', 'ok')).at('20:00');
     expect(desk.notified()).toEqual([
       '5:30 team | first notification | firing Down(a)',
-      '10:30 team | all alerts resolved | resolved Down(a)',
+      '5:30.001 team | all alerts resolved | resolved Down(a)',
     ]);
   });
 
-  it('and fails after the next tick: the next attempt has the old content', () => {
-    const desk = new Desk().answers('team', 'hangs');
-    desk.push(down('a'), LONG).at('7:00').answersNow('team', 503).at('8:00');
-    expect(desk.notified()).toEqual(['7:00.500 team | first notification | firing Down(a)']);
+  it.each([
+    [
+      'the content of that moment',
+      REDUCERS_MAX,
+      '7:00 team | first notification | firing Down(a) Down(b)',
+    ],
+    ['the old content before version 8', 1, '7:00.500 team | first notification | firing Down(a)'],
+  ])('and fails after the next tick: the next attempt has %s', (_, reducers, line) => {
+    const desk = new Desk({ reducers }).answers('team', 'hangs');
+    desk.push(down('a'), LONG).at('1:00').push(down('b'), LONG);
+    desk.at('7:00').answersNow('team', 503).at('8:00');
+    expect(desk.notified()).toEqual([line]);
   });
 });
 
@@ -329,15 +361,15 @@ describe('an observer of attempts', () => {
     desk.push(down('a'), LONG).at('1:00').at('6:00').answersNow('team', 503).at('6:01');
     expect(desk.ends()).toEqual([
       '0:30 team owed after retry',
-      '0:30.500 team rejected after rejected',
+      '0:30.403 team rejected after rejected',
       '6:00 team owed after retry',
-      '6:00.500 team delivered after delivered',
+      '6:00 team delivered after delivered',
     ]);
 
-    const given = new Desk().answers('team', ...Array<number>(15).fill(503));
+    const given = new Desk().answers('team', ...OUTAGE);
     given.push(down('a'), LONG).at('5:29').push(down('a'), { until: '5:29' }).at('6:00');
     expect(given.timeline('notification').at(-1)).toBe('5:30 team replaced: retry 503');
-    expect(given.ends().at(-1)).toBe('5:01.500 team owed after retry');
+    expect(given.ends().at(-1)).toMatch(/^5:[0-2]\d\.\d+ team owed after retry$/);
   });
 
   it('also sees an unknown outcome, and one that comes after the group was removed', () => {
@@ -364,7 +396,7 @@ describe('a leader that crashes', () => {
     (answer) => {
       const desk = new Desk().answers('team', answer);
       desk.push(down('a'), LONG).at('0:40').leads('node-2').at('1:00');
-      const again = '0:40.500 team | first notification | firing Down(a) | may be a duplicate';
+      const again = '0:40 team | first notification | firing Down(a) | may be a duplicate';
       expect(desk.notified()).toEqual(
         answer === 'dies before'
           ? [again]
@@ -376,41 +408,41 @@ describe('a leader that crashes', () => {
 
   it('and restarts after the tick: the new notification may be a duplicate, and is marked', () => {
     const desk = new Desk().answers('team', 'dies after');
-    desk.push(down('a'), LONG).at('5:29.900').leads('node-2').at('6:00');
+    desk.push(down('a'), LONG).at('5:31').leads('node-2').at('6:00');
     expect(desk.notified()).toEqual([
       '0:30 team | first notification | firing Down(a)',
-      '5:30 team | first notification | firing Down(a) | may be a duplicate',
+      '5:31.001 team | first notification | firing Down(a) | may be a duplicate',
     ]);
   });
 
   it('and restarts after the end of the alert: a receiver that may have been notified is notified of the end', () => {
     const desk = new Desk().answers('team', 'dies after');
     desk.push(down('a'), LONG).at('2:00').push(down('a'), { until: '2:00' });
-    desk.at('5:29.900').leads('node-2').at('20:00');
+    desk.at('5:31').leads('node-2').at('20:00');
     expect(desk.notified()).toEqual([
       '0:30 team | first notification | firing Down(a)',
-      '5:30 team | all alerts resolved | resolved Down(a) | may be a duplicate',
+      '5:31.001 team | all alerts resolved | resolved Down(a) | may be a duplicate',
     ]);
   });
 
   it('and the alert fires again after its end: a receiver that may have been notified of the end is notified that it fires', () => {
     const desk = new Desk().answers('team', 'ok', 'dies after');
     desk.push(down('a'), LONG).at('1:00').push(down('a'), { until: '1:00' });
-    desk.at('10:00').push(down('a'), LONG).at('10:29.900').leads('node-2').at('11:00');
+    desk.at('10:00').push(down('a'), LONG).at('10:31').leads('node-2').at('11:00');
     expect(desk.notified()).toEqual([
       '0:30 team | first notification | firing Down(a)',
       '5:30 team | all alerts resolved | resolved Down(a)',
-      '10:30 team | new alerts added | firing Down(a) | may be a duplicate',
+      '10:31.001 team | new alerts added | firing Down(a) | may be a duplicate',
     ]);
   });
 
   it('and the alert is silenced for a while: the notification after it may be a duplicate', () => {
     const desk = new Desk().answers('team', 'dies after');
-    desk.push(down('a'), LONG).at('5:29.900').silence('s1', ['host=a'], { until: '7:00' });
+    desk.push(down('a'), LONG).at('5:31').silence('s1', ['host=a'], { until: '7:00' });
     desk.leads('node-2').at('11:00');
     expect(desk.notified()).toEqual([
       '0:30 team | first notification | firing Down(a)',
-      '10:30 team | first notification | firing Down(a) | may be a duplicate',
+      '10:31.001 team | first notification | firing Down(a) | may be a duplicate',
     ]);
   });
 
@@ -428,24 +460,24 @@ describe('a leader that crashes', () => {
     const desk = new Desk().answers('team', 'ok', 'ok', 'dies after');
     desk.push(down('a'), LONG).push(down('b'), LONG).at('1:00');
     desk.push(down('b'), { until: '1:00' }).at('5:40').push(down('b'), LONG).at('15:00');
-    desk.push(down('b'), { until: '15:00' }).at('15:29.900').leads('node-2').at('20:00');
+    desk.push(down('b'), { until: '15:00' }).at('15:31').leads('node-2').at('20:00');
     expect(desk.notified()).toEqual([
       '0:30 team | first notification | firing Down(a) Down(b)',
       '5:30 team | some alerts resolved | firing Down(a) | resolved Down(b)',
       '10:30 team | new alerts added | firing Down(a) Down(b)',
-      '15:30 team | some alerts resolved | firing Down(a) | resolved Down(b) | may be a duplicate',
+      '15:31.001 team | some alerts resolved | firing Down(a) | resolved Down(b) | may be a duplicate',
     ]);
   });
 
   it('twice, around an end and a new start: if only the end arrived, the start is notified', () => {
     const desk = new Desk().answers('team', 'ok', 'dies after', 'dies before');
     desk.push(down('a'), LONG).push(down('b'), LONG).at('1:00').push(down('b'), { until: '1:00' });
-    desk.at('10:00').push(down('b'), LONG).at('10:29.900').leads('node-2');
-    desk.at('15:29.900').leads('node-3').at('16:00');
+    desk.at('10:00').push(down('b'), LONG).at('10:31').leads('node-2');
+    desk.at('15:31').leads('node-3').at('16:00');
     expect(desk.notified()).toEqual([
       '0:30 team | first notification | firing Down(a) Down(b)',
       '5:30 team | some alerts resolved | firing Down(a) | resolved Down(b)',
-      '15:30 team | new alerts added | firing Down(a) Down(b) | may be a duplicate',
+      '15:31 team | new alerts added | firing Down(a) Down(b) | may be a duplicate',
     ]);
   });
 
@@ -453,10 +485,10 @@ describe('a leader that crashes', () => {
     const desk = new Desk().answers('team', 'ok', 'ok', 'dies after', 'dies before');
     desk.push(down('a'), LONG).push(down('b'), LONG).at('1:00').push(down('b'), { until: '1:00' });
     desk.at('5:40').push(down('b'), LONG).at('15:00').push(down('b'), { until: '15:00' });
-    desk.at('15:29.900').leads('node-2').at('20:29.900').leads('node-3').at('21:00');
+    desk.at('15:31').leads('node-2').at('20:31').leads('node-3').at('21:00');
     expect(desk.notified().slice(2)).toEqual([
       '10:30 team | new alerts added | firing Down(a) Down(b)',
-      '20:30 team | some alerts resolved | firing Down(a) | resolved Down(b) | may be a duplicate',
+      '20:31 team | some alerts resolved | firing Down(a) | resolved Down(b) | may be a duplicate',
     ]);
   });
 
@@ -465,75 +497,78 @@ describe('a leader that crashes', () => {
     desk.push(down('b'), LONG).at('1:00');
     desk.silence('s1', ['alertname=Down'], { until: '7:00' });
     desk.push(down('a'), LONG).push(down('b'), { until: '1:00' });
-    desk.at('5:29.900').leads('node-2').at('8:00').push(down('a'), { until: '8:00' }).at('20:00');
+    desk.at('5:31').leads('node-2').at('8:00').push(down('a'), { until: '8:00' }).at('20:00');
     expect(desk.notified()).toEqual(['0:30 team | first notification | firing Down(b)']);
-    expect(desk.withheld().at(-1)).toBe('10:30 team | resolved before anyone was told');
+    expect(desk.withheld().at(-1)).toBe('10:31.001 team | resolved before anyone was told');
   });
 
   it('twice in a row: every attempt has its own number', () => {
     const desk = new Desk().answers('team', 'dies before', 'dies before');
     desk.push(down('a'), LONG).at('0:40').leads('node-2').at('0:50').leads('node-3').at('1:00');
     expect(desk.notified()).toEqual([
-      '0:51 team | first notification | firing Down(a) | may be a duplicate',
+      '0:50 team | first notification | firing Down(a) | may be a duplicate',
     ]);
   });
 });
 
 /** A notification with an unknown outcome, and the next one of its group. */
 describe('a notification that may have arrived', () => {
-  const TICK = '5:29.900';
+  const AFTER_TICK = '5:31';
   const lost = (...more: readonly Answer[]): Desk =>
     new Desk().answers('team', 'dies after', ...more).push(down('a'), LONG);
   const keys = (desk: Desk): number => new Set(desk.notifications.map(({ key }) => key)).size;
 
   it('keeps its key when the next tick repeats it, so that a receiver that deduplicates by key shows it once', () => {
-    const desk = lost().at(TICK).leads('node-2').at('6:00');
-    expect(desk.notifications.map(({ id }) => id)).toEqual(['3.0', '7.0']);
-    expect(desk.notifications.map(({ key }) => key)).toEqual(['3.0', '3.0']);
+    const desk = lost().at(AFTER_TICK).leads('node-2').at('6:00');
+    expect(desk.notifications.map(({ id }) => id)).toEqual(['4.0', '9.0']);
+    expect(desk.notifications.map(({ key }) => key)).toEqual(['4.0', '4.0']);
   });
 
   it('keeps its key over many repeats with unknown outcomes', () => {
-    const desk = lost('dies after', 'dies after').at(TICK).leads('node-2');
-    desk.at('10:29.900').leads('node-3').at('15:29.900').leads('node-4').at('16:00');
+    const desk = lost('dies after', 'dies after').at(AFTER_TICK).leads('node-2');
+    desk.at('10:31').leads('node-3').at('15:31').leads('node-4').at('16:00');
     expect(desk.notified()).toHaveLength(4);
     expect(keys(desk)).toBe(1);
   });
 
   it('is repeated under a new key once repeat_interval has elapsed', () => {
     const model = config({ route: route({ repeat: '9m' }) });
-    const desk = new Desk({ config: model }).answers('team', 'dies after', 'dies after');
-    desk.push(down('a'), LONG).at(TICK).leads('node-2').at('10:29.900').leads('node-3').at('11:00');
-    expect(desk.notifications.map(({ key }) => key)).toEqual(['3.0', '3.0', '11.0']);
+    const desk = new Desk({ config: model }).answers('team', 'dies after', 404, 'unreadable', 404);
+    desk.push(down('a'), LONG).at('0:31').leads('node-2').at('11:00');
+    const [first, second, third] = desk.notifications.map(({ key }) => key);
+    expect(desk.notified().map((line) => line.split(' ')[0])).toEqual(['0:30', '5:30', '10:30']);
+    expect(second).toBe(first);
+    expect(third).not.toBe(first);
   });
 
   it('and whose repeat failed still passes its key on', () => {
-    const desk = lost(...Array<number>(15).fill(503))
-      .at(TICK)
-      .leads('node-2')
-      .at('10:31');
+    const desk = lost(404).at(AFTER_TICK).leads('node-2').at('11:00');
     expect(desk.notified()).toEqual([
       '0:30 team | first notification | firing Down(a)',
-      '10:30 team | first notification | firing Down(a) | may be a duplicate',
+      '10:31.001 team | first notification | firing Down(a) | may be a duplicate',
     ]);
     expect(keys(desk)).toBe(1);
   });
 
   it('and whose alert is silenced for a while is repeated under its key', () => {
-    const desk = lost().at(TICK).silence('s1', ['host=a'], { until: '7:00' });
+    const desk = lost().at(AFTER_TICK).silence('s1', ['host=a'], { until: '7:00' });
     desk.leads('node-2').at('11:00');
     expect(desk.notified()).toHaveLength(2);
     expect(keys(desk)).toBe(1);
   });
 
-  it('and whose alert is silenced until the row is removed is repeated under a new key', () => {
+  it.each([
+    ['its key', REDUCERS_MAX, 1],
+    ['a new key before version 6, which removes its row after a day', 5, 2],
+  ])('and whose alert is silenced for two days is repeated under %s', (_, reducers, count) => {
     const model = config({ route: route({ repeat: '7d' }) });
-    const desk = new Desk({ config: model }).answers('team', 'dies after');
-    desk.push(down('a'), { until: '99:00:00' }).at(TICK).leads('node-2');
-    desk.silence('s1', ['host=a'], { until: '48:00:00' }).at('48:10:00');
+    const desk = new Desk({ config: model, reducers }).answers('team', 'dies after');
+    desk.push(down('a'), { until: '99:00:00' }).at(reducers === 5 ? '5:29.900' : AFTER_TICK);
+    desk.silence('s1', ['host=a'], { until: '48:00:00' }).leads('node-2').at('48:10:00');
     expect(desk.notified()[1]).toContain(
       'first notification | firing Down(a) | may be a duplicate',
     );
-    expect(keys(desk)).toBe(2);
+    expect(keys(desk)).toBe(count);
   });
 
   it.each<[string, (desk: Desk) => Desk]>([
@@ -546,14 +581,14 @@ describe('a notification that may have arrived', () => {
   ])(
     'has a new key when %s, because a receiver would drop new content under the old key',
     (_what, happens) => {
-      const desk = happens(lost().at('5:00')).at(TICK).leads('node-2').at('6:00');
+      const desk = happens(lost().at('5:00')).at(AFTER_TICK).leads('node-2').at('6:00');
       expect(desk.notified()).toHaveLength(2);
       expect(keys(desk)).toBe(2);
     },
   );
 
   it('does not pass its key on after a reload, which may change the receiver', () => {
-    const desk = lost().at('4:00').leads('node-2').config(config()).at('5:00');
+    const desk = lost(503).at('4:00').leads('node-2').config(config()).at('5:00');
     expect(desk.notified()).toEqual([
       '0:30 team | first notification | firing Down(a)',
       '4:00 team | first notification | firing Down(a) | may be a duplicate',
@@ -562,8 +597,8 @@ describe('a notification that may have arrived', () => {
   });
 
   it('is no longer uncertain once a later one was delivered', () => {
-    const desk = lost().at(TICK).leads('node-2').at('6:00').push(down('b'), LONG).at('11:00');
-    expect(desk.notified()[2]).toBe('10:30 team | new alerts added | firing Down(a) Down(b)');
+    const desk = lost().at(AFTER_TICK).leads('node-2').at('6:00').push(down('b'), LONG).at('11:00');
+    expect(desk.notified()[2]).toBe('10:31.001 team | new alerts added | firing Down(a) Down(b)');
     expect(desk.notifications[2]?.key).toBe(desk.notifications[2]?.id);
   });
 });
@@ -636,7 +671,7 @@ describe('repeat_interval', () => {
     const desk = new Desk({ config: model }).answers('team', 503, 503);
     desk.push(down('a'), LONG).at('15:00');
     expect(desk.notified()).toEqual([
-      '0:31.500 team | first notification | firing Down(a)',
+      '0:31.093 team | first notification | firing Down(a)',
       '11:30 team | repeat interval elapsed | firing Down(a)',
     ]);
   });

@@ -8,6 +8,7 @@ import { LIMITS } from '../../../src/commands/limits.ts';
 import { notificationsKnownSince } from '../../../src/projections/notifications/notifications.ts';
 import { entries } from '../../../src/projections/store/table.ts';
 import { freezeStates } from '../../../src/projections/transaction.ts';
+import { REDUCERS_MAX } from '../../../src/projections/reducers.ts';
 import { config, receiver, route, span } from '../../support/scenario-config.ts';
 import { fold, pageBytes, reloaded } from '../../support/scenario-fold.ts';
 import { Desk, type Answer } from '../../support/scenario.ts';
@@ -46,7 +47,7 @@ afterAll(() => freezeStates(true));
 
 describe('a resolved alert whose end one of two webhooks never accepts', () => {
   /** Both webhooks know of the alert, which ends at 0:10:00; from then on the second one fails. */
-  function failing(answer: Answer, reducers = 6, model = twoWebhooks()): Desk {
+  function failing(answer: Answer, reducers = REDUCERS_MAX, model = twoWebhooks()): Desk {
     return new Desk({ config: model, reducers })
       .push({ alertname: 'Down', pod: 'short' }, { until: '10:00' })
       .at('5:00')
@@ -81,7 +82,7 @@ describe('a resolved alert whose end one of two webhooks never accepts', () => {
   });
 
   it('is offered at two ticks at least, however far apart they are', () => {
-    const desk = failing(404, 6, twoWebhooks('2d')).wait('7d');
+    const desk = failing(404, REDUCERS_MAX, twoWebhooks('2d')).wait('7d');
     expect(desk.ends().filter((line) => line.includes('rejected'))).toHaveLength(2);
     expect(desk.timeline('dropped')).toEqual(['144:00:30 dropped Down(short)']);
   });
@@ -98,13 +99,13 @@ describe('a resolved alert whose end one of two webhooks never accepts', () => {
     expect(pods(desk)).toEqual(['short']);
     const cut = desk.log.length;
     const snapshot = reloaded(desk.state);
-    expect(pods(desk.append({ kind: 'reducers', version: 6 }).wait('80m'))).toEqual([]);
+    expect(pods(desk.append({ kind: 'reducers', version: REDUCERS_MAX }).wait('80m'))).toEqual([]);
     expect(pageBytes(fold(desk.log, cut, snapshot).state)).toEqual(pageBytes(desk.state));
   });
 });
 
 it('resolved alerts leave a group that has more muted alerts than a decision names', () => {
-  const desk = new Desk({ reducers: 5 }).silence('all', ['alertname="Down"'], LASTING);
+  const desk = new Desk().silence('all', ['alertname="Down"'], LASTING);
   const half = LIMITS.causesPerDecision / 2;
   const [now, never] = [desk.now, desk.now + span('9d')];
   desk.append(
@@ -117,7 +118,7 @@ it('resolved alerts leave a group that has more muted alerts than a decision nam
 });
 
 describe('notifications about a group of 5,000 alerts, among those of 200 small groups', () => {
-  function storm(answer: Answer, reducers = 6): Desk {
+  function storm(answer: Answer, reducers = REDUCERS_MAX): Desk {
     const byPod = route({ to: 'other', when: ['pod=~"small.*"'], by: ['pod'], interval: '1d' });
     const desk = new Desk({
       config: config({

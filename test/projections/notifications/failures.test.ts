@@ -19,7 +19,7 @@ function always(answer: Answer): readonly Answer[] {
 
 describe('an integration that fails', () => {
   it('has a row from its first failure to its next delivery', () => {
-    const desk = new Desk({ reducers: 4 }).answers('team', 503, 503, 500);
+    const desk = new Desk().answers('team', 503, 503, 500);
     desk.push({ alertname: 'Down' }, LONG).at('0:31');
     const [view] = deliveries(desk.state);
     expect(view).toMatchObject({
@@ -37,7 +37,7 @@ describe('an integration that fails', () => {
   });
 
   it('is not one whose notification a crashed leader had begun', () => {
-    const desk = new Desk({ reducers: 4 }).answers('team', 'hangs', 503);
+    const desk = new Desk().answers('team', 'hangs', 503);
     desk.push({ alertname: 'Down' }, LONG).at('0:30');
     const [notification = ''] = [...entries(desk.state.notifications)].map(([id]) => id);
     const ended = {
@@ -53,7 +53,7 @@ describe('an integration that fails', () => {
 
   it('is removed with its receiver', () => {
     const receivers = [receiver('team'), receiver('other')];
-    const desk = new Desk({ reducers: 4, config: config({ receivers }) });
+    const desk = new Desk({ config: config({ receivers }) });
     desk
       .answers('team', ...always(503))
       .push({ alertname: 'Down' }, LONG)
@@ -66,7 +66,7 @@ describe('an integration that fails', () => {
   });
 
   it('gets two notifications that failed together at different times', () => {
-    const desk = new Desk({ reducers: 4 }).answers('team', ...always(503));
+    const desk = new Desk().answers('team', ...always(503));
     desk.push({ alertname: 'A' }, LONG).push({ alertname: 'B' }, LONG).at('0:30');
     const wakes = [...entries(desk.state.notifications)].map(([, { wakeAt }]) => wakeAt - desk.now);
     expect(new Set(wakes).size).toBe(2);
@@ -82,7 +82,7 @@ delivery_failures: {receiver: fallback, after: 10m, severity: critical}
   const failing = `TocsinDeliveryFailing(tocsin.delivery_failures;integration=${TEAM},critical)`;
 
   it('notifies one receiver about the failure of another, and about its recovery', () => {
-    const desk = new Desk({ reducers: 4, config: configOf(file) });
+    const desk = new Desk({ config: configOf(file) });
     desk
       .answers('team', ...always(503))
       .push({ alertname: 'Down' }, LONG)
@@ -100,7 +100,7 @@ delivery_failures: {receiver: fallback, after: 10m, severity: critical}
   });
 
   it('notifies although other alerts of checks have no room', () => {
-    const desk = new Desk({ reducers: 7, config: null }).config(configOf(file), { maxAlerts: 1 });
+    const desk = new Desk({ config: null }).config(configOf(file), { maxAlerts: 1 });
     desk
       .answers('team', ...always(503))
       .push({ alertname: 'Down' }, LONG)
@@ -109,7 +109,7 @@ delivery_failures: {receiver: fallback, after: 10m, severity: critical}
   });
 
   it('does not notify about a brief failure', () => {
-    const desk = new Desk({ reducers: 4, config: configOf(file) });
+    const desk = new Desk({ config: configOf(file) });
     desk.answers('team', 503, 503, 429).push({ alertname: 'Down' }, LONG).at('1:00:00');
     expect(desk.notified().map((line) => line.split(' ')[1])).toEqual(['team']);
   });

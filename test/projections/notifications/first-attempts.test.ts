@@ -11,7 +11,6 @@ import {
 } from '../../../src/projections/notifications/attempt-queue.ts';
 import { firstAttempts, nextCommands, sendLimits } from '../../../src/projections/next-commands.ts';
 import { Projection } from '../../../src/projections/projection.ts';
-import { REDUCERS_MAX } from '../../../src/projections/reducers.ts';
 import type { State } from '../../../src/projections/state.ts';
 import { get } from '../../../src/projections/store/table.ts';
 import { nextTimer } from '../../../src/projections/store/timers.ts';
@@ -53,7 +52,7 @@ function folded(state: State, at: number, commands: readonly Command[]): State {
 
 /** A desk without a leader, whose groups are due. */
 function dueGroups(...names: readonly string[]): Desk {
-  const desk = new Desk({ config: BY_NAME, reducers: REDUCERS_MAX });
+  const desk = new Desk({ config: BY_NAME });
   for (const alertname of names) desk.push({ alertname });
   return desk.dies().wait('1s');
 }
@@ -100,7 +99,7 @@ test('whatever receivers have answered, the next entry would have begun the same
   });
   let begun = 0;
   const law = fc.property(fc.array(step, { minLength: 1 }), sending, (steps, limited) => {
-    const desk = new Desk({ config: BY_NAME, reducers: REDUCERS_MAX });
+    const desk = new Desk({ config: BY_NAME });
     for (const [i, { answer: next, group, waitMs }] of steps.entries()) {
       desk.until(desk.now + waitMs).answers(TEAM, next);
       desk.push({ alertname: `A${group}`, n: `${i}` });

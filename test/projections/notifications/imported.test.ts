@@ -6,6 +6,7 @@ import { fingerprint, labelsFrom } from '../../../src/commands/labels.ts';
 import { labelHash } from '../../../src/projections/notifications/label-hash.ts';
 import { entries } from '../../../src/projections/store/table.ts';
 import { labelsObject } from '../../../src/projections/views.ts';
+import { REDUCERS_MAX } from '../../../src/projections/reducers.ts';
 import { configCommand, pushed } from '../../node/world.ts';
 import { Desk } from '../../support/scenario.ts';
 import { config, receiver, route } from '../../support/scenario-config.ts';
@@ -39,7 +40,7 @@ function imported(desk: Desk, changes: Partial<Imported['notified'][number]> = {
 
 function newDesk(): Desk {
   const repeating = config({ route: route({ repeat: '1h' }), receivers: [receiver('team')] });
-  return new Desk({ config: repeating, reducers: 4 });
+  return new Desk({ config: repeating });
 }
 
 describe('a notification that Alertmanager has sent', () => {
@@ -132,13 +133,13 @@ describe('an import that asks to stay for a thousand years', () => {
   }
 
   it('is removed after five days', () => {
-    const desk = forAges(6);
+    const desk = forAges(REDUCERS_MAX);
     expect(desk.wait('119h').state.imported.size).toBe(1);
     expect(desk.wait('1h').state.imported.size).toBe(0);
   });
 
   it('stays under version 5, and is removed five days after the switch', () => {
-    const desk = forAges(5).wait('30d').append({ kind: 'reducers', version: 6 });
+    const desk = forAges(5).wait('30d').append({ kind: 'reducers', version: REDUCERS_MAX });
     expect(desk.wait('119h').state.imported.size).toBe(1);
     expect(desk.wait('1h').state.imported.size).toBe(0);
   });

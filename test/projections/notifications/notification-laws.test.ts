@@ -1,13 +1,15 @@
 /** Laws of deciding and notifying, for random histories: nobody is notified twice, nobody is forgotten. */
 
 import fc from 'fast-check';
-import { expect, it } from 'vitest';
-import { REDUCERS_MAX } from '../../../src/projections/reducers.ts';
+import { describe, expect, it } from 'vitest';
+import { hasRule } from '../../../src/projections/rules.ts';
 import type { NotifiedAlert } from '../../../src/projections/state.ts';
 import { entries, get } from '../../../src/projections/store/table.ts';
+import { REDUCERS_MAX } from '../../../src/projections/reducers.ts';
 import {
   calm,
   histories,
+  LAW_VERSIONS,
   people,
   play,
   races,
@@ -20,65 +22,70 @@ import { thorough } from '../../support/thorough.ts';
 
 const REPEAT_MS = 30 * 60_000;
 
-it('under one configuration a notification has the same content as the last one only after repeat_interval or an unknown outcome', () => {
-  holdsFor(histories(calm, people, trouble), repeatedNotifications);
-});
+describe.each(LAW_VERSIONS)('by reducer version %i', (reducers) => {
+  it('under one configuration a notification has the same content as the last one only after repeat_interval or an unknown outcome', () => {
+    holdsFor(reducers, histories(calm, people, trouble), repeatedNotifications);
+  });
 
-it('one notification is delivered once, unless the outcome of an attempt was unknown', () => {
-  holdsFor(histories(calm, people, rules, trouble), notificationsDeliveredAgain);
-});
+  it('one notification is delivered once, unless the outcome of an attempt was unknown', () => {
+    holdsFor(reducers, histories(calm, people, rules, trouble), notificationsDeliveredAgain);
+  });
 
-it('every firing alert is notified to each integration of its receiver, whatever happened before', () => {
-  holdsFor(histories(calm, people, rules, trouble), alertsThatNobodyHeardOf);
-});
+  it('every firing alert is notified to each integration of its receiver, whatever happened before', () => {
+    holdsFor(reducers, histories(calm, people, rules, trouble), alertsThatNobodyHeardOf);
+  });
 
-it('the alerts that fire according to the notifications are those that fire, whatever the outcomes of attempts (no silence, no reload)', () => {
-  holdsFor(histories(calm, trouble), (desk) => falseBeliefs(desk, desk.notifications));
-});
+  it('the alerts that fire according to the notifications are those that fire, whatever the outcomes of attempts (no silence, no reload)', () => {
+    holdsFor(reducers, histories(calm, trouble), (desk) => falseBeliefs(desk, desk.notifications));
+  });
 
-it('and the same holds for a receiver that deduplicates by key', () => {
-  holdsFor(histories(calm, trouble), (desk) => {
-    const keys = new Set<string>();
-    const isFirst = ({ key }: ReceivedNotification): boolean =>
-      !keys.has(key) && keys.add(key).has(key);
-    return falseBeliefs(desk, desk.notifications.filter(isFirst));
+  it('and the same holds for a receiver that deduplicates by key', () => {
+    holdsFor(reducers, histories(calm, trouble), (desk) => {
+      const keys = new Set<string>();
+      const isFirst = ({ key }: ReceivedNotification): boolean =>
+        !keys.has(key) && keys.add(key).has(key);
+      return falseBeliefs(desk, desk.notifications.filter(isFirst));
+    });
+  });
+
+  it('one key has one content and one receiver', () => {
+    holdsFor(reducers, histories(calm, people, rules, trouble), keysThatSayTwoThings);
   });
 });
 
-it('one key has one content and one receiver', () => {
-  holdsFor(histories(calm, people, rules, trouble), keysThatSayTwoThings);
-});
+const ALLOWING_FOR_RACES = LAW_VERSIONS.filter((version) => hasRule(version, 'overtaking'));
 
-it('no end is lost and nothing repeated when inputs and outcomes are folded between a decision and its entry', () => {
-  holdsFor(
-    histories(calm, trouble, races(calm)),
-    (desk) => [...repeatedNotifications(desk), ...falseBeliefs(desk, desk.notifications)],
-    REDUCERS_MAX,
-  );
-});
+describe.each(ALLOWING_FOR_RACES)('with races, by reducer version %i', (reducers) => {
+  it('no end is lost and nothing repeated when inputs and outcomes are folded between a decision and its entry', () => {
+    holdsFor(reducers, histories(calm, trouble, races(calm)), (desk) => [
+      ...repeatedNotifications(desk),
+      ...falseBeliefs(desk, desk.notifications),
+    ]);
+  });
 
-it('everybody is notified, and once, when also silences and reloads are folded between them', () => {
-  holdsFor(
-    histories(calm, people, rules, trouble, races(calm, people, rules)),
-    (desk) =>
-      [notificationsDeliveredAgain, alertsThatNobodyHeardOf, keysThatSayTwoThings].flatMap((law) =>
-        law(desk),
-      ),
-    REDUCERS_MAX,
-  );
+  it('everybody is notified, and once, when also silences and reloads are folded between them', () => {
+    holdsFor(
+      reducers,
+      histories(calm, people, rules, trouble, races(calm, people, rules)),
+      (desk) =>
+        [notificationsDeliveredAgain, alertsThatNobodyHeardOf, keysThatSayTwoThings].flatMap(
+          (law) => law(desk),
+        ),
+    );
+  });
 });
 
 /** A law: returns its violations, as sentences, after all faults have ended. */
 function holdsFor(
+  reducers: number,
   arbitrary: fc.Arbitrary<readonly Action[]>,
   objections: (desk: Desk) => readonly string[],
-  reducers = 1,
 ): void {
   fc.assert(
     fc.property(arbitrary, (actions) => {
       expect(objections(recover(play(actions, reducers)))).toEqual([]);
     }),
-    { numRuns: thorough(5_000, 35) },
+    { numRuns: thorough(2_000, reducers === REDUCERS_MAX ? 35 : 15) },
   );
 }
 

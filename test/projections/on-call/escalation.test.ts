@@ -50,7 +50,7 @@ const policy = (...steps: readonly (readonly string[])[]): Partial<Config> => ({
   escalations: [{ name: 'ops', steps: steps.map((notify) => ({ notify, waitMs: 10 * MINUTE })) }],
 });
 
-const deskOf = (model = onCall()) => new Desk({ config: model, reducers: 8 });
+const deskOf = (model = onCall()) => new Desk({ config: model });
 
 function ack(desk: Desk, labels: object, author = 'ana', durationMs: number | null = null): Desk {
   const alerts = [fingerprint(labelsFrom(Object.entries(labels)))];

@@ -21,7 +21,7 @@ const MODEL = config({
   escalations: [{ name: 'ops', steps: [{ notify: ['primary'], waitMs: span('4h') }] }],
 });
 
-const open = () => new Desk({ config: MODEL, reducers: 8 });
+const open = () => new Desk({ config: MODEL });
 const people = ({ state }: Desk, ...at: readonly number[]) =>
   at.map((hour) => personOnCall(state, SCHEDULE, hours(hour), localTimeIn));
 const ids = ({ state }: Desk) => overridesOf(state, 'primary').map(({ id }) => id);

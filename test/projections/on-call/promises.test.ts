@@ -37,8 +37,7 @@ function model(team: Partial<Receiver>, root = timed(), mail: Partial<Receiver> 
   return config({ resolveTimeoutMs: span('30d'), route: root, receivers });
 }
 
-const deskOf = (...given: Parameters<typeof model>) =>
-  new Desk({ config: model(...given), reducers: 8 });
+const deskOf = (...given: Parameters<typeof model>) => new Desk({ config: model(...given) });
 const end = (desk: Desk, labels: Record<string, string>) =>
   desk.push(labels, { from: '0:00', until: desk.clock() });
 const rowOf = (desk: Desk, position: number) =>
@@ -116,7 +115,6 @@ describe('a fallback', () => {
     const escalations = [{ name: 'ops', steps: [{ notify: ['ana'], waitMs: span('1h') }] }];
     const desk = new Desk({
       config: { ...base, receivers: [...base.receivers, ana], escalations },
-      reducers: 8,
     });
     const alerts = [fingerprint(labelsFrom(Object.entries(B)))];
     desk
@@ -158,7 +156,7 @@ describe('resolved_contract: always', () => {
     const timeIntervals = [{ name: 'quiet', parts: [{ ...dates, times: [{ from: 5, to: 60 }] }] }];
     const story = (team: Partial<Receiver>) => {
       const base = model(team, timed({ routes: [timed({ mute: ['quiet'] })] }));
-      const desk = new Desk({ config: { ...base, inhibitRules, timeIntervals }, reducers: 8 });
+      const desk = new Desk({ config: { ...base, inhibitRules, timeIntervals } });
       end(desk.push(A).push(B).at('1:00'), A).at('6:10');
       return end(desk, B).at('9:00').notified().slice(2);
     };
@@ -309,14 +307,14 @@ describe('a digest', () => {
   it('does not hold steps', () => {
     const base = model({}, { ...timed(), escalation: 'ops' }, digest(1));
     const escalations = [{ name: 'ops', steps: [{ notify: ['mail'], waitMs: span('1h') }] }];
-    const desk = new Desk({ config: { ...base, escalations }, reducers: 8 }).push(A).push(B);
+    const desk = new Desk({ config: { ...base, escalations } }).push(A).push(B);
     expect(desk.notified().filter((line) => line.includes('escalation step'))).toHaveLength(2);
   });
 
   it('drops what was held for an escalation that has ended', () => {
     const base = model({}, { ...ONE_GROUP, escalation: 'ops' }, digest(1));
     const escalations = [{ name: 'ops', steps: [{ notify: ['mail'], waitMs: span('1h') }] }];
-    const desk = new Desk({ config: { ...base, escalations }, reducers: 8 });
+    const desk = new Desk({ config: { ...base, escalations } });
     desk.push(A).push(B).at('2:00');
     expect(desk.withheld()).toContain('0:45 mail | held for the digest');
     const alerts = [A, B].map((each) => fingerprint(labelsFrom(Object.entries(each))));

@@ -166,7 +166,7 @@ it('the listing has no hole, and names the person whom a decision finds at each 
       interval('other', { times: [sketch.other] }, 'Asia/Kathmandu'),
     ];
     const plain = rosterOf(zone, rotations, { timeIntervals });
-    const desk = new Desk({ config: plain.config, reducers: 8, startsAt: '2011-01-01T00:00:00Z' });
+    const desk = new Desk({ config: plain.config, startsAt: '2011-01-01T00:00:00Z' });
     for (const [i, [person, start, length]] of sketch.overrides.entries()) {
       desk.append(override(`o${i}`, person, instant(start), instant(start + length)));
     }

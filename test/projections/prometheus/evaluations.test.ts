@@ -21,7 +21,7 @@ const configWith = (...rules: readonly RuleSketch[]) =>
 
 class RuleDesk extends Desk {
   constructor(rules: readonly RuleSketch[], limits?: Partial<StateLimits>) {
-    super({ config: null, reducers: 8 });
+    super({ config: null });
     this.config(configWith(...rules), limits);
   }
 

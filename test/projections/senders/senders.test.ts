@@ -17,7 +17,7 @@ class Shards extends Desk {
   readonly living = new Map<string, SenderTerms>();
 
   constructor(...names: readonly string[]) {
-    super({ config: config({ route: route({ interval: '12h' }) }), reducers: 8 });
+    super({ config: config({ route: route({ interval: '12h' }) }) });
     this.start(names, names);
   }
 

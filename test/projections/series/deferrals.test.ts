@@ -6,6 +6,7 @@ import { deferredCount } from '../../../src/projections/series/deferrals.ts';
 import { nextTimer } from '../../../src/projections/store/timers.ts';
 import { pendingAlerts } from '../../../src/projections/views.ts';
 import { rowsVisited } from '../../../src/projections/store/visited.ts';
+import { REDUCERS_MAX } from '../../../src/projections/reducers.ts';
 import { check, config, route } from '../../support/scenario-config.ts';
 import { fold, pageBytes, reloaded } from '../../support/scenario-fold.ts';
 import {
@@ -21,7 +22,7 @@ import { Desk } from '../../support/scenario.ts';
 
 const HIGH = config({ checks: [check({ name: 'High', series: '*' })] });
 
-function deskWith(maxAlerts: number, model = HIGH, reducers = 7): Desk {
+function deskWith(maxAlerts: number, model = HIGH, reducers = REDUCERS_MAX): Desk {
   return new Desk({ config: null, reducers }).config(model, { maxAlerts });
 }
 
@@ -86,7 +87,7 @@ describe('with room for two alerts', () => {
 
   it('all fire until every member can defer, and stay after the switch', () => {
     const desk = deskWith(2, HIGH, 6).append({ kind: 'room', rows: 0 });
-    desk.readings({ a: 99, b: 99, c: 99 }).append({ kind: 'reducers', version: 7 });
+    desk.readings({ a: 99, b: 99, c: 99 }).append({ kind: 'reducers', version: REDUCERS_MAX });
     desk.reading('d', 99);
     expect([firing(desk), deferred(desk)]).toEqual([['a', 'b', 'c'], ['d: max_alerts']]);
   });
@@ -147,7 +148,7 @@ it('any history with little room keeps the invariants, and folds alike from a sn
   let deferrals = 0;
   fc.assert(
     fc.property(histories(calm, room, ends, rules, trouble), fc.nat(), (actions, at) => {
-      const desk = play(actions, 7);
+      const desk = play(actions);
       deferrals += desk.timeline('deferred').length;
       const cut = at % (desk.log.length + 1);
       const base = reloaded(fold(desk.log.slice(0, cut)).state);

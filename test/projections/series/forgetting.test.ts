@@ -19,7 +19,7 @@ it('a delivered notification is kept for a day, without its content', () => {
   expect(desk.state.notifications.size).toBe(0);
 });
 
-it('a week after a day with many alerts only series and configuration are left', () => {
+it('a week after a day with many alerts only series, configuration and audit are left', () => {
   const model = config({
     checks: [
       check({ above: 90, for: '5m' }),
@@ -40,9 +40,8 @@ it('a week after a day with many alerts only series and configuration are left',
   desk.wait('7d');
   expect(desk.notifications.length).toBeGreaterThan(3);
 
-  const { config: applied, facts, series, ...rest } = desk.state;
-  const { config: _, facts: __, series: ___, ...empty } = INITIAL_STATE;
-  expect(rest).toEqual(empty);
+  const { config: applied, facts, series, audit, reducers } = desk.state;
+  expect(desk.state).toEqual({ ...INITIAL_STATE, config: applied, facts, series, audit, reducers });
   expect(applied).not.toBeNull();
   expect(facts.seriesCount).toBe(3);
   expect(Object.keys(series)).toHaveLength(1);

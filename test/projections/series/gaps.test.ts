@@ -4,13 +4,14 @@ import { describe, expect, it } from 'vitest';
 import { nextTimer } from '../../../src/projections/store/timers.ts';
 import { pendingAlerts } from '../../../src/projections/views.ts';
 import { hasPending } from '../../../src/projections/series/gaps.ts';
+import { REDUCERS_MAX } from '../../../src/projections/reducers.ts';
 import { check, config, route } from '../../support/scenario-config.ts';
 import { pageBytes, reloaded } from '../../support/scenario-fold.ts';
 import { Desk } from '../../support/scenario.ts';
 
 const CPU = 'servers.a.cpu';
 
-function desk(sketch: Parameters<typeof check>[0], reducers = 2): Desk {
+function desk(sketch: Parameters<typeof check>[0], reducers = REDUCERS_MAX): Desk {
   const model = config({ route: route({ wait: '0s' }), checks: [check(sketch)] });
   return new Desk({ config: model, reducers });
 }
@@ -144,7 +145,7 @@ describe('a `missing` check', () => {
 
 describe('a pushed alert', () => {
   it('has a later expiry by the length of a short gap', () => {
-    const story = new Desk({ reducers: 2 });
+    const story = new Desk();
     story.push({ alertname: 'Down' }, { until: '1:00' });
     story.at('0:55').dies().at('1:03').leads('node-2').at('1:07.999');
     expect(story.timeline('resolved')).toEqual([]);
@@ -154,7 +155,7 @@ describe('a pushed alert', () => {
   });
 
   it('that ends much later keeps its end', () => {
-    const story = new Desk({ reducers: 2 });
+    const story = new Desk();
     story.push({ alertname: 'Down' }, { until: '1:00:00' });
     story.at('1:00').dies().at('30:00').leads('node-2').at('2:00:00');
     expect(story.timeline('resolved')).toEqual(['1:00:00 resolved Down: expired']);
@@ -167,7 +168,7 @@ describe('a repeat', () => {
       route: route({ wait: '0s', interval: '1m', repeat: '1h' }),
       checks: [check({ above: 90 })],
     });
-    const story = new Desk({ config: model, reducers: 2 });
+    const story = new Desk({ config: model });
     story.reading(CPU, 95).at('10:00').dies().at('5:10:00').leads('node-2');
     story.at('5:59:59');
     expect(story.notified()).toHaveLength(1);

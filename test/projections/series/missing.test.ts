@@ -85,20 +85,20 @@ describe('a time in which no node listened', () => {
     ]);
   });
 
-  it('and a fast fail-over changes nothing', () => {
+  it('and a fast fail-over delays the alert only by its length', () => {
     const desk = new Desk({ config: watching('servers.*.up') });
     desk.reading('servers.a.up', 1).reading('servers.b.up', 1);
     desk.at('1:00').reading('servers.b.up', 1).dies().at('1:02').leads('node-2');
     desk.at('11:30');
     expect(desk.notified()).toEqual([
-      '11:00 team | first notification | firing Silent(servers.a.up)',
+      '11:02 team | first notification | firing Silent(servers.a.up)',
     ]);
   });
 });
 
 describe('a reload that changes no `missing` check', () => {
   it('sets no timer again', () => {
-    const desk = new Desk({ config: watching('servers.*.up'), reducers: 6 });
+    const desk = new Desk({ config: watching('servers.*.up') });
     desk.readings(Object.fromEntries(Array.from({ length: 20 }, (_, i) => [`servers.${i}.up`, 1])));
     const { foldTimers } = desk.at('5:00').state;
 

@@ -37,7 +37,7 @@ function names({ state }: Desk): readonly string[] {
 
 describe('a limit of three series', () => {
   const limited = (): Desk =>
-    new Desk({ config: null, reducers: 4 }).config(config({ checks: [] }), { maxSeries: 3 });
+    new Desk({ config: null }).config(config({ checks: [] }), { maxSeries: 3 });
 
   it('refuses the names beyond it, and still judges known ones', () => {
     const desk = limited().readings({ a: 1, b: 1 }).readings({ c: 1, d: 1, e: 1, a: 1 });
@@ -62,7 +62,7 @@ describe('a limit of three series', () => {
 
 describe('a series that is forgotten', () => {
   it('ends its alert and its pending breach, and leaves no rows', () => {
-    const desk = new Desk({ config: model, reducers: 4 });
+    const desk = new Desk({ config: model });
     desk.readings({ 'pods.a.cpu': 95, 'pods.a.up': 1 }).at('20:00');
     expect(desk.firing()).toHaveLength(2);
     desk.forgets('pods.a.cpu', 'pods.a.up').at('40:00');
@@ -75,13 +75,13 @@ describe('a series that is forgotten', () => {
   });
 
   it('stays if a check names it, because it must exist', () => {
-    const desk = new Desk({ config: model, reducers: 4 }).forgets('backup.done').at('30:00:00');
+    const desk = new Desk({ config: model }).forgets('backup.done').at('30:00:00');
     expect(names(desk)).toEqual(['backup.done']);
     expect(desk.firing()).toHaveLength(1);
   });
 
   it('stays if a reading in breach was being appended when the leader expired it', () => {
-    const desk = new Desk({ config: model, reducers: 4 }).reading('pods.a.cpu', 1).at('1:00');
+    const desk = new Desk({ config: model }).reading('pods.a.cpu', 1).at('1:00');
     const knownUntil = desk.now;
     desk.at('1:01').reading('pods.a.cpu', 95);
     desk.append({ kind: 'forgetSeries', ids: Int32Array.of(1), knownUntil });
@@ -101,7 +101,7 @@ describe('a reading under an id that was given to another name meanwhile', () =>
     });
 
   it('belongs to no series, however late it comes', () => {
-    const desk = new Desk({ config: model, reducers: 4 }).reading('pods.a.cpu', 1);
+    const desk = new Desk({ config: model }).reading('pods.a.cpu', 1);
     desk.forgets('pods.a.cpu').reading('pods.b.cpu', 1);
     expect(rowAt(desk.state.series, 1)).toBe('pods.b.cpu');
     expect(late(desk).firing()).toEqual([]);
@@ -109,7 +109,7 @@ describe('a reading under an id that was given to another name meanwhile', () =>
   });
 
   it('and one of a series that was not forgotten counts, whichever others were', () => {
-    const desk = new Desk({ config: model, reducers: 4 });
+    const desk = new Desk({ config: model });
     desk.readings({ 'pods.a.cpu': 1, 'pods.b.cpu': 1 }).forgets('pods.b.cpu');
     expect(late(desk).firing()).toHaveLength(1);
   });
@@ -121,7 +121,7 @@ describe('random histories with series that end', () => {
   it('give the same state page for page, when a snapshot is loaded at any entry', () => {
     fc.assert(
       fc.property(history, fc.nat(), (actions, at) => {
-        const { log, state } = play(actions, 4);
+        const { log, state } = play(actions);
         const cut = at % (log.length + 1);
         const base = reloaded(fold(log.slice(0, cut)).state);
         expect(pageBytes(fold(log, cut, base).state)).toEqual(pageBytes(state));
@@ -132,7 +132,7 @@ describe('random histories with series that end', () => {
 });
 
 it('a month of series that exist for one day keeps the state as small as one day', () => {
-  const desk = new Desk({ config: model, reducers: 4 });
+  const desk = new Desk({ config: model });
   const podsOf = (day: number): readonly string[] =>
     Array.from({ length: 50 }, (_, i) => `pods.day-${day}-${i}.cpu`);
   const sizes: number[] = [];
@@ -152,7 +152,7 @@ it('a month of series that exist for one day keeps the state as small as one day
 
 it('a removed check leaves no rows, and is a new one when it is restored', () => {
   const [first, ...others] = model.checks;
-  const desk = new Desk({ config: model, reducers: 4 }).reading('pods.a.cpu', 95).at('10:00');
+  const desk = new Desk({ config: model }).reading('pods.a.cpu', 95).at('10:00');
   const idsOf = ({ state }: Desk): readonly string[] => Object.keys(state.facts.checkIds);
   expect(idsOf(desk)).toHaveLength(3);
   desk.config({ ...model, checks: others });
@@ -164,7 +164,7 @@ it('a removed check leaves no rows, and is a new one when it is restored', () =>
 });
 
 it('a storm of notifications does not fill the state with those that ended', () => {
-  const { log } = new Desk({ config: model, reducers: 4 }).reading('pods.a.cpu', 95).at('10:00');
+  const { log } = new Desk({ config: model }).reading('pods.a.cpu', 95).at('10:00');
   const isOutcome = (bytes: Uint8Array): boolean =>
     decodeBatch(bytes).commands.some(({ kind }) => kind === 'outcome');
   const end = log.findIndex(isOutcome);
@@ -181,6 +181,6 @@ it('a storm of notifications does not fill the state with those that ended', () 
 
 it('no series is forgotten while a check may still wait for it', () => {
   const patient = config({ checks: [check({ series: 'a.*', missing: '2d', for: '1d' })] });
-  const desk = new Desk({ config: null, reducers: 4 }).config(patient, { seriesExpiryMs: 60_000 });
+  const desk = new Desk({ config: null }).config(patient, { seriesExpiryMs: 60_000 });
   expect(seriesExpiryMs(desk.state)).toBe(6 * 86_400_000);
 });

@@ -4,13 +4,14 @@ import { describe, expect, it } from 'vitest';
 import type { Check } from '../../../src/commands/config.ts';
 import { stateChanges } from '../../../src/io/http/tocsin/state-changes.ts';
 import { pendingAlerts } from '../../../src/projections/views.ts';
+import { REDUCERS_MAX } from '../../../src/projections/reducers.ts';
 import { Desk } from '../../support/scenario.ts';
 import { check, config, route } from '../../support/scenario-config.ts';
 
 const CPU = 'servers.a.cpu';
 const HIGH = check({ above: 92, for: '1m', annotations: { summary: 'is {{ $value }}' } });
 
-function deskOf(checks: readonly Check[], reducers = 8): Desk {
+function deskOf(checks: readonly Check[], reducers = REDUCERS_MAX): Desk {
   return new Desk({ reducers, config: config({ checks, route: route({ repeat: '20m' }) }) });
 }
 
@@ -32,7 +33,7 @@ describe('the value of an alert', () => {
   }
 
   it('is the newest reading at each decision, and the last one in breach once it is resolved', () => {
-    expect(sentValues(story(8))).toEqual([
+    expect(sentValues(story(REDUCERS_MAX))).toEqual([
       '1:30 first notification: 100',
       '21:30 repeat interval elapsed: 95',
       '26:30 all alerts resolved: 97',
@@ -40,7 +41,7 @@ describe('the value of an alert', () => {
   });
 
   it('is the first reading before version 8, and adds no event to the time line', () => {
-    const [before, after] = [story(7), story(8)];
+    const [before, after] = [story(7), story(REDUCERS_MAX)];
     expect(before.notifications.map(({ alerts }) => alerts[0]?.value)).toEqual([92.5, 92.5, 92.5]);
     const kinds = ['breach', 'firing', 'resolved', 'decision', 'notification'] as const;
     expect(after.timeline(...kinds)).toHaveLength(before.timeline(...kinds).length);

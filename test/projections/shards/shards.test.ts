@@ -4,7 +4,6 @@ import { describe, expect, test } from 'vitest';
 import type { Config } from '../../../src/commands/config.ts';
 import { SeededRandom } from '../../../src/io/sim/seeded-random.ts';
 import { unmatchedChecks } from '../../../src/projections/census/checks.ts';
-import { REDUCERS_MAX } from '../../../src/projections/reducers.ts';
 import { owns } from '../../../src/projections/shards/ownership.ts';
 import { rowsOf } from '../../../src/projections/store/pages.ts';
 import { finished } from '../../../src/projections/store/steps.ts';
@@ -19,7 +18,7 @@ const C = 'shard: {name: c, of: [a, b, c]}';
 const STANDBY = 'shard: {name: d, of: [a, b, c], standby: true}';
 
 const fileOf = (shard: string, rest: string): Config => configOf(`${BASE}${shard}\n${rest}`);
-const deskOf = (config: Config): Desk => new Desk({ config, reducers: REDUCERS_MAX });
+const deskOf = (config: Config): Desk => new Desk({ config });
 const seriesIn = ({ state }: Desk): string[] => [...rowsOf(state.series)].map(([, name]) => name);
 const HIGH = "checks: [{name: High, series: '*.x', above: 1}]";
 

@@ -4,7 +4,6 @@ import { expect, test } from 'vitest';
 import type { Command } from '../../../src/commands/command.ts';
 import type { StateLimits } from '../../../src/commands/config.ts';
 import { fingerprint, labelsFrom } from '../../../src/commands/labels.ts';
-import { REDUCERS_MAX } from '../../../src/projections/reducers.ts';
 import { rowsOf } from '../../../src/projections/store/pages.ts';
 import { BASE, configOf } from '../../config/reading.ts';
 import { Desk } from '../../support/scenario.ts';
@@ -18,7 +17,7 @@ const CHECKS = `checks:
 
 function shardC(limits?: Partial<StateLimits>): Desk {
   const config = configOf(`${BASE}shard: {name: c, of: [a, b, c]}\n${CHECKS}`);
-  return new Desk({ config: null, reducers: REDUCERS_MAX }).config(config, limits);
+  return new Desk({ config: null }).config(config, limits);
 }
 
 function moved(name: string, values: Readonly<Record<string, number>>): Command {
@@ -84,7 +83,7 @@ test('the limits of series and of alerts hold', () => {
 
 function withExpression(check: string, labels: Readonly<Record<string, string>>): Desk {
   const text = `${BASE}shard: {name: c, of: [a, b, c]}\nchecks: [{name: E, ${check}}]`;
-  const desk = new Desk({ config: configOf(text), reducers: REDUCERS_MAX });
+  const desk = new Desk({ config: configOf(text) });
   const own = fingerprint(labelsFrom(Object.entries({ alertname: 'E', ...labels })));
   const series = [{ name: 'h1.x', alerts: [{ fingerprint: own, value: 9 }] }];
   return desk.append({ kind: 'takeOver', series });

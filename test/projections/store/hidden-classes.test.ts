@@ -3,7 +3,6 @@
 import { setFlagsFromString } from 'node:v8';
 import { runInThisContext } from 'node:vm';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { REDUCERS_MAX } from '../../../src/projections/reducers.ts';
 import { entries, type Table } from '../../../src/projections/store/table.ts';
 import { namesOf } from '../../../src/projections/tables.ts';
 import { freezeStates } from '../../../src/projections/transaction.ts';
@@ -39,7 +38,6 @@ test.each([
 ])('the rows of a storm share their hidden classes when the receiver %s', (_, statuses) => {
   // given
   const desk = new Desk({
-    reducers: REDUCERS_MAX,
     config: config({
       route: route({ by: ['series'] }),
       checks: [check({ series: '*', above: 90 })],

@@ -18,7 +18,7 @@ function withheldBy(desk: Desk, silence: string) {
 
 describe('a silence', () => {
   it('names the alerts that it withheld, each once, however often its group was decided', () => {
-    const desk = new Desk({ reducers: 5 });
+    const desk = new Desk();
     desk.silence('s1', ['alertname=Down'], { until: '1:00:00' });
     desk.silence('s2', ['host=b'], { until: '1:00:00' }).push(down('a'), LONG).at('1:00');
     expect(withheldBy(desk, 's1')).toBe('1 in 1: {alertname="Down", host="a"}');
@@ -33,15 +33,15 @@ describe('a silence', () => {
   it('counts the notifications that would have been sent, not the ticks of the group', () => {
     const course = (desk: Desk): Desk =>
       desk.push(down('a'), LONG).at('20:00').push(down('b'), LONG).at('9:00:00');
-    const desk = new Desk({ reducers: 8 });
+    const desk = new Desk();
     course(desk.silence('s1', ['alertname=Down'], LONG));
-    const sent = course(new Desk({ reducers: 8 })).state.notifications.size;
+    const sent = course(new Desk()).state.notifications.size;
     expect(sent).toBe(4);
     expect(get(desk.state.withheld, 's1')).toMatchObject({ decisions: 108, notifications: sent });
   });
 
   it('counts no notification for an alert that was notified before, until its repeat', () => {
-    const desk = new Desk({ reducers: 8 }).push(down('a'), LONG).at('1:00');
+    const desk = new Desk().push(down('a'), LONG).at('1:00');
     desk.silence('s1', ['alertname=Down'], LONG).at('3:00:00');
     expect(get(desk.state.withheld, 's1')?.notifications).toBe(0);
     expect(get(desk.at('5:00:00').state.withheld, 's1')?.notifications).toBe(1);
@@ -55,7 +55,7 @@ describe('a silence', () => {
   });
 
   it('counts all withheld alerts and names some of them', () => {
-    const desk = new Desk({ reducers: 5 });
+    const desk = new Desk();
     desk.silence('s1', ['alertname=Down'], { until: '1:00:00' });
     for (let i = 0; i < 50; i++) desk.push(down(`host-${i}`), LONG);
     desk.at('21:00');
@@ -65,7 +65,7 @@ describe('a silence', () => {
   });
 
   it('is removed together with its record of withheld alerts', () => {
-    const desk = new Desk({ reducers: 5 });
+    const desk = new Desk();
     desk.silence('s1', ['host=a'], { until: '10:00' }).push(down('a'), LONG).at('11:00');
     expect(withheldBy(desk, 's1')).toMatch(/^1 in 2/);
     desk.until(desk.now + EXPIRED_KEEP_MS);
