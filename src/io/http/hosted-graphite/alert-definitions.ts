@@ -7,7 +7,7 @@
 import type { State } from '../../../projections/state.ts';
 import { configOf, routesOf, routingOf } from '../../../projections/match/routing.ts';
 import { labelsFrom } from '../../../commands/labels.ts';
-import { nameInPart } from '../../lib/text/one-part.ts';
+import { nameInPart } from '../../../projections/match/one-part.ts';
 import { durationText, MINUTE_MS, SECOND_MS } from '../../lib/time/durations.ts';
 import {
   criteriaOf,

@@ -4,7 +4,7 @@
  * Promise: a user's text is never run as a template, and cannot break the JSON of a webhook.
  */
 
-import { PART_ESCAPES } from '../../lib/text/one-part.ts';
+import { PART_ESCAPES } from '../../../projections/match/one-part.ts';
 
 /** It connects the events of the log with an alert, whatever its name was. */
 export const ID_ANNOTATION = 'hosted_graphite_id';

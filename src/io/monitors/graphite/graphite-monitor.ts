@@ -11,7 +11,7 @@
 import { map, type Observable } from 'rxjs';
 import type { z } from 'zod';
 import type { Monitor } from '../../../commands/config.ts';
-import { asOnePart } from '../../lib/text/one-part.ts';
+import { asOnePart } from '../../../projections/match/one-part.ts';
 import { sendPoll, type HttpAnswer, type HttpPoll } from '../http-poll.ts';
 import type { MonitorContext, MonitorType } from '../monitor-type.ts';
 import { abortable, polling, type PollResult } from '../polling.ts';
