@@ -12,6 +12,7 @@ import { endTokenRequests } from '../http-client/oauth2.ts';
 import type { Delivery, DeliveryResult, Notifier } from '../ports/notifier.ts';
 import { TemplateError } from '../template/errors.ts';
 import { BodyMemory, PREVIEW_ROOM } from './body-memory.ts';
+import { isOfHostedGraphite, withCurrentText, withUsersNames } from './hosted-graphite.ts';
 import type { Integration, IntegrationContext, IntegrationSchema } from './integration.ts';
 import { inParts } from '../lib/long-work.ts';
 import { preparedTexts, type NotificationTexts } from './notification-texts.ts';
@@ -110,6 +111,13 @@ export function notifierOf<Settings>(
       if (settings === null) return rejected(`its settings are not those of a ${schema.type}`);
       return send(settings.value, request, context, signal);
     };
+  const shown = async (decided: Delivery, settings: Settings): Promise<Delivery> => {
+    const delivery = await inOrder(decided);
+    const { notification } = delivery;
+    if (integration.sendsStoredLabels?.(settings) === true) return delivery;
+    if (!notification.alerts.some(isOfHostedGraphite)) return delivery;
+    return { ...delivery, notification: await inParts(withUsersNames(notification)) };
+  };
   return {
     type: schema.type,
     ...(integration.forward && { forward: parsing(integration.forward.bind(integration)) }),
@@ -117,7 +125,7 @@ export function notifierOf<Settings>(
     send: async (decided, signal) => {
       const settings = parsed.of(decided.settings);
       if (settings === null) return rejected(`its settings are not those of a ${schema.type}`);
-      const delivery = await inOrder(decided);
+      const delivery = await shown(decided, settings.value);
       if (delivery.templates !== undefined) {
         await prepareTemplates(delivery.templates, context.clock);
       }
@@ -138,7 +146,7 @@ export function notifierOf<Settings>(
       const settings = parsed.of(decided.settings);
       if (settings === null) throw new Error(`its settings are not those of a ${schema.type}`);
       if (integration.render === undefined) return null;
-      const delivery = await inOrder(decided);
+      const delivery = await shown(decided, settings.value);
       await prepareTemplates(delivery.templates, context.clock);
       const attempt = {
         ...context,
@@ -202,7 +210,7 @@ class ParsedSettings<Settings> {
 
   #parse(text: string): Parsed<Settings> {
     try {
-      return { value: this.#schema.stored.parse(JSON.parse(text)) };
+      return { value: this.#schema.stored.parse(JSON.parse(withCurrentText(text))) };
     } catch {
       return null;
     }

@@ -69,6 +69,20 @@ export class Evaluation implements Horizon {
     return isSame ? before : after;
   }
 
+  /** A copy for further questions, which change neither the `held` nor the deadline of this evaluation. */
+  fork(): Evaluation {
+    const copy = new Evaluation(this.#staleAfterMs, this.#instance, this.#now, [...this.samples]);
+    copy.#results = this.#results;
+    copy.#heldBefore = this.#heldBefore;
+    return copy;
+  }
+
+  /** Lets an input stand for one of its series, as inside a function over series; `id` is -1 outside of one. */
+  select(input: number, id: number, samples: Samples | undefined): void {
+    this.#series = id;
+    this.samples[input] = samples;
+  }
+
   /** Computes the functions over series, which must precede {@link valueOf}. */
   *aggregate(
     { aggregates, cost }: Formula,

@@ -20,6 +20,7 @@ import {
   expressionChecksOf,
   type CompiledExpressionCheck,
 } from './compiled-checks.ts';
+import { isComposite, withCause } from './composites.ts';
 import { Evaluation, heldWithout, type SeriesOfInput, type SharedResults } from './evaluation.ts';
 import { capturedIn } from './input-patterns.ts';
 import {
@@ -29,7 +30,7 @@ import {
   needsTimer,
   withTimer,
 } from './instance-timers.ts';
-import { alertOfLevel, judged, type Subject } from './levels.ts';
+import { alertOfLevel, fireLevel, judged, type Occasion, type Subject } from './levels.ts';
 import { READ_AT, type Samples } from './windows.ts';
 
 const EVALUATION_INTERVAL_MS = 1_000;
@@ -186,7 +187,9 @@ export function* judgeInstances(tx: Transaction): Steps<void> {
           listeningTime(tx.facts, tx.at),
           shared,
         );
-        row = judged(tx, subjectOf(compiled, row), row, evaluation, occasion);
+        row = isComposite(tx, compiled)
+          ? yield* judgedComposite(tx, compiled, row, evaluation, occasion)
+          : judged(tx, subjectOf(compiled, row), row, evaluation, occasion);
         dueAt = Math.max(
           logTimeOfDeadline(tx, evaluation.changesAt),
           row.judgedAt + EVALUATION_INTERVAL_MS,
@@ -199,6 +202,21 @@ export function* judgeInstances(tx: Transaction): Steps<void> {
     if (needsTimer(row, dueAt)) row = withTimer(tx, instanceTimer(key), row, dueAt);
     if (row !== before) tx.put('instances', key, row);
   }
+}
+
+function* judgedComposite(
+  tx: Transaction,
+  compiled: CompiledExpressionCheck,
+  before: NamedInstance,
+  evaluation: Evaluation,
+  occasion: Occasion,
+): Steps<NamedInstance> {
+  const seriesOf = seriesOfInputs(rowsIn(tx), compiled, before);
+  const subject = subjectOf(yield* withCause(tx, compiled, seriesOf, evaluation), before);
+  const row = judged(tx, subject, before, evaluation, occasion);
+  // Another cause may have the same value, and only a new value updates an alert by itself.
+  for (const alert of row.alerts) if (alert.phase === 'firing') fireLevel(tx, subject, alert);
+  return row;
 }
 
 /** Whether an instance without captures is empty because its series go to another shard. */

@@ -2,6 +2,7 @@
 
 import { expect } from 'vitest';
 import { readConfig } from '../../../src/io/config/read.ts';
+import { REDUCERS_MAX } from '../../../src/projections/reducers.ts';
 import { openDesk, type Answer } from '../harness.ts';
 
 /** No test here sends a notification or polls. */
@@ -26,8 +27,8 @@ export const HOOK = {
   destination: 'http://127.0.0.1:1/s3cr3t',
 };
 
-export async function openClient(source = FILE) {
-  const desk = await openDesk();
+export async function openClient(source = FILE, reducers = REDUCERS_MAX) {
+  const desk = await openDesk({}, {}, reducers);
   const apply = (text: string): void => {
     const read = readConfig(text, { file: 'tocsin.yml' });
     if (!read.ok) throw new Error(JSON.stringify(read.problems));

@@ -7,7 +7,8 @@
 import type { State } from '../../../projections/state.ts';
 import { configOf, routesOf, routingOf } from '../../../projections/match/routing.ts';
 import { labelsFrom } from '../../../commands/labels.ts';
-import { nameInPart } from '../../../projections/match/one-part.ts';
+import { ID_ANNOTATION, literal } from '../../../projections/conditions/composites.ts';
+import { nameInPart, PART_ESCAPES } from '../../../projections/match/one-part.ts';
 import { durationText, MINUTE_MS, SECOND_MS } from '../../lib/time/durations.ts';
 import {
   criteriaOf,
@@ -15,7 +16,6 @@ import {
   type AlertRequest,
   type MetricCriteria,
 } from './alert-request.ts';
-import { ID_ANNOTATION, literal, seriesText } from './messages.ts';
 import { readMetric, type Metric } from './metrics.ts';
 
 /** A recovery waits for the next tick of its group, and each tick is an entry of the log. */
@@ -56,11 +56,29 @@ export function metricName({ prefix }: Pick<Input, 'prefix'>, series: string): s
   return isPolled ? nameInPart(series.slice(prefix.length)) : series;
 }
 
+/** An annotation that renders as the series of the alert, as it was named before a monitor put it behind `prefix`. */
+function seriesText(prefix: string | null): string {
+  if (prefix === null) return '{{ $labels.series }}';
+  const steps = [['', `^${prefix.replaceAll('.', '[.]')}`], ...PART_ESCAPES].map(
+    ([text, pattern]) => ` | reReplaceAll "${pattern}" "${text}"`,
+  );
+  return `{{ $labels.series${steps.join('')} }}`;
+}
+
+/** An annotation that renders as the query whose monitor is down. */
+function failedQueryText(id: string, polled: readonly Input[]): string {
+  const texts = polled.map(({ letter, metric }) => {
+    const text = JSON.stringify(metric).replaceAll('{', '\\u007b');
+    return `{{ if eq $labels.series "${monitorName(id, letter)}.up" }}{{ ${text} }}{{ end }}`;
+  });
+  return texts.join('');
+}
+
 function isComposite({ expression }: AlertFields): boolean {
   return expression.trim().toLowerCase() !== 'a';
 }
 
-/** The criterion whose metric and value a notification has. */
+/** The criterion whose metric and value the check has. The fold gives a composite alert those of its cause instead. */
 export function leadOf(inputs: readonly Input[]): Input {
   return inputs.find(({ type }) => type !== 'missing') ?? (inputs[0] as Input);
 }
@@ -133,9 +151,8 @@ export function definitionsOf(state: State, alert: Translated, to: Recipients): 
     below: 1,
     annotations: {
       ...texts,
-      alert: literal(name),
       criteria: 'the query of Graphite fails',
-      metric: literal(polled.map(({ metric }) => metric).join(', ')),
+      metric: failedQueryText(id, polled),
     },
     ...policies,
   };

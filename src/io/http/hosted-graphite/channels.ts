@@ -7,6 +7,7 @@
 import type { Context, Hono } from 'hono';
 import { LIMITS } from '../../../commands/limits.ts';
 import type { State } from '../../../projections/state.ts';
+import { MESSAGE_TEXT, WEBHOOK_PAYLOAD } from '../../lib/channel-texts.ts';
 import type { WantedChange } from '../../ports/definitions.ts';
 import type { HttpEnv } from '../env.ts';
 import type { HttpModules } from '../modules.ts';
@@ -14,7 +15,6 @@ import { commit, created, renamedInUsers } from './changes.ts';
 import { bodyOf, choiceOf, invalid, isAbsent, nameOf, textOf, type Form } from './form.ts';
 import { Collection, removal, type Item } from './items.ts';
 import { matchingAny, pageOf, valuesOf } from './lists.ts';
-import { MESSAGE_TEXT, WEBHOOK_PAYLOAD } from './messages.ts';
 
 const SECRET = '<secret>';
 const FIELDS = ['type', 'description', 'destination', 'auto_resolve'];

@@ -5,6 +5,7 @@
  */
 
 import type { Context } from 'hono';
+import { ID_ANNOTATION } from '../../../projections/conditions/composites.ts';
 import { HISTORY_PATHS } from '../../api/history.ts';
 import { DAY_MS, SECOND_MS } from '../../lib/time/durations.ts';
 import { jsonText, problem } from '../body/answers.ts';
@@ -14,7 +15,6 @@ import { inputsOf, leadOf, metricName } from './alert-definitions.ts';
 import { ALERTS, type Alert } from './alert-request.ts';
 import { invalid, numberOf } from './form.ts';
 import { matchingAny, valuesOf } from './lists.ts';
-import { ID_ANNOTATION } from './messages.ts';
 
 /** The newest of one answer: all that the timeline gives. */
 const EVENTS_MAX = 100_000;

@@ -16,18 +16,21 @@ import {
 import { goJson } from '../go-json.ts';
 import { readSecretFile, UnsendableText } from '../http-settings.ts';
 import { inParts } from '../../lib/long-work.ts';
+import { WEBHOOK_PAYLOAD } from '../../lib/channel-texts.ts';
+import type { Integration } from '../integration.ts';
+import { channelBodies } from './channel-bodies.ts';
 import { renderedTree } from '../template-tree.ts';
 import { limitedPayload } from './limited-payload.ts';
 import { webhookPayload } from './payload.ts';
 import { alertsInWords } from '../readable-message.ts';
-import { webhookSchema } from './schema.ts';
+import { webhookSchema, type WebhookSettings } from './schema.ts';
 
 const TOO_LARGE = 413;
 
 /** The usual limit of a reverse proxy is 1 MiB. */
 const SMALLER_BYTES_MAX = 1_000_000;
 
-export const webhook = httpIntegration({
+const overHttp = httpIntegration({
   schema: webhookSchema,
   repeatability: 'same-id',
   reading: (at, texts) => {
@@ -53,6 +56,15 @@ export const webhook = httpIntegration({
       'tocsin-attempt': String(attempt),
       ...(notification.uncertain ? { 'tocsin-possible-duplicate': '1' } : {}),
     };
+    if (payload === WEBHOOK_PAYLOAD) {
+      const bodies = await inParts(channelBodies(notification.alerts));
+      // A receiver that drops duplicates by the key must keep the body of each alert.
+      const isOnly = notification.alerts.length === 1;
+      return bodies.map(([key, body]) => ({
+        headers: isOnly ? headers : { ...headers, 'idempotency-key': `${idempotencyKey}/${key}` },
+        body: Buffer.from(goJson(body)),
+      }));
+    }
     if (payload !== undefined) {
       return { headers, body: Buffer.from(goJson(renderedTree(payload, text))) };
     }
@@ -83,3 +95,8 @@ export const webhook = httpIntegration({
   },
   judge: judgeByStatus,
 });
+
+export const webhook: Integration<WebhookSettings> = {
+  ...overHttp,
+  sendsStoredLabels: ({ payload }) => payload === undefined,
+};

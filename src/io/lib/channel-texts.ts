@@ -1,0 +1,47 @@
+/**
+ * The templates that the channels of Hosted Graphite's API store in their receivers.
+ *
+ * Promise: a user's text is never run as a template. Stored channels are recognised by {@link WEBHOOK_PAYLOAD} and
+ * {@link RELEASED_MESSAGE_TEXT}, so these two texts are permanent.
+ */
+
+function numberOr(annotation: string, otherwise: string): string {
+  const text = `.Annotations.${annotation}`;
+  const isNumber = `match "^-?(0|[1-9][0-9]*)([.][0-9]+)?(e[+-][0-9]+)?$" ${text}`;
+  return `{{ if ${isNumber} }}{{ ${text} }}{{ else }}${otherwise}{{ end }}`;
+}
+
+const WEBHOOK_FIELDS = {
+  name: '{{ or .Annotations.alert .Labels.alertname | toJson }}',
+  criteria: '{{ toJson .Annotations.criteria }}',
+  graph: '""',
+  value: numberOr('value', 'null'),
+  metric: '{{ or .Annotations.metric .Labels.series | toJson }}',
+  status: '{{ if eq .Status "firing" }}"alerting"{{ else }}"recovered"{{ end }}',
+  backoff_minutes: numberOr('backoff_minutes', 'false'),
+  info: '{{ with .Annotations.info }}{{ toJson . }}{{ else }}null{{ end }}',
+};
+
+/** Marks a webhook that gets one request for each alert. Only a member of release 0.2.0 renders it. */
+export const WEBHOOK_PAYLOAD = `{{ with index .Alerts 0 }}{ ${Object.entries(WEBHOOK_FIELDS)
+  .map(([key, text]) => `"${key}": ${text}`)
+  .join(', ')} }{{ end }}`;
+
+const ALERT_TEXT =
+  '{{ .Labels.alertname }}' +
+  '{{ with or .Annotations.metric .Labels.series }}: {{ . }}' +
+  '{{ else }}{{ range (.Labels.Remove (stringSlice "alertname")).SortedPairs }} {{ .Name }}={{ .Value }}{{ end }}{{ end }}' +
+  '{{ with .Annotations.value }} is {{ . }}{{ end }}' +
+  '{{ with .Annotations.criteria }}\nCriteria: {{ . }}{{ end }}' +
+  '{{ with or .Annotations.info .Annotations.summary .Annotations.description }}\n{{ . }}{{ end }}\n';
+
+/** Names each alert with its own status. The default texts are empty, or list all annotations. */
+export const MESSAGE_TEXT =
+  '{{ template "__on_call" . }}' +
+  `{{ range .Alerts.Firing }}Alerting: ${ALERT_TEXT}{{ end }}` +
+  `{{ range .Alerts.Resolved }}Recovered: ${ALERT_TEXT}{{ end }}`;
+
+/** What release 0.2.0 has stored in place of {@link MESSAGE_TEXT}. It shows neither names nor statuses. */
+export const RELEASED_MESSAGE_TEXT =
+  '{{ range .Alerts }}{{ .Annotations.metric }}{{ with .Annotations.value }} is {{ . }}{{ end }}\n' +
+  'Criteria: {{ .Annotations.criteria }}{{ with .Annotations.info }}\n{{ . }}{{ end }}\n{{ end }}';

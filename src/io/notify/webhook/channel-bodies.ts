@@ -1,0 +1,83 @@
+/**
+ * The bodies that a webhook channel of Hosted Graphite's API gets. That format describes one alert, so a group of
+ * several alerts takes several requests.
+ *
+ * Promise: the last body says `alerting` while any alert of the group fires.
+ */
+
+import { labelPairs, labelValue } from '../../../commands/labels.ts';
+import type { NotifiedAlert } from '../../../projections/state.ts';
+import type { Steps } from '../../../projections/store/steps.ts';
+import { counted } from '../../lib/text/counted.ts';
+import { alertTexts } from '../../template/alert-texts.ts';
+import { byPriority } from '../alert-priority.ts';
+
+/** Alerts of one notification that get a request. One more request counts the others. */
+const REQUESTS_MAX = 1_000;
+
+interface ChannelBody {
+  readonly name: string;
+  readonly criteria: string;
+  readonly graph: '';
+  readonly value: number | null;
+  readonly metric: string;
+  readonly status: 'alerting' | 'recovered';
+  readonly backoff_minutes: number | false;
+  readonly info: string | null;
+}
+
+/** Each body with a key that tells it from the others of the notification. */
+type Keyed = readonly [key: string, body: ChannelBody];
+
+export function* channelBodies(alerts: readonly NotifiedAlert[]): Steps<readonly Keyed[]> {
+  const ordered = yield* byPriority(alerts);
+  const all: Keyed[] = [];
+  for (const alert of ordered.slice(0, REQUESTS_MAX)) {
+    all.push([alert.fingerprint, bodyOf(alert)]);
+    yield;
+  }
+  if (ordered.length > REQUESTS_MAX) all.push(['more', bodyOfRest(ordered.slice(REQUESTS_MAX))]);
+  const subjectOf = ([, { metric, name }]: Keyed): string => JSON.stringify([name, metric]);
+  const alerting = all.filter(([, { status }]) => status === 'alerting');
+  // The levels of a check have one name and one metric, which has not recovered while any level fires.
+  const firing = new Set(alerting.map(subjectOf));
+  return [...all.filter((each) => !firing.has(subjectOf(each))), ...alerting];
+}
+
+function bodyOf(alert: NotifiedAlert): ChannelBody {
+  const { labels, resolved } = alert;
+  const texts = alertTexts(alert);
+  const others = [...labelPairs(labels)].filter(([name]) => name !== 'alertname');
+  return {
+    name: labelValue(labels, 'alertname'),
+    criteria: texts['criteria'] ?? '',
+    graph: '',
+    value: numberIn(texts['value']),
+    metric:
+      texts['metric'] ||
+      labelValue(labels, 'series') ||
+      others.map((pair) => pair.join('=')).join(', '),
+    status: resolved ? 'recovered' : 'alerting',
+    backoff_minutes: numberIn(texts['backoff_minutes']) ?? false,
+    info: texts['info'] || texts['summary'] || texts['description'] || null,
+  };
+}
+
+/** Alerts of other checks may have any text in such an annotation. */
+function numberIn(text = ''): number | null {
+  return /^-?\d/.test(text) && Number.isFinite(Number(text)) ? Number(text) : null;
+}
+
+function bodyOfRest(rest: readonly NotifiedAlert[]): ChannelBody {
+  const firing = rest.filter(({ resolved }) => !resolved).length;
+  return {
+    name: counted(rest.length, 'more alert'),
+    criteria: '',
+    graph: '',
+    value: null,
+    metric: '',
+    status: firing > 0 ? 'alerting' : 'recovered',
+    backoff_minutes: false,
+    info: `Of the alerts that got no request of their own, ${firing} fire and ${rest.length - firing} have recovered.`,
+  };
+}

@@ -1,0 +1,194 @@
+/**
+ * The cause of a composite alert of Hosted Graphite's API: the series that makes its condition true. The alert gets the
+ * name and the value of that series, so that `a || b` never names a healthy metric.
+ *
+ * Promise: a firing alert keeps its cause until another series alone makes the condition true. So the recovery names the
+ * series that has recovered.
+ */
+
+import {
+  annotationsFrom,
+  fingerprint,
+  labelPairs,
+  labelValue,
+  type Labels,
+} from '../../commands/labels.ts';
+import { nameInPart } from '../match/one-part.ts';
+import { hasRule } from '../rules.ts';
+import { seriesName } from '../series/series-ids.ts';
+import type { Steps } from '../store/steps.ts';
+import type { Transaction } from '../transaction.ts';
+import { labelsOfLevel, type CompiledExpressionCheck } from './compiled-checks.ts';
+import type { Evaluation, SeriesOfInput } from './evaluation.ts';
+import type { Formula, Term } from './formula.ts';
+
+/** Marks the check of an alert of that API. It connects the events of the log with the alert, whatever its name was. */
+export const ID_ANNOTATION = 'hosted_graphite_id';
+
+/** An annotation that renders as this text. */
+export function literal(text: string): string {
+  return text.includes('{{') ? `{{ ${JSON.stringify(text).replaceAll('{', '\\u007b')} }}` : text;
+}
+
+export function isComposite(tx: Transaction, { check }: CompiledExpressionCheck): boolean {
+  const isOfApi = check.isNamed && labelValue(check.annotations, ID_ANNOTATION) !== '';
+  return isOfApi && hasRule(tx, 'compositeCauses');
+}
+
+/** One letter of the alert's expression. */
+interface Criterion {
+  readonly input: number;
+  /** Whether one series of the input meets the criterion. */
+  readonly test: Term;
+  /** The value that is compared with a threshold; null for `missing`. */
+  readonly value: Term | null;
+}
+
+/** A criterion that makes the condition true; under `!` it does so by not being met. */
+interface Reason extends Criterion {
+  readonly isMet: boolean;
+}
+
+interface Cause {
+  /** As the annotation `metric` has it. */
+  readonly metric: string;
+  /** NaN without a value. */
+  readonly value: number;
+}
+
+/** The check as it applies to this evaluation: its annotation `metric` and its value are those of the cause. */
+export function* withCause(
+  tx: Transaction,
+  compiled: CompiledExpressionCheck,
+  seriesOf: SeriesOfInput,
+  evaluation: Evaluation,
+): Steps<CompiledExpressionCheck> {
+  const { check, formula } = compiled;
+  if (formula.when === null || formula.captures.length > 0) return compiled;
+  const alert = tx.get('alerts', fingerprint(labelsOfLevel(compiled, [], 0)));
+  const known = alert?.resolved === false ? labelValue(alert.annotations, 'metric') : null;
+  const search = { tx, compiled, seriesOf, known, evaluation: evaluation.fork() };
+  const reasons = [...reasonsOf(formula, formula.when, true, search.evaluation)];
+  const cause =
+    reasons.length > 0
+      ? yield* causeAmong(search, reasons)
+      : yield* recoveredCause(search, [...criteriaOf(formula, formula.when)]);
+  if (cause === null) return compiled;
+  return {
+    ...compiled,
+    check: { ...check, annotations: annotationsOf(check.annotations, cause) },
+    formula: { ...formula, value: { kind: 'number', value: cause.value } },
+  };
+}
+
+function annotationsOf(annotations: Labels, { metric, value }: Cause): Labels {
+  const kept = [...labelPairs(annotations)].filter(
+    ([name]) => name !== 'metric' && (name !== 'value' || !Number.isNaN(value)),
+  );
+  return annotationsFrom([...kept, ['metric', metric]]);
+}
+
+interface Search {
+  readonly tx: Transaction;
+  readonly compiled: CompiledExpressionCheck;
+  readonly seriesOf: SeriesOfInput;
+  readonly evaluation: Evaluation;
+  /** The metric that the firing alert names; null unless it fires. */
+  readonly known: string | null;
+}
+
+/** The known cause if it still is one, or else the first. Criteria that are met come first, and `missing` last of them. */
+function* causeAmong(search: Search, reasons: readonly Reason[]): Steps<Cause | null> {
+  const rank = ({ isMet, value }: Reason): number => (isMet ? 0 : 2) + (value === null ? 1 : 0);
+  let first: Cause | null = null;
+  for (const reason of reasons.toSorted((a, b) => rank(a) - rank(b))) {
+    for (const cause of causesOf(search, reason, reason.isMet)) {
+      yield;
+      if (cause === null) continue;
+      if (search.known === null || cause.metric === search.known) return cause;
+      first ??= cause;
+    }
+  }
+  return first;
+}
+
+/** The known cause with its present value, once the condition is false. */
+function* recoveredCause(search: Search, criteria: readonly Criterion[]): Steps<Cause | null> {
+  if (search.known === null) return null;
+  for (const criterion of criteria) {
+    for (const cause of causesOf(search, criterion, null)) {
+      yield;
+      if (cause?.metric === search.known) return cause;
+    }
+  }
+  return { metric: search.known, value: NaN };
+}
+
+/** For each series of a criterion its cause, or null if its result is not `isMet`. With null for `isMet`, all count. */
+function* causesOf(
+  { compiled: { check, formula }, evaluation, seriesOf, tx }: Search,
+  { input, test, value }: Criterion,
+  isMet: boolean | null,
+): Generator<Cause | null> {
+  const pattern = check.inputs[input]?.pattern ?? '';
+  const isPolled = pattern.startsWith(`hg.${labelValue(check.annotations, ID_ANNOTATION)}.`);
+  const causeOf = (series: string): Cause | null => {
+    if (isMet !== null && Boolean(evaluation.valueOf(test)) !== isMet) return null;
+    // The pattern of a monitor's series is its prefix and a `*`.
+    const name = isPolled ? nameInPart(series.slice(pattern.length - 1)) : series;
+    return { metric: literal(name), value: value === null ? NaN : evaluation.valueOf(value) };
+  };
+  if (formula.inputs[input]?.hasWildcards !== true) {
+    evaluation.select(input, -1, evaluation.samples[input]);
+    yield causeOf(pattern);
+    return;
+  }
+  for (const [id, samples] of seriesOf(input)) {
+    evaluation.select(input, id, samples);
+    yield causeOf(seriesName(tx, id));
+  }
+}
+
+/** The criteria through which a term has the result `wanted`; none if it has the other result. */
+function* reasonsOf(
+  formula: Formula,
+  term: Term,
+  wanted: boolean,
+  evaluation: Evaluation,
+): Generator<Reason> {
+  if (Boolean(evaluation.valueOf(term)) !== wanted) return;
+  if (term.kind === 'not') {
+    yield* reasonsOf(formula, term.of, !wanted, evaluation);
+  } else if (term.kind === 'binary') {
+    yield* reasonsOf(formula, term.left, wanted, evaluation);
+    yield* reasonsOf(formula, term.right, wanted, evaluation);
+  } else {
+    for (const criterion of criteriaOf(formula, term)) yield { ...criterion, isMet: wanted };
+  }
+}
+
+/** The API writes each criterion as `default(TEST, 0)`, or as `default(max(TEST), 0)` if its metric has wildcards. */
+function* criteriaOf(formula: Formula, term: Term): Generator<Criterion> {
+  if (term.kind === 'not') {
+    yield* criteriaOf(formula, term.of);
+  } else if (term.kind === 'binary') {
+    yield* criteriaOf(formula, term.left);
+    yield* criteriaOf(formula, term.right);
+  } else if (term.kind === 'default') {
+    const test = term.of.kind === 'aggregate' ? formula.aggregates[term.of.slot]?.of : term.of;
+    const input = test === undefined ? null : inputOf(test);
+    if (test !== undefined && input !== null) yield { input, test, value: comparedIn(test) };
+  }
+}
+
+function inputOf(term: Term): number | null {
+  if ('input' in term) return term.input;
+  if (term.kind === 'binary') return inputOf(term.left);
+  return 'of' in term ? inputOf(term.of) : null;
+}
+
+function comparedIn(test: Term): Term | null {
+  if (test.kind === 'held') return comparedIn(test.of);
+  if (test.kind !== 'binary') return null;
+  return test.operator === '||' ? comparedIn(test.left) : test.left;
+}
