@@ -48,7 +48,7 @@ export function sendLimits(
   return { perIntegration, total: Math.min(most, Math.max(2 * perIntegration, SENDS_MAX)) };
 }
 /**
- * While a breach is pending, the log gets an entry at least this often, because after a restart the
+ * While a breach is pending or a reading is awaited, the log gets an entry at least this often, because after a restart the
  * last entry shows since when no node has listened.
  */
 const SIGN_OF_LIFE_MS = 10_000;
@@ -164,5 +164,17 @@ export function owesSignOfLife(state: State, now: number, appliedAt: number): bo
   if (!hasRule(state, 'gaps') || now - appliedAt < SIGN_OF_LIFE_MS) return false;
   // Every duration of an expression check or a heartbeat leaves gaps out.
   if (state.heartbeats.size > 0) return true;
+  if (hasRule(state, 'resumedWaits') && hasMissingCheck(state)) return true;
   return state.config?.command.config.expressionChecks !== undefined || hasPending(state.breaches);
 }
+
+function hasMissingCheck({ config }: State): boolean {
+  const checks = config?.command.config.checks;
+  if (checks === undefined) return false;
+  const found = withMissing.get(checks) ?? checks.some((each) => each.condition.kind === 'missing');
+  withMissing.set(checks, found);
+  return found;
+}
+
+/** By list of checks, because a leader asks with every tick. */
+const withMissing = new WeakMap<object, boolean>();

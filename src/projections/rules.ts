@@ -225,6 +225,8 @@ export const RULES = {
 
   /** A push whose end is less than a second ahead of log time ends its alert. */
   nearEnds: { since: 9 },
+  /** After a long gap a wait for readings or pings has the time left that it had, and senders get time to return. */
+  resumedWaits: { since: 9 },
 
   // Unknown values
 } as const satisfies Readonly<Record<string, RuleDefinition>>;

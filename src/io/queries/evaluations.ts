@@ -28,7 +28,7 @@ import {
   type Samples,
 } from '../../projections/conditions/windows.ts';
 import { limitReached } from '../../projections/series/deferrals.ts';
-import { listeningTime } from '../../projections/series/gaps.ts';
+import { endOfWait, listeningTime } from '../../projections/series/gaps.ts';
 import type { State } from '../../projections/state.ts';
 import { rowAt } from '../../projections/store/pages.ts';
 import { firstOf, type Steps } from '../../projections/store/steps.ts';
@@ -60,6 +60,7 @@ export class Evaluator {
     this.#at = at;
     this.#now = listeningTime(state.facts, at);
     this.#rows = {
+      facts: state.facts,
       tracksOf: (id) => rowAt(state.tracks, id),
       instanceAt: (key) => get(state.instances, key),
     };
@@ -103,7 +104,9 @@ export class Evaluator {
   /** Whether a series has a reading that is not stale. */
   isFresh({ check }: CompiledExpressionCheck, samples: Samples): boolean {
     const readAt = samples[READ_AT] as number;
-    return readAt !== NEVER && this.#now <= readAt + check.staleAfterMs;
+    const { staleAfterMs } = check;
+    const staleAt = endOfWait(this.#state.facts, readAt + staleAfterMs + 1, staleAfterMs);
+    return readAt !== NEVER && this.#now < staleAt;
   }
 
   *of(view: InstanceView): Steps<EvaluationAnswer> {

@@ -5,6 +5,7 @@
  * `held` must see every result, and each term must report when it changes.
  */
 
+import { endOfWait, RETURN_MS, type Resumptions } from '../series/gaps.ts';
 import type { Steps } from '../store/steps.ts';
 import type { Instance } from '../tables/conditions.ts';
 import { TIME_FUNCTIONS_MAX, type Operator } from './expression.ts';
@@ -40,6 +41,7 @@ export class Evaluation implements Horizon {
   readonly #staleAfterMs: number;
   readonly #instance: Instance;
   readonly #now: number;
+  readonly #gaps: Resumptions;
   #results: number[] | null = null;
   #held: number[] | null = null;
   #heldBefore: Map<number, number> | null = null;
@@ -54,7 +56,9 @@ export class Evaluation implements Horizon {
     instance: Instance,
     now: number,
     samples: (Samples | undefined)[],
+    gaps: Resumptions = {},
   ) {
+    this.#gaps = gaps;
     this.#staleAfterMs = staleAfterMs;
     this.#instance = instance;
     this.#now = now;
@@ -132,7 +136,7 @@ export class Evaluation implements Horizon {
       case 'input': {
         const samples = this.samples[term.input];
         if (samples === undefined || samples[READ_AT] === NEVER) return NaN;
-        const isStale = this.hasCome((samples[READ_AT] as number) + this.#staleAfterMs + 1);
+        const isStale = this.#isOver((samples[READ_AT] as number) + 1, this.#staleAfterMs);
         return isStale ? NaN : (samples[READING] as number);
       }
       case 'not':
@@ -148,8 +152,9 @@ export class Evaluation implements Horizon {
       }
       case 'missing': {
         const readAt = this.samples[term.input]?.[READ_AT] ?? NEVER;
-        const isMissing = this.hasCome(
-          (readAt === NEVER ? silentSince(this.#instance) : readAt) + term.ms,
+        const isMissing = this.#isOver(
+          readAt === NEVER ? silentSince(this.#instance) : readAt,
+          term.ms,
         );
         this.hasMissed ||= isMissing;
         return Number(isMissing);
@@ -170,6 +175,18 @@ export class Evaluation implements Horizon {
     if (time <= this.#now) return true;
     this.changesAt = Math.min(this.changesAt, time);
     return false;
+  }
+
+  /** Whether senders may still be returning after a long gap. A lack of data means nothing yet. */
+  awaitsSenders(): boolean {
+    const resumedAt = this.#gaps.resumedAt?.at(-1);
+    if (resumedAt === undefined) return false;
+    return !this.hasCome(resumedAt + Math.min(this.#staleAfterMs, RETURN_MS));
+  }
+
+  /** Whether a wait for a reading is over. */
+  #isOver(since: number, waitMs: number): boolean {
+    return this.hasCome(endOfWait(this.#gaps, since + waitMs, waitMs));
   }
 
   #hold(slot: number, value: number, ms: number): number {

@@ -68,6 +68,7 @@ export function judged<Row extends Instance>(
     hadValue ||= hasValue;
     if (!hasValue && (hadValue || evaluation.hasCome(instance.startedAt + check.staleAfterMs))) {
       result = resultWithoutData(check, level);
+      if (!Number.isNaN(result) && evaluation.awaitsSenders()) result = NaN;
     }
     if (before === undefined && result !== 1) continue;
     let alert = before ?? { level, ...QUIET };

@@ -6,7 +6,7 @@
  */
 
 import { endAlert } from '../life-cycle/life-cycle.ts';
-import { listeningTime } from '../series/gaps.ts';
+import { listeningTime, type Resumptions } from '../series/gaps.ts';
 import { isHomeOf } from '../shards/check-placement.ts';
 import { shardOf } from '../shards/ownership.ts';
 import { EMPTY_LIST, itemsOf, withItem, withoutItem } from '../store/sorted-list.ts';
@@ -247,12 +247,14 @@ export function waitsForSharedRow(
 
 /** The tables of a state or of a transaction. */
 export interface ConditionRows {
+  readonly facts: Resumptions;
   readonly tracksOf: (series: number) => readonly Track[] | undefined;
   readonly instanceAt: (key: string) => NamedInstance | undefined;
 }
 
 function rowsIn(tx: Transaction): ConditionRows {
   return {
+    facts: tx.facts,
     tracksOf: (id) => tx.rowAt('tracks', id),
     instanceAt: (key) => tx.get('instances', key),
   };
@@ -295,7 +297,7 @@ export function* evaluationOf(
 ): Steps<Evaluation> {
   const { check, formula } = compiled;
   const seriesOf = seriesOfInputs(rows, compiled, row);
-  const evaluation = new Evaluation(check.staleAfterMs, row, now, []);
+  const evaluation = new Evaluation(check.staleAfterMs, row, now, [], rows.facts);
   for (const [input, { hasWildcards }] of formula.inputs.entries()) {
     evaluation.samples.push(hasWildcards ? undefined : yield* newestOf(seriesOf(input)));
   }

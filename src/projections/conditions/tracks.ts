@@ -6,7 +6,7 @@
  */
 
 import { endAlert } from '../life-cycle/life-cycle.ts';
-import { listeningTime } from '../series/gaps.ts';
+import { listeningTime, type Resumptions } from '../series/gaps.ts';
 import { seriesName } from '../series/series-ids.ts';
 import { finished } from '../store/steps.ts';
 import { visitRows } from '../store/visited.ts';
@@ -116,8 +116,9 @@ export function evaluationOfSeries(
   samples: Samples,
   instance: Instance,
   now: number,
+  gaps: Resumptions,
 ): Evaluation {
-  const evaluation = new Evaluation(check.staleAfterMs, instance, now, [samples]);
+  const evaluation = new Evaluation(check.staleAfterMs, instance, now, [samples], gaps);
   if (formula.aggregates.length > 0) {
     finished(evaluation.aggregate(formula, () => [[id, samples]], new Map()));
   }
@@ -145,7 +146,7 @@ function judgedSeries(
       );
     }
   }
-  const evaluation = evaluationOfSeries(compiled, id, samples, before, now);
+  const evaluation = evaluationOfSeries(compiled, id, samples, before, now, tx.facts);
   const after = judged(tx, subjectOfSeries(tx, compiled, id), before, evaluation, occasion);
   return wakingAt(tx, compiled, id, after, evaluation.changesAt);
 }

@@ -28,6 +28,7 @@ export interface InstanceView {
 
 export function rowsOfState(state: State): ConditionRows {
   return {
+    facts: state.facts,
     tracksOf: (id) => rowAt(state.tracks, id),
     instanceAt: (key) => get(state.instances, key),
   };
@@ -65,7 +66,7 @@ export function* evaluationAt(state: State, view: InstanceView, at: number): Ste
   if ('captures' in instance)
     return yield* evaluationOf(rowsOfState(state), compiled, instance, now);
   const [[id, samples] = [0, []]] = view.seriesOf(0);
-  return evaluationOfSeries(compiled, id, samples, instance, now);
+  return evaluationOfSeries(compiled, id, samples, instance, now, state.facts);
 }
 
 export interface PendingLevel {

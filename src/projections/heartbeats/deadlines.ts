@@ -1,7 +1,7 @@
 /** When a heartbeat is due, and when it is down. A gap counts towards neither `interval` nor `grace`. */
 
 import type { Heartbeat } from '../../commands/heartbeats.ts';
-import { gapsSince } from '../series/gaps.ts';
+import { endOfWait, gapsSince } from '../series/gaps.ts';
 import type { Facts } from '../state.ts';
 import type { HeartbeatRow, Instant } from '../tables/heartbeats.ts';
 
@@ -20,7 +20,7 @@ export interface Deadline {
 export function deadlineOf(facts: Facts, heartbeat: Heartbeat, row: HeartbeatRow): Deadline {
   const { cron, graceMs, intervalMs } = heartbeat;
   const after = ({ listenedAt }: Instant, ms: number): number =>
-    listenedAt + ms + gapsSince(facts, 0);
+    endOfWait(facts, listenedAt + ms, ms) + gapsSince(facts, 0);
   const lateAt =
     cron === null ? after(row.since, intervalMs + graceMs) : afterCron(facts, row, graceMs);
   const overrunAt = row.started === null ? Infinity : after(row.started, graceMs);
@@ -28,11 +28,12 @@ export function deadlineOf(facts: Facts, heartbeat: Heartbeat, row: HeartbeatRow
 }
 
 /** A time of the calendar does not move, so only the part of a gap after it counts. */
-function afterCron({ gaps = [] }: Facts, { cronDueAt }: HeartbeatRow, graceMs: number): number {
+function afterCron(facts: Facts, { cronDueAt }: HeartbeatRow, graceMs: number): number {
   if (cronDueAt === 0) return Infinity;
-  const lostMs = gaps.reduce(
+  const lostMs = (facts.gaps ?? []).reduce(
     (sum, { ms, until }) => sum + Math.max(0, Math.min(ms, until - cronDueAt)),
     0,
   );
-  return cronDueAt + graceMs + lostMs;
+  const gapsMs = gapsSince(facts, 0);
+  return endOfWait(facts, cronDueAt + graceMs + lostMs - gapsMs, graceMs) + gapsMs;
 }

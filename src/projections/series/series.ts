@@ -18,7 +18,7 @@ import {
   type Watchers,
 } from '../match/checks.ts';
 import { beginBreach, endBreach } from './breaches.ts';
-import { gapsSince } from './gaps.ts';
+import { missingAt } from './gaps.ts';
 import type { IdSet } from '../store/id-set.ts';
 import { hasRule } from '../rules.ts';
 import { alertsPerStep } from '../match/routing.ts';
@@ -287,9 +287,7 @@ export function missingDue(tx: Transaction, check: number, id: number): void {
   const watching = watchers(tx, id);
   // A definition may have got another pattern since the timer was set.
   if (hasRule(tx, 'definitions') && !watching.some((each) => each.id === check)) return;
-  const step = seenStepMs(watching);
-  const silentSince = Math.max(seen + gapsSince(tx.facts, seen), tx.facts.listeningSince);
-  const dueAt = silentSince + compiled.check.condition.missingMs + step;
+  const dueAt = missingAt(tx, seen, compiled.check.condition.missingMs, seenStepMs(watching));
   if (dueAt > tx.at) {
     tx.setTimer('foldTimers', missingTimer(check, id), dueAt);
     return;

@@ -13,6 +13,8 @@ export interface Facts {
   readonly nextCheckId: number;
   /** Since when there has been no long gap: missing readings before it do not count. */
   readonly listeningSince: number;
+  /** The listening times at which the last long gaps ended, in order; absent without any, and before version 9. */
+  readonly resumedAt?: readonly number[];
   /** The last gaps, in order; absent without any. */
   readonly gaps?: readonly Gap[];
   /** Audit events so far, which is the number of the newest; absent without any. */

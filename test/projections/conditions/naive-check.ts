@@ -74,6 +74,8 @@ export class NaiveCheck {
   readonly instances = new Map<string, Instance>();
   readonly #series = new Map<string, Series>();
   readonly #sketch: Sketch;
+  /** The ends of the gaps of over ten seconds. */
+  readonly resumptions: number[] = [];
   readonly #tell: (event: string, instance: string, level: number) => void;
 
   constructor(
@@ -143,7 +145,9 @@ export class NaiveCheck {
       return operate('&&', threshold === null ? 1 : beyond(threshold, value, isHeld), when);
     });
     instance.hadValue ||= results.some((result) => result !== null);
-    const waits = !instance.hadValue && now - instance.began < check.staleAfterMs;
+    const waits =
+      (!instance.hadValue && now - instance.began < check.staleAfterMs) ||
+      this.resumptions.some((at) => now - at < Math.min(check.staleAfterMs, 120_000));
     instance.levels.forEach((level, i) => {
       const result = results[i] ?? null;
       let isInBreach = result === 1;
@@ -171,6 +175,15 @@ export class NaiveCheck {
     });
   }
 
+  /** A wait is over if, at some moment, it had lasted and no long gap had just ended. */
+  #isOver(since: number, ms: number, now: number): boolean {
+    const ends = [...this.resumptions, now];
+    const starts = [-Infinity, ...this.resumptions];
+    return ends.some(
+      (end, i) => end - since >= ms && end - (starts[i] as number) >= Math.min(ms, 120_000),
+    );
+  }
+
   #seriesOf(input: string, { instance, member }: Scope): readonly Series[] {
     if (member?.input === input) return [member.series];
     return [...this.#series.values()]
@@ -194,7 +207,9 @@ export class NaiveCheck {
         return tree.value;
       case 'input': {
         const newest = this.#seriesOf(tree.input, scope)[0]?.readings.at(-1);
-        const isFresh = newest !== undefined && now - newest.at <= this.#sketch.check.staleAfterMs;
+        const isFresh =
+          newest !== undefined &&
+          !this.#isOver(newest.at + 1, this.#sketch.check.staleAfterMs, now);
         return isFresh ? newest.value : null;
       }
       case '!':
@@ -208,7 +223,7 @@ export class NaiveCheck {
       case 'window': {
         const readings = this.#seriesOf(tree.input, scope)[0]?.readings ?? [];
         if (tree.name !== 'missing') return overTime(tree.name, readings, tree.ms, now);
-        return Number(now - (readings.at(-1)?.at ?? instance.began) >= tree.ms);
+        return Number(this.#isOver(readings.at(-1)?.at ?? instance.began, tree.ms, now));
       }
       case 'held': {
         const value = this.#valueOf(tree.of, scope);

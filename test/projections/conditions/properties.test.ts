@@ -9,6 +9,7 @@ import { encodeBatch } from '../../../src/log/codec.ts';
 import { INITIAL_STATE } from '../../../src/projections/initial.ts';
 import { checkState } from '../../../src/projections/invariants.ts';
 import { Projection } from '../../../src/projections/projection.ts';
+import { REDUCERS_MAX } from '../../../src/projections/reducers.ts';
 import { listeningTime } from '../../../src/projections/series/gaps.ts';
 import { seriesGenerationOf } from '../../../src/projections/series/series-ids.ts';
 import { valueOf } from '../../../src/projections/series/values.ts';
@@ -166,6 +167,7 @@ function compare(sketch: Sketch, all: readonly Step[]): number {
   tick();
   for (const step of [...all, { is: 'silence', ms: 12_000 } as const]) {
     history.take(step, tick);
+    if (step.is === 'gap' && step.ms > 10_000) naive.resumptions.push(history.listened);
     if (step.is === 'forget') naive.forget(step.series);
     for (const [name, value] of step.is === 'readings' ? step.values : []) {
       naive.read(name, history.projection.seriesId(name), value, history.listened, history.now);

@@ -14,6 +14,7 @@ import type { Batch, Command } from '../../../commands/command.ts';
 import { LIMITS } from '../../../commands/limits.ts';
 import { rowAt } from '../../../projections/store/pages.ts';
 import { hasRule } from '../../../projections/rules.ts';
+import { listenedSince, RETURN_MS } from '../../../projections/series/gaps.ts';
 import { mayForget } from '../../../projections/series/series-forgetting.ts';
 import { seriesExpiryMs } from '../../../projections/state-limits.ts';
 import type { State } from '../../../projections/state.ts';
@@ -92,8 +93,12 @@ export class SeriesExpiry {
     this.#reserve(facts.seriesCount);
     const end = Math.min(facts.seriesCount, this.#nextId + IDS_PER_TICK);
     const seconds = secondsOf(at);
-    const idleSince = secondsOf(at - this.#expiryMs);
-    const isHeard = facts.listeningSince <= at - this.#expiryMs;
+    const isResumed = hasRule(state, 'resumedWaits');
+    const idleSince = secondsOf(
+      isResumed ? listenedSince(facts, at, this.#expiryMs) : at - this.#expiryMs,
+    );
+    const heardMs = isResumed ? Math.min(this.#expiryMs, RETURN_MS) : this.#expiryMs;
+    const isHeard = facts.listeningSince <= at - heardMs;
     const idle: number[] = [];
     const pauseAt = rowsVisited() + ROWS_PER_TICK;
     let id = this.#nextId;
