@@ -11,11 +11,11 @@ import type { Since2, TypeOf } from './schema.ts';
 
 /**
  * `via`: a cluster that has forwarded it. `below`: the severity of a higher level of its check. `series` and `value`: what
- * another shard needs to take it over.
+ * another shard needs to take it over. `wait`: the milliseconds that another shard needs to raise it anew.
  */
-type Mark = 'via' | 'below' | 'series' | 'value' | 'sender';
+type Mark = 'via' | 'below' | 'series' | 'value' | 'wait' | 'sender';
 
-const MARKS = /[#?&]tocsin-(via|below|series|value|sender)=([^#?&]*)/g;
+const MARKS = /[#?&]tocsin-(via|below|series|value|wait|sender)=([^#?&]*)/g;
 /** The sender is the last mark. */
 const SENDER = /[#?&]tocsin-sender=[^#?&]*$/;
 

@@ -227,6 +227,8 @@ export const RULES = {
   nearEnds: { since: 9 },
   /** After a long gap a wait for readings or pings has the time left that it had, and senders get time to return. */
   resumedWaits: { since: 9 },
+  /** The alerts of shards do not expire during a resize, until the new owners have had time to raise them. */
+  heldMoves: { since: 9 },
 
   // Unknown values
 } as const satisfies Readonly<Record<string, RuleDefinition>>;

@@ -166,6 +166,19 @@ export const nodeStatusSchema = z.object({
   monitors: z.array(monitorSchema).readonly(),
   attention: attentionSchema.optional().describe('Absent while the node is not ready.'),
   senders: sendersSchema.optional().describe('Absent if no cluster forwards alerts to this one.'),
+  failedAnnouncements: z
+    .array(
+      z.object({
+        integration: z.string().describe('Key of the integration, such as up/forward[0].'),
+        failingSince: optionalTime,
+        lastResult: z.string().describe('The last answer of the target, or why there was none.'),
+      }),
+    )
+    .readonly()
+    .optional()
+    .describe(
+      'Targets of forward_configs that do not take the announcements of this leader; absent without any.',
+    ),
   deliveries: z
     .array(deliverySchema)
     .readonly()

@@ -207,6 +207,7 @@ export class Node implements NodeHandle, PeerReceiver {
       startedAt: this.#startedAt,
       logBytes: log.segments().reduce((sum, { bytes }) => sum + bytes, 0),
       upgrade: this.#parts.upgrade.status(),
+      failedAnnouncements: this.#parts.senderAnnouncer.failures(),
       members: memberStatuses(this.#parts.raft.status(), this.#parts.machine.state, {
         nodeId,
         name: this.#options.name,

@@ -40,6 +40,8 @@ const movedSeries = z.object({
 export const movedAnswerSchema = z.object({
   series: z.array(movedSeries).max(TAKE_OVER_MAX).readonly(),
   next: position.nullable(),
+  /** In the answer to an announcement that does not ask: the next one should. */
+  shouldAsk: z.boolean().optional(),
 });
 
 export type MovedAnswer = z.infer<typeof movedAnswerSchema>;

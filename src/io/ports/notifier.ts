@@ -74,6 +74,8 @@ export interface DeliveryResult {
 export interface ForwardedAlert extends NotifiedAlert {
   /** How long the target keeps it firing without a refresh. */
   readonly livesMs: number;
+  /** The time that another shard needs to raise it anew; undefined if it cannot move. */
+  readonly waitMs?: number | undefined;
   /** The severities of the higher levels of its check. */
   readonly higher?: readonly string[] | undefined;
   readonly handOver?: HandOver | undefined;

@@ -25,6 +25,17 @@ export interface NodeStatus {
   readonly logBytes: number;
   readonly upgrade: UpgradeStatus;
   readonly members: readonly MemberStatus[];
+  /** Only the leader announces. */
+  readonly failedAnnouncements?: readonly FailedAnnouncement[];
+}
+
+/** A target of `forward_configs` that has not taken the last announcement, and so would not notice the death of this cluster. */
+export interface FailedAnnouncement {
+  readonly integration: string;
+  /** Epoch milliseconds of the first failure in a row. */
+  readonly since: number;
+  readonly status: number;
+  readonly detail: string;
 }
 
 export interface UpgradeStatus {

@@ -1,27 +1,43 @@
-/** The series of a shard whose alerts still fire here in the name of a former owner. */
+/** The series of a shard whose alerts still fire here, although no shard refreshes them. */
 
 import { fingerprint } from '../../commands/labels.ts';
 import { marksOf, senderOf, TAKE_OVER_MAX, type MovedSeries } from '../../commands/senders.ts';
 import { owns } from '../../projections/shards/ownership.ts';
-import type { State } from '../../projections/state.ts';
+import { isHeld } from '../../projections/senders/holds.ts';
+import { settledMs } from '../../projections/senders/moves.ts';
+import type { Alert, State } from '../../projections/state.ts';
 import type { Steps } from '../../projections/store/steps.ts';
 import { entries, get } from '../../projections/store/table.ts';
 import type { Announcement, MovedAnswer } from '../ports/announcement.ts';
+import type { View } from '../ports/node.ts';
 
 /** Characters of the names in one answer. A sender reads 1 MiB of it. */
 const NAMES_LENGTH_MAX = 150_000;
 
 type Found = Map<string, { readonly name: string; alerts: MovedSeries['alerts'] }>;
 
+/** A shard refreshes each alert once in four of its announcements. */
+const ANNOUNCEMENTS_UNTIL_STALE = 6;
+
+/** Whether a shard should ask for its series: the shards are being resized, or one of them has been silent. */
+export function shouldAsk({ senders }: State, { name, refreshMs, shards }: Announcement): boolean {
+  return shards.length > 0 && settledMs(senders, name) < 2 * refreshMs;
+}
+
 /** One page, in the order of a hash of the names, which is short enough for a header. */
-export function* movedSeries(state: State, asker: Announcement, after: string): Steps<MovedAnswer> {
+export function* movedSeries(
+  { at, state }: Pick<View, 'at' | 'state'>,
+  asker: Announcement,
+  after: string,
+): Steps<MovedAnswer> {
   let found: Found = new Map();
   let last: string | null = null;
   if (asker.shards.length === 0) return { series: [], next: null };
-  for (const [key, { generatorUrl, resolved }] of entries(state.alerts)) {
+  for (const [key, row] of entries(state.alerts)) {
     yield;
+    const { generatorUrl, resolved } = row;
     const [name] = resolved ? [] : marksOf(generatorUrl, 'series');
-    if (name === undefined || !hasMoved(state, asker, name, generatorUrl)) continue;
+    if (name === undefined || !hasMoved(state, asker, name, row, at)) continue;
     const position = fingerprint([name]);
     if (position <= after || (last !== null && position > last)) continue;
     const value = Number(marksOf(generatorUrl, 'value')[0]);
@@ -38,11 +54,23 @@ export function* movedSeries(state: State, asker: Announcement, after: string): 
 }
 
 /** Whether the asker owns the series, and the sender of its alert has released it. */
-function hasMoved({ senders }: State, asker: Announcement, name: string, url: string): boolean {
+function hasMoved(
+  { senders }: State,
+  asker: Announcement,
+  name: string,
+  alert: Alert,
+  at: number,
+): boolean {
+  const url = alert.generatorUrl;
   if (!owns({ name: asker.name, of: asker.shards }, name)) return false;
   const sender = senderOf(url) ?? '';
-  // Under another cluster id, the shard has lost its state.
-  if (sender === asker.name) return marksOf(url, 'via').at(-1) !== asker.cluster;
+  if (sender === asker.name) {
+    // Under another cluster id, the shard has lost its state.
+    if (marksOf(url, 'via').at(-1) !== asker.cluster) return true;
+    // It no longer refreshes the alert of a series that it has released and got back.
+    const staleMs = Math.min(ANNOUNCEMENTS_UNTIL_STALE * asker.periodMs, asker.refreshMs / 2);
+    return isHeld(alert) || at - alert.updatedAt > staleMs;
+  }
   const row = get(senders, sender);
   // Another installation may forward to this cluster too.
   if (row?.terms.shards.some((each) => asker.shards.includes(each)) !== true) return false;

@@ -3,6 +3,7 @@
 import { byCodePoint } from '../../commands/labels.ts';
 import { senderOf } from '../../commands/senders.ts';
 import { isHeld } from '../../projections/senders/holds.ts';
+import { isMoving } from '../../projections/senders/moves.ts';
 import type { Alert, State } from '../../projections/state.ts';
 import { entries, get } from '../../projections/store/table.ts';
 import type { SendersAnswer } from '../api/senders.ts';
@@ -31,5 +32,8 @@ export function senderText({ senders }: State, name: string): string {
 export function heldText(state: State, alert: Alert): string | undefined {
   const name = isHeld(alert) ? senderOf(alert.generatorUrl) : null;
   if (name === null) return undefined;
+  if (isMoving(state.senders, name, alert)) {
+    return `${senderText(state, name)}. The alert may be moving to another shard. It fires until all shards are up, have the same \`of\`, and have had time to raise it`;
+  }
   return `${senderText(state, name)}. The alert fires until that sender, or a shard that takes over, has had time to refresh it`;
 }

@@ -14,7 +14,7 @@ import { subjectOfSeries } from './tracks.ts';
 /** Named inputs are evaluated once a second, so a result may come that much after its time. */
 const MARGIN_MS = 2_000;
 
-/** `id` is a series that this entry has created. */
+/** Leaves an instance as it is if it has had a value or has an alert. */
 export function continueLevels(tx: Transaction, id: number, moved: MovedSeries['alerts']): void {
   const tracks = tx.rowAt('tracks', id)?.map((track) => {
     const { checkId, instance } = track;

@@ -20,10 +20,13 @@ const CRON_MS = 24 * 3_600_000;
 
 const known = new WeakMap<Config, ReadonlyMap<string, number>>();
 
-/** Every push carries it, so nothing depends on a last one, which a leader that dies at the reload would not send. */
-export function handOverMs(state: Configured, { origin }: Alert): number {
+/**
+ * The time that another shard needs to raise an alert anew; undefined if the alert cannot move. Every push carries it, so nothing
+ * depends on a last push, which a leader that dies at the reload would not send.
+ */
+export function handOverMs(state: Configured, { origin }: Alert): number | undefined {
   const config = state.config?.command.config;
-  if (config?.shard === undefined || origin === null || origin.kind === 'rule') return 0;
+  if (config?.shard === undefined || origin === null || origin.kind === 'rule') return undefined;
   const byName = known.get(config) ?? timesToFire(state, config);
   known.set(config, byName);
   return byName.get(origin.check) ?? 0;
@@ -84,7 +87,9 @@ function timesToFire(state: Configured, config: Config): ReadonlyMap<string, num
   const byName = new Map<string, number>();
   const add = (name: string, ms: number): void =>
     void byName.set(name, Math.max(ms, byName.get(name) ?? 0));
-  for (const { condition, forMs, name } of config.checks) add(name, forMs + condition.missingMs);
+  // A plain check knows the time of the last reading only to a tenth of `missing`.
+  for (const { condition, forMs, name } of config.checks)
+    add(name, forMs + condition.missingMs + Math.floor(condition.missingMs / 10));
   for (const { check, formula } of expressionChecksOf(state).all) {
     const { among, forMs, name, noData, staleAfterMs } = check;
     // Readings that count are at most `stale_after` apart.

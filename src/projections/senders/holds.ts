@@ -10,6 +10,7 @@ import { listeningTime } from '../series/gaps.ts';
 import type { Alert } from '../state.ts';
 import type { Sender } from '../tables/senders.ts';
 import type { Transaction } from '../transaction.ts';
+import { isMoving } from './moves.ts';
 
 /** Bounds the work for the alerts of a sender that stays down. */
 const RECHECK_MS_MIN = 5_000;
@@ -30,7 +31,8 @@ export function hold(tx: Transaction, fingerprint: string, alert: Alert): number
   const row = sender === null ? undefined : tx.get('senders', sender);
   if (sender === null || row === undefined) return 0;
   const now = listeningTime(tx.facts, tx.at);
-  const leftMs = isSilent(row, now) ? Infinity : row.holdsUntil - now;
+  const isOpen = isSilent(row, now) || isMoving(tx.base.senders, sender, alert);
+  const leftMs = isOpen ? Infinity : row.holdsUntil - now;
   if (leftMs <= 0) return 0;
   if (!isHeld(alert)) tx.note({ kind: 'held', fingerprint, labels: alert.labels, sender });
   return tx.at + Math.min(leftMs, Math.max(RECHECK_MS_MIN, 2 * row.terms.periodMs));

@@ -6,7 +6,7 @@
  */
 
 import { annotationsFrom, labelsFrom, type Labels } from '../../commands/labels.ts';
-import { SENDER_KEEP_MS, SENDERS_MAX } from '../../commands/senders.ts';
+import { SENDER_KEEP_MS, senderOf, SENDERS_MAX } from '../../commands/senders.ts';
 import type { SenderSignal, SenderTerms } from '../../commands/senders.ts';
 import { audit } from '../cluster/audit.ts';
 import { asTemplate } from '../heartbeats/heartbeats.ts';
@@ -16,12 +16,14 @@ import {
   fireAlert,
   type SourceAlert,
 } from '../life-cycle/life-cycle.ts';
+import { hasRule } from '../rules.ts';
 import { listeningTime } from '../series/gaps.ts';
 import type { Steps } from '../store/steps.ts';
 import type { Sender } from '../tables/senders.ts';
 import type { Transaction } from '../transaction.ts';
 import type { SenderChange } from '../transitions.ts';
 import { isSilent } from './holds.ts';
+import { isMoving } from './moves.ts';
 
 export const SHARD_DOWN = 'TocsinShardDown';
 export const SHARD_DOWN_SEVERITY = 'critical';
@@ -49,7 +51,9 @@ export function* senderSignal(tx: Transaction, command: SenderSignal): Steps<voi
   if (signal === 'alive' && terms !== undefined) return yield* announced(tx, name, terms, row);
   if (row === undefined) return ignore(tx, name, 'no such sender');
   if (signal === 'goodbye') {
-    leave(tx, name, row, 'goodbye');
+    // A shard that goes on standby names the shards to which its series move.
+    const last = hasRule(tx, 'heldMoves') ? { ...row, terms: terms ?? row.terms } : row;
+    leave(tx, name, last, 'goodbye');
   } else {
     audit(tx, { action: 'forgetSender', subject: name, actor });
     remove(tx, name, row, 'forgotten');
@@ -71,11 +75,23 @@ function* announced(
   if (before?.state !== 'up') note(tx, name, 'up');
   if (before !== undefined) endDown(tx, name, before, 'recovered');
   const row = { terms, heardAt: tx.at, since: now, holdsUntil, isDeferred: false };
-  store(tx, name, { ...row, state: 'up', wakeAt: before?.wakeAt ?? 0 });
+  const ready = readySince(tx, goesOn(before, terms, now) ? before?.readyAt : now);
+  store(tx, name, { ...row, ...ready, state: 'up', wakeAt: before?.wakeAt ?? 0 });
   if (before?.state === 'up' && before.terms === terms) return;
   const listed = before === undefined || before.heardAt === 0 ? [] : before.terms.shards;
   yield* expectShards(tx, terms, new Set(listed));
   yield* retireUnlisted(tx);
+}
+
+/** Whether an announcement is on time, from the same cluster and with the same list of shards as the last one. */
+function goesOn(before: Sender | undefined, terms: SenderTerms, now: number): boolean {
+  if (before?.state !== 'up' || isSilent(before, now)) return false;
+  const { cluster, shards } = before.terms;
+  return cluster === terms.cluster && shards.join('\n') === terms.shards.join('\n');
+}
+
+function readySince(tx: Transaction, readyAt = 0): Pick<Sender, 'readyAt'> {
+  return hasRule(tx, 'heldMoves') ? { readyAt } : {};
 }
 
 /** Called when a list of shards begins or ceases to count. */
@@ -153,12 +169,28 @@ export function* senderDue(tx: Transaction, name: string, timerAt: number): Step
   const row = { ...stored, wakeAt: 0 };
   if (remainingMs(tx, row) > 0)
     return store(tx, name, row.isDeferred ? raised(tx, name, row) : row);
+  if (row.state === 'left' && (yield* hasMovingAlerts(tx, name, row))) {
+    const holdsUntil = listeningTime(tx.facts, tx.at) + row.terms.refreshMs;
+    return store(tx, name, { ...row, holdsUntil });
+  }
   if (row.state === 'down' || row.state === 'left') return remove(tx, name, row, 'expired');
   if ((yield* retirement(tx))(name, row)) return leave(tx, name, row, 'retired');
   note(tx, name, 'down');
   const since = listeningTime(tx.facts, tx.at);
   store(tx, name, raised(tx, name, { ...row, state: 'down', since }));
   yield* retireUnlisted(tx);
+}
+
+/** Whether a sender that has left still has alerts that wait for their new shards. */
+function* hasMovingAlerts(tx: Transaction, name: string, row: Sender): Steps<boolean> {
+  const isKept = listeningTime(tx.facts, tx.at) - row.since < SENDER_KEEP_MS;
+  if (row.readyAt === undefined || !isKept) return false;
+  for (const [, alert] of tx.entries('alerts')) {
+    yield;
+    if (alert.resolved || senderOf(alert.generatorUrl) !== name) continue;
+    if (isMoving(tx.base.senders, name, alert)) return true;
+  }
+  return false;
 }
 
 /** Until the state of a row ends by itself. */
@@ -195,7 +227,14 @@ function leave(tx: Transaction, name: string, row: Sender, why: 'goodbye' | 'ret
   endDown(tx, name, row, 'check changed');
   const since = listeningTime(tx.facts, tx.at);
   const holdsUntil = since + settleMsOf(row.terms);
-  store(tx, name, { ...row, state: 'left', since, holdsUntil, isDeferred: false });
+  store(tx, name, {
+    ...row,
+    ...readySince(tx, since),
+    state: 'left',
+    since,
+    holdsUntil,
+    isDeferred: false,
+  });
 }
 
 function remove(tx: Transaction, name: string, row: Sender, why: 'forgotten' | 'expired'): void {

@@ -1,7 +1,7 @@
 /**
  * Folds `takeOver`: series that had an alert on their former shard, and no reading here yet.
  *
- * Promise: a series that this shard knows is left as it is, so a reading always wins, and the command can be repeated.
+ * Promise: a reading on this shard always wins, and the command can be repeated.
  */
 
 import { fingerprint } from '../../commands/labels.ts';
@@ -9,6 +9,7 @@ import type { TakeOver } from '../../commands/senders.ts';
 import { expressionChecksOf } from '../conditions/compiled-checks.ts';
 import { continueLevels } from '../conditions/continued-levels.ts';
 import { alertLabels, checksOf, checksOfSeries } from '../match/checks.ts';
+import { hasRule } from '../rules.ts';
 import { seriesTotal } from '../series/series-ids.ts';
 import { continueBreach, requireSeries, watchers } from '../series/series.ts';
 import { stateLimitsOf } from '../state-limits.ts';
@@ -18,7 +19,10 @@ import type { Transaction } from '../transaction.ts';
 export function* takeOver(tx: Transaction, command: TakeOver): Steps<void> {
   for (const { alerts, name } of command.series) {
     yield;
-    if (tx.series.ids.get(name) !== undefined || !isChecked(tx, name)) continue;
+    const known = tx.series.ids.get(name);
+    // A check that names a series in full has created it, perhaps without a reading.
+    if (known !== undefined && hasRule(tx, 'heldMoves')) continueLevels(tx, known, alerts);
+    if (known !== undefined || !isChecked(tx, name)) continue;
     if (seriesTotal(tx.facts) >= stateLimitsOf(tx).maxSeries) {
       const why = 'there are as many series as max_series allows';
       return tx.note({ kind: 'ignored', command: 'takeOver', subject: 'series', why });

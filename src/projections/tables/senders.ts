@@ -17,6 +17,8 @@ export interface Sender {
   readonly since: number;
   /** The listening time before which none of its alerts expires. */
   readonly holdsUntil: number;
+  /** The listening time since which it has had its list of shards and has not been silent, or has left. Absent before version 9. */
+  readonly readyAt?: number;
   /** Whether it is down and its alert waits for capacity. */
   readonly isDeferred: boolean;
   /** Its time in `foldTimers`. It may be early. */

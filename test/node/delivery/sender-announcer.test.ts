@@ -33,6 +33,8 @@ async function pair(reducers = REDUCERS_MAX) {
   const target = await openDesk({}, {}, reducers);
   const sent: string[] = [];
   const pending: Promise<unknown>[] = [];
+  const logged: string[] = [];
+  const log = (message: string): void => void logged.push(message);
   let nowMs = 0;
   const post: Notifier['post'] = (settings, { headers = {}, onAnswer, path }) => {
     const signal = new URLSearchParams(headers[SENDER_HEADER]).get('signal');
@@ -43,13 +45,15 @@ async function pair(reducers = REDUCERS_MAX) {
         const { status } = response;
         onAnswer?.(response.text);
         sent.push(`${nowMs / 1_000} ${settings} ${signal} ${status}`);
-        return { result: 'delivered', status, detail: '' } as const;
+        const result = status === 200 ? 'delivered' : 'rejected';
+        return { result, status, detail: response.text } as const;
       });
     pending.push(answer);
     return answer;
   };
   const announcer = new SenderAnnouncer('cluster-1', {
-    clock: { monotonicMs: () => nowMs },
+    clock: { monotonicMs: () => nowMs, now: () => nowMs },
+    logger: { debug: log, info: log, warn: log, error: log },
     confirmLeadership: () => Promise.resolve({ isFresh: () => true }),
     notifiers: new Map([['forward', { post }]]),
     state: () => shard.state,
@@ -66,7 +70,7 @@ async function pair(reducers = REDUCERS_MAX) {
     }
   };
   const senders = async () => (await target.get('/tocsin/v1/senders')).json();
-  return { run, senders, sent, shard, target };
+  return { announcer, logged, run, senders, sent, shard, target };
 }
 
 describe('a shard takes over', () => {
@@ -145,10 +149,17 @@ describe('announcements', () => {
     expect(await senders()).toMatchObject([{}, { name: 'ä&', state: 'up' }]);
   });
 
-  it('are ignored until the upgrade of the target is finalized', async () => {
-    const { run, senders, sent } = await pair(7);
-    await run(1);
-    expect([sent, await senders()]).toEqual([['0 one alive 200'], []]);
+  it('are refused until the upgrade of the target is finalized, and the shard says so', async () => {
+    const { announcer, logged, run, senders, sent, target } = await pair(7);
+    await run(3);
+    expect([sent, await senders()]).toEqual([['0 one alive 409', '2 one alive 409'], []]);
+    expect(announcer.failures()).toMatchObject([
+      { since: 0, detail: expect.stringContaining('tocsin members finalize') },
+    ]);
+    target.node.fold([{ kind: 'reducers', version: 8 }]);
+    await run(2);
+    expect(announcer.failures()).toEqual([]);
+    expect(logged).toEqual(['failed to announce this cluster', 'announcing this cluster again']);
   });
 
   it('are refused if they are malformed', async () => {

@@ -77,7 +77,7 @@ test('failovers of a shard are not noticed, and its death is', async () => {
 
 test.each([
   ['raises it after its `for`', '0s', 2, ['firing High']],
-  ['finds it well', '0s', 0, ['firing High', 'expired High']],
+  ['finds it well', '0s', 0, ['firing High', 'held High', 'expired High']],
   ['has no reading for long', '2m', 2, ['firing High']],
   ['finds it well after a while', '20s', 0, ['firing High', 'pushed High']],
 ])('an alert moves without an end to a shard that %s', async (_, silentFor, value, story) => {
@@ -100,7 +100,7 @@ test.each([
   await to.reading('h1.x', value);
   await tier.wait('2m');
   expect([tier.story, tier.ends]).toEqual([story, Number(story.includes('pushed High'))]);
-  expect(tier.target.notified()).toHaveLength(story.length);
+  expect(tier.target.notified()).toHaveLength(Math.min(2, story.length));
 });
 
 test.each([

@@ -7,7 +7,7 @@ import { labelsFrom, labelValue } from '../../../src/commands/labels.ts';
 import { bodiesOf } from '../../../src/io/notify/forward/bodies.ts';
 import { announcementSchema, SENDER_HEADER } from '../../../src/io/ports/announcement.ts';
 import type { Delivery, DeliveryResult, Notifier } from '../../../src/io/ports/notifier.ts';
-import { movedSeries } from '../../../src/io/queries/moved-series.ts';
+import { movedSeries, shouldAsk } from '../../../src/io/queries/moved-series.ts';
 import { NEWEST_BUILD } from '../../../src/io/sim/builds.ts';
 import type { VirtualTime } from '../../../src/io/sim/virtual-time.ts';
 import { finished } from '../../../src/projections/store/steps.ts';
@@ -59,8 +59,10 @@ export class Tier {
       const { moved, name, signal, ...terms } = announcement;
       const sent = await this.#deliver(posting, { kind: 'sender', sender: name, signal, terms });
       if (sent.result === 'delivered' && moved !== undefined) {
-        const answer = finished(movedSeries(this.target.state, announcement, moved));
+        const answer = finished(movedSeries(this.target.node.view(), announcement, moved));
         posting.onAnswer?.(JSON.stringify(answer));
+      } else if (sent.result === 'delivered' && shouldAsk(this.target.state, announcement)) {
+        posting.onAnswer?.(JSON.stringify({ series: [], next: null, shouldAsk: true }));
       }
       return sent;
     },

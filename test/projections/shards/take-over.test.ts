@@ -115,3 +115,13 @@ test.each([
   for (let minute = 0; minute < 10; minute++) desk.at(`${minute}:30`).reading('h1.x', value);
   expect(desk.timeline('resolved')).toEqual(ends);
 });
+
+test('a series that its check has created takes its alert over, unless it has had a value', () => {
+  const check = "checks: [{name: High, series: {p: h1.x}, when: 'p > 5 || missing(p, 1m)'}]";
+  const config = configOf(`${BASE}shard: {name: c, of: [a, b, c]}\n${check}`);
+  const alerts = [{ fingerprint: fingerprint(['alertname', 'High']), value: 1 }];
+  const command: Command = { kind: 'takeOver', series: [{ name: 'h1.x', alerts }] };
+  const desk = (): Desk => new Desk({ config, reducers: 9 });
+  expect(desk().append(command, command).firing()).toHaveLength(1);
+  expect(desk().reading('h1.x', 1).append(command).firing()).toEqual([]);
+});

@@ -119,6 +119,7 @@ export async function status(
       ...(seen.shard === undefined ? [] : ['', `shard ${shardText(seen.shard)}`]),
       ...(failing.length === 0 ? [] : ['', ...tableLines(FAILING_COLUMNS, failing)]),
       ...(seen.senders === undefined ? [] : ['', ...tableLines(SENDER_COLUMNS, seen.senders)]),
+      ...announcementLines(seen),
       ...answers.toSorted(byName).flatMap(reloadLines),
       // A leader of an earlier release does not know of an upgrade.
       ...upgradeLines([seen, ...answers].find(({ upgrade }) => upgrade?.canGoBack)?.upgrade),
@@ -153,6 +154,7 @@ const nodeSchema = nodeStatusSchema
     attention: true,
     shard: true,
     senders: true,
+    failedAnnouncements: true,
   })
   .partial({
     active: true,
@@ -198,6 +200,14 @@ function byName(a: Pick<Row, 'name'>, b: Pick<Row, 'name'>): number {
 
 function memberOf({ node, nodeId, seen }: Row): NodeAnswer['members'][number] | undefined {
   return seen.members.find((member) => member.nodeId === (node?.nodeId ?? nodeId));
+}
+
+function announcementLines({ failedAnnouncements = [] }: NodeAnswer): readonly string[] {
+  return failedAnnouncements.flatMap(({ failingSince, integration, lastResult }) => [
+    '',
+    `${integration} has taken no announcement since ${failingSince ?? '?'}: it cannot tell whether this cluster is up`,
+    `  ${lastResult}`,
+  ]);
 }
 
 function reloadLines({ failedReload, failedReloads, name }: NodeAnswer): readonly string[] {

@@ -276,7 +276,12 @@ function statusJson(
   { monitors, node }: HttpModules,
   views: readonly DeliveryView[],
 ): Omit<NodeStatusAnswer, 'active' | 'disk' | 'failedReload' | 'failedReloads'> {
-  const { startedAt, upgrade, ...status } = node.status();
+  const { failedAnnouncements = [], startedAt, upgrade, ...status } = node.status();
+  const unannounced = failedAnnouncements.map(({ detail, integration, since }) => ({
+    integration,
+    failingSince: timeOrNull(since),
+    lastResult: detail,
+  }));
   const { state, at } = node.view();
   return {
     ...status,
@@ -292,6 +297,7 @@ function statusJson(
     shard: state.config?.command.config.shard,
     monitors: monitors().map(monitorJson),
     ...(state.senders.size === 0 ? {} : { senders: senderRows(state) }),
+    ...(unannounced.length === 0 ? {} : { failedAnnouncements: unannounced }),
     deliveries: deliveriesJson(views),
     tables: {
       series: seriesTotal(state.facts),

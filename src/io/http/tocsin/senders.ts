@@ -2,11 +2,11 @@
 
 import type { Context, Hono, MiddlewareHandler } from 'hono';
 import { SENDERS_MAX, type SenderSignal } from '../../../commands/senders.ts';
-import { hasRule } from '../../../projections/rules.ts';
+import { hasRule, ruleRefusal } from '../../../projections/rules.ts';
 import { get } from '../../../projections/store/table.ts';
-import { announcementSchema, SENDER_HEADER } from '../../ports/announcement.ts';
+import { announcementSchema, SENDER_HEADER, type MovedAnswer } from '../../ports/announcement.ts';
 import { inParts } from '../../lib/long-work.ts';
-import { movedSeries } from '../../queries/moved-series.ts';
+import { movedSeries, shouldAsk } from '../../queries/moved-series.ts';
 import { senderRows } from '../../queries/senders.ts';
 import { problem, refused } from '../body/answers.ts';
 import type { HttpEnv } from '../env.ts';
@@ -26,12 +26,19 @@ export function senderRoutes(app: Hono<HttpEnv>, { node }: HttpModules): void {
   });
 }
 
-/** Commits the announcement of a push, if it has one, and answers its question. Until the upgrade is finalized it is ignored. */
+/** Commits the announcement of a push, if it has one, and answers its question. */
 export function announcements({ node }: HttpModules): MiddlewareHandler<HttpEnv> {
   return async (c: Context<HttpEnv>, next) => {
     const header = c.req.header(SENDER_HEADER);
+    if (header === undefined) return next();
+    if (!hasRule(node.view().state, 'senders') && !node.isServing()) {
+      // A follower may not have applied the switch yet.
+      const caughtUp = await node.propose([{ kind: 'clock' }]);
+      if (!caughtUp.ok) return refused(c, caughtUp);
+    }
     const { state } = node.view();
-    if (header === undefined || !hasRule(state, 'senders')) return next();
+    const tooEarly = ruleRefusal(state, 'senders', 'the announcement of a sender');
+    if (tooEarly !== null) return problem(c, 409, tooEarly);
     const query = new URLSearchParams(header);
     const read = announcementSchema.safeParse({
       ...Object.fromEntries(query),
@@ -60,8 +67,12 @@ export function announcements({ node }: HttpModules): MiddlewareHandler<HttpEnv>
     const proposed = await node.propose([command]);
     if (!proposed.ok) return refused(c, proposed);
     await next();
-    if (moved === undefined || !c.res.ok) return undefined;
-    c.res = c.json(await inParts(movedSeries(node.view().state, read.data, moved)));
+    if (!c.res.ok) return undefined;
+    if (moved !== undefined) {
+      c.res = c.json(await inParts(movedSeries(node.view(), read.data, moved)));
+    } else if (signal === 'alive' && shouldAsk(node.view().state, read.data)) {
+      c.res = c.json({ series: [], next: null, shouldAsk: true } satisfies MovedAnswer);
+    }
     return undefined;
   };
 }

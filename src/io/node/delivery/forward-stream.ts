@@ -203,9 +203,11 @@ export class ForwardStream {
     return [...fingerprints].flatMap((fingerprint) => {
       const alert = get(state.alerts, fingerprint);
       if (alert === undefined || (alert.resolved && !integration.sendResolved)) return [];
+      const waitMs = handOverMs(state, alert);
       return {
         ...notifiedAlert(fingerprint, alert, alert.resolved, valueOf(state, alert)),
-        livesMs: leaseMs + handOverMs(state, alert),
+        livesMs: leaseMs + (waitMs ?? 0),
+        waitMs,
         higher: alert.origin?.higher,
         handOver: handOverOf(state, alert),
       };

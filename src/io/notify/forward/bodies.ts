@@ -65,6 +65,7 @@ function generatorUrlOf(alert: ForwardedAlert, { clusterId, externalUrl, sender 
   const { series = null, value = null } = alert.handOver ?? {};
   if (series !== null) url = withMark(url, 'series', series);
   if (value !== null) url = withMark(url, 'value', String(value));
+  if (alert.waitMs !== undefined) url = withMark(url, 'wait', String(alert.waitMs));
   return withSender(url, sender);
 }
 

@@ -68,7 +68,7 @@ export class Pseudonyms {
     this.#names.set(SHARD_DOWN_SEVERITY, SHARD_DOWN_SEVERITY);
   }
 
-  /** Of a generator URL only the sender and the higher levels stay, by which an alert is held and inhibited. */
+  /** Of a generator URL only the sender, the wait and the higher levels stay, by which an alert is held and inhibited. */
   generatorUrl(url: string): string {
     const sender = senderOf(url);
     if (sender === null) return '';
@@ -76,7 +76,9 @@ export class Pseudonyms {
       (marked, severity) => withMark(marked, 'below', this.value('severity', severity)),
       '',
     );
-    return withSender(levels, this.value('shard', sender));
+    const waitMs = Number(marksOf(url, 'wait').at(-1));
+    const kept = Number.isFinite(waitMs) ? withMark(levels, 'wait', String(waitMs)) : levels;
+    return withSender(kept, this.value('shard', sender));
   }
 
   senderTerms(terms: SenderTerms): SenderTerms {
