@@ -10,14 +10,16 @@ import { checkWithId, expressionChecksOf } from './compiled-checks.ts';
 import { alertOfLevel, fireLevel, labelsOf, lowestBits, type Subject } from './levels.ts';
 import { subjectOf } from './named-instances.ts';
 import { subjectOfSeries } from './tracks.ts';
+import { NEVER, READ_AT } from './windows.ts';
 
 /** Named inputs are evaluated once a second, so a result may come that much after its time. */
 const MARGIN_MS = 2_000;
 
-/** Leaves an instance as it is if it has had a value or has an alert. */
+/** Changes nothing if the series has had a reading, or if its instance has had a value or has an alert. */
 export function continueLevels(tx: Transaction, id: number, moved: MovedSeries['alerts']): void {
   const tracks = tx.rowAt('tracks', id)?.map((track) => {
-    const { checkId, instance } = track;
+    const { checkId, instance, samples } = track;
+    if (samples[READ_AT] !== NEVER) return track;
     const compiled = checkWithId(expressionChecksOf(tx), checkId);
     if (typeof instance !== 'string') {
       const subject = subjectOfSeries(tx, compiled, id);

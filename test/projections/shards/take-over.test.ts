@@ -116,7 +116,7 @@ test.each([
   expect(desk.timeline('resolved')).toEqual(ends);
 });
 
-test('a series that its check has created takes its alert over, unless it has had a value', () => {
+test('a series that its check has created takes its alert over, unless it has had a reading', () => {
   const check = "checks: [{name: High, series: {p: h1.x}, when: 'p > 5 || missing(p, 1m)'}]";
   const config = configOf(`${BASE}shard: {name: c, of: [a, b, c]}\n${check}`);
   const alerts = [{ fingerprint: fingerprint(['alertname', 'High']), value: 1 }];
