@@ -2,7 +2,7 @@
 
 import { annotationsSchema } from './labels.ts';
 import { LIMITS } from './limits.ts';
-import { hexText, list, record, span, text, whole, type TypeOf } from './schema.ts';
+import { flag, hexText, list, record, span, text, whole, type TypeOf } from './schema.ts';
 
 /** Groups of one monitor, and alerting rules of one group. */
 export const RULE_GROUPS_MAX = 4_096;
@@ -30,19 +30,27 @@ const alertingRuleSchema = record({
 
 export type AlertingRule = TypeOf<typeof alertingRuleSchema>;
 
-export const ruleGroupSchema = record({
-  /** Made of the names of monitor and group, and the position among the groups of that name. */
-  id: ruleId,
-  name: text(LIMITS.name),
-  /** The path of its file, relative to the configuration unless it is absolute. */
-  file: text(LIMITS.seriesName),
-  /** Its own, or that of the monitor. */
-  intervalMs: span,
-  queryOffsetMs: span,
-  /** The most alerts of one rule; 0 for any number. */
-  limit: whole(0, Number.MAX_SAFE_INTEGER),
-  /** At least one, in the order of the file. */
-  rules: list(alertingRuleSchema, GROUP_RULES_MAX),
-});
+export const ruleGroupSchema = record(
+  {
+    /** Made of the names of monitor and group, and the position among the groups of that name. */
+    id: ruleId,
+    name: text(LIMITS.name),
+    /** The path of its file, relative to the configuration unless it is absolute. */
+    file: text(LIMITS.seriesName),
+    /** Its own, or that of the monitor. */
+    intervalMs: span,
+    queryOffsetMs: span,
+    /** The most alerts of one rule; 0 for any number. */
+    limit: whole(0, Number.MAX_SAFE_INTEGER),
+    /** At least one, in the order of the file. */
+    rules: list(alertingRuleSchema, GROUP_RULES_MAX),
+  },
+  {
+    /** True if an answer that is marked as incomplete counts as a result. */
+    allowsPartial: flag,
+    /** Further parameters of each query, encoded as in a URL. */
+    params: text(LIMITS.labelValue),
+  },
+);
 
 export type RuleGroup = TypeOf<typeof ruleGroupSchema>;

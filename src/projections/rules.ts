@@ -221,7 +221,17 @@ export const RULES = {
   /** A composite alert of Hosted Graphite's API has the metric and the value of the series that triggered it. */
   compositeCauses: { since: 9 },
 
-  // Prometheus rules
+  /** The state knows which replicas lack each label set of a rule, and which replicas fail. */
+  ruleReplicas: { since: 9 },
+  /** Rule groups can allow partial answers and add parameters. An earlier member cannot decode such a group. */
+  ruleGroupQueries: {
+    since: 9,
+    setting: 'params or partial_response_strategy: warn of a rule group',
+    usedBy: ({ config }) =>
+      config.monitors.some(({ ruleGroups = [] }) =>
+        ruleGroups.some(({ allowsPartial, params }) => (allowsPartial ?? params) !== undefined),
+      ),
+  },
 
   /** A push whose end is less than a second ahead of log time ends its alert. */
   nearEnds: { since: 9 },

@@ -246,10 +246,16 @@ const FIELDS: {
         error: fc.option(text),
         tookMs: time,
         generatorUrl: fc.option(text),
-        appeared: list(fc.record({ labels, annotations, value: text })),
+        appeared: list(
+          fc.record(
+            { labels, annotations, value: text, lackedBy: list(fingerprint) },
+            { requiredKeys: ['labels', 'annotations', 'value'] },
+          ),
+        ),
         updated: list(fc.record({ fingerprint, annotations: fc.option(annotations), value: text })),
         vanished: list(fingerprint),
         hasMore: fc.boolean(),
+        replicas: list(fc.record({ id: fingerprint, failures: time })),
       }),
     ),
   }),

@@ -59,7 +59,7 @@ const REFUSED: readonly (readonly [string, number])[] = [
   ['groups:\n- name: g\n- name: g\n', 3],
   ['groups:\n\t- name: g\n', 2],
   [group('name: h'), 3],
-  [group('concurrency: 2'), 3],
+  [group('concurency: 2'), 3],
   [group('interval: 5'), 3],
   [group('interval: 1.5m'), 3],
   [group('interval: -1m'), 3],
@@ -167,6 +167,56 @@ test('the groups of all files are in the command, and recording rules are skippe
   expect(printed).toEqual([
     'rules/a.yml:8:6: groups[0].rules[0].record: skipped 2 recording rules: a:b, c:d (hint: recording rules must stay in Prometheus)',
   ]);
+});
+
+test('the keys of Thanos, Mimir and vmalert are honoured, or ignored with a warning', async () => {
+  const { groups, printed } = await read({
+    'rules/a.yml': `namespace: n
+groups:
+- name: thanos
+  partial_response_strategy: WARN
+  rules: &rules [{alert: A, expr: up}]
+- {name: strict, partial_response_strategy: abort, type: prometheus, rules: *rules}
+- {name: mimir, source_tenants: [a, b], evaluation_delay: 1m, align_evaluation_time_on_interval: true, rules: *rules}
+- name: vmalert
+  concurrency: 2
+  eval_delay: 1.5s
+  eval_offset: 5s
+  eval_alignment: false
+  headers: ['A: b']
+  notifier_headers: ['A: b']
+  tenant: '1:2'
+  params: {nocache: ['1'], extra_label: [a=b, c=d]}
+  rules: [{alert: A, expr: up, debug: true, update_entries_limit: 5}]
+- {name: odd, partial_response_strategy: maybe, eval_delay: soon, params: 1, rules: *rules}
+- {name: logs, type: vlogs, rules: [{record: a, expr: '* | stats count()', annotations: {a: b}}]}
+`,
+  });
+  expect(
+    groups.map((each) => [each.name, each.allowsPartial, each.queryOffsetMs, each.params]),
+  ).toEqual([
+    ['thanos', true, 0, undefined],
+    ['strict', undefined, 0, undefined],
+    ['mimir', undefined, 60_000, undefined],
+    ['vmalert', undefined, 1_500, 'nocache=1&extra_label=a%3Db&extra_label=c%3Dd'],
+    ['odd', undefined, 0, undefined],
+  ]);
+  expect(printed.map((line) => /(\w+): (?:is ignored|skipped)/.exec(line)?.[1]).join(' ')).toBe(
+    'namespace source_tenants align_evaluation_time_on_interval concurrency eval_offset eval_alignment headers ' +
+      'notifier_headers tenant debug update_entries_limit partial_response_strategy eval_delay params type',
+  );
+});
+
+test.each([
+  ['ALERTS{severity="info"} == 1', 1],
+  ['time() - ALERTS_FOR_STATE > 60', 1],
+  ['count({__name__="ALERTS"})', 1],
+  ['MY_ALERTS + job:ALERTS + up{job="ALERTS"} # ALERTS', 0],
+])('%s gets %i warnings that point to the metrics of rules', (expr, count) => {
+  const { warnings } = readRuleFile(rule('alert: A', `expr: '${expr}'`), 'r.yml', false);
+  expect(warnings.filter(({ hint }) => hint.includes('/tocsin/v1/rules/metrics'))).toHaveLength(
+    count,
+  );
 });
 
 test('a rule keeps its id while group, name and labels stay', async () => {

@@ -1,135 +1,22 @@
 /** The `prometheus` monitor against servers that answer as Prometheus does, and as broken ones do. */
 
-import { once } from 'node:events';
-import { writeFile } from 'node:fs/promises';
-import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
-import { text as bodyOf } from 'node:stream/consumers';
-import { asyncScheduler } from 'rxjs';
-import { expect, onTestFinished, test } from 'vitest';
-import { stringify } from 'yaml';
-import type { Command } from '../../src/commands/command.ts';
-import type { Monitor } from '../../src/commands/config.ts';
+import { expect, test } from 'vitest';
 import { bytesOf } from '../../src/commands/entry-size.ts';
-import type { Evaluation } from '../../src/commands/evaluation.ts';
-import { labelPairs, type Labels } from '../../src/commands/labels.ts';
-import { readConfigFile } from '../../src/io/config/files/file.ts';
-import type { PollResult } from '../../src/io/monitors/polling.ts';
-import { prometheusMonitor } from '../../src/io/monitors/prometheus/prometheus-monitor.ts';
+import { fingerprint } from '../../src/commands/labels.ts';
+import { firstEvaluationAt, nextEvaluationAt } from '../../src/io/monitors/prometheus/schedule.ts';
 import { TEMPLATE_LIMITS } from '../../src/io/template/limits.ts';
-import { entries } from '../../src/projections/store/table.ts';
-import { configFile, scratch } from '../blackbox/program.ts';
-import { BASE } from '../config/reading.ts';
-import { HandClock } from '../support/hand-clock.ts';
-import { InstantNode } from '../support/instant-node.ts';
-
-const START = 1_800_000_000_000;
-
-/** A status and a body; null for no answer. */
-type Reply = readonly [status: number, body: unknown] | null;
-
-const result = (resultType: string, value: unknown): Reply => [
-  200,
-  {
-    status: 'success',
-    warnings: ['partial'],
-    data: { resultType, result: value, stats: { a: { b: 1 } } },
-  },
-];
-const vector = (...samples: readonly (readonly [object, string])[]): Reply =>
-  result(
-    'vector',
-    samples.map(([metric, value]) => ({ metric, value: [1, value] })),
-  );
-const failure = (status: number, error: string): Reply => [status, { status: 'error', error }];
-
-async function server(reply: (query: string) => Reply) {
-  const asked: Readonly<Record<string, string | undefined>>[] = [];
-  const http = createServer((request, response) => {
-    void bodyOf(request).then((body) => {
-      const { pathname, search } = new URL(request.url ?? '', 'http://a');
-      const form = Object.fromEntries(new URLSearchParams(`${search}&${body}`));
-      const { authorization } = request.headers;
-      asked.push({ ...form, authorization, method: request.method, pathname });
-      const [status, answer] = reply(form['query'] ?? '') ?? [];
-      if (status === undefined) http.emit('silent');
-      else
-        response
-          .writeHead(status)
-          .end(typeof answer === 'string' ? answer : JSON.stringify(answer));
-    });
-  });
-  await once(http.listen(0, '127.0.0.1'), 'listening');
-  onTestFinished(() => http.close().closeAllConnections());
-  return { asked, http, url: `http://127.0.0.1:${(http.address() as AddressInfo).port}` };
-}
-
-class RecordingNode extends InstantNode {
-  readonly evaluations: Evaluation[] = [];
-  /** Whether it refuses new label sets, as a node does at `max_series`. */
-  isFull = false;
-
-  override propose(commands: readonly Command[]): ReturnType<InstantNode['propose']> {
-    const evaluations = commands.filter((each) => each.kind === 'evaluation');
-    const adds = evaluations.some(({ results }) =>
-      results.some(({ appeared }) => appeared.length > 0),
-    );
-    if (adds && this.isFull)
-      return Promise.resolve({ ok: false, code: 'over-limit', message: 'full' });
-    this.evaluations.push(...evaluations);
-    return super.propose(commands);
-  }
-}
-
-/** A node with one monitor, whose groups are evaluated each 10 s of a clock that the test moves. */
-async function world(settings: object, ...groups: readonly object[]) {
-  const folder = await scratch();
-  const named = groups.map((group, i) => ({ name: `g${i}`, ...group }));
-  await writeFile(`${folder}/rules.yml`, stringify({ groups: named }));
-  const prometheus = { rule_files: ['rules.yml'], interval: '10s', timeout: '1s', ...settings };
-  const file = await configFile(
-    folder,
-    BASE + stringify({ monitors: [{ name: 'p', prometheus }] }),
-  );
-  const read = await readConfigFile({ file });
-  if (!read.ok) throw new Error(JSON.stringify(read.problems));
-  const clock = new HandClock(START);
-  const node = new RecordingNode(clock, 8);
-  node.fold([{ kind: 'config', ...read.command }]);
-  const [monitor] = read.command.config.monitors as [Monitor];
-  const context = {
-    clock,
-    node,
-    random: { next: () => 0, uuid: () => '' },
-    scheduler: asyncScheduler,
-    userAgent: 'test',
-    lateAfterMs: 0,
-    conditionsOf: () => [],
-  };
-  /** Runs one group, as the member that polls it. */
-  const poller = (position = 0) => {
-    const ruleGroups = monitor.ruleGroups?.slice(position, position + 1) ?? [];
-    let onResult: (result: PollResult) => void = () => undefined;
-    const running = prometheusMonitor
-      .run({ ...monitor, ruleGroups }, context)
-      .subscribe((each) => onResult(each));
-    onTestFinished(() => running.unsubscribe());
-    const after = async (ms: number) => {
-      const polled = new Promise<PollResult>((resolve) => (onResult = resolve));
-      clock.advance(ms);
-      const { problem, readings } = await polled;
-      return { problem, ...Object.fromEntries(readings) };
-    };
-    return { after, stop: () => running.unsubscribe() };
-  };
-  const results = () => node.evaluations.at(-1)?.results ?? [];
-  const alerts = () => Array.from(entries(node.view().state.alerts), ([, alert]) => alert);
-  return { alerts, clock, node, poller, results };
-}
-
-const objectOf = (list: Labels = []) => Object.fromEntries(labelPairs(list));
-const rules = (...queries: readonly string[]) =>
-  queries.map((expr, i) => ({ alert: `A${i}`, expr }));
+import {
+  failure,
+  marked,
+  objectOf,
+  result,
+  rules,
+  server,
+  START,
+  vector,
+  world,
+  type Reply,
+} from './prometheus-world.ts';
 
 test('the rules of a group are sent in order with one time, below the path of the URL', async () => {
   const { asked, url } = await server(() => vector());
@@ -142,7 +29,9 @@ test('the rules of a group are sent in order with one time, below the path of th
   expect(await poller().after(0)).toEqual({ problem: null, 'p.up': 1, 'p.failing_rules': 0 });
   const common = {
     pathname: '/prom/api/v1/query',
-    time: '1799999998.5',
+    time: String((START - 1_500) / 1_000),
+    partial_response: 'false',
+    deny_partial_response: 'true',
     dedup: 'true',
     authorization: 'Basic YW5uOnBhc3M=',
   };
@@ -208,6 +97,19 @@ test('scalars, NaN, infinities and histograms are samples', async () => {
 
 test.each<[Reply, string, number]>([
   [failure(400, 'parse error'), 'answered 400: parse error', 1],
+  [
+    marked({ warnings: ['receive series from Addr: store:10901: rpc error'] }),
+    'incomplete data: receive series',
+    1,
+  ],
+  [
+    marked({ warnings: ['PromQL info: a remark', 'remote_read: connection refused'] }),
+    'incomplete data: remote_read',
+    1,
+  ],
+  [marked({ isPartial: true }), 'incomplete data: isPartial', 1],
+  [[206, marked({})?.[1]], 'incomplete data', 1],
+  [[429, 'too many requests'], 'answered 429', 1],
   [[401, 'who?'], 'answered 401', 1],
   [result('matrix', []), 'not a vector or scalar', 1],
   [vector([{ __name__: 'a' }, '1'], [{ __name__: 'b' }, '1']), 'same labelset', 1],
@@ -233,23 +135,92 @@ test.each<[Reply, string, number]>([
   expect(before).toHaveLength(1);
 });
 
-test('the next URL is asked after a 5xx or no answer, but not after a 4xx', async () => {
-  const replies: Readonly<Record<string, Reply>> = {
-    a: [502, ''],
-    b: failure(422, 'bad'),
-    c: vector(),
-  };
-  const first = await server((query) => replies[query] ?? null);
-  const second = await server(() => vector());
-  const { clock, poller, results } = await world(
-    { url: [first.url, second.url] },
-    { rules: rules('a', 'b', 'c', 'd', 'e') },
+test('remarks of PromQL change nothing', async () => {
+  const warnings = [
+    'PromQL warning: bucket label "le" is missing',
+    '3 more warning annotations omitted',
+  ];
+  const { url } = await server(() => marked({ warnings, infos: ['a note'], isPartial: false }));
+  const { poller } = await world({ url }, { rules: rules('a') });
+  expect(await poller().after(0)).toMatchObject({ problem: null });
+});
+
+test('a group can allow partial answers and add parameters, and those of the URL stay', async () => {
+  const { asked, url } = await server(() => marked({ warnings: ['a store is away'] }));
+  const { poller } = await world(
+    { url: `${url}?deny_partial_response=1` },
+    { partial_response_strategy: 'warn', params: { nocache: ['1'] }, rules: rules('a') },
   );
-  first.http.on('silent', () => clock.advance(1_000));
-  expect(await poller().after(0)).toMatchObject({ 'p.up': 1, 'p.failing_rules': 1 });
-  expect(first.asked.map(({ query }) => query)).toEqual(['a', 'b', 'c', 'd']);
-  const sources = results().map(({ generatorUrl }) => generatorUrl?.split('/graph')[0]);
-  expect(sources).toEqual([second.url, undefined, first.url, second.url, second.url]);
+  expect(await poller().after(0)).toMatchObject({ problem: null });
+  expect(asked).toMatchObject([
+    { partial_response: 'true', deny_partial_response: '1', nocache: '1' },
+  ]);
+});
+
+test('an incomplete answer to the query of a label is an error of the rule, not a new label', async () => {
+  let owner = vector([{ team: 'db' }, '1']);
+  const { url } = await server((query) => (query === 'a' ? vector([{}, '1']) : owner));
+  const labels = { team: '{{ query "owner" | first | label "team" }}' };
+  const { firing, poller } = await world({ url }, { rules: [{ alert: 'A', expr: 'a', labels }] });
+  const { after } = poller();
+  await after(0);
+  for (owner of [
+    marked({ isPartial: true }),
+    failure(422, 'a store is away'),
+    failure(429, 'busy'),
+  ]) {
+    expect(await after(10_000)).toMatchObject({ 'p.failing_rules': 1 });
+    expect(firing('team')).toEqual(['db']);
+  }
+});
+
+test.each([
+  ['30s', 30_000],
+  ['10m', 120_000],
+])('by default a query of a group with the interval %s may take %i ms', async (interval, ms) => {
+  const { http, url } = await server(() => null);
+  const { clock, poller } = await world({ url, timeout: null }, { interval, rules: rules('a') });
+  http.once('silent', () => clock.advance(ms));
+  expect((await poller().after(1_000)).problem).toContain(`no answer within ${ms} ms`);
+});
+
+test('groups are spread over their interval, at the start and after a long outage', () => {
+  const groups = Array.from({ length: 300 }, (_, i) => ({
+    id: fingerprint(['p', `g${i}`]),
+    intervalMs: 30_000,
+  }));
+  for (const lastAt of [0, START - 3_600_000]) {
+    const times = groups.map((group) => firstEvaluationAt(group, groups.length, lastAt, START));
+    const perSecond = Array.from(
+      { length: 30 },
+      (_, i) => times.filter((at) => Math.floor((at - START) / 1_000) === i).length,
+    );
+    expect(perSecond.reduce((sum, count) => sum + count)).toBe(300);
+    expect(Math.max(...perSecond)).toBeLessThan(25);
+  }
+  // Groups that an earlier release evaluated in one second move to their slots.
+  const seconds = groups.map((group) => Math.floor(nextEvaluationAt(group, START, START) / 1_000));
+  expect(new Set(seconds).size).toBeGreaterThan(25);
+});
+
+test('templates have the functions and variables of vmalert', async () => {
+  const { url } = await server(() => vector([{ path: 'a/b c:"d"' }, '1']));
+  const annotations = {
+    escaped:
+      '{{ pathEscape $labels.path }} {{ queryEscape $labels.path }} {{ jsonEscape $labels.path }} {{ quotesEscape $labels.path }}',
+    rule: '{{ $expr }} {{ $for }} {{ ($activeAt.Add (parseDurationTime "1s")).UnixMilli }} {{ now | formatTime "2006" }}',
+  };
+  const { alerts, poller } = await world(
+    { url },
+    { rules: [{ alert: 'A', expr: 'a > 0', for: '10s', annotations }] },
+  );
+  const { after } = poller();
+  await after(0);
+  await after(10_000);
+  expect(objectOf(alerts()[0]?.annotations)).toEqual({
+    escaped: 'a%2Fb%20c:%22d%22 a%2Fb+c%3A%22d%22 "a/b c:\\"d\\"" a/b c:\\"d\\"',
+    rule: `a > 0 10s ${START + 1_000} 2027`,
+  });
 });
 
 test('a silent server is not waited for by every rule of a group', async () => {
@@ -270,7 +241,7 @@ test('the series of the monitor count the groups that other members poll', async
   const { url } = await server((query) => replies[query] ?? null);
   const { poller } = await world({ url }, { rules: rules('a', 'a') }, { rules: rules('b') });
   await poller(0).after(0);
-  expect(await poller(1).after(0)).toMatchObject({ 'p.up': 1, 'p.failing_rules': 3 });
+  expect(await poller(1).after(2_000)).toMatchObject({ 'p.up': 1, 'p.failing_rules': 3 });
 });
 
 test('evaluations stay on their interval when they are late and after a hand-over', async () => {
@@ -353,7 +324,7 @@ test('templates query once for each text, up to a limit, and show their errors',
   expect(objectOf(results()[0]?.appeared[1]?.annotations)).toEqual({
     hosts: 'y=2 z=1 ',
     bad: expect.stringMatching(/^<error expanding template: .* at <query "bad">: .*parse error>$/),
-    time: '2027-01-15 08:00:00 +0000 UTC 1m30.5s',
+    time: expect.stringMatching(/^2027-01-15 08:00:[\d.]+ \+0000 UTC 1m30.5s$/),
     zmany: expect.stringContaining('different queries'),
   });
   expect(asked).toHaveLength(1 + TEMPLATE_LIMITS.ruleQueries);

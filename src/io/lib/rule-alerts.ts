@@ -21,9 +21,12 @@ import type { Sample } from '../template/prometheus/functions.ts';
 import {
   ruleText,
   sampleData,
+  withFields,
   type Expansion,
   type RuleText,
 } from '../template/prometheus/rule-texts.ts';
+import { readsVmalertData, vmalertData } from '../template/prometheus/vmalert.ts';
+import type { GoStruct } from '../template/values.ts';
 import type { RuleAlert } from '../../projections/prometheus/changes.ts';
 
 /** Characters of the labels of one alert, and of its annotations. */
@@ -37,7 +40,8 @@ type Texts = readonly (readonly [name: string, text: RuleText])[];
 export class RuleAlerts {
   /** By their fingerprints. */
   readonly alerts = new Map<string, RuleAlert>();
-  readonly #name: string;
+  readonly #rule: AlertingRule;
+  readonly #readsVmalertData: boolean;
   readonly #labels: Texts;
   readonly #annotations: Texts;
   readonly #externalLabels: Labels;
@@ -50,7 +54,8 @@ export class RuleAlerts {
         let expand: RuleText | undefined;
         return [name, (data, expansion) => (expand ??= ruleText(rule.name, text))(data, expansion)];
       });
-    this.#name = rule.name;
+    this.#rule = rule;
+    this.#readsVmalertData = [...rule.labels, ...rule.annotations].some(readsVmalertData);
     this.#labels = prepared(rule.labels);
     this.#annotations = prepared(rule.annotations);
     this.#externalLabels = externalLabels;
@@ -69,16 +74,13 @@ export class RuleAlerts {
     const dataOf = sampleData(this.#externalLabels, expansion.externalUrl);
     for (const sample of samples.slice(this.alerts.size)) {
       const data = dataOf(sample);
-      const expanded: [string, string][] = [];
-      for (const [name, expand] of [...this.#labels, ...this.#annotations]) {
-        const text = expand(data, expansion);
-        if (typeof text !== 'string') return text;
-        expanded.push([name, text]);
-        yield;
-      }
-      const annotations = fitted(expanded.splice(this.#labels.length).flat(), LIMITS.labelValue);
-      const labels = this.#labelsOf(sample, expanded);
+      const own = yield* this.#expanded(this.#labels, data, expansion, undefined);
+      if ('query' in own) return own;
+      const labels = this.#labelsOf(sample, own);
       const key = fingerprint(labels);
+      const texts = yield* this.#expanded(this.#annotations, data, expansion, key);
+      if ('query' in texts) return texts;
+      const annotations = fitted(texts.flat(), LIMITS.labelValue);
       if (this.alerts.has(key)) {
         const error = 'vector contains metrics with the same labelset after applying alert labels';
         return { error: `${error}: ${labelsText(labels)}` };
@@ -95,8 +97,30 @@ export class RuleAlerts {
     return null;
   }
 
+  /** `key` is the fingerprint of the alert, once its labels are known. */
+  *#expanded(
+    texts: Texts,
+    data: GoStruct,
+    expansion: Expansion,
+    key: string | undefined,
+  ): Steps<readonly (readonly [string, string])[] | { readonly query: string }> {
+    let all = data;
+    if (this.#readsVmalertData) {
+      const activeAtMs = key === undefined ? undefined : expansion.activeAtOf?.(key);
+      all = withFields(data, vmalertData(this.#rule, activeAtMs ?? expansion.nowMs));
+    }
+    const expanded: [string, string][] = [];
+    for (const [name, expand] of texts) {
+      const text = expand(all, expansion);
+      if (typeof text !== 'string') return text;
+      expanded.push([name, text]);
+      yield;
+    }
+    return expanded;
+  }
+
   #labelsOf(sample: Sample, own: readonly (readonly [string, string])[]): Labels {
-    const byName = new Map([...labelPairs(sample.labels), ...own, ['alertname', this.#name]]);
+    const byName = new Map([...labelPairs(sample.labels), ...own, ['alertname', this.#rule.name]]);
     byName.delete('__name__');
     for (const [name, value] of labelPairs(this.#externalLabels)) {
       if ((byName.get(name) ?? '') === '') byName.set(name, value);

@@ -34,12 +34,21 @@ export function shareableRules(
   });
 }
 
-function groupOf({ intervalMs, limit, name, queryOffsetMs, rules }: RuleGroup): object {
+/** Without `params`, which may hold a secret and which no test uses. */
+function groupOf({
+  allowsPartial,
+  intervalMs,
+  limit,
+  name,
+  queryOffsetMs,
+  rules,
+}: RuleGroup): object {
   return {
     name,
     interval: durationText(intervalMs),
     query_offset: durationText(queryOffsetMs),
     limit,
+    ...(allowsPartial === true ? { partial_response_strategy: 'warn' } : {}),
     rules: rules.map((rule) => ({
       alert: rule.name,
       expr: rule.expr,

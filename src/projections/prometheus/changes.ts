@@ -6,6 +6,8 @@
 
 import type { Evaluation, RuleResult } from '../../commands/evaluation.ts';
 import { sameLabels, type Labels } from '../../commands/labels.ts';
+import { hasRule } from '../rules.ts';
+import { isHeld, lackingReplicas, withLacking } from './replicas.ts';
 import { groupStatus, presentSets, ruleStatus } from './views.ts';
 import type { State } from '../state.ts';
 import type { Steps } from '../store/steps.ts';
@@ -14,9 +16,9 @@ export type RuleAlert = RuleResult['appeared'][number];
 
 export interface RuleOutcome extends Pick<
   RuleResult,
-  'rule' | 'error' | 'tookMs' | 'generatorUrl'
+  'rule' | 'error' | 'tookMs' | 'generatorUrl' | 'replicas'
 > {
-  /** By their fingerprints; none with an error. */
+  /** By their fingerprints; none with an error. `lackedBy` names only replicas that gave a result this time. */
   readonly alerts: ReadonlyMap<string, RuleAlert>;
 }
 
@@ -47,7 +49,9 @@ export function* evaluationCommands(
   let results: OpenResult[] = [];
   const parts = [results];
   let length = 0;
-  for (const { alerts, error, generatorUrl, rule, tookMs } of outcome.rules) {
+  const recordsReplicas = hasRule(state, 'ruleReplicas');
+  for (const { alerts, error, generatorUrl, replicas = [], rule, tookMs } of outcome.rules) {
+    const recorded = recordsReplicas && replicas.length > 0 ? { replicas } : {};
     const isKnown = generatorUrl === ruleStatus(state, rule)?.generatorUrl;
     const open = (): OpenResult => {
       if (length > COMMAND_LENGTH) {
@@ -55,7 +59,14 @@ export function* evaluationCommands(
         parts.push(results);
       }
       const head = { rule, error, tookMs, generatorUrl: isKnown ? null : generatorUrl };
-      const opened = { ...head, appeared: [], updated: [], vanished: [], hasMore: false };
+      const opened = {
+        ...head,
+        ...recorded,
+        appeared: [],
+        updated: [],
+        vanished: [],
+        hasMore: false,
+      };
       length += ITEM_LENGTH + lengthOf([error ?? '', head.generatorUrl ?? '']);
       results.push(opened);
       return opened;
@@ -72,21 +83,28 @@ export function* evaluationCommands(
     };
     if (error !== null) continue;
     const present = new Set<string>();
-    for (const { annotations, fingerprint, value } of presentSets(state, rule)) {
+    for (const set of presentSets(state, rule)) {
       yield;
+      const { annotations, fingerprint, lackedBy: lackedBefore = [] } = set;
       const alert = alerts.get(fingerprint);
       present.add(fingerprint);
-      if (alert === undefined) {
+      if (alert === undefined && !isHeld(replicas, lackedBefore)) {
         next().vanished.push(fingerprint);
         continue;
       }
-      const changed = sameLabels(alert.annotations, annotations) ? null : alert.annotations;
-      if (changed === null && alert.value === value) continue;
-      next(changed ?? []).updated.push({ fingerprint, annotations: changed, value: alert.value });
+      const { annotations: texts, value } = alert ?? set;
+      const changed = sameLabels(texts, annotations) ? null : texts;
+      const lackedBy = recordsReplicas ? lackingReplicas(replicas, alert, lackedBefore) : [];
+      if (changed === null && value === set.value && sameLabels(lackedBy, lackedBefore)) continue;
+      const update = { fingerprint, annotations: changed, value };
+      next(changed ?? [], lackedBy).updated.push(withLacking(update, lackedBy));
     }
+    const all = replicas.map(({ id }) => id);
     for (const [fingerprint, alert] of alerts) {
       yield;
-      if (!present.has(fingerprint)) next(alert.labels, alert.annotations).appeared.push(alert);
+      if (present.has(fingerprint)) continue;
+      const lackedBy = recordsReplicas ? lackingReplicas(replicas, alert, all) : [];
+      next(alert.labels, alert.annotations, lackedBy).appeared.push(withLacking(alert, lackedBy));
     }
   }
   return parts.map((part, i) => ({

@@ -63,8 +63,11 @@ function* foldResult(
   result: RuleResult,
 ): Steps<void> {
   const { error, hasMore, tookMs } = result;
+  const { replicas: replicasBefore, ...others } = before;
+  const replicas = error === null ? result.replicas : replicasBefore;
   const row: RuleRow = {
-    ...before,
+    ...others,
+    ...(replicas === undefined ? {} : { replicas }),
     evaluatedAt: at,
     clock: clockAt(tx.facts, placed, before, at),
     hasMore,
@@ -80,12 +83,8 @@ function* foldResult(
   if (error !== null) return store(tx, placed, row);
   const alerts = new SetsOfRule(tx, placed, row);
   yield* forEach(tx, result.vanished, (key) => alerts.vanish(key));
-  yield* forEach(tx, result.updated, (each) =>
-    alerts.update(each.fingerprint, each.annotations, each.value),
-  );
-  yield* forEach(tx, result.appeared, (each) =>
-    alerts.appear(each.labels, each.annotations, each.value),
-  );
+  yield* forEach(tx, result.updated, (each) => alerts.update(each.fingerprint, each));
+  yield* forEach(tx, result.appeared, (each) => alerts.appear(each));
   if (!hasMore) yield* forEach(tx, itemsOf(alerts.row.sets), (key) => alerts.judge(key));
   store(tx, placed, alerts.row);
 }

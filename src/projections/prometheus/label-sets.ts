@@ -5,6 +5,7 @@
  * that a client or a check keeps firing is left to it, and the rule raises its own at the first evaluation after that has ended.
  */
 
+import type { RuleResult } from '../../commands/evaluation.ts';
 import { fingerprint, type Labels } from '../../commands/labels.ts';
 import { endAlert, fireAlert, makePending, type SourceAlert } from '../life-cycle/life-cycle.ts';
 import { withItem, withoutItem } from '../store/sorted-list.ts';
@@ -12,6 +13,7 @@ import type { LabelSet, RuleAlert, RuleRow } from '../tables/prometheus.ts';
 import type { Transaction } from '../transaction.ts';
 import type { ResolvedCause } from '../transitions.ts';
 import type { PlacedRule } from './definitions.ts';
+import { isConfirmed, withLacking } from './replicas.ts';
 import { firesAtOf } from './rule-time.ts';
 
 /** Changes the label sets of one rule. The caller stores `row` afterwards. */
@@ -27,9 +29,10 @@ export class SetsOfRule {
   }
 
   /** The result has this label set, and the previous one may not. */
-  appear(labels: Labels, annotations: Labels, value: string): void {
+  appear(appeared: RuleResult['appeared'][number]): void {
+    const { annotations, labels, lackedBy, value } = appeared;
     const key = fingerprint(labels);
-    if (this.#own(key) !== undefined) return this.update(key, annotations, value);
+    if (this.#own(key) !== undefined) return this.update(key, appeared);
     const { rule } = this.#placed;
     const { clock, evaluatedAt, sets } = this.row;
     const alert: RuleAlert = {
@@ -40,6 +43,7 @@ export class SetsOfRule {
       absentSince: null,
       annotations,
       value,
+      ...(lackedBy === undefined ? {} : { lackedBy }),
     };
     const alerts = [...(this.#tx.get('labelSets', key)?.alerts ?? []), alert];
     this.#tx.put('labelSets', key, { labels, alerts });
@@ -57,11 +61,15 @@ export class SetsOfRule {
   }
 
   /** The result has this label set; null keeps its annotations. */
-  update(key: string, annotations: Labels | null, value: string): void {
+  update(key: string, updated: Omit<RuleResult['updated'][number], 'fingerprint'>): void {
+    const { annotations, lackedBy = [], value } = updated;
     const alert = this.#own(key);
     if (alert === undefined) return;
     const texts = annotations ?? alert.annotations;
-    this.#replace(key, { ...alert, absentSince: null, annotations: texts, value });
+    this.#replace(
+      key,
+      withLacking({ ...alert, absentSince: null, annotations: texts, value }, lackedBy),
+    );
   }
 
   /** The result lacks this label set. */
@@ -82,6 +90,7 @@ export class SetsOfRule {
       return this.end(key, 'recovered');
     }
     if (alert.phase === 'pending' && clock - alert.since < forMs) return;
+    if (alert.phase !== 'firing' && !isConfirmed(this.row, alert)) return;
     const phase = this.#fire(key, alert);
     if (phase !== alert.phase) this.#replace(key, { ...alert, phase });
   }

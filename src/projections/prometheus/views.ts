@@ -20,6 +20,15 @@ export function ruleStatus(state: State, ruleId: string): RuleRow | undefined {
   return get(state.alertingRules, ruleId);
 }
 
+/** A label set as a rule has it; undefined if it is neither pending nor firing for that rule. */
+export function alertOfRule(
+  state: State,
+  ruleId: string,
+  fingerprint: string,
+): RuleAlert | undefined {
+  return get(state.labelSets, fingerprint)?.alerts.find(({ rule }) => rule === ruleId);
+}
+
 export interface ActiveSet extends RuleAlert {
   readonly fingerprint: string;
   readonly labels: Labels;

@@ -5,6 +5,7 @@
  * A *rule time* is the time of an evaluation without the intervals that the rule has lost in gaps.
  */
 
+import type { ReplicaStatus } from '../../commands/evaluation.ts';
 import { labelsText, type Labels } from '../../commands/labels.ts';
 import type { SortedList } from '../store/sorted-list.ts';
 import { entries, type Table } from '../store/table.ts';
@@ -33,6 +34,8 @@ export interface RuleRow {
   readonly wakeAt: number;
   /** Its keys in `labelSets`. */
   readonly sets: SortedList<string>;
+  /** All replicas, if some of them had no part in the last result. */
+  readonly replicas?: readonly ReplicaStatus[];
 }
 
 /** The labels of an alert, with each rule that gives them. */
@@ -57,6 +60,8 @@ export interface RuleAlert {
   readonly annotations: Labels;
   /** As the API of Prometheus writes it. */
   readonly value: string;
+  /** The replicas whose last result lacked it; absent for none. */
+  readonly lackedBy?: readonly string[];
 }
 
 /** By the id of the group. */

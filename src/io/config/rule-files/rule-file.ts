@@ -2,7 +2,7 @@
  * The text of a Prometheus rule file as its groups of alerting rules. Source: Prometheus 3, model/rulefmt/rulefmt.go.
  *
  * Promise: what `promtool check rules` refuses is a problem with its line, and what it accepts is accepted; PromQL is
- * not parsed.
+ * not parsed. What other rulers add to the format is accepted as well.
  */
 
 import type { z } from 'zod';
@@ -20,6 +20,7 @@ import { faultOfRuleText } from '../../template/prometheus/rule-texts.ts';
 import type { LabelFields, Pairs } from '../label-fields.ts';
 import type { Problem } from '../problems.ts';
 import { Reader } from '../reader.ts';
+import { hasPromQl, querySettingsOf, withoutOtherKeys } from './other-rulers.ts';
 
 /** A group before it belongs to a monitor; `intervalMs` is 0 without one of its own. */
 export interface WrittenGroup extends Omit<RuleGroup, 'id' | 'file' | 'rules'> {
@@ -73,7 +74,7 @@ export function readRuleFile(source: string, file: string, classicNames: boolean
   const reader = new Reader(source, { file, classicNames, emptyHint, isRuleFile: true });
   const schemas = schemasOf(reader.labels);
   const reading: Reading = { reader, schemas, pathByName: new Map(), records: [] };
-  for (const key of Object.keys(reader.sections)) {
+  for (const key of Object.keys(withoutOtherKeys(reader, 'file', reader.sections, []) ?? {})) {
     if (key !== 'groups') reader.unknownKey([], key, ['groups']);
   }
   const groups = reader
@@ -85,7 +86,8 @@ export function readRuleFile(source: string, file: string, classicNames: boolean
 
 function readGroup(reading: Reading, value: Value, path: Path): readonly WrittenGroup[] {
   const { pathByName, reader, schemas } = reading;
-  const given = reader.read(schemas.group, value, path);
+  if (!hasPromQl(reader, value, path)) return [];
+  const given = reader.read(schemas.group, withoutOtherKeys(reader, 'group', value, path), path);
   const shared = given?.labels ?? [];
   const rules = reader
     .presentItems(isFields(value) ? value['rules'] : null, [...path, 'rules'])
@@ -113,7 +115,7 @@ function readGroup(reading: Reading, value: Value, path: Path): readonly Written
   if (isShort) reader.warning([...path, 'interval'], `is raised to ${INTERVAL_MIN_MS}ms`);
   const intervalMs = isShort ? INTERVAL_MIN_MS : interval;
   const group = { name: given.name, intervalMs, queryOffsetMs, limit: Math.max(0, limit), rules };
-  return rules.length === 0 ? [] : [group];
+  return rules.length === 0 ? [] : [{ ...group, ...querySettingsOf(reader, value, path) }];
 }
 
 function readRule(
@@ -123,7 +125,7 @@ function readRule(
   shared: Pairs,
 ): WrittenGroup['rules'] {
   const { reader, records, schemas } = reading;
-  const given = reader.read(schemas.rule, value, path);
+  const given = reader.read(schemas.rule, withoutOtherKeys(reader, 'rule', value, path), path);
   if (given === undefined) return [];
   const { alert = '', record = '', labels = [], annotations = [] } = given;
   refuseMetricName(reader, labels, [...path, 'labels']);
@@ -134,9 +136,11 @@ function readRule(
   }
   if (record !== '') {
     checkRecord(reader, given, path);
+    warnOfAlertsSeries(reader, given.expr, [...path, 'expr']);
     records.push({ name: record, path: [...path, 'record'] });
     return [];
   }
+  warnOfAlertsSeries(reader, given.expr, [...path, 'expr']);
   checkTemplates(reader, labels, [...path, 'labels']);
   checkTemplates(reader, annotations, [...path, 'annotations']);
   return [
@@ -163,6 +167,21 @@ function checkRecord(reader: Reader, given: GivenRule, path: Path): void {
   if (/[{}]/.test(given.record ?? '')) {
     reader.problem([...path, 'record'], 'is a metric name and has braces', 'put the query in expr');
   }
+}
+
+/** A text in quotes or a comment, and the name of the series in a matcher on `__name__`. */
+const QUOTED = /"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|`[^`]*`|#.*/g;
+const QUOTED_NAME = /(?:__name__\s*=~?|\{)\s*["'`](ALERTS(?:_FOR_STATE)?)["'`]/;
+
+function warnOfAlertsSeries(reader: Reader, expr: string, path: Path): void {
+  if (!expr.includes('ALERTS')) return;
+  const [, series] =
+    /(?<![\w:])(ALERTS(?:_FOR_STATE)?)(?![\w:])/.exec(expr.replace(QUOTED, ' ')) ??
+    QUOTED_NAME.exec(expr) ??
+    [];
+  if (series === undefined) return;
+  const message = `reads ${series}, which Prometheus writes only for the rules that it evaluates itself`;
+  reader.warning(path, message, 'let it scrape /tocsin/v1/rules/metrics with honor_labels: true');
 }
 
 function refuseMetricName(reader: Reader, labels: Pairs, path: Path): void {

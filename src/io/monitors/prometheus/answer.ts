@@ -13,7 +13,12 @@ import { floatText } from '../../template/floats.ts';
 import type { Histogram, Sample } from '../../template/prometheus/functions.ts';
 
 export type Answer =
-  | { readonly ok: true; readonly samples: readonly Sample[] }
+  | {
+      readonly ok: true;
+      readonly samples: readonly Sample[];
+      /** Why the server has marked the samples as incomplete; null if it has not. */
+      readonly incomplete: string | null;
+    }
   | { readonly ok: false; readonly error: string };
 
 type Json = Readonly<Record<string, unknown>>;
@@ -22,14 +27,15 @@ type Json = Readonly<Record<string, unknown>>;
 export function* readAnswer(body: Buffer): Steps<Answer | null> {
   const cut = yield* withoutSamples(body);
   if (cut === null) return failed(`the result has over ${RULE_ALERTS_MAX} samples`);
-  const { data, error, status } = jsonObject(cut.envelope) ?? {};
+  const { data, error, isPartial, status, warnings } = jsonObject(cut.envelope) ?? {};
   if (status === 'error')
     return failed(typeof error === 'string' && error !== '' ? error : 'the query failed');
   if (status !== 'success') return null;
+  const incomplete = isPartial === true ? 'isPartial is true' : storageWarning(warnings);
   const { result, resultType } = (data ?? {}) as Json;
   if (resultType === 'scalar') {
     const sample = sampleOf({ value: result });
-    return sample === null ? null : { ok: true, samples: [sample] };
+    return sample === null ? null : { ok: true, samples: [sample], incomplete };
   }
   if (typeof resultType !== 'string') return null;
   if (resultType !== 'vector') return failed('rule result is not a vector or scalar');
@@ -43,7 +49,21 @@ export function* readAnswer(body: Buffer): Steps<Answer | null> {
     samples.push(sample);
     yield;
   }
-  return { ok: true, samples };
+  return { ok: true, samples, incomplete };
+}
+
+/** Remarks about the query, and the line with which Prometheus cuts a long list of them. */
+const REMARK = /^(?:PromQL (?:info|warning)|\d+ more (?:\w+ )?annotations omitted)/;
+
+/**
+ * The first warning that is no remark of PromQL. Thanos, Mimir and the remote read of Prometheus pass on the errors of
+ * their stores as warnings in any words, so only the harmless warnings can be recognized.
+ */
+function storageWarning(warnings: unknown): string | null {
+  const texts = [warnings ?? []]
+    .flat()
+    .map((each) => (typeof each === 'string' ? each : 'a warning'));
+  return texts.find((text) => text !== '' && !REMARK.test(text)) ?? null;
 }
 
 function failed(error: string): Answer {

@@ -1,99 +1,142 @@
-/** One evaluation of a rule group: the rules are queried in their order with one time, and their alerts are made. */
+/**
+ * The evaluations of one rule group: every replica is asked for the rules, one after the other and with one time.
+ *
+ * Promise: a slow replica delays neither the results of the others, beyond a short wait, nor the next evaluation. What
+ * it answers before the next evaluation still counts.
+ */
 
-import { LIMITS } from '../../../commands/limits.ts';
-import type { Labels } from '../../../commands/labels.ts';
-import type { AlertingRule, RuleGroup } from '../../../commands/rule-groups.ts';
-import { cutText } from '../../lib/text/cut-labels.ts';
-import { timeZones } from '../../lib/time/template-zones.ts';
+import type { ReplicaStatus } from '../../../commands/evaluation.ts';
+import type { AlertingRule } from '../../../commands/rule-groups.ts';
+import type { GroupOutcome, RuleOutcome } from '../../../projections/prometheus/changes.ts';
+import { SECOND_MS } from '../../lib/time/durations.ts';
 import { finishedInTurns } from '../../lib/turns.ts';
 import type { Clock } from '../../ports/system.ts';
-import { TEMPLATE_LIMITS } from '../../template/limits.ts';
-import { answerOf, queryLink, type QueryAnswer } from '../../template/prometheus/functions.ts';
-import { RuleAlerts } from '../../lib/rule-alerts.ts';
-import type { GroupOutcome, RuleOutcome } from '../../../projections/prometheus/changes.ts';
-import type { Queried, Replicas } from './replicas.ts';
+import { evaluateRule, type RuleEvaluation } from './evaluate-rule.ts';
+import { mergedOutcome, type Reply } from './merge.ts';
+import type { Queried, Replica } from './replica.ts';
 
-export interface GroupEvaluation {
-  readonly group: RuleGroup;
-  /** In log time, and on the wall clock. */
+export interface GroupEvaluation extends RuleEvaluation {
+  /** In log time. */
   readonly at: number;
-  readonly timeMs: number;
-  readonly externalLabels: Labels;
-  /** For `$externalURL`; null for the URL that answered. */
-  readonly externalUrl: string | null;
-  readonly replicas: Pick<Replicas, 'query'>;
-  readonly clock: Clock;
+  /** When the next evaluation is due, on the monotonic clock. */
+  readonly nextMs: number;
+  /** The status of the replicas before this evaluation, by the id of the rule. */
+  readonly statuses: ReadonlyMap<string, readonly ReplicaStatus[]>;
   readonly signal: AbortSignal;
 }
 
-/** An evaluation that has passed its interval sends no further query after so many in a row had no answer. */
+/** A replica that has passed the interval gets no further query after so many in a row had no answer. */
 const UNANSWERED_MAX = 3;
+/** When one replica has finished, the others have this long, or a quarter of the interval, to be in the same log entry. */
+const WAIT_MS_MAX = SECOND_MS;
 
-type Query = (expression: string, timeMs: number) => Promise<Queried>;
-
-export async function evaluateGroup(evaluation: GroupEvaluation): Promise<GroupOutcome> {
-  const { at, clock, group, replicas, signal } = evaluation;
-  const dueMs = clock.monotonicMs() + group.intervalMs;
-  let isAnswered = false;
-  let unanswered: Queried[] = [];
-  const query: Query = async (expression, timeMs) => {
-    const last = unanswered.length >= UNANSWERED_MAX ? unanswered.at(-1) : undefined;
-    if (last !== undefined && clock.monotonicMs() > dueMs) return last;
-    const queried = await replicas.query(expression, timeMs, signal);
-    if (queried.ok || queried.isAnswered) [isAnswered, unanswered] = [true, []];
-    else unanswered.push(queried);
-    return queried;
-  };
-  const rules: RuleOutcome[] = [];
-  for (const rule of group.rules) {
-    if (signal.aborted) break;
-    const startMs = clock.monotonicMs();
-    const result = await evaluateRule(rule, evaluation, query);
-    const head = { rule: rule.id, tookMs: Math.round(clock.monotonicMs() - startMs) };
-    const error = typeof result === 'string' ? cutText(result.toWellFormed(), LIMITS.detail) : null;
-    const made = typeof result === 'string' ? { generatorUrl: null, alerts: new Map() } : result;
-    rules.push({ ...head, error, ...made });
-  }
-  return { group: group.id, at, isAnswered, rules };
+/** The work of one replica in one evaluation. */
+interface Run {
+  readonly replica: Replica;
+  readonly controller: AbortController;
+  /** By the id of the rule. */
+  readonly replies: Map<string, Reply>;
+  isAnswered: boolean;
 }
 
-/** The alerts of a rule, or its error. */
-async function evaluateRule(
-  rule: AlertingRule,
-  { clock, externalLabels, externalUrl, group, timeMs }: GroupEvaluation,
-  query: Query,
-): Promise<Pick<RuleOutcome, 'alerts' | 'generatorUrl'> | string> {
-  const queried = await query(rule.expr, timeMs - group.queryOffsetMs);
-  if (!queried.ok) return queried.error;
-  const { samples, url } = queried;
-  if (group.limit > 0 && samples.length > group.limit) {
-    return `exceeded limit of ${group.limit} with ${samples.length} alerts`;
+export class GroupEvaluator {
+  readonly #replicas: readonly Replica[];
+  /** The position of the rule with which a replica begins after it was interrupted, so that each rule gets its turn. */
+  readonly #resumesAt = new Map<Replica, number>();
+
+  constructor(replicas: readonly Replica[]) {
+    this.#replicas = replicas;
   }
-  const made = new RuleAlerts(rule, externalLabels);
-  const answers = new Map<string, QueryAnswer>();
-  const expansion = { answers, externalUrl: externalUrl ?? url, nowMs: timeMs, zones: timeZones };
-  let samplesLeft: number = TEMPLATE_LIMITS.ruleQuerySamples;
-  for (;;) {
-    const stop = await finishedInTurns(clock, made.add(samples, expansion));
-    if (stop === null) break;
-    if ('error' in stop) return stop.error;
-    // As in Prometheus, `query_offset` does not apply to the queries of templates.
-    const answer = await query(stop.query, timeMs);
-    // Otherwise the error would become the value of a label, and so resolve the alert.
-    if (!answer.ok && !answer.isAnswered && isInLabel(rule)) return answer.error;
-    if (!answer.ok) answers.set(stop.query, answer.error);
-    else if (answer.samples.length > samplesLeft) answers.set(stop.query, TOO_MANY_SAMPLES);
-    else {
-      samplesLeft -= answer.samples.length;
-      answers.set(stop.query, answerOf(answer.samples));
+
+  /** Gives each rule in one outcome, and again in a second one if a slow replica adds a result. */
+  async *evaluate(evaluation: GroupEvaluation): AsyncGenerator<GroupOutcome> {
+    const { at, clock, group, nextMs, signal } = evaluation;
+    const runs = this.#replicas.map((replica): Run => {
+      return { replica, controller: new AbortController(), replies: new Map(), isAnswered: false };
+    });
+    const interrupt = (): void => runs.forEach(({ controller }) => controller.abort());
+    const resultCount = ({ id }: AlertingRule): number =>
+      runs.filter(({ replies }) => typeof replies.get(id)?.result === 'object').length;
+    signal.addEventListener('abort', interrupt);
+    try {
+      const running = runs.map((run) => this.#run(run, evaluation));
+      const all = Promise.all(running);
+      await Promise.race([all, ...running.map(async (run) => ((await run) ? undefined : all))]);
+      if (await endsWithin(all, clock, Math.min(WAIT_MS_MAX, group.intervalMs / 4))) {
+        yield await outcomeOf(at, group.rules, runs, evaluation);
+        return;
+      }
+      const early = new Map(group.rules.map((rule) => [rule, resultCount(rule)]));
+      // A rule has not failed while some replica may still give a result.
+      const decided = group.rules.filter((rule) => early.get(rule) !== 0);
+      yield await outcomeOf(at, decided, runs, evaluation);
+      if (!(await endsWithin(all, clock, Math.max(0, nextMs - clock.monotonicMs())))) interrupt();
+      await all;
+      const late = group.rules.filter(
+        (rule) => early.get(rule) === 0 || early.get(rule) !== resultCount(rule),
+      );
+      // The fold takes only an evaluation that is newer than the last.
+      if (late.length > 0) yield await outcomeOf(at + 1, late, runs, evaluation);
+    } finally {
+      signal.removeEventListener('abort', interrupt);
+      interrupt();
     }
   }
-  const link = url + queryLink(rule.expr, 'table');
-  return { alerts: made.alerts, generatorUrl: link.length <= LIMITS.labelValue ? link : url };
+
+  /** Resolves to whether the replica gave any result. */
+  async #run(run: Run, evaluation: GroupEvaluation): Promise<boolean> {
+    const { clock, group } = evaluation;
+    const { controller, replica, replies } = run;
+    const dueMs = clock.monotonicMs() + group.intervalMs;
+    let unanswered: Queried[] = [];
+    const query = async (expression: string, timeMs: number): Promise<Queried> => {
+      const last = unanswered.length >= UNANSWERED_MAX ? unanswered.at(-1) : undefined;
+      if (last !== undefined && clock.monotonicMs() > dueMs) return last;
+      const queried = await replica.query(expression, timeMs, controller.signal);
+      if (queried.ok || queried.isAnswered) [run.isAnswered, unanswered] = [true, []];
+      else unanswered.push(queried);
+      return queried;
+    };
+    const first = this.#resumesAt.get(replica) ?? 0;
+    this.#resumesAt.delete(replica);
+    for (const [i, rule] of [
+      ...group.rules.slice(first),
+      ...group.rules.slice(0, first),
+    ].entries()) {
+      const startMs = clock.monotonicMs();
+      const result = await evaluateRule(rule, evaluation, { link: replica.link, query });
+      const tookMs = Math.round(clock.monotonicMs() - startMs);
+      if (!controller.signal.aborted) replies.set(rule.id, { replica: replica.id, result, tookMs });
+      else {
+        // The first rule has had the whole interval.
+        this.#resumesAt.set(replica, (first + Math.max(1, i)) % group.rules.length);
+        break;
+      }
+    }
+    return [...replies.values()].some(({ result }) => typeof result === 'object');
+  }
 }
 
-function isInLabel({ labels }: AlertingRule): boolean {
-  return labels.some((text) => text.includes('{{') && /\bquery\b/.test(text));
+async function outcomeOf(
+  at: number,
+  rules: readonly AlertingRule[],
+  runs: readonly Run[],
+  { clock, group, statuses }: GroupEvaluation,
+): Promise<GroupOutcome> {
+  const outcomes: RuleOutcome[] = [];
+  for (const { id } of rules) {
+    const replies = runs.map(({ replica, replies: given }) => {
+      const result = `${replica.host}: no answer before the next evaluation`;
+      return given.get(id) ?? { replica: replica.id, result, tookMs: 0 };
+    });
+    outcomes.push(await finishedInTurns(clock, mergedOutcome(id, replies, statuses.get(id) ?? [])));
+  }
+  return { group: group.id, at, isAnswered: runs.some((run) => run.isAnswered), rules: outcomes };
 }
 
-const TOO_MANY_SAMPLES = `the queries in the templates of one rule can return ${TEMPLATE_LIMITS.ruleQuerySamples} samples in an evaluation`;
+function endsWithin(work: Promise<unknown>, clock: Clock, ms: number): Promise<boolean> {
+  return new Promise((resolve, reject) => {
+    const cancel = clock.after(ms, () => resolve(false));
+    work.finally(cancel).then(() => resolve(true), reject);
+  });
+}

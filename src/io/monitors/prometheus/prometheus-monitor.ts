@@ -7,25 +7,22 @@
 
 import { merge, Observable } from 'rxjs';
 import type { Monitor } from '../../../commands/config.ts';
+import type { ReplicaStatus } from '../../../commands/evaluation.ts';
 import type { RuleGroup } from '../../../commands/rule-groups.ts';
-import { groupStatus, ruleStatus } from '../../../projections/prometheus/views.ts';
+import { alertOfRule, groupStatus, ruleStatus } from '../../../projections/prometheus/views.ts';
+import { hasRule } from '../../../projections/rules.ts';
 import type { State } from '../../../projections/state.ts';
-import { MINUTE_MS, SECOND_MS } from '../../lib/time/durations.ts';
 import type { Clock } from '../../ports/system.ts';
 import type { MonitorContext, MonitorType } from '../monitor-type.ts';
 import type { PollResult } from '../polling.ts';
 import type { GroupOutcome } from '../../../projections/prometheus/changes.ts';
-import { evaluateGroup } from './evaluate.ts';
+import { GroupEvaluator } from './evaluate.ts';
 import { record } from './record.ts';
-import { Replicas } from './replicas.ts';
+import { replicasOf } from './replica.ts';
+import { firstEvaluationAt, LATE_MS_MAX, nextEvaluationAt, slotAfter } from './schedule.ts';
 import { prometheusSchema, storedSettings } from './schema.ts';
 
 export const prometheusMonitor: MonitorType = { schema: prometheusSchema, run };
-
-/** New groups are evaluated soon, but not all in the same millisecond. */
-const FIRST_MS_MAX = SECOND_MS;
-/** An evaluation that was missed for longer would judge old data, so the schedule begins anew. */
-const LATE_MS_MAX = MINUTE_MS;
 
 function run(monitor: Monitor, context: MonitorContext): Observable<PollResult> {
   const groups = (monitor.ruleGroups ?? []).map(
@@ -49,49 +46,70 @@ async function runGroup(
   signal: AbortSignal,
   report: (result: PollResult) => void,
 ): Promise<void> {
-  const { clock, node, random } = context;
+  const { clock, node } = context;
   const settings = storedSettings.parse(JSON.parse(monitor.settings));
-  const replicas = new Replicas(settings, monitor.timeoutMs, context);
-  const firstAt = Math.ceil(
-    node.time().at + random.next() * Math.min(group.intervalMs, FIRST_MS_MAX),
-  );
+  const evaluator = new GroupEvaluator(replicasOf(settings, group, context));
+  const lastIn = (state: State): number => groupStatus(state, group.id)?.evaluatedAt ?? 0;
+  const { state: first } = node.view();
+  const groupCount = groupsOf(first, monitor.name).length;
+  const firstAt = firstEvaluationAt(group, groupCount, lastIn(first), node.time().at);
+  /** By the id of the rule. Before the state can hold them, a member that takes over counts failures from zero. */
+  const remembered = new Map<string, readonly ReplicaStatus[]>();
   let triedAt = 0;
   while (!signal.aborted) {
     const { state } = node.view();
     const now = node.time();
-    const lastAt = Math.max(triedAt, groupStatus(state, group.id)?.evaluatedAt ?? 0);
-    const at = lastAt === 0 ? firstAt : nextEvaluationAt(lastAt, group.intervalMs, now.at);
+    const lastAt = Math.max(triedAt, lastIn(state));
+    const isFirst = lastAt === lastIn(first) && triedAt === 0 && now.at - firstAt <= LATE_MS_MAX;
+    const at = isFirst ? firstAt : nextEvaluationAt(group, lastAt, now.at);
     if (at > now.at) {
       // Log time can step, and another member may evaluate meanwhile.
       await sleep(clock, Math.min(at - now.at, LATE_MS_MAX / 2), signal);
       continue;
     }
     triedAt = at;
-    const outcome = await evaluateGroup({
+    const statusOf = (id: string): readonly ReplicaStatus[] | undefined =>
+      hasRule(state, 'ruleReplicas') ? ruleStatus(state, id)?.replicas : remembered.get(id);
+    const outcomes = evaluator.evaluate({
       group,
       at,
       timeMs: at + now.offsetMs,
+      nextMs: clock.monotonicMs() + slotAfter(group, at) - now.at,
       externalLabels: settings.external_labels,
       externalUrl: state.config?.command.externalUrl?.replace(/\/+$/, '') ?? null,
-      replicas,
+      activeAtOf: (rule, key) => {
+        const activeAt = alertOfRule(state, rule, key)?.activeAt;
+        return activeAt === undefined ? undefined : activeAt + now.offsetMs;
+      },
+      statuses: new Map(group.rules.map(({ id }) => [id, statusOf(id) ?? []])),
       clock,
       signal,
     });
-    const recorded = await record(outcome, context, signal);
-    report(resultOf(monitor.name, group, recorded, node.view().state));
+    const errors = new Map<string, string | null>();
+    for await (const outcome of outcomes) {
+      const wasReported = errors.size === group.rules.length;
+      for (const { error, replicas = [], rule } of (await record(outcome, context, signal)).rules) {
+        errors.set(rule, error);
+        if (error === null) remembered.set(rule, replicas);
+      }
+      if (wasReported || errors.size < group.rules.length) continue;
+      report(resultOf(monitor.name, group, { ...outcome, errors }, node.view().state));
+    }
   }
 }
 
-/** The next time of the schedule, or the latest one that has passed. */
-function nextEvaluationAt(lastAt: number, intervalMs: number, now: number): number {
-  const at = lastAt + Math.max(1, Math.floor((now - lastAt) / intervalMs)) * intervalMs;
-  return now - at > LATE_MS_MAX ? Math.floor(now) : at;
+function groupsOf({ config }: State, monitor: string): readonly RuleGroup[] {
+  return config?.command.config.monitors.find(({ name }) => name === monitor)?.ruleGroups ?? [];
+}
+
+interface Recorded extends Pick<GroupOutcome, 'at' | 'isAnswered'> {
+  /** By the id of the rule; null for a rule with a result. */
+  readonly errors: ReadonlyMap<string, string | null>;
 }
 
 /** Other groups of the monitor may run on other members, so their results are taken from the state. */
-function resultOf(name: string, group: RuleGroup, outcome: GroupOutcome, state: State): PollResult {
-  const monitor = state.config?.command.config.monitors.find((each) => each.name === name);
-  const others = (monitor?.ruleGroups ?? []).filter(({ id }) => id !== group.id);
+function resultOf(name: string, group: RuleGroup, outcome: Recorded, state: State): PollResult {
+  const others = groupsOf(state, name).filter(({ id }) => id !== group.id);
   const isUp =
     outcome.isAnswered ||
     others.some(({ id, intervalMs }) => {
@@ -103,9 +121,10 @@ function resultOf(name: string, group: RuleGroup, outcome: GroupOutcome, state: 
   const failingElsewhere = others
     .flatMap(({ rules }) => rules)
     .filter(({ id }) => (ruleStatus(state, id)?.error ?? null) !== null);
-  const errors = outcome.rules.flatMap(({ error }, i) =>
-    error === null ? [] : [`rule ${group.rules[i]?.name}: ${error}`],
-  );
+  const errors = group.rules.flatMap((rule) => {
+    const error = outcome.errors.get(rule.id) ?? null;
+    return error === null ? [] : [`rule ${rule.name}: ${error}`];
+  });
   const [problem] = errors;
   return {
     readings: [

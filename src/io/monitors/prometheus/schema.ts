@@ -1,6 +1,7 @@
 /** The settings of a `prometheus` monitor, in the file and as they are stored. */
 
 import { z } from 'zod';
+import { REPLICAS_MAX } from '../../../commands/evaluation.ts';
 import { labelsFrom } from '../../../commands/labels.ts';
 import { LIMITS } from '../../../commands/limits.ts';
 import { MINUTE_MS, SECOND_MS } from '../../lib/time/durations.ts';
@@ -17,9 +18,6 @@ import {
 } from '../../schema/fields.ts';
 import { httpConfig, storedHttpConfig } from '../../schema/http-config.ts';
 import type { MonitorSchema, Report } from '../monitor-type.ts';
-
-/** A query may wait for each of them in turn. */
-const URLS_MAX = 16;
 
 const prometheusFields = fields({
   url: listOr(
@@ -41,6 +39,8 @@ export const storedSettings = z.object({
   /** A list, because a label named like `log_file` must not be taken for the path of a file. */
   external_labels: z.array(z.string()).readonly(),
   http_config: storedHttpConfig,
+  /** In milliseconds. Without it each group has its own, and `timeoutMs` of the monitor serves only earlier releases. */
+  timeout: z.number().optional(),
 });
 
 export type Settings = z.infer<typeof storedSettings>;
@@ -54,9 +54,9 @@ export const prometheusSchema: MonitorSchema<Given> = {
 };
 
 function settingsOf(given: Given, report: Report): z.input<typeof storedSettings> {
-  const { external_labels: labels = [], http_config, rule_files, url: urls } = given;
-  if (urls.length === 0 || urls.length > URLS_MAX) {
-    report.problem(['url'], `has ${urls.length} URLs`, `list 1 to ${URLS_MAX} replicas`);
+  const { external_labels: labels = [], http_config, rule_files, timeout, url: urls } = given;
+  if (urls.length === 0 || urls.length > REPLICAS_MAX) {
+    report.problem(['url'], `has ${urls.length} URLs`, `list 1 to ${REPLICAS_MAX} replicas`);
   }
   if (urls.some((each) => /\/api\/v1(?:\/query)?\/?$/.test(new URL(each).pathname))) {
     report.warning(['url'], '/api/v1/query is added to the URL', 'end it before /api/v1');
@@ -69,5 +69,5 @@ function settingsOf(given: Given, report: Report): z.input<typeof storedSettings
     const hint = `a name has 1 to ${LIMITS.labelName} characters`;
     report.problem(['external_labels', label], 'is not a label name', hint);
   }
-  return { url: urls, rule_files, external_labels: labelsFrom(labels), http_config };
+  return { url: urls, rule_files, external_labels: labelsFrom(labels), http_config, timeout };
 }

@@ -89,7 +89,7 @@ function scaled(
 const SECONDS_MAX = 9_223_372_036;
 
 /** Converts Unix seconds, to the millisecond. */
-function timeOf(seconds: number): GoTime {
+export function timeOf(seconds: number): GoTime {
   if (Math.abs(seconds) < SECONDS_MAX) return GoTime.ofMs(Math.trunc(seconds * 1_000));
   if (!Number.isFinite(seconds)) throw new Error('value is NaN or Inf');
   const value = floatText(seconds, 'g', -1);
@@ -109,7 +109,7 @@ const UNIT_SECONDS: Readonly<Record<string, number>> = {
 };
 
 /** `1h30m` as 5400. */
-function secondsOf(text: string): number {
+export function secondsOf(text: string): number {
   const isDuration = /^-?(?:\d+(?:ms|[ywdhms]))+$|^0$/.test(text);
   if (!isDuration) throw new Error(`not a valid duration string: "${text}"`);
   const parts = [...text.matchAll(/(\d+)(ms|[ywdhms])/g)];

@@ -23,6 +23,7 @@ import {
   type GoValue,
   type RenderContext,
 } from '../values.ts';
+import { VMALERT_FUNCTIONS } from './vmalert.ts';
 
 /** One sample of an instant query. */
 export interface Sample {
@@ -86,6 +87,7 @@ export function queryLink(expression: string, tab: 'graph' | 'table'): string {
 
 export const PROMETHEUS_FUNCTIONS: FunctionSet = new Map<string, GoFunction>([
   ...RULE_FUNCTIONS,
+  ...VMALERT_FUNCTIONS,
   ['query', { parameters: ['string'], call: queried }],
   ['first', { parameters: ['any'], call: ([samples]) => firstOf(samplesIn(samples)) }],
   [

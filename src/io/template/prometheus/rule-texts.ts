@@ -12,7 +12,7 @@ import { TEMPLATE_LIMITS } from '../limits.ts';
 import type { Source } from '../parse/ast.ts';
 import { parseSource, type ParsedSource } from '../parse/parser.ts';
 import { definitionsOf } from '../templates.ts';
-import { GoStruct, type GoStructType, type Zones } from '../values.ts';
+import { GoStruct, type GoStructType, type GoValue, type Zones } from '../values.ts';
 import { executionErrorText } from './error-text.ts';
 import {
   labelMap,
@@ -22,6 +22,7 @@ import {
   type QueryAnswer,
   type Sample,
 } from './functions.ts';
+import { readsVmalertData, VMALERT_VARIABLES } from './vmalert.ts';
 
 /** What the texts of one rule share in an evaluation. */
 export interface Expansion {
@@ -30,6 +31,8 @@ export interface Expansion {
   readonly externalUrl: string;
   /** The answers of the queries that are known, by their texts. */
   readonly answers: ReadonlyMap<string, QueryAnswer>;
+  /** Since when the rule has the alert with this fingerprint, on the wall clock; undefined for a new alert. */
+  readonly activeAtOf?: (fingerprint: string) => number | undefined;
 }
 
 /** The text, or the query that it needs first. */
@@ -55,25 +58,35 @@ export function sampleData(externalLabels: Labels, url: string): (sample: Sample
     });
 }
 
+/** The same data with further fields. */
+export function withFields(data: GoStruct, fields: Readonly<Record<string, GoValue>>): GoStruct {
+  const all = { ...data.fields, ...fields };
+  return new GoStruct({ ...DATA, fields: Object.keys(all) }, all);
+}
+
 /** As long as in Prometheus, whose errors count columns from here. */
 const VARIABLES =
   '{{$labels := .Labels}}{{$externalLabels := .ExternalLabels}}{{$externalURL := .ExternalURL}}{{$value := .Value}}';
+
+function variablesFor(text: string): string {
+  return readsVmalertData(text) ? VARIABLES + VMALERT_VARIABLES : VARIABLES;
+}
 
 /** Why a text is no template, and the part of the text before that place; or null. */
 export function faultOfRuleText(
   text: string,
 ): { readonly reason: string; readonly before: string } | null {
   if (!text.includes('{{')) return null;
-  const parsed = parsedText({ name: 'the text', text: VARIABLES + text });
+  const parsed = parsedText({ name: 'the text', text: variablesFor(text) + text });
   if (!(parsed instanceof TemplateError)) return null;
-  const before = text.slice(0, Math.max(0, parsed.offset - VARIABLES.length));
+  const before = text.slice(0, Math.max(0, parsed.offset - variablesFor(text).length));
   return { reason: parsed.reason, before };
 }
 
 /** Prepares a text of the rule `alert`. */
 export function ruleText(alert: string, text: string): RuleText {
   if (!text.includes('{{')) return () => text;
-  const source = { name: `__alert_${alert}`, text: VARIABLES + text };
+  const source = { name: `__alert_${alert}`, text: variablesFor(text) + text };
   const { name } = source;
   const parsed = parsedText(source);
   if (parsed instanceof TemplateError) {

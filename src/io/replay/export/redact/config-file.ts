@@ -126,7 +126,7 @@ export function withRedactedRules(read: Config, original: Config, names: Pseudon
     ruleGroups === undefined ? [] : [ruleGroups],
   );
   if (all.length === 0) return read;
-  const groupOf = (group: RuleGroup): RuleGroup => ({
+  const groupOf = ({ params: _params, ...group }: RuleGroup): RuleGroup => ({
     ...group,
     // An id is a hash of names, from which they could be guessed.
     id: names.fingerprint(group.id),

@@ -1,17 +1,34 @@
 /** Evaluations and the tables of Prometheus rules with pseudonyms. Values stay, as those of readings do. */
 
-import type { Evaluation } from '../../../../commands/evaluation.ts';
+import type { Evaluation, RuleResult } from '../../../../commands/evaluation.ts';
 import {
   EMPTY_LIST,
   withItem,
   type SortedList,
 } from '../../../../projections/store/sorted-list.ts';
-import type { LabelSet, RuleRow } from '../../../../projections/tables/prometheus.ts';
+import type { LabelSet, RuleAlert, RuleRow } from '../../../../projections/tables/prometheus.ts';
 import type { Pseudonyms } from './pseudonyms.ts';
 
 /** An error may quote the query, a URL and labels. */
 function errorIn(error: string | null): string | null {
   return error === null ? null : 'redacted';
+}
+
+function replicasIn(
+  { replicas }: Pick<RuleResult, 'replicas'>,
+  names: Pseudonyms,
+): Pick<RuleResult, 'replicas'> {
+  if (replicas === undefined) return {};
+  return {
+    replicas: replicas.map(({ failures, id }) => ({ id: names.fingerprint(id), failures })),
+  };
+}
+
+function lackingIn(
+  lackedBy: readonly string[] | undefined,
+  names: Pseudonyms,
+): Pick<RuleAlert, 'lackedBy'> {
+  return lackedBy === undefined ? {} : { lackedBy: lackedBy.map((id) => names.fingerprint(id)) };
 }
 
 export function evaluationIn(command: Evaluation, names: Pseudonyms): Evaluation {
@@ -20,15 +37,18 @@ export function evaluationIn(command: Evaluation, names: Pseudonyms): Evaluation
     group: names.fingerprint(command.group),
     results: command.results.map((result) => ({
       ...result,
+      ...replicasIn(result, names),
       rule: names.fingerprint(result.rule),
       error: errorIn(result.error),
       generatorUrl: null,
-      appeared: result.appeared.map(({ labels, value }) => ({
+      appeared: result.appeared.map(({ labels, lackedBy, value }) => ({
+        ...lackingIn(lackedBy, names),
         labels: names.labels(labels),
         annotations: [],
         value,
       })),
-      updated: result.updated.map(({ fingerprint, value }) => ({
+      updated: result.updated.map(({ fingerprint, lackedBy, value }) => ({
+        ...lackingIn(lackedBy, names),
         fingerprint: names.fingerprint(fingerprint),
         annotations: null,
         value,
@@ -42,7 +62,7 @@ export function ruleRowIn(row: RuleRow, names: Pseudonyms): RuleRow {
   const sets = row.sets
     .flat()
     .reduce<SortedList<string>>((all, key) => withItem(all, names.fingerprint(key)), EMPTY_LIST);
-  return { ...row, error: errorIn(row.error), generatorUrl: '', sets };
+  return { ...row, ...replicasIn(row, names), error: errorIn(row.error), generatorUrl: '', sets };
 }
 
 export function labelSetIn({ alerts, labels }: LabelSet, names: Pseudonyms): LabelSet {
@@ -50,6 +70,7 @@ export function labelSetIn({ alerts, labels }: LabelSet, names: Pseudonyms): Lab
     labels: names.labels(labels),
     alerts: alerts.map((alert) => ({
       ...alert,
+      ...lackingIn(alert.lackedBy, names),
       rule: names.fingerprint(alert.rule),
       annotations: [],
     })),

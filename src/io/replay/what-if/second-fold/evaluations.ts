@@ -9,6 +9,7 @@ import type { Config } from '../../../../commands/config.ts';
 import type { Evaluation, RuleResult } from '../../../../commands/evaluation.ts';
 import { fingerprint } from '../../../../commands/labels.ts';
 import { indexRules, type PlacedRule } from '../../../../projections/prometheus/definitions.ts';
+import { withLacking } from '../../../../projections/prometheus/replicas.ts';
 import { groupStatus, presentSets, ruleStatus } from '../../../../projections/prometheus/views.ts';
 import type { State } from '../../../../projections/state.ts';
 
@@ -41,7 +42,9 @@ function resultInB(result: RuleResult, { after, b }: Sides): RuleResult {
   for (const { labels } of result.appeared) left.add(fingerprint(labels));
   const lacking = [...presentSets(after, result.rule)]
     .filter((set) => !left.delete(set.fingerprint))
-    .map(({ annotations, labels, value }) => ({ labels, annotations, value }));
+    .map(({ annotations, labels, lackedBy = [], value }) =>
+      withLacking({ labels, annotations, value }, lackedBy),
+    );
   if (lacking.length + left.size === 0) return result;
   return {
     ...result,
@@ -69,7 +72,8 @@ function queriesIn({ monitors }: Config): (placed: PlacedRule) => string {
     }),
   );
   return ({ group, monitor, rule }) => {
-    const { intervalMs, limit, queryOffsetMs } = group;
-    return JSON.stringify([rule.expr, intervalMs, queryOffsetMs, limit, external.get(monitor)]);
+    const { allowsPartial, intervalMs, limit, params, queryOffsetMs } = group;
+    const query = [rule.expr, allowsPartial, params];
+    return JSON.stringify([query, intervalMs, queryOffsetMs, limit, external.get(monitor)]);
   };
 }

@@ -1,0 +1,65 @@
+/** The outcome of a rule from what each replica has given: every alert that some replica has. */
+
+import { RULE_ALERTS_MAX, type ReplicaStatus } from '../../../commands/evaluation.ts';
+import { LIMITS } from '../../../commands/limits.ts';
+import type { RuleAlert, RuleOutcome } from '../../../projections/prometheus/changes.ts';
+import { withLacking } from '../../../projections/prometheus/replicas.ts';
+import type { Steps } from '../../../projections/store/steps.ts';
+import { cutText } from '../../lib/text/cut-labels.ts';
+import type { ReplicaResult } from './evaluate-rule.ts';
+
+/** What one replica has given for one rule. */
+export interface Reply {
+  readonly replica: string;
+  /** A text is an error. */
+  readonly result: ReplicaResult | string;
+  readonly tookMs: number;
+}
+
+/** `replies` are in the order of the URLs, and `before` is the status of the replicas before this evaluation. */
+export function* mergedOutcome(
+  rule: string,
+  replies: readonly Reply[],
+  before: readonly ReplicaStatus[],
+): Steps<RuleOutcome> {
+  const results = replies.flatMap(({ result, ...reply }) =>
+    typeof result === 'object' ? [{ ...reply, ...result }] : [],
+  );
+  const tookMs = Math.max(...(results.length > 0 ? results : replies).map((each) => each.tookMs));
+  const failed = (why: string): RuleOutcome => {
+    const error = cutText(why.toWellFormed(), LIMITS.detail);
+    return { rule, tookMs, error, generatorUrl: null, alerts: new Map() };
+  };
+  const [fullest] = results.toSorted((a, b) => b.alerts.size - a.alerts.size);
+  if (fullest === undefined) {
+    const errors = replies.flatMap(({ result }) => (typeof result === 'string' ? [result] : []));
+    return failed([...new Set(errors)].join('; '));
+  }
+  const alerts = results.length === 1 ? fullest.alerts : yield* union(results);
+  if (alerts.size > RULE_ALERTS_MAX)
+    return failed(`the results of the replicas have over ${RULE_ALERTS_MAX} samples together`);
+  const outcome = { rule, tookMs, error: null, generatorUrl: fullest.generatorUrl, alerts };
+  if (results.length === replies.length) return outcome;
+  const replicas = replies.map(({ replica: id, result }) => {
+    const failures = before.find((each) => each.id === id)?.failures ?? 0;
+    return { id, failures: typeof result === 'object' ? 0 : failures + 1 };
+  });
+  return { ...outcome, replicas };
+}
+
+/** An alert has the value and the annotations of the first replica that has it and could expand its templates. */
+function* union(
+  results: readonly (ReplicaResult & Pick<Reply, 'replica'>)[],
+): Steps<ReadonlyMap<string, RuleAlert>> {
+  const all = new Map<string, RuleAlert>();
+  const ranked = results.toSorted((a, b) => Number(a.hasFailedText) - Number(b.hasFailedText));
+  for (const { alerts } of ranked) {
+    for (const [key, alert] of alerts) {
+      yield;
+      if (all.has(key)) continue;
+      const lacking = results.filter((each) => !each.alerts.has(key)).map((each) => each.replica);
+      all.set(key, withLacking(alert, lacking));
+    }
+  }
+  return all;
+}

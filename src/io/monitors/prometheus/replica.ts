@@ -1,0 +1,164 @@
+/**
+ * Sends the instant queries of one rule group to one URL of a monitor.
+ *
+ * Promise: a query never rejects, and its error names the host but neither path nor credentials. An answer that the
+ * server marks as incomplete is an error, unless the group allows it.
+ */
+
+import { fingerprint } from '../../../commands/labels.ts';
+import type { RuleGroup } from '../../../commands/rule-groups.ts';
+import { MINUTE_MS } from '../../lib/time/durations.ts';
+import { finishedInTurns } from '../../lib/turns.ts';
+import type { Sample } from '../../template/prometheus/functions.ts';
+import { sendPoll, type HttpAnswer, type HttpPoll } from '../http-poll.ts';
+import type { MonitorContext } from '../monitor-type.ts';
+import { readAnswer } from './answer.ts';
+import type { Settings } from './schema.ts';
+
+export type Queried =
+  | { readonly ok: true; readonly samples: readonly Sample[] }
+  | {
+      readonly ok: false;
+      readonly error: string;
+      readonly isAnswered: boolean;
+      /** True if the query itself is at fault, so that it fails at any time. */
+      readonly isBadQuery?: boolean;
+    };
+
+const ANSWER_BYTES_MAX = 16 * 1024 * 1024;
+/** Web servers take a request line of 8 KiB; a longer query is sent as a form. */
+const QUERY_LENGTH_MAX = 4_096;
+/** The default of `--query.timeout` in Prometheus. */
+const DEFAULT_TIMEOUT_MS_MAX = 2 * MINUTE_MS;
+
+type Modules = Pick<MonitorContext, 'clock' | 'userAgent'>;
+
+/** In the order of the URLs. */
+export function replicasOf(
+  settings: Settings,
+  group: RuleGroup,
+  modules: Modules,
+): readonly Replica[] {
+  const replicas: Replica[] = [];
+  for (const text of settings.url) {
+    const url = new URL(text);
+    // Without the password, so that a new password leaves the replica the same.
+    let id = fingerprint([url.origin, pathOf(url), url.search, url.username]);
+    while (replicas.some((each) => each.id === id)) id = fingerprint([id, '']);
+    replicas.push(new Replica(id, url, { group, settings }, modules));
+  }
+  return replicas;
+}
+
+export class Replica {
+  readonly id: string;
+  readonly host: string;
+  /** The URL without credentials, query and last slash. */
+  readonly link: string;
+  readonly #url: URL;
+  readonly #group: RuleGroup;
+  readonly #settings: Settings;
+  readonly #modules: Modules;
+
+  constructor(
+    id: string,
+    url: URL,
+    { group, settings }: { readonly group: RuleGroup; readonly settings: Settings },
+    modules: Modules,
+  ) {
+    this.id = id;
+    this.host = url.host;
+    this.link = url.origin + pathOf(url);
+    this.#url = url;
+    this.#group = group;
+    this.#settings = settings;
+    this.#modules = modules;
+  }
+
+  /** `timeMs` is a time of the wall clock. */
+  async query(expression: string, timeMs: number, signal: AbortSignal): Promise<Queried> {
+    if (signal.aborted) return unanswered(`${this.host}: no answer before the next evaluation`);
+    const answer = await this.#send(this.#formOf(expression, timeMs), signal);
+    return typeof answer === 'string' ? unanswered(answer) : this.#judge(answer);
+  }
+
+  #formOf(expression: string, timeMs: number): URLSearchParams {
+    const { allowsPartial = false, params } = this.#group;
+    const form = new URLSearchParams(params);
+    form.set('query', expression);
+    form.set('time', String(timeMs / 1_000));
+    // Thanos reads the first and VictoriaMetrics the second; other servers ignore both.
+    const wishes = { partial_response: allowsPartial, deny_partial_response: !allowsPartial };
+    for (const [name, wish] of Object.entries(wishes)) {
+      if (!form.has(name) && !this.#url.searchParams.has(name)) form.set(name, String(wish));
+    }
+    return form;
+  }
+
+  /** The answer, or why there is none. */
+  async #send(form: URLSearchParams, signal: AbortSignal): Promise<HttpAnswer | string> {
+    const { timeout } = this.#settings;
+    const timeoutMs = timeout ?? Math.min(this.#group.intervalMs, DEFAULT_TIMEOUT_MS_MAX);
+    const request = new AbortController();
+    const abort = (): void => request.abort();
+    signal.addEventListener('abort', abort);
+    const cancel = this.#modules.clock.after(timeoutMs, abort);
+    const answer = await sendPoll(this.#pollOf(form), this.#modules, request.signal).catch(
+      (error: unknown) => (error instanceof Error ? error.message : 'failed'),
+    );
+    cancel();
+    signal.removeEventListener('abort', abort);
+    if (!request.signal.aborted) return answer;
+    if (signal.aborted) return `${this.host}: no answer before the next evaluation`;
+    return `${this.host}: no answer within ${timeoutMs} ms, the timeout of the monitor`;
+  }
+
+  #pollOf(form: URLSearchParams): HttpPoll {
+    const { http_config: http } = this.#settings;
+    const url = new URL(this.#url);
+    url.pathname = `${pathOf(url)}/api/v1/query`;
+    const query = form.toString();
+    const isForm = query.length > QUERY_LENGTH_MAX;
+    // The parameters of the URL stay as they are written, such as Thanos' `dedup`.
+    if (!isForm) url.search = url.search === '' ? query : `${url.search}&${query}`;
+    return {
+      url: url.href,
+      userAgent: this.#modules.userAgent,
+      http,
+      followsRedirects: http.follow_redirects ?? true,
+      bodyBytesMax: ANSWER_BYTES_MAX,
+      ...(isForm ? { method: 'POST', form } : { method: 'GET' }),
+    };
+  }
+
+  async #judge({ body, isBroken, refusal, status }: HttpAnswer): Promise<Queried> {
+    const answered = `${this.host}: answered ${status}`;
+    if (isBroken) return unanswered(`${answered} with an incomplete body`);
+    if (body.length > ANSWER_BYTES_MAX) {
+      const error = `${answered} with over ${ANSWER_BYTES_MAX} bytes: select fewer series`;
+      return { ok: false, error, isAnswered: status < 500 };
+    }
+    const answer = await finishedInTurns(this.#modules.clock, readAnswer(body));
+    if (answer?.ok === true && status < 300) {
+      const why = answer.incomplete ?? (status === 206 ? 'Partial Content' : null);
+      if (why === null || this.#group.allowsPartial === true) return answer;
+      return { ok: false, error: `${answered} with incomplete data: ${why}`, isAnswered: true };
+    }
+    if (answer?.ok === false) {
+      const error = status < 300 ? answer.error : `${answered}: ${answer.error}`;
+      return { ok: false, error, isAnswered: status < 500, isBadQuery: status === 400 };
+    }
+    if (status < 300)
+      return unanswered(`${answered} without a query result: is this the URL of Prometheus?`);
+    const error = refusal === null ? answered : `${answered}: ${refusal}`;
+    return { ok: false, error, isAnswered: status >= 400 && status < 500 };
+  }
+}
+
+function unanswered(error: string): Queried {
+  return { ok: false, error, isAnswered: false };
+}
+
+function pathOf({ pathname }: URL): string {
+  return pathname.replace(/\/+$/, '');
+}

@@ -1,0 +1,78 @@
+/** The functions and variables that vmalert adds to the templates of rules. Source: VictoriaMetrics, app/vmalert. Pure. */
+
+import type { AlertingRule } from '../../../commands/rule-groups.ts';
+import { numberOf, ofText } from '../functions/functions.ts';
+import { secondsOf, timeOf } from '../functions/rule-functions.ts';
+import type { FunctionSet } from '../operands.ts';
+import { htmlEscaped, queryEscaped } from '../quoting.ts';
+import { duration, TIME_METHODS } from '../time.ts';
+import { GoTime, type GoFunction, type GoValue } from '../values.ts';
+
+export const VMALERT_FUNCTIONS: FunctionSet = new Map<string, GoFunction>([
+  ['crlfEscape', ofText((text) => text.replaceAll('\n', '\\n').replaceAll('\r', '\\r'))],
+  ['htmlEscape', ofText(htmlEscaped)],
+  ['jsonEscape', ofText((text) => JSON.stringify(text))],
+  ['quotesEscape', ofText((text) => JSON.stringify(text).slice(1, -1))],
+  ['pathEscape', ofText(pathEscaped)],
+  ['queryEscape', ofText(queryEscaped)],
+  ['parseDurationTime', ofText((text) => durationOfMs(secondsOf(text) * 1_000))],
+  [
+    'formatTime',
+    {
+      parameters: ['string', 'any'],
+      call: ([layout = null, seconds = null], run) =>
+        TIME_METHODS.get('Format')?.call([layout], run, timeOf(numberOf(seconds))) ?? null,
+    },
+  ],
+]);
+
+/** Go's `url.PathEscape`, which leaves `$ & + : = @` as they are. */
+function pathEscaped(text: string): string {
+  return queryEscaped(text)
+    .replaceAll('+', '%20')
+    .replace(/%(?:24|26|2B|3A|3D|40)/g, (escaped) => decodeURIComponent(escaped));
+}
+
+function durationOfMs(ms: number): GoValue {
+  return duration(BigInt(Math.round(ms)) * 1_000_000n);
+}
+
+/** The field of the data behind each variable. */
+const FIELDS = {
+  activeAt: 'ActiveAt',
+  alertID: 'AlertID',
+  expr: 'Expr',
+  for: 'For',
+  groupID: 'GroupID',
+  isPartial: 'IsPartial',
+  type: 'Type',
+} as const;
+
+const USE = new RegExp(
+  `\\$(?:${Object.keys(FIELDS).join('|')})\\b|\\.(?:${Object.values(FIELDS).join('|')})\\b`,
+);
+
+/** Whether a template may read one of these variables. Other templates get the data that Prometheus has. */
+export function readsVmalertData(text: string): boolean {
+  return USE.test(text);
+}
+
+export const VMALERT_VARIABLES: string = Object.entries(FIELDS)
+  .map(([variable, field]) => `{{$${variable} := .${field}}}`)
+  .join('');
+
+/** The two ids name pages of vmalert, which Tocsin does not have. `activeAtMs` is a time of the wall clock. */
+export function vmalertData(
+  { expr, forMs }: AlertingRule,
+  activeAtMs: number,
+): Readonly<Record<(typeof FIELDS)[keyof typeof FIELDS], GoValue>> {
+  return {
+    ActiveAt: GoTime.ofMs(activeAtMs),
+    AlertID: 0n,
+    Expr: expr,
+    For: durationOfMs(forMs),
+    GroupID: 0n,
+    IsPartial: false,
+    Type: 'prometheus',
+  };
+}
