@@ -33,6 +33,7 @@ export const WITHHOLD_REASONS = [
   'every alert is acknowledged',
   'nobody is on call',
   'held for the digest',
+  'every alert was replaced, and its successor still fires',
 ] as const;
 
 export type Reason = (typeof NOTIFY_REASONS)[number] | (typeof WITHHOLD_REASONS)[number];

@@ -99,6 +99,8 @@ export function* decideGroups(
   return flushes;
 }
 
+const REPLACED: Reason = 'every alert was replaced, and its successor still fires';
+
 /** What the decisions of one call share. */
 interface Turn {
   readonly suppressions: Suppressions;
@@ -117,11 +119,8 @@ function* flushOf(
   const key = groupOfTimer(timer);
   const isTick = key === timer;
   const node = routeOfGroup(state, group);
-  const { alerts, count, muted, mutedEnds, mutedFiring } = yield* alertsNow(
-    state,
-    group,
-    suppressions,
-  );
+  const { alerts, count, isOnlyReplaced, muted, mutedEnds, mutedFiring, replaced } =
+    yield* alertsNow(state, group, suppressions);
   const { firing, resolved } = alerts;
   const receiver = routingOf(config).receivers.get(group.receiver);
   let verdicts: readonly Verdict[] = (isTick ? (receiver?.integrations ?? []) : []).flatMap(
@@ -139,7 +138,14 @@ function* flushOf(
             resolved: selection.resolved,
           })
         : 'this build has no such integration';
-      return [{ integration: name, notify: isNotifyReason(reason), reason }];
+      const isWaiting = isOnlyReplaced && reason === 'every alert is muted';
+      return [
+        {
+          integration: name,
+          notify: isNotifyReason(reason),
+          reason: isWaiting ? REPLACED : reason,
+        },
+      ];
     },
   );
   let about: Omit<Flush, 'muted' | 'verdicts'> = {
@@ -156,7 +162,7 @@ function* flushOf(
       localTimeIn,
       group,
       route: node.route,
-      firing,
+      firing: replaced.size === 0 ? firing : firing.filter((each) => !replaced.has(each)),
       isTick,
     });
     const further = { state, group, alerts, plan, senders, isTick };
@@ -228,7 +234,10 @@ function reasonFor(state: State, now: number, each: Case): Reason {
   if (hasNew(firing, certainlyNotified(told, doubt))) return 'new alerts added';
   if (integration.sendResolved && hasEnded(resolved, told, doubt)) return 'some alerts resolved';
   if (repeatsAt(state, node, told.at) > now) return 'nothing new, repeat interval not elapsed';
-  const isTaken = firing.every((fingerprint) => get(state.acks, fingerprint) !== undefined);
+  // A replaced alert is never the reason for a repeat.
+  const open = firing.filter((fingerprint) => get(state.alerts, fingerprint)?.resolved !== true);
+  if (open.length === 0) return REPLACED;
+  const isTaken = open.every((fingerprint) => get(state.acks, fingerprint) !== undefined);
   return isTaken ? 'every alert is acknowledged' : 'repeat interval elapsed';
 }
 

@@ -33,6 +33,7 @@
  *     an integration once, and has notified an alert that still fires without an acknowledgement.
  * 18. The rows of definitions, the ends of the configuration's lists and the own routes name the same definitions. A name has
  *     one owner, what a definition uses exists, each check has an id, and each group has a route.
+ * 19. A replaced alert is resolved, and each of its successors lists it and is not over. Only a firing alert has further sources.
  */
 
 /* oxlint-disable walks/in-steps -- Tests and the simulator call these, and no node does. */
@@ -44,6 +45,7 @@ import { faultsOfDefinitions } from './definitions/invariants.ts';
 import { deferredCount, limitReached } from './series/deferrals.ts';
 import { heartbeatsOf } from './heartbeats/definitions.ts';
 import { expectsPings, heartbeatTimer } from './heartbeats/heartbeats.ts';
+import { isOver } from './life-cycle/successors.ts';
 import { senderTimer } from './senders/senders.ts';
 import { NOT_OURS } from './notifications/imported.ts';
 import { ruleIndexOf } from './prometheus/definitions.ts';
@@ -84,6 +86,7 @@ export function checkState(state: State): void {
   checkPromises(state);
   checkEscalations(state);
   for (const fault of faultsOfDefinitions(state)) hold(18, false, fault);
+  checkSuccessors(state);
 }
 
 /** 1. */
@@ -460,6 +463,28 @@ function checkEscalations(state: State): void {
     const isOpen = (each: string): boolean =>
       isOccurrenceBefore(get(state.alerts, each), index) && get(state.acks, each) === undefined;
     hold(17, alerts.some(isOpen), `${key} escalates without an open alert`);
+  }
+}
+
+/** 19. */
+function checkSuccessors({ alerts }: State): void {
+  for (const [key, { others, replacedBy, resolved, undecidedUntil }] of entries(alerts)) {
+    hold(19, others === undefined || !resolved, `${key} is resolved, and a source still fires it`);
+    if (replacedBy === undefined) continue;
+    hold(
+      19,
+      resolved && replacedBy.length > 0,
+      `${key} fires or has no successor, and is replaced`,
+    );
+    for (const each of undecidedUntil === undefined ? replacedBy : []) {
+      const successor = get(alerts, each);
+      const goesOn = successor !== undefined && !isOver(successor);
+      hold(
+        19,
+        goesOn && successor.replaces?.includes(key) === true,
+        `${key} waits for ${each} in vain`,
+      );
+    }
   }
 }
 

@@ -28,6 +28,7 @@ import { flush } from './alerts/flushes.ts';
 import { resumeListening } from './series/gaps.ts';
 import { heartbeatDue, ping, postponeHeartbeats, schedule } from './heartbeats/heartbeats.ts';
 import { postponeGroups } from './alerts/groups.ts';
+import { duringEdit, releaseReplaced } from './life-cycle/successors.ts';
 import { forgetMember, setMember } from './cluster/members.ts';
 import { notePoll, reloadPolls, reportPolls, setPollers } from './monitors/polls.ts';
 import { attempt, notificationDue, outcome } from './notifications/notifications.ts';
@@ -179,6 +180,7 @@ export class Projection {
 }
 
 function* reviewGroups(tx: Transaction): Steps<void> {
+  if (tx.endedSuccessors.size + tx.replacedToReview.size > 0) yield* releaseReplaced(tx);
   if (tx.alertsToMove.size > 0) yield* moveAlerts(tx, tx.alertsToMove);
   if (tx.escalationsToReview.size > 0) yield* reviewEscalations(tx);
 }
@@ -297,11 +299,11 @@ function* reduce(
       yield* refreshAlerts(tx, command);
       return;
     case 'config':
-      yield* applyConfig(tx, command);
+      yield* duringEdit(tx, applyConfig(tx, command));
       yield* reloadPolls(tx);
       return;
     case 'define':
-      yield* define(tx, command);
+      yield* duringEdit(tx, define(tx, command));
       return;
     case 'lead':
       yield* postpone(tx, resumeListening(tx, command));

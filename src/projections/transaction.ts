@@ -79,6 +79,16 @@ export class Transaction {
   readonly escalationsToReview = new Set<string>();
   /** Alerts that have fired again, perhaps in groups of routes that they no longer take; they leave those at the end of the entry. */
   readonly alertsToMove = new Set<string>();
+  /** For each successor that has ended, the replaced alerts that waited for it. */
+  readonly endedSuccessors = new Map<string, readonly string[]>();
+  /** Replaced alerts that may have lost their last successor; they are reviewed at the end of the entry. */
+  readonly replacedToReview = new Set<string>();
+  /** The alerts that have begun to fire during an edit, each with the number of its predecessors; null outside of an edit. */
+  begunAlerts: LargeMap<string, number> | null = null;
+  /** Whether an edit in this entry has replaced an alert. */
+  hasReplacedAlerts = false;
+  /** True during a reload, until it routes all alerts again: the groups still belong to the former routes. */
+  isRegroupDue = false;
   /** If set, collects the push that each refresh was folded as. */
   expansions: Map<RefreshAlerts, PushAlerts> | null = null;
   /** Rows that the entry writes, by table; null removes a row. */

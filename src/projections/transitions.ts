@@ -238,9 +238,26 @@ interface AlertResolved {
   readonly cause: ResolvedCause;
   /** Who pushed its end; null for every other cause. */
   readonly pushedBy: string | null;
+  /** The fingerprints of its successors; only for the cause `replaced`. */
+  readonly replacedBy?: readonly string[];
 }
 
-export type ResolvedCause = 'recovered' | 'pushed' | 'expired' | 'check changed' | RemovalCause;
+/** Why an alert has ended. Only the first two causes say that its problem is over. */
+export type ResolvedCause =
+  /** Its source has evaluated current data, and found no breach. */
+  | 'recovered'
+  /** Its client has pushed its end. */
+  | 'pushed'
+  /** Its client has not pushed it again in time, or its rule has had no result for `series_expiry`. */
+  | 'expired'
+  /** A person has removed or narrowed its definition. */
+  | 'check changed'
+  /** An edit has given it other labels, and the problem goes on in its successors. */
+  | 'replaced'
+  | RemovalCause;
+
+/** Why a source ends an alert that has no successor. */
+export type EndCause = Exclude<ResolvedCause, 'pushed' | 'replaced'>;
 
 /** Why a series is removed. An alert that is `released` to another shard is removed with it, and no end is notified. */
 export type RemovalCause = 'series forgotten' | 'released';

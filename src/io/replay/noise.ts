@@ -7,7 +7,7 @@
 
 import type { Route } from '../../commands/config.ts';
 import { fingerprint, labelValue, type Labels } from '../../commands/labels.ts';
-import { routesOf, routingOf } from '../../projections/match/routing.ts';
+import { routesOfLabels, routingOf } from '../../projections/match/routing.ts';
 import type { State } from '../../projections/state.ts';
 import { entries, get } from '../../projections/store/table.ts';
 import { labelsInKey } from './recording/recorded-lookup.ts';
@@ -339,8 +339,10 @@ function intervalOf(labels: Labels, state: State | null): number {
 
 function routesTaken(labels: Labels, state: State | null): readonly Route[] {
   if (state === null || state.config === null) return [];
-  const origin = get(state.alerts, fingerprint(labels))?.origin;
-  return routesOf(routingOf(state.config.command.config), labels, origin).map(({ route }) => route);
+  const row = get(state.alerts, fingerprint(labels));
+  return routesOfLabels(routingOf(state.config.command.config), labels, row).map(
+    ({ route }) => route,
+  );
 }
 
 /** Values of which the median is asked for: all of them, or of many each second, fourth, eighth. */

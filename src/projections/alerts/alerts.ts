@@ -15,6 +15,8 @@ import {
   postponeRow,
   type ByClientClock,
 } from '../client-time.ts';
+import { passToNextSource, withPushInFront } from '../life-cycle/shared-alerts.ts';
+import { isOver, withPredecessors, withSettledSuccessors } from '../life-cycle/successors.ts';
 import { countCheckAlert } from '../series/deferrals.ts';
 import { hold, isHeld } from '../senders/holds.ts';
 import { lostSince } from '../series/gaps.ts';
@@ -70,14 +72,20 @@ function pushAlert(
   clock: ByClientClock,
   pushedBy: string,
 ): void {
+  const own = rowOfPushed(tx, pushed, clock);
+  const isRaised = before !== undefined && before.origin !== null;
+  const isShared = isRaised && !isOver(before) && hasRule(tx, 'sharedAlerts');
+  // A client can end only its own push, and Prometheus repeats an end for some minutes.
+  if (isShared && own.resolved) return;
   if (before === undefined) tx.added.alerts++;
-  else if (before.origin !== null) countCheckAlert(tx, -1);
-  const after = merged(tx, before, rowOfPushed(tx, pushed, clock));
+  else if (isRaised) countCheckAlert(tx, -1);
+  let after = merged(tx, before, own);
+  if (isShared && !before.resolved) after = withPushInFront(tx, key, before, after);
   const begins = !after.resolved && (before === undefined || before.resolved);
   if (begins) {
     beginFiring(tx, key, after, { check: null, value: null, pushedBy });
   } else if (after.resolved && before !== undefined && !before.resolved) {
-    resolveAlert(tx, key, after, 'pushed', pushedBy);
+    if (!passToNextSource(tx, key, after)) resolveAlert(tx, key, after, 'pushed', pushedBy);
   } else {
     const row = withWakeUp(tx, key, after);
     tx.put('alerts', key, before === undefined ? { ...row, groups: joinToEnd(tx, key, row) } : row);
@@ -131,12 +139,23 @@ function merged(tx: Transaction, before: Alert | undefined, pushed: Alert): Aler
     wakeAt: before.wakeAt,
     groups: before.groups,
   };
-  const clocked = withAwaited(offsetMs === undefined ? row : { ...row, offsetMs }, before);
+  const clocked = withLinks(offsetMs === undefined ? row : { ...row, offsetMs }, before);
   return before.firedIndex === undefined ? clocked : { ...clocked, firedIndex: before.firedIndex };
 }
 
-export function withAwaited(row: Alert, before: Alert | undefined): Alert {
-  return before?.awaitedBy === undefined ? row : { ...row, awaitedBy: before.awaitedBy };
+/** A new row of an alert, with what links the row before it to groups, to further sources and to replaced alerts. */
+export function withLinks(row: Alert, before: Alert | undefined): Alert {
+  if (before === undefined) return row;
+  const { awaitedBy, formerOrigins, others, replaces } = before;
+  if ((awaitedBy ?? formerOrigins ?? others ?? replaces) === undefined) return row;
+  const isNewOccurrence = before.resolved && !row.resolved;
+  return {
+    ...row,
+    ...(awaitedBy !== undefined && { awaitedBy }),
+    ...(formerOrigins !== undefined && !isNewOccurrence && { formerOrigins }),
+    ...(others !== undefined && { others }),
+    ...(replaces !== undefined && { replaces }),
+  };
 }
 
 function mergedTimes(
@@ -177,7 +196,8 @@ export function beginFiring(tx: Transaction, key: string, alert: Alert, source: 
   const about = { fingerprint: key, labels, startsAt, annotations, generatorUrl };
   tx.note({ kind: 'firing', ...about, check, value, pushedBy });
   const wakeAt = wakeUpAt(tx, key, alert);
-  const row = { ...alert, wakeAt, groups: joinGroups(tx, key, alert) };
+  const row = { ...withPredecessors(tx, key, alert), wakeAt, groups: joinGroups(tx, key, alert) };
+  tx.begunAlerts?.set(key, 0);
   tx.put('alerts', key, hasFurtherRecipients(tx) ? { ...row, firedIndex: tx.index } : row);
 }
 
@@ -193,8 +213,17 @@ export function resolveAlert(
   cause: ResolvedCause,
   pushedBy: string | null = null,
 ): void {
-  tx.note({ kind: 'resolved', fingerprint: key, labels: alert.labels, cause, pushedBy });
+  const { labels, replacedBy } = alert;
+  tx.note({
+    kind: 'resolved',
+    fingerprint: key,
+    labels,
+    cause,
+    pushedBy,
+    ...(replacedBy && { replacedBy }),
+  });
   tx.put('alerts', key, withWakeUp(tx, key, alert));
+  if (alert.replaces !== undefined) tx.endedSuccessors.set(key, alert.replaces);
   endAck(tx, key, 'resolved');
   if (hasFurtherRecipients(tx)) for (const group of alert.groups) tx.escalationsToReview.add(group);
 }
@@ -211,7 +240,9 @@ function withWakeUp(tx: Transaction, key: string, alert: Alert): Alert {
  */
 function wakeUpAt(tx: Transaction, key: string, alert: Alert): number {
   const { wakeAt } = alert;
-  const dueAt = alert.resolved ? tx.at + RESOLVED_KEEP_MS : logTimeOf(alert.endsAt, alert);
+  const dueAt = alert.resolved
+    ? (alert.undecidedUntil ?? tx.at + RESOLVED_KEEP_MS)
+    : logTimeOf(alert.endsAt, alert);
   if (dueAt === 0) return wakeAt;
   if (wakeAt !== 0 && wakeAt <= dueAt) return wakeAt;
   if (wakeAt !== 0) tx.clearTimer('foldTimers', alertTimer(key), wakeAt);
@@ -223,14 +254,15 @@ function wakeUpAt(tx: Transaction, key: string, alert: Alert): number {
 export function alertDue(tx: Transaction, key: string): void {
   const stored = tx.get('alerts', key);
   if (stored === undefined) return;
-  const alert = { ...stored, wakeAt: 0 };
+  const alert = withSettledSuccessors(tx, key, { ...stored, wakeAt: 0 });
   const expiresAt = isHeld(alert) ? tx.at : expiryOf(tx, alert);
-  const isOver = !alert.resolved && expiresAt !== 0 && expiresAt <= tx.at;
-  const heldUntil = isOver ? hold(tx, key, alert) : 0;
+  const hasExpired = !alert.resolved && expiresAt !== 0 && expiresAt <= tx.at;
+  const heldUntil = hasExpired ? hold(tx, key, alert) : 0;
   if (heldUntil !== 0) {
     tx.setTimer('foldTimers', alertTimer(key), heldUntil);
     tx.put('alerts', key, { ...alert, endsAt: 0, wakeAt: heldUntil });
-  } else if (isOver) {
+  } else if (hasExpired) {
+    if (passToNextSource(tx, key, alert)) return;
     const endsAt = clientTimeOf(expiresAt, alert);
     resolveAlert(tx, key, { ...alert, endsAt, resolved: true, updatedAt: tx.at }, 'expired');
   } else if (!alert.resolved && expiresAt > logTimeOf(alert.endsAt, alert)) {
@@ -239,7 +271,7 @@ export function alertDue(tx: Transaction, key: string): void {
     const endsAt = clientTimeOf(expiresAt, alert);
     tx.put('alerts', key, withWakeUp(tx, key, { ...alert, endsAt, updatedAt }));
   } else if (
-    alert.resolved &&
+    isOver(alert) &&
     alert.groups.length + (alert.awaitedBy ?? 0) === 0 &&
     isOld(alert, tx.at)
   ) {

@@ -7,6 +7,7 @@
 
 import { integrationKey } from '../../commands/config.ts';
 import type { Flush, Verdict } from '../../commands/decisions.ts';
+import { isOver } from '../life-cycle/successors.ts';
 import { gapsSince } from '../series/gaps.ts';
 import {
   intervalOf,
@@ -329,7 +330,7 @@ function* reviewDeparted(tx: Transaction, key: string): Steps<void> {
     if (i % MEMBERS_PER_STEP === 0) yield;
     const alert = tx.get('alerts', fingerprint);
     if (alert !== undefined && awaited.has(fingerprint)) {
-      if (!alert.resolved || !isOverdue(tx, alert, offeredMs)) continue;
+      if (!isOver(alert) || !isOverdue(tx, alert, offeredMs)) continue;
       const { receiver } = group;
       tx.note({ kind: 'dropped', fingerprint, labels: alert.labels, group: key, receiver });
     }
@@ -349,7 +350,7 @@ function* resolvedMembers(tx: Transaction, command: Flush): Steps<readonly strin
   for (const [i, fingerprint] of all.entries()) {
     if (i % MEMBERS_PER_STEP === 0) yield;
     const alert = tx.get('alerts', fingerprint);
-    if (alert?.resolved !== true) continue;
+    if (alert === undefined || !isOver(alert)) continue;
     // It may have left since the decision was made.
     if (alert.groups.includes(key) || !hasRule(tx, 'overtaking')) members.push(fingerprint);
   }

@@ -3,6 +3,7 @@
 import { causeText } from '../../commands/causes.ts';
 import type { Muted } from '../../commands/decisions.ts';
 import { LIMITS } from '../../commands/limits.ts';
+import { firingSuccessors, isOver } from '../life-cycle/successors.ts';
 import { configOf, routeOfGroup } from '../match/routing.ts';
 import { onlyForwards } from '../notifications/forwards.ts';
 import type { DecidedAlerts } from '../on-call/announced.ts';
@@ -21,6 +22,11 @@ export interface GroupAlerts {
   readonly mutedEnds: readonly Muted[];
   readonly mutedFiring: readonly Muted[];
   readonly departedEnds: readonly string[];
+  /** The replaced alerts among the firing alerts of `alerts`. They cause no notification and no escalation. */
+  readonly replaced: ReadonlySet<string>;
+  /** Whether the group has replaced alerts, and no other alert. */
+  readonly isOnlyReplaced: boolean;
+  /** Its alerts without the replaced alerts that `alerts` leaves out. */
   readonly count: number;
 }
 
@@ -32,15 +38,28 @@ export function* alertsNow(
   const muted: Muted[] = [];
   const mutedEnds: Muted[] = [];
   const mutedFiring: Muted[] = [];
-  const firing: string[] = [];
+  let firing: string[] = [];
+  const replaced = new Set<string>();
+  let notified: ReadonlySet<string> | undefined;
+  let [visited, waiting] = [0, 0];
   const resolved: string[] = [];
-  let count = 0;
   // Muted alerts are forwarded too, and the decision must not say otherwise.
   const mutes = !onlyForwards(configOf(state).command.config, routeOfGroup(state, group).route);
   for (const [fingerprint, alert] of yield* rowsOf(state, group.alerts)) {
     if (mutes) yield* suppressions.lookInto(alert.labels);
     const causes = mutes ? suppressions.inRoute(fingerprint, alert.labels, group.route) : [];
-    if (causes.length > 0) {
+    if (alert.replacedBy !== undefined) {
+      waiting++;
+      notified ??= notifiedAsFiring(state, group);
+      if (
+        causes.length === 0 &&
+        notified.has(fingerprint) &&
+        !hasSuccessorIn(state, group, alert)
+      ) {
+        replaced.add(fingerprint);
+        if (firing.length < LIMITS.alertsPerGroup) firing.push(fingerprint);
+      }
+    } else if (causes.length > 0) {
       const each = { fingerprint, by: causes.slice(0, LIMITS.causesPerAlert).map(causeText) };
       muted.push(each);
       (alert.resolved ? mutedEnds : mutedFiring).push(each);
@@ -48,13 +67,39 @@ export function* alertsNow(
       const list = alert.resolved ? resolved : firing;
       if (list.length < LIMITS.alertsPerGroup) list.push(fingerprint);
     }
-    if (++count % ALERTS_PER_STEP === 0) yield;
+    if (++visited % ALERTS_PER_STEP === 0) yield;
+  }
+  // A replaced alert counts as firing only beside other news, so that no message says "all resolved" while its problem goes on.
+  if (replaced.size >= firing.length + resolved.length) {
+    firing = [];
+    replaced.clear();
   }
   const departed = group.departed === undefined ? [] : yield* rowsOf(state, group.departed);
-  const departedEnds = departed.filter(([, alert]) => alert.resolved).map(([key]) => key);
+  const departedEnds = departed.filter(([, alert]) => isOver(alert)).map(([key]) => key);
   const ends = mutedEnds.map(({ fingerprint }) => fingerprint).concat(departedEnds);
   const alerts = { firing, resolved, mutedEnds: ends };
-  return { alerts, muted, mutedEnds, mutedFiring, departedEnds, count };
+  const count = visited - waiting + replaced.size;
+  const isOnlyReplaced = waiting > 0 && count === 0;
+  return { alerts, muted, mutedEnds, mutedFiring, departedEnds, replaced, isOnlyReplaced, count };
+}
+
+/** The alerts that the last notification of some integration may have listed as firing. */
+function notifiedAsFiring(state: State, { doubts = {}, owed, told }: Group): ReadonlySet<string> {
+  return new Set([
+    ...Object.values(told).flatMap(({ firing }) => firing),
+    ...Object.values(doubts).flatMap(({ maybe }) => maybe),
+    ...Object.values(owed).flatMap((id) => {
+      const notification = get(state.notifications, id);
+      return notification?.status === 'trying' ? notification.firing : [];
+    }),
+  ]);
+}
+
+function hasSuccessorIn(state: State, group: Group, alert: Alert): boolean {
+  const successors = firingSuccessors((key) => get(state.alerts, key), alert);
+  return [...successors.values()].some(({ groups }) =>
+    groups.some((key) => get(state.groups, key) === group),
+  );
 }
 
 type AlertEntry = readonly [fingerprint: string, alert: Alert];

@@ -10,6 +10,7 @@
 import { castDraft } from 'immer';
 import { integrationKey } from '../../commands/config.ts';
 import { logTimeOf } from '../client-time.ts';
+import { isOver } from '../life-cycle/successors.ts';
 import { withUncertain, uncertainWithout } from '../notifications/uncertain-deliveries.ts';
 import { isEmpty } from '../store/pages.ts';
 import { onlyForwards } from '../notifications/forwards.ts';
@@ -20,7 +21,7 @@ import {
   groupOf,
   integrationsOf,
   routeOfGroup,
-  routesOf,
+  routesOfAlert,
   routingOf,
   type RouteNode,
 } from '../match/routing.ts';
@@ -29,7 +30,7 @@ import { countAwaited } from '../on-call/departed.ts';
 import { postponeDigests } from '../on-call/digest-windows.ts';
 import { postponed, withoutEscalation } from '../on-call/escalations.ts';
 import { postponedDeadlines, withDelivery } from '../on-call/fallbacks.ts';
-import { withPart } from '../on-call/group-parts.ts';
+import { withDeparted } from '../on-call/group-parts.ts';
 import { moveOffTick } from '../on-call/off-ticks.ts';
 import type {
   Alert,
@@ -65,9 +66,9 @@ export function* postponeGroups(tx: Transaction, stepMs: number): Steps<void> {
 
 /** Adds an alert to the groups of its routes; returns all groups that now have it. */
 export function joinGroups(tx: Transaction, fingerprint: string, alert: Alert): readonly string[] {
-  if (tx.config === null) return alert.groups;
+  if (tx.config === null || tx.isRegroupDue) return alert.groups;
   const routing = routingOf(tx.config.command.config);
-  const joined = routesOf(routing, alert.labels, alert.origin).map((node) =>
+  const joined = routesOfAlert(routing, alert).map((node) =>
     joinGroup(tx, node, fingerprint, alert),
   );
   // A definition may have got other routes since the alert resolved.
@@ -86,7 +87,7 @@ export function joinGroups(tx: Transaction, fingerprint: string, alert: Alert): 
 export function joinToEnd(tx: Transaction, fingerprint: string, alert: Alert): readonly string[] {
   if (tx.config === null || !tx.mayHaveRows('imported')) return alert.groups;
   const routing = routingOf(tx.config.command.config);
-  return routesOf(routing, alert.labels, alert.origin)
+  return routesOfAlert(routing, alert)
     .filter((node) => {
       const { text } = groupOf(node, alert.labels);
       return wasNotifiedBefore(tx, { receiver: node.route.receiver, text }, alert);
@@ -274,7 +275,7 @@ export function* removeMembers(
   for (const [i, fingerprint] of members.entries()) {
     if (i % MEMBERS_PER_STEP === 0) yield;
     const alert = tx.get('alerts', fingerprint);
-    if (alert !== undefined && !alert.resolved) continue;
+    if (alert !== undefined && !isOver(alert)) continue;
     left.add(fingerprint);
     if (alert !== undefined) {
       const groups = alert.groups.filter((each) => each !== key);
@@ -299,7 +300,7 @@ export function* removeDeparted(
   const left = new Set(done);
   const departed = (group.departed ?? []).filter((fingerprint) => !left.has(fingerprint));
   if (departed.length + group.alerts.length === 0) removeGroup(tx, key, group);
-  else tx.put('groups', key, withPart(forgotten(group, left), 'departed', departed));
+  else tx.put('groups', key, withDeparted(forgotten(group, left), departed));
 }
 
 /** The group without these alerts. What was notified of them is forgotten, except for `awaited`. */

@@ -18,7 +18,7 @@ import {
   configOf,
   groupOf,
   routeAt,
-  routesOf,
+  routesOfAlert,
   routingOf,
   type GroupIdentity,
   type RouteNode,
@@ -38,9 +38,12 @@ export const RELOAD: GivenUp = { cause: 'reload', replacedBy: null };
 
 /** Routes every alert that fires, or whose end is not notified yet, by the new tree. */
 export function* regroup(tx: Transaction, routing: Routing): Steps<void> {
+  tx.isRegroupDue = false;
   const previous = new PreviousGroups();
+  /** The groups that there were, if they had a replaced alert. */
+  const withReplaced = new Set<Group>();
   /** The groups that there were, then those that alerts join. */
-  const keys = new LargeMap<string, true>();
+  const keys = new LargeMap<string, Group | true>();
   for (const row of tx.walk('groups')) {
     yield* tx.pauseAmong('flushTimers');
     if (row === undefined) continue;
@@ -49,7 +52,7 @@ export function* regroup(tx: Transaction, routing: Routing): Steps<void> {
     tx.clearTimer('flushTimers', key, group.nextFlush);
     moveOffTick(tx, key, group, undefined);
     tx.remove('groups', key);
-    keys.set(key, true);
+    keys.set(key, group);
     if (group.departed !== undefined) yield* countAwaited(tx, group.departed, -1);
   }
   yield* unlistHeld(tx);
@@ -58,9 +61,13 @@ export function* regroup(tx: Transaction, routing: Routing): Steps<void> {
     if (row === undefined) continue;
     const [fingerprint, alert] = row;
     if (!isGrouped(alert)) continue;
+    for (const key of alert.replacedBy === undefined ? [] : alert.groups) {
+      const old = keys.get(key);
+      if (typeof old === 'object' && old !== null) withReplaced.add(old);
+    }
     const ungrouped = { ...alert, groups: [] };
     const joined = placesOf(routing, alert, previous).map(([node, identity]) => {
-      keys.set(identity.key, true);
+      if (keys.get(identity.key) === undefined) keys.set(identity.key, true);
       return joinGroup(tx, node, fingerprint, ungrouped, identity);
     });
     const isSame =
@@ -69,18 +76,21 @@ export function* regroup(tx: Transaction, routing: Routing): Steps<void> {
     // An unchanged row is written too: the order of writes is that of the next walk in this entry.
     tx.put('alerts', fingerprint, isSame ? alert : { ...alert, groups: joined });
   }
+  /** A receiver that was notified of a replaced alert must get its resolution, also if the edit has removed its route. */
+  const owing = (old: Group): Group => (withReplaced.has(old) ? { ...old, owesEnds: true } : old);
   for (const [key] of keys) {
     yield;
     const group = tx.get('groups', key);
     if (group === undefined) continue;
     const old = previous.of(group.receiver, group.text)?.shift();
-    if (old !== undefined) inherit(tx, key, group, old, yield* departedFrom(tx, old, group));
+    if (old === undefined) continue;
+    inherit(tx, key, group, owing(old), yield* departedFrom(tx, owing(old), group));
   }
   // Beyond the routes, so that no alert joins such a group.
   let position = routing.nodes.length;
   for (const groups of previous.all) {
     yield;
-    for (const old of groups) {
+    for (const old of groups.map(owing)) {
       const { escalation, labels, owed, route, text } = old;
       if (escalation !== undefined) {
         tx.note({
@@ -146,9 +156,14 @@ function placesOf(routing: Routing, alert: Alert, previous: PreviousGroups): rea
       places.push([node, { key, text: old.text, labels: old.labels }]);
   }
   if (places.length > 0 && places.length === alert.groups.length) return places;
-  const others = routesOf(routing, alert.labels, alert.origin)
+  const isReplaced = alert.replacedBy !== undefined;
+  const others = routesOfAlert(routing, alert)
     .filter((node) => !places.some(([kept]) => kept === node))
-    .map((node): Place => [node, sharedIdentity(node, alert, previous)]);
+    .map((node): Place => [node, sharedIdentity(node, alert, previous)])
+    // A replaced alert opens no group: its successors are notified there.
+    .filter(
+      ([{ route }, { text }]) => !isReplaced || previous.of(route.receiver, text) !== undefined,
+    );
   return places.concat(others);
 }
 
@@ -218,6 +233,7 @@ function inherit(
   if (escalation !== undefined) tx.escalationsToReview.add(key);
   tx.put('groups', key, {
     ...withPart(group, 'departed', departed),
+    ...(old.owesEnds === true && departed.length > 0 && { owesEnds: true }),
     told,
     owed,
     last,

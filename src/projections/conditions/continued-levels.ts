@@ -9,11 +9,9 @@ import type { Transaction } from '../transaction.ts';
 import { checkWithId, expressionChecksOf } from './compiled-checks.ts';
 import { alertOfLevel, fireLevel, labelsOf, lowestBits, type Subject } from './levels.ts';
 import { subjectOf } from './named-instances.ts';
+import { EVALUATION_MARGIN_MS } from './orphans.ts';
 import { subjectOfSeries } from './tracks.ts';
 import { NEVER, READ_AT } from './windows.ts';
-
-/** Named inputs are evaluated once a second, so a result may come that much after its time. */
-const MARGIN_MS = 2_000;
 
 /** Changes nothing if the series has had a reading, or if its instance has had a value or has an alert. */
 export function continueLevels(tx: Transaction, id: number, moved: MovedSeries['alerts']): void {
@@ -57,7 +55,7 @@ function continued<Row extends Instance>(
       changedAt: now,
       since: tx.at,
       // Windows that are not full yet would end it falsely.
-      coolsUntil: longestMs === 0 ? 0 : now + longestMs + MARGIN_MS,
+      coolsUntil: longestMs === 0 ? 0 : now + longestMs + EVALUATION_MARGIN_MS,
       recent: among === null ? 0 : lowestBits(-1, among.readings),
       value,
     };

@@ -25,7 +25,10 @@ import {
 export type SeriesOfInput = (input: number) => Iterable<readonly [id: number, samples: Samples]>;
 
 /** Results that all instances of a check share; valid until a reading or the time changes. */
-export type SharedResults = Map<Aggregate, { readonly result: number; readonly changesAt: number }>;
+export type SharedResults = Map<
+  Aggregate,
+  { readonly result: number; readonly changesAt: number; readonly hasUnread: boolean }
+>;
 
 /** Series that are evaluated between two pauses: about a millisecond. */
 const SERIES_PER_STEP = 2_048;
@@ -36,6 +39,10 @@ export class Evaluation implements Horizon {
   changesAt = Infinity;
   /** Whether a `missing` was true. */
   hasMissed = false;
+  /** Whether it needed a series that has had no reading since an edit or a move gave that series to the check. */
+  hasUnread = false;
+  /** Whether a `held` or a `missing` was false only because its time is not up: nothing has contradicted it since the instance began. */
+  isTooEarly = false;
   /** The samples that each input stands for; undefined without a series. */
   readonly samples: (Samples | undefined)[];
   readonly #staleAfterMs: number;
@@ -102,10 +109,12 @@ export class Evaluation implements Horizon {
     for (const aggregate of aggregates) {
       let known = shared.get(aggregate);
       if (known === undefined) {
-        known = { result: yield* this.#over(aggregate, seriesOf, cost), changesAt: this.changesAt };
+        const result = yield* this.#over(aggregate, seriesOf, cost);
+        known = { result, changesAt: this.changesAt, hasUnread: this.hasUnread };
         if (aggregate.isShared) shared.set(aggregate, known);
       }
       results.push(known.result);
+      this.hasUnread ||= known.hasUnread;
       this.changesAt = Math.min(this.changesAt, known.changesAt);
     }
   }
@@ -135,7 +144,7 @@ export class Evaluation implements Horizon {
         return term.value;
       case 'input': {
         const samples = this.samples[term.input];
-        if (samples === undefined || samples[READ_AT] === NEVER) return NaN;
+        if (samples === undefined || this.#isUnread(samples)) return NaN;
         const isStale = this.#isOver((samples[READ_AT] as number) + 1, this.#staleAfterMs);
         return isStale ? NaN : (samples[READING] as number);
       }
@@ -148,6 +157,7 @@ export class Evaluation implements Horizon {
       case 'window': {
         const samples = this.samples[term.input];
         if (samples === undefined) return resultOf(term.window.name, 0, 0);
+        this.#isUnread(samples);
         return valueOfWindow(samples, term.window, this.#now, this);
       }
       case 'missing': {
@@ -157,6 +167,7 @@ export class Evaluation implements Horizon {
           term.ms,
         );
         this.hasMissed ||= isMissing;
+        this.isTooEarly ||= !isMissing && readAt < this.#instance.startedAt;
         return Number(isMissing);
       }
       case 'held':
@@ -189,13 +200,21 @@ export class Evaluation implements Horizon {
     return this.hasCome(endOfWait(this.#gaps, since + waitMs, waitMs));
   }
 
+  #isUnread(samples: Samples): boolean {
+    if (samples[READ_AT] !== NEVER) return false;
+    this.hasUnread = true;
+    return true;
+  }
+
   #hold(slot: number, value: number, ms: number): number {
     if (value === 0 || Number.isNaN(value)) return value + 0;
     const key = (this.#series + 1) * TIME_FUNCTIONS_MAX + slot;
     this.#heldBefore ??= addPairs(new Map(), this.#instance.held);
     const since = this.#heldBefore.get(key) ?? this.#now;
     (this.#held ??= []).push(key, since);
-    return Number(this.hasCome(since + ms));
+    const hasLasted = this.hasCome(since + ms);
+    this.isTooEarly ||= !hasLasted;
+    return Number(hasLasted);
   }
 }
 

@@ -12,9 +12,11 @@ import {
   endAlert,
   fireAlert,
   makePending,
+  type Content,
   type SourceAlert,
 } from '../life-cycle/life-cycle.ts';
 import { inBreach } from '../match/checks.ts';
+import { hasRule } from '../rules.ts';
 import { gapsSince, listeningTime } from '../series/gaps.ts';
 import type { Facts } from '../state.ts';
 import type { Instance, LevelAlert } from '../tables/conditions.ts';
@@ -64,6 +66,9 @@ export function judged<Row extends Instance>(
   for (let level = check.levels.length - 1; level >= 0; level--) {
     const before = alerts.find((each) => each.level === level);
     let result = resultOfLevel(check, level, value, when, before);
+    if (result === 0 && before?.phase === 'firing' && hasRule(tx, 'successors')) {
+      if (lacksEvidence(check, instance, before, evaluation)) continue;
+    }
     const hasValue = !Number.isNaN(result);
     hadValue ||= hasValue;
     if (!hasValue && (hadValue || evaluation.hasCome(instance.startedAt + check.staleAfterMs))) {
@@ -87,7 +92,22 @@ export function judged<Row extends Instance>(
   return isSame ? instance : { ...instance, alerts, held, hadValue };
 }
 
-function withLevel(
+/**
+ * Whether "no breach" only shows that an edit has left the instance without its past: a sum lacks series that have not
+ * reported yet, or the alert is older than the instance and a `held` or a `missing` is still counting.
+ */
+function lacksEvidence(
+  { staleAfterMs }: ExpressionCheck,
+  { startedAt }: Instance,
+  alert: LevelAlert,
+  evaluation: Evaluation,
+): boolean {
+  if (!alert.isInBreach) return false;
+  if (evaluation.isTooEarly && alert.changedAt < startedAt) return true;
+  return evaluation.hasUnread && !evaluation.hasCome(startedAt + staleAfterMs);
+}
+
+export function withLevel(
   alerts: readonly LevelAlert[],
   level: number,
   rows: readonly LevelAlert[],
@@ -98,7 +118,7 @@ function withLevel(
 }
 
 /** 1 in breach, 0 not, NaN without a value. */
-function resultOfLevel(
+export function resultOfLevel(
   { among, levels }: ExpressionCheck,
   level: number,
   value: number,
@@ -201,16 +221,17 @@ export function fireLevel(
   tx: Transaction,
   subject: Subject,
   alert: LevelAlert,
+  edit?: Pick<Content, 'continues' | 'startsAt'>,
 ): 'deferred' | 'firing' {
   const { annotations, levels } = subject.compiled.check;
   const higher = levels.slice(alert.level + 1).flatMap(({ severity }) => severity ?? []);
-  const content = { annotations, higher, value: alert.value };
+  const content = { annotations, higher, value: alert.value, ...edit };
   return fireAlert(tx, alertOfLevel(subject, alert), alert.phase, content);
 }
 
 export function alertOfLevel(subject: Subject, alert: Pick<LevelAlert, 'level'>): SourceAlert {
-  const { name } = subject.compiled.check;
-  return { kind: 'expression', check: name, labels: labelsOf(subject, alert) };
+  const { check, id: checkId } = subject.compiled;
+  return { kind: 'expression', check: check.name, labels: labelsOf(subject, alert), checkId };
 }
 
 export function labelsOf(

@@ -252,7 +252,7 @@ export interface ConditionRows {
   readonly instanceAt: (key: string) => NamedInstance | undefined;
 }
 
-function rowsIn(tx: Transaction): ConditionRows {
+export function rowsIn(tx: Transaction): ConditionRows {
   return {
     facts: tx.facts,
     tracksOf: (id) => tx.rowAt('tracks', id),

@@ -1,24 +1,24 @@
 /**
- * What a reload does to expression checks.
+ * What an edit of checks, by a reload or through the API, does to their rows and their alerts.
  *
- * Promise: an unchanged check keeps all its rows and timers. A changed one keeps its windows if its inputs and expressions
- * are the same. A pending or firing alert goes on wherever the new configuration has one with its labels, also between a
- * plain check and an expression check; the next reading is judged by the new condition.
+ * Promise: an unchanged check keeps all its rows and timers. A changed check keeps what `kept-history.ts` says. A pending or
+ * firing alert goes on wherever the new configuration has an alert with its labels, also between a plain check and an
+ * expression check; the next reading is judged by the new condition. All other alerts go to `succession.ts`.
  */
 
 import type { Check } from '../../commands/config.ts';
 import type { ExpressionCheck } from '../../commands/expression-checks.ts';
-import { fingerprint, labelValue, sameLabels, type Labels } from '../../commands/labels.ts';
+import { fingerprint, labelValue, sameLabels } from '../../commands/labels.ts';
 import { endAlert } from '../life-cycle/life-cycle.ts';
 import { alertLabels } from '../match/checks.ts';
-import { gapsSince, listeningTime } from '../series/gaps.ts';
-import { seriesName } from '../series/series-ids.ts';
-import { adoptBreach } from '../series/breaches.ts';
+import { hasRule } from '../rules.ts';
+import { adoptBreach, dropBreach, endBreach } from '../series/breaches.ts';
+import { listeningTime } from '../series/gaps.ts';
 import { requireSeries, watchers } from '../series/series.ts';
 import { LargeMap } from '../store/large-map.ts';
 import { listChanges } from '../store/list-changes.ts';
 import { EMPTY_LIST, itemsOf } from '../store/sorted-list.ts';
-import type { Steps } from '../store/steps.ts';
+import { sorted, type Steps } from '../store/steps.ts';
 import {
   newInstance,
   type Instance,
@@ -30,30 +30,31 @@ import type { Breach } from '../tables/series.ts';
 import type { Transaction } from '../transaction.ts';
 import {
   checkWithId,
+  expressionChecksOf,
   isSameData,
   requiredSeries,
   type CompiledExpressionCheck,
   type ExpressionChecks,
   type Feed,
 } from './compiled-checks.ts';
-import { silentSince } from './evaluation.ts';
 import { clearTimerOf, instanceTimer, trackTimer } from './instance-timers.ts';
-import { fireLevel, labelsOf, lowestBits, QUIET, type Subject } from './levels.ts';
+import { keptInstance, keptSamples, meaningOf, type EarlierInstance } from './kept-history.ts';
+import { fireLevel, labelsOf, type Subject } from './levels.ts';
 import { ensureInstance, instanceKey, subjectOf } from './named-instances.ts';
+import {
+  continuedLevel,
+  listenedAt,
+  orphanOfBreach,
+  orphansOfInstance,
+  type Orphan,
+} from './orphans.ts';
+import { Succession, type AllChecks } from './succession.ts';
 import { startTrack, subjectOfSeries } from './tracks.ts';
-import { emptySamples } from './windows.ts';
-
-/** An alert whose check was changed or removed, until another check takes it. */
-interface Orphan {
-  readonly check: string;
-  readonly labels: Labels;
-  readonly alert: LevelAlert;
-  /** From when its `missing` counted, if it was in breach under one. */
-  readonly missingFrom: number | null;
-}
+import { emptySamples, NEVER, READ_AT, type Samples } from './windows.ts';
 
 export class ConditionsReload {
   readonly #tx: Transaction;
+  readonly #plainBefore: AllChecks['plain'];
   readonly #before: ExpressionChecks;
   readonly #after: ExpressionChecks;
   /** The series of the checks that differ; null where all are read. */
@@ -63,49 +64,41 @@ export class ConditionsReload {
   /** The removed ones, and the changed ones as they were. */
   readonly #stopped: readonly CompiledExpressionCheck[];
   readonly #startedNames: ReadonlySet<string>;
+  /** Before version 9, a check keeps its past only if its inputs and expressions have the same text. */
   readonly #keepWindows = new Set<CompiledExpressionCheck>();
   /** By fingerprint. */
   readonly #orphans = new LargeMap<string, Orphan>();
-  readonly #earlierInstances = new LargeMap<string, Instance>();
+  /** By the keys that {@link earlierKeys} gives. */
+  readonly #earlierInstances = new LargeMap<string, EarlierInstance>();
+  /** The newest reading of each series that an orphan may have, by the id of the series. */
+  readonly #newest = new LargeMap<number, Samples>();
+  /** Null before version 9. */
+  readonly #succession: Succession | null;
 
-  constructor(
-    tx: Transaction,
-    before: ExpressionChecks,
-    after: ExpressionChecks,
-    series: readonly number[] | null = null,
-  ) {
+  /** The configuration of `tx` is already the new one. */
+  constructor(tx: Transaction, before: AllChecks, series: readonly number[] | null = null) {
     this.#tx = tx;
     this.#series = series;
-    this.#before = before;
-    this.#after = after;
-    const { added, removed } = listChanges(before.all, after.all);
+    this.#plainBefore = before.plain;
+    this.#before = before.expressions;
+    this.#after = expressionChecksOf(tx);
+    const newestOf = (id: number): Samples | undefined =>
+      this.#newest.get(id) ?? tx.rowAt('tracks', id)?.[0]?.samples;
+    this.#succession = hasRule(tx, 'successors') ? new Succession(tx, before, newestOf) : null;
+    const { added, removed } = listChanges(this.#before.all, this.#after.all);
     this.#started = added.filter(({ id }) => !this.#isUnchanged(id));
     this.#stopped = removed.filter(({ id }) => !this.#isUnchanged(id));
     this.#startedNames = new Set(this.#started.map(({ check }) => check.name));
   }
 
-  /** Takes the breach of a removed plain check, if an expression check may continue it. */
-  takesBreach(check: Check, series: number, breach: Breach): boolean {
-    if (!this.#startedNames.has(check.name)) return false;
-    const { facts } = this.#tx;
-    const { firesAt, since } = breach;
-    const { kind, missingMs } = check.condition;
-    const value =
-      (kind === 'missing' ? undefined : this.#tx.rowAt('values', series)) ?? breach.value;
-    const labels = alertLabels(check, seriesName(this.#tx, series));
-    const phase = firesAt === 0 ? 'firing' : 'pending';
-    const changedAt = listeningTime(facts, since) + gapsSince(facts, since);
-    const alert = { level: 0, ...QUIET, phase, isInBreach: true, changedAt, since, value } as const;
-    const missingFrom = kind === 'missing' ? changedAt - missingMs : null;
-    this.#orphans.set(fingerprint(labels), { check: check.name, labels, alert, missingFrom });
-    return true;
-  }
-
+  /** Whether some expression check is new, changed or removed. */
   get hasChanges(): boolean {
     return this.#started.length > 0 || this.#before.byId.size !== this.#after.byId.size;
   }
 
   *run(): Steps<void> {
+    yield* this.#stopBreaches();
+    if (!this.hasChanges) return;
     yield* this.#stopInstances();
     yield* this.#stopTracks();
     for (const compiled of this.#started) {
@@ -118,6 +111,49 @@ export class ConditionsReload {
     yield* this.#settleOrphans();
   }
 
+  /** Drops the breaches of plain checks that no longer watch their series. */
+  *#stopBreaches(): Steps<void> {
+    const tx = this.#tx;
+    for (const row of tx.rowsAmong('breaches', this.#series)) {
+      yield* tx.pauseAmong('foldTimers');
+      if (row === undefined) continue;
+      const [id, breaches] = row;
+      const watching = watchers(tx, id);
+      const orphans: Orphan[] = [];
+      for (const breach of breaches) {
+        if (watching.some((compiled) => compiled.id === breach.checkId)) continue;
+        const gone = this.#plainBefore.byId.get(breach.checkId);
+        if (gone !== undefined && this.#mayContinue(gone.check))
+          orphans.push(this.#orphanOfBreach(gone.check, id, breach));
+        else if (gone !== undefined && breach.firesAt === 0)
+          endBreach(tx, id, gone, 'check changed');
+        dropBreach(tx, id, breach.checkId);
+      }
+      if (this.hasChanges) {
+        for (const orphan of orphans) this.#orphans.set(fingerprint(orphan.labels), orphan);
+      } else if (orphans.length > 0) {
+        // All checks are ready, and a million orphans would take too much memory.
+        for (const orphan of orphans) yield* this.#settle(orphan);
+        this.#newest.set(id, null);
+      }
+    }
+  }
+
+  #mayContinue({ name }: Check): boolean {
+    return this.#succession !== null || this.#startedNames.has(name);
+  }
+
+  #orphanOfBreach(check: Check, id: number, breach: Breach): Orphan {
+    const tx = this.#tx;
+    const orphan = orphanOfBreach(tx, check, id, breach);
+    if (orphan.missingFrom === null && this.#succession !== null) {
+      // Only a `missing` check records the time of a reading.
+      const readAt = tx.rowAt('seen', id) ?? tx.at;
+      this.#newest.set(id, [listenedAt(tx, readAt), orphan.alert.value + 0, readAt]);
+    }
+    return orphan;
+  }
+
   #isUnchanged(id: number): boolean {
     return this.#before.byId.get(id) === this.#after.byId.get(id);
   }
@@ -128,12 +164,9 @@ export class ConditionsReload {
     return before !== undefined && isSameData(formulaOf(before), formulaOf(check));
   }
 
-  #orphan(subject: Subject, instance: Instance): void {
-    const { check, formula } = subject.compiled;
-    for (const alert of instance.alerts) {
-      const labels = labelsOf(subject, alert);
-      const missingFrom = formula.usesMissing && alert.isInBreach ? silentSince(instance) : null;
-      this.#orphans.set(fingerprint(labels), { check: check.name, labels, alert, missingFrom });
+  #orphan(subject: Subject, instance: Instance, of: Pick<Orphan, 'captures' | 'series'>): void {
+    for (const orphan of orphansOfInstance(subject, instance, of)) {
+      this.#orphans.set(fingerprint(orphan.labels), orphan);
     }
   }
 
@@ -143,8 +176,13 @@ export class ConditionsReload {
       yield* tx.pauseAmong('foldTimers');
       if (entry === undefined || this.#isUnchanged(entry[1].checkId)) continue;
       const [key, row] = entry;
-      this.#orphan(subjectOf(checkWithId(this.#before, row.checkId), row), row);
-      this.#earlierInstances.set(key, row);
+      const compiled = checkWithId(this.#before, row.checkId);
+      this.#orphan(subjectOf(compiled, row), row, row);
+      for (const each of earlierKeys(compiled, row)) {
+        // The order of a table differs between members, so the lowest id wins.
+        const isFirst = (this.#earlierInstances.get(each)?.compiled.id ?? Infinity) > compiled.id;
+        if (isFirst) this.#earlierInstances.set(each, { compiled, instance: row });
+      }
       clearTimerOf(tx, instanceTimer(key), row);
       tx.remove('instances', key);
     }
@@ -170,7 +208,8 @@ export class ConditionsReload {
       const [id, tracks] = row;
       for (const { checkId, instance } of tracks) {
         if (typeof instance === 'string' || this.#isUnchanged(checkId)) continue;
-        this.#orphan(subjectOfSeries(tx, checkWithId(this.#before, checkId), id), instance);
+        const subject = subjectOfSeries(tx, checkWithId(this.#before, checkId), id);
+        this.#orphan(subject, instance, { captures: [], series: [[[id]]] });
         clearTimerOf(tx, trackTimer(checkId, id), instance);
       }
     }
@@ -186,6 +225,9 @@ export class ConditionsReload {
       const kept = before.filter(({ checkId }) => this.#isUnchanged(checkId));
       const feeds = this.#after.feedsOf(name).filter(([each]) => !this.#isUnchanged(each.id));
       if (feeds.length === 0 && kept.length === before.length) continue;
+      const newest = before[0]?.samples;
+      if (newest !== undefined && newest[READ_AT] !== NEVER && this.#orphans.size > 0)
+        this.#newest.set(id, emptySamples([], newest));
       const tracks = [...kept, ...feeds.map((feed) => this.#trackOf(feed, id, before))];
       if (tracks.length === 0) tx.removeRow('tracks', id);
       else tx.setRow('tracks', id, tracks);
@@ -197,17 +239,42 @@ export class ConditionsReload {
   }
 
   #trackOf(feed: Feed, id: number, before: readonly Track[]): Track {
-    const [compiled, input] = feed;
-    const own = before.find((each) => each.checkId === compiled.id && each.input === input);
-    const kept = own !== undefined && this.#keepWindows.has(compiled) ? own : undefined;
-    const windows = compiled.formula.inputs[input]?.windows ?? [];
-    const samples = kept?.samples ?? emptySamples(windows, before[0]?.samples);
-    let instance = newInstance(listeningTime(this.#tx.facts, this.#tx.at));
-    if (!compiled.check.isNamed) {
-      const earlier = typeof kept?.instance === 'object' ? kept.instance : undefined;
-      instance = this.#continued(subjectOfSeries(this.#tx, compiled, id), instance, earlier);
-    }
+    const [compiled] = feed;
+    const fresh = newInstance(listeningTime(this.#tx.facts, this.#tx.at));
+    const { earlier, samples } =
+      this.#succession === null
+        ? keptByText(feed, before, this.#keepWindows)
+        : this.#keptOf(feed, id, before, fresh);
+    const instance = compiled.check.isNamed
+      ? fresh
+      : this.#continued(subjectOfSeries(this.#tx, compiled, id), fresh, earlier);
     return startTrack(this.#tx, feed, id, samples, instance);
+  }
+
+  /** What a new track takes from the tracks that the edit has stopped on its series, first from the track of the same check. */
+  #keptOf(
+    [compiled, input]: Feed,
+    id: number,
+    before: readonly Track[],
+    fresh: Instance,
+  ): KeptTrack {
+    const stopped = before
+      .filter(({ checkId }) => !this.#isUnchanged(checkId))
+      .map((track) => ({ ...track, compiled: checkWithId(this.#before, track.checkId) }))
+      .sort((a, b) => kinship(b.compiled, compiled) - kinship(a.compiled, compiled));
+    const windows = compiled.formula.inputs[input]?.windows ?? [];
+    const sources = stopped.map((each) => ({
+      samples: each.samples,
+      windows: each.compiled.formula.inputs[each.input]?.windows ?? [],
+    }));
+    const read = before.find(({ samples }) => samples[READ_AT] !== NEVER)?.samples;
+    // The time of a plain check's reading is not known exactly, and a difference to it would be wrong.
+    const takesDifferences = windows.some(({ name }) => name === 'rate' || name === 'delta');
+    const newest = read ?? (takesDifferences ? undefined : (this.#newest.get(id) ?? undefined));
+    const samples = keptSamples(windows, sources, newest);
+    const [{ compiled: old, instance } = { compiled, instance: '' }] = stopped;
+    if (typeof instance === 'string' || kinship(old, compiled) === 0) return { samples };
+    return { samples, earlier: keptInstance(compiled, fresh, { compiled: old, instance }) };
   }
 
   *#continueInstances(): Steps<void> {
@@ -218,17 +285,26 @@ export class ConditionsReload {
       if (row === undefined || this.#isUnchanged(row.checkId)) continue;
       const compiled = checkWithId(this.#after, row.checkId);
       if (row.captures.length < compiled.formula.captures.length) continue;
-      const earlier = this.#keepWindows.has(compiled) ? this.#earlierInstances.get(key) : null;
-      tx.put('instances', key, this.#continued(subjectOf(compiled, row), row, earlier ?? row));
+      const earlier = this.#pastOf(compiled, row);
+      tx.put('instances', key, this.#continued(subjectOf(compiled, row), row, earlier));
       // Without a series there is no reading to wait for.
       if (row.series.every((list) => list.length === 0)) tx.instancesToJudge.set(key, 'timer');
     }
   }
 
+  /** The past that a new row of `instances` takes from the row that it continues; undefined without one. */
+  #pastOf(compiled: CompiledExpressionCheck, row: NamedInstance): Instance | undefined {
+    const found = earlierKeys(compiled, row).map((key) => this.#earlierInstances.get(key) ?? null);
+    if (this.#succession === null)
+      return this.#keepWindows.has(compiled) ? found[0]?.instance : undefined;
+    const earlier = found.find((each) => each !== null);
+    return earlier && keptInstance(compiled, row, earlier);
+  }
+
   /** A new instance with the history of `earlier`, and with the orphans that have the labels of its levels. */
   #continued<Row extends Instance>(subject: Subject, fresh: Row, earlier: Instance = fresh): Row {
     const { hadValue, held, startedAt } = earlier;
-    const { among, levels } = subject.compiled.check;
+    const { levels } = subject.compiled.check;
     const alerts: LevelAlert[] = [];
     let { missingFrom } = earlier;
     for (let level = 0; level < levels.length && this.#orphans.size > 0; level++) {
@@ -237,36 +313,94 @@ export class ConditionsReload {
       if (found === null) continue;
       this.#orphans.set(key, null);
       missingFrom = found.missingFrom ?? missingFrom;
-      const orphan = found.alert;
-      // A firing alert that had no count of readings must not resolve at the next one in breach.
-      const isUncounted = orphan.recent === 0 && orphan.isInBreach && orphan.phase === 'firing';
-      const recent =
-        among === null ? 0 : lowestBits(isUncounted ? -1 : orphan.recent, among.readings);
-      const alert = { ...orphan, level, recent };
-      if (alert.phase === 'firing') fireLevel(this.#tx, subject, alert);
+      const alert = continuedLevel(this.#tx, subject.compiled, level, found);
+      if (alert.phase === 'firing')
+        fireLevel(this.#tx, subject, alert, { continues: found.source });
       alerts.push(alert);
     }
     const row = { ...fresh, startedAt, hadValue, held, alerts };
     return missingFrom === undefined ? row : { ...row, missingFrom };
   }
 
-  /** Plain checks take what they can continue; the rest ends. */
   *#settleOrphans(): Steps<void> {
-    const tx = this.#tx;
-    for (const [, orphan] of this.#orphans) {
-      yield* tx.pauseAmong('foldTimers');
-      if (orphan === null) continue;
-      const { alert, check, labels } = orphan;
-      const name = labelValue(labels, 'series');
-      const id = tx.series.ids.get(name);
-      const plain = id === undefined || alert.phase === 'clear' ? [] : watchers(tx, id);
-      const next = plain.find((each) => sameLabels(alertLabels(each.check, name), labels));
-      const isFiring = alert.phase === 'firing';
-      if (id !== undefined && next !== undefined && (isFiring || alert.isInBreach)) {
-        adoptBreach(tx, id, next, { isFiring, since: alert.since, value: alert.value });
-      } else {
-        endAlert(tx, { kind: 'expression', check, labels }, alert.phase, 'check changed');
-      }
+    let left: (readonly [key: string, orphan: Orphan])[] = [];
+    for (const [key, orphan] of this.#orphans) {
+      yield;
+      if (orphan !== null) left.push([key, orphan]);
     }
+    // The order of a table differs between members, and a successor lists its predecessors.
+    if (this.#succession !== null)
+      left = [...(yield* sorted(left, ([a], [b]) => (a < b ? -1 : 1)))];
+    const others: Orphan[] = [];
+    for (const [, orphan] of left) {
+      yield* this.#tx.pauseAmong('foldTimers');
+      if (this.#givesToPlainCheck(orphan)) continue;
+      if (this.#succession === null) yield* this.#settle(orphan);
+      else others.push(orphan);
+    }
+    for (const orphan of others) yield* this.#settle(orphan);
   }
+
+  /** Whether a plain check with the labels of the orphan has continued it. */
+  #givesToPlainCheck({ alert, labels, source }: Orphan): boolean {
+    const tx = this.#tx;
+    const name = labelValue(labels, 'series');
+    const id = tx.series.ids.get(name);
+    const plain = id === undefined || alert.phase === 'clear' ? [] : watchers(tx, id);
+    const next = plain.find((each) => sameLabels(alertLabels(each.check, name), labels));
+    const isFiring = alert.phase === 'firing';
+    if (id === undefined || next === undefined || !(isFiring || alert.isInBreach)) return false;
+    const { since, value } = alert;
+    adoptBreach(tx, id, next, { isFiring, since, value, continues: source });
+    return true;
+  }
+
+  *#settle(orphan: Orphan): Steps<void> {
+    const { alert, labels, shape } = orphan;
+    yield* this.#tx.pauseAmong('foldTimers');
+    if (this.#succession !== null) return yield* this.#succession.settle(orphan);
+    endAlert(
+      this.#tx,
+      { kind: 'expression', check: shape.name, labels },
+      alert.phase,
+      'check changed',
+    );
+  }
+}
+
+/** What a new track has of the past. `earlier` is the instance of a single pattern. */
+interface KeptTrack {
+  readonly samples: Samples;
+  readonly earlier?: Instance | undefined;
+}
+
+/** Before version 9: all of its own track if the check is among `keepers`, and otherwise only the newest reading. */
+function keptByText(
+  [compiled, input]: Feed,
+  before: readonly Track[],
+  keepers: ReadonlySet<CompiledExpressionCheck>,
+): KeptTrack {
+  const own = before.find((each) => each.checkId === compiled.id && each.input === input);
+  const kept = keepers.has(compiled) ? own : undefined;
+  const windows = compiled.formula.inputs[input]?.windows ?? [];
+  const samples = kept?.samples ?? emptySamples(windows, before[0]?.samples);
+  return { samples, earlier: typeof kept?.instance === 'object' ? kept.instance : undefined };
+}
+
+/** How surely a check after the edit is a check before it: by its id, by what it computes, by its name, or not at all (0). */
+function kinship(old: CompiledExpressionCheck, compiled: CompiledExpressionCheck): number {
+  if (old.id === compiled.id) return 3;
+  if (meaningOf(old).key === meaningOf(compiled).key) return 2;
+  return old.check.name === compiled.check.name ? 1 : 0;
+}
+
+/** The keys under which a row of `instances` is found after the edit, in the order of {@link kinship}. */
+function earlierKeys(compiled: CompiledExpressionCheck, { captures }: NamedInstance): string[] {
+  const values = JSON.stringify(captures);
+  const { check, id } = compiled;
+  return [
+    `id ${id} ${values}`,
+    `key ${meaningOf(compiled).key} ${values}`,
+    `name ${check.name} ${values}`,
+  ];
 }

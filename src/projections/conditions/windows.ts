@@ -85,6 +85,37 @@ function add(samples: number[], window: Window, value: number, now: number, logT
   samples[position + 1] = weight + more;
 }
 
+/** Adds the newest reading of the samples to a window that is empty. */
+export function startWindow(samples: number[], window: Window): void {
+  const [readAt, reading, logTime] = samples as [number, number, number];
+  add(samples, window, reading, readAt, logTime);
+}
+
+/** Fills an empty window with the buckets of a window that has the same function. A bucket counts at the time of its middle. */
+export function copyWindow(source: Samples, from: Window, samples: number[], to: Window): void {
+  const newest = source[from.offset] as number;
+  const readAt = source[READ_AT] as number;
+  const bucketOf = (age: number): number => {
+    if (from.ms === to.ms) return newest - age;
+    return bucketAt(to, Math.min(readAt, ((newest - age + 0.5) * from.ms) / 10));
+  };
+  if (readAt === NEVER) return;
+  samples[to.offset] = bucketOf(0);
+  for (let age = 0; age < BUCKETS; age++) {
+    const [amount = 0, more = 0] = source.slice(
+      from.offset + 1 + 2 * age,
+      from.offset + 3 + 2 * age,
+    );
+    const ownAge = bucketOf(0) - bucketOf(age);
+    if (ownAge >= BUCKETS || (amount === 0 && more === 0)) continue;
+    const position = to.offset + 1 + 2 * ownAge;
+    const weight = samples[position + 1] as number;
+    const total = combined(to.name, samples[position] as number, weight, amount);
+    samples[position] = Number.isFinite(total) ? total + 0 : Infinity;
+    samples[position + 1] = weight + more;
+  }
+}
+
 /** A total with one more amount; `weight` is that of the total. */
 export function combined(
   name: WindowFunction,

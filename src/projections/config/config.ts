@@ -26,7 +26,6 @@ import { reloadRules } from '../prometheus/evaluations.ts';
 import { hasRule } from '../rules.ts';
 import { regroup } from '../alerts/regroup.ts';
 import { routingInSteps } from '../match/routing.ts';
-import { dropBreach, endBreach } from '../series/breaches.ts';
 import { MISSING_TIMER, requireSeries, watch, watchers } from '../series/series.ts';
 import { shardOf, shardText } from '../shards/ownership.ts';
 import { releaseMoved, requireOwnSeries } from '../shards/release.ts';
@@ -61,19 +60,17 @@ export function* applyConfig(tx: Transaction, command: ApplyConfig): Steps<void>
     ...(routeLabels === undefined ? {} : { routeLabels }),
   };
   tx.config = { index: tx.index, at: tx.at, command: applied };
+  tx.isRegroupDue = hasRule(tx, 'successors');
   const checks = yield* recompileChecks(last, tx.config, tx.facts);
   const routing = yield* routingInSteps(config);
   yield* endHeartbeats(tx, heartbeatsBefore);
   yield* reloadRules(tx, rulesBefore);
-  const expressions = yield* compileExpressionChecks(tx, expressionsBefore);
-  const conditions = new ConditionsReload(tx, expressionsBefore, expressions);
+  yield* compileExpressionChecks(tx, expressionsBefore);
+  const conditions = new ConditionsReload(tx, { plain: before, expressions: expressionsBefore });
   // It may fold readings, for which the rows of expression checks must match the configuration.
   if (!conditions.hasChanges) yield* forgetFailures(tx, config);
-  yield* dropUnwatched(tx, before, conditions);
-  if (conditions.hasChanges) {
-    yield* conditions.run();
-    yield* forgetFailures(tx, config);
-  }
+  yield* conditions.run();
+  if (conditions.hasChanges) yield* forgetFailures(tx, config);
   if (isResharded) yield* requireOwnSeries(tx);
   if (isResharded || setsMissingTimers(tx, last?.command.config.checks ?? [], config.checks))
     yield* watchMissing(tx, checks);
@@ -101,34 +98,6 @@ function* withCheckIds(facts: Facts, keys: Iterable<string>, forgetsGone: boolea
     checkIds[key] = Object.hasOwn(before, key) ? (before[key] as number) : nextCheckId++;
   }
   return { ...facts, checkIds, nextCheckId };
-}
-
-/** Ends the breaches of checks that no longer watch their series, among `ids` or in all series. */
-export function* dropUnwatched(
-  tx: Transaction,
-  before: Checks,
-  conditions: ConditionsReload,
-  ids: readonly number[] | null = null,
-): Steps<void> {
-  for (const row of tx.rowsAmong('breaches', ids)) {
-    yield* tx.pauseAmong('foldTimers');
-    if (row === undefined) continue;
-    const [series, breaches] = row;
-    const watching = watchers(tx, series);
-    for (const breach of breaches) {
-      const { checkId: id, firesAt } = breach;
-      if (watching.some((compiled) => compiled.id === id)) continue;
-      const gone = before.byId.get(id);
-      if (
-        gone !== undefined &&
-        !conditions.takesBreach(gone.check, series, breach) &&
-        firesAt === 0
-      ) {
-        endBreach(tx, series, gone, 'check changed');
-      }
-      dropBreach(tx, series, id);
-    }
-  }
 }
 
 /** Whether a reload from one list of checks to another sets the timer of each watched series again. */

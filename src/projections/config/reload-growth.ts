@@ -20,7 +20,13 @@ import { GlobIndex } from '../match/glob-index.ts';
 import { parseGlob, type Glob } from '../match/glob.ts';
 import { IdSet } from '../store/id-set.ts';
 import { isGrouped } from '../alerts/regroup.ts';
-import { configOf, groupOf, integrationsOf, routesOf, routingInSteps } from '../match/routing.ts';
+import {
+  configOf,
+  groupOf,
+  integrationsOf,
+  routesOfAlert,
+  routingInSteps,
+} from '../match/routing.ts';
 import { ROW_BYTES } from '../row-bytes.ts';
 import { seriesTotal } from '../series/series-ids.ts';
 import type { State } from '../state.ts';
@@ -147,7 +153,7 @@ function* groupsBy(config: Config, state: State): Steps<GroupGrowth> {
   for (const [, alert] of entries(state.alerts)) {
     yield;
     if (!isGrouped(alert)) continue;
-    const nodes = routesOf(routing, alert.labels, alert.origin);
+    const nodes = routesOfAlert(routing, alert);
     moreMembers += nodes.length - alert.groups.length;
     for (const node of nodes) {
       const { key, text } = groupOf(node, alert.labels);

@@ -14,7 +14,6 @@ import {
   globsOf,
 } from '../conditions/compiled-checks.ts';
 import { ConditionsReload } from '../conditions/reload.ts';
-import { dropUnwatched } from '../config/config.ts';
 import { checkKey, checksOf, compileChangedChecks, type Checks } from '../match/checks.ts';
 import type { CompiledCheck } from '../match/checks.ts';
 import { seriesMatching } from '../series/matching-series.ts';
@@ -54,9 +53,7 @@ export function* changeChecks(
     ...added.filter((each) => expressionsBefore.byId.get(each.id) !== each).flatMap(globsOf),
   ]);
   keepWatchers(tx, before, after, ids);
-  const conditions = new ConditionsReload(tx, expressionsBefore, expressions, ids);
-  yield* dropUnwatched(tx, before, conditions, ids);
-  if (conditions.hasChanges) yield* conditions.run();
+  yield* new ConditionsReload(tx, { plain: before, expressions: expressionsBefore }, ids).run();
   yield* watchMissing(tx, ids, gone.filter(isMissing), come.filter(isMissing));
 }
 

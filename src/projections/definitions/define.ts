@@ -67,7 +67,7 @@ export function* define(tx: Transaction, command: Define): Steps<void> {
   const last = configOf(tx);
   const { config, rerouted } = yield* changedConfig(tx, last.command.config, changes);
   yield* changeChecks(tx, { ...last, command: { ...last.command, config } }, namesOf('checks'));
-  yield* endHeartbeats(tx, heartbeatsBefore);
+  yield* endHeartbeats(tx, heartbeatsBefore, changedHeartbeats());
   if (namesOf('receivers').size > 0) yield* forgetFailures(tx, config);
   if (rerouted.size > 0) yield* reroute(tx, rerouted);
   yield* reloadHeartbeats(tx, heartbeatsBefore, changedHeartbeats());

@@ -8,12 +8,12 @@
 import { labelValue } from '../../commands/labels.ts';
 import { joinGroup, removeGroup, withoutMembers } from '../alerts/groups.ts';
 import { RELOAD } from '../alerts/regroup.ts';
-import { configOf, groupOf, routeOfGroup, routesOf, routingOf } from '../match/routing.ts';
+import { configOf, groupOf, routeOfGroup, routesOfAlert, routingOf } from '../match/routing.ts';
 import { replaceNotification } from '../notifications/notifications.ts';
 import { awaitedOf, countAwaited } from '../on-call/departed.ts';
 import { withoutOwedSteps } from '../on-call/escalation-ends.ts';
 import { withoutEscalation } from '../on-call/escalations.ts';
-import { usesOnCall, withPart } from '../on-call/group-parts.ts';
+import { usesOnCall, withDeparted, withPart } from '../on-call/group-parts.ts';
 import { sorted, type Steps } from '../store/steps.ts';
 import type { Transaction } from '../transaction.ts';
 import { FIRST_DEFINED_ROUTE } from './own-routes.ts';
@@ -44,7 +44,7 @@ export function* moveAlerts(tx: Transaction, alerts: ReadonlySet<string>): Steps
     yield* endDepartures(tx, fingerprint);
     const alert = tx.get('alerts', fingerprint);
     if (alert === undefined || alert.resolved) continue;
-    const groups = routesOf(routing, alert.labels, alert.origin).map((node) => {
+    const groups = routesOfAlert(routing, alert).map((node) => {
       const identity = groupOf(node, alert.labels);
       if (alert.groups.includes(identity.key)) return identity.key;
       return joinGroup(tx, node, fingerprint, alert, identity);
@@ -73,7 +73,7 @@ function* endDepartures(tx: Transaction, fingerprint: string): Steps<void> {
     const group = tx.get('groups', key);
     if (group?.departed?.includes(fingerprint) !== true) continue;
     const departed = group.departed.filter((each) => each !== fingerprint);
-    tx.put('groups', key, withPart(group, 'departed', departed));
+    tx.put('groups', key, withDeparted(group, departed));
     yield* countAwaited(tx, [fingerprint], -1);
   }
 }

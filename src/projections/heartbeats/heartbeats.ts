@@ -6,8 +6,16 @@
  */
 
 import { isSameCron, type Heartbeat, type Ping, type Schedule } from '../../commands/heartbeats.ts';
-import { annotationsFrom, labelPairs, sameLabels } from '../../commands/labels.ts';
-import { DEFERRED_RETRY_MS, endAlert, fireAlert } from '../life-cycle/life-cycle.ts';
+import { annotationsFrom, fingerprint, labelPairs, sameLabels } from '../../commands/labels.ts';
+import {
+  DEFERRED_RETRY_MS,
+  endAlert,
+  fireAlert,
+  replaceAlert,
+  type Content,
+  type SourceAlert,
+} from '../life-cycle/life-cycle.ts';
+import { hasRule } from '../rules.ts';
 import { listeningTime } from '../series/gaps.ts';
 import { owns, shardOf } from '../shards/ownership.ts';
 import type { State } from '../state.ts';
@@ -17,6 +25,7 @@ import type { Down, DownReason, HeartbeatRow, Instant } from '../tables/heartbea
 import type { TimersName, Transaction } from '../transaction.ts';
 import { deadlineOf, dueAtOf } from './deadlines.ts';
 import { heartbeatsOf } from './definitions.ts';
+import { renamedHeartbeats } from './renames.ts';
 
 export function heartbeatTimer(name: string): string {
   return `heartbeat:${name}`;
@@ -89,8 +98,9 @@ export function* reloadHeartbeats(
 ): Steps<void> {
   for (const [name, heartbeat] of all) {
     yield* tx.pauseAmong('foldTimers');
-    const [last, row] = [before.get(name), tx.get('heartbeats', name)];
-    if (last === undefined || row === undefined) {
+    // A renamed heartbeat has a row, and was not there before.
+    const [last, row] = [before.get(name) ?? heartbeat, tx.get('heartbeats', name)];
+    if (row === undefined) {
       store(tx, heartbeat, newRow(tx));
       continue;
     }
@@ -101,21 +111,42 @@ export function* reloadHeartbeats(
   }
 }
 
-/** Called first when a configuration was applied: ends the heartbeats that it lacks, and the alerts whose labels it changes. */
+/**
+ * Called first when a configuration was applied: ends the heartbeats that it lacks, and the alerts whose labels it changes.
+ * `after` are the heartbeats from now on; for a change through the API, both maps have only the names that it changes.
+ */
 export function* endHeartbeats(
   tx: Transaction,
   before: ReadonlyMap<string, Heartbeat>,
+  after = heartbeatsOf(tx),
 ): Steps<void> {
-  const all = heartbeatsOf(tx);
+  const hasSuccessors = hasRule(tx, 'successors');
+  const renamed = hasSuccessors ? yield* renamedHeartbeats(before, after) : null;
   for (const [name, last] of before) {
     yield* tx.pauseAmong('foldTimers');
-    const heartbeat = all.get(name);
+    const heartbeat = after.get(name) ?? renamed?.get(name);
     if (heartbeat !== undefined && sameLabels(heartbeat.labels, last.labels)) continue;
     const row = tx.get('heartbeats', name);
     if (row === undefined) continue;
     if (heartbeat === undefined) removeHeartbeat(tx, last, row, 'check changed');
+    else if (hasSuccessors) passOn(tx, last, heartbeat, row);
     else endDown(tx, last, row, 'check changed');
   }
+}
+
+/** An edit has given a heartbeat other labels, perhaps with another name. Its row stays, and a successor replaces its alert. */
+function passOn(tx: Transaction, last: Heartbeat, heartbeat: Heartbeat, row: HeartbeatRow): void {
+  let { down } = row;
+  if (down?.isDeferred === false) {
+    const startsAt = tx.get('alerts', fingerprint(last.labels))?.startsAt;
+    down = raised(tx, heartbeat, down, { continues: alertOf(last), startsAt });
+    replaceAlert(tx, alertOf(last), [fingerprint(heartbeat.labels)]);
+  } else {
+    endDown(tx, last, row, 'check changed');
+  }
+  removeRow(tx, last.name, row);
+  const cronDueAt = isSameCron(last.cron, heartbeat.cron) ? row.cronDueAt : 0;
+  store(tx, heartbeat, { ...row, down, cronDueAt, wakeAt: 0, scheduleAt: 0 });
 }
 
 export function removeHeartbeat(
@@ -124,8 +155,11 @@ export function removeHeartbeat(
   row: HeartbeatRow,
   cause: 'check changed' | 'released',
 ): void {
-  const { name } = heartbeat;
   endDown(tx, heartbeat, row, cause);
+  removeRow(tx, heartbeat.name, row);
+}
+
+function removeRow(tx: Transaction, name: string, row: HeartbeatRow): void {
   moveTimer(tx, 'foldTimers', heartbeatTimer(name), row.wakeAt, 0);
   moveTimer(tx, 'scheduleTimers', name, row.scheduleAt, 0);
   tx.remove('heartbeats', name);
@@ -179,13 +213,22 @@ function wentDown(
 }
 
 /** Fires the alert or updates its annotations. */
-function raised(tx: Transaction, { annotations, labels, name }: Heartbeat, down: Down): Down {
+function raised(
+  tx: Transaction,
+  heartbeat: Heartbeat,
+  down: Down,
+  edit?: Pick<Content, 'continues' | 'startsAt'>,
+): Down {
   const output = down.output === '' ? [] : [['output', asTemplate(down.output)] as const];
-  const texts = annotationsFrom([...labelPairs(annotations), ['reason', down.reason], ...output]);
-  const alert = { kind: 'heartbeat', check: name, labels } as const;
+  const pairs = [...labelPairs(heartbeat.annotations), ['reason', down.reason] as const, ...output];
+  const content = { annotations: annotationsFrom(pairs), value: 1, ...edit };
   const before = down.isDeferred ? 'deferred' : 'pending';
-  const isDeferred = fireAlert(tx, alert, before, { annotations: texts, value: 1 }) === 'deferred';
+  const isDeferred = fireAlert(tx, alertOf(heartbeat), before, content) === 'deferred';
   return isDeferred === down.isDeferred ? down : { ...down, isDeferred };
+}
+
+function alertOf({ labels, name }: Heartbeat): SourceAlert {
+  return { kind: 'heartbeat', check: name, labels };
 }
 
 /** The template that prints exactly this text: all annotations of the alert are rendered, and a job's output must not run. */
@@ -195,13 +238,12 @@ export function asTemplate(text: string): string {
 
 function endDown(
   tx: Transaction,
-  { labels, name }: Heartbeat,
+  heartbeat: Heartbeat,
   { down }: HeartbeatRow,
   cause: 'recovered' | 'check changed' | 'released',
 ): void {
-  if (down === null) return;
-  const phase = down.isDeferred ? 'deferred' : 'firing';
-  endAlert(tx, { kind: 'heartbeat', check: name, labels }, phase, cause);
+  if (down !== null)
+    endAlert(tx, alertOf(heartbeat), down.isDeferred ? 'deferred' : 'firing', cause);
 }
 
 /** Writes a row with its timers, if either has changed. */

@@ -8,13 +8,15 @@
  */
 
 import type { Check } from '../../commands/config.ts';
-import { fingerprint, type Labels } from '../../commands/labels.ts';
+import { fingerprint, sameLabels, type Labels } from '../../commands/labels.ts';
 import { alertLabels } from '../match/checks.ts';
+import { hasRule } from '../rules.ts';
 import { NO_SERIES, type Origin } from '../tables/alerts.ts';
 import { integrationOfSeries } from '../tables/failures.ts';
 import type { Transaction } from '../transaction.ts';
-import type { ResolvedCause } from '../transitions.ts';
+import type { EndCause } from '../transitions.ts';
 import { raiseAlert, withdrawAlert, type Raised, type RaiseOptions } from './raised-alerts.ts';
+import type { SourceId } from './shared-alerts.ts';
 
 /** `deferred`: the alert is due to fire, and waits until the state has capacity for it. */
 export type Phase = 'clear' | 'pending' | 'deferred' | 'firing';
@@ -35,12 +37,14 @@ interface LabelledAlert {
   /** The name of the check, heartbeat or rule. */
   readonly check: string;
   readonly labels: Labels;
+  /** Only for an expression check. */
+  readonly checkId?: number;
 }
 
 /** One alert as one source has it. */
 export type SourceAlert = PlainAlert | LabelledAlert;
 
-function labelsOfAlert(alert: SourceAlert): Labels {
+export function labelsOfAlert(alert: SourceAlert): Labels {
   return alert.kind === 'plain' ? alertLabels(alert.check, alert.series) : alert.labels;
 }
 
@@ -64,9 +68,11 @@ export function makePending(tx: Transaction, alert: SourceAlert, breach: Breach)
 }
 
 /** What a firing alert says. */
-interface Content
+export interface Content
   extends Pick<Raised, 'annotations' | 'startsAt'>, Pick<Origin, 'higher' | 'value'> {
   readonly generatorUrl?: string;
+  /** The alert that an edit continues with this alert, whether their labels are the same or not. */
+  readonly continues?: SourceAlert | undefined;
 }
 
 /**
@@ -80,7 +86,7 @@ export function fireAlert(
   content: Content,
 ): 'deferred' | 'firing' {
   const { annotations, generatorUrl = '', startsAt } = content;
-  const origin = originOf(alert, content);
+  const origin = originOf(tx, alert, content);
   const raised = { labels: labelsOfAlert(alert), annotations, generatorUrl, origin, startsAt };
   const limit = raiseAlert(tx, raised, raiseOptions(tx, alert, phase, content));
   if (limit === null) return 'firing';
@@ -95,14 +101,34 @@ function raiseOptions(
   tx: Transaction,
   alert: SourceAlert,
   phase: Phase,
-  { value }: Content,
+  { continues, value }: Content,
 ): RaiseOptions {
+  const isSameAlert =
+    continues !== undefined && sameLabels(labelsOfAlert(continues), labelsOfAlert(alert));
+  const source = sourceOf(isSameAlert ? continues : alert);
+  const limitFactor = continues !== undefined && hasRule(tx, 'successors') ? SUCCESSOR_FACTOR : 1;
   if (alert.kind !== 'plain' || phase === 'firing') {
     // The texts of a rule are final, and a reading would have them rendered as templates.
-    return { reading: alert.kind === 'rule' ? null : value, isLimited: true, beginsAnew: false };
+    return {
+      reading: alert.kind === 'rule' ? null : value,
+      limitFactor,
+      beginsAnew: false,
+      source,
+    };
   }
-  const reading = alert.check.condition.kind === 'missing' ? null : value;
-  return { reading, isLimited: !isOfFailingIntegration(tx, alert.series), beginsAnew: true };
+  return {
+    reading: alert.check.condition.kind === 'missing' ? null : value,
+    limitFactor: isOfFailingIntegration(tx, alert.series) ? null : limitFactor,
+    beginsAnew: true,
+    source,
+  };
+}
+
+/** A replaced alert keeps its row until its successor ends, so successors may exceed `max_alerts` by this factor. */
+const SUCCESSOR_FACTOR = 2;
+
+function sourceOf(alert: SourceAlert): SourceId {
+  return alert.kind === 'plain' ? {} : alert;
 }
 
 /** No limit defers the alerts of such series: there are few, and they matter most in a storm. */
@@ -111,13 +137,13 @@ function isOfFailingIntegration(tx: Transaction, series: string): boolean {
   return integration !== null && tx.get('failures', integration) !== undefined;
 }
 
-function originOf(
-  alert: SourceAlert,
-  { higher, value }: Pick<Content, 'higher' | 'value'>,
-): Origin {
+function originOf(tx: Transaction, alert: SourceAlert, { higher = [], value }: Content): Origin {
   if (alert.kind === 'plain') return { check: alert.check.name, series: alert.seriesId, value };
-  const origin = { check: alert.check, series: NO_SERIES, value, kind: alert.kind };
-  return higher === undefined || higher.length === 0 ? origin : { ...origin, higher };
+  const { check, checkId, kind } = alert;
+  const origin = { check, series: NO_SERIES, value, kind };
+  const own =
+    checkId !== undefined && hasRule(tx, 'sharedAlerts') ? { ...origin, checkId } : origin;
+  return higher.length === 0 ? own : { ...own, higher };
 }
 
 /** Ends an alert in any phase. `lastValue` replaces the value of a firing alert, for its resolution. */
@@ -125,16 +151,46 @@ export function endAlert(
   tx: Transaction,
   alert: SourceAlert,
   phase: Phase,
-  cause: ResolvedCause,
+  cause: EndCause,
   lastValue?: number,
 ): void {
   if (phase === 'clear') return;
   if (phase === 'firing') {
-    const source = originOf(alert, { value: 0 });
-    withdrawAlert(tx, fingerprint(labelsOfAlert(alert)), source, cause, lastValue);
+    withdrawAlert(tx, fingerprint(labelsOfAlert(alert)), sourceOf(alert), { cause, lastValue });
   } else if (alert.kind === 'plain') {
     tx.note({ kind: 'recovered', check: alert.check, series: alert.series });
   } else {
     tx.note({ kind: 'alertCleared', check: alert.check, labels: alert.labels });
   }
+}
+
+export interface Replacement {
+  /** As for {@link endAlert}. */
+  readonly lastValue?: number | undefined;
+  /** Present if the successors cannot be evaluated yet, and so do not fire: the log time by which they will have been. */
+  readonly undecidedUntil?: number;
+}
+
+/**
+ * Ends a firing alert that an edit has given other labels. `successors` are the fingerprints of the alerts that report its
+ * problem from now on; the caller has fired them, inside `duringEdit`. If none of them fires, the edit has narrowed the
+ * definition, and the alert ends as `check changed`.
+ */
+export function replaceAlert(
+  tx: Transaction,
+  alert: SourceAlert,
+  successors: readonly string[],
+  { lastValue, undecidedUntil }: Replacement = {},
+): void {
+  const key = fingerprint(labelsOfAlert(alert));
+  const goesOn = (each: string): boolean =>
+    undecidedUntil !== undefined || tx.get('alerts', each)?.resolved === false;
+  const replacedBy = successors.filter((each) => each !== key && goesOn(each));
+  if (replacedBy.length === 0) return endAlert(tx, alert, 'firing', 'check changed', lastValue);
+  tx.hasReplacedAlerts = true;
+  withdrawAlert(tx, key, sourceOf(alert), {
+    cause: 'replaced',
+    lastValue,
+    successors: undecidedUntil === undefined ? { replacedBy } : { replacedBy, undecidedUntil },
+  });
 }

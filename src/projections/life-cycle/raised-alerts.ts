@@ -1,16 +1,24 @@
 /** The rows of alerts that the fold raises itself. Such an alert has no end until its source withdraws it. */
 
 import { fingerprint } from '../../commands/labels.ts';
-import { beginFiring, resolveAlert, reuseIfEqual, withAwaited } from '../alerts/alerts.ts';
+import { beginFiring, resolveAlert, reuseIfEqual, withLinks } from '../alerts/alerts.ts';
 import { clientTimeOf } from '../client-time.ts';
+import { hasRule } from '../rules.ts';
 import { countCheckAlert, limitReachedIn } from '../series/deferrals.ts';
 import type { Alert } from '../state.ts';
-import type { Origin } from '../tables/alerts.ts';
+import type { Claim } from '../tables/alerts.ts';
 import type { Transaction } from '../transaction.ts';
 import type { AlertLimit, ResolvedCause } from '../transitions.ts';
+import {
+  isFrom,
+  leaveAlert,
+  passToNextSource,
+  shareAlert,
+  type SourceId,
+} from './shared-alerts.ts';
+import { linkSuccessor } from './successors.ts';
 
-export interface Raised extends Pick<Alert, 'labels' | 'annotations' | 'generatorUrl'> {
-  readonly origin: Origin;
+export interface Raised extends Claim, Pick<Alert, 'labels'> {
   /** By default the time of the entry. */
   readonly startsAt?: number | undefined;
 }
@@ -18,10 +26,12 @@ export interface Raised extends Pick<Alert, 'labels' | 'annotations' | 'generato
 export interface RaiseOptions {
   /** The reading that the timeline shows for the beginning of the alert, if there is one. */
   readonly reading: number | null;
-  /** Whether the limits of the state can defer the alert. */
-  readonly isLimited: boolean;
-  /** Whether an alert with these labels that already fires begins again. */
+  /** The alert is deferred when the state has so many times `max_alerts`; null if no limit defers it. */
+  readonly limitFactor: number | null;
+  /** Before version 9: whether an alert with these labels that already fires begins again. */
   readonly beginsAnew: boolean;
+  /** The source that the row may name for this alert: an edit can pass an alert from one source to another. */
+  readonly source: SourceId;
 }
 
 /**
@@ -36,6 +46,12 @@ export function raiseAlert(
   const key = fingerprint(raised.labels);
   const before = tx.get('alerts', key);
   if (before === undefined || before.resolved) return begin(tx, key, before, raised, options);
+  if (hasRule(tx, 'sharedAlerts')) {
+    const { annotations, generatorUrl, origin } = raised;
+    if (isFrom(before.origin, options.source)) update(tx, key, before, raised);
+    else shareAlert(tx, key, before, { origin, annotations, generatorUrl }, options.source);
+    return null;
+  }
   // A rule leaves an alert to the client or the check that keeps it firing.
   if (raised.origin.kind === 'rule' && before.origin?.kind !== 'rule') return null;
   if (before.origin === null || options.beginsAnew) return begin(tx, key, before, raised, options);
@@ -61,10 +77,11 @@ function begin(
   key: string,
   before: Alert | undefined,
   { annotations, generatorUrl, labels, origin, startsAt = tx.at }: Raised,
-  { isLimited, reading }: RaiseOptions,
+  { limitFactor, reading }: RaiseOptions,
 ): AlertLimit | null {
-  const needsCapacity = (before === undefined || before.groups.length === 0) && isLimited;
-  const limit = needsCapacity ? limitReachedIn(tx, before === undefined) : null;
+  const needsCapacity =
+    limitFactor !== null && (before === undefined || before.groups.length === 0);
+  const limit = needsCapacity ? limitReachedIn(tx, before === undefined, limitFactor) : null;
   if (limit !== null) return limit;
   if (before === undefined) tx.added.alerts++;
   if (before === undefined || before.origin === null) countCheckAlert(tx, 1);
@@ -83,26 +100,46 @@ function begin(
     groups: before?.groups ?? [],
   };
   const source = { check: origin.check, value: reading, pushedBy: null };
-  beginFiring(tx, key, withAwaited(row, before), source);
+  beginFiring(tx, key, withLinks(row, before), source);
   return null;
 }
 
-/** Resolves the alert with the fingerprint `key`, if it fires. `lastValue` replaces the value of its origin. */
+export interface Withdrawal {
+  readonly cause: ResolvedCause;
+  /** Replaces the value of the alert's origin. */
+  readonly lastValue?: number | undefined;
+  /** Only for the cause `replaced`. */
+  readonly successors?: Pick<Alert, 'undecidedUntil'> & { readonly replacedBy: readonly string[] };
+}
+
+/** A source no longer fires the alert with the fingerprint `key`. The alert is resolved, unless another source fires it. */
 export function withdrawAlert(
   tx: Transaction,
   key: string,
-  source: Pick<Origin, 'kind'>,
-  cause: ResolvedCause,
-  lastValue?: number,
+  source: SourceId,
+  { cause, lastValue, successors }: Withdrawal,
 ): void {
   const alert = tx.get('alerts', key);
   if (alert === undefined || alert.resolved) return;
-  if (source.kind === 'rule' && alert.origin?.kind !== 'rule') return;
+  // Before version 9, every source but a rule ends an alert whoever fires it.
+  const isStrict = source.kind === 'rule' || hasRule(tx, 'sharedAlerts');
+  if (isStrict && !isFrom(alert.origin, source)) return leaveAlert(tx, key, alert, source);
+  if (passToNextSource(tx, key, alert)) return;
   const origin =
     alert.origin === null || lastValue === undefined
       ? alert.origin
       : { ...alert.origin, value: lastValue };
   const endsAt = clientTimeOf(tx.at, alert);
-  const times = { endsAt, endsByTimeout: false, updatedAt: tx.at };
-  resolveAlert(tx, key, { ...alert, origin, ...times, resolved: true }, cause);
+  const ended = {
+    ...alert,
+    origin,
+    endsAt,
+    endsByTimeout: false,
+    resolved: true,
+    updatedAt: tx.at,
+  };
+  if (successors !== undefined && successors.undecidedUntil === undefined) {
+    for (const each of successors.replacedBy) linkSuccessor(tx, key, alert, each);
+  }
+  resolveAlert(tx, key, successors === undefined ? ended : { ...ended, ...successors }, cause);
 }

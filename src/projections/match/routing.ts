@@ -165,6 +165,23 @@ export function routesOf(
   return found;
 }
 
+/** The routes of all sources that have fired this occurrence of an alert. */
+export function routesOfAlert(routing: Routing, alert: Alert): readonly RouteNode[] {
+  const { formerOrigins, labels, origin, others } = alert;
+  if (others === undefined && formerOrigins === undefined) return routesOf(routing, labels, origin);
+  const origins = [origin, ...(others ?? []).map((each) => each.origin), ...(formerOrigins ?? [])];
+  return [...new Set(origins.flatMap((each) => routesOf(routing, labels, each)))];
+}
+
+/** The same for an alert that may have no row, such as a pending alert. */
+export function routesOfLabels(
+  routing: Routing,
+  labels: Labels,
+  row: Alert | undefined,
+): readonly RouteNode[] {
+  return row === undefined ? routesOf(routing, labels) : routesOfAlert(routing, row);
+}
+
 /** Undefined unless the API owns what raises the alert. */
 function ownNodesFor(
   { defined }: Routing,

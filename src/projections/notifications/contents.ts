@@ -3,6 +3,7 @@
 import type { Flush, Reason, Verdict } from '../../commands/decisions.ts';
 import { MEMBERS_PER_STEP } from '../alerts/groups.ts';
 import { byClientClock } from '../client-time.ts';
+import { isOver } from '../life-cycle/successors.ts';
 import { configOf } from '../match/routing.ts';
 import { selectionFor, type DecidedAlerts, type Selection } from '../on-call/announced.ts';
 import { recipientOf } from '../on-call/directory.ts';
@@ -74,7 +75,8 @@ export class Contents {
     const others = muted.map(({ fingerprint }) => fingerprint).concat(this.#group.departed ?? []);
     for (const [i, fingerprint] of others.entries()) {
       if (i % MEMBERS_PER_STEP === 0) yield;
-      if (this.#tx.get('alerts', fingerprint)?.resolved === true) mutedEnds.push(fingerprint);
+      const alert = this.#tx.get('alerts', fingerprint);
+      if (alert !== undefined && isOver(alert)) mutedEnds.push(fingerprint);
     }
     return { firing, resolved, mutedEnds };
   }
@@ -99,10 +101,10 @@ export function* alertsOf(tx: Transaction, { firing, resolved }: Selection): Ste
     if (i % MEMBERS_PER_STEP === 0) yield;
     const alert = tx.get('alerts', fingerprint);
     if (alert === undefined) continue;
-    const isResolved = alert.resolved && ended.has(fingerprint);
+    const isResolved = isOver(alert) && ended.has(fingerprint);
     alerts.push(notifiedAlert(fingerprint, alert, isResolved, valueIn(tx, alert)));
     // It has fired since the decision. The receiver is notified of that, so it must be notified of the next end.
-    if (!alert.resolved && hasRule(tx, 'overtaking') && ended.delete(fingerprint))
+    if (!isOver(alert) && hasRule(tx, 'overtaking') && ended.delete(fingerprint))
       firingAgain.push(fingerprint);
   }
   return {

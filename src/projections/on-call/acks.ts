@@ -101,6 +101,15 @@ export function endAck(
   return true;
 }
 
+/** Gives the successor of a replaced alert the same acknowledgement, with the time that is left of it. */
+export function passAck(tx: Transaction, from: string, to: string): void {
+  const [ack, successor] = [tx.get('acks', from), tx.get('alerts', to)];
+  if (ack === undefined || successor === undefined) return;
+  tx.put('acks', to, ack);
+  if (ack.expiresAt !== 0) tx.setTimer('foldTimers', ackTimer(to), ack.expiresAt);
+  tx.note({ kind: 'acknowledged', fingerprint: to, labels: successor.labels, ack, actor: null });
+}
+
 /** Called when log time was set forward: an acknowledgement keeps the time that it has left. */
 export function* postponeAcks(tx: Transaction, stepMs: number): Steps<void> {
   for (const [fingerprint, ack] of tx.entries('acks')) {

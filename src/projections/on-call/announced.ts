@@ -30,8 +30,12 @@ export function announcedTo({ doubts, told }: Group, key: string): ReadonlySet<s
 }
 
 /** Whether an integration learns of the end of what it was told, even if that is muted or routed elsewhere. */
-export function isPromisedEnds({ fallbacks }: Group, key: string, receiver: Receiver): boolean {
-  return receiver.resolvesAlways === true || fallbacks?.[key] !== undefined;
+export function isPromisedEnds(
+  { fallbacks, owesEnds }: Group,
+  key: string,
+  receiver: Receiver,
+): boolean {
+  return receiver.resolvesAlways === true || owesEnds === true || fallbacks?.[key] !== undefined;
 }
 
 /** Whether an integration gets the alerts of a decision as they are, as in Alertmanager. */

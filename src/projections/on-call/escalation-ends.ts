@@ -16,7 +16,7 @@ import {
 export function* reviewEscalations(tx: Transaction): Steps<void> {
   for (const key of tx.escalationsToReview) {
     yield;
-    const group = tx.get('groups', key);
+    const group = yield* withSuccessorsEscalated(tx, key);
     if (group?.escalation === undefined) continue;
     const { alerts, index } = group.escalation;
     const hasPolicy = routeOfGroup(tx, group).route.escalation !== undefined;
@@ -30,6 +30,29 @@ export function* reviewEscalations(tx: Transaction): Steps<void> {
     );
     tx.put('groups', key, withoutOwedSteps(tx, ended));
   }
+}
+
+/** Alerts that are read between two pauses. */
+const ALERTS_PER_STEP = 1_024;
+
+/** An escalation goes on with the successors that an edit has put into its group. Returns the group. */
+function* withSuccessorsEscalated(tx: Transaction, key: string): Steps<Group | undefined> {
+  const group = tx.get('groups', key);
+  if (group?.escalation === undefined || !tx.hasReplacedAlerts) return group;
+  const alerts = new Set(group.escalation.alerts);
+  for (const [i, fingerprint] of group.escalation.alerts.entries()) {
+    if (i % ALERTS_PER_STEP === 0) yield;
+    for (const each of tx.get('alerts', fingerprint)?.replacedBy ?? []) {
+      if (tx.get('alerts', each)?.groups.includes(key) !== true) continue;
+      alerts.delete(fingerprint);
+      alerts.add(each);
+    }
+  }
+  if (group.escalation.alerts.every((each) => alerts.has(each))) return group;
+  // The new index makes the fold ignore a decision that was made before the edit.
+  const escalation = { ...group.escalation, alerts: [...alerts], index: tx.index };
+  tx.put('groups', key, { ...group, escalation });
+  return { ...group, escalation };
 }
 
 /** Drops what the ended escalation of a group still owes. A running attempt cannot be recalled. */

@@ -18,11 +18,20 @@ export function withPart<Name extends Part>(
   return rest as Group;
 }
 
+/** The group with these departed alerts. `owesEnds` ends with the last of them. */
+export function withDeparted(group: Group, departed: readonly string[]): Group {
+  if (departed.length > 0 || group.owesEnds === undefined)
+    return withPart(group, 'departed', departed);
+  const { owesEnds: _owesEnds, ...rest } = group;
+  return withPart(rest, 'departed', departed);
+}
+
 /** Whether a group needs more than Alertmanager does. A promise that was made outlasts the key that made it. */
 export function usesOnCall(config: Config, group: Group): boolean {
   return (
     directoryOf(config).isInUse ||
-    (group.deadlines ?? group.fallbacks ?? group.held ?? group.departed) !== undefined
+    (group.deadlines ?? group.fallbacks ?? group.held ?? group.departed ?? group.owesEnds) !==
+      undefined
   );
 }
 

@@ -12,7 +12,7 @@ import { EMPTY_LIST, itemsOf } from '../store/sorted-list.ts';
 import type { Steps } from '../store/steps.ts';
 import type { RuleRow } from '../tables/prometheus.ts';
 import type { Transaction } from '../transaction.ts';
-import type { ResolvedCause } from '../transitions.ts';
+import type { EndCause } from '../transitions.ts';
 import { ruleIndexOf, type PlacedRule, type RuleIndex } from './definitions.ts';
 import { SetsOfRule } from './label-sets.ts';
 import { clockAt } from './rule-time.ts';
@@ -136,7 +136,7 @@ function* withoutSets(
   tx: Transaction,
   placed: PlacedRule,
   row: RuleRow,
-  cause: ResolvedCause,
+  cause: EndCause,
 ): Steps<RuleRow> {
   const alerts = new SetsOfRule(tx, placed, row);
   yield* forEach(tx, itemsOf(row.sets), (key) => alerts.end(key, cause));

@@ -11,7 +11,7 @@ import { endAlert, fireAlert, makePending, type SourceAlert } from '../life-cycl
 import { withItem, withoutItem } from '../store/sorted-list.ts';
 import type { LabelSet, RuleAlert, RuleRow } from '../tables/prometheus.ts';
 import type { Transaction } from '../transaction.ts';
-import type { ResolvedCause } from '../transitions.ts';
+import type { EndCause } from '../transitions.ts';
 import type { PlacedRule } from './definitions.ts';
 import { isConfirmed, withLacking } from './replicas.ts';
 import { firesAtOf } from './rule-time.ts';
@@ -95,7 +95,7 @@ export class SetsOfRule {
     if (phase !== alert.phase) this.#replace(key, { ...alert, phase });
   }
 
-  end(key: string, cause: ResolvedCause): void {
+  end(key: string, cause: EndCause): void {
     const alert = this.#own(key);
     if (alert === undefined) return;
     const tx = this.#tx;

@@ -10,11 +10,12 @@ import {
 } from '../life-cycle/life-cycle.ts';
 import { checksOf, type CompiledCheck } from '../match/checks.ts';
 import { alertsPerStep } from '../match/routing.ts';
+import { hasRule } from '../rules.ts';
 import { rowsOf } from '../store/pages.ts';
 import type { Steps } from '../store/steps.ts';
 import { breachOf, isDeferred, DEFERRED_FIRES_AT, type Breach } from '../tables/series.ts';
 import type { Transaction } from '../transaction.ts';
-import type { ResolvedCause } from '../transitions.ts';
+import type { EndCause } from '../transitions.ts';
 import { countDeferred, limitReachedIn } from './deferrals.ts';
 import { firesAt, gapsSince } from './gaps.ts';
 import { seriesName } from './series-ids.ts';
@@ -48,18 +49,31 @@ export function beginBreach(
   tx.setTimer('foldTimers', pendingTimer(compiled.id, id), endsAt);
 }
 
-/** Continues the pending or firing alert of an expression check that a reload has made plain. */
+export interface AdoptedBreach extends Pick<Breach, 'since' | 'value'> {
+  readonly isFiring: boolean;
+  /** The alert that the breach had before the edit. */
+  readonly continues: SourceAlert;
+  readonly startsAt?: number | undefined;
+}
+
+/** Continues the pending or firing alert that another check had before an edit. */
 export function adoptBreach(
   tx: Transaction,
   id: number,
   { id: checkId, check }: CompiledCheck,
-  { isFiring, since, value }: Pick<Breach, 'since' | 'value'> & { readonly isFiring: boolean },
+  { continues, isFiring, since, startsAt, value }: AdoptedBreach,
 ): void {
   if (breachOf(tx.breachesAt(id), checkId) !== undefined) return;
   const endsAt = isFiring ? 0 : since + check.forMs;
-  setBreach(tx, id, { checkId, since, value, firesAt: endsAt });
+  const breach = { checkId, since, value, firesAt: endsAt };
+  setBreach(tx, id, breach);
   if (!isFiring) return tx.setTimer('foldTimers', pendingTimer(checkId, id), endsAt);
-  fireAlert(tx, plainAlert(tx, check, id), 'firing', { annotations: check.annotations, value });
+  const content = { annotations: check.annotations, value, continues, startsAt };
+  const mayDefer = hasRule(tx, 'successors');
+  const phase = fireAlert(tx, plainAlert(tx, check, id), mayDefer ? 'pending' : 'firing', content);
+  if (phase === 'firing' || !mayDefer) return;
+  setBreach(tx, id, { ...breach, firesAt: DEFERRED_FIRES_AT });
+  countDeferred(tx, id, 1);
 }
 
 /** A breach has lasted. */
@@ -116,7 +130,7 @@ export function endBreach(
   tx: Transaction,
   id: number,
   compiled: CompiledCheck,
-  cause: ResolvedCause,
+  cause: EndCause,
 ): void {
   const breach = breachOf(tx.breachesAt(id), compiled.id);
   if (breach === undefined) return;

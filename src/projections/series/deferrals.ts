@@ -40,11 +40,12 @@ export function limitReached(state: State): AlertLimit | null {
 
 /**
  * The same during an entry; `isNew` is false for an alert that has a row and needs only groups. Rows that the entry has
- * removed still count: their capacity is freed at its end.
+ * removed still count: their capacity is freed at its end. `factor` multiplies `max_alerts`, and not the limit of memory.
  */
-export function limitReachedIn(tx: Transaction, isNew = true): AlertLimit | null {
+export function limitReachedIn(tx: Transaction, isNew = true, factor = 1): AlertLimit | null {
   const { added, base } = tx;
-  return limitAt(tx, base.alerts.size + added.alerts, base.groups.size + added.groups, isNew);
+  const [alerts, groups] = [base.alerts.size + added.alerts, base.groups.size + added.groups];
+  return limitAt(tx, alerts, groups, isNew, factor);
 }
 
 function limitAt(
@@ -52,9 +53,11 @@ function limitAt(
   alerts: number,
   groups: number,
   isNew: boolean,
+  factor = 1,
 ): AlertLimit | null {
   if (!hasRule(state, 'deferrals')) return null;
-  if (Math.max(isNew ? alerts : 0, groups) >= stateLimitsOf(state).maxAlerts) return 'max_alerts';
+  if (Math.max(isNew ? alerts : 0, groups) >= factor * stateLimitsOf(state).maxAlerts)
+    return 'max_alerts';
   return rowsTaken(alerts, groups) >= (state.facts.room ?? Infinity) ? 'memory' : null;
 }
 

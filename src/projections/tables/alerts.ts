@@ -29,6 +29,21 @@ export interface Alert extends ByClientClock {
   readonly firedIndex?: number;
   /** How many groups list it as departed; absent for none. */
   readonly awaitedBy?: number;
+  /** The further sources that fire these labels: see `life-cycle/shared-alerts.ts`. Absent without any, like all that follow. */
+  readonly others?: readonly Claim[];
+  /** The sources that fired this occurrence and stopped while another source went on; null stands for a push. */
+  readonly formerOrigins?: readonly (Origin | null)[];
+  /** The fingerprints of its successors, if an edit has replaced it, until they have ended: see `life-cycle/successors.ts`. */
+  readonly replacedBy?: readonly string[];
+  /** Until this log time, `replacedBy` lists alerts that could not be evaluated at the edit and may still fire. */
+  readonly undecidedUntil?: number;
+  /** The fingerprints of the replaced alerts that wait for its end. */
+  readonly replaces?: readonly string[];
+}
+
+/** What one source says of an alert. */
+export interface Claim extends Pick<Alert, 'annotations' | 'generatorUrl'> {
+  readonly origin: Origin;
 }
 
 /** What has raised an alert that nobody pushed. */
@@ -43,6 +58,8 @@ export interface Origin {
   readonly kind?: 'expression' | 'heartbeat' | 'rule' | 'sender';
   /** The severities of the higher levels of its check; absent without any. */
   readonly higher?: readonly string[];
+  /** The id of its expression check, because two checks with one name can give the same labels. From version 9 on. */
+  readonly checkId?: number;
 }
 
 export const NO_SERIES = -1;
@@ -52,10 +69,15 @@ export const ALERTS = {
   counted: 'always',
   section: section('ALERTS', ({ alerts }: { readonly alerts: Table<Alert> }) => entries(alerts), [
     { title: 'FINGERPRINT', cell: ([fingerprint]) => fingerprint },
-    { title: 'STATUS', cell: ([, alert]) => (alert.resolved ? 'resolved' : 'firing') },
+    { title: 'STATUS', cell: ([, alert]) => statusOf(alert) },
     { title: 'STARTS', cell: ([, alert], timeText) => timeText(alert.startsAt) },
     { title: 'ENDS', cell: ([, alert], timeText) => timeText(alert.endsAt) },
     { title: 'GROUPS', cell: ([, alert]) => String(alert.groups.length) },
     { title: 'LABELS', cell: ([, alert]) => labelsText(alert.labels) },
   ]),
 } as const;
+
+function statusOf({ replacedBy, resolved }: Alert): string {
+  if (replacedBy !== undefined) return 'replaced';
+  return resolved ? 'resolved' : 'firing';
+}

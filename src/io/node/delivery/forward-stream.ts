@@ -2,10 +2,12 @@
  * What the leader forwards to one target: each change of an alert at once, and all firing alerts once in a period.
  *
  * Promise: one request is under way at a time, and has its alerts as they are in the state when it is made, so no older
- * request follows a newer one. An alert whose row is gone was released, and gets no end. The queues hold fingerprints of
+ * request follows a newer one. An alert whose row is gone was released, and gets no end. A replaced alert is
+ * forwarded as firing until its successors end, because the target would notify its end as a recovery. The queues hold fingerprints of
  * alerts, each once.
  */
 
+import { isOver } from '../../../projections/life-cycle/successors.ts';
 import { notifiedAlert } from '../../../projections/notifications/contents.ts';
 import type { Forward } from '../../../projections/notifications/forwards.ts';
 import { handOverMs, handOverOf } from '../../../projections/notifications/hand-over.ts';
@@ -152,7 +154,7 @@ export class ForwardStream {
       for (const [fingerprint, alert] of entries(now.alerts)) {
         yield;
         // The leader before may not have sent an end.
-        if (alert.resolved && seen !== null) continue;
+        if (isOver(alert) && seen !== null) continue;
         if (this.#isRouted(now, alert)) this.#stale.add(fingerprint);
       }
     }
@@ -174,12 +176,13 @@ export class ForwardStream {
         }
         const wasRouted = before !== undefined && this.#isRouted(seen, before);
         const isNews =
-          before?.resolved !== after.resolved ||
-          (after.resolved
+          before === undefined ||
+          isOver(before) !== isOver(after) ||
+          (isOver(after)
             ? before.startsAt !== after.startsAt
             : !wasRouted || before.annotations !== after.annotations);
         // An alert can end and leave its group between two looks.
-        if (isNews && ((wasRouted && after.resolved) || this.#isRouted(now, after))) {
+        if (isNews && ((wasRouted && isOver(after)) || this.#isRouted(now, after))) {
           this.#changed.add(key);
         }
       }
@@ -202,10 +205,10 @@ export class ForwardStream {
     const { integration, leaseMs } = this.#forward;
     return [...fingerprints].flatMap((fingerprint) => {
       const alert = get(state.alerts, fingerprint);
-      if (alert === undefined || (alert.resolved && !integration.sendResolved)) return [];
+      if (alert === undefined || (isOver(alert) && !integration.sendResolved)) return [];
       const waitMs = handOverMs(state, alert);
       return {
-        ...notifiedAlert(fingerprint, alert, alert.resolved, valueOf(state, alert)),
+        ...notifiedAlert(fingerprint, alert, isOver(alert), valueOf(state, alert)),
         livesMs: leaseMs + (waitMs ?? 0),
         waitMs,
         higher: alert.origin?.higher,

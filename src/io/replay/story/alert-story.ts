@@ -8,7 +8,7 @@
 import type { Story } from '../../api/stories.ts';
 import type { Config } from '../../../commands/config.ts';
 import { labelPairs, type Labels } from '../../../commands/labels.ts';
-import { routesOf, routingOf } from '../../../projections/match/routing.ts';
+import { routesOfLabels, routingOf } from '../../../projections/match/routing.ts';
 import type { State } from '../../../projections/state.ts';
 import { get } from '../../../projections/store/table.ts';
 import type { AlertLimit } from '../../../projections/transitions.ts';
@@ -485,8 +485,8 @@ export class AlertStory {
   #receiversIn(state: State | null): readonly string[] {
     const config = state?.config?.command.config;
     if (state === null || config === undefined) return this.#receivers;
-    const origin = get(state.alerts, this.fingerprint)?.origin;
-    const nodes = routesOf(routingOf(config), this.#labels, origin);
+    const row = get(state.alerts, this.fingerprint);
+    const nodes = routesOfLabels(routingOf(config), this.#labels, row);
     const routes = nodes.map(({ route }) => route);
     if (!this.isOver) this.#trail.routed(config, routes);
     return [...new Set(routes.map(({ receiver }) => receiver))];

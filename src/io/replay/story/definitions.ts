@@ -2,7 +2,7 @@
 
 import { singular } from '../../../commands/definitions.ts';
 import { fingerprint, type Labels } from '../../../commands/labels.ts';
-import { routesOf, routingOf } from '../../../projections/match/routing.ts';
+import { routesOfLabels, routingOf } from '../../../projections/match/routing.ts';
 import type { State } from '../../../projections/state.ts';
 import { get } from '../../../projections/store/table.ts';
 import { detailText, type EventOf } from '../timeline/timeline-event.ts';
@@ -23,8 +23,8 @@ export function definitionLine(
 
 function isOnRoutes({ kind, name }: EventOf<'definition'>, labels: Labels, state: State): boolean {
   if (state.config === null || (kind !== 'receivers' && kind !== 'time_intervals')) return false;
-  const origin = get(state.alerts, fingerprint(labels))?.origin;
-  return routesOf(routingOf(state.config.command.config), labels, origin).some(({ route }) =>
+  const row = get(state.alerts, fingerprint(labels));
+  return routesOfLabels(routingOf(state.config.command.config), labels, row).some(({ route }) =>
     kind === 'receivers'
       ? route.receiver === name
       : [...route.muteIntervals, ...route.activeIntervals].includes(name),

@@ -53,6 +53,7 @@ const CAUSES = Object.keys({
   pushed: true,
   expired: true,
   'check changed': true,
+  replaced: true,
   'series forgotten': true,
   released: true,
   'newer decision': true,

@@ -28,7 +28,7 @@ import {
   type Table,
 } from '../../../../projections/store/table.ts';
 import { changedTimers, dueTimers, type Timers } from '../../../../projections/store/timers.ts';
-import type { Origin } from '../../../../projections/tables/alerts.ts';
+import type { Claim, Origin } from '../../../../projections/tables/alerts.ts';
 import { allChecks, isPlain } from '../../checks/check-of-alert.ts';
 import { NotExported } from '../not-exported.ts';
 import { definitionsWith, type DefinitionWords } from './definitions.ts';
@@ -279,7 +279,12 @@ function originIn(origin: Origin, { names }: Words): Origin {
 
 function alertIn(row: Alert, groupKey: (key: string) => string, words: Words): Alert {
   const { names } = words;
-  const { origin } = row;
+  const { formerOrigins, origin, others, replacedBy, replaces } = row;
+  const claimIn = (claim: Claim): Claim => ({
+    origin: originIn(claim.origin, words),
+    annotations: [],
+    generatorUrl: names.generatorUrl(claim.generatorUrl),
+  });
   return {
     ...row,
     labels: names.labels(row.labels),
@@ -287,6 +292,12 @@ function alertIn(row: Alert, groupKey: (key: string) => string, words: Words): A
     generatorUrl: names.generatorUrl(row.generatorUrl),
     origin: origin === null ? null : originIn(origin, words),
     groups: row.groups.map(groupKey),
+    ...(others && { others: others.map(claimIn) }),
+    ...(formerOrigins && {
+      formerOrigins: formerOrigins.map((each) => each && originIn(each, words)),
+    }),
+    ...(replacedBy && { replacedBy: replacedBy.map((each) => names.fingerprint(each)) }),
+    ...(replaces && { replaces: replaces.map((each) => names.fingerprint(each)) }),
   };
 }
 

@@ -56,6 +56,7 @@ const CAUSES: Readonly<Record<ResolvedCause, string>> = {
   pushed: 'its sender says that it is over',
   expired: 'its end came, and it was not pushed again',
   'check changed': 'its check has changed',
+  replaced: 'it has not recovered: an edit has replaced it by an alert with other labels',
   'series forgotten': 'its series had no reading for series_expiry and was forgotten',
   released: 'it was released to another shard, and no end is notified',
 };
@@ -69,6 +70,8 @@ export const resolved = defineEvent(
     pushedBy: z.string().nullable(),
     /** Its last `$value`; only for a check with an expression or a policy. */
     value: z.number().optional(),
+    /** The fingerprints of its successors; only for the cause `replaced`. */
+    replacedBy: z.array(z.string()).readonly().optional(),
   },
   {
     ...ABOUT_ALERT,

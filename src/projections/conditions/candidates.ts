@@ -1,0 +1,204 @@
+/**
+ * Candidates: the instances of checks that may continue an orphan under other labels.
+ *
+ * Promise: plain checks, single patterns and named inputs look alike from here. To ask for the results of a candidate writes nothing.
+ */
+
+import { fingerprint, labelValue, type Labels } from '../../commands/labels.ts';
+import { makePending, type Phase } from '../life-cycle/life-cycle.ts';
+import { alertLabels, inBreach, type CompiledCheck } from '../match/checks.ts';
+import { adoptBreach, dropBreach, phaseOfBreach, plainAlert } from '../series/breaches.ts';
+import { listeningTime } from '../series/gaps.ts';
+import { seriesName } from '../series/series-ids.ts';
+import { STALE_AFTER_MS } from '../../commands/expression-checks.ts';
+import type { Steps } from '../store/steps.ts';
+import type { Instance, NamedInstance, Track } from '../tables/conditions.ts';
+import { breachOf } from '../tables/series.ts';
+import type { Transaction } from '../transaction.ts';
+import type { CompiledExpressionCheck } from './compiled-checks.ts';
+import type { Evaluation } from './evaluation.ts';
+import { incompleteForMs, meaningOf } from './kept-history.ts';
+import {
+  alertOfLevel,
+  fireLevel,
+  firesAtOf,
+  labelsOf,
+  resultOfLevel,
+  withLevel,
+  type Subject,
+} from './levels.ts';
+import { evaluationOf, rowsIn, subjectOf } from './named-instances.ts';
+import { continuedLevel, type Orphan } from './orphans.ts';
+import { evaluationOfSeries, startTrack, subjectOfSeries } from './tracks.ts';
+import { NEVER, READ_AT, READING, type Samples } from './windows.ts';
+
+export type Result = 'breach' | 'no breach' | 'unknown';
+
+export interface Candidate {
+  /** The labels of the alert of each level, the lowest level first. */
+  readonly levels: readonly Labels[];
+  /** The longest that the candidate needs from now on to fire for a breach that lasts. */
+  readonly decidesInMs: number;
+  phaseOf(level: number): Phase;
+  /** The result of each level on the data that is there now. */
+  results(orphan: Orphan): Steps<readonly Result[]>;
+  /** Gives a level the phase and the start of the orphan. */
+  adopt(level: number, orphan: Orphan): void;
+}
+
+export function severityOf(labels: Labels): string {
+  return labelValue(labels, 'severity');
+}
+
+/** When the alert of a firing orphan began. */
+function startOf(tx: Transaction, { labels }: Orphan): number | undefined {
+  const alert = tx.get('alerts', fingerprint(labels));
+  return alert === undefined || alert.resolved ? undefined : Math.min(alert.startsAt, tx.at);
+}
+
+/** `newest` has the newest reading of the series, if that is known. */
+export function plainCandidate(
+  tx: Transaction,
+  compiled: CompiledCheck,
+  id: number,
+  newest: Samples | undefined,
+): Candidate {
+  const { check } = compiled;
+  const { kind, missingMs } = check.condition;
+  const readAt = newest?.[READ_AT] ?? NEVER;
+  const reading = readAt === NEVER || kind === 'missing' ? null : (newest?.[READING] ?? null);
+  const resultFor = ({ missingFrom, source }: Orphan): Result => {
+    if (kind !== 'missing') {
+      if (reading === null) return 'unknown';
+      return inBreach(check.condition, reading, true) ? 'breach' : 'no breach';
+    }
+    if (missingFrom !== null && (source.kind === 'plain' || readAt === NEVER)) return 'breach';
+    const isSilent = readAt !== NEVER && listeningTime(tx.facts, tx.at) - readAt >= missingMs;
+    return isSilent ? 'breach' : 'no breach';
+  };
+  return {
+    levels: [alertLabels(check, seriesName(tx, id))],
+    decidesInMs: STALE_AFTER_MS + check.forMs,
+    phaseOf() {
+      const breach = breachOf(tx.breachesAt(id), compiled.id);
+      return breach === undefined ? 'clear' : phaseOfBreach(breach);
+    },
+    *results(orphan) {
+      yield;
+      return [resultFor(orphan)];
+    },
+    adopt(_, orphan) {
+      const { isInBreach, phase, since } = orphan.alert;
+      const isFiring = phase === 'firing';
+      if (!isFiring && !isInBreach) return;
+      const value = kind === 'missing' ? 0 : (reading ?? orphan.alert.value);
+      if (!isFiring) {
+        const firesAt = Math.max(tx.at, since + check.forMs);
+        makePending(tx, plainAlert(tx, check, id), { value: reading, firesAt });
+      }
+      dropBreach(tx, id, compiled.id);
+      const startsAt = startOf(tx, orphan);
+      adoptBreach(tx, id, compiled, { isFiring, since, value, startsAt, continues: orphan.source });
+    },
+  };
+}
+
+/** Where the row of an instance is stored, and how it is evaluated. */
+interface InstanceAccess {
+  readonly subject: Subject;
+  read(): Instance;
+  write(instance: Instance): void;
+  evaluate(instance: Instance, now: number): Steps<Evaluation>;
+}
+
+/** The instance of a single pattern on the series `id`, which has a track of the check. */
+export function seriesCandidate(
+  tx: Transaction,
+  compiled: CompiledExpressionCheck,
+  id: number,
+): Candidate {
+  const tracks = (): readonly Track[] => tx.rowAt('tracks', id) ?? [];
+  const position = tracks().findIndex(({ checkId }) => checkId === compiled.id);
+  const own = (): Track => tracks()[position] as Track;
+  return expressionCandidate(tx, {
+    subject: subjectOfSeries(tx, compiled, id),
+    read: () => own().instance as Instance,
+    write(instance) {
+      const track = startTrack(tx, [compiled, 0], id, own().samples, instance);
+      tx.setRow('tracks', id, tracks().with(position, track));
+    },
+    *evaluate(instance, now) {
+      yield;
+      return evaluationOfSeries(compiled, id, own().samples, instance, now, tx.facts);
+    },
+  });
+}
+
+/** The row `key` of `instances`. The edit has created it, so it gets its timer at the end of the entry. */
+export function namedCandidate(
+  tx: Transaction,
+  compiled: CompiledExpressionCheck,
+  key: string,
+): Candidate {
+  const read = (): NamedInstance => tx.get('instances', key) as NamedInstance;
+  return expressionCandidate(tx, {
+    subject: subjectOf(compiled, read()),
+    read,
+    write: (instance) => tx.put('instances', key, { ...read(), ...instance }),
+    evaluate: (instance, now) =>
+      evaluationOf(rowsIn(tx), compiled, { ...read(), ...instance }, now),
+  });
+}
+
+function expressionCandidate(tx: Transaction, access: InstanceAccess): Candidate {
+  const { subject } = access;
+  const { compiled } = subject;
+  const { check, formula } = compiled;
+  /** Many orphans may ask one instance over many series, so it is evaluated once. */
+  let evaluated: { value: number; when: number; lacksPast: boolean } | undefined;
+  const withSilence = (instance: Instance, { missingFrom }: Orphan): Instance =>
+    missingFrom === null ? instance : { ...instance, missingFrom };
+  return {
+    levels: check.levels.map((_, level) => labelsOf(subject, { level })),
+    decidesInMs: check.staleAfterMs + formula.longestMs + check.forMs,
+    phaseOf: (level) => access.read().alerts.find((each) => each.level === level)?.phase ?? 'clear',
+    *results(orphan) {
+      if (evaluated === undefined) {
+        const now = listeningTime(tx.facts, tx.at);
+        const evaluation = yield* access.evaluate(withSilence(access.read(), orphan), now);
+        const value = evaluation.valueOf(formula.value);
+        const when = formula.when === null ? 1 : evaluation.valueOf(formula.when);
+        evaluated = { value, when, lacksPast: evaluation.hasUnread || evaluation.isTooEarly };
+      }
+      const { lacksPast, value, when } = evaluated;
+      const isIncomplete =
+        lacksPast || incompleteForMs(orphan.shape.meaning, meaningOf(compiled)) > 0;
+      // Under these policies, one result without a breach does not end an alert.
+      const lingers = check.among !== null || check.keepFiringMs > 0 || orphan.alert.coolsUntil > 0;
+      return check.levels.map((_, level): Result => {
+        const result = resultOfLevel(check, level, value, when, orphan.alert);
+        if (result === 1) return 'breach';
+        return result === 0 && !isIncomplete && !lingers ? 'no breach' : 'unknown';
+      });
+    },
+    adopt(level, orphan) {
+      const instance = access.read();
+      const value = Number.isNaN(evaluated?.value ?? NaN) ? null : (evaluated?.value ?? null);
+      let alert = {
+        ...continuedLevel(tx, compiled, level, orphan),
+        value: value ?? orphan.alert.value,
+      };
+      if (alert.phase === 'firing') {
+        const content = { continues: orphan.source, startsAt: startOf(tx, orphan) };
+        const phase = fireLevel(tx, subject, { ...alert, phase: 'pending' }, content);
+        alert = phase === 'firing' ? alert : { ...alert, phase, coolsUntil: 0 };
+      } else {
+        alert = { ...alert, phase: 'pending' };
+        const firesAt = firesAtOf(tx.facts, check, alert);
+        makePending(tx, alertOfLevel(subject, alert), { value, firesAt });
+      }
+      const alerts = withLevel(instance.alerts, level, [alert]);
+      access.write({ ...withSilence(instance, orphan), alerts });
+    },
+  };
+}

@@ -1,0 +1,110 @@
+/** Orphans: the pending and firing alerts of a check that an edit has changed or removed, until another check continues them. */
+
+import type { Check, Condition } from '../../commands/config.ts';
+import { labelsOfAlert, type SourceAlert } from '../life-cycle/life-cycle.ts';
+import type { Labels } from '../../commands/labels.ts';
+import { hasRule } from '../rules.ts';
+import { phaseOfBreach, plainAlert } from '../series/breaches.ts';
+import { gapsSince, listeningTime } from '../series/gaps.ts';
+import type { SortedList } from '../store/sorted-list.ts';
+import type { Instance, LevelAlert } from '../tables/conditions.ts';
+import type { Breach } from '../tables/series.ts';
+import type { Transaction } from '../transaction.ts';
+import type { CompiledExpressionCheck } from './compiled-checks.ts';
+import { silentSince } from './evaluation.ts';
+import { incompleteForMs, meaningOf, PLAIN_MEANING, type Meaning } from './kept-history.ts';
+import { alertOfLevel, lowestBits, QUIET, type Subject } from './levels.ts';
+
+/** What an edit compares of a check, whether the check is plain or has expressions. */
+export interface CheckShape {
+  readonly name: string;
+  readonly meaning: Meaning;
+  /** The threshold of each level. */
+  readonly thresholds: readonly (Condition | null)[];
+}
+
+export function shapeOfPlain({ condition, name }: Check): CheckShape {
+  return { name, meaning: PLAIN_MEANING, thresholds: [condition] };
+}
+
+export function shapeOf(compiled: CompiledExpressionCheck): CheckShape {
+  const { levels, name } = compiled.check;
+  const thresholds = levels.map(({ threshold }) => threshold);
+  return { name, meaning: meaningOf(compiled), thresholds };
+}
+
+export interface Orphan {
+  /** The alert as its former check had it. */
+  readonly source: SourceAlert;
+  readonly labels: Labels;
+  readonly shape: CheckShape;
+  readonly alert: LevelAlert;
+  /** The listening time from which its `missing` counted, if it was in breach under one. */
+  readonly missingFrom: number | null;
+  /** The ids of the series of its instance, for each input. */
+  readonly series: readonly SortedList<number>[];
+  /** The values of the captures of its instance. */
+  readonly captures: readonly string[];
+}
+
+/** The listening time of a past log time. */
+export function listenedAt({ facts }: Transaction, at: number): number {
+  return listeningTime(facts, at) + gapsSince(facts, at);
+}
+
+/** Called before the breach is dropped, while the newest reading of its series is known. */
+export function orphanOfBreach(tx: Transaction, check: Check, id: number, breach: Breach): Orphan {
+  const { since } = breach;
+  const { kind, missingMs } = check.condition;
+  const value = (kind === 'missing' ? undefined : tx.rowAt('values', id)) ?? breach.value;
+  const phase = phaseOfBreach(breach) === 'firing' ? 'firing' : 'pending';
+  const changedAt = listenedAt(tx, since);
+  const source = plainAlert(tx, check, id);
+  return {
+    source,
+    labels: labelsOfAlert(source),
+    shape: shapeOfPlain(check),
+    alert: { level: 0, ...QUIET, phase, isInBreach: true, changedAt, since, value },
+    missingFrom: kind === 'missing' ? changedAt - missingMs : null,
+    series: [[[id]]],
+    captures: [],
+  };
+}
+
+export function orphansOfInstance(
+  subject: Subject,
+  instance: Instance,
+  { captures, series }: Pick<Orphan, 'captures' | 'series'>,
+): readonly Orphan[] {
+  const { compiled } = subject;
+  return instance.alerts.map((alert) => {
+    const source = alertOfLevel(subject, alert);
+    const isMissing = compiled.formula.usesMissing && alert.isInBreach;
+    const missingFrom = isMissing ? silentSince(instance) : null;
+    const labels = labelsOfAlert(source);
+    return { source, labels, shape: shapeOf(compiled), alert, missingFrom, series, captures };
+  });
+}
+
+/** Named inputs are evaluated once a second, so a result may come that much after its time. */
+export const EVALUATION_MARGIN_MS = 2_000;
+
+/** The row with which a level of an expression check continues an orphan. */
+export function continuedLevel(
+  tx: Transaction,
+  compiled: CompiledExpressionCheck,
+  level: number,
+  { alert, shape }: Orphan,
+): LevelAlert {
+  const { among } = compiled.check;
+  const isFiring = alert.phase === 'firing';
+  // A firing alert that had no count of readings must not resolve at the next reading in breach.
+  const isUncounted = alert.recent === 0 && alert.isInBreach && isFiring;
+  const recent = among === null ? 0 : lowestBits(isUncounted ? -1 : alert.recent, among.readings);
+  const waitMs = hasRule(tx, 'successors')
+    ? incompleteForMs(shape.meaning, meaningOf(compiled))
+    : 0;
+  if (!isFiring || waitMs === 0) return { ...alert, level, recent };
+  const completeAt = listeningTime(tx.facts, tx.at) + waitMs + EVALUATION_MARGIN_MS;
+  return { ...alert, level, recent, coolsUntil: Math.max(alert.coolsUntil, completeAt) };
+}

@@ -1,0 +1,221 @@
+/**
+ * Finds the successors of an orphan whose labels no check gives any more, and ends the orphan.
+ *
+ * A successor belongs to a related check that watches a series of the orphan. It begins with the phase of the orphan if it
+ * is in breach now, or if it cannot be evaluated yet.
+ *
+ * Promise: a firing orphan ends as `check changed` only if no related check watches its series, or none finds a breach
+ * in complete data.
+ */
+
+import { fingerprint } from '../../commands/labels.ts';
+import { endAlert, replaceAlert } from '../life-cycle/life-cycle.ts';
+import { checksOf, type Checks, type CompiledCheck } from '../match/checks.ts';
+import { watchers } from '../series/series.ts';
+import { LargeMap } from '../store/large-map.ts';
+import { itemsOf } from '../store/sorted-list.ts';
+import type { Steps } from '../store/steps.ts';
+import type { Transaction } from '../transaction.ts';
+import {
+  namedCandidate,
+  plainCandidate,
+  seriesCandidate,
+  severityOf,
+  type Candidate,
+  type Result,
+} from './candidates.ts';
+import {
+  checkWithId,
+  expressionChecksOf,
+  isSameData,
+  type CompiledExpressionCheck,
+  type ExpressionChecks,
+} from './compiled-checks.ts';
+import { instanceKey } from './named-instances.ts';
+import { shapeOf, shapeOfPlain, type CheckShape, type Orphan } from './orphans.ts';
+import type { Samples } from './windows.ts';
+
+/** The checks of both kinds, before or after an edit. */
+export interface AllChecks {
+  readonly plain: Checks;
+  readonly expressions: ExpressionChecks;
+}
+
+/**
+ * How a check after the edit relates to the check of an orphan.
+ * - `edited`: it is that check, under its name or under a new name with the same condition.
+ * - `renamed`: it has a new name and another condition, and the old name is gone. Only a breach makes it a successor.
+ * - `namesake`: it has the same name and was not changed. It is a successor only where it fires already.
+ */
+type Relation = 'edited' | 'renamed' | 'namesake';
+
+interface Related {
+  readonly candidate: Candidate;
+  readonly relation: Relation;
+}
+
+export class Succession {
+  readonly #tx: Transaction;
+  readonly #before: AllChecks;
+  readonly #after: AllChecks;
+  /** The newest reading of a series, where the edit knows one. */
+  readonly #newestOf: (series: number) => Samples | undefined;
+  readonly #named = new LargeMap<string, Candidate>();
+  #names: { readonly before: ReadonlySet<string>; readonly after: ReadonlySet<string> } | undefined;
+  #namedChecks: Map<string, CompiledExpressionCheck[]> | undefined;
+
+  constructor(
+    tx: Transaction,
+    before: AllChecks,
+    newestOf: (series: number) => Samples | undefined,
+  ) {
+    this.#tx = tx;
+    this.#before = before;
+    this.#after = { plain: checksOf(tx.config, tx.facts), expressions: expressionChecksOf(tx) };
+    this.#newestOf = newestOf;
+  }
+
+  *settle(orphan: Orphan): Steps<void> {
+    const { alert, source } = orphan;
+    if (alert.phase === 'clear') return;
+    const successors: string[] = [];
+    const unknown: (readonly [Candidate, number])[] = [];
+    for (const { candidate, relation } of yield* this.#relatedTo(orphan)) {
+      yield;
+      const results = relation === 'namesake' ? [] : yield* candidate.results(orphan);
+      const levels = relation === 'namesake' ? [] : levelsFor(orphan, candidate, results);
+      for (const level of levels) {
+        if (results[level] === 'breach') adopt(candidate, level, orphan);
+        else if (relation === 'edited') unknown.push([candidate, level]);
+      }
+      successors.push(...firingAmong(candidate, levels));
+    }
+    const [only, second] = successors.length === 0 ? unknown : [];
+    if (only !== undefined && second === undefined) {
+      adopt(only[0], only[1], orphan);
+      successors.push(...firingAmong(only[0], [only[1]]));
+    }
+    if (alert.phase !== 'firing') return endAlert(this.#tx, source, alert.phase, 'check changed');
+    const lastValue = alert.value;
+    if (second === undefined) return replaceAlert(this.#tx, source, successors, { lastValue });
+    // To fire all of several unknown instances would page for the healthy ones. The resolution waits for their evaluation.
+    const waitMs = unknown.reduce((most, [each]) => Math.max(most, each.decidesInMs), 0);
+    const possible = unknown.flatMap(([{ levels }]) => levels.map(fingerprint));
+    replaceAlert(this.#tx, source, possible, { lastValue, undecidedUntil: this.#tx.at + waitMs });
+  }
+
+  /** The instances of related checks that have a series of the orphan; failing that, the instances with its captures. */
+  *#relatedTo(orphan: Orphan): Steps<readonly Related[]> {
+    const tx = this.#tx;
+    const found: Related[] = [];
+    const seen = new LargeMap<string | number, true>();
+    const addNamed = (compiled: CompiledExpressionCheck, key: string): void => {
+      if (seen.get(key) !== undefined) return;
+      seen.set(key, true);
+      const relation = this.#relationOfExpression(orphan, compiled);
+      // The row that only holds the shared series of a check has no alerts.
+      const isInstance =
+        tx.get('instances', key)?.captures.length === compiled.formula.captures.length;
+      if (relation === null || !isInstance) return;
+      const candidate = this.#named.get(key) ?? namedCandidate(tx, compiled, key);
+      this.#named.set(key, candidate);
+      found.push({ candidate, relation });
+    };
+    for (const list of orphan.series) {
+      for (const id of itemsOf(list)) {
+        yield;
+        if (seen.get(id) !== undefined) continue;
+        seen.set(id, true);
+        for (const compiled of watchers(tx, id)) {
+          const relation = this.#relationOfPlain(orphan, compiled);
+          if (relation === null) continue;
+          found.push({ candidate: plainCandidate(tx, compiled, id, this.#newestOf(id)), relation });
+        }
+        for (const { checkId, instance } of tx.rowAt('tracks', id) ?? []) {
+          const compiled = checkWithId(this.#after.expressions, checkId);
+          if (typeof instance === 'string') {
+            addNamed(compiled, instance);
+            continue;
+          }
+          const relation = this.#relationOfExpression(orphan, compiled);
+          if (relation !== null)
+            found.push({ candidate: seriesCandidate(tx, compiled, id), relation });
+        }
+      }
+    }
+    if (found.length > 0) return found;
+    for (const compiled of this.#namedChecksLike(orphan.shape)) {
+      yield addNamed(compiled, instanceKey(compiled.id, orphan.captures));
+    }
+    return found;
+  }
+
+  /** The checks with named inputs that have this name, or compute the same. */
+  #namedChecksLike({ meaning, name }: CheckShape): readonly CompiledExpressionCheck[] {
+    if (this.#namedChecks === undefined) {
+      this.#namedChecks = new Map();
+      for (const compiled of this.#after.expressions.all) {
+        if (!compiled.check.isNamed || this.#before.expressions.byId.has(compiled.id)) continue;
+        for (const key of [`name ${compiled.check.name}`, `key ${shapeOf(compiled).meaning.key}`]) {
+          this.#namedChecks.set(key, [...(this.#namedChecks.get(key) ?? []), compiled]);
+        }
+      }
+    }
+    return (
+      this.#namedChecks.get(`name ${name}`) ?? this.#namedChecks.get(`key ${meaning.key}`) ?? []
+    );
+  }
+
+  #relationOfPlain(orphan: Orphan, { check, id }: CompiledCheck): Relation | null {
+    const before = this.#before.plain.byId.get(id)?.check;
+    return this.#relation(orphan.shape, shapeOfPlain(check), before, check);
+  }
+
+  #relationOfExpression(orphan: Orphan, compiled: CompiledExpressionCheck): Relation | null {
+    const before = this.#before.expressions.byId.get(compiled.id)?.check;
+    return this.#relation(orphan.shape, shapeOf(compiled), before, compiled.check);
+  }
+
+  /** `before` is what the check with the same id was before the edit; undefined for a check that gives new labels. */
+  #relation(old: CheckShape, shape: CheckShape, before: unknown, after: unknown): Relation | null {
+    if (shape.name === old.name) return isSameData(before, after) ? 'namesake' : 'edited';
+    if (before !== undefined) return null;
+    const isSameCondition =
+      shape.meaning.key === old.meaning.key && isSameData(shape.thresholds, old.thresholds);
+    if (isSameCondition) return 'edited';
+    this.#names ??= { before: namesOf(this.#before), after: namesOf(this.#after) };
+    return this.#names.after.has(old.name) || this.#names.before.has(shape.name) ? null : 'renamed';
+  }
+}
+
+function namesOf({ expressions, plain }: AllChecks): ReadonlySet<string> {
+  return new Set([...plain.all, ...expressions.all].map(({ check }) => check.name));
+}
+
+/**
+ * The levels of a candidate that continue an orphan: the level with its severity or at its position, unless that is
+ * not in breach. Otherwise all levels in breach, or the lowest level that is unknown.
+ */
+function levelsFor(orphan: Orphan, { levels }: Candidate, results: readonly Result[]): number[] {
+  let same = levels.findIndex((labels) => severityOf(labels) === severityOf(orphan.labels));
+  if (same < 0 && levels.length === orphan.shape.thresholds.length) same = orphan.alert.level;
+  if (same >= 0 && results[same] !== 'no breach') return [same];
+  const inBreach = results.flatMap((result, level) => (result === 'breach' ? [level] : []));
+  if (inBreach.length > 0) return inBreach;
+  return results.includes('unknown') ? [results.indexOf('unknown')] : [];
+}
+
+/** A level takes the phase of an orphan, unless its own alert is as far already. */
+function adopt(candidate: Candidate, level: number, orphan: Orphan): void {
+  const phase = candidate.phaseOf(level);
+  const isBehind = phase === 'clear' || (phase !== 'firing' && orphan.alert.phase === 'firing');
+  if (isBehind) candidate.adopt(level, orphan);
+}
+
+/** The fingerprints of the firing alerts among these levels of a candidate; among all its levels if none are given. */
+function firingAmong(candidate: Candidate, levels: readonly number[]): readonly string[] {
+  return candidate.levels.flatMap((labels, level) => {
+    const isAsked = levels.length === 0 || levels.includes(level);
+    return isAsked && candidate.phaseOf(level) === 'firing' ? [fingerprint(labels)] : [];
+  });
+}

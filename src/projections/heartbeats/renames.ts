@@ -1,0 +1,63 @@
+/** Which of the heartbeats that an edit removes it has only renamed. */
+
+import type { Heartbeat } from '../../commands/heartbeats.ts';
+import { labelPairs } from '../../commands/labels.ts';
+import type { Steps } from '../store/steps.ts';
+
+function scheduleOf({ cron, intervalMs }: Heartbeat): unknown {
+  return [intervalMs, cron?.expression, cron?.zone];
+}
+
+function otherLabelsOf({ labels }: Heartbeat): unknown {
+  return [...labelPairs(labels)].filter(([name]) => name !== 'alertname');
+}
+
+/** What shows that a removed and an added heartbeat watch the same job, the surest sign first. Null is no sign. */
+const SIGNS: readonly ((heartbeat: Heartbeat) => string | null)[] = [
+  ({ keyHash }) => (keyHash === '' ? null : keyHash),
+  (each) => JSON.stringify([each.keyHash, scheduleOf(each), otherLabelsOf(each), each.annotations]),
+  (each) => JSON.stringify([each.keyHash, scheduleOf(each)]),
+];
+
+/**
+ * The new heartbeat for each old name that was renamed. A sign counts only if as many added as removed heartbeats have it;
+ * these are then paired in the order of the configuration.
+ */
+export function* renamedHeartbeats(
+  before: ReadonlyMap<string, Heartbeat>,
+  after: ReadonlyMap<string, Heartbeat>,
+): Steps<ReadonlyMap<string, Heartbeat>> {
+  const removed = new Set([...before.values()].filter(({ name }) => !after.has(name)));
+  const added = new Set([...after.values()].filter(({ name }) => !before.has(name)));
+  const renamed = new Map<string, Heartbeat>();
+  for (const signOf of removed.size === 0 ? [] : SIGNS) {
+    const addedBySign = yield* bySign(added, signOf);
+    for (const [sign, olds] of yield* bySign(removed, signOf)) {
+      const news = addedBySign.get(sign) ?? [];
+      if (news.length !== olds.length) continue;
+      for (const [i, old] of olds.entries()) {
+        const heartbeat = news[i] as Heartbeat;
+        renamed.set(old.name, heartbeat);
+        removed.delete(old);
+        added.delete(heartbeat);
+      }
+    }
+  }
+  return renamed;
+}
+
+function* bySign(
+  heartbeats: ReadonlySet<Heartbeat>,
+  signOf: (heartbeat: Heartbeat) => string | null,
+): Steps<ReadonlyMap<string, readonly Heartbeat[]>> {
+  const all = new Map<string, Heartbeat[]>();
+  for (const heartbeat of heartbeats) {
+    yield;
+    const sign = signOf(heartbeat);
+    if (sign === null) continue;
+    const same = all.get(sign) ?? [];
+    same.push(heartbeat);
+    all.set(sign, same);
+  }
+  return all;
+}
