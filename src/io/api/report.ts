@@ -95,6 +95,14 @@ export const reportSchema = z.object({
         index: z.number(),
         decidedAt: optionalTime,
         attempts: z.array(z.object({ at: time, result: z.string(), detail: z.string() })),
+        moreAttempts: z
+          .number()
+          .optional()
+          .describe('Attempts before the last that `attempts` leaves out.'),
+        moreAlerts: z
+          .number()
+          .optional()
+          .describe('Alerts that `firing` and `resolved` leave out.'),
         result: z.enum(['delivered', 'waiting', 'refused', 'given up']),
         endedAt: optionalTime,
         detail: z.string(),
@@ -113,6 +121,7 @@ export const reportSchema = z.object({
           .readonly()
           .describe('The author, or those whom a step has reached.'),
         alerts: fingerprints.describe('At most 100.'),
+        moreAlerts: z.number().optional().describe('Alerts that `alerts` leaves out.'),
         text: z.string(),
       }),
     )
@@ -170,6 +179,11 @@ export const reportSchema = z.object({
     .nullable()
     .describe('Notifications with and without each change; null without `--what-if`.'),
   noise: z.array(noiseRow).describe('By `alertname`.'),
+  omissions: z
+    .array(z.string())
+    .readonly()
+    .optional()
+    .describe('One sentence for each list that has reached its limit; absent without any.'),
   proof: z
     .object({ index: z.number(), chain: z.string(), root: z.string() })
     .describe('The hashes of the log and the state after the last entry.'),

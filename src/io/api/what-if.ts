@@ -45,7 +45,7 @@ const notification = z
     uncertain: z.boolean().describe('It may have been delivered before.'),
     modelled: z.boolean().describe('Its decision or its delivery was not recorded.'),
     text: labels.describe(
-      'The annotations of its first alert, as its check or its sender wrote them.',
+      'The annotations of its first alert, as the receiver gets them.',
     ),
     latency: latency.nullable().describe('Of the first notification of a firing alert.'),
   })

@@ -52,7 +52,9 @@ export function* explainedChecks(
     const { items: instances } = yield* instancesOfCheck(state, check, query, now);
     const { firing, pending, series, unmatched } = status;
     const watches = `watches ${counted(series, 'series', 'series')}: ${firing} firing, ${pending} pending`;
-    const text = unmatched === undefined ? watches : unmatchedText(status);
+    const isCut = instances.length === INSTANCES_MAX;
+    const shown = isCut ? `; only the first ${INSTANCES_MAX} instances without an alert are shown` : '';
+    const text = unmatched === undefined ? watches + shown : unmatchedText(status);
     checks.push({ name, status, text: `The check ${name} ${text}`, instances });
   }
   return { checks, hint: [...checks.map(({ text }) => text), ...others].join('\n') };

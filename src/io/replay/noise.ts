@@ -56,8 +56,6 @@ export interface NoiseRow extends Partial<PeopleCounts> {
 
 /** More rows are added up in one, whose values are `…`. */
 const ROWS_MAX = 10_000;
-/** Alerts of a notification whose labels count. */
-const ALERTS_MAX = 1_000;
 /** The integrations of one decision deliver close together, so older pages are forgotten. */
 const PAGED_MAX = 100_000;
 const FLAP_LIVES = 3;
@@ -219,7 +217,9 @@ export class Noise {
     const isFirstFailure = content !== null && this.#failing.get(place) !== content;
     if (content === null) this.#failing.delete(place);
     else this.#failing.set(place, content);
-    const labels = [...firing, ...resolved].slice(0, ALERTS_MAX).flatMap((fingerprint) => {
+    // A receiver may be down for thousands of attempts, which count for no row.
+    if (!isFirstFailure && result !== 'delivered' && result !== 'unknown') return;
+    const labels = [...firing, ...resolved].flatMap((fingerprint) => {
       const known = run.labelsOf(fingerprint);
       return known === undefined ? [] : [known];
     });

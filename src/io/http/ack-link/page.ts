@@ -6,14 +6,16 @@
 
 import { createHash } from 'node:crypto';
 import { ACK_COMMENT_MAX } from '../../../commands/acks.ts';
+import { labelValue } from '../../../commands/labels.ts';
 import type { Alert, State } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
 import { existing } from '../../../projections/store/table.ts';
 import type { Ack } from '../../../projections/tables/acks.ts';
-import { labelsObject } from '../../../projections/views.ts';
+import { labelsObject, textsOf } from '../../../projections/views.ts';
 import { counted } from '../../lib/text/counted.ts';
 import { durationText, MINUTE_MS } from '../../lib/time/durations.ts';
 import { ackInForce } from '../../queries/acks.ts';
+import { alertTexts } from '../../template/alert-texts.ts';
 import { html, Markup } from '../../template/markup.ts';
 import type { Coverage } from './coverage.ts';
 
@@ -71,7 +73,8 @@ export function* ackPage({ alerts, author, now, outcome, state }: Shown): Steps<
   const shown = [...open, ...taken].slice(0, ALERTS_SHOWN);
   const [first = ''] = shown;
   const rest = alerts.length - 1;
-  const names = [...others].slice(0, AUTHORS_SHOWN).join(', ');
+  const moreAuthors = others.size > AUTHORS_SHOWN ? ` and ${others.size - AUTHORS_SHOWN} more` : '';
+  const names = [...others].slice(0, AUTHORS_SHOWN).join(', ') + moreAuthors;
   const title =
     open.length > 0
       ? `${counted(open.length, 'alert')} to acknowledge`
@@ -79,10 +82,10 @@ export function* ackPage({ alerts, author, now, outcome, state }: Shown): Steps<
         ? `Already acknowledged by ${names}`
         : `Acknowledged by ${author}`;
   const items = shown.map((each) =>
-    alertItem(existing(state.alerts, each), ackInForce(state, now, each), now),
+    alertItem(state, existing(state.alerts, each), ackInForce(state, now, each), now),
   );
   const hasForm = open.length > 0 || (own !== undefined && outcome !== 'posted');
-  const lead = `${summaryOf(existing(state.alerts, first))}${rest > 0 ? `, and ${rest} more` : ''}`;
+  const lead = `${summaryOf(state, existing(state.alerts, first))}${rest > 0 ? `, and ${rest} more` : ''}`;
   const body = html`<h1 class="${open.length > 0 ? '' : 'good'}">${title}</h1>
     ${typeof outcome === 'string' ? '' : html`<p class="bad" role="alert">${outcome.problem}</p>`}
     <p>${lead}</p>
@@ -117,10 +120,10 @@ function form(state: State, author: string, hasOpen: boolean, own: Ack | undefin
   </form>`;
 }
 
-function alertItem(alert: Alert, ack: Ack | undefined, now: number): Markup {
+function alertItem(state: State, alert: Alert, ack: Ack | undefined, now: number): Markup {
   const labels = Object.entries(labelsObject(alert.labels)).map((pair) => pair.join('='));
   return html`<li>
-    <p><strong>${summaryOf(alert)}</strong></p>
+    <p><strong>${summaryOf(state, alert)}</strong></p>
     <p class="dim">${cut(labels.join(', '))}</p>
     ${ack === undefined ? '' : html`<p class="good">${ackText(ack, now)}</p>`}
   </li>`;
@@ -134,9 +137,9 @@ function ackText({ at, author, comment, expiresAt }: Ack, now: number): string {
   return `Acknowledged by ${author} ${when}, ${until}${comment === '' ? '' : `: ${comment}`}`;
 }
 
-function summaryOf({ annotations, labels }: Alert): string {
-  const { description, summary } = labelsObject(annotations);
-  return cut(summary || description || labelsObject(labels)['alertname'] || 'Alert');
+function summaryOf(state: State, alert: Alert): string {
+  const { description, summary } = alertTexts(textsOf(state, alert));
+  return cut(summary || description || labelValue(alert.labels, 'alertname') || 'Alert');
 }
 
 function cut(text: string): string {

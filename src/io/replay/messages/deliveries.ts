@@ -54,6 +54,7 @@ export class Deliveries<M extends Delivery> {
     const own = this.#waiting.get(id);
     const position = own === undefined ? -1 : this.all.lastIndexOf(own);
     if (position >= 0) this.all.splice(position, 1);
+    else if (own !== undefined) this.more--;
     this.#waiting.set(id, Object.assign(message, WAITING));
   }
 

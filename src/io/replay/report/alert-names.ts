@@ -45,8 +45,12 @@ export class AlertNames {
       : `${text.slice(0, NAME_CHARACTERS).toWellFormed()}…`;
   }
 
-  /** `InstanceDown ×12, HighCpu web-07` */
-  all(fingerprints: readonly string[]): string {
+  /** `InstanceDown ×12, HighCpu web-07`. `omitted` is the number of alerts that the list leaves out. */
+  all(fingerprints: readonly string[], omitted = 0): string {
+    if (omitted > 0) {
+      const total = counted(fingerprints.length + omitted, 'alert');
+      return `${total}, among them ${this.all(fingerprints)}`;
+    }
     const names = new Map<string, string[]>();
     for (const fingerprint of fingerprints) {
       const labels = this.#labels.get(fingerprint);

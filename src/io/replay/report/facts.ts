@@ -63,6 +63,8 @@ export class Facts {
   readonly onCall = new OnCallRows();
   readonly deferrals = new Deferrals();
   readonly silences = new Map<string, ReportedSilence>();
+  /** Silences beyond the limit; each edit of such a silence counts again. */
+  moreSilences = 0;
   readonly configurations: AppliedConfiguration[] = [];
   /** Configurations beyond the limit. */
   moreConfigurations = 0;
@@ -70,10 +72,16 @@ export class Facts {
   /** Changes of definitions beyond the limit. */
   moreDefinitions = 0;
   readonly leaders: ReportedLeader[] = [];
+  /** Changes of the leader beyond the limit. */
+  moreLeaders = 0;
   readonly leaderless: Span[] = [];
+  /** All times without a leader, also those beyond the limit. */
+  readonly withoutLeader = { ms: 0, times: 0 };
   /** Gaps, in which no node listened. */
   readonly gaps: Span[] = [];
   readonly lost: LostReadings[] = [];
+  /** Lost readings beyond the limit of that list. */
+  moreLost = 0;
   /** Damage, and parts that are not known. */
   readonly problems: TimelineEvent[] = [];
   /** The time of the first entry; 0 before it. */
@@ -174,6 +182,7 @@ export class Facts {
         const { at, count, node, withinMs } = event;
         if (this.lost.length < LOST_MAX)
           this.lost.push({ from: at - withinMs, to: at, node, count });
+        else this.moreLost += count;
         return;
       }
       case 'damage':
@@ -196,7 +205,11 @@ export class Facts {
     this.notifications.begin(before);
     for (const [id, silence] of entries(before.silences)) {
       if (this.silences.has(id)) continue;
-      if (silenceStatus(silence, at) === 'expired' || this.silences.size >= SILENCES_MAX) continue;
+      if (silenceStatus(silence, at) === 'expired') continue;
+      if (this.silences.size >= SILENCES_MAX) {
+        this.moreSilences++;
+        continue;
+      }
       this.silences.set(id, {
         id,
         matchers: silence.matchers.map(matcherText),
@@ -219,9 +232,14 @@ export class Facts {
   }
 
   #led({ at, leaderlessMs, node }: Extract<TimelineEvent, { readonly what: 'leader' }>): void {
-    if (this.leaders.length >= LEADERS_MAX) return;
+    this.withoutLeader.ms += leaderlessMs;
+    if (leaderlessMs > 0) this.withoutLeader.times++;
     const last = this.leaders.at(-1);
-    if (last !== undefined) last.to = at - leaderlessMs;
+    if (last?.to === Infinity) last.to = at - leaderlessMs;
+    if (this.leaders.length >= LEADERS_MAX) {
+      this.moreLeaders++;
+      return;
+    }
     if (leaderlessMs > 0) this.leaderless.push({ from: at - leaderlessMs, to: at });
     this.leaders.push({ node, from: at, to: Infinity });
   }
@@ -231,7 +249,10 @@ export class Facts {
     if (event.effectUnknown === true) return;
     const replaced = edits === null || edits === id ? undefined : this.silences.get(edits);
     if (replaced !== undefined) Object.assign(replaced, { to: event.at, ending: 'replaced' });
-    if (this.silences.size >= SILENCES_MAX && !this.silences.has(id)) return;
+    if (this.silences.size >= SILENCES_MAX && !this.silences.has(id)) {
+      this.moreSilences++;
+      return;
+    }
     this.silences.set(id, {
       id,
       matchers: matchers.map(matcherText),

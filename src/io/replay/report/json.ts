@@ -1,13 +1,15 @@
-/** A report as one JSON document of the schema `tocsin.report/1`, with all rows. */
+/** A report as one JSON document of the schema `tocsin.report/1`. It has all rows, or says which it leaves out. */
 
 import { actorText } from '../../../commands/actor.ts';
 import { labelsObject } from '../../../projections/views.ts';
 import { timeText } from '../../lib/time/time-text.ts';
+import { omissionsOf } from './omissions.ts';
 import type { Report } from './report.ts';
 
 export function jsonOf(report: Report): string {
   const { build, chain, clusterId, configurations, entries, facts, readings, root } = report;
   const { alerts, beganAt, endedAt, firstIndex, inForce, lastIndex } = facts;
+  const omissions = omissionsOf(report);
   const document = {
     schema: 'tocsin.report/1',
     title: report.title,
@@ -40,6 +42,7 @@ export function jsonOf(report: Report): string {
     stories: report.stories,
     without: report.without,
     noise: report.noise,
+    ...(omissions.length > 0 && { omissions }),
     proof: { index: lastIndex, chain, root },
   };
   return `${JSON.stringify(document, timesAsText, 2)}\n`;

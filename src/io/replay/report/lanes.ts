@@ -2,15 +2,15 @@
  * The time line of a report as lanes: bars and marks at fractions of the range, the same for every format that
  * draws.
  *
- * Promise: no more than {@link STEPS} marks of a kind in a lane, however much happened; marks that would cover one
+ * Promise: no more than {@link STEPS} marks or bars of a kind in a lane, however much happened. Those that would cover one
  * another are one, with their number.
  */
 
 import { labelValue } from '../../../commands/labels.ts';
 import type { LocalTimeIn } from '../../../projections/suppressors/muting.ts';
 import type { ReportedAlert, Span } from './alerts.ts';
+import { ReceiverAttempts, type Burst } from './attempts.ts';
 import type { Facts } from './facts.ts';
-import type { ReportedNotification } from './notifications.ts';
 import type { ReportTimes } from './times.ts';
 
 export type BarTone =
@@ -94,7 +94,7 @@ export function lanesOf(facts: Facts, { localTimeIn, times }: LaneOptions): read
       lanes: intervals.map(([name, spans]) => ({
         name,
         note: 'time interval of the configuration',
-        bars: spans.slice(0, STEPS).map((span) => scale.bar(span, 'interval', name, '')),
+        bars: scale.bars(spans, (span) => scale.bar(span, 'interval', name, '')),
         marks: [],
       })),
       max: LANES_MAX.intervals,
@@ -136,17 +136,35 @@ class Scale {
     return { from, to, tone, height, title, label: to - from < LABEL_MIN ? '' : label };
   }
 
-  /** Marks of one tone, those of one position together. */
-  marks(times: readonly number[], tone: MarkTone, what: string): readonly Mark[] {
-    const positions = new Map<number, { from: number; to: number; count: number }>();
-    for (const time of times) {
-      const position = Math.floor(this.at(time) * STEPS);
+  /** A bar for each span. Of too many spans, those that begin at one position share a bar. */
+  bars<Item extends Span>(spans: readonly Item[], barOf: (span: Item) => Bar): readonly Bar[] {
+    if (spans.length <= STEPS) return spans.map((span) => barOf(span));
+    const positions = new Map<number, { readonly first: Item; to: number; more: number }>();
+    for (const span of spans) {
+      const position = Math.floor(this.at(span.from) * STEPS);
       const known = positions.get(position);
-      if (known === undefined) positions.set(position, { from: time, to: time, count: 1 });
+      if (known === undefined) positions.set(position, { first: span, to: span.to, more: 0 });
+      else Object.assign(known, { to: Math.max(known.to, span.to), more: known.more + 1 });
+    }
+    return Array.from(positions.values(), ({ first, more, to }) => {
+      const bar = barOf(first);
+      if (more === 0) return bar;
+      const title = `${bar.title}, and ${more} more until ${this.#times.time(Math.min(to, this.#from + this.#ms))}`;
+      return { ...bar, to: this.at(to), title, label: '' };
+    });
+  }
+
+  /** Marks of one tone, those of one position together. */
+  marks(bursts: readonly Burst[], tone: MarkTone, what: string): readonly Mark[] {
+    const positions = new Map<number, { from: number; to: number; count: number }>();
+    for (const { count, from, to } of bursts) {
+      const position = Math.floor(this.at(from) * STEPS);
+      const known = positions.get(position);
+      if (known === undefined) positions.set(position, { from, to, count });
       else {
-        known.from = Math.min(known.from, time);
-        known.to = Math.max(known.to, time);
-        known.count++;
+        known.from = Math.min(known.from, from);
+        known.to = Math.max(known.to, to);
+        known.count += count;
       }
     }
     return Array.from(positions.values(), ({ count, from, to }) => ({
@@ -158,17 +176,17 @@ class Scale {
 }
 
 function clusterLanes(
-  { configurations, definitions, gaps, leaderless, leaders, lost }: Facts,
+  { configurations, definitions, gaps, leaderless, leaders, lost, moreLost }: Facts,
   scale: Scale,
 ): Lane[] {
   const nodes = [...new Set(leaders.map(({ node }) => node))];
-  const leads = leaders.slice(0, STEPS).map((lead) => {
+  const leads = scale.bars(leaders, (lead) => {
     const tone = nodes.indexOf(lead.node) % 2 === 0 ? 'even' : 'odd';
     return scale.bar(lead, tone, `${lead.node} led`, lead.node);
   });
   const without = [
-    ...leaderless.slice(0, STEPS).map((span) => scale.bar(span, 'none', 'nobody led', '')),
-    ...gaps.slice(0, STEPS).map((span) => scale.bar(span, 'none', 'nobody listened', '')),
+    ...scale.bars(leaderless, (span) => scale.bar(span, 'none', 'nobody led', '')),
+    ...scale.bars(gaps, (span) => scale.bar(span, 'none', 'nobody listened', '')),
   ];
   const applied = [...configurations, ...definitions].map(({ at }) => at).sort((a, b) => a - b);
   const lanes: Lane[] = [];
@@ -181,14 +199,14 @@ function clusterLanes(
     });
   }
   if (applied.length > 0) {
-    const marks = scale.marks(applied, 'config', 'configuration applied');
+    const marks = scale.marks(applied.map((at) => ({ from: at, to: at, count: 1 })), 'config', 'configuration applied');
     lanes.push({ name: 'configuration', note: '', bars: [], marks });
   }
   if (lost.length > 0) {
-    const bars = lost.slice(0, STEPS).map(({ count, node, ...span }) => {
+    const bars = scale.bars(lost, ({ count, node, ...span }) => {
       return scale.bar(span, 'none', `${counted(count, 'reading')} of ${node} lost`, '');
     });
-    const total = lost.reduce((sum, { count }) => sum + count, 0);
+    const total = lost.reduce((sum, { count }) => sum + count, moreLost);
     const note = `${counted(total, 'reading')} did not get into the log`;
     lanes.push({ name: 'readings lost', note, bars, marks: [] });
   }
@@ -197,33 +215,30 @@ function clusterLanes(
 
 /** One lane for each integration that was notified, or was to be. */
 function receiverLanes({ notifications, withheld }: Facts, scale: Scale): Lane[] {
-  const sent = grouped(notifications.all);
   const held = grouped(withheld.all);
-  const names = [...new Set([...sent.keys(), ...held.keys()])];
-  return names
+  const names = new Set([
+    ...notifications.all.map(({ receiver }) => receiver),
+    ...notifications.byReceiver.keys(),
+    ...held.keys(),
+  ]);
+  return [...names]
     .map((name) => {
-      const own = sent.get(name) ?? [];
-      const attempts = own.flatMap((each) => each.attempts);
-      const timesOf = (result: string): readonly number[] =>
-        attempts.filter((each) => each.result === result).map(({ at }) => at);
-      const delivered = own.flatMap(({ endedAt, result }) =>
-        result === 'delivered' ? [endedAt] : [],
-      );
+      const attempts = notifications.byReceiver.get(name) ?? new ReceiverAttempts();
+      const { delivered, failed, failures, outages, unanswered } = attempts;
+      const heldSpans = (held.get(name) ?? []).map(({ from, until, why }) => ({ from, to: until, why }));
       return {
         name,
-        note: `${delivered.length} delivered, ${attempts.length - timesOf('delivered').length} failed attempts`,
+        note: `${delivered.count} delivered, ${failures} failed attempts`,
         bars: [
-          ...outagesOf(own).map((span) => scale.bar(span, 'down', 'not reached', '')),
-          ...(held.get(name) ?? [])
-            .slice(0, STEPS)
-            .map(({ from, until, why }) =>
-              scale.bar({ from, to: until }, 'held', `held back, ${why}`, '', HELD_HEIGHT),
-            ),
+          ...scale.bars(outages, (span) => scale.bar(span, 'down', 'not reached', '')),
+          ...scale.bars(heldSpans, (span) =>
+            scale.bar(span, 'held', `held back, ${span.why}`, '', HELD_HEIGHT),
+          ),
         ],
         marks: [
-          ...scale.marks([...timesOf('retry'), ...timesOf('rejected')], 'failed', 'failed'),
-          ...scale.marks(timesOf('unknown'), 'uncertain', 'without an answer'),
-          ...scale.marks(delivered, 'delivered', 'delivered'),
+          ...scale.marks(failed.all, 'failed', 'failed'),
+          ...scale.marks(unanswered.all, 'uncertain', 'without an answer'),
+          ...scale.marks(delivered.all, 'delivered', 'delivered'),
         ],
       };
     })
@@ -240,20 +255,6 @@ function grouped<Row extends { readonly receiver: string }>(
     else known.push(row);
   }
   return groups;
-}
-
-/** From the first attempt that failed to the next delivery. */
-function outagesOf(notifications: readonly ReportedNotification[]): readonly Span[] {
-  const attempts = notifications.flatMap((each) => each.attempts).sort((a, b) => a.at - b.at);
-  const spans: Span[] = [];
-  let open: Span | null = null;
-  for (const { at, result } of attempts) {
-    if (result === 'delivered') open = null;
-    else if (result === 'rejected') continue;
-    else if (open === null) spans.push((open = { from: at, to: at }));
-    else open.to = at;
-  }
-  return spans.filter(({ from, to }) => to > from).slice(0, STEPS);
 }
 
 /** One lane for each name of alerts, the busiest first: the height is how many fire. */

@@ -66,13 +66,19 @@ export function latencySection({ names, report, times }: SectionContext): readon
     return [times.time(at), names.all(alerts), receiver, spanText(totalMs), where];
   });
   const more = together.size - rows.length;
+  const notes = [
+    ...(more > 0 ? [`${counted(more, 'faster one')}.`] : []),
+    ...(report.moreStories > 0
+      ? [`Only the first ${report.stories.length} alerts are measured; ${counted(report.moreStories, 'more alert')} may be slower.`]
+      : []),
+  ];
   const columns = ['Notified', 'Alert', 'Receiver', 'After', 'Where the time went'];
   return [
     {
       id: 'latency',
       title: 'From the breach to the first notification',
       blocks: [
-        { kind: 'table', columns, rows, more: more > 0 ? `${counted(more, 'faster one')}.` : '' },
+        { kind: 'table', columns, rows, more: notes.join(' ') },
       ],
     },
   ];

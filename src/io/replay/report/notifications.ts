@@ -12,6 +12,7 @@ import { integrationName } from '../story/names.ts';
 import type { State } from '../../../projections/state.ts';
 import { entries } from '../../../projections/store/table.ts';
 import type { TimelineEvent } from '../timeline/timeline-event.ts';
+import { ReceiverAttempts } from './attempts.ts';
 
 type EventOf<What extends TimelineEvent['what']> = Extract<TimelineEvent, { readonly what: What }>;
 
@@ -19,7 +20,12 @@ type EventOf<What extends TimelineEvent['what']> = Extract<TimelineEvent, { read
 export interface ReportedNotification extends Delivery {
   /** The name of the receiver where it has one integration only. */
   readonly receiver: string;
+  /** The first ones, and always the last. */
   readonly attempts: ReportedAttempt[];
+  /** Attempts that the list leaves out; absent without any. */
+  moreAttempts?: number;
+  /** Alerts that `firing` and `resolved` leave out; absent without any. */
+  moreAlerts?: number | undefined;
   /** Why it was given up, or what the receiver answered last. */
   detail: string;
 }
@@ -38,12 +44,30 @@ const NOTIFICATIONS_MAX = 20_000;
  */
 const NAMED_MAX = 5_000_000;
 const NAMED_BEYOND = 100;
-/** Attempts of one notification that are kept: a receiver may be down for days. */
-const ATTEMPTS_MAX = 500;
+/** Attempts in all lists together: a receiver may be down for days. Beyond this, each list gets only its last one. */
+const ATTEMPTS_MAX = 200_000;
+
+export function attemptCount({ attempts, moreAttempts = 0 }: ReportedNotification): number {
+  return attempts.length + moreAttempts;
+}
 
 export class Notifications {
   readonly #deliveries = new Deliveries<ReportedNotification>(NOTIFICATIONS_MAX);
+  /** By the `receiver` of notifications, also of those beyond the limit. */
+  readonly byReceiver = new Map<string, ReceiverAttempts>();
+  /** Attempts that no list has. */
+  moreAttempts = 0;
   #named = 0;
+  #attempts = 0;
+
+  /** All messages of the range by their result, also those beyond the limit. */
+  get totals(): { readonly delivered: number; readonly undelivered: number } {
+    const delivered = [...this.byReceiver.values()].reduce(
+      (sum, each) => sum + each.delivered.count,
+      0,
+    );
+    return { delivered, undelivered: this.all.length + this.more - delivered };
+  }
 
   get all(): readonly ReportedNotification[] {
     return this.#deliveries.all;
@@ -78,7 +102,15 @@ export class Notifications {
     const { at, notification, result, status } = event;
     const message = this.#messageOf(event, state);
     const detail = [status === 0 ? '' : String(status), event.detail].filter(Boolean).join(': ');
-    if (message.attempts.length < ATTEMPTS_MAX) message.attempts.push({ at, result, detail });
+    if (++this.#attempts > ATTEMPTS_MAX && message.attempts.length > 1) {
+      message.attempts.pop();
+      message.moreAttempts = (message.moreAttempts ?? 0) + 1;
+      this.moreAttempts++;
+    }
+    message.attempts.push({ at, result, detail });
+    const ofReceiver = this.byReceiver.get(message.receiver) ?? new ReceiverAttempts();
+    this.byReceiver.set(message.receiver, ofReceiver);
+    ofReceiver.take(result, at);
     message.detail = detail;
     this.#deliveries.answered(notification, result, at);
   }
@@ -93,9 +125,9 @@ export class Notifications {
       return;
     }
     // One message that goes on with other content.
-    const { decidedAt, detail, firing, index, resolved } = newer;
+    const { decidedAt, detail, firing, index, moreAlerts, resolved } = newer;
     const { reason } = message.reason.startsWith('first') || isRepeat(newer) ? message : newer;
-    Object.assign(message, { firing, resolved, reason });
+    Object.assign(message, { firing, resolved, moreAlerts, reason });
     message.isUncertain ||= newer.isUncertain;
     if (message.decidedAt === 0) Object.assign(message, { decidedAt, detail, index });
     this.#deliveries.resume(replacedBy, message);
@@ -103,12 +135,14 @@ export class Notifications {
 
   #add(id: string, message: Message, state: State | null): ReportedNotification {
     const { decidedAt, firing, index, integration, reason, resolved } = message;
+    const kept = { firing: this.#kept(firing), resolved: this.#kept(resolved) };
+    const moreAlerts = firing.length + resolved.length - kept.firing.length - kept.resolved.length;
     return this.#deliveries.add(id, {
       integration,
       receiver: integrationName(integration, state),
       reason,
-      firing: this.#kept(firing),
-      resolved: this.#kept(resolved),
+      ...kept,
+      ...(moreAlerts > 0 && { moreAlerts }),
       index,
       decidedAt,
       ...WAITING,

@@ -11,6 +11,8 @@ export interface OnCallRow {
   readonly people: readonly string[];
   /** Fingerprints. */
   readonly alerts: string[];
+  /** Alerts that the list leaves out; absent without any. */
+  moreAlerts?: number;
   readonly text: string;
 }
 
@@ -31,8 +33,10 @@ export class OnCallRows {
     // One request acknowledges many alerts.
     if ('fingerprint' in event && last?.index === index && last.text === text) {
       if (last.alerts.length < ALERTS_MAX) last.alerts.push(event.fingerprint);
+      else last.moreAlerts = (last.moreAlerts ?? 0) + 1;
     } else if (this.all.length < ROWS_MAX) {
       const alerts = 'alerts' in event ? event.alerts.slice(0, ALERTS_MAX) : [event.fingerprint];
+      const moreAlerts = 'alerts' in event ? event.alerts.length - alerts.length : 0;
       const reached = 'reached' in event ? event.reached.map(({ name }) => name) : [];
       this.all.push({
         at,
@@ -40,6 +44,7 @@ export class OnCallRows {
         what,
         people: 'author' in event ? [event.author] : reached,
         alerts,
+        ...(moreAlerts > 0 && { moreAlerts }),
         text,
       });
     } else {

@@ -21,7 +21,7 @@ import type { Folded } from '../recording/fold.ts';
 import { isInRange, Replay } from '../recording/run.ts';
 import { StoryTeller } from '../story/stories.ts';
 import { Facts, type AppliedConfiguration } from './facts.ts';
-import { withoutEach, type Without } from './without.ts';
+import { changesBeyondLimit, withoutEach, type Without } from './without.ts';
 
 export interface ReportOptions {
   readonly range: Range;
@@ -58,10 +58,14 @@ export interface Report extends Pick<
   readonly clusterId: string;
   readonly facts: Facts;
   readonly stories: Stories['stories'];
+  /** Alerts beyond the limit of stories. */
+  readonly moreStories: number;
   /** By `alertname`, the noisiest first. */
   readonly noise: readonly NoiseRow[];
   /** Null when it was not requested. */
   readonly without: readonly Without[] | null;
+  /** Changes beyond the limit of what-ifs. */
+  readonly moreWithout: number;
   readonly configurations: readonly ConfigurationChange[];
   /** Entries with commands, and readings in them. */
   readonly entries: number;
@@ -116,6 +120,7 @@ export async function reportOf(
   }
   if (facts.lacksFirstLeader)
     facts.ledFirst(leader ?? (await leaderAt(recording, facts.firstIndex)));
+  const { more: moreStories, stories } = teller.told(null, last);
   const report = {
     title,
     notes,
@@ -124,7 +129,9 @@ export async function reportOf(
     localTimeIn,
     clusterId: recording.clusterId ?? '',
     facts,
-    stories: teller.told(null, last).stories,
+    stories,
+    moreStories,
+    moreWithout: senders === null ? 0 : changesBeyondLimit(facts),
     noise: noise.rows,
     without:
       senders === null

@@ -11,7 +11,8 @@ import type { Deferral } from './deferred.ts';
 import { counted, lanesOf } from './lanes.ts';
 import { latencySection, longestMs } from './latency.ts';
 import { noiseSection } from './noise.ts';
-import type { ReportedNotification } from './notifications.ts';
+import { attemptCount, type ReportedNotification } from './notifications.ts';
+import { omissionsOf } from './omissions.ts';
 import type { SectionContext } from './section-context.ts';
 import type { Report } from './report.ts';
 import { ReportTimes, spanText, ticksOf } from './times.ts';
@@ -48,6 +49,7 @@ export function sheetOf(report: Report): Sheet {
       ...storySection(context),
       ...changeSection(context),
       ...withoutSection(context),
+      ...omissionSection(report),
       proofSection(context),
     ],
     footer: `Written by tocsin ${report.build} from the recorded log. Times are ${report.zone ?? 'UTC'}.`,
@@ -61,43 +63,41 @@ function notesSection({ notes }: Report): readonly Section[] {
 }
 
 function figuresOf({ report }: SectionContext): readonly Figure[] {
-  const { alerts, deferrals, leaderless, notifications, withheld } = report.facts;
+  const { alerts, deferrals, notifications, withheld, withoutLeader } = report.facts;
   const fired = alerts.all.filter(({ firing }) => firing.length > 0);
   const firings = fired.reduce((sum, { firing }) => sum + firing.length, 0);
-  const delivered = notifications.all.filter(({ result }) => result === 'delivered');
-  const lost = notifications.all.filter(({ result }) => result !== 'delivered');
-  const failed = notifications.all.reduce(
-    (sum, { attempts }) => sum + attempts.filter(({ result }) => result !== 'delivered').length,
-    0,
-  );
-  const receivers = new Set(delivered.map(({ receiver }) => receiver)).size;
+  const { delivered, undelivered } = notifications.totals;
+  const attempts = [...notifications.byReceiver.values()];
+  const failed = attempts.reduce((sum, { failures }) => sum + failures, 0);
+  const receivers = attempts.filter((each) => each.delivered.count > 0).length;
   const slowest = longestMs(report.stories);
-  const withoutMs = leaderless.reduce((sum, { from, to }) => sum + to - from, 0);
+  const withoutMs = withoutLeader.ms;
+  const atLeast = (more: number): string => (more > 0 ? 'at least ' : '');
   const deferred = deferrals.all.map(({ fingerprint }) => fingerprint);
   const muted = withheld.all.filter(({ cause }) => causeFrom(cause) !== null);
   const held = new Set([...muted.flatMap((row) => row.alerts), ...deferred]).size;
   return [
     {
       name: 'alerts fired',
-      value: plain(fired.length),
-      note: counted(firings, 'time'),
+      value: atLeast(alerts.more) + plain(fired.length),
+      note: atLeast(alerts.more) + counted(firings, 'time'),
       tone: 'soft',
     },
     {
       name: 'notifications delivered',
-      value: plain(delivered.length),
+      value: plain(delivered),
       note: `to ${counted(receivers, 'receiver')}`,
       tone: 'good',
     },
     {
       name: 'not delivered',
-      value: plain(lost.length),
+      value: plain(undelivered),
       note: `${counted(failed, 'attempt')} failed`,
-      tone: lost.length > 0 ? 'bad' : 'soft',
+      tone: undelivered > 0 ? 'bad' : 'soft',
     },
     {
       name: 'alerts held back',
-      value: `${deferrals.more > 0 ? 'at least ' : ''}${plain(held)}`,
+      value: atLeast(deferrals.more + withheld.more) + plain(held),
       note:
         deferred.length > 0
           ? 'silenced, inhibited, muted or deferred'
@@ -107,13 +107,13 @@ function figuresOf({ report }: SectionContext): readonly Figure[] {
     {
       name: 'slowest first notification',
       value: slowest === 0 ? '–' : spanText(slowest),
-      note: 'from the breach on',
+      note: `from the breach on${report.moreStories > 0 ? `, of the first ${report.stories.length} alerts` : ''}`,
       tone: 'soft',
     },
     {
       name: 'nobody led',
       value: withoutMs === 0 ? 'never' : spanText(withoutMs),
-      note: counted(leaderless.length, 'change'),
+      note: counted(withoutLeader.times, 'change'),
       tone: withoutMs > LEADERLESS_BAD_MS ? 'warn' : 'soft',
     },
   ];
@@ -131,7 +131,14 @@ function problemSection({ report }: SectionContext): readonly Section[] {
   const blocks = problems.slice(0, ROWS_MAX).map((event): Block => {
     return { kind: 'text', text: detailText(event), tone: 'warn' };
   });
+  const more = problems.length - blocks.length;
+  if (more > 0) blocks.push({ kind: 'text', text: `${counted(more, 'more part')}.`, tone: 'warn' });
   return [{ id: 'unknown', title: 'What is not known', blocks }];
+}
+
+function omissionSection(report: Report): readonly Section[] {
+  const blocks = omissionsOf(report).map((text): Block => ({ kind: 'text', text, tone: 'warn' }));
+  return blocks.length === 0 ? [] : [{ id: 'omissions', title: 'What is left out', blocks }];
 }
 
 function notifiedSection({ names, report, times }: SectionContext): Section {
@@ -147,37 +154,45 @@ function notifiedSection({ names, report, times }: SectionContext): Section {
       each.reason,
       attemptsCell(each),
     ]);
-  const more = delivered.length - rows.length + report.facts.notifications.more;
+  const more = delivered.length - rows.length;
+  const unlisted = report.facts.notifications.totals.delivered - delivered.length;
   return {
     id: 'notified',
     title: 'Who was notified, and when',
     blocks: [
-      rows.length === 0
+      rows.length + unlisted === 0
         ? { kind: 'text', text: 'Nobody was notified.' }
-        : table(['Time', 'Receiver', 'Of', 'Because', 'Attempts'], rows, more),
+        : table(['Time', 'Receiver', 'Of', 'Because', 'Attempts'], rows, more, unlisted),
     ],
   };
 }
 
+/** `more` rows are in the JSON document; `unlisted` ones are beyond its limits too. */
 function table(
   columns: readonly string[],
   rows: readonly (readonly Cell[])[],
   more: number,
+  unlisted = 0,
 ): Block {
-  const text = more > 0 ? `${counted(more, 'more row')}: tocsin report -o json has all.` : '';
+  const inJson = unlisted === 0 ? 'all' : `${plain(more)} of them`;
+  const count = counted(more + unlisted, 'more row');
+  const text = more + unlisted > 0 ? `${count}: tocsin report -o json has ${inJson}.` : '';
   return { kind: 'table', columns, rows, more: text };
 }
 
-function aboutText({ firing, resolved }: ReportedNotification, names: AlertNames): string {
+function aboutText(notification: ReportedNotification, names: AlertNames): string {
+  const { firing, moreAlerts = 0, resolved } = notification;
   const fires = firing.length === 0 ? [] : [names.all(firing)];
   const ended = resolved.length === 0 ? [] : [`resolved: ${names.all(resolved)}`];
-  return [...fires, ...ended].join('; ');
+  const more = moreAlerts === 0 ? [] : [counted(moreAlerts, 'more alert')];
+  return [...fires, ...ended, ...more].join('; ');
 }
 
-function attemptsCell({ attempts, isUncertain }: ReportedNotification): Cell {
-  const count = plain(Math.max(1, attempts.length));
-  if (isUncertain) return { text: `${count}, perhaps received twice`, tone: 'warn' };
-  return attempts.length > 1 ? { text: count, tone: 'warn' } : count;
+function attemptsCell(notification: ReportedNotification): Cell {
+  const attempts = attemptCount(notification);
+  const count = plain(Math.max(1, attempts));
+  if (notification.isUncertain) return { text: `${count}, perhaps received twice`, tone: 'warn' };
+  return attempts > 1 ? { text: count, tone: 'warn' } : count;
 }
 
 const RESULTS: Readonly<Record<ReportedNotification['result'], string>> = {
@@ -226,7 +241,7 @@ function notNotifiedSection({ names, report, times }: SectionContext): Section {
       receiver: each.receiver,
       about: aboutText(each, names),
       why: `${RESULTS[each.result]}${each.detail === '' ? '' : `: ${each.detail}`}`,
-      times: counted(each.attempts.length, 'attempt'),
+      times: counted(attemptCount(each), 'attempt'),
       tone: 'bad' as const,
     }));
   const held = withheld.all.map((each) => ({
@@ -241,6 +256,7 @@ function notNotifiedSection({ names, report, times }: SectionContext): Section {
   const deferred = deferredRows(deferrals.all, names);
   const more = `${counted(deferrals.more, 'more alert')} of checks had to wait for capacity.`;
   const all = [...lost, ...held, ...deferred].sort((a, b) => a.from - b.from);
+  const unlisted = notifications.totals.undelivered - lost.length;
   const rows = all
     .slice(0, ROWS_MAX)
     .map((each): readonly Cell[] => [
@@ -254,12 +270,13 @@ function notNotifiedSection({ names, report, times }: SectionContext): Section {
     id: 'not-notified',
     title: 'Who was not, and why',
     blocks: [
-      rows.length === 0
+      rows.length + unlisted === 0
         ? { kind: 'text', text: 'Nothing was held back, and nothing was lost.' }
         : table(
             ['When', 'Receiver', 'Of', 'Why', 'Times'],
             rows,
-            all.length - rows.length + withheld.more,
+            all.length - rows.length,
+ unlisted,
           ),
       ...(deferrals.more === 0 ? [] : [{ kind: 'text', text: more, tone: 'warn' } as const]),
     ],
@@ -271,8 +288,8 @@ function onCallSection({ names, report, times }: SectionContext): readonly Secti
   if (all.length === 0) return [];
   const rows = all
     .slice(0, ROWS_MAX)
-    .map(({ alerts, at, text }) => [times.time(at), names.all(alerts), text]);
-  const blocks = [table(['Time', 'Of', 'What'], rows, all.length - rows.length + more)];
+    .map(({ alerts, at, moreAlerts, text }) => [times.time(at), names.all(alerts, moreAlerts), text]);
+  const blocks = [table(['Time', 'Of', 'What'], rows, all.length - rows.length, more)];
   return [{ id: 'on-call', title: 'Who was reached, and who acknowledged', blocks }];
 }
 
@@ -285,8 +302,8 @@ function notified({ lines }: Report['stories'][number]): number {
 
 /** The alerts with the most events, one by one. */
 function storySection({ names, report, times }: SectionContext): readonly Section[] {
-  const stories = report.stories
-    .filter(({ firings, lines }) => firings > 0 && lines.length > 0)
+  const fired = report.stories.filter(({ firings, lines }) => firings > 0 && lines.length > 0);
+  const stories = fired
     .toSorted((a, b) => notified(b) - notified(a) || b.lines.length - a.lines.length)
     .slice(0, STORIES_SHOWN);
   if (stories.length === 0) return [];
@@ -313,14 +330,19 @@ function storySection({ names, report, times }: SectionContext): readonly Sectio
       blocks: [table(['When', 'Receiver', 'What'], rows, lines.length - rows.length), ...values],
     };
   });
+  const more = fired.length - stories.length + report.moreStories;
+  if (more > 0) {
+    const text = `${counted(more, 'more alert')}: tocsin explain has the history of each.`;
+    blocks.push({ kind: 'text', text });
+  }
   return [{ id: 'alerts', title: 'Alert by alert', blocks }];
 }
 
 function changeSection({ report, times }: SectionContext): readonly Section[] {
   const { configurations, facts } = report;
-  const silences = [...facts.silences.values()]
-    .filter(({ from, to }) => to > facts.beganAt && from <= facts.endedAt)
-    .slice(0, ROWS_MAX);
+  const inRange = [...facts.silences.values()]
+    .filter(({ from, to }) => to > facts.beganAt && from <= facts.endedAt);
+  const silences = inRange.slice(0, ROWS_MAX);
   const blocks = [
     ...(silences.length === 0
       ? []
@@ -334,7 +356,7 @@ function changeSection({ report, times }: SectionContext): readonly Section[] {
               times.span(from, to),
               ending,
             ]),
-            0,
+            inRange.length - silences.length,
           ),
         ]),
     ...inForceBlocks(report),
@@ -377,8 +399,8 @@ function definitionBlocks({ facts }: Report, times: ReportTimes): readonly Block
   const rows = facts.definitions
     .slice(0, ROWS_MAX)
     .map((event) => [whoText(event), times.time(event.at), String(event.index), detailText(event)]);
-  const more = facts.definitions.length + facts.moreDefinitions - rows.length;
-  return [table(['Definition', 'When', 'Entry', 'What'], rows, more)];
+  const more = facts.definitions.length - rows.length;
+  return [table(['Definition', 'When', 'Entry', 'What'], rows, more, facts.moreDefinitions)];
 }
 
 function inForceBlocks({ facts: { inForce }, zone }: Report): readonly Block[] {

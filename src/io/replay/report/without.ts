@@ -56,6 +56,11 @@ export async function withoutEach(
   return answers;
 }
 
+/** Changes beyond the limit, which get no what-if. */
+export function changesBeyondLimit(facts: Facts): number {
+  return Math.max(0, queriesIn(facts).length - QUERIES_MAX);
+}
+
 type Query = Pick<Without, 'kind' | 'target' | 'at'> & { readonly wanted: Wanted };
 
 function queriesIn({ beganAt, configurations, silences }: Facts): readonly Query[] {

@@ -474,7 +474,7 @@ export class AlertStory {
     const { open, receiver } = progress;
     const key = content.key ?? content.text;
     const isPlain = (content.latency ?? null) === null && (open?.latency ?? null) === null;
-    if (open !== null && open.what === content.what && open.key === key && isPlain) {
+    if (open !== null && open.what === content.what && open.key === key && isPlain && this.#lines.has(open)) {
       this.#lines.repeat(open, position);
       return open;
     }

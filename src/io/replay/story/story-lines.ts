@@ -40,6 +40,9 @@ export class StoryLines {
   /** Where the episode before began, if nothing came of it. */
   #quiet: { readonly start: number; readonly end: number } | null = null;
 
+  /** Lines that folding has replaced by copies. */
+  readonly #replaced = new WeakSet<Line>();
+
   get all(): readonly Line[] {
     return this.#lines;
   }
@@ -50,7 +53,8 @@ export class StoryLines {
 
   add({ at, index }: Position, content: LineContent): Line {
     if (this.#lines.length >= LINES_MAX) {
-      this.#lines = [...folded(this.#lines)];
+      for (const line of this.#lines) this.#replaced.add(line);
+      this.#lines = folded(this.#lines).map((line) => ({ ...line }));
       this.#quiet = null;
     }
     const { blocker, receiver = '', key = content.text, latency = null } = content;
@@ -58,6 +62,11 @@ export class StoryLines {
     const line = { ...about, at, index, until: at, untilIndex: index, times: 1 };
     this.#lines.push(line);
     return line;
+  }
+
+  /** Whether the line is still part of the history, so that it can count further events. */
+  has(line: Line): boolean {
+    return !this.#replaced.has(line);
   }
 
   /** Counts one more event in a line. */
@@ -122,7 +131,7 @@ export function folded<L extends Foldable>(lines: readonly L[]): readonly L[] {
     const key = `${line.what} ${line.receiver} ${said ?? line.text.replace(/\d+(?:\.\d+)?/g, '0')}`;
     const same = byKey.get(key);
     const { until, untilIndex } = line;
-    const about = same?.what === 'flapped' ? bothFlapped(same, line) : {};
+    const about = same?.what === 'flapped' ? bothFlapped(same, line) : { text: withoutTries(same?.text ?? '') };
     byKey.set(
       key,
       same === undefined
@@ -131,6 +140,11 @@ export function folded<L extends Foldable>(lines: readonly L[]): readonly L[] {
     );
   }
   return [...byKey.values()];
+}
+
+/** The number of tries in the text of one line is not that of several. */
+function withoutTries(text: string): string {
+  return text.replace(/ \(\d+ tries of \d+ notifications?\)$/, '');
 }
 
 /** These lines say how often, and for how long at most. */

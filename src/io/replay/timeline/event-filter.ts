@@ -129,14 +129,11 @@ function mayBeTwice(event: TimelineEvent): boolean {
     : event.what === 'attempt' && event.possibleDuplicate;
 }
 
-/** Alerts of a decision whose labels are searched: a group may have thousands. */
-const SEARCHED_MAX = 1_000;
-
 function hasText(event: TimelineEvent, word: string, run: Replay): boolean {
   const has = (text: string): boolean => text.toLowerCase().includes(word);
   if (has(whoText(event)) || has(detailText(event))) return true;
   if (!('firing' in event)) return false;
-  return [...event.firing, ...event.resolved].slice(0, SEARCHED_MAX).some((fingerprint) => {
+  return [...event.firing, ...event.resolved].some((fingerprint) => {
     const labels = run.labelsOf(fingerprint) ?? [];
     return [...labelPairs(labels)].some(([, value]) => has(value));
   });

@@ -1,10 +1,10 @@
 /** The result of a what-if as its JSON document, with times and texts for users and programs. */
 
-import { labelPairs, type Labels } from '../../../commands/labels.ts';
 import type { WhatIfDocument } from '../../api/what-if.ts';
 import { alertsOnlyIn } from '../messages/message.ts';
 import type { Outage } from './outcome-models.ts';
 import { alertName, contextText } from '../story/names.ts';
+import { alertTexts } from '../../template/alert-texts.ts';
 import { timeText } from '../../lib/time/time-text.ts';
 import { textOfWanted, type Wanted } from './changes.ts';
 import type { Differences, MessageDifference } from './results/differences.ts';
@@ -175,13 +175,9 @@ function sideOf(run: WhatIf, message: WhatIfMessage, other: WhatIfMessage | null
     ...(through !== '' && { through }),
     uncertain: message.isUncertain,
     modelled: isModelled,
-    text: textsOf(alerts[0]?.annotations ?? []),
+    text: alerts[0] === undefined ? {} : { ...alertTexts(alerts[0]) },
     latency: isDelivered ? latencyOf(run, message) : null,
   };
-}
-
-function textsOf(annotations: Labels): Record<string, string> {
-  return Object.fromEntries(labelPairs(annotations));
 }
 
 type Latency = NonNullable<Side['latency']>;

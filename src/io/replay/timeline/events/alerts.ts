@@ -2,8 +2,10 @@
 
 import { z } from 'zod';
 import type { Labels } from '../../../../commands/labels.ts';
+import { valueOf } from '../../../../projections/series/values.ts';
 import { get } from '../../../../projections/store/table.ts';
 import type { ResolvedCause } from '../../../../projections/transitions.ts';
+import { alertTexts } from '../../../template/alert-texts.ts';
 import { alertName } from '../../story/names.ts';
 import { defineEvent, type SelectedAlerts } from '../event-definition.ts';
 import { labelsField, openEnum, timeField } from '../event-fields.ts';
@@ -33,7 +35,7 @@ export const firing = defineEvent(
     pushedBy: z.string().nullable(),
     /** Its start, according to its sender. */
     startsAt: timeField,
-    /** As they are stored: those of a check are templates. */
+    /** Templates if the event has a `value`. */
     annotations: labelsField,
     generatorUrl: z.string(),
   },
@@ -46,7 +48,15 @@ export const firing = defineEvent(
       return `${pushedBy === null ? 'pushed' : `pushed by ${pushedBy}`} [${fingerprint}]`;
     },
     fromTransition: {
-      firing: ({ kind, ...alert }, position) => [{ ...position, what: kind, ...alert }],
+      firing({ kind, ...alert }, position, { after }) {
+        const event = { ...position, what: kind, ...alert };
+        if (alert.value !== null || alert.check === null || after === null) return [event];
+        // Readers render with `value`, so without one they need the final texts.
+        const row = get(after.alerts, alert.fingerprint);
+        const value = row === undefined ? null : valueOf(after, row);
+        const texts = alertTexts({ ...alert, value });
+        return [{ ...event, annotations: Object.entries(texts).flat() }];
+      },
     },
   },
 );

@@ -1,0 +1,86 @@
+/**
+ * All attempts to notify one receiver: how many had each result and when, and the outages.
+ *
+ * Promise: the counts and the ends of outages are exact, however many attempts there were. Only times get coarser.
+ */
+
+import type { Outcome } from '../../../commands/delivery.ts';
+
+/** Events from the first to the last, in epoch milliseconds. */
+export interface Burst {
+  readonly from: number;
+  to: number;
+  count: number;
+}
+
+/** Bursts of one list. Beyond this, neighbours are merged. */
+const BURSTS_MAX = 2_000;
+
+/** Spans of time in their order. When there are too many, those that begin close together become one. */
+class Bursts {
+  all: Burst[] = [];
+  /** Bursts that begin in the same slot of this width are one. */
+  #slotMs = 1;
+
+  get count(): number {
+    return this.all.reduce((sum, { count }) => sum + count, 0);
+  }
+
+  add(burst: Burst): void {
+    this.#append(burst);
+    while (this.all.length > BURSTS_MAX) {
+      const finer = this.all;
+      this.all = [];
+      this.#slotMs *= 2;
+      for (const each of finer) this.#append(each);
+    }
+  }
+
+  #append(burst: Burst): void {
+    const last = this.all.at(-1);
+    const slotOf = ({ from }: Burst): number => Math.floor(from / this.#slotMs);
+    if (last === undefined || slotOf(last) !== slotOf(burst)) {
+      this.all.push(burst);
+    } else {
+      last.to = burst.to;
+      last.count += burst.count;
+    }
+  }
+}
+
+export class ReceiverAttempts {
+  readonly delivered = new Bursts();
+  /** The receiver was not reached, or has refused. */
+  readonly failed = new Bursts();
+  readonly unanswered = new Bursts();
+  readonly #endedOutages = new Bursts();
+  #outage: Burst | null = null;
+
+  /** Attempts that did not deliver. */
+  get failures(): number {
+    return this.failed.count + this.unanswered.count;
+  }
+
+  /** From the first attempt that failed to the last one before a delivery. */
+  get outages(): readonly Burst[] {
+    const all = [...this.#endedOutages.all, ...(this.#outage === null ? [] : [this.#outage])];
+    return all.filter(({ from, to }) => to > from);
+  }
+
+  take(result: Outcome['result'], at: number): void {
+    const lists = {
+      delivered: this.delivered,
+      unknown: this.unanswered,
+      retry: this.failed,
+      rejected: this.failed,
+    };
+    lists[result].add({ from: at, to: at, count: 1 });
+    if (result === 'rejected') return;
+    if (result !== 'delivered') {
+      (this.#outage ??= { from: at, to: at, count: 1 }).to = at;
+      return;
+    }
+    if (this.#outage !== null) this.#endedOutages.add(this.#outage);
+    this.#outage = null;
+  }
+}

@@ -1,0 +1,27 @@
+/** What a report leaves out of every format, because one of its lists has reached its limit. */
+
+import { counted } from './lanes.ts';
+import type { Report } from './report.ts';
+
+/** One sentence for each list that is cut. */
+export function omissionsOf({ facts, moreStories, moreWithout }: Report): readonly string[] {
+  const { alerts, deferrals, notifications, onCall, withheld } = facts;
+  const omitted: readonly (readonly [count: number, noun: string, which: string])[] = [
+    [alerts.more, 'event', 'of further alerts, which no list or figure has'],
+    [notifications.more, 'notification', 'that only the figures and the timeline count'],
+    [notifications.moreAttempts, 'attempt', 'that only the counts and the timeline have'],
+    [withheld.more, 'decision', 'that withheld further alerts'],
+    [deferrals.more, 'deferred alert', 'of checks'],
+    [onCall.more, 'event', 'of acknowledgements and escalations'],
+    [moreStories, 'alert', 'without a history or a delay; `tocsin explain` has these'],
+    [facts.moreSilences, 'silence', 'that were created, edited or in force'],
+    [facts.moreConfigurations, 'configuration', 'that were applied'],
+    [facts.moreDefinitions, 'change', 'of definitions'],
+    [facts.moreLeaders, 'change', 'of the leader'],
+    [facts.moreLost, 'lost reading', 'that only the total counts'],
+    [moreWithout, 'change', 'without a what-if'],
+  ];
+  return omitted
+    .filter(([count]) => count > 0)
+    .map(([count, noun, which]) => `Not listed: ${counted(count, noun)} ${which}.`);
+}
